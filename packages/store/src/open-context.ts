@@ -7,7 +7,7 @@ import { createKeyMap } from './engine/key-map/create-key-map.js'
 import type { KeyMap } from './engine/key-map/key-map.js'
 import { LocationIndex } from './engine/key-map/location-index.js'
 import { Lineage } from './replication/epochs/lineage.js'
-import { lookAtVolumeFiles } from './replication/epochs/volume-files.js'
+import { statVolumeFiles } from './replication/epochs/volume-files.js'
 import { refuseForeignFiles } from './engine/new-directory.js'
 import { type ResolvedOptions, resolveOptions, type StoreOptions } from './engine/options.js'
 import {
@@ -43,7 +43,7 @@ export async function openContext(given: StoreOptions): Promise<StoreContext> {
   const lock = writable ? DirectoryLock.take(path) : undefined
   try {
     const directory = volumesDirectory(path)
-    const volumeFiles = await lookAtVolumeFiles(directory)
+    const volumeFiles = await statVolumeFiles(directory)
     const identity = await readIdentity(path, { files, writable, log })
     if (writable) {
       await prepareFolders(path, files)

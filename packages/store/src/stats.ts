@@ -94,7 +94,7 @@ export interface StoreStats {
 export interface StatsOfWriters {
   readonly all: readonly { batches: number; blobs: number }[]
   readonly compactor: { readonly last: LastCompaction | undefined }
-  readonly upkeep: {
+  readonly maintenance: {
     readonly scrubber: { readonly stats: ScrubStats } | undefined
     readonly damage: { latest(): Promise<DamagedBlobs> }
   }
@@ -121,7 +121,7 @@ export async function collectStats(
 ): Promise<StoreStats> {
   const { store, space, finder, writers } = counted
   await space.refresh()
-  const damagedBlobs = await writers.upkeep.damage.latest()
+  const damagedBlobs = await writers.maintenance.damage.latest()
   const nameIndex = await writers.names.stats()
   const described = volumes.all().map((volume) => describeVolume(volume, volumes))
   return {
@@ -141,7 +141,7 @@ export async function collectStats(
     bodyMemoryBytes: store.bodies.budget.usedBytes + store.downloads.usedBytes,
     lastCompaction: writers.compactor.last,
     tombstonesSafeBeforeMs: tombstones.safeBeforeMs,
-    scrub: writers.upkeep.scrubber?.stats,
+    scrub: writers.maintenance.scrubber?.stats,
     damagedBlobs,
     standalone: options.standalone,
     nameIndex,

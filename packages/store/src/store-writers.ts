@@ -10,8 +10,8 @@ import { VolumeWriter } from './engine/blob/volume-writer.js'
 import type { MemoryBudget } from './engine/blob/incoming/memory-budget.js'
 import { type CompactOptions, Compactor, type CompactResult } from './maintenance/compact/compactor.js'
 import { RetiredVolumes } from './maintenance/compact/retired-volumes.js'
-import { Bin } from './maintenance/compact/trash.js'
-import { Census } from './maintenance/compact/liveness-scan.js'
+import { Trash } from './maintenance/compact/trash.js'
+import { LivenessScan } from './maintenance/compact/liveness-scan.js'
 import { VolumeRemover } from './maintenance/compact/volume-remover.js'
 import type { VolumeHours } from './replication/digest/volume-hours.js'
 import { isShortOf } from './engine/disk/space-guard.js'
@@ -22,7 +22,7 @@ import { NameIndex } from './names/name-index.js'
 import type { StoreContext } from './open-context.js'
 import type { StoreVariants } from './variants/store-variants.js'
 import { Undeleter } from './maintenance/undelete/undeleter.js'
-import { Upkeep } from './maintenance/maintenance.js'
+import { Maintenance } from './maintenance/maintenance.js'
 import type { MaintenanceContext } from './maintenance/maintenance-context.js'
 
 export interface StoreWritersContext extends StoreContext {
@@ -53,7 +53,7 @@ export class StoreWriters {
   readonly names: NameIndex
   readonly all: readonly VolumeWriter[]
   readonly #log: StoreContext['options']['log']
-  readonly upkeep: Upkeep
+  readonly maintenance: Maintenance
   readonly #sizes: StoreVariants
   readonly #retired: RetiredVolumes
 
@@ -62,7 +62,7 @@ export class StoreWriters {
     const { files, path, durability, batchBlobsMax, flushIntervalMs, log } = options
     const syncer = new VolumeSyncer({ volumes, log, onFatal })
     this.names = new NameIndex({ ...context, syncer })
-    const { noteNews: onIndexed } = this.names
+    const { noteIndexed: onIndexed } = this.names
     const writer = { volumes, keyMap, durability, batchBlobsMax, flushIntervalMs, log, syncer, onIndexed }
     const small = new VolumeWriter({ ...writer, name: 'small' })
     const large = new VolumeWriter({ ...writer, name: 'large' })
@@ -89,10 +89,10 @@ export class StoreWriters {
     }
     const holding: MaintenanceContext['holding'] = (name, work) => blobs.holding(name, work)
     const { keepDeletedMs } = options
-    const census = new Census({ volumes, tombstones: context.tombstones, keepDeletedMs })
-    const deaths = new DeletionTimes({ files, path, log })
+    const liveness = new LivenessScan({ volumes, tombstones: context.tombstones, keepDeletedMs })
+    const deletionTimes = new DeletionTimes({ files, path, log })
     const { all: writers, names } = this
-    const remover = new VolumeRemover({ volumes, keyMap, census, finder, writers, names })
+    const remover = new VolumeRemover({ volumes, keyMap, liveness, finder, writers, names })
     const { eraseAfterMs = Number.POSITIVE_INFINITY } = options
     const { emptiedMsMax } = erasureTimes({ eraseAfterMs, keepDeletedMs })
     this.#retired = new RetiredVolumes({
@@ -103,22 +103,22 @@ export class StoreWriters {
       remove: (volume) => remover.remove(volume),
     })
     this.compactor = new Compactor({
-      ...{ files, path, volumes, keyMap, finder, remover, census },
+      ...{ files, path, volumes, keyMap, finder, remover, liveness },
       retired: this.#retired,
-      bin: new Bin({ volumes, writer: trashed, finder, holding, deaths, keepDeletedMs }),
+      trash: new Trash({ volumes, writer: trashed, finder, holding, deletionTimes, keepDeletedMs }),
       writer: moved,
       writers: this.all,
       holding,
-      dropSizes: (bytes) => context.sizes.free(bytes),
+      evictVariants: (bytes) => context.sizes.free(bytes),
       freeBytes: async () => (await files.space(path)).freeBytes,
       log,
     })
     this.undeleter = new Undeleter({ ...context, blobs, keepDeletedMs })
-    this.upkeep = new Upkeep({
+    this.maintenance = new Maintenance({
       ...context,
       compactor: this.compactor,
       holding,
-      deaths,
+      deletionTimes,
       deleteVersion: (name, version) => blobs.deleteVersion(name, version),
     })
   }
@@ -133,7 +133,7 @@ export class StoreWriters {
   /** Waits for operations in flight, and writes the index logs. A failure is logged. */
   async close(): Promise<void> {
     await Promise.all([
-      this.upkeep.close(),
+      this.maintenance.close(),
       this.compactor.close(),
       this.undeleter.close(),
       this.#sizes.close(),

@@ -267,7 +267,7 @@ export class Store implements AsyncDisposable {
 
   /** With `measured`, it first finds out how much garbage each volume has, which can take as long as an open. */
   async stats({ measured = false } = {}): Promise<StoreStats> {
-    if (measured) await this.#writers.upkeep.measure()
+    if (measured) await this.#writers.maintenance.measure()
     const [space, finder, writers] = [this.#space, this.#finder, this.#writers]
     return collectStats(this.#context, { store: this, space, finder, writers })
   }

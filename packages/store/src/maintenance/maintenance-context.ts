@@ -8,7 +8,7 @@ import type { StoreContext } from '../open-context.js'
 export interface MaintenanceContext extends StoreContext {
   readonly finder: BlobFinder
   readonly compactor: Compactor
-  readonly deaths: DeletionTimes
+  readonly deletionTimes: DeletionTimes
   readonly space: SpaceGuard
   /** Runs `work` while nobody else writes under the name. */
   holding<T>(name: string, work: () => Promise<T>): Promise<T>

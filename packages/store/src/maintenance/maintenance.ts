@@ -11,7 +11,7 @@ import { DamageReport } from './scrub/damage-report.js'
 import { Scrubber } from './scrub/scrubber.js'
 import type { MaintenanceContext } from './maintenance-context.js'
 
-export class Upkeep {
+export class Maintenance {
   readonly damage: DamageReport
   readonly scrubber: Scrubber | undefined
   readonly #eraser: Eraser | undefined

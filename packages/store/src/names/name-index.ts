@@ -7,7 +7,7 @@ import { rm } from 'node:fs/promises'
 import { setTimeout } from 'node:timers/promises'
 import type { VolumeSyncer } from '../engine/blob/volume-syncer.js'
 import { StoreError } from '../errors.js'
-import { copiedVolumes, lookAtVolumeFiles } from '../replication/epochs/volume-files.js'
+import { copiedVolumes, statVolumeFiles } from '../replication/epochs/volume-files.js'
 import type { StoreContext } from '../open-context.js'
 import type { Volume } from '../engine/volume/volume.js'
 import { volumeFileName } from '../engine/volume/volume-file.js'
@@ -82,7 +82,7 @@ export class NameIndex implements NameLists {
         const startedAtMs = performance.now()
         await flushIndexLogs(this.#context)
         void this.#follow()
-        const { lines } = await worker.ask({ kind: 'list', query })
+        const { lines } = await worker.request({ kind: 'list', query })
         if (lines === undefined) break
         // A needle that was erased or moved meanwhile no longer shadows older ones, and the index may not have its successor yet.
         if (this.#releasedAtMs >= startedAtMs) continue
@@ -108,7 +108,7 @@ export class NameIndex implements NameLists {
   }
 
   /** Call it when an index log has grown. */
-  readonly noteNews = (): void => {
+  readonly noteIndexed = (): void => {
     this.#hasUpdates = true
     this.#notifying ??= this.#notifyWorker()
   }
@@ -140,14 +140,14 @@ export class NameIndex implements NameLists {
         throw new Error('this takes too long')
       })
       timeout.catch(() => undefined)
-      await Promise.race([worker.ask({ kind: 'release', volumeId }), timeout])
+      await Promise.race([worker.request({ kind: 'release', volumeId }), timeout])
     } catch (err) {
       this.#context.options.log.warn(
         { err, volumeId },
         'the name index has not read a volume, and is made anew',
       )
       await disown(this.#path).catch(() => undefined)
-      await worker.ask({ kind: 'startAgain', volumeId }).catch(() => undefined)
+      await worker.request({ kind: 'startAgain', volumeId }).catch(() => undefined)
     } finally {
       isRead.abort()
     }
@@ -178,7 +178,7 @@ export class NameIndex implements NameLists {
     if (uuid === undefined) this.#missing = 'the store has no UUID yet'
     if (file === undefined || uuid === undefined) return
     await this.#removing
-    this.#copies = copiedVolumes(await lookAtVolumeFiles(volumes.directory), volumes.all())
+    this.#copies = copiedVolumes(await statVolumeFiles(volumes.directory), volumes.all())
     if (this.#closed) return
     this.#reportedLogBytes.clear()
     const orders = { path: this.#path, volumesPath: volumes.directory, uuid }
@@ -227,7 +227,7 @@ export class NameIndex implements NameLists {
       grown.push({ id, identity, logBytes, endBytes: file.committedBytes })
     }
     const isShort = this.#context.space.availableBytes <= 0
-    const response = worker.ask({ kind: 'follow', volumes: grown, isShort })
+    const response = worker.request({ kind: 'follow', volumes: grown, isShort })
     return response.then(({ status }) => status).catch(() => worker.status)
   }
 

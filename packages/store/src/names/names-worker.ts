@@ -84,7 +84,7 @@ export class NamesWorker {
   }
 
   /** Waiting calls keep the process alive. Rejects with the worker's error, or when it exits. */
-  ask(request: NamesRequest): Promise<NamesResponse> {
+  request(request: NamesRequest): Promise<NamesResponse> {
     if (this.#end !== undefined) return Promise.reject(this.#end)
     const id = ++this.#lastId
     const timeout = setTimeout(() => {
@@ -106,7 +106,7 @@ export class NamesWorker {
   /** When it resolves, nothing touches the index any more. */
   async close(): Promise<void> {
     this.#isEnding = true
-    const closed = this.ask({ kind: 'close' }).catch(() => undefined)
+    const closed = this.request({ kind: 'close' }).catch(() => undefined)
     // What is left undone is done after the next start.
     await Promise.race([closed, delay(closeMsMax, undefined, { ref: false })])
     this.#child.kill('SIGKILL')

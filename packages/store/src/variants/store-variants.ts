@@ -24,7 +24,7 @@ import { variantMetadata, whileOpen } from './variant-needles.js'
 import { VariantSweeper } from './variant-sweeper.js'
 import type { PutSizeOptions, SizeAddress, Sizes, SizesStats } from './variants.js'
 
-export interface SizesContext extends StoreContext {
+export interface VariantsContext extends StoreContext {
   readonly finder: BlobFinder
   readonly state: StoreState
   readonly store: {
@@ -35,14 +35,14 @@ export interface SizesContext extends StoreContext {
 }
 
 export class StoreVariants implements Sizes {
-  readonly #context: SizesContext
+  readonly #context: VariantsContext
   readonly #counts = { hits: 0, misses: 0, stored: 0, damagedReads: 0 }
   /** Both are undefined until there is a variant. */
   #ring: VariantRing | undefined
   #sweeper: VariantSweeper | undefined
 
   /** The variants of earlier runs are loaded while the store serves. A store that is opened for reading has none. */
-  constructor(context: SizesContext) {
+  constructor(context: VariantsContext) {
     this.#context = context
     if (!context.options.readOnly && existsSync(variantsDirectory(context.options.path))) this.#start()
   }

@@ -6,7 +6,7 @@ import { chmod, cp, rm, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, test, vi } from 'vitest'
 import type { StoreOptions } from '../../src/index.js'
-import { lookAtVolumeFiles } from '../../src/replication/epochs/volume-files.js'
+import { statVolumeFiles } from '../../src/replication/epochs/volume-files.js'
 import { runDaemon } from '../helpers/daemon.js'
 import { openStore } from '../helpers/open-store.js'
 import { frozenDate } from '../helpers/test-time.js'
@@ -170,5 +170,5 @@ test('a file that was copied within one tick of the clock has a known creation t
   const folder = temporaryDirectory()
   await untilChangedAfterCreation(folder)
   await writeFile(join(folder, '00000001.volume'), '', { flag: 'wx' })
-  expect((await lookAtVolumeFiles(folder)).get('00000001.volume')?.existsSinceMs).toBeGreaterThan(0)
+  expect((await statVolumeFiles(folder)).get('00000001.volume')?.existsSinceMs).toBeGreaterThan(0)
 })

@@ -8,7 +8,7 @@ import { until } from '@backpack/test-cluster/until'
 import { checkDirectory } from '../../src/maintenance/check/check-directory.js'
 import { hold } from '../../src/maintenance/compact/hold.js'
 import { type DiskFile, type DiskFiles, nodeDiskFiles } from '../../src/engine/disk/disk-files.js'
-import { diedAtMs, erasureTimes } from '../../src/maintenance/erase/erasure-times.js'
+import { deletedAtMs, erasureTimes } from '../../src/maintenance/erase/erasure-times.js'
 import { superblockBytes } from '../../src/engine/volume/superblock.js'
 import { filesWith } from '../helpers/old-bytes.js'
 import { openStore } from '../helpers/open-store.js'
@@ -42,10 +42,10 @@ test('the deletion time is that of replacement or expiry, whichever came first; 
   const at = (ms: number) => BigInt(ms) << 16n
   const nowMs = Date.now()
   const photo = { version: at(1_000), endSeconds: 0 }
-  expect(diedAtMs(photo, { version: at(5_000) })).toBe(5_000)
-  expect(diedAtMs({ ...photo, endSeconds: 3 }, { version: at(5_000) })).toBe(3_000)
-  expect(diedAtMs({ ...photo, endSeconds: 3 }, photo)).toBe(3_000)
-  const seenAtMs = diedAtMs(photo, { version: at(nowMs + day) })
+  expect(deletedAtMs(photo, { version: at(5_000) })).toBe(5_000)
+  expect(deletedAtMs({ ...photo, endSeconds: 3 }, { version: at(5_000) })).toBe(3_000)
+  expect(deletedAtMs({ ...photo, endSeconds: 3 }, photo)).toBe(3_000)
+  const seenAtMs = deletedAtMs(photo, { version: at(nowMs + day) })
   expect(seenAtMs).toBeGreaterThanOrEqual(nowMs)
   expect(seenAtMs).toBeLessThanOrEqual(Date.now())
 })

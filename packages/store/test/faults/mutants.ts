@@ -93,7 +93,7 @@ export const mutants: readonly Mutant[] = [
       },
       {
         file: 'store/src/maintenance/compact/volume-remover.ts',
-        text: 'for (const writer of this.#parts.writers) await writer.sync()',
+        text: 'for (const writer of this.#context.writers) await writer.sync()',
         replacement: '',
       },
     ],

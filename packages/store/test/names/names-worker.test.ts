@@ -23,9 +23,9 @@ function startWorker(code: string) {
 
 test('when the worker fails, pending and later requests are rejected', async () => {
   const { worker, ended } = startWorker("process.on('message', () => { throw new Error('broken') })")
-  await expect(worker.ask({ kind: 'release', volumeId: 1 })).rejects.toThrow('ended with 1')
+  await expect(worker.request({ kind: 'release', volumeId: 1 })).rejects.toThrow('ended with 1')
   expect(await ended).toBe('its process ended with 1')
-  await expect(worker.ask({ kind: 'release', volumeId: 1 })).rejects.toThrow('ended with 1')
+  await expect(worker.request({ kind: 'release', volumeId: 1 })).rejects.toThrow('ended with 1')
   await worker.close()
 })
 
@@ -39,7 +39,7 @@ test('an unresponsive worker is terminated', async () => {
   const { worker, ended } = startWorker("process.on('message', () => {})")
   vi.useFakeTimers({ toFake: ['setTimeout'] })
   onTestFinished(() => void vi.useRealTimers())
-  const asked = worker.ask({ kind: 'release', volumeId: 1 })
+  const asked = worker.request({ kind: 'release', volumeId: 1 })
   vi.runAllTimers()
   await expect(asked).rejects.toThrow('did not answer')
   expect(await ended).toContain('did not answer')

@@ -14,8 +14,8 @@ import type { VolumeSet } from '../../engine/volume/volume-set.js'
 import { measureVolume, type VolumeUse, garbageOf, planCompaction } from './measure-volume.js'
 import { type MoveEnd, moveNeedle, type NeedleMover } from './move-needle.js'
 import type { RetiredVolumes } from './retired-volumes.js'
-import type { Bin } from './trash.js'
-import type { Census } from './liveness-scan.js'
+import type { Trash } from './trash.js'
+import type { LivenessScan } from './liveness-scan.js'
 import { currentContext, type VolumeRemover } from './volume-remover.js'
 
 /** This many needles are moved at once, so that they share syncs. */
@@ -89,9 +89,9 @@ export interface CompactorContext extends Omit<NeedleMover, 'writer'>, StateFile
   readonly writers: readonly VolumeWriter[]
   readonly remover: VolumeRemover
   readonly retired: RetiredVolumes
-  readonly census: Census
-  readonly bin: Bin
-  readonly dropSizes: (bytes: number) => Promise<void>
+  readonly liveness: LivenessScan
+  readonly trash: Trash
+  readonly evictVariants: (bytes: number) => Promise<void>
   readonly freeBytes: () => Promise<number>
 }
 
@@ -154,12 +154,12 @@ export class Compactor {
     const signals = given.signal === undefined ? [] : [given.signal]
     const options = { ...given, signal: AbortSignal.any([this.#closing.signal, ...signals]) }
     const uses: VolumeUse[] = []
-    const { volumes: all, retired, census, bin, keyMap } = this.#context
+    const { volumes: all, retired, liveness, trash, keyMap } = this.#context
     const context = currentContext(keyMap, options.signal)
-    if (!dryRun && mayBeWorthIt === undefined) await census.take(context)
+    if (!dryRun && mayBeWorthIt === undefined) await liveness.run(context)
     for (const volume of all.all()) {
-      if (retired.has(volume) || bin.keeps(volume) || mayBeWorthIt?.(volume) === false) continue
-      uses.push(await measureVolume(context, volume, census))
+      if (retired.has(volume) || trash.keeps(volume) || mayBeWorthIt?.(volume) === false) continue
+      uses.push(await measureVolume(context, volume, liveness))
     }
     const plan = planCompaction(uses, {
       garbageRatioMin,
@@ -211,7 +211,7 @@ export class Compactor {
   ): Promise<CompactedVolume | undefined> {
     const { writers, remover, retired, log } = this.#context
     if ((await this.#lackingBytes(use)) > 0) await retired.makeRoom()
-    await this.#context.dropSizes(await this.#lackingBytes(use))
+    await this.#context.evictVariants(await this.#lackingBytes(use))
     const lackingBytes = await this.#lackingBytes(use)
     if (lackingBytes > 0) return { ...unmoved(use, 'no-room'), lackingBytes }
     // Retire it even if it has to wait: with back-to-back large uploads, its tail would never be free.
@@ -239,12 +239,12 @@ export class Compactor {
   async #moveAll(volume: Volume, onMoved: OnMoved, signal: AbortSignal) {
     const counts: Record<MoveEnd, number> = { moved: 0, replaced: 0, 'moved-damaged': 0, stuck: 0 }
     let movedBytes = 0
-    const { keyMap, census } = this.#context
+    const { keyMap, liveness } = this.#context
     const context = currentContext(keyMap, signal)
-    for await (const { cursor, places } of currentNeedles(context, volume, census.isNeeded)) {
+    for await (const { cursor, places } of currentNeedles(context, volume, liveness.isNeeded)) {
       const needles = places.map((place) => {
         cursor.at = place
-        census.noteMove(cursor)
+        liveness.noteMove(cursor)
         const { offsetBytes, lengthBytes, nameStart, nameEnd } = cursor
         return { offsetBytes, lengthBytes, name: Buffer.from(cursor.bytes.subarray(nameStart, nameEnd)) }
       })
@@ -268,11 +268,11 @@ export class Compactor {
 
   /** Returns the bytes that moved. */
   async #moveToTrash(volume: Volume, onMoved: OnMoved, signal: AbortSignal): Promise<number> {
-    const { keyMap, census, bin } = this.#context
+    const { keyMap, liveness, trash } = this.#context
     let movedBytes = 0
     const add = async (records: readonly IndexRecord[]) => {
-      bin.closeOldVolumes()
-      const sizes = await allSettled(records.map((record) => bin.add(volume.id, record)))
+      trash.closeOldVolumes()
+      const sizes = await allSettled(records.map((record) => trash.add(volume.id, record)))
       const bytes = sizes.reduce((sum, size) => sum + size, 0)
       movedBytes += bytes
       await onMoved(volume.id, bytes)
@@ -282,7 +282,7 @@ export class Compactor {
       const records: IndexRecord[] = []
       for (const [at, place] of places.entries()) {
         cursor.at = place
-        if (census.isKept(cursor, present[at])) records.push(cursor.record())
+        if (liveness.isRetained(cursor, present[at])) records.push(cursor.record())
       }
       for (let at = 0; at < records.length; at += movesAtOnce) await add(records.slice(at, at + movesAtOnce))
     }

@@ -38,21 +38,21 @@ interface Findings {
   readonly changed: NameSet
 }
 
-export class Census implements Needs {
-  readonly #parts: LivenessScanContext
+export class LivenessScan implements Needs {
+  readonly #context: LivenessScanContext
   #findings: Findings | undefined
   /** Damaged regions may hide older needles that a later repair of the index log finds. */
   #hidesNeedles = false
 
-  constructor(parts: LivenessScanContext) {
-    this.#parts = parts
+  constructor(context: LivenessScanContext) {
+    this.#context = context
   }
 
   /** Throws the errors of the key map. */
-  async take(parts: CurrentNeedlesContext): Promise<void> {
-    const { volumes, keepDeletedMs, tombstones } = this.#parts
+  async run(context: CurrentNeedlesContext): Promise<void> {
+    const { volumes, keepDeletedMs, tombstones } = this.#context
     const { safeBeforeMs } = tombstones
-    const counted = parts.keyMap.stats()
+    const counted = context.keyMap.stats()
     if (keepDeletedMs === undefined && (safeBeforeMs === 0 || counted.tombstones === 0)) return
     const changedSinceMs = Date.now() - (keepDeletedMs ?? 0)
     const hash = new NameHash(randomBytes(hashKeyBytes))
@@ -64,7 +64,7 @@ export class Census implements Needs {
       changed: new NameSet(hash, keepDeletedMs === undefined ? 0 : counted.names),
     }
     for (const volume of volumes.living()) {
-      for await (const { cursor, places, present } of indexedNeedles(parts, volume, () => true)) {
+      for await (const { cursor, places, present } of indexedNeedles(context, volume, () => true)) {
         for (const [at, place] of places.entries()) {
           cursor.at = place
           const entry = present[at]
@@ -90,9 +90,9 @@ export class Census implements Needs {
   }
 
   /** Whether a replaced needle belongs in the trash. `present` is where the newest one of its name is. */
-  isKept(cursor: IndexCursor, present: NeedleLocation | undefined): boolean {
+  isRetained(cursor: IndexCursor, present: NeedleLocation | undefined): boolean {
     const findings = this.#findings
-    if (this.#parts.keepDeletedMs === undefined || present === undefined) return false
+    if (this.#context.keepDeletedMs === undefined || present === undefined) return false
     if (cursor.tombstone || isErased(cursor) || hasEnded(cursor.endSeconds)) return false
     // Once is enough: a trash volume stays until the retention of all its blobs is over.
     if (this.#writerOf(cursor) === 'bin') return false
@@ -112,11 +112,11 @@ export class Census implements Needs {
   }
 
   #writerOf({ volumeId }: { volumeId: number }): WriterName | undefined {
-    return this.#parts.volumes.get(volumeId)?.file.superblock.writer
+    return this.#context.volumes.get(volumeId)?.file.superblock.writer
   }
 
-  belongsInBin({ file }: Volume): boolean {
-    const { keepDeletedMs } = this.#parts
+  belongsInTrash({ file }: Volume): boolean {
+    const { keepDeletedMs } = this.#context
     return keepDeletedMs !== undefined && file.superblock.createdAtMs < Date.now() - keepDeletedMs
   }
 }

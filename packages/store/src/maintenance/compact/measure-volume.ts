@@ -30,12 +30,12 @@ export interface Needs {
   /** Whether the newest needle of a name is needed. */
   readonly isNeeded: (cursor: IndexCursor) => boolean
   /** Whether a replaced needle is retained. `present` is where the newest one of its name is. */
-  isKept(cursor: IndexCursor, present: NeedleLocation | undefined): boolean
+  isRetained(cursor: IndexCursor, present: NeedleLocation | undefined): boolean
   /** Whether the volume's retained blobs are due for the trash. They are dropped only after they have been moved there once. */
-  belongsInBin(volume: Volume): boolean
+  belongsInTrash(volume: Volume): boolean
 }
 
-const allCurrent: Needs = { isNeeded: () => true, isKept: () => false, belongsInBin: () => false }
+const allCurrent: Needs = { isNeeded: () => true, isRetained: () => false, belongsInTrash: () => false }
 
 export interface PlanOptions {
   /** A volume is moved if at least this fraction of it is due. */
@@ -64,13 +64,13 @@ export async function measureVolume(
         liveBytes += hasEnded(cursor.endSeconds) ? tombstoneBytesMax : cursor.lengthBytes
         liveNeedles++
         if (cursor.tombstone) tombstones++
-      } else if (needs.isKept(cursor, entry)) keptBytes += cursor.lengthBytes
+      } else if (needs.isRetained(cursor, entry)) keptBytes += cursor.lengthBytes
     }
   }
   const { usedBytes } = volume
   // What was replaced meanwhile may have been counted as live.
   volume.tombstones = tombstones
-  const dueBytes = Math.max(0, usedBytes - liveBytes - (needs.belongsInBin(volume) ? 0 : keptBytes))
+  const dueBytes = Math.max(0, usedBytes - liveBytes - (needs.belongsInTrash(volume) ? 0 : keptBytes))
   volume.garbageBytes = dueBytes + volume.replacedBytes - replacedBytes
   return { volumeId: volume.id, usedBytes, liveBytes, keptBytes, dueBytes, liveNeedles, tombstones }
 }

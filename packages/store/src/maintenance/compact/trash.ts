@@ -15,12 +15,12 @@ const fillingRatio = 1 / 8
 /** The writer must not publish what it writes. */
 export interface TrashContext extends Omit<NeedleMover, 'keyMap'> {
   readonly volumes: VolumeSet
-  readonly deaths: Pick<DeletionTimes, 'copy'>
+  readonly deletionTimes: Pick<DeletionTimes, 'copy'>
   /** Undefined: there is no trash any more. */
   readonly keepDeletedMs: number | undefined
 }
 
-export class Bin {
+export class Trash {
   readonly #context: TrashContext
 
   constructor(context: TrashContext) {
@@ -58,12 +58,12 @@ export class Bin {
   }
 
   async #copy(volumeId: number, record: IndexRecord): Promise<number> {
-    const { volumes, writer, deaths } = this.#context
+    const { volumes, writer, deletionTimes } = this.#context
     const opened = await openReplaced(volumes, { volumeId, ...record }, { withData: true })
     if (typeof opened === 'string') return 0
     try {
       const entry = await writer.append({ ...draftOf(opened.found), replaces: undefined })
-      deaths.copy({ volumeId, offsetBytes: record.offsetBytes }, entry)
+      deletionTimes.copy({ volumeId, offsetBytes: record.offsetBytes }, entry)
       return entry.lengthBytes
     } finally {
       opened.release()

@@ -13,12 +13,12 @@ import { DamagedNeedles } from '../../engine/volume/damaged-needles.js'
 import type { Volume } from '../../engine/volume/volume.js'
 import type { VolumeSet } from '../../engine/volume/volume-set.js'
 import { measureVolume } from './measure-volume.js'
-import type { Census } from './liveness-scan.js'
+import type { LivenessScan } from './liveness-scan.js'
 
 export interface VolumeRemoverContext {
   readonly volumes: VolumeSet
   readonly keyMap: KeyMap
-  readonly census: Census
+  readonly liveness: LivenessScan
   readonly finder: BlobFinder
   /** All writers that may be appending to a volume. */
   readonly writers: readonly VolumeWriter[]
@@ -27,10 +27,10 @@ export interface VolumeRemoverContext {
 }
 
 export class VolumeRemover {
-  readonly #parts: VolumeRemoverContext
+  readonly #context: VolumeRemoverContext
 
-  constructor(parts: VolumeRemoverContext) {
-    this.#parts = parts
+  constructor(context: VolumeRemoverContext) {
+    this.#context = context
   }
 
   /**
@@ -38,11 +38,15 @@ export class VolumeRemover {
    * of sync().
    */
   async isEmptied(volume: Volume, signal?: AbortSignal): Promise<boolean> {
-    const { keyMap } = this.#parts
+    const { keyMap } = this.#context
     // A Redis that takes no writes may lack the newest needles of this volume.
     keyMap.requireWritable?.()
     if (!keyMap.ready()) throw new StoreError('KEY_MAP_AWAY', 'The key map waits for Redis')
-    const { liveNeedles } = await measureVolume(currentContext(keyMap, signal), volume, this.#parts.census)
+    const { liveNeedles } = await measureVolume(
+      currentContext(keyMap, signal),
+      volume,
+      this.#context.liveness,
+    )
     if (liveNeedles > 0 || (await this.#hidesBlobs(volume)) || volume.index.isDamaged) return false
     return this.#isReplacedForGood(volume)
   }
@@ -53,7 +57,7 @@ export class VolumeRemover {
     if (!volume.file.acquire()) return true
     try {
       for await (const region of volume.index.records(({ damage }) => damage))
-        if (await holdsPresentBlob(volume.file, this.#parts.finder, region)) return true
+        if (await holdsPresentBlob(volume.file, this.#context.finder, region)) return true
       return false
     } catch {
       // Unreadable bytes may be anything.
@@ -65,17 +69,17 @@ export class VolumeRemover {
 
   /** With durability 'os', a power cut could otherwise lose both a needle and the one that it replaced. */
   async #isReplacedForGood(volume: Volume): Promise<boolean> {
-    for (const writer of this.#parts.writers) await writer.sync()
+    for (const writer of this.#context.writers) await writer.sync()
     // What a sealed volume did not sync is lost at the next start.
     const isLosing = ({ file }: Volume) => file.sealed && file.syncedBytes < file.committedBytes
-    return !this.#parts.volumes.all().some((other) => other !== volume && isLosing(other))
+    return !this.#context.volumes.all().some((other) => other !== volume && isLosing(other))
   }
 
   /** Returns false if something in it is needed. Throws the errors of isEmptied() and of the disk. */
   async remove(volume: Volume): Promise<boolean> {
     if (!(await this.isEmptied(volume))) return false
-    const { keyMap, volumes } = this.#parts
-    await this.#parts.names.release(volume)
+    const { keyMap, volumes } = this.#context
+    await this.#context.names.release(volume)
     await keyMap.forgetVolume?.(volume.id)
     // A reader of an index log can read it to its end, even after the volume was removed.
     const tombstones = currentNeedles(currentContext(keyMap), volume, (cursor) => cursor.tombstone)

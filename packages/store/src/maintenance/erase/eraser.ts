@@ -23,7 +23,7 @@ export class Eraser {
     this.#eraseAfterMs = eraseAfterMs
     this.#times = erasureTimes({ ...context.options, eraseAfterMs })
     const { everyMs } = this.#times
-    context.deaths.load()
+    context.deletionTimes.load()
     this.#job = context.jobs.start({
       name: 'erasure',
       failure: 'erasing ended early, and is tried again',
@@ -36,14 +36,14 @@ export class Eraser {
   /** When it resolves, it does not touch the directory any more. What is half erased is finished after the next start. */
   async close(): Promise<void> {
     await this.#job.close()
-    await this.#context.deaths.save(this.#context.volumes)
+    await this.#context.deletionTimes.save(this.#context.volumes)
   }
 
   async #run(): Promise<'skipped' | void> {
-    const { deaths, volumes, keyMap } = this.#context
+    const { deletionTimes, volumes, keyMap } = this.#context
     const isReady = keyMap.ready()
     if (isReady) await this.#pass()
-    await deaths.save(volumes)
+    await deletionTimes.save(volumes)
     if (!isReady) return 'skipped'
   }
 

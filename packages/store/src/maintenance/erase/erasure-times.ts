@@ -37,7 +37,7 @@ export function erasureTimes({
   }
 }
 
-interface Dying {
+interface ReplacedNeedle {
   readonly version: bigint
   readonly endSeconds: number
 }
@@ -46,7 +46,10 @@ interface Dying {
  * When a needle became garbage, in ms since 1970, judging by `present`, the current needle of the name. If a clock was ahead then, it
  * counts as now.
  */
-export function diedAtMs({ version, endSeconds }: Dying, present: { readonly version: bigint }): number {
+export function deletedAtMs(
+  { version, endSeconds }: ReplacedNeedle,
+  present: { readonly version: bigint },
+): number {
   const expiredAtMs = endSeconds === 0 ? Number.POSITIVE_INFINITY : endSeconds * 1000
   // The tombstone of an expired blob has the blob's version.
   const replacedAtMs = present.version === version ? Number.POSITIVE_INFINITY : versionMs(present.version)

@@ -19,7 +19,7 @@ import { DamagedNeedles } from '../../engine/volume/damaged-needles.js'
 import { type IndexRecord, isErased } from '../../engine/volume/index-format.js'
 import { hasOldBytes, isOnlyZeros } from '../../engine/volume/old-bytes.js'
 import type { Volume } from '../../engine/volume/volume.js'
-import { diedAtMs } from './erasure-times.js'
+import { deletedAtMs } from './erasure-times.js'
 import { readDeadline } from './deadline-file.js'
 
 export interface NeedleOnDisk {
@@ -194,7 +194,7 @@ function judge(
     // A needle whose deletion time is unknown counts from when it was stored.
     const goneByMs =
       state === 'old' && eraseAfterMs !== undefined && newest !== undefined
-        ? Math.max(diedAtMs(record, newest), versionMs(version)) + eraseAfterMs
+        ? Math.max(deletedAtMs(record, newest), versionMs(version)) + eraseAfterMs
         : undefined
     return {
       name: record.name.toString('utf8'),

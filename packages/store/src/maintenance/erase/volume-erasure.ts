@@ -11,7 +11,7 @@ import { type IndexCursor, type IndexRecord, isErased } from '../../engine/volum
 import { needleKinds } from '../../engine/volume/needle-format.js'
 import type { Volume } from '../../engine/volume/volume.js'
 import { indexFileName } from '../../engine/volume/volume-file.js'
-import { diedAtMs, type ErasureTimes } from './erasure-times.js'
+import { deletedAtMs, type ErasureTimes } from './erasure-times.js'
 import { NeedleOverwriter } from './needle-overwriter.js'
 import { isSamePlace } from '../../engine/volume/needle-location.js'
 import { holdsPresentBlob } from '../../engine/blob/present-in-damage.js'
@@ -98,7 +98,7 @@ export class VolumeErasure {
   }
 
   async #eraseAll(round: Round): Promise<void> {
-    const { keyMap, volumes, signal, deaths } = this.#context
+    const { keyMap, volumes, signal, deletionTimes } = this.#context
     const context = { keyMap, damaged: volumes.damaged, throwIfStopped: () => signal.throwIfAborted() }
     let begun: IndexRecord[] = []
     for await (const { cursor, places, present } of indexedNeedles(context, this.#volume, (at) =>
@@ -108,8 +108,10 @@ export class VolumeErasure {
         cursor.at = place
         const entry = present[at]
         const isCurrent = entry !== undefined && standsAt(cursor, entry)
-        if (isCurrent) deaths.forget(cursor)
-        return round.isCandidate(cursor, { isCurrent, diedAtMs: deaths.get(cursor) }) ? [cursor.record()] : []
+        if (isCurrent) deletionTimes.forget(cursor)
+        return round.isCandidate(cursor, { isCurrent, deletedAtMs: deletionTimes.get(cursor) })
+          ? [cursor.record()]
+          : []
       })
       for (let at = 0; at < found.length && !round.mustMove; at += atOnce) {
         const some = found.slice(at, at + atOnce)
@@ -158,7 +160,7 @@ export class VolumeErasure {
 
   /** Returns whether the needle is an erased one now. */
   async #begin(needle: IndexRecord, round: Round): Promise<boolean> {
-    const { finder, volumes, holding, deleteVersion, deaths } = this.#context
+    const { finder, volumes, holding, deleteVersion, deletionTimes } = this.#context
     const { name, offsetBytes, version } = needle
     const place = { volumeId: this.#volume.id, offsetBytes }
     if (hasEnded(needle.endSeconds)) {
@@ -173,7 +175,7 @@ export class VolumeErasure {
         // A power cut would bring the older one back.
         const syncedBytes = volumes.get(present.entry.volumeId)?.file.syncedBytes ?? 0
         if (present.entry.offsetBytes >= syncedBytes) return round.wait(Date.now())
-        if (!round.isOld(deaths.note(place, diedAtMs(needle, present.rank)))) return false
+        if (!round.isOld(deletionTimes.note(place, deletedAtMs(needle, present.rank)))) return false
       }
       if (!this.#overwriter.isPossible) return round.move()
       await this.#overwriter.begin(needle)
@@ -191,7 +193,7 @@ export class VolumeErasure {
     await this.#overwriter.finish(needles)
     for (const { offsetBytes, lengthBytes } of needles) {
       this.#done.add(offsetBytes)
-      this.#context.deaths.forget({ volumeId: this.#volume.id, offsetBytes })
+      this.#context.deletionTimes.forget({ volumeId: this.#volume.id, offsetBytes })
       this.#doneBytes += lengthBytes
       round.count(lengthBytes)
     }
@@ -225,16 +227,16 @@ class Round implements ErasureResult {
     this.#ageMs = ageMs
   }
 
-  /** `diedAtMs` is its deletion time, if known. */
+  /** `deletedAtMs` is its deletion time, if known. */
   isCandidate(
     cursor: IndexCursor,
-    { isCurrent, diedAtMs }: { isCurrent: boolean; diedAtMs: number | undefined },
+    { isCurrent, deletedAtMs }: { isCurrent: boolean; deletedAtMs: number | undefined },
   ): boolean {
     const { endSeconds, versionMs } = cursor
     if (isCurrent && endSeconds === 0) return false
     if (hasEnded(endSeconds) || isErased(cursor)) return true
     if (isCurrent) return this.wait(endSeconds * 1000)
-    if (diedAtMs !== undefined && diedAtMs <= Date.now()) return this.isOld(diedAtMs)
+    if (deletedAtMs !== undefined && deletedAtMs <= Date.now()) return this.isOld(deletedAtMs)
     // It cannot have been replaced before it was stored.
     return versionMs > Date.now() || this.isOld(versionMs)
   }

@@ -59,7 +59,7 @@ const cachedMsMax = 60_000
 export class StoreDigests {
   readonly hours = new VolumeHours()
   readonly #context: StoreDigestsContext
-  readonly #turn = new ScanTurn({ waitMsMax })
+  readonly #scanLock = new ScanLock({ waitMsMax })
   #cached: { readonly key: string; readonly sums: DigestSums; readonly timer: NodeJS.Timeout } | undefined
   #closed = false
 
@@ -90,7 +90,7 @@ export class StoreDigests {
 
   async #sums({ beforeMs, tombstonesFromMs = 0, signal }: DigestOptions): Promise<DigestSums> {
     const sums = new DigestSums()
-    await this.#turn.take()
+    await this.#scanLock.take()
     try {
       const wanted = (cursor: IndexCursor) => cursor.versionMs < beforeMs
       const isDeleted = deletedBefore(beforeMs)
@@ -106,7 +106,7 @@ export class StoreDigests {
         }
       }
     } finally {
-      this.#turn.release()
+      this.#scanLock.release()
     }
     return sums
   }
@@ -124,7 +124,7 @@ export class StoreDigests {
       if (bucket < from || bucket > to) return false
       return partOf(hash, parts) === part
     }
-    await this.#turn.take()
+    await this.#scanLock.take()
     let scanning = true
     try {
       for (const volume of this.#context.volumes.living()) {
@@ -132,15 +132,15 @@ export class StoreDigests {
         for await (const needles of this.#scan(volume, wanted, signal)) {
           const entries = entriesOf(needles, deletedBefore(beforeMs))
           // The caller may be slow, so other scans run meanwhile.
-          this.#turn.release()
+          this.#scanLock.release()
           scanning = false
           yield entries
-          await this.#turn.takeAgain()
+          await this.#scanLock.takeAgain()
           scanning = true
         }
       }
     } finally {
-      if (scanning) this.#turn.release()
+      if (scanning) this.#scanLock.release()
     }
   }
 
@@ -222,7 +222,7 @@ function keyOf({ beforeMs, tombstonesFromMs = 0 }: DigestOptions): string {
 }
 
 /** Allows only one scan of the index logs at a time. Two at once would each take as long as both together. */
-class ScanTurn {
+class ScanLock {
   readonly #waitMsMax: number
   readonly #waiting: (() => void)[] = []
   #taken = false

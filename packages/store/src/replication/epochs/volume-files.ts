@@ -19,7 +19,7 @@ interface FileTimes {
 export type VolumeFiles = ReadonlyMap<string, FileTimes>
 
 /** Recovery may change the volumes and their folder, so this comes before it. */
-export async function lookAtVolumeFiles(directory: string): Promise<VolumeFiles> {
+export async function statVolumeFiles(directory: string): Promise<VolumeFiles> {
   const files = new Map<string, FileTimes>()
   if (!existsSync(directory)) return files
   const found: [string, Stats][] = []
