@@ -9,7 +9,7 @@ import { Readiness, type ReadinessContext } from './readiness.js'
 
 type StatusContext = ReadinessContext &
   PlacementContext &
-  Pick<CoreContext, 'uploads' | 'receiver' | 'served' | 'copies'>
+  Pick<CoreContext, 'uploads' | 'receiver' | 'served' | 'copies' | 'jobs'>
 
 interface ClusterSizes {
   /** The capacity of all shards. Copies do not count: each shard has the capacity of one node. */
@@ -104,7 +104,16 @@ export class ClusterStatus {
   }
 }
 
-async function describeCluster({ watch, health, inFlight, queue, alarms, uploads, served }: StatusContext) {
+async function describeCluster({
+  watch,
+  health,
+  inFlight,
+  queue,
+  alarms,
+  uploads,
+  served,
+  jobs,
+}: StatusContext) {
   const { snapshot } = watch
   const [figures, condition] = await Promise.all([queue.figures(), alarms.look()])
   return {
@@ -137,6 +146,8 @@ async function describeCluster({ watch, health, inFlight, queue, alarms, uploads
     /** Of this coordinator, since its start. */
     traffic: { uploads: uploads.uploaded, uploadedBytes: uploads.uploadedBytes, reads: served.filesRead },
     problems: snapshot.problems,
+    /** Of this process. */
+    jobs: jobs.status(),
   }
 }
 
