@@ -15,7 +15,6 @@ export type PageSections = ReadonlyMap<string, readonly string[]>
 
 /** Each line is a command, without the `&&` at its end: callers stop at the first failure. `name` is that of a file in docs/. */
 export function readPage(name: string): PageSections {
-  const linesOf = (block: string) => block.split('\n').map((line) => line.replace(/ &&$/, ''))
   return new Map([...readBlocks(name)].map(([heading, blocks]) => [heading, blocks.flatMap(linesOf)]))
 }
 
@@ -24,6 +23,30 @@ export function readBlocks(name: string): PageSections {
   const page = readFileSync(join(workspaceFolder(), 'docs', name), 'utf8')
   const sections = page.split(/^## /m).slice(1)
   return new Map(sections.map((section) => [section.slice(0, section.indexOf('\n')), blocksIn(section)]))
+}
+
+/** The pages with operating procedures. Their headings are unique. */
+export const procedurePages = ['backup', 'recovery', 'capacity', 'upgrades'].map((name) => `operations/${name}.md`)
+
+/** Like readPage(), for all of `procedurePages`. */
+export function readProcedures(): PageSections {
+  return new Map(procedurePages.flatMap((name) => [...readPage(name)]))
+}
+
+/** The commands of the first block on a page that contains `text`. */
+export function findCommands(name: string, text: string): string[] {
+  const block = [...readBlocks(name).values()].flat().find((each) => each.includes(text))
+  if (block === undefined) throw new Error(`${name} has no block with ${text}`)
+  return linesOf(block)
+}
+
+/** The first command on a page that contains `text`. */
+export function findCommand(name: string, text: string): string {
+  return findCommands(name, text).find((line) => line.includes(text)) ?? ''
+}
+
+function linesOf(block: string): string[] {
+  return block.split('\n').map((line) => line.replace(/ &&$/, ''))
 }
 
 function blocksIn(section: string): string[] {

@@ -84,7 +84,7 @@ describe.runIf(fullFaults)('a cluster of the first release', () => {
     await until(async () => (await cluster.queueLength()) === 0, 'the queue is empty', limitMs)
   })
 
-  it('goes back as docs/operations/recovery.md says, and has every photo', { timeout: limitMs }, async () => {
+  it('goes back as docs/operations/upgrades.md says, and has every photo', { timeout: limitMs }, async () => {
     expect(shardOf.size).toBeGreaterThan(0)
     for (const daemon of [1, 2]
       .map((id) => cluster.coordinator(id))

@@ -1,11 +1,11 @@
-// The cluster of docs/operations/recovery.md: its machines, systemd units, directories and addresses, and photos to verify.
+// The cluster of docs/operations: its machines, systemd units, directories and addresses, and photos to verify.
 import { mkdirSync, rmSync, symlinkSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { expect } from 'vitest'
 import type { ClusterMember } from '../../src/cluster/cluster-member.js'
 import type { Daemon } from '../../src/cluster/daemon.js'
 import { TestCluster } from '../../src/cluster/test-cluster.js'
-import { readPage, runAsTyped } from '../../src/helpers/page-commands.js'
+import { readProcedures, runAsTyped } from '../../src/helpers/page-commands.js'
 import { TemporaryDirectory } from '../../src/servers/temporary-directory.js'
 import { untilQueueDelivers, untilQueueEmpty } from '../helpers/redis-tasks.js'
 
@@ -18,7 +18,7 @@ const machines: ReadonlyMap<string, number> = new Map([
   ['three', 3],
 ])
 
-export const sections = readPage('operations-cluster.md')
+export const sections = readProcedures()
 
 interface Photo {
   readonly name: string

@@ -1,4 +1,4 @@
-// Every command in docs/operations/recovery.md does what the page says.
+// Every command for a cluster in docs/operations does what its page says.
 // @module-tag redis
 // @module-tag rsync
 // @module-tag zookeeper
@@ -6,6 +6,7 @@ import { mkdirSync, readFileSync, readlinkSync, renameSync, rmSync } from 'node:
 import { setTimeout as delay } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { pollUntil } from '../../src/cluster/poll-until.js'
+import { findCommand, findCommands } from '../../src/helpers/page-commands.js'
 import { RedisProcess } from '../../src/servers/redis-process.js'
 import { untilQueueEmpty } from '../helpers/redis-tasks.js'
 import { OperatedCluster, sections } from './operated-cluster.js'
@@ -22,13 +23,6 @@ function empty(directory: string): void {
   mkdirSync(directory)
 }
 
-test('each section with commands is tested here', () => {
-  const tested = readFileSync(import.meta.filename, 'utf8')
-  const withCommands = [...sections].filter(([, commands]) => commands.length > 0)
-  expect(withCommands.length).toBeGreaterThan(8)
-  for (const [heading] of withCommands) expect(tested).toContain(`'${heading}'`)
-})
-
 describe('in a cluster as on the page', { timeout: limitMs }, () => {
   let operated: OperatedCluster
 
@@ -43,18 +37,19 @@ describe('in a cluster as on the page', { timeout: limitMs }, () => {
   /** Backs up the stores at these ports, and the model. */
   async function backUp(ports: readonly number[]): Promise<void> {
     if (ports.length > 0) await delay(copyAgeMs)
-    const save = (sections.get('Back up') ?? []).lastIndexOf('mountpoint /backup/')
+    const save = (sections.get('Backing up a cluster') ?? []).lastIndexOf('mountpoint /backup/')
     for (const port of ports) {
-      for (const command of (sections.get('Back up') ?? []).slice(0, save))
+      for (const command of (sections.get('Backing up a cluster') ?? []).slice(0, save))
         await operated.runCommand(command.replaceAll('10001', String(port)))
     }
-    expect(await operated.run('Back up', save)).toBe('Saved 6 servers and 3 shards\n')
+    expect(await operated.run('Backing up a cluster', save)).toBe('Saved 6 servers and 3 shards\n')
   }
 
   test('the cluster is reported healthy', async () => {
     await operated.upload('first')
     await operated.expectAllWell()
-    const [status = '', doctor = ''] = sections.get('Is all well?') ?? []
+    const status = findCommand('operations/monitoring.md', 'npx backpack-cluster status')
+    const doctor = findCommand('operations/monitoring.md', 'npx backpack-cluster doctor')
     await expect.poll(() => operated.runCommand(status)).toContain('every photo has all its copies')
     await expect.poll(() => operated.runCommand(doctor)).toMatch(/^ok +model /m)
   })
@@ -67,25 +62,23 @@ describe('in a cluster as on the page', { timeout: limitMs }, () => {
     const isSaid = async () => /4 DOWN[^]*TOO FEW COPIES/.test(await operated.status())
     await pollUntil(isSaid, 'the status names the store, and says what it means')
     await operated.upload('without-a-disk')
-    const commands = sections.get('A lost disk') ?? []
-    const next = commands.indexOf('mountpoint /mnt/new')
-    expect(await operated.run('A lost disk', 0, next)).toContain('server 4 has everything')
+    expect(await operated.run('Replacing a failed disk in a cluster')).toContain('server 4 has everything')
     await operated.expectAllWell()
   })
 
   test('a disk is replaced without any photo lacking a copy', async () => {
-    const commands = sections.get('A lost disk') ?? []
-    const copy = commands.indexOf('mountpoint /mnt/new')
-    const stop = commands.indexOf('systemctl stop backpack-store@10004', copy)
-    const start = commands.indexOf('# On two', copy + 1)
-    await operated.run('A lost disk', copy, stop)
+    const heading = 'Moving a cluster store to a larger disk'
+    const commands = sections.get(heading) ?? []
+    const stop = commands.indexOf('systemctl stop backpack-store@10004')
+    const start = commands.indexOf('# On two', stop)
+    await operated.run(heading, 0, stop)
     await operated.upload('while-a-disk-is-copied')
-    await operated.run('A lost disk', stop, start)
+    await operated.run(heading, stop, start)
     const { directory } = operated.store(10_004)
     rmSync(directory, { recursive: true })
     renameSync(operated.path('/mnt/new'), directory)
     mkdirSync(operated.path('/mnt/new'))
-    const printed = await operated.run('A lost disk', start)
+    const printed = await operated.run(heading, start)
     expect(printed).toContain('server 4 has everything')
     expect(printed).toContain('Shard 1 has size 200gb now')
     await operated.expectAllWell()
@@ -99,12 +92,12 @@ describe('in a cluster as on the page', { timeout: limitMs }, () => {
     await cluster.redis(2).loseData()
     await cluster.zookeeper(2).loseData()
     await operated.upload('without-a-machine')
-    const elsewhere = (sections.get('A lost machine') ?? []).indexOf('# On four')
-    await operated.run('A lost machine', 0, elsewhere)
+    const elsewhere = (sections.get('Replacing a cluster machine') ?? []).indexOf('# On four')
+    await operated.run('Replacing a cluster machine', 0, elsewhere)
     await operated.expectAllWell()
 
     await operated.store(10_004).kill()
-    expect(await operated.run('A lost machine', elsewhere)).toContain('server 4 has everything')
+    expect(await operated.run('Replacing a cluster machine', elsewhere)).toContain('server 4 has everything')
     await operated.expectAllWell()
     await operated.runCommand('systemctl start backpack-store@10004')
     // It still has the photos of server 4, so it may take that role again.
@@ -117,7 +110,7 @@ describe('in a cluster as on the page', { timeout: limitMs }, () => {
     await cluster.redis(2).loseData()
     expect(await operated.runCommand('npx backpack-cluster queue show')).toContain('only 1 of 2 servers')
     await operated.upload('without-a-Redis')
-    const [comment = '', start = '', show = '', move = ''] = sections.get('A lost Redis') ?? []
+    const [comment = '', start = '', show = '', move = ''] = sections.get('Replacing a Redis server') ?? []
     for (const command of [comment, start]) await operated.runCommand(command)
     await expect.poll(() => operated.runCommand(show)).not.toContain('only 1 of 2')
     const other = await RedisProcess.start()
@@ -138,7 +131,7 @@ describe('in a cluster as on the page', { timeout: limitMs }, () => {
   test('a lost ZooKeeper server gets the model from the others', async () => {
     const { cluster } = operated
     await cluster.zookeeper(3).loseData()
-    const [comment = '', start = '', doctor = ''] = sections.get('A lost ZooKeeper server') ?? []
+    const [comment = '', start = '', doctor = ''] = sections.get('Replacing a ZooKeeper server') ?? []
     await expect(operated.runCommand(doctor)).rejects.toMatchObject({
       stdout: expect.stringMatching(/^fail +zookeeper/m) as string,
     })
@@ -153,7 +146,7 @@ describe('in a cluster as on the page', { timeout: limitMs }, () => {
     await Promise.all([1, 2, 3].map((id) => cluster.zookeeper(id).loseData()))
     expect(await operated.read(operated.photos.slice(0, 10))).toEqual([200])
     await Promise.all([1, 2, 3].map((id) => cluster.zookeeper(id).restart()))
-    expect(await operated.run('A lost ZooKeeper server', 3)).toContain('Restored servers 1,2,3,4,5,6')
+    expect(await operated.run('Replacing a ZooKeeper server', 3)).toContain('Restored servers 1,2,3,4,5,6')
     const isTaken = async () => (await operated.upload('with-a-restored-model', 1)).length === 1
     await pollUntil(isTaken, 'photos are taken')
     await operated.expectAllWell()
@@ -169,7 +162,7 @@ describe('in a cluster as on the page', { timeout: limitMs }, () => {
     }
     operated.photos.splice(-gone.length)
     await operated.uploadEverywhere('after-the-backup')
-    expect(await operated.run('Put back one node')).toContain('server 1 has everything')
+    expect(await operated.run('Restoring one store of a cluster')).toContain('server 1 has everything')
     expect(await operated.read(gone)).toEqual([410])
     await operated.expectAllWell()
   })
@@ -186,7 +179,7 @@ describe('in a cluster as on the page', { timeout: limitMs }, () => {
     operated.photos.splice(-newer.length)
     // A delete that still waits in the queue would be applied to the restored stores.
     await untilQueueEmpty(cluster)
-    await operated.run('Put back everything')
+    await operated.run('Restoring a whole cluster')
     await expect.poll(() => operated.read(newer)).toEqual([404])
     await expect.poll(() => operated.read(gone)).toEqual([200])
     await operated.expectAllWell()
@@ -202,31 +195,31 @@ describe('in a cluster as on the page', { timeout: limitMs }, () => {
         await delay(readPauseMs)
       }
     })()
-    const commands = sections.get('Upgrade') ?? []
+    const commands = sections.get('Upgrading a cluster') ?? []
     const stores = commands.indexOf('# On one')
     const others = commands.indexOf('# On one and two', stores)
-    await operated.run('Upgrade', 0, others)
+    await operated.run('Upgrading a cluster', 0, others)
     await operated.runCommand('# On two')
-    await operated.run('Upgrade', stores + 1, others)
+    await operated.run('Upgrading a cluster', stores + 1, others)
     isOver = true
     await reading
     expect([...refused]).toEqual([200])
-    await operated.run('Upgrade', others)
+    await operated.run('Upgrading a cluster', others)
     await operated.expectAllWell()
   })
 
   test('a cluster is rolled back to the previous release', async () => {
-    await operated.run('Roll back')
+    await operated.run('Rolling back a cluster')
     await operated.expectAllWell()
     await operated.runCommand('# On two')
-    await operated.run('Roll back', -1)
+    await operated.run('Rolling back a cluster', -1)
     expect(readlinkSync(operated.path('/opt/backpack'))).toBe(operated.path('/opt/backpack-1'))
     await operated.upload('after-going-back')
     await operated.expectAllWell()
   })
 
   test('a new shard accepts photos', async () => {
-    await operated.run('More room')
+    await operated.run('Adding a shard')
     expect(await operated.status()).toMatch(/^ +4 +rw/m)
     const isUsed = async () => (await operated.upload('more', 10)).some(({ shardId }) => shardId === '4')
     await pollUntil(isUsed, 'the new shard takes photos')
@@ -234,7 +227,7 @@ describe('in a cluster as on the page', { timeout: limitMs }, () => {
   })
 
   test('everything is exported', async () => {
-    await operated.run('Move out')
+    for (const command of findCommands('guides/import-export.md', 'shard disable 1 2 3')) await operated.runCommand(command)
     for (const { name, shardId } of operated.photos.filter((photo) => photo.shardId !== '4'))
       expect(readFileSync(operated.path(`/backup/files/${shardId}/${name}`), 'utf8')).toBe(name)
   })

@@ -2,6 +2,7 @@
 import { openTree, readCluster, replaceServer } from '@backpack/cluster-model'
 import { silentLog } from '@backpack/system'
 import { startDaemon, Store } from '@backpack/store'
+import { readProcedures, runAsTyped } from '@backpack/test-cluster/page-commands'
 import { runCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
@@ -112,6 +113,23 @@ test('a new disk at the place of a lost one is filled after server replace', asy
   const replaced = await runCommand('backpack-cluster', ['server', 'replace', '2', b, '--file', directory])
   expect(replaced.code, replaced.stderr).toBe(0)
   await expect.poll(() => keysOnDisk(b), patiently).toEqual(['1'])
+})
+
+test('the commands of the manual replace a failed disk, and decommission another', { timeout: 180_000 }, async () => {
+  const { root, a, b } = machine()
+  const [directory, fresh] = [join(root, 'var/lib/backpack'), join(root, 'mnt/new/backpack')]
+  for (const path of [directory, fresh]) mkdirSync(path, { recursive: true })
+  const { status, get } = await started({ directory, disks: [a, b] })
+  expect(await status('PUT', '/photos/1', 'one')).toBe(200)
+  const follow = async (heading: string, here = new Map<string, string>()) => {
+    for (const command of readProcedures().get(heading) ?? []) await runAsTyped(command, { root, here })
+  }
+  unmount(b)
+  await follow('Replacing a failed disk in a server')
+  expect(await keysOnDisk(fresh)).toEqual(['1'])
+  await follow('Decommissioning a store', new Map(['drain', 'remove'].map((verb) => [`${verb} 4`, `${verb} 1 --file ${directory}`])))
+  expect(await (await modelOf(directory)).places()).toEqual([fresh])
+  expect(await get('/photos/1')).toBe('one')
 })
 
 test('without any of its disks, or with swapped ones, it does not start', async () => {

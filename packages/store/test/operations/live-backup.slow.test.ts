@@ -1,5 +1,5 @@
-// docs/operations.md says that a store may run while rsync or restic copies its directory. Here it writes, deletes and compacts all the time,
-// and creates and removes variants.
+// docs/operations/backup.md says that a store may run while rsync or restic copies its directory. Here it writes, deletes and compacts
+// all the time, and creates and removes variants.
 // @module-tag restic
 // @module-tag rsync
 import { renameSync, rmSync } from 'node:fs'
@@ -15,7 +15,7 @@ const ofNeedles =
   /^the file ends at |^\d+ bytes at \d+ are damaged|^\d+ records of the index log have no needle/
 const photosPerRound = 40
 const photo = (name: string) => Buffer.alloc(3_000, name)
-const [hold = '', rsync = '', release = '', check = ''] = (sections.get('Back up') ?? []).slice(2)
+const [hold = '', rsync = '', release = '', check = ''] = (sections.get('Backing up a single store') ?? []).slice(2)
 
 /** Without those of needles after `storedBytes`, where the volume ended when the copy began. */
 function problemsBefore(

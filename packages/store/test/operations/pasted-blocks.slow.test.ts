@@ -1,13 +1,13 @@
 // The blocks of the operations pages are pasted as a whole into a shell, while a disk is not mounted or a step fails.
 // @module-tag rsync
-import { readBlocks, runAsTyped } from '@backpack/test-cluster/page-commands'
+import { procedurePages, readBlocks, runAsTyped } from '@backpack/test-cluster/page-commands'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import fs from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { Store } from '../../src/index.js'
 
-const [single, cluster] = ['operations.md', 'operations-cluster.md']
+const blocks = new Map(procedurePages.flatMap((page) => [...readBlocks(page)]))
 const [store, backup] = ['/var/lib/backpack', '/backup/photos']
 const [node1, node4] = ['/var/lib/backpack-store/10001', '/var/lib/backpack-store/10004']
 
@@ -44,37 +44,36 @@ function filesIn(root: string): string[] {
   return paths.filter((path) => !path.endsWith('hold.json')).sort()
 }
 
-// The third column is a word of the block.
-test.each<[string, string, string, Failure]>([
-  [single, 'Back up', 'rsync', { unmounted: store }],
-  [single, 'Back up', 'rsync', { unmounted: '/backup' }],
-  [single, 'Back up', 'rsync', { replaced: store }],
-  [single, 'Back up', 'rsync', { failing: 'rsync' }],
-  [single, 'Back up', 'export', { unmounted: '/backup' }],
-  [single, 'Restore', 'rsync', { unmounted: backup }],
-  [single, 'Restore', 'rsync', { unmounted: store }],
-  [single, 'Restore', 'rsync', { failing: 'rsync' }],
-  [single, 'Restore', 'rsync', { failing: 'systemctl' }],
-  [single, 'A larger disk', 'rsync', { unmounted: store }],
-  [single, 'A larger disk', 'rsync', { unmounted: '/mnt/larger' }],
-  [single, 'A larger disk', 'systemctl start', { unmounted: store }],
-  [single, 'Upgrading', 'export', { unmounted: '/backup' }],
-  [cluster, 'Back up', 'rsync', { unmounted: node1 }],
-  [cluster, 'Back up', 'rsync', { unmounted: '/backup' }],
-  [cluster, 'Back up', 'rsync', { replaced: node1 }],
-  [cluster, 'A lost disk', 'systemctl start', { unmounted: node4 }],
-  [cluster, 'A lost disk', 'rsync', { unmounted: node4 }],
-  [cluster, 'A lost disk', 'rsync', { unmounted: '/mnt/new' }],
-  [cluster, 'Put back one node', 'rsync', { unmounted: '/backup/10001' }],
-  [cluster, 'Put back one node', 'rsync', { unmounted: node1 }],
-  [cluster, 'Put back everything', 'rsync', { unmounted: '/backup/10003' }],
-  [cluster, 'Put back everything', 'rm -rf', { unmounted: node4 }],
-  [cluster, 'Put back everything', 'rm -rf', { failing: 'systemctl' }],
-  [cluster, 'Roll back', 'ln -sfT', {}],
-])('%s, %s: the block with %s fails without harm for %j', async (page, heading, word, failure) => {
-  const block = readBlocks(page)
-    .get(heading)
-    ?.find((text) => text.includes(word))
+// The second column is a word of the block.
+test.each<[string, string, Failure]>([
+  ['Backing up a single store', 'rsync', { unmounted: store }],
+  ['Backing up a single store', 'rsync', { unmounted: '/backup' }],
+  ['Backing up a single store', 'rsync', { replaced: store }],
+  ['Backing up a single store', 'rsync', { failing: 'rsync' }],
+  ['Backing up a single store', 'export', { unmounted: '/backup' }],
+  ['Restoring a single store', 'rsync', { unmounted: backup }],
+  ['Restoring a single store', 'rsync', { unmounted: store }],
+  ['Restoring a single store', 'rsync', { failing: 'rsync' }],
+  ['Restoring a single store', 'rsync', { failing: 'systemctl' }],
+  ['Moving a single store to a larger disk', 'rsync', { unmounted: store }],
+  ['Moving a single store to a larger disk', 'rsync', { unmounted: '/mnt/larger' }],
+  ['Moving a single store to a larger disk', 'systemctl start', { unmounted: store }],
+  ['Rolling back a single store', 'export', { unmounted: '/backup' }],
+  ['Backing up a cluster', 'rsync', { unmounted: node1 }],
+  ['Backing up a cluster', 'rsync', { unmounted: '/backup' }],
+  ['Backing up a cluster', 'rsync', { replaced: node1 }],
+  ['Replacing a failed disk in a cluster', 'systemctl start', { unmounted: node4 }],
+  ['Moving a cluster store to a larger disk', 'rsync', { unmounted: node4 }],
+  ['Moving a cluster store to a larger disk', 'rsync', { unmounted: '/mnt/new' }],
+  ['Restoring one store of a cluster', 'rsync', { unmounted: '/backup/10001' }],
+  ['Restoring one store of a cluster', 'rsync', { unmounted: node1 }],
+  ['Restoring a whole cluster', 'rsync', { unmounted: '/backup/10003' }],
+  ['Restoring a whole cluster', 'rm -rf', { unmounted: node4 }],
+  ['Restoring a whole cluster', 'rm -rf', { failing: 'systemctl' }],
+  ['Rolling back a cluster', 'ln -sfT', {}],
+])('%s: the block with %s fails without harm for %j', async (heading, word, failure) => {
+  const block = blocks.get(heading)?.find((text) => text.includes(word))
+  expect(block).toBeDefined()
   const root = await createMachine(failure)
   const before = filesIn(root)
   const script = [
@@ -90,10 +89,11 @@ test.each<[string, string, string, Failure]>([
   expect(filesIn(root)).toEqual(before)
 })
 
-test.each([single, cluster])('every block of %s is one chain of commands for one place', (page) => {
-  // That section only reads.
-  const blocks = [...readBlocks(page)].flatMap(([heading, each]) => (heading === 'Is all well?' ? [] : each))
-  const steps = blocks.flatMap((block) =>
+test('every block is one chain of commands for one place', () => {
+  // Each daemon in the foreground gets its own terminal.
+  const startsDaemon = (block: string) => /^npx backpack (start|serve) /m.test(block)
+  const chains = [...blocks.values()].flat().filter((block) => !startsDaemon(block))
+  const steps = chains.flatMap((block) =>
     block
       .replace(/^# On .*\n/, '')
       .split('\n')

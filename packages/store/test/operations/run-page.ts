@@ -1,12 +1,12 @@
-// Runs the commands of docs/operations.md, section by section, with directories and a port of its own.
-import { readPage, runAsTyped } from '@backpack/test-cluster/page-commands'
+// Runs the commands of docs/operations for a single store, section by section, with directories and a port of its own.
+import { readProcedures, runAsTyped } from '@backpack/test-cluster/page-commands'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import type { StoreOptions } from '../../src/index.js'
 import { runDaemon, type RunningDaemon } from '../helpers/daemon.js'
 
-export const sections = readPage('operations.md')
+export const sections = readProcedures()
 
 /** A machine as the page describes it. Its store runs in this process, and each command in its own. */
 export class Machine {

@@ -1,30 +1,35 @@
 // @module-tag openssl
 // @module-tag redis
 // @module-tag zookeeper
-// Runs the commands of docs/operations/capacity.md. Each machine is a directory, and its ports are free ports of 127.0.0.1.
+// Runs the commands of docs/operations that lead from one server to a cluster. Each machine is a directory, and its ports are free ports
+// of 127.0.0.1.
 import { createKey, revokeKey } from '@backpack/cluster-model'
 import { Secret } from '@backpack/protocol'
 import { makeCertificate } from '@backpack/test-cluster/make-certificate'
-import { readPage, runAsTyped } from '@backpack/test-cluster/page-commands'
+import { readProcedures, runAsTyped } from '@backpack/test-cluster/page-commands'
 import { type RunningCommand, startCommand } from '@backpack/test-cluster/run-command'
 import { freePort } from '@backpack/test-cluster/servers/free-port'
 import { sharedServers } from '@backpack/test-cluster/shared-servers'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { until } from '@backpack/test-cluster/until'
-import { mkdirSync, readFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, renameSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { appKey, editModel, s3, untilCopyHas } from './servers.js'
 
 const servers = sharedServers({ redis: 2 })
-const sections = readPage('growing.md')
+const sections = readProcedures()
 type Name = 'one' | 'two'
 
 async function makeMachine() {
   const root = temporaryDirectory()
-  for (const folder of ['etc/backpack', 'var/lib', 'backup'])
+  for (const folder of ['etc/backpack/tls', 'var/lib', 'backup'])
     mkdirSync(join(root, folder), { recursive: true })
-  const ca = readFileSync(makeCertificate(join(root, 'etc/backpack'), 'tls').certFile)
+  const tls = join(root, 'etc/backpack/tls')
+  const { certFile, keyFile } = makeCertificate(tls, 'tls')
+  const ca = readFileSync(certFile)
+  renameSync(certFile, join(tls, 'fullchain.pem'))
+  renameSync(keyFile, join(tls, 'privkey.pem'))
   const ports = { store: await freePort(), plain: await freePort(), combined: await freePort() }
   const daemons = new Map<string, RunningCommand>()
   return {
@@ -101,15 +106,15 @@ test('the page leads from one machine to a cluster, and every URL, ETag and key 
     expect((await s3(`${url}/photos`, { ca })).body.match(/<Key>/g)).toHaveLength(etags.size)
   }
 
-  await run('One machine', {
+  await run('Adding a machine to a server', {
     to: 2,
     env: { BACKPACK_ACCESS_KEY: appKey.accessKey, BACKPACK_SECRET_KEY: appKey.secretKey },
   })
   await expectUnchanged(one)
-  await run('One machine', { from: 2 })
+  await run('Backing up a server')
   await expectUnchanged(one)
 
-  expect(await run('A second machine')).toContain('can become the data directory')
+  expect(await run('Adding a machine to a server', { from: 2 })).toContain('can become the data directory')
   const [later, leaked] = ['later-key', 'leaked-key'].map((accessKey) => ({
     accessKey,
     secretKey: `the secret of ${accessKey}`,
@@ -133,16 +138,16 @@ test('the page leads from one machine to a cluster, and every URL, ETag and key 
 
   await stop('one', 'start', 'SIGKILL')
   await stop('two', 'serve')
-  await run('When the first machine is lost')
+  await run('Failing over to a replica')
   await expectUnchanged(two)
 
-  await runLine(sections.get('One machine')!.at(-1)!, 'two')
+  await runLine(sections.get('Backing up a server')!.at(-1)!, 'two')
 
   // The old services start again on both machines.
-  const [, , oldServe = '', , oldStart = ''] = sections.get('A second machine')!
+  const [, , oldServe = '', , oldStart = ''] = sections.get('Adding a machine to a server')!.slice(2)
   await stop('two', 'start')
   await expect(runLine(oldServe, 'two')).rejects.toThrow('is the data directory of a server since')
-  const newStart = sections.get('When the first machine is lost')!.at(-1)!
+  const newStart = sections.get('Failing over to a replica')!.at(-1)!
   await expect(
     runLine(`${newStart} --cluster-secret-file /etc/backpack/cluster-secret`, 'two'),
   ).rejects.toThrow('has taken over from')
@@ -155,11 +160,11 @@ test('the page leads from one machine to a cluster, and every URL, ETag and key 
   await expectUnchanged(two)
   await stop('one', 'start')
 
-  await run('The old machine as the replica')
+  await run('Reusing the failed machine as a replica')
   await expectUnchanged(two)
 
   await stop('two', 'start')
-  const heading = 'Moving to ZooKeeper and Redis'
+  const heading = 'Migrating a server to a cluster'
   const printed = await run(heading, { to: 2 })
   const commands = [...printed.matchAll(/^ {2}(backpack.*)/gm)].map(([, line]) =>
     translate(`npx ${line}`, 'two'),

@@ -1,0 +1,23 @@
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { workspaceFolder } from '../../src/cluster/workspace-programs.js'
+import { procedurePages, readPage } from '../../src/helpers/page-commands.js'
+
+const testFiles = [
+  'packages/coordinator/test/server/backup/round-trip.slow.test.ts',
+  'packages/coordinator/test/server/copies.slow.test.ts',
+  'packages/coordinator/test/server/takeover/growing.slow.test.ts',
+  'packages/store/test/operations/operations-docs.slow.test.ts',
+  'test-cluster/test/operations/operations-cluster.slow.test.ts',
+  'tools/test/s3-clients/programs.slow.test.ts',
+]
+
+test('each procedure with commands has a unique heading, and a test that runs it', () => {
+  const tested = testFiles.map((path) => readFileSync(join(workspaceFolder(), path), 'utf8')).join()
+  const sections = procedurePages.flatMap((page) => [...readPage(page)])
+  expect(new Map(sections).size).toBe(sections.length)
+  const headings = sections.filter(([, commands]) => commands.length > 0).map(([heading]) => heading)
+  expect(headings.length).toBeGreaterThan(20)
+  expect(headings.filter((heading) => !tested.includes(`'${heading}'`))).toEqual([])
+})
