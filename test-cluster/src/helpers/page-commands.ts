@@ -26,7 +26,9 @@ export function readBlocks(name: string): PageSections {
 }
 
 /** The pages with operating procedures. Their headings are unique. */
-export const procedurePages = ['backup', 'recovery', 'capacity', 'upgrades'].map((name) => `operations/${name}.md`)
+export const procedurePages = ['backup', 'recovery', 'capacity', 'upgrades'].map(
+  (name) => `operations/${name}.md`,
+)
 
 /** Like readPage(), for all of `procedurePages`. */
 export function readProcedures(): PageSections {

@@ -227,7 +227,8 @@ describe('in a cluster as on the page', { timeout: limitMs }, () => {
   })
 
   test('everything is exported', async () => {
-    for (const command of findCommands('guides/import-export.md', 'shard disable 1 2 3')) await operated.runCommand(command)
+    for (const command of findCommands('guides/import-export.md', 'shard disable 1 2 3'))
+      await operated.runCommand(command)
     for (const { name, shardId } of operated.photos.filter((photo) => photo.shardId !== '4'))
       expect(readFileSync(operated.path(`/backup/files/${shardId}/${name}`), 'utf8')).toBe(name)
   })

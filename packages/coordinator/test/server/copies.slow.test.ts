@@ -115,7 +115,9 @@ test('a new disk at the place of a lost one is filled after server replace', asy
   await expect.poll(() => keysOnDisk(b), patiently).toEqual(['1'])
 })
 
-test('the commands of the manual replace a failed disk, and decommission another', { timeout: 180_000 }, async () => {
+test('the commands of the manual replace a failed disk, and decommission another', {
+  timeout: 180_000,
+}, async () => {
   const { root, a, b } = machine()
   const [directory, fresh] = [join(root, 'var/lib/backpack'), join(root, 'mnt/new/backpack')]
   for (const path of [directory, fresh]) mkdirSync(path, { recursive: true })
@@ -127,7 +129,10 @@ test('the commands of the manual replace a failed disk, and decommission another
   unmount(b)
   await follow('Replacing a failed disk in a server')
   expect(await keysOnDisk(fresh)).toEqual(['1'])
-  await follow('Decommissioning a store', new Map(['drain', 'remove'].map((verb) => [`${verb} 4`, `${verb} 1 --file ${directory}`])))
+  await follow(
+    'Decommissioning a store',
+    new Map(['drain', 'remove'].map((verb) => [`${verb} 4`, `${verb} 1 --file ${directory}`])),
+  )
   expect(await (await modelOf(directory)).places()).toEqual([fresh])
   expect(await get('/photos/1')).toBe('one')
 })

@@ -15,7 +15,9 @@ const ofNeedles =
   /^the file ends at |^\d+ bytes at \d+ are damaged|^\d+ records of the index log have no needle/
 const photosPerRound = 40
 const photo = (name: string) => Buffer.alloc(3_000, name)
-const [hold = '', rsync = '', release = '', check = ''] = (sections.get('Backing up a single store') ?? []).slice(2)
+const [hold = '', rsync = '', release = '', check = ''] = (
+  sections.get('Backing up a single store') ?? []
+).slice(2)
 
 /** Without those of needles after `storedBytes`, where the volume ended when the copy began. */
 function problemsBefore(

@@ -195,7 +195,9 @@ test('the commands of the manual work', async () => {
   for (const path of ['var/lib', 'backup']) mkdirSync(join(root, path), { recursive: true })
   await (await serve({ directory: join(root, 'var/lib/backpack') })).send('PUT', 'cat', 'cat')
   const blocks = readBlocks('operations/backup.md')
-  const commands = ['Backing up a server', 'Restoring a server'].flatMap((heading) => blocks.get(heading) ?? [])
+  const commands = ['Backing up a server', 'Restoring a server'].flatMap(
+    (heading) => blocks.get(heading) ?? [],
+  )
   let printed = ''
   for (const command of commands) printed += await runAsTyped(command, { root })
   expect(printed).toMatch(/^Backed up [^]*^Restored the backup of /m)
