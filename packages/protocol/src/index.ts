@@ -114,7 +114,6 @@ export {
   versionPattern,
   versionOfTime,
 } from './names/versions.js'
-export { ReusedBuffers } from './reused-buffers.js'
 export {
   BodyMac,
   type ExpectedMac,

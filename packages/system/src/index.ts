@@ -48,3 +48,4 @@ export {
 } from './redis-access.js'
 export { alignTick, shareTick } from './share-tick.js'
 export { Throttle } from './throttle.js'
+export { ReusedBuffers } from './reused-buffers.js'

@@ -1,5 +1,5 @@
 // The handlers for callers that want the body of a response as a stream, or all of it in memory.
-import { ReusedBuffers } from '@backpack/protocol'
+import { ReusedBuffers } from '@backpack/system'
 import { Readable } from 'node:stream'
 import type { NodeResponse, ResponseHeaders } from '../node-client.js'
 import {

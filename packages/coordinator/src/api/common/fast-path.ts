@@ -10,7 +10,8 @@ import {
   type ListenerOptions,
   type RequestRules,
 } from '@backpack/http-server'
-import { ClusterError, ReusedBuffers } from '@backpack/protocol'
+import { ClusterError } from '@backpack/protocol'
+import { ReusedBuffers } from '@backpack/system'
 import { type PlainClient, WholeBody } from '@backpack/store-client'
 import { type Server, STATUS_CODES } from 'node:http'
 import { Readable } from 'node:stream'

@@ -9,15 +9,8 @@ import {
   FastPathRequest,
   type OwnHeaders,
 } from '@backpack/http-server'
-import {
-  formatChecksum,
-  checkName,
-  copiesWanted,
-  crc32,
-  pathOfName,
-  reasonFields,
-  ReusedBuffers,
-} from '@backpack/protocol'
+import { formatChecksum, checkName, copiesWanted, crc32, pathOfName, reasonFields } from '@backpack/protocol'
+import { ReusedBuffers } from '@backpack/system'
 import { KnownHeads, readPlainly } from '@backpack/store-client'
 import { asIn2013, type ReceivedBody } from '../../core/index.js'
 import { type FastPath, type FastPathHandler, ReadingClient } from '../common/fast-path.js'

@@ -1,12 +1,12 @@
 // Handles POST /-/blobs/read: many photos in one body. Each is verified, and its record has what the response to a single GET would.
 import {
-  type ReusedBuffers,
   batchBlobBytesMax,
   type BatchRecord,
   encodeBatch,
   encodeHeads,
   type ReceivedRecord,
 } from '@backpack/protocol'
+import type { ReusedBuffers } from '@backpack/system'
 import type { DaemonLog } from '@backpack/system'
 import type { BatchRead, ReadBatch } from '../../batch-reads.js'
 import { StoreError } from '../../errors.js'

@@ -1,13 +1,8 @@
 // The fast path for batches. The body is read from the socket into reused buffers, because node:http allocates memory for every chunk,
 // which would cost more than storing the photos. Anything unusual goes to node:http.
 import { clientOfAddress, type FastPathConnection, readFastPathHeaders } from '@backpack/http-server'
-import {
-  ReusedBuffers,
-  batchBytesMax,
-  batchHeadTarget,
-  batchReadTarget,
-  batchTarget,
-} from '@backpack/protocol'
+import { batchBytesMax, batchHeadTarget, batchReadTarget, batchTarget } from '@backpack/protocol'
+import { ReusedBuffers } from '@backpack/system'
 import type { DaemonLog } from '@backpack/system'
 import type { Store } from '../../store.js'
 import { errorResponseOf } from '../response-codes.js'

@@ -6,7 +6,8 @@ import {
   FastPathBody,
   type FastPathConnection,
 } from '@backpack/http-server'
-import { ReusedBuffers, MacCheck } from '@backpack/protocol'
+import { MacCheck } from '@backpack/protocol'
+import { ReusedBuffers } from '@backpack/system'
 import type { DaemonLog } from '@backpack/system'
 import { formatEtag } from '../../engine/blob/blob-info.js'
 import type { PutListener, Stored } from '../../engine/blob/blob-writer.js'

@@ -2,7 +2,8 @@
 // which exist. So one request, one signature, one write and one sync serve them all. docs/design/formats/batch.md has the format. Most
 // batches go through batch-fast-path.ts instead.
 import { type BodyReader, clientOfAddress } from '@backpack/http-server'
-import { ReusedBuffers, batchHeadTarget, batchReadTarget, batchTarget } from '@backpack/protocol'
+import { batchHeadTarget, batchReadTarget, batchTarget } from '@backpack/protocol'
+import { ReusedBuffers } from '@backpack/system'
 import type { DaemonLog } from '@backpack/system'
 import type { FastifyInstance } from 'fastify'
 import type { Store } from '../../store.js'

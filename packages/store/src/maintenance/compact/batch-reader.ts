@@ -1,6 +1,6 @@
 // Reads the needles to be moved in batches. A separate read for each would cost more than the rest of a move, and would delay every
 // concurrent request.
-import { ReusedBuffers } from '@backpack/protocol'
+import { ReusedBuffers } from '@backpack/system'
 import { readFully } from '../../engine/disk/whole-io.js'
 import { StoreError } from '../../errors.js'
 import type { NeedleLocation } from '../../engine/volume/needle-location.js'
