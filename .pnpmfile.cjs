@@ -1,6 +1,6 @@
 // The dependencies in the root package.json are for installs from git. In the workspace the root gets others instead: the tools,
 // where npx, editors and configuration files look for them, and the published packages, for their commands and for test-cluster.
-// docs/decisions/0009-root-package.md has the reasons.
+// docs/design/decisions.md#the-root-package has the reasons.
 'use strict'
 
 const { devDependencies: tools } = require('./tools/package.json')

@@ -1,5 +1,5 @@
 // Derives what the root package.json repeats of the others: the commands and dependencies of all published packages. Package
-// managers install Backpack from its repository by that file alone (docs/decisions/0009-root-package.md).
+// managers install Backpack from its repository by that file alone (docs/design/decisions.md#the-root-package).
 
 import { readFileSync, readdirSync } from 'node:fs'
 import { join, relative } from 'node:path'

@@ -1,5 +1,5 @@
-// Chooses between the two ZooKeeper clients, and loads only the chosen one. docs/decisions/0021-second-zookeeper-client.md has the
-// reasons.
+// Chooses between the two ZooKeeper clients, and loads only the chosen one. The reasons are in
+// docs/design/decisions.md#two-zookeeper-clients.
 import { isMainThread } from 'node:worker_threads'
 import { ClusterError, messageOf } from '@backpack/protocol'
 import type { StartClient } from './client.js'

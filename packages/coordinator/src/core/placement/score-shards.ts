@@ -1,5 +1,6 @@
 // Draws the shard for an upload. The higher its cost (`pain`) for the upload, the less likely a shard is drawn. The formula is
-// Backrunner's, with limits. docs/design/placement.md explains each term, and decision 16 gives the reasons.
+// Backrunner's, with limits. docs/design/placement.md explains each term,
+// and docs/design/decisions.md#weighted-placement gives the reasons.
 import type { ClusterSnapshot, ServerNode, Shard } from '@backpack/cluster-model'
 import { countedBytesMin } from '../nodes/write-measurements.js'
 import type { Measurements, NodeMeasurement } from '../nodes/measurements.js'

@@ -1,4 +1,4 @@
-// Finds what is in a data directory and opens its volumes. docs/design/architecture.md lists the files.
+// Finds what is in a data directory and opens its volumes. docs/design/formats/store-directory.md lists the files.
 import { closeToOthers, privateDirectoryMode } from '@backpack/system'
 import { randomBytes, randomInt, randomUUID } from 'node:crypto'
 import { existsSync } from 'node:fs'
