@@ -1,4 +1,4 @@
-// All limits and deadlines of a replicator that are not options of their own. docs/design/replication.md lists them.
+// All limits and deadlines of a replicator that are not options of their own. docs/reference/limits.md lists the main ones.
 
 const secondMs = 1_000
 

@@ -1,4 +1,4 @@
-// Every limit and deadline of a coordinator, in one place. docs/reference/plain-api.md lists them.
+// Every limit and deadline of a coordinator, in one place. docs/reference/limits.md lists the main ones.
 
 const mebibyte = 1024 * 1024
 
