@@ -6,7 +6,7 @@ settings:
 
 packageExtensionsChecksum: sha256-PFA+nvusnm0yHYJ6ZHJEymLgrvD/R3a3lKKhqcog5BA=
 
-pnpmfileChecksum: sha256-zFXwoU5ICvd0OQwWo80Zma/nTOS77/xTTQp4nRaIk/k=
+pnpmfileChecksum: sha256-iCPRAzfc0imdkORhvP4FflntmqycBo4K+996EczphZo=
 
 importers:
 
