@@ -129,10 +129,11 @@ test('the commands of the manual replace a failed disk, and decommission another
   unmount(b)
   await follow('Replacing a failed disk in a server')
   expect(await keysOnDisk(fresh)).toEqual(['1'])
-  await follow(
-    'Decommissioning a store',
-    new Map(['drain', 'remove'].map((verb) => [`${verb} 4`, `${verb} 1 --file ${directory}`])),
-  )
+  const here = new Map([
+    ['drain 4', `drain 1 --copies 1 --file ${directory}`],
+    ['remove 4', `remove 1 --file ${directory}`],
+  ])
+  await follow('Decommissioning a store', here)
   expect(await (await modelOf(directory)).places()).toEqual([fresh])
   expect(await get('/photos/1')).toBe('one')
 })
