@@ -83,7 +83,7 @@ export { type ClientChoice, chooseZooKeeperClient } from './tree/zookeeper/choos
 export type { ClusterTree, TreeNode, TreeState } from './tree/cluster-tree.js'
 export { FileTree } from './tree/file/file-tree.js'
 export { openTree, type TreeAddress } from './tree/open-tree.js'
-export { keepNode, type KeptNode } from './tree/keep-node.js'
+export { keepNode, type HeldNode } from './tree/keep-node.js'
 export { takeLock, type TreeLock } from './tree/tree-lock.js'
 export { writeNode } from './tree/write-node.js'
 export { ZooKeeperTree } from './tree/zookeeper/zookeeper-tree.js'

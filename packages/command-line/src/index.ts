@@ -56,7 +56,7 @@ export {
 export { reportError, runCommand } from './run-command.js'
 export {
   clusterError,
-  type DaemonLife,
+  type DaemonLifecycle,
   listenError,
   type RequestedAddress,
   runDaemon,

@@ -7,7 +7,7 @@ import { codeOf } from '@backpack/protocol'
 
 const pollIntervalMs = 200
 
-export interface DaemonLife<Opened> {
+export interface DaemonLifecycle<Opened> {
   readonly log: { info(message: string): void }
   /** Rejects with a CliError that says what to do. */
   readonly open: () => Promise<Opened>
@@ -34,7 +34,7 @@ export interface RequestedAddress {
 
 /** Serves until `signal` is aborted. Returns the exit code. */
 export async function runDaemon<Opened>(
-  { log, open, serve, close, finishing }: DaemonLife<Opened>,
+  { log, open, serve, close, finishing }: DaemonLifecycle<Opened>,
   signal: AbortSignal,
 ): Promise<number> {
   const opened = await open()

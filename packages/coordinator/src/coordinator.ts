@@ -107,8 +107,8 @@ export class Coordinator implements AsyncDisposable {
    * Calls the listener when an alarm is raised or cleared. It must not throw. Returns a function that
    * unsubscribes it.
    */
-  onAlarms(listener: (news: AlarmNews) => void): () => void {
-    return this.#core.status.alarms.onNews(listener)
+  onAlarms(listener: (changes: AlarmNews) => void): () => void {
+    return this.#core.status.alarms.onChanges(listener)
   }
 
   /** The photos of a bucket, by their names alone. */
@@ -146,9 +146,9 @@ export class Coordinator implements AsyncDisposable {
     if (copies !== undefined && (!Number.isInteger(copies) || copies < 1)) {
       throw new ClusterError('COPIES_INVALID', 'copies must be a whole number from 1 on')
     }
-    const details = metadataOfOptions(options)
+    const metadata = metadataOfOptions(options)
     const receive = () => this.#core.receiver.receiveFrom(body, sizeBytes)
-    return this.#call(() => this.#core.put({ name, receive, contentType, details, shardId, copies }))
+    return this.#call(() => this.#core.put({ name, receive, contentType, metadata, shardId, copies }))
   }
 
   /** Returns the blob and a stream of its bytes. Undefined if it was deleted or all nodes report that they do not have it. */
@@ -279,13 +279,13 @@ export class Coordinator implements AsyncDisposable {
 
   async #close(): Promise<void> {
     this.#closed.abort(new ClusterError('COORDINATOR_CLOSED', 'The coordinator is closed'))
-    const late = new AbortController()
+    const deadline = new AbortController()
     const calls = Promise.allSettled(this.#inFlight)
     await Promise.all([
       ...[...this.#listening].map((listening) => listening.drain()),
-      Promise.race([calls, setTimeout(this.#core.limits.drainMs, undefined, { signal: late.signal })]),
+      Promise.race([calls, setTimeout(this.#core.limits.drainMs, undefined, { signal: deadline.signal })]),
     ])
-    late.abort()
+    deadline.abort()
     await closeAll(this.#closers)
   }
 

@@ -31,7 +31,7 @@ beforeEach(async () => {
     tooSlow: (message) => new Error(message),
     damaged: (message) => new Error(message),
   })
-  parts = bodies.parts(Object.assign(body, { headers: {} }) as IncomingMessage)
+  parts = bodies.chunks(Object.assign(body, { headers: {} }) as IncomingMessage)
   send()
   await parts.next()
 })

@@ -37,7 +37,7 @@ export {
   metadataOfOptions,
   metadataOfUpload,
   metadataToSign,
-  endSecondsMax,
+  expirySecondsMax,
   expireAfterHeader,
   expiresAtHeader,
   headersOfMetadata,

@@ -44,11 +44,11 @@ it.each([
   ['24h', '2030-01-02T00:00:01Z'],
   ['7d', '2030-01-08T00:00:01Z'],
 ])('makes a time of %s, which is passed on', (after, time) => {
-  const details = metadataOf({ 'x-backpack-expire-after': after })
-  expect(details).toEqual({ headers: undefined, expiresAtMs: Date.parse(time) })
-  const passedOn = headersOfMetadata(details)
+  const metadata = metadataOf({ 'x-backpack-expire-after': after })
+  expect(metadata).toEqual({ headers: undefined, expiresAtMs: Date.parse(time) })
+  const passedOn = headersOfMetadata(metadata)
   expect(passedOn).toEqual({ 'X-Backpack-Expires-At': new Date(time).toUTCString() })
-  expect(metadataOf({ 'x-backpack-expires-at': passedOn['X-Backpack-Expires-At']! })).toEqual(details)
+  expect(metadataOf({ 'x-backpack-expires-at': passedOn['X-Backpack-Expires-At']! })).toEqual(metadata)
 })
 
 it.each([

@@ -68,14 +68,14 @@ it('refuses another checksum, time or secret, no header, and nonsense', () => {
 
 it('covers what a request says of headers and end, and signs one without as ever', () => {
   const sent = { 'Cache-Control': ' max-age=60 ', 'X-Backpack-Expires-At': 'Sun, 06 Nov 2044 08:49:37 GMT' }
-  const details = metadataToSign({ Host: 'a', ...sent })
+  const metadata = metadataToSign({ Host: 'a', ...sent })
   const received = Object.entries(sent).map(([name, value]) => [name.toLowerCase(), value.trim()] as const)
-  expect(metadataToSign(Object.fromEntries([...received.reverse(), ['host', 'b']]))).toBe(details)
+  expect(metadataToSign(Object.fromEntries([...received.reverse(), ['host', 'b']]))).toBe(metadata)
   expect(metadataToSign({ Host: 'a', 'Content-Type': 'image/png' })).toBeUndefined()
-  const signed = signDaemonRequest(secret, { ...request, details }, nowMs)
+  const signed = signDaemonRequest(secret, { ...request, metadata }, nowMs)
   const validWith = (other: string | undefined, text = signed) =>
-    checkDaemonSignature(secret, { ...request, details: other }, { header: text, nowMs }).valid
-  expect(validWith(details)).toBe(true)
+    checkDaemonSignature(secret, { ...request, metadata: other }, { header: text, nowMs }).valid
+  expect(validWith(metadata)).toBe(true)
   for (const change of [
     { 'Cache-Control': 'no-store' },
     { Expires: '0' },
@@ -83,7 +83,7 @@ it('covers what a request says of headers and end, and signs one without as ever
   ])
     expect(validWith(metadataToSign({ ...sent, ...change }))).toBe(false)
   expect(validWith(undefined)).toBe(false)
-  expect(validWith(details, header)).toBe(false)
+  expect(validWith(metadata, header)).toBe(false)
   expect(validWith(undefined, header)).toBe(true)
 })
 

@@ -4,8 +4,8 @@ import { encodeBatch, isIntact, passOnBatch, readBatch, statusesIn } from '../sr
 const buffers = { take: (bytes: number) => Buffer.alloc(bytes, 'old'), giveBack: () => undefined }
 
 const names = ['a', 'ü', 'c', 'd']
-const details = Buffer.from('cache-control: max-age=5\r\n')
-const photo = { status: 200, version: 5n, endSeconds: 7, contentType: 'image/png', details }
+const metadata = Buffer.from('cache-control: max-age=5\r\n')
+const photo = { status: 200, version: 5n, expirySeconds: 7, contentType: 'image/png', metadata }
 const refused = { status: 500, place: 0, data: Buffer.from('{"code":"BLOB_DAMAGED"}') }
 
 test('the photos of a batch response become a request with their names', () => {
@@ -16,7 +16,7 @@ test('the photos of a batch response become a request with their names', () => {
   ])
   const passed = passOnBatch(answer.bytes, names, buffers)
   if (typeof passed === 'string') throw new Error(passed)
-  expect(passed).toMatchObject({ places: [2, 1], answered: [2, 0, 1] })
+  expect(passed).toMatchObject({ places: [2, 1], responded: [2, 0, 1] })
   const request = readBatch(Buffer.concat([passed.heads.bytes, passed.data]))
   if (typeof request === 'string') throw new Error(request)
   expect(request.checksum).toBe(passed.heads.checksum)

@@ -121,7 +121,7 @@ function startContext(
   const nodes = new HttpNodeClient({
     connectionsPerNodeMax: 2 * concurrency + repairConnections,
     clusterSecret,
-    readsInDoubt: true,
+    readsUnverified: true,
   })
   closers.push(() => nodes.close())
   const jobs = new Jobs(log)
@@ -166,7 +166,7 @@ function startRepairs(
     jobs,
     copyTask: (task, signal) => copyTask(copy, task, signal),
     copyBatch: (tasks, signal, onCopied) => copyBatch(copy, tasks, signal, onCopied),
-    keepsDetails: (node) => copy.nodes.keepsDetails(node),
+    supportsMetadata: (node) => copy.nodes.supportsMetadata(node),
     prepare: async (given, signal) => {
       const shard = await learnUuids({ tree, watch, nodes: copy.nodes, log }, given, signal)
       await copy.breakers.tryAgain(shard.nodes)

@@ -63,7 +63,7 @@ export type HttpNodeClientOptions = z.input<typeof optionsSchema> & {
   /** Signs every request. Stores can require that. */
   readonly clusterSecret?: Secret | undefined
   /** Also reads blobs that an unverified store does not serve until it has been compared. For the process that compares. */
-  readonly readsInDoubt?: boolean | undefined
+  readonly readsUnverified?: boolean | undefined
 }
 
 export class HttpNodeClient implements NodeClient {
@@ -81,8 +81,8 @@ export class HttpNodeClient implements NodeClient {
   readonly batches: PhotoBatches
 
   /** Throws INVALID_OPTIONS. */
-  constructor({ clusterSecret, readsInDoubt = false, ...options }: HttpNodeClientOptions = {}) {
-    this.#readHeaders = readsInDoubt ? { [unverifiedHeader]: 'show' } : {}
+  constructor({ clusterSecret, readsUnverified = false, ...options }: HttpNodeClientOptions = {}) {
+    this.#readHeaders = readsUnverified ? { [unverifiedHeader]: 'show' } : {}
     const parsed = optionsSchema.safeParse(options)
     if (!parsed.success)
       throw new ClusterError('INVALID_OPTIONS', problemsOf(parsed.error, 'options').join('; '))
@@ -133,11 +133,11 @@ export class HttpNodeClient implements NodeClient {
     body: ResendableBody,
     options: PutNodeOptions,
   ): Promise<PutNodeResult> {
-    const { checksum, details, signal } = options
+    const { checksum, metadata, signal } = options
     if (this.#clusterSecret !== undefined && checksum === undefined) {
       throw new TypeError('A body must come with its checksum when requests are signed')
     }
-    if (details !== undefined) await this.#metadataSupport.check(node)
+    if (metadata !== undefined) await this.#metadataSupport.check(node)
     if (options.isArriving === true && this.#clusterSecret !== undefined && !Buffer.isBuffer(body)) {
       // Only a store that accepts batches supports a MAC that trails the body.
       if (node.storeUuid === undefined || !(await this.#batchSupport.find(node)))
@@ -145,14 +145,14 @@ export class HttpNodeClient implements NodeClient {
     }
     const alone = () => this.#putAlone(node, path, body, options)
     if (!Buffer.isBuffer(body) || body.length > batchedBytesMax) return alone()
-    return this.#batched.ask(node, { recordOf: () => recordOf(path, body, options), alone, signal })
+    return this.#batched.request(node, { recordOf: () => recordOf(path, body, options), alone, signal })
   }
 
   async #putAlone(
     node: StoreNode,
     path: string,
     body: ResendableBody,
-    { sizeBytes, contentType, version, checksum, isArriving, details, signal }: PutNodeOptions,
+    { sizeBytes, contentType, version, checksum, isArriving, metadata, signal }: PutNodeOptions,
   ): Promise<PutNodeResult> {
     const sent = new SentBody(body, sizeBytes)
     const plain = {
@@ -160,7 +160,7 @@ export class HttpNodeClient implements NodeClient {
       ...(contentType === undefined ? {} : { 'Content-Type': contentType }),
       ...versionHeader(version),
     }
-    const headers = details === undefined ? plain : { ...plain, ...headersOfMetadata(details) }
+    const headers = metadata === undefined ? plain : { ...plain, ...headersOfMetadata(metadata) }
     const request = {
       method: 'PUT',
       path,
@@ -182,15 +182,15 @@ export class HttpNodeClient implements NodeClient {
         : error
     }
     if (status === 409) return { outcome: 'older', version: presentVersion(response.headers) }
-    if (details !== undefined && !hasMetadata(response.headers)) throw this.#metadataSupport.dropped(node)
+    if (metadata !== undefined && !hasMetadata(response.headers)) throw this.#metadataSupport.dropped(node)
     return { outcome: 'stored', created: status === 201, ...versionOf(node, status, response.headers) }
   }
 
-  keepsDetails(node: StoreNode): Promise<boolean> {
+  supportsMetadata(node: StoreNode): Promise<boolean> {
     return this.#metadataSupport.has(node)
   }
 
-  dropsDetails(node: StoreNode): boolean {
+  dropsMetadata(node: StoreNode): boolean {
     return this.#metadataSupport.lacks(node)
   }
 
@@ -280,7 +280,7 @@ export class HttpNodeClient implements NodeClient {
   }
 
   #request(node: StoreNode, request: StoreRequest): Promise<NodeResponse> {
-    return this.#requestsFor(request).ask(node, request)
+    return this.#requestsFor(request).request(node, request)
   }
 
   #requestsFor({ method, path, isArriving }: StoreRequest): StoreRequests {

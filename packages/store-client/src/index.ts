@@ -10,14 +10,14 @@ export { addCacheHeaders } from './forward/cache-headers.js'
 export {
   type ResponseShape,
   headersToPassOn,
-  proxyRead,
-  readPlainly,
+  forwardRead,
+  forwardRawRead,
   type ReadEnd,
   type UndecidedHeaders,
   unwantedResponse,
 } from './forward/forward-read.js'
 export { KnownHeads } from './forward/known-heads.js'
-export type { PlainClient } from './forward/read-outputs.js'
+export type { RawClient } from './forward/read-outputs.js'
 export { HttpNodeClient, type HttpNodeClientOptions } from './http-node-client.js'
 export {
   type DeleteNodeResult,
@@ -41,7 +41,7 @@ export {
   checksumOfEtag,
   drain,
   readBytes,
-  readLate,
+  readDeferredJson,
   readText,
   errorResponseOf,
 } from './node-responses.js'
@@ -63,4 +63,4 @@ export {
   writeModelCopy,
 } from './operations/model-copy.js'
 export { BatchSupport, needsUpgrade } from './operations/store-features.js'
-export { type StoredVariant, StoredVariants, type SizeAddress } from './operations/stored-variants.js'
+export { type StoredVariant, StoredVariants, type VariantAddress } from './operations/stored-variants.js'

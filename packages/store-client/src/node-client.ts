@@ -115,7 +115,7 @@ export interface PutNodeOptions {
   /** The body is a stream that is still arriving, so `checksum` is ignored. */
   readonly isArriving?: boolean | undefined
   /** Undefined for most blobs. If set, the blob is sent only to stores that support metadata. */
-  readonly details?: BlobMetadata | undefined
+  readonly metadata?: BlobMetadata | undefined
   readonly signal?: AbortSignal | undefined
 }
 
@@ -134,9 +134,9 @@ export interface NodeClient extends AsyncDisposable {
   get(node: StoreNode, path: string, signal?: AbortSignal): Promise<GetResult>
   put(node: StoreNode, path: string, body: ResendableBody, options: PutNodeOptions): Promise<PutNodeResult>
   /** Whether the node can store metadata. An earlier release drops it. True if the node refuses the query. Throws NODE_AWAY. */
-  keepsDetails(node: StoreNode): Promise<boolean>
+  supportsMetadata(node: StoreNode): Promise<boolean>
   /** Whether the node is known to drop metadata. Sends no request. */
-  dropsDetails(node: StoreNode): boolean
+  dropsMetadata(node: StoreNode): boolean
   delete(node: StoreNode, path: string, version?: string, signal?: AbortSignal): Promise<DeleteNodeResult>
   /** The versions that the node can restore. For a store of an earlier release, needsUpgrade() is true of the error. */
   deletedVersions(node: StoreNode, path: string, signal?: AbortSignal): Promise<NodeVersions>

@@ -13,7 +13,7 @@ import type { NodeBlob, NodeResponse, ResponseHeaders, StoreNode } from './node-
 import * as z from 'zod'
 
 export const errorResponseBytesMax = 64 * 1024
-const lateBytesMax = 64 * 1024 * 1024
+const deferredBytesMax = 64 * 1024 * 1024
 const errorResponseSchema = z.object({
   error: z.string().optional(),
   code: z.string().optional(),
@@ -92,10 +92,13 @@ export function errorIn(node: StoreNode, status: number, text: string): ClusterE
 /**
  * Reads JSON that the store may have taken long to produce. The HTTP status was then sent first, and an error's status is in the body.
  */
-export async function readLate({ status, body }: NodeResponse): Promise<{ status: number; text: string }> {
-  const text = await readText(body, lateBytesMax)
-  const late = status === 200 ? parseErrorResponse(text).status : undefined
-  return { status: late ?? status, text }
+export async function readDeferredJson({
+  status,
+  body,
+}: NodeResponse): Promise<{ status: number; text: string }> {
+  const text = await readText(body, deferredBytesMax)
+  const finalStatus = status === 200 ? parseErrorResponse(text).status : undefined
+  return { status: finalStatus ?? status, text }
 }
 
 /** Discards a body, so that the connection can be reused. */

@@ -69,7 +69,7 @@ async function untilBatches(client: HttpNodeClient, node: Node, answering: Pick<
   }, 'photos go together')
 }
 
-const details = {
+const metadata = {
   headers: { 'cache-control': 'max-age=5', 'x-amz-meta-by': 'voil\u00c3\u00a0' },
   expiresAtMs: 4_000_000_000_000,
 }
@@ -86,13 +86,13 @@ describe.each([{ secret: undefined }, { secret: secretText }])('with the secret 
   test('batched photos are stored just like photos sent singly', async () => {
     const { node, client, target } = await start()
     await untilBatches(client, target)
-    expect(await client.keepsDetails(target)).toBe(true)
+    expect(await client.supportsMetadata(target)).toBe(true)
     const before = await answered(node, 'PUT')
     const photos = [
       photo('/a%20b/%C3%BC?x=1'),
       photo('/typed', { contentType: ' image/png ' }),
       photo('/guessed.gif', { contentType: undefined }),
-      photo('/with-details', { details }),
+      photo('/with-details', { metadata }),
       photo('/empty', {}, Buffer.alloc(0)),
       photo('/large', {}, Buffer.alloc(200_000, 'abc')),
     ]
@@ -106,7 +106,7 @@ describe.each([{ secret: undefined }, { secret: secretText }])('with the secret 
       ...['image/jpeg', 'image/png', 'image/gif', 'image/jpeg', 'image/jpeg', 'image/jpeg'],
     ])
     expect(infos.map((info) => info?.etag.slice(1, 17))).toEqual(photos.map(() => version))
-    expect(infos[3]).toMatchObject(details)
+    expect(infos[3]).toMatchObject(metadata)
     expect((await store.get('large'))?.data.equals(photos[5]!.body)).toBe(true)
   })
 
@@ -128,7 +128,7 @@ describe.each([{ secret: undefined }, { secret: secretText }])('with the secret 
       ...(secret === undefined ? [] : [photo('/wrong-sum', { checksum: '00000000' })]),
       photo('/type', { contentType: 'x'.repeat(300) }),
       photo('/line', { contentType: 'image/png\r\nA: b' }),
-      photo('/ended', { details: { headers: undefined, expiresAtMs: 1_000 } }),
+      photo('/ended', { metadata: { headers: undefined, expiresAtMs: 1_000 } }),
     ]
     const outcomes: unknown[][] = []
     for (const together of [false, true]) {

@@ -1,6 +1,6 @@
 import { setImmediate as nextRound } from 'node:timers/promises'
 import { expect, test } from 'vitest'
-import { endsTurn } from '../src/forward/fair-scheduling.js'
+import { yieldsAfter } from '../src/forward/fair-scheduling.js'
 
 const pieceBytes = 65_536
 
@@ -9,7 +9,7 @@ test('of many downloads with a chunk ready at once, only a few proceed per event
   const pass = (download: number) => {
     const passed = (pieces.get(download) ?? 0) + 1
     pieces.set(download, passed)
-    if (passed < 3 && !endsTurn(pieceBytes, () => pass(download))) setImmediate(() => pass(download))
+    if (passed < 3 && !yieldsAfter(pieceBytes, () => pass(download))) setImmediate(() => pass(download))
   }
   for (let download = 0; download < 50; download++) pass(download)
   const total = () => [...pieces.values()].reduce((sum, each) => sum + each, 0)
@@ -21,5 +21,5 @@ test('of many downloads with a chunk ready at once, only a few proceed per event
 })
 
 test('small responses never wait', () => {
-  for (let answer = 0; answer < 1_000; answer++) expect(endsTurn(2_000, () => undefined)).toBe(false)
+  for (let answer = 0; answer < 1_000; answer++) expect(yieldsAfter(2_000, () => undefined)).toBe(false)
 })

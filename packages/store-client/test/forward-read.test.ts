@@ -4,7 +4,7 @@ import { until } from '@backpack/test-cluster/until'
 import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
 import { createServer, type Socket } from 'node:net'
 import { expect, onTestFinished, test } from 'vitest'
-import { KnownHeads, type PlainClient, readPlainly, StoreRequests } from '../src/index.js'
+import { KnownHeads, type RawClient, forwardRawRead, StoreRequests } from '../src/index.js'
 
 /** Calls `answer` for each request, with how many came on its connection before. */
 async function nodeThat(answer: (socket: Socket, before: number) => void, silenceMsMax = 60_000) {
@@ -26,7 +26,7 @@ const heads = new KnownHeads(() => '')
 async function read({ node, stores }: Awaited<ReturnType<typeof nodeThat>>, method: 'GET' | 'HEAD' = 'GET') {
   let text = ''
   let isBroken = false
-  const client: PlainClient = {
+  const client: RawClient = {
     isGone: () => isBroken,
     headOf: (status, headers) => `${status} ${headers['content-type']} `,
     write(bytes) {
@@ -37,7 +37,7 @@ async function read({ node, stores }: Awaited<ReturnType<typeof nodeThat>>, meth
       isBroken = true
     },
   }
-  const end = await readPlainly({ stores, node, method, path: '/a', lifetime: {}, heads }, client)
+  const end = await forwardRawRead({ stores, node, method, path: '/a', lifetime: {}, heads }, client)
   return { end, text, isBroken }
 }
 

@@ -30,7 +30,7 @@ async function copyAll(client: HttpNodeClient, source: Node, target: Node): Prom
   for (let left = wanted; left.length > 0; requests++) {
     const photos = await client.batches.fetch(source, left)
     const stored = await client.batches.store(target, photos!)
-    expect([...stored!].sort()).toEqual([...photos!.answered].sort())
+    expect([...stored!].sort()).toEqual([...photos!.responded].sort())
     photos!.release()
     left = left.filter((_, place) => !stored!.includes(place))
   }

@@ -160,7 +160,12 @@ describe('a store whose UUID is not in the model', () => {
       clusterSecret,
     })
     onTestFinished(() => requests.close())
-    const { body } = await requests.ask(node, { method: 'GET', path: '/a', headers: {}, mayRepeat: 'freely' })
+    const { body } = await requests.request(node, {
+      method: 'GET',
+      path: '/a',
+      headers: {},
+      mayRepeat: 'freely',
+    })
     const header = await text(body)
     const signed = { method: 'GET', target: '/a', sizeBytes: 0, version: undefined, contentType: undefined }
     const isValid = (storeUuid: string) =>
@@ -199,7 +204,11 @@ describe('requests to stores', () => {
       await plain.close()
     })
     for (const each of [signing, plain]) {
-      const { body } = await each.ask(node, { method: 'GET', path: '/a?b', headers: { range: 'bytes=0-1' } })
+      const { body } = await each.request(node, {
+        method: 'GET',
+        path: '/a?b',
+        headers: { range: 'bytes=0-1' },
+      })
       expect(await text(body)).toBe('{}')
     }
     expect(seen).toEqual(['GET signed', 'GET unsigned'])

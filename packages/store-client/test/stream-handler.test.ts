@@ -16,7 +16,7 @@ async function storeThat(answers: RequestListener) {
   })
   const node = { id: '1', url: `http://127.0.0.1:${(server.address() as AddressInfo).port}` }
   return async (path: string) =>
-    (await requests.ask(node, { method: 'GET', path, headers: {}, mayRepeat: 'freely' })).body
+    (await requests.request(node, { method: 'GET', path, headers: {}, mayRepeat: 'freely' })).body
 }
 
 test.each([0, 20_000, 100_000, 1_000_000])(

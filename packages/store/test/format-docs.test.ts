@@ -25,8 +25,8 @@ const data = Buffer.from('hello')
 const needle = needleFields(data, {
   name: Buffer.from('hi.txt'),
   contentType: Buffer.from('text/plain'),
-  details: encodeMetadata({ 'Cache-Control': 'max-age=3600' }),
-  endSeconds: Date.UTC(2026, 1, 1) / 1000,
+  metadata: encodeMetadata({ 'Cache-Control': 'max-age=3600' }),
+  expirySeconds: Date.UTC(2026, 1, 1) / 1000,
   version: (BigInt(superblock.createdAtMs + 1000) << 16n) | 7n,
 })
 const place = { seed: volumeSeed(superblock.salt), offsetBytes: superblockBytes }
@@ -34,7 +34,7 @@ const record = indexRecord({
   ...needle,
   name: needle.name as Buffer,
   contentTypeLength: needle.contentType.length,
-  detailsChecksum: detailsChecksum(needle.details, needle.endSeconds),
+  detailsChecksum: detailsChecksum(needle.metadata, needle.expirySeconds),
 })
 
 function pageText(page: string): string {
@@ -64,7 +64,7 @@ test('the second volume in docs/design/formats/volume.md has format 1 and is rea
   const header = readNeedleHeader(bytes, superblockBytes, place)
   if (typeof header === 'string') throw new Error(header)
   const { dataLength, dataChecksum } = needle
-  expect(header).toMatchObject({ dataLength, dataChecksum, endSeconds: 0, lengthBytes: 56 })
+  expect(header).toMatchObject({ dataLength, dataChecksum, expirySeconds: 0, lengthBytes: 56 })
   expect(metadataIn(bytes, superblockBytes, header)).toHaveLength(0)
   const nameAt = superblockBytes + header.nameAt
   expect(bytes.toString('utf8', nameAt, nameAt + header.nameLength)).toBe('hi.txt')
@@ -98,10 +98,10 @@ test.each([
 )
 
 test('the batch in docs/design/formats/batch.md is byte for byte what the code writes', () => {
-  const texts = { name: 'hi.txt', contentType: 'text/plain', details: needle.details as Buffer }
-  const { version, endSeconds } = needle
+  const texts = { name: 'hi.txt', contentType: 'text/plain', metadata: needle.metadata as Buffer }
+  const { version, expirySeconds } = needle
   expect(workedExamples('batch.md')).toEqual([
-    encodeBatch([{ ...texts, version, endSeconds, data }]).bytes.toString('hex'),
+    encodeBatch([{ ...texts, version, expirySeconds, data }]).bytes.toString('hex'),
   ])
 })
 

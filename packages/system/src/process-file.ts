@@ -35,7 +35,7 @@ const leftBehind = new Set<string>()
 
 export interface ProcessLockOptions extends ProcessFilePlace {
   /** Called with the pid of a living owner. Returns the error to throw. */
-  readonly refusal: (pid: number) => Error
+  readonly lockedError: (pid: number) => Error
   /** Called with `<pid>-<random>` of each dead owner, to remove what belongs to its file. */
   readonly onDead?: (id: string) => void
 }
@@ -239,7 +239,7 @@ export class ProcessLock {
     this.#file = file
   }
 
-  /** Throws what `refusal` returns. */
+  /** Throws what `lockedError` returns. */
   static take(options: ProcessLockOptions): ProcessLock {
     const lock = new ProcessLock(new ProcessFile(options))
     try {
@@ -277,11 +277,11 @@ export class ProcessLock {
     this.#file.release()
   }
 
-  #refuseOthers({ refusal, onDead, ...place }: ProcessLockOptions): void {
+  #refuseOthers({ lockedError, onDead, ...place }: ProcessLockOptions): void {
     for (const found of findProcessFiles(place, { tidy: true })) {
       if (found.id === this.id) continue
       const pid = livingOwnerOf(found)
-      if (pid !== undefined) throw refusal(pid)
+      if (pid !== undefined) throw lockedError(pid)
       fs.rmSync(found.path, { force: true })
       onDead?.(found.id)
     }

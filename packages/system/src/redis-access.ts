@@ -32,7 +32,7 @@ export interface RedisFailure {
   /** Follows the address of the server: `refuses the password: …`. */
   readonly why: string
   /** Whether only a change of the settings can help. */
-  readonly isRefusal: boolean
+  readonly isRejected: boolean
   /** Set if Redis responds and can be read, but accepts no writes at present. */
   readonly noWrites: NoWrites | undefined
   /**
@@ -68,13 +68,13 @@ const plainAdvice = 'use its TLS port, or do not ask for TLS'
 
 export function explainRedisError(error: unknown, access: RedisAccess): RedisFailure {
   const cause = withoutPassword(error, access.password)
-  const refusal = cause === undefined ? undefined : errorResponseOf(cause, access)
-  if (refusal !== undefined) return { why: refusal, isRefusal: true, noWrites: undefined, cause }
+  const rejection = cause === undefined ? undefined : errorResponseOf(cause, access)
+  if (rejection !== undefined) return { why: rejection, isRejected: true, noWrites: undefined, cause }
   const noWrites = noWritesOf[noWritesPattern.exec(cause?.message ?? '')?.[1] ?? '']
-  if (noWrites !== undefined) return { why: noWritesWhy[noWrites], isRefusal: false, noWrites, cause }
+  if (noWrites !== undefined) return { why: noWritesWhy[noWrites], isRejected: false, noWrites, cause }
   const message = cause === undefined || cause.message === '' ? '' : `: ${cause.message}`
   const why = `does not answer${message}${hintFor(cause, access)}`
-  return { why, isRefusal: false, noWrites: undefined, cause }
+  return { why, isRejected: false, noWrites: undefined, cause }
 }
 
 function errorResponseOf(

@@ -16,8 +16,8 @@ test('a login has only what was given', () => {
 test('the password is not shown when an old server echoes an unknown command', () => {
   const message = "ERR unknown command 'AUTH', with args beginning with: 'bob' 'open sesame'"
   const error = Object.assign(new Error(message), { command: { name: 'auth', args: ['bob', 'open sesame'] } })
-  const { why, cause, isRefusal } = explainRedisError(error, { password: new Secret('open sesame') })
-  expect(isRefusal).toBe(false)
+  const { why, cause, isRejected } = explainRedisError(error, { password: new Secret('open sesame') })
+  expect(isRejected).toBe(false)
   expect(why).toBe(`does not answer: ${message.replace('open sesame', secretMask)}`)
   expect(JSON.stringify({ ...cause })).toBe('{}')
 })
@@ -37,7 +37,7 @@ test.each([
 ])('%s is an error that says what to do', (code, advice) => {
   const error = Object.assign(new Error('it failed'), { code })
   expect(explainRedisError(error, { tls: true })).toMatchObject({
-    isRefusal: true,
+    isRejected: true,
     why: expect.stringMatching(advice) as string,
   })
 })

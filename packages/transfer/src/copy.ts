@@ -5,7 +5,7 @@ import { CliError } from '@backpack/command-line'
 import { setMaxListeners } from 'node:events'
 import { copyBlob, verifyBlob } from './copy-blob.js'
 import { noMetadata, type PhotoMetadata } from './photo-metadata.js'
-import type { Source, SourceItem, SourceRefusal } from './sources/source.js'
+import type { Source, SourceItem, SourceRejection } from './sources/source.js'
 import type { BlobTarget, CopiedBlob, ItemTarget } from './targets/target.js'
 import { connectionErrors, isUselessTarget } from './transfer-error.js'
 
@@ -96,7 +96,8 @@ export async function copy<Item extends SourceItem>(
   }
   await forEachItem(source, options, {
     smallInFlightMax: () => target.smallInFlightMax ?? 0,
-    refused: (refusal) => record({ ...refusal, name: undefined, sizeBytes: undefined, checksum: undefined }),
+    refused: (rejection) =>
+      record({ ...rejection, name: undefined, sizeBytes: undefined, checksum: undefined }),
     async item(item, signal) {
       const { origin, name, sizeBytes } = item
       if (hasExpired(item, options)) {
@@ -170,7 +171,7 @@ async function forEachItem<Item extends SourceItem>(
   visit: {
     /** See BlobTarget. */
     smallInFlightMax: () => number
-    refused: (refusal: SourceRefusal) => void
+    refused: (rejection: SourceRejection) => void
     item: (item: Item, signal: AbortSignal) => Promise<void>
   },
 ): Promise<void> {
@@ -190,7 +191,7 @@ async function forEachItem<Item extends SourceItem>(
   try {
     for await (const finding of source.findings()) {
       if (stop.aborted) break
-      if (finding.kind === 'refusal') {
+      if (finding.kind === 'rejection') {
         visit.refused(finding)
         if (source.unit === 'blobs') onProgress?.(1)
         continue

@@ -51,10 +51,10 @@ export { readSteadyFile } from './sources/read-steady-file.js'
 export { type S3Address, S3Photos } from './sources/s3-photos.js'
 export {
   type Finding,
-  refusalOf,
+  rejectionOf,
   type Source,
   type SourceItem,
-  type SourceRefusal,
+  type SourceRejection,
 } from './sources/source.js'
 export { StorePhotos } from './sources/store-photos.js'
 export { DirectoryTarget, type DirectoryTargetOptions } from './targets/directory-target.js'

@@ -1,7 +1,7 @@
 // Sends one HTTP request with its target exactly as given, and reads the whole response.
 import { type IncomingHttpHeaders, request as httpRequest } from 'node:http'
 
-export interface Answer {
+export interface BufferedResponse {
   readonly status: number
   readonly headers: IncomingHttpHeaders
   readonly body: Buffer
@@ -20,7 +20,7 @@ export function send(
   method: string,
   target: string,
   { headers = {}, body, from = '127.0.0.1' }: RequestOptions = {},
-): Promise<Answer> {
+): Promise<BufferedResponse> {
   return new Promise((resolve, reject) => {
     const isWhole = body !== undefined && headers['Transfer-Encoding'] === undefined
     const length = isWhole ? { 'Content-Length': Buffer.byteLength(body) } : {}
@@ -43,6 +43,6 @@ export function send(
   })
 }
 
-export function jsonOf<Shape = Record<string, unknown>>({ body }: Answer): Shape {
+export function jsonOf<Shape = Record<string, unknown>>({ body }: BufferedResponse): Shape {
   return JSON.parse(body.toString()) as Shape
 }

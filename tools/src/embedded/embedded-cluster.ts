@@ -38,7 +38,7 @@ export interface EmbeddedCluster {
   /** How many copies were still to be made when the previous process ended. */
   readonly queuedAtStart: number
   /** Calls the listener when something begins to be wrong, or is right again. */
-  onAlarms(listener: (news: AlarmNews) => void): void
+  onAlarms(listener: (changes: AlarmNews) => void): void
   /** Answers requests under way, then stops everything. Queued tasks stay queued. */
   close(): Promise<void>
 }

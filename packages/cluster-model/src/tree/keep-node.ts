@@ -17,7 +17,7 @@ export interface KeepOptions {
   readonly onTakenOver?: (() => void) | undefined
 }
 
-export interface KeptNode {
+export interface HeldNode {
   /**
    * Whether this process has the node now. False while the tree is unreachable, and then until the node is known to exist in the
    * current session. A leader checks again before each action that only one process may do.
@@ -43,7 +43,7 @@ export function keepNode(
   path: string,
   data: Buffer,
   { signal, leaveToOthersMs = () => 0, onTakenOver = () => {} }: KeepOptions = {},
-): KeptNode {
+): HeldNode {
   const keeper = new NodeKeeper({ tree, path, leaveToOthersMs, onTakenOver }, data)
   if (signal?.aborted !== true) keeper.start()
   signal?.addEventListener('abort', () => void keeper.release(), { once: true })
@@ -57,7 +57,7 @@ interface KeeperContext {
   readonly onTakenOver: () => void
 }
 
-class NodeKeeper implements KeptNode {
+class NodeKeeper implements HeldNode {
   readonly #tree: ClusterTree
   readonly #path: string
   readonly #data: Buffer

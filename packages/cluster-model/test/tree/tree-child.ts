@@ -1,7 +1,7 @@
 // The process behind TreeProcess: runs commands from standard input, one JSON line each, and exits when it closes.
 import { createInterface } from 'node:readline'
 import type { ClusterTree } from '../../src/tree/cluster-tree.js'
-import { keepNode, type KeptNode } from '../../src/tree/keep-node.js'
+import { keepNode, type HeldNode } from '../../src/tree/keep-node.js'
 import { openTree, type TreeAddress } from '../../src/tree/open-tree.js'
 
 export type Order =
@@ -18,7 +18,7 @@ export interface Reply {
 }
 
 let tree: ClusterTree | undefined
-let turn: KeptNode | undefined
+let turn: HeldNode | undefined
 const heldAtMs: number[] = []
 
 async function carryOut(order: Order): Promise<Reply> {

@@ -2,7 +2,7 @@
 import { aclFlags, type ShardAccess } from '@backpack/cluster-model'
 import { CliError } from '@backpack/command-line'
 import { codeOf, pathOfName, versionPattern } from '@backpack/protocol'
-import { drain, readLate, SentBody, StoreRequests } from '@backpack/store-client'
+import { drain, readDeferredJson, SentBody, StoreRequests } from '@backpack/store-client'
 import * as z from 'zod'
 import { signedFromModel } from './sign-from-model.js'
 
@@ -71,11 +71,11 @@ async function send<Schema extends z.ZodType>(
   const requests = new StoreRequests({ connectionsPerNodeMax: 1, connectMs, silenceMsMax })
   try {
     const url = await firstReachable(requests, urls, signal)
-    const response = await requests.ask(
+    const response = await requests.request(
       { id: 'coordinator', url },
       { method, path: pathOfName(address), signal, ...withBody(signed, body) },
     )
-    const { status, text } = await readLate(response)
+    const { status, text } = await readDeferredJson(response)
     if (status !== 200) throw refused(url, status, text)
     return schema.parse(JSON.parse(text))
   } finally {
@@ -92,7 +92,7 @@ async function firstReachable(
   for (const url of urls) {
     try {
       const request = { method: 'GET', path: '/-/live', headers: {}, signal } as const
-      await drain(await requests.ask({ id: 'coordinator', url }, request))
+      await drain(await requests.request({ id: 'coordinator', url }, request))
       return url
     } catch (error) {
       if (codeOf(error) !== 'NODE_AWAY') throw error

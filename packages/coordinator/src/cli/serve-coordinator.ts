@@ -2,7 +2,7 @@
 import {
   CliError,
   clusterError,
-  type DaemonLife,
+  type DaemonLifecycle,
   imageOptionsOf,
   listenError,
   printLine,
@@ -38,7 +38,7 @@ export async function serveCoordinator(settings: DaemonSettings, signal: AbortSi
   const { tlsCert: certFile, tlsKey: keyFile } = settings
   const tls = certFile === undefined || keyFile === undefined ? undefined : { certFile, keyFile }
   const combined = settings.combined && new CombinedCommand({ ...settings.combined, tls })
-  const lifecycle: DaemonLife<Coordinator> = {
+  const lifecycle: DaemonLifecycle<Coordinator> = {
     log,
     finishing: 'answering the requests under way',
     open: () =>

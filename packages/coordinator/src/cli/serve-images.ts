@@ -1,6 +1,6 @@
 // Runs `backpack-images`: a coordinator that has no other listener than the one for pictures.
 import {
-  type DaemonLife,
+  type DaemonLifecycle,
   parseArguments,
   printLine,
   printNote,
@@ -22,7 +22,7 @@ export async function runServeImages(given: unknown, signal: AbortSignal): Promi
   const clusterSecret = await readClusterSecret(args.clusterSecretFile)
   const redis = await readRedisAccess(args)
   const log = pino({ level: args.logLevel })
-  const lifecycle: DaemonLife<Coordinator> = {
+  const lifecycle: DaemonLifecycle<Coordinator> = {
     log,
     finishing: 'answering the requests under way',
     open: () =>

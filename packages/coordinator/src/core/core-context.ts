@@ -30,12 +30,12 @@ export interface UploadedImage {
   readonly body: Buffer | (() => Readable | Promise<Readable>)
   readonly sizeBytes: number
   readonly contentType: string | undefined
-  readonly details: BlobMetadata | undefined
+  readonly metadata: BlobMetadata | undefined
 }
 
 export interface UploadWatcher {
   /** The returned metadata includes the image facts. Undefined if it is no picture, or was not measured. Never rejects. */
-  describe(upload: UploadedImage): Promise<{ image: ImageFacts; details: BlobMetadata } | undefined>
+  describe(upload: UploadedImage): Promise<{ image: ImageFacts; metadata: BlobMetadata } | undefined>
   /** Takes the stored name. */
   stored(address: { readonly name: string; readonly shardId: string }, image: ImageFacts | undefined): void
 }

@@ -34,7 +34,7 @@ import type { ServedCounts } from './served-counts.js'
 import { queryNode } from './nodes/node-health.js'
 import { ClusterStatus } from './status/cluster-status.js'
 import { handleDeletedVersions, handleUndelete, type UndeleteReceipt } from './delete/handle-undelete.js'
-import type { ShardLook } from './delete/deleted-versions.js'
+import type { DeletedVersionsReport } from './delete/deleted-versions.js'
 import { handlePut, type PutReceipt, type PutRequest } from './upload/handle-put.js'
 import { bucketOf, type BucketWriteScope, storedNameOf } from './bucket/bucket-scope.js'
 import { listPhotos } from './bucket/list-names.js'
@@ -83,7 +83,7 @@ export interface CoreShard {
   delete(name: string): Promise<DeleteReceipt>
   /** See handleUndelete(). */
   undelete(name: string, options?: { readonly version?: string | undefined }): Promise<UndeleteReceipt>
-  deletedVersions(name: string): Promise<ShardLook>
+  deletedVersions(name: string): Promise<DeletedVersionsReport>
 }
 
 /** The photos of one bucket: put, open, head, delete, undelete, list and multipart uploads, as in Bucket. */
@@ -93,7 +93,7 @@ export interface CoreBucket extends Omit<Bucket<BucketBody>, 'get'> {
   /** The name of a photo in the stores. Throws NAME_INVALID and NAME_TOO_LONG. */
   storedName(name: string): string
   open: Bucket['get']
-  deletedVersions(name: string): Promise<ShardLook>
+  deletedVersions(name: string): Promise<DeletedVersionsReport>
   /** The options with which a multipart upload was begun. Throws UPLOAD_UNKNOWN. */
   uploadOptions(upload: UploadAddress): Promise<PhotoOptions>
   /** Removes the bucket from the model if it has no photos, and aborts its multipart uploads. */
@@ -237,8 +237,8 @@ class BucketPhotos implements CoreBucket {
     const { contentType, sizeBytes, client } = options
     if (typeof body !== 'function' && (sizeBytes ?? 0) > this.#scope.context.limits.blobBytesMax)
       return putInParts(this.#scope, { name, body }, options)
-    const details = metadataOfPhoto(options)
-    return putPhoto(this.#scope, { name, body, contentType, details, sizeBytes, client }, options)
+    const metadata = metadataOfPhoto(options)
+    return putPhoto(this.#scope, { name, body, contentType, metadata, sizeBytes, client }, options)
   }
 
   open(name: string, options?: { readonly range?: PhotoRange | undefined }) {

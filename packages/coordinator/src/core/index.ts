@@ -37,7 +37,7 @@ export type { ReplicaState } from './read/locate-blob.js'
 export type { Original, OriginalAddress } from './variants.js'
 export type { ReceivedBody, UploadSender } from './receive/receive-upload.js'
 export type { UndeleteReceipt } from './delete/handle-undelete.js'
-export type { ShardLook, ShardVersion, ShardVersions } from './delete/deleted-versions.js'
+export type { DeletedVersionsReport, ShardVersion, ShardVersions } from './delete/deleted-versions.js'
 export type { PutReceipt, PutRequest } from './upload/handle-put.js'
 
 // Pure functions and errors

@@ -2,7 +2,7 @@
 import { ResponseCounts } from '@backpack/http-server'
 
 export class ServedCounts {
-  readonly answers = new ResponseCounts()
+  readonly responses = new ResponseCounts()
   readonly listeners = new Set<{ readonly connections: number }>()
   /** Where this coordinator serves S3 now, as an error message names it. */
   readonly s3Endpoints = new Set<string>()
@@ -14,8 +14,8 @@ export class ServedCounts {
     return [...this.listeners].reduce((sum, { connections }) => sum + connections, 0)
   }
 
-  countPhotoAnswer(method: string, status: number, isPhoto = true): void {
-    this.answers.add(method, status)
+  countPhotoResponse(method: string, status: number, isPhoto = true): void {
+    this.responses.add(method, status)
     if (isPhoto && method === 'GET' && (status === 200 || status === 206)) this.filesRead++
   }
 }

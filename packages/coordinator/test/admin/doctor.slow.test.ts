@@ -112,7 +112,7 @@ test('a Redis without persistence gets a warning that says what to set', () => {
 })
 
 test('the remedy for an unreachable Redis is to start it', () => {
-  const [away] = judgeQueue([{ name: 'a:1', trouble: 'does not answer' }])
+  const [away] = judgeQueue([{ name: 'a:1', problem: 'does not answer' }])
   expect(away).toMatchObject({ state: 'fail', remedy: expect.stringMatching(/^Start it/) as string })
 })
 
@@ -124,7 +124,7 @@ test('a slow ZooKeeper gets a warning, and one that does not report its state ge
   const said = judgeZooKeeper([
     { name: 'a:1', ...slow },
     { name: 'b:1', ...silent },
-    { name: 'c:1', trouble: 'ECONNREFUSED' },
+    { name: 'c:1', problem: 'ECONNREFUSED' },
   ])
   expect(said.map(({ state }) => state)).toEqual(['warn', 'ok', 'fail'])
   expect(said[0]?.says).toBe('a:1 is leader: answers in 250.5 ms on average, 900 ms at most; 9 connections')

@@ -8,7 +8,7 @@ import { pino } from 'pino'
 import { expect, test } from 'vitest'
 import { until } from '@backpack/test-cluster/until'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
-import { type Answer, send } from '@backpack/test-cluster/http-request'
+import { type BufferedResponse, send } from '@backpack/test-cluster/http-request'
 import { type AccessCase, accessCases, plainQuery, type SignedForm, signedRequest } from './access-cases.js'
 import { type AccessRoute, accessRoutes, servedRoutes } from './access-routes.js'
 import {
@@ -178,7 +178,11 @@ async function isStored({ nodes }: SmallGateway, id: string, name: string): Prom
   return (await nodes.get(id)?.store.head(name)) !== undefined
 }
 
-function checkSilence({ headers, body }: Answer, rightSignatures: readonly string[], fault: Fault): void {
+function checkSilence(
+  { headers, body }: BufferedResponse,
+  rightSignatures: readonly string[],
+  fault: Fault,
+): void {
   const said = JSON.stringify(headers) + body.toString()
   if (rightSignatures.some((signature) => said.includes(signature))) fault('the right signature is told')
   if (secrets.some((secret) => said.includes(secret))) fault('a token is told')

@@ -1,6 +1,6 @@
 // Blobs in the stores of a gateway, and reads of them.
 import { expect } from 'vitest'
-import { type Answer, send } from '@backpack/test-cluster/http-request'
+import { type BufferedResponse, send } from '@backpack/test-cluster/http-request'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import type { SmallGateway } from './small-gateway.js'
 
@@ -36,7 +36,10 @@ export function slice(contentRange: string, data = bytes): Buffer {
 }
 
 /** The parts of a multipart/byteranges body: the headers and bytes of each. */
-export function partsOf({ headers, body }: Answer): { type: string; range: string; data: Buffer }[] {
+export function partsOf({
+  headers,
+  body,
+}: BufferedResponse): { type: string; range: string; data: Buffer }[] {
   const boundary = /^multipart\/byteranges; boundary=([0-9a-f]{32})$/.exec(headers['content-type'] ?? '')?.[1]
   const text = body.toString('latin1')
   expect(text.startsWith(`--${boundary}\r\n`)).toBe(true)

@@ -3,7 +3,7 @@ import type { RequestListener } from 'node:http'
 import { describe, expect, it } from 'vitest'
 import { until } from '@backpack/test-cluster/until'
 import { RawConnection } from '@backpack/test-cluster/raw-http'
-import { type Answer, send } from '@backpack/test-cluster/http-request'
+import { type BufferedResponse, send } from '@backpack/test-cluster/http-request'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { watchAccepted } from '../helpers/accepted-sockets.js'
 import { falseNode } from '../helpers/false-node.js'
@@ -47,7 +47,7 @@ async function read(
   address: string,
   headers: Record<string, string> = {},
   path = '/get/1/a.jpg',
-): Promise<Answer> {
+): Promise<BufferedResponse> {
   const gateway = await smallGateway({ nodesPerShard: [1], otherNodes: { 11: address } })
   return send(gateway.gatewayPort, 'GET', path, { headers })
 }

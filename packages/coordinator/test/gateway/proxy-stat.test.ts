@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest'
 import { until } from '@backpack/test-cluster/until'
 import { RawConnection, requestOnce } from '@backpack/test-cluster/raw-http'
-import { type Answer, jsonOf, send } from '@backpack/test-cluster/http-request'
+import { type BufferedResponse, jsonOf, send } from '@backpack/test-cluster/http-request'
 import { aclLine, authorizationOf, linkOf, type SmallGateway, smallGateway } from './small-gateway.js'
 import { sharedFixture } from '../helpers/shared-fixture.js'
 
@@ -25,7 +25,7 @@ function asAdmin(
   path: string,
   body?: string,
   user = 'root',
-): Promise<Answer> {
+): Promise<BufferedResponse> {
   const headers = { Authorization: authorizationOf({ user, method, path }) }
   return send(gateway.gatewayPort, method, path, { headers, ...(body === undefined ? {} : { body }) })
 }

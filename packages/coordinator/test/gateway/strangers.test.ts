@@ -1,7 +1,7 @@
 // What an unauthorized client learns about a protected cluster: no bucket, no name and no address.
 import type { Task } from '@backpack/cluster-model'
 import { describe, expect, it } from 'vitest'
-import { type Answer, jsonOf, send } from '@backpack/test-cluster/http-request'
+import { type BufferedResponse, jsonOf, send } from '@backpack/test-cluster/http-request'
 import type { LookupResult } from '../../src/api/gateway/handlers/lookup.js'
 import { falseNode } from '../helpers/false-node.js'
 import { aclLine, authorizationOf, linkOf, type SmallGateway, smallGateway } from './small-gateway.js'
@@ -12,12 +12,12 @@ const acls = { 1: [aclLine('rita'), aclLine('wendy', 'write')] }
 const guardedGateway = sharedFixture(() => smallGateway({ nodesPerShard: [1, 1], acls }))
 
 /** What a client sees of a response, without the time. */
-function seen({ status, headers, body }: Answer) {
+function seen({ status, headers, body }: BufferedResponse) {
   const { date: _date, ...others } = headers
   return { status, headers: others, said: body.toString() }
 }
 
-function ask(gateway: SmallGateway, method: string, path: string, user?: string): Promise<Answer> {
+function ask(gateway: SmallGateway, method: string, path: string, user?: string): Promise<BufferedResponse> {
   const headers = user === undefined ? {} : { Authorization: authorizationOf({ user, method, path }) }
   return send(gateway.gatewayPort, method, path, { headers, ...(method === 'PUT' ? { body: 'x' } : {}) })
 }

@@ -1,5 +1,5 @@
 // A small cluster with an image server, and images for it.
-import { type Answer, send } from '@backpack/test-cluster/http-request'
+import { type BufferedResponse, send } from '@backpack/test-cluster/http-request'
 import type { ClusterPlan } from '@backpack/test-cluster/small-cluster'
 import sharp from 'sharp'
 import type { ImageOptions } from '../../src/core/image-options.js'
@@ -26,7 +26,7 @@ export function jpegOf(width: number, height: number, background = 'teal'): Prom
 }
 
 /** `jpeg 400x300`, or the status and code of an error response. */
-export async function shown(answering: Answer | Promise<Answer>): Promise<string> {
+export async function shown(answering: BufferedResponse | Promise<BufferedResponse>): Promise<string> {
   const { status, headers, body } = await answering
   if (status !== 200) return `${status} ${/"code":"(\w+)"/.exec(String(body))?.[1]}`
   const { format, width, height } = await sharp(body).metadata()

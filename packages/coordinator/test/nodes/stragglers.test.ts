@@ -6,7 +6,7 @@ test('a straggler is tried by one upload per period, and by all once it has resp
   onTestFinished(() => void vi.useRealTimers())
   const nodes = new Stragglers(1_000)
   const tryTwice = (id: string) => [nodes.mayTry(id), nodes.mayTry(id)]
-  nodes.noteLate('late')
+  nodes.noteSlow('late')
   expect(tryTwice('other')).toEqual([true, true])
   for (let period = 0; period < 2; period++) {
     vi.advanceTimersByTime(999)

@@ -1,5 +1,5 @@
 // Readers get the stored headers of a photo, and no cache keeps it beyond its expiry.
-import { type Answer, send } from '@backpack/test-cluster/http-request'
+import { type BufferedResponse, send } from '@backpack/test-cluster/http-request'
 import { until } from '@backpack/test-cluster/until'
 import { setMaxAge } from '@backpack/cluster-model'
 import { describe, expect, it } from 'vitest'
@@ -42,7 +42,7 @@ describe('a photo with headers', () => {
       const ask = (headers: Record<string, string> = {}, method = 'GET') =>
         send(port, method, target, { headers })
       const whole = await ask()
-      const answers: [number, Answer][] = [
+      const answers: [number, BufferedResponse][] = [
         [200, whole],
         [200, await ask({}, 'HEAD')],
         [206, await ask({ Range: 'bytes=2-4' })],
@@ -51,7 +51,7 @@ describe('a photo with headers', () => {
           ? ([
               [206, await ask({ Range: 'bytes=0-1,4-5' })],
               [304, await ask({ Range: 'bytes=0-1,4-5', 'If-None-Match': String(whole.headers.etag) })],
-            ] as [number, Answer][])
+            ] as [number, BufferedResponse][])
           : []),
       ]
       for (const [status, answer] of answers) {

@@ -1,5 +1,5 @@
 // The metadata of an upload reaches every node: the stored headers of the photo, and its expiry.
-import { type Answer, jsonOf, send } from '@backpack/test-cluster/http-request'
+import { type BufferedResponse, jsonOf, send } from '@backpack/test-cluster/http-request'
 import type { SmallCluster } from '@backpack/test-cluster/small-cluster'
 import { expect, it } from 'vitest'
 import { GatewayClient } from '../../src/client.js'
@@ -29,7 +29,7 @@ const emptyGateway = sharedFixture(() => smallGateway(twoCopies))
 
 const doors: readonly [
   string,
-  (gateway: SmallGateway, headers: Record<string, string>) => Promise<Answer>,
+  (gateway: SmallGateway, headers: Record<string, string>) => Promise<BufferedResponse>,
 ][] = [
   ['the plain API', ({ port }, headers) => send(port, 'PUT', '/a', { body: 'x', headers })],
   [

@@ -91,7 +91,7 @@ export class BodyReader {
   }
 
   /** Yields the chunks of a body as they arrive. When it throws, the request stays open, so that a response can still be sent. */
-  async *parts(request: IncomingMessage, silenceMs?: number): AsyncGenerator<Buffer, void, undefined> {
+  async *chunks(request: IncomingMessage, silenceMs?: number): AsyncGenerator<Buffer, void, undefined> {
     const reading = this.#begin(undefined, silenceMs)
     const chunks = request.iterator({ destroyOnReturn: false }) as AsyncIterator<Buffer, void>
     let receivedBytes = 0

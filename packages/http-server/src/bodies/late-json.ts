@@ -7,11 +7,11 @@ const heartbeatMs = 1_000
 /** Undefined if the promise does not settle within a second. Then call it again. */
 export async function withinHeartbeat<T>(promise: Promise<T>): Promise<T | undefined> {
   let timer: NodeJS.Timeout | undefined
-  const late = new Promise<undefined>((resolve) => {
+  const heartbeatDue = new Promise<undefined>((resolve) => {
     timer = setTimeout(resolve, heartbeatMs, undefined)
   })
   try {
-    return await Promise.race([promise, late])
+    return await Promise.race([promise, heartbeatDue])
   } finally {
     clearTimeout(timer)
   }
@@ -21,7 +21,7 @@ export async function withinHeartbeat<T>(promise: Promise<T>): Promise<T | undef
  * For work that did not finish within withinHeartbeat(). The status is always 200, so an error is reported in the body, as formatted
  * by `errorResponseOf`. Resolves when everything was written, or the client is gone. Never rejects.
  */
-export async function sendLateJson(
+export async function sendDeferredJson(
   response: ServerResponse,
   work: Promise<object>,
   errorResponseOf: (thrown: unknown) => object,

@@ -35,14 +35,14 @@ export interface BatchRecord {
   /** 0n: none. */
   readonly version?: bigint
   /** Seconds since 1970; 0: none. */
-  readonly endSeconds?: number
+  readonly expirySeconds?: number
   /** Reserved: always empty. */
   readonly namespace?: string
   readonly name?: string
   /** Printable ASCII. */
   readonly contentType?: string
   /** Header lines, as a needle has them. */
-  readonly details?: Buffer
+  readonly metadata?: Buffer
   readonly data?: Buffer
   /** CRC-32 of the data, if it is known. */
   readonly checksum?: number | undefined
@@ -63,9 +63,9 @@ export function batchRecordBytes(record: BatchRecord): number {
   return headBytesOf(record) + (record.data?.length ?? 0)
 }
 
-function headBytesOf({ name = '', contentType = '', details }: BatchRecord): number {
+function headBytesOf({ name = '', contentType = '', metadata }: BatchRecord): number {
   // No character has more than three bytes for each unit of a string.
-  return headBytes + name.length * 3 + contentType.length + (details?.length ?? 0)
+  return headBytes + name.length * 3 + contentType.length + (metadata?.length ?? 0)
 }
 
 /** `buffers` provides the memory, and the caller returns it. Without it, the memory is newly allocated. */
@@ -107,25 +107,25 @@ export function finishHeads(memory: Buffer, count: number, end: number): Encoded
 }
 
 function writeHead(bytes: Buffer, at: number, record: BatchRecord): number {
-  const { version = 0n, data = nothing, details = nothing, contentType = '', name = '' } = record
+  const { version = 0n, data = nothing, metadata = nothing, contentType = '', name = '' } = record
   const nameAt = at + headBytes
   const nameLength = bytes.write(name, nameAt, 'utf8')
   const typeAt = nameAt + nameLength
   bytes.writeBigUInt64LE(version, at)
   bytes.writeUInt32LE(data.length, at + 8)
   bytes.writeUInt32LE(record.checksum ?? crc32(data), at + 12)
-  bytes.writeUInt32LE(record.endSeconds ?? 0, at + 16)
+  bytes.writeUInt32LE(record.expirySeconds ?? 0, at + 16)
   bytes.writeUInt16LE(nameLength, at + 20)
-  bytes.writeUInt16LE(details.length, at + 22)
+  bytes.writeUInt16LE(metadata.length, at + 22)
   bytes.writeUInt8(contentType.length, at + 24)
   bytes.writeUInt8(0, at + 25)
   bytes.writeUInt16LE(record.status ?? 0, at + 26)
   bytes.writeUInt16LE(record.place ?? 0, at + 28)
   bytes.writeUInt16LE(0, at + 30)
   bytes.write(contentType, typeAt, 'latin1')
-  const detailsAt = typeAt + contentType.length
-  if (details.length > 0) bytes.set(details, detailsAt)
-  return detailsAt + details.length
+  const metadataAt = typeAt + contentType.length
+  if (metadata.length > 0) bytes.set(metadata, metadataAt)
+  return metadataAt + metadata.length
 }
 
 /** Covers the first 12 bytes, and everything from the first head up to `end`. */
@@ -195,18 +195,18 @@ function readRecord(
   const namespaceLength = bytes.readUInt8(at + 25)
   const nameAt = at + headBytes + namespaceLength
   const typeAt = nameAt + bytes.readUInt16LE(at + 20)
-  const detailsAt = typeAt + bytes.readUInt8(at + 24)
-  const detailsLength = bytes.readUInt16LE(at + 22)
+  const metadataAt = typeAt + bytes.readUInt8(at + 24)
+  const metadataLength = bytes.readUInt16LE(at + 22)
   if (!isUtf8(bytes.subarray(at + headBytes, typeAt))) return 'has a name that is not UTF-8'
   return {
     status: bytes.readUInt16LE(at + 26),
     place: bytes.readUInt16LE(at + 28),
     version: bytes.readBigUInt64LE(at),
-    endSeconds: bytes.readUInt32LE(at + 16),
+    expirySeconds: bytes.readUInt32LE(at + 16),
     namespace: namespaceLength === 0 ? '' : bytes.toString('utf8', at + headBytes, nameAt),
     name: bytes.toString('utf8', nameAt, typeAt),
-    contentType: bytes.toString('latin1', typeAt, detailsAt),
-    details: detailsLength === 0 ? nothing : bytes.subarray(detailsAt, detailsAt + detailsLength),
+    contentType: bytes.toString('latin1', typeAt, metadataAt),
+    metadata: metadataLength === 0 ? nothing : bytes.subarray(metadataAt, metadataAt + metadataLength),
     data: dataAt === dataEnd ? nothing : bytes.subarray(dataAt, dataEnd),
     checksum: bytes.readUInt32LE(at + 12),
   }

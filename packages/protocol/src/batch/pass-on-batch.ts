@@ -17,7 +17,7 @@ export interface PassedOn {
   /** The index that each photo had in the request to read it. */
   readonly places: readonly number[]
   /** The indexes of everything that the response is about. */
-  readonly answered: readonly number[]
+  readonly responded: readonly number[]
 }
 
 /** `names`: what was requested. Returns what is wrong if this is not a response to that request. The data is not verified. */
@@ -27,7 +27,7 @@ export function passOnBatch(
   buffers: Allocator,
 ): PassedOn | string {
   const places: number[] = []
-  const answered: number[] = []
+  const responded: number[] = []
   const seen = new Uint8Array(names.length)
   const memory = buffers.take(roomFor(response, names))
   let at = startBytes
@@ -38,7 +38,7 @@ export function passOnBatch(
     const name = names[place]
     if (name === undefined || seen[place] === 1) return 'is about nothing that was asked for'
     seen[place] = 1
-    answered.push(place)
+    responded.push(place)
     if (response.readUInt16LE(headAt + 26) !== 200) return undefined
     places.push(place)
     at = writeNamed(memory, at, { response, headAt, name })
@@ -54,7 +54,7 @@ export function passOnBatch(
     return wrong
   }
   const data = firstAt < 0 ? response.subarray(0, 0) : response.subarray(firstAt, endAt)
-  return { heads: finishHeads(memory, places.length, at), data, places, answered }
+  return { heads: finishHeads(memory, places.length, at), data, places, responded }
 }
 
 /** Reads the response to a request to store photos: the status of each one by its index. Returns what is wrong if it is invalid. */
@@ -87,14 +87,14 @@ function writeNamed(
   for (let field = 0; field < 20; field += 4)
     memory.writeUInt32LE(response.readUInt32LE(headAt + field), at + field)
   memory.writeUInt16LE(nameLength, at + 20)
-  const detailsLength = response.readUInt16LE(headAt + 22)
+  const metadataLength = response.readUInt16LE(headAt + 22)
   const typeLength = response.readUInt8(headAt + 24)
-  memory.writeUInt16LE(detailsLength, at + 22)
+  memory.writeUInt16LE(metadataLength, at + 22)
   memory.writeUInt8(typeLength, at + 24)
   memory.fill(0, at + 25, at + headBytes)
   const textsAt = headAt + headBytes + response.readUInt16LE(headAt + 20) + response.readUInt8(headAt + 25)
   const to = at + headBytes + nameLength
-  const length = typeLength + detailsLength
+  const length = typeLength + metadataLength
   for (let each = 0; each < length; each++) memory[to + each] = response[textsAt + each] as number
   return to + length
 }

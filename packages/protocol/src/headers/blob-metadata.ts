@@ -18,7 +18,7 @@ export interface BlobMetadata {
 }
 
 /** No blob can expire later. */
-export const endSecondsMax = 2 ** 32 - 1
+export const expirySecondsMax = 2 ** 32 - 1
 
 const expiryHeaders: ReadonlySet<string> = new Set([
   expireAfterHeader.toLowerCase(),
@@ -81,7 +81,7 @@ function expiryOf(
     )
   }
   const seconds = Math.ceil(expiryMs / 1000)
-  if (seconds > endSecondsMax) throw invalid('A blob can end at a time until the year 2106')
+  if (seconds > expirySecondsMax) throw invalid('A blob can end at a time until the year 2106')
   return seconds * 1000
 }
 

@@ -29,7 +29,7 @@ export interface DaemonRequest {
   /** Content-Type; undefined when it is not sent. */
   readonly contentType: string | undefined
   /** See metadataToSign(). Undefined if the request has no metadata, like those of earlier releases. */
-  readonly details?: string | undefined
+  readonly metadata?: string | undefined
   /** Undefined: the store has none. */
   readonly storeUuid?: string | undefined
 }
@@ -89,7 +89,7 @@ function keyFor(secret: Secret, storeUuid: string | undefined): Secret {
 function textOf(request: DaemonRequest, atMs: number): string {
   const { method, target, sizeBytes, checksum = '-', seal = '-', version, contentType, storeUuid } = request
   const fields = [method, target, sizeBytes, checksum, headerPart(version), headerPart(contentType)]
-  if (request.details !== undefined) fields.push(request.details)
+  if (request.metadata !== undefined) fields.push(request.metadata)
   return storeUuid === undefined
     ? ['backpack-daemon-1', atMs, ...fields].join('\n')
     : ['backpack-daemon-2', atMs, seal, ...fields].join('\n')

@@ -1,7 +1,7 @@
 // Runs the daemon, from reading the model to finishing the last task.
 import {
   clusterError,
-  type DaemonLife,
+  type DaemonLifecycle,
   listenError,
   printLine,
   printNote,
@@ -26,7 +26,7 @@ export interface DaemonSettings extends ServeArguments {
 export async function serveReplicator(settings: DaemonSettings, signal: AbortSignal): Promise<number> {
   const { zkServers, zkRoot, logLevel } = settings
   const log = pino({ level: logLevel })
-  const life: DaemonLife<Replicator> = {
+  const life: DaemonLifecycle<Replicator> = {
     log,
     finishing: 'finishing the tasks under way',
     open: () => open(settings, log),

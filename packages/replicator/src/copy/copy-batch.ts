@@ -24,11 +24,11 @@ export async function copyBatch(
     let waiting = supported.includes(false) ? [] : tasks.map(wantedFor)
     while (waiting.length > 0) {
       const fetched = await context.batches.fetch(source, waiting, signal)
-      if (fetched === undefined || fetched.answered.length === 0) break
+      if (fetched === undefined || fetched.responded.length === 0) break
       const stored = await forward(context, target, fetched, signal)
       for (const place of stored) left.delete((waiting[place] as Wanted).task)
       onCopied(stored.length)
-      const returned = new Set(fetched.answered)
+      const returned = new Set(fetched.responded)
       waiting = waiting.filter((_, place) => !returned.has(place))
       // The next ones would most likely fail, too.
       if (fetched.places.length > 0 && stored.length === 0) break

@@ -27,7 +27,7 @@ interface CopyRequest {
   /** Nothing older is copied. */
   readonly atLeast: string | undefined
   /** The checksum of the metadata that a copy of this version must have. */
-  readonly details?: string | undefined
+  readonly metadataChecksum?: string | undefined
 }
 
 interface UpgradeCheck {
@@ -56,12 +56,12 @@ export async function copyBlob(
   const probed =
     hopeless || !isHint ? {} : await probeReplicas(context, { path, version, target, source, others, signal })
   if ('result' in probed) return probed.result
-  const { there, newest, details } = probed
+  const { there, newest, metadataChecksum } = probed
   const wanted = newestOf([version, newest])
   const request = { task, target, signal, there }
-  let copied = await copyFromAny(context, sources, { ...request, atLeast: wanted, details })
+  let copied = await copyFromAny(context, sources, { ...request, atLeast: wanted, metadataChecksum })
   // If the newest version cannot be read anywhere, the one that the task names is better than none.
-  if ('misses' in copied && (wanted !== version || details !== undefined)) {
+  if ('misses' in copied && (wanted !== version || metadataChecksum !== undefined)) {
     copied = await copyFromAny(context, sources, { ...request, atLeast: version })
   }
   if ('result' in copied) return copied.result
@@ -94,7 +94,7 @@ async function copyFrom(
   source: ServerNode,
   request: CopyRequest,
 ): Promise<{ result: TaskResult } | { miss: Miss }> {
-  const { task, target, signal, there, atLeast, details = '' } = request
+  const { task, target, signal, there, atLeast, metadataChecksum = '' } = request
   const waits = await waitForUpgrade(context, { path: task.path, source, target, signal })
   if (waits !== undefined) return { result: waits }
   let got: GetResult
@@ -122,7 +122,7 @@ async function copyFrom(
     if (isOlder(blob.version, atLeast)) {
       return { miss: { why: 'absent', reason: `${source.id} has the older version ${blob.version}` } }
     }
-    if (blob.version === atLeast && (blob.detailsChecksum ?? '') < details) {
+    if (blob.version === atLeast && (blob.detailsChecksum ?? '') < metadataChecksum) {
       return { miss: { why: 'absent', reason: `${source.id} has lost the headers of ${blob.version}` } }
     }
     if (isAsGood(there, got)) return { result: done('present') }
@@ -155,8 +155,8 @@ async function forward(
   if (whole !== undefined) await context.bandwidth.take(sizeBytes, signal)
   try {
     const checksum = checksumOfEtag(blob.etag)
-    const details = blob.detailsChecksum === undefined ? undefined : { headers, expiresAtMs }
-    const options = { sizeBytes, contentType, version, checksum, details, signal }
+    const metadata = blob.detailsChecksum === undefined ? undefined : { headers, expiresAtMs }
+    const options = { sizeBytes, contentType, version, checksum, metadata, signal }
     put = await context.nodes.put(target, task.path, whole ?? (() => passing.open()), options)
   } catch (error) {
     if (passing.failure !== undefined) return sourceFailure(context, source, passing.failure.error, signal)
@@ -221,12 +221,12 @@ async function waitForUpgrade(
   { nodes }: Pick<CopyContext, 'nodes'>,
   { path, source, target, signal }: UpgradeCheck,
 ): Promise<TaskResult | undefined> {
-  if (!nodes.dropsDetails(target)) return undefined
+  if (!nodes.dropsMetadata(target)) return undefined
   let head: HeadResult
   try {
     head = await nodes.head(source, path, signal)
     if (head.outcome !== 'found' || head.blob.detailsChecksum === undefined) return undefined
-    if (await nodes.keepsDetails(target)) return undefined
+    if (await nodes.supportsMetadata(target)) return undefined
   } catch (error) {
     signal.throwIfAborted()
     // The copy itself will meet the same error.

@@ -12,7 +12,7 @@ export interface ProbedReplicas {
   /** The newest version of a blob or tombstone at the other nodes. */
   readonly newest?: string | undefined
   /** The checksum of its metadata, if a node has any. Another node may have lost the metadata. */
-  readonly details?: string | undefined
+  readonly metadataChecksum?: string | undefined
 }
 
 export interface ProbeRequest {
@@ -41,12 +41,15 @@ export async function probeReplicas(
   ])
   if ('result' in atTarget) return atTarget
   const { there } = atTarget
-  const { newest, details } = newestAmong(heads)
-  const probed = { there, newest, details }
+  const { newest, metadataChecksum } = newestAmong(heads)
+  const probed = { there, newest, metadataChecksum }
   const wanted = newestOf([version, newest])
   // Without a version in the task, only its source can tell whether the target is up to date.
   if (version === undefined || wanted === undefined) return probed
-  if (!hasCopy(there, { version: wanted, details: wanted === newest ? details : undefined })) return probed
+  if (
+    !hasCopy(there, { version: wanted, metadataChecksum: wanted === newest ? metadataChecksum : undefined })
+  )
+    return probed
   // An earlier release may have copied the blob without its metadata.
   const isBare = there?.outcome === 'found' && there.blob.detailsChecksum === undefined
   const atSource = isBare && source !== undefined ? await probe(source) : undefined
@@ -58,26 +61,32 @@ export async function probeReplicas(
 export function isAsGood(there: HeadResult | undefined, other: HeadResult): boolean {
   const version = versionIn(other)
   if (version === undefined) return true
-  if (other.outcome === 'found') return hasCopy(there, { version, details: other.blob.detailsChecksum })
+  if (other.outcome === 'found')
+    return hasCopy(there, { version, metadataChecksum: other.blob.detailsChecksum })
   const present = versionIn(there)
   return present !== undefined && (present > version || (present === version && there?.outcome === 'deleted'))
 }
 
 function hasCopy(
   there: HeadResult | undefined,
-  { version, details = '' }: { readonly version: string; readonly details: string | undefined },
+  {
+    version,
+    metadataChecksum = '',
+  }: { readonly version: string; readonly metadataChecksum: string | undefined },
 ): boolean {
   const present = versionIn(there)
   if (present !== version) return present !== undefined && present > version
-  return there?.outcome !== 'found' || (there.blob.detailsChecksum ?? '') >= details
+  return there?.outcome !== 'found' || (there.blob.detailsChecksum ?? '') >= metadataChecksum
 }
 
-function newestAmong(heads: readonly (HeadResult | undefined)[]): Pick<ProbedReplicas, 'newest' | 'details'> {
+function newestAmong(
+  heads: readonly (HeadResult | undefined)[],
+): Pick<ProbedReplicas, 'newest' | 'metadataChecksum'> {
   const newest = newestOf(heads.map(versionIn))
-  const details = heads.map((head) =>
+  const metadataChecksum = heads.map((head) =>
     head?.outcome === 'found' && head.blob.version === newest ? head.blob.detailsChecksum : undefined,
   )
-  return { newest, details: newestOf(details) }
+  return { newest, metadataChecksum: newestOf(metadataChecksum) }
 }
 
 /** Also finds the highest checksum. Hex digits of equal length compare as text. */

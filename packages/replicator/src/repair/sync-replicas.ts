@@ -58,7 +58,7 @@ export interface SyncOptions {
   readonly copyTask: CopyTask
   readonly copyBatch?: CopyBatch | undefined
   /** False for a node of an earlier release, which gets no blob with headers or an expiry. Default: all nodes store them. */
-  readonly keepsDetails?: ((node: ServerNode) => Promise<boolean>) | undefined
+  readonly supportsMetadata?: ((node: ServerNode) => Promise<boolean>) | undefined
   /** Default: no node has dropped any. */
   readonly tombstones?: Pick<ShardTombstones, 'droppedBeforeMs' | 'canBeLeftOut' | 'outdated'> | undefined
   /** Nodes that were restored from a backup, and how to delete a photo there. Default: there are none. */
@@ -298,11 +298,11 @@ class ReplicaSync {
 
   /** Queries the nodes only if any blob has metadata. An unreachable node counts as one that stores metadata. */
   async #droppersIn(listings: ReadonlyMap<string, Listing>): Promise<ReadonlySet<string>> {
-    const { keepsDetails } = this.#options
+    const { supportsMetadata } = this.#options
     const droppers = new Set<string>()
-    if (keepsDetails === undefined || ![...listings.values()].some(hasMetadata)) return droppers
+    if (supportsMetadata === undefined || ![...listings.values()].some(hasMetadata)) return droppers
     for (const node of this.#reachable()) {
-      if (!(await keepsDetails(node).catch(() => true))) droppers.add(node.id)
+      if (!(await supportsMetadata(node).catch(() => true))) droppers.add(node.id)
     }
     return droppers
   }

@@ -29,7 +29,7 @@ export async function startNodes(
 }
 
 export function openClient(): HttpNodeClient {
-  const client = new HttpNodeClient({ readsInDoubt: true })
+  const client = new HttpNodeClient({ readsUnverified: true })
   onTestFinished(() => client.close())
   return client
 }

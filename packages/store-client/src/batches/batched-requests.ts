@@ -54,12 +54,12 @@ interface Waiting<Result> {
 /** For callers that have many requests, and prefer few batches to early responses. */
 export interface Linger {
   /** A batch waits until it has this many requests, */
-  readonly together: number
+  readonly requestsMin: number
   /** but not longer than this. */
   readonly waitMs: number
 }
 
-const noLinger: Linger = { together: 1, waitMs: 0 }
+const noLinger: Linger = { requestsMin: 1, waitMs: 0 }
 
 /** The requests that are queued or in flight for one store. */
 interface StoreQueue<Result> {
@@ -83,9 +83,9 @@ export class BatchedRequests<Result> {
     this.#linger = linger
   }
 
-  ask(node: StoreNode, photo: BatchedRequest<Result>): Promise<Result> {
+  request(node: StoreNode, photo: BatchedRequest<Result>): Promise<Result> {
     const queue = this.#queueOf(node)
-    const isIdle = this.#linger.together === 1 && queue.inFlight === 0 && queue.waiting.length === 0
+    const isIdle = this.#linger.requestsMin === 1 && queue.inFlight === 0 && queue.waiting.length === 0
     if (isIdle || photo.signal?.aborted === true || !this.#batchSupport.has(node)) {
       return this.#trackInFlight(queue, photo.alone)
     }
@@ -145,7 +145,7 @@ export class BatchedRequests<Result> {
   #sendSoon(queue: StoreQueue<Result>): void {
     if (queue.isSending) return
     const isBusy = queue.inFlight >= inFlightMax
-    if (isBusy || queue.waiting.length < this.#linger.together) {
+    if (isBusy || queue.waiting.length < this.#linger.requestsMin) {
       const sendNext = () => {
         queue.timer = undefined
         this.#sendNext(queue)
@@ -209,13 +209,13 @@ function takeBatch<Result>(queue: StoreQueue<Result>): Waiting<Result>[] {
 export function recordOf(
   path: string,
   body: Buffer,
-  { contentType = '', version, checksum, details }: PutNodeOptions,
+  { contentType = '', version, checksum, metadata }: PutNodeOptions,
 ): BatchRecord | undefined {
   const isPlain = pathPattern.test(path) && typePattern.test(contentType)
   const isKnown = version === undefined || (versionPattern.test(version) && version !== '0000000000000000')
   if (!isPlain || !isKnown || (checksum !== undefined && !checksumPattern.test(checksum))) return undefined
   const name = path.includes('%') ? nameOfPath(path) : path.slice(1)
-  const encoded = details === undefined ? noMetadata : encodeMetadata(details)
+  const encoded = metadata === undefined ? noMetadata : encodeMetadata(metadata)
   if (name === undefined || encoded === undefined) return undefined
   return {
     name,
@@ -223,17 +223,17 @@ export function recordOf(
     contentType: contentType.trim(),
     data: body,
     checksum: checksum === undefined ? crc32(body) : Number.parseInt(checksum, 16),
-    endSeconds: encoded.endSeconds,
-    details: encoded.lines,
+    expirySeconds: encoded.expirySeconds,
+    metadata: encoded.lines,
   }
 }
 
 interface EncodedMetadata {
   readonly lines: Buffer
-  readonly endSeconds: number
+  readonly expirySeconds: number
 }
 
-const noMetadata: EncodedMetadata = { lines: nothing, endSeconds: 0 }
+const noMetadata: EncodedMetadata = { lines: nothing, expirySeconds: 0 }
 
 function encodeMetadata({ headers, expiresAtMs = 0 }: BlobMetadata): EncodedMetadata | undefined {
   try {
@@ -241,7 +241,7 @@ function encodeMetadata({ headers, expiresAtMs = 0 }: BlobMetadata): EncodedMeta
     return {
       lines: stored === undefined ? nothing : headerLines(stored),
       // An HTTP date has a resolution of one second.
-      endSeconds: Math.floor(expiresAtMs / 1000),
+      expirySeconds: Math.floor(expiresAtMs / 1000),
     }
   } catch {
     return undefined

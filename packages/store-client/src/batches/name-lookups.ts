@@ -29,7 +29,7 @@ export class NameLookups {
 
   lookUp(node: StoreNode, name: string): Promise<HeadResult> {
     const alone = () => this.#lookUpAlone(node, name)
-    return this.#batched.ask(node, { recordOf: () => ({ name, checksum: 0 }), alone, signal: undefined })
+    return this.#batched.request(node, { recordOf: () => ({ name, checksum: 0 }), alone, signal: undefined })
   }
 
   async #lookUpAlone(node: StoreNode, name: string): Promise<HeadResult> {
@@ -45,7 +45,7 @@ export class NameLookups {
 }
 
 function resultOf(node: StoreNode, record: ReceivedRecord): HeadResult | Error {
-  const { status, data, endSeconds } = record
+  const { status, data, expirySeconds } = record
   if (status === 404) return missing
   const version = formatVersion(record.version)
   if (status === 410) return { outcome: 'deleted', version }
@@ -57,8 +57,8 @@ function resultOf(node: StoreNode, record: ReceivedRecord): HeadResult | Error {
     sizeBytes,
     contentType: record.contentType || 'application/octet-stream',
     lastModified: undefined,
-    headers: headersInLines(record.details),
-    expiresAtMs: endSeconds === 0 ? undefined : endSeconds * 1000,
+    headers: headersInLines(record.metadata),
+    expiresAtMs: expirySeconds === 0 ? undefined : expirySeconds * 1000,
   }
   return { outcome: 'found', blob }
 }

@@ -73,7 +73,7 @@ export class PhotoBatches {
       response.release()
       throw damaged(node)
     }
-    this.#adjustRequestedMax(node, requested.length, photos.answered.length)
+    this.#adjustRequestedMax(node, requested.length, photos.responded.length)
     return { ...photos, release: () => response.release() }
   }
 

@@ -80,7 +80,7 @@ export class StoreRequests {
   }
 
   /** Resolves with the head of the response. If the request may be repeated freely, a small body is awaited, and is a WholeBody. */
-  ask(node: StoreNode, request: StoreRequest): Promise<NodeResponse> {
+  request(node: StoreNode, request: StoreRequest): Promise<NodeResponse> {
     return new Promise((resolve, reject) => {
       this.dispatch(node, request, new StreamHandler({ resolve, reject }, request.mayRepeat === 'freely'))
     })
@@ -179,7 +179,7 @@ function signRequest(
     storeUuid,
     version: headers['X-Backpack-Version'],
     contentType: headers['Content-Type'] && trimHeaderValue(headers['Content-Type']),
-    details: method === 'PUT' ? metadataToSign(headers) : undefined,
+    metadata: method === 'PUT' ? metadataToSign(headers) : undefined,
   })
   const signed: Record<string, string> = { ...headers, [daemonSignatureHeader]: signature }
   if (trailing !== undefined) signed['Content-Length'] = String(trailing.sizeBytes)

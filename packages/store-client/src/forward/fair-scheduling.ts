@@ -11,7 +11,7 @@ let roundBytes = 0
 let isRoundCounted = false
 
 /** Whether a response must pause after this chunk. If so, `resume` is called when it may continue. */
-export function endsTurn(chunkBytes: number, resume: () => void): boolean {
+export function yieldsAfter(chunkBytes: number, resume: () => void): boolean {
   if (chunkBytes < largeBytes) return false
   roundBytes += chunkBytes
   countRound()

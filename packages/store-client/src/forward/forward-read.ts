@@ -14,9 +14,9 @@ import {
   type ResponseHandler,
   type ResponseHead,
 } from '../transports/transport.js'
-import { endsTurn } from './fair-scheduling.js'
+import { yieldsAfter } from './fair-scheduling.js'
 import type { KnownHeads } from './known-heads.js'
-import { HttpOutput, type PlainClient, RawOutput, type ReadOutput } from './read-outputs.js'
+import { HttpOutput, type RawClient, RawOutput, type ReadOutput } from './read-outputs.js'
 
 interface Read {
   readonly stores: StoreRequests
@@ -101,7 +101,7 @@ const passedOn: ReadonlySet<string> = new Set([
 ])
 
 /** For a client of node:http. Resolves when the attempt is over. Never rejects. */
-export function proxyRead(
+export function forwardRead(
   { stores, node, method, path, headers, shape, bufferBytesMax, lifetime }: HttpRead,
   response: ServerResponse,
 ): Promise<ReadEnd> {
@@ -118,12 +118,12 @@ export function proxyRead(
 }
 
 /**
- * For a client of a fast path. Resolves with undefined if the response has no length, so that only proxyRead() can forward it. The
+ * For a client of a fast path. Resolves with undefined if the response has no length, so that only forwardRead() can forward it. The
  * client has then received nothing. Never rejects.
  */
-export function readPlainly(
+export function forwardRawRead(
   { stores, node, method, path, lifetime, heads }: RawRead,
-  client: PlainClient,
+  client: RawClient,
 ): Promise<ReadEnd | undefined> {
   return new Promise((resolve) => {
     const attempt = new ReadAttempt(new RawOutput(client, heads, lifetime), undefined, resolve)
@@ -202,7 +202,7 @@ class ReadAttempt implements ResponseHandler {
       return false
     }
     if (!this.#output.isGone())
-      return this.#output.write(chunk, this.#resume) && !endsTurn(chunk.end - chunk.start, this.#resume)
+      return this.#output.write(chunk, this.#resume) && !yieldsAfter(chunk.end - chunk.start, this.#resume)
     this.abort({ outcome: 'gone' })
     return true
   }

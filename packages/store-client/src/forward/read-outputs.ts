@@ -32,7 +32,7 @@ export interface ReadOutput {
   breakOff(): void
 }
 
-export interface PlainClient {
+export interface RawClient {
   isGone(): boolean
   /** The head of a response, including its final line break. */
   headOf(status: number, headers: Readonly<Record<string, string>>): string
@@ -106,7 +106,7 @@ export class HttpOutput implements ReadOutput {
 /** Sends the store's data directly from the transport's buffer, after a head that is written into the buffer in front of it. */
 export class RawOutput implements ReadOutput {
   hasBegun = false
-  readonly #client: PlainClient
+  readonly #client: RawClient
   readonly #heads: KnownHeads
   readonly #maxAgeSeconds: number | undefined
   /** Sent to the client before the next chunk. */
@@ -114,7 +114,7 @@ export class RawOutput implements ReadOutput {
   /** Set while the client has not taken the last chunk. */
   #resume: (() => void) | undefined
 
-  constructor(client: PlainClient, heads: KnownHeads, { maxAgeSeconds }: PhotoLifetime) {
+  constructor(client: RawClient, heads: KnownHeads, { maxAgeSeconds }: PhotoLifetime) {
     this.#client = client
     this.#heads = heads
     this.#maxAgeSeconds = maxAgeSeconds

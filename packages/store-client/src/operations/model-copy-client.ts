@@ -39,7 +39,7 @@ export class ModelCopyClient implements AsyncDisposable {
     const challenge = randomBytes(16).toString('hex')
     const path = `${modelCopyTarget}?challenge=${challenge}`
     const signal = AbortSignal.timeout(requestMsMax)
-    const response = await this.#requests.ask(node, { method: 'GET', path, headers: {}, signal })
+    const response = await this.#requests.request(node, { method: 'GET', path, headers: {}, signal })
     if (response.status !== 200) throw await errorResponseOf(node, response)
     const message = await readBytes(response.body, responseBytesMax)
     const text = decryptMessage(this.#secret, { storeUuid: node.storeUuid, challenge }, message)
@@ -53,7 +53,7 @@ export class ModelCopyClient implements AsyncDisposable {
   /** The copy is durable on return. */
   async send(node: IdentifiedNode, copy: ModelCopy): Promise<void> {
     const data = encryptMessage(this.#secret, { storeUuid: node.storeUuid }, JSON.stringify(copy))
-    const response = await this.#requests.ask(node, {
+    const response = await this.#requests.request(node, {
       method: 'POST',
       path: modelCopyTarget,
       headers: { 'Content-Length': String(data.length), 'Content-Type': 'application/octet-stream' },

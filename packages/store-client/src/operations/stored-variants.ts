@@ -5,7 +5,7 @@ import type { NodeResponse, StoreNode } from '../node-client.js'
 import { SentBody } from '../dispatch/sent-body.js'
 import type { StoreRequests } from '../dispatch/store-requests.js'
 
-export interface SizeAddress {
+export interface VariantAddress {
   /** Of the original, as the store knows it. */
   readonly name: string
   /** Of the original: 16 hex digits. */
@@ -38,10 +38,10 @@ export class StoredVariants {
   }
 
   /** Undefined unless the node has the whole variant, and serves its original in this version. Throws NODE_AWAY and NODE_REFUSED. */
-  async get(node: StoreNode, address: SizeAddress): Promise<StoredVariant | undefined> {
+  async get(node: StoreNode, address: VariantAddress): Promise<StoredVariant | undefined> {
     if (!address.name.isWellFormed()) return undefined
     const headers = { 'X-Backpack-Version': address.version }
-    const response = await this.#requests.ask(node, { method: 'GET', path: pathOf(address), headers })
+    const response = await this.#requests.request(node, { method: 'GET', path: pathOf(address), headers })
     if (response.status !== 200) return requireNotStored(node, response)
     // A node ends the response early if it drops the variant meanwhile.
     const data = await readBytes(response.body, storedVariantBytesMax).catch(() => undefined)
@@ -50,9 +50,13 @@ export class StoredVariants {
   }
 
   /** Returns whether the node has stored it, replacing any variant with the same address. Throws NODE_AWAY and NODE_REFUSED. */
-  async put(node: StoreNode, address: SizeAddress, { contentType, data }: StoredVariant): Promise<boolean> {
+  async put(
+    node: StoreNode,
+    address: VariantAddress,
+    { contentType, data }: StoredVariant,
+  ): Promise<boolean> {
     if (!address.name.isWellFormed() || data.length > storedVariantBytesMax) return false
-    const response = await this.#requests.ask(node, {
+    const response = await this.#requests.request(node, {
       method: 'PUT',
       path: pathOf(address),
       headers: {
@@ -69,7 +73,7 @@ export class StoredVariants {
   }
 }
 
-function pathOf({ name, key }: SizeAddress): string {
+function pathOf({ name, key }: VariantAddress): string {
   return variantsTarget + encodeURIComponent(key.toWellFormed()) + pathOfName(name)
 }
 

@@ -2,7 +2,13 @@
 import { type ClusterError, detailOf, versionPattern } from '@backpack/protocol'
 import * as z from 'zod'
 import { ofEarlierRelease } from './store-features.js'
-import { notAStore, parseErrorResponse, presentVersion, readLate, errorIn } from '../node-responses.js'
+import {
+  notAStore,
+  parseErrorResponse,
+  presentVersion,
+  readDeferredJson,
+  errorIn,
+} from '../node-responses.js'
 import type { NodeResponse, NodeVersions, StoreNode, UndeleteNodeResult } from '../node-client.js'
 
 /** The error codes of stores that do not support the request. */
@@ -37,14 +43,14 @@ export function undeletePath(path: string): string {
 
 /** Throws NODE_REFUSED and NODE_AWAY. */
 export async function versionsIn(node: StoreNode, response: NodeResponse): Promise<NodeVersions> {
-  const { status, text } = await readLate(response)
+  const { status, text } = await readDeferredJson(response)
   if (status !== 200) throw errorOf(node, status, text)
   return parsed(versionsSchema, node, text)
 }
 
 /** Throws NODE_REFUSED and NODE_AWAY. */
 export async function undeletedIn(node: StoreNode, response: NodeResponse): Promise<UndeleteNodeResult> {
-  const { status, text } = await readLate(response)
+  const { status, text } = await readDeferredJson(response)
   if (status === 200) return { outcome: 'stored', ...parsed(undeletedSchema, node, text) }
   const { code, version } = parseErrorResponse(text)
   if (status === 409) return { outcome: 'older', version: presentVersion(response.headers) ?? version }

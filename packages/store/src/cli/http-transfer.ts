@@ -45,12 +45,12 @@ export interface PutTransfer extends Transfer {
   readonly checksum: string | undefined
 }
 
-export interface Answer {
+export interface TransferResponse {
   readonly status: number
   /** The header's value. Undefined if there is none. */
   header(name: string): string | undefined
   /** The metadata that is stored with the blob. */
-  readonly details: BlobMetadata
+  readonly metadata: BlobMetadata
 }
 
 /**
@@ -60,14 +60,14 @@ export interface Answer {
 export async function putBlob(
   open: () => Readable,
   { daemon, address, signal, onBytes, sizeBytes, contentType, metadata = noMetadata, checksum }: PutTransfer,
-): Promise<Answer> {
+): Promise<TransferResponse> {
   let sum = new Checksum(onBytes)
   const openCounted = () => {
     sum = new Checksum(onBytes)
     // A reader of `sum` gets the errors of the source.
     return pipe(open(), sum, () => undefined)
   }
-  const pending = daemon.ask({
+  const pending = daemon.request({
     method: 'PUT',
     target: address.target,
     headers: { ...headersOf(metadata), ...(contentType !== undefined && { 'Content-Type': contentType }) },
@@ -90,10 +90,10 @@ export async function putBlob(
 /** GETs a blob or a range of it, and writes it to the stream that `makeSink` returns. Throws CliError like putBlob(). */
 export async function getBlob(
   { daemon, address, signal, onBytes, range }: Transfer & { range: string | undefined },
-  makeSink: (result: Answer) => Writable,
-): Promise<Answer> {
+  makeSink: (result: TransferResponse) => Writable,
+): Promise<TransferResponse> {
   const headers = range === undefined ? {} : { Range: `bytes=${range}` }
-  const pending = daemon.ask({ method: 'GET', target: address.target, headers, signal })
+  const pending = daemon.request({ method: 'GET', target: address.target, headers, signal })
   const response = await pending.catch((error: unknown) => {
     throw explainConnection(error, address)
   })
@@ -119,10 +119,10 @@ export async function getBlob(
   return result
 }
 
-function responseOf({ status, headers }: NodeResponse): Answer {
+function responseOf({ status, headers }: NodeResponse): TransferResponse {
   return {
     status,
-    details: metadataOfResponse(headers),
+    metadata: metadataOfResponse(headers),
     header: (name) => {
       const value = headers[name]
       return Array.isArray(value) ? value[0] : value
@@ -162,7 +162,7 @@ class Checksum extends Transform {
 }
 
 /** Other daemons of Backpack send no such ETag. Then there is nothing to compare. */
-function checkSum(result: Answer, sum: number): void {
+function checkSum(result: TransferResponse, sum: number): void {
   const stored = parseEtag(result.header('etag'))?.checksum
   if (stored === undefined || Number.parseInt(stored, 16) === sum) return
   throw new CliError(`The bytes were damaged on the way: checksum ${sum.toString(16)}, stored ${stored}`)

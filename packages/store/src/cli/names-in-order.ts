@@ -28,7 +28,7 @@ export async function* namesThrough(
       if (value !== undefined) params.set(name, String(value))
     const target = `/-/names?${params}`
     try {
-      const { status, body } = await daemon.ask({ method: 'GET', target, signal })
+      const { status, body } = await daemon.request({ method: 'GET', target, signal })
       const text = await readText(body, pageBytesMax)
       if (status === 200) return parseLines(text)
       throw errorResponseOf(status, text, 'Only a store of this release or a later one lists names in order.')

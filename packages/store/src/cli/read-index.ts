@@ -53,12 +53,12 @@ export function recordLine(record: IndexRecord): string {
   const name = record.damage ? '(damage)' : record.name.toString('utf8')
   const fields = [name, record.offsetBytes, record.lengthBytes]
   if (record.tombstone) fields.push('deleted')
-  if (record.endSeconds > 0) fields.push('ends', expiryOf(record))
+  if (record.expirySeconds > 0) fields.push('ends', expiryOf(record))
   if (record.kind !== needleKinds.blob) fields.push('kind', record.kind)
   return fields.join(' ')
 }
 
 /** The expiry of a blob that has one, in ISO 8601. */
-export function expiryOf({ endSeconds }: IndexRecord): string {
-  return new Date(endSeconds * 1000).toISOString()
+export function expiryOf({ expirySeconds }: IndexRecord): string {
+  return new Date(expirySeconds * 1000).toISOString()
 }

@@ -1,6 +1,6 @@
 // Compacts a store and undeletes its blobs through its daemon.
 import { checksumOfBytes, pathOfName, type Secret, versionPattern } from '@backpack/protocol'
-import { type NodeResponse, readLate, readText } from '@backpack/store-client'
+import { type NodeResponse, readDeferredJson, readText } from '@backpack/store-client'
 import { randomInt } from 'node:crypto'
 import type { BlobInfo } from '../engine/blob/blob-info.js'
 import { undeleteTarget } from '../http/blob-target.js'
@@ -57,7 +57,7 @@ export function listThrough(
   signal: AbortSignal,
 ): Promise<DeletedVersions> {
   return withDaemon(store, signal, async (daemon) => {
-    const response = await daemon.ask({ method: 'GET', target: targetOf(name), signal })
+    const response = await daemon.request({ method: 'GET', target: targetOf(name), signal })
     return versionsSchema.parse(await resultOf(response)) as DeletedVersions
   })
 }
@@ -76,7 +76,7 @@ export function undeleteThrough(
       // A signed write states its version, so that a later replay changes nothing.
       const newVersion = nextVersion({ nowMs: Date.now(), present, storeId: randomInt(65_536) })
       const versioned = store.secret && { 'X-Backpack-Version': formatVersion(newVersion) }
-      const response = await daemon.ask({
+      const response = await daemon.request({
         method: 'POST',
         target: targetOf(name),
         headers: { 'Content-Type': 'application/json', ...versioned },
@@ -99,7 +99,7 @@ export function compactThrough(
 ): Promise<CompactResult> {
   const body = Buffer.from(JSON.stringify(options satisfies CompactRequest))
   return withDaemon(store, signal, async (daemon) => {
-    const response = await daemon.ask({
+    const response = await daemon.request({
       method: 'POST',
       target: compactTarget,
       headers: { 'Content-Type': 'application/json' },
@@ -139,7 +139,7 @@ async function withDaemon<Result>(
 }
 
 async function resultOf(response: NodeResponse): Promise<unknown> {
-  const { status, text } = await readLate(response)
+  const { status, text } = await readDeferredJson(response)
   if (status === 200) return JSON.parse(text) as unknown
   throw errorResponseOf(status, text, 'Only a store of this release or a later one brings blobs back.')
 }

@@ -1,7 +1,7 @@
 // Runs `backpack serve`, from opening the store to responding to the last request.
 import {
   countOf,
-  type DaemonLife,
+  type DaemonLifecycle,
   exitCodes,
   formatBytes,
   listenError,
@@ -59,7 +59,7 @@ export async function serveStore(settings: DaemonSettings, signal: AbortSignal):
     process.exit(exitCodes.internal)
   }
   let daemon: Daemon | undefined
-  const lifecycle: DaemonLife<Store> = {
+  const lifecycle: DaemonLifecycle<Store> = {
     log,
     finishing: 'answering the requests under way',
     open: () => Store.open({ path: directory, log, onFatal, ...settings.store }),

@@ -6,7 +6,7 @@ import { StoreError } from '../errors.js'
 import { type IndexCursor, type IndexRecord, isErased, needsNewerRelease } from './volume/index-format.js'
 import type { KeyMap } from './key-map/key-map.js'
 import { scanVolume } from './volume/scan-volume.js'
-import { hasEnded } from './volume/blob-metadata.js'
+import { hasExpired } from './volume/blob-metadata.js'
 import { superblockBytes } from './volume/superblock.js'
 import type { Volume } from './volume/volume.js'
 import type { VolumeSet } from './volume/volume-set.js'
@@ -55,12 +55,12 @@ export async function* scanStore(
       options.withData === true
         ? scanData(context, volume, { fromBytes, onDamage: options.onDamage })
         : scanNames(volume, fromBytes)
-    for await (const { record, contentType, details, data } of found) {
+    for await (const { record, contentType, metadata, data } of found) {
       const name = record.name.toString('utf8')
       if (!isReadable(record) || !(await isCurrent(context, volume, record))) continue
       const location = { volumeId: volume.id, ...record }
       yield {
-        info: toBlobInfo({ ...record, name, contentType, details, location }),
+        info: toBlobInfo({ ...record, name, contentType, metadata, location }),
         data,
         cursor: `${volume.id}:${record.offsetBytes + record.lengthBytes}`,
         open: () => Readable.from(readBlob(context, name), { objectMode: false }),
@@ -72,14 +72,14 @@ export async function* scanStore(
 interface Scanned {
   readonly record: IndexRecord
   readonly contentType: string
-  readonly details: Buffer | undefined
+  readonly metadata: Buffer | undefined
   readonly data: Buffer | undefined
 }
 
 async function* scanNames({ index }: Volume, fromBytes: number): AsyncGenerator<Scanned, void, undefined> {
   const isWanted = ({ damage, offsetBytes }: IndexCursor) => !damage && offsetBytes >= fromBytes
   for await (const record of index.records(isWanted))
-    yield { record, contentType: '', details: undefined, data: undefined }
+    yield { record, contentType: '', metadata: undefined, data: undefined }
 }
 
 async function* scanData(
@@ -108,7 +108,9 @@ async function* scanData(
 }
 
 function isReadable(record: IndexRecord): boolean {
-  return !record.tombstone && !isErased(record) && !hasEnded(record.endSeconds) && !needsNewerRelease(record)
+  return (
+    !record.tombstone && !isErased(record) && !hasExpired(record.expirySeconds) && !needsNewerRelease(record)
+  )
 }
 
 /** Whether the key map points to exactly this needle. If not, the blob was overwritten or deleted. */

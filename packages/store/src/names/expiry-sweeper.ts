@@ -1,6 +1,6 @@
 // Moves expired names out of the way of listings, and back if the clock turns out to have been ahead. The keeper's loop calls it for
 // one batch at a time, so nothing else changes the index during a batch.
-import { hasEnded } from '../engine/volume/blob-metadata.js'
+import { hasExpired } from '../engine/volume/blob-metadata.js'
 import { keySpaces } from './name-entry.js'
 import { type ExpiredRun, type PageQuery, readPage } from './name-page.js'
 import type { NameTable } from './name-table.js'
@@ -23,7 +23,7 @@ export class ExpirySweeper {
   /** The clock has been set back to before the expiry of a name that was moved. A listing would miss it. */
   get mustRestore(): boolean {
     const { expiredToSeconds } = this.#table
-    return expiredToSeconds !== 0 && !hasEnded(expiredToSeconds)
+    return expiredToSeconds !== 0 && !hasExpired(expiredToSeconds)
   }
 
   get hasWork(): boolean {

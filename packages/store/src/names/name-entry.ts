@@ -27,7 +27,7 @@ export interface NameEntry extends NeedleRank {
   /** 0 for a hidden entry, like the expiry. */
   readonly dataLength: number
   /** Seconds since 1970; 0 if the blob does not expire. */
-  readonly endSeconds: number
+  readonly expirySeconds: number
   /** For a hidden entry, the last volume that has the needle. The entry is removed with that volume. 0 for a listed entry. */
   readonly volumeId: number
 }
@@ -49,7 +49,7 @@ export function encodeEntry(key: Buffer, entry: NameEntry): Buffer {
   bytes.writeUInt32BE(entry.dataChecksum, 8)
   bytes.writeUInt32BE(entry.detailsChecksum, 12)
   bytes.writeUInt32BE(isListed(entry) ? entry.dataLength : entry.volumeId, 16)
-  bytes.writeUInt32BE(isListed(entry) ? entry.endSeconds : Number(entry.tombstone), 20)
+  bytes.writeUInt32BE(isListed(entry) ? entry.expirySeconds : Number(entry.tombstone), 20)
   bytes.writeUInt32BE(checksumOf(key, bytes.subarray(0, entryBytes)), entryBytes)
   return bytes
 }
@@ -65,7 +65,7 @@ export function decodeEntry(key: Buffer, bytes: Buffer): NameEntry {
     dataChecksum: bytes.readUInt32BE(8),
     detailsChecksum: bytes.readUInt32BE(12),
     dataLength: isPhoto ? first : 0,
-    endSeconds: isPhoto ? second : 0,
+    expirySeconds: isPhoto ? second : 0,
     volumeId: isPhoto ? 0 : first,
   }
 }
@@ -80,7 +80,7 @@ export function listedFields(key: string, bytes: Buffer) {
     versionMs: bytes.readUIntBE(0, 6),
     dataChecksum: bytes.readUInt32BE(8),
     dataLength: bytes.readUInt32BE(16),
-    endSeconds: bytes.readUInt32BE(20),
+    expirySeconds: bytes.readUInt32BE(20),
   }
 }
 
@@ -114,7 +114,7 @@ function checksumOf(key: Buffer | string, value: Buffer): number {
 
 /** What a record of the volume's index log says about its name. */
 export function entryOf(record: IndexRecord, volumeId: number): NameEntry {
-  const { version, tombstone, dataChecksum, detailsChecksum, dataLength, endSeconds } = record
+  const { version, tombstone, dataChecksum, detailsChecksum, dataLength, expirySeconds } = record
   const isHidden = tombstone || needsNewerRelease(record)
   return {
     version,
@@ -122,7 +122,7 @@ export function entryOf(record: IndexRecord, volumeId: number): NameEntry {
     dataChecksum,
     detailsChecksum,
     dataLength: isHidden ? 0 : dataLength,
-    endSeconds: isHidden ? 0 : endSeconds,
+    expirySeconds: isHidden ? 0 : expirySeconds,
     volumeId: isHidden ? volumeId : 0,
   }
 }

@@ -1,6 +1,6 @@
 // Reads one page of the name index as lines of JSON. With a delimiter, names that continue after it are grouped into one line, like
 // the files of a folder. Names are strings here, since that takes half the time. LevelDB compares their UTF-8.
-import { hasEnded } from '../engine/volume/blob-metadata.js'
+import { hasExpired } from '../engine/volume/blob-metadata.js'
 import { keySpaces, listedFields } from './name-entry.js'
 import type { NameDatabase } from './name-table.js'
 
@@ -56,7 +56,7 @@ export async function readPage(
         const name = key.slice(1)
         if (folder !== undefined && name.startsWith(folder)) continue
         const fields = listedFields(key, value)
-        if (hasEnded(fields.endSeconds)) {
+        if (hasExpired(fields.expirySeconds)) {
           if (expired++ === 0) first = key
           last = key
           continue
@@ -113,8 +113,8 @@ export function behind(text: string): string | undefined {
 
 /** In the form of a BlobInfo. */
 function photoLine(name: string, fields: ReturnType<typeof listedFields>): string {
-  const { versionHex, checksumHex, versionMs, dataChecksum, dataLength, endSeconds } = fields
-  const expiry = endSeconds === 0 ? '' : `,"expiresAtMs":${endSeconds * 1000}`
+  const { versionHex, checksumHex, versionMs, dataChecksum, dataLength, expirySeconds } = fields
+  const expiry = expirySeconds === 0 ? '' : `,"expiresAtMs":${expirySeconds * 1000}`
   const about = `"sizeBytes":${dataLength},"version":"${versionHex}","checksum":${dataChecksum}`
   const etag = `"etag":"\\"${versionHex}-${checksumHex}\\""`
   return `{"name":${JSON.stringify(name)},${about},${etag},"modifiedAtMs":${versionMs}${expiry}}\n`

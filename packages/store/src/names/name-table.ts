@@ -1,7 +1,7 @@
 // The name index on disk: a LevelDB with an entry for each name, and with how far each index log was read. Both change together, and the
 // writes form a chain, so after a crash it is as it was at some moment, or does not open.
 import type { ClassicLevel } from 'classic-level'
-import { hasEnded } from '../engine/volume/blob-metadata.js'
+import { hasExpired } from '../engine/volume/blob-metadata.js'
 import { compareRank } from '../engine/volume/blob-version.js'
 import { IndexCursor, type IndexPiece, type IndexRecord, isErased } from '../engine/volume/index-format.js'
 import {
@@ -143,10 +143,10 @@ export class NameTable {
     const batch = this.database.batch()
     for (const [listedKey, value] of entries) {
       const entry = decodeEntry(listedKey, value)
-      if (!hasEnded(entry.endSeconds)) continue
+      if (!hasExpired(entry.expirySeconds)) continue
       const key = keyOf(keySpaces.expired, listedKey.subarray(1))
       batch.del(listedKey).put(key, encodeEntry(key, entry))
-      this.#expiredToSeconds = Math.max(this.#expiredToSeconds, entry.endSeconds)
+      this.#expiredToSeconds = Math.max(this.#expiredToSeconds, entry.expirySeconds)
     }
     await this.#write(batch)
   }
@@ -157,8 +157,8 @@ export class NameTable {
     let latestSeconds = 0
     for (const [expiredKey, value] of entries) {
       const entry = decodeEntry(expiredKey, value)
-      if (hasEnded(entry.endSeconds)) {
-        latestSeconds = Math.max(latestSeconds, entry.endSeconds)
+      if (hasExpired(entry.expirySeconds)) {
+        latestSeconds = Math.max(latestSeconds, entry.expirySeconds)
         continue
       }
       const key = keyOf(keySpaces.listed, expiredKey.subarray(1))

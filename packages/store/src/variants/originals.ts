@@ -3,7 +3,7 @@
 import type { BlobFinder, FoundNeedle } from '../engine/blob/blob-finder.js'
 import { StoreError } from '../errors.js'
 import type { KeyMap } from '../engine/key-map/key-map.js'
-import { hasEnded } from '../engine/volume/blob-metadata.js'
+import { hasExpired } from '../engine/volume/blob-metadata.js'
 import type { IndexRecord } from '../engine/volume/index-format.js'
 import { headerVersion, needleKinds } from '../engine/volume/needle-format.js'
 import type { Place } from '../engine/volume/needle-location.js'
@@ -21,7 +21,7 @@ export function isUnreadable(error: unknown): boolean {
 }
 
 export function isLiveIn({ needle: { header } }: Pick<FoundNeedle, 'needle'>, version: bigint): boolean {
-  return !header.tombstone && !hasEnded(header.endSeconds) && headerVersion(header) === version
+  return !header.tombstone && !hasExpired(header.expirySeconds) && headerVersion(header) === version
 }
 
 /** Returns the current marks of variants that had the marks `before`. Throws KEY_MAP_AWAY, STORE_CLOSED and the reason of the signal. */
@@ -32,8 +32,9 @@ export async function markAnew(
 ): Promise<number[]> {
   // All at once for Redis, but then one read at a time, so that the disk stays free for others.
   const entries = await Promise.all(
-    records.map(async ({ kind, endSeconds, name }, at) => {
-      const mayLive = (before[at] as number) >= 0 && kind === needleKinds.derived && !hasEnded(endSeconds)
+    records.map(async ({ kind, expirySeconds, name }, at) => {
+      const mayLive =
+        (before[at] as number) >= 0 && kind === needleKinds.derived && !hasExpired(expirySeconds)
       return mayLive ? keyMap.find(name) : undefined
     }),
   )

@@ -75,8 +75,14 @@ export class StoreVariants implements Sizes {
       const original = await this.#original(name, version)
       if (original === undefined) return false
       state.requireWritable()
-      const { dataChecksum, endSeconds } = original.needle.header
-      const about = { name, version, contentType, endSeconds, details: variantMetadata(key, dataChecksum) }
+      const { dataChecksum, expirySeconds } = original.needle.header
+      const about = {
+        name,
+        version,
+        contentType,
+        expirySeconds,
+        metadata: variantMetadata(key, dataChecksum),
+      }
       const isStored = await (this.#ring ?? this.#start())
         .add({ ...body, ...about, tombstone: false, kind: needleKinds.derived }, markOf(original.entry))
         .catch((cause: unknown) => Promise.reject(writeError(cause, 'A size could not be written')))
@@ -161,13 +167,13 @@ export class StoreVariants implements Sizes {
     const { version, key } = address
     const original = await this.#original(name, version)
     if (original === undefined) return undefined
-    const { dataChecksum, endSeconds } = original.needle.header
-    const wanted = { name, version, endSeconds, details: variantMetadata(key, dataChecksum) }
+    const { dataChecksum, expirySeconds } = original.needle.header
+    const wanted = { name, version, expirySeconds, metadata: variantMetadata(key, dataChecksum) }
     const found = await this.#find(ring, wanted, true)
     if (found === undefined) return undefined
     const { needle, entry: location } = found
     const contentType = contentTypeOf(needle)
-    const info = toBlobInfo({ ...needle.header, ...address, contentType, details: undefined, location })
+    const info = toBlobInfo({ ...needle.header, ...address, contentType, metadata: undefined, location })
     const variant = new BlobHandle(info, found, {
       memory: this.#context.store.downloads,
       hot: undefined,
@@ -189,12 +195,12 @@ export class StoreVariants implements Sizes {
     {
       name,
       version,
-      details,
-      endSeconds,
-    }: { name: Buffer; version: bigint; details: Buffer; endSeconds: number },
+      metadata,
+      expirySeconds,
+    }: { name: Buffer; version: bigint; metadata: Buffer; expirySeconds: number },
     withData: boolean,
   ): Promise<FoundNeedle | undefined> {
-    const place = ring.find({ name, version, detailsChecksum: detailsChecksum(details, endSeconds) })
+    const place = ring.find({ name, version, detailsChecksum: detailsChecksum(metadata, expirySeconds) })
     if (place === undefined) return undefined
     const { file } = place.volume
     const read = () => readNeedle(file, place.entry, { name, withData })
@@ -204,7 +210,7 @@ export class StoreVariants implements Sizes {
       return undefined
     }
     const { bytes, header } = needle
-    const isWanted = headerVersion(header) === version && details.equals(metadataIn(bytes, 0, header))
+    const isWanted = headerVersion(header) === version && metadata.equals(metadataIn(bytes, 0, header))
     return isWanted ? { ...place, needle } : undefined
   }
 }

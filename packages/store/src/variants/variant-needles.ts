@@ -48,7 +48,7 @@ export async function draftOfCopy(
     name,
     version: headerVersion(header),
     contentType: Buffer.from(contentTypeOf(needle), 'latin1'),
-    details: metadataIn(bytes, 0, header),
+    metadata: metadataIn(bytes, 0, header),
     chunkChecksums: Array.from({ length: chunkCount(dataLength) }, (_, at) =>
       chunkChecksum(bytes, 0, header, at),
     ),

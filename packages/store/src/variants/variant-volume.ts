@@ -111,7 +111,7 @@ export class VariantVolume {
     file.committedBytes += lengthBytes
     noteInIndex(this.volume, [{ draft: { ...draft, replaces: undefined }, lengthBytes }], offsetBytes)
     this.marks.push(mark)
-    const variant = { ...draft, detailsChecksum: detailsChecksum(draft.details, draft.endSeconds) }
+    const variant = { ...draft, detailsChecksum: detailsChecksum(draft.metadata, draft.expirySeconds) }
     this.#enter(variant, { offsetBytes, lengthBytes })
     if (file.committedBytes - file.syncedBytes > unlistedBytesMax || index.pendingBytes > pendingBytesMax)
       await this.flush()

@@ -102,9 +102,9 @@ test('closing a store stops its compaction first, and everything is found after 
       () => 'done',
       (error: StoreError) => error.code,
     )
-    let hasEnded = false
-    void ended.then(() => (hasEnded = true))
-    await until(() => hasEnded || closing !== undefined, 'something has moved')
+    let hasExpired = false
+    void ended.then(() => (hasExpired = true))
+    await until(() => hasExpired || closing !== undefined, 'something has moved')
     await (closing ?? store.close())
     const files = readdirSync(join(path, 'volumes'))
     ends.push(await ended)
@@ -196,8 +196,8 @@ test('needles that only a newer release can serve are moved unchanged', async ()
   await first.put('a', bodyOf('a newer one'))
   await first.close()
   const version = BigInt(Date.now()) << 16n
-  const details = Buffer.from('!sealed: yes\r\n')
-  appendNeedle(volumePath(path), bodyOf('b'), { name: Buffer.from('b'), details, version })
+  const metadata = Buffer.from('!sealed: yes\r\n')
+  appendNeedle(volumePath(path), bodyOf('b'), { name: Buffer.from('b'), metadata, version })
   appendNeedle(volumePath(path), bodyOf('c'), { name: Buffer.from('c'), kind: 7, version })
   appendNeedle(volumePath(path), bodyOf('d'), { name: Buffer.from('x\0d'), version })
   const store = await openStore({ path })

@@ -41,10 +41,10 @@ test.each([
 test('the deletion time is that of replacement or expiry, whichever came first; a future time means now', () => {
   const at = (ms: number) => BigInt(ms) << 16n
   const nowMs = Date.now()
-  const photo = { version: at(1_000), endSeconds: 0 }
+  const photo = { version: at(1_000), expirySeconds: 0 }
   expect(deletedAtMs(photo, { version: at(5_000) })).toBe(5_000)
-  expect(deletedAtMs({ ...photo, endSeconds: 3 }, { version: at(5_000) })).toBe(3_000)
-  expect(deletedAtMs({ ...photo, endSeconds: 3 }, photo)).toBe(3_000)
+  expect(deletedAtMs({ ...photo, expirySeconds: 3 }, { version: at(5_000) })).toBe(3_000)
+  expect(deletedAtMs({ ...photo, expirySeconds: 3 }, photo)).toBe(3_000)
   const seenAtMs = deletedAtMs(photo, { version: at(nowMs + day) })
   expect(seenAtMs).toBeGreaterThanOrEqual(nowMs)
   expect(seenAtMs).toBeLessThanOrEqual(Date.now())

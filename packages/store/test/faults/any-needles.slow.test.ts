@@ -129,13 +129,13 @@ class Round {
     const how = random.pick([
       // Kind 1 is an erased needle, which this release knows.
       { kind: random.between(2, 62) },
-      { details: '!sealed: yes\r\n' },
+      { metadata: '!sealed: yes\r\n' },
       { namespace: 'x' },
     ])
     const stored = how.namespace === undefined ? name : `${how.namespace}\0${name}`
     const data = random.bytes(random.between(0, 300))
-    const details = Buffer.from(how.details ?? '')
-    appendNeedle(volume, data, { name: Buffer.from(stored), details, kind: how.kind ?? 0, version })
+    const metadata = Buffer.from(how.metadata ?? '')
+    appendNeedle(volume, data, { name: Buffer.from(stored), metadata, kind: how.kind ?? 0, version })
     this.#forged++
     if (how.namespace !== undefined) this.#inNamespaces.add(stored)
     else if (wins) this.#model.set(name, { kind: 'newer release', version })

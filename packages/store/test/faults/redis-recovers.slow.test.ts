@@ -179,12 +179,12 @@ test('a publication that a frozen Redis applies too late does no harm', async ()
     isFrozen = true
     return Promise.resolve()
   }
-  let hasEnded = false
+  let hasExpired = false
   const late = store.put('late', Buffer.from('late'))
-  void late.catch(() => undefined).finally(() => (hasEnded = true))
+  void late.catch(() => undefined).finally(() => (hasExpired = true))
   await until(async () => {
-    if (isFrozen && !hasEnded) await skip(patientRedis.commandTimeoutMs)
-    return hasEnded
+    if (isFrozen && !hasExpired) await skip(patientRedis.commandTimeoutMs)
+    return hasExpired
   }, 'the publication has timed out')
   await expect(late).rejects.toMatchObject({ code: 'KEY_MAP_AWAY' })
   expect(store.ready()).toBe(false)

@@ -9,8 +9,8 @@ const photo: BatchRecord = {
   name: 'hi.txt',
   version: 0x019b_7ca9_9070_0007n,
   contentType: 'text/plain',
-  details: Buffer.from('cache-control: max-age=3600\r\n'),
-  endSeconds: 1_769_904_000,
+  metadata: Buffer.from('cache-control: max-age=3600\r\n'),
+  expirySeconds: 1_769_904_000,
   data: Buffer.from('hello'),
 }
 
@@ -25,20 +25,20 @@ const records: fc.Arbitrary<BatchRecord[]> = fc.array(
     status: fc.integer({ min: 0, max: 599 }),
     place: fc.integer({ min: 0, max: 999 }),
     version: fc.bigInt({ min: 0n, max: 2n ** 64n - 1n }),
-    endSeconds: fc.integer({ min: 0, max: 2 ** 32 - 1 }),
+    expirySeconds: fc.integer({ min: 0, max: 2 ** 32 - 1 }),
     name: fc.string({ unit: 'grapheme', maxLength: 40 }),
     contentType: fc.string({ maxLength: 40 }),
-    details: bytesOf,
+    metadata: bytesOf,
     data: bytesOf,
   }),
   { maxLength: 6 },
 )
 
 function sent(record: BatchRecord): ReceivedRecord {
-  const { status = 0, place = 0, version = 0n, endSeconds = 0, name = '', contentType = '' } = record
-  const { details = Buffer.alloc(0), data = Buffer.alloc(0) } = record
-  const texts = { namespace: '', name, contentType, details, data, checksum: crc32(data) }
-  return { status, place, version, endSeconds, ...texts }
+  const { status = 0, place = 0, version = 0n, expirySeconds = 0, name = '', contentType = '' } = record
+  const { metadata = Buffer.alloc(0), data = Buffer.alloc(0) } = record
+  const texts = { namespace: '', name, contentType, metadata, data, checksum: crc32(data) }
+  return { status, place, version, expirySeconds, ...texts }
 }
 
 /** The records that a receiver accepts. */

@@ -42,7 +42,12 @@ describe.each(lanes)('$lane', ({ fastLane }) => {
     const names = ['missing', 'b', 'a', 'deleted', 'ended', 'large', 'b', 'a', '\u0001']
     const wanted = names.map((name, place) => (place === 6 ? { name, version: version + 1n } : { name }))
     const answer = await ask(daemon, wanted)
-    const said = answer.map(({ place, status, version: has, endSeconds }) => [place, status, has, endSeconds])
+    const said = answer.map(({ place, status, version: has, expirySeconds }) => [
+      place,
+      status,
+      has,
+      expirySeconds,
+    ])
     expect(said.sort(([a], [b]) => Number(a) - Number(b))).toEqual([
       [0, 404, 0n, 0],
       [1, 200, version, 0],
@@ -56,7 +61,7 @@ describe.each(lanes)('$lane', ({ fastLane }) => {
     ])
     expect(answer.find(({ place }) => place === 2)).toMatchObject({
       contentType: 'image/png',
-      details: Buffer.from('cache-control: max-age=5\r\n'),
+      metadata: Buffer.from('cache-control: max-age=5\r\n'),
       data: Buffer.from('of a'),
     })
   })
@@ -77,7 +82,7 @@ describe.each(lanes)('$lane', ({ fastLane }) => {
       '/-/blobs/head',
     )
     expect(
-      answer.map(({ place, status, version: has, endSeconds }) => [place, status, has, endSeconds]),
+      answer.map(({ place, status, version: has, expirySeconds }) => [place, status, has, expirySeconds]),
     ).toEqual([
       [0, 404, 0n, 0],
       [1, 200, version, 4_000_000_000],
@@ -88,7 +93,7 @@ describe.each(lanes)('$lane', ({ fastLane }) => {
     ])
     expect(answer[1]).toMatchObject({
       contentType: 'image/png',
-      details: Buffer.from('cache-control: max-age=5\r\n'),
+      metadata: Buffer.from('cache-control: max-age=5\r\n'),
       data: Buffer.from(`{"sizeBytes":4,"checksum":"${crc32('of a').toString(16).padStart(8, '0')}"}`),
     })
     expect(JSON.parse(answer[2]!.data.toString())).toMatchObject({ sizeBytes: 1024 * 1024 + 1 })

@@ -29,7 +29,7 @@ interface SignedAs extends Partial<Asked> {
   /** How far ahead the clock of the signer is. */
   readonly aheadMs?: number
   /** See metadataToSign(). */
-  readonly details?: string | undefined
+  readonly metadata?: string | undefined
   readonly with?: string
 }
 
@@ -46,7 +46,7 @@ function signatureOf(asked: Asked, signedAs: SignedAs = {}): string {
       checksum: 'checksum' in signedAs ? signedAs.checksum : body && checksumOf(body),
       version: signedVersion,
       contentType,
-      details: signedAs.details,
+      metadata: signedAs.metadata,
     },
     Date.now() + (signedAs.aheadMs ?? 0),
   )
@@ -255,7 +255,7 @@ describe.each(lanes)('in the $lane', ({ fastLane }) => {
     const sent = { 'Cache-Control': 'max-age=60', 'X-Backpack-Expires-At': 'Sun, 06 Nov 2044 08:49:37 GMT' }
     const linesOf = (headers: object) =>
       Object.entries(headers).map(([header, value]) => `${header}: ${value}`)
-    const signature = signatureOf(put, { details: metadataToSign(sent) })
+    const signature = signatureOf(put, { metadata: metadataToSign(sent) })
     const others = [
       {},
       { ...sent, 'Cache-Control': 'max-age=61' },

@@ -37,7 +37,7 @@ function recordOf({ name, version, kind, dataChecksum }: Needle): IndexRecord {
     kind: kind === 'erased' ? 1 : kind === 'newer' ? 2 : 0,
     dataChecksum: tombstone ? 0 : dataChecksum,
     detailsChecksum: 0,
-    endSeconds: kind === 'ended' ? 1_000 : 0,
+    expirySeconds: kind === 'ended' ? 1_000 : 0,
   })
 }
 
@@ -51,7 +51,7 @@ function liveNames(records: readonly IndexRecord[]): string[] {
       newest.set(name, record)
   }
   const live = [...newest.values()].filter((record) => {
-    return !record.tombstone && record.kind === 0 && record.endSeconds === 0
+    return !record.tombstone && record.kind === 0 && record.expirySeconds === 0
   })
   return live
     .map(({ name }) => name)

@@ -34,7 +34,7 @@ class ChangedWhileRead extends DirectorySource implements Source {
 
   override async *findings(): AsyncGenerator<Finding, void, undefined> {
     for await (const finding of super.findings()) {
-      if (finding.kind === 'refusal') throw new Error(finding.reason)
+      if (finding.kind === 'rejection') throw new Error(finding.reason)
       const change = this.#change
       yield {
         ...finding,

@@ -106,8 +106,8 @@ describe('what cannot be restored is skipped:', () => {
   test.each([
     ['an erased blob', { kind: needleKinds.erased }],
     ['one of a kind that a newer release writes', { kind: needleKinds.derived }],
-    ['one that only a newer release understands', { details: bytes('!new: yes\r\n') }],
-    ['one that has ended', { endSeconds: 1_000_000_000 }],
+    ['one that only a newer release understands', { metadata: bytes('!new: yes\r\n') }],
+    ['one that has ended', { expirySeconds: 1_000_000_000 }],
   ])('%s', async (_, fields) => {
     const store = await spoiled((path) => {
       appendNeedle(volumePath(path), bytes('other'), { name: bytes('a'), version: asOfNow(), ...fields })

@@ -139,11 +139,11 @@ test('a store that does not know these targets stores nothing', async () => {
   const address = await photo('cat.jpg')
   const sizes = clientWith(secret)
   // An earlier release responds as this one does for any other reserved target.
-  const spy = vi.spyOn(StoreRequests.prototype, 'ask')
+  const spy = vi.spyOn(StoreRequests.prototype, 'request')
   onTestFinished(() => spy.mockRestore())
   const misdirect = () =>
     spy.mockImplementationOnce(function (this: StoreRequests, to, request) {
-      return this.ask(to, { ...request, path: request.path.replace('sizes', 'unknown') })
+      return this.request(to, { ...request, path: request.path.replace('sizes', 'unknown') })
     })
   misdirect()
   expect(await sizes.put(node, address, sizeOf(3_000_000))).toBe(false)

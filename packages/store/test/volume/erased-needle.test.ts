@@ -10,8 +10,8 @@ const place = { seed: volumeSeed(Buffer.alloc(16, 7)), offsetBytes: 480 }
 const sectorBytes = 8
 const data = Buffer.from('a photo that had to be forgotten')
 const fields = needleFields(data, {
-  details: Buffer.from('x-amz-meta-of: jane\r\n'),
-  endSeconds: 1_800_000_000,
+  metadata: Buffer.from('x-amz-meta-of: jane\r\n'),
+  expirySeconds: 1_800_000_000,
 })
 const old = encodeNeedle(fields, data, place)
 const needle = { ...fields, lengthBytes: old.length }

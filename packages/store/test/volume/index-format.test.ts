@@ -31,7 +31,7 @@ const damage = indexRecord({
 /** A photo and a damaged region. */
 const records = {
   1: [indexRecord({ lengthBytes: 64 }), { ...damage, offsetBytes: 128 }],
-  2: [indexRecord({ endSeconds: 1_800_000_000, detailsChecksum: 0x1234_5678 }), damage],
+  2: [indexRecord({ expirySeconds: 1_800_000_000, detailsChecksum: 0x1234_5678 }), damage],
 }
 const goldenHeader = {
   1: '4250494e444558310700000001020000000102030405060708090a0b0c0d0e0f00000000005260f5',
@@ -108,7 +108,7 @@ test.each(formats)('any records of format %i read back as they were written, in 
       dataLength: fc.integer({ min: 0, max: 2 ** 30 }),
       dataChecksum: fc.integer({ min: 0, max: 2 ** 32 - 1 }),
       contentTypeLength: fc.integer({ min: 0, max: 255 }),
-      endSeconds: fc.integer({ min: 0, max: 2 ** 32 - 1 }),
+      expirySeconds: fc.integer({ min: 0, max: 2 ** 32 - 1 }),
       detailsChecksum: fc.integer({ min: 0, max: 2 ** 32 - 1 }),
       name: fc.uint8Array({ minLength: 1, maxLength: 1024 }),
     })
@@ -117,7 +117,7 @@ test.each(formats)('any records of format %i read back as they were written, in 
       const record = indexRecord({ ...rest, offsetBytes, lengthBytes: units * 8, name: Buffer.from(name) })
       if (format === 2) return record
       const lengthBytes = needleLength1({ ...record, nameLength: name.length })
-      return { ...record, lengthBytes, kind: 0, endSeconds: 0, detailsChecksum: 0 }
+      return { ...record, lengthBytes, kind: 0, expirySeconds: 0, detailsChecksum: 0 }
     })
   const result = fc.check(
     fc.property(fc.array(anyRecord, { maxLength: 20 }), fc.integer({ min: 64 }), (given, coversToBytes) => {

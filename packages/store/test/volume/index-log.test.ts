@@ -18,7 +18,7 @@ function makeRecords(count: number, nameBytes = 20): IndexRecord[] {
     const lengthBytes = 144 + nameBytes + (-nameBytes & 7)
     const record = indexRecord({
       ...{ offsetBytes, lengthBytes, version: BigInt(at), tombstone: at % 3 === 0 },
-      ...{ dataLength: 100, dataChecksum: at, contentTypeLength: 0, endSeconds: at, name },
+      ...{ dataLength: 100, dataChecksum: at, contentTypeLength: 0, expirySeconds: at, name },
     })
     offsetBytes += lengthBytes
     return record

@@ -30,7 +30,7 @@ const salt = Buffer.from('000102030405060708090a0b0c0d0e0f', 'hex')
 const place = { seed: volumeSeed(salt), offsetBytes: 64 }
 const none = Buffer.alloc(0)
 const meow = Buffer.from('meow!')
-const details = Buffer.from('cache-control: max-age=60\r\nx-amz-meta-who: me\r\n')
+const metadata = Buffer.from('cache-control: max-age=60\r\nx-amz-meta-who: me\r\n')
 const version = { versionHigh: 0x0001_9012, versionLow: 0x3456_2a34 }
 
 const golden1 = {
@@ -50,7 +50,7 @@ const golden2: Record<string, { fields: Partial<NeedleFields>; data: Buffer; hex
       '636174732f312e6a7067696d6167652f6a7065676d656f772100000000000000',
   },
   'a photo with details and an end': {
-    fields: { details, endSeconds: 1_800_000_000 },
+    fields: { metadata, expirySeconds: 1_800_000_000 },
     data: meow,
     hex:
       '4e45444c1a6dd04b342a56341290010005000000a230e4c40a000a0002002f000e00000000d2496b' +
@@ -100,8 +100,8 @@ test('a photo of format 1 stays readable', () => {
     contentTypeLength: 10,
     tombstone: false,
     kind: needleKinds.blob,
-    detailsLength: 0,
-    endSeconds: 0,
+    metadataLength: 0,
+    expirySeconds: 0,
     nameAt: 32,
     prefixBytes: 52,
     lengthBytes: 64,
@@ -134,13 +134,13 @@ test.each(Object.entries(golden2))(
       contentTypeLength: given.contentType.length,
       tombstone: given.tombstone,
       kind: given.kind,
-      detailsLength: given.details.length,
-      endSeconds: given.endSeconds,
+      metadataLength: given.metadata.length,
+      expirySeconds: given.expirySeconds,
       nameAt: 40,
-      prefixBytes: 40 + given.name.length + given.contentType.length + given.details.length,
+      prefixBytes: 40 + given.name.length + given.contentType.length + given.metadata.length,
       lengthBytes: bytes.length,
     })
-    expect(metadataIn(bytes, 0, header).equals(given.details)).toBe(true)
+    expect(metadataIn(bytes, 0, header).equals(given.metadata)).toBe(true)
     expect(isServable(bytes, 0, header)).toBe(given.kind === needleKinds.blob)
     expect(isAccepted(bytes)).toBe(true)
   },
@@ -150,7 +150,7 @@ test.each([
   ['cache-control: max-age=60\r\n', needleKinds.blob],
   ['!encrypted: yes\r\ncache-control: max-age=60\r\n', needleKinds.marked],
 ])('with the metadata %j the index names the kind %i', (text, kind) => {
-  const bytes = encodeNeedle(needleFields(meow, { details: Buffer.from(text) }), meow, place)
+  const bytes = encodeNeedle(needleFields(meow, { metadata: Buffer.from(text) }), meow, place)
   const header = readNeedleHeader(bytes, 0, place)
   if (typeof header === 'string') throw new Error(header)
   expect(indexedKind(bytes, 0, header)).toBe(kind)
@@ -163,8 +163,8 @@ test('any needle reads back as it was written, at any offset of any volume', () 
       fc.record({
         name: fc.uint8Array({ minLength: 1, maxLength: storedNameBytesMax }),
         contentType: fc.uint8Array({ maxLength: contentTypeBytesMax }),
-        details: fc.uint8Array({ maxLength: 400 }),
-        endSeconds: fc.integer({ min: 0, max: 2 ** 32 - 1 }),
+        metadata: fc.uint8Array({ maxLength: 400 }),
+        expirySeconds: fc.integer({ min: 0, max: 2 ** 32 - 1 }),
         version: fc.bigInt({ min: 0n, max: 2n ** 64n - 1n }),
         tombstone: fc.boolean(),
         kind: fc.integer({ min: 0, max: 62 }),
@@ -183,11 +183,11 @@ test('any needle reads back as it was written, at any offset of any volume', () 
         expect(header.lengthBytes).toBe(needle.length)
         expect(needle.length % 8).toBe(0)
         expect(headerVersion(header)).toBe(given.version)
-        const { tombstone, kind, endSeconds } = given
-        expect(header).toMatchObject({ tombstone, kind, endSeconds })
+        const { tombstone, kind, expirySeconds } = given
+        expect(header).toMatchObject({ tombstone, kind, expirySeconds })
         const nameEnd = needleHeaderBytes + given.name.length
         expect(needle.subarray(needleHeaderBytes, nameEnd).equals(given.name)).toBe(true)
-        expect(metadataIn(needle, 0, header).equals(given.details)).toBe(true)
+        expect(metadataIn(needle, 0, header).equals(given.metadata)).toBe(true)
         expect(dataMatches(needle, 0, header)).toBe(true)
       },
     ),
@@ -198,10 +198,10 @@ test('any needle reads back as it was written, at any offset of any volume', () 
 
 test('data above 1 MiB carries a checksum per 256 KiB, after the metadata', () => {
   const data = Buffer.alloc(wholeChecksumBytesMax + 1, 'kitten')
-  const prefix = encodeNeedlePrefix(needleFields(data, { details }), place)
+  const prefix = encodeNeedlePrefix(needleFields(data, { metadata }), place)
   const header = readNeedleHeader(prefix, 0, place)
   if (typeof header === 'string') throw new Error(header)
-  expect(header.prefixBytes).toBe(needleHeaderBytes + 10 + 10 + details.length + 5 * 4)
+  expect(header.prefixBytes).toBe(needleHeaderBytes + 10 + 10 + metadata.length + 5 * 4)
   for (let chunk = 0; chunk < 5; chunk++) {
     const expected = crc32(data.subarray(chunk * chunkBytes, (chunk + 1) * chunkBytes))
     expect(chunkChecksum(prefix, 0, header, chunk)).toBe(expected)
@@ -288,9 +288,9 @@ test('faults of format 2 are reported in the order in which they are validated',
 test('the metadata checksum is 0 only without metadata, and covers the expiry', () => {
   expect(detailsChecksum(none, 0)).toBe(0)
   const checksums = [
-    detailsChecksum(details, 0),
+    detailsChecksum(metadata, 0),
     detailsChecksum(none, 1_800_000_000),
-    detailsChecksum(details, 1_800_000_000),
+    detailsChecksum(metadata, 1_800_000_000),
   ]
   expect(checksums.map((checksum) => checksum.toString(16).padStart(8, '0'))).toEqual([
     '51c57cf6',

@@ -1,6 +1,6 @@
 // Reads the options --header, --expire-after and --name-encoding.
 import { durationArgument } from '@backpack/command-line'
-import { type BlobHeaders, endSecondsMax, headersToStore, messageOf } from '@backpack/protocol'
+import { type BlobHeaders, expirySecondsMax, headersToStore, messageOf } from '@backpack/protocol'
 import * as z from 'zod'
 import type { PhotoMetadata } from '../photo-metadata.js'
 import { nameDecoder } from '../sources/name-encoding.js'
@@ -36,7 +36,7 @@ function addHeader(headers: BlobHeaders, text: string): BlobHeaders | string {
 
 const expireAfterArgument = durationArgument
   .refine((ms) => ms > 0, 'must be longer than 0')
-  .refine((ms) => Date.now() + ms <= endSecondsMax * 1000, 'a photo can end until the year 2106')
+  .refine((ms) => Date.now() + ms <= expirySecondsMax * 1000, 'a photo can end until the year 2106')
 
 /** Commands spread this into their schema. */
 export const metadataArguments = {

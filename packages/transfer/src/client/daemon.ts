@@ -69,7 +69,7 @@ export class Daemon implements AsyncDisposable {
    * Resolves with the head of the response. Rejects with NODE_AWAY if the daemon is unreachable, stops responding or breaks the
    * connection. The response body fails in the same way. systemErrorOf() tells the reason.
    */
-  async ask({ target, headers = {}, body, ...request }: DaemonRequest): Promise<NodeResponse> {
+  async request({ target, headers = {}, body, ...request }: DaemonRequest): Promise<NodeResponse> {
     const sized = body === undefined ? headers : { 'Content-Length': String(body.sizeBytes), ...headers }
     const sent = body === undefined ? {} : { body: new SentBody(() => streamOf(body.open()), body.sizeBytes) }
     // A signed upload states its version, so that a later replay cannot restore what has been replaced since. Also, a store accepts an
@@ -77,7 +77,7 @@ export class Daemon implements AsyncDisposable {
     const version = request.method === 'PUT' ? this.defaultVersion(body?.sizeBytes) : undefined
     const versioned =
       version === undefined ? sized : { 'X-Backpack-Version': formatVersion(version), ...sized }
-    return this.#requests.ask(await this.#identified(), {
+    return this.#requests.request(await this.#identified(), {
       ...request,
       path: target,
       headers: versioned,
@@ -94,7 +94,7 @@ export class Daemon implements AsyncDisposable {
       const last = attempt === attemptsMax || request.signal?.aborted === true
       let waitMs = 0
       try {
-        const response = await this.ask(request)
+        const response = await this.request(request)
         if (!busyStatuses.includes(response.status) || last) return response
         waitMs = Math.min(retryAfterMs(response.headers) ?? 1_000, retryAfterMsMax)
         await readText(response.body, errorBodyBytesMax)
@@ -114,7 +114,7 @@ export class Daemon implements AsyncDisposable {
 
   /** The statistics of a store. Undefined if something else responds. Throws like ask(). */
   async stats(): Promise<unknown> {
-    const { status, body } = await this.ask({ method: 'GET', target: '/-/stats' })
+    const { status, body } = await this.request({ method: 'GET', target: '/-/stats' })
     const text = await readText(body, statsBytesMax)
     return status === 200 ? (JSON.parse(text) as unknown) : undefined
   }
@@ -145,7 +145,11 @@ export class Daemon implements AsyncDisposable {
     if (this.#secret === undefined) return undefined
     try {
       return await identifyStore(this.#secret, async (path) => {
-        const { status, body } = await this.#requests.ask(this.#node, { method: 'GET', path, headers: {} })
+        const { status, body } = await this.#requests.request(this.#node, {
+          method: 'GET',
+          path,
+          headers: {},
+        })
         const text = await readText(body, identityBytesMax)
         return status === 200 ? (JSON.parse(text) as unknown) : undefined
       })

@@ -10,7 +10,7 @@ import { type ExportedInfo, type ListedPhoto, timeStepMs } from '../export-forma
 import { ownFolder, partPrefix, replacedFolder } from '../export-format/own-folder.js'
 import { decodePath, type NameDecoder, showBytes, suggestEncodings } from './name-encoding.js'
 import { DiskThrottle, readSteadyFile } from './read-steady-file.js'
-import { type Finding, refusalOf, type Source, type SourceItem } from './source.js'
+import { type Finding, rejectionOf, type Source, type SourceItem } from './source.js'
 
 /** A file may have been replaced by a link since it was found. */
 const readFlags = constants.O_RDONLY | constants.O_NOFOLLOW
@@ -76,9 +76,9 @@ export class DirectorySource implements Source {
         const listed = await list.find(found.relative.toString())
         if (listed !== undefined && listed.name !== listed.path && (await isPathBelow(root, listed.name))) {
           const reason = `the blob ${listed.name} was exported to it, but there is another file of this name; keep one`
-          yield refusalOf(showBytes(found.relative), reason)
+          yield rejectionOf(showBytes(found.relative), reason)
         } else if (!list.empty && found.relative.equals(listPathBytes)) {
-          yield refusalOf(listPath, 'the list of an export; it was used', 'skipped')
+          yield rejectionOf(listPath, 'the list of an export; it was used', 'skipped')
         } else yield await this.#describe(found, listed)
       }
     } finally {
@@ -92,19 +92,19 @@ export class DirectorySource implements Source {
 
   async #describe(found: Found, listed: ListedPhoto | undefined): Promise<Finding> {
     const origin = showBytes(found.relative)
-    if ('error' in found) return refusalOf(origin, found.error.message)
+    if ('error' in found) return rejectionOf(origin, found.error.message)
     const { stats, path, relative } = found
     if (stats.isSymbolicLink())
-      return refusalOf(origin, 'a symbolic link; --follow-links follows it', 'skipped')
-    if (!stats.isFile()) return refusalOf(origin, 'neither a file nor a directory', 'skipped')
+      return rejectionOf(origin, 'a symbolic link; --follow-links follows it', 'skipped')
+    if (!stats.isFile()) return rejectionOf(origin, 'neither a file nor a directory', 'skipped')
     const below = isUtf8(relative) ? relative.toString('utf8') : this.#decode(relative)
-    if (below === undefined) return refusalOf(origin, this.#whyUndecodable(relative))
+    if (below === undefined) return rejectionOf(origin, this.#whyUndecodable(relative))
     if (!isUtf8(relative) && (await isPathBelow(this.#root.toString(), below)))
-      return refusalOf(origin, `there is another file with the name ${below}, in UTF-8; keep one`)
+      return rejectionOf(origin, `there is another file with the name ${below}, in UTF-8; keep one`)
     if (below.startsWith(partPath))
-      return refusalOf(origin, 'a part of a photo, of an export that was killed', 'skipped')
+      return rejectionOf(origin, 'a part of a photo, of an export that was killed', 'skipped')
     if (below.startsWith(`${ownFolder}/${replacedFolder}/`))
-      return refusalOf(origin, 'a file that an export has replaced', 'skipped')
+      return rejectionOf(origin, 'a file that an export has replaced', 'skipped')
     const name = this.#prefix + (listed?.name ?? below)
     const sizeBytes = stats.size
     const modifiedAtMs = Math.round(stats.mtimeMs)
@@ -125,7 +125,7 @@ export class DirectorySource implements Source {
       const metadata = await metadataNow(listed.info, { sizeBytes, modifiedAtMs, checksum })
       return { ...item, ...metadata, contentType: metadata.contentType ?? item.contentType }
     } catch (error) {
-      return refusalOf(origin, (error as Error).message)
+      return rejectionOf(origin, (error as Error).message)
     }
   }
 

@@ -4,7 +4,7 @@ import type { Readable } from 'node:stream'
 import { crc32, parseEtag, parseHttpDate } from '@backpack/protocol'
 import type { NodeResponse } from '@backpack/store-client'
 import { TransferError } from '../transfer-error.js'
-import { type Finding, smallBytesMax, type Source, type SourceItem, type SourceRefusal } from './source.js'
+import { type Finding, smallBytesMax, type Source, type SourceItem, type SourceRejection } from './source.js'
 
 /** How many objects are downloaded to learn whether ETags are MD5s, and how many of them must differ to conclude that they are not. */
 const etagSample = { listedMax: 1_000, objectsMax: 8, mismatchesMin: 3 }
@@ -24,7 +24,7 @@ export interface FoundPhoto {
 }
 
 export interface PhotoService {
-  list(prefix: string, signal: AbortSignal): AsyncIterable<ListingEntry | SourceRefusal>
+  list(prefix: string, signal: AbortSignal): AsyncIterable<ListingEntry | SourceRejection>
   /** Undefined if there is no such photo. With HEAD, the body is empty and need not be read. */
   get(name: string, signal?: AbortSignal, method?: 'GET' | 'HEAD'): Promise<FoundPhoto | undefined>
   close(): Promise<void>

@@ -4,7 +4,7 @@ import fs from 'node:fs/promises'
 import { crc32 } from '@backpack/protocol'
 import { type ExportedInfo, parseJson, photoJsonSchema } from '../export-format/listed-photo.js'
 import { TransferError } from '../transfer-error.js'
-import { type Finding, refusalOf, type Source } from './source.js'
+import { type Finding, rejectionOf, type Source } from './source.js'
 
 /** No text in JSON can contain this, because its quotes would be escaped. */
 const dataStart = Buffer.from(',"dataBase64":"')
@@ -58,7 +58,10 @@ export class NdjsonSource implements Source {
       const origin = `line ${number}`
       const line = await this.#lineAt(atBytes)
       if (line === undefined) {
-        yield refusalOf(origin, 'it is not a complete line of an export; it and what follows is not imported')
+        yield rejectionOf(
+          origin,
+          'it is not a complete line of an export; it and what follows is not imported',
+        )
         return
       }
       yield this.#describe(line, origin)
@@ -75,7 +78,7 @@ export class NdjsonSource implements Source {
     try {
       this.#options.checkName(name)
     } catch (error) {
-      return refusalOf(origin, (error as Error).message)
+      return rejectionOf(origin, (error as Error).message)
     }
     return { kind: 'item', origin, ...line.info, name, open: () => this.#read(line) }
   }

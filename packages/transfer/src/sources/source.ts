@@ -35,15 +35,15 @@ export interface SourceItem {
   open(): AsyncIterable<Buffer>
 }
 
-export interface SourceRefusal {
-  readonly kind: 'refusal'
+export interface SourceRejection {
+  readonly kind: 'rejection'
   readonly origin: string
   /** 'skipped': a store cannot hold this, such as a link; 'failed': somebody should look at it. */
   readonly outcome: 'skipped' | 'failed'
   readonly reason: string
 }
 
-export type Finding = SourceItem | SourceRefusal
+export type Finding = SourceItem | SourceRejection
 
 export interface Source<Item extends SourceItem = SourceItem> {
   /** What measure() counts. */
@@ -51,14 +51,14 @@ export interface Source<Item extends SourceItem = SourceItem> {
   /** Returns roughly how much there is, for an estimate. */
   measure(signal: AbortSignal): Promise<number>
   /** Yields everything there is. A blob may come twice. It may be called again. */
-  findings(): AsyncIterable<Item | SourceRefusal> | Iterable<Item>
+  findings(): AsyncIterable<Item | SourceRejection> | Iterable<Item>
   close(): Promise<void>
 }
 
-export function refusalOf(
+export function rejectionOf(
   origin: string,
   reason: string,
-  outcome: SourceRefusal['outcome'] = 'failed',
-): SourceRefusal {
-  return { kind: 'refusal', origin, outcome, reason }
+  outcome: SourceRejection['outcome'] = 'failed',
+): SourceRejection {
+  return { kind: 'rejection', origin, outcome, reason }
 }

@@ -11,7 +11,7 @@ import {
   type PhotoService,
   propertiesOfResponse,
 } from './listed-source.js'
-import { refusalOf, type SourceRefusal } from './source.js'
+import { rejectionOf, type SourceRejection } from './source.js'
 
 const pageNames = 1_000
 const pageBytesMax = 16 * 1024 * 1024
@@ -39,7 +39,7 @@ export class StorePhotos implements PhotoService {
   async *list(
     prefix: string,
     signal: AbortSignal,
-  ): AsyncGenerator<ListingEntry | SourceRefusal, void, undefined> {
+  ): AsyncGenerator<ListingEntry | SourceRejection, void, undefined> {
     for (let after: string | undefined = ''; after !== undefined; ) {
       const page: ListingEntry[] = await this.#page({ prefix, after }, signal)
       const own = page.findIndex(({ name }) => name.startsWith(ownPrefix))
@@ -49,7 +49,7 @@ export class StorePhotos implements PhotoService {
       } else {
         yield* page.slice(0, own)
         const reason = 'what this store has of buckets; read a bucket through s3://'
-        yield refusalOf(`${ownPrefix}…`, reason, 'skipped')
+        yield rejectionOf(`${ownPrefix}…`, reason, 'skipped')
         after = behindOwn
       }
     }

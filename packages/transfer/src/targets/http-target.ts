@@ -31,10 +31,10 @@ import type { BlobTarget, StoredBlob, TargetBlob, TargetPut } from './target.js'
 
 /** Large enough for the next batch to fill while one or two are in flight. */
 const smallInFlightMax = 128
-const batching = { together: 32, waitMs: 20 }
+const batching = { requestsMin: 32, waitMs: 20 }
 
 type Found = TargetBlob | undefined
-type BatchedRequest<Result> = Parameters<BatchedRequests<Result>['ask']>[1]
+type BatchedRequest<Result> = Parameters<BatchedRequests<Result>['request']>[1]
 
 interface HttpTargetOptions {
   readonly connectionsMax: number
@@ -190,7 +190,7 @@ class Batches {
       return request.alone()
     }
     try {
-      return await batched.ask(this.#node, { ...request, alone })
+      return await batched.request(this.#node, { ...request, alone })
     } catch (error) {
       if (isUnbatched || request.signal?.aborted === true) throw error
       return request.alone()
@@ -211,12 +211,12 @@ function recordOfPut(put: TargetPut, version: bigint | undefined): BatchRecord |
     sizeBytes,
     contentType,
     version: version === undefined ? undefined : formatVersion(version),
-    details: { headers, expiresAtMs },
+    metadata: { headers, expiresAtMs },
   })
   return record && { ...record, status: onlyNew ? onlyNewStatus : 0 }
 }
 
-function foundIn({ status, contentType, details, endSeconds, data }: ReceivedRecord): Found | Error {
+function foundIn({ status, contentType, metadata, expirySeconds, data }: ReceivedRecord): Found | Error {
   if (status === 404 || status === 410) return undefined
   if (status !== 200) return new Error(`HTTP ${status}`)
   const { sizeBytes, checksum } = JSON.parse(data.toString()) as { sizeBytes: number; checksum: string }
@@ -224,8 +224,8 @@ function foundIn({ status, contentType, details, endSeconds, data }: ReceivedRec
     sizeBytes,
     checksum: Number.parseInt(checksum, 16),
     contentType: contentType === '' ? undefined : contentType,
-    headers: headersInLines(details),
-    expiresAtMs: endSeconds === 0 ? undefined : endSeconds * 1000,
+    headers: headersInLines(metadata),
+    expiresAtMs: expirySeconds === 0 ? undefined : expirySeconds * 1000,
   }
 }
 

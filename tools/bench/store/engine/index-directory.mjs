@@ -39,7 +39,7 @@ function writeVolume(parts, { directory, volumeId, first, count }) {
     const lengthBytes = parts.needleLength({
       name,
       contentType: nothing,
-      details: nothing,
+      metadata: nothing,
       dataLength: blobBytes,
     })
     if (endBytes + lengthBytes > volumeBytesMax) break
@@ -56,7 +56,7 @@ function writeVolume(parts, { directory, volumeId, first, count }) {
         damage: false,
         kind: 0,
         contentTypeLength: 0,
-        endSeconds: 0,
+        expirySeconds: 0,
         detailsChecksum: 0,
       },
       format,

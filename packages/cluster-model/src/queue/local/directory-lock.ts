@@ -27,7 +27,7 @@ export class DirectoryLock {
     const own = ProcessLock.take({
       directory,
       prefix: 'writer',
-      refusal: lockedError,
+      lockedError: lockedError,
       onDead: (id) => fs.rmSync(formerPath(id), { force: true }),
     })
     const lock = new DirectoryLock(own, formerPath(own.id))

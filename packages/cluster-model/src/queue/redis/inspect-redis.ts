@@ -5,8 +5,8 @@ import { Redis } from 'ioredis'
 
 const timeoutMs = 5_000
 
-/** `trouble`: why it cannot be used. `settings`: what to set, as in redis.conf, so that it loses no tasks. */
-export type RedisInspection = { readonly trouble: string } | { readonly settings: readonly string[] }
+/** `problem`: why it cannot be used. `settings`: what to set, as in redis.conf, so that it loses no tasks. */
+export type RedisInspection = { readonly problem: string } | { readonly settings: readonly string[] }
 
 /** Never rejects. */
 export async function inspectRedis(
@@ -27,7 +27,7 @@ export async function inspectRedis(
     const info = await redis.info()
     return { settings: settingsToChange(info, await appendfsyncOf(redis)) }
   } catch (error) {
-    return { trouble: explainRedisError(lastError ?? error, access).why }
+    return { problem: explainRedisError(lastError ?? error, access).why }
   } finally {
     redis.disconnect()
   }

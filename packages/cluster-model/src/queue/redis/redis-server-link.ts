@@ -173,8 +173,8 @@ export class RedisServerLink {
    * it is unreachable, and each distinct error response.
    */
   #logProblem(): void {
-    const { why, isRefusal } = explainRedisError(this.#lastError, this.#options.access)
-    const problem = isRefusal ? why : 'away'
+    const { why, isRejected } = explainRedisError(this.#lastError, this.#options.access)
+    const problem = isRejected ? why : 'away'
     if (problem === this.#loggedProblem) return
     this.#loggedProblem = problem
     this.#options.log.warn({ server: this.name }, `a Redis server of the queue cannot be used: it ${why}`)

@@ -13,7 +13,7 @@ const retryMs = 20
 export interface Attempt {
   readonly client: ZooKeeperClient
   readonly wasLost: boolean
-  isLate(): boolean
+  isPastDeadline(): boolean
 }
 
 export class ZooKeeperRequests {
@@ -64,9 +64,9 @@ export class ZooKeeperRequests {
     let last: Promise<ZooKeeperResponse<void>> | undefined
     let session = ''
     try {
-      await this.#run(path, async ({ client, wasLost, isLate }) => {
+      await this.#run(path, async ({ client, wasLost, isPastDeadline }) => {
         await this.#removeUnconfirmed(client, path)
-        if (isLate()) return failed(lostResponse)
+        if (isPastDeadline()) return failed(lostResponse)
         session = client.sessionId
         last = client.create(path, data, { ephemeral })
         const response = await last
@@ -91,7 +91,7 @@ export class ZooKeeperRequests {
   /** Removes the current node, never one that is created after it. */
   async remove(path: string, version?: number): Promise<void> {
     let made: number | undefined
-    return this.#run(path, async ({ client, wasLost, isLate }) => {
+    return this.#run(path, async ({ client, wasLost, isPastDeadline }) => {
       const node = await client.exists(path)
       if (node.outcome === 'missing' && made !== undefined && wasLost) return done(undefined)
       if (node.value === undefined) return failed(node)
@@ -100,7 +100,7 @@ export class ZooKeeperRequests {
       if (wasLost && czxid !== made) return done(undefined)
       // The node belongs to a lost session and ends with it. Somebody may then make another one at once.
       if (wasLost && ephemeralOwner !== '0' && ephemeralOwner !== client.sessionId) return done(undefined)
-      if (isLate()) return failed(lostResponse)
+      if (isPastDeadline()) return failed(lostResponse)
       return client.delete(path, version)
     })
   }
@@ -135,11 +135,11 @@ export class ZooKeeperRequests {
     attempt: (given: Attempt) => Promise<ZooKeeperResponse<Value>>,
   ): Promise<Value> {
     const deadlineMs = performance.now() + operationMs
-    const isLate = () => performance.now() >= deadlineMs
+    const isPastDeadline = () => performance.now() >= deadlineMs
     let wasLost = false
     while (true) {
       const client = await this.#link.client(deadlineMs)
-      const response = await withDeadline(attempt({ client, wasLost, isLate }), deadlineMs)
+      const response = await withDeadline(attempt({ client, wasLost, isPastDeadline }), deadlineMs)
       if (response === undefined) {
         if (this.#link.state === 'closed') throw treeErrors.closed()
         const message = `ZooKeeper did not answer within ${operationMs} ms; whether a change was made is not known`
@@ -148,7 +148,7 @@ export class ZooKeeperRequests {
       if (response.outcome === 'done') return response.value as Value
       if (response.outcome !== 'lost') throw errorOf(response, path)
       wasLost = true
-      if (!isLate()) await sleep(retryMs)
+      if (!isPastDeadline()) await sleep(retryMs)
     }
   }
 }

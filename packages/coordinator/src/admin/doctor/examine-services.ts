@@ -17,7 +17,7 @@ const latencyMsMax = 100
 const timeoutMs = 3_000
 const responseBytesMax = 64 * 1024
 
-type QueriedServer = { readonly name: string } & (ZooKeeperState | { readonly trouble: string })
+type QueriedServer = { readonly name: string } & (ZooKeeperState | { readonly problem: string })
 
 export interface ZooKeeperState {
   readonly mode: string | undefined
@@ -29,7 +29,7 @@ export interface ZooKeeperState {
 export async function examineZooKeeper(servers: readonly HostAndPort[]): Promise<Finding[]> {
   const query = async (server: HostAndPort): Promise<QueriedServer> => {
     const name = showAddress(server)
-    const state = await queryZooKeeper(server).catch((error: unknown) => ({ trouble: messageOf(error) }))
+    const state = await queryZooKeeper(server).catch((error: unknown) => ({ problem: messageOf(error) }))
     return { name, ...state }
   }
   return [...judgeZooKeeper(await Promise.all(servers.map(query))), await describeClient()]
@@ -53,9 +53,9 @@ export function judgeZooKeeper(queried: readonly QueriedServer[]): Finding[] {
 
 function judgeServer(server: QueriedServer): Finding {
   const { name } = server
-  if ('trouble' in server) {
+  if ('problem' in server) {
     const remedy = 'Start it. Without a majority of the servers, the model cannot be changed'
-    return { check, state: 'fail', says: `${name} does not answer: ${server.trouble}`, remedy }
+    return { check, state: 'fail', says: `${name} does not answer: ${server.problem}`, remedy }
   }
   const { mode, latencyMsAverage = 0, latencyMsMax: worstMs = 0, connections = 0 } = server
   if (mode === undefined) {
@@ -84,10 +84,10 @@ export function judgeQueue(queried: readonly ({ readonly name: string } & RedisI
   const check = 'queue'
   const findings: Finding[] = queried.map((server) => {
     const { name } = server
-    if ('trouble' in server) {
+    if ('problem' in server) {
       const remedy =
         'Start it, or see whether it can be reached from here. Without any server, uploads need all nodes of a shard'
-      return { check, state: 'fail', says: `Redis at ${name} ${server.trouble}`, remedy }
+      return { check, state: 'fail', says: `Redis at ${name} ${server.problem}`, remedy }
     }
     if (server.settings.length === 0) return { check, state: 'ok', says: `Redis at ${name} keeps its tasks` }
     const remedy = `Set ${server.settings.join(', ')} with CONFIG SET and in redis.conf`

@@ -58,7 +58,7 @@ export async function runWhy(given: unknown, signal: AbortSignal): Promise<numbe
         holders = inBucket
     }
     if (json) printJson({ name: what, holders, coordinators: responses })
-    else for (const line of renderName(what, { holders, answers: responses })) printLine(line)
+    else for (const line of renderName(what, { holders, responses: responses })) printLine(line)
   }
   return responses.every((response) => 'error' in response) ? exitCodes.failed : exitCodes.done
 }

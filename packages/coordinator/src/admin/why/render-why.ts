@@ -90,7 +90,7 @@ function renderNodes({ nodes }: ShardExplanation): string[] {
 /** Shows who has a blob of this name, and where a new upload of it would go. */
 export function renderName(
   name: string,
-  { holders, answers }: { holders: readonly ShardHolders[]; answers: readonly CoordinatorResponse[] },
+  { holders, responses }: { holders: readonly ShardHolders[]; responses: readonly CoordinatorResponse[] },
 ): string[] {
   const having = holders.filter(({ nodes }) => nodes.some(({ state }) => state !== 'missing'))
   const where = having.some(({ nodes }) => nodes.some(({ state }) => state === 'found'))
@@ -107,7 +107,7 @@ export function renderName(
     ]),
   )
   const table = formatTable(['shard', 'node', 'address', '', '>size', 'version'], rows)
-  return [where, ...(rows.length === 0 ? [] : table), ...answers.flatMap(renderUploads)].map(showName)
+  return [where, ...(rows.length === 0 ? [] : table), ...responses.flatMap(renderUploads)].map(showName)
 }
 
 function renderUploads(response: CoordinatorResponse): string[] {

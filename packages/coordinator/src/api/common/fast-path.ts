@@ -12,7 +12,7 @@ import {
 } from '@backpack/http-server'
 import { ClusterError } from '@backpack/protocol'
 import { ReusedBuffers } from '@backpack/system'
-import { type PlainClient, WholeBody } from '@backpack/store-client'
+import { type RawClient, WholeBody } from '@backpack/store-client'
 import { type Server, STATUS_CODES } from 'node:http'
 import { Readable } from 'node:stream'
 import { type Core, UploadMoved } from '../../core/index.js'
@@ -244,7 +244,7 @@ export class ApiHandler implements FastPathHandler {
 }
 
 /** A client that receives a photo chunk by chunk. */
-export class ReadingClient implements PlainClient {
+export class ReadingClient implements RawClient {
   status = 200
   readonly #fastPath: FastPath
   readonly #connection: FastPathConnection

@@ -92,7 +92,7 @@ function bodyOf({ receiver, limits }: Core, response: ServerResponse, client: st
     },
     parts() {
       begin()
-      return receiver.bodies.parts(request)
+      return receiver.bodies.chunks(request)
     },
   }
 }

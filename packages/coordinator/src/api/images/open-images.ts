@@ -46,14 +46,14 @@ function watchUploads(core: Core, { config, pool, maker }: ImageContext): Upload
     sizeBytes > 0 && sizeBytes <= limits.originalBytesMax && !otherType.test(contentType)
   return {
     async describe(upload) {
-      const { body, sizeBytes, details } = upload
+      const { body, sizeBytes, metadata } = upload
       if (!describe || !mayBePicture(upload)) return undefined
       try {
         const image = (await pool.run({ isUrgent: true }, async (worker) => {
           const original = Buffer.isBuffer(body) ? body : await readBytes(await body(), sizeBytes)
           return worker.run({ original, size: undefined, limits })
         })) as ImageFacts
-        return { image, details: withFacts(details, image) }
+        return { image, metadata: withFacts(metadata, image) }
       } catch (err) {
         core.log.info({ err }, 'an upload was not measured')
         return undefined
@@ -74,9 +74,9 @@ function watchUploads(core: Core, { config, pool, maker }: ImageContext): Upload
 }
 
 /** Throws HEADERS_INVALID if the photo has no room for more headers. */
-function withFacts(details: BlobMetadata | undefined, image: ImageFacts): BlobMetadata {
+function withFacts(metadata: BlobMetadata | undefined, image: ImageFacts): BlobMetadata {
   return {
-    headers: headersToStore({ ...details?.headers, ...headersOfFacts(image) }),
-    expiresAtMs: details?.expiresAtMs,
+    headers: headersToStore({ ...metadata?.headers, ...headersOfFacts(image) }),
+    expiresAtMs: metadata?.expiresAtMs,
   }
 }

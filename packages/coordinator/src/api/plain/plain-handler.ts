@@ -11,7 +11,7 @@ import {
 } from '@backpack/http-server'
 import { formatChecksum, checkName, copiesWanted, crc32, pathOfName, reasonFields } from '@backpack/protocol'
 import { ReusedBuffers } from '@backpack/system'
-import { KnownHeads, readPlainly } from '@backpack/store-client'
+import { KnownHeads, forwardRawRead } from '@backpack/store-client'
 import { asIn2013, type ReceivedBody } from '../../core/index.js'
 import { type FastPath, type FastPathHandler, ReadingClient } from '../common/fast-path.js'
 import { blobMissing, type JsonResponse, responseTo } from '../common/responses.js'
@@ -108,7 +108,7 @@ export class PlainHandler implements FastPathHandler {
     let failure: JsonResponse | undefined
     try {
       const { outcome } = await core.replicas.forward({ shard, name }, async (node, stores) => {
-        const result = await readPlainly({ stores, node, method, path, lifetime, heads }, client)
+        const result = await forwardRawRead({ stores, node, method, path, lifetime, heads }, client)
         if (result === undefined) throw new NotPlain()
         return result
       })
@@ -123,7 +123,7 @@ export class PlainHandler implements FastPathHandler {
     }
     if (failure !== undefined && !client.isGone())
       this.#fastPath.sendJson(connection, failure, { isHead: method === 'HEAD' })
-    core.served.countPhotoAnswer(method, failure?.status ?? client.status)
+    core.served.countPhotoResponse(method, failure?.status ?? client.status)
     connections.finish(connection, undefined)
   }
 
@@ -208,7 +208,7 @@ export class PlainHandler implements FastPathHandler {
     }
     if (socket.destroyed) return
     const closes = arriving?.isWhole === false
-    core.served.answers.add('PUT', response.status)
+    core.served.responses.add('PUT', response.status)
     this.#fastPath.sendJson(connection, response, { closes })
     if (closes) {
       // The rest of the body is ignored.

@@ -15,7 +15,7 @@ import {
   forwardedHeaders,
   pathOfName,
 } from '@backpack/protocol'
-import { proxyRead } from '@backpack/store-client'
+import { forwardRead } from '@backpack/store-client'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { asIn2013, type ChoiceExplanation, type Core, type PutReceipt } from '../../core/index.js'
 import { checkPlainAccess, mayWritePlainly, checkPlainRead } from '../auth/plain-access.js'
@@ -60,7 +60,7 @@ async function servePut(core: Core, request: IncomingMessage, response: ServerRe
   if (wanted !== undefined) checkPlainAccess(wanted.access, request, 'write')
   const sizeBytes = announcedBytes(headers)
   const copies = copiesWanted(headers)
-  const details = metadataOfUpload(headers)
+  const metadata = metadataOfUpload(headers)
   const choice = recordChoice<ChoiceExplanation>(headers)
   const client = clientOfAddress(request.socket.remoteAddress)
   let receipt: PutReceipt
@@ -75,7 +75,7 @@ async function servePut(core: Core, request: IncomingMessage, response: ServerRe
       },
       announcedBytes: sizeBytes,
       contentType: headers['content-type'],
-      details,
+      metadata,
       shardId,
       mayUse: mayWritePlainly(request),
       copies,
@@ -115,7 +115,7 @@ async function serveBlob(core: Core, request: IncomingMessage, response: ServerR
     const path = pathOfName(name)
     const lifetime = { version, maxAgeSeconds: shard.maxAgeSeconds }
     const { outcome } = await core.replicas.forward({ shard, name }, (node, stores) =>
-      proxyRead({ stores, node, method, path, headers, bufferBytesMax, lifetime }, response),
+      forwardRead({ stores, node, method, path, headers, bufferBytesMax, lifetime }, response),
     )
     return outcome
   }

@@ -1,7 +1,7 @@
 // POST /-/undelete/<shard>:<name> or /-/undelete/<bucket>/<name> restores a deleted or overwritten photo on all nodes of its shard.
 // GET lists the available versions. Whoever may write to the shard or bucket may do both.
 import type { ShardAccess } from '@backpack/cluster-model'
-import { expectsContinue, sendLateJson, withinHeartbeat } from '@backpack/http-server'
+import { expectsContinue, sendDeferredJson, withinHeartbeat } from '@backpack/http-server'
 import {
   addressOfTarget,
   decodeTarget,
@@ -69,13 +69,13 @@ function photoAt(core: Core, target: string): RequestedPhoto {
 }
 
 async function listOf({ address, container }: RequestedPhoto): Promise<object> {
-  const { present, versions, keepDeletedMs, away } = await container.deletedVersions(address.name)
+  const { present, versions, keepDeletedMs, unreachable } = await container.deletedVersions(address.name)
   return {
     ...address,
     present,
     versions: versions.map((version) => ({ ...version, nodes: version.nodes.map(({ id }) => id) })),
     keepDeletedMs: Math.max(0, ...keepDeletedMs.map((ms) => ms ?? 0)) || undefined,
-    away: away.map(({ id }) => id),
+    away: unreachable.map(({ id }) => id),
   }
 }
 
@@ -117,7 +117,7 @@ function readOptions(text: string | undefined): z.output<typeof optionsSchema> |
 async function sendWhenDone({ log }: Core, response: ServerResponse, work: Promise<object>): Promise<void> {
   const result = await withinHeartbeat(work)
   if (result !== undefined) return sendJson(response, 200, result)
-  await sendLateJson(response, work, (thrown) => {
+  await sendDeferredJson(response, work, (thrown) => {
     const { status, error, code } = errorResponseOf(thrown)
     if (status >= 500) logFailure(log, thrown, {}, 'a photo was not brought back')
     return { error, code, status }

@@ -35,7 +35,7 @@ export async function startPlain(
   function serveCounted(response: ServerResponse, serving: Promise<void>): Promise<void> {
     return serving
       .catch((error: unknown) => sendThrown(response, error, log))
-      .finally(() => served.countPhotoAnswer(response.req.method ?? '', response.statusCode))
+      .finally(() => served.countPhotoResponse(response.req.method ?? '', response.statusCode))
   }
 
   async function serveReserved(request: IncomingMessage, response: ServerResponse): Promise<void> {

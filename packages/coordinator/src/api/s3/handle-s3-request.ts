@@ -153,7 +153,7 @@ export async function handleS3Request(
   // It comes last: node:http changes the bytes of a Content-Disposition that follows it.
   if (status !== 204 && status !== 304)
     headers['Content-Length'] = String(sizeBytes ?? (Buffer.isBuffer(body) ? body.length : 0))
-  core.served.countPhotoAnswer(request.method, status, isObject)
+  core.served.countPhotoResponse(request.method, status, isObject)
   return request.method === 'HEAD' ? { status, headers } : response
 }
 

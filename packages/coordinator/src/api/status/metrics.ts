@@ -17,7 +17,7 @@ export class CoordinatorMetrics {
   }
 
   async render(): Promise<string> {
-    this.#registry.setRequests(this.#core.served.answers)
+    this.#registry.setRequests(this.#core.served.responses)
     const figures = this.#core.status.figures()
     this.#setOwn(figures)
     this.#setCluster(figures)

@@ -39,7 +39,7 @@ export async function openStatusRoutes(core: Core, options: StatusOptions): Prom
   await app.ready()
   return {
     serve(request, response) {
-      response.once('close', () => core.served.answers.add(request.method ?? '', response.statusCode))
+      response.once('close', () => core.served.responses.add(request.method ?? '', response.statusCode))
       app.routing(request, response)
     },
     close: () => app.close(),

@@ -23,8 +23,8 @@ export interface AlarmWatchContext {
 export class AlarmWatch {
   readonly #context: AlarmWatchContext
   readonly #notes: ReplicatorNotes
-  readonly #listeners = new Set<(news: AlarmNews) => void>()
-  readonly #news = new AlarmChanges()
+  readonly #listeners = new Set<(changes: AlarmNews) => void>()
+  readonly #changes = new AlarmChanges()
   /** By the key of the alarm. */
   #sinceMs = new Map<string, number>()
   #codes: readonly Alarm['code'][] = []
@@ -64,7 +64,7 @@ export class AlarmWatch {
   }
 
   /** The listener must not throw. Returns a function that unsubscribes it. */
-  onNews(listener: (news: AlarmNews) => void): () => void {
+  onChanges(listener: (changes: AlarmNews) => void): () => void {
     this.#listeners.add(listener)
     return () => this.#listeners.delete(listener)
   }
@@ -80,9 +80,9 @@ export class AlarmWatch {
     const { alarms } = await this.#judge(await this.#context.queue.queryFigures())
     // So the first listener hears of everything that is wrong already.
     if (this.#listeners.size === 0) return
-    const news = this.#news.next(alarms)
-    if (news.begun.length + news.ended.length === 0) return
-    for (const listener of this.#listeners) listener(news)
+    const changes = this.#changes.next(alarms)
+    if (changes.begun.length + changes.ended.length === 0) return
+    for (const listener of this.#listeners) listener(changes)
   }
 
   async #judge(queue: QueueFigures | undefined): Promise<ClusterCondition> {

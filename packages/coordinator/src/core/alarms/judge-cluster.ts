@@ -69,7 +69,7 @@ function alarmsOfRepairs({ model, repairs, node }: ClusterFacts): Alarm[] {
 }
 
 /** Replicators need seconds. After a queue server is lost, its tasks are due after one more minute. */
-const lateMs = 120_000
+const queueLagMsMax = 120_000
 
 /** What is wrong with the queue of missing copies. */
 function alarmsOfQueue(facts: ClusterFacts): Alarm[] {
@@ -103,7 +103,7 @@ function alarmsOfTasks(queue: QueueFigures, { atMs, node }: ClusterFacts): Alarm
   }
   // Tasks for a node that is down have to wait, and the node has an alarm of its own.
   const hasTasksForOthers = byTarget === undefined || Object.keys(byTarget).some((id) => node(id).isUp)
-  if (total > 0 && hasTasksForOthers && oldestAgeMs > lateMs) {
+  if (total > 0 && hasTasksForOthers && oldestAgeMs > queueLagMsMax) {
     const minutes = Math.floor(oldestAgeMs / 60_000)
     const message = `The oldest of ${formatCount(total)} missing copies has waited for ${minutes} minutes`
     alarms.push(raise('TASKS_LATE', message, { sinceMs: atMs - oldestAgeMs }))

@@ -2,7 +2,12 @@
 import type { Shard, TreeLock } from '@backpack/cluster-model'
 import { msOfVersion, pathOfName, versionBefore } from '@backpack/protocol'
 import { restoreVersion, type UndeleteReceipt, versionsAt } from '../delete/handle-undelete.js'
-import { gone, type PhotoPlace, type ShardLook, type ShardVersion } from '../delete/deleted-versions.js'
+import {
+  gone,
+  type PhotoPlace,
+  type DeletedVersionsReport,
+  type ShardVersion,
+} from '../delete/deleted-versions.js'
 import {
   bucketOf,
   type BucketWriteScope,
@@ -31,8 +36,8 @@ export async function undeletePhoto(
   const touched: ShardVersion[] = []
   let headers: ShardVersion['headers']
   let lock: TreeLock | undefined
-  const prepare = async (chosen: ShardVersion, { away, versions, present }: ShardLook) => {
-    const silent = place.shards.filter(({ nodes }) => nodes.every((node) => away.includes(node)))
+  const prepare = async (chosen: ShardVersion, { unreachable, versions, present }: DeletedVersionsReport) => {
+    const silent = place.shards.filter(({ nodes }) => nodes.every((node) => unreachable.includes(node)))
     requireEveryShard({ unreachable: silent, cause: undefined })
     if (!isOwn(scope, chosen))
       throw gone(`Bucket ${scope.bucketName} has had no such photo since it was made`)
@@ -58,7 +63,10 @@ export async function undeletePhoto(
 }
 
 /** See Bucket.deletedVersions(). */
-export async function deletedVersionsOf(scope: BucketWriteScope, photoName: string): Promise<ShardLook> {
+export async function deletedVersionsOf(
+  scope: BucketWriteScope,
+  photoName: string,
+): Promise<DeletedVersionsReport> {
   const look = await versionsAt(
     scope.context,
     placeOf(scope, storedNameOf(scope, photoName), bucketOf(scope).shards),

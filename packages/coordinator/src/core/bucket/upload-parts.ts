@@ -101,14 +101,14 @@ export async function completeUpload(
     body,
     sizeBytes,
     contentType: begunOptions.contentType,
-    details: givenMetadata,
+    metadata: givenMetadata,
   })
   // If it is aborted from now on, the photo is there long before anything searches for parts to remove.
   await requireOpen(scope, upload)
-  const details = described?.details ?? givenMetadata
+  const metadata = described?.metadata ?? givenMetadata
   const photo = await putPhoto(
     scope,
-    { name, body: nothing, contentType: begunOptions.contentType, details },
+    { name, body: nothing, contentType: begunOptions.contentType, metadata },
     options,
   )
   await closeIfOpen(scope, upload)

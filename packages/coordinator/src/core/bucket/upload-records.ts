@@ -46,7 +46,7 @@ export async function beginUpload(
     name: recordNameOf(scope, upload),
     body: Buffer.from(JSON.stringify(storedOptions)),
     contentType,
-    details: metadataOfPhoto({ expiresAtMs: Date.now() + scope.context.limits.partUploadMs }),
+    metadata: metadataOfPhoto({ expiresAtMs: Date.now() + scope.context.limits.partUploadMs }),
   })
   return upload
 }

@@ -23,15 +23,15 @@ export interface NeedleToWrite extends BodyOptions {
   readonly name: string
   readonly body: BucketBody
   readonly contentType?: string | undefined
-  readonly details?: BlobMetadata | undefined
+  readonly metadata?: BlobMetadata | undefined
   /** Only of a photo. Nobody has used the other names before. */
   readonly predecessor?: Predecessor
 }
 
 /** Throws HEADERS_INVALID. */
 export function metadataOfPhoto(options: PhotoOptions): BlobMetadata | undefined {
-  const details = metadataOfOptions(options)
-  if (details?.headers?.[partsHeader] === undefined) return details
+  const metadata = metadataOfOptions(options)
+  if (metadata?.headers?.[partsHeader] === undefined) return metadata
   throw new ClusterError('HEADERS_INVALID', `The header ${partsHeader} is Backpack's own`)
 }
 
@@ -41,7 +41,7 @@ export async function putPhoto(
   photo: Omit<NeedleToWrite, 'predecessor'>,
   conditions: WriteConditions,
 ): Promise<ListedPhoto> {
-  const { contentType, details, sizeBytes, client } = photo
+  const { contentType, metadata, sizeBytes, client } = photo
   const name = storedNameOf(scope, photo.name)
   const isConditional = hasConditions(conditions)
   const predecessor: Predecessor = { shardId: undefined, version: undefined }
@@ -72,14 +72,14 @@ export async function putPhoto(
       name,
       body,
       contentType,
-      details,
+      metadata,
       sizeBytes,
       client,
       predecessor,
     })
     releaseParts(scope, photo.name, before)
     await dropOlder(scope, name, receipt)
-    const blob = details === undefined ? receipt : { ...receipt, headers: details.headers }
+    const blob = metadata === undefined ? receipt : { ...receipt, headers: metadata.headers }
     const stored = listedPhotoOf(photo.name, receipt.shardId, blob)
     return receipt.image === undefined ? stored : { ...stored, image: receipt.image }
   } finally {
@@ -188,7 +188,7 @@ export function writeNeedle(scope: BucketWriteScope, needle: NeedleToWrite): Pro
     receive: receiverOf(scope, needle),
     announcedBytes: needle.sizeBytes,
     contentType: needle.contentType,
-    details: needle.details,
+    metadata: needle.metadata,
     shardId: undefined,
     mayUse: ({ id }) => (writableAtMs.get(id) ?? Number.POSITIVE_INFINITY) <= Date.now(),
   })

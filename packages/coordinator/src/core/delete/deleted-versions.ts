@@ -24,9 +24,9 @@ interface NodeResponse {
   readonly result: NodeVersions
 }
 
-export interface ShardLook extends ShardVersions {
+export interface DeletedVersionsReport extends ShardVersions {
   /** Those that did not respond. */
-  readonly away: readonly ServerNode[]
+  readonly unreachable: readonly ServerNode[]
   /** Those of an earlier release, which cannot restore photos. */
   readonly earlier: readonly ServerNode[]
 }
@@ -44,7 +44,7 @@ export interface PhotoPlace {
 export async function queryVersions(
   context: DeleteContext,
   { shards, path }: PhotoPlace,
-): Promise<ShardLook> {
+): Promise<DeletedVersionsReport> {
   const responses: NodeResponse[] = []
   const earlier: ServerNode[] = []
   const request = async (node: ServerNode) => {
@@ -59,8 +59,8 @@ export async function queryVersions(
   }
   await Promise.all(shards.flatMap(({ nodes }) => nodesToQuery(context, nodes)).map(request))
   const responded = new Set([...responses.map(({ node }) => node), ...earlier])
-  const away = shards.flatMap(({ nodes }) => nodes).filter((node) => !responded.has(node))
-  return { ...mergeVersions(responses), away, earlier }
+  const unreachable = shards.flatMap(({ nodes }) => nodes).filter((node) => !responded.has(node))
+  return { ...mergeVersions(responses), unreachable, earlier }
 }
 
 const hourMs = 3_600_000
@@ -68,11 +68,11 @@ const hourMs = 3_600_000
 /** Why there is nothing to restore: the error for the client. */
 export function nothingThere(
   { where }: PhotoPlace,
-  { away, earlier, keepDeletedMs }: ShardLook,
+  { unreachable, earlier, keepDeletedMs }: DeletedVersionsReport,
 ): ClusterError {
   const ids = (nodes: readonly ServerNode[]) => nodes.map(({ id }) => id).join(', ')
-  if (away.length > 0) {
-    const message = `Nodes ${ids(away)} of ${where} do not answer, and the others have no such photo to bring back`
+  if (unreachable.length > 0) {
+    const message = `Nodes ${ids(unreachable)} of ${where} do not answer, and the others have no such photo to bring back`
     return new ClusterError('NODES_AWAY', message)
   }
   if (earlier.length > 0) {

@@ -11,7 +11,7 @@ import {
   queryVersions,
   nothingThere,
   type PhotoPlace,
-  type ShardLook,
+  type DeletedVersionsReport,
   type ShardVersion,
 } from './deleted-versions.js'
 
@@ -48,7 +48,7 @@ export async function handleUndelete(
 interface RestoreOptions {
   readonly version?: string | undefined
   /** Called in each round, before anything is changed. */
-  readonly prepare?: (chosen: ShardVersion, look: ShardLook) => Promise<void>
+  readonly prepare?: (chosen: ShardVersion, look: DeletedVersionsReport) => Promise<void>
 }
 
 /** Like handleUndelete(). The photo is restored in the shard that has its bytes. */
@@ -96,14 +96,14 @@ export async function restoreVersion(
 export async function handleDeletedVersions(
   context: DeleteContext,
   address: BlobAddress,
-): Promise<ShardLook> {
+): Promise<DeletedVersionsReport> {
   return versionsAt(context, placeOf(context, address))
 }
 
 /** Like handleDeletedVersions(). */
-export async function versionsAt(context: DeleteContext, place: PhotoPlace): Promise<ShardLook> {
+export async function versionsAt(context: DeleteContext, place: PhotoPlace): Promise<DeletedVersionsReport> {
   const look = await queryVersions(context, place)
-  if (look.versions.length === 0 && look.away.length + look.earlier.length > 0)
+  if (look.versions.length === 0 && look.unreachable.length + look.earlier.length > 0)
     throw nothingThere(place, look)
   return look
 }

@@ -115,7 +115,7 @@ export class Stragglers {
     this.#triedEveryMs = triedEveryMs
   }
 
-  noteLate(nodeId: string): void {
+  noteSlow(nodeId: string): void {
     this.#nextMs.set(nodeId, performance.now() + this.#triedEveryMs)
   }
 
@@ -128,7 +128,7 @@ export class Stragglers {
     const nextMs = this.#nextMs.get(nodeId)
     if (nextMs === undefined) return true
     if (performance.now() < nextMs) return false
-    this.noteLate(nodeId)
+    this.noteSlow(nodeId)
     return true
   }
 }

@@ -57,9 +57,9 @@ export class NodeProbe {
   async #probe(node: ServerNode): Promise<void> {
     const { nodes, health, limits } = this.#context
     this.#inFlight.add(node.id)
-    const late = new AbortController()
-    const timer = setTimeout(() => late.abort(), limits.probeAnswerMs)
-    const signal = AbortSignal.any([late.signal, this.#job.signal])
+    const deadline = new AbortController()
+    const timer = setTimeout(() => deadline.abort(), limits.probeAnswerMs)
+    const signal = AbortSignal.any([deadline.signal, this.#job.signal])
     try {
       await queryNode(health, node, () => nodes.getJson(node, '/-/live', signal))
     } catch {

@@ -124,9 +124,9 @@ export class NodeStats {
 
   async #query(node: ServerNode): Promise<NodeFigures | undefined> {
     const { nodes, health, limits } = this.#context
-    const late = new AbortController()
-    const timer = setTimeout(() => late.abort(), limits.statsAnswerMs)
-    const signal = AbortSignal.any([late.signal, this.#job.signal])
+    const deadline = new AbortController()
+    const timer = setTimeout(() => deadline.abort(), limits.statsAnswerMs)
+    const signal = AbortSignal.any([deadline.signal, this.#job.signal])
     const meanwhile = { bytes: 0, blobs: 0 }
     this.#storedMeanwhile.set(node.id, meanwhile)
     const queriedAtMs = Date.now()
@@ -140,7 +140,7 @@ export class NodeStats {
       }
       return figures
     } catch {
-      if (late.signal.aborted) health.noteFailure(node.id)
+      if (deadline.signal.aborted) health.noteFailure(node.id)
       this.#missed(node.id)
       return undefined
     } finally {

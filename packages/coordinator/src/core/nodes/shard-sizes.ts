@@ -4,7 +4,7 @@ import {
   type ClusterTree,
   type ClusterWatch,
   keepNode,
-  type KeptNode,
+  type HeldNode,
   type Shard,
   shardSizeCodec,
   treePaths,
@@ -27,7 +27,7 @@ export interface SizesContext {
 
 export class ShardSizes {
   readonly #context: SizesContext
-  readonly #leadership: KeptNode
+  readonly #leadership: HeldNode
   /** The sizes of the last round. */
   #last: ReadonlyMap<string, number> = new Map()
 

@@ -18,7 +18,7 @@ export type ReplicaState = { readonly node: ServerNode } & (
   | { readonly blob: NodeBlob }
   | { readonly absent: 'missing' | 'deleted' }
   /** Why the node did not respond. */
-  | { readonly away: string }
+  | { readonly unreachable: string }
 )
 
 /**
@@ -67,7 +67,7 @@ export async function inspectReplicas(
       return { node, blob: result.blob }
     } catch (error) {
       if (codeOf(error) === undefined) throw error
-      return { node, away: (error as Error).message }
+      return { node, unreachable: (error as Error).message }
     }
   }
   const states = await Promise.all(shard.nodes.map(inspect))
@@ -77,7 +77,7 @@ export async function inspectReplicas(
     context.readRepair.note({ shardId: shard.id, name, lacking, from })
     return states
   }
-  const unreachable = states.filter((state) => 'away' in state).length
+  const unreachable = states.filter((state) => 'unreachable' in state).length
   if (deletedVersion !== '' || unreachable === 0) throw blobMissing()
   throw new ClusterError('NODES_AWAY', `${unreachable} of ${states.length} nodes do not answer`)
 }

@@ -152,7 +152,7 @@ async function readNeedleAt(
   if (etag !== undefined) headers['If-Match'] = etag
   const path = pathOfName(name)
   const mayRepeat = range === undefined && etag === undefined ? 'freely' : undefined
-  const response = await stores.ask(node, { method: 'GET', path, headers, mayRepeat })
+  const response = await stores.request(node, { method: 'GET', path, headers, mayRepeat })
   const { status, body } = response
   if (status === 404 || status === 410 || status === 412) {
     await drain(response)

@@ -96,7 +96,7 @@ export class UploadReceiver {
     }
     if (sizeBytes !== undefined && this.#takeMemory(client, sizeBytes))
       return this.#collect(request, sizeBytes, sender)
-    return this.receiveParts(this.#bodies.parts(request, silenceMs), sizeBytes, { ...sender, mayBeEmpty })
+    return this.receiveParts(this.#bodies.chunks(request, silenceMs), sizeBytes, { ...sender, mayBeEmpty })
   }
 
   /**
@@ -151,7 +151,7 @@ export class UploadReceiver {
     { client, silenceMs, mayBeEmpty }: UploadSender,
   ): Promise<ReceivedBody> {
     let contentType: string | undefined
-    const file = fileOfForm(this.#bodies.parts(request, silenceMs), formType, (type) => {
+    const file = fileOfForm(this.#bodies.chunks(request, silenceMs), formType, (type) => {
       contentType = type
     })
     return { ...(await this.receiveParts(file, undefined, { client, mayBeEmpty })), contentType }

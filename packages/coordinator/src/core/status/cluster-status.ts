@@ -26,7 +26,7 @@ const photoBytes = 64 * 1024
 export class ClusterStatus {
   /** Whether every shard serves reads and listings. */
   readonly readiness: Readiness
-  readonly alarms: Pick<AlarmWatch, 'codes' | 'look' | 'onNews'>
+  readonly alarms: Pick<AlarmWatch, 'codes' | 'look' | 'onChanges'>
   /** For its parked tasks. */
   readonly queue: ReplicationQueue
   readonly #context: StatusContext

@@ -49,7 +49,7 @@ export interface PutRequest {
   readonly announcedBytes?: number | undefined
   readonly contentType: string | undefined
   /** The stored headers and the expiry of the blob. */
-  readonly details?: BlobMetadata | undefined
+  readonly metadata?: BlobMetadata | undefined
   /** The only shard that may take the blob, to overwrite one there. If undefined, the coordinator chooses. */
   readonly shardId: string | undefined
   /** How many nodes get it before the response. The others get it through the queue. Default: the option `copies`. */
@@ -104,8 +104,8 @@ export async function handlePut(context: UploadContext, request: PutRequest): Pr
     received = await request.receive(watcher === undefined ? onArriving : undefined)
     const { body, sizeBytes, contentType = request.contentType } = received
     const described =
-      watcher && (await watcher.describe({ body, sizeBytes, contentType, details: request.details }))
-    const whole = described === undefined ? request : { ...request, details: described.details }
+      watcher && (await watcher.describe({ body, sizeBytes, contentType, metadata: request.metadata }))
+    const whole = described === undefined ? request : { ...request, metadata: described.metadata }
     const receipt = await storeSomewhere(context, whole, { received, early: early.upload })
     watcher?.stored({ name: request.name, shardId: receipt.shardId }, described?.image)
     uploads.end(client, 'uploaded', {
@@ -153,8 +153,8 @@ function copiesOf({ copies }: UploadContext, request: PutRequest): number | unde
   return request.copies ?? copies
 }
 
-function blobOf({ name, contentType, details }: PutRequest) {
-  return { name, path: pathOfName(name), contentType, details }
+function blobOf({ name, contentType, metadata }: PutRequest) {
+  return { name, path: pathOfName(name), contentType, metadata }
 }
 
 /** Tries one shard after the other until one has the blob safely. The first one may have most of it by now. */
@@ -164,10 +164,10 @@ async function storeSomewhere(
   { received, early }: { received: ReceivedBody; early: EarlyUpload | undefined },
 ): Promise<PutReceipt> {
   const { sizeBytes, body, checksum, contentType = request.contentType } = received
-  const { name, details, shardId, mayUse, onChoice, predecessor } = request
+  const { name, metadata, shardId, mayUse, onChoice, predecessor } = request
   const copies = copiesOf(context, request)
   // Field by field: V8 makes slow objects of spreads.
-  const blob = { name, path: pathOfName(name), contentType, details, sizeBytes, body, checksum }
+  const blob = { name, path: pathOfName(name), contentType, metadata, sizeBytes, body, checksum }
   let begun = early
   const tried = new Set<string>()
   let failure: Error | undefined

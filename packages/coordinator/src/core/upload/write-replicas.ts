@@ -47,7 +47,7 @@ export interface UploadedBlob {
   readonly sizeBytes: number
   readonly body: ResendableBody
   readonly contentType: string | undefined
-  readonly details: BlobMetadata | undefined
+  readonly metadata: BlobMetadata | undefined
   /** CRC-32 of the body, eight hex digits. */
   readonly checksum: string
   /** For a blob that is sent while it arrives. */
@@ -184,15 +184,15 @@ async function sendToNodes(
   { blob, version, furtherMs }: SendOptions,
 ): Promise<NodeOutcome[]> {
   const startedAtMs = performance.now()
-  const late = furtherMs === undefined || nodes.length === 1 ? undefined : new AbortController()
+  const deadline = furtherMs === undefined || nodes.length === 1 ? undefined : new AbortController()
   let timer: NodeJS.Timeout | undefined
   const outcomes = await Promise.all(
     nodes.map(async (node) => {
-      const outcome = await sendTo(context, node, { blob, version, signal: late?.signal })
-      if (late !== undefined && outcome.outcome !== 'failed') {
+      const outcome = await sendTo(context, node, { blob, version, signal: deadline?.signal })
+      if (deadline !== undefined && outcome.outcome !== 'failed') {
         context.stragglers.noteInTime(node.id)
         timer ??= setTimeout(
-          () => late.abort(tooLate()),
+          () => deadline.abort(stragglerError()),
           performance.now() - Math.max(startedAtMs, blob.arrival?.wholeAtMs ?? 0) + (furtherMs ?? 0),
         )
       }
@@ -203,14 +203,14 @@ async function sendToNodes(
   for (const outcome of outcomes) {
     if (outcome.outcome !== 'failed') continue
     if (codeOf(outcome.error) === undefined) throw outcome.error
-    if (late?.signal.aborted === true && outcome.error === late.signal.reason)
-      context.stragglers.noteLate(outcome.node.id)
+    if (deadline?.signal.aborted === true && outcome.error === deadline.signal.reason)
+      context.stragglers.noteSlow(outcome.node.id)
   }
   return outcomes
 }
 
 /** With this code the node counts as down until it responds to the next probe. */
-function tooLate(): ClusterError {
+function stragglerError(): ClusterError {
   return new ClusterError('NODE_AWAY', 'The node took much longer than another one')
 }
 
@@ -220,12 +220,12 @@ async function sendTo(
   node: ServerNode,
   { blob, version, signal }: Pick<SendOptions, 'blob' | 'version'> & { signal: AbortSignal | undefined },
 ): Promise<NodeOutcome> {
-  const { path, body, sizeBytes, contentType, checksum, details, arrival } = blob
+  const { path, body, sizeBytes, contentType, checksum, metadata, arrival } = blob
   const options = {
     sizeBytes,
     contentType,
     checksum,
-    details,
+    metadata,
     version,
     signal,
     isArriving: arrival !== undefined,

@@ -24,9 +24,9 @@ export async function claimDirectory(directory: string, signal: AbortSignal): Pr
     await syncDirectory(dirname(resolve(directory)))
   }
   await closeToOthers(directory)
-  const refusal = (pid: number) =>
+  const lockedError = (pid: number) =>
     new CliError(`Process ${pid} is writing to ${directory}`, { advice: 'Wait until it has finished.' })
-  const lock = ProcessLock.take({ directory, prefix: lockPrefix, refusal })
+  const lock = ProcessLock.take({ directory, prefix: lockPrefix, lockedError })
   const lost = new AbortController()
   const lose = () =>
     lost.abort(

@@ -130,9 +130,9 @@ function conclude(
     problems.map(({ kind, path, text }) => ({ kind, text: `${path} ${text}`, isInBackup: isChosen(uuid) })),
   )
   // Compaction moves a damaged photo as it is, so its intact copy may be in a volume that this backup would drop.
-  const kept = new Set(volumesOf({ shards }).map(({ superblock }) => superblock))
+  const retained = new Set(volumesOf({ shards }).map(({ superblock }) => superblock))
   const dropsVolumes = volumesOf(previous).some(
-    (volume) => volume.segments.length > 0 && !kept.has(volume.superblock),
+    (volume) => volume.segments.length > 0 && !retained.has(volume.superblock),
   )
   const emptied = (previous?.shards ?? [])
     .filter((old) => segmentsOf({ shards: [old] }).length > 0)

@@ -209,9 +209,9 @@ async function openTarget(
   const access = await readRedisAccess(options)
   for (const server of redis) {
     const found = await inspectRedis(server, access)
-    if ('trouble' in found)
+    if ('problem' in found)
       refuse(
-        `Redis at ${showAddress(server)} cannot be used: ${found.trouble}`,
+        `Redis at ${showAddress(server)} cannot be used: ${found.problem}`,
         'Is it running, and is --redis right?',
       )
     if (found.settings.length > 0)

@@ -1,4 +1,4 @@
-import { type Answer, send } from '@backpack/test-cluster/http-request'
+import { type BufferedResponse, send } from '@backpack/test-cluster/http-request'
 import type { StoreNode } from '@backpack/test-cluster/store-node'
 
 /** `path` is the target on the request line, byte for byte. */
@@ -9,7 +9,7 @@ export function requestBlob(
     method = 'GET',
     ...options
   }: { method?: string; headers?: Readonly<Record<string, string>>; body?: Buffer } = {},
-): Promise<Answer> {
+): Promise<BufferedResponse> {
   return send(port, method, path, options)
 }
 

@@ -10,7 +10,7 @@ it('a LookupResult has the fields and groups of Backrunner', () => {
   const findings = [
     { node: node('1'), blob },
     { node: node('b12'), absent: 'missing' },
-    { node: node('007', '::1'), away: 'It is away' },
+    { node: node('007', '::1'), unreachable: 'It is away' },
   ] as const
   const result = lookupResultOf('a b/ü', findings, { showsAddresses: true })
   const id = createHash('sha512').update('a b/ü').digest('hex')

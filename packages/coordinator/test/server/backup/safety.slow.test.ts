@@ -93,7 +93,7 @@ test('wrong sources and targets are refused', async () => {
   const lock = ProcessLock.take({
     directory: target,
     prefix: 'backup-lock',
-    refusal: () => new Error('locked'),
+    lockedError: () => new Error('locked'),
   })
   await machine.expectRefusal(new RegExp(`Process ${process.pid} is writing`))
   lock.release()

@@ -1,5 +1,5 @@
 // One shard in the repair loop: whether this process leads it, and when its next repair is due.
-import type { KeptNode, RepairState } from '@backpack/cluster-model'
+import type { HeldNode, RepairState } from '@backpack/cluster-model'
 import type { ShardEpochs } from '../../epochs/shard-epochs.js'
 import type { ExitedCoordinators } from './exited-coordinators.js'
 
@@ -23,7 +23,7 @@ export class ShardLeadership {
   /** Older versions were compared with the other shards of their buckets, in ms since 1970. */
   comparedAcrossMs = 0
   readonly #closing = new AbortController()
-  readonly #leadership: KeptNode
+  readonly #leadership: HeldNode
   readonly #times: ShardTimes
   /** The epoch history and current state of its nodes. */
   readonly epochs: ShardEpochs
@@ -38,7 +38,7 @@ export class ShardLeadership {
   #isNodeBack = false
 
   constructor(
-    leadership: KeptNode,
+    leadership: HeldNode,
     epochs: ShardEpochs,
     coordinators: ExitedCoordinators,
     times: ShardTimes,

@@ -18,7 +18,7 @@ async function* lines(file: string, show: (record: IndexRecord) => string) {
 }
 
 function jsonLine(record: IndexRecord): string {
-  const { offsetBytes, lengthBytes, tombstone, damage, kind, endSeconds, detailsChecksum } = record
+  const { offsetBytes, lengthBytes, tombstone, damage, kind, expirySeconds, detailsChecksum } = record
   const place = { offsetBytes, lengthBytes, damage }
   if (damage) return toJson(place)
   return toJson({
@@ -28,7 +28,7 @@ function jsonLine(record: IndexRecord): string {
     version: formatVersion(record.version),
     sizeBytes: record.dataLength,
     checksum: formatChecksum(record.dataChecksum),
-    ...(endSeconds > 0 && { expiresAt: expiryOf(record) }),
+    ...(expirySeconds > 0 && { expiresAt: expiryOf(record) }),
     ...(detailsChecksum !== 0 && { details: formatChecksum(detailsChecksum) }),
     ...(kind !== needleKinds.blob && { kind }),
   })

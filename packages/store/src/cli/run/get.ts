@@ -13,7 +13,7 @@ import { rename, rm, stat } from 'node:fs/promises'
 import * as z from 'zod'
 import { blobAddress, Daemon } from '@backpack/transfer'
 import { headerLines } from '../describe-blob.js'
-import { type Answer, getBlob, type Transfer } from '../http-transfer.js'
+import { type TransferResponse, getBlob, type Transfer } from '../http-transfer.js'
 
 const standardOutput = '-'
 const readableType = /^(text\/|application\/(json|xml|javascript|.*\+(json|xml)))/
@@ -42,13 +42,14 @@ export async function runGet(given: unknown, signal: AbortSignal): Promise<numbe
     signal,
     onBytes: (bytes: number) => progress.advance(bytes),
   }
-  const onResponse = (response: Answer) => progress.setTotal(Number(response.header('content-length')))
+  const onResponse = (response: TransferResponse) =>
+    progress.setTotal(Number(response.header('content-length')))
   if (output === standardOutput) await getToOutput(transfer, onResponse)
   else await getToFile(transfer, { output, onResponse, quiet })
 }
 
 type RangeTransfer = Transfer & { range: string | undefined }
-type OnResponse = (response: Answer) => void
+type OnResponse = (response: TransferResponse) => void
 
 async function getToOutput(transfer: RangeTransfer, onResponse: OnResponse): Promise<void> {
   await getBlob(transfer, (response) => {
@@ -71,7 +72,7 @@ async function getToFile(
   const present = await stat(output).catch(() => undefined)
   if (present?.isDirectory() === true) throw new CliError(`${output}: is a directory; name a file in it`)
   const partial = `${output}.partial-${process.pid}`
-  let response: Answer
+  let response: TransferResponse
   try {
     response = await getBlob(transfer, (head) => {
       onResponse(head)
@@ -84,7 +85,7 @@ async function getToFile(
   }
   if (quiet) return
   printNote(`Wrote ${output} (${formatBytes((await stat(output)).size)})`)
-  const { headers = {}, expiresAtMs } = response.details
+  const { headers = {}, expiresAtMs } = response.metadata
   for (const line of headerLines(headers)) printNote(line)
   if (expiresAtMs !== undefined) printNote(`It ends at ${new Date(expiresAtMs).toISOString()}`)
 }

@@ -2,7 +2,7 @@
 import { StoreError } from '../../errors.js'
 import { isErased } from '../volume/index-format.js'
 import type { KeyMap } from '../key-map/key-map.js'
-import { hasEnded } from '../volume/blob-metadata.js'
+import { hasExpired } from '../volume/blob-metadata.js'
 import { compareRank, type NeedleRank } from '../volume/blob-version.js'
 import { type NeedleRead, rankOf, type ReadFault, readNeedle, readChunk } from '../volume/needle-reader.js'
 import type { Volume } from '../volume/volume.js'
@@ -124,8 +124,14 @@ export class BlobFinder {
       // What a sealed volume did not sync is lost at the next start. In all others it is synced, or with durability 'os' soon will be.
       const { sealed, syncedBytes } = volume.file
       const sound = !sealed || entry.offsetBytes + entry.lengthBytes <= syncedBytes
-      const { dataLength, tombstone, endSeconds } = needle.header
-      return { entry, rank: rankOf(needle), dataLength, live: !tombstone && !hasEnded(endSeconds), sound }
+      const { dataLength, tombstone, expirySeconds } = needle.header
+      return {
+        entry,
+        rank: rankOf(needle),
+        dataLength,
+        live: !tombstone && !hasExpired(expirySeconds),
+        sound,
+      }
     } catch (error) {
       const location = error instanceof StoreError ? error.details['location'] : undefined
       if (location === undefined) throw error
@@ -142,8 +148,8 @@ export class BlobFinder {
       return { entry, rank, dataLength: 0, live: true, sound: false }
     }
     if (!record.name.equals(name)) return undefined
-    const { tombstone, dataLength, endSeconds } = record
-    return { entry, rank: record, dataLength, live: !tombstone && !hasEnded(endSeconds), sound: false }
+    const { tombstone, dataLength, expirySeconds } = record
+    return { entry, rank: record, dataLength, live: !tombstone && !hasExpired(expirySeconds), sound: false }
   }
 
   /** Whether a needle that a replica sends is newer than, equal to, or older than the present one. */

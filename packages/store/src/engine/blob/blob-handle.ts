@@ -15,7 +15,7 @@ import {
   readChunk,
   readKnown,
 } from '../volume/needle-reader.js'
-import { hasEnded } from '../volume/blob-metadata.js'
+import { hasExpired } from '../volume/blob-metadata.js'
 import { isSamePlace, type NeedleLocation } from '../volume/needle-location.js'
 import type { VolumeFile } from '../volume/volume-file.js'
 
@@ -40,7 +40,7 @@ export class BlobHandle {
 
   constructor(info: BlobInfo, found: FoundNeedle, { memory, hot, onDamage, find }: BlobHandleContext) {
     this.info = info
-    this.deleted = found.needle.header.tombstone || hasEnded(found.needle.header.endSeconds)
+    this.deleted = found.needle.header.tombstone || hasExpired(found.needle.header.expirySeconds)
     this.#found = found
     this.#memory = memory
     this.#hot = hot

@@ -2,7 +2,7 @@
 import { formatChecksum } from '@backpack/protocol'
 import { StoreError } from '../../errors.js'
 import { formatVersion, versionMs } from '../volume/blob-version.js'
-import { type BlobHeaders, decodeDetails } from '../volume/blob-metadata.js'
+import { type BlobHeaders, decodeMetadata } from '../volume/blob-metadata.js'
 import { detailsChecksum, metadataIn, headerVersion, isServable } from '../volume/needle-format.js'
 import { contentTypeOf, type NeedleRead } from '../volume/needle-reader.js'
 import type { NeedleLocation } from '../volume/needle-location.js'
@@ -47,8 +47,8 @@ interface BlobFields {
   dataChecksum: number
   contentType: string
   /** Undefined if only the index was read. */
-  details: Buffer | undefined
-  endSeconds: number
+  metadata: Buffer | undefined
+  expirySeconds: number
   /** Computed from the metadata if omitted. */
   detailsChecksum?: number
   location: Location
@@ -70,7 +70,7 @@ class StoredBlob implements BlobInfo {
   readonly #metadataChecksum: number
 
   constructor(fields: BlobFields) {
-    const { name, version, dataLength, dataChecksum, contentType, details, endSeconds, location } = fields
+    const { name, version, dataLength, dataChecksum, contentType, metadata, expirySeconds, location } = fields
     const { volumeId, offsetBytes, lengthBytes } = location
     this.name = name
     this.sizeBytes = dataLength
@@ -79,11 +79,11 @@ class StoredBlob implements BlobInfo {
     this.etag = formatEtag(version, dataChecksum)
     this.contentType = contentType === '' ? undefined : contentType
     this.modifiedAtMs = versionMs(version)
-    const headers = details === undefined ? undefined : decodeDetails(details)
+    const headers = metadata === undefined ? undefined : decodeMetadata(metadata)
     if (headers !== undefined) this.headers = headers
-    if (endSeconds > 0) this.expiresAtMs = endSeconds * 1000
+    if (expirySeconds > 0) this.expiresAtMs = expirySeconds * 1000
     this.location = { volumeId, offsetBytes, lengthBytes }
-    this.#metadataChecksum = fields.detailsChecksum ?? detailsChecksum(details ?? nothing, endSeconds)
+    this.#metadataChecksum = fields.detailsChecksum ?? detailsChecksum(metadata ?? nothing, expirySeconds)
   }
 
   /** A getter rather than a field, because it is derived from the other fields. */
@@ -107,15 +107,15 @@ export function infoOfNeedle(name: string, needle: NeedleRead, location: NeedleL
   if (!isServable(needle.bytes, 0, needle.header)) {
     throw new StoreError('FORMAT_UNKNOWN', 'A newer release wrote this blob, and only that can serve it')
   }
-  const { dataLength, dataChecksum, endSeconds } = needle.header
+  const { dataLength, dataChecksum, expirySeconds } = needle.header
   return toBlobInfo({
     name,
     version: headerVersion(needle.header),
     dataLength,
     dataChecksum,
     contentType: contentTypeOf(needle),
-    details: metadataIn(needle.bytes, 0, needle.header),
-    endSeconds,
+    metadata: metadataIn(needle.bytes, 0, needle.header),
+    expirySeconds,
     location,
   })
 }

@@ -99,12 +99,12 @@ export class BlobWriter {
 
   /** Like put(), for a caller that is holding the name. */
   async putHeld(name: string, { encoded, body, options }: NewBlob): Promise<PutResult> {
-    const { name: nameBytes, contentType, details, endSeconds } = encoded
+    const { name: nameBytes, contentType, metadata, expirySeconds } = encoded
     const present = await this.#context.finder.present(nameBytes)
     checkPreconditions(present, options)
     const version = options.version ?? this.#nextVersion(present)
     const { dataLength, dataChecksum, data } = body
-    const metadataChecksum = detailsChecksum(details, endSeconds)
+    const metadataChecksum = detailsChecksum(metadata, expirySeconds)
     const rank = { version, tombstone: false, dataChecksum, detailsChecksum: metadataChecksum }
     const order = BlobFinder.compare(rank, present)
     // Field by field: spreading objects costs as much as the rest of a put.
@@ -115,8 +115,8 @@ export class BlobWriter {
         dataLength,
         dataChecksum,
         contentType: contentType.toString('latin1'),
-        details,
-        endSeconds,
+        metadata,
+        expirySeconds,
         detailsChecksum: metadataChecksum,
         location,
       }) as BlobInfo & { created: boolean }
@@ -185,8 +185,8 @@ export class BlobWriter {
     await this.#context.small.append({
       name,
       contentType: nothing,
-      details: nothing,
-      endSeconds: 0,
+      metadata: nothing,
+      expirySeconds: 0,
       version,
       tombstone: true,
       kind: needleKinds.blob,
@@ -239,7 +239,7 @@ export interface NewBlob {
 }
 
 function draftOf({
-  encoded: { name, contentType, details, endSeconds },
+  encoded: { name, contentType, metadata, expirySeconds },
   body: { data, dataLength, dataChecksum, chunkChecksums },
   version,
   replaces,
@@ -247,8 +247,8 @@ function draftOf({
   return {
     name,
     contentType,
-    details,
-    endSeconds,
+    metadata,
+    expirySeconds,
     version,
     tombstone: false,
     kind: needleKinds.blob,

@@ -114,8 +114,11 @@ export class HotChunks {
 
 /** Whether the needle is a blob that never expires and whose metadata fits the fast path. */
 export function isPlain(bytes: Buffer, at: number, header: NeedleHeader): boolean {
-  const { tombstone, endSeconds, detailsLength } = header
+  const { tombstone, expirySeconds, metadataLength } = header
   return (
-    !tombstone && endSeconds === 0 && detailsLength <= hotMetadataBytesMax && isServable(bytes, at, header)
+    !tombstone &&
+    expirySeconds === 0 &&
+    metadataLength <= hotMetadataBytesMax &&
+    isServable(bytes, at, header)
   )
 }

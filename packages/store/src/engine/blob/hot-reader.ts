@@ -5,7 +5,7 @@ import type { TableKeyMap } from '../key-map/table-key-map.js'
 import { type NeedleHeader, readNeedleHeader } from '../volume/needle-format.js'
 import type { DiskFile } from '../disk/disk-files.js'
 import { freeMemoryBytes } from '../disk/free-memory.js'
-import { inTurn } from '../disk/long-reads.js'
+import { scheduleLargeRead } from '../disk/long-reads.js'
 import { readFully } from '../disk/whole-io.js'
 import { dataMatches, isNameOf, isReadWhole, prefixGuessBytes } from '../volume/needle-reader.js'
 import type { FoundNeedle } from './blob-finder.js'
@@ -82,7 +82,7 @@ export class HotReader {
   /** Reads a chunk of a recent blob in an event loop iteration without another large read. After a short read, use the normal path. */
   readonly readChunk = (file: DiskFile, into: Buffer, position: number): Promise<number> =>
     new Promise((resolve) => {
-      inTurn(() => resolve(this.#readSync(file, into, position)))
+      scheduleLargeRead(() => resolve(this.#readSync(file, into, position)))
     })
 
   /** Whether the blob is too large for read(), but was read recently. */

@@ -1,6 +1,6 @@
 // Opens a needle that the key map does not point to, if it is an intact blob that this release can serve.
 import { type FoundNeedle, chunksVerify } from './blob-finder.js'
-import { hasEnded } from '../volume/blob-metadata.js'
+import { hasExpired } from '../volume/blob-metadata.js'
 import { headerVersion, isServable } from '../volume/needle-format.js'
 import type { Place } from '../volume/needle-location.js'
 import { type NeedleRead, type ReadFault, readNeedle } from '../volume/needle-reader.js'
@@ -46,8 +46,11 @@ export async function openReplaced(
 function isBlob(needle: NeedleRead | ReadFault, version: bigint): needle is NeedleRead {
   if (typeof needle === 'string') return false
   const { header, bytes } = needle
-  const { tombstone, endSeconds } = header
+  const { tombstone, expirySeconds } = header
   return (
-    headerVersion(header) === version && !tombstone && !hasEnded(endSeconds) && isServable(bytes, 0, header)
+    headerVersion(header) === version &&
+    !tombstone &&
+    !hasExpired(expirySeconds) &&
+    isServable(bytes, 0, header)
   )
 }

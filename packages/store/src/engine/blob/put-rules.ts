@@ -1,5 +1,5 @@
 // The rules for put and delete: content types, versions and preconditions.
-import { endSecondsMax, formatChecksum, isModifiedSince } from '@backpack/protocol'
+import { expirySecondsMax, formatChecksum, isModifiedSince } from '@backpack/protocol'
 import { formatEtag } from './blob-info.js'
 import { StoreError } from '../../errors.js'
 import { formatVersion, versionMs, versionMsMax } from '../volume/blob-version.js'
@@ -55,9 +55,9 @@ export function isMediaType(text: string): boolean {
 export interface EncodedPut {
   readonly name: Buffer
   readonly contentType: Buffer
-  readonly details: Buffer
+  readonly metadata: Buffer
   /** Seconds since 1970; 0 if the blob does not expire. */
-  readonly endSeconds: number
+  readonly expirySeconds: number
 }
 
 /**
@@ -69,8 +69,8 @@ export function encodePut(name: string, options: PutOptions): EncodedPut {
   return {
     name: encodeNewName(name),
     contentType: encodeContentType(contentType),
-    details: encodeMetadata(headers),
-    endSeconds: expirySecondsOf(expiresAtMs),
+    metadata: encodeMetadata(headers),
+    expirySeconds: expirySecondsOf(expiresAtMs),
   }
 }
 
@@ -110,7 +110,7 @@ export function checkVersion(version: bigint | undefined): void {
 function expirySecondsOf(expiresAtMs: number | undefined): number {
   if (expiresAtMs === undefined) return 0
   const seconds = Math.ceil(expiresAtMs / 1000)
-  if (seconds > 0 && seconds <= endSecondsMax) return seconds
+  if (seconds > 0 && seconds <= expirySecondsMax) return seconds
   throw new StoreError('HEADERS_INVALID', 'A blob can end at a time until the year 2106')
 }
 

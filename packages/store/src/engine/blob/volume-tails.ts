@@ -78,7 +78,7 @@ function encodePlaceholder(sizes: NeedleSizes, { file }: Volume): Buffer {
   // Random, so that no client can send matching data.
   const dataChecksum = randomInt(2 ** 32)
   const chunkChecksums = Array.from({ length: chunkCount(sizes.dataLength) }, () => dataChecksum)
-  const fields = { version: 0n, tombstone: false, kind: needleKinds.blob, endSeconds: 0 }
+  const fields = { version: 0n, tombstone: false, kind: needleKinds.blob, expirySeconds: 0 }
   const place = { seed: file.seed, offsetBytes: file.committedBytes, spareBytes: needleAlignBytes }
   return encodeNeedlePrefix({ ...sizes, ...fields, dataChecksum, chunkChecksums }, place)
 }

@@ -165,7 +165,7 @@ export function noteInIndex(
 ): Publication[] {
   let offsetBytes = startBytes
   return batch.map(({ draft, lengthBytes }) => {
-    const { version, tombstone, dataLength, dataChecksum, details, endSeconds, replaces } = draft
+    const { version, tombstone, dataLength, dataChecksum, metadata, expirySeconds, replaces } = draft
     const name = draft.name as Buffer
     const contentTypeLength = draft.contentType.length
     volume.index.append({
@@ -178,8 +178,8 @@ export function noteInIndex(
       dataLength,
       dataChecksum,
       contentTypeLength,
-      endSeconds,
-      detailsChecksum: detailsChecksum(details, endSeconds),
+      expirySeconds,
+      detailsChecksum: detailsChecksum(metadata, expirySeconds),
       name,
     })
     if (tombstone && volume.tombstones !== undefined) volume.tombstones++

@@ -8,13 +8,13 @@ const prefix = 'lock'
 export const DirectoryLock = {
   /** Throws DIRECTORY_LOCKED with the owner's pid. */
   take(directory: string): ProcessLock {
-    const refusal = (pid: number) =>
+    const lockedError = (pid: number) =>
       new StoreError(
         'DIRECTORY_LOCKED',
         `${directory} is in use by process ${pid}; stop it first, or ask it over HTTP`,
         { pid, directory },
       )
-    return ProcessLock.take({ directory, prefix, refusal })
+    return ProcessLock.take({ directory, prefix, lockedError })
   },
 
   /** Returns the pid of the process that writes to the directory, if there is one. */

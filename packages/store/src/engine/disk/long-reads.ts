@@ -9,16 +9,16 @@ const rounds = new AcceptedFirst()
 const waiting: (() => void)[] = []
 let reads = 0
 const done: (() => void)[] = []
-let isTurnTaken = false
+let isSlotTaken = false
 
 /** Resolves with what `read` returns, in an event loop iteration in which no other large read resolves. */
-export async function readInTurn<T>(read: () => Promise<T>): Promise<T> {
+export async function readFairly<T>(read: () => Promise<T>): Promise<T> {
   if (reads < readsMax) reads++
   else await new Promise<void>((resolve) => waiting.push(resolve))
   try {
     const result = await read()
-    if (isTurnTaken) await new Promise<void>((resolve) => done.push(resolve))
-    else takeTurn()
+    if (isSlotTaken) await new Promise<void>((resolve) => done.push(resolve))
+    else takeSlot()
     return result
   } finally {
     const next = waiting.shift()
@@ -28,27 +28,27 @@ export async function readInTurn<T>(read: () => Promise<T>): Promise<T> {
 }
 
 /** For a large read that blocks this thread. Returns false if this event loop iteration already has a large read. */
-export function tryTurn(): boolean {
-  if (isTurnTaken) return false
-  takeTurn()
+export function tryLargeRead(): boolean {
+  if (isSlotTaken) return false
+  takeSlot()
   return true
 }
 
 /** Calls `work` in an iteration that has no other large read, immediately if possible. It must not throw. */
-export function inTurn(work: () => void): void {
-  if (tryTurn()) work()
+export function scheduleLargeRead(work: () => void): void {
+  if (tryLargeRead()) work()
   else done.push(work)
 }
 
-function takeTurn(): void {
-  isTurnTaken = true
+function takeSlot(): void {
+  isSlotTaken = true
   rounds.after(() => {
     const next = done.shift()
     if (next === undefined) {
-      isTurnTaken = false
+      isSlotTaken = false
       return
     }
-    takeTurn()
+    takeSlot()
     next()
   })
 }

@@ -1,6 +1,6 @@
 // Repeats short reads and writes, because the kernel may do less than requested without an error.
 import type { DiskFile } from './disk-files.js'
-import { readInTurn } from './long-reads.js'
+import { readFairly } from './long-reads.js'
 
 /** The most buffers that one write call gets. A larger batch takes several calls. */
 const buffersPerWriteMax = 512
@@ -13,7 +13,7 @@ const quickBytesMax = 64 * 1024
  */
 export function readFully(file: DiskFile, buffer: Buffer, position: number): Promise<number> {
   if (buffer.length <= quickBytesMax) return fill(file, buffer, position)
-  return readInTurn(() => fill(file, buffer, position))
+  return readFairly(() => fill(file, buffer, position))
 }
 
 /** Like readFully(), into a new buffer. Returns the bytes that were read. */

@@ -158,8 +158,8 @@ export class RedisConnection {
   }
 
   #failure(error: unknown): StoreError {
-    const { why, isRefusal, noWrites, cause } = explainRedisError(error, this.#options)
-    return isRefusal ? this.refused(why, cause) : this.unreachable(why, cause, noWrites)
+    const { why, isRejected, noWrites, cause } = explainRedisError(error, this.#options)
+    return isRejected ? this.refused(why, cause) : this.unreachable(why, cause, noWrites)
   }
 
   unreachable(why: string, cause?: unknown, noWrites?: NoWrites): StoreError {

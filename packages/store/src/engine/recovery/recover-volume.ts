@@ -154,7 +154,7 @@ export function damageRecord({
     dataLength: 0,
     dataChecksum: 0,
     contentTypeLength: 0,
-    endSeconds: 0,
+    expirySeconds: 0,
     detailsChecksum: 0,
     name: Buffer.alloc(0),
   }

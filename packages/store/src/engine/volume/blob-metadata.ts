@@ -5,7 +5,7 @@ import { type BlobHeaders, headerLines, headersToStore, messageOf } from '@backp
 import { StoreError } from '../../errors.js'
 
 export type { BlobHeaders }
-export { headersInLines as decodeDetails } from '@backpack/protocol'
+export { headersInLines as decodeMetadata } from '@backpack/protocol'
 
 const nothing = Buffer.alloc(0)
 
@@ -25,6 +25,6 @@ export function invalidAsOurs<Result>(read: () => Result): Result {
 }
 
 /** Whether a blob with this expiry has expired. 0 means never. */
-export function hasEnded(endSeconds: number): boolean {
-  return endSeconds !== 0 && endSeconds * 1000 <= Date.now()
+export function hasExpired(expirySeconds: number): boolean {
+  return expirySeconds !== 0 && expirySeconds * 1000 <= Date.now()
 }

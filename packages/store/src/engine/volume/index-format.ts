@@ -34,7 +34,7 @@ export interface IndexRecord {
   readonly dataChecksum: number
   readonly contentTypeLength: number
   /** Seconds since 1970; 0 if the blob does not expire. */
-  readonly endSeconds: number
+  readonly expirySeconds: number
   /** See detailsChecksum(). */
   readonly detailsChecksum: number
   readonly name: Buffer
@@ -94,7 +94,7 @@ export function encodeRecord(record: IndexRecord, format: VolumeFormat): Buffer 
   )
   if (format === 2) {
     bytes.writeUInt32LE(units, 24)
-    bytes.writeUInt32LE(record.endSeconds, 28)
+    bytes.writeUInt32LE(record.expirySeconds, 28)
     bytes.writeUInt32LE(record.detailsChecksum, 32)
   }
   bytes.set(record.name, headerBytes)
@@ -248,7 +248,7 @@ export class IndexCursor {
   }
 
   /** Seconds since 1970; 0 if the blob does not expire. */
-  get endSeconds(): number {
+  get expirySeconds(): number {
     return this.#headerBytes === recordBytes2 ? this.#view.getUint32(this.at + 28, true) : 0
   }
 
@@ -267,7 +267,7 @@ export class IndexCursor {
       dataLength: this.damage ? 0 : this.dataLength,
       dataChecksum: this.dataChecksum,
       contentTypeLength: this.#contentTypeLength,
-      endSeconds: this.endSeconds,
+      expirySeconds: this.expirySeconds,
       detailsChecksum: this.detailsChecksum,
       name: Buffer.from(this.bytes.subarray(this.nameStart, this.nameEnd)),
     }

@@ -56,9 +56,9 @@ export interface NeedleFields {
   readonly name: Uint8Array
   readonly contentType: Uint8Array
   /** See blob-metadata.ts. */
-  readonly details: Uint8Array
+  readonly metadata: Uint8Array
   /** The expiry in seconds since 1970; 0 if there is none. */
-  readonly endSeconds: number
+  readonly expirySeconds: number
   readonly version: bigint
   readonly tombstone: boolean
   /** One of needleKinds. */
@@ -81,8 +81,8 @@ export interface NeedleHeader {
   readonly tombstone: boolean
   /** One of needleKinds, or unknown. */
   readonly kind: number
-  readonly detailsLength: number
-  readonly endSeconds: number
+  readonly metadataLength: number
+  readonly expirySeconds: number
   /** Where the name begins, from the needle's start. The content type and the metadata follow it. */
   readonly nameAt: number
   /** Bytes from the needle's start to its data. */
@@ -113,11 +113,11 @@ function alignNeedle(lengthBytes: number): number {
   return (lengthBytes + needleAlignBytes - 1) & ~(needleAlignBytes - 1)
 }
 
-export type NeedleSizes = Pick<NeedleFields, 'name' | 'contentType' | 'details' | 'dataLength'>
+export type NeedleSizes = Pick<NeedleFields, 'name' | 'contentType' | 'metadata' | 'dataLength'>
 
 /** Returns how many bytes a new needle takes in its volume, including the padding. */
-export function needleLength({ name, contentType, details, dataLength }: NeedleSizes): number {
-  const texts = name.length + contentType.length + details.length
+export function needleLength({ name, contentType, metadata, dataLength }: NeedleSizes): number {
+  const texts = name.length + contentType.length + metadata.length
   return alignNeedle(needleHeaderBytes + texts + chunkCount(dataLength) * 4 + dataLength)
 }
 
@@ -139,8 +139,8 @@ export function paddingLength(lengthBytes: number): number {
 }
 
 /** Returns how many bytes come before the data of a new needle. */
-export function prefixLength({ name, contentType, details, chunkChecksums }: NeedleFields): number {
-  return needleHeaderBytes + name.length + contentType.length + details.length + chunkChecksums.length * 4
+export function prefixLength({ name, contentType, metadata, chunkChecksums }: NeedleFields): number {
+  return needleHeaderBytes + name.length + contentType.length + metadata.length + chunkChecksums.length * 4
 }
 
 /** With `spareBytes`, the header declares the needle that much longer. */
@@ -159,7 +159,7 @@ export function writeNeedlePrefix(
   fields: NeedleFields,
   { seed, offsetBytes, at, spareBytes = 0 }: NewPlace & { readonly at: number },
 ): number {
-  const { name, contentType, details, chunkChecksums } = fields
+  const { name, contentType, metadata, chunkChecksums } = fields
   const end = at + prefixLength(fields)
   bytes.writeBigUInt64LE(fields.version, at + 8)
   bytes.writeUInt32LE(fields.dataLength, at + 16)
@@ -171,16 +171,16 @@ export function writeNeedlePrefix(
     (chunkChecksums.length > 0 ? flagChunked : 0) |
     (fields.kind << kindShift)
   bytes.writeUInt16LE(needleFormatVersion, at + 28)
-  bytes.writeUInt16LE(details.length, at + 30)
+  bytes.writeUInt16LE(metadata.length, at + 30)
   const lengthBytes = alignNeedle(end - at + fields.dataLength) + spareBytes
   bytes.writeUInt32LE(lengthBytes / needleAlignBytes, at + 32)
-  bytes.writeUInt32LE(fields.endSeconds, at + 36)
+  bytes.writeUInt32LE(fields.expirySeconds, at + 36)
   const typeAt = at + needleHeaderBytes + name.length
   const metadataAt = typeAt + contentType.length
   bytes.set(name, typeAt - name.length)
   if (contentType.length > 0) bytes.set(contentType, typeAt)
-  if (details.length > 0) bytes.set(details, metadataAt)
-  let next = metadataAt + details.length
+  if (metadata.length > 0) bytes.set(metadata, metadataAt)
+  let next = metadataAt + metadata.length
   for (const checksum of chunkChecksums) next = bytes.writeUInt32LE(checksum, next)
   // The offset temporarily occupies the magic and checksum fields, so that one call checksums everything.
   bytes.writeUInt32LE(offsetBytes, at)
@@ -202,16 +202,16 @@ export function readNeedleHeader(
   const format = bytes.readUInt16LE(at + 28)
   if (format !== 1 && format !== needleFormatVersion) return 'format'
   const nameAt = format === 1 ? needleHeaderBytes1 : needleHeaderBytes
-  const detailsLength = bytes.readUInt16LE(at + 30)
+  const metadataLength = bytes.readUInt16LE(at + 30)
   const dataLength = bytes.readUInt32LE(at + 16)
   const nameLength = bytes.readUInt16LE(at + 24)
   const contentTypeLength = bytes.readUInt8(at + 26)
   const flags = bytes.readUInt8(at + 27)
   if (dataLength > blobBytesMax || nameLength === 0 || nameLength > storedNameBytesMax) return 'length'
-  if (format === 1 && (flags >>> kindShift !== 0 || detailsLength > 0)) return 'format'
+  if (format === 1 && (flags >>> kindShift !== 0 || metadataLength > 0)) return 'format'
   const chunks = chunkCount(dataLength)
   if (chunks > 0 !== ((flags & flagChunked) !== 0)) return 'length'
-  const prefixBytes = nameAt + nameLength + contentTypeLength + detailsLength + chunks * 4
+  const prefixBytes = nameAt + nameLength + contentTypeLength + metadataLength + chunks * 4
   if (bytes.length - at < prefixBytes) return 'truncated'
   const leastBytes = alignNeedle(prefixBytes + dataLength)
   const lengthBytes = format === 1 ? leastBytes : bytes.readUInt32LE(at + 32) * needleAlignBytes
@@ -227,8 +227,8 @@ export function readNeedleHeader(
     contentTypeLength,
     tombstone: (flags & flagTombstone) !== 0,
     kind: flags >>> kindShift,
-    detailsLength,
-    endSeconds: format === 1 ? 0 : bytes.readUInt32LE(at + 36),
+    metadataLength,
+    expirySeconds: format === 1 ? 0 : bytes.readUInt32LE(at + 36),
     nameAt,
     prefixBytes,
     lengthBytes,
@@ -245,17 +245,17 @@ export function chunkChecksum(bytes: Buffer, at: number, header: NeedleHeader, c
 }
 
 /** The checksum of the metadata, which replicas of earlier releases do not store. 0 if there is none. */
-export function detailsChecksum(details: Uint8Array, endSeconds: number): number {
-  if (details.length === 0 && endSeconds === 0) return 0
+export function detailsChecksum(metadata: Uint8Array, expirySeconds: number): number {
+  if (metadata.length === 0 && expirySeconds === 0) return 0
   const expiry = Buffer.alloc(4)
-  expiry.writeUInt32LE(endSeconds)
-  return crc32(details, crc32(expiry)) || 1
+  expiry.writeUInt32LE(expirySeconds)
+  return crc32(metadata, crc32(expiry)) || 1
 }
 
 /** The metadata in a verified prefix that starts at `at` in `bytes`. */
 export function metadataIn(bytes: Buffer, at: number, header: NeedleHeader): Buffer {
   const start = at + header.nameAt + header.nameLength + header.contentTypeLength
-  return bytes.subarray(start, start + header.detailsLength)
+  return bytes.subarray(start, start + header.metadataLength)
 }
 
 /**
@@ -264,13 +264,13 @@ export function metadataIn(bytes: Buffer, at: number, header: NeedleHeader): Buf
  */
 export function indexedKind(bytes: Buffer, at: number, header: NeedleHeader): number {
   const metadataAt = at + header.nameAt + header.nameLength + header.contentTypeLength
-  const marked = header.detailsLength > 0 && bytes[metadataAt] === exclamationMark
+  const marked = header.metadataLength > 0 && bytes[metadataAt] === exclamationMark
   return marked ? needleKinds.marked : header.kind
 }
 
 /** Like indexedKind(), for a needle that is going to be written. */
-export function indexedKindOf({ details, kind }: Pick<NeedleFields, 'details' | 'kind'>): number {
-  return details[0] === exclamationMark ? needleKinds.marked : kind
+export function indexedKindOf({ metadata, kind }: Pick<NeedleFields, 'metadata' | 'kind'>): number {
+  return metadata[0] === exclamationMark ? needleKinds.marked : kind
 }
 
 /** Whether this release can serve the data of a needle as a blob. */

@@ -92,7 +92,7 @@ export function rankOf({ bytes, header }: NeedleRead) {
     version: headerVersion(header),
     tombstone: header.tombstone,
     dataChecksum: header.dataChecksum,
-    detailsChecksum: detailsChecksum(metadataIn(bytes, 0, header), header.endSeconds),
+    detailsChecksum: detailsChecksum(metadataIn(bytes, 0, header), header.expirySeconds),
   }
 }
 

@@ -26,7 +26,7 @@ export type ScanFinding =
       readonly kind: 'needle'
       readonly record: IndexRecord
       readonly contentType: string
-      readonly details: Buffer
+      readonly metadata: Buffer
       /** The verified data, if it has at most 1 MiB. It shares memory with its neighbours. */
       readonly data: Buffer | undefined
     }
@@ -103,7 +103,7 @@ async function readNeedleAt(volume: VolumeFile, window: ScanWindow, position: nu
   const nameEnd = header.nameAt + header.nameLength
   const name = Buffer.from(bytes.subarray(header.nameAt, nameEnd))
   const contentType = bytes.toString('latin1', nameEnd, nameEnd + header.contentTypeLength)
-  const details = Buffer.from(metadataIn(bytes, 0, header))
+  const metadata = Buffer.from(metadataIn(bytes, 0, header))
   const kind = indexedKind(bytes, 0, header)
   const prefix =
     chunkCount(header.dataLength) > 0 ? Buffer.from(bytes.subarray(0, header.prefixBytes)) : undefined
@@ -125,12 +125,12 @@ async function readNeedleAt(volume: VolumeFile, window: ScanWindow, position: nu
       dataLength: isOld ? lengthBytes : header.dataLength,
       dataChecksum: header.dataChecksum,
       contentTypeLength: header.contentTypeLength,
-      endSeconds: header.endSeconds,
-      detailsChecksum: detailsChecksum(details, header.endSeconds),
+      expirySeconds: header.expirySeconds,
+      detailsChecksum: detailsChecksum(metadata, header.expirySeconds),
       name,
     },
     contentType,
-    details,
+    metadata,
     data,
   }
 }

@@ -210,7 +210,7 @@ export class RequestAccess {
       sizeBytes: Number(headers['content-length'] ?? 0),
       version: textOf(headers['x-backpack-version']),
       contentType: headers['content-type'],
-      details: method === 'PUT' ? metadataToSign(headers) : undefined,
+      metadata: method === 'PUT' ? metadataToSign(headers) : undefined,
     }
     const checked = checkDaemonSignature(secret, signed, { header: textOf(headers[daemonSignatureHeader]) })
     if (checked.valid) return checked

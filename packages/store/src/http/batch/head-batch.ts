@@ -27,10 +27,10 @@ async function headOne(
     if (blob === undefined) return { status: responseCatalogue.NOT_FOUND }
     store.lineage.requireKnown(blob.info.location)
     const { sizeBytes, checksum, version, contentType = '', headers, expiresAtMs = 0 } = blob.info
-    const about = { version, endSeconds: expiresAtMs / 1000 }
+    const about = { version, expirySeconds: expiresAtMs / 1000 }
     if (blob.deleted) return { status: responseCatalogue.DELETED, ...about }
     const data = jsonOf({ sizeBytes, checksum: formatChecksum(checksum) })
-    return { status: 200, ...about, contentType, details: encodeMetadata(headers), data }
+    return { status: 200, ...about, contentType, metadata: encodeMetadata(headers), data }
   } catch (thrown) {
     const { status, error, code } = errorResponseOf(thrown as Error)
     if (status >= 500 && code !== 'STORE_IN_DOUBT')

@@ -11,7 +11,7 @@ import type { DaemonLog } from '@backpack/system'
 import type { BatchRead, ReadBatch } from '../../batch-reads.js'
 import { StoreError } from '../../errors.js'
 import type { Store } from '../../store.js'
-import { hasEnded } from '../../engine/volume/blob-metadata.js'
+import { hasExpired } from '../../engine/volume/blob-metadata.js'
 import { metadataIn, headerVersion, isServable } from '../../engine/volume/needle-format.js'
 import { contentTypeOf, type NeedleRead } from '../../engine/volume/needle-reader.js'
 import { responseCatalogue, errorResponseOf } from '../response-codes.js'
@@ -115,22 +115,22 @@ function contentsOf(
 ): BatchRecord {
   const { header, bytes, dataVerified } = needle
   const version = headerVersion(header)
-  const { tombstone, endSeconds, dataLength, dataChecksum: checksum, prefixBytes } = header
-  if (tombstone || hasEnded(endSeconds))
-    return { place, status: responseCatalogue.DELETED, version, endSeconds }
+  const { tombstone, expirySeconds, dataLength, dataChecksum: checksum, prefixBytes } = header
+  if (tombstone || hasExpired(expirySeconds))
+    return { place, status: responseCatalogue.DELETED, version, expirySeconds }
   if (!isServable(bytes, 0, header))
     throw new StoreError('FORMAT_UNKNOWN', 'A newer release wrote this blob, and only that can serve it')
   if (version < atLeast) return { place, status: 412, version }
   if (!dataVerified || dataLength > batchBlobBytesMax) return { place, status: 413, version }
-  const details = metadataIn(bytes, 0, header)
+  const metadata = metadataIn(bytes, 0, header)
   const data = bytes.subarray(prefixBytes, prefixBytes + dataLength)
   return {
     place,
     status: 200,
     version,
-    endSeconds,
+    expirySeconds,
     contentType: contentTypeOf(needle),
-    details,
+    metadata,
     data,
     checksum,
   }

@@ -11,7 +11,7 @@ import type { PutListener } from '../../engine/blob/blob-writer.js'
 import type { PutOptions } from '../../engine/blob/put-rules.js'
 import { StoreError } from '../../errors.js'
 import type { Store } from '../../store.js'
-import { decodeDetails, encodeMetadata } from '../../engine/volume/blob-metadata.js'
+import { decodeMetadata, encodeMetadata } from '../../engine/volume/blob-metadata.js'
 import { errorResponseOf } from '../response-codes.js'
 import { contentTypeFor } from '../guess-content-type.js'
 
@@ -62,7 +62,7 @@ export async function storeBatch(
 
 /** Applies what node:http and the route of a PUT check, and throws the same errors. */
 function optionsOf(record: ReceivedRecord, isSigned: boolean): PutOptions {
-  const { namespace, name, data, details, endSeconds, checksum } = record
+  const { namespace, name, data, metadata, expirySeconds, checksum } = record
   const version = record.version === 0n ? undefined : record.version
   if (namespace !== '')
     throw new StoreError('FORMAT_UNKNOWN', 'Only a newer release can store photos in a namespace')
@@ -74,15 +74,15 @@ function optionsOf(record: ReceivedRecord, isSigned: boolean): PutOptions {
     throw new StoreError('BLOB_TOO_LARGE', `A blob in a batch may have ${batchBlobBytesMax} bytes`)
   const contentType = contentTypeFor(name, record.contentType)
   const ifNoneMatch = record.status === onlyNewStatus ? '*' : undefined
-  if (details.length === 0 && endSeconds === 0) return { contentType, version, checksum, ifNoneMatch }
-  const headers = decodeDetails(details)
+  if (metadata.length === 0 && expirySeconds === 0) return { contentType, version, checksum, ifNoneMatch }
+  const headers = decodeMetadata(metadata)
   // Otherwise some of the headers would be lost.
-  if (!encodeMetadata(headers).equals(details))
+  if (!encodeMetadata(headers).equals(metadata))
     throw new StoreError(
       'HEADERS_INVALID',
       'The headers of the blob are not in the form in which it keeps them',
     )
-  const expiresAtMs = endSeconds === 0 ? undefined : endSeconds * 1000
+  const expiresAtMs = expirySeconds === 0 ? undefined : expirySeconds * 1000
   // A copy may arrive after its blob has expired: it still replaces the previous version.
   if (expiresAtMs !== undefined && expiresAtMs <= Date.now() && version === undefined)
     throw new StoreError('HEADERS_INVALID', 'The time at which the blob ends has passed')

@@ -3,7 +3,7 @@ import type { FastPathConnection, FastPathMethod } from '@backpack/http-server'
 import type { TableEntry } from '../../engine/key-map/table-segments.js'
 import { HotChunks, type NamePlace } from '../../engine/blob/hot-chunks.js'
 import { type HotReader, hotNeedleBytesMax } from '../../engine/blob/hot-reader.js'
-import { inTurn, tryTurn } from '../../engine/disk/long-reads.js'
+import { scheduleLargeRead, tryLargeRead } from '../../engine/disk/long-reads.js'
 import { HotDownload } from './hot-download.js'
 import { sendLarge, type DownloadContext } from './large-download.js'
 import { headRoomBytes, type FastPathNeedle } from './fast-path-response.js'
@@ -52,13 +52,13 @@ export class FastPathReads {
     const entry = reader.chunks.find(name)
     const memory = entry && store.downloads.tryLend(HotChunks.firstBytesMax(entry))
     if (memory === undefined) return false
-    if (tryTurn())
+    if (tryLargeRead())
       return this.#sendHot(connection, { entry: entry as TableEntry, name, request: bytes, memory })
     const requestCopy = Buffer.from(bytes)
     const nameBytes = Buffer.from(name.bytes.subarray(name.start, name.end))
     const nameCopy = { bytes: nameBytes, start: 0, end: nameBytes.length }
     begin(connection)
-    inTurn(() => {
+    scheduleLargeRead(() => {
       const present = reader.chunks.find(nameCopy)
       const order = present && { entry: present, name: nameCopy, request: requestCopy, memory }
       if (order === undefined || connection.socket.destroyed) store.downloads.takeBack(memory)

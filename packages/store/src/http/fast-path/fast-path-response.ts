@@ -102,8 +102,8 @@ export class FastPathResponse {
   }
 
   /** Most blobs have the same type and metadata as the one before, and comparing is faster than making a string. */
-  #templateFor(bytes: Buffer, start: number, { contentTypeLength, detailsLength }: NeedleHeader): Template {
-    const length = contentTypeLength + detailsLength
+  #templateFor(bytes: Buffer, start: number, { contentTypeLength, metadataLength }: NeedleHeader): Template {
+    const length = contentTypeLength + metadataLength
     if (length === 0) return this.#default
     const { texts, typeLength, template: latest } = this.#latest
     if (length === texts.length && typeLength === contentTypeLength && startsWith(bytes, start, texts))

@@ -2,7 +2,7 @@
 // the same as sendRest() with callbacks instead of promises, whose overhead is noticeable for a chunk in the page cache.
 import type { FastPathConnection } from '@backpack/http-server'
 import type { HotBlob, HotChunks } from '../../engine/blob/hot-chunks.js'
-import { inTurn } from '../../engine/disk/long-reads.js'
+import { scheduleLargeRead } from '../../engine/disk/long-reads.js'
 import { formatEtag } from '../../engine/blob/blob-info.js'
 import { headerVersion } from '../../engine/volume/needle-format.js'
 import { nameOf } from '../../engine/volume/needle-reader.js'
@@ -35,7 +35,7 @@ export class HotDownload {
   readonly sendNext = (): void => {
     const { connection, blob, onEnd } = this.#order
     if (connection.socket.destroyed || this.#at === blob.header.dataLength) onEnd()
-    else inTurn(this.#readNext)
+    else scheduleLargeRead(this.#readNext)
   }
 
   readonly #readNext = (): void => {

@@ -86,7 +86,7 @@ export function bodyOf(reply: FastifyReply, bodies: BodyReader, sizeBytes: numbe
     return requireMac(await bodies.collect(request.raw, sizeBytes), seal)
   }
   const small = sizeBytes <= wholeChecksumBytesMax && !followsBody(seal?.text)
-  const chunks = startingWith(goAhead, bodies.parts(request.raw))
+  const chunks = startingWith(goAhead, bodies.chunks(request.raw))
   return small ? collect : seal === undefined ? chunks : authenticatedChunks(chunks, seal, sizeBytes)
 }
 

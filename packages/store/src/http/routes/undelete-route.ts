@@ -1,6 +1,6 @@
 // POST /-/undelete/<name> restores a deleted or overwritten blob. GET lists the available versions. Both may have to read all index
 // logs, and a large blob takes a while to copy, so their responses may be delayed.
-import { type BodyReader, clientOfAddress, sendLateJson, withinHeartbeat } from '@backpack/http-server'
+import { type BodyReader, clientOfAddress, sendDeferredJson, withinHeartbeat } from '@backpack/http-server'
 import type { DaemonLog } from '@backpack/system'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import * as z from 'zod'
@@ -56,7 +56,7 @@ async function sendWhenDone(
   if (result !== undefined) return reply.send(result)
   reply.hijack()
   for (const [name, value] of Object.entries(reply.getHeaders())) reply.raw.setHeader(name, value ?? '')
-  await sendLateJson(reply.raw, work, (thrown) => {
+  await sendDeferredJson(reply.raw, work, (thrown) => {
     const { status, error, code, version } = errorResponseOf(thrown as Error)
     if (status >= 500) log.error({ err: thrown }, 'a blob was not brought back')
     // What would otherwise be in the head.

@@ -44,13 +44,13 @@ export function registerVariantRoutes(
     const address = addressIn(request)
     const sizeBytes = announcedLength(request, true)
     try {
-      const isKept = await store.sizes.put(address, bodyOf(reply, bodies, sizeBytes), {
+      const isStored = await store.sizes.put(address, bodyOf(reply, bodies, sizeBytes), {
         sizeBytes,
         contentType: request.headers['content-type'],
         checksum: permitOf(request).checksum,
         client: clientOfAddress(request.raw.socket.remoteAddress),
       })
-      if (isKept) return await reply.code(201).send()
+      if (isStored) return await reply.code(201).send()
       return await sendCode(reply, 'NOT_FOUND', 'The original is not served here in this version')
     } catch (thrown) {
       // For a variant this is not a failure, and it must not flood the log.

@@ -107,7 +107,7 @@ function isSame(record: IndexRecord, needle: IndexRecord): boolean {
     record.dataChecksum === needle.dataChecksum &&
     record.contentTypeLength === needle.contentTypeLength &&
     record.kind === needle.kind &&
-    record.endSeconds === needle.endSeconds &&
+    record.expirySeconds === needle.expirySeconds &&
     record.detailsChecksum === needle.detailsChecksum
   )
 }

@@ -8,7 +8,7 @@ import {
 } from '../../replication/digest/current-needles.js'
 import type { Tombstones } from '../../replication/digest/tombstones.js'
 import { hashKeyBytes, NameHash } from '../../engine/key-map/name-hash.js'
-import { hasEnded } from '../../engine/volume/blob-metadata.js'
+import { hasExpired } from '../../engine/volume/blob-metadata.js'
 import { type IndexCursor, isErased } from '../../engine/volume/index-format.js'
 import type { NeedleLocation, Place } from '../../engine/volume/needle-location.js'
 import type { VolumeSet } from '../../engine/volume/volume-set.js'
@@ -93,7 +93,7 @@ export class LivenessScan implements Needs {
   isRetained(cursor: IndexCursor, present: NeedleLocation | undefined): boolean {
     const findings = this.#findings
     if (this.#context.keepDeletedMs === undefined || present === undefined) return false
-    if (cursor.tombstone || isErased(cursor) || hasEnded(cursor.endSeconds)) return false
+    if (cursor.tombstone || isErased(cursor) || hasExpired(cursor.expirySeconds)) return false
     // Once is enough: a trash volume stays until the retention of all its blobs is over.
     if (this.#writerOf(cursor) === 'bin') return false
     if (findings === undefined || findings.changed.has(cursor)) return true

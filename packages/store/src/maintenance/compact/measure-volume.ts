@@ -4,7 +4,7 @@ import {
   indexedNeedles,
   standsAt,
 } from '../../replication/digest/current-needles.js'
-import { hasEnded } from '../../engine/volume/blob-metadata.js'
+import { hasExpired } from '../../engine/volume/blob-metadata.js'
 import type { IndexCursor } from '../../engine/volume/index-format.js'
 import type { NeedleLocation } from '../../engine/volume/needle-location.js'
 import type { Volume } from '../../engine/volume/volume.js'
@@ -61,7 +61,7 @@ export async function measureVolume(
       const entry = present[at]
       if (entry !== undefined && standsAt(cursor, entry)) {
         if (!needs.isNeeded(cursor) || context.damaged.has(entry)) continue
-        liveBytes += hasEnded(cursor.endSeconds) ? tombstoneBytesMax : cursor.lengthBytes
+        liveBytes += hasExpired(cursor.expirySeconds) ? tombstoneBytesMax : cursor.lengthBytes
         liveNeedles++
         if (cursor.tombstone) tombstones++
       } else if (needs.isRetained(cursor, entry)) keptBytes += cursor.lengthBytes

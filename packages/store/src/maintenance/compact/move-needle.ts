@@ -3,7 +3,7 @@ import { type FoundNeedle, chunksVerify } from '../../engine/blob/blob-finder.js
 import type { VolumeWriter } from '../../engine/blob/volume-writer.js'
 import { readFully } from '../../engine/disk/whole-io.js'
 import { StoreError } from '../../errors.js'
-import { hasEnded } from '../../engine/volume/blob-metadata.js'
+import { hasExpired } from '../../engine/volume/blob-metadata.js'
 import {
   chunkBytes,
   chunkChecksum,
@@ -61,8 +61,8 @@ async function moveFound(
   const { file } = found.volume
   if (!file.acquire()) throw new StoreError('STORE_CLOSED', 'The store is closed')
   try {
-    const { endSeconds } = found.needle.header
-    if (hasEnded(endSeconds)) {
+    const { expirySeconds } = found.needle.header
+    if (hasExpired(expirySeconds)) {
       await writer.append({ ...tombstoneOf(found), ...target })
       return 'moved'
     }
@@ -109,8 +109,8 @@ function tombstoneOf({ needle }: FoundNeedle) {
   return {
     name: nameOf(needle),
     contentType: nothing,
-    details: nothing,
-    endSeconds: 0,
+    metadata: nothing,
+    expirySeconds: 0,
     version: headerVersion(needle.header),
     tombstone: true,
     kind: needleKinds.blob,
@@ -129,8 +129,8 @@ export function draftOf({ entry, volume, needle }: FoundNeedle) {
   return {
     name: bytes.subarray(nameAt, typeAt),
     contentType: bytes.subarray(typeAt, typeAt + contentTypeLength),
-    details: metadataIn(bytes, 0, header),
-    endSeconds: header.endSeconds,
+    metadata: metadataIn(bytes, 0, header),
+    expirySeconds: header.expirySeconds,
     version: headerVersion(header),
     tombstone: header.tombstone,
     kind: header.kind,

@@ -39,7 +39,7 @@ export function erasureTimes({
 
 interface ReplacedNeedle {
   readonly version: bigint
-  readonly endSeconds: number
+  readonly expirySeconds: number
 }
 
 /**
@@ -47,10 +47,10 @@ interface ReplacedNeedle {
  * counts as now.
  */
 export function deletedAtMs(
-  { version, endSeconds }: ReplacedNeedle,
+  { version, expirySeconds }: ReplacedNeedle,
   present: { readonly version: bigint },
 ): number {
-  const expiredAtMs = endSeconds === 0 ? Number.POSITIVE_INFINITY : endSeconds * 1000
+  const expiredAtMs = expirySeconds === 0 ? Number.POSITIVE_INFINITY : expirySeconds * 1000
   // The tombstone of an expired blob has the blob's version.
   const replacedAtMs = present.version === version ? Number.POSITIVE_INFINITY : versionMs(present.version)
   return Math.min(expiredAtMs, replacedAtMs, Date.now())

@@ -13,7 +13,7 @@ import {
   volumesDirectory,
 } from '../../engine/recovery/open-directory.js'
 import { recoverVolume } from '../../engine/recovery/recover-volume.js'
-import { hasEnded } from '../../engine/volume/blob-metadata.js'
+import { hasExpired } from '../../engine/volume/blob-metadata.js'
 import { compareRank, versionMs } from '../../engine/volume/blob-version.js'
 import { DamagedNeedles } from '../../engine/volume/damaged-needles.js'
 import { type IndexRecord, isErased } from '../../engine/volume/index-format.js'
@@ -188,8 +188,8 @@ function judge(
     if (newest === undefined || replacesNeedle(source, record, newest)) newest = record
   }
   return records.map((record) => {
-    const { volumeId, offsetBytes, lengthBytes, version, tombstone, endSeconds, hasBytes } = record
-    const isPresent = newest !== undefined && belongsTo(record, newest) && !hasEnded(endSeconds)
+    const { volumeId, offsetBytes, lengthBytes, version, tombstone, expirySeconds, hasBytes } = record
+    const isPresent = newest !== undefined && belongsTo(record, newest) && !hasExpired(expirySeconds)
     const state = !hasBytes ? 'erased' : tombstone ? 'deleted' : isPresent ? 'present' : 'old'
     // A needle whose deletion time is unknown counts from when it was stored.
     const goneByMs =

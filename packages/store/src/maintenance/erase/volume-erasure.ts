@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import type { PresentNeedle, BlobFinder } from '../../engine/blob/blob-finder.js'
 import { indexedNeedles, standsAt } from '../../replication/digest/current-needles.js'
 import type { MaintenanceContext } from '../maintenance-context.js'
-import { hasEnded } from '../../engine/volume/blob-metadata.js'
+import { hasExpired } from '../../engine/volume/blob-metadata.js'
 import { compareRank } from '../../engine/volume/blob-version.js'
 import { type IndexCursor, type IndexRecord, isErased } from '../../engine/volume/index-format.js'
 import { needleKinds } from '../../engine/volume/needle-format.js'
@@ -163,7 +163,7 @@ export class VolumeErasure {
     const { finder, volumes, holding, deleteVersion, deletionTimes } = this.#context
     const { name, offsetBytes, version } = needle
     const place = { volumeId: this.#volume.id, offsetBytes }
-    if (hasEnded(needle.endSeconds)) {
+    if (hasExpired(needle.expirySeconds)) {
       const present = await finder.present(name)
       // Its tombstone keeps older blobs from reappearing.
       if (present !== undefined && isSamePlace(present.entry, place)) await deleteVersion(name, version)
@@ -232,10 +232,10 @@ class Round implements ErasureResult {
     cursor: IndexCursor,
     { isCurrent, deletedAtMs }: { isCurrent: boolean; deletedAtMs: number | undefined },
   ): boolean {
-    const { endSeconds, versionMs } = cursor
-    if (isCurrent && endSeconds === 0) return false
-    if (hasEnded(endSeconds) || isErased(cursor)) return true
-    if (isCurrent) return this.wait(endSeconds * 1000)
+    const { expirySeconds, versionMs } = cursor
+    if (isCurrent && expirySeconds === 0) return false
+    if (hasExpired(expirySeconds) || isErased(cursor)) return true
+    if (isCurrent) return this.wait(expirySeconds * 1000)
     if (deletedAtMs !== undefined && deletedAtMs <= Date.now()) return this.isOld(deletedAtMs)
     // It cannot have been replaced before it was stored.
     return versionMs > Date.now() || this.isOld(versionMs)
@@ -269,7 +269,13 @@ function isReplacedBy(needle: IndexRecord, { rank }: PresentNeedle): boolean {
 }
 
 function erasedRecord(record: IndexRecord): IndexRecord {
-  const nothing = { dataLength: 0, dataChecksum: 0, contentTypeLength: 0, endSeconds: 0, detailsChecksum: 0 }
+  const nothing = {
+    dataLength: 0,
+    dataChecksum: 0,
+    contentTypeLength: 0,
+    expirySeconds: 0,
+    detailsChecksum: 0,
+  }
   return { ...record, ...nothing, kind: needleKinds.erased }
 }
 

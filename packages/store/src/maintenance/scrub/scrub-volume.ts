@@ -7,7 +7,7 @@ import type { Volume } from '../../engine/volume/volume.js'
 import type { ScrubPass } from './scrub-pass.js'
 import { isSamePlace, type NeedleLocation } from '../../engine/volume/needle-location.js'
 import { StoreError } from '../../errors.js'
-import { hasEnded } from '../../engine/volume/blob-metadata.js'
+import { hasExpired } from '../../engine/volume/blob-metadata.js'
 import type { IndexCursor } from '../../engine/volume/index-format.js'
 import { isReadWhole, readNeedle } from '../../engine/volume/needle-reader.js'
 
@@ -65,11 +65,11 @@ async function isCurrent({ keyMap }: ScrubContext, { name, entry }: ListedNeedle
 }
 
 function needleUnder(cursor: IndexCursor): ListedNeedle {
-  const { volumeId, offsetBytes, lengthBytes, tombstone, bytes, nameStart, nameEnd, endSeconds } = cursor
+  const { volumeId, offsetBytes, lengthBytes, tombstone, bytes, nameStart, nameEnd, expirySeconds } = cursor
   return {
     name: Buffer.from(bytes.subarray(nameStart, nameEnd)),
     entry: { volumeId, offsetBytes, lengthBytes, tombstone },
-    withData: !hasEnded(endSeconds),
+    withData: !hasExpired(expirySeconds),
   }
 }
 

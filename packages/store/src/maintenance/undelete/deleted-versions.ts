@@ -3,7 +3,7 @@ import { type BlobInfo, infoOfNeedle } from '../../engine/blob/blob-info.js'
 import { formatVersion, versionMs } from '../../engine/volume/blob-version.js'
 import type { VolumeSet } from '../../engine/volume/volume-set.js'
 import { openReplaced } from '../../engine/blob/open-replaced.js'
-import { hasEnded } from '../../engine/volume/blob-metadata.js'
+import { hasExpired } from '../../engine/volume/blob-metadata.js'
 import { isErased, needsNewerRelease } from '../../engine/volume/index-format.js'
 import type { FoundRecord } from './version-search.js'
 
@@ -81,7 +81,7 @@ export function earlierVersions(records: readonly FoundRecord[]): EarlierVersion
   for (const [at, record] of records.entries()) {
     const before = records[at - 1]
     if (before !== undefined && before.version !== record.version) newer = before
-    if (record.tombstone || isErased(record) || hasEnded(record.endSeconds) || needsNewerRelease(record))
+    if (record.tombstone || isErased(record) || hasExpired(record.expirySeconds) || needsNewerRelease(record))
       continue
     earlier.push({
       record,

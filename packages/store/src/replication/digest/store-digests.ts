@@ -182,7 +182,7 @@ export class StoreDigests {
  */
 function deletedBefore(beforeMs: number): (cursor: IndexCursor) => boolean {
   const atMs = Math.min(beforeMs, Date.now())
-  return ({ tombstone, endSeconds }) => tombstone || (endSeconds !== 0 && endSeconds * 1000 <= atMs)
+  return ({ tombstone, expirySeconds }) => tombstone || (expirySeconds !== 0 && expirySeconds * 1000 <= atMs)
 }
 
 /** Throws INVALID_OPTIONS. */

@@ -5,7 +5,7 @@ import { StoreError } from '../../errors.js'
 import { isUtf8 } from 'node:buffer'
 import { encodeNewName } from '../../engine/volume/blob-name.js'
 import { guessContentType } from '@backpack/protocol'
-import { type Finding, refusalOf, showBytes, type SourceRefusal } from '@backpack/transfer'
+import { type Finding, rejectionOf, showBytes, type SourceRejection } from '@backpack/transfer'
 import fs from 'node:fs/promises'
 
 const dataFile = /^data_(\d{1,9})$/
@@ -137,15 +137,15 @@ export function originOf({ raw, location }: Blob2013): string {
 export function findingOf(blob: Blob2013, files: DataFiles2013): Finding {
   const origin = originOf(blob)
   const name = decodeRawName(blob.raw)
-  if (name === undefined) return refusalOf(origin, 'its name does not decode to UTF-8')
+  if (name === undefined) return rejectionOf(origin, 'its name does not decode to UTF-8')
   try {
     encodeNewName(name)
   } catch (error) {
-    if (error instanceof StoreError) return refusalOf(origin, error.message)
+    if (error instanceof StoreError) return rejectionOf(origin, error.message)
     throw error
   }
   const problem = files.problemOf(blob.location)
-  if (problem !== undefined) return refusalOf(origin, problem)
+  if (problem !== undefined) return rejectionOf(origin, problem)
   return {
     kind: 'item',
     origin,
@@ -157,7 +157,7 @@ export function findingOf(blob: Blob2013, files: DataFiles2013): Finding {
 }
 
 /** If the names of two blobs decode to the same name, only the later blob can be kept. `laterOrigin` says which one that is. */
-export function refuseCollision(earlier: Blob2013, laterOrigin: string): SourceRefusal {
+export function refuseCollision(earlier: Blob2013, laterOrigin: string): SourceRejection {
   const reason = `its name decodes to the same as that of ${laterOrigin}, which is later and is imported instead`
-  return refusalOf(originOf(earlier), reason)
+  return rejectionOf(originOf(earlier), reason)
 }

@@ -1,7 +1,7 @@
 // Imports a 2013 store from its index logs alone, for a store whose Redis is lost. The newest record of each name wins. Every
 // name is held in memory and takes some hundred bytes. An import with Redis does not need this memory.
 import fs from 'node:fs/promises'
-import { type Finding, refusalOf, showBytes, type Source } from '@backpack/transfer'
+import { type Finding, rejectionOf, showBytes, type Source } from '@backpack/transfer'
 import { type DataFiles2013, decodeRawName, type Blob2013, findingOf, refuseCollision } from './data-files.js'
 import { type MetaLogContents, parseMetaLog } from './meta-log.js'
 
@@ -31,11 +31,11 @@ export class LogSource2013 implements Source {
     for (const fileId of this.#files.ids()) {
       const contents = await this.#readLog(fileId)
       if (contents === undefined) {
-        yield refusalOf(`data_${fileId}`, `data_${fileId}.meta is missing, so that its blobs have no names`)
+        yield rejectionOf(`data_${fileId}`, `data_${fileId}.meta is missing, so that its blobs have no names`)
         continue
       }
       for (const { fromByte, toByte } of contents.gaps) {
-        yield refusalOf(
+        yield rejectionOf(
           `data_${fileId}.meta, bytes ${fromByte} to ${toByte - 1}`,
           'no record can be made of them',
         )
@@ -44,7 +44,7 @@ export class LogSource2013 implements Source {
         const blob = { raw: name, location: { fileId, offsetBytes, lengthBytes } }
         if (nameCut) {
           const origin = `${showBytes(name)} (data_${fileId}, ${lengthBytes} bytes at ${offsetBytes})`
-          yield refusalOf(origin, 'the end of its name is lost: it has characters beyond ASCII')
+          yield rejectionOf(origin, 'the end of its name is lost: it has characters beyond ASCII')
           continue
         }
         const finding = this.#describe(blob, seen)

@@ -1,5 +1,5 @@
 // Imports the blobs to which the Redis of a 2013 store points. Its clients could read exactly these.
-import { type Finding, refusalOf, showBytes, type Source } from '@backpack/transfer'
+import { type Finding, rejectionOf, showBytes, type Source } from '@backpack/transfer'
 import {
   type DataFiles2013,
   decodeRawName,
@@ -49,7 +49,7 @@ export class RedisSource2013 implements Source {
     const winners = await this.#findWinners()
     for await (const { raw, location } of this.#index.entries()) {
       if (location === undefined) {
-        yield refusalOf(showBytes(raw), 'its value in Redis is no file:offset:length')
+        yield rejectionOf(showBytes(raw), 'its value in Redis is no file:offset:length')
         continue
       }
       const blob = { raw, location }

@@ -17,7 +17,7 @@ import type { GatewayContext } from '../gateway-context.js'
 import { shardAndKey, type GatewayTarget } from '../gateway-request.js'
 import type { Shard } from '@backpack/cluster-model'
 import type { IncomingMessage, ServerResponse } from 'node:http'
-import { proxyRead } from '@backpack/store-client'
+import { forwardRead } from '@backpack/store-client'
 import { firstOf } from '../../auth/read-credentials.js'
 import {
   type BlobRead,
@@ -123,7 +123,7 @@ async function serveOne(
   const headers = range === undefined ? conditions : { ...conditions, range: formatRange(range) }
   const result = await core.replicas.forward(read, (node, stores) => {
     const shape = shapeFor(read, { stores, node, path }, slice)
-    return proxyRead({ stores, node, method, path, headers, shape, bufferBytesMax, lifetime }, response)
+    return forwardRead({ stores, node, method, path, headers, shape, bufferBytesMax, lifetime }, response)
   })
   if (result.outcome === 'missing' || result.outcome === 'refused') throw errorResponseOfRead(result)
 }

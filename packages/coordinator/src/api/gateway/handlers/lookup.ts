@@ -124,8 +124,8 @@ function checksumOf(etag: string): string {
 
 function errorOf(finding: NodeFinding, showsAddresses: boolean): LookupError | null {
   if ('blob' in finding) return null
-  if ('away' in finding) {
-    const Message = showsAddresses ? finding.away : 'The node does not answer'
+  if ('unreachable' in finding) {
+    const Message = showsAddresses ? finding.unreachable : 'The node does not answer'
     return { Code: errnoNoDevice, Flags: 0, Message }
   }
   const Message = finding.absent === 'deleted' ? 'The blob was deleted' : 'There is no blob of this name'

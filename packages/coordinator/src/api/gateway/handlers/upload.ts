@@ -77,7 +77,7 @@ async function storeUpload(
   if (sizeBytes === undefined || headers['content-length'] === undefined)
     throw new ClusterError('REQUEST_INVALID', 'An upload needs a Content-Length')
   const copies = copiesWanted(headers)
-  const details = metadataOfUpload(isForm(raw) ? fileHeaders(headers) : headers)
+  const metadata = metadataOfUpload(isForm(raw) ? fileHeaders(headers) : headers)
   const choice = recordChoice(headers)
   const { core } = context
   const sender = senderOf(context, raw)
@@ -90,7 +90,7 @@ async function storeUpload(
       client: sender.client,
       announcedBytes: sizeBytes,
       contentType: headers['content-type'],
-      details,
+      metadata,
       copies,
       receive: (onArriving) => {
         if (expectsContinue(raw)) reply.raw.writeContinue()
@@ -111,7 +111,7 @@ async function storeUpload(
     ETag: etag,
     [copiesHeader]: String(nodes.length),
   })
-  const blob = { ...details, version, etag, sizeBytes: stored.sizeBytes }
+  const blob = { ...metadata, version, etag, sizeBytes: stored.sizeBytes }
   const findings = nodes.map((node) => ({ node, blob }))
   const access = core.snapshot().shards.get(stored.shardId)?.access ?? 'closed'
   const showsAddresses = isSignedByUser(access, request.credentials)

@@ -104,7 +104,7 @@ export async function requestedType(
       range: `bytes=0-${sampleBytesMax - 1}`,
       ...(etag === undefined ? {} : { 'if-match': etag }),
     }
-    const response = await stores.ask(node, { method: 'GET', path, headers })
+    const response = await stores.request(node, { method: 'GET', path, headers })
     if (response.status === 206) return await sniffedType(await buffer(response.body))
     await drain(response)
   } catch {

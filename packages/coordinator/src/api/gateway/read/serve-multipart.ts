@@ -174,7 +174,7 @@ async function requestHead(core: Core, read: BlobRead): Promise<BlobHead> {
   const result = await core.replicas.forward(read, async (node, stores): Promise<ReadEnd> => {
     try {
       const path = pathOfName(read.name)
-      const response = await stores.ask(node, { method: 'HEAD', path, headers: read.conditions })
+      const response = await stores.request(node, { method: 'HEAD', path, headers: read.conditions })
       await drain(response)
       const { status, headers } = response
       const unwanted = unwantedResponse(status)
@@ -216,7 +216,7 @@ async function openPart(
   let part: PartBody | undefined
   await core.replicas.forward(read, async (node, stores): Promise<ReadEnd> => {
     try {
-      const reply = await stores.ask(node, {
+      const reply = await stores.request(node, {
         method: 'GET',
         path: pathOfName(read.name),
         headers: { range: formatRange(range), 'if-match': etag },

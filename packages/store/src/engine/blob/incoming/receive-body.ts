@@ -141,10 +141,10 @@ async function receiveStream(
   const quickBytes = Math.min(wholeChecksumBytesMax, options.heldBytesMax)
   const goesToTail = !isHeld && sizeBytes !== undefined && sizeBytes > options.heldBytesMax
   const spill = new Spill(charge, options)
-  const onLate = () => spill.open()
+  const onTimeout = () => spill.open()
   const chunks =
     (goesToTail || (isHeld && isLarge)) && Symbol.asyncIterator in source
-      ? chunksInTime(source, { ms: goesToTail ? quickMsMax : heldMsMax, onLate })
+      ? chunksInTime(source, { ms: goesToTail ? quickMsMax : heldMsMax, onTimeout })
       : source
   let receivedBytes = 0
   try {
@@ -257,27 +257,27 @@ function toBuffer(bytes: Uint8Array): Buffer {
 }
 
 /**
- * Forwards the chunks of a body, and calls `onLate` once if it is not complete within `ms`. No chunk is forwarded while that runs, and
+ * Forwards the chunks of a body, and calls `onTimeout` once if it is not complete within `ms`. No chunk is forwarded while that runs, and
  * its error is thrown here.
  */
 async function* chunksInTime(
   source: AsyncIterable<Uint8Array>,
-  { ms, onLate }: { ms: number; onLate: () => Promise<void> },
+  { ms, onTimeout }: { ms: number; onTimeout: () => Promise<void> },
 ): AsyncGenerator<Uint8Array, void, undefined> {
-  let late: Promise<void> | undefined
+  let timeoutWork: Promise<void> | undefined
   const timer = setTimeout(() => {
-    late = onLate()
+    timeoutWork = onTimeout()
     // It may reject while no chunk is being awaited.
-    late.catch(() => undefined)
+    timeoutWork.catch(() => undefined)
   }, ms)
   try {
     for await (const chunk of source) {
-      await late
+      await timeoutWork
       yield chunk
     }
-    await late
+    await timeoutWork
   } finally {
     clearTimeout(timer)
-    await late?.catch(() => undefined)
+    await timeoutWork?.catch(() => undefined)
   }
 }
