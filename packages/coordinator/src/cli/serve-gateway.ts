@@ -40,7 +40,7 @@ export class GatewayCommand {
 
   #configurationError(problems: readonly string[], cause?: unknown): CliError {
     return new CliError([`${this.#configFile} is not accepted:`, ...problems].join('\n'), {
-      advice: 'docs/guides/gateway.md explains every name.',
+      advice: 'docs/reference/configuration.md explains every key.',
       exitCode: exitCodes.usage,
       cause,
     })

@@ -1,5 +1,5 @@
 // Decides whether a request may read, write or administer, by the ACL of a shard or of the administrators. The rules are
-// Backrunner's; docs/guides/access.md lists them in a table. Pure, except for the default time.
+// Backrunner's; docs/reference/gateway-api.md lists them. Pure, except for the default time.
 import { type AclEntry, aclFlags, type ShardAccess } from '@backpack/cluster-model'
 import { isSignatureOf, Secret, signedText } from '@backpack/protocol'
 import { randomBytes } from 'node:crypto'

@@ -1,5 +1,5 @@
 // The configuration of a gateway. The file has Backrunner's names; the code has its own, with units. Pure:
-// read-config-file.ts reads the files. docs/guides/gateway.md lists every name.
+// read-config-file.ts reads the files. docs/reference/configuration.md lists every key.
 import { codeOf, detailOf, type Secret, secretMask } from '@backpack/protocol'
 import { resolve } from 'node:path'
 import type { z } from 'zod'
