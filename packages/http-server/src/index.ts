@@ -1,6 +1,6 @@
 export { type BodyErrors, BodyReader, type BodySender, type BodyWatch } from './bodies/body-reader.js'
 export { endAndLinger, endUnread } from './bodies/end-unread.js'
-export { sendDeferredJson, withinHeartbeat } from './bodies/late-json.js'
+export { sendDeferredJson, withinHeartbeat } from './bodies/deferred-json.js'
 export { CountedListener } from './connections/counted-listener.js'
 export { makeServer, type RequestHandler } from './connections/make-server.js'
 export { AcceptedFirst } from './fairness/accepted-first.js'

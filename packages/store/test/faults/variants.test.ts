@@ -20,7 +20,7 @@ import {
   onDisk,
   served,
   sizeFiles,
-} from '../variants/with-sizes.js'
+} from '../variants/with-variants.js'
 
 skipDirectoryLocks()
 

@@ -7,7 +7,7 @@ import { expect, test } from 'vitest'
 import { type DiskFiles, nodeDiskFiles } from '../../src/engine/disk/disk-files.js'
 import { openStore } from '../helpers/open-store.js'
 import { skipDirectoryLocks } from '../helpers/skip-directory-locks.js'
-import { addSize, addSizes, bytesOfSizes, namesOf, served, sizeFiles } from './with-sizes.js'
+import { addSize, addSizes, bytesOfSizes, namesOf, served, sizeFiles } from './with-variants.js'
 
 skipDirectoryLocks()
 

@@ -8,7 +8,7 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import type { StoreOptions } from '../../src/index.js'
 import { formatVersion } from '../../src/engine/volume/blob-version.js'
 import { runDaemon } from '../helpers/daemon.js'
-import { flipBit, sizeFiles } from './with-sizes.js'
+import { flipBit, sizeFiles } from './with-variants.js'
 
 const secret = 'a secret of the cluster that is long enough'
 const sizeOf = (bytes: number) => ({

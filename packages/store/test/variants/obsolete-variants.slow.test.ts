@@ -7,7 +7,7 @@ import { backpack, startServe } from '../cli/backpack.js'
 import { openStore } from '../helpers/open-store.js'
 import { patientRedis, startRedis } from '../helpers/redis-server.js'
 import { FaultyDisk } from '../helpers/faulty-disk.js'
-import { addSize, addSizes, bytesOfSizes, namesOf, onDisk, served, sizeFiles } from './with-sizes.js'
+import { addSize, addSizes, bytesOfSizes, namesOf, onDisk, served, sizeFiles } from './with-variants.js'
 
 const sizesBytesMax = 2 ** 30
 
