@@ -14,6 +14,7 @@ import { mustRun, workspaceRoot } from './commands.mjs'
  * @property {boolean} [private]
  * @property {object} [exports]
  * @property {Record<string, string>} [bin]
+ * @property {Record<string, string>} [scripts]
  * @property {Ranges} [dependencies]
  * @property {Ranges} [optionalDependencies]
  * @property {Ranges} [devDependencies]

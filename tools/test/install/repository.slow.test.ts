@@ -10,7 +10,7 @@ import { readManifest } from '../../setup/workspace.mjs'
 import { npm10, npm11, npm12, pnpm10, yarn1 } from './package-managers.js'
 import { tryEverything } from './photo-round-trip.js'
 import { compilers, installNode, programsWithout } from './program-path.js'
-import { followReadme } from './readme.js'
+import { followQuickStart, followReadme } from './readme.js'
 import { tryStartBackpack, tryStartCommand } from './server-round-trip.js'
 import { libraryNames, serveRepository } from './served-repository.js'
 import { UserProject } from './user-project.js'
@@ -21,8 +21,10 @@ test.each([npm11, pnpm10, ...(fullFaults ? [npm10, yarn1] : [])])(
   '$title installs every library and command',
   async (manager) => {
     const project = await UserProject.create({ manager })
-    await project.addRepository(repository)
-    if (manager === npm11) await followReadme(project)
+    if (manager === npm11) {
+      await followReadme(project, repository)
+      await followQuickStart(project)
+    } else await project.addRepository(repository)
     await tryEverything(project, libraryNames)
     await tryStartCommand(project)
     await tryStartBackpack(project, 'backpack/server')

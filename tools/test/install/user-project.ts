@@ -3,7 +3,7 @@ import { runProgram } from '@backpack/test-cluster/servers/run-program'
 import { ServerProcess } from '@backpack/test-cluster/servers/server-process'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { delimiter, dirname, join } from 'node:path'
 import { onTestFinished } from 'vitest'
 import type { PackageManager } from './package-managers.js'
 import type { ServedRepository } from './served-repository.js'
@@ -102,6 +102,14 @@ export class UserProject {
   /** Runs commands in a shell, which stops at the first failure. Returns their output. */
   type(commands: string): Promise<string> {
     return mustRun('sh', ['-ec', commands], this.directory, this.#env)
+  }
+
+  /** As type(), with the project's package manager first on the PATH, and with further environment variables. */
+  async typeInstall(commands: string, variables: Readonly<Record<string, string>>): Promise<void> {
+    const managerCommands = join(dirname(this.directory), 'manager', 'node_modules', '.bin')
+    const PATH = [managerCommands, this.#env['PATH']].join(delimiter)
+    const env = { ...this.#env, ...variables, PATH, npm_config_audit: 'false' }
+    await mustRun('sh', ['-ec', commands], this.directory, env)
   }
 
   /** As type(), for commands that end with a server. Call the result's `stop` for Ctrl-C. It is stopped when the test ends. */
