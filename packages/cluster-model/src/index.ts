@@ -16,7 +16,6 @@ export {
   type ServerNode,
   type Shard,
   type ShardAccess,
-  type ShardAcl,
 } from './cluster-snapshot.js'
 export {
   addServer,
@@ -72,15 +71,15 @@ export type {
 } from './queue/replication-queue.js'
 export { closeAll, type Closer, clusterPlaceShape, type OpenCluster, openCluster } from './open-cluster.js'
 export { readCluster, type ClusterWatch, watchCluster } from './watch/watch-cluster.js'
-export { type RegisterOptions, registerDaemon, type Registration } from './register-daemon.js'
+export { registerDaemon } from './register-daemon.js'
 export { warnOfSharedHosts } from './edit/plans/shard-warnings.js'
 export { addressListSchema, parseServerUrl } from './schema/addresses.js'
 export { clusterSecretSchema, type RedisAccessOptions, type ShapeOf } from './schema/option-schemas.js'
 export { formatSize } from './schema/format-size.js'
 export type { NodeDifferences, RepairRequest, RepairResult, RepairState } from './schema/repair-schemas.js'
-export { type DaemonRegistration, idTextSchema, localHost, type EpochRecord } from './schema/znode-schemas.js'
-export { type ClientChoice, chooseZooKeeperClient } from './tree/zookeeper/choose-client.js'
-export type { ClusterTree, TreeNode, TreeState } from './tree/cluster-tree.js'
+export { idTextSchema, localHost, type EpochRecord } from './schema/znode-schemas.js'
+export { chooseZooKeeperClient } from './tree/zookeeper/choose-client.js'
+export type { ClusterTree } from './tree/cluster-tree.js'
 export { FileTree } from './tree/file/file-tree.js'
 export { openTree, type TreeAddress } from './tree/open-tree.js'
 export { keepNode, type HeldNode } from './tree/keep-node.js'

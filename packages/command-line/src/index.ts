@@ -14,7 +14,6 @@ export { CliError, exitCodes, usageError } from './cli-error.js'
 export type {
   Command,
   CommandGroup,
-  Example,
   ProgramOfArguments,
   ProgramOfCommands,
   Step,
@@ -24,12 +23,10 @@ export {
   imageArguments,
   imageOptionsOf,
   storeArguments,
-  type StoreSettings,
   storeSettingsOf,
   uploadArguments,
   uploadLimitsOf,
 } from './daemon-arguments.js'
-export { markDashes, unmarkDashes } from './dash-arguments.js'
 export { exitCodeOf, type Finding, hasFailed, printFindings } from './findings.js'
 export {
   countOf,
@@ -43,8 +40,9 @@ export {
   printNote,
   showName,
   toJson,
+  shellWord,
 } from './output.js'
-export { Progress, type ProgressOptions } from './progress.js'
+export { Progress } from './progress.js'
 export {
   readClusterSecret,
   readRedisAccess,
@@ -58,11 +56,10 @@ export {
   clusterError,
   type DaemonLifecycle,
   listenError,
-  type RequestedAddress,
   runDaemon,
   untilCluster,
 } from './run-daemon.js'
-export { type CommandOf2013, runCommandOf2013, runProgram, type WorkOf2013 } from './run-program.js'
+export { type CommandOf2013, runCommandOf2013, runProgram } from './run-program.js'
 export {
   clusterSecretOption,
   imageOptions,

@@ -82,3 +82,8 @@ export function formatTable(headings: readonly string[], rows: readonly (readonl
       .trimEnd(),
   )
 }
+
+/** For commands that are printed to be pasted. */
+export function shellWord(text: string): string {
+  return /^[\w./:@%+,=-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`
+}

@@ -1,4 +1,5 @@
 // The library class: a coordinator from open to close. Like the listeners that it starts, it calls the core (core/core.ts).
+import { within } from '@backpack/system'
 import {
   closeAll,
   type Closer,
@@ -8,7 +9,6 @@ import {
 } from '@backpack/cluster-model'
 import { type BlobHeaders, ClusterError, metadataOfOptions, isReachable } from '@backpack/protocol'
 import type { NodeBlob } from '@backpack/store-client'
-import { setTimeout } from 'node:timers/promises'
 import type { CombinedListening, CombinedOptions, Listening, ListenOptions } from './api/common/open-port.js'
 import { type GatewaySettings, withSettings } from './api/gateway/gateway-settings.js'
 import type { GatewayListening } from './api/gateway/start-gateway.js'
@@ -279,13 +279,11 @@ export class Coordinator implements AsyncDisposable {
 
   async #close(): Promise<void> {
     this.#closed.abort(new ClusterError('COORDINATOR_CLOSED', 'The coordinator is closed'))
-    const deadline = new AbortController()
     const calls = Promise.allSettled(this.#inFlight)
     await Promise.all([
       ...[...this.#listening].map((listening) => listening.drain()),
-      Promise.race([calls, setTimeout(this.#core.limits.drainMs, undefined, { signal: deadline.signal })]),
+      within(this.#core.limits.drainMs, calls),
     ])
-    deadline.abort()
     await closeAll(this.#closers)
   }
 

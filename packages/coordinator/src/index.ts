@@ -28,7 +28,7 @@ export {
 } from '@backpack/cluster-model'
 export { type NodeBlob } from '@backpack/store-client'
 export { ClusterError, clusterErrorCatalogue, type ClusterErrorCode } from '@backpack/protocol'
-export type { DaemonLog as CoordinatorLog } from '@backpack/system'
+export type { DaemonLog as CoordinatorLog, JobStatus } from '@backpack/system'
 export { Coordinator, type PutBlobOptions } from './coordinator.js'
 export type { GatewayDoor, GatewayListening } from './api/gateway/start-gateway.js'
 export type { CombinedListening, CombinedOptions, Listening, ListenOptions } from './api/common/open-port.js'
@@ -75,4 +75,3 @@ export {
   type WriteConditions,
   type WriteMeasurement,
 } from './core/index.js'
-export type { JobStatus } from '@backpack/system'

@@ -106,7 +106,6 @@ export {
   variantsTarget,
 } from './names/store-routes.js'
 export {
-  type BlobTag,
   formatVersion,
   msOfVersion,
   parseEtag,
@@ -135,9 +134,9 @@ export {
   signDaemonRequest,
   daemonSignatureHeader,
 } from './signatures/daemon-signature.js'
-export { derivedKey, type KeyPurpose, isSignatureOf, signText } from './signatures/hmac.js'
+export { derivedKey, isSignatureOf, signText } from './signatures/hmac.js'
 export { Secret, secretMask } from './signatures/secret.js'
-export { formEncode, signedText, type SignedParts } from './signatures/signed-text.js'
+export { formEncode, percentEncode, signedText } from './signatures/signed-text.js'
 export { childrenOf, childText, parseXmlDocument, type XmlElement } from './xml.js'
 export {
   allowsRange,
@@ -145,6 +144,7 @@ export {
   evaluateConditions,
   formatContentRange,
   formatRange,
+  isEtagListed,
   isModifiedSince,
   parseContentRange,
   parseRange,

@@ -1,6 +1,6 @@
 // The options of a replicator. They are parsed once, frozen and passed down. Their names contain the units.
 import { ClusterError } from '@backpack/protocol'
-import { type DaemonLog, problemsOf, silentLog } from '@backpack/system'
+import { type DaemonLog, parseOptions, silentLog } from '@backpack/system'
 import {
   clusterPlaceShape,
   clusterSecretSchema,
@@ -93,8 +93,5 @@ export type ResolvedOptions = Readonly<z.output<typeof optionsSchema>>
 
 /** Throws INVALID_OPTIONS with all problems, each with its path. */
 export function resolveOptions(options: ReplicatorOptions): ResolvedOptions {
-  const parsed = optionsSchema.safeParse(options)
-  if (parsed.success) return Object.freeze(parsed.data)
-  const problems = problemsOf(parsed.error, 'options')
-  throw new ClusterError('INVALID_OPTIONS', `Options not accepted: ${problems.join('; ')}`, { problems })
+  return Object.freeze(parseOptions(optionsSchema, options, ClusterError))
 }

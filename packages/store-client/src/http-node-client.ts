@@ -8,7 +8,7 @@ import {
   unverifiedHeader,
   type Secret,
 } from '@backpack/protocol'
-import { problemsOf } from '@backpack/system'
+import { parseJson, problemsOf } from '@backpack/system'
 import type { Readable } from 'node:stream'
 import { batchedBytesMax, recordOf, BatchedRequests } from './batches/batched-requests.js'
 import { BatchSupport, MetadataSupport, ofEarlierRelease } from './operations/store-features.js'
@@ -272,11 +272,9 @@ export class HttpNodeClient implements NodeClient {
 
   async #readJson(node: StoreNode, target: string, body: Readable): Promise<unknown> {
     const text = await readText(body, jsonBytesMax)
-    try {
-      return JSON.parse(text) as unknown
-    } catch {
-      throw notAStore(node, 200, `no JSON at ${target}`)
-    }
+    const json = parseJson(text)
+    if (json === undefined) throw notAStore(node, 200, `no JSON at ${target}`)
+    return json
   }
 
   #request(node: StoreNode, request: StoreRequest): Promise<NodeResponse> {

@@ -1,5 +1,5 @@
 export { recordOf, BatchedRequests } from './batches/batched-requests.js'
-export { type FetchedPhotos, type PhotoBatches, type WantedPhoto } from './batches/photo-batches.js'
+export { type FetchedPhotos, type PhotoBatches } from './batches/photo-batches.js'
 export { requestBatched } from './batches/send-batch.js'
 export type { StoreRequest } from './dispatch/exchange.js'
 export { WholeBody } from './dispatch/handlers.js'
@@ -18,7 +18,7 @@ export {
 } from './forward/forward-read.js'
 export { KnownHeads } from './forward/known-heads.js'
 export type { RawClient } from './forward/read-outputs.js'
-export { HttpNodeClient, type HttpNodeClientOptions } from './http-node-client.js'
+export { HttpNodeClient } from './http-node-client.js'
 export {
   type DeleteNodeResult,
   type GetResult,
@@ -26,14 +26,11 @@ export {
   type NodeBlob,
   type NodeClient,
   type NodeResponse,
-  type ResponseHeaders,
   type NodeVersion,
   type NodeVersions,
-  type PutNodeOptions,
   type PutNodeResult,
   type ResendableBody,
   type StoreNode,
-  type UndeleteNodeResult,
 } from './node-client.js'
 export {
   metadataOfResponse,
@@ -63,4 +60,4 @@ export {
   writeModelCopy,
 } from './operations/model-copy.js'
 export { BatchSupport, needsUpgrade } from './operations/store-features.js'
-export { type StoredVariant, StoredVariants, type VariantAddress } from './operations/stored-variants.js'
+export { type StoredVariant, StoredVariants } from './operations/stored-variants.js'

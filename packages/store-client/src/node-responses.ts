@@ -1,4 +1,5 @@
 // Interprets a node's responses: headers become a blob, error responses become errors. Pure, apart from reading short bodies.
+import { parseJson } from '@backpack/system'
 import {
   ClusterError,
   parseEtag,
@@ -128,12 +129,8 @@ export async function readBytes(body: Readable, bytesMax: number): Promise<Buffe
 }
 
 export function parseErrorResponse(text: string): z.output<typeof errorResponseSchema> {
-  try {
-    return errorResponseSchema.parse(JSON.parse(text))
-  } catch {
-    // The response comes from a proxy or another server. The caller then uses the plain text.
-    return {}
-  }
+  // The response comes from a proxy or another server. The caller then uses the plain text.
+  return errorResponseSchema.safeParse(parseJson(text)).data ?? {}
 }
 
 export function nodeUnreachable(node: StoreNode, reason: string, cause?: unknown): ClusterError {

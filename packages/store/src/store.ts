@@ -6,8 +6,12 @@ import type { DeleteResult, PutResult } from './engine/blob/blob-writer.js'
 import type { CompactOptions, CompactResult } from './maintenance/compact/compactor.js'
 import { DownloadMemory } from './engine/blob/download-memory.js'
 import type { DigestBucket } from './replication/digest/digest-sums.js'
-import type { DigestEntry, DigestListOptions, DigestOptions } from './replication/digest/store-digests.js'
-import { StoreDigests } from './replication/digest/store-digests.js'
+import {
+  type DigestEntry,
+  type DigestListOptions,
+  type DigestOptions,
+  StoreDigests,
+} from './replication/digest/store-digests.js'
 import type { Tombstones } from './replication/digest/tombstones.js'
 import { guardSpace, type SpaceGuard } from './engine/disk/space-guard.js'
 import { StoreError } from './errors.js'
@@ -18,8 +22,13 @@ import { encodeName } from './engine/volume/blob-name.js'
 import type { ListEntry, ListOptions, NameLists } from './names/list-options.js'
 import { openContext, type StoreContext } from './open-context.js'
 import type { StoreOptions } from './engine/options.js'
-import type { DeleteOptions, PutOptions } from './engine/blob/put-rules.js'
-import { checkChecksum, checkVersion, encodePut } from './engine/blob/put-rules.js'
+import {
+  checkChecksum,
+  checkVersion,
+  type DeleteOptions,
+  encodePut,
+  type PutOptions,
+} from './engine/blob/put-rules.js'
 import type { RecoveryReport } from './engine/recovery/recover-volume.js'
 import { type ScanEntry, type ScanOptions, scanStore } from './engine/scan.js'
 import type { Sizes } from './variants/variants.js'

@@ -28,7 +28,12 @@ export function closedMode(mode: number): number {
 export async function replacePrivateFile(path: string, text: string): Promise<void> {
   await withSync(`${path}.tmp`, 'w', text)
   await rename(`${path}.tmp`, path)
-  await withSync(dirname(path), 'r')
+  await syncDirectory(dirname(path))
+}
+
+/** Makes the names in the directory durable. */
+export function syncDirectory(path: string): Promise<void> {
+  return withSync(path, 'r')
 }
 
 async function withSync(path: string, flags: string, text?: string): Promise<void> {

@@ -39,3 +39,8 @@ export function reasonOfUnread(error: unknown): string {
   const { code, message } = error as NodeJS.ErrnoException
   return code ?? message
 }
+
+/** For catch(): a file that does not exist becomes undefined, and every other error is thrown again. */
+export function ifMissing(error: unknown): undefined {
+  if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error
+}

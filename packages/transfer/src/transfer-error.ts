@@ -1,5 +1,6 @@
 // The errors of sources and targets, and how the error response of a daemon becomes one.
 
+import { parseJson } from '@backpack/system'
 const excerptLengthMax = 200
 
 /** System errors that mean that the daemon is unreachable. */
@@ -42,7 +43,7 @@ export function errorResponseText(status: number, body: string): string {
 
 /** Returns the error code in the response of a daemon. */
 export function errorResponseCode(body: string): string | undefined {
-  const { code } = parse(body)
+  const { code } = (parseJson(body) ?? {}) as { error?: unknown; code?: unknown }
   return typeof code === 'string' ? code : undefined
 }
 
@@ -65,15 +66,7 @@ export function isUselessTarget(error: unknown): error is TransferError {
 }
 
 function errorIn(body: string): string | undefined {
-  const { error, code } = parse(body)
+  const { error, code } = (parseJson(body) ?? {}) as { error?: unknown; code?: unknown }
   if (typeof error !== 'string') return undefined
   return typeof code === 'string' ? `${error} (${code})` : error
-}
-
-function parse(body: string): { error?: unknown; code?: unknown } {
-  try {
-    return (JSON.parse(body) ?? {}) as { error?: unknown; code?: unknown }
-  } catch {
-    return {}
-  }
 }

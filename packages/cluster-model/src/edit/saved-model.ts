@@ -1,5 +1,6 @@
 // A backup of the model in a file, in case ZooKeeper's data is lost. The file has the format of an embedded cluster's, so every
 // command can read it. It has only the configuration: no daemons, no locks, and nothing that replicators know of the stores.
+import { parseJson } from '@backpack/system'
 import type * as z from 'zod'
 import { readFileSync, statSync } from 'node:fs'
 import { ClusterError, codeOf, detailOf } from '@backpack/protocol'
@@ -245,7 +246,7 @@ function validateModel({ nodes }: TreeContent, checkJson?: JsonCheck): Validated
   const parse = <Schema extends z.ZodType>(path: string, schema: Schema): z.output<Schema> | undefined => {
     const text = nodes.get(path)?.data.toString()
     if (text === undefined) return undefined
-    const json = jsonOf(text)
+    const json = parseJson(text)
     const parsed = json === undefined ? undefined : schema.safeParse(json)
     const found = [...(checkJson?.(text) ?? []), ...(parsed?.error?.issues.map(describeIssue) ?? [])]
     if (json === undefined && found.length === 0) found.push('not valid JSON')
@@ -276,15 +277,6 @@ function validateModel({ nodes }: TreeContent, checkJson?: JsonCheck): Validated
     shards: shards ?? new Map(),
     problems: [...problems, ...contradictions],
     warnings,
-  }
-}
-
-/** The parser's error is dropped, because it quotes the text. */
-function jsonOf(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return undefined
   }
 }
 

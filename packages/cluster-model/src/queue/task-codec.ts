@@ -1,7 +1,7 @@
 // Converts a task to its member and back. The member is the text that stands for the task on every server of the queue. Equal
 // tasks have equal members.
 import { ClusterError, versionPattern } from '@backpack/protocol'
-import { problemsOf } from '@backpack/system'
+import { parseJson, problemsOf } from '@backpack/system'
 import * as z from 'zod'
 import { idSchema } from '../schema/znode-schemas.js'
 import type { Task } from './replication-queue.js'
@@ -47,12 +47,8 @@ function memberOf({ op, shard, path, version, from, to }: z.input<typeof taskSch
 
 /** The task of a member, also of one from 2013. Returns the reason when it cannot be read. */
 export function decodeTask(member: string): Task | { readonly reason: string } {
-  let json: unknown
-  try {
-    json = JSON.parse(member)
-  } catch {
-    return { reason: 'Not readable as a task: no JSON' }
-  }
+  const json = parseJson(member)
+  if (json === undefined) return { reason: 'Not readable as a task: no JSON' }
   const parsed = taskSchema.safeParse(json)
   if (!parsed.success) return { reason: `Not readable as a task: ${describe(parsed.error)}` }
   const { op, shard, path, version, from, to } = parsed.data

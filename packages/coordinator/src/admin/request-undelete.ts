@@ -1,4 +1,5 @@
 // Requests that a coordinator undelete a photo, or list the versions that could be undeleted.
+import { parseJson } from '@backpack/system'
 import { aclFlags, type ShardAccess } from '@backpack/cluster-model'
 import { CliError } from '@backpack/command-line'
 import { codeOf, pathOfName, versionPattern } from '@backpack/protocol'
@@ -123,12 +124,4 @@ function refused(url: string, status: number, text: string): CliError {
     })
   }
   return new CliError(`The coordinator at ${url} refuses: ${error}${code === '' ? '' : ` (${code})`}`)
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return undefined
-  }
 }

@@ -15,19 +15,20 @@ export { type CoordinatorLimits, coordinatorLimits, type FreeSpaceLimits } from 
 export { type CoordinatorOptions, type ResolvedOptions, resolveOptions } from './options.js'
 
 // Arguments and results
-export type {
-  Bucket,
-  ListedPhoto,
-  OpenPhoto,
-  PageOptions,
-  PartPageOptions,
-  PartUploads,
-  Photo,
-  PhotoOptions,
-  PhotoPage,
-  PhotoRange,
-  UploadAddress,
-  WriteConditions,
+export {
+  type Bucket,
+  type ListedPhoto,
+  type OpenPhoto,
+  type PageOptions,
+  parseBucketAddress,
+  type PartPageOptions,
+  type PartUploads,
+  type Photo,
+  type PhotoOptions,
+  type PhotoPage,
+  type PhotoRange,
+  type UploadAddress,
+  type WriteConditions,
 } from './bucket/bucket.js'
 export type { UploadedImage, UploadWatcher } from './core-context.js'
 export type { DeleteReceipt } from './delete/handle-delete.js'
@@ -37,13 +38,12 @@ export type { ReplicaState } from './read/locate-blob.js'
 export type { Original, OriginalAddress } from './variants.js'
 export type { ReceivedBody, UploadSender } from './receive/receive-upload.js'
 export type { UndeleteReceipt } from './delete/handle-undelete.js'
-export type { DeletedVersionsReport, ShardVersion, ShardVersions } from './delete/deleted-versions.js'
+export type { ShardVersion, ShardVersions } from './delete/deleted-versions.js'
 export type { PutReceipt, PutRequest } from './upload/handle-put.js'
 
 // Pure functions and errors
 export { accessDenied, asIn2013 } from './placement/placement-errors.js'
 export { UploadMoved } from './receive/upload-counters.js'
-export { parseBucketAddress } from './bucket/bucket.js'
 
 // Alarms. `backpack-cluster status` evaluates them itself if no coordinator responds.
 export { type Alarm, type AlarmCode, severities, type Severity } from './alarms/alarm.js'

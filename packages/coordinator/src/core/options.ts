@@ -1,6 +1,6 @@
 // Options of a coordinator: parsed once, frozen, passed down. Units are in the names.
 import { ClusterError } from '@backpack/protocol'
-import { type DaemonLog, problemsOf, silentLog, type JobStatus } from '@backpack/system'
+import { type DaemonLog, type JobStatus, parseOptions, silentLog } from '@backpack/system'
 import {
   clusterPlaceShape,
   clusterSecretSchema,
@@ -88,12 +88,8 @@ const optionsSchema = z.strictObject({
 } satisfies ShapeOf<CoordinatorOptions>)
 
 export type ResolvedOptions = Readonly<z.output<typeof optionsSchema>>
-export type { ClusterTree, ReplicationQueue, TreeAddress }
 
 /** Throws INVALID_OPTIONS with all problems at once, each with its path. */
 export function resolveOptions(options: CoordinatorOptions): ResolvedOptions {
-  const parsed = optionsSchema.safeParse(options)
-  if (parsed.success) return Object.freeze(parsed.data)
-  const problems = problemsOf(parsed.error, 'options')
-  throw new ClusterError('INVALID_OPTIONS', `Options not accepted: ${problems.join('; ')}`, { problems })
+  return Object.freeze(parseOptions(optionsSchema, options, ClusterError))
 }

@@ -1,6 +1,6 @@
 import { clusterSecretSchema, type ShapeOf } from '@backpack/cluster-model'
 import { ClusterError, Secret } from '@backpack/protocol'
-import { type DaemonLog, problemsOf, silentLog } from '@backpack/system'
+import { type DaemonLog, parseOptions, silentLog } from '@backpack/system'
 import { rmSync } from 'node:fs'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -49,12 +49,8 @@ const optionsSchema = z
  * variables. Throws INVALID_OPTIONS, START_REFUSED, PACKAGE_MISSING and the error of listen(2), and leaves nothing behind then.
  */
 export async function startBackpack(options: BackpackOptions = {}): Promise<Backpack> {
-  const parsed = optionsSchema.safeParse(options)
-  if (!parsed.success) {
-    const problems = problemsOf(parsed.error, 'options')
-    throw new ClusterError('INVALID_OPTIONS', `Options not accepted: ${problems.join('; ')}`, { problems })
-  }
-  const { directory: given, accessKey, secretKey, bucket, publicRead, ...rest } = parsed.data
+  const parsed = parseOptions(optionsSchema, options, ClusterError)
+  const { directory: given, accessKey, secretKey, bucket, publicRead, ...rest } = parsed
   const directory = given ?? (await mkdtemp(join(tmpdir(), 'backpack-')))
   const removeAtExit = () => rmSync(directory, { recursive: true, force: true, maxRetries: 3 })
   if (given === undefined) process.once('exit', removeAtExit)

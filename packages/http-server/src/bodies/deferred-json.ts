@@ -1,20 +1,13 @@
 // Responds with JSON that may take long to produce. Empty lines serve as a heartbeat, so that neither the client nor a proxy times
 // out. JSON parsers ignore them.
+import { within } from '@backpack/system'
 import type { ServerResponse } from 'node:http'
 
 const heartbeatMs = 1_000
 
 /** Undefined if the promise does not settle within a second. Then call it again. */
-export async function withinHeartbeat<T>(promise: Promise<T>): Promise<T | undefined> {
-  let timer: NodeJS.Timeout | undefined
-  const heartbeatDue = new Promise<undefined>((resolve) => {
-    timer = setTimeout(resolve, heartbeatMs, undefined)
-  })
-  try {
-    return await Promise.race([promise, heartbeatDue])
-  } finally {
-    clearTimeout(timer)
-  }
+export function withinHeartbeat<T>(promise: Promise<T>): Promise<T | undefined> {
+  return within(heartbeatMs, promise)
 }
 
 /**

@@ -158,16 +158,17 @@ export function evaluateConditions(
   const isExpected =
     expected === undefined
       ? !isModifiedSince(modifiedAtMs, parseHttpDate(conditions['if-unmodified-since']))
-      : isListed(etag, expected, syntax)
+      : isEtagListed(etag, expected, syntax)
   if (!isExpected) return 'failed'
   const isCached =
     cached === undefined
       ? !isModifiedSince(modifiedAtMs, parseHttpDate(conditions['if-modified-since']) ?? -Infinity)
-      : isListed(etag, cached, syntax) || isListed(`W/${etag}`, cached, syntax)
+      : isEtagListed(etag, cached, syntax) || isEtagListed(`W/${etag}`, cached, syntax)
   return isCached ? 'unchanged' : 'passed'
 }
 
-function isListed(etag: string, list: string, syntax: EtagSyntax): boolean {
+/** Whether the list of an If-Match or If-None-Match has this ETag, or is `*`. */
+export function isEtagListed(etag: string, list: string, syntax: EtagSyntax): boolean {
   if (syntax === 'strict') return list.trim() === '*' || list.split(',').some((tag) => tag.trim() === etag)
   return list.split(',').some((tag) => tag.trim() === '*' || quoteEtag(tag) === etag)
 }

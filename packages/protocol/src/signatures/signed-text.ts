@@ -60,7 +60,14 @@ function byName([one]: readonly [string, string], [other]: readonly [string, str
 /** Form-encodes text like url.QueryEscape of Go: `~` stays, `*` becomes `%2A`, and a space becomes `+`. */
 export function formEncode(text: string): string {
   if (unchanged.test(text)) return text
-  return encodeURIComponent(text.toWellFormed())
-    .replace(/[!'()*]/g, (character) => `%${character.charCodeAt(0).toString(16).toUpperCase()}`)
-    .replaceAll('%20', '+')
+  return percentEncode(text.toWellFormed()).replaceAll('%20', '+')
+}
+
+/** Percent-encodes everything but the unreserved characters of RFC 3986, as signatures do. */
+export function percentEncode(text: string): string {
+  if (/^[\w.~-]*$/.test(text)) return text
+  return encodeURIComponent(text).replace(
+    /[!'()*]/g,
+    (mark) => `%${mark.charCodeAt(0).toString(16).toUpperCase()}`,
+  )
 }

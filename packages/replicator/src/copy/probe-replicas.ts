@@ -1,4 +1,5 @@
 // Probes the nodes for their version of a blob, before it is copied. Only headers are read.
+import { within } from '@backpack/system'
 import type { ServerNode } from '@backpack/cluster-model'
 import { codeOf, detailOf } from '@backpack/protocol'
 import type { HeadResult } from '@backpack/store-client'
@@ -34,6 +35,7 @@ export async function probeReplicas(
 ): Promise<ProbedReplicas | { readonly result: TaskResult }> {
   const { breakers, limits } = context
   const probe = (node: ServerNode) =>
+    // One slow node must not delay all copies of its shard.
     breakers.has(node.id) ? undefined : within(limits.compareMs, headAt(context, node, path, signal))
   const [atTarget, ...heads] = await Promise.all([
     probeTarget(context, target, path, signal),
@@ -127,19 +129,6 @@ async function headAt(
   } catch (error) {
     await sourceFailure(context, node, error, signal)
     return undefined
-  }
-}
-
-/** One slow node must not delay all copies of its shard. Undefined if the response arrives or fails after the timeout. */
-async function within<Result>(waitMs: number, response: Promise<Result>): Promise<Result | undefined> {
-  let timer: NodeJS.Timeout | undefined
-  const timeout = new Promise<undefined>((resolve) => {
-    timer = setTimeout(() => resolve(undefined), waitMs)
-  })
-  try {
-    return await Promise.race([response, timeout])
-  } finally {
-    clearTimeout(timer)
   }
 }
 

@@ -1,5 +1,6 @@
 // Finds the UUID to sign for while the model has none for a store, as in the first seconds of a new cluster. A signature without a
 // UUID is valid at every store and has no body MAC, so only a store that reports having no UUID gets one.
+import { parseJson } from '@backpack/system'
 import { storeUuidPattern, codeOf, identityTarget, isProofOf, type Secret } from '@backpack/protocol'
 import { errorIn } from '../node-responses.js'
 import type { StoreNode } from '../node-client.js'
@@ -81,11 +82,8 @@ export class StoreIdentities {
 }
 
 function uuidIn(stats: string): string | undefined {
-  try {
-    return statsSchema.parse(JSON.parse(stats)).uuid
-  } catch {
-    return nilUuid
-  }
+  const { success, data } = statsSchema.safeParse(parseJson(stats))
+  return success ? data.uuid : nilUuid
 }
 
 /**

@@ -1,5 +1,6 @@
 // One attempt to serve a read from one node. The client gets nothing before the node's first body byte has arrived. Until
 // then another node can take over. If the node fails later, the connection is closed, so that there is never a short 200.
+import { parseJson } from '@backpack/system'
 import type { PhotoLifetime } from '@backpack/protocol'
 import type { ServerResponse } from 'node:http'
 import type { StoreRequest } from '../dispatch/exchange.js'
@@ -285,9 +286,5 @@ export function unwantedResponse(status: number): ReadEnd | undefined {
 
 /** Stores describe their errors in JSON. */
 function saysDamaged(explanation: Buffer): boolean {
-  try {
-    return (JSON.parse(explanation.toString()) as { code?: unknown } | null)?.code === 'BLOB_DAMAGED'
-  } catch {
-    return false
-  }
+  return (parseJson(explanation.toString()) as { code?: unknown } | null | undefined)?.code === 'BLOB_DAMAGED'
 }

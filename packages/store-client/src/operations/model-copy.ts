@@ -1,6 +1,6 @@
 // A store's copy of the model of a one-process server: its file, and how it is encrypted in transit. See docs/design/formats/model-copy.md.
 import { type Secret, signText } from '@backpack/protocol'
-import { replacePrivateFile } from '@backpack/system'
+import { ifMissing, parseJson, replacePrivateFile } from '@backpack/system'
 import { createCipheriv, createDecipheriv, randomBytes } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -63,21 +63,13 @@ export function isRetiredSecret(secret: Secret, of: Pick<ModelCopy, 'history' | 
 
 /** Undefined unless it is a copy of format version 1. The parser's error is dropped, because it quotes secret keys. */
 export function parseModelCopy(text: string): ModelCopy | undefined {
-  try {
-    return modelCopySchema.parse(JSON.parse(text))
-  } catch {
-    return undefined
-  }
+  return modelCopySchema.safeParse(parseJson(text)).data
 }
 
 /** Undefined if the store has no copy. Throws the errors of the file system. */
 export async function readModelCopy(directory: string): Promise<ModelCopy | 'invalid' | undefined> {
-  try {
-    return parseModelCopy(await readFile(join(directory, modelCopyFile), 'utf8')) ?? 'invalid'
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined
-    throw error
-  }
+  const text = await readFile(join(directory, modelCopyFile), 'utf8').catch(ifMissing)
+  return text === undefined ? undefined : (parseModelCopy(text) ?? 'invalid')
 }
 
 /** Atomic, and durable on return. Only one writer at a time may call it. */

@@ -1,4 +1,5 @@
 // The requests to a store about deleted photos, and what its responses mean.
+import { parseJson } from '@backpack/system'
 import { type ClusterError, detailOf, versionPattern } from '@backpack/protocol'
 import * as z from 'zod'
 import { ofEarlierRelease } from './store-features.js'
@@ -66,9 +67,7 @@ function errorOf(node: StoreNode, status: number, text: string): ClusterError {
 }
 
 function parsed<Schema extends z.ZodType>(schema: Schema, node: StoreNode, text: string): z.output<Schema> {
-  try {
-    return schema.parse(JSON.parse(text))
-  } catch {
-    throw notAStore(node, 200, 'another JSON than expected')
-  }
+  const { success, data } = schema.safeParse(parseJson(text))
+  if (!success) throw notAStore(node, 200, 'another JSON than expected')
+  return data
 }

@@ -1,9 +1,8 @@
 // The options of a store. They are parsed once, frozen and passed down. The units are in the names.
 import { Secret } from '@backpack/protocol'
-import { type DaemonLog, problemsOf, silentLog } from '@backpack/system'
+import { type DaemonLog, parseOptions, silentLog } from '@backpack/system'
 import * as z from 'zod'
-import type { DiskFiles } from './disk/disk-files.js'
-import { nodeDiskFiles } from './disk/disk-files.js'
+import { type DiskFiles, nodeDiskFiles } from './disk/disk-files.js'
 import { StoreError } from '../errors.js'
 import { blobBytesMax } from './volume/needle-format.js'
 
@@ -203,10 +202,5 @@ export type RedisOptions = Readonly<z.output<typeof redisSchema>>
 
 /** Reports all problems at once, each with its path. Throws INVALID_OPTIONS. */
 export function resolveOptions(options: StoreOptions): ResolvedOptions {
-  const parsed = optionsSchema.safeParse(options)
-  if (!parsed.success) {
-    const problems = problemsOf(parsed.error, 'options')
-    throw new StoreError('INVALID_OPTIONS', `Options not accepted: ${problems.join('; ')}`, { problems })
-  }
-  return Object.freeze(parsed.data)
+  return Object.freeze(parseOptions(optionsSchema, options, StoreError))
 }

@@ -1,6 +1,6 @@
 // The options of a listing, in the library and over HTTP.
 import { storedNameBytesMax } from '@backpack/protocol'
-import { problemsOf } from '@backpack/system'
+import { parseOptions } from '@backpack/system'
 import * as z from 'zod'
 import type { BlobInfo } from '../engine/blob/blob-info.js'
 import { StoreError } from '../errors.js'
@@ -53,9 +53,8 @@ const listSchema = z.strictObject(listShape)
 
 /** Throws INVALID_OPTIONS. */
 export function pageQueryOf(options: ListOptions): PageQuery {
-  const { success, data, error } = listSchema.safeParse(options)
-  if (success) return { ...data, delimiter: data.delimiter }
-  throw new StoreError('INVALID_OPTIONS', `Options not accepted: ${problemsOf(error, 'options').join('; ')}`)
+  const query = parseOptions(listSchema, options, StoreError)
+  return { ...query, delimiter: query.delimiter }
 }
 
 export function parseLines(lines: string): ListEntry[] {

@@ -1,6 +1,6 @@
 // The volumes of variants in order of creation. New variants go to the last one, and the first one is evicted when space is needed.
 // Every variant can be regenerated, so a volume that causes any error is removed.
-import { privateDirectoryMode, silentLog, makeDirectory } from '@backpack/system'
+import { ifMissing, makeDirectory, privateDirectoryMode, silentLog } from '@backpack/system'
 import { randomBytes } from 'node:crypto'
 import { join } from 'node:path'
 import { type NeedleDraft, NeedleWriter } from '../engine/blob/write-needles.js'
@@ -222,10 +222,7 @@ export class VariantRing {
   }
 
   async #load(): Promise<void> {
-    const names = await fs.readdir(this.#directory).catch((error: NodeJS.ErrnoException) => {
-      if (error.code === 'ENOENT') return []
-      throw error
-    })
+    const names = (await fs.readdir(this.#directory).catch(ifMissing)) ?? []
     const own = names.filter((name) => /^\d{8}\.(volume|index)$/.test(name)).sort()
     for (const id of new Set(own.map((name) => Number.parseInt(name, 10)))) {
       if (this.#isClosed) return

@@ -1,5 +1,5 @@
 // Refuses what cannot be imported, with the command that does what was probably meant.
-import { CliError, printNote } from '@backpack/command-line'
+import { CliError, printNote, shellWord } from '@backpack/command-line'
 import { basename, join, resolve, dirname, relative, sep } from 'node:path'
 import fs from 'node:fs/promises'
 
@@ -52,10 +52,6 @@ export async function isStore(folder: string): Promise<boolean> {
     ['store.json', 'volumes'].map((name) => fs.stat(join(folder, name)).catch(() => undefined)),
   )
   return found[0]?.isFile() === true && found[1]?.isDirectory() === true
-}
-
-function shellWord(text: string): string {
-  return /^[\w./:@%+,=-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`
 }
 
 /** Links are resolved. `path` need not exist yet. `folder` must be a real path. A folder counts as inside itself. */

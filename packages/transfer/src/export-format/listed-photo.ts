@@ -1,5 +1,6 @@
 // A photo as a line of JSON. In the list beside exported files, a photo has a line if its name is not the path, if its
 // content type is not the one implied by its name, or if it has headers or an expiry. Pure.
+import { parseJson } from '@backpack/system'
 import * as z from 'zod'
 import { guessContentType, formatChecksum, formatVersion } from '@backpack/protocol'
 import type { PhotoInfo } from '../photo-metadata.js'
@@ -108,13 +109,4 @@ export function pathOfLine(line: string): string | undefined {
 function pathIn(value: unknown): string | undefined {
   const { name, path = name } = (value ?? {}) as { name?: unknown; path?: unknown }
   return typeof name === 'string' && typeof path === 'string' ? path : undefined
-}
-
-/** An interrupted export may leave half a line. */
-export function parseJson(line: string): unknown {
-  try {
-    return JSON.parse(line) as unknown
-  } catch {
-    return undefined
-  }
 }

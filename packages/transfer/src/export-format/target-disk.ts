@@ -1,5 +1,6 @@
 // Looks up paths in the target. Many file systems (exFAT, APFS, SMB) treat two names as equal if only the case or the Unicode form
 // differs. There, one photo must not replace another.
+import { ifMissing } from '@backpack/system'
 import type { BigIntStats } from 'node:fs'
 import type fs from 'node:fs/promises'
 import { dirname, join } from 'node:path'
@@ -73,10 +74,5 @@ function nameOf(path: string): string {
 }
 
 async function statsOf(files: TargetFiles, path: string): Promise<BigIntStats | undefined> {
-  try {
-    return await files.lstat(path, { bigint: true })
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined
-    throw error
-  }
+  return await files.lstat(path, { bigint: true }).catch(ifMissing)
 }

@@ -1,8 +1,9 @@
 // Reads the file that `export --format ndjson` writes. A line can be larger than memory. So only the descriptive fields of a blob are
 // parsed, and its data is read from its offset in the file when it is needed.
+import { parseJson } from '@backpack/system'
 import fs from 'node:fs/promises'
 import { crc32 } from '@backpack/protocol'
-import { type ExportedInfo, parseJson, photoJsonSchema } from '../export-format/listed-photo.js'
+import { type ExportedInfo, photoJsonSchema } from '../export-format/listed-photo.js'
 import { TransferError } from '../transfer-error.js'
 import { type Finding, rejectionOf, type Source } from './source.js'
 

@@ -1,7 +1,14 @@
 // A bucket of a service that speaks S3. Requests name the bucket in their path, and are signed with SigV4.
-import { isStoredHeader, type Secret } from '@backpack/protocol'
+import {
+  childrenOf,
+  childText,
+  isStoredHeader,
+  parseXmlDocument,
+  percentEncode,
+  type Secret,
+  type XmlElement,
+} from '@backpack/protocol'
 import { type NodeResponse, readText } from '@backpack/store-client'
-import { childrenOf, childText, parseXmlDocument, type XmlElement } from '@backpack/protocol'
 import aws4 from 'aws4'
 import { Daemon, type DaemonRequest, errorBodyBytesMax } from '../client/daemon.js'
 import { TransferError } from '../transfer-error.js'
@@ -58,7 +65,7 @@ export class S3Photos implements PhotoService {
   }
 
   async page(query: Readonly<Record<string, string>>, signal: AbortSignal): Promise<S3Page> {
-    const given = Object.entries(query).map(([name, value]) => `&${name}=${encode(value)}`)
+    const given = Object.entries(query).map(([name, value]) => `&${name}=${percentEncode(value)}`)
     const target = `?list-type=2&encoding-type=url${given.join('')}`
     const { status, body } = await this.#send({ method: 'GET', target, signal })
     const text = await readText(body, pageBytesMax)
@@ -157,14 +164,7 @@ function hasOpaqueEtag({ headers }: NodeResponse): boolean {
 }
 
 function pathOf(name: string): string {
-  return `/${encode(name).replaceAll('%2F', '/')}`
-}
-
-function encode(text: string): string {
-  return encodeURIComponent(text).replace(
-    /[!'()*]/g,
-    (character) => `%${character.charCodeAt(0).toString(16).toUpperCase()}`,
-  )
+  return `/${percentEncode(name).replaceAll('%2F', '/')}`
 }
 
 /** Throws READ_FAILED for anything but a whole page, because what is missing in it would be left out silently. */

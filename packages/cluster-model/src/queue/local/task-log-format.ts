@@ -1,4 +1,5 @@
 // The records of a local queue's log. Each is one line: CRC-32 as eight hex digits, a space, JSON, a line feed.
+import { parseJson } from '@backpack/system'
 import { crc32 } from 'node:zlib'
 import * as z from 'zod'
 
@@ -32,11 +33,7 @@ export function encodeRecord(record: LogRecord): Buffer {
 export function decodeRecord(line: Buffer): LogRecord | undefined {
   const json = line.subarray(checksumCharacters + 1)
   if (line.toString('latin1', 0, checksumCharacters + 1) !== `${checksumOf(json)} `) return undefined
-  try {
-    return recordSchema.parse(JSON.parse(json.toString('utf8')))
-  } catch {
-    return undefined
-  }
+  return recordSchema.safeParse(parseJson(json.toString('utf8'))).data
 }
 
 function checksumOf(bytes: Buffer): string {

@@ -3,7 +3,7 @@
 import fs from 'node:fs/promises'
 import { join } from 'node:path'
 import { ClusterError } from '@backpack/protocol'
-import { closeToOthers, privateFileMode } from '@backpack/system'
+import { closeToOthers, privateFileMode, syncDirectory } from '@backpack/system'
 import type { QueueLog } from '../queue-limits.js'
 import { encodeRecord, type LogRecord, logHeading, decodeRecord } from './task-log-format.js'
 import type { FileHandle } from 'node:fs/promises'
@@ -228,15 +228,6 @@ async function writeAt(file: fs.FileHandle, bytes: Buffer, position: number): Pr
     const { bytesWritten } = await file.write(bytes, done, bytes.length - done, position + done)
     if (bytesWritten === 0) throw new Error('A write wrote nothing')
     done += bytesWritten
-  }
-}
-
-async function syncDirectory(path: string): Promise<void> {
-  const directory = await fs.open(path, 'r')
-  try {
-    await directory.sync()
-  } finally {
-    await directory.close()
   }
 }
 

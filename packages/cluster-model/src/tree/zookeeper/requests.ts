@@ -1,5 +1,6 @@
 // Runs requests within a deadline, and repeats them after a lost connection. It is then unknown whether a change was made. So
 // each kind of change finds out from the state of the node, or reports that it does not know.
+import { within } from '@backpack/system'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { ClusterError, codeOf } from '@backpack/protocol'
 import { operationMs, treeErrors } from '../tree-rules.js'
@@ -139,7 +140,10 @@ export class ZooKeeperRequests {
     let wasLost = false
     while (true) {
       const client = await this.#link.client(deadlineMs)
-      const response = await withDeadline(attempt({ client, wasLost, isPastDeadline }), deadlineMs)
+      const response = await within(
+        Math.max(0, deadlineMs - performance.now()),
+        attempt({ client, wasLost, isPastDeadline }),
+      )
       if (response === undefined) {
         if (this.#link.state === 'closed') throw treeErrors.closed()
         const message = `ZooKeeper did not answer within ${operationMs} ms; whether a change was made is not known`
@@ -167,16 +171,4 @@ function failed({ outcome, code }: ZooKeeperResponse<unknown>): ZooKeeperRespons
 function unknown(path: string): ClusterError {
   const message = `The connection to ZooKeeper was lost on the way; whether ${path} was changed is not known`
   return new ClusterError('TREE_AWAY', message, { path })
-}
-
-/** Undefined when the deadline has passed. */
-async function withDeadline<Value>(promise: Promise<Value>, deadlineMs: number): Promise<Value | undefined> {
-  const stop = new AbortController()
-  const timeout = sleep(Math.max(0, deadlineMs - performance.now()), undefined, { signal: stop.signal })
-  try {
-    return await Promise.race([promise, timeout])
-  } finally {
-    stop.abort()
-    await timeout.catch(() => undefined)
-  }
 }

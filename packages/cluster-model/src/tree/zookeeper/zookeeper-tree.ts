@@ -1,6 +1,6 @@
 // The model of a cluster in ZooKeeper, below its own root.
 import { ClusterError, codeOf } from '@backpack/protocol'
-import { problemsOf, silentLog } from '@backpack/system'
+import { parseOptions, silentLog } from '@backpack/system'
 import * as z from 'zod'
 import { addressListSchema } from '../../schema/addresses.js'
 import type { ShapeOf } from '../../schema/option-schemas.js'
@@ -63,7 +63,7 @@ export class ZooKeeperTree implements ClusterTree {
    * does not load), TREE_AWAY when no server responds within `connectTimeoutMs`.
    */
   static async open(options: ZooKeeperTreeOptions): Promise<ZooKeeperTree> {
-    const { root, connectTimeoutMs, ...linkOptions } = resolveOptions(options)
+    const { root, connectTimeoutMs, ...linkOptions } = parseOptions(optionsSchema, options, ClusterError)
     const tree = new ZooKeeperTree(root, { ...linkOptions, choice: await chooseZooKeeperClient() })
     try {
       await tree.#link.open(connectTimeoutMs)
@@ -150,11 +150,4 @@ export class ZooKeeperTree implements ClusterTree {
       }
     }
   }
-}
-
-function resolveOptions(options: ZooKeeperTreeOptions) {
-  const parsed = optionsSchema.safeParse(options)
-  if (parsed.success) return parsed.data
-  const problems = problemsOf(parsed.error, 'options')
-  throw new ClusterError('INVALID_OPTIONS', `Options not accepted: ${problems.join('; ')}`, { problems })
 }

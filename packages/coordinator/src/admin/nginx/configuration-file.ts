@@ -1,4 +1,5 @@
 // Writes a configuration file for nginx: checks it first, replaces the old one atomically, and lets nginx reload it.
+import { ifMissing } from '@backpack/system'
 import { mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -63,12 +64,7 @@ export async function checkText(text: string): Promise<CheckResult> {
 
 /** Undefined if there is no such file. */
 export async function readIfThere(path: string): Promise<string | undefined> {
-  try {
-    return await readFile(path, 'utf8')
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined
-    throw error
-  }
+  return await readFile(path, 'utf8').catch(ifMissing)
 }
 
 /** Replaces the file atomically. If `check` is set and nginx refuses the text, the file stays as it was. */

@@ -1,4 +1,5 @@
 // Finds out whether a replicator accepts requests for a shard.
+import { parseJson } from '@backpack/system'
 import { type ClusterTree, isOneProcess, readCluster, treePaths } from '@backpack/cluster-model'
 import { CliError } from '@backpack/command-line'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -20,11 +21,7 @@ export type ShardLeader = z.output<typeof leaderSchema>
 export async function readLeader(tree: ClusterTree, shardId: string): Promise<ShardLeader | undefined> {
   const node = await tree.get(`${treePaths.repairs}/${shardId}`)
   if (node === undefined) return undefined
-  try {
-    return leaderSchema.parse(JSON.parse(node.data.toString()))
-  } catch {
-    return leaderSchema.parse({})
-  }
+  return leaderSchema.safeParse(parseJson(node.data.toString())).data ?? leaderSchema.parse({})
 }
 
 /** Throws CliError if there is no replicator that could repair the shard, and says what to do. */

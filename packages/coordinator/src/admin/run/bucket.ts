@@ -1,4 +1,5 @@
 // The commands that show buckets, and the one that imports Backrunner's bucket file.
+import { parseJson } from '@backpack/system'
 import {
   type ClusterSnapshot,
   formatSize,
@@ -56,10 +57,8 @@ export async function runBucketImport(given: unknown, signal: AbortSignal): Prom
 /** The parser's own message is not shown, because it quotes the text and so its tokens. */
 async function readJson(file: string): Promise<unknown> {
   const text = await readInput(file, { bytesMax: bucketFileBytesMax })
-  let value: unknown
-  try {
-    value = JSON.parse(text)
-  } catch {
+  const value = parseJson(text)
+  if (value === undefined) {
     throw new CliError(`${nameOfInput(file)} is not valid JSON: see ${placeOfFault(text)}.`, {
       advice: 'JSON has straight quotes, no comments, and no comma before a closing bracket.',
     })

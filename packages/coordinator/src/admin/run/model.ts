@@ -1,4 +1,5 @@
 // The commands for the model as a whole, and for the place of the queue in it.
+import { parseJson } from '@backpack/system'
 import { restoreModel, saveModel, addressListSchema, initCluster, setQueue } from '@backpack/cluster-model'
 import { countOf, parseArguments, pathArgument, printJson, printLine } from '@backpack/command-line'
 import { clusterShape, withCluster } from '../cluster-options.js'
@@ -23,11 +24,7 @@ export function runModelRestore(given: unknown, signal: AbortSignal): Promise<vo
 }
 
 function checkJson(text: string): string[] {
-  try {
-    JSON.parse(text)
-  } catch {
-    return [`not valid JSON: see ${placeOfFault(text)}`]
-  }
+  if (parseJson(text) === undefined) return [`not valid JSON: see ${placeOfFault(text)}`]
   return repeatedKeys(text)
 }
 

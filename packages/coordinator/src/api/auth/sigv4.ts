@@ -1,9 +1,9 @@
 // Reads and verifies AWS Signature Version 4: of a request, and of the chunks and the trailer of its body. Pure.
-import { type Secret, parseHttpDate } from '@backpack/protocol'
+import { parseHttpDate, percentEncode, type Secret } from '@backpack/protocol'
 import { createHmac, createSecretKey, hash, type KeyObject, timingSafeEqual } from 'node:crypto'
 import { ApiError, type ApiCode } from '../common/api-error.js'
 import type { ApiRequest, RequestHeaders } from '../common/messages.js'
-import { encodeComponent, encodePath, type Target } from '../common/target.js'
+import { encodePath, type Target } from '../common/target.js'
 
 const algorithm = 'AWS4-HMAC-SHA256'
 const emptyHash = hash('sha256', '')
@@ -78,7 +78,7 @@ function canonicalQuery({ parameters }: Target): string {
   const encoded: string[] = []
   for (const [name, value] of parameters) {
     // A space sorts before every character of a name, which `=` does not.
-    if (name !== 'X-Amz-Signature') encoded.push(`${encodeComponent(name)} ${encodeComponent(value)}`)
+    if (name !== 'X-Amz-Signature') encoded.push(`${percentEncode(name)} ${percentEncode(value)}`)
   }
   return encoded.sort().join('&').replaceAll(' ', '=')
 }

@@ -1,4 +1,5 @@
 // Reads the bucket, the key and the query from a request target. A key is not a path: dots and slashes stay as they are. Pure.
+import { percentEncode } from '@backpack/protocol'
 import type { ClusterSnapshot } from '@backpack/cluster-model'
 import { ApiError } from './api-error.js'
 
@@ -70,18 +71,9 @@ function decode(text: string): string | undefined {
   }
 }
 
-/** Percent-encodes everything but the unreserved characters of RFC 3986, as signatures do. */
-export function encodeComponent(text: string): string {
-  if (/^[\w.~-]*$/.test(text)) return text
-  return encodeURIComponent(text).replace(
-    /[!'()*]/g,
-    (mark) => `%${mark.charCodeAt(0).toString(16).toUpperCase()}`,
-  )
-}
-
-/** The same, but slashes stay. */
+/** Like percentEncode(), but slashes stay. */
 export function encodePath(text: string): string {
-  return /^[\w.~/-]*$/.test(text) ? text : encodeComponent(text).replaceAll('%2F', '/')
+  return /^[\w.~/-]*$/.test(text) ? text : percentEncode(text).replaceAll('%2F', '/')
 }
 
 /** Undefined if it is not given. Throws InvalidArgument. */

@@ -9,7 +9,7 @@ import {
   refuseConditions,
   versionPattern,
 } from '@backpack/protocol'
-import { logFailure, problemsOf } from '@backpack/system'
+import { logFailure, parseJson, problemsOf } from '@backpack/system'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import * as z from 'zod'
 import { type Core, type CoreShard, parseBucketAddress } from '../../core/index.js'
@@ -103,12 +103,8 @@ async function textOf(request: IncomingMessage): Promise<string | undefined> {
 
 function readOptions(text: string | undefined): z.output<typeof optionsSchema> | { problem: string } {
   if (text === undefined) return { problem: `The options may have ${optionsBytesMax} bytes` }
-  let given: unknown
-  try {
-    given = text === '' ? {} : JSON.parse(text)
-  } catch {
-    return { problem: 'The options must be JSON' }
-  }
+  const given = text === '' ? {} : parseJson(text)
+  if (given === undefined) return { problem: 'The options must be JSON' }
   const parsed = optionsSchema.safeParse(given)
   return parsed.success ? parsed.data : { problem: problemsOf(parsed.error, 'options').join('; ') }
 }

@@ -1,7 +1,7 @@
 // Lists the names of a bucket in order. Nodes list no tombstones, so those that omit a name are queried for a newer version.
 import type { ServerNode } from '@backpack/cluster-model'
 import { ClusterError, codeOf, namespaceOf } from '@backpack/protocol'
-import { problemsOf } from '@backpack/system'
+import { parseOptions } from '@backpack/system'
 import * as z from 'zod'
 import { bucketOf, type BucketScope } from './bucket-scope.js'
 import type { PageOptions, PhotoPage } from './bucket.js'
@@ -36,12 +36,7 @@ const pageSchema = z.object({
 
 /** Throws INVALID_OPTIONS. */
 export function parsePageOptions(options: PageOptions): z.output<typeof pageSchema> {
-  const { success, data, error } = pageSchema.safeParse(options)
-  if (success) return data
-  throw new ClusterError(
-    'INVALID_OPTIONS',
-    `Options not accepted: ${problemsOf(error, 'options').join('; ')}`,
-  )
+  return parseOptions(pageSchema, options, ClusterError)
 }
 
 /** See Bucket.list(). */

@@ -1,7 +1,6 @@
 // The directory that a backup or a restore writes to.
-import { closeToOthers, privateDirectoryMode, ProcessLock } from '@backpack/system'
+import { closeToOthers, privateDirectoryMode, ProcessLock, syncDirectory } from '@backpack/system'
 import { existsSync, mkdirSync, readdirSync, realpathSync, statSync } from 'node:fs'
-import { open } from 'node:fs/promises'
 import { basename, dirname, join, resolve, sep } from 'node:path'
 import { CliError } from '@backpack/command-line'
 import { dataFiles } from '../data-directory.js'
@@ -67,14 +66,5 @@ export function checkDestination(path: string, sources: readonly string[]): void
   for (const source of sources.filter((each) => existsSync(each))) {
     if (contains(realpathSync(source), real) || contains(real, realpathSync(source)))
       refuse(`${path} and ${source} overlap`, 'Choose a directory elsewhere, ideally on another disk.')
-  }
-}
-
-export async function syncDirectory(path: string): Promise<void> {
-  const directory = await open(path, 'r')
-  try {
-    await directory.sync()
-  } finally {
-    await directory.close()
   }
 }

@@ -1,4 +1,5 @@
 // `backpack restore`. Until it has finished, the new directory has a `backup.json`, which makes `backpack start` refuse it.
+import { syncDirectory } from '@backpack/system'
 import { type ShardStore, writeModelForStores } from '@backpack/cluster-model'
 import {
   exitCodes,
@@ -15,7 +16,7 @@ import { join } from 'node:path'
 import * as z from 'zod'
 import { dataFiles, importStore } from '../data-directory.js'
 import { exitCodeOfProblems, refuse, withAdvice } from './backup-internals.js'
-import { checkDestination, claimDirectory, entriesOf, syncDirectory } from './claim-directory.js'
+import { checkDestination, claimDirectory, entriesOf } from './claim-directory.js'
 import { readManifest, totalsOf, writeManifest } from './manifest.js'
 
 const schema = z.object({

@@ -1,7 +1,7 @@
 // Copies every change of buckets and keys to all stores of a server, so that any of them can take over. At rest it sends nothing.
 import type { ClusterTree, ClusterWatch, ServerNode } from '@backpack/cluster-model'
 import { detailOf, messageOf, type Secret } from '@backpack/protocol'
-import type { DaemonLog, Jobs, PeriodicJob } from '@backpack/system'
+import { type DaemonLog, type Jobs, type PeriodicJob, within } from '@backpack/system'
 import { compareVersions, type ModelCopy, ModelCopyClient, modelCopyFile } from '@backpack/store-client'
 import { resolve } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
@@ -96,15 +96,7 @@ export class ModelCopier {
 
   async #settle(): Promise<void> {
     await this.#job.runNow()
-    let timer: NodeJS.Timeout | undefined
-    const deadline = new Promise((resolve) => {
-      timer = setTimeout(resolve, settleMsMax)
-    })
-    await Promise.race([
-      Promise.all([...this.#targets.values()].map(async ({ sending }) => sending)),
-      deadline,
-    ])
-    clearTimeout(timer)
+    await within(settleMsMax, Promise.all([...this.#targets.values()].map(async ({ sending }) => sending)))
   }
 
   #queueRead(): void {

@@ -15,8 +15,3 @@ export function requireOwner(directory: string): void {
       `Run the command as that user: sudo -u '#${uid}' …`,
     )
 }
-
-/** For commands that are printed to be pasted. */
-export function shellWord(text: string): string {
-  return /^[\w./:,=@+-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`
-}

@@ -1,9 +1,9 @@
 // What `backpack migrate` writes to ZooKeeper, and the commands that it prints. Pure.
 import { type ClusterSnapshot, type ModelNodes, parseServerUrl, treePaths } from '@backpack/cluster-model'
-import { usageError } from '@backpack/command-line'
+import { shellWord, usageError } from '@backpack/command-line'
 import { type HostAndPort, isReachable, urlOf } from '@backpack/protocol'
 import { resolve } from 'node:path'
-import { shellWord } from './operator-messages.js'
+import {} from './operator-messages.js'
 
 export interface MovedStore extends HostAndPort {
   readonly id: string

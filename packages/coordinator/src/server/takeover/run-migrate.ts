@@ -31,7 +31,7 @@ import {
   redisAccessArguments,
 } from '@backpack/command-line'
 import { codeOf, detailOf, messageOf, showAddress } from '@backpack/protocol'
-import { replacePrivateFile } from '@backpack/system'
+import { parseJson, replacePrivateFile } from '@backpack/system'
 import { ModelCopyClient, writeModelCopy } from '@backpack/store-client'
 import { existsSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
@@ -187,12 +187,8 @@ async function openSource(directory: string, closers: Closer[]): Promise<Source>
 
 async function requireSameDestination(file: string, destination: object): Promise<void> {
   const text = await readFile(file, 'utf8')
-  let before: object | undefined
-  try {
-    before = recordSchema.parse(JSON.parse(text)).destination
-  } catch {
-    // Then it is not known to be the same.
-  }
+  // If the record cannot be read, the destination is not known to be the same.
+  const before = recordSchema.safeParse(parseJson(text)).data?.destination
   if (JSON.stringify(before) !== JSON.stringify(destination))
     refuse(
       `This server has moved already, with the other options that ${file} records`,

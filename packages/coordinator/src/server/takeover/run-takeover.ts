@@ -8,6 +8,7 @@ import {
   printLine,
   printNote,
   Progress,
+  shellWord,
 } from '@backpack/command-line'
 import { detailOf, Secret } from '@backpack/protocol'
 import type * as StorePackage from '@backpack/store'
@@ -17,7 +18,7 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import * as z from 'zod'
 import { dataFiles, importStore, keepClusterSecret } from '../data-directory.js'
-import { refuse, requireOwner, shellWord } from './operator-messages.js'
+import { refuse, requireOwner } from './operator-messages.js'
 import type { ServerIdentity } from './server-identity.js'
 
 const schema = z.object({ directory: pathArgument, dryRun: z.boolean(), json: z.boolean() })

@@ -1,4 +1,5 @@
 // Reads digests and listings from a node, line by line. The request is retried if the node is busy with another digest.
+import { parseJson } from '@backpack/system'
 import type { ServerNode } from '@backpack/cluster-model'
 import type { NodeClient } from '@backpack/store-client'
 import { ClusterError, codeOf, detailOf } from '@backpack/protocol'
@@ -151,12 +152,8 @@ async function* linesOf(body: Readable, node: ServerNode): AsyncGenerator<string
 }
 
 function parse<Schema extends z.ZodType>(schema: Schema, line: string, node: ServerNode): z.output<Schema> {
-  let value: unknown
-  try {
-    value = JSON.parse(line)
-  } catch {
-    throw damaged(node, `the line ${line.slice(0, 80)}`)
-  }
+  const value = parseJson(line)
+  if (value === undefined) throw damaged(node, `the line ${line.slice(0, 80)}`)
   const parsed = schema.safeParse(value)
   if (!parsed.success) throw damaged(node, `the line ${line.slice(0, 80)}`)
   return parsed.data

@@ -1,6 +1,7 @@
 // A killed coordinator may have sent an upload or a delete to only some nodes, and queued nothing. Its client got no response, but reads
 // would be inconsistent until the next round. So a shard is compared when a coordinator has exited. The tree records which ones were
 // running, because the leader of the shard may have gone down with the same machine.
+import { parseJson } from '@backpack/system'
 import { type ClusterSnapshot, type ClusterTree, treePaths, writeNode } from '@backpack/cluster-model'
 import * as z from 'zod'
 
@@ -69,9 +70,5 @@ export class ExitedCoordinators {
 
 /** An unreadable record may have listed any coordinator. */
 function decode(data: Buffer): Note {
-  try {
-    return noteSchema.parse(JSON.parse(data.toString()))
-  } catch {
-    return { running: [], ended: 1 }
-  }
+  return noteSchema.safeParse(parseJson(data.toString())).data ?? { running: [], ended: 1 }
 }

@@ -1,5 +1,5 @@
 // The rules for put and delete: content types, versions and preconditions.
-import { expirySecondsMax, formatChecksum, isModifiedSince } from '@backpack/protocol'
+import { expirySecondsMax, formatChecksum, isEtagListed, isModifiedSince } from '@backpack/protocol'
 import { formatEtag } from './blob-info.js'
 import { StoreError } from '../../errors.js'
 import { formatVersion, versionMs, versionMsMax } from '../volume/blob-version.js'
@@ -128,18 +128,18 @@ export function checkPreconditions(
 ): void {
   const live = present?.live === true ? present.rank : undefined
   const etag = live === undefined ? undefined : formatEtag(live.version, live.dataChecksum)
-  if (etag !== undefined && isAmong(etag, ifNoneMatch?.replaceAll('W/"', '"'))) {
+  if (
+    etag !== undefined &&
+    ifNoneMatch !== undefined &&
+    isEtagListed(etag, ifNoneMatch.replaceAll('W/"', '"'), 'strict')
+  ) {
     throw new StoreError('PRECONDITION_FAILED', 'There is such a blob of this name already')
   }
   const isOther =
     ifMatch === undefined
       ? live !== undefined && isModifiedSince(versionMs(live.version), ifUnmodifiedSinceMs)
-      : etag === undefined || !isAmong(etag, ifMatch)
+      : etag === undefined || !isEtagListed(etag, ifMatch, 'strict')
   if (isOther) throw new StoreError('PRECONDITION_FAILED', 'The blob is not the one that was expected')
-}
-
-function isAmong(etag: string, tags: string | undefined): boolean {
-  return tags !== undefined && (tags.trim() === '*' || tags.split(',').some((tag) => tag.trim() === etag))
 }
 
 /** Always throws VERSION_CONFLICT, with the present version in the details. */

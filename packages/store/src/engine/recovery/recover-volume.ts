@@ -13,7 +13,7 @@ import { type Superblock, superblockBytes } from '../volume/superblock.js'
 import { Volume } from '../volume/volume.js'
 import { indexFileName, sealFileName, VolumeFile } from '../volume/volume-file.js'
 import { planRecovery, type RecoveryPlan } from './plan-recovery.js'
-import type { DaemonLog } from '@backpack/system'
+import { type DaemonLog, ifMissing, parseJson } from '@backpack/system'
 
 /** More than a process ever leaves unsynced in a volume: the longest needle, and what durability 'os' leaves unsynced. */
 const unsyncedBytesMax = 1_200 * 1024 * 1024
@@ -187,13 +187,8 @@ async function openIndex(
   path: string,
   writable: boolean,
 ): Promise<OpenedIndex | undefined> {
-  let file: DiskFile
-  try {
-    file = await files.open(path, writable ? 'r+' : 'r')
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined
-    throw error
-  }
+  const file = await files.open(path, writable ? 'r+' : 'r').catch(ifMissing)
+  if (file === undefined) return undefined
   try {
     const contents = await IndexLogReader.open(file, superblockBytes)
     const damage: IndexRecord[] = []
@@ -248,16 +243,7 @@ function belongs(fromIndex: Superblock | undefined, superblock: Superblock): boo
  * volume is sealed and ends where its valid needles end.
  */
 export async function readSeal(path: string): Promise<number | undefined> {
-  let text: string
-  try {
-    text = await fs.readFile(path, 'utf8')
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined
-    throw error
-  }
-  try {
-    return sealSchema.parse(JSON.parse(text)).sealedAtBytes
-  } catch {
-    return Number.POSITIVE_INFINITY
-  }
+  const text = await fs.readFile(path, 'utf8').catch(ifMissing)
+  if (text === undefined) return undefined
+  return sealSchema.safeParse(parseJson(text)).data?.sealedAtBytes ?? Number.POSITIVE_INFINITY
 }

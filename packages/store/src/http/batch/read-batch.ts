@@ -6,8 +6,7 @@ import {
   encodeHeads,
   type ReceivedRecord,
 } from '@backpack/protocol'
-import type { ReusedBuffers } from '@backpack/system'
-import type { DaemonLog } from '@backpack/system'
+import type { DaemonLog, ReusedBuffers } from '@backpack/system'
 import type { BatchRead, ReadBatch } from '../../batch-reads.js'
 import { StoreError } from '../../errors.js'
 import type { Store } from '../../store.js'

@@ -2,8 +2,7 @@
 // which would cost more than storing the photos. Anything unusual goes to node:http.
 import { clientOfAddress, type FastPathConnection, readFastPathHeaders } from '@backpack/http-server'
 import { batchBytesMax, batchHeadTarget, batchReadTarget, batchTarget } from '@backpack/protocol'
-import { ReusedBuffers } from '@backpack/system'
-import type { DaemonLog } from '@backpack/system'
+import { type DaemonLog, ReusedBuffers } from '@backpack/system'
 import type { Store } from '../../store.js'
 import { errorResponseOf } from '../response-codes.js'
 import { headBatch } from '../batch/head-batch.js'

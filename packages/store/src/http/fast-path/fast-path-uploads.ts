@@ -7,8 +7,7 @@ import {
   type FastPathConnection,
 } from '@backpack/http-server'
 import { MacCheck } from '@backpack/protocol'
-import { ReusedBuffers } from '@backpack/system'
-import type { DaemonLog } from '@backpack/system'
+import { type DaemonLog, ReusedBuffers } from '@backpack/system'
 import { formatEtag } from '../../engine/blob/blob-info.js'
 import type { PutListener, Stored } from '../../engine/blob/blob-writer.js'
 import { BodySums } from '../../engine/blob/incoming/body-sums.js'

@@ -3,8 +3,7 @@
 // batches go through batch-fast-path.ts instead.
 import { type BodyReader, clientOfAddress } from '@backpack/http-server'
 import { batchHeadTarget, batchReadTarget, batchTarget } from '@backpack/protocol'
-import { ReusedBuffers } from '@backpack/system'
-import type { DaemonLog } from '@backpack/system'
+import { type DaemonLog, ReusedBuffers } from '@backpack/system'
 import type { FastifyInstance } from 'fastify'
 import type { Store } from '../../store.js'
 import { announcedBatchBytes, receiveBatch } from '../batch/receive-batch.js'

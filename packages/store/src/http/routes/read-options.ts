@@ -1,6 +1,6 @@
 // Reads the options of a request: its query, or for a POST a small JSON object that may be signed.
 import { type BodyReader, expectsContinue } from '@backpack/http-server'
-import { problemsOf } from '@backpack/system'
+import { parseJson, problemsOf } from '@backpack/system'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { crc32 } from 'node:zlib'
 import { StoreError } from '../../errors.js'
@@ -25,12 +25,8 @@ export async function readOptions<Schema extends z.ZodType>(
   source: OptionsSource,
 ): Promise<z.output<Schema>> {
   const body = await bodyOf(source)
-  let given: unknown
-  try {
-    given = body.length === 0 ? {} : JSON.parse(body.toString('utf8'))
-  } catch {
-    throw invalid(['options: must be JSON'])
-  }
+  const given = body.length === 0 ? {} : parseJson(body.toString('utf8'))
+  if (given === undefined) throw invalid(['options: must be JSON'])
   const parsed = schema.safeParse(given)
   if (!parsed.success) throw invalid(problemsOf(parsed.error, 'options'))
   return parsed.data

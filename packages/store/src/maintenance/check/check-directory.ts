@@ -1,4 +1,5 @@
 // The read-only checker. It checks every volume of a data directory, whether a daemon runs there or not.
+import { ifMissing } from '@backpack/system'
 import { existsSync } from 'node:fs'
 import fs from 'node:fs/promises'
 import { join } from 'node:path'
@@ -62,7 +63,7 @@ async function findVolumes(
   directory: string,
 ): Promise<{ volumes: { path: string; sizeBytes: number }[]; problems: string[] }> {
   const folder = volumesDirectory(directory)
-  const names = await fs.readdir(folder).catch(missingFolder)
+  const names = await fs.readdir(folder).catch(ifMissing)
   if (names === undefined) return { volumes: [], problems: ['the folder volumes/ is missing'] }
   names.sort()
   const volumes: { path: string; sizeBytes: number }[] = []
@@ -80,8 +81,4 @@ async function findVolumes(
     }
   }
   return { volumes, problems }
-}
-
-function missingFolder(error: NodeJS.ErrnoException): undefined {
-  if (error.code !== 'ENOENT') throw error
 }

@@ -1,4 +1,5 @@
 // Checks one volume and compares it with its index log and its seal. It opens all files only for reading.
+import { ifMissing } from '@backpack/system'
 import { dirname, join } from 'node:path'
 import type { DiskFile, DiskFiles } from '../../engine/disk/disk-files.js'
 import { type IndexRecord, isErased, needsNewerRelease } from '../../engine/volume/index-format.js'
@@ -22,7 +23,9 @@ export interface CheckVolumeOptions {
 /** Throws VOLUME_UNREADABLE, FORMAT_UNKNOWN and the reason of the signal. */
 export async function checkVolume(path: string, options: CheckVolumeOptions): Promise<VolumeReport> {
   const volumeId = Number.parseInt(path.slice(-'00000000.volume'.length), 10)
-  const indexFile = await openIfThere(options.files, join(dirname(path), indexFileName(volumeId)))
+  const indexFile = await options.files
+    .open(join(dirname(path), indexFileName(volumeId)), 'r')
+    .catch(ifMissing)
   try {
     // The log must be read before the size of the volume. Otherwise a growing log could list more than the volume has.
     const survey = indexFile && (await surveyIndex(indexFile))
@@ -161,15 +164,6 @@ function describeIndex({
   const state =
     headerDamaged || survey.brokenInside ? 'damaged' : belongs || volumeEmpty ? 'sound' : 'foreign'
   return { state, ...counts, tornBytes: options.owned ? 0 : survey.tornBytes }
-}
-
-async function openIfThere(files: DiskFiles, path: string): Promise<DiskFile | undefined> {
-  try {
-    return await files.open(path, 'r')
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined
-    throw error
-  }
 }
 
 // This is an async generator although it waits for nothing, so that both sources of records have the same type.

@@ -2,7 +2,7 @@
 // each of its needles. It opens all files only for reading.
 import fs from 'node:fs/promises'
 import { join } from 'node:path'
-import { silentLog } from '@backpack/system'
+import { ifMissing, silentLog } from '@backpack/system'
 import { nodeDiskFiles } from '../../engine/disk/disk-files.js'
 import { readFully } from '../../engine/disk/whole-io.js'
 import { replacesNeedle } from '../../engine/key-map/newest-needle.js'
@@ -72,7 +72,7 @@ export async function findName(
   const blobs = await searchFolder(volumesDirectory(directory), names, options)
   const onVolumes = (count: number) => options.onVolumes(blobs.length + count)
   const variants =
-    (await searchFolder(variantsDirectory(directory), names, { ...options, onVolumes }).catch(ifRemoved)) ??
+    (await searchFolder(variantsDirectory(directory), names, { ...options, onVolumes }).catch(ifMissing)) ??
     []
   const damaged = DamagedNeedles.open({ files: nodeDiskFiles, path: directory, writable: false, log })
   const all = [...blobs, ...variants]
@@ -98,7 +98,7 @@ async function searchFolder(folder: string, names: readonly Buffer[], options: F
   for (let left = await volumesIn(folder); left.length > 0; ) {
     options.onVolumes(byVolume.size + left.length)
     for (const fileName of left) {
-      const found = await searchVolume(join(folder, fileName), names, options.signal).catch(ifRemoved)
+      const found = await searchVolume(join(folder, fileName), names, options.signal).catch(ifMissing)
       byVolume.set(fileName, found ?? { records: [], unknownBytes: 0 })
       options.onVolume()
     }
@@ -113,10 +113,6 @@ async function volumesIn(folder: string): Promise<string[]> {
   const names = (await fs.readdir(folder)).filter((name) => name.endsWith('.volume')).sort()
   const born = await Promise.all(names.map(async (name) => !(await isUnborn(folder, name).catch(() => true))))
   return names.filter((_, at) => born[at])
-}
-
-function ifRemoved(error: NodeJS.ErrnoException): undefined {
-  if (error.code !== 'ENOENT') throw error
 }
 
 async function searchVolume(path: string, names: readonly Buffer[], signal: AbortSignal) {

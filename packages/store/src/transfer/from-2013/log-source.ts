@@ -1,5 +1,6 @@
 // Imports a 2013 store from its index logs alone, for a store whose Redis is lost. The newest record of each name wins. Every
 // name is held in memory and takes some hundred bytes. An import with Redis does not need this memory.
+import { ifMissing } from '@backpack/system'
 import fs from 'node:fs/promises'
 import { type Finding, rejectionOf, showBytes, type Source } from '@backpack/transfer'
 import { type DataFiles2013, decodeRawName, type Blob2013, findingOf, refuseCollision } from './data-files.js'
@@ -67,13 +68,8 @@ export class LogSource2013 implements Source {
   }
 
   async #readLog(fileId: number): Promise<MetaLogContents | undefined> {
-    try {
-      const bytes = await fs.readFile(this.#files.metaPath(fileId))
-      return parseMetaLog(bytes, this.#files.sizeBytes(fileId) ?? 0)
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined
-      throw error
-    }
+    const bytes = await fs.readFile(this.#files.metaPath(fileId)).catch(ifMissing)
+    return bytes && parseMetaLog(bytes, this.#files.sizeBytes(fileId) ?? 0)
   }
 
   close(): Promise<void> {
