@@ -13,7 +13,7 @@ export {
   replacePrivateFile,
   syncDirectory,
 } from './private-files.js'
-export { parseJson, parseOptions, problemsOf } from './problems-of.js'
+export { parseJson, parseOptions, problemsOf } from './parse-input.js'
 export {
   bootId,
   findProcessFiles,
@@ -46,4 +46,4 @@ export {
 export { alignTick, shareTick } from './share-tick.js'
 export { Throttle } from './throttle.js'
 export { ReusedBuffers } from './reused-buffers.js'
-export { within } from './waits.js'
+export { within } from './within.js'
