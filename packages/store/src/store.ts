@@ -1,4 +1,5 @@
 // The store. Its methods are in this order: open, put, get, delete, scan, list, close.
+import type { SpaceGuard } from '@backpack/system'
 import type { Readable } from 'node:stream'
 import { BlobHandle } from './engine/blob/blob-handle.js'
 import { type BlobInfo, infoOfNeedle } from './engine/blob/blob-info.js'
@@ -13,7 +14,7 @@ import {
   StoreDigests,
 } from './replication/digest/store-digests.js'
 import type { Tombstones } from './replication/digest/tombstones.js'
-import { guardSpace, type SpaceGuard } from './engine/disk/space-guard.js'
+import { guardSpace } from './engine/disk/space-guard.js'
 import { StoreError } from './errors.js'
 import { BodyReceiver, type BodySource } from './engine/blob/incoming/body-receiver.js'
 import { TableKeyMap } from './engine/key-map/table-key-map.js'

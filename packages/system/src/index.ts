@@ -43,6 +43,7 @@ export {
   redisLogin,
   evictionPolicyOf,
 } from './redis-access.js'
+export { Sequence } from './sequence.js'
 export { alignTick, shareTick } from './share-tick.js'
 export { Throttle } from './throttle.js'
 export { ReusedBuffers } from './reused-buffers.js'

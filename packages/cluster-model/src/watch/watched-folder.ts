@@ -1,4 +1,5 @@
 // The children of one znode, such as /lineage, each with a value of the same kind. Only what has changed is read again.
+import { Sequence } from '@backpack/system'
 import { codeOf } from '@backpack/protocol'
 import type { ClusterTree } from '../tree/cluster-tree.js'
 import { WatchedZnode } from './watched-znode.js'
@@ -12,8 +13,8 @@ export class WatchedFolder<Value> {
   readonly #children = new Map<string, WatchedZnode<Value>>()
   readonly #stale = new Set<string>()
   #isListStale = true
-  /** The latest read. Each read waits for the previous one, so that no caller gets values that are being replaced. */
-  #reading: Promise<unknown> = Promise.resolve()
+  /** Each read waits for the previous one, so that no caller gets values that are being replaced. */
+  readonly #reads = new Sequence()
 
   constructor(tree: ClusterTree, path: string, codec: ZnodeCodec<Value>) {
     this.#tree = tree
@@ -29,9 +30,7 @@ export class WatchedFolder<Value> {
    * unreachable.
    */
   read(): Promise<ReadonlyMap<string, Value>> {
-    const reading = this.#reading.then(() => this.#read())
-    this.#reading = reading.catch(() => undefined)
-    return reading
+    return this.#reads.run(() => this.#read())
   }
 
   close(): void {

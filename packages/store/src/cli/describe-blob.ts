@@ -1,9 +1,8 @@
 // Describes a blob as commands print it. Every --json uses this form.
-import { formatChecksum } from '@backpack/protocol'
+import { type BlobHeaders, formatChecksum } from '@backpack/protocol'
 import { showName } from '@backpack/command-line'
 import { isUtf8 } from 'node:buffer'
 import type { BlobInfo } from '../engine/blob/blob-info.js'
-import type { BlobHeaders } from '../engine/volume/blob-metadata.js'
 import { formatVersion } from '../engine/volume/blob-version.js'
 
 export interface BlobDescription {

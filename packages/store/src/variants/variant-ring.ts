@@ -1,6 +1,6 @@
 // The volumes of variants in order of creation. New variants go to the last one, and the first one is evicted when space is needed.
 // Every variant can be regenerated, so a volume that causes any error is removed.
-import { ifMissing, makeDirectory, privateDirectoryMode, silentLog } from '@backpack/system'
+import { ifMissing, makeDirectory, privateDirectoryMode, Sequence, silentLog } from '@backpack/system'
 import { randomBytes } from 'node:crypto'
 import { join } from 'node:path'
 import { type NeedleDraft, NeedleWriter } from '../engine/blob/write-needles.js'
@@ -53,7 +53,7 @@ export class VariantRing {
   readonly #writer = new NeedleWriter()
   #volumes: readonly VariantVolume[] = []
   #lastId = 0
-  #queue: Promise<unknown>
+  readonly #queue = new Sequence()
   #isClosed = false
 
   constructor(context: RingContext) {
@@ -61,7 +61,7 @@ export class VariantRing {
     this.#context = context
     this.#directory = variantsDirectory(path)
     this.loaded = this.#load().catch((err: unknown) => log.warn({ err }, 'kept sizes cannot be read'))
-    this.#queue = this.loaded
+    void this.#queue.run(() => this.loaded)
   }
 
   /** The oldest first. The list itself never changes. */
@@ -86,7 +86,7 @@ export class VariantRing {
 
   /** Returns false if there is no room. Throws the errors of the disk. */
   add(draft: NeedleDraft & { name: Buffer }, mark: number): Promise<boolean> {
-    return this.#serialized(async () => {
+    return this.#queue.run(async () => {
       if (this.#isClosed) return false
       const bytes = Math.max(chargedBytesMin, needleLength(draft) + draft.name.length + overheadBytes)
       const { files, path } = this.#context.options
@@ -115,7 +115,7 @@ export class VariantRing {
 
   /** Frees this much disk space, or all that the variants occupy. */
   free(bytes: number): Promise<void> {
-    return this.#serialized(() => {
+    return this.#queue.run(() => {
       const bytesMax = this.#diskBytes - bytes
       return this.#dropWhile(() => this.#diskBytes > bytesMax)
     })
@@ -123,7 +123,7 @@ export class VariantRing {
 
   /** Removes a volume if `mayGo` still holds when no variant is being written. Returns whether it did. */
   drop(volume: VariantVolume, mayGo = () => true): Promise<boolean> {
-    return this.#serialized(async () => {
+    return this.#queue.run(async () => {
       if (!this.#volumes.includes(volume) || !mayGo()) return false
       await this.#drop(volume)
       return true
@@ -132,7 +132,7 @@ export class VariantRing {
 
   /** Replaces a volume with a copy, if the volume still exists. First, `complete` runs while no variant is written. */
   replace(old: VariantVolume, copy: VariantVolume, complete: () => Promise<void>): Promise<boolean> {
-    return this.#serialized(async () => {
+    return this.#queue.run(async () => {
       if (!this.#volumes.includes(old)) return false
       await complete()
       await copy.flush()
@@ -164,7 +164,7 @@ export class VariantRing {
   close(): Promise<void> {
     this.#isClosed = true
     const note = (err: unknown) => this.#context.options.log.warn({ err }, 'the latest sizes may be lost')
-    return this.#serialized(async () => {
+    return this.#queue.run(async () => {
       const volumes = this.#volumes
       this.#volumes = []
       for (const each of volumes) {
@@ -180,12 +180,6 @@ export class VariantRing {
 
   get #chargedBytes(): number {
     return this.sum(({ chargedBytes }) => chargedBytes)
-  }
-
-  #serialized<T>(work: () => Promise<T>): Promise<T> {
-    const done = this.#queue.then(work)
-    this.#queue = done.catch(() => undefined)
-    return done
   }
 
   async #begin(volumesMax: number): Promise<VariantVolume> {

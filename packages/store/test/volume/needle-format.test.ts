@@ -1,5 +1,6 @@
 // The bytes of a needle, against records written down here: a change of the layout shows up as a failing test. Needles of format 1
 // are never written, but must stay readable forever.
+import { storedNameBytesMax } from '@backpack/protocol'
 import { crc32 } from 'node:zlib'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
@@ -22,7 +23,6 @@ import {
   volumeSeed,
   wholeChecksumBytesMax,
 } from '../../src/engine/volume/needle-format.js'
-import { storedNameBytesMax } from '../../src/engine/volume/blob-name.js'
 import { dataMatches } from '../../src/engine/volume/needle-reader.js'
 import { encodeNeedle, flipEachBit, needleFields } from '../helpers/needles.js'
 

@@ -1,7 +1,7 @@
 // Exports blobs as files whose paths are the names. Nothing is ever written outside the target. A name that would lead out of it,
 // or that the file system rejects, gets another path, and links that are already in the target are not followed.
 import { checksumOfFile, formatChecksum } from '@backpack/protocol'
-import { makeDirectory } from '@backpack/system'
+import { makeDirectory, Sequence } from '@backpack/system'
 import { randomUUID } from 'node:crypto'
 import { type BigIntStats, createReadStream } from 'node:fs'
 import { join } from 'node:path'
@@ -78,7 +78,7 @@ export class DirectoryTarget implements ItemTarget {
   readonly #list: ExportList
   #tempFileCount = 0
   /** Several blobs may be written at once, but they get their paths one after the other. */
-  #queue: Promise<unknown> = Promise.resolve()
+  readonly #queue = new Sequence()
 
   private constructor(
     target: string,
@@ -165,9 +165,7 @@ export class DirectoryTarget implements ItemTarget {
     const tempPath = `${this.#tempPath}-${this.#tempFileCount++}`
     try {
       await this.#writeTempFile(tempPath, photo)
-      const settled = this.#queue.then(() => this.#settle(tempPath, photo))
-      this.#queue = settled.catch(() => undefined)
-      return await settled
+      return await this.#queue.run(() => this.#settle(tempPath, photo))
     } catch (error) {
       await this.#files.rm(tempPath, { force: true })
       throw error

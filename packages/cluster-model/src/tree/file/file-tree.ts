@@ -4,7 +4,7 @@ import { mkdir } from 'node:fs/promises'
 import { dirname, resolve } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import { ClusterError, isClusterError } from '@backpack/protocol'
-import { closeToOthers, privateDirectoryMode } from '@backpack/system'
+import { closeToOthers, privateDirectoryMode, Sequence } from '@backpack/system'
 import type { ClusterTree, TreeNode, TreeState } from '../cluster-tree.js'
 import { takeFileLock } from './file-lock.js'
 import {
@@ -37,7 +37,7 @@ export class FileTree implements ClusterTree {
   #state: TreeState = 'connected'
   #owner: TreeOwner | undefined
   #timer: NodeJS.Timeout | undefined
-  #changes: Promise<unknown> = Promise.resolve()
+  readonly #changes = new Sequence()
   #changesWaiting = 0
   #closing: Promise<void> | undefined
 
@@ -191,10 +191,8 @@ export class FileTree implements ClusterTree {
     }
     const deadlineMs = performance.now() + operationMs
     this.#changesWaiting++
-    const change = this.#changes.then(() => this.#changeNow(plan, deadlineMs))
-    this.#changes = change.catch(() => undefined)
     try {
-      return await change
+      return await this.#changes.run(() => this.#changeNow(plan, deadlineMs))
     } finally {
       this.#changesWaiting--
     }
@@ -234,7 +232,7 @@ export class FileTree implements ClusterTree {
     clearInterval(this.#timer)
     this.#setState('closed')
     this.#listeners.clear()
-    await this.#changes
+    await this.#changes.idle
     try {
       await this.#releaseNodes()
     } finally {

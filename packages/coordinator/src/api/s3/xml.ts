@@ -45,8 +45,6 @@ export function xmlTime(timeMs: number): string {
   return new Date(Math.floor(timeMs / 1000) * 1000).toISOString()
 }
 
-export { childrenOf, type XmlElement } from '@backpack/protocol'
-
 export function malformedXml(why: string): ApiError {
   return new ApiError('MalformedXML', `The XML is not well-formed, or not what this operation takes: ${why}`)
 }

@@ -1,8 +1,7 @@
 // The information about a stored blob that is returned to callers.
-import { formatChecksum } from '@backpack/protocol'
+import { type BlobHeaders, headersInLines, formatChecksum } from '@backpack/protocol'
 import { StoreError } from '../../errors.js'
 import { formatVersion, versionMs } from '../volume/blob-version.js'
-import { type BlobHeaders, decodeMetadata } from '../volume/blob-metadata.js'
 import { detailsChecksum, metadataIn, headerVersion, isServable } from '../volume/needle-format.js'
 import { contentTypeOf, type NeedleRead } from '../volume/needle-reader.js'
 import type { NeedleLocation } from '../volume/needle-location.js'
@@ -79,7 +78,7 @@ class StoredBlob implements BlobInfo {
     this.etag = formatEtag(version, dataChecksum)
     this.contentType = contentType === '' ? undefined : contentType
     this.modifiedAtMs = versionMs(version)
-    const headers = metadata === undefined ? undefined : decodeMetadata(metadata)
+    const headers = metadata === undefined ? undefined : headersInLines(metadata)
     if (headers !== undefined) this.headers = headers
     if (expirySeconds > 0) this.expiresAtMs = expirySeconds * 1000
     this.location = { volumeId, offsetBytes, lengthBytes }

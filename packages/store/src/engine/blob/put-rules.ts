@@ -1,9 +1,15 @@
 // The rules for put and delete: content types, versions and preconditions.
-import { expirySecondsMax, formatChecksum, isEtagListed, isModifiedSince } from '@backpack/protocol'
+import {
+  type BlobHeaders,
+  expirySecondsMax,
+  formatChecksum,
+  isEtagListed,
+  isModifiedSince,
+} from '@backpack/protocol'
 import { formatEtag } from './blob-info.js'
 import { StoreError } from '../../errors.js'
 import { formatVersion, versionMs, versionMsMax } from '../volume/blob-version.js'
-import { type BlobHeaders, encodeMetadata } from '../volume/blob-metadata.js'
+import { encodeMetadata } from '../volume/blob-metadata.js'
 import { encodeNewName } from '../volume/blob-name.js'
 import { contentTypeBytesMax } from '../volume/needle-format.js'
 import type { PresentNeedle } from './blob-finder.js'

@@ -3,8 +3,6 @@ import { type DaemonLog, SpaceGuard } from '@backpack/system'
 import { StoreError } from '../../errors.js'
 import type { DiskFiles } from './disk-files.js'
 
-export type { SpaceGuard }
-
 const reserveRatio = 0.02
 
 interface Reserve {

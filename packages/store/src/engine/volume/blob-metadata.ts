@@ -4,9 +4,6 @@
 import { type BlobHeaders, headerLines, headersToStore, messageOf } from '@backpack/protocol'
 import { StoreError } from '../../errors.js'
 
-export type { BlobHeaders }
-export { headersInLines as decodeMetadata } from '@backpack/protocol'
-
 const nothing = Buffer.alloc(0)
 
 /** The same headers give the same bytes, in whatever order they come. Throws HEADERS_INVALID. */

@@ -3,7 +3,6 @@ import { bucketOfName, storedNameBytesMax } from '@backpack/protocol'
 import { StoreError } from '../../errors.js'
 
 export const nameBytesMax = 1024
-export { storedNameBytesMax }
 
 const controlCharacter = /[\u0000-\u001f\u007f]/
 

@@ -6,8 +6,8 @@
 // All other bytes are zeros. Of the header, only the version, the two lengths and the name matter. They are those of the original
 // needle, so the first 8 bytes alone mark it as erased. That write cannot be torn: a needle begins at a multiple of 8. Until
 // the rest is overwritten, there may be old bytes in the place of zeros.
+import { storedNameBytesMax } from '@backpack/protocol'
 import { crc32 } from 'node:zlib'
-import { storedNameBytesMax } from './blob-name.js'
 import {
   headerVersion,
   kindShift,

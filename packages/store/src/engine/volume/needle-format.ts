@@ -9,8 +9,8 @@
 //
 // The header checksum is a CRC-32 over the volume's salt, the needle's own offset and everything from byte 8 up to
 // the data, so that needle bytes inside an uploaded file are never taken for a needle.
+import { storedNameBytesMax } from '@backpack/protocol'
 import { crc32 } from 'node:zlib'
-import { storedNameBytesMax } from './blob-name.js'
 
 export const needleAlignBytes = 8
 export const needleHeaderBytes = 40

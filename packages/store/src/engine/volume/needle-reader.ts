@@ -1,7 +1,6 @@
 // Reads needles and verifies them. No byte leaves the store before its checksum was compared.
-import { crc32 } from '@backpack/protocol'
+import { crc32, storedNameBytesMax } from '@backpack/protocol'
 import { readAt, readFully } from '../disk/whole-io.js'
-import { storedNameBytesMax } from './blob-name.js'
 import { readAnyHeader } from './erased-needle.js'
 import { sizeClassOf, sizeOfClass } from './size-class.js'
 import {

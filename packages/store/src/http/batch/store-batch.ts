@@ -2,6 +2,7 @@
 import {
   batchBlobBytesMax,
   type BatchRecord,
+  headersInLines,
   encodeBatch,
   onlyNewStatus,
   type ReceivedRecord,
@@ -11,7 +12,7 @@ import type { PutListener } from '../../engine/blob/blob-writer.js'
 import type { PutOptions } from '../../engine/blob/put-rules.js'
 import { StoreError } from '../../errors.js'
 import type { Store } from '../../store.js'
-import { decodeMetadata, encodeMetadata } from '../../engine/volume/blob-metadata.js'
+import { encodeMetadata } from '../../engine/volume/blob-metadata.js'
 import { errorResponseOf } from '../response-codes.js'
 import { contentTypeFor } from '../guess-content-type.js'
 
@@ -75,7 +76,7 @@ function optionsOf(record: ReceivedRecord, isSigned: boolean): PutOptions {
   const contentType = contentTypeFor(name, record.contentType)
   const ifNoneMatch = record.status === onlyNewStatus ? '*' : undefined
   if (metadata.length === 0 && expirySeconds === 0) return { contentType, version, checksum, ifNoneMatch }
-  const headers = decodeMetadata(metadata)
+  const headers = headersInLines(metadata)
   // Otherwise some of the headers would be lost.
   if (!encodeMetadata(headers).equals(metadata))
     throw new StoreError(

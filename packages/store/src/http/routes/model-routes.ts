@@ -1,4 +1,5 @@
 // GET and POST of /-/model: the store's copy of a server's buckets and keys. See docs/design/formats/model-copy.md.
+import { Sequence } from '@backpack/system'
 import { type BodyReader, expectsContinue } from '@backpack/http-server'
 import { challengePattern } from '@backpack/protocol'
 import {
@@ -33,7 +34,7 @@ export function registerModelRoutes(
   app: FastifyInstance,
   { store, access, bodies }: { store: Store; access: RequestAccess; bodies: BodyReader },
 ): void {
-  let writing: Promise<unknown> = Promise.resolve()
+  const writes = new Sequence()
 
   // The response has only the version, so the keys never leave the store.
   app.get(modelCopyTarget, async (request, reply) => {
@@ -59,9 +60,7 @@ export function registerModelRoutes(
         'BAD_REQUEST',
         'The body is not an encrypted copy of the model in format version 1',
       )
-    const written = writing.then(() => replaceHeld(store, copy))
-    writing = written.catch(() => undefined)
-    await written
+    await writes.run(() => replaceHeld(store, copy))
     return reply.code(204).send()
   })
 }

@@ -4,9 +4,9 @@
 // The hash is HalfSipHash. Two CRCs would say no more than one, because they are linear: the second follows from the first and
 // the length. SHA-1 of the crypto module takes ten times as long. The key is fixed and public, because all stores must get the
 // same sums.
+import { storedNameBytesMax } from '@backpack/protocol'
 import type { IndexCursor } from '../../engine/volume/index-format.js'
 import { NameHash } from '../../engine/key-map/name-hash.js'
-import { storedNameBytesMax } from '../../engine/volume/blob-name.js'
 import { formatBucket, slotsPerHour, toBucket } from './bucket.js'
 
 /** The live needles or the tombstones of one bucket. */

@@ -1,6 +1,7 @@
 // Tracks which tombstones may be dropped. A tombstone keeps a deleted blob from coming back from a replica that missed the deletion. A
 // store does not know its replicas. So it keeps all tombstones until a replicator has compared them, and gives it a time: every node
 // of the shard knows all deletions before it.
+import { Sequence } from '@backpack/system'
 import * as z from 'zod'
 import { writeError } from '../../engine/disk/disk-errors.js'
 import { StateFile, type StateFileContext } from '../../engine/disk/state-file.js'
@@ -18,7 +19,7 @@ export class Tombstones {
   readonly #file: StateFile<z.infer<typeof fileSchema>>
   readonly #standalone: boolean
   #reportedMs: number
-  #saving: Promise<void> = Promise.resolve()
+  readonly #saves = new Sequence()
   #closed = false
 
   /** If the file cannot be read, all tombstones stay until a replicator gives the time again. */
@@ -49,15 +50,13 @@ export class Tombstones {
     if (!Number.isSafeInteger(safeBeforeMs) || safeBeforeMs < 0 || safeBeforeMs > Date.now()) {
       throw new StoreError('INVALID_OPTIONS', `${safeBeforeMs} is no time in the past, in ms since 1970`)
     }
-    const saved = this.#saving.then(() => this.#save(safeBeforeMs))
-    this.#saving = saved.catch(() => undefined)
-    return saved
+    return this.#saves.run(() => this.#save(safeBeforeMs))
   }
 
   /** When it resolves, the file is not touched any more. */
   async close(): Promise<void> {
     this.#closed = true
-    await this.#saving
+    await this.#saves.idle
   }
 
   async #save(safeBeforeMs: number): Promise<void> {

@@ -2,6 +2,7 @@
 // backup, so that deleted blobs are present again. Such a store is unverified: it does not serve what it had when it was opened until
 // a replicator has compared it with the other nodes. A replicator detects what the store cannot, such as a disk that was rolled back
 // to a snapshot.
+import { Sequence } from '@backpack/system'
 import type { LineageReport } from '@backpack/protocol'
 import { randomBytes } from 'node:crypto'
 import { isDeepStrictEqual } from 'node:util'
@@ -50,7 +51,7 @@ export class Lineage {
   #state: EpochHistoryState | undefined
   /** The contents of the file, if it was written in this epoch. */
   #written: EpochHistoryState | undefined
-  #saving: Promise<void> = Promise.resolve()
+  readonly #saves = new Sequence()
   #servesUnverified = false
   #misplaced = false
 
@@ -156,7 +157,7 @@ export class Lineage {
   settle(node: string): Promise<void> {
     this.#misplaced = false
     this.#firstVerdict.end()
-    return this.#serialized(async () => {
+    return this.#saves.run(async () => {
       const runs = this.#state?.runs ?? [this.#epoch]
       const state = { runs, node, inDoubt: false, copies: this.#copies }
       await this.#write(state)
@@ -174,7 +175,7 @@ export class Lineage {
     this.#misplaced = misplaced
     this.#state = this.#unverifiedAs(node)
     this.#firstVerdict.end()
-    return this.#serialized(() => {
+    return this.#saves.run(() => {
       // The state that settle() was just writing predates this call.
       this.#state = this.#unverifiedAs(node)
       return this.#write(this.#state)
@@ -188,13 +189,7 @@ export class Lineage {
   /** When it resolves, the file is not touched any more. */
   async close(): Promise<void> {
     this.#firstVerdict.end()
-    await this.#saving
-  }
-
-  #serialized(work: () => Promise<void>): Promise<void> {
-    const done = this.#saving.then(work)
-    this.#saving = done.catch(() => undefined)
-    return done
+    await this.#saves.idle
   }
 
   async #write(state: EpochHistoryState): Promise<void> {

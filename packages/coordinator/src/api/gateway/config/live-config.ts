@@ -4,7 +4,7 @@
 import { stat } from 'node:fs/promises'
 import { dirname, resolve } from 'node:path'
 import { FileWatch } from '@backpack/http-server'
-import type { DaemonLog } from '@backpack/system'
+import { type DaemonLog, Sequence } from '@backpack/system'
 import { changedAddresses, configProblems, type GatewayConfig, describeConfig } from './gateway-config.js'
 import { pathsIn, type NamedPaths } from './named-files.js'
 import { readConfig, readConfigFile } from './read-config-file.js'
@@ -38,7 +38,7 @@ export class LiveConfig {
   #checkedAtMs = Date.now()
   #heldUntilMs = 0
   #timer: NodeJS.Timeout | undefined
-  #last: Promise<unknown> = Promise.resolve()
+  readonly #updates = new Sequence()
   #waiting: Promise<void> | undefined
   #closed = false
 
@@ -93,7 +93,7 @@ export class LiveConfig {
    */
   reread(): Promise<void> {
     // A waiting call has not read the file yet, so it serves this call, too.
-    this.#waiting ??= this.#serialize(async () => {
+    this.#waiting ??= this.#updates.run(async () => {
       this.#waiting = undefined
       await this.#reread()
       await this.#notifyReaders()
@@ -106,7 +106,7 @@ export class LiveConfig {
    * with every problem.
    */
   replace(value: unknown): Promise<Replaced> {
-    return this.#serialize(() => this.#replace(value))
+    return this.#updates.run(() => this.#replace(value))
   }
 
   /** Idempotent. */
@@ -114,13 +114,7 @@ export class LiveConfig {
     this.#closed = true
     clearTimeout(this.#timer)
     this.#watch.close()
-    await this.#last
-  }
-
-  #serialize<Result>(work: () => Promise<Result>): Promise<Result> {
-    const result = this.#last.then(work)
-    this.#last = result.catch(() => undefined)
-    return result
+    await this.#updates.idle
   }
 
   async #reread(): Promise<void> {

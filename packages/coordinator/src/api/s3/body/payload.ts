@@ -1,5 +1,5 @@
 // The body of a request, without its framing, verified against everything that the headers and trailers declare.
-import { formatChecksum, crc32 } from '@backpack/protocol'
+import { crc32, formatChecksum, type XmlElement } from '@backpack/protocol'
 import { createHash } from 'node:crypto'
 import { buffer } from 'node:stream/consumers'
 import {
@@ -14,7 +14,7 @@ import { ApiError } from '../../common/api-error.js'
 import type { ResponseHeaders, HeldBytes, RequestHeaders, ApiRequest } from '../../common/messages.js'
 import { wholeNumberIn } from '../../common/target.js'
 import { allowedBucket, type Call } from '../call.js'
-import { parseXml, type XmlElement } from '../xml.js'
+import { parseXml } from '../xml.js'
 import { checksumKinds, decodeDigest, type Digester } from './checksums.js'
 import { ChunkDecoder, malformedTrailer } from './chunk-decoder.js'
 

@@ -8,7 +8,14 @@ import {
   type CorsRule,
   setBucketCors,
 } from '@backpack/cluster-model'
-import { bucketNameRule, codeOf, isBucketName, messageOf } from '@backpack/protocol'
+import {
+  bucketNameRule,
+  childrenOf,
+  codeOf,
+  isBucketName,
+  messageOf,
+  type XmlElement,
+} from '@backpack/protocol'
 import { setTimeout as delay } from 'node:timers/promises'
 import { creatorOf, denialOf, isAdmin, may, verifiedAnywhere } from '../../auth/bucket-rights.js'
 import { ApiError } from '../../common/api-error.js'
@@ -16,16 +23,7 @@ import type { ApiResponse } from '../../common/messages.js'
 import { wholeNumberIn } from '../../common/target.js'
 import { documentOf } from '../body/payload.js'
 import { bucketOf, type Call, allowedBucket } from '../call.js'
-import {
-  childrenOf,
-  malformedXml,
-  textOf,
-  type XmlElement,
-  element,
-  fields,
-  xmlResponse,
-  xmlTime,
-} from '../xml.js'
+import { malformedXml, textOf, element, fields, xmlResponse, xmlTime } from '../xml.js'
 import { owner } from './fixed-responses.js'
 
 const corsBytesMax = 64 * 1024

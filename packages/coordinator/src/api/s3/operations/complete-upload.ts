@@ -1,5 +1,5 @@
 // CompleteMultipartUpload: checks the list of parts and what the client declares about the whole object, and creates the object.
-import { parseEtag, quoteEtag } from '@backpack/protocol'
+import { childrenOf, parseEtag, quoteEtag, type XmlElement } from '@backpack/protocol'
 import { crc32 } from 'node:zlib'
 import { ApiError } from '../../common/api-error.js'
 import type { RequestHeaders, ApiResponse } from '../../common/messages.js'
@@ -13,7 +13,7 @@ import {
 } from '../body/checksums.js'
 import { documentOf } from '../body/payload.js'
 import { bucketOf, type Call } from '../call.js'
-import { childrenOf, malformedXml, textOf, type XmlElement, fields, xmlResponse } from '../xml.js'
+import { malformedXml, textOf, fields, xmlResponse } from '../xml.js'
 import { writeConditionsOf } from './conditions.js'
 import { partsMax, uploadAddressOf } from './multipart.js'
 import { statedExpiryOf } from './put-object.js'

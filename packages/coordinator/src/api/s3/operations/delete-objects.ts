@@ -1,12 +1,12 @@
 // DeleteObject and DeleteObjects. Deleting a missing object succeeds.
-import { meaningOf, quoteEtag } from '@backpack/protocol'
+import { childrenOf, meaningOf, quoteEtag, type XmlElement } from '@backpack/protocol'
 import { logFailure } from '@backpack/system'
 import type { WriteConditions } from '../../../core/index.js'
 import { asApiError, isConditionOnMissing, ApiError } from '../../common/api-error.js'
 import type { ApiResponse } from '../../common/messages.js'
 import { documentOf } from '../body/payload.js'
 import { bucketOf, type Call } from '../call.js'
-import { childrenOf, malformedXml, textOf, type XmlElement, element, fields, xmlResponse } from '../xml.js'
+import { malformedXml, textOf, element, fields, xmlResponse } from '../xml.js'
 import { checkVersionId, writeConditionsOf } from './conditions.js'
 
 const objectsMax = 1_000
