@@ -61,9 +61,9 @@ test.each([
   for (const each of nodes.values())
     expect((await each.store.stats()).puts.count).toBe(each.id === '11' ? 1 : 0)
   for (const method of ['GET', 'DELETE']) {
-    const answer = await send(port, method, '/1:there')
-    expect(answer.status).toBe(503)
-    expect(answer.body.toString()).not.toMatch(/signature/i)
+    const reply = await send(port, method, '/1:there')
+    expect(reply.status).toBe(503)
+    expect(reply.body.toString()).not.toMatch(/signature/i)
   }
   expect(await node('11').read('there')).toBeDefined()
 })

@@ -71,23 +71,23 @@ describe('names', () => {
     ['/%2D/x', 400, 'NAME_RESERVED'],
   ])('%s is refused with %i', async (target, status, code) => {
     const { port } = await sharedCluster()
-    const answer = await send(port, 'PUT', target.replace('LONG', 'x'.repeat(1025)), { body: 'x' })
-    expect(answer.status).toBe(status)
-    expect(jsonOf(answer)).toMatchObject({ code, error: expect.any(String) as string })
+    const response = await send(port, 'PUT', target.replace('LONG', 'x'.repeat(1025)), { body: 'x' })
+    expect(response.status).toBe(status)
+    expect(jsonOf(response)).toMatchObject({ code, error: expect.any(String) as string })
   })
 })
 
 test('the response to an upload is that of 2013, with shard, version, ETag and copies in its headers', async () => {
   const { port, node } = await sharedCluster()
-  const answer = await send(port, 'PUT', '/cat.jpg', {
+  const response = await send(port, 'PUT', '/cat.jpg', {
     body: 'meow',
     headers: { 'Content-Type': 'image/jpeg' },
   })
-  expect(answer.status).toBe(200)
-  expect(answer.body.toString()).toBe('{"shard_id":"1"}')
+  expect(response.status).toBe(200)
+  expect(response.body.toString()).toBe('{"shard_id":"1"}')
   const info = (await node('11').store.head('cat.jpg')) ?? (await node('12').store.head('cat.jpg'))
   expect(info?.contentType).toBe('image/jpeg')
-  expect(answer.headers).toMatchObject({
+  expect(response.headers).toMatchObject({
     'content-type': 'application/json; charset=utf-8',
     'x-backpack-shard': '1',
     'x-backpack-copies': '2',
@@ -99,11 +99,11 @@ test('the response to an upload is that of 2013, with shard, version, ETag and c
 test('with one copy, one task per other node is queued before the response', async () => {
   const { port, nodes, queue } = await smallCluster({ nodesPerShard: [3] })
   const headers = { 'X-Backpack-Copies': '1' }
-  const answer = await send(port, 'PUT', '/cat%3F.jpg', { body: 'meow', headers })
+  const response = await send(port, 'PUT', '/cat%3F.jpg', { body: 'meow', headers })
   const holder = [...nodes.values()].map(async ({ id, store }) => ((await store.head('cat?.jpg')) ? id : ''))
   const [from] = (await Promise.all(holder)).filter((id) => id !== '')
   const tasks = (await dueTasks(queue)).map(({ task }) => task)
-  const version = answer.headers['x-backpack-version']
+  const version = response.headers['x-backpack-version']
   expect(tasks.sort((a, b) => a.to.localeCompare(b.to))).toEqual(
     ['11', '12', '13']
       .filter((id) => id !== from)
@@ -139,7 +139,7 @@ describe('a large body', () => {
   test('in chunks is stored with its length', async () => {
     const { port } = await sharedCluster()
     const body = patternBytes(3 * 1024 * 1024)
-    const answer = await fetch(`http://127.0.0.1:${port}/chunked`, {
+    const response = await fetch(`http://127.0.0.1:${port}/chunked`, {
       method: 'PUT',
       body: new ReadableStream<Uint8Array>({
         start(controller) {
@@ -149,7 +149,7 @@ describe('a large body', () => {
       }),
       duplex: 'half',
     })
-    expect(answer.status).toBe(200)
+    expect(response.status).toBe(200)
     expect((await send(port, 'HEAD', '/1:chunked')).headers['content-length']).toBe(String(body.length))
   })
 })
@@ -202,9 +202,9 @@ describe('reads', () => {
     ['/1:%FF', 400, 'NAME_INVALID'],
   ])('of %s get status %i', async (target, status, code) => {
     const { port } = await sharedCluster()
-    const answer = await send(port, 'GET', target)
-    expect(answer.status).toBe(status)
-    expect(jsonOf(answer)).toMatchObject({ code })
+    const response = await send(port, 'GET', target)
+    expect(response.status).toBe(status)
+    expect(jsonOf(response)).toMatchObject({ code })
     expect((await send(port, 'HEAD', target)).status).toBe(status)
   })
 })
@@ -221,8 +221,8 @@ test.each([
   ['GET', '/-/nothing', {}, 404, 'NOT_FOUND'],
 ])('%s %s %o gets status %i', async (method, target, options, status, code) => {
   const { port, queue } = await sharedCluster()
-  const answer = await send(port, method, target, options)
-  expect(answer.status).toBe(status)
-  expect(jsonOf(answer)).toMatchObject({ code })
+  const response = await send(port, method, target, options)
+  expect(response.status).toBe(status)
+  expect(jsonOf(response)).toMatchObject({ code })
   expect(await dueTasks(queue)).toEqual([])
 })

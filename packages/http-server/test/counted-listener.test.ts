@@ -114,8 +114,8 @@ test('connections that are about to send a request are not evicted', async () =>
   await until(() => listener.connections === 100, 'all are connected')
   await Promise.all([others[0], others[1]].map((from) => RawConnection.open(port, { from })))
   for (const connection of all) connection.write(get('/'))
-  const answers = await Promise.all(all.map((connection) => connection.read()))
-  expect(answers.filter((answer) => answer?.status !== 200)).toEqual([])
+  const responses = await Promise.all(all.map((connection) => connection.read()))
+  expect(responses.filter((reply) => reply?.status !== 200)).toEqual([])
 })
 
 test('when one client keeps all connections busy, other clients and its own health checks are served', async () => {

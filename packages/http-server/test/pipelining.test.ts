@@ -47,14 +47,14 @@ const count = 3_000
 const targets = Array.from({ length: count }, (_, at) => `/${at}`)
 
 test('only a few requests are accepted while the first one is served', async () => {
-  const answers: ServerResponse[] = []
-  const { port, parsed, sockets } = await run((_request, response) => void answers.push(response))
+  const responses: ServerResponse[] = []
+  const { port, parsed, sockets } = await run((_request, response) => void responses.push(response))
   const connection = await RawConnection.open(port)
   connection.write(targets.map((target) => get(target)).join(''))
-  await until(() => answers.length === 1 && sockets[0]?.isPaused() === true, 'the connection is not read')
+  await until(() => responses.length === 1 && sockets[0]?.isPaused() === true, 'the connection is not read')
   expect(parsed).toEqual(targets.slice(0, 1 + pipelinedMax))
-  answers[0]?.end()
-  await until(() => answers.length === 2, 'the second one is served')
+  responses[0]?.end()
+  await until(() => responses.length === 2, 'the second one is served')
   await until(() => parsed.length === 2 + pipelinedMax, 'another one is taken')
 })
 
@@ -76,15 +76,15 @@ test('bodies are not mistaken for requests, wherever the chunks end', async () =
     get('/none'),
   ]
   const bytes = requests.join('').repeat(3)
-  const answers = [`/length ${blank}`, `/chunks ${blank}`, '/none ']
+  const responses = [`/length ${blank}`, `/chunks ${blank}`, '/none ']
   for (const pieceBytes of [7, 50, 131, bytes.length]) {
     const connection = await RawConnection.open(port)
     for (let at = 0; at < bytes.length; at += pieceBytes) {
       connection.write(bytes.slice(at, at + pieceBytes))
       await new Promise(setImmediate)
     }
-    for (const answer of [...answers, ...answers, ...answers]) {
-      expect((await connection.read())?.body.toString()).toBe(answer)
+    for (const reply of [...responses, ...responses, ...responses]) {
+      expect((await connection.read())?.body.toString()).toBe(reply)
     }
   }
 })
@@ -97,15 +97,15 @@ test('no body hides the requests that follow it', async () => {
     `Content-Length: ${fake.length}\r\n\r\n${fake}`,
   ]
   for (const body of bodies) {
-    const answers: ServerResponse[] = []
+    const responses: ServerResponse[] = []
     const { port, parsed, sockets } = await run((request, response) => {
       request.resume()
-      answers.push(response)
+      responses.push(response)
     })
     const connection = await RawConnection.open(port)
     const put = `PUT /body HTTP/1.1\r\nHost: x\r\n${body}`
     connection.write(put + targets.map((target) => get(target)).join(''))
-    await until(() => answers.length === 1 && sockets[0]?.isPaused() === true, 'the connection is not read')
+    await until(() => responses.length === 1 && sockets[0]?.isPaused() === true, 'the connection is not read')
     expect(parsed).toEqual(['/body', ...targets.slice(0, pipelinedMax)])
   }
 })

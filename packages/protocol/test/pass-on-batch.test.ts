@@ -9,12 +9,12 @@ const photo = { status: 200, version: 5n, expirySeconds: 7, contentType: 'image/
 const refused = { status: 500, place: 0, data: Buffer.from('{"code":"BLOB_DAMAGED"}') }
 
 test('the photos of a batch response become a request with their names', () => {
-  const answer = encodeBatch([
+  const response = encodeBatch([
     { ...photo, place: 2, data: Buffer.from('of c') },
     refused,
     { ...photo, place: 1, data: Buffer.from('of ü, and longer than the reason') },
   ])
-  const passed = passOnBatch(answer.bytes, names, buffers)
+  const passed = passOnBatch(response.bytes, names, buffers)
   if (typeof passed === 'string') throw new Error(passed)
   expect(passed).toMatchObject({ places: [2, 1], responded: [2, 0, 1] })
   const request = readBatch(Buffer.concat([passed.heads.bytes, passed.data]))

@@ -43,7 +43,7 @@ async function outcomesOf(sent: readonly Promise<unknown>[], { url }: Node): Pro
 }
 
 /** How many requests of this method the store has responded to. */
-async function answered({ url }: Pick<Node, 'url'>, method: string): Promise<number> {
+async function responded({ url }: Pick<Node, 'url'>, method: string): Promise<number> {
   const text = await (await fetch(`${url}/-/metrics`)).text()
   const counts = text.matchAll(new RegExp(`^backpack_requests_total\\{method="${method}".* (\\d+)$`, 'gm'))
   return [...counts].reduce((sum, [, count]) => sum + Number(count), 0)
@@ -52,7 +52,7 @@ async function answered({ url }: Pick<Node, 'url'>, method: string): Promise<num
 let names = 0
 
 /** Sends the photos while another one is in flight. */
-function putTogether(client: HttpNodeClient, node: Node, photos: readonly Photo[]) {
+function putConcurrently(client: HttpNodeClient, node: Node, photos: readonly Photo[]) {
   const first = put(client, node, photo(`/first-${names++}`))
   const others = photos.map((each) => put(client, node, each))
   // Not every test waits for it.
@@ -64,8 +64,8 @@ function putTogether(client: HttpNodeClient, node: Node, photos: readonly Photo[
 async function untilBatches(client: HttpNodeClient, node: Node, answering: Pick<Node, 'url'> = node) {
   const some = () => [photo(`/begin-${names++}`), photo(`/begin-${names++}`), photo(`/begin-${names++}`)]
   await until(async () => {
-    await putTogether(client, node, some()).all()
-    return (await answered(answering, 'POST')) > 0
+    await putConcurrently(client, node, some()).all()
+    return (await responded(answering, 'POST')) > 0
   }, 'photos go together')
 }
 
@@ -87,7 +87,7 @@ describe.each([{ secret: undefined }, { secret: secretText }])('with the secret 
     const { node, client, target } = await start()
     await untilBatches(client, target)
     expect(await client.supportsMetadata(target)).toBe(true)
-    const before = await answered(node, 'PUT')
+    const before = await responded(node, 'PUT')
     const photos = [
       photo('/a%20b/%C3%BC?x=1'),
       photo('/typed', { contentType: ' image/png ' }),
@@ -96,8 +96,8 @@ describe.each([{ secret: undefined }, { secret: secretText }])('with the secret 
       photo('/empty', {}, Buffer.alloc(0)),
       photo('/large', {}, Buffer.alloc(200_000, 'abc')),
     ]
-    await putTogether(client, target, photos).all()
-    expect(await answered(node, 'PUT')).toBe(before + 1)
+    await putConcurrently(client, target, photos).all()
+    expect(await responded(node, 'PUT')).toBe(before + 1)
     const { store } = node
     const infos = await Promise.all(
       ['a b/ü?x=1', 'typed', 'guessed.gif', 'with-details', 'empty', 'large'].map((name) => store.head(name)),
@@ -138,7 +138,7 @@ describe.each([{ secret: undefined }, { secret: secretText }])('with the secret 
       await node.store.delete('deleted', { version: BigInt(`0x${version}`) + 1n })
       if (together) {
         await untilBatches(client, target)
-        outcomes.push(await outcomesOf(putTogether(client, target, photos).others, target))
+        outcomes.push(await outcomesOf(putConcurrently(client, target, photos).others, target))
         continue
       }
       const alone: unknown[] = []
@@ -159,10 +159,10 @@ test('a single photo for an idle store is sent as a PUT', async () => {
   const node = await StoreNode.start()
   const client = openClient()
   await untilBatches(client, node)
-  const before = [await answered(node, 'PUT'), await answered(node, 'POST')]
+  const before = [await responded(node, 'PUT'), await responded(node, 'POST')]
   await put(client, node, photo('/a'))
   await put(client, node, photo('/b'))
-  expect([await answered(node, 'PUT'), await answered(node, 'POST')]).toEqual([before[0]! + 2, before[1]])
+  expect([await responded(node, 'PUT'), await responded(node, 'POST')]).toEqual([before[0]! + 2, before[1]])
 })
 
 test('a store that rejects signatures rejects each photo', async () => {
@@ -185,10 +185,10 @@ test('a store of an earlier release gets photos one by one, and in batches after
   const client = openClient()
   for (let round = 0; round < 3; round++) {
     const photos = Array.from({ length: 20 }, (_, at) => photo(`/${round}-${at}`))
-    const stored = await putTogether(client, node, photos).all()
+    const stored = await putConcurrently(client, node, photos).all()
     expect(stored.every((each) => each.outcome === 'stored' && each.created)).toBe(true)
   }
-  expect(await answered(earlier.node, 'POST')).toBe(0)
+  expect(await responded(earlier.node, 'POST')).toBe(0)
   earlier.upgrade()
   // The client checks again after five seconds.
   await new DeadlineClock().advance(5_000)
@@ -207,7 +207,7 @@ test('a store that was replaced by one of an earlier release still gets the phot
   proxy.cut()
   const photos = Array.from({ length: 20 }, (_, at) => photo(`/${at}`))
   await until(async () => {
-    await putTogether(client, target, photos).all()
+    await putConcurrently(client, target, photos).all()
     return true
   }, 'the client has noticed its broken connections')
   for (const { path } of photos) expect(await earlier.node.read(path.slice(1))).toEqual(meow)
@@ -231,10 +231,10 @@ test('when the connection breaks, each photo fails as unreachable and can be sen
   await untilBatches(client, target, node)
   const photos = Array.from({ length: 20 }, (_, at) => photo(`/${at}`))
   isDeaf = true
-  const outcomes = await outcomesOf(putTogether(client, target, photos).others, target)
+  const outcomes = await outcomesOf(putConcurrently(client, target, photos).others, target)
   expect(outcomes).toMatchObject(photos.map(() => ({ code: 'NODE_AWAY', details: { nodeId: '1' } })))
   isDeaf = false
-  const again = await putTogether(client, target, photos).all()
+  const again = await putConcurrently(client, target, photos).all()
   expect(again.every((each) => each.outcome === 'stored')).toBe(true)
 })
 
@@ -250,7 +250,7 @@ test('behind a proxy that rejects large bodies, photos are sent one by one', asy
   })
   const client = openClient()
   await until(async () => {
-    const stored = await putTogether(client, node, [photo('/a'), photo('/b'), photo('/c')]).all()
+    const stored = await putConcurrently(client, node, [photo('/a'), photo('/b'), photo('/c')]).all()
     expect(stored.map(({ outcome }) => outcome)).toEqual(['stored', 'stored', 'stored', 'stored'])
     return seen.includes('POST')
   }, 'a batch was tried')
@@ -262,7 +262,7 @@ test('a caller that aborts does not wait, and the others get their responses', a
   await untilBatches(client, node)
   const abort = new AbortController()
   const given = photo('/given-up', { signal: abort.signal })
-  const { all, others } = putTogether(client, node, [photo('/a')])
+  const { all, others } = putConcurrently(client, node, [photo('/a')])
   const up = put(client, node, given)
   abort.abort(new Error('enough'))
   await expect(up).rejects.toThrow('enough')

@@ -21,5 +21,5 @@ test('of many downloads with a chunk ready at once, only a few proceed per event
 })
 
 test('small responses never wait', () => {
-  for (let answer = 0; answer < 1_000; answer++) expect(yieldsAfter(2_000, () => undefined)).toBe(false)
+  for (let response = 0; response < 1_000; response++) expect(yieldsAfter(2_000, () => undefined)).toBe(false)
 })

@@ -7,13 +7,13 @@ import { expect, onTestFinished, test } from 'vitest'
 import { KnownHeads, type RawClient, forwardRawRead, StoreRequests } from '../src/index.js'
 
 /** Calls `answer` for each request, with how many came on its connection before. */
-async function nodeThat(answer: (socket: Socket, before: number) => void, silenceMsMax = 60_000) {
+async function nodeThat(response: (socket: Socket, before: number) => void, silenceMsMax = 60_000) {
   let connections = 0
   const server = createServer((socket) => {
     connections++
     let count = 0
     socket.on('error', () => undefined)
-    socket.on('data', () => answer(socket, count++))
+    socket.on('data', () => response(socket, count++))
   })
   const port = await listenOnFreePort(server)
   const stores = new StoreRequests({ connectionsPerNodeMax: 4, connectMs: 60_000, silenceMsMax })

@@ -10,7 +10,7 @@ import { openClient } from './open-client.js'
 
 const version = '0196f0a1b2c30001'
 const etag = `"${version}-89abcdef"`
-const answered = { ETag: etag, 'X-Backpack-Version': version }
+const responded = { ETag: etag, 'X-Backpack-Version': version }
 
 describe('interpreting responses', () => {
   test('a 200 is a blob with its version, size and type', async () => {
@@ -88,13 +88,13 @@ describe('interpreting responses', () => {
   })
 
   test('a redirect is not followed', async () => {
-    const asked: (string | undefined)[] = []
+    const requested: (string | undefined)[] = []
     const node = await httpNode((request, response) => {
-      asked.push(request.url)
+      requested.push(request.url)
       response.writeHead(302, { Location: '/elsewhere' }).end()
     })
     await expect(openClient().get(node, '/a')).rejects.toMatchObject({ details: { status: 302 } })
-    expect(asked).toEqual(['/a'])
+    expect(requested).toEqual(['/a'])
   })
 
   test('a 200 that does not come from a store is an error', async () => {
@@ -118,9 +118,9 @@ describe('what is sent', () => {
     '/%F0%9F%90%88',
     '/a;b=c',
   ])('the target %s arrives unchanged', async (path) => {
-    const asked: (string | undefined)[] = []
+    const requested: (string | undefined)[] = []
     const node = await httpNode((request, response) => {
-      asked.push(`${request.method} ${request.url}`)
+      requested.push(`${request.method} ${request.url}`)
       request.resume()
       response.writeHead(404).end()
     })
@@ -128,7 +128,7 @@ describe('what is sent', () => {
     await client.get(node, path)
     await client.head(node, path)
     await client.delete(node, path)
-    expect(asked).toEqual([`GET ${path}`, `HEAD ${path}`, `DELETE ${path}`])
+    expect(requested).toEqual([`GET ${path}`, `HEAD ${path}`, `DELETE ${path}`])
   })
 
   test.each(['a', '', '/a b', '/a\r\nX: y', '/\u00e9', '/\u{1f408}'])(
@@ -205,7 +205,7 @@ describe('what is sent', () => {
       const { method = '', url = '', socket } = request
       const kind = url === '/a' && method !== 'DELETE' ? 'photo' : 'other'
       kinds.set(socket, (kinds.get(socket) ?? new Set()).add(kind))
-      request.resume().on('end', () => response.writeHead(method === 'PUT' ? 201 : 404, answered).end())
+      request.resume().on('end', () => response.writeHead(method === 'PUT' ? 201 : 404, responded).end())
     })
     const client = openClient()
     const put = { sizeBytes: 1, contentType: undefined }
@@ -229,8 +229,8 @@ describe('what is sent', () => {
   test('when nothing listens, each of many requests reports it', async () => {
     const node = nodeAt(await freePort(), {})
     const client = openClient({ connectionsPerNodeMax: 2 })
-    const asked = await Promise.allSettled(Array.from({ length: 20 }, () => client.get(node, '/a')))
-    for (const result of asked) {
+    const requested = await Promise.allSettled(Array.from({ length: 20 }, () => client.get(node, '/a')))
+    for (const result of requested) {
       expect(result).toMatchObject({ status: 'rejected', reason: { code: 'NODE_AWAY' } })
     }
   })
@@ -238,8 +238,8 @@ describe('what is sent', () => {
   test('a closed client reports the node as unreachable, also for requests in flight', async () => {
     const node = await httpNode(() => undefined)
     const client = openClient()
-    const asked = client.get(node, '/a')
-    const refused = expect(asked).rejects.toMatchObject({ code: 'NODE_AWAY' })
+    const requested = client.get(node, '/a')
+    const refused = expect(requested).rejects.toMatchObject({ code: 'NODE_AWAY' })
     while (node.sockets.size === 0) await new Promise(setImmediate)
     await client.close()
     await refused

@@ -62,8 +62,8 @@ describe('a node that', () => {
   test('never responds delays requests queued for its one connection no longer than the first', async () => {
     const node = await socketNode((socket) => socket.resume())
     const client = openClient({ idleMs, connectionsPerNodeMax: 1 })
-    const asked = await Promise.allSettled(Array.from({ length: 10 }, () => client.get(node, '/a')))
-    for (const result of asked) expect(result).toMatchObject({ status: 'rejected', reason: away })
+    const requested = await Promise.allSettled(Array.from({ length: 10 }, () => client.get(node, '/a')))
+    for (const result of requested) expect(result).toMatchObject({ status: 'rejected', reason: away })
   })
 
   test('resets the connection is unreachable', async () => {
@@ -254,8 +254,8 @@ describe('a request that is aborted', () => {
     const node = await socketNode((socket) => socket.resume())
     const client = openClient({ connectionsPerNodeMax: 1, idleMs: longMs })
     const abort = new AbortController()
-    const asked = [client.get(node, '/a', abort.signal), client.head(node, '/b', abort.signal)]
-    const ended = asked.map((request) => expect(request).rejects.toBe(reason))
+    const requested = [client.get(node, '/a', abort.signal), client.head(node, '/b', abort.signal)]
+    const ended = requested.map((request) => expect(request).rejects.toBe(reason))
     await until(() => node.sockets.size === 1, 'the node is connected')
     abort.abort(reason)
     await Promise.all(ended)

@@ -55,10 +55,10 @@ test('a proxy may send a chunked response', async () => {
   const [source, target] = [await filledStore(), await StoreNode.start()]
   const proxy = await httpNode((incoming, response) => {
     const { method, url: path, headers } = incoming
-    const onward = httpRequest(source.url, { method, path, headers }, (answer) => {
-      const { 'content-length': _, ...kept } = answer.headers
-      response.writeHead(answer.statusCode ?? 500, kept)
-      answer.pipe(response)
+    const onward = httpRequest(source.url, { method, path, headers }, (reply) => {
+      const { 'content-length': _, ...kept } = reply.headers
+      response.writeHead(reply.statusCode ?? 500, kept)
+      reply.pipe(response)
     })
     incoming.pipe(onward)
   })
@@ -78,9 +78,9 @@ test('a connection that the node has closed is replaced', async () => {
     }
     used.add(incoming.socket)
     const { method, url: path, headers } = incoming
-    const onward = httpRequest(source.url, { method, path, headers }, (answer) => {
-      response.writeHead(answer.statusCode ?? 500, answer.headers)
-      answer.pipe(response)
+    const onward = httpRequest(source.url, { method, path, headers }, (reply) => {
+      response.writeHead(reply.statusCode ?? 500, reply.headers)
+      reply.pipe(response)
     })
     incoming.pipe(onward)
   })

@@ -220,9 +220,9 @@ describe('a node that responds with another address', () => {
     'in a %i is an error, and no other host is contacted',
     async (status) => {
       const { node: other, seen } = await checkingNode()
-      const asked: string[] = []
+      const requested: string[] = []
       const node = await httpNode((request, response) => {
-        if (request.url !== '/-/stats') asked.push(`${request.method} ${request.url}`)
+        if (request.url !== '/-/stats') requested.push(`${request.method} ${request.url}`)
         request.resume().on('end', () => response.writeHead(status, { Location: `${other.url}/b` }).end())
       })
       const client = openClient({ clusterSecret })
@@ -234,9 +234,9 @@ describe('a node that responds with another address', () => {
         () => client.getJson(node, '/-/ready'),
         () => client.getStream(node, '/-/digest?before=1'),
       ]
-      for (const ask of requests)
-        await expect(ask()).rejects.toMatchObject({ code: 'NODE_REFUSED', details: { status } })
-      expect(asked).toHaveLength(requests.length)
+      for (const send of requests)
+        await expect(send()).rejects.toMatchObject({ code: 'NODE_REFUSED', details: { status } })
+      expect(requested).toHaveLength(requests.length)
       expect({ seen, connections: other.connections() }).toEqual({ seen: [], connections: 0 })
     },
   )
@@ -247,9 +247,9 @@ describe('a node that responds with another address', () => {
     ['a second request', () => '/a HTTP/1.1\r\nHost: b\r\n\r\nDELETE /b'],
   ])('%s never leaves the node of the model', async (_, targetOf) => {
     const { node: other, seen } = await checkingNode()
-    const asked: (string | undefined)[] = []
+    const requested: (string | undefined)[] = []
     const node = await httpNode((request, response) => {
-      asked.push(request.url)
+      requested.push(request.url)
       response.writeHead(404).end()
     })
     const target = targetOf(other.url)
@@ -257,6 +257,6 @@ describe('a node that responds with another address', () => {
       .get(node, target)
       .catch((error: unknown) => expect(error).toMatchObject({ code: 'NODE_REFUSED' }))
     expect(seen).toEqual([])
-    expect(asked.filter((each) => each !== target && each !== '/-/stats')).toEqual([])
+    expect(requested.filter((each) => each !== target && each !== '/-/stats')).toEqual([])
   })
 })

@@ -110,19 +110,19 @@ test('a truncated response is a node failure', async () => {
 })
 
 test('a node that stops responding is unreachable, and is not retried', async () => {
-  const asked: IncomingMessage[] = []
+  const requested: IncomingMessage[] = []
   const clock = new DeadlineClock()
-  const { put } = await start((request) => asked.push(request), { idleMs: deadlineMs })
+  const { put } = await start((request) => requested.push(request), { idleMs: deadlineMs })
   const unanswered = put()
-  await until(() => asked.length > 0, 'the node has the upload')
+  await until(() => requested.length > 0, 'the node has the upload')
   await expect(clock.expire(unanswered)).rejects.toMatchObject(away)
-  expect(asked).toHaveLength(1)
+  expect(requested).toHaveLength(1)
   const takesNothing = put(Buffer.alloc(20_000_000), { version: undefined })
-  await until(() => asked.length > 1, 'the node has the head of the upload')
+  await until(() => requested.length > 1, 'the node has the head of the upload')
   await expect(clock.expire(takesNothing)).rejects.toMatchObject(away)
   // A socket that is not read does not notice that it was closed.
-  for (const request of asked) request.on('error', () => undefined).resume()
-  await until(() => asked.every(({ socket }) => socket.destroyed), 'the connections have ended')
+  for (const request of requested) request.on('error', () => undefined).resume()
+  await until(() => requested.every(({ socket }) => socket.destroyed), 'the connections have ended')
 })
 
 test('an aborted upload rejects with the reason, and the connection is closed', async () => {

@@ -6,8 +6,8 @@ import { buffer } from 'node:stream/consumers'
 import { expect, onTestFinished, test } from 'vitest'
 import { StoreRequests } from '../src/dispatch/store-requests.js'
 
-async function storeThat(answers: RequestListener) {
-  const server = createServer(answers).listen(0, '127.0.0.1')
+async function storeThat(responses: RequestListener) {
+  const server = createServer(responses).listen(0, '127.0.0.1')
   await once(server, 'listening')
   const requests = new StoreRequests({ connectionsPerNodeMax: 8, connectMs: 60_000, silenceMsMax: 60_000 })
   onTestFinished(async () => {

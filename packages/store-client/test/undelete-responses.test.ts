@@ -11,16 +11,16 @@ const path = '/pets/../a%20cat%3F.jpg'
 
 describe('an undelete', () => {
   test('sends the name of the photo unchanged, and both versions', async () => {
-    const asked: unknown[] = []
+    const requested: unknown[] = []
     const node = await httpNode((request, response) => {
       const { method, url, headers } = request
-      asked.push(method, url, headers['x-backpack-version'])
-      request.on('data', (body: Buffer) => asked.push(JSON.parse(body.toString())))
+      requested.push(method, url, headers['x-backpack-version'])
+      request.on('data', (body: Buffer) => requested.push(JSON.parse(body.toString())))
       request.on('end', () => response.end(JSON.stringify({ version: newVersion, etag, more: 1 })))
     })
     const result = await openClient().undelete(node, path, { version, newVersion })
     expect(result).toEqual({ outcome: 'stored', version: newVersion, etag })
-    expect(asked).toEqual(['POST', `/-/undelete${path}`, newVersion, { version }])
+    expect(requested).toEqual(['POST', `/-/undelete${path}`, newVersion, { version }])
   })
 
   test.each([
@@ -41,9 +41,9 @@ describe('an undelete', () => {
       })
       const client = openClient()
       for (const node of [early, late]) {
-        const asked = client.undelete(node, path, { version, newVersion })
-        if (error === undefined) expect(await asked).toEqual(result)
-        else await expect(asked).rejects.toMatchObject({ code: error, details: { status, code } })
+        const requested = client.undelete(node, path, { version, newVersion })
+        if (error === undefined) expect(await requested).toEqual(result)
+        else await expect(requested).rejects.toMatchObject({ code: error, details: { status, code } })
       }
     },
   )
@@ -55,9 +55,9 @@ test('a store of an earlier release needs an upgrade', async () => {
     response.writeHead(status).end(JSON.stringify({ error: 'no', code }))
   })
   const client = openClient()
-  const asked = [client.deletedVersions(node, path), client.undelete(node, path, { version, newVersion })]
-  for (const answer of await Promise.allSettled(asked)) {
-    expect(answer.status === 'rejected' && needsUpgrade(answer.reason)).toBe(true)
+  const requested = [client.deletedVersions(node, path), client.undelete(node, path, { version, newVersion })]
+  for (const reply of await Promise.allSettled(requested)) {
+    expect(reply.status === 'rejected' && needsUpgrade(reply.reason)).toBe(true)
   }
 })
 

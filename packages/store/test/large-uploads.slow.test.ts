@@ -10,7 +10,7 @@ import { expect, test } from 'vitest'
 import { BodySums } from '../src/engine/blob/incoming/body-sums.js'
 import { heldMsMax } from '../src/engine/blob/incoming/receive-body.js'
 import { chunkBytes } from '../src/engine/volume/needle-format.js'
-import { lanes, runDaemon } from './helpers/daemon.js'
+import { httpPaths, runDaemon } from './helpers/daemon.js'
 import { openStore } from './helpers/open-store.js'
 import { skippableTime } from './helpers/test-time.js'
 import { patternBytes, request } from './http/corpus-request.js'
@@ -118,20 +118,23 @@ test.each([
   expect(await store.get('broken')).toBeUndefined()
 })
 
-test.each(lanes)('a client that pauses for long keeps little memory ($lane)', async ({ fastLane }) => {
-  const skip = skippableTime('clock', 'timers')
-  const { port, path, store } = await runDaemon({ fastLane })
-  const data = patternBytes(3 * megabyte)
-  const client = await RawConnection.open(port)
-  client.write(request('PUT', '/slow', `Content-Length: ${data.length}`))
-  client.write(data.subarray(0, megabyte))
-  await until(async () => (await store.stats()).bodyMemoryBytes === data.length, 'it is held in memory')
-  await skip(heldMsMax)
-  await until(async () => {
-    const { bodyMemoryBytes } = await store.stats()
-    return readdirSync(join(path, 'incoming')).length === 1 && bodyMemoryBytes < megabyte
-  }, 'it goes on in a file')
-  client.write(data.subarray(megabyte))
-  expect((await client.read())?.status).toBe(201)
-  expect((await store.get('slow'))?.data.equals(data)).toBe(true)
-})
+test.each(httpPaths)(
+  'a client that pauses for long keeps little memory ($httpPath)',
+  async ({ fastLane }) => {
+    const skip = skippableTime('clock', 'timers')
+    const { port, path, store } = await runDaemon({ fastLane })
+    const data = patternBytes(3 * megabyte)
+    const client = await RawConnection.open(port)
+    client.write(request('PUT', '/slow', `Content-Length: ${data.length}`))
+    client.write(data.subarray(0, megabyte))
+    await until(async () => (await store.stats()).bodyMemoryBytes === data.length, 'it is held in memory')
+    await skip(heldMsMax)
+    await until(async () => {
+      const { bodyMemoryBytes } = await store.stats()
+      return readdirSync(join(path, 'incoming')).length === 1 && bodyMemoryBytes < megabyte
+    }, 'it goes on in a file')
+    client.write(data.subarray(megabyte))
+    expect((await client.read())?.status).toBe(201)
+    expect((await store.get('slow'))?.data.equals(data)).toBe(true)
+  },
+)

@@ -12,7 +12,7 @@ import { heldBytesMax } from '../src/engine/options.js'
 import { checkDirectory } from '../src/maintenance/check/check-directory.js'
 import type { PutOptions, Store, StoreOptions } from '../src/index.js'
 import { copyStore } from './helpers/filled-store.js'
-import { lanes, runDaemon } from './helpers/daemon.js'
+import { httpPaths, runDaemon } from './helpers/daemon.js'
 import { openStore } from './helpers/open-store.js'
 import { skipDirectoryLocks } from './helpers/skip-directory-locks.js'
 import { FaultyDisk } from './helpers/faulty-disk.js'
@@ -122,7 +122,7 @@ test('a body that arrives slowly, or whose length is not known, is spooled to a 
   expect((await store.get('slow'))?.data.length).toBe(1_105_000)
 })
 
-test.each(lanes)('a large upload is written once ($lane)', async ({ fastLane }) => {
+test.each(httpPaths)('a large upload is written once ($httpPath)', async ({ fastLane }) => {
   let writtenBytes = 0
   const disk = new FaultyDisk()
   disk.shorten = (lengthBytes) => {

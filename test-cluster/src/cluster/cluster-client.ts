@@ -2,7 +2,7 @@
 import { Agent } from 'undici'
 
 const connectMs = 2_000
-const answerMs = 30_000
+const responseMs = 30_000
 
 export interface HttpResponse {
   readonly status: number
@@ -23,8 +23,8 @@ export class ClusterClient {
   readonly #agent = new Agent({
     pipelining: 0,
     connect: { timeout: connectMs },
-    headersTimeout: answerMs,
-    bodyTimeout: answerMs,
+    headersTimeout: responseMs,
+    bodyTimeout: responseMs,
   })
 
   /** Rejects when there is no response. */

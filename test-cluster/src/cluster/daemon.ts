@@ -3,7 +3,7 @@ import { get } from 'node:http'
 import { ServerProcess } from '../servers/server-process.js'
 import type { ClusterMember } from './cluster-member.js'
 
-const answerMs = 2_000
+const responseMs = 2_000
 
 export interface DaemonSettings {
   readonly name: string
@@ -112,7 +112,7 @@ export class Daemon implements ClusterMember {
 
 function isReady(url: string): Promise<boolean> {
   return new Promise((resolve) => {
-    const request = get(url, { agent: false, timeout: answerMs }, (response) => {
+    const request = get(url, { agent: false, timeout: responseMs }, (response) => {
       response.resume()
       resolve(response.statusCode === 200)
     })

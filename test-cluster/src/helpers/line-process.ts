@@ -36,9 +36,9 @@ export class LineProcess {
   }
 
   /** Sends a command and returns the response, which is also a line of JSON. */
-  async call<Answer>(order: object): Promise<Answer> {
+  async call<Result>(order: object): Promise<Result> {
     this.send(order)
-    return JSON.parse(await this.next('{')) as Answer
+    return JSON.parse(await this.next('{')) as Result
   }
 
   /** Takes the next line that begins with `beginning`. Rejects when the child ends without one. */

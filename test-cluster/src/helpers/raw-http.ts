@@ -12,7 +12,7 @@ export interface RawResponse {
 
 const headEnd = '\r\n\r\n'
 /** Only guards against hangs: on a busy machine a thousand connections take a while. */
-const patienceMs = 60_000
+const waitMsMax = 60_000
 
 export function headerOf({ headers }: RawResponse, name: string): string | undefined {
   return headers.find(([each]) => each.toLowerCase() === name.toLowerCase())?.[1]
@@ -89,7 +89,7 @@ export class RawConnection {
   /** Waits for the next event on the socket. Rejects when none comes. */
   #change(): Promise<void> {
     return new Promise((resolve, reject) => {
-      const timer = setTimeout(() => reject(new Error('The server neither answered nor closed')), patienceMs)
+      const timer = setTimeout(() => reject(new Error('The server neither answered nor closed')), waitMsMax)
       this.#waiting.push(() => {
         clearTimeout(timer)
         resolve()

@@ -4,7 +4,7 @@ import { until } from '../helpers/until.js'
 
 const charactersMax = 4 * 1024 * 1024
 /** A busy machine may take long. */
-const patienceMs = 60_000
+const waitMsMax = 60_000
 
 export class ProcessOutput {
   /** Only the tail of the output is kept, also of `stderr`. */
@@ -33,7 +33,7 @@ export class ProcessOutput {
   }
 
   /** Resolves when one of the streams matches. Rejects when the process ends before that, or after `limitMs`. */
-  async printed(pattern: RegExp, limitMs = patienceMs): Promise<RegExpExecArray> {
+  async printed(pattern: RegExp, limitMs = waitMsMax): Promise<RegExpExecArray> {
     const find = () => pattern.exec(this.stdout) ?? pattern.exec(this.stderr)
     const isSettled = () => this.#ended || find() !== null
     await until(isSettled, `${String(pattern)} is printed`, limitMs).catch((late: Error) => {

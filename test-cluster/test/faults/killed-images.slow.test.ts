@@ -31,19 +31,19 @@ test('no partial image is ever served or stored', { timeout: 1_800_000 }, async 
         headers: { 'X-Backpack-Shard': '1' },
       })
     ).status === 200
-  const ask = (name: string, size: string) =>
+  const request = (name: string, size: string) =>
     send(server.port, 'GET', `/1:${name}?${size}`).catch(() => undefined)
   await pollUntil(() => upload('first'), 'a photo is stored')
-  let right: Awaited<ReturnType<typeof ask>>[] = []
+  let right: Awaited<ReturnType<typeof request>>[] = []
   const rightStatuses = async () => {
-    right = await Promise.all(sizes.map((size) => ask('first', size)))
+    right = await Promise.all(sizes.map((size) => request('first', size)))
     return right.map((response) => response?.status)
   }
   await expect.poll(rightStatuses).toEqual([200, 200, 200])
   const [names, wrong]: [string[], string[]] = [[], []]
   let served = 0
   const look = async (name: string) => {
-    const responses = await Promise.all(sizes.map((size) => ask(name, size)))
+    const responses = await Promise.all(sizes.map((size) => request(name, size)))
     for (const [at, response] of responses.entries()) {
       if (response === undefined || response.status === 503) continue
       if (response.status === 200 && response.body.equals(right[at]!.body)) served++

@@ -23,7 +23,7 @@ const memoryBytesMax = 150 * mebibyte
 const slowClients = 100
 /** More than a coordinator admits at once. */
 const connections = fullFaults ? 2_000 : 1_500
-const answerMs = 8_000
+const responseMs = 8_000
 
 let cluster: TestCluster
 
@@ -162,7 +162,7 @@ describe('a shard with a node that accepts and never responds', () => {
     }
     console.log(`beside a silent node: slowest request ${slowestMs.toFixed(0)} ms`)
     // With short counts it is enough that the requests end, although the node never responds.
-    if (fullFaults) expect(slowestMs).toBeLessThan(answerMs)
+    if (fullFaults) expect(slowestMs).toBeLessThan(responseMs)
   })
 })
 

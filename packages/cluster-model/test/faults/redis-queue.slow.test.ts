@@ -242,10 +242,10 @@ test.each(['killed', 'frozen'] as const)('with all servers %s every call fails f
     () => queue.figures(),
   ]
   for (const call of calls) {
-    const refusal = thrownBy(call())
+    const rejection = thrownBy(call())
     // Only the first call waits for a timeout.
     if (how === 'frozen' && call === calls[0]) await passTimeout(servers)
-    const error = await refusal
+    const error = await rejection
     expect(error.code).toBe('QUEUE_AWAY')
     for (const { address } of servers) expect(error.message).toContain(address)
   }

@@ -67,14 +67,14 @@ export function describeClosing(backend: TreeBackend): void {
       await tree.close()
       expect(states).toEqual(['closed'])
       expect(tree.state).toBe('closed')
-      for (const asked of [
+      for (const requested of [
         tree.get('/queue'),
         tree.set('/queue', bytes(''), 0),
         tree.create('/other', bytes('')),
         tree.remove('/queue'),
         tree.children('/'),
       ]) {
-        await expect(asked).rejects.toMatchObject({ code: 'TREE_CLOSED' })
+        await expect(requested).rejects.toMatchObject({ code: 'TREE_CLOSED' })
       }
     })
 

@@ -27,8 +27,8 @@ async function openAndLose(): Promise<ZooKeeperTree> {
   zooKeeper.proxy.cut({ refuse: true })
   // By then the proxy's sockets are closed, and the client has not been notified.
   await new Promise<void>((resolve) => process.nextTick(resolve))
-  const asked = Array.from({ length: 5 }, () => tree.get('/queue').catch(() => undefined))
-  onTestFinished(() => Promise.all(asked).then(() => undefined))
+  const requested = Array.from({ length: 5 }, () => tree.get('/queue').catch(() => undefined))
+  onTestFinished(() => Promise.all(requested).then(() => undefined))
   await until(() => tree.state === 'away', 'the loss is noticed')
   return tree
 }

@@ -108,8 +108,8 @@ describeEachClient('a server that hangs', () => {
     process.kill(server, 'SIGSTOP')
     await until(() => isStopped(server), 'it has stopped')
     try {
-      const asked = [tree.get('/queue'), tree.create('/fleeting', bytes('x'), { ephemeral: true })]
-      await Promise.all(asked.map((each) => expect(each).rejects.toMatchObject({ code: 'TREE_AWAY' })))
+      const requested = [tree.get('/queue'), tree.create('/fleeting', bytes('x'), { ephemeral: true })]
+      await Promise.all(requested.map((each) => expect(each).rejects.toMatchObject({ code: 'TREE_AWAY' })))
     } finally {
       process.kill(server, 'SIGCONT')
     }

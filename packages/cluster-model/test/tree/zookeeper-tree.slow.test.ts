@@ -213,18 +213,18 @@ describeEachClient('a link that is lost', () => {
     expect([node?.data.length, version]).toEqual([3, 1])
     zooKeeper.proxy.cut({ refuse: true })
     await until(() => tree.state === 'away', 'the loss is noticed')
-    const asked = [
+    const requested = [
       () => tree.get('/queue'),
       () => tree.children('/'),
       () => tree.set('/queue', bytes('three'), 1),
       () => tree.create('/other', bytes('')),
       () => tree.remove('/queue'),
     ]
-    const refused = asked.map((ask) => expect(ask()).rejects.toMatchObject({ code: 'TREE_AWAY' }))
+    const refused = requested.map((request) => expect(request()).rejects.toMatchObject({ code: 'TREE_AWAY' }))
     clock.advance(operationMs)
     await Promise.all(refused)
     // By now nobody waits for the connection any more.
-    for (const ask of asked) await expect(ask()).rejects.toMatchObject({ code: 'TREE_AWAY' })
+    for (const request of requested) await expect(request()).rejects.toMatchObject({ code: 'TREE_AWAY' })
     zooKeeper.proxy.accept()
     await until(() => tree.state === 'connected', 'the link is back')
     expect(await textOf(tree, '/queue')).toBe('two')
@@ -235,8 +235,8 @@ describeEachClient('a link that is lost', () => {
     const tree = await zooKeeper.openThroughProxy()
     zooKeeper.proxy.cut({ refuse: true })
     // The first is still sent, to a closed socket; the response is a connection error.
-    const asked = Array.from({ length: 5 }, () => tree.get('/queue'))
-    const settled = Promise.allSettled(asked)
+    const requested = Array.from({ length: 5 }, () => tree.get('/queue'))
+    const settled = Promise.allSettled(requested)
     await until(() => tree.state === 'away', 'the loss is noticed')
     for (const { status } of await settled) expect(status).toBe('rejected')
     expect(tree.state).toBe('away')

@@ -148,10 +148,10 @@ test('the disk of a store with a secret is identified with a signed request', as
   const { store, url } = await StoreNode.start({ daemon: { clusterSecret } })
   await store.put('a', Buffer.from('a'))
   await store.lineage.settle('7')
-  const refusal = (says: string) => ({ code: 1, stderr: expect.stringContaining(says) as string })
-  expect(await run('server', 'replace', '2', url)).toMatchObject(refusal('--cluster-secret-file'))
+  const rejection = (says: string) => ({ code: 1, stderr: expect.stringContaining(says) as string })
+  expect(await run('server', 'replace', '2', url)).toMatchObject(rejection('--cluster-secret-file'))
   expect(await run('server', 'replace', '2', url, '--cluster-secret-file', file)).toMatchObject(
-    refusal('photos of server 7'),
+    rejection('photos of server 7'),
   )
 })
 

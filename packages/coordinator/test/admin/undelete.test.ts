@@ -90,9 +90,9 @@ test('reports when no coordinator responds, or only one of an earlier release', 
     code: 1,
     stderr: expect.stringContaining('No coordinator answers') as string,
   })
-  const asked: string[] = []
+  const requested: string[] = []
   const earlier = createServer(({ method, url }, response) => {
-    asked.push(`${method} ${url}`)
+    requested.push(`${method} ${url}`)
     const isLive = url === '/-/live'
     response.writeHead(isLive ? 200 : 404).end(isLive ? '{}' : '{"error":"Nothing","code":"NOT_FOUND"}')
   })
@@ -102,7 +102,7 @@ test('reports when no coordinator responds, or only one of an earlier release', 
     code: 1,
     stderr: expect.stringContaining('of an earlier release') as string,
   })
-  expect(asked).toEqual(['GET /-/live', 'POST /-/undelete/1%3Apets/../a%20cat%3F.jpg'])
+  expect(requested).toEqual(['GET /-/live', 'POST /-/undelete/1%3Apets/../a%20cat%3F.jpg'])
 })
 
 test.each([

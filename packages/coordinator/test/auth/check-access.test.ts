@@ -44,8 +44,8 @@ function credentialsOf({
   )
 }
 
-function may(access: Parameters<typeof mayAccess>[0], asked: TestRequest, right: Right = 'read') {
-  return mayAccess(access, { credentials: credentialsOf(asked), right, nowMs })
+function may(access: Parameters<typeof mayAccess>[0], requested: TestRequest, right: Right = 'read') {
+  return mayAccess(access, { credentials: credentialsOf(requested), right, nowMs })
 }
 
 const signature = (text: string, key = token) => signText(new Secret(key), text)
@@ -98,10 +98,10 @@ describe('identifying the user', () => {
     ['nothing but spaces', `any${' '.repeat(1_000)}:00`],
     ['basic authentication', 'Basic bWFyeTpzZWNyZXQ='],
   ])('%s is anonymous', (_what, authorization) => {
-    const asked = authorization === undefined ? {} : { authorization }
-    expect(credentialsOf(asked).user).toBe('*')
-    expect(may(acl, asked)).toBe(true)
-    expect(may(acl, asked, 'write')).toBe(false)
+    const requested = authorization === undefined ? {} : { authorization }
+    expect(credentialsOf(requested).user).toBe('*')
+    expect(may(acl, requested)).toBe(true)
+    expect(may(acl, requested, 'write')).toBe(false)
   })
 
   it('an unlisted user is rejected even where anonymous access is allowed', () => {

@@ -177,8 +177,12 @@ test('of writes with the same condition exactly one succeeds, through any coordi
     const ended = await Promise.allSettled(
       [one, two, one, two].map((each, at) => each.put('a', bytes(`${at}`), conditions)),
     )
-    const refusal = { reason: { code: 'PRECONDITION_FAILED' } }
-    expect(ended.filter(({ status }) => status === 'rejected')).toMatchObject([refusal, refusal, refusal])
+    const rejection = { reason: { code: 'PRECONDITION_FAILED' } }
+    expect(ended.filter(({ status }) => status === 'rejected')).toMatchObject([
+      rejection,
+      rejection,
+      rejection,
+    ])
     expect(await textOf(one, 'a')).toBe(String(ended.findIndex(({ status }) => status === 'fulfilled')))
     return (await one.head('a'))!.etag
   }

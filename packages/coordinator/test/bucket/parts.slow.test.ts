@@ -51,7 +51,7 @@ test('invalid parts create no photo', async () => {
   const { photos } = await bucketCluster({ nodesPerShard: [1] })
   const { uploads } = photos
   const { upload, parts } = await uploadOf(photos, 'a', ['x', 'y'])
-  const refusals = [
+  const rejections = [
     ['PART_INVALID', () => uploads.complete(upload, [])],
     ['PART_INVALID', () => uploads.complete(upload, parts.toReversed())],
     ['PART_INVALID', () => uploads.complete(upload, [{ ...parts[0]!, number: 2 }])],
@@ -66,7 +66,7 @@ test('invalid parts create no photo', async () => {
       () => photos.put('b', Buffer.alloc(0), { headers: { 'X-Amz-Meta-Backpack-Parts': 'x' } }),
     ],
   ] as const
-  for (const [code, call] of refusals) await expect(call(), String(call)).rejects.toMatchObject({ code })
+  for (const [code, call] of rejections) await expect(call(), String(call)).rejects.toMatchObject({ code })
   expect((await photos.list()).photos).toEqual([])
 })
 

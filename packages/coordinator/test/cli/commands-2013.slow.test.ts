@@ -91,7 +91,7 @@ describe('the walk-through of 2013', () => {
   })
 
   test('loses no concurrent edit of several admins, and leaves no session behind', async () => {
-    const expired = async () => /^zk_stale_sessions_expired\t(\d+)$/m.exec(await ask('mntr'))?.[1]
+    const expired = async () => /^zk_stale_sessions_expired\t(\d+)$/m.exec(await request('mntr'))?.[1]
     const before = await expired()
     expect(before).toBeDefined()
     await run('init', 'backpack-queue', 'one:13001,two:13002')
@@ -99,7 +99,7 @@ describe('the walk-through of 2013', () => {
     expect(await run('add-shard', '1', '1,2,3,4', '100gb')).toMatchObject({ code: 0 })
     await run('add-server', '1', 'nonsense')
     // A finished command has closed its session; ZooKeeper logs that before it takes effect.
-    await until(async () => /^zk_global_sessions\t0$/m.test(await ask('mntr')), 'every session has ended')
+    await until(async () => /^zk_global_sessions\t0$/m.test(await request('mntr')), 'every session has ended')
     expect(await expired()).toBe(before)
   })
 })
@@ -255,7 +255,7 @@ test('the help of each command has an example', async () => {
 })
 
 /** One of ZooKeeper's four-letter words. */
-async function ask(word: string): Promise<string> {
+async function request(word: string): Promise<string> {
   const [host, port] = zooKeeper.connectString.split(':')
   const socket = connect(Number(port), host)
   let text = ''

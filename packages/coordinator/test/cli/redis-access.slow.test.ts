@@ -85,12 +85,12 @@ test('with a wrong password the daemons run and log once why there is no queue',
   const redis = await startGuardedRedis()
   const { place } = await cluster(redis.tlsPort)
   const options = accessOptions(redis, 'a-wrong-password')
-  const refusal =
+  const rejection =
     /cannot be used: it refuses the password of its user \\"backpack\\": [^"]*--redis-password-file/
   const coordinator = startCommand('backpack-coordinator', [...place, '127.0.0.1', '0', ...options])
   const replicator = startCommand('backpack-replicator', [...place, ...options])
   const port = await portOf(coordinator)
-  await Promise.all([coordinator.printed(refusal), replicator.printed(refusal)])
+  await Promise.all([coordinator.printed(rejection), replicator.printed(rejection)])
   const put = await send(port, 'PUT', '/cat.jpg', { body: 'meow' })
   expect([put.status, put.headers['x-backpack-copies']]).toEqual([200, '2'])
   expect(jsonOf(await send(port, 'GET', '/-/ready'))).toMatchObject({ ready: false })

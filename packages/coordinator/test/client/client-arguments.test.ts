@@ -74,16 +74,16 @@ describe('a request', () => {
   ]
 
   test.each(impossibleBuckets)('for the bucket %j is not sent', async (bucket) => {
-    for (const [, ask] of requests(bucket, 'a')) {
-      await expect(ask(makeClient())).rejects.toThrow(/^bucket: /)
-      await expect(ask(makeClient())).rejects.toBeInstanceOf(TypeError)
+    for (const [, request] of requests(bucket, 'a')) {
+      await expect(request(makeClient())).rejects.toThrow(/^bucket: /)
+      await expect(request(makeClient())).rejects.toBeInstanceOf(TypeError)
     }
   })
 
   test.each(impossibleKeys)('for the key %j is not sent', async (key, code) => {
-    for (const [name, ask] of requests('1', key)) {
+    for (const [name, request] of requests('1', key)) {
       const says = code === undefined ? { message: 'key: must be a text' } : { code }
-      await expect(ask(makeClient()), name).rejects.toMatchObject(says)
+      await expect(request(makeClient()), name).rejects.toMatchObject(says)
     }
   })
 

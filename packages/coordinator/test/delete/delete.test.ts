@@ -19,9 +19,9 @@ describe('a delete', () => {
   test('puts the same tombstone on every node at once, whether or not it has a copy', async () => {
     const cluster = await smallCluster({ nodesPerShard: [3] })
     await send(cluster.port, 'PUT', path, { body: 'meow' })
-    const answer = await send(cluster.port, 'DELETE', target)
-    expect(answer.status).toBe(204)
-    const version = answer.headers['x-backpack-version']
+    const reply = await send(cluster.port, 'DELETE', target)
+    expect(reply.status).toBe(204)
+    const version = reply.headers['x-backpack-version']
     expect(version).toMatch(/^[0-9a-f]{16}$/)
     expect(await statuses(cluster)).toEqual([410, 410, 410])
     for (const { url } of cluster.nodes.values()) {
@@ -49,29 +49,29 @@ describe('a delete', () => {
     const cluster = await smallCluster({ options: { copies: 2 } })
     await send(cluster.port, 'PUT', path, { body: 'meow' })
     await cluster.node('12').stop()
-    const answer = await send(cluster.port, 'DELETE', target)
-    expect(answer.status).toBe(204)
-    const version = answer.headers['x-backpack-version']
+    const reply = await send(cluster.port, 'DELETE', target)
+    expect(reply.status).toBe(204)
+    const version = reply.headers['x-backpack-version']
     const tasks = (await dueTasks(cluster.queue)).map(({ task }) => task)
     expect(tasks).toEqual([{ op: 'delete', shard: '1', path, version, from: ['11'], to: '12' }])
   })
 
   test('does not wait for a node that is known to be unreachable', async () => {
-    const asked: string[] = []
+    const requested: string[] = []
     const sick = createServer((request, response) => {
-      if (!request.url!.startsWith('/-/')) asked.push(request.url!)
+      if (!request.url!.startsWith('/-/')) requested.push(request.url!)
       response.destroy()
     })
     const url = `http://127.0.0.1:${await listenOnFreePort(sick)}`
     const cluster = await smallCluster({ otherNodes: { '12': url } })
     await send(cluster.port, 'PUT', path, { body: 'meow' })
     await untilSeen(cluster, '12', 'down')
-    asked.length = 0
+    requested.length = 0
     expect((await send(cluster.port, 'DELETE', target)).status).toBe(204)
     const deletes = (await dueTasks(cluster.queue)).filter(({ task }) => task.op === 'delete')
     expect(deletes.map(({ task }) => task.to)).toEqual(['12'])
     expect((await send(cluster.port, 'DELETE', '/1:never-there')).status).toBe(503)
-    expect(asked).toEqual([])
+    expect(requested).toEqual([])
   })
 
   test('of a photo already deleted on one node is queued for an unreachable node, which may have a later upload', async () => {
@@ -81,11 +81,11 @@ describe('a delete', () => {
     await cluster.node('12').store.put(name, Buffer.from('uploaded again'))
     await cluster.node('12').stop()
     await untilSeen(cluster, '12', 'down')
-    const answer = await send(cluster.port, 'DELETE', target)
-    expect(answer.status).toBe(204)
+    const reply = await send(cluster.port, 'DELETE', target)
+    expect(reply.status).toBe(204)
     const tasks = (await dueTasks(cluster.queue)).map(({ task }) => task)
     expect(tasks).toMatchObject([
-      { op: 'delete', path, version: answer.headers['x-backpack-version'], to: '12' },
+      { op: 'delete', path, version: reply.headers['x-backpack-version'], to: '12' },
     ])
   })
 

@@ -85,12 +85,12 @@ async function sendAll(port: number, requests: readonly HostileRequest[], tally:
   const sendSome = async () => {
     for (const request of waiting) {
       const startedAtMs = performance.now()
-      const answer = await exchange(port, request)
+      const response = await exchange(port, request)
       const elapsedMs = performance.now() - startedAtMs
-      const fault = faultOf(answer, request)
+      const fault = faultOf(response, request)
       const shown = JSON.stringify(request.bytes.toString('latin1').slice(0, shownBytesMax))
       if (fault !== undefined) tally.faults.push(`${request.kind}: ${fault}: ${shown}`)
-      const status = String(answer.statuses[0] ?? 'none')
+      const status = String(response.statuses[0] ?? 'none')
       tally.answers.set(status, (tally.answers.get(status) ?? 0) + 1)
       if (elapsedMs > tally.slowestMs)
         Object.assign(tally, { slowestMs: elapsedMs, slowest: shown.slice(0, 200) })

@@ -43,21 +43,21 @@ function exchange(
 
 async function upload(port: number, name: string, sizeBytes: number): Promise<string> {
   const hash = createHash('sha256')
-  const answer = await exchange(
+  const response = await exchange(
     port,
     { method: 'PUT', target: `/${name}`, sizeBytes },
     bytesOf(sizeBytes, hash),
   )
-  const text = Buffer.concat(await answer.toArray()).toString()
-  expect([answer.statusCode, text]).toEqual([200, '{"shard_id":"1"}'])
+  const text = Buffer.concat(await response.toArray()).toString()
+  expect([response.statusCode, text]).toEqual([200, '{"shard_id":"1"}'])
   return hash.digest('hex')
 }
 
 async function download(port: number, name: string): Promise<string> {
-  const answer = await exchange(port, { method: 'GET', target: `/1:${name}` })
-  expect(answer.statusCode).toBe(200)
+  const response = await exchange(port, { method: 'GET', target: `/1:${name}` })
+  expect(response.statusCode).toBe(200)
   const hash = createHash('sha256')
-  await pipeline(answer, hash)
+  await pipeline(response, hash)
   return hash.digest('hex')
 }
 

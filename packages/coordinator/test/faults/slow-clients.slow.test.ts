@@ -21,8 +21,8 @@ const normalRequests = fullFaults ? 200 : 10
 const goodPauseMs = fullFaults ? 0 : 50
 const tickMs = fullFaults ? 1_000 : 250
 /** Gigabytes are read before the last client has a response to read slowly: on a busy machine that takes minutes. */
-const patienceMs = fullFaults ? 400_000 : 150_000
-const testMs = 2 * patienceMs
+const waitMsMax = fullFaults ? 400_000 : 150_000
+const testMs = 2 * waitMsMax
 
 const shortLimits: Partial<CoordinatorLimits> = {
   checkEveryMs: 100,
@@ -76,7 +76,7 @@ function slowBody(port: number, listener: Listener, at: number): SlowClient {
   return slowSender(port, heads[at % heads.length] as string, body)
 }
 
-function slowAnswer(port: number, path: string): SlowClient {
+function slowResponse(port: number, path: string): SlowClient {
   return slowReader(port, head(`GET ${path}`, authorized('GET', path)))
 }
 
@@ -90,9 +90,9 @@ async function goodRequests(
   const headers = { Authorization: authorizationOf({ user: 'wendy', method: 'GET', path }) }
   while (proceed(timesMs.length)) {
     const startedAtMs = performance.now()
-    const answer = await send(port, 'GET', path, { headers })
+    const response = await send(port, 'GET', path, { headers })
     timesMs.push(performance.now() - startedAtMs)
-    expect([answer.status, answer.body.equals(small)]).toEqual([200, true])
+    expect([response.status, response.body.equals(small)]).toEqual([200, true])
     if (goodPauseMs > 0) await setTimeout(goodPauseMs)
   }
   return timesMs
@@ -128,7 +128,7 @@ test.each<Listener>(['gateway', 'plain'])(
       const kind = at % 3
       const number = Math.floor(at / 3)
       if (kind === 0) return slowHeaders(port, number)
-      return kind === 1 ? slowBody(port, listener, number) : slowAnswer(port, pathOf('large'))
+      return kind === 1 ? slowBody(port, listener, number) : slowResponse(port, pathOf('large'))
     })
     await until(() => made.every(({ socket }) => !socket.connecting), 'all are connected')
     const slow = made.map((client) => ({ ...client, port: client.socket.localPort ?? 0 }))
@@ -143,7 +143,7 @@ test.each<Listener>(['gateway', 'plain'])(
     const startedAtMs = performance.now()
     let closed = false
     const good = goodRequests(port, pathOf('small'), () => !closed)
-    await until(() => held.length === 0, 'the slow ones are closed', patienceMs).catch(() => undefined)
+    await until(() => held.length === 0, 'the slow ones are closed', waitMsMax).catch(() => undefined)
     closed = true
     expect(held.map(({ what }) => what)).toEqual([])
     const elapsedMs = performance.now() - startedAtMs

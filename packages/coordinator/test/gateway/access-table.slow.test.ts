@@ -125,7 +125,7 @@ function peopleOf({ effect, admin = false }: AccessRoute) {
   return { right: 'rita', without: 'wendy', unsigned: 'anna' }
 }
 
-interface Asked {
+interface RequestToSign {
   readonly line: Line
   readonly method: string
   readonly form: SignedForm
@@ -135,7 +135,11 @@ interface Asked {
 /** Describes what was wrong apart from the status. */
 type Fault = (what: string) => void
 
-async function ask(gateway: SmallGateway, { line, method, form, how }: Asked, fault: Fault): Promise<number> {
+async function query(
+  gateway: SmallGateway,
+  { line, method, form, how }: RequestToSign,
+  fault: Fault,
+): Promise<number> {
   const route = accessRoutes[`${line.listener} ${line.name}`]
   if (route === undefined) throw new Error(`Nobody says how ${line.listener} ${line.name} is asked`)
   const key = `${form}/${method}${line.name}/${how}`
@@ -152,11 +156,11 @@ async function ask(gateway: SmallGateway, { line, method, form, how }: Asked, fa
   const port = line.listener === 'gateway' ? gateway.gatewayPort : gateway.port
   const body = method === 'GET' || method === 'HEAD' ? undefined : route.body?.(key, gateway)
   const type = route.contentType === undefined ? {} : { 'Content-Type': route.contentType }
-  const answer = await send(port, method, target, {
+  const response = await send(port, method, target, {
     headers: { ...headers, ...type },
     ...(body === undefined ? {} : { body }),
   })
-  const done = answer.status < 300
+  const done = response.status < 300
   if (effect === 'write' || effect === 'delete' || effect === 'read') {
     const there = (await isStored(gateway, '11', stored)) || (await isStored(gateway, '21', stored))
     const expected = effect === 'read' ? true : isNew === done
@@ -170,8 +174,8 @@ async function ask(gateway: SmallGateway, { line, method, form, how }: Asked, fa
     if ((now['x-configured'] === encodeURIComponent(key)) !== done)
       fault('the configuration is the wrong one')
   }
-  if (answer.status === 403) checkSilence(answer, rightSignatures, fault)
-  return answer.status
+  if (response.status === 403) checkSilence(response, rightSignatures, fault)
+  return response.status
 }
 
 async function isStored({ nodes }: SmallGateway, id: string, name: string): Promise<boolean> {
@@ -197,7 +201,7 @@ async function deviations(gateway: SmallGateway, line: Line): Promise<string[]> 
       const statuses: number[] = []
       for (const how of accessCases) {
         const fault = (what: string) => found.push(`${line.name} ${method} ${form} ${how}: ${what}`)
-        statuses.push(await ask(gateway, { line, method, form, how }, fault))
+        statuses.push(await query(gateway, { line, method, form, how }, fault))
       }
       const actual = statuses.join('  ')
       if (actual !== expected) found.push(`${line.listener} ${method} ${line.name} (${form}): ${actual}`)
@@ -221,9 +225,9 @@ test('every route responds to each signature as the table says; rejected request
   const shown = [log.text]
   for (const path of ['/stat/', '/proxy_stat/']) {
     const headers = { Authorization: authorizationOf({ user: 'root', method: 'GET', path }) }
-    const answer = await send(gateway.gatewayPort, 'GET', path, { headers })
-    expect(answer.status).toBe(200)
-    shown.push(answer.body.toString())
+    const response = await send(gateway.gatewayPort, 'GET', path, { headers })
+    expect(response.status).toBe(200)
+    shown.push(response.body.toString())
   }
   for (const path of ['/-/cluster', '/-/metrics', '/-/explain', '/stats']) {
     shown.push((await send(gateway.port, 'GET', path)).body.toString())

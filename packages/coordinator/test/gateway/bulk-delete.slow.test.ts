@@ -23,9 +23,9 @@ describe('a bulk delete', () => {
     const impossible = [...['', 'k'.repeat(1_025)], ...Array.from({ length: 9_001 }, (_, at) => `-/${at}`)]
     const keys = [...there, ...missing, ...impossible]
     expect(keys.length).toBe(10_000)
-    const answer = await bulkDelete(gateway, JSON.stringify({ keys }))
-    expect(answer.status).toBe(200)
-    const failed = jsonOf<Record<string, string>>(answer)
+    const response = await bulkDelete(gateway, JSON.stringify({ keys }))
+    expect(response.status).toBe(200)
+    const failed = jsonOf<Record<string, string>>(response)
     expect(Object.keys(failed).sort()).toEqual([...missing, ...impossible].sort())
     for (const message of Object.values(failed)) expect(message).not.toBe('')
     expect(await namesIn(gateway, '11')).toEqual(['stays'])
@@ -37,9 +37,9 @@ describe('a bulk delete', () => {
     await gateway.node('12').store.put('on the other', Buffer.from('meow'))
     await gateway.node('12').stop()
     await untilSeen(gateway, '12', 'down')
-    const answer = await bulkDelete(gateway, JSON.stringify({ keys: ['on both', 'on the other'] }))
-    expect(answer.status).toBe(200)
-    expect(Object.keys(jsonOf(answer))).toEqual(['on the other'])
+    const response = await bulkDelete(gateway, JSON.stringify({ keys: ['on both', 'on the other'] }))
+    expect(response.status).toBe(200)
+    expect(Object.keys(jsonOf(response))).toEqual(['on the other'])
     expect(await namesIn(gateway, '11')).toEqual([])
   })
 

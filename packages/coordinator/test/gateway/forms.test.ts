@@ -9,8 +9,8 @@ const sharedGateway = sharedFixture(() => smallGateway({ nodesPerShard: [1] }))
 const photo = Buffer.from('\r\n--x\r\nno end: \0\xff', 'latin1')
 
 async function post(gateway: SmallGateway, target: string, form: FormData) {
-  const answer = await fetch(`${gateway.gatewayUrl}${target}`, { method: 'POST', body: form })
-  return [answer.status, await answer.text()] as const
+  const response = await fetch(`${gateway.gatewayUrl}${target}`, { method: 'POST', body: form })
+  return [response.status, await response.text()] as const
 }
 
 it('the file is stored with its type, whatever its size, and other fields are left out', async () => {
@@ -64,10 +64,10 @@ it.each([
   ],
 ])('a form %s is refused, and nothing is stored', async (_what, type, body) => {
   const gateway = await sharedGateway()
-  const answer = await send(gateway.gatewayPort, 'POST', '/upload/1/a', {
+  const response = await send(gateway.gatewayPort, 'POST', '/upload/1/a', {
     headers: { 'Content-Type': type },
     body,
   })
-  expect([answer.status, answer.body.toString()]).toEqual([400, expect.stringMatching(/form/)])
+  expect([response.status, response.body.toString()]).toEqual([400, expect.stringMatching(/form/)])
   expect(await gateway.node('11').read('a')).toBeUndefined()
 })

@@ -17,7 +17,7 @@ const several = { Range: 'bytes=0-9,50000-89999' }
 type Version = typeof old
 
 /** Responds like a store that currently has this version; single ranges only. */
-function answerAs({ etag, data }: Version): RequestListener {
+function respondAs({ etag, data }: Version): RequestListener {
   return (request, response) => {
     const ifMatch = request.headers['if-match']
     if (ifMatch !== undefined && ifMatch !== etag) {
@@ -38,9 +38,9 @@ function answerAs({ etag, data }: Version): RequestListener {
 }
 
 /** A node that sends the given responses in order, repeats the last one, and reports each request. */
-async function nodeOf(...answers: RequestListener[]): Promise<string> {
+async function nodeOf(...responses: RequestListener[]): Promise<string> {
   let at = 0
-  return falseNode((request, response) => answers[Math.min(at++, answers.length - 1)]!(request, response))
+  return falseNode((request, response) => responses[Math.min(at++, responses.length - 1)]!(request, response))
 }
 
 async function read(
@@ -81,7 +81,7 @@ function cutAfter(version: Version, sentBytes: number): RequestListener {
 
 describe('several ranges of a blob', () => {
   it('restart when it is overwritten before the first range', async () => {
-    const { status, headers, body } = await read(await nodeOf(answerAs(old), answerAs(fresh)), several)
+    const { status, headers, body } = await read(await nodeOf(respondAs(old), respondAs(fresh)), several)
     expect(status).toBe(206)
     expect(headers['etag']).toBe(fresh.etag)
     expect(body.includes(fresh.data.subarray(50_000, 90_000))).toBe(true)
@@ -92,17 +92,17 @@ describe('several ranges of a blob', () => {
       ...old,
       etag: `"018bcfe5680100${10 + at}-00000001"`,
     }))
-    const { status } = await read(await nodeOf(...versions.map(answerAs)), several)
+    const { status } = await read(await nodeOf(...versions.map(respondAs)), several)
     expect(status).toBe(503)
   })
 
   it('close the connection when it is overwritten after the first range', async () => {
-    const address = await nodeOf(answerAs(old), answerAs(old), answerAs(fresh))
+    const address = await nodeOf(respondAs(old), respondAs(old), respondAs(fresh))
     await expectOnlyFirstPart(address)
   })
 
   it('close the connection when the node disconnects in the middle of a range', async () => {
-    const address = await nodeOf(answerAs(old), answerAs(old), cutAfter(old, 10))
+    const address = await nodeOf(respondAs(old), respondAs(old), cutAfter(old, 10))
     const { gatewayPort } = await smallGateway({ nodesPerShard: [1], otherNodes: { 11: address } })
     const connection = await RawConnection.open(gatewayPort)
     connection.write(`GET /get/1/a.jpg HTTP/1.1\r\nHost: x\r\nRange: ${several.Range}\r\n\r\n`)
@@ -114,22 +114,22 @@ describe('several ranges of a blob', () => {
   it('close the connection when a part has another version, whatever was requested', async () => {
     const liar: RequestListener = (request, response) => {
       delete request.headers['if-match']
-      answerAs(fresh)(request, response)
+      respondAs(fresh)(request, response)
     }
-    await expectOnlyFirstPart(await nodeOf(answerAs(old), answerAs(old), liar))
+    await expectOnlyFirstPart(await nodeOf(respondAs(old), respondAs(old), liar))
   })
 
   it('close the connection when a part is not the requested one', async () => {
     const liar: RequestListener = (request, response) => {
       request.headers.range = 'bytes=50001-90000'
-      answerAs(old)(request, response)
+      respondAs(old)(request, response)
     }
-    await expectOnlyFirstPart(await nodeOf(answerAs(old), answerAs(old), liar))
+    await expectOnlyFirstPart(await nodeOf(respondAs(old), respondAs(old), liar))
   })
 
   it('come from the node that has the version when another has a newer one', async () => {
     const gateway = await smallGateway({
-      otherNodes: { 11: await nodeOf(answerAs(old)), 12: await nodeOf(answerAs(old), answerAs(fresh)) },
+      otherNodes: { 11: await nodeOf(respondAs(old)), 12: await nodeOf(respondAs(old), respondAs(fresh)) },
     })
     for (let at = 0; at < 8; at++) {
       const { status, body, headers } = await send(gateway.gatewayPort, 'GET', `/get/1/${at}.jpg`, {
@@ -146,26 +146,26 @@ describe('several ranges of a blob', () => {
 describe('several ranges of a blob, whose client disconnects before a part arrives,', () => {
   it('leak no connection to the node', async () => {
     const large = { ...old, data: Buffer.alloc(64 * 2 ** 20) }
-    let asked = false
+    let requested = false
     let closed = false
     let gatewayPort = 0
     const accepted = watchAccepted()
     const late: RequestListener = (request, response) => {
-      asked = true
+      requested = true
       request.socket.on('error', () => undefined)
       const isGone = () => accepted(gatewayPort).open.size === 0
       void until(isGone, 'the client is gone').then(() => {
         request.socket.on('close', () => (closed = true))
-        answerAs(large)(request, response)
+        respondAs(large)(request, response)
       })
     }
-    const otherNodes = { 11: await nodeOf(answerAs(large), late) }
+    const otherNodes = { 11: await nodeOf(respondAs(large), late) }
     gatewayPort = (await smallGateway({ nodesPerShard: [1], otherNodes })).gatewayPort
     const connection = await RawConnection.open(gatewayPort)
     connection.write(
       'GET /get/1/a.jpg HTTP/1.1\r\nHost: x\r\nRange: bytes=0-40000000,50000000-50000009\r\n\r\n',
     )
-    await until(() => asked, 'the node is asked for the first part')
+    await until(() => requested, 'the node is asked for the first part')
     connection.socket.resetAndDestroy()
     await until(() => closed, 'the node is told that nobody wants it')
   })
@@ -210,7 +210,7 @@ describe('a read', () => {
     expect(await statusWith(damaged, damaged)).toBe(404)
     expect(await statusWith(damaged, missing)).toBe(404)
     expect(await statusWith(damaged, sick)).toBe(503)
-    expect(await statusWith(damaged, answerAs(old))).toBe(200)
+    expect(await statusWith(damaged, respondAs(old))).toBe(200)
   })
 
   it('that a node rejects for an internal reason is 503, and the reason is not shown', async () => {

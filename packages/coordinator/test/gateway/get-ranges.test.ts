@@ -23,10 +23,10 @@ describe('ranges', () => {
       ['bytes=2000-,-5', 'bytes 995-999/1000'],
     ]
     for (const [range, contentRange] of cases) {
-      const answer = await get(gateway, target, { Range: range })
-      expect([range, answer.status, answer.headers['content-range']]).toEqual([range, 206, contentRange])
-      expect(answer.headers['content-type']).toBe('image/jpeg')
-      expect(answer.body.equals(slice(contentRange))).toBe(true)
+      const response = await get(gateway, target, { Range: range })
+      expect([range, response.status, response.headers['content-range']]).toEqual([range, 206, contentRange])
+      expect(response.headers['content-type']).toBe('image/jpeg')
+      expect(response.body.equals(slice(contentRange))).toBe(true)
     }
   })
 
@@ -34,12 +34,12 @@ describe('ranges', () => {
     const gateway = await smallGateway()
     const data = patternBytes(3_000_000)
     await withBlob(gateway, { data })
-    const answer = await get(gateway, target, { Range: 'bytes=-10,0-0,5-1500000,2000000-2999000' })
-    expect(answer.status).toBe(206)
-    expect(answer.headers['content-range']).toBeUndefined()
-    expect(answer.headers['etag']).toBeDefined()
-    expect(answer.headers['content-length']).toBe(String(answer.body.length))
-    const parts = partsOf(answer)
+    const response = await get(gateway, target, { Range: 'bytes=-10,0-0,5-1500000,2000000-2999000' })
+    expect(response.status).toBe(206)
+    expect(response.headers['content-range']).toBeUndefined()
+    expect(response.headers['etag']).toBeDefined()
+    expect(response.headers['content-length']).toBe(String(response.body.length))
+    const parts = partsOf(response)
     expect(parts.map(({ range }) => range)).toEqual([
       'bytes 2999990-2999999/3000000',
       'bytes 0-0/3000000',
@@ -51,15 +51,15 @@ describe('ranges', () => {
       expect(part.equals(slice(range, data))).toBe(true)
     }
     const again = await get(gateway, target, { Range: 'bytes=0-0,2-2' })
-    expect(again.headers['content-type']).not.toBe(answer.headers['content-type'])
+    expect(again.headers['content-type']).not.toBe(response.headers['content-type'])
   })
 
   it('that overlap, number more than 16 or use another unit give the whole blob', async () => {
     const gateway = await gatewayWithBlob()
     const many = Array.from({ length: 17 }, (_, at) => `${at * 2}-${at * 2}`).join(',')
     for (const range of ['bytes=0-5,5-6', 'bytes=0-,-1', `bytes=${many}`, 'pages=1-2']) {
-      const answer = await get(gateway, target, { Range: range })
-      expect([range, answer.status, answer.body.length]).toEqual([range, 200, 1000])
+      const response = await get(gateway, target, { Range: range })
+      expect([range, response.status, response.body.length]).toEqual([range, 200, 1000])
     }
   })
 
@@ -74,9 +74,13 @@ describe('ranges', () => {
       'bytes=1',
       'x',
     ]) {
-      const answer = await get(gateway, target, { Range: range })
-      expect([range, answer.status, answer.headers['content-range']]).toEqual([range, 416, 'bytes */1000'])
-      expect(answer.headers['content-type']).toBe('text/plain; charset=utf-8')
+      const response = await get(gateway, target, { Range: range })
+      expect([range, response.status, response.headers['content-range']]).toEqual([
+        range,
+        416,
+        'bytes */1000',
+      ])
+      expect(response.headers['content-type']).toBe('text/plain; charset=utf-8')
     }
   })
 
@@ -108,16 +112,20 @@ describe('offset and size', () => {
     ]
     for (const [query, range] of cases) {
       const headers = { Range: 'bytes=0-1,3-4', 'If-Range': '"another"' }
-      const answer = await get(gateway, target + query, headers)
-      expect([query, answer.status, answer.headers['content-range']]).toEqual([query, 206, range])
-      expect(answer.body.equals(slice(range))).toBe(true)
+      const response = await get(gateway, target + query, headers)
+      expect([query, response.status, response.headers['content-range']]).toEqual([query, 206, range])
+      expect(response.body.equals(slice(range))).toBe(true)
     }
   })
   it('outside the blob get 416, and non-numeric values 400', async () => {
     const gateway = await gatewayWithBlob()
     for (const query of ['?offset=1000', '?offset=999&size=2', '?size=1001', '?offset=2000&size=1']) {
-      const answer = await get(gateway, target + query)
-      expect([query, answer.status, answer.headers['content-range']]).toEqual([query, 416, 'bytes */1000'])
+      const response = await get(gateway, target + query)
+      expect([query, response.status, response.headers['content-range']]).toEqual([
+        query,
+        416,
+        'bytes */1000',
+      ])
     }
     for (const query of ['?offset=', '?offset=-1', '?size=x', '?offset=1&size=1e3']) {
       expect([query, (await get(gateway, target + query)).status]).toEqual([query, 400])

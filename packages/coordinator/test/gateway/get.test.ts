@@ -20,11 +20,11 @@ describe('GET of a blob', () => {
       'x-content-type-options': 'nosniff',
       'x-ours': 'yes',
     })
-    const asked = await head(gateway, target, { Range: 'bytes=0-1,5-6' })
-    expect(asked.status).toBe(200)
-    expect(asked.body).toHaveLength(0)
+    const requested = await head(gateway, target, { Range: 'bytes=0-1,5-6' })
+    expect(requested.status).toBe(200)
+    expect(requested.body).toHaveLength(0)
     const { date: _, ...headers } = whole.headers
-    expect(asked.headers).toMatchObject(headers)
+    expect(requested.headers).toMatchObject(headers)
   })
 
   it('that is a page runs no script, based on the type sent and in addition to a configured policy', async () => {
@@ -58,7 +58,7 @@ describe('GET of a blob', () => {
     await withBlob(gateway)
     await gateway.node('11').store.delete(name)
     await gateway.node('12').store.delete(name)
-    const refusals: [string, number][] = [
+    const rejections: [string, number][] = [
       [target, 404],
       ['/get/1/nothing', 404],
       ['/get/9/nothing', 400],
@@ -68,10 +68,10 @@ describe('GET of a blob', () => {
       ['/get/1/-/live', 400],
       [`/get/1/${'x'.repeat(1025)}`, 414],
     ]
-    for (const [path, status] of refusals) {
-      const answer = await get(gateway, path)
-      expect([path, answer.status]).toEqual([path, status])
-      expect(answer.headers['content-type']).toBe('text/plain; charset=utf-8')
+    for (const [path, status] of rejections) {
+      const response = await get(gateway, path)
+      expect([path, response.status]).toEqual([path, status])
+      expect(response.headers['content-type']).toBe('text/plain; charset=utf-8')
       expect((await head(gateway, path)).status).toBe(status)
     }
   })
@@ -86,14 +86,14 @@ describe('GET of a blob', () => {
     ).map(({ id }) => gateway.node(id))
     await first!.stop()
     for (const range of [undefined, 'bytes=1-2', 'bytes=1-2,5-6']) {
-      const answer = await get(gateway, target, range === undefined ? {} : { Range: range })
-      expect(answer.status).toBe(range === undefined ? 200 : 206)
+      const response = await get(gateway, target, range === undefined ? {} : { Range: range })
+      expect(response.status).toBe(range === undefined ? 200 : 206)
     }
     await second!.stop()
     for (const range of [undefined, 'bytes=1-2', 'bytes=1-2,5-6']) {
-      const answer = await get(gateway, target, range === undefined ? {} : { Range: range })
-      expect(answer.status).toBe(503)
-      expect(answer.headers['retry-after']).toBe('1')
+      const response = await get(gateway, target, range === undefined ? {} : { Range: range })
+      expect(response.status).toBe(503)
+      expect(response.headers['retry-after']).toBe('1')
     }
     expect((await head(gateway, target)).status).toBe(503)
   })
@@ -134,16 +134,17 @@ describe('conditions', () => {
     ]
     for (const [headers, status] of cases) {
       for (const range of [undefined, 'bytes=0-1', 'bytes=0-1,5-6']) {
-        const asked = range === undefined ? headers : { ...headers, Range: range }
-        const answer = await get(gateway, target, asked)
+        const requested = range === undefined ? headers : { ...headers, Range: range }
+        const response = await get(gateway, target, requested)
         const otherwise = range === undefined ? 200 : 206
-        expect([asked, answer.status]).toEqual([asked, status ?? otherwise])
-        if (answer.status === 304) {
-          expect(answer.headers['etag']).toBe(etag)
-          expect(answer.headers['content-type']).toBeUndefined()
-          expect(answer.body).toHaveLength(0)
+        expect([requested, response.status]).toEqual([requested, status ?? otherwise])
+        if (response.status === 304) {
+          expect(response.headers['etag']).toBe(etag)
+          expect(response.headers['content-type']).toBeUndefined()
+          expect(response.body).toHaveLength(0)
         }
-        if (answer.status === 412) expect(answer.headers['content-type']).toBe('text/plain; charset=utf-8')
+        if (response.status === 412)
+          expect(response.headers['content-type']).toBe('text/plain; charset=utf-8')
       }
       expect((await head(gateway, target, headers)).status).toBe(status ?? 200)
     }
@@ -160,7 +161,7 @@ describe('the content type', () => {
   async function typesOf(gateway: SmallGateway, key: string): Promise<unknown[]> {
     const path = `/get/1/${key}`
     const several = partsOf(await get(gateway, path, { Range: 'bytes=3-4,50-60' })).map(({ type }) => type)
-    const answers = await Promise.all([
+    const responses = await Promise.all([
       get(gateway, path),
       head(gateway, path),
       get(gateway, path, { Range: 'bytes=0-' }),
@@ -168,8 +169,8 @@ describe('the content type', () => {
       get(gateway, path, { Range: 'bytes=7-' }),
       get(gateway, `${path}?offset=9`),
     ])
-    for (const { headers } of answers) expect(headers['x-content-type-options']).toBe('nosniff')
-    return [...new Set([...answers.map(({ headers }) => headers['content-type']), ...several])]
+    for (const { headers } of responses) expect(headers['x-content-type-options']).toBe('nosniff')
+    return [...new Set([...responses.map(({ headers }) => headers['content-type']), ...several])]
   }
 
   it('comes from the configuration, the stored type, the extension or the first bytes, for every kind of read', async () => {

@@ -8,7 +8,7 @@ import { namesIn } from './names-in.js'
 import { aclLine, authorizationOf, type SmallGateway, smallGateway } from './small-gateway.js'
 import { sharedFixture } from '../helpers/shared-fixture.js'
 
-interface UploadAnswer {
+interface UploadResponse {
   readonly bucket: string
   readonly key: string
   readonly reply: {
@@ -36,9 +36,9 @@ describe('an upload', () => {
   test.each(['POST', 'PUT'])('by %s to a bucket returns the location of the blob', async (method) => {
     const gateway = await smallGateway({ nodesPerShard: [2, 1], options: { copies: 2 } })
     const headers = { 'Content-Type': 'image/webp' }
-    const answer = await send(gateway.gatewayPort, method, '/upload/1/cat.jpg', { body: 'meow', headers })
-    expect([answer.status, answer.headers['x-backpack-copies']]).toEqual([200, '2'])
-    const { bucket, key, reply } = jsonOf<UploadAnswer>(answer)
+    const response = await send(gateway.gatewayPort, method, '/upload/1/cat.jpg', { body: 'meow', headers })
+    expect([response.status, response.headers['x-backpack-copies']]).toEqual([200, '2'])
+    const { bucket, key, reply } = jsonOf<UploadResponse>(response)
     expect([bucket, key, [...reply['success-groups']].sort(), reply['error-groups']]).toEqual([
       '1',
       'cat.jpg',
@@ -55,9 +55,9 @@ describe('an upload', () => {
 
   test('without a bucket goes to one that accepts it', async () => {
     const gateway = await smallGateway({ nodesPerShard: [1, 1] })
-    const answer = await upload(gateway, '/nobucket_upload/folder/cat.jpg')
-    const { bucket, key } = jsonOf<UploadAnswer>(answer)
-    expect([answer.status, key]).toEqual([200, 'folder/cat.jpg'])
+    const response = await upload(gateway, '/nobucket_upload/folder/cat.jpg')
+    const { bucket, key } = jsonOf<UploadResponse>(response)
+    expect([response.status, key]).toEqual([200, 'folder/cat.jpg'])
     expect(await namesIn(gateway, `${bucket}1`)).toEqual(['folder/cat.jpg'])
   })
 
@@ -71,9 +71,9 @@ describe('an upload', () => {
     for (let at = 0; at < 20; at++) {
       const path = `/nobucket_upload/${at}`
       const headers = { Authorization: authorizationOf({ user: 'wendy', method: 'POST', path }) }
-      const answer = await send(gateway.gatewayPort, 'POST', path, { body: 'meow', headers })
-      expect(answer.status).toBe(200)
-      chosen.add(jsonOf<UploadAnswer>(answer).bucket)
+      const response = await send(gateway.gatewayPort, 'POST', path, { body: 'meow', headers })
+      expect(response.status).toBe(200)
+      chosen.add(jsonOf<UploadResponse>(response).bucket)
     }
     expect([...chosen]).toEqual(['1'])
     expect([await namesIn(gateway, '21'), await namesIn(gateway, '31')]).toEqual([[], []])
@@ -119,9 +119,9 @@ describe('an upload', () => {
   test('that no node accepts gets 503 with a plain message', async () => {
     const gateway = await smallGateway({ nodesPerShard: [1] })
     await gateway.node('11').stop()
-    const answer = await upload(gateway, '/upload/1/cat.jpg')
-    expect([answer.status, answer.headers['content-type']]).toEqual([503, 'text/plain; charset=utf-8'])
-    expect(answer.headers['retry-after']).toBeDefined()
+    const response = await upload(gateway, '/upload/1/cat.jpg')
+    expect([response.status, response.headers['content-type']]).toEqual([503, 'text/plain; charset=utf-8'])
+    expect(response.headers['retry-after']).toBeDefined()
     expect((await upload(gateway, '/nobucket_upload/cat.jpg')).status).toBe(503)
   })
 })
@@ -149,13 +149,13 @@ describe('a key', () => {
     const gateway = await redirectingGateway()
     const { gatewayPort: port } = gateway
     const uploaded = await upload(gateway, `/upload/1/${written}`)
-    expect([uploaded.status, jsonOf<UploadAnswer>(uploaded).key]).toEqual([200, name])
+    expect([uploaded.status, jsonOf<UploadResponse>(uploaded).key]).toEqual([200, name])
     expect(await namesIn(gateway, '11')).toEqual([name])
     const fetched = await send(port, 'GET', `/get/1/${written}`)
     expect([fetched.status, fetched.body.toString()]).toEqual([200, 'meow'])
     expect((await send(port, 'HEAD', `/get/1/${written}`)).headers['content-length']).toBe('4')
     const looked = await send(port, 'GET', `/lookup/1/${written}`)
-    expect(jsonOf<UploadAnswer['reply']>(looked)['success-groups']).toEqual([11])
+    expect(jsonOf<UploadResponse['reply']>(looked)['success-groups']).toEqual([11])
     const { status, headers } = await send(port, 'GET', `/redirect/1/${written}`)
     const [location] = (headers.location ?? '').split('?')
     // Whoever follows a link resolves `..` in it.
@@ -200,8 +200,8 @@ describe('the read handlers', () => {
   test('respond with 404 for a missing blob', async () => {
     const gateway = await redirectingGateway()
     for (const handler of ['get', 'lookup', 'redirect']) {
-      const answer = await send(gateway.gatewayPort, 'GET', `/${handler}/1/nothing`)
-      expect([answer.status, answer.headers['content-type']]).toEqual([404, 'text/plain; charset=utf-8'])
+      const response = await send(gateway.gatewayPort, 'GET', `/${handler}/1/nothing`)
+      expect([response.status, response.headers['content-type']]).toEqual([404, 'text/plain; charset=utf-8'])
     }
     expect((await send(gateway.gatewayPort, 'POST', '/delete/1/nothing')).status).toBe(404)
   })
@@ -231,8 +231,8 @@ test('/ping responds, and configured headers are on every response, errors inclu
     ['GET / HTTP/1.1\r\nHost: a\r\nHost: b\r\n\r\n', 400],
     ['GET /ping/ HTTP/1.1\r\nHost: a\r\nExpect: wonders\r\n\r\n', 417],
   ] as const) {
-    const answer = await requestOnce(port, bytes)
-    expect([bytes, answer.status, answer.headers]).toEqual([
+    const response = await requestOnce(port, bytes)
+    expect([bytes, response.status, response.headers]).toEqual([
       bytes,
       status,
       expect.arrayContaining([['X-Everywhere', 'yes']]),

@@ -135,8 +135,8 @@ describe('HTTPS', () => {
     renameSync(next.keyFile, site.keyFile)
     await until(async () => (await nameMet(port(true))) === 'next', 'the new certificate is used')
     before.write('GET /ping/ HTTP/1.1\r\nHost: x\r\n\r\n')
-    const [answer] = (await once(before, 'data')) as [Buffer]
-    expect(answer.toString()).toMatch(/^HTTP\/1\.1 200 OK\r\n/)
+    const [reply] = (await once(before, 'data')) as [Buffer]
+    expect(reply.toString()).toMatch(/^HTTP\/1\.1 200 OK\r\n/)
   })
 
   test('keeps its certificate while the new one is invalid, and logs that once', async () => {
@@ -254,13 +254,14 @@ describe('connections', () => {
     const other = await RawConnection.open(port(false))
     other.write(half('plain'))
     expect((await other.read())?.status).toBe(100)
-    const ask = async (path: string) => (await send(port(false), 'GET', path).catch(() => undefined))?.status
-    expect([await ask('/get/1/none'), await ask('/ping'), await ask('/ping/')]).toEqual([503, 200, 200])
+    const query = async (path: string) =>
+      (await send(port(false), 'GET', path).catch(() => undefined))?.status
+    expect([await query('/get/1/none'), await query('/ping'), await query('/ping/')]).toEqual([503, 200, 200])
     const secure = await secured(port(true))
     secure.write('GET /ping HTTP/1.1\r\nHost: x\r\n\r\n')
     expect(String(await once(secure, 'data'))).toMatch(/^HTTP\/1\.1 200 /)
     held.destroy()
-    await until(async () => (await ask('/get/1/none')) === 404, 'one fits again')
+    await until(async () => (await query('/get/1/none')) === 404, 'one fits again')
     other.close()
   })
 
@@ -307,8 +308,8 @@ describe('connections', () => {
     const drained = gateway.drain()
     await closed
     upload.write('done')
-    const [answer] = (await once(upload, 'data')) as [Buffer]
-    expect(answer.toString()).toMatch(/^HTTP\/1\.1 200 /)
+    const [reply] = (await once(upload, 'data')) as [Buffer]
+    expect(reply.toString()).toMatch(/^HTTP\/1\.1 200 /)
     await drained
     expect((await cluster.node('11').read('new'))?.toString()).toBe('halfdone')
   })

@@ -30,14 +30,14 @@ test.each(['/upload/1/photo', '/nobucket_upload/photo'])(
     const gateway = await smallGateway({ nodesPerShard: [1], acls: { 1: [aclLine('mary', 'write')] } })
     const Authorization = authorizationOf({ user: 'mary', method: 'PUT', path })
     const upload = begin(gateway, path, { Authorization })
-    const answered = once(upload, 'response')
+    const responded = once(upload, 'response')
     upload.write(half)
     await until(() => isUnderWay(gateway), 'the upload is under way')
     await gateway.setAcl('1', [aclLine('eve', 'write')])
     upload.end(half)
-    const [answer] = (await answered) as [IncomingMessage]
-    answer.resume()
-    expect(answer.statusCode).toBe(403)
+    const [response] = (await responded) as [IncomingMessage]
+    response.resume()
+    expect(response.statusCode).toBe(403)
     expect(await gateway.node('11').read('photo')).toBeUndefined()
   },
 )
@@ -50,8 +50,8 @@ test.each(['/upload/1/photo', '/nobucket_upload/photo'])(
     let isWanted = false
     upload.on('continue', () => (isWanted = true))
     upload.flushHeaders()
-    const [answer] = (await once(upload, 'response')) as [IncomingMessage]
+    const [response] = (await once(upload, 'response')) as [IncomingMessage]
     upload.destroy()
-    expect([answer.statusCode, isWanted]).toEqual([403, false])
+    expect([response.statusCode, isWanted]).toEqual([403, false])
   },
 )

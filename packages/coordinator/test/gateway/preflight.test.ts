@@ -4,7 +4,7 @@ import { send } from '@backpack/test-cluster/http-request'
 import { aclLine, smallGateway } from './small-gateway.js'
 import { sharedFixture } from '../helpers/shared-fixture.js'
 
-const asked = {
+const requested = {
   Origin: 'https://photos.example.com',
   'Access-Control-Request-Method': 'PUT',
   'Access-Control-Request-Headers': 'content-type,x-ell-ttl',
@@ -19,9 +19,9 @@ const openGateway = sharedFixture(() => gatewayWith({ 'Access-Control-Allow-Orig
 describe('a CORS preflight', () => {
   it('needs no signature when other origins are allowed', async () => {
     const { gatewayPort } = await gatewayWith({ 'Access-Control-Allow-Origin': '*', 'X-Ours': 'yes' })
-    const answer = await send(gatewayPort, 'OPTIONS', '/upload/1/a', { headers: asked })
-    expect([answer.status, answer.body.length]).toEqual([204, 0])
-    expect(answer.headers).toMatchObject({
+    const response = await send(gatewayPort, 'OPTIONS', '/upload/1/a', { headers: requested })
+    expect([response.status, response.body.length]).toEqual([204, 0])
+    expect(response.headers).toMatchObject({
       allow: 'POST, PUT',
       'access-control-allow-origin': '*',
       'access-control-allow-methods': 'POST, PUT',
@@ -29,7 +29,7 @@ describe('a CORS preflight', () => {
       'x-ours': 'yes',
     })
     const toRead = await send(gatewayPort, 'OPTIONS', '/get/1/a', {
-      headers: { Origin: asked.Origin, 'Access-Control-Request-Method': 'GET' },
+      headers: { Origin: requested.Origin, 'Access-Control-Request-Method': 'GET' },
     })
     expect(toRead.headers).toMatchObject({
       allow: 'GET, HEAD',
@@ -44,9 +44,9 @@ describe('a CORS preflight', () => {
       'access-control-allow-headers': 'content-type',
       'access-control-max-age': '600',
     })
-    const answer = await send(gatewayPort, 'OPTIONS', '/upload/1/a', { headers: asked })
-    expect(answer.status).toBe(204)
-    expect(answer.headers).toMatchObject({
+    const response = await send(gatewayPort, 'OPTIONS', '/upload/1/a', { headers: requested })
+    expect(response.status).toBe(204)
+    expect(response.headers).toMatchObject({
       'access-control-allow-origin': 'https://photos.example.com',
       'access-control-allow-methods': 'PUT',
       'access-control-allow-headers': 'content-type',
@@ -56,23 +56,23 @@ describe('a CORS preflight', () => {
 
   it('is rejected as a wrong method when no other origin is allowed', async () => {
     const { gatewayPort } = await gatewayWith({ 'X-Ours': 'yes' })
-    const answer = await send(gatewayPort, 'OPTIONS', '/upload/1/a', { headers: asked })
-    expect(answer.status).toBe(400)
-    expect(answer.headers).not.toHaveProperty('access-control-allow-methods')
+    const response = await send(gatewayPort, 'OPTIONS', '/upload/1/a', { headers: requested })
+    expect(response.status).toBe(400)
+    expect(response.headers).not.toHaveProperty('access-control-allow-methods')
   })
 
   it('needs an origin and a method, or OPTIONS is rejected as a wrong method', async () => {
     const { gatewayPort } = await openGateway()
-    const { Origin, 'Access-Control-Request-Method': method } = asked
+    const { Origin, 'Access-Control-Request-Method': method } = requested
     for (const headers of [{}, { Origin }, { 'Access-Control-Request-Method': method }]) {
-      const answer = await send(gatewayPort, 'OPTIONS', '/upload/1/a', { headers })
-      expect([answer.status, answer.headers['allow']]).toEqual([400, 'POST, PUT'])
+      const response = await send(gatewayPort, 'OPTIONS', '/upload/1/a', { headers })
+      expect([response.status, response.headers['allow']]).toEqual([400, 'POST, PUT'])
     }
   })
 
   it('grants no write access', async () => {
     const { gatewayPort } = await openGateway()
-    const put = await send(gatewayPort, 'PUT', '/upload/1/a', { headers: asked, body: Buffer.from('x') })
+    const put = await send(gatewayPort, 'PUT', '/upload/1/a', { headers: requested, body: Buffer.from('x') })
     // A page can read the reason: error responses have the configured headers too.
     expect([put.status, put.headers['access-control-allow-origin']]).toEqual([403, '*'])
   })

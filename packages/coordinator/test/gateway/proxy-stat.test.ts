@@ -39,10 +39,13 @@ describe('/proxy_stat/', () => {
       admins,
       proxy: { 'redirect-token': token, 'redirect-port': 'node', 'bucket-update-interval': 7 },
     })
-    const answer = await asAdmin(gateway, 'GET', '/proxy_stat/')
-    expect([answer.status, answer.headers['content-type']]).toEqual([200, 'application/json; charset=utf-8'])
-    expect(answer.body.toString()).not.toContain(token)
-    const { BucketCtlStat: stat, errors } = jsonOf<Statistics>(answer)
+    const response = await asAdmin(gateway, 'GET', '/proxy_stat/')
+    expect([response.status, response.headers['content-type']]).toEqual([
+      200,
+      'application/json; charset=utf-8',
+    ])
+    expect(response.body.toString()).not.toContain(token)
+    const { BucketCtlStat: stat, errors } = jsonOf<Statistics>(response)
     for (const name of ['StartTime', 'StatTime', 'ConfigTime', 'CurrentTime']) {
       const seconds = stat[name] as number
       expect(Math.floor(Date.parse(stat[`${name}String`] as string) / 1000), name).toBe(seconds)
@@ -140,18 +143,18 @@ describe('/update_local_config/', () => {
     })
     const { ProxyConfig: config } = (await statistics(gateway)).BucketCtlStat
     Object.assign(config.proxy, { headers: { 'X-A': 'c' }, 'disable-config-update-for-seconds': 3_600 })
-    const answer = await asAdmin(gateway, 'POST', '/update_local_config/', JSON.stringify(config))
-    expect([answer.status, answer.body.toString()]).toEqual([200, expect.stringContaining('3600 s')])
+    const response = await asAdmin(gateway, 'POST', '/update_local_config/', JSON.stringify(config))
+    expect([response.status, response.body.toString()]).toEqual([200, expect.stringContaining('3600 s')])
     expect((await send(gateway.gatewayPort, 'GET', '/ping/')).headers['x-a']).toBe('c')
   })
 
   test('reports every problem as text, shows no secret, and changes nothing', async () => {
     const gateway = await smallGateway({ admins, proxy: { headers: { 'X-A': 'b' } } })
     const body = JSON.stringify({ proxy: { frob: 1, 'redirect-token': 'hush', headers: { 'X-A': 'c' } } })
-    const answer = await asAdmin(gateway, 'POST', '/update_local_config/', body)
-    expect([answer.status, answer.headers['content-type']]).toEqual([400, 'text/plain; charset=utf-8'])
-    expect(answer.body.toString()).toMatch(/proxy\.redirect-token: .*proxy\.frob: /s)
-    expect(answer.body.toString()).not.toContain('hush')
+    const response = await asAdmin(gateway, 'POST', '/update_local_config/', body)
+    expect([response.status, response.headers['content-type']]).toEqual([400, 'text/plain; charset=utf-8'])
+    expect(response.body.toString()).toMatch(/proxy\.redirect-token: .*proxy\.frob: /s)
+    expect(response.body.toString()).not.toContain('hush')
     expect((await send(gateway.gatewayPort, 'GET', '/ping/')).headers['x-a']).toBe('b')
     expect(JSON.stringify(await statistics(gateway))).not.toContain('hush')
   })

@@ -64,8 +64,10 @@ test('the failed keys of a bulk delete are logged as one line, with count and re
   await untilSeen(gateway, '12', 'down')
   lines.length = 0
   const keys = [...Array.from({ length: 200 }, (_, at) => `key ${at}`), '-/live']
-  const answer = await send(gateway.gatewayPort, 'POST', '/bulk_delete/1', { body: JSON.stringify({ keys }) })
-  expect([answer.status, Object.keys(jsonOf(answer)).length]).toEqual([200, 201])
+  const response = await send(gateway.gatewayPort, 'POST', '/bulk_delete/1', {
+    body: JSON.stringify({ keys }),
+  })
+  expect([response.status, Object.keys(jsonOf(response)).length]).toEqual([200, 201])
   // Background work may log the stopped node meanwhile, but not once per key.
   expect(lines.length).toBeLessThan(10)
   expect(lines.filter(({ details }) => details['code'] === 'NODES_AWAY')).toEqual([

@@ -38,8 +38,8 @@ async function open(proxy = {}): Promise<SmallGateway> {
 }
 
 async function told(port: number, target: string, headers: Record<string, string> = {}, method = 'GET') {
-  const answer = await send(port, method, target, { headers })
-  return [answer.status, answer.headers['cache-control']]
+  const response = await send(port, method, target, { headers })
+  return [response.status, response.headers['cache-control']]
 }
 
 describe.each([{ proxy: {} }, { proxy: configured }])('a gateway with $proxy', ({ proxy }) => {
@@ -48,18 +48,18 @@ describe.each([{ proxy: {} }, { proxy: configured }])('a gateway with $proxy', (
   it('forbids caching of content that requires a signature', async () => {
     const gateway = await guardedGateway()
     const link = linkOf(mary)
-    const ask = (target: string, headers?: Record<string, string>, method?: string) =>
+    const request = (target: string, headers?: Record<string, string>, method?: string) =>
       told(gateway.gatewayPort, target, headers, method)
-    expect(await ask(link)).toEqual([200, personal])
-    expect(await ask(link, {}, 'HEAD')).toEqual([200, personal])
-    expect(await ask(link, { Range: 'bytes=0-9' })).toEqual([206, personal])
-    expect(await ask(link, { Range: 'bytes=0-9,20-29' })).toEqual([206, personal])
-    expect(await ask(link, { Range: 'bytes=5000-' })).toEqual([416, personal])
+    expect(await request(link)).toEqual([200, personal])
+    expect(await request(link, {}, 'HEAD')).toEqual([200, personal])
+    expect(await request(link, { Range: 'bytes=0-9' })).toEqual([206, personal])
+    expect(await request(link, { Range: 'bytes=0-9,20-29' })).toEqual([206, personal])
+    expect(await request(link, { Range: 'bytes=5000-' })).toEqual([416, personal])
     const etag = String((await send(gateway.gatewayPort, 'GET', link)).headers['etag'])
-    expect(await ask(link, { 'If-None-Match': etag })).toEqual([304, personal])
-    expect(await ask(path, { Authorization: authorizationOf(mary) })).toEqual([200, personal])
-    expect(await ask(linkOf({ ...mary, path: '/get/1/none' }))).toEqual([404, personal])
-    expect(await ask(linkOf({ ...mary, path: `/lookup/1/${key}` }))).toEqual([200, personal])
+    expect(await request(link, { 'If-None-Match': etag })).toEqual([304, personal])
+    expect(await request(path, { Authorization: authorizationOf(mary) })).toEqual([200, personal])
+    expect(await request(linkOf({ ...mary, path: '/get/1/none' }))).toEqual([404, personal])
+    expect(await request(linkOf({ ...mary, path: `/lookup/1/${key}` }))).toEqual([200, personal])
   })
 
   it('also forbids it for a link that is spelled differently', async () => {
@@ -117,8 +117,8 @@ it('a gateway rejects a malformed request without the configured Cache-Control',
   const { gatewayPort } = await open(configured)
   const headers = Object.fromEntries(Array.from({ length: 2_100 }, (_, index) => [`X-${index}`, '1']))
   expect(await told(gatewayPort, path, headers)).toEqual([431, 'no-store'])
-  const answer = await requestOnce(gatewayPort, `GET ${path} HTTP/1.1\r\nHost: x\r\nno header\r\n\r\n`)
-  expect([answer.status, headerOf(answer, 'Cache-Control')]).toEqual([400, 'no-store'])
+  const response = await requestOnce(gatewayPort, `GET ${path} HTTP/1.1\r\nHost: x\r\nno header\r\n\r\n`)
+  expect([response.status, headerOf(response, 'Cache-Control')]).toEqual([400, 'no-store'])
 })
 
 it('the plain API has the same cache rules for its shards', async () => {
@@ -151,12 +151,12 @@ describe('an open photo', () => {
     const gateway = await smallGateway({ nodesPerShard: [1] })
     await withBlob(gateway, { key })
     for (const [port, target, odd] of doors(gateway)) {
-      const ask = (more: Record<string, string> = {}, method = 'GET') =>
+      const request = (more: Record<string, string> = {}, method = 'GET') =>
         told(port, target, { ...odd, ...more }, method)
-      expect(await ask()).toEqual([200, 'max-age=300'])
-      expect(await ask({}, 'HEAD')).toEqual([200, 'max-age=300'])
-      expect(await ask({ Range: 'bytes=0-9' })).toEqual([206, 'max-age=300'])
-      expect(await ask({ 'If-None-Match': '*' })).toEqual([304, 'max-age=300'])
+      expect(await request()).toEqual([200, 'max-age=300'])
+      expect(await request({}, 'HEAD')).toEqual([200, 'max-age=300'])
+      expect(await request({ Range: 'bytes=0-9' })).toEqual([206, 'max-age=300'])
+      expect(await request({ 'If-None-Match': '*' })).toEqual([304, 'max-age=300'])
       expect(await told(port, `${target}-none`, odd)).toEqual([404, 'max-age=5'])
     }
     expect((await send(gateway.port, 'DELETE', `/1:${key}`)).status).toBe(204)
@@ -172,8 +172,8 @@ describe('an open photo', () => {
     await send(gateway.port, 'PUT', `/${key}`, { body: 'x', headers: { Expires: expires } })
     for (const [port, target, odd] of doors(gateway)) {
       for (const headers of [odd, { ...odd, Range: 'bytes=0-0' }, { ...odd, 'If-None-Match': '*' }]) {
-        const answer = await send(port, 'GET', target, { headers })
-        expect([answer.headers['cache-control'], answer.headers['expires']]).toEqual([undefined, expires])
+        const response = await send(port, 'GET', target, { headers })
+        expect([response.headers['cache-control'], response.headers['expires']]).toEqual([undefined, expires])
       }
     }
   })

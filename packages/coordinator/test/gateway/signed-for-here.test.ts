@@ -19,11 +19,11 @@ test('a link grants access only to what it was signed for', async () => {
     for (const name of ['tax.jpg', 'cat.jpg']) await gateway.node(id).store.put(name, Buffer.from(`in ${id}`))
   }
   const { gatewayPort, port: plainPort } = gateway
-  const ask = async (port: number, method: string, target: string) =>
+  const request = async (port: number, method: string, target: string) =>
     (await send(port, method, target, method === 'PUT' ? { body: 'forged' } : {})).status
   const read = linkTo('GET', '/get/1/cat.jpg')
   const write = linkTo('PUT', '/upload/1/cat.jpg')
-  expect(await ask(gatewayPort, 'GET', read)).toBe(200)
+  expect(await request(gatewayPort, 'GET', read)).toBe(200)
   const others = {
     'another bucket': [gatewayPort, 'GET', read.replace('/1/', '/2/')],
     'another name': [gatewayPort, 'GET', read.replace('cat', 'tax')],
@@ -38,8 +38,8 @@ test('a link grants access only to what it was signed for', async () => {
     'a deletion': [gatewayPort, 'POST', write.replace('/upload/', '/delete/')],
   } as const
   for (const [what, [port, method, target]] of Object.entries(others)) {
-    expect({ what, status: await ask(port, method, target) }).toEqual({ what, status: 403 })
+    expect({ what, status: await request(port, method, target) }).toEqual({ what, status: 403 })
   }
   for (const id of ['11', '21']) expect((await gateway.node(id).read('cat.jpg'))?.toString()).toBe(`in ${id}`)
-  expect(await ask(gatewayPort, 'PUT', write)).toBe(200)
+  expect(await request(gatewayPort, 'PUT', write)).toBe(200)
 })

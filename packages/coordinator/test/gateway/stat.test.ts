@@ -30,12 +30,12 @@ describe('the statistics', () => {
     ['/stat/', ['1', '2', '3']],
     ['/stat', ['1', '2', '3']],
   ])('at %s cover the buckets %j, with all their nodes', async (target, buckets) => {
-    const answer = await stat(target)
-    expect(answer.status).toBe(200)
-    const { Buckets } = jsonOf<Stat & Record<string, unknown>>(answer)
+    const response = await stat(target)
+    expect(response.status).toBe(200)
+    const { Buckets } = jsonOf<Stat & Record<string, unknown>>(response)
     expect(Object.keys(Buckets)).toEqual(buckets)
     if (buckets.includes('1')) expect(Object.keys(Buckets['1']?.Group ?? {})).toEqual(['11', '12'])
-    expect(answer.body.toString()).toContain('"usedBytes"')
+    expect(response.body.toString()).toContain('"usedBytes"')
   })
 
   test.each(['/stat/[9]', '/stat/[1,9]', '/stat/[1][2]', '/stat/%ff'])('%s is refused', async (target) => {

@@ -46,17 +46,17 @@ describe('static files', () => {
     })
     const get = (path: string, headers: Record<string, string> = {}) =>
       send(gatewayPort, 'GET', path, { headers })
-    const answer = await get('/crossdomain.xml?v=1')
-    expect([answer.status, answer.body.toString()]).toEqual([200, policy])
-    expect(answer.headers).toMatchObject({
+    const response = await get('/crossdomain.xml?v=1')
+    expect([response.status, response.body.toString()]).toEqual([200, policy])
+    expect(response.headers).toMatchObject({
       'content-type': 'application/xml',
       'content-length': String(policy.length),
       'x-content-type-options': 'nosniff',
       'x-ours': 'yes',
     })
-    expect(answer.headers['cache-control']).toBeUndefined()
+    expect(response.headers['cache-control']).toBeUndefined()
     const head = await send(gatewayPort, 'HEAD', '/crossdomain.xml')
-    const { date: _, ...headers } = answer.headers
+    const { date: _, ...headers } = response.headers
     expect([head.status, head.body.length]).toEqual([200, 0])
     expect(head.headers).toMatchObject(headers)
 

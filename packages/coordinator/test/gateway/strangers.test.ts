@@ -17,7 +17,12 @@ function seen({ status, headers, body }: BufferedResponse) {
   return { status, headers: others, said: body.toString() }
 }
 
-function ask(gateway: SmallGateway, method: string, path: string, user?: string): Promise<BufferedResponse> {
+function request(
+  gateway: SmallGateway,
+  method: string,
+  path: string,
+  user?: string,
+): Promise<BufferedResponse> {
   const headers = user === undefined ? {} : { Authorization: authorizationOf({ user, method, path }) }
   return send(gateway.gatewayPort, method, path, { headers, ...(method === 'PUT' ? { body: 'x' } : {}) })
 }
@@ -38,16 +43,16 @@ describe('a protected bucket', () => {
     // Somebody who is not listed, a user of another bucket, and a listed user without the right.
     const users = [undefined, 'mary', ...(method === 'PUT' || method === 'POST' ? ['rita'] : [])]
     for (const user of users) {
-      const guarded = seen(await ask(gateway, method, path.replace('BUCKET', '1'), user))
-      const missing = seen(await ask(gateway, method, path.replace('BUCKET', '7'), user))
+      const guarded = seen(await request(gateway, method, path.replace('BUCKET', '1'), user))
+      const missing = seen(await request(gateway, method, path.replace('BUCKET', '7'), user))
       expect(missing, user).toEqual(guarded)
     }
   })
 
   it('that does not exist is named where every bucket is open', async () => {
     const gateway = await smallGateway({ nodesPerShard: [1] })
-    const answer = await ask(gateway, 'GET', '/get/7/a')
-    expect([answer.status, answer.body.toString()]).toEqual([400, 'There is no bucket "7"\n'])
+    const result = await request(gateway, 'GET', '/get/7/a')
+    expect([result.status, result.body.toString()]).toEqual([400, 'There is no bucket "7"\n'])
   })
 })
 
@@ -65,9 +70,9 @@ describe('the address of a store', () => {
       [undefined, 2, ''],
       ['wendy', 2, ''],
     ] as const) {
-      const uploaded = await ask(gateway, 'PUT', `/upload/${bucket}/a`, user)
+      const uploaded = await request(gateway, 'PUT', `/upload/${bucket}/a`, user)
       expect(serversIn(jsonOf<{ reply: LookupResult }>(uploaded).reply)).toEqual([shown])
-      const found = await ask(gateway, 'GET', `/lookup/${bucket}/a`, user)
+      const found = await request(gateway, 'GET', `/lookup/${bucket}/a`, user)
       expect(serversIn(jsonOf<LookupResult>(found))).toEqual([shown])
     }
   })
@@ -91,17 +96,17 @@ describe('the address of a store', () => {
     const sick = await falseNode((_request, response) => void response.writeHead(503).end())
     const gateway = await smallGateway({ otherNodes: { 12: sick } })
     await gateway.node('11').store.put('a', Buffer.from('x'))
-    const answers = [
-      await ask(gateway, 'GET', '/lookup/1/a'),
-      await ask(gateway, 'GET', '/lookup/1/b'),
+    const responses = [
+      await request(gateway, 'GET', '/lookup/1/a'),
+      await request(gateway, 'GET', '/lookup/1/b'),
       await send(gateway.gatewayPort, 'PUT', '/upload/1/a', {
         headers: { 'Content-Type': `a/${'b'.repeat(300)}` },
         body: 'x',
       }),
     ]
-    expect(answers.map(({ status }) => status)).toEqual([200, 503, 400])
-    expect(answers[2]?.body.toString()).toContain('A content type reads')
-    for (const { body } of answers) expect(body.toString()).not.toContain('127.0.0.1')
+    expect(responses.map(({ status }) => status)).toEqual([200, 503, 400])
+    expect(responses[2]?.body.toString()).toContain('A content type reads')
+    for (const { body } of responses) expect(body.toString()).not.toContain('127.0.0.1')
   })
 })
 

@@ -17,9 +17,9 @@ const sharedGateway = sharedFixture(() =>
 async function responseTo(proxy: object): Promise<string> {
   const gateway = await sharedGateway()
   const body = JSON.stringify({ proxy })
-  const answer = await send(gateway.gatewayPort, 'POST', path, { headers: { Authorization }, body })
-  expect(answer.status).toBe(200)
-  return answer.body.toString()
+  const response = await send(gateway.gatewayPort, 'POST', path, { headers: { Authorization }, body })
+  expect(response.status).toBe(200)
+  return response.body.toString()
 }
 
 const inUse = 'The configuration is in use, until the file has its say again: '
@@ -46,6 +46,6 @@ test('static files stay when a configuration sent over HTTP names no folder', as
   const read = async () => (await send(gateway.gatewayPort, 'GET', '/about.txt')).body.toString()
   expect(await read()).toBe('about us')
   const body = JSON.stringify({ proxy: { headers: { 'X-New': '1' } } })
-  const answer = await send(gateway.gatewayPort, 'POST', path, { headers: { Authorization }, body })
-  expect([answer.status, await read()]).toEqual([200, 'about us'])
+  const response = await send(gateway.gatewayPort, 'POST', path, { headers: { Authorization }, body })
+  expect([response.status, await read()]).toEqual([200, 'about us'])
 })

@@ -43,9 +43,9 @@ export async function refusingProxy(target: string): Promise<SickProxy> {
         return
       }
       const { method, headers, url } = request
-      const upstream = httpRequest(target, { method, headers, path: url }, (answer) => {
-        response.writeHead(answer.statusCode ?? 502, answer.headers)
-        answer.pipe(response)
+      const upstream = httpRequest(target, { method, headers, path: url }, (reply) => {
+        response.writeHead(reply.statusCode ?? 502, reply.headers)
+        reply.pipe(response)
       })
       upstream.on('error', () => response.destroy())
       request.pipe(upstream)

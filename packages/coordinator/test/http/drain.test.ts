@@ -25,8 +25,8 @@ test('an upload and a download in flight finish, then their connections are clos
   await until(async () => !(await isListening(port)), 'new connections are refused')
   await idle.ended()
   upload.write('done')
-  const answer = await upload.read()
-  expect([answer?.status, headerOf(answer!, 'X-Backpack-Shard')]).toEqual([200, '1'])
+  const response = await upload.read()
+  expect([response?.status, headerOf(response!, 'X-Backpack-Shard')]).toEqual([200, '1'])
   download.socket.resume()
   expect((await download.read())?.body.equals(large)).toBe(true)
   await drained

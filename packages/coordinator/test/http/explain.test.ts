@@ -19,9 +19,9 @@ type Explained = Record<string, unknown> & { readonly explain: ChoiceExplanation
 describe('X-Backpack-Explain: 1', () => {
   test('shows the score of every shard, what each term is, and the pick', async () => {
     const { port } = await smallCluster({ nodesPerShard: [1, 2] })
-    const answer = await send(port, 'PUT', '/a', { body: patternBytes(1_000), headers: explainHeader })
-    expect(answer.status).toBe(200)
-    const { shard_id, explain } = jsonOf<Explained>(answer)
+    const reply = await send(port, 'PUT', '/a', { body: patternBytes(1_000), headers: explainHeader })
+    expect(reply.status).toBe(200)
+    const { shard_id, explain } = jsonOf<Explained>(reply)
     expect(explain).toMatchObject({
       sizeBytes: 1_000,
       pick: shard_id,
@@ -43,8 +43,8 @@ describe('X-Backpack-Explain: 1', () => {
 
   test('is optional: without it the response is that of 2013', async () => {
     const { port } = await sharedCluster()
-    const answer = await send(port, 'PUT', '/a', { body: 'meow' })
-    expect(answer.body.toString()).toBe('{"shard_id":"1"}')
+    const reply = await send(port, 'PUT', '/a', { body: 'meow' })
+    expect(reply.body.toString()).toBe('{"shard_id":"1"}')
     const other = await send(port, 'PUT', '/a', { body: 'meow', headers: { 'X-Backpack-Explain': '0' } })
     expect(other.body.toString()).toBe('{"shard_id":"1"}')
   })
@@ -73,8 +73,8 @@ describe('X-Backpack-Explain: 1', () => {
       otherNodes: { 11: url },
       options: { random: () => 0 },
     })
-    const answer = await send(cluster.port, 'PUT', '/a', { body: 'x', headers: explainHeader })
-    expect(jsonOf<Explained>(answer)).toMatchObject({
+    const reply = await send(cluster.port, 'PUT', '/a', { body: 'x', headers: explainHeader })
+    expect(jsonOf<Explained>(reply)).toMatchObject({
       shard_id: '2',
       explain: { pick: '2', shards: [{ shard: '1', excluded: 'failed-before' }, { probability: 1 }] },
     })
@@ -93,8 +93,8 @@ describe('GET /-/explain', () => {
 
   test.each(['size=0', 'size=x', 'size=1e99', 'copies=0', 'sice=1'])('refuses %s', async (query) => {
     const { port } = await sharedCluster()
-    const answer = await send(port, 'GET', `/-/explain?${query}`)
-    expect([answer.status, jsonOf(answer)['code']]).toEqual([400, 'BAD_REQUEST'])
+    const reply = await send(port, 'GET', `/-/explain?${query}`)
+    expect([reply.status, jsonOf(reply)['code']]).toEqual([400, 'BAD_REQUEST'])
   })
 })
 
@@ -138,8 +138,8 @@ test('a shard’s byte and blob limits are enforced from one upload to the next'
   await untilKnown(cluster.port)
   const codes: unknown[] = []
   for (const name of ['a', 'b', 'c']) {
-    const answer = await send(cluster.port, 'PUT', `/${name}`, { body: 'meow', headers: explainHeader })
-    codes.push(answer.status === 200 ? 200 : jsonOf<Explained>(answer).explain.shards[0]?.excluded)
+    const reply = await send(cluster.port, 'PUT', `/${name}`, { body: 'meow', headers: explainHeader })
+    codes.push(reply.status === 200 ? 200 : jsonOf<Explained>(reply).explain.shards[0]?.excluded)
   }
   expect(codes).toEqual([200, 200, 'max-key-num'])
 })

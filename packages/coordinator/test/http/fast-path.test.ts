@@ -7,7 +7,7 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 
 const mebibyte = 1024 * 1024
 
-type Entry = readonly [title: string, lane: 'fast' | 'slow', ...parts: (string | Buffer)[]]
+type Entry = readonly [title: string, httpPath: 'fast' | 'slow', ...parts: (string | Buffer)[]]
 
 function request(method: string, target: string, ...headers: string[]): string {
   return [`${method} ${target} HTTP/1.1`, 'Host: x', ...headers, '', ''].join('\r\n')
@@ -19,7 +19,7 @@ function put(target: string, body: string | Buffer = 'meow', ...headers: string[
 }
 
 /** The ports of one coordinator's fast path and node:http path. */
-async function bothLanes(cluster: SmallCluster) {
+async function bothPaths(cluster: SmallCluster) {
   const slow = await cluster.coordinator.listen({ host: '127.0.0.1', port: 0, fastLane: false })
   return { fast: cluster.port, slow: slow.port }
 }
@@ -46,17 +46,17 @@ async function outcomeOf(port: number, [title, , ...parts]: Entry) {
     for (let turn = 0; turn < 4; turn++) await new Promise(setImmediate)
   }
   const head = title.startsWith('HEAD')
-  const answer = await connection.read({ head })
-  if (answer === undefined) throw new Error(`${title}: no answer`)
-  if (headerOf(answer, 'Connection') === 'close') return { ...comparable(answer), next: 'closed' }
+  const response = await connection.read({ head })
+  if (response === undefined) throw new Error(`${title}: no answer`)
+  if (headerOf(response, 'Connection') === 'close') return { ...comparable(response), next: 'closed' }
   connection.write(request('GET', '/1:next'))
   const next = await connection.read()
   connection.close()
-  return { ...comparable(answer), next: next?.body.toString() }
+  return { ...comparable(response), next: next?.body.toString() }
 }
 
 async function compare(cluster: SmallCluster, entries: readonly Entry[]): Promise<void> {
-  const ports = await bothLanes(cluster)
+  const ports = await bothPaths(cluster)
   /** By port, because the stores have fast paths, too. */
   const handedOver = new Set<number | undefined>()
   const { handOver } = FastPathConnections.prototype
@@ -73,8 +73,8 @@ async function compare(cluster: SmallCluster, entries: readonly Entry[]): Promis
     const expected = await outcomeOf(ports.slow, entry)
     handedOver.clear()
     const found = await outcomeOf(ports.fast, entry)
-    const lane = handedOver.has(ports.fast) ? 'slow' : 'fast'
-    if (lane !== entry[1]) wrong.push(`${entry[0]}: went through the ${lane} lane`)
+    const httpPath = handedOver.has(ports.fast) ? 'slow' : 'fast'
+    if (httpPath !== entry[1]) wrong.push(`${entry[0]}: went through the ${httpPath} path`)
     if (JSON.stringify(found) !== JSON.stringify(expected)) {
       wrong.push(
         `${entry[0]}:\n${JSON.stringify(found).slice(0, 900)}\n${JSON.stringify(expected).slice(0, 900)}`,

@@ -57,8 +57,8 @@ describe('a write', () => {
   it.each(foreign)('from a cross-site page is rejected everywhere: %j', async (headers) => {
     const gateway = await emptyGateway()
     for (const [port, method, target] of writesOf(gateway)) {
-      const answer = await send(port, method, target, { headers: { Host: own, ...headers }, body: 'x' })
-      expect([target, answer.status, answer.body.toString()]).toEqual([
+      const response = await send(port, method, target, { headers: { Host: own, ...headers }, body: 'x' })
+      expect([target, response.status, response.body.toString()]).toEqual([
         target,
         403,
         expect.stringContaining('another site'),
@@ -70,8 +70,8 @@ describe('a write', () => {
   it.each(ours)('from a program or a same-origin page is accepted: %j', async (headers) => {
     const gateway = await writtenGateway()
     for (const [port, method, target] of writesOf(gateway)) {
-      const answer = await send(port, method, target, { headers: { Host: own, ...headers }, body: 'x' })
-      expect(answer.body.toString(), target).not.toContain('another site')
+      const response = await send(port, method, target, { headers: { Host: own, ...headers }, body: 'x' })
+      expect(response.body.toString(), target).not.toContain('another site')
     }
   })
 

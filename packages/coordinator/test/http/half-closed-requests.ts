@@ -19,9 +19,9 @@ export const continues = 'Expect: 100-continue'
 export async function statusesOf(connection: RawConnection): Promise<number[]> {
   const statuses: number[] = []
   while (true) {
-    const answer = await connection.read()
-    if (answer === undefined) return statuses
-    statuses.push(answer.status)
+    const response = await connection.read()
+    if (response === undefined) return statuses
+    statuses.push(response.status)
   }
 }
 
@@ -33,7 +33,7 @@ export async function overTcp(port: number, bytes: string): Promise<number[]> {
 
 /** `proxy` is the configuration of the gateway, and `ask` sends one request to it. */
 export async function expectGatewayResponses(
-  ask: typeof overTcp,
+  send: typeof overTcp,
   proxy: Record<string, unknown> = {},
 ): Promise<void> {
   const { gatewayPort } = await smallGateway({
@@ -42,7 +42,7 @@ export async function expectGatewayResponses(
     limits: { blobBytesMax: 10 },
     proxy,
   })
-  const answers: Record<string, number[]> = {}
+  const responses: Record<string, number[]> = {}
   const wanted: Record<string, [string, ...number[]]> = {
     'a PUT': [put('/upload/2/a'), 200],
     'a PUT that waits': [put('/upload/2/a', continues), 100, 200],
@@ -56,8 +56,8 @@ export async function expectGatewayResponses(
     'a refused GET': [request('GET', '/get/1/a'), 403],
     'a deletion': [request('POST', '/delete/2/a'), 200],
   }
-  for (const [title, [bytes]] of Object.entries(wanted)) answers[title] = await ask(gatewayPort, bytes)
-  expect(answers).toEqual(
+  for (const [title, [bytes]] of Object.entries(wanted)) responses[title] = await send(gatewayPort, bytes)
+  expect(responses).toEqual(
     Object.fromEntries(Object.entries(wanted).map(([title, [, ...statuses]]) => [title, statuses])),
   )
 }

@@ -17,7 +17,7 @@ test('a coordinator responds', async () => {
     nodesPerShard: [1, 1],
     limits: { blobBytesMax: 10 },
   })
-  const answers: Record<string, number[]> = {}
+  const responses: Record<string, number[]> = {}
   const wanted: Record<string, [string, ...number[]]> = {
     'a PUT': [put('/a'), 200],
     'a PUT that waits': [put('/a', continues), 100, 200],
@@ -32,8 +32,8 @@ test('a coordinator responds', async () => {
     'a DELETE': [request('DELETE', '/2:a'), 204],
     'a refused DELETE': [request('DELETE', '/1:a'), 403],
   }
-  for (const [title, [bytes]] of Object.entries(wanted)) answers[title] = await overTcp(port, bytes)
-  expect(answers).toEqual(
+  for (const [title, [bytes]] of Object.entries(wanted)) responses[title] = await overTcp(port, bytes)
+  expect(responses).toEqual(
     Object.fromEntries(Object.entries(wanted).map(([title, [, ...statuses]]) => [title, statuses])),
   )
 })

@@ -29,8 +29,8 @@ async function metric({ port }: SmallCluster, name: string): Promise<number> {
   return Number(new RegExp(`^backpack_coordinator_${name} (\\d+)$`, 'm').exec(body.toString())?.[1])
 }
 
-function codeIn(answer: { body: Buffer } | undefined): unknown {
-  return (JSON.parse(answer!.body.toString()) as { code: unknown }).code
+function codeIn(reply: { body: Buffer } | undefined): unknown {
+  return (JSON.parse(reply!.body.toString()) as { code: unknown }).code
 }
 
 describe('an upload', () => {
@@ -43,8 +43,8 @@ describe('an upload', () => {
     connection.write(request('PUT', '/slow', `Content-Length: ${sizeBytes}`))
     const drip = setInterval(() => connection.write('d'), 20)
     onTestFinished(() => clearInterval(drip))
-    const answer = await connection.read()
-    expect([answer?.status, codeIn(answer)]).toEqual([408, 'BODY_TOO_SLOW'])
+    const reply = await connection.read()
+    expect([reply?.status, codeIn(reply)]).toEqual([408, 'BODY_TOO_SLOW'])
     await connection.ended()
     await expect.poll(() => metric(cluster, 'body_memory_bytes')).toBe(0)
     await expect.poll(() => metric(cluster, 'spool_files')).toBe(0)
@@ -91,14 +91,14 @@ describe('an upload', () => {
       connection.write(chunk)
       connection.write('\r\n')
     }
-    const answer = await connection.read()
-    expect([answer?.status, codeIn(answer)]).toEqual([413, 'BLOB_TOO_LARGE'])
+    const reply = await connection.read()
+    expect([reply?.status, codeIn(reply)]).toEqual([413, 'BLOB_TOO_LARGE'])
   })
 
   test('is rejected at 1 GiB and one byte, just over the maximum size', async () => {
     const { port } = await sharedCluster()
-    const answer = await requestOnce(port, request('PUT', '/a', `Content-Length: ${1024 * mebibyte + 1}`))
-    expect(answer.status).toBe(413)
+    const reply = await requestOnce(port, request('PUT', '/a', `Content-Length: ${1024 * mebibyte + 1}`))
+    expect(reply.status).toBe(413)
   })
 
   test('with Expect gets 100 Continue once it is admitted, and not when it is rejected', async () => {
@@ -118,8 +118,8 @@ describe('an upload', () => {
     const holders = [await RawConnection.open(cluster.port), await RawConnection.open(cluster.port)]
     for (const holder of holders) holder.write(request('PUT', '/held', 'Content-Length: 4'))
     await until(async () => (await metric(cluster, 'uploads_under_way')) === 2, 'two are under way')
-    const answer = await send(cluster.port, 'PUT', '/third', { body: 'x' })
-    expect([answer.status, answer.headers['retry-after'], codeIn(answer)]).toEqual([
+    const reply = await send(cluster.port, 'PUT', '/third', { body: 'x' })
+    expect([reply.status, reply.headers['retry-after'], codeIn(reply)]).toEqual([
       503,
       '1',
       'COORDINATOR_BUSY',
@@ -232,17 +232,17 @@ describe('connections', () => {
     await cluster.node('11').store.put('cat.jpg', Buffer.from('meow'))
     const open = await Promise.all(Array.from({ length: count }, () => RawConnection.open(cluster.port)))
     for (const connection of open) connection.write(request('GET', '/1:cat.jpg'))
-    const answers = await Promise.all(open.map((connection) => connection.read().catch(() => undefined)))
-    const served = answers.filter((answer) => answer?.status === 200)
-    const refused = answers.filter((answer) => answer?.status === 503)
+    const responses = await Promise.all(open.map((connection) => connection.read().catch(() => undefined)))
+    const served = responses.filter((reply) => reply?.status === 200)
+    const refused = responses.filter((reply) => reply?.status === 503)
     expect(served.length).toBe(connectionsMax)
     // Data that a rejected client has already sent can turn its response into a reset.
     expect(refused.length).toBeGreaterThan(0)
-    for (const answer of refused) expect(headerOf(answer!, 'Retry-After')).toBe('1')
+    for (const reply of refused) expect(headerOf(reply!, 'Retry-After')).toBe('1')
     for (const connection of open) connection.close()
     await until(async () => {
-      const answer = await send(cluster.port, 'GET', '/1:cat.jpg').catch(() => undefined)
-      return answer?.status === 200
+      const reply = await send(cluster.port, 'GET', '/1:cat.jpg').catch(() => undefined)
+      return reply?.status === 200
     }, 'there is room again')
     expect(await metric(cluster, 'connections_refused')).toBeGreaterThanOrEqual(count - connectionsMax)
   })
@@ -250,8 +250,8 @@ describe('connections', () => {
   test('headers that do not end in time get 408, too many or too large ones 431', async () => {
     const late = await RawConnection.open((await run({ headersMs: 200 })).port)
     late.write('GET /1:x HTTP/1.1\r\nHost: x\r\n')
-    const answer = await late.read()
-    expect([answer?.status, codeIn(answer)]).toEqual([408, 'REQUEST_TOO_SLOW'])
+    const reply = await late.read()
+    expect([reply?.status, codeIn(reply)]).toEqual([408, 'REQUEST_TOO_SLOW'])
     const { port } = await sharedCluster()
     const many = Array.from({ length: 100 }, (_, at) => `X-${at}: y`)
     expect((await requestOnce(port, request('GET', '/1:x', ...many))).status).toBe(431)
@@ -269,8 +269,8 @@ describe('connections', () => {
 
   test('an Expect other than 100-continue gets 417 in request order, and its body is not accepted', async () => {
     const { port } = await sharedCluster()
-    const answer = await requestOnce(port, request('PUT', '/a', 'Content-Length: 4', 'Expect: wonders'))
-    expect([answer.status, codeIn(answer), headerOf(answer, 'Connection')]).toEqual([
+    const reply = await requestOnce(port, request('PUT', '/a', 'Content-Length: 4', 'Expect: wonders'))
+    expect([reply.status, codeIn(reply), headerOf(reply, 'Connection')]).toEqual([
       417,
       'EXPECTATION_UNKNOWN',
       'close',
@@ -290,9 +290,9 @@ describe('connections', () => {
     const connection = await RawConnection.open(port)
     connection.write(`${request('PUT', '/a', 'Content-Length: 4')}meowgarbage\r\n\r\n`)
     expect((await connection.read())?.status).toBe(200)
-    const refusal = await connection.read()
-    expect([refusal?.status, codeIn(refusal)]).toEqual([400, 'BAD_REQUEST'])
-    expect(Date.parse(headerOf(refusal!, 'Date') ?? '')).not.toBeNaN()
+    const rejection = await connection.read()
+    expect([rejection?.status, codeIn(rejection)]).toEqual([400, 'BAD_REQUEST'])
+    expect(Date.parse(headerOf(rejection!, 'Date') ?? '')).not.toBeNaN()
   })
 
   test('a request after an upload on the same connection sees it', async () => {

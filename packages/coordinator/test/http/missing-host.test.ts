@@ -11,11 +11,11 @@ const targets = ['GET /get/1/none', 'PUT /upload/1/x', 'GET /stat/', 'GET /no-su
 
 test.each(targets)('the gateway refuses %s in text, with its configured headers', async (target) => {
   const { gatewayPort } = await sharedGateway()
-  const answer = await requestOnce(gatewayPort, `${target} HTTP/1.1\r\nContent-Length: 1\r\n\r\nx`)
-  expect(answer.status).toBe(400)
-  expect(headerOf(answer, 'X-Frame-Options')).toBe('DENY')
-  expect(headerOf(answer, 'Content-Type')).toBe('text/plain; charset=utf-8')
-  expect(answer.body.toString()).toMatch(/one Host.*\n$/)
+  const response = await requestOnce(gatewayPort, `${target} HTTP/1.1\r\nContent-Length: 1\r\n\r\nx`)
+  expect(response.status).toBe(400)
+  expect(headerOf(response, 'X-Frame-Options')).toBe('DENY')
+  expect(headerOf(response, 'Content-Type')).toBe('text/plain; charset=utf-8')
+  expect(response.body.toString()).toMatch(/one Host.*\n$/)
 })
 
 test('the plain listener rejects it in JSON, and ignores what follows', async () => {
@@ -23,8 +23,8 @@ test('the plain listener rejects it in JSON, and ignores what follows', async ()
   for (const target of ['/1:none', '/-/live', '/stats']) {
     const connection = await RawConnection.open(port)
     connection.write(`GET ${target} HTTP/1.1\r\n\r\nGET /-/live HTTP/1.1\r\nHost: x\r\n\r\n`)
-    const answer = await connection.read()
-    expect([answer?.status, JSON.parse(answer?.body.toString() ?? '')]).toEqual([
+    const response = await connection.read()
+    expect([response?.status, JSON.parse(response?.body.toString() ?? '')]).toEqual([
       400,
       { error: 'A request has one Host (RFC 9112, 3.2)', code: 'BAD_REQUEST' },
     ])
@@ -43,9 +43,9 @@ test('HTTP/1.0 needs no Host, and an empty one counts as present', async () => {
 test('CONNECT is a wrong method: 400 at the gateway, as in Backrunner, 405 at the plain listener', async () => {
   const { gatewayPort, port } = await sharedGateway()
   const connect = 'CONNECT photos:80 HTTP/1.1\r\nHost: photos:80\r\n\r\n'
-  const answer = await requestOnce(gatewayPort, connect)
-  expect([answer.status, headerOf(answer, 'X-Frame-Options')]).toEqual([400, 'DENY'])
-  expect(answer.body.toString()).toBe('This method is not served\n')
+  const response = await requestOnce(gatewayPort, connect)
+  expect([response.status, headerOf(response, 'X-Frame-Options')]).toEqual([400, 'DENY'])
+  expect(response.body.toString()).toBe('This method is not served\n')
   const plain = await requestOnce(port, connect)
   expect([plain.status, JSON.parse(plain.body.toString())]).toMatchObject([
     405,

@@ -23,9 +23,9 @@ test('/stats has the fields and units of 2013', async () => {
     'sizes are published',
   )
   await expect.poll(async () => jsonOf(await send(port, 'GET', '/stats'))['queue_length']).toBe(2)
-  const answer = await send(port, 'GET', '/stats')
-  expect(answer.headers['content-type']).toContain('application/json')
-  const stats = jsonOf<Record<string, number>>(answer)
+  const response = await send(port, 'GET', '/stats')
+  expect(response.headers['content-type']).toContain('application/json')
+  const stats = jsonOf<Record<string, number>>(response)
   expect(stats).toEqual({
     uptime: expect.any(Number) as number,
     processed_uploads: 2,
@@ -59,9 +59,9 @@ describe('/-/ready', () => {
 
   test('is 503 and says why without shards', async () => {
     const { port } = await smallCluster({ nodesPerShard: [] })
-    const answer = await send(port, 'GET', '/-/ready')
-    expect([answer.status, answer.headers['retry-after']]).toEqual([503, '1'])
-    expect(jsonOf(answer)).toMatchObject({ ready: false, reasons: ['the model has no shards'] })
+    const response = await send(port, 'GET', '/-/ready')
+    expect([response.status, response.headers['retry-after']]).toEqual([503, '1'])
+    expect(jsonOf(response)).toMatchObject({ ready: false, reasons: ['the model has no shards'] })
   })
 
   test('is 503 and says why without a queue', async () => {
@@ -81,8 +81,8 @@ describe('/-/ready', () => {
     const queue = RedisQueue.open({ key: 'queue', servers: [{ host: '127.0.0.1', port: redis.port }] })
     const { port, nodes } = await smallCluster({ wrapQueue: () => queue, limits })
     onTestFinished(() => queue.close())
-    const answer = await send(port, 'PUT', '/a', { body: 'meow' })
-    expect([answer.status, answer.headers['x-backpack-copies']]).toEqual([200, '2'])
+    const response = await send(port, 'PUT', '/a', { body: 'meow' })
+    expect([response.status, response.headers['x-backpack-copies']]).toEqual([200, '2'])
     for (const node of nodes.values()) expect((await send(node.port, 'GET', '/a')).status).toBe(200)
     await expect
       .poll(async () => jsonOf(await send(port, 'GET', '/-/ready')))
@@ -172,8 +172,8 @@ describe('/-/queue', () => {
     const { port } = await emptyCluster()
     const ids = Array.from({ length: 10_000 }, (_, at) => `${at}`.padEnd(1_200, 'x'))
     const headers = { 'Content-Type': 'application/json' }
-    const answer = await send(port, 'POST', '/-/queue/retry', { body: JSON.stringify({ ids }), headers })
-    expect([answer.status, jsonOf(answer)]).toEqual([200, { retried: 0 }])
+    const response = await send(port, 'POST', '/-/queue/retry', { body: JSON.stringify({ ids }), headers })
+    expect([response.status, jsonOf(response)]).toEqual([200, { retried: 0 }])
   })
 
   test.each([
@@ -182,7 +182,7 @@ describe('/-/queue', () => {
     ['{"id":["x"]}', 'application/json'],
   ])('refuses %s', async (body, type) => {
     const { port } = await emptyCluster()
-    const answer = await send(port, 'POST', '/-/queue/retry', { body, headers: { 'Content-Type': type } })
-    expect([answer.status, jsonOf(answer)['code']]).toEqual([400, 'BAD_REQUEST'])
+    const response = await send(port, 'POST', '/-/queue/retry', { body, headers: { 'Content-Type': type } })
+    expect([response.status, jsonOf(response)['code']]).toEqual([400, 'BAD_REQUEST'])
   })
 })

@@ -46,8 +46,8 @@ async function statusOfSendingOn(port: number, target: string, sizeBytes: number
   for (let sentBytes = 0; sentBytes < sizeBytes; sentBytes += mebibyte) {
     if (!socket.write(Buffer.alloc(mebibyte))) await once(socket, 'drain')
   }
-  const [answer] = (await once(socket.resume(), 'data')) as [Buffer]
-  return Number(/^HTTP\/1\.1 (\d{3}) /.exec(answer.toString('latin1'))?.[1])
+  const [response] = (await once(socket.resume(), 'data')) as [Buffer]
+  return Number(/^HTTP\/1\.1 (\d{3}) /.exec(response.toString('latin1'))?.[1])
 }
 
 test('the error response reaches a client that keeps sending', async () => {
@@ -62,6 +62,6 @@ test('an upload that would use the spool’s reserve is rejected early, while sm
     options: { spoolReserveBytes: Number.MAX_SAFE_INTEGER },
   })
   expect(await firstStatus(port, 2 * mebibyte)).toBe(503)
-  const answer = await requestOnce(port, 'PUT /a HTTP/1.1\r\nHost: x\r\nContent-Length: 1\r\n\r\nx')
-  expect(answer.status).toBe(200)
+  const response = await requestOnce(port, 'PUT /a HTTP/1.1\r\nHost: x\r\nContent-Length: 1\r\n\r\nx')
+  expect(response.status).toBe(200)
 })

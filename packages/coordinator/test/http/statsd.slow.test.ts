@@ -84,9 +84,9 @@ test('a name that has an IPv6 address first is reached over IPv4', async () => {
   const lookup = vi.spyOn(dns, 'lookup')
   onTestFinished(() => lookup.mockRestore())
   // Like the system's lookup, with both addresses for this name.
-  lookup.mockImplementation((name: string, options: unknown, answer = options) => {
+  lookup.mockImplementation((name: string, options: unknown, response = options) => {
     const found = options === 4 && name !== '::1' ? ['127.0.0.1', 4] : ['::1', 6]
-    process.nextTick(answer as (...found: unknown[]) => void, null, ...found)
+    process.nextTick(response as (...found: unknown[]) => void, null, ...found)
   })
   await smallCluster({
     options: { statsd: { ...address, host: 'statsd.test' } },

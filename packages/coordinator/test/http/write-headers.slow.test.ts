@@ -19,7 +19,7 @@ type Headers = Readonly<Record<string, string>>
 
 /** Each way to write the blob `a`. A store serves a plain PUT on its fast path, and one with an unusual header through node:http. */
 const ways = {
-  'store, fast lane': (gateway: SmallGateway) => [gateway.node('11').port, '/a', {}] as const,
+  'store, fast path': (gateway: SmallGateway) => [gateway.node('11').port, '/a', {}] as const,
   store: (gateway: SmallGateway) => [gateway.node('11').port, '/a', { 'X-Odd': '1' }] as const,
   coordinator: ({ port }: SmallGateway) => [port, '/a', {}] as const,
   gateway: ({ gatewayPort }: SmallGateway) => [gatewayPort, '/upload/1/a', {}] as const,
@@ -93,9 +93,9 @@ describe.each(Object.entries(ways))('a write by %s', (way, wayOf) => {
     const isStore = port === gateway.node('11').port
     const all = [...refused, ...conditions.map((each) => [each, isStore ? 412 : 400] as const)]
     for (const [headers, status] of all) {
-      const answer = await send(port, 'PUT', target, { headers: { ...headers, ...odd }, body })
-      expect([headers, answer.status]).toEqual([headers, status])
-      expect(answer.body.length, 'it says why').toBeGreaterThan(20)
+      const response = await send(port, 'PUT', target, { headers: { ...headers, ...odd }, body })
+      expect([headers, response.status]).toEqual([headers, status])
+      expect(response.body.length, 'it says why').toBeGreaterThan(20)
     }
     expect((await gateway.node('11').read('a'))?.toString()).toBe('the old photo')
   })
@@ -105,16 +105,16 @@ describe.each(Object.entries(ways))('a write by %s', (way, wayOf) => {
     const [port, target, odd] = wayOf(gateway)
     for (const [at, headers] of taken.entries()) {
       const suffix = `${at} ${way}`
-      const answer = await send(port, 'PUT', target + encodeURIComponent(suffix), {
+      const response = await send(port, 'PUT', target + encodeURIComponent(suffix), {
         headers: { ...headers, ...odd },
         body,
       })
-      expect([headers, answer.status < 300, answer.body.toString()]).toEqual([
+      expect([headers, response.status < 300, response.body.toString()]).toEqual([
         headers,
         true,
         expect.anything(),
       ])
-      expect(answer.headers['x-backpack-version']).toMatch(/^[0-9a-f]{16}$/)
+      expect(response.headers['x-backpack-version']).toMatch(/^[0-9a-f]{16}$/)
       expect((await gateway.node('11').read(`a${suffix}`))?.toString()).toBe(body)
     }
   })
@@ -123,8 +123,8 @@ describe.each(Object.entries(ways))('a write by %s', (way, wayOf) => {
     const gateway = await sharedGateway()
     const [port, target, odd] = wayOf(gateway)
     for (const headers of kept) {
-      const answer = await send(port, 'PUT', target, { headers: { ...headers, ...odd }, body })
-      expect([headers, answer.status < 300]).toEqual([headers, true])
+      const response = await send(port, 'PUT', target, { headers: { ...headers, ...odd }, body })
+      expect([headers, response.status < 300]).toEqual([headers, true])
       const stored = await send(gateway.node('11').port, 'GET', '/a')
       const lowerCase = Object.entries(headers).map(([name, value]) => [name.toLowerCase(), value])
       expect(stored.headers).toMatchObject(Object.fromEntries(lowerCase))
@@ -144,8 +144,8 @@ it('a name that is not ASCII comes back byte for byte', async () => {
       [gateway.port, '/1:a'],
       [gateway.gatewayPort, '/get/1/a'],
     ] as const) {
-      const answer = await requestOnce(readPort, `GET ${address} HTTP/1.1\r\nHost: x\r\n\r\n`)
-      expect([target, address, headerOf(answer, 'Content-Disposition')]).toEqual([
+      const response = await requestOnce(readPort, `GET ${address} HTTP/1.1\r\nHost: x\r\n\r\n`)
+      expect([target, address, headerOf(response, 'Content-Disposition')]).toEqual([
         target,
         address,
         disposition,

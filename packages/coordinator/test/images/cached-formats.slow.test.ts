@@ -20,9 +20,9 @@ test('the generated tiers cache each format of a variant separately', async () =
       webp: takesWebp,
       jpeg: { Accept: '*/*' },
     })) {
-      const answer = await send(port, 'GET', '/1:cat.jpg?w=100', { headers: { Accept: Accept + more } })
-      const { vary, 'x-backpack-cache': said } = answer.headers
-      expect([await shown(answer), vary, said]).toEqual([`${format} 100x50`, 'Accept', state])
+      const response = await send(port, 'GET', '/1:cat.jpg?w=100', { headers: { Accept: Accept + more } })
+      const { vary, 'x-backpack-cache': said } = response.headers
+      expect([await shown(response), vary, said]).toEqual([`${format} 100x50`, 'Accept', state])
     }
   }
 })

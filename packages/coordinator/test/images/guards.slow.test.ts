@@ -28,8 +28,11 @@ test('access lists and signed links apply to variants as to originals', async ()
   const expiresAtSeconds = Math.floor(Date.now() / 1000) + 3_600
   for (const path of paths) {
     const link = { method: 'GET', path, user, token, expiresAtSeconds }
-    const answer = await get(`${signLink(link)}&w=10`)
-    expect([await shown(answer), answer.headers['cache-control']]).toEqual(['jpeg 10x5', 'private, no-store'])
+    const response = await get(`${signLink(link)}&w=10`)
+    expect([await shown(response), response.headers['cache-control']]).toEqual([
+      'jpeg 10x5',
+      'private, no-store',
+    ])
     const signedLink = (parameters: Record<string, string>) => {
       const query = new URLSearchParams({ ...parameters, user, expires: String(expiresAtSeconds) })
       return `${path}?${query.toString()}&signature=${signText(new Secret(token), signedText({ method: 'GET', path, query }))}`
@@ -72,10 +75,10 @@ test('an S3 signature grants access only to the same object as at the S3 port', 
     const signing = { user, headers: signedHeaders }
     const link = await prepare('GET', `/photos/a?${query}`, { ...signing, expiresIn: 600 })
     const request = await prepare('GET', `/photos/a?${query}`, signing)
-    const answers = [link, request].flatMap(({ target, headers }) =>
+    const responses = [link, request].flatMap(({ target, headers }) =>
       ['', '&w=10'].map(async (size) => (await get(target + size, headers)).status),
     )
-    return Promise.all(answers)
+    return Promise.all(responses)
   }
   const ofGetObject = [
     'x-id=GetObject&x-amz-checksum-mode=ENABLED',
@@ -104,9 +107,9 @@ test('a non-image is rejected, or served unchanged', async () => {
     const { photos, get } = await smallImages({ unresizable, limits: { originalBytesMax: 10_000 } })
     for (const [name, data] of Object.entries(files)) {
       await photos.put(name, data)
-      const answer = await get(`/photos/${name}?w=10`)
-      if (unresizable === 'refuse') expect(await shown(answer), name).toBe('415 IMAGE_UNSUPPORTED')
-      else expect(answer.body.equals(data), name).toBe(true)
+      const response = await get(`/photos/${name}?w=10`)
+      if (unresizable === 'refuse') expect(await shown(response), name).toBe('415 IMAGE_UNSUPPORTED')
+      else expect(response.body.equals(data), name).toBe(true)
     }
   }
 })
@@ -151,13 +154,13 @@ test('bytes, pixels, frames and memory have limits, and the next image is still 
 test('work that takes too long is aborted, and requests beyond the queue limit get 503', async () => {
   const { photos, get } = await smallImages({ limits: { workMs: 1_000, waitingMax: 1 } })
   await photos.put('slow.svg', slowDrawing)
-  const answers = await Promise.all(
+  const responses = await Promise.all(
     [1, 2, 3, 4, 5, 6].map((more) => get(`/photos/slow.svg?w=${1_990 + more}`)),
   )
-  expect(new Set(await Promise.all(answers.map(shown)))).toEqual(
+  expect(new Set(await Promise.all(responses.map(shown)))).toEqual(
     new Set(['503 IMAGE_FAILED', '503 COORDINATOR_BUSY']),
   )
-  for (const { headers } of answers) expect(Number(headers['retry-after'])).toBeGreaterThan(0)
+  for (const { headers } of responses) expect(Number(headers['retry-after'])).toBeGreaterThan(0)
 })
 
 test('the variants of one slow image leave a process and queue slots for others', async () => {

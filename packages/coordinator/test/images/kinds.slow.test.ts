@@ -46,20 +46,20 @@ test('all kinds look as they do with ImageMagick, and Chromium shows them', {
     )
     const wanted = await pixelsOf(theirs)
     for (const accept of [{}, takesWebp]) {
-      const answer = await get(`/photos/${name}?w=${width}&q=95`, accept)
-      sides[name] = (await shown(answer)).replace(/^[a-z]+ /, '')
-      const found = await pixelsOf(answer.body)
+      const response = await get(`/photos/${name}?w=${width}&q=95`, accept)
+      sides[name] = (await shown(response)).replace(/^[a-z]+ /, '')
+      const found = await pixelsOf(response.body)
       expect
         .soft([found.info.width, found.info.height], name)
         .toEqual([wanted.info.width, wanted.info.height])
       const difference =
         found.data.reduce((sum, value, at) => sum + Math.abs(value - (wanted.data[at] ?? 0)), 0) /
         found.data.length
-      expect.soft(difference, `${name} as ${answer.headers['content-type']}`).toBeLessThan(differenceMax)
+      expect.soft(difference, `${name} as ${response.headers['content-type']}`).toBeLessThan(differenceMax)
       worst = Math.max(worst, difference)
-      if (animated) expect.soft((await sharp(answer.body).metadata()).delay?.[0], name).toBe(200)
+      if (animated) expect.soft((await sharp(response.body).metadata()).delay?.[0], name).toBe(200)
       if (!name.startsWith('copyright')) continue
-      writeFileSync(join(cwd, 'size'), answer.body)
+      writeFileSync(join(cwd, 'size'), response.body)
       const tags = String(await shell('exiftool -a size'))
       expect.soft(tags, name).toContain('© Zoë & Co')
       expect.soft(tags, name).not.toMatch(/GPS|Hometown|Camera/)

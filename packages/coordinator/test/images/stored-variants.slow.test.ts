@@ -14,10 +14,10 @@ test('a variant is made once for all requests, found by any image server at any 
   const { photos, get, made, tree, queue, stop } = cluster
   const target = '/photos/cat.jpg?w=100'
   await photos.put('cat.jpg', await jpegOf(400, 200))
-  const answers = await Promise.all(Array.from({ length: 20 }, () => get(target)))
-  expect(new Set(await Promise.all(answers.map(shown)))).toEqual(new Set(['jpeg 100x50']))
+  const responses = await Promise.all(Array.from({ length: 20 }, () => get(target)))
+  expect(new Set(await Promise.all(responses.map(shown)))).toEqual(new Set(['jpeg 100x50']))
   expect([await made(), await dueTasks(queue), (await photos.list()).photos.length]).toEqual([1, [], 1])
-  const known = { 'If-None-Match': answers[0]!.headers.etag! }
+  const known = { 'If-None-Match': responses[0]!.headers.etag! }
   expect((await get(target, known)).status).toBe(304)
   const other = await Coordinator.open({ cluster: tree, queue, clusterSecret })
   onTestFinished(() => other.close())
@@ -69,7 +69,7 @@ test('with presets an upload is measured, and its variants are made in advance',
   expect(String((await send(port, 'PUT', '/note.jpg', { body: 'no picture' })).body)).toBe('{"shard_id":"1"}')
   await until(async () => (await made()) === 3, 'the presets are made')
   for (const path of ['/1:cat', '/photos/whole', '/photos/parts']) {
-    const answer = await get(`${path}?size=thumb`, takesWebp)
-    expect([await shown(answer), answer.headers['x-backpack-size']]).toEqual(['webp 20x40', 'kept'])
+    const response = await get(`${path}?size=thumb`, takesWebp)
+    expect([await shown(response), response.headers['x-backpack-size']]).toEqual(['webp 20x40', 'kept'])
   }
 })

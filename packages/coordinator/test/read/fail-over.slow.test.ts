@@ -50,25 +50,25 @@ describe('an upload', () => {
     await cluster.node('11').stop()
     await cluster.node('12').stop()
     for (const name of names) {
-      const answer = await send(cluster.port, 'PUT', `/${name}`, { body: name })
-      expect([answer.status, jsonOf(answer)]).toEqual([200, { shard_id: '2' }])
+      const reply = await send(cluster.port, 'PUT', `/${name}`, { body: name })
+      expect([reply.status, jsonOf(reply)]).toEqual([200, { shard_id: '2' }])
     }
   })
 
   test('gets 500 and an error, as in 2013, when no node accepts it', async () => {
     const { port, queue } = await smallCluster({ otherNodes: { 11: await fullNode(), 12: await fullNode() } })
-    const answer = await send(port, 'PUT', '/cat.jpg', { body: 'meow' })
-    expect(answer.status).toBe(500)
-    expect(jsonOf(answer)).toEqual({ error: expect.any(String) as string, code: 'NO_NODE_TOOK_IT' })
+    const reply = await send(port, 'PUT', '/cat.jpg', { body: 'meow' })
+    expect(reply.status).toBe(500)
+    expect(jsonOf(reply)).toEqual({ error: expect.any(String) as string, code: 'NO_NODE_TOOK_IT' })
     expect(await dueTasks(queue)).toEqual([])
   })
 
   test('gets 500 and an error, as in 2013, when no shard is writable', async () => {
     const { port } = await smallCluster({ nodesPerShard: [] })
-    const answer = await send(port, 'PUT', '/cat.jpg', { body: 'meow' })
-    expect(answer.status).toBe(500)
+    const reply = await send(port, 'PUT', '/cat.jpg', { body: 'meow' })
+    expect(reply.status).toBe(500)
     const error = 'No shard takes this upload: the model has no shards'
-    expect(jsonOf(answer)).toEqual({ error, code: 'NO_WRITABLE_SHARD' })
+    expect(jsonOf(reply)).toEqual({ error, code: 'NO_WRITABLE_SHARD' })
   })
 
   test('larger than the free space is stored nowhere, not even in the requested shard', async () => {
@@ -97,8 +97,8 @@ describe('a read', () => {
     for (const name of names) await cluster.node('13').store.put(name, Buffer.from(name))
     const readAll = async () => {
       for (const name of names) {
-        const answer = await send(cluster.port, 'GET', `/1:${name}`)
-        expect([answer.status, answer.body.toString()]).toEqual([200, name])
+        const reply = await send(cluster.port, 'GET', `/1:${name}`)
+        expect([reply.status, reply.body.toString()]).toEqual([200, name])
       }
     }
     await readAll()
@@ -111,13 +111,13 @@ describe('a read', () => {
     expect((await send(cluster.port, 'GET', '/1:cat.jpg')).status).toBe(404)
     await cluster.node('11').stop()
     for (const method of ['GET', 'HEAD', 'DELETE']) {
-      const answer = await send(cluster.port, method, '/1:cat.jpg')
-      expect([answer.status, answer.headers['retry-after']]).toEqual([503, '1'])
+      const reply = await send(cluster.port, method, '/1:cat.jpg')
+      expect([reply.status, reply.headers['retry-after']]).toEqual([503, '1'])
     }
     await cluster.node('12').stop()
-    const answer = await send(cluster.port, 'GET', '/1:cat.jpg')
-    expect([answer.status, jsonOf(answer)['code']]).toEqual([503, 'NODES_AWAY'])
-    expect(answer.headers['retry-after']).toBe('1')
+    const reply = await send(cluster.port, 'GET', '/1:cat.jpg')
+    expect([reply.status, jsonOf(reply)['code']]).toEqual([503, 'NODES_AWAY'])
+    expect(reply.headers['retry-after']).toBe('1')
   })
 
   test('of a deleted blob is final, though another node still has it', async () => {

@@ -39,25 +39,25 @@ describe('a photo with headers', () => {
     const gateway = await smallGateway()
     await withPhoto(gateway, { headers: { ...kept, 'cache-control': own } })
     for (const [port, target] of doors(gateway)) {
-      const ask = (headers: Record<string, string> = {}, method = 'GET') =>
+      const request = (headers: Record<string, string> = {}, method = 'GET') =>
         send(port, method, target, { headers })
-      const whole = await ask()
-      const answers: [number, BufferedResponse][] = [
+      const whole = await request()
+      const responses: [number, BufferedResponse][] = [
         [200, whole],
-        [200, await ask({}, 'HEAD')],
-        [206, await ask({ Range: 'bytes=2-4' })],
-        [304, await ask({ 'If-None-Match': String(whole.headers.etag) })],
+        [200, await request({}, 'HEAD')],
+        [206, await request({ Range: 'bytes=2-4' })],
+        [304, await request({ 'If-None-Match': String(whole.headers.etag) })],
         ...(target.startsWith('/get')
           ? ([
-              [206, await ask({ Range: 'bytes=0-1,4-5' })],
-              [304, await ask({ Range: 'bytes=0-1,4-5', 'If-None-Match': String(whole.headers.etag) })],
+              [206, await request({ Range: 'bytes=0-1,4-5' })],
+              [304, await request({ Range: 'bytes=0-1,4-5', 'If-None-Match': String(whole.headers.etag) })],
             ] as [number, BufferedResponse][])
           : []),
       ]
-      for (const [status, answer] of answers) {
-        expect(answer.status).toBe(status)
-        expect(answer.headers).toMatchObject({ ...(status === 304 ? {} : kept), 'cache-control': own })
-        for (const name of notForClients) expect(answer.headers).not.toHaveProperty(name)
+      for (const [status, response] of responses) {
+        expect(response.status).toBe(status)
+        expect(response.headers).toMatchObject({ ...(status === 304 ? {} : kept), 'cache-control': own })
+        for (const name of notForClients) expect(response.headers).not.toHaveProperty(name)
       }
     }
   })
@@ -117,12 +117,12 @@ describe('the cache lifetime of a photo', () => {
       await withPhoto(gateway, { expiresAtMs, headers: { 'cache-control': 'max-age=999999' } })
       for (const [port, target] of doors(gateway)) {
         for (const headers of [{}, { Range: 'bytes=1-2' }, { Range: 'bytes=1-2,4-5' }]) {
-          const answer = await send(port, 'GET', target, { headers })
-          expect(answer.headers['x-backpack-expires-at']).toBe(new Date(expiresAtMs).toUTCString())
-          const seconds = Number(/max-age=(\d+)/.exec(answer.headers['cache-control'] ?? '')?.[1])
+          const response = await send(port, 'GET', target, { headers })
+          expect(response.headers['x-backpack-expires-at']).toBe(new Date(expiresAtMs).toUTCString())
+          const seconds = Number(/max-age=(\d+)/.exec(response.headers['cache-control'] ?? '')?.[1])
           expect(seconds).toBeGreaterThan(0)
           expect(seconds * 1000).toBeLessThanOrEqual(hourMs / 2 + 1_000)
-          expect(answer.headers['x-accel-expires']).toBe('300')
+          expect(response.headers['x-accel-expires']).toBe('300')
         }
       }
     },
@@ -132,12 +132,12 @@ describe('the cache lifetime of a photo', () => {
 it('a photo that has ended is gone', async () => {
   const gateway = await smallGateway()
   await withPhoto(gateway, { expiresAtMs: Date.now() + hourMs })
-  const answers = () => Promise.all(doors(gateway).map(([port, target]) => send(port, 'GET', target)))
-  const statuses = async () => (await answers()).map(({ status }) => status)
+  const responses = () => Promise.all(doors(gateway).map(([port, target]) => send(port, 'GET', target)))
+  const statuses = async () => (await responses()).map(({ status }) => status)
   expect(await statuses()).toEqual([200, 200])
   advanceClock(2 * hourMs)
   expect(await statuses()).toEqual([410, 404])
-  expect((await answers())[0]?.headers['cache-control']).toBe('max-age=300')
+  expect((await responses())[0]?.headers['cache-control']).toBe('max-age=300')
   expect(await gateway.coordinator.head('1', 'a')).toBeUndefined()
   const again = await send(gateway.port, 'PUT', '/a', { body: 'new', headers: { 'X-Backpack-Shard': '1' } })
   expect(again.status).toBe(200)

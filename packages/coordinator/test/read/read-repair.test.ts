@@ -16,8 +16,8 @@ const limits = { readRepairAfterMs: 20 }
 /** Reads until a task is queued, and returns all tasks. */
 async function tasksAfterReads(cluster: Awaited<ReturnType<typeof smallCluster>>, names: readonly string[]) {
   for (const name of names) {
-    const answer = await send(cluster.port, 'GET', `/1:${name}`)
-    expect([answer.status, answer.body.toString()]).toEqual([200, `photo ${name}`])
+    const response = await send(cluster.port, 'GET', `/1:${name}`)
+    expect([response.status, response.body.toString()]).toEqual([200, `photo ${name}`])
   }
   await until(async () => (await cluster.queue.figures()).total > 0, 'a copy is queued')
   return (await dueTasks(cluster.queue)).map(({ task: { op, path, from, to } }) => ({ op, path, from, to }))

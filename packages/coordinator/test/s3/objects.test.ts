@@ -12,7 +12,7 @@ const body = '0123456789'
 const buckets = { photos: { wendy: 2, '*': 1 }, others: { otto: 2 } }
 
 describe.each([true, false])('with fast path: %s', (fastLane) => {
-  const laneS3 = sharedFixture(() => smallS3({ fastLane }))
+  const fastPathS3 = sharedFixture(() => smallS3({ fastLane }))
 
   test('any key is stored', async () => {
     const { ask, outcome } = await smallS3({ lists: true, fastLane })
@@ -40,7 +40,7 @@ describe.each([true, false])('with fast path: %s', (fastLane) => {
   })
 
   test('an object keeps its headers byte for byte', async () => {
-    const { ask } = await laneS3()
+    const { ask } = await fastPathS3()
     const kept = {
       'content-type': 'image/png',
       'cache-control': 'max-age=7',
@@ -68,7 +68,7 @@ describe.each([true, false])('with fast path: %s', (fastLane) => {
   })
 
   test('ranges and conditions of a read', async () => {
-    const { ask } = await laneS3()
+    const { ask } = await fastPathS3()
     await ask('PUT /photos/a', { body })
     const { etag = '', 'last-modified': modified = '' } = (await ask('HEAD /photos/a')).headers
     const before = new Date(Date.parse(modified) - 1000).toUTCString()
@@ -93,12 +93,12 @@ describe.each([true, false])('with fast path: %s', (fastLane) => {
       [{ 'if-modified-since': before }, '200'],
     ]
     for (const method of ['GET', 'HEAD']) {
-      for (const [asked, status, range] of cases) {
+      for (const [requested, status, range] of cases) {
         const { outcome, headers } = await ask(`${method} /photos/a`, {
-          headers: { ...asked, 'x-amz-checksum-mode': 'ENABLED' },
+          headers: { ...requested, 'x-amz-checksum-mode': 'ENABLED' },
         })
         const found = [outcome.slice(0, 3), headers['content-range'], 'x-amz-checksum-crc32' in headers]
-        expect(found, JSON.stringify(asked)).toEqual([status, range, status === '200'])
+        expect(found, JSON.stringify(requested)).toEqual([status, range, status === '200'])
       }
     }
     expect((await ask('GET /photos/a', { headers: { range: 'bytes=2-4' } })).text).toBe('234')

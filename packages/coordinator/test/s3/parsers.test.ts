@@ -94,8 +94,8 @@ test('any key and query that the SDK signs are read and verified', async () => {
   })
   await fc.assert(
     fc.asyncProperty(anyText, fc.dictionary(name, anyText), fc.boolean(), async (key, query, isLink) => {
-      const asked = { user: 'wendy', ...(isLink && { expiresIn: 600 }) }
-      const sent = await prepare('GET', `/photos/${encodePath(key)}?${new URLSearchParams(query)}`, asked)
+      const requested = { user: 'wendy', ...(isLink && { expiresIn: 600 }) }
+      const sent = await prepare('GET', `/photos/${encodePath(key)}?${new URLSearchParams(query)}`, requested)
       const [target, headers] = [parseTarget(sent.target), new Map(Object.entries(sent.headers))]
       expect([target.key, Object.fromEntries(target.query)]).toMatchObject([key, query])
       const signature = new Signature(

@@ -3,7 +3,7 @@ import { SignatureV4 } from '@smithy/signature-v4'
 import { createHash, createHmac, hash } from 'node:crypto'
 import { crc32 } from 'node:zlib'
 
-export interface Asked {
+export interface RequestToSign {
   /** Default: anonymous. */
   readonly user?: string | undefined
   readonly token?: string
@@ -53,11 +53,15 @@ class Sha256 {
   }
 }
 
-export async function prepare(method: string, target: string, asked: Asked = {}): Promise<Prepared> {
-  const { user, token = tokenOf(user ?? ''), region = 'us-east-1', framing, expiresIn } = asked
-  const body = Buffer.from(asked.body ?? '')
+export async function prepare(
+  method: string,
+  target: string,
+  requested: RequestToSign = {},
+): Promise<Prepared> {
+  const { user, token = tokenOf(user ?? ''), region = 'us-east-1', framing, expiresIn } = requested
+  const body = Buffer.from(requested.body ?? '')
   const trailer =
-    framing === 'signed' ? undefined : (asked.trailer ?? `x-amz-checksum-crc32:${crc32Of(body)}`)
+    framing === 'signed' ? undefined : (requested.trailer ?? `x-amz-checksum-crc32:${crc32Of(body)}`)
   const headers = {
     host: 'backpack.test',
     ...(framing && {
@@ -66,13 +70,13 @@ export async function prepare(method: string, target: string, asked: Asked = {})
       'x-amz-decoded-content-length': String(body.length),
       ...(trailer && { 'x-amz-trailer': trailer.split(':')[0]! }),
     }),
-    ...asked.headers,
+    ...requested.headers,
   }
   if (user === undefined)
     return { method, target, headers, body: framing ? await frame(body, trailer) : body }
   const credentials = { accessKeyId: user, secretAccessKey: token }
   const signer = new SignatureV4({ credentials, region, service: 's3', sha256: Sha256, uriEscapePath: false })
-  const signingDate = new Date(asked.atMs ?? Date.now())
+  const signingDate = new Date(requested.atMs ?? Date.now())
   const [path = '', search] = target.split('?')
   const query = Object.fromEntries(new URLSearchParams(search))
   const request = { method, protocol: 'http:', hostname: headers.host, path, query, headers, body }

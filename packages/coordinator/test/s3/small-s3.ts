@@ -4,7 +4,7 @@ import { Secret } from '@backpack/protocol'
 import { requestOnce } from '@backpack/test-cluster/raw-http'
 import { until } from '@backpack/test-cluster/until'
 import { type ClusterPlan, smallCluster } from '@backpack/test-cluster/small-cluster'
-import { type Asked, bytesOf, prepare, type Prepared, tokenOf } from './signing.js'
+import { type RequestToSign, bytesOf, prepare, type Prepared, tokenOf } from './signing.js'
 
 export interface S3Plan extends ClusterPlan {
   /** The flags of the users of each bucket. Default: `photos`, which wendy may write. */
@@ -16,7 +16,7 @@ export interface S3Plan extends ClusterPlan {
   readonly lists?: boolean
 }
 
-export interface Sent extends Asked {
+export interface Sent extends RequestToSign {
   /** The port of another listener. */
   readonly port?: number
   /** Changes the request after it was signed. */

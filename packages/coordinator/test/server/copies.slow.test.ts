@@ -160,7 +160,7 @@ test('a disk or replica that cannot hold a copy is refused, and the model stays 
   await stopped.stop()
   symlinkSync(a, join(root, 'link'))
   writeFileSync(join(b, 'holiday.jpg'), 'a photo')
-  const refusals = [
+  const rejections = [
     [{ disks: [join(root, 'missing')] }, 'is not a directory'],
     [{ disks: [join(root, 'link')] }, 'is the same directory'],
     [{ disks: [directory] }, 'is the same directory'],
@@ -170,7 +170,7 @@ test('a disk or replica that cannot hold a copy is refused, and the model stays 
     [{ replicas: [stranger.url] }, 'does not have the cluster secret'],
     [{ replicas: [stopped.url] }, 'is unreachable'],
   ] as const
-  for (const [options, message] of refusals)
+  for (const [options, message] of rejections)
     await expect(startBackpack({ directory, ...options })).rejects.toThrow(message)
   const { tree, places } = await modelOf(directory)
   expect([await places(), (await readCluster(tree)).servers.size]).toEqual([[a], 1])

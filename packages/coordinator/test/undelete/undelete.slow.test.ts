@@ -26,11 +26,11 @@ async function onNodes({ nodes }: SmallCluster): Promise<(string | undefined)[]>
 }
 
 async function put({ port }: SmallCluster, body: string, headers = {}): Promise<void> {
-  const answer = await send(port, 'PUT', `/${encoded}`, {
+  const reply = await send(port, 'PUT', `/${encoded}`, {
     body,
     headers: { 'X-Backpack-Shard': '1', 'X-Backpack-Copies': '2', ...headers },
   })
-  expect(answer.status).toBe(200)
+  expect(reply.status).toBe(200)
 }
 
 describe('an undelete', () => {
@@ -39,9 +39,9 @@ describe('an undelete', () => {
     await put(cluster, 'meow', { 'Content-Type': 'image/gif', 'Cache-Control': 'max-age=7' })
     await send(cluster.port, 'DELETE', target)
     expect((await send(cluster.port, 'GET', target)).status).toBe(410)
-    const answer = await send(cluster.port, 'POST', undelete)
-    expect(answer.status).toBe(200)
-    const { version, etag, nodes } = jsonOf<Undeleted>(answer)
+    const reply = await send(cluster.port, 'POST', undelete)
+    expect(reply.status).toBe(200)
+    const { version, etag, nodes } = jsonOf<Undeleted>(reply)
     expect([...nodes].sort()).toEqual(['11', '12'])
     expect(await onNodes(cluster)).toEqual(['meow', 'meow'])
     for (const node of cluster.nodes.values()) {
@@ -101,8 +101,8 @@ describe('an undelete', () => {
     await cluster.node('12').restart()
     await untilSeen(cluster, '12', 'up')
     await untilSeen(cluster, '11', 'up')
-    const answer = await send(cluster.port, 'POST', undelete)
-    expect(jsonOf<Undeleted>(answer)).toMatchObject({ nodes: ['12'] })
+    const reply = await send(cluster.port, 'POST', undelete)
+    expect(jsonOf<Undeleted>(reply)).toMatchObject({ nodes: ['12'] })
     expect((await cluster.node('12').read(name))?.toString()).toBe('meow')
   })
 
@@ -144,8 +144,8 @@ describe('is refused and changes nothing', () => {
   test('when there is nothing to restore, with an explanation', async () => {
     const cluster = await smallCluster({ storeOptions: { keepDeletedMs: 48 * 3_600_000 } })
     for (const address of [`/-/undelete/1:never-there`, '/-/undelete/9:cat']) {
-      const answer = await send(cluster.port, 'POST', address)
-      expect([answer.status, jsonOf(answer)['code']]).toEqual([404, 'VERSION_GONE'])
+      const reply = await send(cluster.port, 'POST', address)
+      expect([reply.status, jsonOf(reply)['code']]).toEqual([404, 'VERSION_GONE'])
     }
     const { error } = jsonOf<{ error: string }>(await send(cluster.port, 'POST', '/-/undelete/1:never-there'))
     expect(error).toContain('for 48 h (--keep-deleted)')
@@ -154,8 +154,8 @@ describe('is refused and changes nothing', () => {
   test('while a node that may have the photo is unreachable', async () => {
     const cluster = await smallCluster()
     await cluster.node('12').stop()
-    const answer = await send(cluster.port, 'POST', undelete)
-    expect([answer.status, jsonOf(answer)['code']]).toEqual([503, 'NODES_AWAY'])
+    const reply = await send(cluster.port, 'POST', undelete)
+    expect([reply.status, jsonOf(reply)['code']]).toEqual([503, 'NODES_AWAY'])
   })
 
   test('without a queue, if not every node has the photo', async () => {
@@ -170,8 +170,8 @@ describe('is refused and changes nothing', () => {
     await send(cluster.port, 'DELETE', target)
     await cluster.node('12').restartEmpty()
     await untilSeen(cluster, '12', 'up')
-    const answer = await send(cluster.port, 'POST', undelete)
-    expect([answer.status, jsonOf(answer)['code']]).toEqual([503, 'QUEUE_AWAY'])
+    const reply = await send(cluster.port, 'POST', undelete)
+    expect([reply.status, jsonOf(reply)['code']]).toEqual([503, 'QUEUE_AWAY'])
     expect(await onNodes(cluster)).toEqual([undefined, undefined])
   })
 
@@ -181,8 +181,8 @@ describe('is refused and changes nothing', () => {
       response.writeHead(request.method === 'GET' ? 404 : 400).end(JSON.stringify({ error: 'no', code }))
     })
     const cluster = await smallCluster({ nodesPerShard: [1], otherNodes: { '11': url } })
-    const answer = await send(cluster.port, 'POST', undelete)
-    expect([answer.status, jsonOf(answer)]).toEqual([
+    const reply = await send(cluster.port, 'POST', undelete)
+    expect([reply.status, jsonOf(reply)]).toEqual([
       500,
       { code: 'NO_NODE_TOOK_IT', error: expect.stringMatching(/^Nodes 11 .* upgrade them$/) as string },
     ])
@@ -206,12 +206,12 @@ describe('is refused and changes nothing', () => {
   ])('$method $address $body $headers', async ({ method, address, body, headers = {}, status, code }) => {
     const { port } = await emptyCluster()
     const options = { headers, ...(body !== undefined && { body }) }
-    const answer = await send(port, method, `/-/undelete/${address}`, options)
-    expect([answer.status, jsonOf(answer)['code']]).toEqual([status, code])
+    const reply = await send(port, method, `/-/undelete/${address}`, options)
+    expect([reply.status, jsonOf(reply)['code']]).toEqual([status, code])
   })
   test('the client of a body that is much too long gets its response', async () => {
     const { port } = await emptyCluster()
-    const answer = await send(port, 'POST', '/-/undelete/1:cat', { body: ' '.repeat(5_000_000) })
-    expect([answer.status, jsonOf(answer)['code']]).toEqual([400, 'BAD_REQUEST'])
+    const reply = await send(port, 'POST', '/-/undelete/1:cat', { body: ' '.repeat(5_000_000) })
+    expect([reply.status, jsonOf(reply)['code']]).toEqual([400, 'BAD_REQUEST'])
   })
 })

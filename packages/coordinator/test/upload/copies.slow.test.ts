@@ -37,9 +37,9 @@ describe.each([
 
   test('the requested number of copies exists at the response, the rest is queued', async () => {
     const cluster = await smallCluster({ nodesPerShard: [3] })
-    const answer = await send(cluster.port, 'PUT', '/a', { body, headers: { 'X-Backpack-Copies': '2' } })
-    expect([answer.status, answer.headers['x-backpack-copies']]).toEqual([200, '2'])
-    expect(await etagsOf(cluster, 'a')).toEqual([answer.headers.etag, answer.headers.etag])
+    const response = await send(cluster.port, 'PUT', '/a', { body, headers: { 'X-Backpack-Copies': '2' } })
+    expect([response.status, response.headers['x-backpack-copies']]).toEqual([200, '2'])
+    expect(await etagsOf(cluster, 'a')).toEqual([response.headers.etag, response.headers.etag])
     const tasks = (await dueTasks(cluster.queue)).map(({ task }) => task)
     expect(tasks).toHaveLength(1)
     expect(tasks[0]!.from).toHaveLength(2)
@@ -47,33 +47,33 @@ describe.each([
 
   test('all copies leave nothing to queue', async () => {
     const cluster = await smallCluster({ nodesPerShard: [3], options: { copies: 3 } })
-    const answer = await send(cluster.port, 'PUT', '/a', { body })
-    expect([answer.status, answer.headers['x-backpack-copies']]).toEqual([200, '3'])
+    const response = await send(cluster.port, 'PUT', '/a', { body })
+    expect([response.status, response.headers['x-backpack-copies']]).toEqual([200, '3'])
     expect(await etagsOf(cluster, 'a')).toHaveLength(3)
     expect(await dueTasks(cluster.queue)).toEqual([])
   })
 
   test('a copy that one node does not accept is made on another', async () => {
     const cluster = await smallCluster({ nodesPerShard: [3], otherNodes: { 12: await deadAddress() } })
-    const answer = await send(cluster.port, 'PUT', '/a', { body, headers: { 'X-Backpack-Copies': '2' } })
-    expect(answer.status).toBe(200)
+    const response = await send(cluster.port, 'PUT', '/a', { body, headers: { 'X-Backpack-Copies': '2' } })
+    expect(response.status).toBe(200)
     expect(await etagsOf(cluster, 'a')).toHaveLength(2)
     expect((await dueTasks(cluster.queue)).map(({ task }) => task.to)).toEqual(['12'])
   })
 
   test('fewer copies than requested give 503 with their number, and the rest is still queued', async () => {
     const cluster = await smallCluster({ otherNodes: { 12: await deadAddress() } })
-    const answer = await send(cluster.port, 'PUT', '/a', { body, headers: { 'X-Backpack-Copies': '2' } })
-    expect([answer.status, jsonOf(answer)['code']]).toEqual([503, 'COPIES_MISSING'])
-    expect(answer.headers).toMatchObject({ 'x-backpack-copies': '1', 'retry-after': '1' })
+    const response = await send(cluster.port, 'PUT', '/a', { body, headers: { 'X-Backpack-Copies': '2' } })
+    expect([response.status, jsonOf(response)['code']]).toEqual([503, 'COPIES_MISSING'])
+    expect(response.headers).toMatchObject({ 'x-backpack-copies': '1', 'retry-after': '1' })
     expect((await dueTasks(cluster.queue)).map(({ task }) => task.to)).toEqual(['12'])
   })
 
   test('while no queue accepts tasks, all copies are made before the response', async () => {
     const { wrapQueue } = switched()
     const cluster = await smallCluster({ nodesPerShard: [3], wrapQueue })
-    const answer = await send(cluster.port, 'PUT', '/a', { body })
-    expect([answer.status, answer.headers['x-backpack-copies']]).toEqual([200, '3'])
+    const response = await send(cluster.port, 'PUT', '/a', { body })
+    expect([response.status, response.headers['x-backpack-copies']]).toEqual([200, '3'])
     expect(await etagsOf(cluster, 'a')).toHaveLength(3)
   })
 })
@@ -82,9 +82,9 @@ test('while no queue accepts tasks and a node is unreachable, an upload is 503: 
   const { wrapQueue, state } = switched()
   const otherNodes = { 12: await deadAddress() }
   const cluster = await smallCluster({ otherNodes, wrapQueue, limits: { queueAwayMs: 50 } })
-  const answer = await send(cluster.port, 'PUT', '/a', { body: 'x' })
-  expect([answer.status, jsonOf(answer)['code']]).toEqual([503, 'QUEUE_AWAY'])
-  expect(answer.headers).toMatchObject({ 'x-backpack-copies': '1', 'retry-after': '1' })
+  const response = await send(cluster.port, 'PUT', '/a', { body: 'x' })
+  expect([response.status, jsonOf(response)['code']]).toEqual([503, 'QUEUE_AWAY'])
+  expect(response.headers).toMatchObject({ 'x-backpack-copies': '1', 'retry-after': '1' })
   state.away = false
   await until(
     async () => (await send(cluster.port, 'PUT', '/a', { body: 'x' })).status === 200,
@@ -105,9 +105,9 @@ test('while no queue is known to accept tasks and every shard has an unreachable
   await untilSeen(cluster, '22', 'down')
   const copies = []
   for (const name of ['a', 'b', 'c']) {
-    const answer = await send(cluster.port, 'PUT', `/${name}`, { body: 'x' })
-    expect([answer.status, jsonOf(answer)['code']]).toEqual([503, 'QUEUE_AWAY'])
-    copies.push(answer.headers['x-backpack-copies'])
+    const response = await send(cluster.port, 'PUT', `/${name}`, { body: 'x' })
+    expect([response.status, jsonOf(response)['code']]).toEqual([503, 'QUEUE_AWAY'])
+    copies.push(response.headers['x-backpack-copies'])
   }
   // Only the first upload had to detect it.
   expect(copies).toEqual(['1', '0', '0'])
@@ -123,8 +123,8 @@ test('while no queue accepts tasks, shards with an unreachable node are skipped'
     limits: { queueAwayMs: 3_600_000 },
   })
   for (let at = 0; at < 20; at++) {
-    const answer = await send(cluster.port, 'PUT', `/${at}`, { body: 'x' })
-    expect([answer.status, jsonOf(answer), answer.headers['x-backpack-copies']]).toEqual([
+    const response = await send(cluster.port, 'PUT', `/${at}`, { body: 'x' })
+    expect([response.status, jsonOf(response), response.headers['x-backpack-copies']]).toEqual([
       200,
       { shard_id: '2' },
       '2',
@@ -138,8 +138,8 @@ test('requesting more copies than any shard has nodes gives 400 before anything 
     { 'X-Backpack-Copies': '3' },
     { 'X-Backpack-Copies': '3', 'X-Backpack-Shard': '1' },
   ]) {
-    const answer = await send(cluster.port, 'PUT', '/a', { body: 'x', headers })
-    expect([answer.status, jsonOf(answer)['code'], answer.headers['x-backpack-copies']]).toEqual([
+    const response = await send(cluster.port, 'PUT', '/a', { body: 'x', headers })
+    expect([response.status, jsonOf(response)['code'], response.headers['x-backpack-copies']]).toEqual([
       400,
       'COPIES_MISSING',
       '0',
@@ -163,8 +163,8 @@ test('a shard that is read-only refuses an overwrite', async () => {
     () => cluster.coordinator.snapshot.shards.get('1')?.readOnly === true,
     'it is seen to be read-only',
   )
-  const answer = await send(cluster.port, 'PUT', '/a', { body: 'x', headers: { 'X-Backpack-Shard': '1' } })
-  expect([answer.status, jsonOf(answer)['code']]).toEqual([409, 'SHARD_READ_ONLY'])
+  const response = await send(cluster.port, 'PUT', '/a', { body: 'x', headers: { 'X-Backpack-Shard': '1' } })
+  expect([response.status, jsonOf(response)['code']]).toEqual([409, 'SHARD_READ_ONLY'])
   for (let at = 0; at < 20; at++) {
     expect(jsonOf(await send(cluster.port, 'PUT', `/${at}`, { body: 'x' }))).toEqual({ shard_id: '2' })
   }

@@ -15,8 +15,8 @@ describe.each([{ says: false }, { says: true }])('a store that drops headers, %j
     const earlier = await EarlierStore.start({ says })
     const cluster = await smallCluster({ otherNodes: { 11: earlier.url } })
     for (const name of names) {
-      const answer = await send(cluster.port, 'PUT', `/${name}`, { body: 'x', headers })
-      expect([answer.status, answer.headers['x-backpack-copies']]).toEqual([200, '1'])
+      const reply = await send(cluster.port, 'PUT', `/${name}`, { body: 'x', headers })
+      expect([reply.status, reply.headers['x-backpack-copies']]).toEqual([200, '1'])
       expect((await cluster.node('12').store.head(name))?.headers).toEqual({ 'content-encoding': 'gzip' })
     }
     const tasks = (await dueTasks(cluster.queue)).map(({ task }) => [task.path, task.from, task.to])
@@ -30,8 +30,8 @@ it('such a store takes photos without headers as before, and all photos after it
   const earlier = await EarlierStore.start()
   const cluster = await smallCluster({ otherNodes: { 11: earlier.url }, options: { copies: 2 } })
   const copiesOf = async (name: string, more = {}) => {
-    const answer = await send(cluster.port, 'PUT', `/${name}`, { body: 'x', headers: more })
-    return [answer.status, answer.headers['x-backpack-copies']]
+    const reply = await send(cluster.port, 'PUT', `/${name}`, { body: 'x', headers: more })
+    return [reply.status, reply.headers['x-backpack-copies']]
   }
   expect(await copiesOf('with', headers)).toEqual([503, '1'])
   for (const name of names) expect(await copiesOf(name)).toEqual([200, '2'])
@@ -57,8 +57,8 @@ it('a shard of such stores is left as it was when another one takes the upload',
     // The shards are drawn in their order.
     options: { random: () => 0 },
   })
-  const answer = await send(cluster.port, 'PUT', '/a', { body: 'x', headers })
-  expect([answer.status, jsonOf(answer)]).toEqual([200, { shard_id: '3' }])
+  const reply = await send(cluster.port, 'PUT', '/a', { body: 'x', headers })
+  expect([reply.status, jsonOf(reply)]).toEqual([200, { shard_id: '3' }])
   await until(() => Promise.resolve(deletes > 0), 'the second shard is asked to delete it')
   expect((await send(earlier.node.port, 'GET', '/a')).status).toBe(404)
 })
@@ -66,8 +66,8 @@ it('a shard of such stores is left as it was when another one takes the upload',
 it('without any other store the response states the remedy, and nothing is stored', async () => {
   const earlier = await EarlierStore.start()
   const cluster = await smallCluster({ nodesPerShard: [1], otherNodes: { 11: earlier.url } })
-  const answer = await send(cluster.port, 'PUT', '/a', { body: 'x', headers })
-  expect([answer.status, jsonOf(answer)]).toEqual([
+  const reply = await send(cluster.port, 'PUT', '/a', { body: 'x', headers })
+  expect([reply.status, jsonOf(reply)]).toEqual([
     500,
     { code: 'NO_NODE_TOOK_IT', error: expect.stringContaining('upgrade') as string },
   ])

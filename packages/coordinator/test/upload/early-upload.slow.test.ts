@@ -42,17 +42,17 @@ function beginUpload(port: number, path: string, headers: Record<string, string>
 }
 
 async function endOf(upload: ClientRequest): Promise<IncomingMessage> {
-  const answered = once(upload, 'response')
+  const responded = once(upload, 'response')
   upload.end(body.subarray(half))
-  const [answer] = (await answered) as [IncomingMessage]
-  answer.resume()
-  return answer
+  const [reply] = (await responded) as [IncomingMessage]
+  reply.resume()
+  return reply
 }
 
 async function untilMetric({ url }: SmallCluster, line: string): Promise<void> {
   const isShown = async () => {
-    const answer = await fetch(`${url}/-/metrics`)
-    return (await answer.text()).includes(`\nbackpack_coordinator_${line}\n`)
+    const reply = await fetch(`${url}/-/metrics`)
+    return (await reply.text()).includes(`\nbackpack_coordinator_${line}\n`)
   }
   await until(isShown, line)
 }
@@ -68,11 +68,11 @@ test('nodes get the first half before the second one is sent, and have the photo
   const upload = beginUpload(cluster.port, '/a')
   await watched.untilHalf()
   expect(await namesOn(cluster, watched.store)).toEqual([0, 0])
-  const answer = await endOf(upload)
-  expect([answer.statusCode, answer.headers['x-backpack-copies']]).toEqual([200, '2'])
+  const reply = await endOf(upload)
+  expect([reply.statusCode, reply.headers['x-backpack-copies']]).toEqual([200, '2'])
   for (const node of [cluster.node('11'), watched.store]) {
     expect((await node.read('a'))?.equals(body)).toBe(true)
-    expect((await node.store.head('a'))?.etag).toBe(answer.headers.etag)
+    expect((await node.store.head('a'))?.etag).toBe(reply.headers.etag)
   }
   expect(await dueTasks(cluster.queue)).toEqual([])
   expect(readdirSync(cluster.spoolDirectory)).toEqual([])
@@ -138,8 +138,8 @@ test('a photo that arrives while a server leaves its shard is not stored there',
   await beginDrain(cluster.tree, { id: '12', copiesMin: 1 })
   const hasLeft = () => cluster.coordinator.snapshot.shards.get('1')?.nodes.length === 1
   await until(hasLeft, 'the coordinator knows it')
-  const answer = await endOf(upload)
-  expect([answer.statusCode, answer.headers['x-backpack-copies']]).toEqual([200, '1'])
+  const reply = await endOf(upload)
+  expect([reply.statusCode, reply.headers['x-backpack-copies']]).toEqual([200, '1'])
   expect(await namesOn(cluster, watched.store)).toEqual([1, 0])
   expect((await cluster.node('11').read('a'))?.equals(body)).toBe(true)
 })
@@ -156,10 +156,10 @@ test.each([1, 2])('a photo whose node fails half-way is still stored, with %i sh
   await watched.untilHalf()
   watched.cut()
   await untilMetric(cluster, 'node_write_failures{node="11"} 1')
-  const answer = await endOf(upload)
-  expect(answer.statusCode).toBe(200)
-  const kept = await cluster.coordinator.head(String(answer.headers['x-backpack-shard']), 'a')
-  expect([kept?.sizeBytes, kept?.etag]).toEqual([body.length, answer.headers.etag])
+  const reply = await endOf(upload)
+  expect(reply.statusCode).toBe(200)
+  const kept = await cluster.coordinator.head(String(reply.headers['x-backpack-shard']), 'a')
+  expect([kept?.sizeBytes, kept?.etag]).toEqual([body.length, reply.headers.etag])
 })
 
 test('a node that waits for its copy is not told to delete what an interrupted upload left', async () => {
@@ -216,8 +216,8 @@ test('photos that reuse the same memory keep their own bytes', async () => {
     for (let number = first; number < first + 4; number++) {
       const photo = Buffer.alloc(2_000_000 - number, number)
       const upload = httpRequest(`${cluster.url}/${number}`, { method: 'PUT' }).end(photo)
-      const [answer] = (await once(upload, 'response')) as [IncomingMessage]
-      answer.resume()
+      const [reply] = (await once(upload, 'response')) as [IncomingMessage]
+      reply.resume()
       for (const node of cluster.nodes.values())
         expect((await node.read(String(number)))?.equals(photo)).toBe(true)
     }

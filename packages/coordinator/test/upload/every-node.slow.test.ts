@@ -18,8 +18,8 @@ import { Coordinator } from '../../src/coordinator.js'
 const overwrite = { 'X-Backpack-Shard': '1' }
 
 async function put({ port }: SmallCluster, name: string, headers = {}): Promise<unknown[]> {
-  const answer = await send(port, 'PUT', `/${name}`, { body: 'x', headers })
-  return [answer.status, answer.headers['x-backpack-copies']]
+  const reply = await send(port, 'PUT', `/${name}`, { body: 'x', headers })
+  return [reply.status, reply.headers['x-backpack-copies']]
 }
 
 async function textsOf({ nodes }: SmallCluster, name: string): Promise<(string | undefined)[]> {
@@ -50,10 +50,10 @@ test.each([
 ])('a %s photo is on every node at the response, and the queue gets nothing', async (_, sizeBytes) => {
   const cluster = await smallCluster({ nodesPerShard: [3] })
   const body = patternBytes(sizeBytes)
-  const answer = await send(cluster.port, 'PUT', '/a', { body })
-  expect([answer.status, answer.headers['x-backpack-copies']]).toEqual([200, '3'])
+  const reply = await send(cluster.port, 'PUT', '/a', { body })
+  expect([reply.status, reply.headers['x-backpack-copies']]).toEqual([200, '3'])
   for (const node of cluster.nodes.values()) {
-    expect((await node.store.head('a'))?.etag).toBe(answer.headers.etag)
+    expect((await node.store.head('a'))?.etag).toBe(reply.headers.etag)
     expect((await node.read('a'))?.equals(body)).toBe(true)
   }
   expect(await targetsOf(cluster)).toEqual([])
@@ -82,7 +82,7 @@ test('a node that is known to be down gets a task without an attempt', async () 
 })
 
 /** Node 12 became a straggler on the upload `/first`, but responds to probes. */
-async function clusterWithLateNode(lateNodeTriedEveryMs: number) {
+async function clusterWithStraggler(lateNodeTriedEveryMs: number) {
   const slow = await stuckNode()
   const cluster = await smallCluster({
     otherNodes: { 12: slow.url },
@@ -94,14 +94,14 @@ async function clusterWithLateNode(lateNodeTriedEveryMs: number) {
 }
 
 test('a node that is much slower than another one gets tasks instead of uploads', async () => {
-  const { slow, cluster } = await clusterWithLateNode(3_600_000)
+  const { slow, cluster } = await clusterWithStraggler(3_600_000)
   for (const name of ['a', 'b', 'c']) expect(await put(cluster, name)).toEqual([200, '1'])
   expect(slow.uploads).toBeLessThanOrEqual(1)
   expect(await targetsOf(cluster)).toHaveLength(4)
 })
 
 test('a straggler that has recovered gets every upload again', async () => {
-  const { slow, cluster } = await clusterWithLateNode(200)
+  const { slow, cluster } = await clusterWithStraggler(200)
   slow.recover()
   const isOnBoth = async (name: string) => (await put(cluster, name))[1] === '2'
   await expect.poll(async () => (await isOnBoth('later')) && isOnBoth('last')).toBe(true)
@@ -113,11 +113,11 @@ test('an upload that requests two copies waits for a slow node', async () => {
     otherNodes: { 12: slow.url },
     limits: { furtherCopiesMs: 100, lateNodeTriedEveryMs: 0 },
   })
-  const answer = put(cluster, 'a', { 'X-Backpack-Copies': '2' })
+  const reply = put(cluster, 'a', { 'X-Backpack-Copies': '2' })
   await until(() => slow.uploads === 1, 'it is asked')
   expect(await put(cluster, 'b')).toEqual([200, '1'])
   slow.recover()
-  expect(await answer).toEqual([200, '2'])
+  expect(await reply).toEqual([200, '2'])
 })
 
 test('a copy with another checksum does not count', async () => {
@@ -190,8 +190,8 @@ test('all versions that an upload sent to a shard are deleted when another shard
     // The first shard is drawn.
     options: { random: () => 0 },
   })
-  const answer = await send(cluster.port, 'PUT', '/a', { body: 'x' })
-  expect([answer.status, jsonOf(answer)]).toEqual([200, { shard_id: '2' }])
+  const reply = await send(cluster.port, 'PUT', '/a', { body: 'x' })
+  expect([reply.status, jsonOf(reply)]).toEqual([200, { shard_id: '2' }])
   await until(() => deleted.length > 0, 'the first version is deleted')
   expect(first).toContain(deleted[0])
 })

@@ -35,8 +35,8 @@ test('the orphan on the first shard is deleted when a second shard accepts the u
     options: { random: () => 0 },
   })
   await cluster.node('11').store.put('other', Buffer.from('stays'))
-  const answer = await send(cluster.port, 'PUT', '/a', { body: 'x' })
-  expect([answer.status, jsonOf(answer)]).toEqual([200, { shard_id: '2' }])
+  const reply = await send(cluster.port, 'PUT', '/a', { body: 'x' })
+  expect([reply.status, jsonOf(reply)]).toEqual([200, { shard_id: '2' }])
   await until(async () => (await statusAt(cluster, '11', '/a')) === 410, 'the copy is deleted')
   expect([await statusAt(cluster, '21', '/a'), await statusAt(cluster, '22', '/a')]).toEqual([200, 200])
   expect(await statusAt(cluster, '11', '/other')).toBe(200)
@@ -62,7 +62,7 @@ test('a node that stored an upload but did not respond gets its delete when it i
     otherNodes: { 11: forgetful },
     options: { random: () => 0 },
   })
-  const answer = await send(cluster.port, 'PUT', '/a', { body: 'x' })
-  expect([answer.status, jsonOf(answer)]).toEqual([200, { shard_id: '2' }])
+  const reply = await send(cluster.port, 'PUT', '/a', { body: 'x' })
+  expect([reply.status, jsonOf(reply)]).toEqual([200, { shard_id: '2' }])
   await until(() => Promise.resolve(seen.includes('DELETE')), 'the node gets the delete')
 })

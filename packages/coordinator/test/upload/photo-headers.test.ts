@@ -106,8 +106,8 @@ it('of a form, only the headers of the file are stored', async () => {
   form.set('photo', new File(['meow'], 'cat.jpg', { type: 'image/jpeg' }))
   // A browser sends max-age=0 with every form.
   const headers = { 'Cache-Control': 'max-age=0', 'X-Amz-Meta-By': 'me', 'X-Backpack-Expire-After': '1h' }
-  const answer = await fetch(`${gateway.gatewayUrl}/upload/1/a`, { method: 'POST', body: form, headers })
-  expect(answer.status).toBe(200)
+  const response = await fetch(`${gateway.gatewayUrl}/upload/1/a`, { method: 'POST', body: form, headers })
+  expect(response.status).toBe(200)
   expect(await keptBy(gateway, 'a')).toEqual([
     { headers: { 'x-amz-meta-by': 'me' }, expiresAtMs: expect.any(Number) as number },
   ])
@@ -131,8 +131,12 @@ it('an empty photo is stored by programs and the gateway, not by the plain API',
       [port, `/1:${name}`],
       [gatewayPort, `/get/1/${name}`],
     ] as const) {
-      const answer = await send(door, 'GET', target)
-      expect([answer.status, answer.headers['content-length'], answer.body.length]).toEqual([200, '0', 0])
+      const response = await send(door, 'GET', target)
+      expect([response.status, response.headers['content-length'], response.body.length]).toEqual([
+        200,
+        '0',
+        0,
+      ])
     }
   }
   expect((await send(port, 'PUT', '/plain', { body: '' })).status).toBe(411)

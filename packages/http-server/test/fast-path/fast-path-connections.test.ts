@@ -38,7 +38,7 @@ function get(target: string): string {
   return `GET ${target} HTTP/1.1\r\nHost: x\r\n\r\n`
 }
 
-const answer = Buffer.from('HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\nfast')
+const reply = Buffer.from('HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\nfast')
 
 async function bytesRead(begun: readonly Begun[], count: number): Promise<void> {
   await until(() => begun[0]?.connection.socket.bytesRead === count, 'the server has read everything')
@@ -56,7 +56,7 @@ test('a pipelined request starts after the response to the previous one', async 
     await until(() => begun.length === at + 1, `${target} is under way`)
     const { connection, request } = begun[at] as Begun
     expect(request.toString()).toBe(get(target))
-    connections.write(connection, answer)
+    connections.write(connection, reply)
     connections.finish(connection, undefined)
     expect((await client.read())?.body.toString()).toBe('fast')
     if (target === '/2') client.write(get('/3'))
@@ -80,7 +80,7 @@ test('node:http receives a request with all data that follows it', async () => {
 
 test.each(['fast', 'slow'])(
   'a client that has half-closed the connection gets its response (%s)',
-  async (lane) => {
+  async (httpPath) => {
     const { port, begun, connections } = await run()
     const client = await RawConnection.open(port)
     client.write(get('/1'))
@@ -91,9 +91,9 @@ test.each(['fast', 'slow'])(
     other.write(get('/2'))
     await until(() => begun.length === 2, 'another request is under way')
     const { connection, request } = begun[0] as Begun
-    if (lane === 'fast') connections.write(connection, answer)
-    connections.finish(connection, lane === 'fast' ? undefined : request)
-    expect((await client.read())?.body.toString()).toBe(lane === 'fast' ? 'fast' : 'slow /1')
+    if (httpPath === 'fast') connections.write(connection, reply)
+    connections.finish(connection, httpPath === 'fast' ? undefined : request)
+    expect((await client.read())?.body.toString()).toBe(httpPath === 'fast' ? 'fast' : 'slow /1')
     expect(await client.ended()).toHaveLength(0)
   },
 )

@@ -47,8 +47,8 @@ test('health checks always get a response, and other clients are fully served', 
   const port = Number(new URL(server.url).port)
   await Promise.all(Array.from({ length: 200 }, () => RawConnection.open(port, { from: greedy })))
   const statuses = async (from: string) => {
-    const answers = ['/-/live', '/-/ready', '/-/metrics'].map((path) => send(port, 'GET', path, { from }))
-    return (await Promise.all(answers)).map(({ status }) => status)
+    const responses = ['/-/live', '/-/ready', '/-/metrics'].map((path) => send(port, 'GET', path, { from }))
+    return (await Promise.all(responses)).map(({ status }) => status)
   }
   expect(await statuses(other)).toEqual([200, 200, 200])
   expect((await statuses(greedy)).slice(0, 2)).toEqual([200, 200])

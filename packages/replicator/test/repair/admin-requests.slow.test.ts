@@ -17,7 +17,7 @@ async function stateOf(tree: ClusterTree): Promise<RepairState | undefined> {
   return node && repairStateCodec.decode('', node.data)
 }
 
-async function untilAnswered(tree: ClusterTree, path: string): Promise<void> {
+async function untilResponded(tree: ClusterTree, path: string): Promise<void> {
   const isAnswered = async () => {
     const node = await tree.get(path)
     return node !== undefined && repairRequestCodec.decode(path, node.data).result !== undefined
@@ -40,7 +40,7 @@ async function settledShard(count: number) {
   const ask = async (request: { node?: string; dryRun?: boolean } = {}) => {
     const { dryRun = false, node } = request
     const { path } = await requestRepair(tree, { shard: '1', node, dryRun })
-    await untilAnswered(tree, path)
+    await untilResponded(tree, path)
     return (await stateOf(tree))!
   }
   return { ...cluster, ...first, nodes, tree, ask }
@@ -109,7 +109,7 @@ test('when the leader stops midway, the next one continues and copies only the r
   await first.loop.close()
   expect(await stateOf(trees[1])).toMatchObject({ phase: 'copying', done: 3, total: 10 })
   start(trees[1])
-  await untilAnswered(trees[1], path)
+  await untilResponded(trees[1], path)
   expect(await contentsOf(nodes[1].store)).toEqual(await contentsOf(nodes[0].store))
   expect(tasks.length).toBe(10)
 })

@@ -20,12 +20,12 @@ test('an unreachable needs-repair node is probed at each check, which triggers n
     const path = `/n${number}`
     await queue.push([{ op: 'copy', shard: '1', path, version: undefined, from: ['1'], to: '2' }])
   }
-  const asked: string[] = []
-  const log = { info: (_details: object, message: string) => asked.push(message), warn() {} }
+  const requested: string[] = []
+  const log = { info: (_details: object, message: string) => requested.push(message), warn() {} }
   start(await openTree(), { log, limits: { lookEveryMs: someTimeMs / 5 } })
-  await until(() => asked.includes('a node that needs a repair is away'), 'the node was asked')
+  await until(() => requested.includes('a node that needs a repair is away'), 'the node was asked')
   await delay(someTimeMs)
-  expect(asked.length).toBeLessThan(20)
+  expect(requested.length).toBeLessThan(20)
 })
 
 test('a shard is not compared repeatedly if a store rejects the result', async () => {

@@ -330,15 +330,15 @@ test('each node computes one digest if no version is from the future', async () 
   const nodes = await startNodes(2)
   await putOn(nodes.slice(0, 1), 'a', 'x', hoursAgo(1))
   const client = openClient()
-  const asked: string[] = []
+  const requested: string[] = []
   const getStream: typeof client.getStream = (node, path, signal) => {
-    asked.push(path)
+    requested.push(path)
     return client.getStream(node, path, signal)
   }
   const { repair } = setUp(nodes)
   expect(await repair({ nodes: { getStream } })).toMatchObject({ copied: 1, complete: true })
   // The store caches the digest behind a total for the next request.
-  const digests = asked.filter((path) => path.startsWith('/-/digest?'))
+  const digests = requested.filter((path) => path.startsWith('/-/digest?'))
   expect(digests.filter((path) => !path.endsWith('&total=1'))).toHaveLength(2)
 })
 
@@ -452,8 +452,8 @@ test('equal nodes are compared with one line each, however many photos they have
   const client = openClient()
   let bytes = 0
   const counting: Pick<NodeClient, 'getStream'> = {
-    getStream: async (...asked) => {
-      const stream = await client.getStream(...asked)
+    getStream: async (...requested) => {
+      const stream = await client.getStream(...requested)
       stream.on('data', (part: Buffer) => (bytes += part.length)).pause()
       return stream
     },

@@ -22,7 +22,7 @@ import { isLiveIn, isUnreadable, markOf } from './originals.js'
 import { variantLimits, VariantRing } from './variant-ring.js'
 import { variantMetadata, whileOpen } from './variant-needles.js'
 import { VariantSweeper } from './variant-sweeper.js'
-import type { PutSizeOptions, SizeAddress, Sizes, SizesStats } from './variants.js'
+import type { PutSizeOptions, VariantAddress, Sizes, SizesStats } from './variants.js'
 
 export interface VariantsContext extends StoreContext {
   readonly finder: BlobFinder
@@ -51,7 +51,7 @@ export class StoreVariants implements Sizes {
    * Returns a variant whose bytes have all been verified. Throws INVALID_OPTIONS, NAME_INVALID, NAME_TOO_LONG, STORE_BUSY and
    * KEY_MAP_AWAY.
    */
-  async open(address: SizeAddress): Promise<BlobHandle | undefined> {
+  async open(address: VariantAddress): Promise<BlobHandle | undefined> {
     this.#context.state.requireReadable()
     const variant = await this.#open(address, checkedName(address))
     this.#counts[variant === undefined ? 'misses' : 'hits']++
@@ -61,7 +61,7 @@ export class StoreVariants implements Sizes {
   /**
    * Returns false if the original is not served in this version. A power cut may lose the variant. Throws like open() and Store.put().
    */
-  async put(address: SizeAddress, source: BodySource, options: PutSizeOptions = {}): Promise<boolean> {
+  async put(address: VariantAddress, source: BodySource, options: PutSizeOptions = {}): Promise<boolean> {
     const { state, store } = this.#context
     const { version, key } = address
     state.requireWritable()
@@ -160,7 +160,7 @@ export class StoreVariants implements Sizes {
     }
   }
 
-  async #open(address: SizeAddress, name: Buffer): Promise<BlobHandle | undefined> {
+  async #open(address: VariantAddress, name: Buffer): Promise<BlobHandle | undefined> {
     const ring = this.#ring
     if (ring === undefined) return undefined
     await ring.loaded
@@ -215,7 +215,7 @@ export class StoreVariants implements Sizes {
   }
 }
 
-function checkedName({ name, key }: SizeAddress): Buffer {
+function checkedName({ name, key }: VariantAddress): Buffer {
   if (variantKeyPattern.test(key)) return encodeName(name)
   throw new StoreError('INVALID_OPTIONS', 'The key of a size has 1 to 64 small letters, digits, _, . and -')
 }

@@ -4,7 +4,7 @@ import type { BodySource } from '../engine/blob/incoming/body-receiver.js'
 import type { PutOptions } from '../engine/blob/put-rules.js'
 import type { CompactOptions } from '../maintenance/compact/compactor.js'
 
-export interface SizeAddress {
+export interface VariantAddress {
   /** The name and the version are those of the original. */
   readonly name: string
   readonly version: bigint
@@ -30,8 +30,8 @@ export interface SizesStats {
 }
 
 export interface Sizes {
-  open(address: SizeAddress): Promise<BlobHandle | undefined>
-  put(address: SizeAddress, source: BodySource, options?: PutSizeOptions): Promise<boolean>
+  open(address: VariantAddress): Promise<BlobHandle | undefined>
+  put(address: VariantAddress, source: BodySource, options?: PutSizeOptions): Promise<boolean>
   /** Of the disk, as photos can use it. */
   space(): Promise<{ freeBytes: number; totalBytes: number }>
   /** Returns the bytes that it reclaimed. */

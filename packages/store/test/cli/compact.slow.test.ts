@@ -9,7 +9,7 @@ import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { nodeDiskFiles } from '../../src/engine/disk/disk-files.js'
 import { runDaemon } from '../helpers/daemon.js'
-import { bodyOfKept, halfDeletedStore, keptBlobs } from '../helpers/half-deleted-store.js'
+import { bodyOfLive, halfDeletedStore, liveBlobs } from '../helpers/half-deleted-store.js'
 import { openStore } from '../helpers/open-store.js'
 import { patientRedis, startRedis } from '../helpers/redis-server.js'
 import { flipBit, needlesOf, volumePath } from '../helpers/volume-on-disk.js'
@@ -22,8 +22,8 @@ function bytesOnDisk(path: string): number {
 
 async function expectKept(path: string): Promise<void> {
   const store = await openStore({ path })
-  for (let number = 0; number < keptBlobs; number++) {
-    expect((await store.get(`kept/${number}`))?.data.equals(bodyOfKept(number))).toBe(true)
+  for (let number = 0; number < liveBlobs; number++) {
+    expect((await store.get(`kept/${number}`))?.data.equals(bodyOfLive(number))).toBe(true)
   }
   expect(await store.get('deleted/1')).toBeUndefined()
   await store.close()
@@ -107,9 +107,9 @@ test.each(['with', 'without'])(
     expect(code).toBe(0)
     expect((await redis.client.get('kept/1')) === before).toBe(how === 'without')
     const { url } = await runDaemon({ storeOptions })
-    for (let number = 0; number < keptBlobs; number++) {
+    for (let number = 0; number < liveBlobs; number++) {
       const response = await fetch(`${url}kept/${number}`)
-      expect(Buffer.from(await response.arrayBuffer()).equals(bodyOfKept(number))).toBe(true)
+      expect(Buffer.from(await response.arrayBuffer()).equals(bodyOfLive(number))).toBe(true)
     }
     expect((await fetch(`${url}deleted/1`)).status).toBe(410)
   },

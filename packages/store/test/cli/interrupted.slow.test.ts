@@ -5,7 +5,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { runDaemon } from '../helpers/daemon.js'
-import { bodyOfKept, halfDeletedStore, keptBlobs } from '../helpers/half-deleted-store.js'
+import { bodyOfLive, halfDeletedStore, liveBlobs } from '../helpers/half-deleted-store.js'
 import { openStore } from '../helpers/open-store.js'
 import { backpack } from './backpack.js'
 
@@ -77,8 +77,8 @@ async function interruptCompaction(isRunning: boolean): Promise<void> {
   else expect(await compact()).toMatchObject({ code: 0 })
   await daemon?.store.close()
   const store = await openStore({ path })
-  for (let number = 0; number < keptBlobs; number++) {
-    expect((await store.get(`kept/${number}`))?.data.equals(bodyOfKept(number))).toBe(true)
+  for (let number = 0; number < liveBlobs; number++) {
+    expect((await store.get(`kept/${number}`))?.data.equals(bodyOfLive(number))).toBe(true)
   }
   expect(await store.get('deleted/1')).toBeUndefined()
 }

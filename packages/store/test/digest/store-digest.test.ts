@@ -43,10 +43,10 @@ async function listOf(store: Store, options: Partial<DigestListOptions> = {}): P
 }
 
 /** On a busy machine the digests queued before it may take longer than its wait timeout. */
-async function whenFree<T>(ask: () => Promise<T>): Promise<T> {
+async function whenFree<T>(request: () => Promise<T>): Promise<T> {
   while (true) {
     try {
-      return await ask()
+      return await request()
     } catch (error) {
       if (!(error instanceof StoreError) || error.code !== 'STORE_BUSY') throw error
     }

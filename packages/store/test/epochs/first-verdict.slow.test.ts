@@ -3,7 +3,7 @@ import { batchHeadTarget, encodeBatch, readBatch } from '@backpack/protocol'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { setTimeout as delay } from 'node:timers/promises'
 import { expect, test } from 'vitest'
-import { lanes, runDaemon, type RunOptions } from '../helpers/daemon.js'
+import { httpPaths, runDaemon, type RunOptions } from '../helpers/daemon.js'
 import { openStore } from '../helpers/open-store.js'
 
 const forEver = { firstVerdictMs: 3_600_000 }
@@ -28,21 +28,21 @@ async function restarted({ compared = true, storeOptions, ...options }: RunOptio
 function readAll(url: string): Promise<number | undefined>[] {
   const headInBatch = async () => {
     const body = encodeBatch([{ name: 'cat' }]).bytes
-    const answer = await fetch(new URL(batchHeadTarget, url), { method: 'POST', body })
-    const batch = readBatch(Buffer.from(await answer.arrayBuffer()))
-    return typeof batch === 'string' ? answer.status : batch.records[0]?.status
+    const response = await fetch(new URL(batchHeadTarget, url), { method: 'POST', body })
+    const batch = readBatch(Buffer.from(await response.arrayBuffer()))
+    return typeof batch === 'string' ? response.status : batch.records[0]?.status
   }
-  const answers = [fetch(`${url}cat`), fetch(`${url}cat`, { method: 'HEAD' }), fetch(`${url}-/names`)]
-  return [...answers.map(async (answer) => (await answer).status), headInBatch()]
+  const responses = [fetch(`${url}cat`), fetch(`${url}cat`, { method: 'HEAD' }), fetch(`${url}-/names`)]
+  return [...responses.map(async (response) => (await response).status), headInBatch()]
 }
 
 test.each(
-  lanes.flatMap((lane) => [
-    { ...lane, verdict: 'known', status: 200 },
-    { ...lane, verdict: 'doubt', status: 502 },
-    { ...lane, verdict: 'misplaced', status: 502 },
+  httpPaths.flatMap((httpPath) => [
+    { ...httpPath, verdict: 'known', status: 200 },
+    { ...httpPath, verdict: 'doubt', status: 502 },
+    { ...httpPath, verdict: 'misplaced', status: 502 },
   ]),
-)('reads wait for the verdict $verdict: $lane', async ({ fastLane, verdict, status }) => {
+)('reads wait for the verdict $verdict: $httpPath', async ({ fastLane, verdict, status }) => {
   const { url, tell } = await restarted({ fastLane })
   const reads = readAll(url)
   // Uploads and replicators do not wait.

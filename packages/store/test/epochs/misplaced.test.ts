@@ -21,9 +21,9 @@ test('a store with the disk of another shard serves and accepts no photos until 
   ] as const
   for (const [method, target] of requests) {
     const body = method === 'PUT' || method === 'POST' ? 'of shard 1' : null
-    const answer = await fetch(new URL(target, url), { method, body })
-    const { code } = (await answer.json()) as { code: string }
-    expect([method, target, answer.status, code]).toEqual([method, target, 502, 'STORE_MISPLACED'])
+    const response = await fetch(new URL(target, url), { method, body })
+    const { code } = (await response.json()) as { code: string }
+    expect([method, target, response.status, code]).toEqual([method, target, 502, 'STORE_MISPLACED'])
   }
   expect((await fetch(`${url}cat`, { method: 'HEAD' })).status).toBe(502)
   expect((await fetch(`${url}-/stats`)).status).toBe(200)

@@ -12,10 +12,10 @@ import { openStore } from '../helpers/open-store.js'
 import { skipDirectoryLocks } from '../helpers/skip-directory-locks.js'
 import { FaultyDisk } from '../helpers/faulty-disk.js'
 import {
-  addSize,
-  addSizes,
+  addVariant,
+  addVariants,
   flipBit,
-  type MadeSize,
+  type AddedVariant,
   namesOf,
   onDisk,
   served,
@@ -31,7 +31,7 @@ const sizesBytesMax = 32 * 12_000
 async function prepared(bytes: number) {
   const base = temporaryDirectory()
   const store = await openStore({ path: base, sizesBytesMax })
-  const sizes = await addSizes(store, 8, bytes)
+  const sizes = await addVariants(store, 8, bytes)
   const dead = sizes.filter((_, at) => at % 3 === 0)
   for (const { name } of dead) await store.delete(name)
   await store.close()
@@ -44,13 +44,13 @@ async function prepared(bytes: number) {
 }
 
 /** Returns the names of the variants that are served after a start. */
-async function startAgain(path: string, { live, dead }: { live: MadeSize[]; dead: MadeSize[] }) {
+async function startAgain(path: string, { live, dead }: { live: AddedVariant[]; dead: AddedVariant[] }) {
   const store = await openStore({ path, sizesBytesMax, eraseAfterMs: 80 })
   expect(await served(store, dead)).toEqual([])
   await until(() => onDisk(path, dead).length === 0, 'old sizes are overwritten')
   const names = await served(store, live)
   for (const { name } of live) expect(String((await store.get(name))?.data)).toBe('photo')
-  expect(await served(store, [await addSize(store, 'new')])).toEqual(['new'])
+  expect(await served(store, [await addVariant(store, 'new')])).toEqual(['new'])
   await store.close()
   return names
 }
@@ -112,11 +112,11 @@ test.each(['open', 'write', 'dataSync'])(
     const path = temporaryDirectory()
     const files = new FaultyDisk()
     const store = await openStore({ path, files, sizesBytesMax })
-    const sizes = await addSizes(store, failing === 'open' ? 3 : 5)
+    const sizes = await addVariants(store, failing === 'open' ? 3 : 5)
     files.fails = (operation, file) => operation === failing && file.startsWith(join(path, 'sizes'))
-    await expect(addSize(store, 'failed')).rejects.toMatchObject({ code: 'WRITE_FAILED' })
+    await expect(addVariant(store, 'failed')).rejects.toMatchObject({ code: 'WRITE_FAILED' })
     files.fails = () => false
-    expect(await served(store, [...sizes, await addSize(store, 'new')])).toEqual([
+    expect(await served(store, [...sizes, await addVariant(store, 'new')])).toEqual([
       '0.jpg',
       '1.jpg',
       '2.jpg',

@@ -24,9 +24,9 @@ export function memoryLog(level: string) {
 }
 
 /** The fast path and node:http, for tests that must pass on both. */
-export const lanes = [
-  { lane: 'fast lane', fastLane: true },
-  { lane: 'node:http', fastLane: false },
+export const httpPaths = [
+  { httpPath: 'fast path', fastLane: true },
+  { httpPath: 'node:http', fastLane: false },
 ] as const
 
 /** Starts a daemon on a free port. */

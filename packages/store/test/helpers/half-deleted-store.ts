@@ -2,10 +2,10 @@
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { Store } from '../../src/index.js'
 
-export const keptBlobs = 50
+export const liveBlobs = 50
 const blobBytes = 20_000
 
-export function bodyOfKept(number: number): Buffer {
+export function bodyOfLive(number: number): Buffer {
   return Buffer.alloc(blobBytes, `${number} `)
 }
 
@@ -13,11 +13,11 @@ export function bodyOfKept(number: number): Buffer {
 export async function halfDeletedStore(): Promise<string> {
   const path = temporaryDirectory()
   const store = await Store.open({ path, reserveBytes: 0, compactGraceMs: 0, volumeBytesMax: 1_000_000 })
-  for (let number = 0; number < keptBlobs; number++) {
-    await store.put(`kept/${number}`, bodyOfKept(number))
-    await store.put(`deleted/${number}`, bodyOfKept(number))
+  for (let number = 0; number < liveBlobs; number++) {
+    await store.put(`kept/${number}`, bodyOfLive(number))
+    await store.put(`deleted/${number}`, bodyOfLive(number))
   }
-  for (let number = 0; number < keptBlobs; number++) await store.delete(`deleted/${number}`)
+  for (let number = 0; number < liveBlobs; number++) await store.delete(`deleted/${number}`)
   await store.close()
   return path
 }

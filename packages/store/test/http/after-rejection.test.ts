@@ -16,8 +16,8 @@ test('requests pipelined after an error response that closes the connection are 
   const socket = connect({ port, host: '127.0.0.1', allowHalfOpen: true })
   onTestFinished(() => void socket.destroy())
   socket.write('PUT /a HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n1\r\nx\r\n0\r\n\r\n')
-  const [answer] = (await once(socket, 'data')) as [Buffer]
-  expect(answer.toString('latin1')).toMatch(/^HTTP\/1\.1 411 .*\r\nConnection: close\r\n/is)
+  const [response] = (await once(socket, 'data')) as [Buffer]
+  expect(response.toString('latin1')).toMatch(/^HTTP\/1\.1 411 .*\r\nConnection: close\r\n/is)
   socket.end('PUT /behind HTTP/1.1\r\nHost: x\r\nContent-Length: 1\r\n\r\nx')
   await until(async () => (await openConnections(port)) === 0, 'the refused connection is closed')
   // Writes are committed in order, so an upload that had begun would be there after this one.
@@ -34,6 +34,6 @@ test.each([
   onTestFinished(() => void socket.destroy())
   socket.write(`PUT /a HTTP/1.1\r\n${headers}Content-Length: ${8 * mebibyte}\r\n\r\n`)
   if (!socket.write(Buffer.alloc(8 * mebibyte))) await once(socket, 'drain')
-  const [answer] = (await once(socket.resume(), 'data')) as [Buffer]
-  expect(answer.toString('latin1')).toMatch(new RegExp(`^HTTP/1\\.1 ${status} `))
+  const [response] = (await once(socket.resume(), 'data')) as [Buffer]
+  expect(response.toString('latin1')).toMatch(new RegExp(`^HTTP/1\\.1 ${status} `))
 })

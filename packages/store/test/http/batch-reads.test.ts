@@ -7,11 +7,11 @@ import { connect } from 'node:net'
 import { join } from 'node:path'
 import { crc32 } from 'node:zlib'
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { lanes, runDaemon, type RunningDaemon, type RunOptions } from '../helpers/daemon.js'
+import { httpPaths, runDaemon, type RunningDaemon, type RunOptions } from '../helpers/daemon.js'
 
 const version = 0x0196_f0a1_b2c3_0001n
 
-async function ask(
+async function send(
   { port }: RunningDaemon,
   wanted: readonly BatchRecord[],
   target = '/-/blobs/read',
@@ -25,7 +25,7 @@ async function ask(
   return batch.records
 }
 
-describe.each(lanes)('$lane', ({ fastLane }) => {
+describe.each(httpPaths)('$httpPath', ({ fastLane }) => {
   const run = (options: RunOptions = {}) => runDaemon({ fastLane, ...options })
 
   test('each name gets the same result as when it is requested alone', async () => {
@@ -41,8 +41,8 @@ describe.each(lanes)('$lane', ({ fastLane }) => {
     await store.put('ended', Buffer.from('x'), { version, expiresAtMs: 1_000 })
     const names = ['missing', 'b', 'a', 'deleted', 'ended', 'large', 'b', 'a', '\u0001']
     const wanted = names.map((name, place) => (place === 6 ? { name, version: version + 1n } : { name }))
-    const answer = await ask(daemon, wanted)
-    const said = answer.map(({ place, status, version: has, expirySeconds }) => [
+    const response = await send(daemon, wanted)
+    const said = response.map(({ place, status, version: has, expirySeconds }) => [
       place,
       status,
       has,
@@ -59,7 +59,7 @@ describe.each(lanes)('$lane', ({ fastLane }) => {
       [7, 200, version, 4_000_000_000],
       [8, 400, 0n, 0],
     ])
-    expect(answer.find(({ place }) => place === 2)).toMatchObject({
+    expect(response.find(({ place }) => place === 2)).toMatchObject({
       contentType: 'image/png',
       metadata: Buffer.from('cache-control: max-age=5\r\n'),
       data: Buffer.from('of a'),
@@ -76,13 +76,13 @@ describe.each(lanes)('$lane', ({ fastLane }) => {
     await store.delete('deleted', { version: version + 1n })
     await store.put('ended', Buffer.from('x'), { version, expiresAtMs: 1_000 })
     const names = ['missing', 'a', 'large', 'deleted', 'ended', '\u0001']
-    const answer = await ask(
+    const response = await send(
       daemon,
       names.map((name) => ({ name })),
       '/-/blobs/head',
     )
     expect(
-      answer.map(({ place, status, version: has, expirySeconds }) => [place, status, has, expirySeconds]),
+      response.map(({ place, status, version: has, expirySeconds }) => [place, status, has, expirySeconds]),
     ).toEqual([
       [0, 404, 0n, 0],
       [1, 200, version, 4_000_000_000],
@@ -91,12 +91,12 @@ describe.each(lanes)('$lane', ({ fastLane }) => {
       [4, 410, version, 1],
       [5, 400, 0n, 0],
     ])
-    expect(answer[1]).toMatchObject({
+    expect(response[1]).toMatchObject({
       contentType: 'image/png',
       metadata: Buffer.from('cache-control: max-age=5\r\n'),
       data: Buffer.from(`{"sizeBytes":4,"checksum":"${crc32('of a').toString(16).padStart(8, '0')}"}`),
     })
-    expect(JSON.parse(answer[2]!.data.toString())).toMatchObject({ sizeBytes: 1024 * 1024 + 1 })
+    expect(JSON.parse(response[2]!.data.toString())).toMatchObject({ sizeBytes: 1024 * 1024 + 1 })
   })
 
   test('a response stays unchanged until its client has read it', async () => {
@@ -110,15 +110,15 @@ describe.each(lanes)('$lane', ({ fastLane }) => {
     slow.pause()
     const request = `POST /-/blobs/read HTTP/1.1\r\nHost: a\r\nContent-Length: ${bytes.length}\r\n\r\n`
     // The kernel has room for the first ones.
-    for (let answered = 90; answered <= 270; answered += 90) {
+    for (let responded = 90; responded <= 270; responded += 90) {
       slow.write(Buffer.concat([Buffer.from(request), bytes]))
-      await until(async () => (await daemon.store.stats()).gets.count >= answered, 'the photos were read')
+      await until(async () => (await daemon.store.stats()).gets.count >= responded, 'the photos were read')
     }
     for (let round = 0; round < 2; round++)
-      await Promise.all(parts.slice(1).map((wanted) => ask(daemon, wanted)))
+      await Promise.all(parts.slice(1).map((wanted) => send(daemon, wanted)))
     const connection = new RawConnection(slow)
     slow.resume()
-    for (let answer = 0; answer < 3; answer++) {
+    for (let response = 0; response < 3; response++) {
       const batch = readBatch((await connection.read())?.body ?? Buffer.alloc(0))
       if (typeof batch === 'string') throw new Error(batch)
       expect(batch.records.filter(isIntact)).toHaveLength(90)
@@ -132,13 +132,13 @@ describe.each(lanes)('$lane', ({ fastLane }) => {
     let left = [...names].reverse()
     const came: string[] = []
     while (left.length > 0) {
-      const answer = await ask(
+      const response = await send(
         daemon,
         left.map((name) => ({ name })),
       )
-      expect(answer.length).toBeGreaterThan(0)
-      expect(answer.length).toBeLessThan(25)
-      for (const { place, data } of answer) {
+      expect(response.length).toBeGreaterThan(0)
+      expect(response.length).toBeLessThan(25)
+      for (const { place, data } of response) {
         const name = left[place]!
         expect(data.equals(Buffer.alloc(100_000, name))).toBe(true)
         came.push(name)
@@ -157,16 +157,16 @@ describe.each(lanes)('$lane', ({ fastLane }) => {
     const file = fs.openSync(volume, 'r+')
     fs.writeSync(file, 'x', bytes.indexOf('of b'))
     fs.closeSync(file)
-    const answer = await ask(
+    const response = await send(
       daemon,
       ['a', 'b', 'c'].map((name) => ({ name })),
     )
-    expect(answer.map(({ place, status }) => [place, status])).toEqual([
+    expect(response.map(({ place, status }) => [place, status])).toEqual([
       [0, 200],
       [1, 500],
       [2, 200],
     ])
-    expect(answer[1]?.data.toString()).toContain('BLOB_DAMAGED')
+    expect(response[1]?.data.toString()).toContain('BLOB_DAMAGED')
   })
 
   test('reads without a signature or a link fail where unsigned reads are refused', async () => {
@@ -177,7 +177,7 @@ describe.each(lanes)('$lane', ({ fastLane }) => {
     for (const options of secrets) {
       const daemon = await run({ ...options, refuseUnsignedReads: true })
       await daemon.store.put('a', Buffer.from('x'), { version })
-      await expect(ask(daemon, [{ name: 'a' }])).rejects.toThrow('SIGNATURE_REQUIRED')
+      await expect(send(daemon, [{ name: 'a' }])).rejects.toThrow('SIGNATURE_REQUIRED')
     }
   })
 })

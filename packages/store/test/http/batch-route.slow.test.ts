@@ -11,7 +11,13 @@ import { RawConnection, requestOnce } from '@backpack/test-cluster/raw-http'
 import { until } from '@backpack/test-cluster/until'
 import { crc32 } from 'node:zlib'
 import { describe, expect, test } from 'vitest'
-import { lanes, runDaemon, type RunningDaemon, type RunOptions, untilDelivered } from '../helpers/daemon.js'
+import {
+  httpPaths,
+  runDaemon,
+  type RunningDaemon,
+  type RunOptions,
+  untilDelivered,
+} from '../helpers/daemon.js'
 
 const target = '/-/blobs'
 const secretText = 'the secret of this cluster'
@@ -26,19 +32,19 @@ function requestOf(body: Buffer, ...more: string[]): Buffer {
   return requestFor(target, body, ...more)
 }
 
-function requestFor(asked: string, body: Buffer, ...more: string[]): Buffer {
-  const head = [`POST ${asked} HTTP/1.1`, 'Host: a', `Content-Length: ${body.length}`, ...more]
+function requestFor(requested: string, body: Buffer, ...more: string[]): Buffer {
+  const head = [`POST ${requested} HTTP/1.1`, 'Host: a', `Content-Length: ${body.length}`, ...more]
   return Buffer.concat([Buffer.from(`${head.join('\r\n')}\r\n\r\n`), body])
 }
 
 /** The store's result for each photo. */
 async function send({ port }: Pick<RunningDaemon, 'port'>, body: Buffer, ...more: string[]) {
-  const answer = await requestOnce(port, requestOf(body, ...more))
-  if (answer.status !== 200) {
-    const { code } = JSON.parse(answer.body.toString()) as { code: string }
-    return [answer.status, code]
+  const response = await requestOnce(port, requestOf(body, ...more))
+  if (response.status !== 200) {
+    const { code } = JSON.parse(response.body.toString()) as { code: string }
+    return [response.status, code]
   }
-  const batch = readBatch(answer.body)
+  const batch = readBatch(response.body)
   if (typeof batch === 'string') throw new Error(batch)
   return batch.records.map(({ status, data }) =>
     data.length === 0 ? status : [status, (JSON.parse(data.toString()) as { code: string }).code],
@@ -51,7 +57,7 @@ async function namesIn({ store }: RunningDaemon): Promise<string[]> {
   return names
 }
 
-describe.each(lanes)('$lane', ({ fastLane }) => {
+describe.each(httpPaths)('$httpPath', ({ fastLane }) => {
   const run = (options: RunOptions = {}) => runDaemon({ fastLane, ...options })
 
   test('photos of one request share one write', async () => {
@@ -128,9 +134,9 @@ describe.each(lanes)('$lane', ({ fastLane }) => {
       ['with a damaged head', changed(40), [400, 'BATCH_INVALID']],
       ['without its end', bytes.subarray(0, -1), [400, 'BATCH_INVALID']],
       ['of more than 8 MiB', Buffer.alloc(8 * 1024 * 1024 + 1), [413, 'BLOB_TOO_LARGE']],
-    ])('%s', async (_, body, refusal) => {
+    ])('%s', async (_, body, rejection) => {
       const daemon = await run()
-      expect(await send(daemon, body)).toEqual(refusal)
+      expect(await send(daemon, body)).toEqual(rejection)
       expect(await namesIn(daemon)).toEqual([])
     })
 

@@ -110,8 +110,8 @@ test('a signature is valid for the options that were signed', async () => {
     return fetch(`${url}-/compact`, { method: 'POST', body, headers: { 'X-Backpack-Signature': signature } })
   }
   const sums = { checksum: crc32(signed).toString(16).padStart(8, '0'), seal: macOfBody(secret, signed) }
-  const refusals = [await post(other, sums), await post(other, {})]
-  for (const refused of refusals) {
+  const rejections = [await post(other, sums), await post(other, {})]
+  for (const refused of rejections) {
     expect(refused.status).toBe(403)
     expect(await refused.json()).toMatchObject({ code: 'SIGNATURE_INVALID' })
   }

@@ -19,9 +19,9 @@ async function damagedStore(options: RunOptions): Promise<RunningDaemon> {
 }
 
 async function statsOf({ port }: RunningDaemon, ...headers: string[]): Promise<Record<string, unknown>> {
-  const answer = await requestOnce(port, get(target, ...headers))
-  expect(answer.status).toBe(200)
-  return JSON.parse(answer.body.toString()) as Record<string, unknown>
+  const response = await requestOnce(port, get(target, ...headers))
+  expect(response.status).toBe(200)
+  return JSON.parse(response.body.toString()) as Record<string, unknown>
 }
 
 function signature(secret: string): string {

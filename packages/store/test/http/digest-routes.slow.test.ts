@@ -97,8 +97,8 @@ describe('GET /-/digest', () => {
     // Until the kernel buffers are full, the others are still served.
     for (const target of ['-/digest?before=1', '-/digest/0-0?to=99999999-15&before=9999999999999']) {
       await until(async () => {
-        const answer = await fetch(url + target)
-        return answer.ok && (await lines(answer)).length === (target.includes('to=') ? 8000 : 0)
+        const reply = await fetch(url + target)
+        return reply.ok && (await lines(reply)).length === (target.includes('to=') ? 8000 : 0)
       }, `${target} is served`)
     }
   })

@@ -4,10 +4,10 @@ import { describe, expect, test } from 'vitest'
 import { until } from '@backpack/test-cluster/until'
 import { headerOf, RawConnection, requestOnce } from '@backpack/test-cluster/raw-http'
 import { chunkBytes } from '../../src/engine/volume/needle-format.js'
-import { lanes, runDaemon } from '../helpers/daemon.js'
+import { httpPaths, runDaemon } from '../helpers/daemon.js'
 import { get, largeBytes, patternBytes, request } from './corpus-request.js'
 
-describe.each(lanes)('through the $lane', ({ fastLane }) => {
+describe.each(httpPaths)('through the $httpPath', ({ fastLane }) => {
   test('an upload and a download in flight are finished, then their connections closed', async () => {
     const { port, store, drain } = await runDaemon({ fastLane })
     const data = patternBytes(14_000_000)
@@ -63,11 +63,11 @@ describe.each(lanes)('through the $lane', ({ fastLane }) => {
     const draining = drain()
     connection.write(`data${get('/-/ready')}`)
     expect((await connection.read())?.status).toBe(201)
-    const answer = await connection.read()
-    expect(answer?.status).toBe(503)
-    expect(answer?.body.toString()).toBe('{"ready":false}')
-    expect(headerOf(answer!, 'Retry-After')).toBe('1')
-    expect(headerOf(answer!, 'Connection')).toBe('close')
+    const response = await connection.read()
+    expect(response?.status).toBe(503)
+    expect(response?.body.toString()).toBe('{"ready":false}')
+    expect(headerOf(response!, 'Retry-After')).toBe('1')
+    expect(headerOf(response!, 'Connection')).toBe('close')
     await draining
   })
 

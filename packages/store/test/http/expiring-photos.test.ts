@@ -2,7 +2,7 @@
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { headerOf, requestOnce } from '@backpack/test-cluster/raw-http'
 import type { Store } from '../../src/index.js'
-import { lanes, runDaemon } from '../helpers/daemon.js'
+import { httpPaths, runDaemon } from '../helpers/daemon.js'
 import { get, put, request } from './corpus-request.js'
 
 const hourMs = 3_600_000
@@ -20,7 +20,7 @@ async function namesIn(store: Store, withData: boolean): Promise<string[]> {
   return names
 }
 
-describe.each(lanes)('in the $lane', ({ fastLane }) => {
+describe.each(httpPaths)('in the $httpPath', ({ fastLane }) => {
   const run = async () => {
     const daemon = await runDaemon({ fastLane })
     const ask = (bytes: string) => requestOnce(daemon.port, bytes, { head: bytes.startsWith('HEAD') })
@@ -51,14 +51,14 @@ describe.each(lanes)('in the $lane', ({ fastLane }) => {
       put('/a', 'meow', `X-Backpack-Expires-At: ${end}`, 'Cache-Control: max-age=86400'),
     )
     expect(headerOf(stored, 'X-Backpack-Expires-At')).toBe(end)
-    for (const asked of everyRead) {
-      const answer = await ask(asked)
-      const seconds = Number(/^max-age=(\d+)$/.exec(headerOf(answer, 'Cache-Control') ?? '')?.[1])
+    for (const requested of everyRead) {
+      const response = await ask(requested)
+      const seconds = Number(/^max-age=(\d+)$/.exec(headerOf(response, 'Cache-Control') ?? '')?.[1])
       expect(seconds).toBeLessThanOrEqual(101)
-      expect(Number(headerOf(answer, 'X-Accel-Expires'))).toBe(seconds)
-      expect(headerOf(answer, 'X-Backpack-Cache-Control')).toBe('max-age=86400')
-      expect(headerOf(answer, 'X-Backpack-Expires-At')).toBe(end)
-      expect(headerOf(answer, 'X-Backpack-Details')).toBe(headerOf(stored, 'X-Backpack-Details'))
+      expect(Number(headerOf(response, 'X-Accel-Expires'))).toBe(seconds)
+      expect(headerOf(response, 'X-Backpack-Cache-Control')).toBe('max-age=86400')
+      expect(headerOf(response, 'X-Backpack-Expires-At')).toBe(end)
+      expect(headerOf(response, 'X-Backpack-Details')).toBe(headerOf(stored, 'X-Backpack-Details'))
     }
   })
 
@@ -68,11 +68,11 @@ describe.each(lanes)('in the $lane', ({ fastLane }) => {
     const expired = { expiresAtMs: Date.parse(longAgo) }
     const { version } = await store.put('a', Buffer.from('meow'), expired)
     await store.put('b', Buffer.from('there'), { expiresAtMs: Date.now() + hourMs })
-    for (const asked of everyRead) {
-      const answer = await ask(asked)
-      expect(answer.status).toBe(410)
-      expect(headerOf(answer, 'X-Backpack-Version')).toBe(version.toString(16).padStart(16, '0'))
-      expect(headerOf(answer, 'X-Backpack-Expires-At')).toBe(longAgo)
+    for (const requested of everyRead) {
+      const response = await ask(requested)
+      expect(response.status).toBe(410)
+      expect(headerOf(response, 'X-Backpack-Version')).toBe(version.toString(16).padStart(16, '0'))
+      expect(headerOf(response, 'X-Backpack-Expires-At')).toBe(longAgo)
     }
     expect([await store.get('a'), await store.head('a'), await store.getStream('a')]).toEqual([
       undefined,

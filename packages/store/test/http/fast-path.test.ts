@@ -16,7 +16,7 @@ import { openStore } from '../helpers/open-store.js'
 import { get, patternBytes } from './corpus-request.js'
 
 /** A connection that the fast path serves, seen from both sides, and a blob of 1 MB to request. */
-async function laneConnection(changed: Partial<HttpLimits>) {
+async function fastPathConnection(changed: Partial<HttpLimits>) {
   const store = await openStore()
   await store.put('large', patternBytes(1_000_000))
   const limits = { ...httpLimits, checkEveryMs: 20, ...changed }
@@ -29,7 +29,7 @@ async function laneConnection(changed: Partial<HttpLimits>) {
   })
   const fail = (message: string) => new Error(message)
   const bodies = new BodyReader(limits, { cutShort: fail, tooSlow: fail, damaged: fail })
-  const lane = new FastPath({
+  const fastPath = new FastPath({
     store,
     reader: store.hotReader!,
     server,
@@ -45,12 +45,12 @@ async function laneConnection(changed: Partial<HttpLimits>) {
   const accepted = once(listener, 'connection') as Promise<[Socket]>
   const client = await RawConnection.open(port)
   const [paused] = await accepted
-  const socket = lane.accept(paused)
+  const socket = fastPath.accept(paused)
   onTestFinished(() => {
-    lane.close()
+    fastPath.close()
     bodies.close()
   })
-  return { client, socket, lane, handedOver }
+  return { client, socket, fastPath, handedOver }
 }
 
 /** Sends requests without reading until the kernel buffers are full. */
@@ -66,25 +66,25 @@ async function fill({ client, socket }: { client: RawConnection; socket: Socket 
 }
 
 test('a client that stops reading is closed after the stall timeout', async () => {
-  const { client, socket, lane, handedOver } = await laneConnection({ stalledMs: 200 })
+  const { client, socket, fastPath, handedOver } = await fastPathConnection({ stalledMs: 200 })
   await fill({ client, socket })
   await until(() => socket.destroyed, 'the connection is closed')
   expect(handedOver).toEqual([])
-  await until(() => lane.connections === 0, 'the lane has let it go')
+  await until(() => fastPath.connections === 0, 'the fast path has let it go')
 })
 
 test('a client that pauses and resumes gets every response, and its connection stays open as an idle one', async () => {
-  const { client, socket } = await laneConnection({ stalledMs: 3_600_000 })
-  const asked = await fill({ client, socket })
+  const { client, socket } = await fastPathConnection({ stalledMs: 3_600_000 })
+  const requested = await fill({ client, socket })
   client.socket.resume()
-  for (let count = 0; count < asked; count++) expect((await client.read())?.body.length).toBe(1_000_000)
+  for (let count = 0; count < requested; count++) expect((await client.read())?.body.length).toBe(1_000_000)
   await until(() => !socket.timeout, 'the stall time is taken off')
   client.write(get('/large'))
   expect((await client.read())?.status).toBe(200)
 })
 
 test('a request that arrives while a response is being sent goes to node:http', async () => {
-  const { client, socket, handedOver } = await laneConnection({})
+  const { client, socket, handedOver } = await fastPathConnection({})
   await fill({ client, socket })
   client.write(get('/large'))
   await until(() => handedOver.length === 1, 'the connection is handed over')

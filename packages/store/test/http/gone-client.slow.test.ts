@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { until } from '@backpack/test-cluster/until'
 import { RawConnection, requestOnce } from '@backpack/test-cluster/raw-http'
-import { lanes, type RunningDaemon, runDaemon, untilDelivered } from '../helpers/daemon.js'
+import { httpPaths, type RunningDaemon, runDaemon, untilDelivered } from '../helpers/daemon.js'
 import { get, request } from './corpus-request.js'
 
 const megabyte = 1_000_000
@@ -25,7 +25,7 @@ async function beginUpload(daemon: RunningDaemon, name: string, sizeBytes: numbe
   return connection
 }
 
-describe.each(lanes)('through the $lane', ({ fastLane }) => {
+describe.each(httpPaths)('through the $httpPath', ({ fastLane }) => {
   test.each([
     ['in memory', 100_000],
     ['in a file', 8 * megabyte],

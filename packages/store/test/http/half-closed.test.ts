@@ -1,13 +1,13 @@
 // A client may half-close right after its request. It still gets its response.
 import { RawConnection } from '@backpack/test-cluster/raw-http'
 import { describe, expect, test } from 'vitest'
-import { lanes, runDaemon } from '../helpers/daemon.js'
+import { httpPaths, runDaemon } from '../helpers/daemon.js'
 import { get, put, request } from './corpus-request.js'
 
 const clusterSecret = 'correct horse battery staple'
 const chunked = `${request('PUT', '/new', 'Transfer-Encoding: chunked')}4\r\ndata\r\n0\r\n\r\n`
 
-describe.each(lanes)('through the $lane', ({ fastLane }) => {
+describe.each(httpPaths)('through the $httpPath', ({ fastLane }) => {
   test.each([
     ['a PUT', put('/new', 'data'), 201],
     ['a PUT of the same again', put('/old', 'data', 'X-Backpack-Version: 0190000000000000'), 204],
@@ -52,7 +52,7 @@ describe.each(lanes)('through the $lane', ({ fastLane }) => {
 async function statusOf(port: number, bytes: string): Promise<number | undefined> {
   const connection = await RawConnection.open(port)
   connection.socket.end(bytes)
-  const answer = await connection.read()
+  const response = await connection.read()
   expect((await connection.ended()).length).toBe(0)
-  return answer?.status
+  return response?.status
 }

@@ -5,7 +5,7 @@ import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { createCipheriv } from 'node:crypto'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { chunkBytes, wholeChecksumBytesMax } from '../../src/engine/volume/needle-format.js'
-import { lanes, type RunningDaemon, runDaemon } from '../helpers/daemon.js'
+import { httpPaths, type RunningDaemon, runDaemon } from '../helpers/daemon.js'
 import { flipBit, volumePath } from '../helpers/volume-on-disk.js'
 import { WatchedDisk } from '../helpers/watched-disk.js'
 import { get } from './corpus-request.js'
@@ -42,7 +42,7 @@ async function getTwice({ port }: RunningDaemon, target: string): Promise<void> 
 }
 
 /** Requests a blob and reads nothing until `store` has begun to respond. */
-async function askWithoutReading({ port, store }: RunningDaemon, target: string): Promise<RawConnection> {
+async function requestWithoutReading({ port, store }: RunningDaemon, target: string): Promise<RawConnection> {
   const { count } = store.gets
   const connection = await RawConnection.open(port)
   connection.socket.pause()
@@ -51,7 +51,7 @@ async function askWithoutReading({ port, store }: RunningDaemon, target: string)
   return connection
 }
 
-describe.each(lanes)('through the $lane', ({ fastLane }) => {
+describe.each(httpPaths)('through the $httpPath', ({ fastLane }) => {
   test('blobs of every size arrive whole, repeatedly on one connection', async () => {
     const daemon = await runDaemon({ fastLane })
     for (const size of sizes) await daemon.store.put(`${size}`, bodyOf(size))
@@ -59,8 +59,8 @@ describe.each(lanes)('through the $lane', ({ fastLane }) => {
       const connection = await RawConnection.open(daemon.port)
       for (const size of [...sizes, ...sizes]) {
         connection.write(get(`/${size}`))
-        const answer = await connection.read()
-        expect([answer?.status, answer?.body.equals(bodyOf(size))], `${size}`).toEqual([200, true])
+        const response = await connection.read()
+        expect([response?.status, response?.body.equals(bodyOf(size))], `${size}`).toEqual([200, true])
       }
     }
     await Promise.all(Array.from({ length: 3 }, readAll))
@@ -79,9 +79,12 @@ describe.each(lanes)('through the $lane', ({ fastLane }) => {
           [5, size - 7],
         ] as const) {
           connection.write(get(`/${size}`, `Range: bytes=${start}-${end}`))
-          const answer = await connection.read()
+          const response = await connection.read()
           const expected = bodyOf(size).subarray(start, end + 1)
-          expect([answer?.status, answer?.body.equals(expected)], `${size}, ${start}`).toEqual([206, true])
+          expect([response?.status, response?.body.equals(expected)], `${size}, ${start}`).toEqual([
+            206,
+            true,
+          ])
         }
       }
     }
@@ -96,7 +99,7 @@ describe.each(lanes)('through the $lane', ({ fastLane }) => {
     for (const [index, name] of names.entries()) await daemon.store.put(`${name}`, bodies[index] as Buffer)
     for (const name of names) await getTwice(daemon, `/${name}`)
     const waiting: RawConnection[] = []
-    for (const name of names) waiting.push(await askWithoutReading(daemon, `/${name}`))
+    for (const name of names) waiting.push(await requestWithoutReading(daemon, `/${name}`))
     // The second time, the clients are slow for sure, and there are more downloads than ever before. So they need all memory.
     await daemon.store.put('other', bodyOf(2_000_000))
     for (const downloads of [1, 12])
@@ -115,7 +118,7 @@ describe.each(lanes)('through the $lane', ({ fastLane }) => {
     await store.put('garbage', bodyOf(longBytes - 1))
     const { location } = await store.put('long', body)
     await getTwice(daemon, '/long')
-    const connection = await askWithoutReading(daemon, '/long')
+    const connection = await requestWithoutReading(daemon, '/long')
     await store.delete('garbage')
     expect((await store.compact()).volumes).toMatchObject([{ outcome: 'removed' }])
     expect((await store.head('long'))?.location).not.toEqual(location)

@@ -4,7 +4,7 @@ import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { until } from '@backpack/test-cluster/until'
 import { headerOf, RawConnection, requestOnce } from '@backpack/test-cluster/raw-http'
 import type { HttpLimits } from '../../src/http/http-limits.js'
-import { lanes, runDaemon, untilDelivered } from '../helpers/daemon.js'
+import { httpPaths, runDaemon, untilDelivered } from '../helpers/daemon.js'
 import { get, put, request } from './corpus-request.js'
 import { openConnections } from './open-connections.js'
 
@@ -13,7 +13,7 @@ function run(fastLane: boolean, limits: Partial<HttpLimits>) {
   return runDaemon({ fastLane, limits: { checkEveryMs: 20, ...limits } })
 }
 
-describe.each(lanes)('through the $lane', ({ fastLane }) => {
+describe.each(httpPaths)('through the $httpPath', ({ fastLane }) => {
   test('a connection that sends nothing is closed', async () => {
     const { port } = await run(fastLane, { headersMs: 200 })
     await (await RawConnection.open(port)).ended()
@@ -28,9 +28,9 @@ describe.each(lanes)('through the $lane', ({ fastLane }) => {
     connection.write('GET /plain HTTP/1.1\r\nHost: x\r\n')
     const drip = setInterval(() => connection.write('X-Drip: 1\r\n'), 20)
     onTestFinished(() => clearInterval(drip))
-    const answer = await connection.read()
-    expect(answer?.status).toBe(408)
-    expect(JSON.parse(answer!.body.toString())).toMatchObject({ code: 'REQUEST_TOO_SLOW' })
+    const response = await connection.read()
+    expect(response?.status).toBe(408)
+    expect(JSON.parse(response!.body.toString())).toMatchObject({ code: 'REQUEST_TOO_SLOW' })
     await connection.ended()
   })
 
@@ -40,8 +40,8 @@ describe.each(lanes)('through the $lane', ({ fastLane }) => {
     const idle = await RawConnection.open(port)
     const used = await RawConnection.open(port)
     used.write(get('/plain'))
-    const answer = await used.read()
-    expect(headerOf(answer!, 'Connection')).toBe('keep-alive')
+    const response = await used.read()
+    expect(headerOf(response!, 'Connection')).toBe('keep-alive')
     await used.ended()
     idle.write(get('/plain'))
     expect((await idle.read())?.status).toBe(200)
@@ -56,9 +56,9 @@ describe.each(lanes)('through the $lane', ({ fastLane }) => {
     connection.write(request('PUT', '/slow', `Content-Length: ${sizeBytes}`))
     const drip = setInterval(() => connection.write('d'), 20)
     onTestFinished(() => clearInterval(drip))
-    const answer = await connection.read()
-    expect(answer?.status).toBe(408)
-    expect(JSON.parse(answer!.body.toString())).toMatchObject({ code: 'BODY_TOO_SLOW' })
+    const response = await connection.read()
+    expect(response?.status).toBe(408)
+    expect(JSON.parse(response!.body.toString())).toMatchObject({ code: 'BODY_TOO_SLOW' })
     await connection.ended()
     await expect.poll(async () => (await daemon.store.stats()).bodyMemoryBytes).toBe(0)
     expect((await requestOnce(daemon.port, get('/slow'))).status).toBe(404)
@@ -102,8 +102,8 @@ describe.each(lanes)('through the $lane', ({ fastLane }) => {
     }
     const third = await RawConnection.open(daemon.port)
     third.write(get('/plain'))
-    const answer = await third.read()
-    expect([answer?.status, headerOf(answer!, 'Retry-After')]).toEqual([503, '1'])
+    const response = await third.read()
+    expect([response?.status, headerOf(response!, 'Retry-After')]).toEqual([503, '1'])
     await third.ended()
     for (const path of ['/-/live', '/-/ready'])
       expect((await requestOnce(daemon.port, get(path))).status).toBe(200)
@@ -132,8 +132,11 @@ describe.each(lanes)('through the $lane', ({ fastLane }) => {
     const { port } = await run(fastLane, { bodySilenceMs: 300 })
     const phone = await RawConnection.open(port)
     phone.write(request('PUT', '/phone', 'Content-Length: 8') + 'half')
-    const answer = await phone.read()
-    expect([answer?.status, answer?.body.toString()]).toEqual([408, expect.stringContaining('BODY_TOO_SLOW')])
+    const response = await phone.read()
+    expect([response?.status, response?.body.toString()]).toEqual([
+      408,
+      expect.stringContaining('BODY_TOO_SLOW'),
+    ])
   })
 
   test('an upload that waits for memory gets 503 when none is released; another client has some left', async () => {
@@ -144,10 +147,10 @@ describe.each(lanes)('through the $lane', ({ fastLane }) => {
     const holders = await Promise.all([RawConnection.open(daemon.port), RawConnection.open(daemon.port)])
     for (const holder of holders) holder.write(request('PUT', '/held', 'Content-Length: 1000000'))
     await until(async () => (await daemon.store.stats()).bodyMemoryBytes === 2_000_000, 'the memory is held')
-    const answer = await requestOnce(daemon.port, put('/waits', 'x'.repeat(200_000)))
-    expect(answer.status).toBe(503)
-    expect(headerOf(answer, 'Retry-After')).toBe('1')
-    expect(JSON.parse(answer.body.toString())).toMatchObject({ code: 'STORE_BUSY' })
+    const response = await requestOnce(daemon.port, put('/waits', 'x'.repeat(200_000)))
+    expect(response.status).toBe(503)
+    expect(headerOf(response, 'Retry-After')).toBe('1')
+    expect(JSON.parse(response.body.toString())).toMatchObject({ code: 'STORE_BUSY' })
     const other = await RawConnection.open(daemon.port, { from: '127.0.0.2' })
     other.write(put('/other', 'x'.repeat(200_000)))
     expect((await other.read())?.status).toBe(201)

@@ -1,13 +1,13 @@
 // An HTTP/1.1 request needs a Host (RFC 9112, 3.2): without one it gets the usual error response.
 import { describe, expect, test } from 'vitest'
 import { requestOnce } from '@backpack/test-cluster/raw-http'
-import { lanes, runDaemon } from '../helpers/daemon.js'
+import { httpPaths, runDaemon } from '../helpers/daemon.js'
 
-describe.each(lanes)('through the $lane', ({ fastLane }) => {
+describe.each(httpPaths)('through the $httpPath', ({ fastLane }) => {
   test.each(['GET /none', 'PUT /x', 'GET /-/live'])('%s is refused with a reason', async (target) => {
     const { port } = await runDaemon({ fastLane })
-    const answer = await requestOnce(port, `${target} HTTP/1.1\r\nContent-Length: 1\r\n\r\nx`)
-    expect([answer.status, JSON.parse(answer.body.toString())]).toEqual([
+    const response = await requestOnce(port, `${target} HTTP/1.1\r\nContent-Length: 1\r\n\r\nx`)
+    expect([response.status, JSON.parse(response.body.toString())]).toEqual([
       400,
       { error: 'A request has one Host (RFC 9112, 3.2)', code: 'BAD_REQUEST' },
     ])

@@ -9,10 +9,10 @@ import { runDaemon } from '../helpers/daemon.js'
 const photo = Buffer.from('hello')
 const secret = 'a secret of the cluster'
 
-async function linesOf(answer: Response): Promise<unknown[]> {
-  expect(answer.status).toBe(200)
-  expect(answer.headers.get('Content-Type')).toBe('application/x-ndjson')
-  const text = await answer.text()
+async function linesOf(response: Response): Promise<unknown[]> {
+  expect(response.status).toBe(200)
+  expect(response.headers.get('Content-Type')).toBe('application/x-ndjson')
+  const text = await response.text()
   return text.split('\n').flatMap((line) => (line === '' ? [] : [JSON.parse(line) as unknown]))
 }
 
@@ -46,17 +46,17 @@ describe('GET /-/names', () => {
     '%s is a bad request',
     async (query) => {
       const { url } = await runDaemon()
-      const answer = await fetch(`${url}-/names?${query}`)
-      expect(answer.status).toBe(400)
-      expect(await answer.json()).toMatchObject({ code: 'INVALID_OPTIONS' })
+      const response = await fetch(`${url}-/names?${query}`)
+      expect(response.status).toBe(400)
+      expect(await response.json()).toMatchObject({ code: 'INVALID_OPTIONS' })
     },
   )
 
   test('requires authentication where digests do', async () => {
     const { url } = await runDaemon({ clusterSecret: secret })
     for (const target of ['-/names', '-/n%61mes', '-/names?prefix=a']) {
-      const answer = await fetch(url + target)
-      expect(answer.status, target).toBe(403)
+      const response = await fetch(url + target)
+      expect(response.status, target).toBe(403)
     }
     const file = join(temporaryDirectory(), 'secret')
     writeFileSync(file, secret, { mode: 0o600 })
@@ -67,10 +67,10 @@ describe('GET /-/names', () => {
   test('responds with 503 and a reason while the index cannot be built', async () => {
     const { url, path } = await runDaemon()
     writeFileSync(join(path, 'names'), 'in the way')
-    const answer = await fetch(`${url}-/names`)
-    expect(answer.status).toBe(503)
-    expect(Number(answer.headers.get('Retry-After'))).toBeGreaterThan(0)
-    expect(await answer.json()).toMatchObject({ code: 'NAME_INDEX_BEHIND' })
+    const response = await fetch(`${url}-/names`)
+    expect(response.status).toBe(503)
+    expect(Number(response.headers.get('Retry-After'))).toBeGreaterThan(0)
+    expect(await response.json()).toMatchObject({ code: 'NAME_INDEX_BEHIND' })
     const stats = (await (await fetch(`${url}-/stats`)).json()) as { nameIndex: unknown }
     expect(stats.nameIndex).toMatchObject({
       state: 'behind',

@@ -10,13 +10,13 @@ import { get } from './corpus-request.js'
 const more = Buffer.alloc(1_000_000)
 
 test('past the maximum the oldest response waiting for its client is aborted; if there is none, the new one is refused', async () => {
-  const answers = new OpenResponses(2)
+  const responses = new OpenResponses(2)
   const begun: string[] = []
   const server = createServer((request, response) => {
     const target = request.url ?? ''
     begun.push(target)
     try {
-      answers.add(response)
+      responses.add(response)
     } catch (error) {
       response.writeHead(503).end((error as { code: string }).code)
       return
@@ -26,19 +26,19 @@ test('past the maximum the oldest response waiting for its client is aborted; if
     if (target === '/unread') for (let count = 0; count < 40; count++) response.write(more)
   })
   const port = await listenOnFreePort(server)
-  const ask = async (target: string) => {
+  const send = async (target: string) => {
     const connection = await RawConnection.open(port)
     connection.write(get(target))
     await once(connection.socket, 'data')
     if (target === '/unread') connection.socket.pause()
     return connection
   }
-  await ask('/read')
-  const unread = await ask('/unread')
-  const third = await ask('/read')
+  await send('/read')
+  const unread = await send('/unread')
+  const third = await send('/read')
   unread.socket.resume()
   await unread.ended()
-  const refused = await ask('/read')
+  const refused = await send('/read')
   expect((await refused.read())?.body.toString()).toBe('STORE_BUSY')
   third.close()
   await once(third.socket, 'close')

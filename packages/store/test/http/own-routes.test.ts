@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest'
 import { headerOf, requestOnce } from '@backpack/test-cluster/raw-http'
 import { wrongTotals } from '@backpack/test-cluster/wrong-totals'
-import { lanes, runDaemon } from '../helpers/daemon.js'
+import { httpPaths, runDaemon } from '../helpers/daemon.js'
 import { get, put, request } from './corpus-request.js'
 
 /** Reads Prometheus's text format (version 0.0.4) strictly: metric with labels → value. */
@@ -33,14 +33,14 @@ function parseMetrics(text: string): Map<string, number> {
 }
 
 async function metrics(port: number): Promise<Map<string, number>> {
-  const answer = await requestOnce(port, get('/-/metrics'))
-  expect(answer.status).toBe(200)
-  expect(headerOf(answer, 'Content-Type')).toBe('text/plain; version=0.0.4; charset=utf-8')
-  expect(wrongTotals(answer.body.toString())).toEqual([])
-  return parseMetrics(answer.body.toString())
+  const response = await requestOnce(port, get('/-/metrics'))
+  expect(response.status).toBe(200)
+  expect(headerOf(response, 'Content-Type')).toBe('text/plain; version=0.0.4; charset=utf-8')
+  expect(wrongTotals(response.body.toString())).toEqual([])
+  return parseMetrics(response.body.toString())
 }
 
-describe.each(lanes)('through the $lane', ({ fastLane }) => {
+describe.each(httpPaths)('through the $httpPath', ({ fastLane }) => {
   test('metrics are Prometheus text and change with activity', async () => {
     const { port } = await runDaemon({ fastLane })
     const before = await metrics(port)
@@ -90,17 +90,17 @@ describe.each(lanes)('through the $lane', ({ fastLane }) => {
     expect((await requestOnce(port, get('/-/ready'))).status).toBe(200)
     await store.close()
     expect((await requestOnce(port, get('/-/live'))).status).toBe(200)
-    const answer = await requestOnce(port, get('/-/ready'))
-    expect(answer.status).toBe(503)
-    expect(headerOf(answer, 'Retry-After')).toBe('1')
+    const response = await requestOnce(port, get('/-/ready'))
+    expect(response.status).toBe(503)
+    expect(headerOf(response, 'Retry-After')).toBe('1')
     expect((await requestOnce(port, get('/a'))).status).toBe(503)
   })
 
   test('/-/stats reports what the store consists of', async () => {
     const { port, store } = await runDaemon({ fastLane })
     await store.put('a', Buffer.from('hello'))
-    const answer = await requestOnce(port, get('/-/stats'))
-    expect(JSON.parse(answer.body.toString())).toMatchObject({
+    const response = await requestOnce(port, get('/-/stats'))
+    expect(JSON.parse(response.body.toString())).toMatchObject({
       durability: 'sync',
       keyMap: { kind: 'table', names: 1 },
       volumes: [{ id: 1, sealed: false, writable: true, damagedRegions: 0 }],

@@ -3,7 +3,7 @@ import { join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
 import { DirectorySource, HttpTarget } from '@backpack/transfer'
-import { lanes, runDaemon } from '../helpers/daemon.js'
+import { httpPaths, runDaemon } from '../helpers/daemon.js'
 import { runToEnd } from '../transfer/import/run.js'
 
 const folder = fileURLToPath(new URL('../fixtures/images', import.meta.url))
@@ -16,8 +16,8 @@ function imagePaths(): string[] {
   return files.map(({ parentPath, name }) => relative(folder, join(parentPath, name))).sort()
 }
 
-test.each(lanes)(
-  'real images are imported and served byte by byte, hot and cold, through the $lane',
+test.each(httpPaths)(
+  'real images are imported and served byte by byte, hot and cold, through the $httpPath',
   async ({ fastLane }) => {
     const { url, store } = await runDaemon({ fastLane })
     const target = new HttpTarget(new URL(url), { connectionsMax: 4 })

@@ -2,7 +2,7 @@
 import { Secret, signDaemonRequest, signedText, signText } from '@backpack/protocol'
 import { describe, expect, test } from 'vitest'
 import { headerOf, requestOnce } from '@backpack/test-cluster/raw-http'
-import { lanes, runDaemon, type RunOptions } from '../helpers/daemon.js'
+import { httpPaths, runDaemon, type RunOptions } from '../helpers/daemon.js'
 import { request } from './corpus-request.js'
 
 const redirectToken = 'the token of redirects'
@@ -30,26 +30,27 @@ function headersFor(
   return [...sent, `Authorization: ${signText(by, signedText({ method: 'GET', path, headers }))}`]
 }
 
-describe.each(lanes)('in the $lane', ({ fastLane }) => {
+describe.each(httpPaths)('in the $httpPath', ({ fastLane }) => {
   async function run(options: RunOptions = {}) {
     const daemon = await runDaemon({ fastLane, redirectToken, ...options })
     await daemon.store.put(name, Buffer.from('meow'))
     await daemon.store.put('pets/cat ü', Buffer.from('without what looks like a query'))
-    const ask = async (method: string, asked: string, ...headers: string[]) => {
-      const answer = await requestOnce(daemon.port, request(method, asked, ...headers), {
+    const ask = async (method: string, requested: string, ...headers: string[]) => {
+      const response = await requestOnce(daemon.port, request(method, requested, ...headers), {
         head: method === 'HEAD',
       })
-      const json = headerOf(answer, 'Content-Type')?.startsWith('application/json') === true
-      const text = answer.body.toString()
+      const json = headerOf(response, 'Content-Type')?.startsWith('application/json') === true
+      const text = response.body.toString()
       const said: unknown = method === 'HEAD' || !json ? text : JSON.parse(text)
-      return { ...answer, said: said as string & { code?: string } }
+      return { ...response, said: said as string & { code?: string } }
     }
     return { ...daemon, ask }
   }
 
   test('a link sent to a store without a token gets an error that says what is missing', async () => {
     const { port } = await runDaemon({ fastLane })
-    const told = async (asked: string) => (await requestOnce(port, request('GET', asked))).body.toString()
+    const told = async (requested: string) =>
+      (await requestOnce(port, request('GET', requested))).body.toString()
     expect(await told(linkTo(target))).toMatch(/NOT_FOUND/)
     expect(await told(linkTo(target))).toMatch(/--redirect-token-file/)
     expect(await told('/none')).not.toMatch(/--redirect-token-file/)
@@ -72,9 +73,9 @@ describe.each(lanes)('in the $lane', ({ fastLane }) => {
 
       test('no cache may store the response to a link, nor its error response', async () => {
         const { ask } = await run(options)
-        const told = async (...asked: Parameters<typeof ask>) => {
-          const answer = await ask(...asked)
-          return [answer.status, headerOf(answer, 'Cache-Control')]
+        const told = async (...requested: Parameters<typeof ask>) => {
+          const response = await ask(...requested)
+          return [response.status, headerOf(response, 'Cache-Control')]
         }
         const personal = 'private, no-store'
         expect(await told('GET', linkTo(target))).toEqual([200, personal])
@@ -155,12 +156,13 @@ describe.each(lanes)('in the $lane', ({ fastLane }) => {
 
   test('unsigned reads are refused if so configured, and signed ones are served', async () => {
     const { ask, url } = await run({ refuseUnsignedReads: true, clusterSecret })
-    const signature = (asked: string, method = 'GET') =>
+    const signature = (requested: string, method = 'GET') =>
       signDaemonRequest(new Secret(clusterSecret), {
-        ...{ method, target: asked, sizeBytes: 0 },
+        ...{ method, target: requested, sizeBytes: 0 },
         ...{ checksum: undefined, version: undefined, contentType: undefined },
       })
-    const signed = (asked: string, method?: string) => `X-Backpack-Signature: ${signature(asked, method)}`
+    const signed = (requested: string, method?: string) =>
+      `X-Backpack-Signature: ${signature(requested, method)}`
     const required = { status: 403, said: { code: 'SIGNATURE_REQUIRED' } }
     for (const closed of [
       target,

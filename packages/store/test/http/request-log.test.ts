@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest'
 import { until } from '@backpack/test-cluster/until'
 import { requestOnce } from '@backpack/test-cluster/raw-http'
-import { lanes, memoryLog, runDaemon } from '../helpers/daemon.js'
+import { httpPaths, memoryLog, runDaemon } from '../helpers/daemon.js'
 import { get, put } from './corpus-request.js'
 
 interface Line {
@@ -21,7 +21,7 @@ const targets = [
   '/%F0%9F%98%80',
 ]
 
-describe.each(lanes)('through the $lane', ({ fastLane }) => {
+describe.each(httpPaths)('through the $httpPath', ({ fastLane }) => {
   test('at debug every request is one line of JSON with its target as received', async () => {
     const { log, written } = memoryLog('debug')
     const { port, store } = await runDaemon({ fastLane, log })

@@ -19,12 +19,12 @@ const version = '0123456789abcdef'
 
 /** Both headers of it. */
 const signedPut = (target: string, signed = checksum) => {
-  const asked = { method: 'PUT', target, sizeBytes: 4, checksum: signed, ...plain, version }
-  return `X-Backpack-Version: ${version}\r\nX-Backpack-Signature: ${signDaemonRequest(secret, asked)}`
+  const requested = { method: 'PUT', target, sizeBytes: 4, checksum: signed, ...plain, version }
+  return `X-Backpack-Version: ${version}\r\nX-Backpack-Signature: ${signDaemonRequest(secret, requested)}`
 }
 const unversionedPut = (target: string) => {
-  const asked = { method: 'PUT', target, sizeBytes: 4, checksum, ...plain }
-  return `X-Backpack-Signature: ${signDaemonRequest(secret, asked)}`
+  const requested = { method: 'PUT', target, sizeBytes: 4, checksum, ...plain }
+  return `X-Backpack-Signature: ${signDaemonRequest(secret, requested)}`
 }
 const signedGet = `X-Backpack-Signature: ${signDaemonRequest(secret, {
   ...{ method: 'GET', target: '/a', sizeBytes: 0, checksum: undefined },
@@ -32,7 +32,10 @@ const signedGet = `X-Backpack-Signature: ${signDaemonRequest(secret, {
 })}`
 
 /** The path that responded, and the status. */
-async function laneOf(options: Partial<DaemonOptions>, bytes: string | readonly string[]): Promise<string> {
+async function httpPathOf(
+  options: Partial<DaemonOptions>,
+  bytes: string | readonly string[],
+): Promise<string> {
   // The fast path hands a large body over when it takes more than two seconds.
   vi.useFakeTimers({ toFake: ['Date'] })
   onTestFinished(() => void vi.useRealTimers())
@@ -110,5 +113,5 @@ test.each<[string, Partial<DaemonOptions>, string | readonly string[], string]>(
     'slow 200',
   ],
 ])('%s', async (_, options, bytes, expected) => {
-  expect(await laneOf(options, bytes)).toBe(expected)
+  expect(await httpPathOf(options, bytes)).toBe(expected)
 })

@@ -14,7 +14,7 @@ import { crc32 } from 'node:zlib'
 import { describe, expect, test } from 'vitest'
 import { requestOnce } from '@backpack/test-cluster/raw-http'
 import { formatVersion } from '../../src/engine/volume/blob-version.js'
-import { lanes, runDaemon } from '../helpers/daemon.js'
+import { httpPaths, runDaemon } from '../helpers/daemon.js'
 
 const clusterSecret = 'the secret of this cluster'
 const redirectToken = 'the token of redirects'
@@ -133,7 +133,7 @@ test('a forged body has the CRC-32 of the signed one', () => {
   }
 })
 
-describe.each(lanes)('in the $lane', ({ fastLane }) => {
+describe.each(httpPaths)('in the $httpPath', ({ fastLane }) => {
   test.each(things)('$what is valid as it was signed, and for nothing else', async (thing) => {
     const { method, by, body: sentBody, sign } = thing
     const daemon = await runDaemon({

@@ -6,7 +6,7 @@ import { crc32 } from 'node:zlib'
 import { describe, expect, test } from 'vitest'
 import { headerOf, RawConnection, requestOnce, type RawResponse } from '@backpack/test-cluster/raw-http'
 import { formatVersion } from '../../src/engine/volume/blob-version.js'
-import { lanes, runDaemon, type RunOptions, type RunningDaemon } from '../helpers/daemon.js'
+import { httpPaths, runDaemon, type RunOptions, type RunningDaemon } from '../helpers/daemon.js'
 import { patternBytes } from './corpus-request.js'
 
 const clusterSecret = 'the secret of this cluster'
@@ -77,7 +77,7 @@ const put: Asked = { method: 'PUT', target: '/pets/cat%20%C3%BC?x=1', body: Buff
 const name = 'pets/cat ü?x=1'
 const typed: Asked = { ...put, contentType: 'image/png' }
 
-const refusals: {
+const rejections: {
   readonly why: string
   readonly asked?: Asked
   /** Built at send time, because its timestamp depends on that. */
@@ -139,7 +139,7 @@ const refusals: {
   },
 ]
 
-describe.each(lanes)('in the $lane', ({ fastLane }) => {
+describe.each(httpPaths)('in the $httpPath', ({ fastLane }) => {
   const run = (options: RunOptions = {}) => runDaemon({ fastLane, clusterSecret, ...options })
 
   test('a signed PUT is stored, and a replay changes nothing', async () => {
@@ -156,10 +156,10 @@ describe.each(lanes)('in the $lane', ({ fastLane }) => {
 
   test('a PUT with a missing or wrong signature is refused, and nothing is stored', async () => {
     const daemon = await run()
-    for (const { why, asked = put, signature, status = 403, code } of refusals) {
-      const answer = await send(daemon, asked, signature?.())
-      expect(answer.status, why).toBe(status)
-      expect(codeOf(answer), why).toBe(code)
+    for (const { why, asked = put, signature, status = 403, code } of rejections) {
+      const response = await send(daemon, asked, signature?.())
+      expect(response.status, why).toBe(status)
+      expect(codeOf(response), why).toBe(code)
       expect(await daemon.store.head(name), why).toBeUndefined()
     }
     expect((await daemon.store.stats()).puts.count).toBe(0)
@@ -230,8 +230,8 @@ describe.each(lanes)('in the $lane', ({ fastLane }) => {
       { method: 'PUT', target: '/b', body: Buffer.from('meow') },
       { method: 'DELETE', target: '/a' },
     ]) {
-      const answer = await send(daemon, asked, signatureOf(asked))
-      expect({ status: answer.status, code: codeOf(answer) }).toEqual({
+      const response = await send(daemon, asked, signatureOf(asked))
+      expect({ status: response.status, code: codeOf(response) }).toEqual({
         status: 400,
         code: 'VERSION_REQUIRED',
       })
@@ -242,8 +242,8 @@ describe.each(lanes)('in the $lane', ({ fastLane }) => {
 
   test('a content type added to a signed PUT is detected, even the placeholder for none', async () => {
     const daemon = await run()
-    const answer = await send(daemon, put, signatureOf(put), 'Content-Type: -')
-    expect({ status: answer.status, code: codeOf(answer) }).toEqual({
+    const response = await send(daemon, put, signatureOf(put), 'Content-Type: -')
+    expect({ status: response.status, code: codeOf(response) }).toEqual({
       status: 403,
       code: 'SIGNATURE_INVALID',
     })
@@ -264,8 +264,8 @@ describe.each(lanes)('in the $lane', ({ fastLane }) => {
       { ...sent, 'x-amz-meta-a': '' },
     ]
     for (const other of others) {
-      const answer = await send(daemon, put, signature, ...linesOf(other))
-      expect(codeOf(answer)).toBe('SIGNATURE_INVALID')
+      const response = await send(daemon, put, signature, ...linesOf(other))
+      expect(codeOf(response)).toBe('SIGNATURE_INVALID')
     }
     expect(codeOf(await send(daemon, put, signatureOf(put), ...linesOf(sent)))).toBe('SIGNATURE_INVALID')
     expect(await daemon.store.head(name)).toBeUndefined()
@@ -277,8 +277,8 @@ describe.each(lanes)('in the $lane', ({ fastLane }) => {
     const daemon = await run()
     const asked = { method: 'DELETE', target: '/a' }
     // The last two lines are the end of the head and the last chunk.
-    const answer = await send(daemon, asked, signatureOf(asked), 'Transfer-Encoding: chunked', '', '0')
-    expect(codeOf(answer)).toBe('SIGNATURE_INVALID')
+    const response = await send(daemon, asked, signatureOf(asked), 'Transfer-Encoding: chunked', '', '0')
+    expect(codeOf(response)).toBe('SIGNATURE_INVALID')
   })
 
   test('a client that waits for 100 Continue is refused without getting it', async () => {

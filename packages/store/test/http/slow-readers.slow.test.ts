@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest'
 import { until } from '@backpack/test-cluster/until'
 import { RawConnection, requestOnce } from '@backpack/test-cluster/raw-http'
-import { lanes, type RunningDaemon, runDaemon } from '../helpers/daemon.js'
+import { httpPaths, type RunningDaemon, runDaemon } from '../helpers/daemon.js'
 import { get, patternBytes, put } from './corpus-request.js'
 
 const mebibyte = 1024 * 1024
@@ -27,7 +27,7 @@ async function stalledReaders(daemon: RunningDaemon, target: string, ...headers:
   return connections
 }
 
-describe.each(lanes)('through the $lane', ({ fastLane }) => {
+describe.each(httpPaths)('through the $httpPath', ({ fastLane }) => {
   test.each([
     ['a large blob', '/large', []],
     ['a range', '/large', ['Range: bytes=100000-']],
@@ -48,10 +48,10 @@ describe.each(lanes)('through the $lane', ({ fastLane }) => {
     // They get everything when they resume.
     const [first] = connections
     first!.socket.resume()
-    const answer = await first!.read()
+    const response = await first!.read()
     const from = headers.length > 0 ? 100_000 : 0
     const to = target === '/large' ? large.length : mebibyte - 5
-    expect(answer?.body.equals(large.subarray(from, to))).toBe(true)
+    expect(response?.body.equals(large.subarray(from, to))).toBe(true)
     for (const { socket } of connections) socket.destroy()
     await until(async () => (await daemon.store.stats()).bodyMemoryBytes === 0, 'the memory is free')
   })

@@ -2,7 +2,7 @@
 import { Secret, signDaemonRequest } from '@backpack/protocol'
 import { describe, expect, test } from 'vitest'
 import { headerOf, requestOnce, type RawResponse } from '@backpack/test-cluster/raw-http'
-import { lanes, runDaemon, type RunningDaemon } from '../helpers/daemon.js'
+import { httpPaths, runDaemon, type RunningDaemon } from '../helpers/daemon.js'
 import { get, patternBytes, put, request } from './corpus-request.js'
 
 /** As they are sent, one character a byte. The last file name ends with the second byte of an à. */
@@ -31,7 +31,7 @@ async function read({ port }: RunningDaemon, target: string, method = 'GET'): Pr
   return requestOnce(port, request(method, target), { head: method === 'HEAD' })
 }
 
-describe.each(lanes)('in the $lane', ({ fastLane }) => {
+describe.each(httpPaths)('in the $httpPath', ({ fastLane }) => {
   test('every response for a photo returns its headers, byte for byte', async () => {
     const daemon = await runDaemon({ fastLane })
     const stored = await requestOnce(daemon.port, put('/a.svg', 'meow', ...lines))
@@ -67,9 +67,9 @@ describe.each(lanes)('in the $lane', ({ fastLane }) => {
     const large = patternBytes(2_500_000).toString('latin1')
     expect((await requestOnce(daemon.port, put('/large', large, ...lines))).status).toBe(201)
     for (const range of [[], ['Range: bytes=5-2400000']]) {
-      const answer = await requestOnce(daemon.port, get('/large', ...range))
-      expect(answer.status).toBe(range.length === 0 ? 200 : 206)
-      for (const [name, value] of Object.entries(sent)) expect(headerOf(answer, name)).toBe(value)
+      const response = await requestOnce(daemon.port, get('/large', ...range))
+      expect(response.status).toBe(range.length === 0 ? 200 : 206)
+      for (const [name, value] of Object.entries(sent)) expect(headerOf(response, name)).toBe(value)
     }
   })
 
@@ -101,9 +101,9 @@ describe.each(lanes)('in the $lane', ({ fastLane }) => {
       const cacheControl = `max-age=5${' '.repeat(lengthBytes - 10)},`
       const headers = { 'cache-control': cacheControl }
       await daemon.store.put('a', Buffer.from('meow'), { contentType, headers })
-      const answer = await read(daemon, '/a')
-      expect(answer.body.toString()).toBe('meow')
-      expect(headersOf(answer)).toMatchObject({
+      const response = await read(daemon, '/a')
+      expect(response.body.toString()).toBe('meow')
+      expect(headersOf(response)).toMatchObject({
         'content-type': contentType,
         'cache-control': cacheControl,
         'x-backpack-cache-control': cacheControl,
@@ -124,9 +124,9 @@ describe.each(lanes)('in the $lane', ({ fastLane }) => {
     ['X-Backpack-Expires-At: Sun, 06 Nov 2044 08:49:37 GMT\r\nX-Backpack-Expire-After: 1h'],
   ])('headers that cannot be stored are refused, and nothing is stored: %s', async (line) => {
     const daemon = await runDaemon({ fastLane })
-    const answer = await requestOnce(daemon.port, put('/a', 'meow', line))
-    const { code, error } = JSON.parse(answer.body.toString()) as { code: string; error: string }
-    expect({ status: answer.status, code }).toEqual({ status: 400, code: 'HEADERS_INVALID' })
+    const response = await requestOnce(daemon.port, put('/a', 'meow', line))
+    const { code, error } = JSON.parse(response.body.toString()) as { code: string; error: string }
+    expect({ status: response.status, code }).toEqual({ status: 400, code: 'HEADERS_INVALID' })
     expect(error.length).toBeGreaterThan(20)
     expect(await daemon.store.head('a')).toBeUndefined()
   })
@@ -149,8 +149,8 @@ describe.each(lanes)('in the $lane', ({ fastLane }) => {
     })
     const about = { sizeBytes: 0, checksum: undefined, version: undefined, contentType: undefined }
     const signature = signDaemonRequest(new Secret(clusterSecret), { method: 'GET', target: '/a', ...about })
-    const answer = await requestOnce(daemon.port, get('/a', `X-Backpack-Signature: ${signature}`))
-    expect(headersOf(answer)).toMatchObject({
+    const response = await requestOnce(daemon.port, get('/a', `X-Backpack-Signature: ${signature}`))
+    expect(headersOf(response)).toMatchObject({
       'cache-control': 'private, no-store',
       'x-backpack-cache-control': 'max-age=60',
       'x-accel-expires': '0',

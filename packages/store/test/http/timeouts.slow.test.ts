@@ -4,7 +4,7 @@ import { until } from '@backpack/test-cluster/until'
 import { setTimeout } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import type { HttpLimits } from '../../src/http/http-limits.js'
-import { lanes, runDaemon } from '../helpers/daemon.js'
+import { httpPaths, runDaemon } from '../helpers/daemon.js'
 import { get, request } from './corpus-request.js'
 
 function run(fastLane: boolean, limits: Partial<HttpLimits>) {
@@ -12,12 +12,12 @@ function run(fastLane: boolean, limits: Partial<HttpLimits>) {
 }
 
 /** At the same time, so that the deadline is waited for once. */
-async function inBothLanes(check: (fastLane: boolean) => Promise<void>): Promise<void> {
-  await Promise.all(lanes.map(({ fastLane }) => check(fastLane)))
+async function onBothPaths(check: (fastLane: boolean) => Promise<void>): Promise<void> {
+  await Promise.all(httpPaths.map(({ fastLane }) => check(fastLane)))
 }
 
 test('the headers of a second request have a deadline too', () =>
-  inBothLanes(async (fastLane) => {
+  onBothPaths(async (fastLane) => {
     // Long enough for the first request of a busy machine.
     const { port, store } = await run(fastLane, { headersMs: 2_000 })
     await store.put('plain', Buffer.from('hello'))
@@ -30,7 +30,7 @@ test('the headers of a second request have a deadline too', () =>
   }))
 
 test('an upload may be silent for longer than a reader', () =>
-  inBothLanes(async (fastLane) => {
+  onBothPaths(async (fastLane) => {
     const { port, store } = await run(fastLane, { stalledMs: 1_000 })
     const phone = await RawConnection.open(port)
     phone.write(request('PUT', '/phone', 'Content-Length: 8') + 'half')

@@ -32,9 +32,9 @@ test.each([
   await store.delete(name)
   const listed = JSON.parse((await requestOnce(port, get(`/-/undelete/${target}`))).body.toString()) as Listed
   expect(listed.versions).toMatchObject([{ sizeBytes: 4, deleted: true }])
-  const answer = await requestOnce(port, request('POST', `/-/undelete/${target}`))
-  expect([answer.status, headerOf(answer, 'Content-Type')]).toEqual([200, 'application/json; charset=utf-8'])
-  expect(JSON.parse(answer.body.toString())).toMatchObject({ name, sizeBytes: 4, created: true })
+  const reply = await requestOnce(port, request('POST', `/-/undelete/${target}`))
+  expect([reply.status, headerOf(reply, 'Content-Type')]).toEqual([200, 'application/json; charset=utf-8'])
+  expect(JSON.parse(reply.body.toString())).toMatchObject({ name, sizeBytes: 4, created: true })
   expect((await store.get(name))?.data.toString()).toBe('meow')
 })
 
@@ -69,12 +69,12 @@ describe('is refused:', () => {
     { target: 'a', headers: { Origin: 'http://elsewhere.example' }, status: 403, code: 'ORIGIN_FOREIGN' },
   ])('$target $body $headers', async ({ target, body, headers, status, code }) => {
     const { url } = await runDaemon()
-    const answer = await fetch(`${url}-/undelete/${target}`, {
+    const reply = await fetch(`${url}-/undelete/${target}`, {
       method: 'POST',
       ...(body !== undefined && { body }),
       ...(headers !== undefined && { headers }),
     })
-    expect([answer.status, await answer.json()]).toEqual([status, expect.objectContaining({ code })])
+    expect([reply.status, await reply.json()]).toEqual([status, expect.objectContaining({ code })])
   })
 })
 
@@ -108,7 +108,7 @@ test('with a cluster secret it requires a signature over the name, the version a
   const { version: second } = await store.put('a', Buffer.from('second'))
   const secret = new Secret(clusterSecret)
   const newVersion = ((BigInt(Date.now() + 1_000) << 16n) | 5n).toString(16).padStart(16, '0')
-  const ask = async (method: string, { signed = '/-/undelete/a', versioned = true } = {}) => {
+  const send = async (method: string, { signed = '/-/undelete/a', versioned = true } = {}) => {
     const version = versioned ? newVersion : undefined
     const body = method === 'GET' ? undefined : Buffer.from('{}')
     const signature = signDaemonRequest(secret, {
@@ -125,22 +125,22 @@ test('with a cluster secret it requires a signature over the name, the version a
       'X-Backpack-Signature': signature,
       ...(version !== undefined && { 'X-Backpack-Version': version }),
     }
-    const answer = await fetch(`${url}-/undelete/a`, { method, headers, ...(body && { body }) })
-    return [answer.status, ((await answer.json()) as { code?: string }).code]
+    const reply = await fetch(`${url}-/undelete/a`, { method, headers, ...(body && { body }) })
+    return [reply.status, ((await reply.json()) as { code?: string }).code]
   }
   for (const method of ['GET', 'POST']) {
     expect(await jsonOf(fetch(`${url}-/undelete/a`, { method }))).toMatchObject({
       code: 'SIGNATURE_REQUIRED',
     })
-    expect(await ask(method, { signed: '/-/undelete/b' })).toEqual([403, 'SIGNATURE_INVALID'])
+    expect(await send(method, { signed: '/-/undelete/b' })).toEqual([403, 'SIGNATURE_INVALID'])
   }
   // Otherwise whoever has seen the request could undo later changes with it.
-  expect(await ask('POST', { versioned: false })).toEqual([400, 'VERSION_REQUIRED'])
+  expect(await send('POST', { versioned: false })).toEqual([400, 'VERSION_REQUIRED'])
   expect((await store.head('a'))?.version).toBe(second)
-  expect(await ask('GET')).toEqual([200, undefined])
-  expect(await ask('POST')).toEqual([200, undefined])
-  expect(await ask('POST')).toEqual([200, undefined])
+  expect(await send('GET')).toEqual([200, undefined])
+  expect(await send('POST')).toEqual([200, undefined])
+  expect(await send('POST')).toEqual([200, undefined])
   expect((await store.get('a'))?.data.toString()).toBe('first')
   await store.put('a', Buffer.from('third'))
-  expect(await ask('POST')).toEqual([409, 'VERSION_CONFLICT'])
+  expect(await send('POST')).toEqual([409, 'VERSION_CONFLICT'])
 })

@@ -2,7 +2,7 @@
 import { expect } from 'vitest'
 import { StoreError, type Store } from '../../src/index.js'
 
-const patienceMs = 20_000
+const waitMsMax = 20_000
 const lookupsAtOnce = 50
 
 /** Name → text of its blob; 'deleted' names map to undefined. */
@@ -34,7 +34,7 @@ async function responseOf(store: Store, name: string): Promise<string | undefine
 
 /** The result, as soon as the key map is reachable; any other rejection fails the test. */
 export async function whenReachable<T>(operation: () => Promise<T>): Promise<T> {
-  const deadlineMs = Date.now() + patienceMs
+  const deadlineMs = Date.now() + waitMsMax
   while (true) {
     try {
       return await operation()

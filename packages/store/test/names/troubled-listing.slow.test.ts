@@ -118,8 +118,8 @@ test('after a kill, each acknowledged photo is listed, and no other one twice', 
       for (let count = 0; ; count++) {
         const name = `${round}-${id}-${count}`
         sent.add(name)
-        const answer = await fetch(`${url}/${name}`, { method: 'PUT', body: 'photo' })
-        if (answer.status === 201) acknowledged.add(name)
+        const response = await fetch(`${url}/${name}`, { method: 'PUT', body: 'photo' })
+        if (response.status === 201) acknowledged.add(name)
         // Leaves the worker some CPU time.
         await setTimeout(2)
       }

@@ -7,7 +7,15 @@ import { backpack, startServe } from '../cli/backpack.js'
 import { openStore } from '../helpers/open-store.js'
 import { patientRedis, startRedis } from '../helpers/redis-server.js'
 import { FaultyDisk } from '../helpers/faulty-disk.js'
-import { addSize, addSizes, bytesOfSizes, namesOf, onDisk, served, sizeFiles } from './with-variants.js'
+import {
+  addVariant,
+  addVariants,
+  bytesOfVariants,
+  namesOf,
+  onDisk,
+  served,
+  sizeFiles,
+} from './with-variants.js'
 
 const sizesBytesMax = 2 ** 30
 
@@ -18,7 +26,7 @@ test.each(['table', 'redis'] as const)(
     const keyMap =
       kind === 'table' ? { kind } : { kind, redis: { port: (await startRedis()).port, ...patientRedis } }
     const store = await openStore({ path, keyMap, sizesBytesMax })
-    const sizes = [...(await addSizes(store, 4, 500_000)), await addSize(store, 'large', 1_200_000)]
+    const sizes = [...(await addVariants(store, 4, 500_000)), await addVariant(store, 'large', 1_200_000)]
     await store.delete('0.jpg')
     expect((await store.compact()).sizesBytes).toBeUndefined()
     await store.put('1.jpg', Buffer.from('another photo'))
@@ -26,7 +34,7 @@ test.each(['table', 'redis'] as const)(
     expect(sizesBytes).toBeGreaterThan(1_000_000)
     expect(onDisk(path, sizes)).toHaveLength(5)
     expect(await store.compact({ garbageRatioMin: 0 })).toMatchObject({ sizesBytes })
-    expect(bytesOfSizes(path)).toBeLessThan(2_201_000)
+    expect(bytesOfVariants(path)).toBeLessThan(2_201_000)
     expect(await served(store, sizes)).toEqual(['2.jpg', '3.jpg', 'large'])
     await store.close()
     expect(await served(await openStore({ path, keyMap }), sizes)).toEqual(['2.jpg', '3.jpg', 'large'])
@@ -36,9 +44,9 @@ test.each(['table', 'redis'] as const)(
 test('a store compacts them automatically, including those generated twice', async () => {
   const path = temporaryDirectory()
   const store = await openStore({ path, compactGarbageRatio: 0.25, compactIntervalMs: 20 })
-  const size = await addSize(store, 'cat.jpg')
+  const size = await addVariant(store, 'cat.jpg')
   await store.sizes.put(size, size.data)
-  await until(() => bytesOfSizes(path) < 6_000, 'one is left')
+  await until(() => bytesOfVariants(path) < 6_000, 'one is left')
   expect(await served(store, [size])).toEqual(['cat.jpg'])
   await store.delete('cat.jpg')
   await until(() => sizeFiles(path).length === 0, 'none is left')
@@ -46,10 +54,10 @@ test('a store compacts them automatically, including those generated twice', asy
 
 test('compaction does not reset the age of a variant', async () => {
   const store = await openStore({ sizesBytesMax: 320_000 })
-  const sizes = await addSizes(store, 55)
+  const sizes = await addVariants(store, 55)
   await store.delete('0.jpg')
   expect((await store.compact()).sizesBytes).toBeGreaterThan(0)
-  for (let number = 0; number < 10; number++) await addSize(store, `new ${number}`)
+  for (let number = 0; number < 10; number++) await addVariant(store, `new ${number}`)
   const left = await served(store, sizes)
   expect(left).not.toContain('1.jpg')
   expect(left).toEqual(namesOf(sizes).slice(-left.length))
@@ -57,13 +65,13 @@ test('compaction does not reset the age of a variant', async () => {
 
 test('variants are added and served while their volume is compacted', async () => {
   const store = await openStore({ sizesBytesMax })
-  const sizes = await addSizes(store, 30)
+  const sizes = await addVariants(store, 30)
   for (let round = 0; round < 3; round++) {
     await store.delete(sizes.shift()?.name ?? '')
     let isDone = false
     const compacting = store.compact({ garbageRatioMin: 0 }).finally(() => (isDone = true))
     for (let added = 0; !isDone && added < 30; added++) {
-      sizes.push(await addSize(store, `${round}/${sizes.length}`))
+      sizes.push(await addVariant(store, `${round}/${sizes.length}`))
       expect(await served(store, sizes.slice(0, 1))).toHaveLength(1)
     }
     expect((await compacting).sizesBytes).toBeGreaterThan(0)
@@ -74,7 +82,7 @@ test('variants are added and served while their volume is compacted', async () =
 test('the search reads no original that has not moved', async () => {
   const files = new FaultyDisk()
   const store = await openStore({ files })
-  await addSizes(store, 5)
+  await addVariants(store, 5)
   files.fails = (operation, path) => operation === 'read' && path.endsWith('.volume')
   expect(await store.sizes.compact({})).toBe(0)
 })
@@ -82,7 +90,7 @@ test('the search reads no original that has not moved', async () => {
 test('a slow compaction does not keep them beyond the promised time', async () => {
   const path = temporaryDirectory()
   const store = await openStore({ path, eraseAfterMs: 400 })
-  const sizes = await addSizes(store, 3)
+  const sizes = await addVariants(store, 3)
   await store.delete('0.jpg')
   const compacting = store.sizes.compact({ bytesPerSecondMax: 1 })
   await store.delete('1.jpg')
@@ -94,7 +102,7 @@ test('a slow compaction does not keep them beyond the promised time', async () =
 test('the commands show old variants, erase them and reclaim their space', async () => {
   const path = temporaryDirectory()
   const store = await openStore({ path, sizesBytesMax })
-  const sizes = await addSizes(store, 3, 300_000)
+  const sizes = await addVariants(store, 3, 300_000)
   await store.delete('0.jpg')
   await store.put('1.jpg', Buffer.from('another photo'))
   await store.close()

@@ -7,7 +7,7 @@ import { expect, test } from 'vitest'
 import { type DiskFiles, nodeDiskFiles } from '../../src/engine/disk/disk-files.js'
 import { openStore } from '../helpers/open-store.js'
 import { skipDirectoryLocks } from '../helpers/skip-directory-locks.js'
-import { addSize, addSizes, bytesOfSizes, namesOf, served, sizeFiles } from './with-variants.js'
+import { addVariant, addVariants, bytesOfVariants, namesOf, served, sizeFiles } from './with-variants.js'
 
 skipDirectoryLocks()
 
@@ -37,13 +37,13 @@ test('a variant changes nothing that is reported about photos, and no folder exi
 test.each([10, 9_000])('past the limit, the oldest are evicted (%i bytes each)', async (bytes) => {
   const path = temporaryDirectory()
   const store = await openStore({ path, sizesBytesMax: 400_000 })
-  const sizes = await addSizes(store, 150, bytes)
+  const sizes = await addVariants(store, 150, bytes)
   const left = await served(store, sizes)
   const fitting = 400_000 / Math.max(4096, bytes)
   expect(left).toEqual(namesOf(sizes).slice(-left.length))
   expect(left.length).toBeGreaterThan(0.9 * fitting)
   expect(left.length).toBeLessThan(fitting)
-  expect(bytesOfSizes(path)).toBeLessThanOrEqual(400_000)
+  expect(bytesOfVariants(path)).toBeLessThanOrEqual(400_000)
   expect((await store.stats()).sizes).toMatchObject({ count: left.length, dropped: 150 - left.length })
   await store.close()
   expect(await served(await openStore({ path, sizesBytesMax: 0 }), sizes)).toEqual([])
@@ -52,7 +52,7 @@ test.each([10, 9_000])('past the limit, the oldest are evicted (%i bytes each)',
 
 test('a variant takes less than 30 bytes of memory', async () => {
   const store = await openStore({ sizesBytesMax: 2 ** 30 })
-  const size = await addSize(store, 'cat.jpg', 10)
+  const size = await addVariant(store, 'cat.jpg', 10)
   for (let key = 1; key < 1_000; key++) await store.sizes.put({ ...size, key: String(key) }, size.data)
   expect((await store.stats()).sizes.memoryBytes).toBeLessThan(30_000)
 })
@@ -60,19 +60,19 @@ test('a variant takes less than 30 bytes of memory', async () => {
 test('their space counts as free, and they are evicted when photos need it', async () => {
   const path = temporaryDirectory()
   let freeBytes = 1_000_000
-  const space = async () => ({ freeBytes: freeBytes - bytesOfSizes(path), totalBytes: 1_000_000 })
+  const space = async () => ({ freeBytes: freeBytes - bytesOfVariants(path), totalBytes: 1_000_000 })
   const store = await openStore({
     path,
     files: { ...nodeDiskFiles, space },
     sizesBytesMax: 600_000,
     reserveBytes: 100_000,
   })
-  const sizes = await addSizes(store, 20, 20_000)
+  const sizes = await addVariants(store, 20, 20_000)
   freeBytes = 300_000
   await until(async () => (await store.stats()).availableBytes <= 200_000, 'the store has looked at its disk')
   expect((await store.stats()).availableBytes).toBe(200_000)
   await expect.poll(() => served(store, sizes)).toEqual(namesOf(sizes).slice(-8))
-  sizes.push(await addSize(store, 'new.jpg', 20_000))
+  sizes.push(await addVariant(store, 'new.jpg', 20_000))
   expect(await served(store, sizes)).toEqual(namesOf(sizes).slice(-8))
   await store.put('large.jpg', Buffer.alloc(190_000))
 })
@@ -80,7 +80,7 @@ test('their space counts as free, and they are evicted when photos need it', asy
 test('a store opens and serves photos before it has read its variants', async () => {
   const path = temporaryDirectory()
   const first = await openStore({ path })
-  const sizes = await addSizes(first, 3)
+  const sizes = await addVariants(first, 3)
   await first.close()
   let goOn = () => {}
   const gate = new Promise<void>((resolve) => (goOn = resolve))
@@ -90,17 +90,17 @@ test('a store opens and serves photos before it has read its variants', async ()
   }
   const store = await openStore({ path, files: { ...nodeDiskFiles, open } })
   await store.put('cat.jpg', Buffer.from('photo'))
-  const asked = served(store, sizes)
+  const requested = served(store, sizes)
   goOn()
-  expect(await asked).toEqual(namesOf(sizes))
+  expect(await requested).toEqual(namesOf(sizes))
 })
 
 test('the folder of a stopped store can be removed', async () => {
   const path = temporaryDirectory()
   const first = await openStore({ path })
-  const old = await addSize(first, 'old.jpg')
+  const old = await addVariant(first, 'old.jpg')
   await first.close()
   rmSync(join(path, 'sizes'), { recursive: true })
   const store = await openStore({ path })
-  expect(await served(store, [old, await addSize(store, 'new.jpg')])).toEqual(['new.jpg'])
+  expect(await served(store, [old, await addVariant(store, 'new.jpg')])).toEqual(['new.jpg'])
 })

@@ -164,14 +164,14 @@ test('a variant does not pass to another photo that a replica sends with the sam
 test('requests without the secret and wrong addresses are refused, and a stopped store is unreachable', async () => {
   const { node, photo, sizes, drain } = await start()
   const address = await photo('cat.jpg')
-  for (const [client, asked] of [
+  for (const [client, requested] of [
     [clientWith(undefined), address],
     [clientWith(`not ${secret}`), address],
     [sizes, { ...address, key: 'a/b' }],
     [sizes, { ...address, version: 'new' }],
   ] as const) {
-    await expect(client.get(node, asked)).rejects.toMatchObject({ code: 'NODE_REFUSED' })
-    await expect(client.put(node, asked, small)).rejects.toMatchObject({ code: 'NODE_REFUSED' })
+    await expect(client.get(node, requested)).rejects.toMatchObject({ code: 'NODE_REFUSED' })
+    await expect(client.put(node, requested, small)).rejects.toMatchObject({ code: 'NODE_REFUSED' })
   }
   await drain()
   await expect(sizes.get(node, address)).rejects.toMatchObject({ code: 'NODE_AWAY' })

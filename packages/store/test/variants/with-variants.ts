@@ -4,32 +4,32 @@ import { join } from 'node:path'
 import { buffer } from 'node:stream/consumers'
 import { expect } from 'vitest'
 import type { Store } from '../../src/index.js'
-import type { SizeAddress } from '../../src/variants/variants.js'
+import type { VariantAddress } from '../../src/variants/variants.js'
 
-export interface MadeSize extends SizeAddress {
+export interface AddedVariant extends VariantAddress {
   readonly data: Buffer
 }
 
 /** Stores a photo and a variant of it. */
-export async function addSize(store: Store, name: string, bytes = 5_000): Promise<MadeSize> {
+export async function addVariant(store: Store, name: string, bytes = 5_000): Promise<AddedVariant> {
   const { version } = await store.put(name, Buffer.from('photo'))
   const size = { name, version, key: 'w400', data: Buffer.alloc(bytes, `<${name} ${version}>`) }
   expect(await store.sizes.put(size, size.data)).toBe(true)
   return size
 }
 
-export async function addSizes(store: Store, count: number, bytes?: number): Promise<MadeSize[]> {
-  const sizes: MadeSize[] = []
-  for (let number = 0; number < count; number++) sizes.push(await addSize(store, `${number}.jpg`, bytes))
+export async function addVariants(store: Store, count: number, bytes?: number): Promise<AddedVariant[]> {
+  const sizes: AddedVariant[] = []
+  for (let number = 0; number < count; number++) sizes.push(await addVariant(store, `${number}.jpg`, bytes))
   return sizes
 }
 
-export function namesOf(sizes: readonly MadeSize[]): string[] {
+export function namesOf(sizes: readonly AddedVariant[]): string[] {
   return sizes.map(({ name }) => name)
 }
 
 /** The names of the variants that are served. Fails if one has different bytes than were stored. */
-export async function served(store: Store, sizes: readonly MadeSize[]): Promise<string[]> {
+export async function served(store: Store, sizes: readonly AddedVariant[]): Promise<string[]> {
   const names: string[] = []
   for (const size of sizes) {
     const found = await store.sizes.open(size)
@@ -41,7 +41,7 @@ export async function served(store: Store, sizes: readonly MadeSize[]): Promise<
 }
 
 /** The names of the variants of which any file contains a fragment. */
-export function onDisk(path: string, sizes: readonly MadeSize[]): string[] {
+export function onDisk(path: string, sizes: readonly AddedVariant[]): string[] {
   const bytes = Buffer.concat(sizeFiles(path).map((file) => readFileSync(file)))
   return namesOf(sizes.filter(({ name, version }) => bytes.includes(`<${name} ${version}>`)))
 }
@@ -52,7 +52,7 @@ export function sizeFiles(path: string, ending = ''): string[] {
   return names.filter((name) => name.endsWith(ending)).map((name) => join(folder, name))
 }
 
-export function bytesOfSizes(path: string): number {
+export function bytesOfVariants(path: string): number {
   return sizeFiles(path).reduce(
     (sum, file) => sum + (statSync(file, { throwIfNoEntry: false })?.size ?? 0),
     0,

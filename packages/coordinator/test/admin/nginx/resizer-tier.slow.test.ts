@@ -73,9 +73,9 @@ test('a dimension that is not on the list is rounded up to the next listed one, 
     [1000, 305],
     [2000, 305],
   ] as const
-  for (const [asked, side] of made) {
-    expect(await sideOf(`w=${asked}`, 'width')).toEqual([`w=${asked}`, 200, side])
-    expect(await sideOf(`h=${asked}`, 'height')).toEqual([`h=${asked}`, 200, side])
+  for (const [requested, side] of made) {
+    expect(await sideOf(`w=${requested}`, 'width')).toEqual([`w=${requested}`, 200, side])
+    expect(await sideOf(`h=${requested}`, 'height')).toEqual([`h=${requested}`, 200, side])
   }
   expect(await sideOf('w=60&h=2000', 'width')).toEqual(['w=60&h=2000', 200, 64])
   expect(await sideOf('w=2000&h=60', 'height')).toEqual(['w=2000&h=60', 200, 64])

@@ -41,8 +41,8 @@ test('it prints a remedy for a store with a secret, a stopped store, and a coord
   const { run, move, url } = await movingCluster()
   const clusterSecret = 'the secret of the old store'
   const old = await StoreNode.start({ daemon: { clusterSecret } })
-  const refusal = (says: string) => ({ code: 1, stderr: expect.stringContaining(says) as string })
-  expect(await run('import', old.url, 'photos')).toMatchObject(refusal('--store-secret-file'))
+  const rejection = (says: string) => ({ code: 1, stderr: expect.stringContaining(says) as string })
+  expect(await run('import', old.url, 'photos')).toMatchObject(rejection('--store-secret-file'))
   await move(
     'import',
     old.url,
@@ -51,8 +51,8 @@ test('it prints a remedy for a store with a secret, a stopped store, and a coord
     join(makeTree({ clusterSecret }), 'clusterSecret'),
   )
   await old.stop()
-  expect(await run('import', old.url, 'photos')).toMatchObject(refusal('cannot be reached'))
-  expect(await run('import', url, 'photos')).toMatchObject(refusal('s3://<bucket>'))
+  expect(await run('import', old.url, 'photos')).toMatchObject(rejection('cannot be reached'))
+  expect(await run('import', url, 'photos')).toMatchObject(rejection('s3://<bucket>'))
 })
 
 test('a content type corrected at the source is copied, and a generic one is not', async () => {

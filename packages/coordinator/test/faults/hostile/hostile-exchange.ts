@@ -4,7 +4,7 @@ import { connect } from 'node:net'
 import type { HostileRequest } from './hostile-requests.js'
 
 /** The timeout for a response. */
-export const patienceMs = 10_000
+export const waitMsMax = 10_000
 
 export interface Exchange {
   readonly received: Buffer
@@ -24,7 +24,7 @@ export async function exchange(port: number, { bytes, whole }: HostileRequest): 
     const timer = setTimeout(() => {
       overdue = parts.length === 0 ? 'answer' : 'end'
       socket.destroy()
-    }, patienceMs)
+    }, waitMsMax)
     socket.on('data', (part: Buffer) => {
       parts.push(part)
       // Nothing more is sent after this, and the server closes the connection after its last response.

@@ -2,7 +2,7 @@
 // them may store or delete anything.
 import type { SeededRandom } from '@backpack/test-cluster/seeded-random'
 import { toBytes } from '@backpack/test-cluster/raw-http'
-import { type Asked, bytesOf, prepare } from '../../s3/signing.js'
+import { type RequestToSign, bytesOf, prepare } from '../../s3/signing.js'
 import type { HostileRequest } from './hostile-requests.js'
 
 const victim = '<Object><Key>victim</Key></Object>'
@@ -116,14 +116,14 @@ export async function hostileHead(random: SeededRandom): Promise<HostileRequest>
     )
     return signed('query', `GET ${random.pick(reads)}${query.join('')}`, {})
   }
-  const asked = { token: 'wrong', body: 'meow', ...(random.chance(0.5) && { expiresIn: 600 }) }
-  const { bytes } = await signed('', `${random.pick(['PUT', 'DELETE'])} /photos/victim`, asked)
+  const requested = { token: 'wrong', body: 'meow', ...(random.chance(0.5) && { expiresIn: 600 }) }
+  const { bytes } = await signed('', `${random.pick(['PUT', 'DELETE'])} /photos/victim`, requested)
   for (let flips = random.between(1, 3); flips > 0; flips--)
     bytes[random.between(0, bytes.length - 1)] = random.between(0, 255)
   return { kind: 'flipped', bytes, whole: false }
 }
 
-async function signed(kind: string, line: string, asked: Asked): Promise<HostileRequest> {
+async function signed(kind: string, line: string, requested: RequestToSign): Promise<HostileRequest> {
   const [method = '', target = ''] = line.split(' ')
-  return { kind, bytes: bytesOf(await prepare(method, target, { user: 'wendy', ...asked })), whole: true }
+  return { kind, bytes: bytesOf(await prepare(method, target, { user: 'wendy', ...requested })), whole: true }
 }

@@ -21,9 +21,9 @@ describe('offset and size', () => {
     expect(sliceOfQuery([['size', '0']])).toEqual({ offset: 0, size: undefined })
   })
   it.each(['', '-1', '1.5', '1e3', ' 1', '0x1', 'NaN', '9'.repeat(16)])('%j is not a byte count', (text) => {
-    const refusal = expect.objectContaining({ code: 'REQUEST_INVALID' }) as unknown
-    expect(() => sliceOfQuery([['offset', text]])).toThrow(refusal)
-    expect(() => sliceOfQuery([['size', text]])).toThrow(refusal)
+    const rejection = expect.objectContaining({ code: 'REQUEST_INVALID' }) as unknown
+    expect(() => sliceOfQuery([['offset', text]])).toThrow(rejection)
+    expect(() => sliceOfQuery([['size', text]])).toThrow(rejection)
   })
   it('must be entirely within the blob', () => {
     expect(resolveSlice({ offset: 0, size: undefined }, 12)).toEqual({ start: 0, end: 11 })

@@ -23,7 +23,7 @@ test('a disk that lags is never taken alone', async () => {
 
   mount = unmount(b)
   await machine.put({ onA: 'a', both: 'newer' })
-  await machine.expectRefusal(
+  await machine.expectRejection(
     /No local copy of shard 1 is complete: .*a lacks 1 queued change; .*b has no store/,
   )
   mount()
@@ -50,7 +50,7 @@ test('a disk that has not been filled yet is not taken for the whole', async () 
   for (const name of ['volumes', 'lineage.json']) rmSync(join(a, name), { recursive: true })
   expect((await machine.backUp()).stores).toEqual([b])
   unmount(b)
-  await machine.expectRefusal(/a has not been compared/)
+  await machine.expectRejection(/a has not been compared/)
 })
 
 test('damage on one disk makes the backup take the other', async () => {
@@ -73,7 +73,7 @@ test('a replica is not needed, and cannot stand in for the local copy', async ()
   await machine.backUp()
   expect(await machine.restoredObjects()).toEqual({ cat: 'cat' })
   unmount(join(machine.directory, 'store-1'))
-  await machine.expectRefusal(/Shard 1 has no copy on this machine: .* has no store; .* is a replica/)
+  await machine.expectRejection(/Shard 1 has no copy on this machine: .* has no store; .* is a replica/)
 })
 
 test('a store that went back in time does not replace the backup', async () => {
@@ -85,13 +85,13 @@ test('a store that went back in time does not replace the backup', async () => {
   await machine.put({ dog: 'dog' })
   await machine.backUp()
   cpSync(earlier, volumes, { recursive: true })
-  await machine.expectRefusal(/lacks data that it had/)
+  await machine.expectRejection(/lacks data that it had/)
   await machine.put({ fox: 'a longer needle in the place of the dog' })
-  await machine.expectRefusal(/lacks data that it had/)
+  await machine.expectRejection(/lacks data that it had/)
   await machine.backUp(3, '--force')
   expect(Object.keys(await machine.restoredObjects())).toEqual(['cat', 'fox'])
   rmSync(volumes, { recursive: true })
-  await machine.expectRefusal(/lacks volume 1\nShard 1 is empty/)
+  await machine.expectRejection(/lacks volume 1\nShard 1 is empty/)
 })
 
 test('a restore reports a volume that was missing when the backup was made', async () => {

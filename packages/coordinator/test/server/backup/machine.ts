@@ -73,7 +73,7 @@ export class Machine {
   }
 
   /** Expects a refusal that leaves the manifest and its segments as they are. */
-  async expectRefusal(message: RegExp, directory = this.directory): Promise<void> {
+  async expectRejection(message: RegExp, directory = this.directory): Promise<void> {
     const before = hashesBelow(this.target)
     const result = await runCommand('backpack', ['backup', directory, this.target])
     expect(result).toMatchObject({ code: 1, stdout: '', stderr: expect.stringMatching(message) as unknown })

@@ -156,7 +156,7 @@ test('a restored server has the keys and ETags, and nothing of the original mach
   const { url } = await serve({ directory: restored, ...old })
   expect((await signed(url, app)).headers.get('etag')).toBe(etag)
   expect([(await signed(url, old)).status, (await fetch(`${url}/photos/cat`)).status]).toEqual([403, 403])
-  await machine.expectRefusal(/backup of another server/, restored)
+  await machine.expectRejection(/backup of another server/, restored)
 })
 
 test('a directory of npm start with a second shard is backed up once for each shard', async () => {

@@ -79,14 +79,14 @@ test('wrong sources and targets are refused', async () => {
   await machine.backUp()
   const other = new Machine()
   await other.put({})
-  await machine.expectRefusal(/backup of another server/, other.directory)
-  await machine.expectRefusal(/it has no cluster.json/, temporaryDirectory())
-  await machine.expectRefusal(/is a single store/, join(directory, 'store-1'))
-  await machine.expectRefusal(/is a backup, not a data directory/, target)
+  await machine.expectRejection(/backup of another server/, other.directory)
+  await machine.expectRejection(/it has no cluster.json/, temporaryDirectory())
+  await machine.expectRejection(/is a single store/, join(directory, 'store-1'))
+  await machine.expectRejection(/is a backup, not a data directory/, target)
   const mount = unmount(join(directory, 'store-1'))
-  await machine.expectRefusal(/store-1 has no store/)
+  await machine.expectRejection(/store-1 has no store/)
   cpSync(join(other.directory, 'store-1'), join(directory, 'store-1'), { recursive: true })
-  await machine.expectRefusal(/store-1 has another store/)
+  await machine.expectRejection(/store-1 has another store/)
   rmSync(join(directory, 'store-1'), { recursive: true })
   mkdirSync(join(directory, 'store-1'))
   mount()
@@ -95,7 +95,7 @@ test('wrong sources and targets are refused', async () => {
     prefix: 'backup-lock',
     lockedError: () => new Error('locked'),
   })
-  await machine.expectRefusal(new RegExp(`Process ${process.pid} is writing`))
+  await machine.expectRejection(new RegExp(`Process ${process.pid} is writing`))
   lock.release()
 
   symlinkSync(directory, join(root, 'link'))
@@ -119,7 +119,7 @@ test('wrong sources and targets are refused', async () => {
   await machine.backUp()
   expect(notes.filter(existsSync)).toEqual(notes)
   writeFileSync(join(target, 'backup.json'), '{"format":2}')
-  await machine.expectRefusal(/has format 2/)
+  await machine.expectRejection(/has format 2/)
 })
 
 test('damage in the source is reported, and never replaces an intact copy', async () => {
@@ -131,7 +131,7 @@ test('damage in the source is reported, and never replaces an intact copy', asyn
   damage(volumes, 'a cat')
   expect((await machine.backUp(3)).problems).toEqual([expect.stringContaining('keeps its intact copy')])
   await compact(machine)
-  await machine.expectRefusal(/damaged bytes[^]*only intact copy/)
+  await machine.expectRejection(/damaged bytes[^]*only intact copy/)
   expect(await machine.restoredObjects()).toEqual({ cat: 'a cat', dog: 'new' })
   expect((await machine.backUp(3, '--force')).problems).toEqual([expect.stringContaining('no intact copy')])
   expect(await machine.run()).toMatchObject({

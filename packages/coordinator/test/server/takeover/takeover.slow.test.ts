@@ -22,7 +22,7 @@ const takeover = (...args: string[]) => runCommand('backpack', ['takeover', ...a
 const secretOf = (directory: string) => readFileSync(join(directory, 'cluster-secret'), 'utf8').trim()
 const replaced = 'was replaced by `backpack takeover`'
 
-async function expectRefusal(path: string, text: string): Promise<void> {
+async function expectRejection(path: string, text: string): Promise<void> {
   const { code, stderr } = await takeover(path)
   expect(stderr).toContain(text)
   expect(code).toBe(1)
@@ -31,11 +31,11 @@ async function expectRefusal(path: string, text: string): Promise<void> {
 
 test('it refuses a store without a usable copy, a served one, and one of several shards', async () => {
   const replica = await Replica.start()
-  await expectRefusal(temporaryDirectory(), 'is not a store')
-  await expectRefusal(replica.path, 'has no copy')
+  await expectRejection(temporaryDirectory(), 'is not a store')
+  await expectRejection(replica.path, 'has no copy')
   const server = await startServer({ replicas: [replica.url] })
   await untilFilled(replica)
-  await expectRefusal(replica.path, 'is being served')
+  await expectRejection(replica.path, 'is being served')
 
   const further = await Replica.start()
   await editModel(server.directory, (tree) =>
@@ -43,15 +43,15 @@ test('it refuses a store without a usable copy, a served one, and one of several
   )
   await untilCopyHas(further.path, further.uuid)
   await further.stop()
-  await expectRefusal(further.path, 'is in no shard')
+  await expectRejection(further.path, 'is in no shard')
   await editModel(server.directory, (tree) =>
     addShard(tree, { id: 'second', nodes: ['9'], capacityBytes: 1e6, ifExists: 'refuse' }),
   )
   await server.close()
   await replica.stop()
-  await expectRefusal(replica.path, 'also has shard second')
+  await expectRejection(replica.path, 'also has shard second')
   writeFileSync(join(replica.path, 'model.json'), '{')
-  await expectRefusal(replica.path, 'is damaged')
+  await expectRejection(replica.path, 'is damaged')
 })
 
 test('a surviving disk takes over, also after a kill, and the old data directory stops starting', async () => {

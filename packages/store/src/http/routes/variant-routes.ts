@@ -4,7 +4,7 @@ import { variantsTarget, uncached } from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 import { StoreError } from '../../errors.js'
-import type { SizeAddress } from '../../variants/variants.js'
+import type { VariantAddress } from '../../variants/variants.js'
 import type { Store } from '../../store.js'
 import { errorResponseOf, sendCode } from '../response-codes.js'
 import {
@@ -62,7 +62,7 @@ export function registerVariantRoutes(
   })
 }
 
-function addressIn(request: FastifyRequest): SizeAddress {
+function addressIn(request: FastifyRequest): VariantAddress {
   const version = requestedVersion(request)
   if (version === undefined)
     throw new StoreError('VERSION_INVALID', `${versionHeader} must say the version of the original`)

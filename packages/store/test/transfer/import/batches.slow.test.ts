@@ -113,11 +113,11 @@ async function runProxy(
       onBatch(response)
       return
     }
-    const asked = request({ host: '127.0.0.1', port, agent: false, method, path, headers }, (answer) => {
-      response.writeHead(answer.statusCode ?? 0, answer.headers)
-      answer.pipe(response)
+    const requested = request({ host: '127.0.0.1', port, agent: false, method, path, headers }, (reply) => {
+      response.writeHead(reply.statusCode ?? 0, reply.headers)
+      reply.pipe(response)
     })
-    incoming.pipe(asked).on('error', () => response.destroy())
+    incoming.pipe(requested).on('error', () => response.destroy())
   })
   return `http://127.0.0.1:${await listenOnFreePort(server)}/`
 }
