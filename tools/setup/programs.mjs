@@ -19,6 +19,7 @@ import { SetupError } from './setup-error.mjs'
 const jars = ['/usr/share/java/zookeeper.jar', '/usr/share/java/slf4j-nop.jar']
 const compilers = ['g++', 'make', 'python3']
 const colourProfile = '/usr/share/color/icc/ghostscript/a98.icc'
+const railsGems = ['activestorage', 'aws-sdk-s3', 'railties', 'sqlite3', 'webrick']
 export const s3ClientsFolder = join(workspaceRoot, 'tools', 's3-clients')
 
 /** By the names that test files use as tags. @type {Readonly<Record<string, Program>>} */
@@ -62,6 +63,16 @@ export const catalogue = {
   },
   ffmpeg: { commands: ['ffmpeg', 'ffprobe'], debian: () => ['ffmpeg'] },
   promtool: { commands: ['promtool'], debian: () => ['prometheus'] },
+  rails: {
+    commands: ['ruby'],
+    isThere: () =>
+      spawnSync(
+        'ruby',
+        railsGems.flatMap((gem) => ['-e', `gem '${gem}'`]),
+      ).status === 0,
+    debian: () => railsGems.map((gem) => `ruby-${gem}`),
+    elsewhere: `Ruby with the gems ${railsGems.join(', ')}`,
+  },
   // These npm packages are not in the workspace, so that `npm start` does not fetch them.
   's3-clients': {
     isThere: () =>

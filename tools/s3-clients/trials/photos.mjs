@@ -3,11 +3,14 @@ import { DeleteObjectCommand, GetObjectCommand, ListObjectsV2Command } from '@aw
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
+import { readFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { s3 } from '../s3.mjs'
 
 const jpegOf = (sizeBytes) => randomBytes(sizeBytes).fill('ffd8ffe0', 0, 4, 'hex')
 
+/** A real JPEG, 900 pixels wide. */
+export const photo = readFileSync('cat.jpg')
 export const small = jpegOf(100_000)
 /** More than one part of 5 MiB. */
 export const large = jpegOf(8_000_000)
@@ -21,6 +24,13 @@ export async function assertStored(Key, bytes) {
 export async function assertAnswer(answer, status, bytes) {
   assert.equal(answer.status, status)
   assert.ok(bytes.equals(Buffer.from(await answer.arrayBuffer())), 'The answer has other bytes')
+}
+
+/** Downloads the image as a PNG, whose header contains the width. */
+export async function assertWidth(url, width) {
+  const response = await fetch(`${url}&fm=png`)
+  assert.equal(response.status, 200)
+  assert.equal(Buffer.from(await response.arrayBuffer()).readUInt32BE(16), width)
 }
 
 export async function assertEmpty() {

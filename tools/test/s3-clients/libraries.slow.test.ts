@@ -12,7 +12,7 @@ import { Reader } from './reader.js'
 
 const node = `'${process.execPath}'`
 
-const trials = ['client-s3', 'lib-storage', 'multer-s3', 'strapi', 'payload', 'tus']
+const trials = ['client-s3', 'lib-storage', 'strapi', 'payload', 'tus']
 
 // One process for all, because loading the AWS SDK takes longer than a trial.
 test(`these libraries work: ${trials.join(', ')}`, async () => {
@@ -34,7 +34,6 @@ test('Chromium uploads to a presigned link, once its origin is allowed', async (
       response.setHeader('content-type', 'text/javascript').end(readFileSync(join(reader.home, 'page.mjs')))
   })
   const origin = `http://127.0.0.1:${await listenOnFreePort(site)}`
-  reader.here.set('http://localhost:3000', origin)
   reader.write('sign.mjs', "import { linkFor } from './link.mjs'; console.log(await linkFor('my cat.jpg'))")
   const link = JSON.stringify((await reader.type(`${node} sign.mjs`)).trim())
   const page = await (await openBrowser()).newPage()
@@ -45,7 +44,7 @@ test('Chromium uploads to a presigned link, once its origin is allowed', async (
       `import('/page.mjs').then(({ send }) => send(${link}, document.querySelector('input').files[0]))`,
     )
   await expect(send()).rejects.toThrow('Failed to fetch')
-  await reader.follow('Uploads from a browser')
+  await reader.allowOrigin(origin)
   await expect.poll(send).toMatch(/^"\w+-\w+"$/)
   await reader.type("npx backpack-cluster export photos out && cmp pictures/cat.jpg 'out/my cat.jpg'")
 })

@@ -1,60 +1,55 @@
-// Simulates a reader of docs/guides/s3-clients.md: the cluster of `npm start`, a key, and a home directory with the page's files.
+// Simulates a reader of a guide in docs/guides: a home directory with the page's files, and the server that the page starts.
+import { builtCommand } from '@backpack/test-cluster/built-command'
 import { readPage, runAsTyped } from '@backpack/test-cluster/page-commands'
+import { environmentOf } from '@backpack/test-cluster/run-command'
+import { ServerProcess } from '@backpack/test-cluster/servers/server-process'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
-import { until } from '@backpack/test-cluster/until'
 import { randomBytes } from 'node:crypto'
 import fs from 'node:fs'
 import { dirname, join } from 'node:path'
-import { pino } from 'pino'
 import { expect, onTestFinished } from 'vitest'
 import { workspaceRoot } from '../../setup/commands.mjs'
 import { s3ClientsFolder } from '../../setup/programs.mjs'
-import { startEmbedded } from '../../src/embedded/embedded-cluster.js'
+import { photo } from '../install/server-round-trip.js'
 
-const page = 'works-with.md'
+const clientsPage = 'guides/s3-clients.md'
 const hostOnPage = '127.0.0.1:12002'
-/** A block whose first line names a file. */
-const fileBlock = /^```(?:js|ini)\n(?:\/\/ |# ~\/)(\S+)\n([^]*?)^```/gm
-/** No client may find the account or the settings of whoever runs the tests. */
+/** A block whose first line is a comment that names a file. */
+const fileBlock = /^```(?!sh)\w+\n(?:\/\/|#|<%#) (?:~\/)?(\S+)(?: %>)?\n([^]*?)^```/gm
+const startLine = /^(.*)npx backpack (start.*)$/
+/** No client may find the account or the settings of the user who runs the tests. */
 const foreignVariable = /^((AWS|RCLONE|RESTIC|S3CMD|XDG)_\w+|\w+_proxy)$/i
 
 export class Reader {
   readonly home = temporaryDirectory()
   /** Maps text on the page to its replacement in the test. */
   readonly here = new Map<string, string>()
+  readonly #page: string
+  readonly #env = { HOME: this.home, LC_ALL: 'C.UTF-8' }
   readonly #exports: string[] = []
 
-  static async start(): Promise<Reader> {
-    const reader = new Reader()
+  private constructor(page: string) {
+    this.#page = page
+  }
+
+  /** Follows the first section of the page, if it has sections. */
+  static async start(page = clientsPage): Promise<Reader> {
+    const reader = new Reader(page)
     const { home, here } = reader
-    const cluster = await startEmbedded({
-      directory: join(home, 'data'),
-      host: '127.0.0.1',
-      port: 0,
-      s3Port: 0,
-      storePort: 0,
-      capacityBytes: 2 ** 30,
-      store: {},
-      clusterSecret: undefined,
-      log: pino({ level: 'silent' }),
-      onFatal: (error) => expect.unreachable(error.message),
-    })
-    onTestFinished(() => cluster.close())
-    reader.#exports.push(`export PLAIN_URL=${cluster.url}`)
-    const { host } = new URL(cluster.s3Url)
-    here.set(hostOnPage, host)
-    const text = fs.readFileSync(join(workspaceRoot, 'docs', page), 'utf8').replaceAll(hostOnPage, host)
-    for (const [, name = '', contents = ''] of text.matchAll(fileBlock)) reader.write(name, contents)
     fs.symlinkSync(join(s3ClientsFolder, 'node_modules'), join(home, 'node_modules'))
     fs.cpSync(join(s3ClientsFolder, 'trials'), join(home, 'trials'), { recursive: true })
+    fs.copyFileSync(photo, join(home, 'cat.jpg'))
     for (const name of ['cat.jpg', 'pets/Kätzchen + 100% & co.jpg'])
       reader.write(`pictures/${name}`, randomBytes(20_000))
     reader.write('pictures/empty', '')
-    await reader.follow('A key')
-    await until(
-      async () => (await fetch(`http://${host}/photos/x`)).status === 403,
-      'the bucket has its user',
-    )
+    const [heading] = readPage(page).keys()
+    if (heading !== undefined) await reader.follow(heading)
+    // Trials inspect the bucket with s3.mjs of the clients' page.
+    for (const each of new Set([clientsPage, page])) {
+      const text = fs.readFileSync(join(workspaceRoot, 'docs', each), 'utf8')
+      for (const [, name = '', contents = ''] of text.matchAll(fileBlock))
+        reader.write(name, contents.replaceAll(hostOnPage, here.get(hostOnPage) ?? ''))
+    }
     return reader
   }
 
@@ -65,26 +60,56 @@ export class Reader {
   }
 
   /** Runs the commands of a section. Returns their output. */
-  async follow(heading: string, name = page): Promise<string> {
+  async follow(heading: string, name = this.#page): Promise<string> {
     const commands = readPage(name).get(heading) ?? []
     expect(commands).not.toEqual([])
     let printed = ''
     for (const command of commands) {
       if (command.startsWith('export ')) this.#exports.push(command)
+      else if (startLine.test(command)) await this.#serve(command)
       else printed += await this.type(command)
     }
     return printed
   }
 
+  /** Runs the page's CORS command for the origin of a test's site. */
+  async allowOrigin(origin: string): Promise<void> {
+    this.here.set('http://localhost:3000', origin)
+    const commands = [...readPage(this.#page).values()].flat()
+    await this.type(commands.find((command) => command.includes(' bucket cors ')) ?? 'false')
+  }
+
   /** Rejects if the command fails. */
   type(command: string): Promise<string> {
+    return runAsTyped(this.#script(command), { root: this.home, here: this.here, env: this.#env })
+  }
+
+  /** Starts a program that runs until the test ends. */
+  launch(command: string): ServerProcess {
+    const env = environmentOf({ env: this.#env })
+    const server = new ServerProcess('sh', ['-c', this.#script(`exec ${command}`)], { cwd: this.home, env })
+    onTestFinished(() => server.stop())
+    return server
+  }
+
+  /** Runs the page's `backpack start` on free ports. */
+  async #serve(command: string): Promise<void> {
+    const ports = '--port 0 --store-port 0 --plain-port 0'
+    const backpack = `'${process.execPath}' '${builtCommand('backpack')}'`
+    const server = this.launch(command.replace(startLine, `env $1${backpack} $2 ${ports}`))
+    const [, host = ''] = await server.printed(/^Serving \S+ at http:\/\/(\S+) /m)
+    const [, plainUrl] = await server.printed(/^Plain API: (\S+)\n/m)
+    this.here.set(hostOnPage, host)
+    this.#exports.push(`export PLAIN_URL=${plainUrl}`)
+  }
+
+  #script(command: string): string {
     const unset = Object.keys(process.env).filter((name) => foreignVariable.test(name))
     const before = [
       ...unset.map((name) => `unset ${name}`),
       'export AWS_EC2_METADATA_DISABLED=true',
       ...this.#exports,
     ]
-    const env = { HOME: this.home, LC_ALL: 'C.UTF-8' }
-    return runAsTyped([...before, command].join('\n'), { root: this.home, here: this.here, env })
+    return [...before, command].join('\n')
   }
 }

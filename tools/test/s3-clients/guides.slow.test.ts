@@ -1,0 +1,46 @@
+// The guides for thumbnails, Next.js, Express, Rails and tests. The scripts around their files are in tools/s3-clients/trials.
+// @module-tag chromium
+// @module-tag curl
+// @module-tag openssl
+// @module-tag rails
+// @module-tag s3-clients
+import { openBrowser } from '@backpack/test-cluster/browser'
+import { mkdirSync, readFileSync, symlinkSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { workspaceRoot } from '../../setup/commands.mjs'
+import { Reader } from './reader.js'
+
+const node = `'${process.execPath}'`
+
+test('backpack start serves the thumbnails of the guide to images', async () => {
+  const { home } = await Reader.start('guides/images.md')
+  expect(readFileSync(join(home, 'small.jpg')).toString('hex', 0, 2)).toBe('ffd8')
+  expect(readFileSync(join(home, 'square.webp')).toString('latin1', 8, 12)).toBe('WEBP')
+})
+
+test.each(['nextjs', 'express'])('the guide %s uploads a photo and displays its thumbnail', async (name) => {
+  const reader = await Reader.start(`guides/${name}.md`)
+  expect(await reader.type(`${node} trials/run.mjs ${name}`)).toContain(`passed: ${name}`)
+})
+
+test('Chromium uploads directly from a Rails form, which then displays the thumbnail', async () => {
+  const reader = await Reader.start('guides/rails.md')
+  const [, origin = ''] = await reader.launch('ruby trials/rails.rb').printed(/^Serving (\S+)\n/m)
+  await reader.allowOrigin(origin)
+  const page = await (await openBrowser()).newPage()
+  await page.goto(`${origin}/users/1/edit`)
+  await page.setInputFiles('input[type=file]', join(reader.home, 'cat.jpg'))
+  const directUpload = page.waitForResponse((response) => response.request().method() === 'PUT')
+  await page.click('input[type=submit]')
+  expect((await directUpload).status()).toBe(200)
+  await page.waitForFunction("document.querySelector('img')?.naturalWidth === 400")
+  await reader.type(`curl -fsS ${origin}/users/1 | cmp cat.jpg`)
+})
+
+test('the example test with startBackpack() passes', async () => {
+  const reader = await Reader.start('guides/testing.md')
+  mkdirSync(join(reader.home, 'test/node_modules'))
+  symlinkSync(workspaceRoot, join(reader.home, 'test/node_modules/backpack'))
+  expect(await reader.type(`${node} --test --test-reporter=tap test/photos.test.mjs`)).toContain('# pass 1\n')
+})
