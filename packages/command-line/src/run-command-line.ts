@@ -69,7 +69,7 @@ export async function runArguments(
   const names = Object.keys(wanted)
   const needed = Object.values(wanted).filter((each) => each.startsWith('<')).length
   if (given.length < needed || given.length > names.length) {
-    printNote(`${needed} or ${names.length} arguments are needed, ${given.length} are given.`)
+    printNote(`Expected ${needed} or ${names.length} arguments, but got ${given.length}.`)
     printLine(usageOf(program))
     process.exitCode = exitCodes.failed
     return

@@ -89,7 +89,7 @@ export async function runCommandOf2013(
   }
   const needed = wanted.filter((each) => each.startsWith('<')).length
   if (args.length < needed || args.length > wanted.length) {
-    if (args.length > 0) printNote(`${needed} arguments are needed, ${args.length} are given.`)
+    if (args.length > 0) printNote(`Expected ${needed} arguments, but got ${args.length}.`)
     printLine(usage)
     if (args.length === 0) {
       printNote(`${about}\n`)

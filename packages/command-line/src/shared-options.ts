@@ -2,12 +2,12 @@
 
 /** For every command that can print JSON. */
 export const jsonOption = {
-  json: { type: 'boolean', default: false, describe: 'Print JSON, for machines' },
+  json: { type: 'boolean', default: false, describe: 'Print machine-readable JSON' },
 } as const
 
 /** For every command that can take long. */
 export const quietOption = {
-  quiet: { type: 'boolean', default: false, describe: 'Show no progress' },
+  quiet: { type: 'boolean', default: false, describe: 'Do not show progress' },
 } as const
 
 /** The environment variable that holds the cluster secret if the option is not given. */
@@ -17,7 +17,7 @@ export const clusterSecretVariable = 'BACKPACK_CLUSTER_SECRET'
 export const clusterSecretOption = {
   'cluster-secret-file': {
     type: 'string',
-    describe: `Sign with the cluster's secret in this file; default: ${clusterSecretVariable} of the environment`,
+    describe: `Sign requests with the cluster secret in this file; default: the environment variable ${clusterSecretVariable}`,
   },
 } as const
 
@@ -33,16 +33,16 @@ export const redisVariables = {
 export const redisAccessOptions = {
   'redis-user': {
     type: 'string',
-    describe: `Log in at Redis as this user; default: ${redisVariables.user}, else its default user`,
+    describe: `Log in to Redis as this user; default: ${redisVariables.user}, or else the default user of Redis`,
   },
   'redis-password-file': {
     type: 'string',
-    describe: `Log in at Redis with the password in this file; default: ${redisVariables.password}`,
+    describe: `Log in to Redis with the password in this file; default: ${redisVariables.password}`,
   },
-  'redis-tls': { type: 'boolean', describe: `Talk to Redis over TLS; default: ${redisVariables.tls}=1` },
+  'redis-tls': { type: 'boolean', describe: `Connect to Redis over TLS; default: on if ${redisVariables.tls}=1` },
   'redis-ca-file': {
     type: 'string',
-    describe: `The same, and trust the authorities in this PEM file; default: ${redisVariables.caFile}`,
+    describe: `Connect to Redis over TLS and trust the certificate authorities in this PEM file; default: ${redisVariables.caFile}`,
   },
 } as const
 
@@ -50,11 +50,11 @@ export const redisAccessOptions = {
 export const uploadOptions = {
   'upload-silence': {
     type: 'string',
-    describe: 'End an upload of which nothing came for so long (30s, 10m); default: 3m',
+    describe: 'Abort an upload that sends no data for this long (30s, 10m); default: 3m',
   },
   'upload-rate': {
     type: 'string',
-    describe: 'End an upload that brings less a second, over five minutes (500b, 4kb); default: 1kb',
+    describe: 'Abort an upload that averages fewer bytes per second than this over five minutes (500b, 4kb); default: 1kb',
   },
 } as const
 
@@ -66,7 +66,7 @@ export function logLevelOption(level: (typeof logLevels)[number]) {
     'log-level': {
       type: 'string',
       default: level,
-      describe: `Log to standard output from this level on: ${logLevels.join(', ')}`,
+      describe: `Log to standard output at this level and above: ${logLevels.join(', ')}`,
     },
   } as const
 }
@@ -74,11 +74,11 @@ export function logLevelOption(level: (typeof logLevels)[number]) {
 export const imageOptions = {
   presets: {
     type: 'string',
-    describe: 'Measure uploaded pictures, and make these sizes of them: w=400,thumb',
+    describe: 'Record the dimensions of uploaded images and generate these variants in advance, separated by commas: w=400,thumb',
   },
   'images-config': {
     type: 'string',
-    describe: 'A YAML or JSON file with named sizes and limits for pictures',
+    describe: 'A YAML or JSON file with presets and limits for images',
   },
 } as const
 
@@ -90,46 +90,46 @@ export const storeOptions = {
   durability: {
     type: 'string',
     default: 'sync',
-    describe: 'Answer a PUT once it survives a power cut (sync), or once the system has it (os)',
+    describe: "Acknowledge a PUT once it is synced to disk (sync), or once it is in the operating system's cache, where a power failure can lose it (os)",
   },
   'reserve-bytes': {
     type: 'string',
-    describe: 'Keep so much of the disk free (10gb, 1.5tb); default: 3.5gb and 2 % of the disk',
+    describe: 'Reject uploads when free disk space falls to this amount (10gb, 1.5tb); default: 3.5gb plus 2 % of the disk',
   },
   'sizes-bytes-max': {
     type: 'string',
     describe:
-      'Keep so much of the sizes that image servers make (100gb); 0: none; default: 5 % of the disk, at most 32gb',
+      'Disk space for cached image variants (100gb); 0 disables the cache; default: 5 % of the disk, at most 32gb',
   },
   'compact-garbage': {
     type: 'string',
     default: String(100 * maintenanceDefaults.compactGarbageRatio),
-    describe: 'Compact volumes that have so much garbage, in percent; 0: only by `backpack compact`',
+    describe: 'Compact a volume when this percentage of it is deleted or overwritten data; 0 disables automatic compaction',
   },
   'compact-grace': {
     type: 'string',
     default: '1m',
     describe:
-      'An emptied volume stays for so long, so that a copy of the directory that began before is complete',
+      'Keep a compacted volume for this long, so that a copy of the directory that is in progress is complete',
   },
   'keep-deleted': {
     type: 'string',
     describe:
-      'For so long, `backpack undelete` brings back deleted and overwritten blobs (12h, 7d); default: only by luck',
+      'Keep deleted and overwritten blobs for `backpack undelete` for this long (12h, 7d); default: until compaction removes them',
   },
   'erase-after': {
     type: 'string',
     describe:
-      'Within this time, overwrite the bytes of deleted and overwritten blobs on the disk (24h); default: when their volume is compacted',
+      'Erase the data of deleted and overwritten blobs from the disk within this time (24h); default: when their volume is compacted',
   },
   'scrub-days': {
     type: 'string',
     default: String(maintenanceDefaults.scrubDays),
-    describe: 'Read every blob once in so many days, to find damage; 0: never',
+    describe: 'Verify every blob once in this many days, to detect corruption; 0 disables scrubbing',
   },
   'batch-blobs-max': {
     type: 'string',
-    describe: 'At most so many blobs share one write and sync; default: 1024',
+    describe: 'The maximum number of blobs that share one write and sync; default: 1024',
   },
-  'blob-bytes-max': { type: 'string', describe: 'Refuse blobs larger than this; default: 1gb' },
+  'blob-bytes-max': { type: 'string', describe: 'Reject blobs larger than this; default: 1gb' },
 } as const

@@ -52,27 +52,27 @@ export async function runEmbedded(argv: readonly string[]): Promise<void> {
           .positional('directory', {
             type: 'string',
             default: './data',
-            describe: 'Where everything is kept',
+            describe: 'The data directory',
           })
           .options({
-            host: { type: 'string', default: '127.0.0.1', describe: 'Address the coordinator listens on' },
+            host: { type: 'string', default: '127.0.0.1', describe: 'The address that the coordinator listens on' },
             port: {
               type: 'string',
               default: '12001',
               describe: "The coordinator's port; 0 picks a free one",
             },
-            's3-port': { type: 'string', describe: 'The port for S3; default: the one after --port, 12002' },
+            's3-port': { type: 'string', describe: 'The port for S3; default: --port plus 1 (12002)' },
             'images-port': {
               type: 'string',
-              describe: 'The port for sizes; default: two after --port, 12003',
+              describe: 'The port for resized images; default: --port plus 2 (12003)',
             },
             ...imageOptions,
             'store-port': {
               type: 'string',
               default: '12011',
-              describe: "The first store's port, the second takes the next; 0 picks free ones",
+              describe: 'The port of the first store; the second uses the next; 0 picks free ones',
             },
-            capacity: { type: 'string', describe: 'Of the shard when it is made, such as 100gb' },
+            capacity: { type: 'string', describe: 'The capacity of the shard when it is created, such as 100gb' },
             ...storeOptions,
             durability: {
               choices: ['sync', 'os'],
@@ -83,12 +83,12 @@ export async function runEmbedded(argv: readonly string[]): Promise<void> {
             'log-level': {
               choices: schema.shape.logLevel.options,
               default: 'warn',
-              describe: 'JSON log on stdout',
+              describe: 'Log JSON to standard output at this level and above',
             },
           })
           .example([
             ['$0', 'On ./data, at http://127.0.0.1:12001/'],
-            ['$0 /var/photos --port 80 --host 0.0.0.0', 'Elsewhere, for everybody'],
+            ['$0 /var/photos --port 80 --host 0.0.0.0', 'Use another directory, and listen on all interfaces'],
           ]),
       (given) => runCommand((signal) => serve(parseArguments(schema, given), signal)),
     )

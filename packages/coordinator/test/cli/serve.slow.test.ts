@@ -181,7 +181,7 @@ describe('the command line', () => {
     async (args) => {
       const { code, stdout, stderr } = await runHosted(bin, args)
       expect([code, stdout]).toEqual([1, usage])
-      expect(stderr).toBe(`4 or 5 arguments are needed, ${args.length} are given.\n`)
+      expect(stderr).toBe(`Expected 4 or 5 arguments, but got ${args.length}.\n`)
     },
   )
 

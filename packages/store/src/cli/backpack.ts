@@ -62,13 +62,13 @@ export const backpack: ProgramOfCommands = {
     ['$0 start ./data', 'Serve S3 and resized images on http://127.0.0.1:12002'],
     ['$0 serve ./data', 'Serve ./data on http://127.0.0.1:10001/'],
     ['$0 upload *.jpg', 'Upload photos to it'],
-    ['$0 get cat.jpg --output cat.jpg', 'Get one back'],
+    ['$0 get cat.jpg --output cat.jpg', 'Download a photo'],
   ],
   epilogue: [
     'As in 2013: backpack <path> <listen host> <listen port> [redis host] [redis port]',
     '',
-    'Exit codes: 0 done; 1 failed, standard error says why; 2 the command line is wrong;',
-    '70 a fault of Backpack, or the store cannot go on; 130 and 143 interrupted; 141 the reader',
-    'of standard output went away.',
+    'Exit codes: 0 success; 1 failure, explained on standard error; 2 invalid command line;',
+    '70 internal error or fatal store error; 130 and 143 interrupted; 141 the reader',
+    'of standard output closed the pipe.',
   ].join('\n'),
 }

@@ -8,7 +8,7 @@ const redis = ['[redis host]', '[redis port]'] as const
 export const commandsOf2013 = {
   add: {
     arguments: ['<path>', ...redis],
-    about: 'Adds an empty volume to a store; the store is made when missing.',
+    about: 'Adds an empty volume to a store; the store is created if missing.',
     firstSteps: [{ say: 'To try it:', lines: ['backpack-add ./photos'] }],
     load: async () => (await import('./run-2013/directory.js')).add,
   },
@@ -55,7 +55,7 @@ export const commandsOf2013 = {
   },
   'restore-from-log': {
     arguments: ['<path>', '<data file id>', ...redis],
-    about: 'Puts names that a volume holds and Redis lost back into Redis, newest first;\noverwrites none.',
+    about: 'Restores to Redis the names that a volume holds and Redis has lost, newest\nfirst. Existing keys are not overwritten.',
     firstSteps: [
       { say: 'To try it:', lines: ['backpack-add ./photos', 'backpack-restore-from-log ./photos 1'] },
     ],

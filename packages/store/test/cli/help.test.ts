@@ -26,7 +26,7 @@ test('--help names every command, has examples, the 2013 form and the exit codes
   for (const command of commands) expect(stdout).toContain(`backpack ${command} `)
   expect(stdout).toMatch(/Examples:\n {2}backpack start/)
   expect(stdout).toContain('backpack <path> <listen host> <listen port> [redis host] [redis port]')
-  expect(stdout).toContain('Exit codes: 0 done')
+  expect(stdout).toContain('Exit codes: 0 success')
 })
 
 test('the help of serve says what refusing reads needs', async () => {

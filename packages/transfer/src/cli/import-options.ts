@@ -2,15 +2,15 @@
 
 /** For commands that import a directory tree. */
 export const treeOptions = {
-  prefix: { type: 'string', describe: 'Put this before every name, such as photos/' },
+  prefix: { type: 'string', describe: 'Prepend this prefix to every name, such as photos/' },
   'follow-links': {
     type: 'boolean',
     default: false,
-    describe: 'Store what symbolic links lead to, also outside of the tree',
+    describe: 'Follow symbolic links, even those that point outside the source directory',
   },
   'name-encoding': {
     type: 'string',
-    describe: 'How to read names that are not UTF-8: latin1, cp850 (ZIP), shift_jis, gb18030, …',
+    describe: 'The encoding of file names that are not UTF-8: latin1, cp850 (ZIP), shift_jis, gb18030, …',
   },
 } as const
 
@@ -18,10 +18,10 @@ export const treeOptions = {
 export const metadataOptions = {
   header: {
     type: 'string',
-    describe: "Keep this header with every photo: 'Name: value'; may be given again for others",
+    describe: "Store this header with every photo: 'Name: value'; can be repeated",
   },
   'expire-after': {
     type: 'string',
-    describe: 'Every photo ends this long after it is stored (30m, 24h, 7d), and is gone then',
+    describe: 'Expire every photo this long after it is stored (30m, 24h, 7d)',
   },
 } as const

@@ -5,18 +5,18 @@ import { keyMapOptions } from './serve.js'
 
 export const getCommand: Command = {
   usage: 'get <name>',
-  describe: 'Get a blob from a running store',
-  positionals: { name: { type: 'string', describe: 'The name it was stored under' } },
+  describe: 'Download a blob from a running store',
+  positionals: { name: { type: 'string', describe: 'The name of the blob' } },
   options: {
-    url: { type: 'string', default: defaultUrl, describe: 'Where the store is' },
+    url: { type: 'string', default: defaultUrl, describe: 'The URL of the store' },
     output: { type: 'string', default: '-', describe: 'Write to this file; - is standard output' },
-    range: { type: 'string', describe: 'Only these bytes: first-last (both included), first- or -count' },
+    range: { type: 'string', describe: 'Download only this byte range: first-last (both included), first- or -count' },
     ...clusterSecretOption,
     ...quietOption,
   },
   examples: [
-    ['$0 get pets/1.jpg --output cat.jpg', 'Get a photo into a file'],
-    ['$0 get hello.txt', 'Print a text'],
+    ['$0 get pets/1.jpg --output cat.jpg', 'Download a photo to a file'],
+    ['$0 get hello.txt', 'Print a text file'],
     ['$0 get big.tif --range 0-1023 --output head', 'Get the first 1,024 bytes'],
   ],
   load: async () => (await import('../run/get.js')).runGet,
@@ -25,24 +25,24 @@ export const getCommand: Command = {
 export const listCommand: Command = {
   usage: 'list [directory]',
   describe: 'List all names, as stored or sorted',
-  positionals: { directory: { type: 'string', describe: 'The data directory; its daemon may run' } },
+  positionals: { directory: { type: 'string', describe: 'The data directory; the store may be running' } },
   options: {
     long: { type: 'boolean', default: false, describe: 'Also print size and time' },
     headers: {
       type: 'boolean',
       default: false,
-      describe: 'With --json: also content types and headers. It takes longer, because the volumes are read',
+      describe: 'With --json: also print content types and headers, which is slower because it reads the volumes',
     },
     after: {
       type: 'string',
-      describe: 'Go on behind this entry: the cursor that --json printed, or with the next three a name',
+      describe: 'Resume after this entry: a cursor that --json printed or, with --prefix, --delimiter or --url, a name',
     },
-    prefix: { type: 'string', describe: 'By name, and only names that begin with this' },
+    prefix: { type: 'string', describe: 'List only names that begin with this prefix, sorted by name' },
     delimiter: {
       type: 'string',
-      describe: 'By name, and what has this behind the prefix as one line, like a folder: /',
+      describe: 'Group names that contain this delimiter (such as /) after the prefix into one line, like a folder; sorts by name',
     },
-    url: { type: 'string', describe: 'By name, from a store that runs' },
+    url: { type: 'string', describe: 'List the running store at this URL, sorted by name' },
     ...clusterSecretOption,
     ...jsonOption,
     ...quietOption,
@@ -51,26 +51,26 @@ export const listCommand: Command = {
     ['$0 list ./data', 'Print every name'],
     ['$0 list ./data --long', 'With size and time'],
     ['$0 list ./data --json', 'One JSON object per line'],
-    ['$0 list ./data --json --headers', 'With everything that is known of each blob'],
-    ['$0 list ./data --json --after 1:4096', 'Only what is stored behind that entry'],
-    ['$0 list --url http://127.0.0.1:10001/ --prefix 2026/ --delimiter /', 'What is in a folder'],
+    ['$0 list ./data --json --headers', 'Include all metadata of each blob'],
+    ['$0 list ./data --json --after 1:4096', 'Only blobs stored after that entry'],
+    ['$0 list --url http://127.0.0.1:10001/ --prefix 2026/ --delimiter /', 'List a folder'],
   ],
   epilogue:
-    'With --prefix or --delimiter, no daemon may use the directory: give the --url of the store instead.',
+    '--prefix and --delimiter cannot read the directory of a running store: give its --url instead.',
   load: async () => (await import('../run/list.js')).runList,
 }
 
 export const infoCommand: Command = {
   usage: 'info <directory> <name>',
-  describe: 'Say where a blob is, and verify its data',
+  describe: 'Show the location of a blob and verify it',
   positionals: {
-    directory: { type: 'string', describe: 'The data directory; its daemon may run' },
+    directory: { type: 'string', describe: 'The data directory; the store may be running' },
     name: { type: 'string', describe: "The blob's name" },
   },
   options: jsonOption,
   examples: [
-    ['$0 info ./data pets/1.jpg', 'For people'],
-    ['$0 info ./data pets/1.jpg --json', 'For machines'],
+    ['$0 info ./data pets/1.jpg', 'Print as text'],
+    ['$0 info ./data pets/1.jpg --json', 'Print as JSON'],
   ],
   load: async () => (await import('../run/info.js')).runInfo,
 }
@@ -78,7 +78,7 @@ export const infoCommand: Command = {
 export const volumesCommand: Command = {
   usage: 'volumes <directory>',
   describe: 'Show the volumes: sizes, state, damage',
-  positionals: { directory: { type: 'string', describe: 'The data directory; its daemon may run' } },
+  positionals: { directory: { type: 'string', describe: 'The data directory; the store may be running' } },
   options: jsonOption,
   examples: [
     ['$0 volumes ./data', 'A table'],
@@ -92,12 +92,12 @@ export const dumpIndexCommand: Command = {
   describe: 'Print every needle: name, offset, length',
   isRare: true,
   positionals: {
-    file: { type: 'string', describe: 'An .index or .volume file; its daemon may run' },
+    file: { type: 'string', describe: 'An .index or .volume file; the store may be running' },
   },
   options: jsonOption,
   examples: [
-    ['$0 dump-index ./data/volumes/00000001.index', 'What the index log says'],
-    ['$0 dump-index ./data/volumes/00000001.volume', 'And what it does not cover yet'],
+    ['$0 dump-index ./data/volumes/00000001.index', 'Print the records of the index log'],
+    ['$0 dump-index ./data/volumes/00000001.volume', 'Also print needles that are not indexed yet'],
     ['$0 dump-index ./data/volumes/00000001.index --json', 'With versions and checksums'],
   ],
   load: async () => (await import('../run/dump-index.js')).runDumpIndex,
@@ -106,34 +106,34 @@ export const dumpIndexCommand: Command = {
 export const checkCommand: Command = {
   usage: 'check <directory>',
   describe: 'Verify every blob; changes nothing',
-  positionals: { directory: { type: 'string', describe: 'The data directory; its daemon may run' } },
+  positionals: { directory: { type: 'string', describe: 'The data directory; the store may be running' } },
   options: { ...jsonOption, ...quietOption },
   examples: [
     ['$0 check ./data', 'Verify all volumes and their index logs'],
-    ['$0 check ./data --json', 'The same for a machine, with offsets and names'],
+    ['$0 check ./data --json', 'Print JSON, with offsets and names'],
   ],
   epilogue:
-    'Exit code 0: everything is sound. 1: there is damage, or an index log does not fit its volume.\nWhat a crash leaves at the end of a volume or a log is no damage: the next start cuts it off.',
+    'Exit code 0: no damage. 1: there is damage, or an index log does not match its volume.\nAn incomplete write at the end of a volume or log is not damage: the next start truncates it.',
   load: async () => (await import('../run/check.js')).runCheck,
 }
 
 export const doctorCommand: Command = {
   usage: 'doctor <directory>',
-  describe: 'Say whether this machine suits the store',
+  describe: 'Check that this machine suits a store',
   positionals: {
-    directory: { type: 'string', describe: 'The data directory; it may be missing, and its daemon may run' },
+    directory: { type: 'string', describe: 'The data directory; it need not exist, and the store may be running' },
   },
   options: {
     ...keyMapOptions,
-    'reserve-bytes': { type: 'string', describe: 'The same as for serve' },
+    'reserve-bytes': { type: 'string', describe: 'The free space to reserve, as given to `backpack serve` (10gb, 1.5tb); default: 3.5gb plus 2 % of the disk' },
     ...jsonOption,
   },
   examples: [
     ['$0 doctor ./data', 'Disk, memory, limits, permissions and clock'],
-    ['$0 doctor ./data --redis 127.0.0.1:6379', 'Also the Redis with its key map'],
+    ['$0 doctor ./data --redis 127.0.0.1:6379', 'Also check the Redis that holds the key map'],
   ],
   epilogue:
-    'Exit code 0: nothing failed; there may be warnings. 1: something did.\nTo measure a sync, it writes a small file beside the data, and removes it.',
+    'Exit code 0: all checks passed, possibly with warnings. 1: a check failed.\nTo measure sync latency, the command writes a small temporary file beside the data.',
   load: async () => (await import('../run/doctor.js')).runDoctor,
 }
 
@@ -142,18 +142,18 @@ export const erasedCommand: Command = {
   describe: 'Prove that the bytes of a deleted blob are gone from the disk',
   isRare: true,
   positionals: {
-    directory: { type: 'string', describe: 'The data directory; its daemon may run' },
-    name: { type: 'string', describe: 'The name of the blob, also as in its URL' },
+    directory: { type: 'string', describe: 'The data directory; the store may be running' },
+    name: { type: 'string', describe: 'The name of the blob, plain or as in its URL' },
   },
   options: { ...jsonOption },
   examples: [
     ['$0 erased ./data cat.jpg', 'Look for old bytes of cat.jpg'],
-    ['$0 erased ./data cat.jpg --json', 'The same for a machine, with every place'],
+    ['$0 erased ./data cat.jpg --json', 'Print JSON, with every location'],
   ],
   epilogue: [
-    'It reads every place of the disk where a blob of this name stood. A store that `backpack serve --erase-after` serves overwrites them in time. The name itself stays until compaction removes the volume.',
+    'The command reads every location on the disk that has held a blob of this name. `backpack serve --erase-after` overwrites these locations within the given time. The name itself remains until compaction removes the volume.',
     '',
-    'Exit code 0: nothing is there, or only the present blob. 1: old bytes are left, or damaged parts of volumes may have some.',
+    'Exit code 0: no data remains, or only the current blob. 1: old data remains, or damaged parts of volumes may contain some.',
   ].join('\n'),
   load: async () => (await import('../run/erased.js')).runErased,
 }

@@ -5,22 +5,22 @@ import { defaultUrl } from '@backpack/transfer'
 
 export const compactCommand: Command = {
   usage: 'compact [directory]',
-  describe: 'Give back the space of deleted blobs',
+  describe: 'Reclaim the space of deleted blobs',
   positionals: {
-    directory: { type: 'string', describe: 'The data directory of a store that does not run' },
+    directory: { type: 'string', describe: 'The data directory of a stopped store' },
   },
   options: {
-    url: { type: 'string', describe: 'Compact this running store instead: http://host:port/' },
-    'dry-run': { type: 'boolean', default: false, describe: 'Only say what would come back' },
+    url: { type: 'string', describe: 'Compact this running store instead of a data directory: http://host:port/' },
+    'dry-run': { type: 'boolean', default: false, describe: 'Only report how much space would be reclaimed' },
     'min-garbage': {
       type: 'string',
       default: '25',
-      describe: 'Leave volumes alone of which less than so many percent would come back',
+      describe: 'Skip volumes in which less than this percentage can be reclaimed',
     },
     'compact-rate': {
       type: 'string',
       describe:
-        'Move at most so much a second (500kb, 1gb); default: 32mb with --url, else as fast as possible',
+        'Throttle to this many bytes per second (500kb, 1gb); default: 32mb with --url, otherwise unlimited',
     },
     ...keyMapOptions,
     ...clusterSecretOption,
@@ -28,67 +28,67 @@ export const compactCommand: Command = {
     ...quietOption,
   },
   examples: [
-    ['$0 compact ./data --dry-run', 'Say how much space would come back'],
+    ['$0 compact ./data --dry-run', 'Show how much space would be reclaimed'],
     ['$0 compact --url http://127.0.0.1:10001/', 'Compact a store while it runs'],
     [
       '$0 compact --url http://127.0.0.1:10001/ --compact-rate 1gb',
-      'The same, as fast as possible: downloads wait longer meanwhile',
+      'Compact at full speed, which slows downloads',
     ],
   ],
   epilogue: [
-    'What is still needed of a volume moves to another one, and the old volume is removed. So the disk needs room for the rest of one volume. Downloads and uploads go on meanwhile.',
+    'Compaction moves the live blobs of a volume to another volume and removes the old one, so the disk needs free space for the live blobs of one volume. Downloads and uploads continue meanwhile.',
     '',
-    'It may be interrupted and started again: what has moved stays moved.',
+    'You can interrupt it and run it again without losing progress.',
     '',
-    'Exit code 1: damage was found, or a volume stays because the disk lacks room.',
+    'Exit code 1: damage was found, or a volume was skipped for lack of disk space.',
   ].join('\n'),
   load: async () => (await import('../run/compact.js')).runCompact,
 }
 
 export const rebuildCommand: Command = {
   usage: 'rebuild <directory>',
-  describe: 'Write the index logs anew from volumes',
+  describe: 'Rebuild the index logs from the volumes',
   isRare: true,
   positionals: {
-    directory: { type: 'string', describe: 'The data directory; its daemon must be stopped' },
+    directory: { type: 'string', describe: 'The data directory; the store must be stopped' },
   },
   options: { ...jsonOption, ...quietOption },
-  examples: [['$0 rebuild ./data', 'Read every volume and write its index log anew']],
+  examples: [['$0 rebuild ./data', 'Read every volume and rebuild its index log']],
   load: async () => (await import('../run/rebuild.js')).runRebuild,
 }
 
 export const undeleteCommand: Command = {
   usage: 'undelete <name> [directory]',
-  describe: 'Bring back a deleted or overwritten blob',
+  describe: 'Restore a deleted or overwritten blob',
   positionals: {
     name: { type: 'string', describe: 'The name of the blob' },
-    directory: { type: 'string', describe: 'The data directory of a store that does not run' },
+    directory: { type: 'string', describe: 'The data directory of a stopped store' },
   },
   options: {
-    url: { type: 'string', describe: `Where the store is, if it runs; default: ${defaultUrl}` },
-    list: { type: 'boolean', default: false, describe: 'Only say what could be brought back' },
+    url: { type: 'string', describe: `The URL of the store, if it is running; default: ${defaultUrl}` },
+    list: { type: 'boolean', default: false, describe: 'Only list the versions that can be restored' },
     version: {
       type: 'string',
-      describe: 'Bring back this version, as --list prints it; default: the one before the present one',
+      describe: 'Restore this version, as --list prints it; default: the version before the current one',
     },
     ...keyMapOptions,
     ...clusterSecretOption,
     ...jsonOption,
   },
   examples: [
-    ['$0 undelete cat.jpg', 'Bring it back as it was before it was deleted or overwritten'],
-    ['$0 undelete cat.jpg --list', 'Say which versions there are'],
-    ['$0 undelete cat.jpg --version 019b7ca990700007', 'Choose one of them'],
-    ['$0 undelete cat.jpg ./data', 'In a store that does not run'],
+    ['$0 undelete cat.jpg', 'Restore the previous version'],
+    ['$0 undelete cat.jpg --list', 'List the available versions'],
+    ['$0 undelete cat.jpg --version 019b7ca990700007', 'Restore a specific version'],
+    ['$0 undelete cat.jpg ./data', 'Restore in a stopped store'],
   ],
   epilogue: [
-    'What it replaces can be brought back in the same way. So the same command again undoes it, if the blob was overwritten.',
+    'The version that is replaced can be restored in the same way, so for an overwritten blob, repeating the command undoes it.',
     '',
-    'A store keeps deleted and overwritten blobs for as long as `backpack serve --keep-deleted` says, and without that until compaction needs their space.',
+    'A store keeps deleted and overwritten blobs for the time set by `backpack serve --keep-deleted`, or otherwise until compaction reclaims their space.',
     '',
-    'In a cluster, use `backpack-cluster undelete`: it brings the blob back on all nodes of its shard.',
+    'In a cluster, use `backpack-cluster undelete`, which restores the blob on all nodes of its shard.',
     '',
-    'Exit code 1: there is nothing to bring back, or the store refuses.',
+    'Exit code 1: there is nothing to restore, or the store rejected the request.',
   ].join('\n'),
   load: async () => (await import('../run/undelete.js')).runUndelete,
 }
@@ -97,22 +97,22 @@ export const holdCommand: Command = {
   usage: 'hold <directory>',
   describe: 'Keep all volumes while you copy the directory',
   isRare: true,
-  positionals: { directory: { type: 'string', describe: 'The data directory; its store may run' } },
+  positionals: { directory: { type: 'string', describe: 'The data directory; the store may be running' } },
   options: {
     for: {
       type: 'string',
       default: '6h',
-      describe: 'Go on after this time at the latest (30m, 2d); at most 7d',
+      describe: 'Release the hold automatically after this time (30m, 2d); at most 7d',
     },
-    release: { type: 'boolean', default: false, describe: 'The copy is done: go on now' },
+    release: { type: 'boolean', default: false, describe: 'Release the hold now, because the copy is complete' },
     ...jsonOption,
   },
   examples: [
-    ['$0 hold ./data', 'Before you copy a store that runs'],
+    ['$0 hold ./data', 'Before you copy a running store'],
     ['$0 hold ./data --release', 'When the copy is done'],
     ['$0 hold ./data --for 2d', 'Keep the volumes for a very long copy'],
   ],
   epilogue:
-    'Compaction moves photos out of a volume and then removes it. A copy that takes longer than the grace time of the store (`backpack serve --compact-grace`) could miss them. While the store is held, emptied volumes stay, so it needs more space. Leave names/, sizes/, incoming/ and *.tmp out of the copy: these files come and go all the same.',
+    'Compaction moves photos out of a volume and then removes it. A copy that takes longer than the grace period (`backpack serve --compact-grace`) could miss them. During a hold, compacted volumes are kept, so the store needs more space. Exclude names/, sizes/, incoming/ and *.tmp from the copy: the hold does not cover these files.',
   load: async () => (await import('../run/hold.js')).runHold,
 }

@@ -14,7 +14,7 @@ export const keyMapOptions = {
   },
   'redis-prefix': {
     type: 'string',
-    describe: "Put this before every Redis key; '' gives the plain keys of 2013",
+    describe: "The prefix of every Redis key; '' gives the unprefixed keys of 2013",
     implies: 'redis',
   },
   ...redisAccessOptions,
@@ -25,23 +25,23 @@ export const serveCommand: Command = {
   describe: 'Serve a data directory over HTTP',
   positionals: { directory: { type: 'string', describe: 'The data directory; it is made when missing' } },
   options: {
-    host: { type: 'string', default: '127.0.0.1', describe: 'Listen at this address' },
-    port: { type: 'string', default: '10001', describe: 'Listen on this port; 0 takes a free one' },
+    host: { type: 'string', default: '127.0.0.1', describe: 'Listen on this address' },
+    port: { type: 'string', default: '10001', describe: 'Listen on this port; 0 picks a free one' },
     ...storeOptions,
     ...keyMapOptions,
     standalone: {
       type: 'boolean',
       default: false,
-      describe: 'No other store has copies of these blobs, so deleted names need not be remembered for it',
+      describe: 'Declare that this store has no replicas, so that compaction can drop the records of deleted names',
     },
     'name-index': {
       type: 'boolean',
-      describe: 'Keep an ordered index of all names, for listings; default: from the first listing on',
+      describe: 'Maintain a sorted index of all names, for listings; default: built at the first listing',
     },
     'cluster-secret-file': {
       type: 'string',
       describe:
-        'Take writes only when they are signed with the secret in this file; default: BACKPACK_CLUSTER_SECRET',
+        'Accept only writes that are signed with the cluster secret in this file; default: BACKPACK_CLUSTER_SECRET',
     },
     'redirect-token-file': {
       type: 'string',
@@ -57,11 +57,11 @@ export const serveCommand: Command = {
   },
   examples: [
     ['$0 serve ./data', 'Serve ./data on http://127.0.0.1:10001/'],
-    ['$0 serve ./data --host 0.0.0.0 --port 80', 'Serve everybody who can reach this machine'],
-    ['$0 serve ./data --reserve-bytes 10gb', 'Stop taking blobs while 10 GB of the disk are free'],
+    ['$0 serve ./data --host 0.0.0.0 --port 80', 'Listen on all network interfaces'],
+    ['$0 serve ./data --reserve-bytes 10gb', 'Reject uploads when only 10 GB are free'],
     [
       '$0 serve ./data --host 10.0.0.5 --cluster-secret-file /etc/backpack/secret',
-      'Take writes from daemons of the cluster only',
+      'Accept writes only from the daemons of the cluster',
     ],
     ['$0 serve ./data --redis 127.0.0.1:6379', 'Keep the key map in Redis, as in 2013'],
   ],

@@ -26,18 +26,18 @@ export const startCommand: Command = {
     host: {
       type: 'string',
       default: '127.0.0.1',
-      describe: 'Listen at this address; any but loopback needs a key',
+      describe: 'Listen on this address; any address other than loopback requires an access key',
     },
     port: { type: 'string', default: '12002', describe: 'Listen on this port; 0 picks a free one' },
     'tls-cert': {
       type: 'string',
       describe: 'Serve HTTPS with this PEM certificate; it is reloaded when it changes',
     },
-    'tls-key': { type: 'string', describe: 'The private key of the certificate' },
+    'tls-key': { type: 'string', describe: 'The PEM file with the private key for --tls-cert' },
     'public-read': {
       type: 'boolean',
       default: false,
-      describe: 'Let anybody read, but not list, the objects of BACKPACK_BUCKET',
+      describe: 'Let anyone read, but not list, the objects of BACKPACK_BUCKET',
     },
     disk: {
       type: 'string',
@@ -47,18 +47,18 @@ export const startCommand: Command = {
     replica: {
       type: 'string',
       describe:
-        'Keep a copy on the `backpack serve` at this URL, which has the cluster secret; can be repeated',
+        'Keep a copy on the `backpack serve` at this URL, which must have the cluster secret; can be repeated',
     },
     'cluster-secret-file': {
       type: 'string',
       describe:
-        'The secret shared with replicas; default: BACKPACK_CLUSTER_SECRET, else the generated <directory>/cluster-secret',
+        'The secret shared with replicas; default: BACKPACK_CLUSTER_SECRET, or else the generated <directory>/cluster-secret',
     },
     'plain-port': { type: 'string', describe: 'Also serve the plain API of 2013, on this port, without TLS' },
     'store-port': {
       type: 'string',
       default: '0',
-      describe: 'The loopback port of store 1; store 2 takes the next, and so on; 0 picks free ones',
+      describe: 'The loopback port of store 1; store 2 uses the next, and so on; 0 picks free ones',
     },
     ...imageOptions,
     ...storeOptions,
@@ -85,7 +85,7 @@ export const backupCommand: Command = {
   describe: 'Back up the photos, buckets and keys of a server',
   isRare: true,
   positionals: {
-    directory: { type: 'string', describe: 'The data directory of `backpack start`; the server may run' },
+    directory: { type: 'string', describe: 'The data directory of `backpack start`; the server may be running' },
     target: {
       type: 'string',
       describe: 'A new or empty directory, or the previous backup of this server; its parent must exist',
@@ -121,7 +121,7 @@ export const backupCommand: Command = {
 
 export const restoreCommand: Command = {
   usage: 'restore <backup> <directory>',
-  describe: 'Make a new data directory from a backup',
+  describe: 'Create a data directory from a backup',
   isRare: true,
   positionals: {
     backup: { type: 'string', describe: 'The target of `backpack backup`; it is only read' },
@@ -144,12 +144,12 @@ export const restoreCommand: Command = {
 
 export const takeoverCommand: Command = {
   usage: 'takeover <directory>',
-  describe: 'Turn a replica or a disk of a lost server into the server',
+  describe: 'Promote a replica or disk of a lost server to be the server',
   isRare: true,
   positionals: {
     directory: {
       type: 'string',
-      describe: 'The directory of the stopped `backpack serve`, or one of --disk',
+      describe: 'The directory of the stopped `backpack serve`, or a directory that was given to --disk',
     },
   },
   options: {
@@ -162,10 +162,10 @@ export const takeoverCommand: Command = {
   },
   examples: [
     ['$0 takeover /var/lib/backpack', 'Then: backpack start /var/lib/backpack'],
-    ['$0 takeover /var/lib/backpack --dry-run', 'Could this replica take over?'],
+    ['$0 takeover /var/lib/backpack --dry-run', 'Check whether this replica can take over'],
   ],
   epilogue:
-    'Buckets, keys, URLs and ETags stay. The old server and its cluster secret are refused from then on.',
+    'Buckets, keys, URLs and ETags are preserved. The old server and its cluster secret are rejected from then on.',
   load: () => loadServerCommand('takeover'),
 }
 
@@ -176,12 +176,12 @@ export const migrateCommand: Command = {
   positionals: { directory: { type: 'string', describe: 'The data directory of `backpack start`' } },
   options: {
     zookeeper: { type: 'string', describe: 'The ZooKeeper servers: host:port,host:port' },
-    root: { type: 'string', default: '/backpack', describe: 'Where in ZooKeeper the model goes' },
+    root: { type: 'string', default: '/backpack', describe: 'The ZooKeeper path for the cluster configuration' },
     redis: { type: 'string', describe: 'The Redis servers of the queue: host:port,host:port' },
     'queue-key': { type: 'string', default: 'backpack-queue', describe: 'The prefix of the keys in Redis' },
     store: {
       type: 'string',
-      describe: 'Where `backpack serve` will serve a local store: URL, or ID=URL for each of several',
+      describe: 'The URL at which `backpack serve` will serve the local store; with several stores, repeat it as ID=URL',
     },
     ...redisAccessOptions,
     'dry-run': { type: 'boolean', default: false, describe: 'Check everything, and move nothing' },
@@ -198,7 +198,7 @@ export const migrateCommand: Command = {
     ],
   ],
   epilogue:
-    'No photo moves; buckets, keys, URLs and ETags stay. It prints the commands to run next, and can be repeated.',
+    'No photos are moved; buckets, keys, URLs and ETags are preserved. The command prints what to run next, and is safe to repeat.',
   load: () => loadServerCommand('migrate'),
 }
 

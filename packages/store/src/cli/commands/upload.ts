@@ -8,17 +8,17 @@ export const uploadCommand: Command = {
     files: {
       type: 'string',
       array: true,
-      describe: 'Files; each is stored under its own name. - reads standard input',
+      describe: 'The files to upload, each stored under its file name; - reads standard input',
     },
   },
   options: {
-    url: { type: 'string', default: defaultUrl, describe: 'Where the store is' },
-    name: { type: 'string', describe: 'Store the file, only one, under this name' },
-    'content-type': { type: 'string', describe: "Default: by the file's extension" },
+    url: { type: 'string', default: defaultUrl, describe: 'The URL of the store' },
+    name: { type: 'string', describe: 'Store the file under this name; requires a single file' },
+    'content-type': { type: 'string', describe: 'The content type to store; default: derived from the file extension' },
     'allow-empty': {
       type: 'boolean',
       default: false,
-      describe: 'Store empty files, too. Without it they are refused, for most are cut off by accident',
+      describe: 'Accept empty files, which are otherwise rejected as probably truncated',
     },
     ...metadataOptions,
     ...clusterSecretOption,
@@ -28,8 +28,8 @@ export const uploadCommand: Command = {
   examples: [
     ['$0 upload cat.jpg', 'Store cat.jpg as http://127.0.0.1:10001/cat.jpg'],
     ['$0 upload cat.jpg --name pets/1.jpg', 'Store it under another name'],
-    ['$0 upload *.jpg --url http://10.0.0.5:10001', 'Store many, elsewhere'],
-    ['$0 upload ticket.pdf --expire-after 30d', 'Store a file that is gone after 30 days'],
+    ['$0 upload *.jpg --url http://10.0.0.5:10001', 'Upload several files to another store'],
+    ['$0 upload ticket.pdf --expire-after 30d', 'Store a file that expires after 30 days'],
     ['echo hello | $0 upload - --name hello.txt', 'Store what another program prints'],
   ],
   load: async () => (await import('../run/upload.js')).runUpload,
