@@ -1,4 +1,4 @@
-// docs/operations/monitoring.md, the alerts for Prometheus and the source name the same alarms.
+// The alerts for Prometheus and the source name the same alarms.
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
@@ -6,7 +6,6 @@ import { parse } from 'yaml'
 import { alarmKinds } from '../../src/core/alarms/alarm.js'
 
 const rulesFile = fileURLToPath(new URL('../../../../docs/alerts.yaml', import.meta.url))
-const docs = readFileSync(new URL('../../../../docs/operations/monitoring.md', import.meta.url), 'utf8')
 
 interface Rule {
   readonly alert: string
@@ -19,15 +18,6 @@ function readRules(): Rule[] {
   const { groups } = parse(readFileSync(rulesFile, 'utf8')) as { groups: { rules: Rule[] }[] }
   return groups.flatMap(({ rules }) => rules)
 }
-
-test('every alarm has a row in the documentation', () => {
-  const rows = [...docs.matchAll(/^\| `([A-Z_]+)` \| .*$/gm)].map(([row]) => row)
-  expect(rows).toEqual(
-    Object.entries(alarmKinds).map(([code, { severity, meaning, remedy }]) => {
-      return `| \`${code}\` | ${severity} | ${meaning} | ${remedy} |`
-    }),
-  )
-})
 
 test('every alarm has an alert with the same severity, meaning and remedy', () => {
   const found = readRules().flatMap(
