@@ -14,7 +14,7 @@ export class ReplicatorMetrics {
   constructor() {
     this.#seconds = new Histogram({
       name: `${prefix}task_seconds`,
-      help: 'How long tasks took that ended well, from their claim',
+      help: 'Duration of successful tasks, from claim to completion',
       buckets: secondsBuckets,
       registers: [this.#registry.registry],
     })
@@ -29,35 +29,35 @@ export class ReplicatorMetrics {
   }
 
   async render(stats: ReplicatorStats): Promise<string> {
-    this.#registry.total('copied', 'Blobs copied since the start', stats.copied)
-    this.#registry.total('copied_bytes', 'Bytes of the blobs copied since the start', stats.copiedBytes)
-    this.#registry.total('deleted', 'Tombstones written since the start', stats.deleted)
+    this.#registry.total('copied', 'Photos copied', stats.copied)
+    this.#registry.total('copied_bytes', 'Bytes of the photos copied', stats.copiedBytes)
+    this.#registry.total('deleted', 'Deletes replicated', stats.deleted)
     this.#registry.total(
       'closed',
-      'Tasks closed since the start that needed no change any more',
+      'Tasks that no longer required a change',
       stats.closed,
     )
-    this.#registry.total('failed', 'Attempts failed since the start', stats.failed)
-    this.#registry.total('parked_since_start', 'Tasks set aside by this process', stats.parked)
-    this.#registry.total('repairs', 'Comparisons of a shard since the start', stats.repairs)
+    this.#registry.total('failed', 'Failed attempts', stats.failed)
+    this.#registry.total('parked_since_start', 'Tasks parked by this process', stats.parked)
+    this.#registry.total('repairs', 'Completed shard repairs', stats.repairs)
     this.#registry.total(
       'repaired',
-      'Blobs and tombstones that repairs brought since the start',
+      'Photos and deletes copied by repairs',
       stats.repaired,
     )
-    this.#registry.set('repairing', 'Shards whose nodes are being compared here', stats.repairing.length)
+    this.#registry.set('repairing', 'Shards that this replicator is repairing', stats.repairing.length)
     this.#registry.set(
       'tombstones_stay',
-      'Shards whose nodes may drop no further tombstones since the last comparison',
+      'Shards whose last repair did not allow further tombstones to be dropped',
       Object.keys(stats.tombstonesStay).length,
     )
-    this.#registry.set('under_way', 'Tasks under way', stats.underWay)
+    this.#registry.set('under_way', 'Tasks in progress', stats.underWay)
     this.#registry.set(
       'targets_paused',
-      'Nodes whose tasks wait because they are away or full',
+      'Stores whose tasks are paused because they are unreachable or full',
       stats.awayNodes.length,
     )
-    this.#registry.set('queue_answers', 'Whether the queue answers', stats.queueAnswers ? 1 : 0)
+    this.#registry.set('queue_answers', '1 if any queue server is reachable, otherwise 0', stats.queueAnswers ? 1 : 0)
     this.#setQueue(stats.queue)
     return this.#registry.render()
   }
@@ -66,17 +66,17 @@ export class ReplicatorMetrics {
   #setQueue(figures: QueueFigures | undefined): void {
     const needsRepair = figures && Object.keys(figures.needsRepair).length
     const seconds = figures && figures.oldestAgeMs / 1_000
-    this.#registry.set('queue_due', 'Tasks due now and in nobody’s hands', figures?.due)
+    this.#registry.set('queue_due', 'Tasks that are due and not yet claimed', figures?.due)
     this.#registry.set(
       'queue_delayed',
-      'Tasks that wait for a backoff, a turn or a paused node',
+      'Tasks waiting for a retry, for their turn or for a paused store',
       figures?.delayed,
     )
-    this.#registry.set('queue_leased', 'Tasks in the hands of a replicator', figures?.leased)
-    this.#registry.set('queue_parked', 'Tasks set aside until somebody retries them', figures?.parked)
+    this.#registry.set('queue_leased', 'Tasks claimed by a replicator', figures?.leased)
+    this.#registry.set('queue_parked', 'Tasks parked until you retry them', figures?.parked)
     this.#registry.set('queue_oldest_seconds', 'Age of the oldest task that is not parked', seconds)
-    this.#registry.set('queue_servers', 'Servers of the queue', figures?.servers)
-    this.#registry.set('queue_servers_up', 'Servers of the queue that answer', figures?.serversUp)
-    this.#registry.set('needs_repair', 'Nodes to be compared whole', needsRepair)
+    this.#registry.set('queue_servers', 'Configured queue servers', figures?.servers)
+    this.#registry.set('queue_servers_up', 'Reachable queue servers', figures?.serversUp)
+    this.#registry.set('needs_repair', 'Stores that need a full repair, for which no more tasks are queued', needsRepair)
   }
 }

@@ -36,7 +36,7 @@ export class MetricsRegistry {
   setRequests(responses: ResponseCounts): void {
     this.#requests ??= new Counter({
       name: `${this.#prefix}requests_total`,
-      help: 'Requests answered, by method and status',
+      help: 'HTTP requests, by method and status',
       labelNames: ['method', 'status'],
       registers: [this.registry],
     })

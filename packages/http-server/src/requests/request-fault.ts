@@ -2,15 +2,38 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
 
 export const faultStatuses = {
+  /**
+   * The request is not valid HTTP (bad framing, a missing or repeated `Host`, or unencoded bytes in the target), or an upload has
+   * an unsupported header. See docs/reference/store-api.md#upload-headers.
+   * Remedy: Correct the client.
+   */
   BAD_REQUEST: 400,
+  /** The request has a body, but the route does not accept one. Remedy: Check the method and the path, or remove the body. */
   BODY_UNEXPECTED: 400,
+  /**
+   * An S3 client connected to a port that does not serve S3. This error is returned as XML.
+   * Remedy: Set the client's endpoint to the S3 port. See docs/reference/plain-api.md#combined-port.
+   */
   NOT_S3_ENDPOINT: 400,
+  /**
+   * A browser sent a write from an origin that is not allowed.
+   * Remedy: Allow the origin. See docs/guides/access.md#cross-origin-requests.
+   */
   ORIGIN_FOREIGN: 403,
+  /** The headers, or a body that the route does not read, did not arrive within 10 s. Remedy: Send the request without pauses. */
   REQUEST_TOO_SLOW: 408,
+  /**
+   * The upload uses `Content-Transfer-Encoding` or `aws-chunked`, or is a PUT of a form.
+   * Remedy: Send the raw file as the body.
+   */
   MEDIA_TYPE_REFUSED: 415,
+  /** `Expect` has a value other than `100-continue`. Remedy: Remove the header. */
   EXPECTATION_UNKNOWN: 417,
+  /** The request line and headers exceed 16 KiB, or there are more than 100 headers. Remedy: Send fewer headers or cookies. */
   HEADERS_TOO_LARGE: 431,
+  /** `Transfer-Encoding` has a value other than `chunked`. Remedy: Remove the header. */
   TRANSFER_CODING_UNKNOWN: 501,
+  /** The request does not use HTTP/1.x. Remedy: Use HTTP/1.1. */
   HTTP_VERSION_UNKNOWN: 505,
 } as const
 

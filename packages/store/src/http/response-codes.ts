@@ -5,9 +5,16 @@ import { meaningOf, StoreError } from '../errors.js'
 
 export const responseCatalogue = {
   ...faultStatuses,
+  /** The photo or the route does not exist. Remedy: Check the path. */
   NOT_FOUND: 404,
+  /** The route does not support this method. Remedy: Use a method that the route supports. */
   METHOD_NOT_ALLOWED: 405,
+  /**
+   * The photo was deleted or has expired. This is final, so there is no need to try other replicas.
+   * Remedy: Upload it again if you need it.
+   */
   DELETED: 410,
+  /** Backpack has a bug. The log contains the details. Remedy: Report it. */
   INTERNAL: 500,
 } as const
 

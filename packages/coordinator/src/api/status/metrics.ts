@@ -32,52 +32,52 @@ export class CoordinatorMetrics {
     this.#registry.set('connections', 'Open connections', served.connections)
     this.#registry.total(
       'connections_refused',
-      'Connections refused since the start',
+      'Rejected connections',
       served.connectionsRefused,
     )
-    this.#registry.set('uploads_under_way', 'Uploads under way', uploads.inFlight)
-    this.#registry.total('files_uploaded', 'Uploads taken since the start', uploads.uploaded)
-    this.#registry.total('files_read', 'Photos sent since the start', served.filesRead)
+    this.#registry.set('uploads_under_way', 'Uploads in progress', uploads.inFlight)
+    this.#registry.total('files_uploaded', 'Successful uploads', uploads.uploaded)
+    this.#registry.total('files_read', 'Photos served, including range requests', served.filesRead)
     this.#registry.total(
       'files_failed',
-      'Uploads failed since the start, by no fault of their client',
+      'Uploads that failed because of a server error',
       uploads.failed,
     )
     this.#registry.total(
       'files_refused',
-      'Uploads refused since the start, by a fault of their client',
+      'Uploads rejected because of a client error',
       uploads.refused,
     )
     this.#registry.total(
       'uploaded_bytes',
-      'Bytes of the uploads taken since the start',
+      'Bytes of successful uploads',
       uploads.uploadedBytes,
     )
     this.#registry.total(
       'direct_copies',
-      'Copies made before the answer since the start',
+      'Replicas written before the response, excluding the first of each upload',
       uploads.directCopies,
     )
     this.#registry.total(
       'queued_copies',
-      'Copies that uploads left to the queue since the start',
+      'Replicas left to the queue because a store was unreachable, failing or slow, or because of --copies',
       uploads.queuedCopies,
     )
-    this.#registry.set('body_memory_bytes', 'Memory held by bodies under way', bodyMemoryBytes)
-    this.#registry.set('spool_files', 'Bodies under way in spool files', spoolFiles)
+    this.#registry.set('body_memory_bytes', 'Memory used by uploads in progress', bodyMemoryBytes)
+    this.#registry.set('spool_files', 'Spool files used by uploads in progress', spoolFiles)
   }
 
   #setCluster({ sizes, nodes, inFlightBytesByShard }: Figures): void {
     const { totalBytes, usedBytes, shards, writableShards } = sizes
     const { problems } = this.#core.snapshot()
-    this.#registry.set('shards', 'Shards', shards)
-    this.#registry.set('writable_shards', 'Shards that take uploads', writableShards)
+    this.#registry.set('shards', 'Shards in the cluster', shards)
+    this.#registry.set('writable_shards', 'Shards that accept uploads', writableShards)
     this.#registry.set('capacity_bytes', 'Capacity of all shards', totalBytes)
     this.#registry.set('used_bytes', 'Used bytes of all shards', usedBytes)
-    this.#registry.set('nodes', 'Store nodes', nodes.length)
-    this.#registry.set('nodes_up', 'Store nodes that answer', nodes.filter(({ isUp }) => isUp).length)
-    this.#registry.set('model_problems', 'Parts of the model that cannot be used', problems.length)
-    const perShard = this.#registry.labelled('in_flight_bytes', 'Bytes on their way to a shard', 'shard')
+    this.#registry.set('nodes', 'Stores in the cluster', nodes.length)
+    this.#registry.set('nodes_up', 'Reachable stores', nodes.filter(({ isUp }) => isUp).length)
+    this.#registry.set('model_problems', 'Invalid parts of the cluster configuration', problems.length)
+    const perShard = this.#registry.labelled('in_flight_bytes', 'Bytes of the uploads in progress to a shard', 'shard')
     perShard.reset()
     for (const [shard, bytes] of inFlightBytesByShard) perShard.set({ shard }, bytes)
   }
@@ -85,17 +85,17 @@ export class CoordinatorMetrics {
   #setChoice({ nodes, shardWeights }: Figures): void {
     const latencies = this.#registry.labelled(
       'node_write_us_per_byte',
-      'Microseconds per byte of recent uploads',
+      'Write time of recent uploads to a store, in microseconds per byte',
       'node',
     )
     const failures = this.#registry.labelledTotal(
       'node_write_failures',
-      'Uploads failed at a node since the start',
+      'Failed uploads to a store',
       'node',
     )
     const clocks = this.#registry.labelled(
       'node_clock_ahead_seconds',
-      'How far the clock of the coordinator is ahead of that of a node',
+      'How far the clock of the coordinator is ahead of that of a store; negative if it is behind',
       'node',
     )
     for (const gauge of [latencies, failures, clocks]) gauge.reset()
@@ -106,7 +106,7 @@ export class CoordinatorMetrics {
     }
     const weights = this.#registry.labelled(
       'shard_weight',
-      'Weight of a shard for 64 KiB, 0 when excluded',
+      'Placement weight of a shard for a 64 KiB photo; 0 if the shard is excluded',
       'shard',
     )
     weights.reset()
@@ -115,27 +115,27 @@ export class CoordinatorMetrics {
 
   async #setQueue(): Promise<void> {
     const figures = await this.#core.status.queueFigures()
-    this.#registry.set('queue_servers_up', 'Servers of the queue that answer', figures?.serversUp ?? 0)
+    this.#registry.set('queue_servers_up', 'Reachable queue servers', figures?.serversUp ?? 0)
     if (figures === undefined) return
-    const tasks = this.#registry.labelled('queue_tasks', 'Tasks in the queue, by state', 'state')
+    const tasks = this.#registry.labelled('queue_tasks', 'Replication tasks by state: due, delayed, leased or parked', 'state')
     for (const state of ['due', 'delayed', 'leased', 'parked'] as const) tasks.set({ state }, figures[state])
-    this.#registry.set('queue_oldest_seconds', 'Age of the oldest task', figures.oldestAgeMs / 1000)
+    this.#registry.set('queue_oldest_seconds', 'Age of the oldest replication task', figures.oldestAgeMs / 1000)
     this.#registry.set(
       'nodes_need_repair',
-      'Nodes to be compared whole',
+      'Stores that need a full repair',
       Object.keys(figures.needsRepair).length,
     )
   }
 }
 
 function setAlarms(registry: MetricsRegistry, { alarms, underReplicated, copies }: ClusterCondition): void {
-  const active = registry.labelled('alarms', 'What is wrong now', 'code', 'severity', 'shard', 'node')
+  const active = registry.labelled('alarms', 'Active alarms, one series each', 'code', 'severity', 'shard', 'node')
   active.reset()
   for (const { code, severity, shard = '', node = '' } of alarms) active.inc({ code, severity, shard, node })
-  registry.set('under_replicated_photos', 'Photos with too few copies', underReplicated)
+  registry.set('under_replicated_photos', 'Photos that are missing from at least one store of their shard', underReplicated)
   const ofShards = registry.labelled(
     'shard_under_replicated_photos',
-    'Photos of a shard with too few copies',
+    'Under-replicated photos of a shard',
     'shard',
   )
   ofShards.reset()

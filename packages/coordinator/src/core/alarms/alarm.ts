@@ -52,137 +52,137 @@ interface AlarmKind {
 
 export const alarmKinds = {
   SHARD_AWAY: {
-    meaning: 'No node of a shard answers: its photos cannot be read',
+    meaning: 'All stores of a shard are unreachable, so its photos cannot be read',
     severity: 'critical',
     remedy:
-      'Start at least one of its stores. If they run, see whether their machines can be reached from here.',
+      'Start at least one of its stores. If they are running, check the network connection to their machines.',
   },
   NODE_MISPLACED: {
-    meaning: 'A node has the disk of a node of another shard',
+    meaning: 'A store is using a disk that belongs to another shard',
     severity: 'critical',
-    remedy: 'Put the disks back where they belong, or start the store with an empty directory.',
+    remedy: 'Mount the correct disk, or start the store with an empty directory.',
   },
   NO_WRITABLE_SHARD: {
-    meaning: 'No shard takes uploads',
+    meaning: 'No shard accepts uploads',
     severity: 'critical',
     remedy:
       'Add a shard with `backpack-cluster shard add`, or enable one with `backpack-cluster shard enable`.',
   },
   DISK_FULL: {
-    meaning: 'The disk of a node is full: it takes no photos',
+    meaning: 'The disk of a store is full, so it rejects uploads',
     severity: 'critical',
     remedy: 'Delete photos and run `backpack compact`, or give the store a larger disk.',
   },
   QUEUE_AWAY: {
-    meaning: 'No server of the queue takes tasks: uploads need all nodes of a shard',
+    meaning: 'No queue server accepts tasks, so an upload fails unless every store of its shard is reachable',
     severity: 'critical',
     remedy:
       'Start the Redis servers of the queue, or free their memory and disks. `backpack-cluster queue show` gives the reason.',
   },
   NO_REPLICATOR: {
-    meaning: 'No replicator is running: nobody makes missing copies',
+    meaning: 'No replicator is running, so missing replicas are not created',
     severity: 'critical',
-    remedy: 'Start `backpack-replicator` on at least one machine. Without it no missing copy is made.',
+    remedy: 'Start `backpack-replicator` on at least one machine.',
   },
   NODE_DOWN: {
-    meaning: 'A node does not answer',
+    meaning: 'A store is unreachable',
     severity: 'warning',
     remedy:
-      'Start the store. Its log says why it does not stay up. If its disk is lost, start it with an empty directory: it gets its photos again. If its machine is lost, run `backpack-cluster server replace`.',
+      'Start the store, and check its log if it exits again. If its disk has failed, start it with an empty directory, and replication refills it. If its machine is lost, run `backpack-cluster server replace`.',
   },
   NODE_NOT_READY: {
-    meaning: 'A node answers, but does not serve photos',
+    meaning: 'A store is reachable, but is not serving photos',
     severity: 'warning',
     remedy:
-      'Wait, if the store was just started or is stopping. Otherwise its key map waits for Redis: see its log.',
+      'Wait if the store is starting or stopping. Otherwise its key map is waiting for Redis: check its log.',
   },
   NODE_EMPTIED: {
-    meaning: 'A node lost its photos, and gets them again',
+    meaning: 'A store lost its photos and is being refilled',
     severity: 'warning',
     remedy:
-      'Nothing, if the disk was replaced: replicators copy its photos. Otherwise see whether the disk is mounted.',
+      'No action is needed if you replaced the disk: replicators copy its photos. Otherwise check that the disk is mounted.',
   },
   NODE_PUT_BACK: {
-    meaning: 'A node came back from a backup, and gets what it missed',
+    meaning: 'A store was restored from a backup and is catching up',
     severity: 'warning',
-    remedy: 'Nothing: replicators bring what it missed. Until then the other nodes answer in its place.',
+    remedy: 'No action is needed: replicators copy what it missed, and the other stores serve its requests until then.',
   },
   NODE_INCOMPLETE: {
-    meaning: 'A node was away for so long that it must be compared with the others',
+    meaning: 'A store was unreachable for so long that it needs a full repair',
     severity: 'warning',
-    remedy: 'Nothing, while replicators and the other nodes of the shard run: they bring what it lacks.',
+    remedy: 'No action is needed while replicators and the other stores of the shard are running.',
   },
   REPAIR_INCOMPLETE: {
-    meaning: 'The last repair of a shard left something to do',
+    meaning: 'The last repair of a shard did not complete',
     severity: 'warning',
     remedy:
-      'Mend what the message names, then run `backpack-cluster repair`. Replicators try again by themselves, too.',
+      'Fix the cause that the message names, then run `backpack-cluster repair`. Replicators also retry automatically.',
   },
   VOLUME_SEALED: {
-    meaning: 'A disk failed to write, and the store closed a volume',
+    meaning: 'A disk write failed, and the store sealed the volume',
     severity: 'warning',
     remedy:
-      'Check the disk soon, with `dmesg` and `smartctl`. If it fails, replace it and start the store with an empty directory.',
+      'Check the disk soon with `dmesg` and `smartctl`. If it is failing, replace it and start the store with an empty directory.',
   },
   PHOTOS_DAMAGED: {
-    meaning: 'A node has damaged photos',
+    meaning: 'A store contains damaged photos',
     severity: 'warning',
     remedy:
-      'Replicators replace them from other nodes. If they stay, `backpack volumes` names them: store them again. Check the disk, too.',
+      'Check the disk. Replicators restore the photos from other stores. If the alarm persists, upload the photos that `backpack volumes` lists again.',
   },
   DISK_NEARLY_FULL: {
-    meaning: 'The disk of a node has less than 5 % left',
+    meaning: 'The disk of a store has less than 5 % free space',
     severity: 'warning',
     remedy: 'Add a shard on other disks, or delete photos.',
   },
   ROOM_LOW: {
-    meaning: 'The shards that take uploads have less than 5 % of their capacity left',
+    meaning: 'The writable shards have less than 5 % of their capacity left',
     severity: 'warning',
-    remedy: 'Add a shard soon, or give one more capacity with `backpack-cluster shard resize`.',
+    remedy: 'Add a shard soon, or increase the capacity of one with `backpack-cluster shard resize`.',
   },
   CLOCK_DIFFERS: {
-    meaning: 'The clocks of a node and a coordinator differ by more than 5 s',
+    meaning: 'The clocks of a store and a coordinator differ by more than 5 s',
     severity: 'warning',
-    remedy: 'Synchronise both machines with NTP. Versions of photos come from these clocks.',
+    remedy: 'Synchronise both machines with NTP. Their clocks determine which version of a photo is the newest.',
   },
   COPIES_TOGETHER: {
-    meaning: 'Two nodes of a shard are on one machine',
+    meaning: 'Two stores of a shard are on the same machine',
     severity: 'warning',
-    remedy: 'Use a store on another machine for one of them.',
+    remedy: 'Replace one of them with a store on another machine.',
   },
   QUEUE_SERVER_AWAY: {
-    meaning: 'A server of the queue does not answer, or takes no tasks',
+    meaning: 'A queue server is unreachable or rejects tasks',
     severity: 'warning',
-    remedy: 'Start that Redis server, or free its memory and disk. The log of a replicator has the reason.',
+    remedy: 'Start that Redis server, or free its memory and disk. The log of a replicator gives the reason.',
   },
   TASKS_PARKED: {
-    meaning: 'Copies or deletes could not be made and were set aside',
+    meaning: 'Replication tasks failed permanently and were parked',
     severity: 'warning',
     remedy:
-      '`backpack-cluster queue parked` gives the reasons. Mend them, then run `backpack-cluster queue retry`.',
+      '`backpack-cluster queue parked` gives the reasons. Fix them, then run `backpack-cluster queue retry`.',
   },
   TASKS_LATE: {
-    meaning: 'A missing copy has waited for more than 2 minutes',
+    meaning: 'A replication task has been waiting for more than 2 minutes',
     severity: 'warning',
-    remedy: 'See the logs of the replicators. If they are busy, start more of them or raise `--concurrency`.',
+    remedy: 'Check the logs of the replicators. If they are busy, start more of them or raise their concurrency.',
   },
   ZOOKEEPER_AWAY: {
-    meaning: 'ZooKeeper does not answer',
+    meaning: 'ZooKeeper is unreachable',
     severity: 'warning',
-    remedy: 'Start the ZooKeeper servers. Until then the model is as it was last, and edits are refused.',
+    remedy: 'Start the ZooKeeper servers. Until then, daemons use the last known cluster configuration, and it cannot be changed.',
   },
   MODEL_PROBLEM: {
-    meaning: 'A part of the model cannot be used',
+    meaning: 'Part of the cluster configuration is invalid',
     severity: 'warning',
-    remedy: 'Correct the model with `backpack-cluster`.',
+    remedy: 'Correct the cluster configuration with `backpack-cluster`.',
   },
   NODE_NEW: {
-    meaning: 'A node was never compared with its shard',
+    meaning: 'A store has not yet been compared with the rest of its shard',
     severity: 'info',
-    remedy: 'Nothing: a replicator compares it with the others of its shard.',
+    remedy: 'No action is needed: a replicator compares the stores automatically.',
   },
   VERSIONS_MIXED: {
-    meaning: 'Daemons of one kind have several versions',
+    meaning: 'Daemons of the same kind are running different versions',
     severity: 'info',
     remedy: 'Finish the upgrade: first the stores, then the replicators, then the coordinators.',
   },

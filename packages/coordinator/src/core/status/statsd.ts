@@ -11,6 +11,17 @@ type StatsdContext = Pick<CoreContext, 'watch' | 'uploads' | 'queue' | 'jobs' | 
 const datagramBytesMax = 1_400
 const flushEveryMs = 1_000
 
+const uploadMetrics = {
+  /** Counter and timer (ms) of successful uploads. */
+  timedOk: 'add_photo.ok',
+  /** Counter and timer (ms) of failed uploads. */
+  timedError: 'add_photo.error',
+  /** Counter of successful uploads. */
+  uploaded: 'files.uploaded',
+  /** Counter of failed uploads. */
+  failed: 'files.failed',
+}
+
 export interface StatsdAddress {
   readonly host: string
   readonly port: number
@@ -55,28 +66,44 @@ export class StatsdReporter {
   }
 
   #count(end: 'uploaded' | 'failed', tookMs: number): void {
-    const name = end === 'uploaded' ? 'add_photo.ok' : 'add_photo.error'
+    const name = end === 'uploaded' ? uploadMetrics.timedOk : uploadMetrics.timedError
     this.#client.increment(name)
     this.#client.timing(name, tookMs)
-    this.#client.increment(end === 'uploaded' ? 'files.uploaded' : 'files.failed')
+    this.#client.increment(uploadMetrics[end])
   }
 
   async #gauge(): Promise<void> {
     const { watch, queue } = this.#context
-    const client = this.#client
     const figures = await queue.figures()
     const { totalBytes, usedBytes, availableBytes, shards } = sizesOf(watch.snapshot)
-    client.gauge('total_size', totalBytes)
-    client.gauge('used_size', usedBytes)
-    client.gauge('total_shards', shards)
-    client.gauge('available_space', availableBytes)
-    // A missing figure is better than a wrong one.
-    if (figures !== undefined) client.gauge('queue_length', figures.total)
-    for (const { id, readOnly, currentBytes, capacityBytes = 0 } of watch.snapshot.shards.values()) {
-      const prefix = `${id}.${readOnly ? 'ro' : 'rw'}`
-      client.gauge(`${prefix}.current_size`, currentBytes)
-      client.gauge(`${prefix}.capacity_size`, capacityBytes)
-      client.gauge(`${prefix}.available_size`, Math.max(0, capacityBytes - currentBytes))
+    const clusterGauges = {
+      /** Gauge of the capacity of all shards, in bytes. */
+      total_size: totalBytes,
+      /** Gauge of the used bytes of all shards. */
+      used_size: usedBytes,
+      /** Gauge of the number of shards. */
+      total_shards: shards,
+      /** Gauge of the free bytes of all shards. */
+      available_space: availableBytes,
+      /** Gauge of the replication tasks. It is omitted while the queue is unreachable. */
+      queue_length: figures?.total,
     }
+    this.#send('', clusterGauges)
+    for (const { id, readOnly, currentBytes, capacityBytes = 0 } of watch.snapshot.shards.values()) {
+      const shardGauges = {
+        /** Gauge of the used bytes of a shard. */
+        current_size: currentBytes,
+        /** Gauge of the capacity of a shard, in bytes. */
+        capacity_size: capacityBytes,
+        /** Gauge of the free bytes of a shard. */
+        available_size: Math.max(0, capacityBytes - currentBytes),
+      }
+      this.#send(`${id}.${readOnly ? 'ro' : 'rw'}.`, shardGauges)
+    }
+  }
+
+  #send(prefix: string, gauges: Readonly<Record<string, number | undefined>>): void {
+    for (const [name, value] of Object.entries(gauges))
+      if (value !== undefined) this.#client.gauge(prefix + name, value)
   }
 }

@@ -12,10 +12,10 @@ export class ImageMetrics {
   async render({ maker: { counts }, pool }: ImageContext, responses: ResponseCounts) {
     const registry = this.#registry
     registry.setRequests(responses)
-    registry.total('made_total', 'Sizes that were made', counts.made)
-    registry.total('found_total', 'Sizes that a store had kept', counts.found)
-    registry.total('failed_total', 'Sizes that could not be made', counts.failed)
-    registry.set('waiting', 'Pictures that wait for a child process', pool.waiting)
+    registry.total('made_total', 'Variants generated', counts.made)
+    registry.total('found_total', 'Variants served from the cache of a store', counts.found)
+    registry.total('failed_total', 'Variants that could not be generated', counts.failed)
+    registry.set('waiting', 'Images waiting for a worker process', pool.waiting)
     return { contentType: registry.contentType, text: await registry.render() }
   }
 }
