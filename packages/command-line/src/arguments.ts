@@ -1,12 +1,11 @@
 // Checks what yargs parsed. Every problem of a command line is reported at once.
-import bytes from 'bytes'
+import { parseDuration, parseSize } from '@backpack/system'
 import * as z from 'zod'
 import { usageError } from './cli-error.js'
 import { unmarkDashes } from './dash-arguments.js'
 import { printNote } from './output.js'
 import { logLevels } from './shared-options.js'
 
-const sizePattern = /^\d+(\.\d+)?\s*(b|kb|mb|gb|tb|pb)?$/i
 const capacityBytesUsual = 2 ** 20
 const sizeMessage = 'must be a size such as 500mb, 10gb or 1.5tb'
 
@@ -17,13 +16,8 @@ export const listenPortArgument = wholeNumberArgument({ min: 0, max: 65_535 })
 
 export const portArgument = wholeNumberArgument({ min: 1, max: 65_535 })
 
-/** Bytes, or a size with a unit: 500mb, 10gb, 1.5tb; 1 gb is 2^30 bytes. */
-export const sizeArgument = z
-  .string()
-  .trim()
-  .regex(sizePattern, sizeMessage)
-  .transform((text) => Math.floor(bytes.parse(text) ?? 0))
-  .refine(Number.isSafeInteger, sizeMessage)
+/** Bytes, or a size with a unit: 500mb, 64MiB, 1.5tb; 1 gb is 2^30 bytes. */
+export const sizeArgument = z.string().transform(parseSize).pipe(z.number(sizeMessage))
 
 /** For capacities that hold many photos. A small number without a unit is taken as bytes, but the user gets a warning. */
 export const capacityArgument = z
@@ -44,15 +38,12 @@ export const urlArgument = z
   .url({ protocol: /^https?$/, error: 'must be an address such as http://127.0.0.1:10001' })
   .transform((text) => new URL(text))
 
-const unitsMs: Readonly<Record<string, number>> = { s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 }
-const pattern = /^(\d{1,6}(?:\.\d+)?)(s|m|h|d)$/
 const message = 'must be a duration such as 30m, 6h or 1d'
 
 /** In ms. `0` and `never` give 0. */
 export const durationArgument = z.string().transform((text, context): number => {
   if (text === '0' || text === 'never') return 0
-  const [, number, unit = ''] = pattern.exec(text) ?? []
-  const milliseconds = Math.round(Number(number) * (unitsMs[unit] ?? Number.NaN))
+  const milliseconds = parseDuration(text) ?? 0
   if (milliseconds > 0) return milliseconds
   context.issues.push({ code: 'custom', message, input: text })
   return z.NEVER

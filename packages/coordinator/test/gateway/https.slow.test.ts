@@ -210,7 +210,7 @@ describe('startup', () => {
     [
       'with one address for both',
       { address: ':1', https_address: ':1', ...files },
-      'must not be that of address',
+      'must differ from address',
     ],
     ['without a certificate', { https_address: any, ...files }, 'cannot be read: ENOENT'],
   ])('%s is refused', async (_name, proxy, problem) => {

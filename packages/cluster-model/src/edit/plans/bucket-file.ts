@@ -1,4 +1,5 @@
 // Reads from Backrunner's bucket file what each bucket should be. Pure.
+import { parseSize, withUnit } from '@backpack/system'
 import * as z from 'zod'
 import { type ShardAclEntry, aclEntryShape, aclListOf, bucketLimitShape } from '../../schema/acl-schemas.js'
 import { idSchema } from '../../schema/znode-schemas.js'
@@ -29,7 +30,13 @@ const entrySchema = z.strictObject({
   token: aclEntryShape.token.refine((token) => !maskPattern.test(token.reveal()), 'is a mask, not a token'),
 })
 
-const rulesShape = { acl: aclListOf(entrySchema).optional(), ...bucketLimitShape }
+const sizeMessage = 'must be a number of bytes, or a size such as "50GiB"'
+
+const rulesShape = {
+  acl: aclListOf(entrySchema).optional(),
+  ...bucketLimitShape,
+  'max-size': z.preprocess(withUnit(parseSize), z.int(sizeMessage).min(0, sizeMessage)).optional(),
+}
 
 /**
  * Backrunner's bucket file: who may use which shard, and its limits. The schema is strict, because a misspelt field would leave a

@@ -36,7 +36,7 @@ describe('at startup', () => {
     )
     writeFileSync(join(file, '..', 'token'), 'short')
     expect(await problemsOf(() => LiveConfig.open(file, { log }))).toEqual([
-      'proxy.idle-timeout: must be a number of seconds from 0.05 to 86400',
+      'proxy.idle-timeout: must be a number of seconds from 0.05 to 86400, or a duration such as 20s',
       'proxy.frob: there is no such name',
       expect.stringMatching(/^proxy\.redirect-token-file: .*5 bytes/),
       'proxy.address: is missing; https_address would do too',
@@ -48,12 +48,12 @@ describe('at startup', () => {
       'proxy:\n  https_address: x\n  cert_file: /none\n  key_file: /nowhere\n',
     )
     expect(problems).toEqual([
-      'proxy.https_address: must be host:port, [IPv6]:port or :port',
+      'proxy.https_address: must be host:port, such as 127.0.0.1:8080, "[::1]:8080", or :8080 for all interfaces',
       expect.stringMatching(/^proxy\.cert_file: \/none cannot be read: ENOENT/),
       expect.stringMatching(/^proxy\.key_file: \/nowhere cannot be read: ENOENT/),
     ])
     expect(await startProblems('proxy:\n  https_address: ":0"\n  cert_file: /none\n')).toEqual([
-      'proxy.key_file: is needed with https_address',
+      'proxy.key_file: is required with https_address',
       expect.stringMatching(/^proxy\.cert_file: \/none cannot be read/),
     ])
   })
@@ -102,9 +102,9 @@ describe('over HTTP', () => {
     expect(problems).toEqual([
       'proxy.cert_file: can be changed in the file only',
       'proxy.root: can be changed in the file only',
-      'proxy.idle-timeout: must be a number of seconds from 0.05 to 86400',
+      'proxy.idle-timeout: must be a number of seconds from 0.05 to 86400, or a duration such as 20s',
       'proxy.frob: there is no such name',
-      'proxy.key_file: is needed with https_address',
+      'proxy.key_file: is required with https_address',
     ])
     writeFileSync(token, 'short')
     expect(await problemsOf(() => live.replace({ proxy: { frob: 1 } }))).toEqual([

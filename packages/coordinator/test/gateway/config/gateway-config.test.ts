@@ -121,7 +121,9 @@ describe('addresses', () => {
     'h:80/',
     '*:80',
   ])('%s is invalid', (address) => {
-    expect(problemsOf({ address })).toEqual(['proxy.address: must be host:port, [IPv6]:port or :port'])
+    expect(problemsOf({ address })).toEqual([
+      'proxy.address: must be host:port, such as 127.0.0.1:8080, "[::1]:8080", or :8080 for all interfaces',
+    ])
   })
 
   test.each([
@@ -138,7 +140,7 @@ describe('addresses', () => {
   ])('%s for HTTP and %s for HTTPS are refused', (address, https) => {
     const files = { cert_file: 'c.pem', key_file: 'k.pem' }
     expect(problemsOf({ address, https_address: https, ...files })).toEqual([
-      'proxy.https_address: must not be that of address',
+      'proxy.https_address: must differ from address',
     ])
   })
 
@@ -194,11 +196,17 @@ test('a redirect port may be that of each node, and 0 means none', () => {
 describe('a rejected configuration', () => {
   test.each<[object, string]>([
     [{ frob: 1 }, 'proxy.frob: there is no such name'],
-    [{ address: 80 }, 'proxy.address: must be a text'],
+    [{ address: 80 }, 'proxy.address: must be host:port, such as 127.0.0.1:8080'],
     [{ root: '/a\nb' }, 'proxy.root: must be one line'],
-    [{ https_address: ':1', cert_file: 'c' }, 'proxy.key_file: is needed with https_address'],
-    [{ 'idle-timeout': 0 }, 'proxy.idle-timeout: must be a number of seconds from 0.05 to 86400'],
-    [{ 'idle-timeout': '60' }, 'proxy.idle-timeout: must be a number of seconds from 0.05 to 86400'],
+    [{ https_address: ':1', cert_file: 'c' }, 'proxy.key_file: is required with https_address'],
+    [
+      { 'idle-timeout': 0 },
+      'proxy.idle-timeout: must be a number of seconds from 0.05 to 86400, or a duration such as 20s',
+    ],
+    [
+      { 'idle-timeout': '60' },
+      'proxy.idle-timeout: must be a number of seconds from 0.05 to 86400, or a duration such as 20s',
+    ],
     [{ 'bucket-update-interval': -1 }, 'proxy.bucket-update-interval: must be a number of seconds'],
     [
       { 'bucket-stat-update-interval': 1e9 },
@@ -215,18 +223,27 @@ describe('a rejected configuration', () => {
     ],
     [{ 'redirect-port': 70_000, 'redirect-token': token }, 'proxy.redirect-port: must be a port'],
     [{ 'redirect-port': 'all', 'redirect-token': token }, 'proxy.redirect-port: must be a port'],
-    [{ 'redirect-port': 1 }, 'proxy.redirect-token-file: is needed with redirect-port'],
+    [{ 'redirect-port': 1 }, 'proxy.redirect-token-file: is required with redirect-port'],
     [{ 'redirect-token': 'short' }, 'proxy.redirect-token: must have 16 to 4096 bytes'],
     [{ 'redirect-signature-timeout': 1.5 }, 'proxy.redirect-signature-timeout: must be a whole number of'],
     [{ 'redirect-token': ` ${token}` }, 'proxy.redirect-token: must not begin or end with a space'],
-    [{ 'redirect-token': token, 'redirect-token-file': 't' }, 'proxy.redirect-token-file: is given beside'],
+    [
+      { 'redirect-token': token, 'redirect-token-file': 't' },
+      'proxy.redirect-token-file: cannot be combined with',
+    ],
     [{ headers: [] }, 'proxy.headers: must be a map'],
-    [{ headers: { 'X A': 'b' } }, 'proxy.headers.X A: is no name of a header'],
-    [{ headers: { 'X-A': 'b\r\nSet-Cookie: c' } }, 'proxy.headers.X-A: cannot be in a header'],
-    [{ headers: { 'X-A': [1] } }, 'proxy.headers.X-A: must be a text'],
-    [{ headers: { connection: 'close' } }, 'proxy.headers.connection: cannot be on every answer'],
-    [{ headers: { 'Transfer-Encoding': 'chunked' } }, 'proxy.headers.Transfer-Encoding: cannot be on every'],
-    [{ headers: { 'Content-Length': '1' } }, 'proxy.headers.Content-Length: cannot be on every'],
+    [{ headers: { 'X A': 'b' } }, 'proxy.headers.X A: is not a valid header name'],
+    [{ headers: { 'X-A': 'b\r\nSet-Cookie: c' } }, 'proxy.headers.X-A: is not a valid header value'],
+    [{ headers: { 'X-A': [1] } }, 'proxy.headers.X-A: must be a string'],
+    [
+      { headers: { connection: 'close' } },
+      'proxy.headers.connection: cannot be set on every response; remove it',
+    ],
+    [
+      { headers: { 'Transfer-Encoding': 'chunked' } },
+      'proxy.headers.Transfer-Encoding: cannot be set on every',
+    ],
+    [{ headers: { 'Content-Length': '1' } }, 'proxy.headers.Content-Length: cannot be set on every'],
     ...[
       'Accept-Ranges',
       'Allow',
@@ -244,7 +261,7 @@ describe('a rejected configuration', () => {
       { headers: { [name]: 'x' } },
       `proxy.headers.${name}: is set by the gateway itself`,
     ]),
-    [{ headers: { 'X-A': '1', 'x-a': '2' } }, 'proxy.headers.x-a: is given twice'],
+    [{ headers: { 'X-A': '1', 'x-a': '2' } }, 'proxy.headers.x-a: is a duplicate'],
     [{ 'content-types': { mp4: 'video' } }, 'proxy.content-types.mp4: must be a type'],
     [{ 'content-types': { mp4: 'video/mp4\r\nA: b' } }, 'proxy.content-types.mp4: must be a type'],
     [{ 'content-types': { '': 'video/mp4' } }, 'proxy.content-types: must not have an empty suffix'],

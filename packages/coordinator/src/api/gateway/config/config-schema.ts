@@ -1,7 +1,7 @@
 // What the configuration file may contain. The names are Backrunner's, except for redirect-token-file, upload-idle-timeout,
 // trusted-proxies, and the value `node` of redirect-port.
 import { Secret, trimHeaderValue } from '@backpack/protocol'
-import { secretBytesMax, secretBytesMin } from '@backpack/system'
+import { parseDuration, secretBytesMax, secretBytesMin, withUnit } from '@backpack/system'
 import { validateHeaderName, validateHeaderValue } from 'node:http'
 import { isIP } from 'node:net'
 import * as z from 'zod'
@@ -58,23 +58,33 @@ const gatewayHeaders: ReadonlySet<string> = new Set([
 const mediaTypePattern = /^[!#$%&'*+.^_`|~\w-]+\/[!#$%&'*+.^_`|~\w-]+(\s*;[\t\x20-\x7e]*)?$/
 
 /** An empty string counts as missing, because Go programs write it that way. */
-const textSchema = z
-  .string('must be a text')
-  .max(textCharactersMax, `must have at most ${textCharactersMax} characters`)
-  .refine((text) => !/[\0\r\n]/.test(text), 'must be one line')
-  .transform((text) => (text === '' ? undefined : text))
-  .optional()
+const lineSchema = (typeMessage: string) =>
+  z
+    .string(typeMessage)
+    .max(textCharactersMax, `must have at most ${textCharactersMax} characters`)
+    .refine((text) => !/[\0\r\n]/.test(text), 'must be one line')
+    .transform((text) => (text === '' ? undefined : text))
+    .optional()
 
-const addressSchema = textSchema.transform((text, context): ListenAddress | undefined => {
+const stringMessage = 'must be a string; put the value in quotes'
+const textSchema = lineSchema(stringMessage)
+
+const addressMessage = 'must be host:port, such as 127.0.0.1:8080, "[::1]:8080", or :8080 for all interfaces'
+const addressSchema = lineSchema(addressMessage).transform((text, context): ListenAddress | undefined => {
   if (text === undefined) return undefined
   const address = parseListenAddress(text)
-  if (address === undefined) context.addIssue('must be host:port, [IPv6]:port or :port')
+  if (address === undefined) context.addIssue(addressMessage)
   return address
 })
 
+const toSeconds = withUnit((text) => {
+  const milliseconds = parseDuration(text)
+  return milliseconds === undefined ? undefined : milliseconds / 1000
+})
+
 function secondsIn(min: number) {
-  const message = `must be a number of seconds from ${min} to ${secondsMax}`
-  return z.number(message).min(min, message).max(secondsMax, message)
+  const message = `must be a number of seconds from ${min} to ${secondsMax}, or a duration such as 20s`
+  return z.preprocess(toSeconds, z.number(message).min(min, message).max(secondsMax, message))
 }
 
 function secondsSchema({ ifMissing, min = secondsMin }: { ifMissing: number; min?: number }) {
@@ -83,8 +93,8 @@ function secondsSchema({ ifMissing, min = secondsMin }: { ifMissing: number; min
 
 /** For times that are always used in whole seconds. */
 function wholeSecondsSchema({ ifMissing }: { ifMissing: number }) {
-  const message = `must be a whole number of seconds from 1 to ${secondsMax}`
-  return z.int(message).min(1, message).max(secondsMax, message).default(ifMissing)
+  const message = `must be a whole number of seconds from 1 to ${secondsMax}, or a duration such as 20s`
+  return z.preprocess(toSeconds, z.int(message).min(1, message).max(secondsMax, message)).default(ifMissing)
 }
 
 const ratioMessage = 'must be a number from 0 to 1'
@@ -115,7 +125,8 @@ const proxiesSchema = z
   .max(entriesMax, `must have at most ${entriesMax} entries`)
   .default([])
 
-const mapSchema = z.record(z.string(), z.unknown(), 'must be a map')
+const mapMessage = 'must be a map of indented "key: value" lines, with a space after each colon'
+const mapSchema = z.record(z.string(), z.unknown(), mapMessage)
 
 const headersSchema = mapSchema.default({}).transform((map, context) => {
   const headers: [string, string][] = []
@@ -127,12 +138,14 @@ const headersSchema = mapSchema.default({}).transform((map, context) => {
     const value = typeof given === 'boolean' || Number.isSafeInteger(given) ? String(given) : given
     const refuse = (message: string) => context.addIssue({ code: 'custom', path: [name], message })
     const lowerCase = name.toLowerCase()
-    if (typeof value !== 'string') refuse('must be a text')
-    else if (!isHeaderName(name)) refuse('is no name of a header')
-    else if (perResponseHeaders.has(lowerCase)) refuse('cannot be on every answer')
+    if (typeof value !== 'string') refuse(stringMessage)
+    else if (!isHeaderName(name)) refuse('is not a valid header name')
+    else if (perResponseHeaders.has(lowerCase)) refuse('cannot be set on every response; remove it')
     else if (gatewayHeaders.has(lowerCase)) refuse('is set by the gateway itself')
-    else if (seen.has(lowerCase)) refuse('is given twice')
-    else if (value.length > textCharactersMax || !isHeaderValue(name, value)) refuse('cannot be in a header')
+    else if (seen.has(lowerCase))
+      refuse('is a duplicate, because header names ignore case; remove one of them')
+    else if (value.length > textCharactersMax || !isHeaderValue(name, value))
+      refuse('is not a valid header value')
     // The space around a value is removed, because HTTP drops it and a redirect signs what the client gets.
     else headers.push([name, trimHeaderValue(value)])
     seen.add(lowerCase)
@@ -156,14 +169,14 @@ const contentTypesSchema = mapSchema.default({}).transform((map, context) => {
 })
 
 const inertNumber = z.number('must be a number').optional()
-const inertText = z.string('must be a text').optional()
+const inertText = z.string(stringMessage).optional()
 
 /** Options of Elliptics, which Backpack does not use. They are checked, to find typing errors, and then ignored. */
 const ellipticsSchema = z.strictObject({
   'log-file': inertText,
   'log-level': inertText,
   'log-prefix': inertText,
-  remote: z.array(z.string('must be a text'), 'must be a list').optional(),
+  remote: z.array(z.string(stringMessage), 'must be a list').optional(),
   'metadata-groups': z.array(z.number('must be a number'), 'must be a list').optional(),
   'backrunner-config-key': inertText,
   'bucket-list-key': inertText,
@@ -197,7 +210,7 @@ const proxyFields = z.strictObject(
     'writer-io-flags': inertNumber,
     'disable-config-update-for-seconds': secondsSchema({ ifMissing: 0, min: 0 }),
   },
-  'must be a map',
+  mapMessage,
 )
 
 /** Checks the fields together. A field that is wrong by itself was reported before, and may have any value here. */
@@ -206,23 +219,23 @@ function checkCombinations(proxy: z.output<typeof proxyFields>, context: z.Refin
     context.addIssue({ code: 'custom', path: [name], message })
   const { address, https_address: httpsAddress } = proxy
   if (typeof address === 'object' && typeof httpsAddress === 'object' && isOverlapping(address, httpsAddress))
-    refuse('https_address', 'must not be that of address')
+    refuse('https_address', 'must differ from address')
   if (httpsAddress !== undefined) {
     for (const name of ['cert_file', 'key_file'] as const)
-      if (proxy[name] === undefined) refuse(name, 'is needed with https_address')
+      if (proxy[name] === undefined) refuse(name, 'is required with https_address')
   }
   const { 'free-space-ratio-soft': soft, 'free-space-ratio-hard': hard } = proxy
   if (soft !== undefined && hard !== undefined && hard > soft)
     refuse('free-space-ratio-hard', 'must not be above free-space-ratio-soft')
   const { 'redirect-token': token, 'redirect-token-file': tokenFile } = proxy
   if (token !== undefined && tokenFile !== undefined)
-    refuse('redirect-token-file', 'is given beside redirect-token; one of them is enough')
+    refuse('redirect-token-file', 'cannot be combined with redirect-token; remove one of them')
   if (
     ![undefined, 0].includes(proxy['redirect-port'] as number) &&
     token === undefined &&
     tokenFile === undefined
   )
-    refuse('redirect-token-file', 'is needed with redirect-port, or redirect-token is')
+    refuse('redirect-token-file', 'is required with redirect-port, unless redirect-token is set')
 }
 
 // This check runs even if a field is wrong, so that every problem is reported at once.
