@@ -14,10 +14,10 @@ import { exportCommand, importCommand } from './commands/transfer.js'
 
 export const backpackCluster: ProgramOfCommands = {
   name: 'backpack-cluster',
-  about: 'Describes a Backpack cluster: its servers, shards, buckets, keys and queue.',
+  about: 'Manages a Backpack cluster: its servers, shards, buckets, keys and queue.',
   firstSteps: [
     {
-      say: 'For the server of `backpack start ./data`:',
+      say: 'For a server started with `backpack start ./data`:',
       lines: ['backpack-cluster key create app --bucket photos --file ./data'],
     },
     {
@@ -51,13 +51,13 @@ export const backpackCluster: ProgramOfCommands = {
     nginxCommand,
   ],
   examples: [
-    ['$0 status --zookeeper one:2181 --root /backpack', 'The whole cluster on one screen'],
-    ['$0 server add 1 http://one:10001', 'With BACKPACK_ZOOKEEPER set; or on ./data'],
-    ['$0 shard add 1 1,4 100gb', 'A shard of servers 1 and 4'],
-    ['$0 shard enable 1', 'Let it take photos'],
+    ['$0 status --zookeeper one:2181 --root /backpack', 'Show the state of the cluster'],
+    ['$0 server add 1 http://one:10001', 'Register a store (uses BACKPACK_ZOOKEEPER, or ./data)'],
+    ['$0 shard add 1 1,4 100gb', 'Create a shard on servers 1 and 4'],
+    ['$0 shard enable 1', 'Allow uploads to it'],
   ],
   epilogue: [
-    'Exit codes: 0 done; 1 failed or refused, standard error says why; 2 the command line is wrong;',
-    '70 a fault of Backpack; 130 and 143 interrupted; 141 the reader of standard output went away.',
+    'Exit codes: 0 success; 1 failure (see standard error); 2 invalid command line;',
+    '70 internal error; 130 and 143 interrupted; 141 standard output was closed.',
   ].join('\n'),
 }

@@ -45,7 +45,7 @@ export function clusterAddress(
 
 function addressOf({ zookeeper, root, file }: ClusterArguments): TreeAddress | undefined {
   if (zookeeper !== undefined && file !== undefined) {
-    throw usageError('A cluster is described in ZooKeeper or in a file: both are given.')
+    throw usageError('A cluster is configured either in ZooKeeper or in a file, but both are given.')
   }
   if (zookeeper !== undefined) return { zookeeper, root: root ?? defaultRoot }
   if (file === undefined) return undefined

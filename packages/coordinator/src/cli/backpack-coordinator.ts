@@ -17,15 +17,15 @@ export const backpackCoordinator: ProgramOfArguments = {
     listenPort: '<listen_port>',
     statsd: '[statsd_host[:8125]]',
   },
-  about: 'Takes uploads for a cluster of stores, and serves its photos over HTTP.',
-  explanation: `  zk_servers   ZooKeeper: host:port, or several with commas between
-  /zk/root     Where in its tree the cluster is described
-  listen_host  The address to listen at: 127.0.0.1 for this machine only, 0.0.0.0 for all
-  listen_port  The port to listen on; 0 takes a free one
-  statsd_host  Report to statsd there; its port is 8125 unless it is given`,
+  about: 'Accepts uploads for a cluster of stores, and serves its photos over HTTP.',
+  explanation: `  zk_servers   The ZooKeeper servers, as host:port,host:port
+  /zk/root     The cluster's root path in ZooKeeper
+  listen_host  The address to listen on: 127.0.0.1 for this machine only, 0.0.0.0 for all
+  listen_port  The port to listen on; 0 selects a free port
+  statsd_host  The statsd server to send metrics to; the default port is 8125`,
   firstSteps: [
     {
-      say: '\nTo try it, with ZooKeeper and Redis on this machine, first a store:',
+      say: '\nTo try it, with ZooKeeper and Redis on this machine, first start a store:',
       lines: ['backpack serve ./photos'],
     },
     {
@@ -51,22 +51,27 @@ export const backpackCoordinator: ProgramOfArguments = {
     copies: {
       type: 'string',
       describe:
-        'Answer an upload when so many copies are made, and queue the others; default: one on each node that is up',
+        'Acknowledge an upload once this many copies are written, and queue the rest; default: one copy on each reachable node',
     },
-    spool: { type: 'string', describe: 'Receive uploads above 1 MiB in this directory; default: /var/tmp' },
+    spool: {
+      type: 'string',
+      describe: 'The directory for temporary files of uploads larger than 1 MiB; default: /var/tmp',
+    },
     'spool-reserve-bytes': {
       type: 'string',
-      describe: 'Keep so much of the disk of --spool free (500mb, 10gb); default: 2 % of it, at most 1gb',
+      describe:
+        'The space to keep free on the --spool disk, such as 500mb or 10gb; default: 2 % of the disk, at most 1gb',
     },
-    config: { type: 'string', describe: 'Serve the gateway too, as this YAML or JSON file says' },
-    s3: { type: 'string', describe: 'Serve the buckets to clients of S3 too, at this host:port' },
+    config: { type: 'string', describe: 'Also serve the gateway, configured by this YAML or JSON file' },
+    s3: { type: 'string', describe: 'Also serve the S3 API, on this host:port' },
     combined: {
       type: 'string',
-      describe: 'Serve S3, resized images, health checks, metrics and the status page at this host:port',
+      describe: 'Serve S3, resized images, health checks, metrics and the status page on this host:port',
     },
     'tls-cert': {
       type: 'string',
-      describe: 'Serve --combined over HTTPS with this PEM certificate; a change or SIGHUP reloads it',
+      describe:
+        'Serve --combined over HTTPS with this PEM certificate, which is reloaded when it changes or on SIGHUP',
     },
     'tls-key': { type: 'string', describe: 'The PEM file with the private key of --tls-cert' },
     ...imageOptions,
@@ -78,11 +83,11 @@ export const backpackCoordinator: ProgramOfArguments = {
   examples: [
     ['$0 one:2181 /backpack 127.0.0.1 12001', 'Serve the cluster at /backpack'],
     ['$0 one:2181,two:2181 /backpack one 12001 stats', 'Report to statsd at stats:8125 too'],
-    ['$0 one:2181 /backpack one 12001 --copies 2', 'Refuse uploads of which there are no two copies'],
+    ['$0 one:2181 /backpack one 12001 --copies 2', 'Reject uploads unless two copies can be written'],
     ['$0 one:2181 /backpack one 12001 --config /etc/backpack.yaml', 'Serve the gateway too'],
     ['$0 one:2181 /backpack one 12001 --s3 one:12002', 'Serve S3 too'],
     ['$0 one:2181 /backpack one 12001 --combined one:9000', 'Serve the port of `backpack start` too'],
   ],
-  epilogue: 'Exit codes: 0 stopped by a signal; 1 failed, standard error says why; 2 a wrong option.',
+  epilogue: 'Exit codes: 0 stopped by a signal; 1 failure (see standard error); 2 invalid option.',
   load: async () => (await import('./serve.js')).runServe,
 }

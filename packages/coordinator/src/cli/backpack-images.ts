@@ -14,28 +14,35 @@ export const backpackImages: ProgramOfArguments = {
     listenHost: '<listen_host>',
     listenPort: '<listen_port>',
   },
-  about: 'Serves the photos of a cluster in any size. Each is made once, and kept by the stores.',
-  explanation: `  zk_servers   ZooKeeper: host:port, or several with commas between
-  /zk/root     Where in its tree the cluster is described
-  listen_host  The address to listen at: 127.0.0.1 for this machine only, 0.0.0.0 for all
-  listen_port  The port to listen on; 0 takes a free one`,
+  about:
+    "Serves resized variants of a cluster's photos. Each variant is generated once and cached in the stores.",
+  explanation: `  zk_servers   The ZooKeeper servers, as host:port,host:port
+  /zk/root     The cluster's root path in ZooKeeper
+  listen_host  The address to listen on: 127.0.0.1 for this machine only, 0.0.0.0 for all
+  listen_port  The port to listen on; 0 selects a free port`,
   firstSteps: [
     {
-      say: '\nTo try it, beside a cluster on this machine:',
+      say: '\nTo try it, with a cluster running on this machine:',
       lines: ['backpack-images 127.0.0.1:2181 /backpack 127.0.0.1 12003'],
     },
     { say: 'In another terminal:', lines: ["curl -o small.jpg 'http://127.0.0.1:12003/1:cat.jpg?w=400'"] },
   ],
   options: {
-    config: { type: 'string', describe: 'A YAML or JSON file with named sizes, allowed widths and limits' },
+    config: {
+      type: 'string',
+      describe: 'A YAML or JSON file with named variants, allowed widths and limits',
+    },
     ...clusterSecretOption,
     ...redisAccessOptions,
     ...logLevelOption('warn'),
   },
   examples: [
-    ['$0 one:2181 /backpack 127.0.0.1 12003', 'Make any size that is asked for'],
-    ['$0 one:2181 /backpack 0.0.0.0 12003 --config images.yaml', 'Only the sizes of your site'],
+    ['$0 one:2181 /backpack 127.0.0.1 12003', 'Allow any dimensions'],
+    [
+      '$0 one:2181 /backpack 0.0.0.0 12003 --config images.yaml',
+      'Allow only the variants that your site uses',
+    ],
   ],
-  epilogue: 'Exit codes: 0 stopped by a signal; 1 failed, standard error says why; 2 a wrong option.',
+  epilogue: 'Exit codes: 0 stopped by a signal; 1 failure (see standard error); 2 invalid option.',
   load: async () => (await import('./serve-images.js')).runServeImages,
 }

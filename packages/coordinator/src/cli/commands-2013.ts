@@ -21,31 +21,31 @@ function stepsOf(count: number, ...own: readonly string[]): readonly Step[] {
 export const commandsOf2013 = {
   init: {
     arguments: [...cluster, '<queue_key>', '<redis1:port,redis2:port>'],
-    about: 'Makes the maps of servers and shards, and the queue, where they are missing.',
+    about: 'Creates the maps of servers and shards, and the queue, if they do not exist.',
     firstSteps: stepsOf(1),
     load: async () => (await import('./run-2013.js')).runInit,
   },
   'add-server': {
     arguments: [...cluster, '<id>', '<url>'],
-    about: 'Registers a server; one that exists gets the new address.',
+    about: 'Registers a server, or changes the address of an existing one.',
     firstSteps: stepsOf(2),
     load: async () => (await import('./run-2013.js')).runAddServer,
   },
   'add-shard': {
     arguments: [...cluster, '<id>', '<node,node>', '<size such as 100gb>'],
-    about: 'Makes a shard, read-only until enabled; one that exists only gets new nodes.',
+    about: "Creates a shard, read-only until enabled, or changes an existing shard's nodes.",
     firstSteps: stepsOf(3),
     load: async () => (await import('./run-2013.js')).runAddShard,
   },
   'enable-shard': {
     arguments: [...cluster, '<id>'],
-    about: 'Lets coordinators write to a shard.',
+    about: 'Allows uploads to a shard.',
     firstSteps: stepsOf(4),
     load: async () => (await import('./run-2013.js')).runEnableShard,
   },
   'disable-shard': {
     arguments: [...cluster, '<id>'],
-    about: 'Keeps coordinators from writing to a shard; it can still be read.',
+    about: 'Makes a shard read-only.',
     firstSteps: stepsOf(4, `backpack-coordinator-disable-shard ${place} 1`),
     load: async () => (await import('./run-2013.js')).runDisableShard,
   },
@@ -57,13 +57,13 @@ export const commandsOf2013 = {
   },
   'print-stats': {
     arguments: cluster,
-    about: 'Prints how full each shard is, and all of them together.',
+    about: 'Prints the usage of each shard and of the whole cluster.',
     firstSteps: stepsOf(3, `backpack-coordinator-print-stats ${place}`),
     load: async () => (await import('./run-2013.js')).runPrintStats,
   },
   'set-queue': {
     arguments: [...cluster, '<key>', '<host:port,host:port>'],
-    about: 'Says where the replication queue is.',
+    about: 'Sets the Redis servers and the key of the replication queue.',
     firstSteps: stepsOf(1, `backpack-coordinator-set-queue ${place} backpack-queue 127.0.0.1:6379`),
     load: async () => (await import('./run-2013.js')).runSetQueue,
   },

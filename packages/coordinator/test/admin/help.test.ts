@@ -49,8 +49,8 @@ test('--help has examples, the options that select the cluster, and the exit cod
   const { code, stdout } = await backpackCluster(['--help'])
   expect(code).toBe(0)
   expect(stdout).toMatch(/Examples:\n {2}backpack-cluster status/)
-  expect(stdout).toMatch(/Which cluster:\n +--zookeeper .*\n(.|\n)*--root(.|\n)*--file/)
-  expect(stdout).toContain('Exit codes: 0 done')
+  expect(stdout).toMatch(/Cluster:\n +--zookeeper .*\n(.|\n)*--root(.|\n)*--file/)
+  expect(stdout).toContain('Exit codes: 0 success')
 })
 
 test.each([...groups, ...commands])('the help of %s has an example', async (command) => {

@@ -207,9 +207,9 @@ describe('the command line', () => {
       '--copies',
       '--spool',
       '--log-level',
-      'statsd_host  Report',
+      'statsd_host  The statsd',
       'listen_host  The',
-      'zk_servers   Zoo',
+      'zk_servers   The Zoo',
     ])
       expect(help.stdout).toContain(text)
     expect((await runHosted(bin, ['--version'])).stdout).toMatch(/^\d+\.\d+\.\d+\n$/)

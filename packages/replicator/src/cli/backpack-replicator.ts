@@ -10,10 +10,10 @@ import {
 export const backpackReplicator: ProgramOfArguments = {
   name: 'backpack-replicator',
   arguments: { zkServers: '<zk_servers>', zkRoot: '</zk/root>', concurrency: '[concurrency]' },
-  about: 'Copies what was uploaded to the other nodes of its shard, and repairs nodes.',
-  explanation: `  zk_servers   ZooKeeper: host:port, or several with commas between
-  /zk/root     Where in its tree the cluster is described
-  concurrency  Tasks at once; default: 16`,
+  about: 'Copies uploaded photos to the other nodes of their shard, and repairs nodes.',
+  explanation: `  zk_servers   The ZooKeeper servers, as host:port,host:port
+  /zk/root     The cluster's root path in ZooKeeper
+  concurrency  The number of tasks to run concurrently; default: 16`,
   firstSteps: [
     {
       say: '\nTo try it, with ZooKeeper and Redis on this machine:',
@@ -24,28 +24,31 @@ export const backpackReplicator: ProgramOfArguments = {
     },
   ],
   options: {
-    bandwidth: { type: 'string', describe: 'Copy so much per second at most (20mb); default: no limit' },
+    bandwidth: {
+      type: 'string',
+      describe: 'Throttle copying to this many bytes per second, such as 20mb; default: no limit',
+    },
     port: { type: 'string', describe: 'Serve /-/metrics, /-/live and /-/ready on this port' },
-    host: { type: 'string', default: '127.0.0.1', describe: 'Serve them at this address' },
+    host: { type: 'string', default: '127.0.0.1', describe: 'The address on which --port listens' },
     'repair-every': {
       type: 'string',
-      describe: 'Compare the nodes of every shard this often (30m, 6h, never); default: 6h',
+      describe: 'The interval between scheduled repairs of each shard, such as 30m, 6h or never; default: 6h',
     },
     'keep-tombstones': {
       type: 'string',
       describe:
-        'Stores remember deleted names for at least so long, for nodes that were away (30d); default: 10d',
+        'The minimum time for which stores keep tombstones, so that nodes that were offline learn of deletes, such as 30d; default: 10d',
     },
     ...clusterSecretOption,
     ...redisAccessOptions,
     ...logLevelOption('warn'),
   },
   examples: [
-    ['$0 one:2181 /backpack', 'Work off the queue of the cluster at /backpack'],
-    ['$0 one:2181,two:2181 /backpack 32', 'With 32 tasks at once instead of 16'],
-    ['$0 one:2181 /backpack --bandwidth 20mb', 'Leave the rest of the line to others'],
+    ['$0 one:2181 /backpack', 'Process the queue of the cluster at /backpack'],
+    ['$0 one:2181,two:2181 /backpack 32', 'Run 32 tasks concurrently instead of 16'],
+    ['$0 one:2181 /backpack --bandwidth 20mb', 'Throttle copying to leave bandwidth for clients'],
   ],
-  epilogue: 'Exit codes: 0 stopped by a signal; 1 failed, standard error says why; 2 a wrong option.',
+  epilogue: 'Exit codes: 0 stopped by a signal; 1 failure (see standard error); 2 invalid option.',
   load: async () => (await import('./serve.js')).runServe,
 }
 
@@ -61,7 +64,7 @@ export const pushCommand: CommandOf2013 = {
     '</path>',
   ],
   about: [
-    'Queues one copy by hand: the photo at </path>, percent-encoded as in a URL, from',
+    'Queues one copy manually: the photo at </path>, percent-encoded as in a URL, from',
     'one of the servers <from> to the server <to>.',
   ].join('\n'),
   firstSteps: [

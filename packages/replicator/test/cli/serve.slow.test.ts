@@ -116,6 +116,7 @@ test('--help and --version print their output', async () => {
   const { code, stdout } = await replicator('--help')
   expect(code).toBe(0)
   expect(stdout).toMatch(/--repair-every.*\n[\s\S]*Exit codes:/)
-  for (const text of ['zk_servers   Zoo', 'concurrency  Tasks at once']) expect(stdout).toContain(text)
+  for (const text of ['zk_servers   The Zoo', 'concurrency  The number of tasks'])
+    expect(stdout).toContain(text)
   expect((await replicator('--version')).stdout).toMatch(/^\d+\.\d+\.\d+\n$/)
 })

@@ -4,22 +4,26 @@ import { editOptions } from './shared-options.js'
 const name = { type: 'string', describe: 'The name of the bucket' } as const
 const user = {
   type: 'string',
-  describe: "The access key for S3, or '*' for everybody without a signature",
+  describe: "The user name, which is the S3 access key, or '*' for anonymous requests",
 } as const
 const edits = () => import('../run/bucket-edits.js')
 
 const addCommand: Command = {
   usage: 'add <name>',
-  describe: 'Make a bucket, whose photos need no shard id',
+  describe: 'Create a bucket',
   positionals: { name },
   options: {
-    shards: { type: 'string', describe: 'Their ids, with commas; else all that are enabled, now or later' },
+    shards: {
+      type: 'string',
+      describe:
+        "Comma-separated IDs of the bucket's shards; default: all enabled shards, including those added later",
+    },
     ...editOptions,
   },
   examples: [
     [
       '$0 bucket add photos --shards 1,2,3',
-      'Private if the server requires keys, else open until it has a user',
+      'The bucket is private if the server requires keys; otherwise it is open until you add a user',
     ],
   ],
   load: async () => (await edits()).runBucketAdd,
@@ -27,36 +31,39 @@ const addCommand: Command = {
 
 const listCommand: Command = {
   usage: 'list',
-  describe: 'Show all buckets, who can reach them, and their keys',
+  describe: 'List the buckets with their access rules and keys',
   options: jsonOption,
   examples: [
-    ['$0 bucket list', 'A table'],
-    ['$0 bucket list --json', 'One JSON array'],
+    ['$0 bucket list', 'Print a table'],
+    ['$0 bucket list --json', 'Print a JSON array'],
   ],
   load: async () => (await import('../run/bucket.js')).runBucketList,
 }
 
 const growCommand: Command = {
   usage: 'grow <name> <shards..>',
-  describe: 'Give a bucket more shards while uploads run',
-  positionals: { name, shards: { type: 'string', array: true, describe: 'Their ids' } },
+  describe: 'Add shards to a bucket without interrupting uploads',
+  positionals: { name, shards: { type: 'string', array: true, describe: 'The IDs of the shards to add' } },
   options: editOptions,
-  examples: [['$0 bucket grow photos 4', 'Three seconds later shard 4 takes photos, too']],
+  examples: [['$0 bucket grow photos 4', 'Shard 4 starts to receive uploads three seconds later']],
   load: async () => (await edits()).runBucketGrow,
 }
 
 const allowCommand: Command = {
   usage: 'allow <name> <user>',
-  describe: 'Let a user read a bucket, or change his token and rights',
+  describe: "Give a user access to a bucket, or change the user's token and permissions",
   positionals: { name, user },
   options: {
-    write: { type: 'boolean', default: false, describe: 'He may also upload and delete' },
-    'token-file': { type: 'string', describe: 'Has his token, the secret key for S3; - for standard input' },
+    write: { type: 'boolean', default: false, describe: 'Allow uploads and deletes as well as reads' },
+    'token-file': {
+      type: 'string',
+      describe: "A file that contains the user's token (the S3 secret key), or - for standard input",
+    },
     ...editOptions,
   },
   examples: [
-    ['$0 bucket allow photos writer --write --token-file F', 'For your application'],
-    ["$0 bucket allow photos '*'", 'Browsers may read photos whose names they know'],
+    ['$0 bucket allow photos writer --write --token-file F', 'Give an application read and write access'],
+    ["$0 bucket allow photos '*'", 'Allow anonymous reads of photos by name'],
   ],
   load: async () => (await edits()).runBucketAllow,
 }
@@ -66,65 +73,79 @@ const denyCommand: Command = {
   describe: 'Remove a user from a bucket',
   positionals: { name, user },
   options: editOptions,
-  examples: [["$0 bucket deny photos '*'", 'Every read needs a signature again']],
+  examples: [["$0 bucket deny photos '*'", 'Require a signature for every read again']],
   load: async () => (await edits()).runBucketDeny,
 }
 
 const corsCommand: Command = {
   usage: 'cors <name> [origins..]',
-  describe: 'Say the pages of which sites may send requests to a bucket',
-  positionals: { name, origins: { type: 'string', array: true, describe: 'They replace the present ones' } },
-  options: { none: { type: 'boolean', default: false, describe: 'Remove all' }, ...editOptions },
-  examples: [['$0 bucket cors photos https://example.com', 'For uploads with signed links']],
+  describe: 'Set the origins that may send cross-origin (CORS) requests to a bucket',
+  positionals: {
+    name,
+    origins: {
+      type: 'string',
+      array: true,
+      describe: 'The allowed origins, such as https://example.com; they replace the current list',
+    },
+  },
+  options: {
+    none: { type: 'boolean', default: false, describe: 'Remove all allowed origins' },
+    ...editOptions,
+  },
+  examples: [['$0 bucket cors photos https://example.com', 'Allow browser uploads with presigned URLs']],
   load: async () => (await edits()).runBucketCors,
 }
 
 const importCommand: Command = {
   usage: 'import <buckets>',
-  describe: "Take over users and limits of shards from Backrunner's bucket file",
+  describe: 'Import the users and limits of shards from a Backrunner bucket file',
   positionals: {
     buckets: {
       type: 'string',
-      describe: 'The file, or - for standard input; its groups are servers',
+      describe: 'The bucket file, or - for standard input; its groups are server IDs',
     },
   },
   options: {
     size: {
       type: 'string',
-      describe: 'Make the shards that are missing, of that size on each node: 100gb',
+      describe: 'Create missing shards with this capacity per node, such as 100gb',
     },
     update: {
       type: 'boolean',
       default: false,
-      describe: "Give shards the file's nodes where they have others, and replace ACLs that are unreadable",
+      describe:
+        "Replace a shard's nodes where they differ from the file, and replace ACLs that cannot be parsed",
     },
     ...editOptions,
   },
   examples: [
-    ['$0 bucket import buckets.json --dry-run', 'Only say what would be done'],
-    ['$0 bucket import buckets.json --size 100gb', 'With shards for new buckets, read-only until enabled'],
-    ['decrypt buckets | $0 bucket import -', 'Tokens need not be on a disk'],
+    ['$0 bucket import buckets.json --dry-run', 'Preview the changes'],
+    [
+      '$0 bucket import buckets.json --size 100gb',
+      'Also create missing shards, which are read-only until enabled',
+    ],
+    ['decrypt buckets | $0 bucket import -', 'Import without writing the tokens to disk'],
   ],
   load: async () => (await import('../run/bucket.js')).runBucketImport,
 }
 
 const showCommand: Command = {
   usage: 'show [buckets..]',
-  describe: 'Show who may use which bucket or shard, and who may administer; tokens are masked',
+  describe: 'Show the access lists of buckets, shards and administrators, with tokens masked',
   positionals: {
-    buckets: { type: 'string', array: true, describe: 'Names of buckets or ids of shards; else all' },
+    buckets: { type: 'string', array: true, describe: 'Bucket names or shard IDs; default: all' },
   },
   options: jsonOption,
   examples: [
-    ['$0 bucket show', 'All of them'],
-    ['$0 bucket show b1 --json', 'One, as one JSON object'],
+    ['$0 bucket show', 'Show all access lists'],
+    ['$0 bucket show b1 --json', 'Show one as a JSON object'],
   ],
   load: async () => (await import('../run/bucket.js')).runBucketShow,
 }
 
 export const bucketCommands: CommandGroup = {
   usage: 'bucket',
-  describe: 'Buckets and who may use them',
+  describe: 'Manage buckets and their permissions',
   commands: [
     addCommand,
     listCommand,
@@ -138,7 +159,7 @@ export const bucketCommands: CommandGroup = {
   examples: [
     [
       '$0 bucket import - < buckets.json',
-      'Tokens come from the file or from standard input, never from arguments',
+      'Tokens are read from a file or standard input, never from arguments',
     ],
   ],
 }

@@ -3,72 +3,72 @@ import { type Command, jsonOption, redisAccessOptions, clusterSecretOption } fro
 
 export const statusCommand: Command = {
   usage: 'status',
-  describe: 'Show shards, nodes up or down, queue, daemons',
+  describe: 'Show shards, nodes, queue and daemons',
   options: {
-    watch: { type: 'boolean', default: false, describe: 'Again every 2 s, until Ctrl-C' },
+    watch: { type: 'boolean', default: false, describe: 'Refresh every 2 seconds until you press Ctrl-C' },
     ...redisAccessOptions,
     ...jsonOption,
   },
   examples: [
-    ['$0 status --zookeeper one:2181', 'One screen'],
-    ['$0 status --watch', 'A screen that stays'],
-    ['$0 status --json', 'One JSON object; with --watch one per line'],
+    ['$0 status --zookeeper one:2181', 'Print the status once'],
+    ['$0 status --watch', 'Keep the status up to date'],
+    ['$0 status --json', 'Print a JSON object (with --watch, one per line)'],
   ],
   load: async () => (await import('../run/status.js')).runStatus,
 }
 
 export const doctorCommand: Command = {
   usage: 'doctor',
-  describe: 'Say what could cost photos, with remedies',
+  describe: 'Check for risks and suggest fixes',
   options: { ...clusterSecretOption, ...redisAccessOptions, ...jsonOption },
   examples: [
     [
       '$0 doctor --zookeeper one:2181',
-      'Model, copies, write access, daemons, stores, clocks, ZooKeeper and Redis',
+      'Check the configuration, replicas, write access, daemons, stores, clocks, ZooKeeper and Redis',
     ],
-    ['$0 doctor --json', 'One JSON object, for scripts'],
+    ['$0 doctor --json', 'Print a JSON object'],
   ],
   epilogue:
-    'Exit code 0: nothing failed; there may be warnings. 1: something did.\nIt changes nothing. What happens now is in status.',
+    'Exit code 0: no check failed, although there may be warnings. Exit code 1: a check failed.\nThis command changes nothing. To see current activity, use status.',
   load: async () => (await import('../run/doctor.js')).runDoctor,
 }
 
 export const statsCommand: Command = {
   usage: 'stats',
-  describe: 'Show the totals of the cluster',
+  describe: "Show the cluster's capacity and usage",
   isRare: true,
   options: jsonOption,
   examples: [
-    ['$0 stats', 'For people'],
-    ['$0 stats --json', 'For machines'],
+    ['$0 stats', 'Print a summary'],
+    ['$0 stats --json', 'Print a JSON object'],
   ],
   load: async () => (await import('../run/stats.js')).runStats,
 }
 
 export const whyCommand: Command = {
   usage: 'why <what>',
-  describe: 'Say where uploads go, or who has a photo',
+  describe: 'Explain placement, or locate a photo',
   isRare: true,
-  positionals: { what: { type: 'string', describe: 'The id of a shard, or the name of a photo' } },
+  positionals: { what: { type: 'string', describe: 'A shard ID or the name of a photo' } },
   options: {
     as: {
       type: 'string',
       choices: ['name', 'shard'],
-      describe: 'What it is; without it: a shard when there is one of this id',
+      describe: 'How to interpret the argument; default: shard if a shard has this ID, otherwise name',
     },
-    size: { type: 'string', default: '64kb', describe: 'Of the upload that is asked about' },
+    size: { type: 'string', default: '64kb', describe: 'The upload size for which placement is explained' },
     coordinator: {
       type: 'string',
-      describe: 'Ask the coordinator at this address; without it: all that are registered',
+      describe: 'The URL of the coordinator to query; default: all registered coordinators',
     },
     ...clusterSecretOption,
     ...jsonOption,
   },
   examples: [
-    ['$0 why 2', 'Why shard 2 gets the uploads that it gets, or none'],
-    ['$0 why pets/cat.jpg', 'Who has it, in which order they are asked, where a new one would go'],
-    ['$0 why 2 --as name --size 10mb', 'A photo whose name is the id of a shard'],
-    ['$0 why 2 --coordinator http://one:12001 --json', 'One JSON object'],
+    ['$0 why 2', "Explain shard 2's share of the uploads"],
+    ['$0 why pets/cat.jpg', "Show the photo's replicas, their read order, and where a new upload would go"],
+    ['$0 why 2 --as name --size 10mb', 'Look up a photo whose name is also a shard ID'],
+    ['$0 why 2 --coordinator http://one:12001 --json', 'Query one coordinator and print a JSON object'],
   ],
   load: async () => (await import('../run/why.js')).runWhy,
 }

@@ -1,7 +1,7 @@
 import { type Command, type CommandGroup, jsonOption } from '@backpack/command-line'
 import { editOptions } from './shared-options.js'
 
-const name = { type: 'string', describe: 'The name of the key, which is its access key for S3' } as const
+const name = { type: 'string', describe: 'The name of the key, which is also its S3 access key' } as const
 const run = () => import('../run/key.js')
 
 const createCommand: Command = {
@@ -9,32 +9,39 @@ const createCommand: Command = {
   describe: 'Create a key, and print its secret once',
   positionals: { name },
   options: {
-    bucket: { type: 'string', describe: 'It may read and write this bucket; can be repeated' },
-    'read-only': { type: 'boolean', default: false, describe: 'It may only read and list its buckets' },
+    bucket: { type: 'string', describe: 'A bucket that the key may read and write; can be repeated' },
+    'read-only': {
+      type: 'boolean',
+      default: false,
+      describe: 'Allow the key only to read and list its buckets',
+    },
     admin: {
       type: 'boolean',
       default: false,
-      describe: 'It may create and delete buckets, and see status and metrics',
+      describe: 'Allow the key to create and delete buckets, and to read status and metrics',
     },
     ...editOptions,
   },
   examples: [
-    ['$0 key create app --bucket photos', 'For your application'],
-    ['$0 key create site --bucket photos --bucket avatars --read-only', 'Reads two buckets'],
-    ['$0 key create ops --admin --json', 'One JSON object with accessKey and secretKey'],
+    ['$0 key create app --bucket photos', 'Create a key for an application'],
+    [
+      '$0 key create site --bucket photos --bucket avatars --read-only',
+      'Create a read-only key for two buckets',
+    ],
+    ['$0 key create ops --admin --json', 'Print a JSON object with accessKey and secretKey'],
   ],
   epilogue:
-    'The first key of a `backpack start` server closes its shard addresses, its status and all new buckets, for good.',
+    'Once a `backpack start` server has its first key, its shard addresses, its status and all new buckets require a key. This is permanent.',
   load: async () => (await run()).runKeyCreate,
 }
 
 const listCommand: Command = {
   usage: 'list',
-  describe: 'Show all keys and their rights, without secrets',
+  describe: 'List the keys and their permissions, without secrets',
   options: jsonOption,
   examples: [
-    ['$0 key list', 'A table, including the users of `bucket allow`'],
-    ['$0 key list --json', 'One JSON array'],
+    ['$0 key list', 'Print a table, which includes users added with `bucket allow`'],
+    ['$0 key list --json', 'Print a JSON array'],
   ],
   load: async () => (await run()).runKeyList,
 }
@@ -44,15 +51,15 @@ const revokeCommand: Command = {
   describe: 'Remove a key from every bucket and shard, and from the admins',
   positionals: { name },
   options: editOptions,
-  examples: [['$0 key revoke app', 'Its requests and presigned links fail from now on']],
+  examples: [['$0 key revoke app', 'Requests and presigned URLs that use this key fail from now on']],
   epilogue:
-    'A bucket that loses its last key stays closed. `backpack start` does not create a revoked key again.',
+    'A bucket stays private when its last key is revoked. `backpack start` does not recreate a revoked key.',
   load: async () => (await run()).runKeyRevoke,
 }
 
 export const keyCommands: CommandGroup = {
   usage: 'key',
-  describe: 'Keys for S3: create, list, revoke',
+  describe: 'Create, list and revoke S3 access keys',
   commands: [createCommand, listCommand, revokeCommand],
-  examples: [['$0 key create app --bucket photos', 'Prints the access key and the secret key']],
+  examples: [['$0 key create app --bucket photos', 'Create a key and print its access key and secret key']],
 }

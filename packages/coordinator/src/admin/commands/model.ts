@@ -2,55 +2,60 @@
 import { type Command, type CommandGroup, jsonOption } from '@backpack/command-line'
 import { editOptions } from './shared-options.js'
 
-const path = { type: 'string', describe: 'The file' } as const
+const path = { type: 'string', describe: 'The file that holds the saved cluster configuration' } as const
 
 const saveCommand: Command = {
   usage: 'save <path>',
-  describe: 'Write servers, shards, access lists and the place of the queue to a file',
+  describe: 'Save the cluster configuration (servers, shards, access lists and queue address) to a file',
   positionals: { path },
   options: jsonOption,
   examples: [
-    ['$0 model save /backup/model.json', 'Replaces an earlier copy'],
-    ['$0 shard list --file /backup/model.json', 'Every command can read the copy'],
+    ['$0 model save /backup/model.json', 'Save the configuration, overwriting the file'],
+    ['$0 shard list --file /backup/model.json', 'Read the saved file with any command'],
   ],
-  epilogue: 'The file has the tokens of the users, and only you may read it. It has no photos.',
+  epilogue: "The file contains the users' tokens, so it is readable only by you. It contains no photos.",
   load: async () => (await import('../run/model.js')).runModelSave,
 }
 
 const restoreCommand: Command = {
   usage: 'restore <path>',
-  describe: 'Give a cluster that has no servers and shards those of a file',
+  describe: 'Restore a saved configuration to a cluster that has no servers or shards',
   positionals: { path },
   options: editOptions,
-  examples: [['$0 model restore /backup/model.json', 'When all ZooKeeper servers lost their disks']],
+  examples: [['$0 model restore /backup/model.json', 'Recover after ZooKeeper has lost all its data']],
   load: async () => (await import('../run/model.js')).runModelRestore,
 }
 
 export const modelCommands: CommandGroup = {
   usage: 'model',
-  describe: 'What all this is kept in: save, restore',
+  describe: 'Save or restore the configuration',
   isRare: true,
   commands: [saveCommand, restoreCommand],
-  examples: [['$0 model save /backup/model.json', 'Every night, beside the backup of the photos']],
+  examples: [
+    ['$0 model save /backup/model.json', 'Run this every night, along with the backup of the photos'],
+  ],
 }
 
 export const initCommand: Command = {
   usage: 'init <servers>',
-  describe: 'Make the maps and the queue where missing',
+  describe: 'Initialise a cluster and its queue',
   positionals: {
-    servers: { type: 'string', describe: 'Redis servers of the queue, host:port,host:port' },
+    servers: {
+      type: 'string',
+      describe: 'The Redis servers of the replication queue, as host:port,host:port',
+    },
   },
   options: {
     key: {
       type: 'string',
       default: 'backpack-queue',
-      describe: "What the queue's keys in Redis begin with",
+      describe: "The prefix of the queue's keys in Redis",
     },
     ...editOptions,
   },
   examples: [
-    ['$0 init one:13001,two:13002 --zookeeper one:2181', 'A new cluster below /backpack'],
-    ['$0 init one:13001,two:13002 --dry-run', 'Only say what is missing'],
+    ['$0 init one:13001,two:13002 --zookeeper one:2181', 'Initialise a cluster at /backpack'],
+    ['$0 init one:13001,two:13002 --dry-run', 'Show what would be created'],
   ],
   load: async () => (await import('../run/model.js')).runInit,
 }

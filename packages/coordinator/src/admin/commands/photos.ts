@@ -3,84 +3,97 @@ import { type Command, jsonOption } from '@backpack/command-line'
 
 export const repairCommand: Command = {
   usage: 'repair',
-  describe: 'Compare nodes now, copy what is missing',
+  describe: 'Compare replicas and copy missing photos',
   options: {
-    shard: { type: 'string', describe: 'Only this shard; default: all' },
-    node: { type: 'string', describe: 'Only complete this server' },
-    'dry-run': { type: 'boolean', default: false, describe: 'Only say what differs' },
-    watch: { type: 'boolean', default: false, describe: 'Show the progress until the end' },
+    shard: { type: 'string', describe: 'The ID of the shard to repair; default: all shards' },
+    node: { type: 'string', describe: 'Copy missing photos only to the server with this ID' },
+    'dry-run': { type: 'boolean', default: false, describe: 'Report the differences without repairing them' },
+    watch: { type: 'boolean', default: false, describe: 'Show progress until the repair finishes' },
     ...jsonOption,
   },
   examples: [
-    ['$0 repair', 'Begin with all shards'],
-    ['$0 repair --shard 1 --watch', 'Wait until the nodes of shard 1 are equal'],
-    ['$0 repair --node 4 --dry-run', 'What does server 4 lack?'],
+    ['$0 repair', 'Start a repair of all shards'],
+    ['$0 repair --shard 1 --watch', 'Repair shard 1 and wait for the result'],
+    ['$0 repair --node 4 --dry-run', 'Show what is missing on server 4'],
   ],
   epilogue: [
-    'The replicators do the work, and go on if this command is interrupted. The same command with --watch follows a repair that is under way.',
+    'The replicators run the repair, and continue if this command is interrupted. To follow a repair in progress, run the same command with --watch.',
     '',
-    'Exit code 1: nodes differ, or one of them could not be compared. Without --watch, 0 also means that the repair has begun.',
+    'Exit code 1: the nodes differ, or a node could not be compared. Without --watch, exit code 0 can also mean that the repair has only started.',
   ].join('\n'),
   load: async () => (await import('../run/repair.js')).runRepair,
 }
 
 export const undeleteCommand: Command = {
   usage: 'undelete <photo>',
-  describe: 'Bring back a deleted photo, on all nodes',
-  positionals: { photo: { type: 'string', describe: 'Its address: <bucket>/<name> or <shard>:<name>' } },
+  describe: 'Restore a deleted or overwritten photo',
+  positionals: {
+    photo: { type: 'string', describe: 'The address of the photo: <bucket>/<name> or <shard>:<name>' },
+  },
   options: {
-    list: { type: 'boolean', default: false, describe: 'Only say what could be brought back' },
+    list: {
+      type: 'boolean',
+      default: false,
+      describe: 'List the versions that can be restored, without restoring any',
+    },
     version: {
       type: 'string',
-      describe: 'Bring back this version, as --list prints it; default: the one before the present one',
+      describe: 'The version to restore, as printed by --list; default: the version before the current one',
     },
     coordinator: {
       type: 'string',
-      describe: 'Ask the coordinator at this address; default: the first that answers',
+      describe: 'The URL of the coordinator to use; default: the first one that responds',
     },
     ...jsonOption,
   },
   examples: [
-    ['$0 undelete photos/cat.jpg', 'Bring it back as it was before it was deleted or overwritten'],
-    ['$0 undelete 1:cat.jpg --list', 'Say which versions there are, and on which nodes'],
-    ['$0 undelete 1:cat.jpg --version 019b7ca990700007', 'Choose one of them'],
+    ['$0 undelete photos/cat.jpg', 'Restore the photo as it was before it was deleted or overwritten'],
+    ['$0 undelete 1:cat.jpg --list', 'List its versions and the nodes that hold them'],
+    ['$0 undelete 1:cat.jpg --version 019b7ca990700007', 'Restore a specific version'],
   ],
   epilogue: [
-    'What it replaces can be brought back in the same way. So the same command again undoes it, if the photo was overwritten.',
+    'The version that a restore replaces can itself be restored, so running the command twice on an overwritten photo undoes the restore.',
     '',
-    'Stores keep deleted and overwritten photos for as long as `backpack serve --keep-deleted` says, and without that until compaction needs their space.',
+    'Stores retain deleted and overwritten photos for the period set by `backpack serve --keep-deleted`. Without that option, they retain them until compaction reclaims the space.',
     '',
-    'Exit code 1: there is nothing to bring back, or some nodes do not answer.',
+    'Exit code 1: there is nothing to restore, or some nodes are unreachable.',
   ].join('\n'),
   load: async () => (await import('../run/undelete.js')).runUndelete,
 }
 
 export const signCommand: Command = {
   usage: 'sign',
-  describe: 'Print a link to one photo, good for a while',
+  describe: 'Print a time-limited link to a photo',
   isRare: true,
   options: {
     method: {
       type: 'string',
-      describe: 'GET, which is good for HEAD too; PUT or POST [GET; PUT with --upload]',
+      describe:
+        'The HTTP method to allow: GET (includes HEAD), PUT or POST; default: GET, or PUT with --upload',
     },
-    upload: { type: 'boolean', default: false, describe: 'A link for an upload' },
-    shard: { type: 'string', describe: 'Its id; an upload without one goes where there is room' },
-    name: { type: 'string', describe: 'Of the photo, as it is: nothing encoded' },
-    user: { type: 'string', describe: "As the shard's ACL names him" },
-    expires: { type: 'string', describe: 'From now: 30s, 15m, 1h, 7d' },
-    base: { type: 'string', describe: 'What stands before it: https://photos.example.com' },
+    upload: { type: 'boolean', default: false, describe: 'Sign a link for an upload instead of a download' },
+    shard: {
+      type: 'string',
+      describe: 'The ID of the shard; omit it for an upload to let the coordinator choose',
+    },
+    name: { type: 'string', describe: 'The name of the photo, without percent-encoding' },
+    user: { type: 'string', describe: "The user who signs the link, as named in the shard's ACL" },
+    expires: { type: 'string', describe: 'How long the link is valid, such as 30s, 15m, 1h or 7d' },
+    base: { type: 'string', describe: 'The base URL of the link, such as https://photos.example.com' },
     'token-file': {
       type: 'string',
       describe:
-        "A file that holds the user's token, - for standard input; else it is that of the shard's ACL",
+        "A file that contains the user's token, or - for standard input; default: the token in the shard's ACL",
     },
     ...jsonOption,
   },
   examples: [
-    ['$0 sign --shard 1 --name hi.txt --user u --expires 1h', 'To read /get/1/hi.txt'],
-    ['$0 sign --upload --shard 1 --name hi.txt --user u --expires 15m', 'To upload it, by PUT'],
-    ['$0 sign --shard 1 --name hi.txt --user u --expires 1h --token-file -', 'Without asking the cluster'],
+    ['$0 sign --shard 1 --name hi.txt --user u --expires 1h', 'Sign a link to read /get/1/hi.txt'],
+    ['$0 sign --upload --shard 1 --name hi.txt --user u --expires 15m', 'Sign a link to upload it with PUT'],
+    [
+      '$0 sign --shard 1 --name hi.txt --user u --expires 1h --token-file -',
+      'Sign without contacting the cluster',
+    ],
   ],
   load: async () => (await import('../run/sign.js')).runSign,
 }

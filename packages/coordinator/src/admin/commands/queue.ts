@@ -5,50 +5,59 @@ const accessOptions = { ...redisAccessOptions, ...jsonOption }
 
 const setCommand: Command = {
   usage: 'set <key> <servers>',
-  describe: 'Say on which Redis servers the queue is',
+  describe: 'Set the Redis servers and the key prefix of the queue',
   positionals: {
-    key: { type: 'string', describe: "What the queue's keys begin with" },
-    servers: { type: 'string', describe: 'host:port,host:port' },
+    key: { type: 'string', describe: "The prefix of the queue's keys in Redis" },
+    servers: { type: 'string', describe: 'The Redis servers, as host:port,host:port' },
   },
   options: editOptions,
-  examples: [['$0 queue set backpack-queue one:13001,two:13002', 'Two servers; either may fail']],
+  examples: [['$0 queue set backpack-queue one:13001,two:13002', 'Use two servers, so that either may fail']],
   load: async () => (await import('../run/model.js')).runQueueSet,
 }
 
 const showCommand: Command = {
   usage: 'show',
-  describe: 'Show where the queue is and what waits in it',
+  describe: "Show the queue's servers and its pending tasks",
   options: accessOptions,
   examples: [
-    ['$0 queue show', 'For people'],
-    ['$0 queue show --json', 'For machines'],
+    ['$0 queue show', 'Print a summary'],
+    ['$0 queue show --json', 'Print a JSON object'],
   ],
   load: async () => (await import('../run/queue.js')).runQueueShow,
 }
 
 const parkedCommand: Command = {
   usage: 'parked',
-  describe: 'List the tasks that were set aside, and why',
-  options: { limit: { type: 'string', default: '100', describe: 'At most so many' }, ...accessOptions },
+  describe: 'List the parked tasks, which wait for a manual retry, and why they failed',
+  options: {
+    limit: { type: 'string', default: '100', describe: 'The maximum number of tasks to list' },
+    ...accessOptions,
+  },
   examples: [
-    ['$0 queue parked', 'The first hundred'],
-    ['$0 queue parked --json --limit 10000', 'One JSON object per line, with the ids that retry takes'],
+    ['$0 queue parked', 'List the first 100 tasks'],
+    ['$0 queue parked --json --limit 10000', 'Print one JSON object per line, with the IDs for queue retry'],
   ],
   load: async () => (await import('../run/queue.js')).runQueueParked,
 }
 
 const retryCommand: Command = {
   usage: 'retry [ids..]',
-  describe: 'Make parked tasks due again; all of them when none is named',
-  positionals: { ids: { type: 'string', array: true, describe: 'Ids that queue parked --json prints' } },
+  describe: 'Retry parked tasks',
+  positionals: {
+    ids: {
+      type: 'string',
+      array: true,
+      describe: 'Task IDs, as printed by queue parked --json; default: all parked tasks',
+    },
+  },
   options: accessOptions,
-  examples: [['$0 queue retry', 'After what was wrong has been mended']],
+  examples: [['$0 queue retry', 'Retry all parked tasks after fixing the cause']],
   load: async () => (await import('../run/queue.js')).runQueueRetry,
 }
 
 export const queueCommands: CommandGroup = {
   usage: 'queue',
-  describe: 'Copies to be made: set, show, parked, retry',
+  describe: 'Manage the replication queue',
   commands: [setCommand, showCommand, parkedCommand, retryCommand],
-  examples: [['$0 queue show', 'What waits to be copied?']],
+  examples: [['$0 queue show', 'Show the replication backlog']],
 }

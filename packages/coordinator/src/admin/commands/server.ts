@@ -3,91 +3,95 @@ import { editOptions } from './shared-options.js'
 
 const addCommand: Command = {
   usage: 'add <id> <url>',
-  describe: 'Register a server: a store and where it listens',
+  describe: 'Register a store as a server of the cluster',
   positionals: {
-    id: { type: 'string', describe: '1 to 32 letters, digits, - or _' },
-    url: { type: 'string', describe: 'Such as http://one:10001' },
+    id: { type: 'string', describe: "The server's ID: 1 to 32 letters, digits, - or _" },
+    url: { type: 'string', describe: 'The URL of the store, such as http://one:10001' },
   },
   options: {
-    update: { type: 'boolean', default: false, describe: 'Give a server that exists this address' },
+    update: { type: 'boolean', default: false, describe: 'Change the URL of an existing server' },
     ...editOptions,
   },
   examples: [
-    ['$0 server add 1 http://one:10001', 'A new server'],
-    ['$0 server add 1 http://three:10001 --update', 'It has moved'],
+    ['$0 server add 1 http://one:10001', 'Register a new server'],
+    ['$0 server add 1 http://three:10001 --update', 'Change its URL'],
   ],
   load: async () => (await import('../run/server.js')).runServerAdd,
 }
 
 const listCommand: Command = {
   usage: 'list',
-  describe: 'Show all servers and the shards they are in',
+  describe: 'List the servers and their shards',
   options: jsonOption,
   examples: [
-    ['$0 server list', 'A table'],
-    ['$0 server list --json', 'One JSON array'],
+    ['$0 server list', 'Print a table'],
+    ['$0 server list --json', 'Print a JSON array'],
   ],
   load: async () => (await import('../run/server.js')).runServerList,
 }
 
 const replaceCommand: Command = {
   usage: 'replace <id> <url>',
-  describe: 'Give the place of a server to a new, empty machine or disk',
+  describe: 'Replace a server with a new, empty machine or disk',
   positionals: {
-    id: { type: 'string', describe: 'The server that is replaced' },
+    id: { type: 'string', describe: 'The ID of the server to replace' },
     url: {
       type: 'string',
       describe:
-        'Where the new machine listens: http://three:10001. For a disk of `backpack start`, an empty directory',
+        'The URL of the new store, such as http://three:10001, or an empty directory to replace a disk of `backpack start`',
     },
   },
   options: { ...clusterSecretOption, ...editOptions },
   examples: [
-    ['$0 server replace 4 http://three:10004', 'Its disk or its machine is lost'],
-    ['$0 server replace 2 /mnt/new', 'A disk of `backpack start` is lost'],
-    ['$0 server replace 4 http://three:10004 --dry-run', 'Only say what would be done'],
+    ['$0 server replace 4 http://three:10004', 'Replace a server whose disk or machine has failed'],
+    ['$0 server replace 2 /mnt/new', 'Replace a failed disk of `backpack start`'],
+    ['$0 server replace 4 http://three:10004 --dry-run', 'Preview the changes'],
   ],
   epilogue:
-    'The replicators notice the new machine and copy all photos of its shard to it. `repair --watch` shows how far they are.',
+    'The replicators detect the new store and copy all photos of its shard to it. `repair --watch` shows their progress.',
   load: async () => (await import('../run/server-replace.js')).runServerReplace,
 }
 
 const drainCommand: Command = {
   usage: 'drain <id>',
-  describe: 'Let a server leave its shard when the others have all of its photos',
-  positionals: { id: { type: 'string', describe: 'The server that leaves' } },
+  describe: 'Remove a server from its shard after copying its photos to the other servers',
+  positionals: { id: { type: 'string', describe: 'The ID of the server to drain' } },
   options: {
-    copies: { type: 'string', default: '2', describe: 'Refuse if fewer servers would have the photos' },
+    copies: {
+      type: 'string',
+      default: '2',
+      describe: 'The minimum number of servers that must remain in the shard',
+    },
     ...editOptions,
   },
   examples: [
-    ['$0 server drain 4', 'Then it can be removed'],
-    ['$0 server drain 4 --copies 1', 'One copy is enough'],
-    ['$0 server drain 4 --dry-run', 'What do the others lack?'],
+    ['$0 server drain 4', 'Drain server 4, so that it can be removed'],
+    ['$0 server drain 4 --copies 1', 'Accept a single remaining copy'],
+    ['$0 server drain 4 --dry-run', 'Show what is missing on the other servers'],
   ],
   epilogue: [
-    'It compares the servers of the shard and copies what the others lack. Then the server takes no more photos, and they are compared once more. Meanwhile all photos can be read. If the command is interrupted, run it again.',
+    'The command compares the servers of the shard and copies missing photos to the remaining ones. It then stops uploads to the server and compares again. All photos stay readable throughout. If the command is interrupted, run it again.',
     '',
-    'Exit code 1: the server must stay for now, and standard error says why. To put it back, give the shard its nodes again with shard add --update.',
+    "Exit code 1: the server cannot be removed yet (see standard error). To cancel a drain, set the shard's nodes again with shard add --update.",
   ].join('\n'),
   load: async () => (await import('../run/server-drain.js')).runServerDrain,
 }
 
 const removeCommand: Command = {
   usage: 'remove <ids..>',
-  describe: 'Forget servers that are in no shard',
-  positionals: { ids: { type: 'string', array: true, describe: 'Their ids' } },
+  describe: 'Unregister servers that belong to no shard',
+  positionals: { ids: { type: 'string', array: true, describe: 'The IDs of the servers' } },
   options: editOptions,
   examples: [
-    ['$0 server remove 7', 'One'],
-    ['$0 server remove 7 8 --dry-run', 'Would two be let go?'],
+    ['$0 server remove 7', 'Unregister server 7'],
+    ['$0 server remove 7 8 --dry-run', 'Check whether two servers can be removed'],
   ],
   load: async () => (await import('../run/server.js')).runServerRemove,
 }
 
 export const serverCommands: CommandGroup = {
   usage: 'server',
-  describe: 'Servers: add, list, replace, drain, remove',
+  describe: 'Add, list, replace and remove servers',
   commands: [addCommand, listCommand, replaceCommand, drainCommand, removeCommand],
   examples: [['$0 server add 1 http://one:10001', 'Register a server']],
 }

@@ -1,15 +1,19 @@
 import { jsonOption } from '@backpack/command-line'
 
-const group = 'Which cluster:'
+const group = 'Cluster:'
 
 /** Every command has these options. cluster-options.ts defines their meaning. */
 export const clusterOptions = {
   zookeeper: {
     type: 'string',
     group,
-    describe: 'ZooKeeper servers, host:port,host:port [BACKPACK_ZOOKEEPER]',
+    describe: 'The ZooKeeper servers, as host:port,host:port [BACKPACK_ZOOKEEPER]',
   },
-  root: { type: 'string', group, describe: 'Its root there [BACKPACK_ROOT, else /backpack]' },
+  root: {
+    type: 'string',
+    group,
+    describe: "The cluster's root path in ZooKeeper [BACKPACK_ROOT, else /backpack]",
+  },
   file: {
     type: 'string',
     group,
@@ -19,6 +23,6 @@ export const clusterOptions = {
 
 /** Every command that changes the model has these options. */
 export const editOptions = {
-  'dry-run': { type: 'boolean', default: false, describe: 'Say what would be done, and do nothing' },
+  'dry-run': { type: 'boolean', default: false, describe: 'Show the changes without applying them' },
   ...jsonOption,
 } as const
