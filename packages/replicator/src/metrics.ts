@@ -29,20 +29,20 @@ export class ReplicatorMetrics {
   }
 
   async render(stats: ReplicatorStats): Promise<string> {
-    this.#registry.total('copied', 'Photos copied', stats.copied)
-    this.#registry.total('copied_bytes', 'Bytes of the photos copied', stats.copiedBytes)
-    this.#registry.total('deleted', 'Deletes replicated', stats.deleted)
+    this.#registry.total('copied', 'Photos copied since the start', stats.copied)
+    this.#registry.total('copied_bytes', 'Bytes of the photos copied since the start', stats.copiedBytes)
+    this.#registry.total('deleted', 'Deletes replicated since the start', stats.deleted)
     this.#registry.total(
       'closed',
-      'Tasks that no longer required a change',
+      'Tasks that no longer required a change since the start',
       stats.closed,
     )
-    this.#registry.total('failed', 'Failed attempts', stats.failed)
+    this.#registry.total('failed', 'Failed attempts since the start', stats.failed)
     this.#registry.total('parked_since_start', 'Tasks parked by this process', stats.parked)
-    this.#registry.total('repairs', 'Completed shard repairs', stats.repairs)
+    this.#registry.total('repairs', 'Completed shard repairs since the start', stats.repairs)
     this.#registry.total(
       'repaired',
-      'Photos and deletes copied by repairs',
+      'Photos and deletes copied by repairs since the start',
       stats.repaired,
     )
     this.#registry.set('repairing', 'Shards that this replicator is repairing', stats.repairing.length)

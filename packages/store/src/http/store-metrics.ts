@@ -33,14 +33,14 @@ export class StoreMetrics {
     )
     this.#registry.set('used_bytes', 'Bytes of volumes and index logs', stats.usedBytes)
     this.#registry.set('available_bytes', 'Free disk space, excluding the reserve', stats.availableBytes)
-    this.#registry.total('get_bytes', 'Bytes served', stats.gets.bytes)
-    this.#registry.total('put_bytes', 'Bytes stored', stats.puts.bytes)
-    this.#registry.total('deletes', 'Photos deleted', stats.deletes)
-    this.#registry.total('batches', 'Write batches committed', stats.batches)
-    this.#registry.total('batched_blobs', 'Photos committed in write batches', stats.batchedBlobs)
+    this.#registry.total('get_bytes', 'Bytes served since the start', stats.gets.bytes)
+    this.#registry.total('put_bytes', 'Bytes stored since the start', stats.puts.bytes)
+    this.#registry.total('deletes', 'Photos deleted since the start', stats.deletes)
+    this.#registry.total('batches', 'Write batches committed since the start', stats.batches)
+    this.#registry.total('batched_blobs', 'Photos committed in write batches since the start', stats.batchedBlobs)
     this.#registry.total(
       'damaged_reads',
-      'Reads that failed their checksum',
+      'Reads that failed their checksum since the start',
       stats.damagedReads,
     )
     const damaged = stats.volumes.reduce((sum, { damagedBytes }) => sum + damagedBytes, 0)
@@ -63,11 +63,11 @@ export class StoreMetrics {
     registry.set('sizes_disk_bytes', 'Disk space used by the variant cache', variants.diskBytes)
     registry.set('sizes_limit_bytes', 'Disk space limit of the variant cache', variants.bytesMax)
     registry.set('sizes_memory_bytes', 'Memory used by the index of the variant cache', variants.memoryBytes)
-    registry.total('sizes_hits', 'Variant cache hits', variants.hits)
-    registry.total('sizes_misses', 'Variant cache misses', variants.misses)
-    registry.total('sizes_stored', 'Variants added to the cache', variants.stored)
-    registry.total('sizes_dropped', 'Variants evicted from the cache', variants.dropped)
-    registry.total('sizes_damaged_reads', 'Reads of damaged variants', variants.damagedReads)
+    registry.total('sizes_hits', 'Variant cache hits since the start', variants.hits)
+    registry.total('sizes_misses', 'Variant cache misses since the start', variants.misses)
+    registry.total('sizes_stored', 'Variants added to the cache since the start', variants.stored)
+    registry.total('sizes_dropped', 'Variants evicted from the cache since the start', variants.dropped)
+    registry.total('sizes_damaged_reads', 'Reads of damaged variants since the start', variants.damagedReads)
   }
 
   #setCompaction(last: LastCompaction | undefined): void {

@@ -32,35 +32,35 @@ export class CoordinatorMetrics {
     this.#registry.set('connections', 'Open connections', served.connections)
     this.#registry.total(
       'connections_refused',
-      'Rejected connections',
+      'Rejected connections since the start',
       served.connectionsRefused,
     )
     this.#registry.set('uploads_under_way', 'Uploads in progress', uploads.inFlight)
-    this.#registry.total('files_uploaded', 'Successful uploads', uploads.uploaded)
-    this.#registry.total('files_read', 'Photos served, including range requests', served.filesRead)
+    this.#registry.total('files_uploaded', 'Successful uploads since the start', uploads.uploaded)
+    this.#registry.total('files_read', 'Photos served since the start, including range requests', served.filesRead)
     this.#registry.total(
       'files_failed',
-      'Uploads that failed because of a server error',
+      'Uploads that failed since the start because of a server error',
       uploads.failed,
     )
     this.#registry.total(
       'files_refused',
-      'Uploads rejected because of a client error',
+      'Uploads rejected since the start because of a client error',
       uploads.refused,
     )
     this.#registry.total(
       'uploaded_bytes',
-      'Bytes of successful uploads',
+      'Bytes of successful uploads since the start',
       uploads.uploadedBytes,
     )
     this.#registry.total(
       'direct_copies',
-      'Replicas written before the response, excluding the first of each upload',
+      'Replicas written before the response since the start, excluding the first of each upload',
       uploads.directCopies,
     )
     this.#registry.total(
       'queued_copies',
-      'Replicas left to the queue because a store was unreachable, failing or slow, or because of --copies',
+      'Replicas left to the queue since the start because a store was unreachable, failing or slow, or because of --copies',
       uploads.queuedCopies,
     )
     this.#registry.set('body_memory_bytes', 'Memory used by uploads in progress', bodyMemoryBytes)
@@ -90,7 +90,7 @@ export class CoordinatorMetrics {
     )
     const failures = this.#registry.labelledTotal(
       'node_write_failures',
-      'Failed uploads to a store',
+      'Failed uploads to a store since the start',
       'node',
     )
     const clocks = this.#registry.labelled(
