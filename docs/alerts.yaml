@@ -1,7 +1,7 @@
 # Alerts for Prometheus: add this file to `rule_files`. docs/reference/alarms.md explains them.
 #
-# A coordinator has a series of backpack_coordinator_alarms for each thing that is wrong. All coordinators see the same, so max() makes
-# one alert of their series.
+# A coordinator exports one series of backpack_coordinator_alarms per problem. All coordinators report the same problems, so max()
+# merges their series into one alert.
 groups:
   - name: backpack
     rules:

@@ -144,7 +144,7 @@ export class Coordinator implements AsyncDisposable {
     this.#assertOpen()
     const { contentType, sizeBytes, shardId, copies } = options
     if (copies !== undefined && (!Number.isInteger(copies) || copies < 1)) {
-      throw new ClusterError('COPIES_INVALID', 'copies must be a whole number from 1 on')
+      throw new ClusterError('COPIES_INVALID', 'copies must be a whole number, 1 or more')
     }
     const metadata = metadataOfOptions(options)
     const receive = () => this.#core.receiver.receiveFrom(body, sizeBytes)
@@ -186,7 +186,10 @@ export class Coordinator implements AsyncDisposable {
   async listen(options: ListenOptions): Promise<Listening> {
     const listening = await this.#listenPlain(options, { servesPhotos: true })
     if (!this.#signs && isReachable(options.host))
-      this.#core.log.warn({ host: options.host }, 'listening beyond this machine without a cluster secret')
+      this.#core.log.warn(
+        { host: options.host },
+        'listening on a non-loopback address without a cluster secret',
+      )
     return listening
   }
 

@@ -108,6 +108,6 @@ test.each([
   const log = { info: ignore, warn, error: ignore }
   const { coordinator } = await smallCluster({ options: { ...secret, log } })
   await coordinator.listen({ host, port: 0 })
-  const line = { host, message: 'listening beyond this machine without a cluster secret' }
+  const line = { host, message: 'listening on a non-loopback address without a cluster secret' }
   expect(written).toEqual(warns === 'warns' ? [line] : [])
 })

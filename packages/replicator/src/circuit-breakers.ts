@@ -161,7 +161,7 @@ export class CircuitBreakers {
     if (ready && (paused.why === 'silent' || over)) {
       this.#endPause(nodeId, state)
     } else if (over) {
-      this.#pause(nodeId, state, paused.why, 'it is still away')
+      this.#pause(nodeId, state, paused.why, 'it is still unreachable')
     }
   }
 

@@ -84,7 +84,7 @@ const optionsSchema = z
     context.issues.push({
       code: 'custom',
       path: ['bandwidthBytesPerSecond'],
-      message: `must be at least ${bytesPerSecondMin} for each of the ${concurrency} tasks under way at once`,
+      message: `must be at least ${bytesPerSecondMin} for each of the ${concurrency} concurrent tasks`,
       input: bandwidthBytesPerSecond,
     })
   })

@@ -60,7 +60,7 @@ test('while a node is unreachable, the cutoff time does not advance, and the rep
   const reason = async () => (await replicator.stats()).tombstonesStay['1']
   await until(async () => (await reason()) !== undefined, 'there is a reason')
   await compareSome(replicator)
-  await expect.poll(reason).toMatch(/^store 3 (does not answer|was not compared)/)
+  await expect.poll(reason).toMatch(/^store 3 (is unreachable|was not compared)/)
   expect(cluster.store('1').store.tombstones.safeBeforeMs).toBe(0)
   await cluster.store('3').restart()
   await until(() => Math.min(...safeTimes(cluster)) > 0, 'all know a time')
@@ -128,7 +128,7 @@ test('with a store of an earlier release no tombstone may be dropped, and they a
   await compareSome(replicator)
   await expect
     .poll(async () => (await replicator.stats()).tombstonesStay['1'])
-    .toBe('store 2 is of an earlier release')
+    .toBe('store 2 is older than 1.2.0')
   expect(safeTimes(cluster)).toEqual([0, 0])
   cluster.earlierStores.get('2')?.upgrade()
   await until(() => Math.min(...safeTimes(cluster)) > 0, 'both know a time')
@@ -143,7 +143,7 @@ test('a store of an earlier release may join when others have dropped tombstones
   expect(await cluster.read('1', 'deleted')).toBeUndefined()
   await expect
     .poll(async () => (await replicator.stats()).tombstonesStay['1'])
-    .toBe('store 2 is of an earlier release')
+    .toBe('store 2 is older than 1.2.0')
 })
 
 test('a task from before the cutoff time is closed if no node has any record of its photo', async () => {

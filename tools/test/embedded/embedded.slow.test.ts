@@ -106,12 +106,12 @@ test('the console reports the page, problems as they arise, and when they are re
   const [, page = ''] = await server.printed(/See how it is: (\S+)/, limitMs)
   expect(await (await fetch(page)).text()).toContain('<title>Backpack cluster</title>')
   await fetch(`${url}large`, { method: 'PUT', body: 'x'.repeat(99_000) })
-  await server.printed(/Problem: The shards that take uploads have room for .* more\. Enlarge/, limitMs)
+  await server.printed(/Problem: The writable shards have room for .* more\. Enlarge/, limitMs)
   const tree = await openTree({ file: join(directory, 'cluster.json') })
   onTestFinished(() => tree.close())
   await resizeShard(tree, { id: '1', capacityBytes: 2 ** 30 })
-  await server.printed(/Over: The shards that take uploads/, limitMs)
-  expect(server.output.match(/Problem: The shards that take uploads/g)).toHaveLength(1)
+  await server.printed(/Over: The writable shards/, limitMs)
+  expect(server.output.match(/Problem: The writable shards/g)).toHaveLength(1)
 })
 
 test('what was acknowledged and queued before a SIGKILL is on both stores after the next start', async () => {

@@ -129,7 +129,7 @@ function report({ done, warnings, writes }: EditPlan, written: boolean): EditRep
 function explainUnreachable(error: unknown, { attempted }: Progress): unknown {
   if (!isClusterError(error) || error.code !== 'TREE_AWAY') return error
   const outcome = attempted
-    ? 'the change may have been made in part, and the model is valid either way: run it again'
+    ? 'the change may be partly applied, but the configuration is valid: run the command again'
     : 'nothing was changed'
   return new ClusterError('TREE_AWAY', `${error.message}; ${outcome}`, { ...error.details, cause: error })
 }
@@ -169,12 +169,12 @@ function userName(): string {
 
 async function describeHolder(tree: ClusterTree): Promise<string> {
   const node = await tree.get(treePaths.editLock)
-  if (node === undefined) return 'somebody who has just finished'
+  if (node === undefined) return 'a process that has just finished'
   try {
     const holder = JSON.parse(node.data.toString('utf8')) as Partial<ReturnType<typeof describeSelf>>
     const since = new Date(Number(holder.sinceMs)).toISOString()
     return `${holder.user} on ${holder.hostname} (process ${holder.pid}), since ${since}`
   } catch {
-    return 'somebody who does not say who'
+    return 'an unidentified process'
   }
 }

@@ -85,7 +85,7 @@ export async function saveModel(tree: ClusterTree, filePath: string): Promise<Sa
   }
   const validated = validateModel(content)
   if (validated.problems.length > 0) {
-    const heading = `The model of the cluster is invalid, so ${filePath} was not written. Correct it first`
+    const heading = `The cluster configuration is invalid, so ${filePath} was not written. Correct it first`
     throw invalid('MODEL_INVALID', heading, validated.problems)
   }
   if (isEmpty(validated) && !isEmpty(validateModel(readSaved(filePath) ?? emptyContent)))
@@ -115,7 +115,7 @@ export function loadModel(source: string | ModelNodes, checkJson?: JsonCheck) {
   if (content === undefined) refuse(`There is no file ${source}`)
   const { problems, ...model } = validateModel(content, checkJson)
   if (problems.length > 0) {
-    const heading = typeof source === 'string' ? headingFor(source) : 'The model is invalid'
+    const heading = typeof source === 'string' ? headingFor(source) : 'The cluster configuration is invalid'
     throw invalid('MODEL_INVALID', heading, problems)
   }
   const paths = [...[...content.nodes.keys()].filter(isOfShard), ...singletonPaths]
@@ -196,7 +196,7 @@ function planWrites(wanted: ReadonlyMap<string, Buffer>, { present, servers, sha
     })
   const others = writes.filter(({ path }) => present.has(path)).map(({ path }) => path)
   if (!isNew && others.length > 0)
-    refuse(`The cluster has a model already, with other contents in ${others.join(', ')}`)
+    refuse(`The cluster is already configured, with different contents in ${others.join(', ')}`)
   return writes
 }
 
@@ -232,7 +232,7 @@ function readSaved(filePath: string, checkJson?: JsonCheck): TreeContent | undef
 }
 
 function headingFor(filePath: string): string {
-  return `${filePath} cannot be read as a saved model, and nothing was changed. Correct it, or use another file`
+  return `${filePath} cannot be read as a saved configuration, and nothing was changed. Correct it, or use another file`
 }
 
 function invalid(code: 'MODEL_INVALID' | 'TREE_DAMAGED', heading: string, reasons: readonly string[]) {

@@ -202,8 +202,8 @@ class FollowingQueue implements ReplicationQueue {
         isStillUsed: (queue) => this.#use((current) => current.sharesServerWith(queue)),
         ended: ({ isStillUsed, ...outcome }) => {
           this.#former.delete(former)
-          if (isStillUsed) this.#log.info({ server: name }, 'a server of the queue has another address now')
-          else this.#log.info({ server: name, ...outcome }, 'the queue has left a server')
+          if (isStillUsed) this.#log.info({ server: name }, 'the address of a queue server has changed')
+          else this.#log.info({ server: name, ...outcome }, 'a server was removed from the queue')
         },
       })
       this.#former.add(former)

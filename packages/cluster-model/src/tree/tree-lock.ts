@@ -35,7 +35,7 @@ export async function takeLock(tree: ClusterTree, request: LockRequest): Promise
 async function requireHeld(tree: ClusterTree, { path, data }: LockRequest): Promise<void> {
   const node = await tree.get(path)
   if (node?.ephemeral !== 'own' || !node.data.equals(data))
-    throw new ClusterError('TREE_AWAY', 'A lock has ended with its ZooKeeper session: try again')
+    throw new ClusterError('TREE_AWAY', 'A lock was lost because its ZooKeeper session expired: try again')
 }
 
 async function tryToTake(tree: ClusterTree, { path, data }: LockRequest): Promise<boolean> {

@@ -19,19 +19,20 @@ export function isPath(path: string): boolean {
 
 /** Throws TypeError: our own code makes the paths, and ids are checked where they enter. */
 export function checkPath(path: string): void {
-  if (!isPath(path)) throw new TypeError(`Not a path of the tree: ${JSON.stringify(path)}`)
+  if (!isPath(path))
+    throw new TypeError(`Not a valid path in the cluster configuration: ${JSON.stringify(path)}`)
 }
 
 /** As checkPath(). Also refuses the root, which is neither created nor removed. */
 export function checkPathBelowRoot(path: string): void {
   checkPath(path)
-  if (path === '/') throw new TypeError('The root of the tree is neither created nor removed')
+  if (path === '/') throw new TypeError('The root of the cluster configuration cannot be created or removed')
 }
 
 /** Throws NODE_TOO_LARGE. */
 export function checkData(path: string, data: Buffer): void {
   if (data.length <= nodeBytesMax) return
-  const message = `${path} would hold ${data.length} bytes; a node of the tree takes ${nodeBytesMax} at most`
+  const message = `${path} would hold ${data.length} bytes; the limit is ${nodeBytesMax}`
   throw new ClusterError('NODE_TOO_LARGE', message, { path, bytes: data.length })
 }
 
@@ -45,12 +46,12 @@ export function nameOf(path: string): string {
 
 export const treeErrors = {
   missing: (path: string, cause?: unknown) =>
-    new ClusterError('NODE_MISSING', `There is no ${path} in the tree`, { path, cause }),
+    new ClusterError('NODE_MISSING', `There is no ${path} in the cluster configuration`, { path, cause }),
   exists: (path: string, cause?: unknown) =>
-    new ClusterError('NODE_EXISTS', `${path} is in the tree already`, { path, cause }),
+    new ClusterError('NODE_EXISTS', `${path} already exists in the cluster configuration`, { path, cause }),
   notEmpty: (path: string, cause?: unknown) =>
     new ClusterError('NODE_NOT_EMPTY', `${path} has children`, { path, cause }),
   mismatch: (path: string, cause?: unknown) =>
-    new ClusterError('VERSION_MISMATCH', `${path} was changed by somebody else`, { path, cause }),
-  closed: () => new ClusterError('TREE_CLOSED', 'The tree is closed'),
+    new ClusterError('VERSION_MISMATCH', `${path} was changed by another process`, { path, cause }),
+  closed: () => new ClusterError('TREE_CLOSED', 'The cluster configuration is closed'),
 }

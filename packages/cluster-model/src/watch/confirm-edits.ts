@@ -44,7 +44,7 @@ export async function confirmEdits(
     const processes = new Set(waiting.map((name) => name.replace(/^(.*)-(\d+)-\w+$/, 'process $2 on $1')))
     return [...processes].map(
       (daemon) =>
-        `The change is saved, but ${daemon} did not confirm it, and may use the previous model until it responds again`,
+        `The change is saved, but ${daemon} did not confirm it, and may use the previous configuration until it responds again`,
     )
   } catch (error) {
     if (!isClusterError(error)) throw error

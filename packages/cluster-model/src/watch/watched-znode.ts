@@ -56,7 +56,7 @@ export class WatchedZnode<Value> {
     if (node === undefined) {
       if (this.#optional && !this.#hasExisted) return
       // If the tree comes back empty, the photos must neither become unreachable nor open to everybody.
-      const suffix = this.#value === undefined ? '' : ' any more: what it held last stays in use'
+      const suffix = this.#value === undefined ? '' : ' any more: its last contents remain in use'
       this.#data = undefined
       this.#problem = `There is no ${this.#path}${suffix}`
       return

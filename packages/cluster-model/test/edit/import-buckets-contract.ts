@@ -97,7 +97,7 @@ export function describeBucketImports(backend: TreeBackend): void {
       await importBuckets(tree, { file })
       const open = { generic: { acl: [] }, buckets: { 1: { groups: [1] } } }
       const report = await importBuckets(tree, { file: open })
-      expect(report.done).toEqual(['Bucket 1: open to everybody, for there is no ACL'])
+      expect(report.done).toEqual(['Bucket 1: open to everybody, because there is no ACL'])
       expect(await read('/shard-acl-1')).toMatchObject({ acl: [] })
       expect((await readCluster(tree)).shards.get('1')?.access).toBe('open')
     })
@@ -130,7 +130,7 @@ export function describeBucketImports(backend: TreeBackend): void {
       expect(warnings).toEqual([
         'Shard 1 has a single node: there is no second copy of its photos',
         'Everybody may read, write in bucket 1 without a signature',
-        'Whoever calls himself mary may read, write in bucket 1 without a signature',
+        'Anyone who uses the name mary may read, write in bucket 1 without a signature',
         'No user of the admin ACL has flag 4: nobody may administer',
       ])
     })
@@ -147,8 +147,8 @@ export function describeBucketImports(backend: TreeBackend): void {
         code: 'EDIT_REFUSED',
         details: {
           reasons: [
-            'Shard 1 has nodes 1,2, the file says 1,5: mend the file, or update the shard',
-            'There is no shard 9: make it of nodes 6 first, or give a size for shards that are missing',
+            'Shard 1 has nodes 1,2, the file says 1,5: correct the file, or update the shard',
+            'There is no shard 9: create it on nodes 6 first, or give a size for missing shards',
           ],
         },
       })
@@ -188,15 +188,15 @@ export function describeBucketImports(backend: TreeBackend): void {
       await expect(importBuckets(tree, { file })).rejects.toMatchObject({
         details: {
           reasons: [
-            "What stands in /shard-acl-1 cannot be understood: mend it, or update it with the file's",
-            "What stands in /admin-acl cannot be understood: mend it, or update it with the file's",
+            '/shard-acl-1 cannot be parsed: correct it, or use --update to replace it from the file',
+            '/admin-acl cannot be parsed: correct it, or use --update to replace it from the file',
           ],
         },
       })
       const { warnings } = await importBuckets(tree, { file, update: true })
       expect(warnings).toEqual([
-        'What stood in /shard-acl-1 could not be understood and is replaced',
-        'What stood in /admin-acl could not be understood and is replaced',
+        '/shard-acl-1 could not be parsed and was replaced',
+        '/admin-acl could not be parsed and was replaced',
       ])
       expect(await read('/shard-acl-1')).toMatchObject({ acl: [mary] })
     })

@@ -26,8 +26,8 @@ describe('the admin list', () => {
   test('causes a warning if somebody can administer without a signature, or nobody can', () => {
     expect(warnOfAdmin(listOf(4, 6, 3))).toEqual([])
     expect(warnOfAdmin(listOf(4, 5, 7))).toEqual([
-      'Whoever calls himself u5 may administer without a signature',
-      'Whoever calls himself u7 may administer without a signature',
+      'Anyone who uses the name u5 may administer without a signature',
+      'Anyone who uses the name u7 may administer without a signature',
     ])
     expect(warnOfAdmin({ acl: [{ user: '*', token: new Secret('token'), flags: 5 }] })).toEqual([
       'Everybody may administer without a signature',
@@ -46,9 +46,9 @@ describe("a bucket's list", () => {
   test('causes a warning if somebody can write without a signature, or flag 4 is set to no effect', () => {
     expect(warnOfRules('bucket 1', listOf(0, 1, 2))).toEqual([])
     expect(warnOfRules('bucket 1', listOf(3, 4, 5))).toEqual([
-      'Whoever calls himself u3 may read, write in bucket 1 without a signature',
-      'Flag 4 of user u4 means nothing in bucket 1: only the admin list is looked at for it',
-      'Flag 4 of user u5 means nothing in bucket 1: only the admin list is looked at for it',
+      'Anyone who uses the name u3 may read, write in bucket 1 without a signature',
+      'Flag 4 of user u4 has no effect in bucket 1: it applies only in the admin list',
+      'Flag 4 of user u5 has no effect in bucket 1: it applies only in the admin list',
     ])
   })
 })

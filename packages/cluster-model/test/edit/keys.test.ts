@@ -189,7 +189,7 @@ describe('startup', () => {
     [{ key: keyOf(own) }, 'reserved'],
     [{ key: keyOf('*') }, 'An access key has'],
     [{ key: keyOf('app', 'short') }, 'A secret key has'],
-    [{ bucket: 'My Photos' }, 'no name of a bucket'],
+    [{ bucket: 'My Photos' }, 'not a valid bucket name'],
     [{ bucket: undefined, publicRead: true }, 'needs a bucket'],
   ])('with %j is refused and changes nothing', async (request, reason) => {
     const before = await dumpTree(tree)
@@ -258,7 +258,7 @@ describe('keys', () => {
     })
     const before = await dumpTree(tree)
     const mistakes: [() => Promise<unknown>, string][] = [
-      [() => createKey(tree, { ...app, buckets: ['other'] }), 'There is a key app already'],
+      [() => createKey(tree, { ...app, buckets: ['other'] }), 'Key app already exists'],
       [() => createKey(tree, { ...keyOf('b'), buckets: ['other', 'fotos'] }), 'no bucket "fotos"'],
       [
         () => createKey(tree, { ...keyOf('b'), buckets: [], admin: true, readOnly: true }),

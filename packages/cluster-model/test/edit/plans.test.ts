@@ -79,7 +79,7 @@ describe('adding a server', () => {
   test('under an id in use is refused, or updates it with a warning', () => {
     const request = { id: '1', url: 'http://three:10001' }
     expect(() => planAddServer(model, { ...request, ifExists: 'refuse' })).toThrow(
-      'Server 1 exists already, at http://one:10001',
+      'Server 1 already exists, at http://one:10001',
     )
     const plan = planAddServer(model, { ...request, ifExists: 'update' })
     expect(writesOf(plan)).toMatchObject({ '/servers-map': { 1: { host: 'three', port: '10001' } } })
@@ -149,7 +149,7 @@ describe('adding a shard', () => {
   })
 
   test('that exists is refused, or only gets its nodes changed', () => {
-    expect(() => planAddShard(model, { ...request, id: '1' })).toThrow('Shard 1 exists already, on nodes 1,4')
+    expect(() => planAddShard(model, { ...request, id: '1' })).toThrow('Shard 1 already exists, on nodes 1,4')
     const writable = {
       ...model,
       shards: new Map([['1', { nodes: ['1', '4'] }]]),
@@ -245,7 +245,7 @@ describe('enabling and disabling a shard', () => {
 test('the photo retention period of a shard can be changed', () => {
   const plan = planSetMaxAge(model, { id: '1', maxAgeSeconds: 60 })
   expect(writesOf(plan)).toMatchObject({ '/shards-map': { 1: { max_age: 60 } } })
-  expect(() => planSetMaxAge(model, { id: '1', maxAgeSeconds: -1 })).toThrow('0 seconds to 365 days')
+  expect(() => planSetMaxAge(model, { id: '1', maxAgeSeconds: -1 })).toThrow('0 seconds and 365 days')
   expect(() => planSetMaxAge(model, { id: '9', maxAgeSeconds: 1 })).toThrow('There is no shard 9')
 })
 

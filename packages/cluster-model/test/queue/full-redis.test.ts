@@ -52,8 +52,8 @@ test('a full server refuses new tasks, delivers existing ones, and accepts tasks
   await queue.push([copyTask(7)])
   expect(await queue.figures()).toMatchObject({ total: 1, serversTaking: 1 })
   expect(logged).toEqual([
-    expect.stringMatching(/full and takes no tasks: raise its maxmemory/),
-    'a Redis server of the queue takes tasks again',
+    expect.stringMatching(/full and rejects tasks: raise its maxmemory/),
+    'a Redis server of the queue accepts tasks again',
   ])
 })
 

@@ -116,7 +116,7 @@ describeEachClient('a session that expires', () => {
     const other = await zooKeeper.open()
     const before = zooKeeper.proxy.session.id
     zooKeeper.proxy.cut({ refuse: true })
-    await until(() => said.includes('beginning another ZooKeeper session'), 'the session is given up')
+    await until(() => said.includes('starting a new ZooKeeper session'), 'the session is given up')
     await until(async () => (await other.get('/fleeting')) === undefined, 'the server has ended the session')
     zooKeeper.proxy.accept()
     await until(() => tree.state === 'connected', 'the link is back')

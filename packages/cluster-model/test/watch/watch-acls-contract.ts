@@ -127,7 +127,7 @@ export function describeAclWatches(backend: TreeBackend): void {
         await admin.remove(path)
         await until(() => watch.snapshot.problems.length === 1, 'it is said')
         expect(watch.snapshot.problems).toEqual([
-          `There is no ${path} any more: what it held last stays in use`,
+          `There is no ${path} any more: its last contents remain in use`,
         ])
         expect(seen()).toEqual({ mary: 'one 2' })
         await write(path, aclOf('one'))

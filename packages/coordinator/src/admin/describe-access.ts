@@ -70,6 +70,6 @@ export function userRows(
   words: { readonly open: string },
 ): string[][] {
   if (access === 'open') return [['-', words.open, '']]
-  if (access === 'closed') return [['-', 'nothing: the ACL cannot be understood', '']]
+  if (access === 'closed') return [['-', 'nothing: the ACL cannot be parsed', '']]
   return users.map(({ user, may, token }) => [showName(user), may, token])
 }

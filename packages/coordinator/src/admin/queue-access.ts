@@ -39,7 +39,7 @@ function coordinatorAccess(watch: ClusterWatch): QueueAccess {
   const { daemons, adminAccess } = watch.snapshot
   const url = daemons.find((daemon) => daemon.kind === 'coordinator' && daemon.url !== undefined)?.url
   if (url === undefined) {
-    throw new CliError('The queue of this cluster is inside of its process, and that is not running.', {
+    throw new CliError('The queue of this cluster is part of the server process, which is not running.', {
       advice: isOneProcess(watch.snapshot)
         ? 'Start it: backpack start <directory>'
         : 'Start it: backpack start <directory>. A cluster on several machines has its queue on Redis: queue set',
@@ -52,7 +52,7 @@ function coordinatorAccess(watch: ClusterWatch): QueueAccess {
     where: `in the coordinator at ${url}`,
     figures: async () => {
       const { queue } = await get(clusterSchema, '/-/cluster')
-      if (queue.figures === null) throw new CliError(`The coordinator at ${url} has no figures of its queue.`)
+      if (queue.figures === null) throw new CliError(`The coordinator at ${url} reports no queue statistics.`)
       return queue.figures
     },
     parked: async (limit) => {

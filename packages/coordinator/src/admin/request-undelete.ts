@@ -99,7 +99,7 @@ async function firstReachable(
       if (codeOf(error) !== 'NODE_AWAY') throw error
     }
   }
-  throw new CliError(`No coordinator answers at ${urls.join(', ')}.`, {
+  throw new CliError(`No coordinator responds at ${urls.join(', ')}.`, {
     advice: 'Give another one: --coordinator http://host:port',
   })
 }
@@ -119,9 +119,11 @@ function refused(url: string, status: number, text: string): CliError {
     code: '',
   }
   if (code === 'NOT_FOUND') {
-    return new CliError(`The coordinator at ${url} is of an earlier release, which brings back no photos.`, {
+    return new CliError(`The coordinator at ${url} is older than 1.2.0, and cannot restore photos.`, {
       advice: 'Upgrade it, or give another one: --coordinator http://host:port',
     })
   }
-  return new CliError(`The coordinator at ${url} refuses: ${error}${code === '' ? '' : ` (${code})`}`)
+  return new CliError(
+    `The coordinator at ${url} rejected the request: ${error}${code === '' ? '' : ` (${code})`}`,
+  )
 }

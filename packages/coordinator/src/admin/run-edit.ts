@@ -45,6 +45,8 @@ export function printReport(
   const { done, warnings, changed } = report
   for (const warning of warnings) printNote(`Warning: ${warning}.`)
   if (dryRun)
-    printNote(changed ? 'Dry run, nothing is changed. It would say:' : 'Dry run: there is nothing to change.')
+    printNote(
+      changed ? 'Dry run: nothing was changed. The result would be:' : 'Dry run: there is nothing to change.',
+    )
   for (const line of done) printLine(line)
 }

@@ -31,7 +31,7 @@ const addressArgument = z.string().transform((text, context) => {
 })
 
 const optionsSchema = z.object({
-  zkServers: z.string().min(1, 'must be host:port, or several with commas between'),
+  zkServers: z.string().min(1, 'must be host:port, or several separated by commas'),
   zkRoot: z.string().startsWith('/', 'must begin with a slash'),
   listenHost: z.string().min(1, 'must be an address or host name'),
   listenPort: listenPortArgument,

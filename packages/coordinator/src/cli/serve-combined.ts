@@ -39,7 +39,7 @@ export class CombinedCommand {
       .map(({ name }) => name)
     if (open.length > 0)
       printNote(
-        `Warning: whoever reaches --combined can read, add and delete every photo of: ${open.join(', ')}.`,
+        `Warning: anyone who can reach --combined can read, add and delete every photo of: ${open.join(', ')}.`,
       )
     if (snapshot.adminAccess === 'open')
       printNote(

@@ -40,7 +40,7 @@ export async function serveCoordinator(settings: DaemonSettings, signal: AbortSi
   const combined = settings.combined && new CombinedCommand({ ...settings.combined, tls })
   const lifecycle: DaemonLifecycle<Coordinator> = {
     log,
-    finishing: 'answering the requests under way',
+    finishing: 'finishing the requests in progress',
     open: () =>
       open({
         cluster: { zookeeper: zkServers, root: zkRoot },
@@ -107,23 +107,25 @@ export async function listen(
 
 function warnOfS3(host: string, { snapshot }: Coordinator): void {
   if (!isReachable(host)) return
-  printNote(`Warning: S3 listens on ${host} without HTTPS: photos and links can be read on their way.`)
+  printNote(`Warning: S3 listens on ${host} without HTTPS: photos and links can be read in transit.`)
   const buckets = [...snapshot.buckets.values()]
   const open = buckets.filter(({ access }) => access === 'open').map(({ name }) => name)
   if (open.length > 0)
-    printNote(`Whoever reaches it can read, add and delete every photo of: ${open.join(', ')}.`)
+    printNote(`Anyone who can reach it can read, add and delete every photo of: ${open.join(', ')}.`)
   const lists = [...buckets, ...snapshot.shards.values(), { access: snapshot.adminAccess }]
   if (lists.every(({ access }) => access === 'open'))
-    printNote('Anybody can make buckets, because the cluster has no ACL.')
+    printNote('Anyone can create buckets, because the cluster has no ACL.')
 }
 
 function warnWhenReachable(host: string, { snapshot }: Coordinator, clusterSecret: Secret | undefined): void {
   if (!isReachable(host)) return
-  printNote(`Warning: whoever reaches ${host} on this port ${mayDo([...snapshot.shards.values()])}.`)
+  printNote(`Warning: anyone who can reach ${host} on this port ${mayDo([...snapshot.shards.values()])}.`)
   if (clusterSecret === undefined) {
-    printNote('Stores do not ask who writes to them: give both a secret with --cluster-secret-file.')
+    printNote(
+      'The stores do not authenticate writes: give the stores and the coordinator a secret with --cluster-secret-file.',
+    )
   }
-  printNote('Let only your own servers through: a firewall, or a proxy that checks who asks.')
+  printNote('Restrict access to your own servers with a firewall or an authenticating proxy.')
 }
 
 /**
@@ -134,6 +136,6 @@ export function mayDo(shards: readonly Pick<Shard, 'access'>[]): string {
   const open = shards.filter(({ access }) => access === 'open').length
   // A cluster without shards counts as open, because its first shard will be.
   if (open === shards.length) return 'can read, add and delete every photo'
-  if (open === 0) return 'can see what the cluster is made of; its shards ask for signatures'
+  if (open === 0) return "can see the cluster's layout; its shards require signatures"
   return `can read, add and delete every photo of ${open} of ${shards.length} shards: they have no ACL`
 }

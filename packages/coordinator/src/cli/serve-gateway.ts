@@ -39,7 +39,7 @@ export class GatewayCommand {
   }
 
   #configurationError(problems: readonly string[], cause?: unknown): CliError {
-    return new CliError([`${this.#configFile} is not accepted:`, ...problems].join('\n'), {
+    return new CliError([`${this.#configFile} is invalid:`, ...problems].join('\n'), {
       advice: 'docs/reference/configuration.md explains every key.',
       exitCode: exitCodes.usage,
       cause,
@@ -54,7 +54,7 @@ export class GatewayCommand {
     if (this.#listening === undefined) return
     const { doors, inert } = this.#listening
     for (const { url } of doors) printLine(`Gateway: ${url}`)
-    if (inert.length > 0) printNote(`${this.#configFile}: without a meaning here: ${inert.join(', ')}`)
+    if (inert.length > 0) printNote(`${this.#configFile}: these keys are ignored: ${inert.join(', ')}`)
     for (const line of warningsOf(this.#listening, coordinator, { warnOfSecret })) printNote(line)
   }
 
@@ -76,18 +76,18 @@ function warningsOf(
     .filter(({ secure }) => !secure)
     .map(({ url, address }) => {
       const place = address.host === '' ? 'all addresses of this machine' : address.host
-      return `Warning: ${url} listens on ${place} without HTTPS: photos and links can be read on their way.`
+      return `Warning: ${url} listens on ${place} without HTTPS: photos and links can be read in transit.`
     })
   const open = [...snapshot.shards.values()].filter(({ access }) => access === 'open')
   if (open.length > 0) {
     warnings.push(
-      `Warning: whoever reaches the gateway can read, add and delete every photo of ${open.length} of ` +
+      `Warning: anyone who can reach the gateway can read, add and delete every photo of ${open.length} of ` +
         `${snapshot.shards.size} shards: they have no ACL.`,
     )
   }
   if (warnOfSecret) {
     warnings.push(
-      'Warning: stores do not ask who writes to them: give both them and the coordinator a secret with --cluster-secret-file.',
+      'Warning: stores do not authenticate writes: give both them and the coordinator a secret with --cluster-secret-file.',
     )
   }
   return warnings

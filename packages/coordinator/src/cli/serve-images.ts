@@ -24,7 +24,7 @@ export async function runServeImages(given: unknown, signal: AbortSignal): Promi
   const log = pino({ level: args.logLevel })
   const lifecycle: DaemonLifecycle<Coordinator> = {
     log,
-    finishing: 'answering the requests under way',
+    finishing: 'finishing the requests in progress',
     open: () =>
       open({
         cluster: { zookeeper: zkServers, root: zkRoot },
@@ -40,7 +40,7 @@ export async function runServeImages(given: unknown, signal: AbortSignal): Promi
       printLine(`image server is ready!\nListening to ${url}`)
       if (isReachable(host) && configFile === undefined)
         printNote(
-          `Warning: whoever reaches ${host} can have any size made. List the widths of your site in --config.`,
+          `Warning: anyone who can reach ${host} can request any dimensions. List the widths of your site in --config.`,
         )
     },
     close: (coordinator) => coordinator.close(),

@@ -88,31 +88,32 @@ const validMessage = 'must be a whole number of seconds, 1 or more'
 const validSecondsSchema = z
   .int(validMessage)
   .min(1, validMessage)
-  .refine((seconds) => Date.now() / 1000 + seconds <= expiresAtSecondsMax, 'is beyond what the gateway reads')
+  .refine(
+    (seconds) => Date.now() / 1000 + seconds <= expiresAtSecondsMax,
+    'is larger than the gateway accepts',
+  )
 
-const placeShape = { bucket: idTextSchema, key: z.string('must be a text') }
+const placeShape = { bucket: idTextSchema, key: z.string('must be a string') }
 
 const blobSchema = z.object(placeShape)
 
 const uploadSchema = z.object({
   bucket: placeShape.bucket.optional(),
   key: placeShape.key,
-  contentType: z.string('must be a text').optional(),
+  contentType: z.string('must be a string').optional(),
   sizeBytes: z.int('must be a whole number of bytes').min(0, 'must be 0 or more').optional(),
 })
 
 const linkSchema = z
   .strictObject({
-    method: z
-      .enum(['GET', 'PUT', 'POST'], 'must be GET, which is good for HEAD too, PUT or POST')
-      .default('GET'),
+    method: z.enum(['GET', 'PUT', 'POST'], 'must be GET (which includes HEAD), PUT or POST').default('GET'),
     bucket: placeShape.bucket.optional(),
     key: placeShape.key,
     validSeconds: validSecondsSchema,
   })
   .refine(({ method, bucket }) => bucket !== undefined || method !== 'GET', {
     path: ['bucket'],
-    message: 'is missing; only an upload can do without',
+    message: 'is required, except for an upload',
   })
 
 const clientSchema = z.object({ validSeconds: validSecondsSchema.optional() })
@@ -125,7 +126,7 @@ export class GatewayClient implements AsyncDisposable {
   /** Throws TypeError for an invalid URL or `validSeconds`, and for a user without a token. Connects at the first request. */
   constructor(options: GatewayClientOptions) {
     if ((options.user === undefined) !== (options.token === undefined)) {
-      throw new TypeError('A user needs a token, and a token its user')
+      throw new TypeError('A user and a token must be given together')
     }
     checkClient(options)
     this.#options = options
@@ -151,10 +152,10 @@ export class GatewayClient implements AsyncDisposable {
     const sizeBytes = body instanceof Uint8Array ? body.byteLength : options.sizeBytes
     if (!(body instanceof Uint8Array) && !isStream(body)) {
       throw new TypeError(
-        'body: must be a Uint8Array, such as a Buffer, or a Readable; of a text, Buffer.from(text)',
+        'body: must be a Uint8Array, such as a Buffer, or a Readable; for a string, use Buffer.from(text)',
       )
     }
-    if (sizeBytes === undefined) throw new TypeError('The size of a stream must be said')
+    if (sizeBytes === undefined) throw new TypeError('The size of a stream is required')
     const path = bucket === undefined ? `/nobucket_upload/${key}` : `/upload/${bucket}/${key}`
     const headers = {
       'content-length': String(sizeBytes),
@@ -209,7 +210,8 @@ export class GatewayClient implements AsyncDisposable {
    */
   sign(options: LinkOptions): string {
     const { user } = this.#options
-    if (user === undefined || this.#token === undefined) throw new TypeError('A link is signed by a user')
+    if (user === undefined || this.#token === undefined)
+      throw new TypeError('Signing a link requires a user and a token')
     const { method, bucket, key, validSeconds } = parseLink(options)
     const handler = method === 'GET' ? 'get' : 'upload'
     const path = bucket === undefined ? `/nobucket_upload/${key}` : `/${handler}/${bucket}/${key}`
@@ -234,7 +236,7 @@ export class GatewayClient implements AsyncDisposable {
     try {
       return replySchema.parse(JSON.parse(text))
     } catch (cause) {
-      const message = `What answers at ${this.#options.url} is no gateway`
+      const message = `The server at ${this.#options.url} is not a gateway`
       throw new ClusterError('REQUEST_REFUSED', message, { status, cause })
     }
   }
@@ -266,7 +268,7 @@ export class GatewayClient implements AsyncDisposable {
       if (codeOf(cause) === 'COPY_DAMAGED') {
         throw new TypeError(`sizeBytes: ${(cause as Error).message}`, { cause })
       }
-      const message = `The gateway at ${this.#options.url} is away: ${(cause as Error).message}`
+      const message = `The gateway at ${this.#options.url} is unreachable: ${(cause as Error).message}`
       throw new ClusterError('GATEWAY_AWAY', message, { cause })
     }
   }
@@ -307,9 +309,13 @@ async function textOf(body: Readable): Promise<string> {
       if (bytes > errorResponseBytesMax) break
     }
   } catch (cause) {
-    throw new ClusterError('GATEWAY_AWAY', `The gateway's answer broke off: ${(cause as Error).message}`, {
-      cause,
-    })
+    throw new ClusterError(
+      'GATEWAY_AWAY',
+      `The gateway's response was interrupted: ${(cause as Error).message}`,
+      {
+        cause,
+      },
+    )
   }
   return Buffer.concat(chunks).toString('utf8')
 }

@@ -41,7 +41,7 @@ test('without an admin list nobody may administer, in JSON too; with one, only f
   expect(await adminOf()).toEqual({ access: 'nobody', acl: [] })
   const acl = [3, 4, 5].map((flags) => ({ user: `u${flags}`, token: 'hush hush', flags }))
   const result = await cluster.run(['bucket', 'import', '-'], { input: JSON.stringify({ admin: { acl } }) })
-  expect(result.stderr).toBe('Warning: Whoever calls himself u5 may administer without a signature.\n')
+  expect(result.stderr).toBe('Warning: Anyone who uses the name u5 may administer without a signature.\n')
   expect(await adminOf()).toMatchObject({
     access: 'acl',
     acl: [{ may: 'nothing' }, { may: 'admin' }, { may: 'admin, unsigned' }],

@@ -61,7 +61,7 @@ describe('bucket import', () => {
 
   test('does nothing with --dry-run', async () => {
     const result = await cluster.run(['bucket', 'import', cluster.buckets, '--size', '1gb', '--dry-run'])
-    expect(result.stderr).toContain('Dry run, nothing is changed.')
+    expect(result.stderr).toContain('Dry run: nothing was changed.')
     expect(result.stdout).toContain('Bucket b5: users')
     expectNoToken(result)
     expect((await cluster.edit(readCluster)).shards.size).toBe(0)
@@ -71,7 +71,7 @@ describe('bucket import', () => {
     const result = await cluster.run(['bucket', 'import', cluster.buckets])
     expect(result).toMatchObject({ code: 1, stdout: '' })
     for (const id of Object.keys(bucketFile.buckets))
-      expect(result.stderr).toContain(`no shard ${id}: make it`)
+      expect(result.stderr).toContain(`no shard ${id}: create it`)
     expectNoToken(result)
   })
 
@@ -147,7 +147,7 @@ describe('bucket show', () => {
         'bucket  groups  max size  max blobs  user    may                       token',
         'b1      1,2         none       none  *       read, unsigned            ********',
         '                                     writer  read, write               ********',
-        'b2      3,4          1gb      5,000  -       everything, as everybody',
+        'b2      3,4          1gb      5,000  -       everything, without a key',
         '2 buckets',
         '',
         'Administration',
@@ -185,7 +185,7 @@ describe('bucket show', () => {
     await write('/shard-acl-b3', `{"acl":[{"token":"${writerToken}"}]}`)
     await write('/admin-acl', writerToken)
     const result = await cluster.run(['bucket', 'show'])
-    expect(result.stdout.match(/nothing: the ACL cannot be understood/g)).toHaveLength(2)
+    expect(result.stdout.match(/nothing: the ACL cannot be parsed/g)).toHaveLength(2)
     expect(result.stdout).toContain('\n5 buckets\n')
     expect(result.stderr).toContain('Warning: /shard-acl-b3 cannot be read: acl.0.user')
     expect(result.code).toBe(0)

@@ -52,9 +52,9 @@ test('each line gives the problem and its remedy; a script gets the same', async
   expect(of('stores')).toMatchObject([{ state: 'ok' }])
   expect(of('clocks')).toMatchObject([{ state: 'ok' }])
   expect(of('cluster secret')).toMatchObject([
-    { state: 'fail', says: 'Store 2 has none, and others have one' },
+    { state: 'fail', says: 'Store 2 has no secret, but other stores do' },
   ])
-  const [, averageMs] = / is standalone: answers in ([\d.]+) ms/.exec(of('zookeeper')[0]?.says ?? '') ?? []
+  const [, averageMs] = / is standalone: responds in ([\d.]+) ms/.exec(of('zookeeper')[0]?.says ?? '') ?? []
   expect(averageMs).toBeDefined()
   // On a busy machine ZooKeeper really is slow.
   expect(of('zookeeper')).toMatchObject([
@@ -127,5 +127,5 @@ test('a slow ZooKeeper gets a warning, and one that does not report its state ge
     { name: 'c:1', problem: 'ECONNREFUSED' },
   ])
   expect(said.map(({ state }) => state)).toEqual(['warn', 'ok', 'fail'])
-  expect(said[0]?.says).toBe('a:1 is leader: answers in 250.5 ms on average, 900 ms at most; 9 connections')
+  expect(said[0]?.says).toBe('a:1 is leader: responds in 250.5 ms on average, 900 ms at most; 9 connections')
 })

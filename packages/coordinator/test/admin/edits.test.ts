@@ -58,8 +58,8 @@ describe('the commands that change the model', () => {
       'Made shard 1 of size 1.5tb that consist of nodes 1,4',
       'Enabled shard 1 for writing',
       'Shard 1 has size 2tb now, it was 1.5tb',
-      'Browsers and caches may keep photos of shard 1 for 86400 s now',
-      'Browsers and caches may keep photos of shard 1 for the default time now',
+      'Browsers and caches may cache photos of shard 1 for 86400 s now',
+      'Browsers and caches may cache photos of shard 1 for the default time now',
       'Shard 1 is read-only now',
       'Removed server 5, http://two:10005',
       'Queue info updated!',
@@ -71,7 +71,7 @@ describe('the commands that change the model', () => {
     const again = ['server', 'add', '1', 'http://three:1']
     const refused = await run(...again)
     expect(refused).toMatchObject({ code: 1, stdout: '' })
-    expect(refused.stderr).toMatch(/Server 1 exists already/)
+    expect(refused.stderr).toMatch(/Server 1 already exists/)
     expect(await run(...again, '--update')).toMatchObject({
       code: 0,
       stderr: 'Warning: Server 1 existed already: its address was one:10001 and is three:1 now.\n',
@@ -102,7 +102,7 @@ describe('the commands that change the model', () => {
       ['shard', 'resize', '1', '1gb'],
     ]) {
       const { code, stdout, stderr } = await run(...args, '--dry-run')
-      expect(stderr).toContain('Dry run, nothing is changed. It would say:')
+      expect(stderr).toContain('Dry run: nothing was changed. The result would be:')
       expect(stdout).not.toBe('')
       expect(code).toBe(0)
     }

@@ -69,7 +69,7 @@ test('a cluster with other servers is not changed', async () => {
   await run('new.json', 'server', 'add', '1', 'http://three:10001')
   const before = await contents('new.json')
   const { code, stderr } = await run('new.json', 'model', 'restore', saved)
-  expect(stderr).toMatch(/has a model already.*\/servers-map/)
+  expect(stderr).toMatch(/is already configured.*\/servers-map/)
   expect(code).toBe(1)
   expect(await contents('new.json')).toEqual(before)
 })

@@ -159,7 +159,7 @@ test('reports that all copies exist only after a comparison', () => {
   const compared = status.shards.map((shard) => ({ ...shard, underReplicated: 0, repair: null }))
   const putBack = {
     severity: 'warning',
-    message: 'Node 4 came back from a backup',
+    message: 'Node 4 was restored from a backup',
     remedy: 'Nothing',
   } as const
   expect(copiesOf({ shards: compared })).toBe('  every photo has all its copies')

@@ -15,7 +15,7 @@ function responseWith(blobsOfNodes: Readonly<Record<string, number | null>>): Co
   }
 }
 
-const warning = 'Warning: max-key-num, 1000, cannot be held on'
+const warning = 'Warning: max-key-num, 1000, cannot be enforced on'
 
 test('a max-key-num gets a warning where nodes do not report their blob count', () => {
   const lines = renderShard({ id: '1', blobsMax: 1_000 }, [responseWith({ 11: 5, 12: null, 13: null })])

@@ -53,7 +53,7 @@ test('reports at once that no replicator runs, and leaves no request behind', as
     code: 1,
     stdout: '',
     stderr:
-      'No replicator is running, so nobody can compare and repair the nodes.\n' +
+      'No replicator is running, so the nodes cannot be compared or repaired.\n' +
       'Start one: backpack-replicator <ZooKeeper servers> <root>\n',
   })
   expect((await tree.children('/repair-requests')) ?? []).toEqual([])

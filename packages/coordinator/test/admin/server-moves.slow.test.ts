@@ -33,13 +33,13 @@ test('a new machine replaces a server and gets its photos', async () => {
       '',
     ].join('\n'),
   )
-  expect(replaced.stderr).toContain(`The old store still answers at ${two.url}: stop it`)
+  expect(replaced.stderr).toContain(`The old store still responds at ${two.url}: stop it`)
   await until(async () => (await fresh.read('a')) !== undefined, 'the new machine has the photo')
   expect((await one.read('a'))?.toString()).toBe('a')
 
   await two.stop()
   const last = await run('server', 'replace', '2', `http://127.0.0.1:${await freePort()}`)
-  expect(last.stderr).toMatch(/No store answers at .* yet/)
+  expect(last.stderr).toMatch(/No store responds at .* yet/)
 })
 
 test('the disk of another server, and the only copy of a shard, are refused', async () => {
@@ -91,7 +91,7 @@ test('a server leaves when the others have all of its photos, including those up
     code: 0,
     stdout:
       'Server 3 has left shard 1: servers 1,2 have all of its photos\n' +
-      'Forget it: backpack-cluster server remove 3. Then stop the store\n',
+      'Remove it: backpack-cluster server remove 3. Then stop the store\n',
     stderr: '',
   })
   expect((await one.read('only here'))?.toString()).toBe('a')
@@ -128,7 +128,9 @@ test('a server stays if too few copies would be left, or if another server is un
   await nodes[0].stop()
   const away = await run('server', 'drain', '2', '--copies', '1')
   expect(away).toMatchObject({ code: 1, stdout: '' })
-  expect(away.stderr).toMatch(/^Server 2 must stay for now\.\nShard 1: NOT COMPLETE\n {2}server 1 was not/)
+  expect(away.stderr).toMatch(
+    /^Server 2 cannot be removed yet\.\nShard 1: NOT COMPLETE\n {2}server 1 was not/,
+  )
   expect((await readCluster(tree)).shards.get('1')?.nodes.length).toBe(2)
 })
 

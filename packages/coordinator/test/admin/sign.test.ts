@@ -189,7 +189,7 @@ describe('sign', () => {
     { args: ['--shard', 'b1', '--user', 'mary'], says: /The ACL of shard b1 has no user mary/ },
     { args: ['--shard', 'b1', '--user', '*', '--upload'], says: /User \* may not write to shard b1/ },
     { args: ['--shard', 'b3', '--user', 'u'], says: /Shard b3 has no ACL: everybody/ },
-    { args: ['--shard', 'b4', '--user', 'u'], says: /cannot be understood: nobody may use it/ },
+    { args: ['--shard', 'b4', '--user', 'u'], says: /cannot be parsed, so all access is denied/ },
     { args: ['--shard', 'b1', '--user', 'writer', '--name', 'a/../b'], says: /with \. or \.\./ },
     { args: ['--shard', 'b1', '--user', 'u', '--token-file', '/nowhere'], says: /no such file/ },
   ])('creates no link for $args', async ({ args, says }) => {
@@ -201,7 +201,7 @@ describe('sign', () => {
 
   test.each([
     { args: [], says: /^name: is missing\nuser: is missing\nexpires: must be a time from now/ },
-    { args: ['--name', 'x', '--user', 'u', '--expires', '1h'], says: /^shard: is missing/ },
+    { args: ['--name', 'x', '--user', 'u', '--expires', '1h'], says: /^shard: is required/ },
     { args: ['--name', 'x', '--user', 'u', '--expires', '0s', '--upload'], says: /^expires: / },
     { args: ['--name', 'x', '--user', 'u', '--expires', '3651d', '--upload'], says: /^expires: / },
     { args: ['--name', 'x', '--user', 'u', '--expires', '1h', '--method', 'DELETE'], says: /^method: / },

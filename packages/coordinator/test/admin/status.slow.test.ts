@@ -111,7 +111,7 @@ test('status --json has the same data in machine-readable form', async () => {
 test('status computes the problems itself if no coordinator reports them', async () => {
   await setUpShard()
   const { stdout } = await run('status')
-  expect(stdout).toMatch(/^ {2}WARNING: Node 3 \(.*\) does not answer\n {4}Start the store/m)
+  expect(stdout).toMatch(/^ {2}WARNING: Node 3 \(.*\) is unreachable\n {4}Start the store/m)
   const { alarms, underReplicated } = JSON.parse((await run('status', '--json')).stdout) as ClusterStatus
   expect(alarms.map(({ code, node }) => [code, node])).toContainEqual(['NODE_DOWN', '3'])
   expect(underReplicated).toBeNull()
@@ -171,6 +171,6 @@ test('if some of several tasks are no longer parked, the command reports it and 
 
 test('the queue of a stopped embedded cluster cannot be queried', async () => {
   const { code, stderr } = await run('queue', 'show')
-  expect(stderr).toContain('inside of its process, and that is not running.\nStart it: backpack start')
+  expect(stderr).toContain('part of the server process, which is not running.\nStart it: backpack start')
   expect(code).toBe(1)
 })

@@ -45,7 +45,7 @@ test('lists, selects and restores a photo of a shard that accepts only signed wr
   const chosen = await run(`1:${name}`, '--version', version)
   expect(chosen).toMatchObject({ code: 0, stderr: '' })
   expect(chosen.stdout).toMatch(
-    /^pets\/\.\.\/a cat\?\.jpg is back on 2 of 2 nodes: 5 B, version [0-9a-f]{16}\n$/,
+    /^pets\/\.\.\/a cat\?\.jpg was restored on 2 of 2 nodes: 5 B, version [0-9a-f]{16}\n$/,
   )
   for (const node of nodes) expect((await node.read(name))?.toString()).toBe('first')
   const again = await run(`1:${name}`, '--json')
@@ -74,7 +74,7 @@ test('restores a photo of a bucket, for users who may write to it', async () => 
     expect((await fetch(new URL('/-/undelete/photos/a:b', url), { method })).status).toBe(403)
   expect((await run('photos/a:b', '--list')).stdout).toMatch(/5 B .* deleted/)
   expect(await photos.head('a:b')).toBeUndefined()
-  expect((await run('photos/a:b')).stdout).toMatch(/^a:b is back on 2 of 2 nodes: 5 B/)
+  expect((await run('photos/a:b')).stdout).toMatch(/^a:b was restored on 2 of 2 nodes: 5 B/)
   expect(await photos.head('a:b')).toMatchObject({ sizeBytes: 5 })
   expect((await run('other/a')).stderr).toContain('There is no bucket other.')
 })
@@ -88,7 +88,7 @@ test('reports when no coordinator responds, or only one of an earlier release', 
   const closed = await run('1:a', '--coordinator', `http://127.0.0.1:${await freePort()}`)
   expect(closed).toMatchObject({
     code: 1,
-    stderr: expect.stringContaining('No coordinator answers') as string,
+    stderr: expect.stringContaining('No coordinator responds') as string,
   })
   const requested: string[] = []
   const earlier = createServer(({ method, url }, response) => {
@@ -100,7 +100,7 @@ test('reports when no coordinator responds, or only one of an earlier release', 
   const refused = await run(`1:${name}`, '--coordinator', url)
   expect(refused).toMatchObject({
     code: 1,
-    stderr: expect.stringContaining('of an earlier release') as string,
+    stderr: expect.stringContaining('older than 1.2.0') as string,
   })
   expect(requested).toEqual(['GET /-/live', 'POST /-/undelete/1%3Apets/../a%20cat%3F.jpg'])
 })
@@ -108,7 +108,10 @@ test('reports when no coordinator responds, or only one of an earlier release', 
 test.each([
   { args: ['cat.jpg'], says: 'photo: must be <shard>:<name>' },
   { args: ['1:a', '--version', '7'], says: 'version: must be 16 hex digits' },
-  { args: ['1:a', '--list', '--version', '019b7ca990700007'], says: 'version: not with --list' },
+  {
+    args: ['1:a', '--list', '--version', '019b7ca990700007'],
+    says: 'version: cannot be combined with --list',
+  },
 ])('$args is refused', async ({ args, says }) => {
   const file = join(temporaryDirectory(), 'cluster.json')
   expect(await backpackCluster(['undelete', ...args, '--file', file])).toMatchObject({

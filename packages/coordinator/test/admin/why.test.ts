@@ -85,7 +85,7 @@ describe('of a shard', () => {
     expect(code).toBe(0)
     expect(stdout).toMatch(`Coordinator ${url}, an upload of 64 KB, soft limit 0.0 %, hard limit 0.0 %\n`)
     expect(stdout).toMatch(/Shard 1 gets \d+\.\d % of uploads\n/)
-    for (const term of ['% free', 'time to write', 'do not answer', 'lack blobs', 'pain'])
+    for (const term of ['% free', 'write latency', 'unreachable nodes', 'missing blobs', 'pain'])
       expect(stdout).toContain(term)
     expect(stdout).toMatch(/^ {2}12 +up +\d+\.\d{3} +\d+\.\d % +\S+ \S+ +\S+ \S+ +1$/m)
   })
@@ -113,7 +113,7 @@ describe('of a name', () => {
   test('it prints the nodes that have it in read order, and where a new upload would go', async () => {
     const { code, stdout } = await why(name)
     expect(code).toBe(0)
-    expect(stdout).toContain(`${name} is in these shards; nodes are asked in this order\n`)
+    expect(stdout).toContain(`${name} is in these shards; nodes are read in this order\n`)
     expect(stdout.match(/found +4 B/g)).toHaveLength(2)
     expect(stdout).toContain(`A new upload of 64 KB by ${url} would go to\n`)
     expect(stdout).toMatch(/^full +0\.0 % +\d+ bytes would be more/m)
@@ -136,14 +136,14 @@ describe('of a name', () => {
 
   test('that is the id of a shard needs --as name', async () => {
     const { stdout } = await why('1', '--as', 'name')
-    expect(stdout).toContain('1 is in no shard that could be asked')
+    expect(stdout).toContain('1 is in no reachable shard')
   })
 })
 
 test('unreachable coordinators are reported, and it fails if none responds', async () => {
   const url = `http://127.0.0.1:${await freePort()}`
   const { code, stdout } = await why('1', '--coordinator', url)
-  expect(stdout).toContain(`Coordinator ${url}: it does not answer`)
+  expect(stdout).toContain(`Coordinator ${url}: it does not respond`)
   expect(code).toBe(1)
 })
 

@@ -18,7 +18,7 @@ function withShards(change: Partial<Shard>): ClusterFacts {
 
 /** The code, the subject, a part of the message, and the facts. */
 const cases: [string, string, string, ClusterFacts][] = [
-  ['NODE_DOWN', 'shard 1 node 2', '(http://host-2:1) does not answer', someFacts({ nodes: { 2: 'down' } })],
+  ['NODE_DOWN', 'shard 1 node 2', '(http://host-2:1) is unreachable', someFacts({ nodes: { 2: 'down' } })],
   ['NODE_NOT_READY', 'shard 1 node 2', 'does not serve', someFacts({ nodes: { 2: { isReady: false } } })],
   ['VOLUME_SEALED', 'shard 1 node 2', 'closed 2 volumes', someFacts({ nodes: { 2: { sealedVolumes: 2 } } })],
   ['PHOTOS_DAMAGED', 'shard 1 node 2', '1 damaged photo', someFacts({ nodes: { 2: { damagedBlobs: 1 } } })],
@@ -33,7 +33,7 @@ const cases: [string, string, string, ClusterFacts][] = [
   ['CLOCK_DIFFERS', 'shard 1 node 2', '6 s ahead', someFacts({ nodes: { 2: { clockAheadMs: -6_000 } } })],
   ['NODE_NEW', 'shard 1 node 2', 'never compared', someFacts({ epochs: past('new') })],
   ['NODE_PUT_BACK', 'shard 1 node 2', 'from a backup', someFacts({ epochs: past('put back') })],
-  ['NODE_MISPLACED', 'shard 1 node 2', 'of another shard', someFacts({ epochs: past('misplaced') })],
+  ['NODE_MISPLACED', 'shard 1 node 2', 'belongs to another shard', someFacts({ epochs: past('misplaced') })],
   [
     'NODE_EMPTIED',
     'shard 1 node 2',
@@ -53,15 +53,15 @@ const cases: [string, string, string, ClusterFacts][] = [
   [
     'REPAIR_INCOMPLETE',
     'shard 1',
-    'shard 1 left something to do: 3 copies failed',
+    'shard 1 was incomplete: 3 copies failed',
     someFacts({ repairs: new Map([['1', endedWith('3 copies failed')]]) }),
   ],
   ['QUEUE_AWAY', '', 'answers', someFacts({ queue: undefined })],
-  ['QUEUE_AWAY', '', 'takes tasks', someFacts({ queue: { ...idle, serversTaking: 0 } })],
+  ['QUEUE_AWAY', '', 'accepts tasks', someFacts({ queue: { ...idle, serversTaking: 0 } })],
   [
     'QUEUE_SERVER_AWAY',
     '',
-    '1 of 3 servers of the queue do not answer, and 1 of 3',
+    '1 of 3 servers of the queue do not respond, and 1 of 3',
     someFacts({ queue: { ...idle, servers: 3, serversUp: 2, serversTaking: 1 } }),
   ],
   ['TASKS_PARKED', '', '3 parked tasks', someFacts({ queue: { ...idle, parked: 3 } })],
@@ -73,7 +73,7 @@ const cases: [string, string, string, ClusterFacts][] = [
   ],
   ['ZOOKEEPER_AWAY', '', 'ZooKeeper', someFacts({ isTreeUnreachable: true })],
   ['MODEL_PROBLEM', '', 'is no /x', someFacts({ model: { ...model, problems: ['There is no /x'] } })],
-  ['NO_WRITABLE_SHARD', '', 'takes uploads', withShards({ readOnly: true })],
+  ['NO_WRITABLE_SHARD', '', 'accepts uploads', withShards({ readOnly: true })],
   ['ROOM_LOW', '', 'room for 2 GB more', withShards({ currentBytes: 99 * 2 ** 30 })],
   ['NO_REPLICATOR', '', 'No repl', someFacts({ model: { ...model, daemons: [daemonOf('coordinator')] } })],
   ['VERSIONS_MIXED', '', 'stores: 1.0.0, 1.1.0', someFacts({ nodes: { 2: { packageVersion: '1.1.0' } } })],

@@ -66,7 +66,7 @@ test('a daemon serves the gateway beside the API of 2013, and SIGHUP reloads the
   await runHosted(`${bin}-enable-shard`, [...place, '1'])
   configure('address: 127.0.0.1:0', 'headers: {X-Round: one}', 'redirect-root: /srv')
   const { daemon, port, plainPort } = await started()
-  await daemon.printed(/gateway\.yaml: without a meaning here: proxy\.redirect-root\n/)
+  await daemon.printed(/gateway\.yaml: these keys are ignored: proxy\.redirect-root\n/)
   expect((await send(port, 'PUT', '/upload/1/a/b', { body: 'meow' })).status).toBe(200)
   expect((await send(plainPort, 'GET', '/1:a/b')).body.toString()).toBe('meow')
   expect(await headerOf(port)).toBe('one')
@@ -114,13 +114,13 @@ test('a gateway that others can reach warns of missing HTTPS, ACLs and cluster s
   await runHosted(`${bin}-add-server`, [...place, '9', `http://127.0.0.1:${await freePort()}`])
   await runHosted(`${bin}-add-shard`, [...place, '9', '9', '100gb'])
   const openShards =
-    /Warning: whoever reaches the gateway can .* every photo of (\d+) of \1 shards: they have no ACL/
-  const noSecret = 'Warning: stores do not ask who writes to them'
+    /Warning: anyone who can reach the gateway can .* every photo of (\d+) of \1 shards: they have no ACL/
+  const noSecret = 'Warning: stores do not authenticate writes'
   configure('address: ":0"')
   const { daemon } = await started()
   await daemon.printed(/Warning: \S+ listens on all addresses of this machine without HTTPS/)
   await daemon.printed(openShards)
-  await daemon.printed(/Warning: stores do not ask who writes to them: .* --cluster-secret-file/)
+  await daemon.printed(/Warning: stores do not authenticate writes: .* --cluster-secret-file/)
   const secretFile = join(temporaryDirectory(), 'secret')
   writeFileSync(secretFile, 'the secret of this cluster')
   const secured = await started('--cluster-secret-file', secretFile)

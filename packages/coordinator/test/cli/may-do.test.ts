@@ -17,7 +17,7 @@ test.each([
   [
     'no photo where each shard has an ACL',
     [closed, unreadable],
-    'can see what the cluster is made of; its shards ask for signatures',
+    "can see the cluster's layout; its shards require signatures",
   ],
 ])('reports that everybody has access to %s', (_, shards, words) => {
   expect(mayDo(shards)).toBe(words)

@@ -163,10 +163,10 @@ describe('the daemon', () => {
     const { place } = await cluster()
     const { daemon } = await started([...place, '0.0.0.0', '0'])
     await daemon.printed(
-      /Warning: whoever reaches 0\.0\.0\.0 on this port can read, add and delete every photo/,
+      /Warning: anyone who can reach 0\.0\.0\.0 on this port can read, add and delete every photo/,
     )
     await daemon.printed(
-      /Stores do not ask who writes to them: give both a secret with --cluster-secret-file/,
+      /The stores do not authenticate writes: give the stores and the coordinator a secret with --cluster-secret-file/,
     )
   })
 })

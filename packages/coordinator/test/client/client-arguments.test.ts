@@ -82,7 +82,7 @@ describe('a request', () => {
 
   test.each(impossibleKeys)('for the key %j is not sent', async (key, code) => {
     for (const [name, request] of requests('1', key)) {
-      const says = code === undefined ? { message: 'key: must be a text' } : { code }
+      const says = code === undefined ? { message: 'key: must be a string' } : { code }
       await expect(request(makeClient()), name).rejects.toMatchObject(says)
     }
   })

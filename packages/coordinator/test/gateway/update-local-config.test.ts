@@ -22,14 +22,14 @@ async function responseTo(proxy: object): Promise<string> {
   return response.body.toString()
 }
 
-const inUse = 'The configuration is in use, until the file has its say again: '
+const inUse = 'The configuration is in use until the file is reloaded: '
 
 test.each([
   [{ 'bucket-update-interval': 600 }, `${inUse}in 600 s, or as soon as it changes\n`],
   [{ 'disable-config-update-for-seconds': 120 }, `${inUse}in 120 s\n`],
   [
     { address: ':9', 'disable-config-update-for-seconds': 120 },
-    `${inUse}in 120 s\nproxy.address: is ignored; addresses come from the file, at a start\n`,
+    `${inUse}in 120 s\nproxy.address: is ignored; addresses are read from the file at startup\n`,
   ],
 ])('%j', async (proxy, text) => {
   expect(await responseTo(proxy)).toBe(text)

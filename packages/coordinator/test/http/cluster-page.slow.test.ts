@@ -41,8 +41,8 @@ test('the page lists problems, and reports an unreachable coordinator', async ()
   }
   expect(complaints).toEqual([])
   await cluster.drain()
-  await page.getByRole('alert').filter({ hasText: 'does not answer' }).waitFor()
-  await page.getByText('What you see is from').waitFor()
+  await page.getByRole('alert').filter({ hasText: 'is unreachable' }).waitFor()
+  await page.getByText('Showing data from').waitFor()
 })
 
 test('names and addresses from the cluster are rendered as text', async () => {

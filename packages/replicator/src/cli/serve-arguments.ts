@@ -13,7 +13,7 @@ import * as z from 'zod'
 const concurrencyMax = 256
 
 export const serveSchema = z.object({
-  zkServers: z.string().min(1, 'must be host:port, or several with commas between'),
+  zkServers: z.string().min(1, 'must be host:port, or several separated by commas'),
   zkRoot: z.string().startsWith('/', 'must begin with a slash'),
   concurrency: wholeNumberArgument({ min: 1, max: concurrencyMax }).optional(),
   bandwidth: sizeArgument.refine((sizeBytes) => sizeBytes > 0, 'must be more than 0').optional(),

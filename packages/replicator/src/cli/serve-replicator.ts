@@ -28,7 +28,7 @@ export async function serveReplicator(settings: DaemonSettings, signal: AbortSig
   const log = pino({ level: logLevel })
   const life: DaemonLifecycle<Replicator> = {
     log,
-    finishing: 'finishing the tasks under way',
+    finishing: 'finishing the tasks in progress',
     open: () => open(settings, log),
     async serve(replicator) {
       await untilCluster(replicator, settings, signal)
@@ -69,7 +69,7 @@ async function open(settings: DaemonSettings, log: DaemonLog): Promise<Replicato
 function warnWhenReachable({ host, port, clusterSecret }: DaemonSettings, log: DaemonLog): void {
   if (clusterSecret !== undefined || port === undefined) return
   if (!isReachable(host)) return
-  log.warn({ host }, 'listening beyond this machine without a cluster secret')
-  printNote(`Warning: ${host} is reached by other machines, and stores do not ask who writes to them.`)
+  log.warn({ host }, 'listening on a non-loopback address without a cluster secret')
+  printNote(`Warning: other machines can reach ${host}, and the stores do not authenticate writes.`)
   printNote('Give stores, coordinators and replicators a secret with --cluster-secret-file.')
 }

@@ -228,7 +228,7 @@ export class ShardEpochs {
     }
     const about = { node: id, shard: this.#shardId, problem }
     if (problem === 'new') this.#context.log.info(about, 'a node was never compared with its shard')
-    else this.#context.log.warn(about, 'a node is not what it was')
+    else this.#context.log.warn(about, 'a node was wiped or restored')
     await this.#record(known, { ...record, problem, sinceMs: Date.now() })
   }
 
@@ -247,7 +247,7 @@ export class ShardEpochs {
     } catch (err) {
       // The next check writes it.
       known.isRecorded = false
-      this.#context.log.info({ err, node: known.node.id }, 'the past of a node was not noted')
+      this.#context.log.info({ err, node: known.node.id }, 'the epoch history of a node was not recorded')
     }
   }
 
@@ -275,7 +275,7 @@ export class ShardEpochs {
       known.sentVerdict = sent
       return true
     } catch (err) {
-      this.#context.log.info({ err, node: node.id }, 'a node could not be told what it is')
+      this.#context.log.info({ err, node: node.id }, 'the repair state could not be sent to a node')
       return false
     }
   }

@@ -87,7 +87,7 @@ async function handle(source: StatusSource, { method, url = '/' }: IncomingMessa
         return json(500, { error: messageOf(error) })
       }
     default:
-      return json(404, { error: 'Here are /-/metrics, /-/jobs, /-/live and /-/ready' })
+      return json(404, { error: 'The available routes are /-/metrics, /-/jobs, /-/live and /-/ready' })
   }
 }
 

@@ -55,7 +55,7 @@ async function learnOne(
     await publish(tree, node.id, uuid)
     return uuid
   } catch (err) {
-    log.info({ err, node: node.id }, 'the UUID of a store was not learnt')
+    log.info({ err, node: node.id }, 'the UUID of a store could not be read')
     return undefined
   }
 }

@@ -63,7 +63,7 @@ export async function releaseTombstones(
     (await sendTombstoneTime(shard.nodes, safeBeforeMs, { nodes, signal }))
   if (reason !== undefined) {
     const level = reason === leadership.tombstonesStay ? 'info' : 'warn'
-    log[level]({ shard: shard.id, reason }, 'the stores of a shard may drop no further tombstones for now')
+    log[level]({ shard: shard.id, reason }, 'tombstone removal is paused for a shard')
   }
   return reason
 }

@@ -186,11 +186,11 @@ export class RepairRunner {
   #report(report: RepairReport, outdated: ReadonlySet<string>): void {
     const { log, onReport } = this.#options
     if (isWhole(report)) log.info({ ...report }, 'shard compared')
-    else log.warn({ ...report }, 'shard compared in part')
+    else log.warn({ ...report }, 'shard partly compared')
     if (report.revived > 0) {
       log.warn(
         { shard: report.shard, stores: [...outdated], photos: report.revived },
-        'photos came back that only these stores had. They may have been deleted after the backup from which the stores were restored',
+        'photos that only these stores had were copied to the others. They may have been deleted after the backup from which the stores were restored',
       )
     }
     onReport?.(report)
@@ -213,7 +213,7 @@ export class RepairRunner {
         reachable.push(node)
       } catch (error) {
         const reason = messageOf(error)
-        this.#options.log.info({ nodeId: node.id, reason }, 'a node that needs a repair is away')
+        this.#options.log.info({ nodeId: node.id, reason }, 'a node that needs a repair is unreachable')
       }
     }
     return reachable

@@ -38,10 +38,11 @@ export async function queryTombstones(
     try {
       const time = await queryTombstoneTime(nodes, node, signal)
       times.set(node.id, time)
-      if (!time.isKnown) obstacles.push(`store ${node.id} is of an earlier release`)
-      if (time.standalone) obstacles.push(`store ${node.id} was started as standalone, but has siblings`)
+      if (!time.isKnown) obstacles.push(`store ${node.id} is older than 1.2.0`)
+      if (time.standalone)
+        obstacles.push(`store ${node.id} was started as standalone, but its shard has other nodes`)
     } catch (error) {
-      obstacles.push(`store ${node.id} does not answer: ${messageOf(error)}`)
+      obstacles.push(`store ${node.id} is unreachable: ${messageOf(error)}`)
     }
   }
   await Promise.all(shardNodes.map(query))

@@ -54,13 +54,16 @@ export class Claimer {
     const { pollMsMin, queueAwayMsMin, queueAwayMsMax } = this.#limits
     try {
       const claims = await this.#queue.claim(options)
-      if (this.#backoffMs > 0) this.#log.info({}, 'the queue is back')
+      if (this.#backoffMs > 0) this.#log.info({}, 'the queue is reachable again')
       this.#backoffMs = 0
       this.#pollMs = claims.length > 0 ? pollMsMin : this.#longer()
       return { claims, waitMs: claims.length === options.limit ? 0 : this.#pollMs }
     } catch (error) {
       if (this.#backoffMs === 0) {
-        const message = codeOf(error) === 'QUEUE_AWAY' ? 'the queue is away' : 'the queue gave no tasks'
+        const message =
+          codeOf(error) === 'QUEUE_AWAY'
+            ? 'the queue is unreachable'
+            : 'tasks could not be claimed from the queue'
         this.#log.warn({ err: error }, message)
       }
       this.#backoffMs = Math.min(queueAwayMsMax, Math.max(queueAwayMsMin, this.#backoffMs * 2))

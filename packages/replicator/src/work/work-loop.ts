@@ -106,7 +106,7 @@ export class WorkLoop {
     try {
       for (const claim of claims) if (!this.#inFlight.has(claim.id)) await giveBack(queue, claim)
     } catch (error) {
-      log.warn({ err: error }, 'tasks were not given back; they are due when their leases end')
+      log.warn({ err: error }, 'tasks were not released; they are retried when their leases expire')
     }
   }
 
@@ -145,7 +145,10 @@ export class WorkLoop {
       await settleTask(this.#context, claim, result)
       if (result.outcome === 'done') counters.onDone((performance.now() - startedAtMs) / 1_000)
     } catch (error) {
-      log.warn({ err: error, path: claim.task.path }, 'the queue was not told how a task ended')
+      log.warn(
+        { err: error, path: claim.task.path },
+        'the result of a task could not be written to the queue',
+      )
     } finally {
       this.#settling.delete(claim.id)
     }
@@ -158,8 +161,8 @@ export class WorkLoop {
       return await runTask(copy, { ...claim, isHint: true }, this.#abort.signal)
     } catch (error) {
       if (this.#abort.signal.aborted) return undefined
-      log.error({ err: error, task: claim.task }, 'a task met a fault')
-      return failed(`A fault of the replicator: ${messageOf(error)}`, copy.limits.attemptsMax)
+      log.error({ err: error, task: claim.task }, 'a task failed with an internal error')
+      return failed(`Internal error of the replicator: ${messageOf(error)}`, copy.limits.attemptsMax)
     }
   }
 

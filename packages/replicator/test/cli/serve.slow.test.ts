@@ -64,8 +64,10 @@ test('an unreadable cluster secret stops it before it sends any request', async 
 test('it warns when others can reach it and there is no secret', async () => {
   const cluster = await LocalCluster.start(servers)
   const daemon = await cluster.startDaemon('--port', '0', '--host', '0.0.0.0')
-  await daemon.printed(/Warning: 0\.0\.0\.0 is reached by other machines/)
-  await daemon.printed(/"host":"0\.0\.0\.0","msg":"listening beyond this machine without a cluster secret"/)
+  await daemon.printed(/Warning: other machines can reach 0\.0\.0\.0/)
+  await daemon.printed(
+    /"host":"0\.0\.0\.0","msg":"listening on a non-loopback address without a cluster secret"/,
+  )
 })
 
 test('at a root without a cluster it reports that, is ready once there is one, and exits 0 on Ctrl-C', async () => {

@@ -35,13 +35,13 @@ test('a node is outdated when it may lack deletions that others have forgotten',
 })
 
 test.each([
-  { what: 'is of an earlier release', response: { keepsDetails: true }, canBeLeftOut: false },
+  { what: 'is older than 1.2.0', response: { keepsDetails: true }, canBeLeftOut: false },
   {
     what: 'was started as standalone',
     response: { tombstonesSafeBeforeMs: Date.now(), standalone: true },
     canBeLeftOut: true,
   },
-  { what: 'does not answer', response: new ClusterError('NODE_AWAY', 'gone'), canBeLeftOut: true },
+  { what: 'is unreachable', response: new ClusterError('NODE_AWAY', 'gone'), canBeLeftOut: true },
 ])('a node that $what blocks dropping tombstones', async ({ what, response, canBeLeftOut }) => {
   const said = await query([{ tombstonesSafeBeforeMs: 5 }, response])
   expect(said).toMatchObject({ droppedBeforeMs: 5, canBeLeftOut })

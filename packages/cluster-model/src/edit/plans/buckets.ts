@@ -66,15 +66,16 @@ export function newBucket(
 ): { entry: BucketEntry; warnings: string[] } {
   const acl = [...initialUsersOf(model), ...given]
   const { shards, buckets } = requireInitialised(model)
-  if (!isBucketName(name)) refuse(`${JSON.stringify(name)} is no name of a bucket: ${bucketNameRule}`)
-  if (buckets?.has(name) === true) refuse(`There is a bucket ${name} already`)
+  if (!isBucketName(name)) refuse(`${JSON.stringify(name)} is not a valid bucket name: ${bucketNameRule}`)
+  if (buckets?.has(name) === true) refuse(`Bucket ${name} already exists`)
   const reserved = whyReserved(name)
   if (reserved !== undefined) refuse(reserved)
   if (shards.has(name)) refuse(`A shard is called ${name}: choose another name`)
   if ((buckets?.size ?? 0) >= bucketsMax) refuse(`A cluster has at most ${bucketsMax} buckets`)
   const enabled = [...shards].flatMap(([id, { read_only }]) => (read_only === true ? [] : id))
   const ids = [...new Set(shardIds ?? enabled)]
-  if (ids.length === 0) refuse(`Bucket ${name} would have no shard: enable one, or name some`)
+  if (ids.length === 0)
+    refuse(`Bucket ${name} would have no shard: enable a shard, or list the shards to use`)
   const warnings = checkShards(model, ids, ids.length)
   if (acl.length === 0) warnings.push(`Everybody may read and write bucket ${name} until it has a user`)
   const entry = {
@@ -121,7 +122,8 @@ export function planAllowUser(model: ClusterModel, { name, ...given }: BucketReq
   refuseReservedUser(user)
   const users = new Map(entry.acl.map((each) => [each.user, each])).set(user, checkedUser(given))
   const warnings = []
-  if (entry.acl.length === 0) warnings.push(`Bucket ${name} was open to everybody: now only its users get in`)
+  if (entry.acl.length === 0)
+    warnings.push(`Bucket ${name} was open to everybody: now only its users have access`)
   if ((flags & aclFlags.unsigned) !== 0 && (flags & aclFlags.write) !== 0)
     warnings.push(`Everybody can write to bucket ${name} without a signature`)
   return {
@@ -155,7 +157,7 @@ export function planSetCors(model: ClusterModel, { name, cors, leavesReserve }: 
   const { success, data, error } = corsRulesSchema.safeParse(cors)
   if (!success) refuse(...problemsOf(error, 'cors'))
   const origins = data.flatMap((rule) => rule.origins).join(', ') || 'no other site'
-  const done = [`Pages of ${origins} may send requests to bucket ${name}`]
+  const done = [`Web pages from ${origins} may send requests to bucket ${name}`]
   return {
     writes: writeBuckets(model, [[name, { ...entry, cors: data }]], leavesReserve),
     done,
@@ -177,7 +179,10 @@ function checkShards(model: ClusterModel, ids: readonly string[], total: number)
   if (total > shardsMax) refuse(`A bucket has at most ${shardsMax} shards`)
   return ids
     .filter((id) => shards.get(id)?.read_only === true)
-    .map((id) => `Shard ${id} takes no photos until it is enabled, but its stores must run from now on`)
+    .map(
+      (id) =>
+        `Shard ${id} accepts no uploads until it is enabled, but its stores must be running from now on`,
+    )
 }
 
 function checkedUser({ user, token, flags }: AclEntry) {

@@ -120,7 +120,7 @@ function shardChange(
   const none: ShardChange = { entry: undefined, isNew: false, done: [], reasons: [] }
   if (present === undefined) {
     if (capacityBytes === undefined) {
-      const reason = `There is no shard ${id}: make it of nodes ${listIds(nodes)} first, or give a size for shards that are missing`
+      const reason = `There is no shard ${id}: create it on nodes ${listIds(nodes)} first, or give a size for missing shards`
       return { ...none, reasons: [reason] }
     }
     const entry = { nodes: [...nodes], read_only: true }
@@ -128,7 +128,7 @@ function shardChange(
   }
   if (sameNodes(present.nodes, nodes)) return none
   const differ = `Shard ${id} has nodes ${listIds(present.nodes)}, the file says ${listIds(nodes)}`
-  if (!update) return { ...none, reasons: [`${differ}: mend the file, or update the shard`] }
+  if (!update) return { ...none, reasons: [`${differ}: correct the file, or update the shard`] }
   const moved = `Shard ${id} has nodes ${listIds(nodes)} now, it had ${listIds(present.nodes)}`
   return { ...none, entry: { ...present, nodes: [...nodes], leaving: undefined }, done: [moved] }
 }
@@ -158,11 +158,11 @@ function planAdminAcl(present: PresentAcl, admin: BucketFile['admin']): EditPlan
 
 function refuseUnreadable(present: PresentAcl, path: string, allowed: boolean): string[] {
   if (present !== 'unreadable' || allowed) return []
-  return [`What stands in ${path} cannot be understood: mend it, or update it with the file's`]
+  return [`${path} cannot be parsed: correct it, or use --update to replace it from the file`]
 }
 
 function warnOfReplaced(present: PresentAcl, path: string): string[] {
-  return present === 'unreadable' ? [`What stood in ${path} could not be understood and is replaced`] : []
+  return present === 'unreadable' ? [`${path} could not be parsed and was replaced`] : []
 }
 
 function sameNodes(one: readonly string[], other: readonly string[]): boolean {
@@ -185,12 +185,12 @@ export function describeRules({
 /** Administration is never open to everybody: without an ACL the gateway does not offer it. */
 export function describeAdmin({ acl }: ShardAclEntry): string {
   return acl.length === 0
-    ? 'nobody through the gateway, for there is no ACL'
+    ? 'no access through the gateway, because there is no ACL'
     : describeUsers(acl, describeAdminFlags)
 }
 
 function describeAcl(acl: ShardAclEntry['acl']): string {
-  return acl.length === 0 ? 'open to everybody, for there is no ACL' : describeUsers(acl, describeFlags)
+  return acl.length === 0 ? 'open to everybody, because there is no ACL' : describeUsers(acl, describeFlags)
 }
 
 function describeUsers(acl: ShardAclEntry['acl'], wordsOf: (flags: number) => string): string {
@@ -209,7 +209,7 @@ export function warnOfRules(noun: string, { acl }: ShardAclEntry): string[] {
     }
     if (has(flags, 'admin')) {
       const flag = `Flag ${aclFlags.admin} of user ${user}`
-      warnings.push(`${flag} means nothing in ${noun}: only the admin list is looked at for it`)
+      warnings.push(`${flag} has no effect in ${noun}: it applies only in the admin list`)
     }
     return warnings
   })
@@ -231,7 +231,7 @@ function has(flags: number, flag: keyof typeof aclFlags): boolean {
 }
 
 function whoever(user: string): string {
-  return user === '*' ? 'Everybody' : `Whoever calls himself ${user}`
+  return user === '*' ? 'Everybody' : `Anyone who uses the name ${user}`
 }
 
 /** Whether both have the same users, tokens, flags and limits. */

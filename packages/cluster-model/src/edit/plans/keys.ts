@@ -22,7 +22,7 @@ export function planCreateKey(model: BucketModel, request: CreateKeyRequest): Ed
   if (request.buckets.length === 0 && !admin) refuse('A key needs at least one bucket, or admin rights')
   if (readOnly && admin) refuse('An admin key cannot be read-only: it may create and delete buckets')
   if (lists.entriesOf(user).length > 0)
-    refuse(`There is a key ${user} already: choose another name, or revoke it first`)
+    refuse(`Key ${user} already exists: choose another name, or revoke it first`)
   const done = [`Created key ${user}`]
   const warnings: string[] = []
   if (hasLocalStores(model) && lists.admin.requires_keys !== true) {
@@ -32,7 +32,7 @@ export function planCreateKey(model: BucketModel, request: CreateKeyRequest): Ed
   const flags = readOnly ? 0 : aclFlags.write
   for (const name of new Set(request.buckets)) {
     if (requireBucket(model, name).acl.length === 0)
-      warnings.push(`Bucket ${name} was open to everybody: now only its users get in`)
+      warnings.push(`Bucket ${name} was open to everybody: now only its users have access`)
     lists.allow(name, { user, token, flags })
     done.push(`Bucket ${name}: ${describeFlags(flags)}`)
   }

@@ -67,7 +67,7 @@ function provisionKey(draft: Draft, key: Key, bucket: string | undefined): void 
   if (previous?.digest !== digest) {
     const others = known.filter((each) => each !== previous)
     if (others.length >= provisionedKeysMax)
-      refuse(`Starts have created ${provisionedKeysMax} keys: revoke those that are no longer used`)
+      refuse(`${provisionedKeysMax} keys were created at startup: revoke those that are no longer used`)
     if (lists.revokeSecrets(user, digest))
       done.push(`Changed the secret of key ${user}; the old one is revoked`)
     lists.changeUser(user, (entry) => ({ ...entry, token }))

@@ -35,7 +35,7 @@ export function planAddServer(model: ClusterModel, { id, url, ifExists }: AddSer
   const address = requireAddress(url)
   const present = servers.get(id)
   if (present !== undefined && ifExists === 'refuse') {
-    refuse(`Server ${id} exists already, at ${urlOf(present)}`)
+    refuse(`Server ${id} already exists, at ${urlOf(present)}`)
   }
   refuseTaken(servers, id, address)
   const done = [`Added ${url} as ${id}`]
@@ -78,7 +78,7 @@ export function planRemoveServer(model: ClusterModel, { id }: RemoveServerReques
   }
   const left = [...shards].find(([, { leaving }]) => leaving?.includes(id) === true)
   if (left !== undefined)
-    refuse(`Server ${id} is still leaving shard ${left[0]}: end that with server drain ${id}`)
+    refuse(`Server ${id} is still leaving shard ${left[0]}: finish with server drain ${id}`)
   const rest = new Map([...servers].filter(([other]) => other !== id))
   const directory = localDirectoryOf(present)
   const place = directory === undefined ? urlOf(present) : `whose files stay in ${directory}`
@@ -110,7 +110,7 @@ export function planReplaceServer(model: ClusterModel, { id, url }: ReplaceServe
   const [own] = shardsOf(id, shards)
   if (own !== undefined && own[1].nodes.length === 1) {
     refuse(
-      `Server ${id} has the only copy of shard ${own[0]}: a new machine would get nothing. ` +
+      `Server ${id} has the only copy of shard ${own[0]}: there is nothing to copy to a new machine. ` +
         `Add it as another server of the shard, and then drain server ${id}`,
     )
   }
@@ -144,7 +144,7 @@ export function planReplaceDisk(model: ClusterModel, { id, directory }: ReplaceD
   const [own] = shardsOf(id, shards)
   if (own?.[1].nodes.length === 1) {
     refuse(
-      `Server ${id} has the only copy of shard ${own[0]}: a new disk would get nothing. ` +
+      `Server ${id} has the only copy of shard ${own[0]}: there is nothing to copy to a new disk. ` +
         `Add it with backpack start --disk ${directory}, and then drain server ${id}`,
     )
   }
@@ -173,7 +173,7 @@ export function planBeginDrain(model: ClusterModel, { id, copiesMin }: DrainRequ
   requireServer(servers, id)
   const [own] = shardsOf(id, shards)
   if (own === undefined) {
-    return { writes: [], done: [`Server ${id} takes no photos`], warnings: [] }
+    return { writes: [], done: [`Server ${id} accepts no uploads`], warnings: [] }
   }
   const [shardId, shard] = own
   const others = shard.nodes.filter((node) => node !== id)
@@ -191,7 +191,7 @@ export function planBeginDrain(model: ClusterModel, { id, copiesMin }: DrainRequ
   const leaving = [...new Set([...(shard.leaving ?? []), id])]
   return {
     writes: [writeShard(shards, shardId, { ...shard, nodes: others, leaving })],
-    done: [`Server ${id} takes no more photos: shard ${shardId} has servers ${others.join(',')}`],
+    done: [`Server ${id} no longer accepts uploads: shard ${shardId} has servers ${others.join(',')}`],
     warnings: warnOfSingleNode(shardId, others),
   }
 }
@@ -200,7 +200,8 @@ export function planEndDrain(model: ClusterModel, { id }: Pick<DrainRequest, 'id
   const { servers, shards } = requireInitialised(model)
   requireServer(servers, id)
   const [shardId] = [...shards].find(([, { leaving }]) => leaving?.includes(id) === true) ?? []
-  if (shardId === undefined) return { writes: [], done: [`Server ${id} leaves no shard`], warnings: [] }
+  if (shardId === undefined)
+    return { writes: [], done: [`Server ${id} is not being drained from any shard`], warnings: [] }
   const shard = requireShard(shards, shardId)
   const left = shard.leaving?.filter((node) => node !== id) ?? []
   const entry = { ...shard, leaving: left.length === 0 ? undefined : left }

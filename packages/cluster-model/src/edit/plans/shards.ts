@@ -33,7 +33,7 @@ export function planAddShard(model: ClusterModel, request: AddShardRequest): Edi
   requireId('shard', id)
   const present = shards.get(id)
   if (present !== undefined && ifExists === 'refuse') {
-    refuse(`Shard ${id} exists already, on nodes ${listIds(present.nodes)}`)
+    refuse(`Shard ${id} already exists, on nodes ${listIds(present.nodes)}`)
   }
   const reasons = refuseNodes({ id, nodes, servers, shards })
   reasons.push(...refuseCapacity(capacityBytes))
@@ -131,13 +131,13 @@ export function planSetMaxAge(model: ClusterModel, { id, maxAgeSeconds }: SetMax
   const { max_age: before, ...rest } = requireShard(shards, id)
   const seconds = maxAgeSeconds ?? 0
   if (!Number.isInteger(seconds) || seconds < 0 || seconds > maxAgeSecondsMax) {
-    refuse('Photos can be kept for 0 seconds to 365 days')
+    refuse('The cache lifetime must be between 0 seconds and 365 days')
   }
   const entry = { ...rest, ...(maxAgeSeconds !== undefined && { max_age: maxAgeSeconds }) }
   const time = maxAgeSeconds === undefined ? 'the default time' : `${maxAgeSeconds} s`
   return {
     writes: before === maxAgeSeconds ? [] : [writeShard(shards, id, entry)],
-    done: [`Browsers and caches may keep photos of shard ${id} for ${time} now`],
+    done: [`Browsers and caches may cache photos of shard ${id} for ${time} now`],
     warnings: [],
   }
 }

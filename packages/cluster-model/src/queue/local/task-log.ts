@@ -84,7 +84,7 @@ export class TaskLog {
     try {
       const read = await readTaskLog(file, apply)
       if (read.damaged > 0) {
-        log.warn({ damaged: read.damaged }, 'records of the queue are damaged and were passed over')
+        log.warn({ damaged: read.damaged }, 'damaged records of the queue were skipped')
       }
       const opened = new TaskLog(options, file, { sizeBytes: read.validBytes, records: read.records })
       if (read.validBytes < logHeading.length || read.damaged > 0) {
@@ -169,7 +169,7 @@ export class TaskLog {
     try {
       await this.#rewrite()
     } catch (error) {
-      log.warn({ err: error }, 'the log of the queue cannot be written anew; it goes on growing')
+      log.warn({ err: error }, 'the queue log cannot be compacted and keeps growing')
     }
     this.#rewriteAboveRecords = Math.max(rewriteRecordsMin, 2 * this.#recordCount)
   }
@@ -239,7 +239,7 @@ async function readTaskLog(file: FileHandle, apply: (record: LogRecord) => void)
   const heading = Buffer.alloc(logHeading.length)
   const { bytesRead } = await file.read(heading, 0, heading.length, 0)
   if (!logHeading.subarray(0, bytesRead).equals(heading.subarray(0, bytesRead))) {
-    throw new ClusterError('INVALID_OPTIONS', 'tasks.log is no log of a queue that this version can read')
+    throw new ClusterError('INVALID_OPTIONS', 'tasks.log is not a queue log that this version can read')
   }
   if (bytesRead < heading.length) return { validBytes: 0, records: 0, damaged: 0 }
 

@@ -45,7 +45,7 @@ export async function pushTasks(
     if (responded.length < servers.links.length) await hasten(servers, batch, responded, laterServerMs)
     accepted = accepted.filter((server) => responded.includes(server))
   }
-  if (accepted.length === 0) throw new ClusterError('QUEUE_AWAY', 'No server of the queue took all tasks')
+  if (accepted.length === 0) throw new ClusterError('QUEUE_AWAY', 'No queue server accepted all tasks')
 }
 
 /**

@@ -195,11 +195,11 @@ export class RedisServerLink {
     if (this.#isFull !== hasRoom) return
     this.#isFull = !hasRoom
     const { log } = this.#options
-    if (hasRoom) log.info({ server: this.name }, 'a Redis server of the queue takes tasks again')
+    if (hasRoom) log.info({ server: this.name }, 'a Redis server of the queue accepts tasks again')
     else
       log.warn(
         { server: this.name },
-        'a Redis server of the queue is full and takes no tasks: raise its maxmemory',
+        'a Redis server of the queue is full and rejects tasks: raise its maxmemory',
       )
   }
 

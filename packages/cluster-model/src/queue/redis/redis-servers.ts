@@ -81,7 +81,7 @@ export class RedisServers {
 export function noServer(failures: readonly unknown[]): ClusterError {
   const reasons = failures.map((failure) => (failure instanceof Error ? failure.message : String(failure)))
   const why = reasons.length === 0 ? 'it has none' : reasons.join('; ')
-  return new ClusterError('QUEUE_AWAY', `No server of the queue answers: ${why}`, { cause: failures[0] })
+  return new ClusterError('QUEUE_AWAY', `No queue server responds: ${why}`, { cause: failures[0] })
 }
 
 /**

@@ -93,8 +93,12 @@ function removeLeftTemporaries(path: string): void {
 function throwIfTimedOut(deadlineMs: number, path: string, holder: string): void {
   if (performance.now() < deadlineMs) return
   const pid = pidOf(holder)
-  throw new ClusterError('TREE_AWAY', `${path} is being changed by process ${pid}, for too long`, {
-    path,
-    pid,
-  })
+  throw new ClusterError(
+    'TREE_AWAY',
+    `Timed out waiting for the lock on ${path}, which process ${pid} holds`,
+    {
+      path,
+      pid,
+    },
+  )
 }

@@ -125,7 +125,7 @@ export class FileTree implements ClusterTree {
     try {
       await mkdir(dirname(this.#file.path), { recursive: true, mode: privateDirectoryMode })
     } catch (cause) {
-      throw new ClusterError('TREE_AWAY', `${dirname(this.#file.path)} cannot be made`, { cause })
+      throw new ClusterError('TREE_AWAY', `${dirname(this.#file.path)} cannot be created`, { cause })
     }
     await closeToOthers(this.#file.path)
     const found = this.#file.read()

@@ -18,7 +18,7 @@ const fields = {
   created: countSchema,
   owner: z
     .string()
-    .refine((text) => identityPattern.exec(text)?.[0] === text, 'is no owner')
+    .refine((text) => identityPattern.exec(text)?.[0] === text, 'is not a valid owner')
     .optional(),
 }
 
@@ -31,7 +31,7 @@ const nodeSchema = z.union([
     .transform(({ base64, ...node }) => ({ ...node, data: Buffer.from(base64, 'base64') })),
 ])
 
-const pathSchema = z.string().refine(isPath, 'is no path')
+const pathSchema = z.string().refine(isPath, 'is not a valid path')
 
 const fileSchema = z.strictObject({
   format: z.literal(formatName),
@@ -76,8 +76,8 @@ export function encodeTree({ revision, nodes }: TreeContent): Buffer {
 /** The message has the first reasons, and `details.reasons` has all. */
 export function damaged(filePath: string, reason: string | readonly string[], cause?: unknown): ClusterError {
   const reasons = [reason].flat()
-  const advice = 'restore it from a backup, or move it away to begin with an empty cluster'
-  const message = `${filePath} cannot be read as a cluster's tree: ${reasons.slice(0, problemsShownMax).join('; ')}; ${advice}`
+  const advice = 'restore it from a backup, or move it elsewhere to start with an empty cluster'
+  const message = `${filePath} cannot be read as a cluster configuration: ${reasons.slice(0, problemsShownMax).join('; ')}; ${advice}`
   return new ClusterError('TREE_DAMAGED', message, { path: filePath, reasons, cause })
 }
 

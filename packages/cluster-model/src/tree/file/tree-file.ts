@@ -63,7 +63,7 @@ export class TreeFile {
     try {
       await writeSynced(lock.temporaryPath, bytes, fs.statSync(this.path, { throwIfNoEntry: false }))
       // Another process may have presumed this one dead, and may be writing by now.
-      if (!lock.isHeld()) throw new Error('The lock was taken away')
+      if (!lock.isHeld()) throw new Error('Another process took over the lock')
       fs.renameSync(lock.temporaryPath, this.path)
       await syncDirectory(dirname(this.path))
     } catch (error) {

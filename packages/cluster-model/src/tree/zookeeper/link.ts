@@ -65,7 +65,7 @@ export class ZooKeeperLink {
     const names = this.#options.servers.map(showAddress).join(', ')
     const message =
       `No connection to ZooKeeper at ${names} within ${connectTimeoutMs} ms: ` +
-      'see that these servers run and can be reached from here, and that names and ports are right'
+      'check the host names and ports, and that these servers are running and reachable'
     throw new ClusterError('TREE_AWAY', message, { servers: names })
   }
 
@@ -176,7 +176,10 @@ export class ZooKeeperLink {
     const mayHaveExpired = this.#state === 'connected' && this.#wasStopped()
     this.#heartbeatAtMs = performance.now()
     if (!mayHaveExpired) return
-    this.#options.log.warn({}, 'this process stood still; asking ZooKeeper whether the session is alive')
+    this.#options.log.warn(
+      {},
+      'this process was paused; checking whether the ZooKeeper session is still valid',
+    )
     this.#lost()
     void client.sync().then(({ outcome }) => {
       if (outcome === 'done' && client === this.#client && this.#state === 'away') this.#reconnected()
@@ -219,7 +222,7 @@ export class ZooKeeperLink {
   #renew(reason: string): void {
     if (this.#state === 'closed' || this.#connecting !== undefined) return
     clearTimeout(this.#expiry)
-    this.#options.log.warn({ reason }, 'beginning another ZooKeeper session')
+    this.#options.log.warn({ reason }, 'starting a new ZooKeeper session')
     const old = this.#client
     this.#client = undefined
     this.#connecting = macrotask().then(async () => {

@@ -146,7 +146,7 @@ export class ZooKeeperRequests {
       )
       if (response === undefined) {
         if (this.#link.state === 'closed') throw treeErrors.closed()
-        const message = `ZooKeeper did not answer within ${operationMs} ms; whether a change was made is not known`
+        const message = `ZooKeeper did not respond within ${operationMs} ms; a change may or may not have been applied`
         throw new ClusterError('TREE_AWAY', message, { path })
       }
       if (response.outcome === 'done') return response.value as Value
@@ -169,6 +169,6 @@ function failed({ outcome, code }: ZooKeeperResponse<unknown>): ZooKeeperRespons
 }
 
 function unknown(path: string): ClusterError {
-  const message = `The connection to ZooKeeper was lost on the way; whether ${path} was changed is not known`
+  const message = `The connection to ZooKeeper was lost during a request; ${path} may or may not have been changed`
   return new ClusterError('TREE_AWAY', message, { path })
 }

@@ -71,8 +71,8 @@ export function judgeSecret(facts: readonly StoreFacts[]): Finding {
       check,
       state: all ? 'warn' : 'fail',
       says: all
-        ? 'There is none: whoever reaches a store can overwrite and delete its photos'
-        : `Store ${idsOf(open)} has none, and others have one`,
+        ? 'No cluster secret is set: anyone who can reach a store can overwrite and delete its photos'
+        : `Store ${idsOf(open)} has no secret, but other stores do`,
       remedy: 'Give all daemons the same --cluster-secret-file, or let only your machines reach the stores',
     }
   }
@@ -81,11 +81,11 @@ export function judgeSecret(facts: readonly StoreFacts[]): Finding {
     return {
       check,
       state: 'fail',
-      says: `Store ${idsOf(others)} has another secret than this command`,
+      says: `Store ${idsOf(others)} has a different secret from this command`,
       remedy,
     }
   }
-  return { check, state: 'ok', says: 'All stores that answer have one' }
+  return { check, state: 'ok', says: 'All reachable stores have a secret' }
 }
 
 function idsOf(facts: readonly StoreFacts[]): string {

@@ -47,22 +47,25 @@ export function judgeZooKeeper(queried: readonly QueriedServer[]): Finding[] {
   const findings = queried.map(judgeServer)
   if (queried.length === 0 || queried.length > 2) return findings
   const many = queried.length === 1 ? 'is one server' : 'are two servers'
-  const says = `There ${many}: when one is lost, nobody can change the model`
-  return [...findings, { check, state: 'warn', says, remedy: 'Run three, on three machines' }]
+  const says = `There ${many}: if one fails, the cluster configuration cannot be changed`
+  return [
+    ...findings,
+    { check, state: 'warn', says, remedy: 'Run three ZooKeeper servers on three machines' },
+  ]
 }
 
 function judgeServer(server: QueriedServer): Finding {
   const { name } = server
   if ('problem' in server) {
-    const remedy = 'Start it. Without a majority of the servers, the model cannot be changed'
-    return { check, state: 'fail', says: `${name} does not answer: ${server.problem}`, remedy }
+    const remedy = 'Start it. Without a majority of the servers, the cluster configuration cannot be changed'
+    return { check, state: 'fail', says: `${name} does not respond: ${server.problem}`, remedy }
   }
   const { mode, latencyMsAverage = 0, latencyMsMax: worstMs = 0, connections = 0 } = server
   if (mode === undefined) {
-    const says = `${name} answers, but does not say how it is (4lw.commands.whitelist)`
+    const says = `${name} responds, but does not report its state (see 4lw.commands.whitelist)`
     return { check, state: 'ok', says }
   }
-  const speed = `answers in ${latencyMsAverage} ms on average, ${worstMs} ms at most`
+  const speed = `responds in ${latencyMsAverage} ms on average, ${worstMs} ms at most`
   const says = `${name} is ${mode}: ${speed}; ${countOf(connections, 'connection')}`
   if (latencyMsAverage <= latencyMsMax) return { check, state: 'ok', says }
   const remedy = 'Give its log a disk of its own (dataLogDir): when it is slow, daemons lose their sessions'
@@ -86,10 +89,11 @@ export function judgeQueue(queried: readonly ({ readonly name: string } & RedisI
     const { name } = server
     if ('problem' in server) {
       const remedy =
-        'Start it, or see whether it can be reached from here. Without any server, uploads need all nodes of a shard'
+        'Start it, or check that it is reachable from here. Without a queue server, uploads need all nodes of a shard'
       return { check, state: 'fail', says: `Redis at ${name} ${server.problem}`, remedy }
     }
-    if (server.settings.length === 0) return { check, state: 'ok', says: `Redis at ${name} keeps its tasks` }
+    if (server.settings.length === 0)
+      return { check, state: 'ok', says: `Redis at ${name} persists its tasks` }
     const remedy = `Set ${server.settings.join(', ')} with CONFIG SET and in redis.conf`
     return { check, state: 'warn', says: `Redis at ${name} may lose tasks`, remedy }
   })
@@ -112,10 +116,10 @@ function responseOf({ host, port }: HostAndPort): Promise<string> {
   return new Promise((resolve, reject) => {
     let text = ''
     const socket = createConnection({ host, port }, () => socket.end('srvr'))
-    socket.setEncoding('latin1').setTimeout(timeoutMs, () => socket.destroy(new Error('it does not answer')))
+    socket.setEncoding('latin1').setTimeout(timeoutMs, () => socket.destroy(new Error('it does not respond')))
     socket.on('data', (chunk: string) => {
       text += chunk
-      if (text.length > responseBytesMax) socket.destroy(new Error('this is no ZooKeeper'))
+      if (text.length > responseBytesMax) socket.destroy(new Error('this is not a ZooKeeper server'))
     })
     socket.on('error', reject)
     socket.on('close', () => resolve(text))

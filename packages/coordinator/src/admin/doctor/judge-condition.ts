@@ -5,13 +5,17 @@ import type { ClusterStatus } from '../status/collect-status.js'
 
 /** The subject of each check, and its message if there is no such alarm. */
 const checks: readonly (readonly [string, readonly AlarmCode[], string])[] = [
-  ['model', ['MODEL_PROBLEM', 'ZOOKEEPER_AWAY'], 'The model can be read'],
-  ['shards', ['SHARD_AWAY', 'NO_WRITABLE_SHARD'], 'Every shard can be read, and there is one for uploads'],
-  ['stores', ['NODE_DOWN', 'NODE_NOT_READY'], 'Every store answers'],
-  ['machines', ['COPIES_TOGETHER'], 'No machine has two copies of a photo, if there is another one for it'],
-  ['clocks', ['CLOCK_DIFFERS'], 'The clocks of the stores are right'],
-  ['replicators', ['NO_REPLICATOR'], 'Missing copies are made'],
-  ['releases', ['VERSIONS_MIXED'], 'All daemons of a kind are of the same release'],
+  ['model', ['MODEL_PROBLEM', 'ZOOKEEPER_AWAY'], 'The cluster configuration can be read'],
+  [
+    'shards',
+    ['SHARD_AWAY', 'NO_WRITABLE_SHARD'],
+    'Every shard is readable, and at least one accepts uploads',
+  ],
+  ['stores', ['NODE_DOWN', 'NODE_NOT_READY'], 'Every store is reachable'],
+  ['machines', ['COPIES_TOGETHER'], 'Copies of a photo are on different machines where possible'],
+  ['clocks', ['CLOCK_DIFFERS'], 'The clocks of the stores are synchronised'],
+  ['replicators', ['NO_REPLICATOR'], 'Missing copies are being replicated'],
+  ['releases', ['VERSIONS_MIXED'], 'All daemons of each kind run the same version'],
 ]
 
 const states = { critical: 'fail', warning: 'warn', info: 'ok' } as const
@@ -45,6 +49,6 @@ function judgeCopies(shards: ClusterStatus['shards'], servers: ClusterStatus['se
   }
   if (new Set(servers.map(({ url }) => new URL(url).hostname)).size > 1)
     return { check, state: 'ok', says: 'Every photo has a second copy' }
-  const says = 'All stores are on one machine: when it is lost, so are the photos'
+  const says = 'All stores are on one machine: if it fails, the photos are lost'
   return { check, state: 'warn', says, remedy }
 }

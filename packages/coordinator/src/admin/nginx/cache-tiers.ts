@@ -72,7 +72,7 @@ export function cacheTier(options: NginxOptions): TierText {
         ? block('map $backpack_original $backpack_group', '"" backpack-storage;', 'default backpack-behind;')
         : []),
       ...forImages(...acceptMap),
-      '# Signed links: those of gateways, in any spelling, and those that gateways make for stores.',
+      '# Signed links: gateway links, in any encoding, and the store links that gateways redirect to.',
       ...block(
         'map $request_uri $backpack_signed',
         'default "";',
@@ -95,7 +95,7 @@ export function cacheTier(options: NginxOptions): TierText {
         '"~*(?:no-store|no-cache|private)" 1;',
       ),
       'proxy_no_cache $backpack_uncached;',
-      '# How long browsers may keep a photo is not how long it is kept here. If it has an end, X-Accel-Expires says that.',
+      "# The lifetime in this cache is independent of the browser's. For a photo with an expiry, X-Accel-Expires sets it.",
       `proxy_ignore_headers Cache-Control Expires${ofImages ? ' Vary' : ''};`,
       ...upstreamCacheControl,
       // The time until expiry was correct when the photo was fetched. From then on browsers revalidate each time.

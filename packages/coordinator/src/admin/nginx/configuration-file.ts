@@ -47,7 +47,7 @@ export async function checkFile(path: string): Promise<CheckResult> {
   if (result === undefined) return { verdict: 'unchecked' }
   const output = result.output.replace(logPrefix, '')
   if (result.exitCode === 0) return { verdict: 'fine', remarks: output }
-  return { verdict: 'refused', reason: output === '' ? 'nginx -t gave no answer' : output }
+  return { verdict: 'refused', reason: output === '' ? 'nginx -t did not respond' : output }
 }
 
 /** Like checkFile(), but for a text that is not in a file. */

@@ -55,7 +55,7 @@ export function serversOf(addresses: readonly Address[], what: string): string[]
   if (addresses.length === 0) throw new TypeError(`This tier needs the addresses of ${what}`)
   return addresses.map((address) => {
     const server = showServer(address)
-    if (server === undefined) throw new TypeError(`${JSON.stringify(address)} is no address`)
+    if (server === undefined) throw new TypeError(`${JSON.stringify(address)} is not a valid address`)
     return server
   })
 }

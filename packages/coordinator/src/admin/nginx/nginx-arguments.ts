@@ -93,14 +93,16 @@ function refuseContradictions(args: NginxArguments): void {
   }
   for (const option of ['caches', 'resizers', 'storage', 'images'] as const) {
     if (args[option].length > 0 && !wanted.includes(option)) {
-      problems.push(`The tier ${tier} has no use for --${option}.`)
+      problems.push(`The tier ${tier} does not use --${option}.`)
     }
   }
   if (args.images.length > 0 && args.resizers.length + args.storage.length > 0)
     problems.push('Image servers serve originals, too: give --images without --resizers and --storage.')
   if (watch && output === undefined) problems.push('--watch needs --output, the file to keep up to date.')
   if (watch && tier !== 'storage') {
-    problems.push('Only the tier storage is made from the model: there is nothing to --watch for the others.')
+    problems.push(
+      'Only the storage tier depends on the cluster configuration: --watch does not apply to the others.',
+    )
   }
   if (reloadCommand !== undefined && !watch) problems.push('--reload-command is for --watch.')
   if (problems.length > 0) throw usageError(problems.join('\n'))

@@ -42,14 +42,14 @@ export function storageTier({ shards }: Pick<ClusterSnapshot, 'shards'>): TierTe
       const server = showServer(node)
       if (server !== undefined) return server
       const address = showName(JSON.stringify([node.host, node.port]))
-      warnings.push(`A node of shard ${shard.id} is left out: ${address} is no address`)
+      warnings.push(`A node of shard ${shard.id} is left out: ${address} is not a valid address`)
       return []
     })
     if (servers.length === 0)
-      warnings.push(`Shard ${shard.id} has no nodes: its photos are answered with 503`)
+      warnings.push(`Shard ${shard.id} has no nodes: requests for its photos return 503`)
     return { id: shard.id, name, servers, maxAgeSeconds: shard.maxAgeSeconds }
   })
-  if (groups.length === 0) warnings.push('The model has no shards: every photo is answered with 404')
+  if (groups.length === 0) warnings.push('The cluster has no shards: every request for a photo returns 404')
   const used = groups.filter(({ servers }) => servers.length > 0)
   const lasting = groups.flatMap(({ id, maxAgeSeconds }) =>
     maxAgeSeconds === undefined ? [] : `"~^${id} ${photoCacheControl}$" "max-age=${maxAgeSeconds}";`,
@@ -59,7 +59,7 @@ export function storageTier({ shards }: Pick<ClusterSnapshot, 'shards'>): TierTe
     http: [
       ...used.flatMap(({ name, servers }) => upstream({ name, servers, keepalive })),
       '',
-      '# Shard and name, split at the first colon of the target as the client sent it: nothing of it is decoded,',
+      '# Shard and name, split at the first colon of the raw request target. The target is not decoded,',
       '# merged or resolved, and the query is part of the name.',
       // Large enough for the longest id on every processor.
       'map_hash_bucket_size 128;',
@@ -81,7 +81,7 @@ export function storageTier({ shards }: Pick<ClusterSnapshot, 'shards'>): TierTe
         'default " own";',
         '"" "";',
       ),
-      '# Stores say the default time. Some shards have another, but not for photos that have one of their own or an end.',
+      "# Stores send the default max-age. A shard's own value replaces it, unless the photo has its own Cache-Control or an expiry.",
       ...block(
         'map "$backpack_shard $upstream_http_cache_control$backpack_own_time" $backpack_cache_control',
         'default $backpack_said_control;',
@@ -121,7 +121,7 @@ function nameGroups(shards: ReadonlyMap<string, Shard>, warnings: string[]): Gro
     .sort((one, other) => order.compare(one.id, other.id) || (one.id < other.id ? -1 : 1))
     .flatMap((shard) => {
       if (!idPattern.test(shard.id)) {
-        warnings.push(`A shard is left out: ${showName(JSON.stringify(shard.id))} is no id`)
+        warnings.push(`A shard is left out: ${showName(JSON.stringify(shard.id))} is not a valid id`)
         return []
       }
       const key = shard.id.toLowerCase()

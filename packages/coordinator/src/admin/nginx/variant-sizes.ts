@@ -13,7 +13,7 @@ export const refusedSize = '-'
 export function sizeMaps(sizes: readonly number[]): string[] {
   const side = upTo(resizeSideMax)
   return [
-    '# Resized is what ends in exactly ?w=W, ?h=H or ?w=W&h=H; any other query is part of the name.',
+    '# A variant is requested by exactly ?w=W, ?h=H or ?w=W&h=H at the end; any other query is part of the name.',
     ...block(
       'map $request_uri $backpack_original',
       'default "";',

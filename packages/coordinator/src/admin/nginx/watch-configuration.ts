@@ -44,16 +44,17 @@ export class InstalledConfiguration {
     const present = await readIfThere(path)
     // A root that was mistyped or emptied must not make all photos unavailable.
     if (present !== undefined && snapshot.shards.size === 0)
-      return `${path} is kept: the model has no shards.`
+      return `${path} is unchanged: the cluster has no shards.`
     if (text !== present) {
       const result = await replaceFile(path, text, { check: true })
-      if (result.verdict === 'refused') return `${path} is kept: nginx refuses the new one.\n${result.reason}`
+      if (result.verdict === 'refused')
+        return `${path} is unchanged: nginx rejects the new configuration.\n${result.reason}`
       printNote(`${path} is written.`)
       this.#reloadDue = true
     }
     if (!this.#reloadDue) return undefined
     const failureReason = await reloadNginx(path, this.#reloadCommand)
-    if (failureReason !== undefined) return `nginx cannot be told to reload:\n${failureReason}`
+    if (failureReason !== undefined) return `nginx could not be reloaded:\n${failureReason}`
     this.#reloadDue = false
     printNote('nginx reloads.')
     return undefined

@@ -36,24 +36,27 @@ export async function requireLeader(
     if (leader?.takesRequests === true) return leader
     if (leader !== undefined) {
       throw new CliError(
-        `Shard ${shardId} is repaired by a replicator of an earlier release, on ${leader.hostname}. It takes no requests.`,
-        { advice: 'Upgrade it. It compares the shard by itself every few hours.' },
+        `Shard ${shardId} is repaired by a replicator older than 1.2.0, on ${leader.hostname}, which does not accept repair requests.`,
+        { advice: 'Upgrade it. Until then, it repairs the shard on its own schedule, every few hours.' },
       )
     }
     const replicators = ((await tree.children(treePaths.daemons)) ?? []).filter((name) =>
       name.startsWith('replicator-'),
     )
     if (replicators.length === 0) {
-      throw new CliError('No replicator is running, so nobody can compare and repair the nodes.', {
+      throw new CliError('No replicator is running, so the nodes cannot be compared or repaired.', {
         advice: isOneProcess(await readCluster(tree))
-          ? 'Start the server, which has its own: backpack start <directory>'
+          ? 'Start the server, which includes a replicator: backpack start <directory>'
           : 'Start one: backpack-replicator <ZooKeeper servers> <root>',
       })
     }
     if (performance.now() > deadlineMs) {
-      throw new CliError(`No replicator repairs shard ${shardId}, although ${replicators.length} run.`, {
-        advice: 'Were they started with --repair-every never? At least one needs another value.',
-      })
+      throw new CliError(
+        `No replicator repairs shard ${shardId}, although ${replicators.length} are running.`,
+        {
+          advice: 'Were they started with --repair-every never? At least one needs another value.',
+        },
+      )
     }
     await sleep(pollMs, undefined, { signal })
   }

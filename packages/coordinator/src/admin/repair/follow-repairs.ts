@@ -58,9 +58,9 @@ export async function followRepairs(
     if ((await readLeader(tree, left.shard)) !== undefined) ledAtMs = performance.now()
     if (performance.now() - ledAtMs > leaderlessMsMax) {
       throw new CliError(
-        `The replicator that repaired shard ${left.shard} is gone, and no other one goes on.`,
+        `The replicator that was repairing shard ${left.shard} has stopped, and no other has taken over.`,
         {
-          advice: 'Start a replicator. It does the rest by itself.',
+          advice: 'Start a replicator. It resumes the repair automatically.',
         },
       )
     }

@@ -9,7 +9,7 @@ const upAndClear = '\u001b[1A\u001b[2K'
 
 /** One line for a shard that is not finished. */
 export function renderProgress({ shard, state }: ShardRepairView): string {
-  if (state === undefined || state.phase === 'done') return `Shard ${shard}: waits for its turn`
+  if (state === undefined || state.phase === 'done') return `Shard ${shard}: waiting to start`
   const by = `on ${showName(state.by.hostname)}`
   if (state.phase === 'comparing') return `Shard ${shard}: comparing, ${by}`
   return `Shard ${shard}: ${describeCopies(state)}, ${by}`
@@ -24,7 +24,7 @@ function describeCopies({ dryRun, done, total, restMs }: RepairState): string {
 
 /** How the repair of a shard ended. */
 export function renderResult(shard: string, result: RepairResult | undefined, dryRun: boolean): string[] {
-  if (result === undefined) return [`Shard ${shard}: the replicator did not say how it ended`]
+  if (result === undefined) return [`Shard ${shard}: the replicator did not report a result`]
   const { equal, copied, deleted, nodes, problems } = result
   const changes = [
     ...(copied > 0 ? [`${countOf(copied, 'photo')} copied`] : []),

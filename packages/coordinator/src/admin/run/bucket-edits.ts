@@ -34,9 +34,9 @@ export async function runBucketAllow(given: unknown, signal: AbortSignal): Promi
   const { name, user, write, tokenFile, ...args } = parseArguments(allowSchema, given)
   const isAnybody = user === anybody
   if (isAnybody && tokenFile !== undefined)
-    throw usageError(`token-file: '*' is everybody, who needs no token`)
+    throw usageError("token-file: '*' stands for anonymous requests, which need no token")
   if (!isAnybody && tokenFile === undefined)
-    throw usageError('token-file: a user needs a token; `openssl rand -hex 32 > FILE` makes one')
+    throw usageError('token-file: a user needs a token; `openssl rand -hex 32 > FILE` creates one')
   const token = tokenFile === undefined ? new Secret(randomUUID()) : await readToken(tokenFile)
   const flags = (write ? aclFlags.write : 0) + (isAnybody ? aclFlags.unsigned : 0)
   return runEdits(args, signal, [(tree, options) => allowUser(tree, { name, user, token, flags }, options)])
@@ -55,7 +55,7 @@ const corsSchema = bucketSchema.extend({ origins: z.array(origin).default([]), n
 
 export async function runBucketCors(given: unknown, signal: AbortSignal): Promise<void> {
   const { name, origins, none, ...args } = parseArguments(corsSchema, given)
-  if (none !== (origins.length === 0)) throw usageError('origins: name some, or say --none')
+  if (none !== (origins.length === 0)) throw usageError('origins: list at least one, or use --none')
   const methods = ['GET', 'HEAD', 'PUT', 'POST', 'DELETE']
   const rule = {
     origins,

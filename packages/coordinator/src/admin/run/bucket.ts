@@ -118,10 +118,9 @@ function renderNamed(buckets: readonly NamedBucket[]): string[] {
 
 /** A row for each user. The first one also has the cells of the bucket. */
 function rowsOf(own: readonly string[], access: Shard['access']): string[][] {
-  return userRows(access, describeUsers(access), { open: 'everything, as everybody' }).map((cells, index) => [
-    ...(index === 0 ? own : own.map(() => '')),
-    ...cells,
-  ])
+  return userRows(access, describeUsers(access), { open: 'everything, without a key' }).map(
+    (cells, index) => [...(index === 0 ? own : own.map(() => '')), ...cells],
+  )
 }
 
 function describeBuckets(shards: readonly Shard[], { adminAccess }: ClusterSnapshot) {
@@ -147,7 +146,7 @@ function renderBuckets(shards: readonly Shard[], { adminAccess, buckets }: Clust
     return rowsOf([id, nodes.map((node) => node.id).join(','), ...limits], access)
   })
   const admins = userRows(adminAccess, describeAdmins(adminAccess), {
-    open: 'nobody through the gateway: there is no admin ACL',
+    open: 'no access through the gateway: there is no admin ACL',
   })
   const table = formatTable(['bucket', 'groups', '>max size', '>max blobs', 'user', 'may', 'token'], rows)
   return [

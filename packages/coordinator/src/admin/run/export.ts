@@ -24,7 +24,7 @@ type ExportArguments = z.output<typeof schema>
 
 export async function runExport(given: unknown, signal: AbortSignal): Promise<number | void> {
   const args = parseArguments(schema, given)
-  if (args.keep && args.replace) throw usageError('keep: not with --replace')
+  if (args.keep && args.replace) throw usageError('keep: cannot be combined with --replace')
   const side = await otherSideOf(args.target, args)
   const rename = (name: string) => (side.kind === 'directory' ? name : side.folder + name)
   const style = new BucketReport('export', args.bucket)
@@ -69,7 +69,9 @@ async function checkDirectory(path: string, args: ExportArguments): Promise<void
   const folder = await realPathOf(resolve(path))
   const cluster = clusterAddress(args)
   if ((await isStore(folder)) || ('file' in cluster && (await isInside(cluster.file, folder)))) {
-    throw new CliError(`${path} has the data of a store or of the cluster: export to a folder of its own.`)
+    throw new CliError(
+      `${path} contains the data of a store or of the cluster: export to a separate directory.`,
+    )
   }
   if (args.map !== undefined && (await isInside(args.map, folder))) {
     throw new CliError(`${args.map} lies inside ${path}: write the map somewhere else.`)

@@ -56,7 +56,7 @@ async function openSource(side: OtherSide, args: ImportArguments, signal: AbortS
     return new DirectorySource(side.path, { prefix, followLinks, decodeName })
   }
   if (followLinks || decodeName !== undefined)
-    throw usageError('follow-links, name-encoding: only with a directory')
+    throw usageError('follow-links, name-encoding: valid only with a directory')
   const connectionsMax = connectionsFor(args)
   const service =
     side.kind === 's3'

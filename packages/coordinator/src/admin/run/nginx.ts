@@ -35,15 +35,16 @@ async function deliver(text: string, { output, check }: Arguments): Promise<void
     return
   }
   const result = await replaceFile(output, text, { check })
-  if (check) judge(result, `${output} is left as it was`)
+  if (check) judge(result, `${output} is unchanged`)
   printNote(`${output} is written.`)
 }
 
 function judge(result: CheckResult, consequence: string): void {
-  if (result.verdict === 'unchecked') printNote('There is no nginx on this machine: not checked.')
+  if (result.verdict === 'unchecked')
+    printNote('nginx is not installed on this machine, so the configuration was not checked.')
   if (result.verdict === 'fine' && result.remarks !== '') printNote(result.remarks)
   if (result.verdict !== 'refused') return
-  throw new CliError(`nginx refuses this configuration, ${consequence}:\n${result.reason}`)
+  throw new CliError(`nginx rejects this configuration, ${consequence}:\n${result.reason}`)
 }
 
 async function keepUpToDate(
@@ -52,7 +53,7 @@ async function keepUpToDate(
   signal: AbortSignal,
 ): Promise<number> {
   await withWatch(args, (watch) => {
-    printNote(`${installed.path} follows the model. Ctrl-C ends it.`)
+    printNote(`Keeping ${installed.path} up to date with the cluster configuration. Press Ctrl-C to stop.`)
     return followModel(watch, (snapshot) => installed.bringUpTo(snapshot), { signal })
   })
   return exitCodes.done

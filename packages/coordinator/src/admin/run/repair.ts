@@ -49,8 +49,7 @@ function shardsToRepair({ shards, servers }: ClusterSnapshot, { shard, node }: R
   if (node !== undefined) {
     if (!servers.has(node)) throw new CliError(`There is no server ${showName(node)}.`)
     const own = [...shards.values()].find(({ nodes }) => nodes.some(({ id }) => id === node))?.id
-    if (own === undefined)
-      throw new CliError(`Server ${node} is in no shard: there is nothing it could lack.`)
+    if (own === undefined) throw new CliError(`Server ${node} is in no shard: there is nothing to repair.`)
     if (shard !== undefined && shard !== own)
       throw new CliError(`Server ${node} is in shard ${own}, not in ${shard}.`)
     return [own]
@@ -84,7 +83,7 @@ async function follow(
       ...(isToTheEnd ? {} : { waitMsMax: shortMs }),
     })
   } catch (error) {
-    if (signal.aborted) printNote('The replicators go on.')
+    if (signal.aborted) printNote('The replicators continue the repair.')
     throw error
   } finally {
     lines.clear()

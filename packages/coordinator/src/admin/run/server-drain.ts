@@ -35,7 +35,7 @@ export function runServerDrain(given: unknown, signal: AbortSignal): Promise<num
       await refuseOnly(tree, shard, { dryRun, signal })
     const planned = await beginDrain(tree, { id, copiesMin }, { dryRun: true })
     if (shard === undefined) {
-      const done = [`Server ${id} is in no shard. Forget it: backpack-cluster server remove ${id}`]
+      const done = [`Server ${id} is in no shard. Remove it: backpack-cluster server remove ${id}`]
       printReport({ done, warnings: [], changed: false }, args)
       return exitCodes.done
     }
@@ -62,13 +62,13 @@ async function refuseOnly(tree: ClusterTree, shard: Shard, options: EditOptions)
   const { done } = await setShardWritable(tree, { id: shard.id, writable: false }, options)
   throw new CliError(
     [
-      `Server ${id} must stay for now: it has the only copy of shard ${shard.id}.`,
+      `Server ${id} cannot be removed yet: it has the only copy of shard ${shard.id}.`,
       ...(options.dryRun === true ? [] : done.map((line) => `${line}.`)),
     ].join('\n'),
     {
       advice:
         `Add another server: backpack-cluster shard add ${shard.id} ${id},<new> <size> --update\n` +
-        `Then run this command again, and let the shard take photos: backpack-cluster shard enable ${shard.id}`,
+        `Then run this command again, and enable uploads to the shard: backpack-cluster shard enable ${shard.id}`,
     },
   )
 }
@@ -110,8 +110,8 @@ async function compare(
 function requireEqual(result: RepairResult | undefined, serverId: string, shardId: string): void {
   if (result?.equal === true) return
   throw new CliError(
-    [`Server ${serverId} must stay for now.`, ...renderResult(shardId, result, false)].join('\n'),
-    { advice: 'Mend that, and run the command again.' },
+    [`Server ${serverId} cannot be removed yet.`, ...renderResult(shardId, result, false)].join('\n'),
+    { advice: 'Fix the cause, and run the command again.' },
   )
 }
 
@@ -123,7 +123,7 @@ function reportOf(
   return {
     done: [
       ...ended.done,
-      `Forget it: backpack-cluster server remove ${id}. Then ${isLocal ? 'its disk can be unmounted' : 'stop the store'}`,
+      `Remove it: backpack-cluster server remove ${id}. Then ${isLocal ? 'its disk can be unmounted' : 'stop the store'}`,
     ],
     warnings: [...begun.warnings, ...ended.warnings],
     changed: begun.changed || ended.changed,

@@ -99,25 +99,28 @@ async function replace(
     isMoved ? queryStore(old, options) : 'silent',
   ])
   if (newResponse === 'refusing') {
-    throw new CliError(`The store at ${url} does not say whose disk it has.`, {
+    throw new CliError(`The store at ${url} refused to identify its disk.`, {
       advice: 'Give its secret with --cluster-secret-file, or in BACKPACK_CLUSTER_SECRET.',
     })
   }
   const warnings: string[] = []
   if (newResponse === 'silent')
-    warnings.push(`No store answers at ${url} yet: start it there with an empty directory`)
-  if (newResponse === 'unknown') warnings.push(`What answers at ${url} is no store of this release`)
+    warnings.push(`No store responds at ${url} yet: start it there with an empty directory`)
+  if (newResponse === 'unknown')
+    warnings.push(`The server at ${url} is not a store of version 1.2.0 or later`)
   if (typeof newResponse === 'object' && !newResponse.isEmpty) {
     if (newResponse.node !== undefined && newResponse.node !== id) {
       throw new CliError(`The store at ${url} has the photos of server ${newResponse.node}.`, {
         advice: 'Start it with an empty directory.',
       })
     }
-    warnings.push(`The store at ${url} is not empty: its photos go to the other servers of the shard`)
+    warnings.push(
+      `The store at ${url} is not empty: its photos will be copied to the other servers of the shard`,
+    )
   }
   if (oldResponse !== 'silent')
     warnings.push(
-      `The old store still answers at ${old?.url}: stop it, and keep its disk until the nodes are equal`,
+      `The old store still responds at ${old?.url}: stop it, and keep its disk until the nodes are in sync`,
     )
   const done = shard === undefined ? [] : [`The replicators copy the photos of shard ${shard.id} to it`]
   if (shard !== undefined) {

@@ -72,7 +72,7 @@ function targetOf({ method, upload, shard, name }: SignArguments): { method: str
       path: shard === undefined ? `/nobucket_upload/${name}` : `/upload/${shard}/${name}`,
     }
   }
-  if (shard === undefined) throw usageError('shard: is missing; only an upload can do without')
+  if (shard === undefined) throw usageError('shard: is required, except for an upload')
   return { method: 'GET', path: `/get/${shard}/${name}` }
 }
 
@@ -104,7 +104,7 @@ function tokenOf({ id, access }: Shard, user: string, { writes }: { readonly wri
     throw new CliError(`Shard ${id} has no ACL: everybody may use it, without a signature.`)
   }
   if (access === 'closed') {
-    throw new CliError(`The ACL of shard ${id} cannot be understood: nobody may use it.`, {
+    throw new CliError(`The ACL of shard ${id} cannot be parsed, so all access is denied.`, {
       advice: 'See: backpack-cluster bucket show',
     })
   }

@@ -35,7 +35,7 @@ const schema = z.object({
 
 export async function runUndelete(given: unknown, signal: AbortSignal): Promise<number | void> {
   const { photo, list, version, coordinator, json, ...args } = parseArguments(schema, given)
-  if (list && version !== undefined) throw usageError('version: not with --list')
+  if (list && version !== undefined) throw usageError('version: cannot be combined with --list')
   const snapshot = await withCluster(args, readCluster)
   const { shards, buckets, requiresKeys, adminAccess } = snapshot
   const { bucketName } = parseBucketAddress(photo) ?? {}
@@ -50,7 +50,7 @@ export async function runUndelete(given: unknown, signal: AbortSignal): Promise<
     const listed = await listVersions(request)
     if (json) printJson(listed)
     else for (const line of linesOf(name, listed)) printLine(line)
-    if (listed.away.length > 0) printNote(`Nodes that do not answer: ${listed.away.join(', ')}`)
+    if (listed.away.length > 0) printNote(`Unreachable nodes: ${listed.away.join(', ')}`)
     return
   }
   const undeleted = await undeletePhoto(request, version)
@@ -58,13 +58,13 @@ export async function runUndelete(given: unknown, signal: AbortSignal): Promise<
   const { nodes } = undeleted
   const nodeCount = (shards.get(undeleted.shard)?.nodes ?? nodes).length
   printLine(
-    `${showName(name)} is back on ${nodes.length} of ${nodeCount} nodes: ${formatBytes(undeleted.sizeBytes)}, version ${undeleted.version}`,
+    `${showName(name)} was restored on ${nodes.length} of ${nodeCount} nodes: ${formatBytes(undeleted.sizeBytes)}, version ${undeleted.version}`,
   )
-  if (nodes.length < nodeCount) printNote('The others get it through the queue, usually within a second.')
+  if (nodes.length < nodeCount) printNote('The others receive it through the queue, usually within a second.')
 }
 
 function linesOf(name: string, { versions }: ListedPhoto): string[] {
-  if (versions.length === 0) return [`There is nothing of ${showName(name)} to bring back.`]
+  if (versions.length === 0) return [`There is no version of ${showName(name)} to restore.`]
   const rows = versions.map(({ version, modifiedAtMs, sizeBytes, replacedAtMs, deleted, nodes }) => [
     version,
     formatTime(modifiedAtMs),

@@ -82,7 +82,9 @@ export async function collectStatus({
   const condition =
     reported ?? (await judgeHere({ tree, model: snapshot, states, queue: figures, parked }, signal))
   const treeProblems =
-    tree.state === 'connected' ? [] : ['The model cannot be read now: this is what it was last']
+    tree.state === 'connected'
+      ? []
+      : ['The cluster configuration cannot be read: showing its last known state']
   return {
     cluster,
     atMs: Date.now(),

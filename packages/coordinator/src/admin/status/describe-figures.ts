@@ -18,7 +18,7 @@ export function describeFigures(figures: QueueFigures): string[] {
   if (parked > 0) lines.push(`${countOf(parked, 'task')} PARKED: see queue parked`)
   if (serversUp < servers) lines.push(`only ${serversUp} of ${servers} servers of the queue UP`)
   if (refusing > 0)
-    lines.push(`${refusing} of them take NO NEW TASKS: full, unable to save, or a read-only replica`)
+    lines.push(`${refusing} of them accept NO NEW TASKS: full, unable to save, or a read-only replica`)
   for (const [id, sinceMs] of Object.entries(needsRepair)) {
     lines.push(`server ${id} NEEDS REPAIR since ${new Date(sinceMs).toISOString()}`)
   }

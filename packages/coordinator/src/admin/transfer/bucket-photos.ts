@@ -105,7 +105,7 @@ export class BucketPhotos implements PhotoService, BlobTarget {
         const code = codeOf(error)
         if (isUnsigned(error)) {
           const advice = 'Give their secret with --cluster-secret-file, or in BACKPACK_CLUSTER_SECRET.'
-          throw new CliError('The stores of the cluster refuse this command.', { advice, cause: error })
+          throw new CliError('The stores of the cluster rejected this command.', { advice, cause: error })
         }
         // This error affects only one photo.
         if (detailOf(error, 'damaged') === true) throw error

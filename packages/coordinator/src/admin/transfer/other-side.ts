@@ -32,7 +32,7 @@ export async function otherSideOf(text: string, given: SideArguments): Promise<O
   if (scheme !== 's3' && (given.s3Endpoint ?? given.s3Region) !== undefined)
     throw usageError('s3-endpoint, s3-region: only with s3://')
   if (!isStore && given.storeSecretFile !== undefined)
-    throw usageError('store-secret-file: only with the address of a store')
+    throw usageError('store-secret-file: valid only with the address of a store')
   if (scheme === undefined) return { kind: 'directory', path: text }
   if (isStore) {
     const { origin, pathname } = addressOf(text, 'The address of a store')
@@ -57,7 +57,7 @@ function s3AddressOf(bucket: string, { s3Endpoint, s3Region }: SideArguments): S
   const endpoint = s3Endpoint ?? variable('ENDPOINT_URL_S3') ?? variable('ENDPOINT_URL')
   if (endpoint === undefined)
     throw usageError(
-      's3-endpoint: say which service has the bucket, such as https://s3.eu-central-1.amazonaws.com',
+      's3-endpoint: give the URL of the S3 service, such as https://s3.eu-central-1.amazonaws.com',
     )
   const [id, secret, token] = ['ACCESS_KEY_ID', 'SECRET_ACCESS_KEY', 'SESSION_TOKEN'].map(variable)
   if ((id === undefined) !== (secret === undefined))
@@ -85,7 +85,7 @@ function asFolder(text: string): string {
 
 const advice = {
   s3: 'Check the bucket, --s3-endpoint, --s3-region, AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.',
-  store: 'It must be a store that runs. If it has a secret, give it with --store-secret-file.',
+  store: 'Check that it is a running store. If it has a secret, give it with --store-secret-file.',
 }
 
 /** Names the remote service in the error, if the error came from there. */

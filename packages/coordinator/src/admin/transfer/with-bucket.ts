@@ -30,7 +30,9 @@ const limits = {
 }
 
 export const transferShape = {
-  bucket: z.string().regex(/^[^/]+$/, 'must be the name of a bucket; the order is: from where, to where'),
+  bucket: z
+    .string()
+    .regex(/^[^/]+$/, 'must be the name of a bucket; the source comes first, then the destination'),
   prefix: z.string().default(''),
   keep: z.boolean(),
   verify: z.boolean(),
@@ -65,7 +67,7 @@ export async function withBucket<Result>(
   return withCluster(args, async (tree) => {
     if (!(await readCluster(tree)).buckets.has(args.bucket)) {
       throw new CliError(`There is no bucket ${showName(args.bucket)}.`, {
-        advice: 'A bucket is made with: backpack-cluster bucket add <name>',
+        advice: 'Create one with: backpack-cluster bucket add <name>',
       })
     }
     await using coordinator = await Coordinator.open({

@@ -79,13 +79,13 @@ async function queryOne(
     })
     if (response.status !== 200) {
       await response.body?.cancel()
-      return { coordinator, error: `it answers ${response.status}; is it older than this command?` }
+      return { coordinator, error: `it responds with ${response.status}; is it older than this command?` }
     }
     const parsed = explanationSchema.safeParse(await response.json())
-    if (!parsed.success) return { coordinator, error: 'it answers something else' }
+    if (!parsed.success) return { coordinator, error: 'its response is invalid' }
     return { coordinator, explanation: parsed.data }
   } catch {
     signal.throwIfAborted()
-    return { coordinator, error: `it does not answer within ${timeoutMs / 1000} s` }
+    return { coordinator, error: `it does not respond within ${timeoutMs / 1000} s` }
   }
 }

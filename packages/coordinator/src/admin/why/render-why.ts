@@ -38,8 +38,8 @@ function warnOfUncounted({ nodes }: ShardExplanation, blobsMax: number | undefin
   const silent = nodes.filter(({ blobs }) => blobs === null).map(({ node }) => node)
   if (blobsMax === undefined || silent.length === 0) return []
   return [
-    `Warning: max-key-num, ${blobsMax}, cannot be held on ${silent.join(', ')}: a node with its key map on Redis does not ` +
-      'say how many blobs it has, nor does one that does not answer',
+    `Warning: max-key-num, ${blobsMax}, cannot be enforced on ${silent.join(', ')}: a node with its key map on Redis does not ` +
+      'report its number of blobs, nor does an unreachable node',
   ]
 }
 
@@ -53,16 +53,17 @@ function describeScore({
   softlyFull,
 }: ShardExplanation) {
   if (excluded !== undefined) return [`Shard ${shard} gets no uploads: ${reason ?? excluded} (${excluded})`]
-  const full = softlyFull === true ? ', is below the soft limit: only when nothing better exists' : ''
+  const full =
+    softlyFull === true ? ', is below the soft limit: used only when no better shard is available' : ''
   const lines = [`Shard ${shard} gets ${percent(probability)} of uploads${full}`]
   if (factors === undefined || pain === undefined) return lines
   const { free, spacePain, writePain, awayPain, unknownPain, imbalancePain } = factors
   const rows = [
     [`${percent(free)} free`, spacePain],
-    ['time to write, and how much more than usual', writePain],
-    ['nodes that do not answer', awayPain],
-    ['nodes that say nothing of themselves', unknownPain],
-    ['nodes that lack blobs of others', imbalancePain],
+    ['write latency, and its increase over the usual', writePain],
+    ['unreachable nodes', awayPain],
+    ['nodes that report no statistics', unknownPain],
+    ['nodes with missing blobs', imbalancePain],
     ['pain', pain],
   ] as const
   return [
@@ -94,8 +95,8 @@ export function renderName(
 ): string[] {
   const having = holders.filter(({ nodes }) => nodes.some(({ state }) => state !== 'missing'))
   const where = having.some(({ nodes }) => nodes.some(({ state }) => state === 'found'))
-    ? `${name} is in these shards; nodes are asked in this order`
-    : `${name} is in no shard that could be asked`
+    ? `${name} is in these shards; nodes are read in this order`
+    : `${name} is in no reachable shard`
   const rows = having.flatMap(({ shard, nodes }) =>
     nodes.map(({ node, url, state, status, code, sizeBytes, version }, at) => [
       at === 0 ? shard : '',

@@ -81,7 +81,7 @@ function denialOf(
   if (access === 'open') return undefined
   const entry = access === 'closed' ? undefined : access.users.get(credentials.user)
   if (isAllowed(entry, credentials, right)) return undefined
-  return 'This user may not do this, or the signature is wrong'
+  return 'Access denied: the user lacks permission, or the signature is wrong'
 }
 
 /** A user without the flag for this right is refused, even one who needs no signature. */

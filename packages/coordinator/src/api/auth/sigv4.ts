@@ -233,7 +233,7 @@ function splitCredential(credential: string, time: string, code: ApiCode): { use
   if (user === undefined || scope === undefined)
     throw new ApiError(code, 'The credential must have the form KEY/YYYYMMDD/REGION/s3/aws4_request')
   if (!scope.startsWith(time.slice(0, 8)))
-    throw new ApiError(code, 'The credential has another date than the request')
+    throw new ApiError(code, 'The date of the credential differs from the date of the request')
   return { user, scope }
 }
 

@@ -79,7 +79,7 @@ export class FastPath {
           this.connections.handOver(connection, Buffer.from(bytes))
       },
       errorOf: (why) =>
-        why === 'moved' ? new UploadMoved() : new ClusterError('LENGTH_MISMATCH', 'The client has gone'),
+        why === 'moved' ? new UploadMoved() : new ClusterError('LENGTH_MISMATCH', 'The client disconnected'),
     })
     const handler = createHandler(this)
   }

@@ -52,7 +52,7 @@ export function logBrokenResponse(
   { method, target }: Pick<ApiRequest, 'method' | 'target'>,
   error: unknown,
 ): void {
-  logFailure(log, error, { method, target: target.split('?')[0] }, 'answer broke off')
+  logFailure(log, error, { method, target: target.split('?')[0] }, 'response was interrupted')
 }
 
 /** node:http drops some repeated headers and joins others with a space, but a signature covers them as they were sent. */

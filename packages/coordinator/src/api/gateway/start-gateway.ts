@@ -50,7 +50,7 @@ export async function startGateway(
   }
   try {
     if (settings.liveConfig !== undefined)
-      throw new ClusterError('INVALID_OPTIONS', 'This coordinator has a gateway already')
+      throw new ClusterError('INVALID_OPTIONS', 'This coordinator already has a gateway')
     settings.liveConfig = liveConfig
     const listening = await listenOn(core, liveConfig)
     return { ...listening, drain: () => listening.drain().then(forget) }

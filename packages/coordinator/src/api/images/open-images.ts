@@ -55,7 +55,7 @@ function watchUploads(core: Core, { config, pool, maker }: ImageContext): Upload
         })) as ImageFacts
         return { image, metadata: withFacts(metadata, image) }
       } catch (err) {
-        core.log.info({ err }, 'an upload was not measured')
+        core.log.info({ err }, 'the dimensions of an upload were not measured')
         return undefined
       }
     },
@@ -67,7 +67,7 @@ function watchUploads(core: Core, { config, pool, maker }: ImageContext): Upload
           for (const variant of mayBePicture(original.photo) ? presets : [])
             maker.makeLater(original, variant.negotiates ? { ...variant, format: 'webp' } : variant)
         },
-        (err: unknown) => core.log.info({ err, name: address.name }, 'no sizes were made ahead'),
+        (err: unknown) => core.log.info({ err, name: address.name }, 'variants were not pregenerated'),
       )
     },
   }

@@ -92,7 +92,7 @@ export class VariantMaker {
     if (failure !== undefined && performance.now() - failure.atMs < backgroundRetryDelayMs) return false
     if (this.#inFlight.has(id)) return true
     this.get(original, variant, { isUrgent: false }).catch((err: unknown) => {
-      this.#core.log.info({ err, name: original.photo.name }, 'a size was not made ahead')
+      this.#core.log.info({ err, name: original.photo.name }, 'a variant was not pregenerated')
     })
     return true
   }
@@ -126,9 +126,9 @@ export class VariantMaker {
       throw contentType.startsWith('image/')
         ? new ClusterError(
             'IMAGE_TOO_LARGE',
-            `The original has ${sizeBytes} bytes, and ${limits.originalBytesMax} are allowed`,
+            `The original has ${sizeBytes} bytes, but the limit is ${limits.originalBytesMax}`,
           )
-        : new ClusterError('IMAGE_UNSUPPORTED', `This is ${contentType}, and no picture`)
+        : new ClusterError('IMAGE_UNSUPPORTED', `The content type is ${contentType}, which is not an image`)
     }
     return this.#pool.run(priority, async (worker) => {
       const body = await original.open()

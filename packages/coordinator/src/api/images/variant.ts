@@ -71,7 +71,10 @@ export function parseVariantText(text: string): Variant {
     ? parseVariant(query)
     : undefined
   if (variant !== undefined) return variant
-  throw new ClusterError('SIZE_INVALID', `${JSON.stringify(text)} is no size, as w=200&h=200&fit=crop is`)
+  throw new ClusterError(
+    'SIZE_INVALID',
+    `${JSON.stringify(text)} is not a valid variant, such as w=200&h=200&fit=crop`,
+  )
 }
 
 export function enlarges(fit: Fit): boolean {

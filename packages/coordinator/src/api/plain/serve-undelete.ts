@@ -102,7 +102,7 @@ async function textOf(request: IncomingMessage): Promise<string | undefined> {
 }
 
 function readOptions(text: string | undefined): z.output<typeof optionsSchema> | { problem: string } {
-  if (text === undefined) return { problem: `The options may have ${optionsBytesMax} bytes` }
+  if (text === undefined) return { problem: `The options must not exceed ${optionsBytesMax} bytes` }
   const given = text === '' ? {} : parseJson(text)
   if (given === undefined) return { problem: 'The options must be JSON' }
   const parsed = optionsSchema.safeParse(given)
@@ -115,7 +115,7 @@ async function sendWhenDone({ log }: Core, response: ServerResponse, work: Promi
   if (result !== undefined) return sendJson(response, 200, result)
   await sendDeferredJson(response, work, (thrown) => {
     const { status, error, code } = errorResponseOf(thrown)
-    if (status >= 500) logFailure(log, thrown, {}, 'a photo was not brought back')
+    if (status >= 500) logFailure(log, thrown, {}, 'a photo was not restored')
     return { error, code, status }
   })
 }

@@ -246,7 +246,10 @@ function routeOf(method: string, { bucket, key, query }: Target): Route {
   if (name !== method)
     throw new ApiError('NotImplemented', `Backpack does not implement this operation: ${name}`)
   if (method === 'POST' && bucket !== '' && key === '')
-    throw new ApiError('NotImplemented', 'Backpack takes no uploads by forms: use a signed link for PUT')
+    throw new ApiError(
+      'NotImplemented',
+      'Backpack does not support POST form uploads: use a presigned URL for PUT',
+    )
   throw new ApiError('MethodNotAllowed', 'The specified method is not allowed against this resource.')
 }
 

@@ -46,7 +46,7 @@ export function xmlTime(timeMs: number): string {
 }
 
 export function malformedXml(why: string): ApiError {
-  return new ApiError('MalformedXML', `The XML is not well-formed, or not what this operation takes: ${why}`)
+  return new ApiError('MalformedXML', `The XML is not well-formed, or not valid for this operation: ${why}`)
 }
 
 export function parseXml(bytes: Buffer, root: string): Promise<XmlElement> {

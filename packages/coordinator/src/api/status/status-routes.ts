@@ -68,7 +68,9 @@ export function buildApp(core: Core, options: StatusOptions): FastifyInstance<Se
       .send({ error: status < 500 ? error.message : own.error, code })
   })
   app.setNotFoundHandler((_request, reply) => {
-    return reply.code(404).send({ error: 'There is nothing at this reserved target', code: 'NOT_FOUND' })
+    return reply
+      .code(404)
+      .send({ error: 'This path is reserved, and no route matches it', code: 'NOT_FOUND' })
   })
   registerRoutes(app, core, options)
   return app

@@ -39,7 +39,9 @@ export function judgeCluster(facts: ClusterFacts): ClusterCondition {
     return nodes.length > 0 && nodes.every(({ id }) => !facts.node(id).isUp)
   })
   const alarms = sortAlarms([
-    ...unreachable.map(({ id }) => raise('SHARD_AWAY', `No node of shard ${id} answers`, { shard: id })),
+    ...unreachable.map(({ id }) =>
+      raise('SHARD_AWAY', `All nodes of shard ${id} are unreachable`, { shard: id }),
+    ),
     ...ofNodes,
     ...alarmsOfRepairs(facts),
     ...alarmsOfQueue(facts),
@@ -63,7 +65,7 @@ function alarmsOfRepairs({ model, repairs, node }: ClusterFacts): Alarm[] {
     const { last, phase } = repairs.get(id) ?? {}
     if (phase !== 'done' || last === undefined || last.problems.length === 0) return []
     if (!nodes.every((each) => node(each.id).isUp)) return []
-    const message = `The last repair of shard ${id} left something to do: ${last.problems.join('; ')}`
+    const message = `The last repair of shard ${id} was incomplete: ${last.problems.join('; ')}`
     return [raise('REPAIR_INCOMPLETE', message, { shard: id, sinceMs: last.endedAtMs })]
   })
 }
@@ -75,21 +77,21 @@ const queueLagMsMax = 120_000
 function alarmsOfQueue(facts: ClusterFacts): Alarm[] {
   const { queue } = facts
   if (queue === undefined || queue.serversUp === 0)
-    return [raise('QUEUE_AWAY', 'No server of the queue answers: uploads need all nodes of a shard')]
+    return [raise('QUEUE_AWAY', 'No queue server responds: uploads need all nodes of a shard')]
   return [...alarmsOfServers(queue), ...alarmsOfTasks(queue, facts)]
 }
 
 function alarmsOfServers({ servers, serversUp, serversTaking = serversUp }: QueueFigures): Alarm[] {
   if (serversTaking === 0) {
     const why = 'they are full, cannot save to their disk, or are replicas'
-    return [raise('QUEUE_AWAY', `No server of the queue takes tasks: ${why}`)]
+    return [raise('QUEUE_AWAY', `No queue server accepts tasks: ${why}`)]
   }
   if (serversTaking >= servers) return []
   const silent = servers - serversUp
   const refusing = serversUp - serversTaking
   const clauses = [
-    ...(silent > 0 ? [`${silent} of ${countOf(servers, 'server')} of the queue do not answer`] : []),
-    ...(refusing > 0 ? [`${refusing} of ${countOf(servers, 'server')} of the queue take no tasks`] : []),
+    ...(silent > 0 ? [`${silent} of ${countOf(servers, 'server')} of the queue do not respond`] : []),
+    ...(refusing > 0 ? [`${refusing} of ${countOf(servers, 'server')} of the queue reject tasks`] : []),
   ]
   return [raise('QUEUE_SERVER_AWAY', clauses.join(', and '))]
 }
@@ -99,7 +101,7 @@ function alarmsOfTasks(queue: QueueFigures, { atMs, node }: ClusterFacts): Alarm
   const alarms: Alarm[] = []
   if (parked > 0) {
     const tasks = countOf(parked, 'parked task')
-    alarms.push(raise('TASKS_PARKED', `${tasks}: these copies or deletes could not be made`))
+    alarms.push(raise('TASKS_PARKED', `${tasks}: these copies or deletes failed`))
   }
   // Tasks for a node that is down have to wait, and the node has an alarm of its own.
   const hasTasksForOthers = byTarget === undefined || Object.keys(byTarget).some((id) => node(id).isUp)
@@ -119,7 +121,7 @@ const kinds = ['store', 'replicator', 'coordinator'] as const
 function alarmsOfModel(facts: ClusterFacts): Alarm[] {
   const { isTreeUnreachable, model } = facts
   return [
-    ...(isTreeUnreachable ? [raise('ZOOKEEPER_AWAY', 'ZooKeeper does not answer')] : []),
+    ...(isTreeUnreachable ? [raise('ZOOKEEPER_AWAY', 'ZooKeeper is unreachable')] : []),
     ...model.problems.map((problem) => raise('MODEL_PROBLEM', problem)),
     ...alarmsOfRoom(facts),
     ...alarmsOfReplicators(facts),
@@ -131,7 +133,7 @@ function alarmsOfModel(facts: ClusterFacts): Alarm[] {
 /** Of the capacity that the model gives the shards, not of their disks. */
 function alarmsOfRoom({ model }: ClusterFacts): Alarm[] {
   const writable = [...model.shards.values()].filter(({ readOnly }) => !readOnly)
-  if (writable.length === 0) return [raise('NO_WRITABLE_SHARD', 'No shard takes uploads')]
+  if (writable.length === 0) return [raise('NO_WRITABLE_SHARD', 'No shard accepts uploads')]
   let roomBytes = 0
   let allBytes = 0
   for (const { capacityBytes, currentBytes } of writable) {
@@ -141,7 +143,7 @@ function alarmsOfRoom({ model }: ClusterFacts): Alarm[] {
     roomBytes += Math.max(0, capacityBytes - currentBytes)
   }
   if (roomBytes >= freeRatioMin * allBytes) return []
-  const message = `The shards that take uploads have room for ${formatBytes(roomBytes)} more`
+  const message = `The writable shards have room for ${formatBytes(roomBytes)} more`
   return [raise('ROOM_LOW', message)]
 }
 
@@ -171,7 +173,7 @@ function alarmsOfVersions({ model: { servers, daemons }, node }: ClusterFacts): 
   for (const { kind, packageVersion } of daemons) versions.get(kind)?.add(packageVersion)
   for (const id of servers.keys()) {
     const { figures } = node(id)
-    if (figures !== undefined) versions.get('store')?.add(figures.packageVersion ?? 'an earlier one')
+    if (figures !== undefined) versions.get('store')?.add(figures.packageVersion ?? '1.1.0 or older')
   }
   const mixed = [...versions].flatMap(([kind, found]) => {
     return found.size < 2 ? [] : [`${kind}s: ${[...found].toSorted().join(', ')}`]
@@ -200,12 +202,12 @@ const remedies: Partial<Record<AlarmCode, string>> = {
   NO_REPLICATOR: start,
   TASKS_LATE: 'See the log of `backpack start`, and check that its disks and replicas respond.',
   ZOOKEEPER_AWAY:
-    'Check the disk of the data directory and its `cluster.json`. Until then `backpack start` uses the last model that it read.',
+    'Check the disk of the data directory and its `cluster.json`. Until then `backpack start` uses the last configuration that it read.',
   VERSIONS_MIXED: 'Finish the upgrade: first the replicas, then `backpack start`.',
 }
 
 const messages: Partial<Record<AlarmCode, string>> = {
-  ZOOKEEPER_AWAY: 'The file of the model cannot be read',
+  ZOOKEEPER_AWAY: 'The cluster configuration file cannot be read',
   QUEUE_AWAY: 'The queue is unavailable: uploads need all nodes of a shard',
 }
 

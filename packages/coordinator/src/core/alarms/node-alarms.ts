@@ -21,7 +21,7 @@ export function alarmsOfNode(node: ServerNode, shard: ShardOfNode | undefined, f
   const { isUp, downSinceMs, figures } = facts.node(node.id)
   if (!isUp) {
     return [
-      raise('NODE_DOWN', `Node ${node.id} (${node.localDirectory ?? node.url}) does not answer`, {
+      raise('NODE_DOWN', `Node ${node.id} (${node.localDirectory ?? node.url}) is unreachable`, {
         ...about,
         sinceMs: downSinceMs,
       }),
@@ -49,10 +49,10 @@ function alarmsOfFigures({ name, ...about }: About, figures: NodeFigures, facts:
   } = figures
   const alarms: Alarm[] = []
   if (isReady === false)
-    alarms.push(raise('NODE_NOT_READY', `${name} answers, but does not serve photos`, about))
+    alarms.push(raise('NODE_NOT_READY', `${name} responds, but does not serve photos`, about))
   if (sealedVolumes > 0) {
     const volumes = countOf(sealedVolumes, 'volume')
-    alarms.push(raise('VOLUME_SEALED', `${name} closed ${volumes} because its disk failed to write`, about))
+    alarms.push(raise('VOLUME_SEALED', `${name} sealed ${volumes} because a disk write failed`, about))
   }
   if (damagedBlobs > 0) {
     const photos = countOf(damagedBlobs, 'damaged photo')
@@ -62,12 +62,12 @@ function alarmsOfFigures({ name, ...about }: About, figures: NodeFigures, facts:
     alarms.push(
       raise(
         'DISK_FULL',
-        `The disk of node ${about.node} is full up to its reserve: it takes no photos`,
+        `The disk of node ${about.node} is full up to its reserve: it rejects uploads`,
         about,
       ),
     )
   } else if (availableBytes !== undefined && availableBytes < freeRatioMin * (usedBytes + availableBytes)) {
-    const message = `The disk of node ${about.node} is nearly full: it takes ${formatBytes(availableBytes)} more before it reaches its reserve`
+    const message = `The disk of node ${about.node} is nearly full: ${formatBytes(availableBytes)} remain before it reaches its reserve`
     alarms.push(raise('DISK_NEARLY_FULL', message, about))
   }
   if (Math.abs(clockAheadMs) > facts.clockDifferenceMsMax) {
@@ -94,8 +94,8 @@ const codesOfEpochProblem = {
 const sentences: Readonly<Record<NonNullable<EpochRecord['problem']>, string>> = {
   new: 'was never compared with its shard',
   emptied: 'was emptied',
-  'put back': 'came back from a backup or a snapshot, or lost its last seconds',
-  misplaced: 'has the disk of a node of another shard',
+  'put back': 'was restored from a backup or a snapshot, or lost its most recent writes',
+  misplaced: 'is using a disk that belongs to another shard',
 }
 
 function alarmOfEpochHistory({ name, ...about }: About, shard: ShardOfNode, facts: ClusterFacts): Alarm[] {

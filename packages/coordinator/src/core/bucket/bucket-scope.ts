@@ -27,11 +27,14 @@ export interface BucketWriteScope extends BucketScope {
 export function bucketOf({ context, bucketName }: BucketScope): NamedBucket {
   const bucket = context.watch.snapshot.buckets.get(bucketName)
   if (bucket === undefined) {
-    const message = `There is no bucket ${JSON.stringify(bucketName)}; \`backpack-cluster bucket add\` makes one`
+    const message = `There is no bucket ${JSON.stringify(bucketName)}; \`backpack-cluster bucket add\` creates one`
     throw new ClusterError('BUCKET_UNKNOWN', message)
   }
   if (bucket.shards.length < bucket.writableAtMs.size)
-    throw new ClusterError('MODEL_MISSING', `A shard of bucket ${bucketName} is not in the model`)
+    throw new ClusterError(
+      'MODEL_MISSING',
+      `A shard of bucket ${bucketName} is not in the cluster configuration`,
+    )
   return bucket
 }
 
@@ -111,10 +114,10 @@ export function requireEveryShard({
 }: Pick<ShardResponses<unknown>, 'unreachable' | 'cause'>): void {
   if (unreachable.length === 0) return
   const ids = unreachable.map(({ id }) => id).join(',')
-  throw new ClusterError('NODES_AWAY', `Shard ${ids} of the bucket does not answer`, { cause })
+  throw new ClusterError('NODES_AWAY', `Shard ${ids} of the bucket is unreachable`, { cause })
 }
 
 /** Throws NODES_AWAY unless all nodes have responded. */
 export function requireEveryNode({ isComplete, cause }: ShardResponses<unknown>): void {
-  if (!isComplete) throw new ClusterError('NODES_AWAY', 'Not all nodes of the bucket answer', { cause })
+  if (!isComplete) throw new ClusterError('NODES_AWAY', 'Some nodes of the bucket are unreachable', { cause })
 }

@@ -99,5 +99,5 @@ function indexOfByte(parts: readonly PlacedPart[], byte: number): number {
 }
 
 function partMissing(): ClusterError {
-  return new ClusterError('NODES_AWAY', 'No node has a part of the photo', { damaged: true })
+  return new ClusterError('NODES_AWAY', 'A part of the photo is missing on every node', { damaged: true })
 }

@@ -41,7 +41,7 @@ export class PartsMaintenance {
     this.#leads = leads
     this.#job = context.jobs.start({
       name: 'multipart-maintenance',
-      failure: 'parts that no photo needs are removed later',
+      failure: 'unused parts will be removed later',
       everyMs: context.limits.partsGraceMs / ticksPerGrace,
       run: () => this.#run(),
     })

@@ -19,7 +19,7 @@ export async function putInParts(
 ): Promise<ListedPhoto> {
   const { blobBytesMax } = scope.context.limits
   if (sizeBytes > partsMax * blobBytesMax)
-    throw new ClusterError('BLOB_TOO_LARGE', `A photo may have ${partsMax * blobBytesMax} bytes`)
+    throw new ClusterError('BLOB_TOO_LARGE', `A photo must not exceed ${partsMax * blobBytesMax} bytes`)
   const upload = await beginUpload(scope, name, options)
   const chunks = cutAt(body instanceof Uint8Array ? [body] : body, blobBytesMax)
   try {
@@ -30,7 +30,7 @@ export async function putInParts(
       wanted.push(await putPart(scope, { ...upload, number: wanted.length + 1 }, part))
     }
     if ((await chunks.next()).done !== true)
-      throw new ClusterError('LENGTH_MISMATCH', `${sizeBytes} bytes were announced, and more came`)
+      throw new ClusterError('LENGTH_MISMATCH', `${sizeBytes} bytes were declared, but more were received`)
     return await completeUpload(scope, upload, { wanted, ifMatch, ifNoneMatch })
   } catch (error) {
     await Promise.allSettled([chunks.return(), closeUpload(scope, upload)])

@@ -35,7 +35,10 @@ export async function getPhoto(
       : openRange(scope, photoName, { live, range }))
     if (open !== undefined) return open
   }
-  throw new ClusterError('COORDINATOR_BUSY', 'The photo changes faster than it can be read: try again')
+  throw new ClusterError(
+    'COORDINATOR_BUSY',
+    'The photo was overwritten repeatedly during the read: try again',
+  )
 }
 
 /** Undefined if all shards must be queried. One that was unreachable may still have a photo that has moved. */

@@ -40,7 +40,7 @@ export async function undeletePhoto(
     const silent = place.shards.filter(({ nodes }) => nodes.every((node) => unreachable.includes(node)))
     requireEveryShard({ unreachable: silent, cause: undefined })
     if (!isOwn(scope, chosen))
-      throw gone(`Bucket ${scope.bucketName} has had no such photo since it was made`)
+      throw gone(`Bucket ${scope.bucketName} has had no such photo since it was created`)
     touched.push(chosen, ...versions.filter((each) => each.version === present))
     headers = chosen.headers
     const pointer = pointerIn(chosen)

@@ -34,7 +34,7 @@ export async function putPart(
   { body, sizeBytes, client }: Pick<NeedleToWrite, 'body' | 'sizeBytes' | 'client'>,
 ): Promise<UploadedPart> {
   if (!Number.isInteger(number) || number < 1 || number > partsMax)
-    throw new ClusterError('PART_INVALID', `The number of a part is from 1 to ${partsMax}`)
+    throw new ClusterError('PART_INVALID', `A part number must be from 1 to ${partsMax}`)
   await requireOpen(scope, upload)
   const id = `${digitsOf(number)}.${randomBytes(8).toString('hex')}`
   const name = folderOfUpload(scope.bucketName, upload.uploadId) + id
@@ -49,7 +49,10 @@ export async function listParts(
   { after = 0, limit = partsMax }: PartPageOptions = {},
 ): Promise<UploadedPart[]> {
   if (!Number.isInteger(after) || after < 0 || !Number.isInteger(limit) || limit < 1)
-    throw new ClusterError('INVALID_OPTIONS', 'after must be a whole number from 0, and limit one from 1')
+    throw new ClusterError(
+      'INVALID_OPTIONS',
+      'after must be a whole number of at least 0, and limit of at least 1',
+    )
   await requireOpen(scope, upload)
   const latest = new Map<number, StoredPart>()
   // A number may have several parts. Only the next number shows that all of them were seen.
@@ -158,7 +161,10 @@ async function findParts(
   wanted: readonly WantedPart[],
 ): Promise<StoredPart[]> {
   if (wanted.length === 0 || wanted.some(({ number }, at) => !(number > (wanted[at - 1]?.number ?? 0))))
-    throw new ClusterError('PART_INVALID', 'A photo needs at least one part, and their numbers must rise')
+    throw new ClusterError(
+      'PART_INVALID',
+      'A photo needs at least one part, and part numbers must be in ascending order',
+    )
   const etags = new Map(wanted.map(({ number, etag }) => [number, withQuotes(etag)]))
   const found = new Map<number, StoredPart>()
   for (const needs of ['nobody', 'every shard'] as const) {

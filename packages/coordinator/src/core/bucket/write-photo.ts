@@ -32,7 +32,7 @@ export interface NeedleToWrite extends BodyOptions {
 export function metadataOfPhoto(options: PhotoOptions): BlobMetadata | undefined {
   const metadata = metadataOfOptions(options)
   if (metadata?.headers?.[partsHeader] === undefined) return metadata
-  throw new ClusterError('HEADERS_INVALID', `The header ${partsHeader} is Backpack's own`)
+  throw new ClusterError('HEADERS_INVALID', `The header ${partsHeader} is reserved by Backpack`)
 }
 
 /** See Bucket.put(). */
@@ -139,7 +139,7 @@ export async function lockName(
   const path = `${treePaths.nameLocks}/${hash('sha256', name)}`
   const lock = await takeLock(tree, { path, data: Buffer.from(randomUUID()), waitMs: limits.nameLockMs })
   if (lock !== undefined) return lock
-  throw new ClusterError('COORDINATOR_BUSY', 'Others are writing under this name: try again')
+  throw new ClusterError('COORDINATOR_BUSY', 'Concurrent writes to this name conflict: try again')
 }
 
 /** Throws PRECONDITION_FAILED (details.exists) and NODES_AWAY. */
@@ -155,9 +155,9 @@ export function checkConditions(finding: Finding, { ifMatch, ifNoneMatch }: Writ
   const etag = live && listedPhotoOf('', live.shard.id, live.blob).etag
   const exists = etag !== undefined
   if (ifMatch !== undefined && !isAmong(etag, ifMatch))
-    throw new ClusterError('PRECONDITION_FAILED', 'The photo is not the one that was expected', { exists })
+    throw new ClusterError('PRECONDITION_FAILED', 'The photo does not match the precondition', { exists })
   if (ifNoneMatch !== undefined && isAmong(etag, ifNoneMatch))
-    throw new ClusterError('PRECONDITION_FAILED', 'There is such a photo of this name already', { exists })
+    throw new ClusterError('PRECONDITION_FAILED', 'A photo with this name already exists', { exists })
 }
 
 /** Clients of S3 send ETags with and without their quotes. */

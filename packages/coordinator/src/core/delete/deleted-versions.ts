@@ -54,7 +54,7 @@ export async function queryVersions(
     } catch (error) {
       if (codeOf(error) === undefined) throw error
       if (needsUpgrade(error)) earlier.push(node)
-      context.log.warn({ err: error, node: node.id }, 'a node does not say what it can bring back')
+      context.log.warn({ err: error, node: node.id }, 'a node did not list its restorable versions')
     }
   }
   await Promise.all(shards.flatMap(({ nodes }) => nodesToQuery(context, nodes)).map(request))
@@ -72,11 +72,11 @@ export function nothingThere(
 ): ClusterError {
   const ids = (nodes: readonly ServerNode[]) => nodes.map(({ id }) => id).join(', ')
   if (unreachable.length > 0) {
-    const message = `Nodes ${ids(unreachable)} of ${where} do not answer, and the others have no such photo to bring back`
+    const message = `Nodes ${ids(unreachable)} of ${where} are unreachable, and the others have no such photo to restore`
     return new ClusterError('NODES_AWAY', message)
   }
   if (earlier.length > 0) {
-    const message = `Nodes ${ids(earlier)} of ${where} are of an earlier release, which cannot bring photos back: upgrade them`
+    const message = `Nodes ${ids(earlier)} of ${where} are older than 1.2.0, and cannot restore photos: upgrade them`
     return new ClusterError('NO_NODE_TOOK_IT', message)
   }
   const longestMs = Math.max(0, ...keepDeletedMs.map((ms) => ms ?? 0))
@@ -84,7 +84,7 @@ export function nothingThere(
     longestMs === 0
       ? 'Without --keep-deleted, stores keep deleted and overwritten photos only until their space is needed'
       : `The stores keep deleted and overwritten photos for ${Number((longestMs / hourMs).toFixed(1))} h (--keep-deleted)`
-  return gone(`No node of ${where} has such a photo to bring back. ${retention}`)
+  return gone(`No node of ${where} has such a photo to restore. ${retention}`)
 }
 
 /** The stores reported this. Clients get their code and status. */

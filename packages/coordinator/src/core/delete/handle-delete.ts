@@ -112,12 +112,7 @@ export function deleteAt(
   path: string,
   version: string,
 ): Promise<DeleteNodeResult | undefined> {
-  return tryNode(
-    context,
-    node,
-    () => context.nodes.delete(node, path, version),
-    'a node did not take a delete',
-  )
+  return tryNode(context, node, () => context.nodes.delete(node, path, version), 'a delete failed on a node')
 }
 
 /** Throws QUEUE_AWAY. */

@@ -73,12 +73,7 @@ export async function restoreVersion(
     const newVersion = mintVersion(present)
     const options = { version: chosen.version, newVersion }
     const undeleteAt = (node: ServerNode) =>
-      tryNode(
-        context,
-        node,
-        () => context.nodes.undelete(node, path, options),
-        'a node did not bring a photo back',
-      )
+      tryNode(context, node, () => context.nodes.undelete(node, path, options), 'a restore failed on a node')
     const results = await Promise.all(holders.map(undeleteAt))
     // The photo was written since. This undelete still came after that.
     if (results.some((result) => result?.outcome === 'older')) continue
@@ -89,7 +84,7 @@ export async function restoreVersion(
     const { etag } = stored
     return { shardId: shard.id, version: newVersion, etag, sizeBytes: chosen.sizeBytes, nodes }
   }
-  throw new ClusterError('NODES_AWAY', `The nodes of ${where} do not bring the photo back: try again`)
+  throw new ClusterError('NODES_AWAY', `The nodes of ${where} could not restore the photo: try again`)
 }
 
 /** Lists what could be restored. Throws like handleUndelete(). */
@@ -119,7 +114,7 @@ function placeOf(context: DeleteContext, { shardId, name }: BlobAddress): PhotoP
 async function requireQueue({ queue }: DeleteContext): Promise<void> {
   const figures = await queue.figures()
   if (figures !== undefined && (figures.serversTaking ?? figures.serversUp) > 0) return
-  throw new ClusterError('QUEUE_AWAY', 'No queue server takes tasks, and some nodes need a copy')
+  throw new ClusterError('QUEUE_AWAY', 'No queue server accepts tasks, and some nodes need a copy')
 }
 
 async function queueCopies(
@@ -136,6 +131,6 @@ async function queueCopies(
     .filter((node) => !nodes.includes(node))
     .map(({ id }): Task => ({ op: 'copy', shard: shard.id, path, version, from, to: id }))
   if (tasks.length === 0 || (await context.queue.push(tasks))) return
-  const message = `The photo is back on ${nodes.length} of ${shard.nodes.length} nodes. No queue server takes tasks for the others: a comparison of the nodes brings it there`
+  const message = `The photo was restored on ${nodes.length} of ${shard.nodes.length} nodes. No queue server accepts tasks, so the next repair will copy it to the others`
   throw new ClusterError('QUEUE_AWAY', message, { version, copies: nodes.length })
 }

@@ -31,7 +31,7 @@ export class OrphanCopies {
     this.#context = context
     this.#job = context.jobs.start({
       name: 'orphan-removal',
-      failure: 'a copy that was given up is not deleted yet',
+      failure: 'an abandoned copy is not deleted yet',
       everyMs: context.limits.probeFailedEveryMs,
       run: () => this.#run(),
     })
@@ -43,7 +43,7 @@ export class OrphanCopies {
     const sinceMs = performance.now()
     for (const node of nodes) this.#waiting.push({ node, path, version, sinceMs })
     const tooMany = this.#waiting.splice(0, this.#waiting.length - limits.givenUpCopiesMax)
-    if (tooMany.length > 0) log.warn({ copies: tooMany.length }, 'copies that were given up may stay')
+    if (tooMany.length > 0) log.warn({ copies: tooMany.length }, 'abandoned copies may remain')
     void this.#job.runNow()
   }
 
@@ -62,7 +62,11 @@ export class OrphanCopies {
       const unreachable = health.downSinceMs(node.id) !== undefined || this.#job.signal.aborted
       if (!unreachable && (await this.#remove(copy))) continue
       if (performance.now() - sinceMs < limits.givenUpCopyMs) this.#waiting.push(copy)
-      else log.warn({ node: node.id, path }, 'a copy that was given up may stay: its node was away too long')
+      else
+        log.warn(
+          { node: node.id, path },
+          'an abandoned copy may remain: its node was unreachable for too long',
+        )
     }
   }
 

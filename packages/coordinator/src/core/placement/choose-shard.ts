@@ -135,7 +135,7 @@ function shardsInQuestion(
 function exclusionByUser(shard: Shard, { mayUse, tried }: PlacementRequest): Exclusion | undefined {
   if (mayUse?.(shard) === false)
     return { code: 'not-allowed', reason: 'its ACL does not let this user write' }
-  if (tried.has(shard.id)) return { code: 'failed-before', reason: 'it did not take this upload before' }
+  if (tried.has(shard.id)) return { code: 'failed-before', reason: 'this upload already failed on it' }
   return undefined
 }
 

@@ -51,7 +51,7 @@ export function exclusionOf(
   if (shard.nodes.length === 0) return { code: 'no-nodes', reason: 'it has no nodes' }
   const { capacityBytes, usedBytesMax } = shard
   // Without a known capacity nothing may be stored.
-  if (capacityBytes === undefined) return { code: 'size-unknown', reason: 'nobody has published its size' }
+  if (capacityBytes === undefined) return { code: 'size-unknown', reason: 'its size has not been published' }
   const takenBytes = takenBytesOf(shard, measurements) + sizeBytes
   if (takenBytes > capacityBytes) {
     return {
@@ -87,7 +87,7 @@ function exclusionByNodes(
     if (figures === undefined) continue
     const { availableBytes, blobs } = figures
     if (availableBytes !== undefined && availableBytes < neededBytes) {
-      const reason = `the disk of node ${node.id} takes ${availableBytes} bytes more, then comes its reserve`
+      const reason = `the disk of node ${node.id} has only ${availableBytes} bytes left above its reserve`
       return { code: 'disk-reserve', reason }
     }
     if (blobsMax !== undefined && blobs !== undefined && blobs + inFlightCount >= blobsMax) {

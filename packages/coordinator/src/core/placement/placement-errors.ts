@@ -67,6 +67,8 @@ export function asIn2013(error: unknown): unknown {
 }
 
 /** Every denial except 'expired' has the same message, so that it reveals nothing. */
-export function accessDenied(why = 'This user may not do this, or the signature is wrong'): ClusterError {
+export function accessDenied(
+  why = 'Access denied: the user lacks permission, or the signature is wrong',
+): ClusterError {
   return new ClusterError('ACCESS_DENIED', why)
 }

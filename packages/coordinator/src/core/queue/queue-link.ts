@@ -41,7 +41,7 @@ export class QueueLink {
     } catch (error) {
       if (codeOf(error) !== 'QUEUE_AWAY') throw error
       if (!this.isUnreachable)
-        this.#log.warn({ err: error }, 'no queue server takes tasks; copies are made directly')
+        this.#log.warn({ err: error }, 'no queue server accepts tasks; copies are written directly')
       this.#unreachableUntilMs = performance.now() + this.#limits.queueAwayMs
       return false
     }
@@ -74,7 +74,7 @@ export class QueueLink {
       return figures
     } catch (error) {
       // The status page polls every 2 s.
-      if (!this.#loggedUnreachable) this.#log.warn({ err: error }, 'the queue does not say its figures')
+      if (!this.#loggedUnreachable) this.#log.warn({ err: error }, 'the queue statistics are unavailable')
       this.#loggedUnreachable = true
       return undefined
     }

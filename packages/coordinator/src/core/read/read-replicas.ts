@@ -77,7 +77,7 @@ export async function readReplicas<Result extends AttemptResult>(
       if (result.damaged === true) lacking.push(node)
       failures = [...(failures ?? []), result]
       const fields = { err: result.cause, status: result.status, node: node.id, shard: shard.id }
-      context.log.warn(fields, 'a node did not serve a read')
+      context.log.warn(fields, 'a read failed on a node')
     } else {
       if (lacking.length > 0 && (result.outcome === 'found' || result.outcome === 'sent'))
         context.readRepair.note({ shardId: shard.id, name, lacking, from: node })

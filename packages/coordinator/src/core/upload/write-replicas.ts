@@ -158,7 +158,7 @@ function failureOf(
   const message =
     old === undefined
       ? 'No node took the upload'
-      : 'No node took the upload: the stores are of an earlier release, and need an upgrade for this photo'
+      : 'No node took the upload: this photo needs stores of version 1.2.0 or later'
   return new ClusterError('NO_NODE_TOOK_IT', message, {
     cause: old ?? errors.at(-1),
     shard: shard.id,
@@ -250,7 +250,7 @@ async function sendTo(
   if (arrival !== undefined && arrival.wholeAtMs === undefined) arrival.wasInterrupted = true
   // A client disconnect says nothing about the node.
   if (codeOf(error) !== 'LENGTH_MISMATCH')
-    log.warn({ err: error, node: node.id }, 'a node did not take an upload')
+    log.warn({ err: error, node: node.id }, 'an upload failed on a node')
   const mayHaveIt = !needsUpgrade(error) || detailOf(error, 'stored') === true
   return { node, outcome: 'failed', error, mayHaveIt }
 }

@@ -134,10 +134,10 @@ test('each tier waits longer than the one behind it may take for all its attempt
 
 test('warnings report a shard without nodes, and a cluster without shards', () => {
   expect(generateNginx(snapshotOf({ 1: some, 7: [] }), nginxOptions()).warnings).toEqual([
-    'Shard 7 has no nodes: its photos are answered with 503',
+    'Shard 7 has no nodes: requests for its photos return 503',
   ])
   expect(generateNginx(snapshotOf({}), nginxOptions()).warnings).toEqual([
-    'The model has no shards: every photo is answered with 404',
+    'The cluster has no shards: every request for a photo returns 404',
   ])
 })
 

@@ -42,7 +42,7 @@ test('--check: a configuration that nginx rejects is neither printed nor written
   expect(printed.stderr).toContain('nothing is printed')
   const written = await run(...bad, '--output', output)
   expect(written.exitCode).toBe(1)
-  expect(written.stderr).toContain(`${output} is left as it was`)
+  expect(written.stderr).toContain(`${output} is unchanged`)
   expect(written.stderr).toContain('host not found in upstream')
   expect(readFileSync(output, 'utf8')).toBe('as it was')
 })

@@ -41,8 +41,8 @@ test.each<[string[], string]>([
   [['--tier', 'edge'], 'Invalid values'],
   [['--tier', 'frontend'], 'The tier frontend needs --caches'],
   [['--tier', 'cache'], 'The tier cache needs --resizers or --storage'],
-  [['--tier', 'resizer', '--caches', 'a:1', '--storage', 'b:1'], 'The tier resizer has no use for --caches'],
-  [['--caches', 'a:1'], 'The tier storage has no use for --caches'],
+  [['--tier', 'resizer', '--caches', 'a:1', '--storage', 'b:1'], 'The tier resizer does not use --caches'],
+  [['--caches', 'a:1'], 'The tier storage does not use --caches'],
   [['--tier', 'frontend', '--caches', 'a'], 'must be host:port'],
   [['--tier', 'frontend', '--caches', 'a:1,;evil:2'], 'must be host:port'],
   [['--tier', 'frontend', '--caches', 'a:0'], 'must be host:port'],
@@ -55,7 +55,7 @@ test.each<[string[], string]>([
   [['--sizes', '100,2001'], 'sizes'],
   [['--sizes', ''], 'sizes'],
   [['--watch'], '--watch needs --output'],
-  [['--watch', '--output', 'x', '--tier', 'frontend', '--caches', 'a:1'], 'nothing to --watch'],
+  [['--watch', '--output', 'x', '--tier', 'frontend', '--caches', 'a:1'], '--watch does not apply'],
   [['--reload-command', 'true'], '--reload-command is for --watch'],
 ])('refuses %j', async (args, reason) => {
   const { exitCode, stdout, stderr } = await run(...args)
@@ -68,6 +68,6 @@ test('warns of a shard without nodes and of a cluster without shards', async () 
   const { exitCode, stderr } = await run('--file', file)
   expect([exitCode, stderr]).toEqual([
     0,
-    'Warning: The model has no shards: every photo is answered with 404.\n',
+    'Warning: The cluster has no shards: every request for a photo returns 404.\n',
   ])
 })

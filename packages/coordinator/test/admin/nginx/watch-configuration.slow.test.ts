@@ -140,7 +140,7 @@ test('a configuration that nginx rejects does not replace the file, and is logge
   expect(readFileSync(edge.configPath, 'utf8')).toBe(before)
   expect(readdirSync(edge.directory).filter((name) => name.endsWith('.new'))).toEqual([])
   expect((await requestBlob(edge.port, '/1:a')).status).toBe(200)
-  expect(said.filter((text) => text.includes('nginx refuses the new one'))).toHaveLength(1)
+  expect(said.filter((text) => text.includes('nginx rejects the new configuration'))).toHaveLength(1)
   expect(said.join('\n')).toContain('host not found in upstream')
 })
 
@@ -150,14 +150,14 @@ test('a model without shards does not replace an existing file', async () => {
   const before = readFileSync(edge.configPath, 'utf8')
   expect(await kept.bringUpTo(modelOf({}))).toBe(false)
   expect(readFileSync(edge.configPath, 'utf8')).toBe(before)
-  expect(said).toContain(`${edge.configPath} is kept: the model has no shards.`)
+  expect(said).toContain(`${edge.configPath} is unchanged: the cluster has no shards.`)
 })
 
 test('nginx is not running: the file is written, the reload is retried', async () => {
   const { second, edge, kept } = await startEdge()
   await edge.stop()
   expect(await kept.bringUpTo(modelOf({ 1: [second] }))).toBe(false)
-  expect(said.join('\n')).toContain('nginx cannot be told to reload')
+  expect(said.join('\n')).toContain('nginx could not be reloaded')
   await edge.restart()
   expect((await requestBlob(edge.port, '/1:a')).body.toString()).toBe('of the second')
   expect(await kept.bringUpTo(modelOf({ 1: [second] }))).toBe(true)
@@ -175,7 +175,7 @@ test('a reload command is run by a shell instead, and its failure is logged', as
   expect(await new InstalledConfiguration(path, options, 'echo why it failed; exit 3').bringUpTo(model)).toBe(
     false,
   )
-  expect(said.at(-1)).toBe('nginx cannot be told to reload:\nwhy it failed')
+  expect(said.at(-1)).toBe('nginx could not be reloaded:\nwhy it failed')
 })
 
 test('warnings are logged once for as long as they apply', async () => {
@@ -187,7 +187,7 @@ test('warnings are logged once for as long as they apply', async () => {
   await kept.bringUpTo(lacking)
   await kept.bringUpTo({ ...lacking })
   expect(said.filter((text) => text.includes('Shard 2'))).toEqual([
-    'Warning: Shard 2 names server 9, which is unknown.\nWarning: Shard 2 has no nodes: its photos are answered with 503.',
+    'Warning: Shard 2 names server 9, which is unknown.\nWarning: Shard 2 has no nodes: requests for its photos return 503.',
   ])
 })
 

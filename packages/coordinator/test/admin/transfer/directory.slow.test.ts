@@ -136,14 +136,14 @@ test('mistakes are refused before anything is copied', async () => {
   const root = makeTree({ 'a.jpg': 'a' })
   const mistakes: [string[], number, string][] = [
     [['import', root, 'fotos'], 1, 'There is no bucket fotos'],
-    [['import', 'photos', root], 2, 'the order is'],
+    [['import', 'photos', root], 2, 'the source comes first'],
     [['import', join(root, 'a.jpg'), 'photos'], 1, 'not a directory'],
     [['import', node('11').path, 'photos'], 1, 'is a store'],
     [['import', dirname(treeFile), 'photos'], 1, 'into itself'],
     [['import', root, 'photos', '--map', join(root, 'map')], 1, 'somewhere else'],
     [['import', 's3://old', 'photos'], 2, 's3-endpoint'],
     [['export', 'fotos', join(root, 'new')], 1, 'There is no bucket fotos'],
-    [['export', 'photos', node('11').path], 1, 'a folder of its own'],
+    [['export', 'photos', node('11').path], 1, 'a separate directory'],
   ]
   for (const [args, code, says] of mistakes)
     expect(await run(...args)).toEqual({ code, stdout: '', stderr: expect.stringContaining(says) as string })

@@ -78,7 +78,7 @@ export class AdminRequests {
     try {
       return repairRequestCodec.decode(path, node.data)
     } catch (error) {
-      this.#log.warn({ path, reason: messageOf(error) }, 'a request for a repair is left out')
+      this.#log.warn({ path, reason: messageOf(error) }, 'a repair request was ignored')
       await this.#remove(path)
       return undefined
     }

@@ -18,8 +18,8 @@ export const updateLocalConfig: FastifyPluginCallback<GatewayContext> = (app, co
       context.core.log.warn({ user, heldMs, ignored }, 'the configuration was replaced over HTTP')
       const sooner = heldMs > 0 ? '' : ', or as soon as it changes'
       const lines = [
-        `The configuration is in use, until the file has its say again: in ${fileReadInMs / 1000} s${sooner}`,
-        ...ignored.map((name) => `${name}: is ignored; addresses come from the file, at a start`),
+        `The configuration is in use until the file is reloaded: in ${fileReadInMs / 1000} s${sooner}`,
+        ...ignored.map((name) => `${name}: is ignored; addresses are read from the file at startup`),
       ]
       return reply.type(plainText).send(lines.map((line) => `${line}\n`).join(''))
     },

@@ -146,7 +146,7 @@ async function tryOpenPart(core: Core, read: BlobRead, order: PartOrder) {
     return await openPart(core, read, order)
   } catch (error) {
     if (!order.response.headersSent) throw error
-    core.log.warn({ err: error, shard: read.shard.id }, 'a read of several ranges ended early')
+    core.log.warn({ err: error, shard: read.shard.id }, 'a multi-range read ended early')
     return undefined
   }
 }

@@ -43,7 +43,7 @@ export async function handleImageRequest(
     target = request.s3Target ?? parseTarget(request.target)
     if (method === 'OPTIONS') response = preflightResponse(rulesOf(), request.headers)
     else if (method === 'GET' || method === 'HEAD') response = await read(core, images, { request, target })
-    else throw new ApiError('MethodNotAllowed', 'The image server only reads: upload to a coordinator')
+    else throw new ApiError('MethodNotAllowed', 'The image server is read-only: upload to a coordinator')
   } catch (error) {
     response = imageErrorResponse(error, request)
     // The query is left out: it may have a signature.
@@ -80,7 +80,10 @@ async function read(
       : serveVariant(images, responseContext, { size: variant, isStillThere }))
     if (response !== undefined) return response
   }
-  throw new ClusterError('COORDINATOR_BUSY', 'The photo changes faster than it can be read: try again')
+  throw new ClusterError(
+    'COORDINATOR_BUSY',
+    'The photo was overwritten repeatedly during the read: try again',
+  )
 }
 
 /** Undefined if the original was replaced meanwhile. */
@@ -148,7 +151,7 @@ function requestedVariant(
     if (named !== undefined && variant === undefined) return named
     throw new ClusterError(
       'SIZE_INVALID',
-      `size must stand alone, and be one of: ${listOf([...sizes.keys()])}`,
+      `size cannot be combined with other parameters, and must be one of: ${listOf([...sizes.keys()])}`,
     )
   }
   if (variant === undefined || widths === undefined || isSigned(config, target)) return variant
@@ -156,7 +159,7 @@ function requestedVariant(
   if (widths.includes(variant.width ?? 0) && variant.height === undefined && variant.quality === undefined)
     return variant
   const allowed = `named sizes (${listOf([...sizes.keys()])}), and widths without h and q (${listOf(widths)})`
-  throw new ClusterError('SIZE_REFUSED', `Without a right signature there are only ${allowed}`)
+  throw new ClusterError('SIZE_REFUSED', `Without a valid signature, you can request only ${allowed}`)
 }
 
 /**

@@ -47,7 +47,7 @@ export class ImageService {
     if (bytes <= this.#core.limits.answerBufferBytesMax || response.destroyed) return result
     if (!this.#memory.take(client, bytes))
       return imageErrorResponse(
-        new ClusterError('COORDINATOR_BUSY', 'Too many pictures wait for their clients: try again'),
+        new ClusterError('COORDINATOR_BUSY', 'Too many images are waiting to be sent to clients: try again'),
         request,
       )
     response.once('close', () => this.#memory.give(client, bytes))

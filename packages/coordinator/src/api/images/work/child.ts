@@ -19,24 +19,27 @@ async function work(job: Job): Promise<JobResult> {
     if (process.memoryUsage.rss() <= memoryBytesMax) return
     send({
       code: 'IMAGE_TOO_LARGE',
-      message: `The picture needs more than ${memoryBytesMax} bytes of memory`,
+      message: `The image needs more than ${memoryBytesMax} bytes of memory`,
       isSpent: true,
     })
   }, checkEveryMs)
   try {
     const { render } = await import('./render.js').catch((error: unknown) => {
-      throw new ClusterError('NOT_CONFIGURED', `Sizes need sharp: npm install sharp (${firstLineOf(error)})`)
+      throw new ClusterError(
+        'NOT_CONFIGURED',
+        `Resizing requires sharp: npm install sharp (${firstLineOf(error)})`,
+      )
     })
     const result = await render(job)
     if (!('data' in result) || result.data.length <= storedVariantBytesMax) return { result }
     return {
       code: 'IMAGE_TOO_LARGE',
-      message: `This size would have more than ${storedVariantBytesMax} bytes`,
+      message: `This variant would have more than ${storedVariantBytesMax} bytes`,
     }
   } catch (error) {
     const code = codeOf(error)
     if (code !== undefined) return { code, message: messageOf(error) }
-    const message = `This is no whole JPEG, PNG, GIF, WebP, AVIF, TIFF or SVG (${firstLineOf(error)})`
+    const message = `This is not a complete JPEG, PNG, GIF, WebP, AVIF, TIFF or SVG (${firstLineOf(error)})`
     return { code: 'IMAGE_UNSUPPORTED', message }
   } finally {
     clearInterval(watch)

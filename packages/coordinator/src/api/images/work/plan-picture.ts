@@ -35,7 +35,7 @@ export function planPicture(header: Header, variant: Variant, limits: ImageLimit
   const side = Math.max(width, height)
   const isModern = variant.format === 'webp' || variant.format === 'avif'
   if (outputPixels > limits.madePixelsMax)
-    throw tooLarge('This size would have', { width, height }, limits.madePixelsMax)
+    throw tooLarge('This variant would have', { width, height }, limits.madePixelsMax)
   if (side > (isModern && !variant.negotiates ? modernSideMax : sideMax))
     throw new ClusterError('IMAGE_TOO_LARGE', `This format cannot have ${width} x ${height} pixels`)
   const mayAnimate =
@@ -79,6 +79,6 @@ function scaled({ width, height }: Box, scale: number): Box {
 function tooLarge(subject: string, { width, height }: Box, pixelsMax: number): ClusterError {
   return new ClusterError(
     'IMAGE_TOO_LARGE',
-    `${subject} ${width} x ${height} pixels, and ${pixelsMax} are allowed`,
+    `${subject} ${width} x ${height} pixels, but the limit is ${pixelsMax}`,
   )
 }

@@ -45,7 +45,7 @@ export class WorkerPool {
   run<Result>(priority: Priority, work: (worker: Worker) => Promise<Result>): Promise<Result> {
     return new Promise((resolve, reject) => {
       const refuse = () =>
-        reject(new ClusterError('COORDINATOR_BUSY', 'Too many pictures wait to be made: try again'))
+        reject(new ClusterError('COORDINATOR_BUSY', 'Too many images are waiting to be resized: try again'))
       const alike = this.#waiting
         .map((other) => other.priority)
         .filter((other) => other.isUrgent === priority.isUrgent)

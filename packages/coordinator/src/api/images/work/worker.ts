@@ -54,11 +54,11 @@ export class Worker {
   }
 
   /** Fails the running job. Idempotent. */
-  stop(reason = 'the daemon stops'): void {
+  stop(reason = 'the daemon is stopping'): void {
     clearTimeout(this.#timer)
     this.#child?.kill('SIGKILL')
     this.#child = undefined
-    this.#onEnd?.(new ClusterError('IMAGE_FAILED', `The picture was not made: ${reason}`))
+    this.#onEnd?.(new ClusterError('IMAGE_FAILED', `The variant was not generated: ${reason}`))
   }
 
   #start(): ChildProcess {
@@ -66,13 +66,13 @@ export class Worker {
     if (file === undefined)
       throw new ClusterError(
         'NOT_CONFIGURED',
-        'Sizes need image-child.js: do not bundle @backpack/coordinator',
+        'Resizing requires image-child.js: do not bundle @backpack/coordinator',
       )
     const child = forkWorker(file)
     const isCurrent = () => this.#child === child
     child.on('message', (outcome: JobResult) => isCurrent() && this.#onEnd?.(outcome))
     child.on('error', ({ message }) => isCurrent() && this.stop(message))
-    child.on('exit', (code, signal) => isCurrent() && this.stop(`its process ended with ${signal ?? code}`))
+    child.on('exit', (code, signal) => isCurrent() && this.stop(`its process exited with ${signal ?? code}`))
     this.#jobs = 0
     return child
   }

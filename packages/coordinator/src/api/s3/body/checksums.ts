@@ -112,7 +112,7 @@ export async function checkWholeChecksum(
     )
     if (sum === numberOf(declared)) return 'FULL_OBJECT'
   }
-  throw new ApiError('BadDigest', `The parts do not fit ${header}`)
+  throw new ApiError('BadDigest', `The parts do not match ${header}`)
 }
 
 function numberOf(digest: Buffer): bigint {

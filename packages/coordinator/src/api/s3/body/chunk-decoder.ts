@@ -66,7 +66,7 @@ export class ChunkDecoder {
     if (this.#expected !== 'trailer' || this.#line !== '')
       throw incomplete('it ends before its last chunk does')
     if (this.#dataBytes < sizeBytes)
-      throw incomplete('it has less data than x-amz-decoded-content-length says')
+      throw incomplete('it has less data than x-amz-decoded-content-length declares')
     const trailers = this.#trailers
     if (trailers.size === 0) return trailers
     const signature = trailers.get(trailerSignature) ?? ''
@@ -86,7 +86,7 @@ export class ChunkDecoder {
     if (this.#expected === 'head') this.#beginChunk(line)
     else if (this.#expected === 'trailer') this.#addTrailer(line.trim())
     else if (line === '\r\n') this.#endChunk('head')
-    else throw incomplete('a chunk has another size than it says')
+    else throw incomplete('a chunk differs from its declared size')
     return end
   }
 
@@ -97,7 +97,7 @@ export class ChunkDecoder {
     this.#missingBytes = Number.parseInt(size, 16)
     this.#dataBytes += this.#missingBytes
     if (this.#dataBytes > sizeBytes)
-      throw incomplete('it has more data than x-amz-decoded-content-length says')
+      throw incomplete('it has more data than x-amz-decoded-content-length declares')
     if (++this.#chunks > freeChunks + this.#dataBytes / chunkBytesMin)
       throw new ApiError('InvalidChunkSizeError', 'The chunks are too small: send at least 8 KiB in each')
     this.#signature = signature

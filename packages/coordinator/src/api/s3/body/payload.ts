@@ -189,7 +189,7 @@ class Payload {
 
   #checkSize(sizeBytes: number): void {
     if (sizeBytes > this.#bytesMax)
-      throw new ApiError('MaxMessageLengthExceeded', `This document may have ${this.#bytesMax} bytes`)
+      throw new ApiError('MaxMessageLengthExceeded', `This document must not exceed ${this.#bytesMax} bytes`)
   }
 
   #expectHash(text: string): void {
@@ -226,7 +226,7 @@ class Payload {
     const found = digester?.digest() ?? Buffer.from(checksum, 'hex')
     if (!found.equals(expected ?? checksumIn(header, this.#trailers.get(header)))) {
       const code = header === hashHeader ? 'XAmzContentSHA256Mismatch' : 'BadDigest'
-      throw new ApiError(code, `The body does not fit its ${header}: send it again`)
+      throw new ApiError(code, `The body does not match its ${header}: send it again`)
     }
     if (checksumKinds.has(header)) this.verified[header] = found.toString('base64')
   }

@@ -88,7 +88,7 @@ export async function createBucket(call: Call): Promise<ApiResponse> {
 
 function alreadyExists({ signature }: Call, { name, access }: NamedBucket): ApiError {
   const code = may(access, signature, 'write') ? 'BucketAlreadyOwnedByYou' : 'BucketAlreadyExists'
-  return new ApiError(code, 'There is a bucket of this name already', { BucketName: name })
+  return new ApiError(code, 'A bucket with this name already exists', { BucketName: name })
 }
 
 export async function deleteBucket(call: Call): Promise<ApiResponse> {
@@ -102,7 +102,7 @@ export async function deleteBucket(call: Call): Promise<ApiResponse> {
   if (outcome === 'parts left')
     throw new ApiError(
       'SlowDown',
-      'The parts of deleted objects are being removed: try again in some minutes',
+      'The parts of deleted objects are being removed: try again in a few minutes',
     )
   await untilSeen(call, (bucket) => bucket === undefined)
   return { status: 204, headers: {} }

@@ -83,7 +83,7 @@ function readPart(part: XmlElement): NamedPart {
   const checksum = parseEtag(etag)?.checksum ?? ''
   const declared = textOf(part, 'ChecksumCRC32')?.trim()
   if (declared && declared !== crc32InBase64(checksum))
-    throw new ApiError('InvalidPart', `Part ${number} has another checksum`)
+    throw new ApiError('InvalidPart', `The checksum of part ${number} does not match`)
   return { number: Number(number), etag, checksum, element: part }
 }
 
@@ -97,7 +97,7 @@ function wholeChecksumOf(headers: RequestHeaders, parts: readonly NamedPart[]): 
   const composite = crc32(Buffer.from(parts.map(({ checksum }) => checksum).join(''), 'hex'))
   if (declared.readUInt32BE() === composite && Number(count ?? parts.length) === parts.length)
     return undefined
-  if (count !== undefined) throw new ApiError('BadDigest', `The parts do not fit ${crc32Header}`)
+  if (count !== undefined) throw new ApiError('BadDigest', `The parts do not match ${crc32Header}`)
   return declared.toString('hex')
 }
 
@@ -125,5 +125,5 @@ function checkSize(headers: RequestHeaders, sizesBytes: readonly number[]): void
     declaredBytes !== undefined &&
     sizesBytes.reduce((sum, sizeBytes) => sum + sizeBytes, 0) !== declaredBytes
   )
-    throw new ApiError('InvalidRequest', 'The parts have another size than x-amz-mp-object-size says')
+    throw new ApiError('InvalidRequest', 'The total size of the parts does not match x-amz-mp-object-size')
 }

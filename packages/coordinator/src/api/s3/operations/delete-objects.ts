@@ -52,7 +52,7 @@ function readObject(object: XmlElement) {
   const key = textOf(object, 'Key')
   if (key === undefined || key === '') throw malformedXml('each Object needs a Key')
   if ((textOf(object, 'Size') ?? textOf(object, 'LastModifiedTime')) !== undefined)
-    throw new ApiError('NotImplemented', 'Of the conditions of a delete, only the ETag is implemented')
+    throw new ApiError('NotImplemented', 'Only the ETag condition is implemented for deletes')
   const etag = textOf(object, 'ETag')
   return {
     key,

@@ -44,9 +44,9 @@ export async function getObject(call: Call): Promise<ApiResponse> {
   const bucket = bucketOf(call)
   const partNumber = wholeNumberIn(call.target.query, 'partNumber')
   if (partNumber !== undefined && requested !== undefined)
-    throw new ApiError('InvalidRequest', 'Ask for a range or for a partNumber, not for both')
+    throw new ApiError('InvalidRequest', 'Specify either a range or a partNumber, not both')
   if ((partNumber ?? 1) !== 1)
-    throw new ApiError('InvalidPartNumber', 'Every object is read as one part: ask for a range')
+    throw new ApiError('InvalidPartNumber', 'Every object is read as one part: request a range instead')
   if (method === 'GET' && !hasReadConditions(headers))
     return responseOf(call, found(await bucket.open(key, { range: requested }), key), overrides)
   for (let attempt = 0; attempt < attemptsMax; attempt++) {
@@ -60,7 +60,7 @@ export async function getObject(call: Call): Promise<ApiResponse> {
     if (open.photo.etag === photo.etag) return responseOf(call, open, overrides)
     open.body.destroy()
   }
-  throw new ApiError('SlowDown', 'The object is replaced all the time: try again')
+  throw new ApiError('SlowDown', 'The object was overwritten repeatedly during the read: try again')
 }
 
 function found<Found>(value: Found | undefined, key: string): Found {
@@ -97,7 +97,10 @@ function overridesOf(call: Call): ResponseHeaders | undefined {
     if (name === undefined) continue
     if (!isSigned(call)) throw new ApiError('InvalidRequest', `Only a signed request may have ${parameter}`)
     if (/[\0-\x08\n-\x1f\x7f]/.test(value))
-      throw new ApiError('InvalidArgument', `${parameter} has characters that no header can have`)
+      throw new ApiError(
+        'InvalidArgument',
+        `${parameter} contains characters that are not allowed in a header`,
+      )
     overrides = { ...overrides, [name]: asHeaderValue(value) }
   }
   return overrides
