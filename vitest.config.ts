@@ -1,5 +1,5 @@
 // The projects `quick` (npm test) and `slow` (npm run test:full). With `--mode faults` the only project is `faults`, which runs
-// for hours. docs/testing.md has the rules.
+// for hours. CONTRIBUTING.md has the rules.
 import { execFileSync } from 'node:child_process'
 import { defineConfig, type TestUserConfig } from 'vitest/config'
 import { catalogue } from './tools/setup/programs.mjs'
