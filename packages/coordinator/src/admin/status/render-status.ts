@@ -1,6 +1,7 @@
 // Turns the collected status into the lines of `status`. Pure functions.
 import type { DaemonEntry } from '@backpack/cluster-model'
 import { countOf, formatBytes, formatCount, formatTable, showName } from '@backpack/command-line'
+import { describeVersion } from '../../package-version.js'
 import type { ShownAlarm } from './query-condition.js'
 import type { ClusterStatus, ServerStatus, ShardStatus } from './collect-status.js'
 import { describeAge, describeFigures } from './describe-figures.js'
@@ -128,7 +129,7 @@ function renderLocal(servers: readonly ServerStatus[]): string[] {
 function renderDaemons(daemons: readonly DaemonEntry[], atMs: number): string[] {
   const rows = daemons.map(({ kind, hostname, pid, url, startedAtMs, packageVersion }) => {
     const age = describeAge(Math.max(0, atMs - startedAtMs))
-    return [kind, hostname, String(pid), url ?? '', age, packageVersion]
+    return [kind, hostname, String(pid), url ?? '', age, describeVersion(packageVersion)]
   })
   return formatTable(['daemon', 'host', '>pid', 'address', '>up for', 'version'], rows)
 }

@@ -1,5 +1,6 @@
 // Works out what is wrong with a cluster. The command, the HTTP response, the metrics and the page all show this. Pure.
 import { isOneProcess, type RepairState, type QueueFigures, warnOfSharedHosts } from '@backpack/cluster-model'
+import { describeVersion } from '../../package-version.js'
 import { type Alarm, raise, sortAlarms, type AlarmCode } from './alarm.js'
 import type { ClusterFacts } from './cluster-facts.js'
 import { copiesOf, type ShardCopies, sumOfMissing } from './missing-copies.js'
@@ -170,10 +171,13 @@ function alarmsOfMachines({ model: { servers, shards } }: ClusterFacts): Alarm[]
 /** Each kind of daemon has versions of its own. */
 function alarmsOfVersions({ model: { servers, daemons }, node }: ClusterFacts): Alarm[] {
   const versions = new Map(kinds.map((kind) => [kind, new Set<string>()]))
-  for (const { kind, packageVersion } of daemons) versions.get(kind)?.add(packageVersion)
+  for (const { kind, packageVersion } of daemons) versions.get(kind)?.add(describeVersion(packageVersion))
   for (const id of servers.keys()) {
     const { figures } = node(id)
-    if (figures !== undefined) versions.get('store')?.add(figures.packageVersion ?? '1.1.0 or older')
+    if (figures === undefined) continue
+    // A 1.0.0 store reports no version, so among stores 0.0.0 can only be 1.1.0.
+    const { packageVersion = '1.0.0' } = figures
+    versions.get('store')?.add(packageVersion === '0.0.0' ? '1.1.0' : packageVersion)
   }
   const mixed = [...versions].flatMap(([kind, found]) => {
     return found.size < 2 ? [] : [`${kind}s: ${[...found].toSorted().join(', ')}`]
