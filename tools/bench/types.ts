@@ -29,7 +29,7 @@ export type Line = Heading & {
 export type Report = { lines: Line[]; failures?: { key: string; reason: string }[] }
 /** `work` is a directory on disk, and `pool` has the bodies of the blobs. */
 export type Session = { work: string; pool: Pool; say: Say }
-/** `seconds` is the length of one run, and `earlier` is a checkout of an earlier release. */
+/** `seconds` is the length of one run, and `earlier` is another checkout to compare with. */
 export type Context = Session & { blobs: number; runs: number; seconds: number; earlier?: string | undefined }
 export type ClusterContext = Context & { connections: number }
 export type Measure = (context: Context & { names: number }, scope: Scope) => Promise<Line[]>

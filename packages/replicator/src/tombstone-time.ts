@@ -5,7 +5,7 @@ import type { NodeClient } from '@backpack/store-client'
 import * as z from 'zod'
 
 const statsSchema = z.object({
-  /** Missing in earlier releases, which keep all tombstones. */
+  /** Missing in 1.0.0, which keeps all tombstones. */
   tombstonesSafeBeforeMs: z.number().optional(),
   standalone: z.boolean().optional(),
   clockMs: z.number().optional(),
@@ -18,7 +18,7 @@ const statsSchema = z.object({
 /** All times are in ms since 1970. */
 export interface TombstoneTime {
   readonly safeBeforeMs: number
-  /** False for a store of an earlier release. */
+  /** False for a 1.0.0 store. */
   readonly isKnown: boolean
   /** The store drops every tombstone, because it believes that it has no siblings. */
   readonly standalone: boolean

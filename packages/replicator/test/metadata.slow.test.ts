@@ -1,11 +1,11 @@
-// Copies keep the headers and the expiry of a photo, even while some daemons are of an earlier release.
+// Copies keep the headers and the expiry of a photo, even while some daemons run 1.0.0.
 import { until } from '@backpack/test-cluster/until'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { LocalCluster, versionOf } from '@backpack/test-cluster/local-cluster'
 import { describe, expect, test } from 'vitest'
 import { advanceClock } from './helpers/advance-clock.js'
 
-/** How long a replicator remembers that a store is of an earlier release. */
+/** How long a replicator remembers that a store runs 1.0.0. */
 const askAgainMs = 5_000
 const headers = {
   'cache-control': 'max-age=5',
@@ -113,7 +113,7 @@ describe('a copy that lost its headers', () => {
   )
 })
 
-describe('a store of an earlier release', () => {
+describe('a 1.0.0 store', () => {
   test('gets photos without headers at once, and the others after its upgrade', async () => {
     const cluster = await LocalCluster.start({ earlier: ['2'], queueLimits: { backoffMostMs: 50 } })
     const earlier = cluster.earlierStores.get('2')!

@@ -120,7 +120,7 @@ test('a photo that only an outdated node has comes back, with a warning', async 
   expect(warnings).toEqual([{ shard: '1', stores: ['2'], photos: 1 }])
 })
 
-test('with a store of an earlier release no tombstone may be dropped, and they are copied as before', async () => {
+test('with a 1.0.0 store no tombstone may be dropped, and they are copied as before', async () => {
   const cluster = await LocalCluster.start({ earlier: ['2'] })
   await cluster.store('1').store.delete('deleted', { version: versionDaysAgo(9) })
   const replicator = await cluster.replicate(often)
@@ -134,7 +134,7 @@ test('with a store of an earlier release no tombstone may be dropped, and they a
   await until(() => Math.min(...safeTimes(cluster)) > 0, 'both know a time')
 })
 
-test('a store of an earlier release may join when others have dropped tombstones', async () => {
+test('a 1.0.0 store may join when others have dropped tombstones', async () => {
   const cluster = await LocalCluster.start({ earlier: ['2'] })
   await cluster.store('2').store.delete('deleted', { version: versionDaysAgo(9) })
   await cluster.store('1').store.tombstones.raise(Date.now() - 2 * dayMs)

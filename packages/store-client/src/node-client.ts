@@ -133,12 +133,12 @@ export interface NodeClient extends AsyncDisposable {
   lookUp(node: StoreNode, name: string): Promise<HeadResult>
   get(node: StoreNode, path: string, signal?: AbortSignal): Promise<GetResult>
   put(node: StoreNode, path: string, body: ResendableBody, options: PutNodeOptions): Promise<PutNodeResult>
-  /** Whether the node can store metadata. An earlier release drops it. True if the node refuses the query. Throws NODE_AWAY. */
+  /** Whether the node can store metadata. Version 1.0.0 drops it. True if the node refuses the query. Throws NODE_AWAY. */
   supportsMetadata(node: StoreNode): Promise<boolean>
   /** Whether the node is known to drop metadata. Sends no request. */
   dropsMetadata(node: StoreNode): boolean
   delete(node: StoreNode, path: string, version?: string, signal?: AbortSignal): Promise<DeleteNodeResult>
-  /** The versions that the node can restore. For a store of an earlier release, needsUpgrade() is true of the error. */
+  /** The versions that the node can restore. For a 1.0.0 store, needsUpgrade() is true of the error. */
   deletedVersions(node: StoreNode, path: string, signal?: AbortSignal): Promise<NodeVersions>
   /** Restores a deleted or overwritten photo. Throws like deletedVersions(). */
   undelete(node: StoreNode, path: string, options: UndeleteNodeOptions): Promise<UndeleteNodeResult>
@@ -150,7 +150,7 @@ export interface NodeClient extends AsyncDisposable {
   getStream(node: StoreNode, target: string, signal?: AbortSignal): Promise<Readable>
   /**
    * The UUID of the store that responds at the node's address, if it proves that it has the cluster secret. Undefined if it does
-   * not, as in earlier releases, and without a secret.
+   * not, as in 1.0.0, and without a secret.
    */
   identify(node: StoreNode, signal?: AbortSignal): Promise<string | undefined>
   close(): Promise<void>

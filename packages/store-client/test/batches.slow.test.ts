@@ -179,7 +179,7 @@ test('a store that rejects signatures rejects each photo', async () => {
   }
 })
 
-test('a store of an earlier release gets photos one by one, and in batches after its upgrade', async () => {
+test('a 1.0.0 store gets photos one by one, and in batches after its upgrade', async () => {
   const earlier = await EarlierStore.start()
   const node = { id: '1', url: earlier.url }
   const client = openClient()
@@ -195,7 +195,7 @@ test('a store of an earlier release gets photos one by one, and in batches after
   await untilBatches(client, node, earlier.node)
 })
 
-test('a store that was replaced by one of an earlier release still gets the photos', async () => {
+test('a store that was replaced by one that runs 1.0.0 still gets the photos', async () => {
   const node = await StoreNode.start()
   const earlier = await EarlierStore.start()
   let port = node.port

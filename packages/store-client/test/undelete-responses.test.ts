@@ -49,7 +49,7 @@ describe('an undelete', () => {
   )
 })
 
-test('a store of an earlier release needs an upgrade', async () => {
+test('a 1.0.0 store needs an upgrade', async () => {
   const node = await httpNode(({ method }, response) => {
     const [status, code] = method === 'GET' ? [404, 'NOT_FOUND'] : [400, 'NAME_RESERVED']
     response.writeHead(status).end(JSON.stringify({ error: 'no', code }))

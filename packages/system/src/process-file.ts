@@ -18,7 +18,7 @@ interface Owner {
   readonly place: string
   /** When the process started, in clock ticks since boot. It distinguishes the owner from a later process with the same pid. */
   readonly startTicks: string
-  /** The inode of the file. In a copy of the directory it does not match. Missing in earlier releases. */
+  /** The inode of the file. In a copy of the directory it does not match. Missing in 1.0.0. */
   readonly file?: string
   /** Whether the owner holds the file with flock(2). Then every container of this machine can see whether it is alive. */
   readonly flocked?: boolean

@@ -58,7 +58,7 @@ export function headersOf({ headers, expiry }: PhotoMetadata): Readonly<Record<s
 
 type ResponseHeaders = Readonly<Record<string, string | string[] | undefined>>
 
-/** Whether the response to a PUT is from a store of an earlier release, which silently drops headers and expiry. */
+/** Whether the response to a PUT is from a 1.0.0 store, which silently drops headers and expiry. */
 export function hasDropped({ headers, expiry }: PhotoMetadata, responseHeaders: ResponseHeaders): boolean {
   const hasMetadata = expiry !== undefined || headersToStore(headers) !== undefined
   return (

@@ -1,4 +1,4 @@
-// A real store that behaves like an earlier release: it drops the headers and the expiry of photos, keeps all
+// A real store that behaves like 1.0.0: it drops the headers and the expiry of photos, keeps all
 // tombstones, and accepts no batches.
 import {
   createServer,

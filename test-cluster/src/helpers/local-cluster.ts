@@ -31,7 +31,7 @@ export interface LocalClusterOptions extends Omit<StoreNodeOptions, 'id'> {
   readonly otherNodes?: Readonly<Record<string, string>>
   /** For these nodes, the model has the address of a WeatherProxy. */
   readonly proxied?: readonly string[]
-  /** These stores behave like an earlier release. */
+  /** These stores behave like 1.0.0. */
   readonly earlier?: readonly string[]
   /** For the test's own client. Stores and replicators have their own option. */
   readonly clusterSecret?: string

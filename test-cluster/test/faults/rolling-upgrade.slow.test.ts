@@ -1,4 +1,4 @@
-// A cluster of the first release is upgraded daemon by daemon, in two orders, under load, and rolled back. Nothing is rejected or lost.
+// A 1.0.0 cluster is upgraded daemon by daemon, in two orders, under load, and rolled back. Nothing is rejected or lost.
 // @module-tag redis
 // @module-tag zookeeper
 import { execFileSync } from 'node:child_process'
@@ -14,7 +14,7 @@ const firstRelease = '1a623c9'
 const buildMs = 30 * 60_000
 const limitMs = 10 * 60_000
 
-/** Builds the first release once, from the history of this repository. */
+/** Builds 1.0.0 once, from the history of this repository. */
 function buildFirstRelease(): string {
   const folder = join(workspaceFolder(), 'node_modules/.cache/backpack', `release-${firstRelease}`)
   const run = (cwd: string, program: string, ...args: string[]) =>
@@ -25,8 +25,8 @@ function buildFirstRelease(): string {
   return folder
 }
 
-// Building the first release takes minutes and needs the history of the repository.
-describe.runIf(fullFaults)('a cluster of the first release', () => {
+// Building 1.0.0 takes minutes and needs the history of the repository.
+describe.runIf(fullFaults)('a 1.0.0 cluster', () => {
   let cluster: TestCluster
   const shardOf = new Map<string, string>()
 

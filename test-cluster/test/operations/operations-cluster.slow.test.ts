@@ -208,7 +208,7 @@ describe('in a cluster as on the page', { timeout: limitMs }, () => {
     await operated.expectAllWell()
   })
 
-  test('a cluster is rolled back to the previous release', async () => {
+  test('a cluster is rolled back to the previous version', async () => {
     await operated.run('Rolling back a cluster')
     await operated.expectAllWell()
     await operated.runCommand('# On two')

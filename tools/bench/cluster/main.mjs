@@ -1,5 +1,5 @@
 // `npm run bench:cluster`: compares PUT and GET through the coordinator with those straight to a store, through a bare proxy and
-// through an earlier release. It also fills an empty store again, and watches a cluster at rest. All daemons are real.
+// through another checkout. It also fills an empty store again, and watches a cluster at rest. All daemons are real.
 import { rowOptions, runBench, wholeNumber } from '../run-bench.mjs'
 import { withScope } from '../scope.mjs'
 import { measureBuckets } from './buckets.mjs'

@@ -46,7 +46,7 @@ export async function measureRest({ earlier, say }, scope) {
   if (theirs === undefined) return alone
   const runs = { ours: [ours], theirs: [theirs] }
   const beside = [cpu, { ...memory, goal: { most: 0.7 } }].map((line) =>
-    compare({ key: 'rest', ...line }, runs, `the earlier release: ${byKind(theirs, line.field)}`),
+    compare({ key: 'rest', ...line }, runs, `the other checkout: ${byKind(theirs, line.field)}`),
   )
   return [...alone, ...beside]
 }
@@ -57,7 +57,7 @@ async function watch(clusterPid) {
   const parts = await Promise.all(
     Object.entries(kinds).map(async ([kind, pattern]) => {
       const pids = daemons.filter((pid) => pattern.test(readFileSync(`/proc/${pid}/cmdline`, 'latin1')))
-      // Earlier releases have no image server.
+      // Version 1.0.0 has no image server.
       if (pids.length === 0 && kind !== 'image servers') throw new Error(`the cluster has no ${kind}`)
       const beforeUs = readCpu(pids).totalUs
       await delay(watchedMs)

@@ -12,7 +12,7 @@ import { shardId, startSystem, watchCopies } from './system.mjs'
 
 const large = { photoBytes: 2_000_000, count: 150, readsEach: 3, connections: 8 }
 const others = /** @type {const} */ ([
-  ['earlier', 'the earlier release'],
+  ['earlier', 'the other checkout'],
   ['direct', 'straight to one store'],
   ['proxy', 'a bare proxy before one store'],
 ])

@@ -36,7 +36,7 @@ const hostSchema = z.string().regex(/^[A-Za-z0-9._:-]{1,255}$/, 'must be a host 
 export const addressSchema = z.looseObject({ host: hostSchema, port: portSchema })
 
 const serverSchema = addressSchema.extend({
-  /** Whether the store is reached by HTTPS. Earlier releases do not know this, and use HTTP. */
+  /** Whether the store is reached by HTTPS. Version 1.0.0 does not know this, and uses HTTP. */
   tls: z.boolean().optional(),
   /** The UUID of the store that responds at this address. Coordinators write it when they see the store. */
   store_uuid: z.string().regex(storeUuidPattern).optional().catch(undefined),
@@ -60,7 +60,7 @@ export const maxAgeSecondsMax = 365 * 86_400
 const shardSchema = z.looseObject({
   nodes: z.array(idSchema),
   /**
-   * Servers that leave the shard: they accept no more writes, but the others may still copy from them. Earlier releases do not do
+   * Servers that leave the shard: they accept no more writes, but the others may still copy from them. Version 1.0.0 does not do
    * that.
    */
   leaving: z.array(idSchema).optional().catch(undefined),

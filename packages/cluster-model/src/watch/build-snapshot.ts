@@ -97,7 +97,7 @@ export function hasLocalStores({ servers }: KeyContent): boolean {
   return [...(servers?.values() ?? [])].some((server) => localDirectoryOf(server) !== undefined)
 }
 
-/** Who may use a shard without a list. Earlier releases add such shards even to a model that requires keys. */
+/** Who may use a shard without a list. Versions before 1.2.0 add such shards even to a model that requires keys. */
 function unlistedAccessOf({ adminAcl }: ModelContent): ShardAccess {
   if (typeof adminAcl !== 'object' || adminAcl.requires_keys !== true) return 'open'
   return accessOf({ acl: adminAcl.acl.filter(({ user }) => user === reservedUser) }, 'closed')

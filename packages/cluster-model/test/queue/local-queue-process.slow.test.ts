@@ -50,13 +50,13 @@ test('a queue that another container has open is refused, until that process end
   await (await LocalQueue.open({ directory: backend })).close()
 })
 
-test('a queue of the first release and a current one exclude each other', async () => {
+test('a 1.0.0 queue and a current one exclude each other', async () => {
   const queue = await LocalQueue.open({ directory: backend })
   const former = readdirSync(backend).find((name) => name.startsWith('lock-'))!
   const text = readFileSync(join(backend, former), 'utf8')
   expect(text).toMatch(/^[0-9a-f-]{36} pid:\[\d+\] \d+$/)
   await queue.close()
-  // What a process of the first release leaves there while it runs.
+  // What a 1.0.0 process leaves there while it runs.
   writeFileSync(join(backend, former), text)
   expect((await thrownBy(LocalQueue.open({ directory: backend }))).code).toBe('QUEUE_LOCKED')
   rmSync(join(backend, former))

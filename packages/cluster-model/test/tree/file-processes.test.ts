@@ -1,4 +1,4 @@
-// The file of a tree and the processes that write to it: copies, containers, power cuts, and earlier releases.
+// The file of a tree and the processes that write to it: copies, containers, power cuts, and 1.0.0 processes.
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import {
   cpSync,
@@ -108,7 +108,7 @@ test('files that a power cut left empty do not block the next start', async () =
   expect([...filesOf('owner'), ...filesOf('lock')]).toEqual([])
 })
 
-test('the first release finds the files that it looks for', async () => {
+test('version 1.0.0 finds the files that it looks for', async () => {
   const identity = /-\d+-\d+-[0-9a-f]{12}-[0-9a-f]{12}$/
   const tree = await open()
   await tree.create('/turn', bytes('x'), { ephemeral: true })

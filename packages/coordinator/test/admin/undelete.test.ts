@@ -79,7 +79,7 @@ test('restores a photo of a bucket, for users who may write to it', async () => 
   expect((await run('other/a')).stderr).toContain('There is no bucket other.')
 })
 
-test('reports when no coordinator responds, or only one of an earlier release', async () => {
+test('reports when no coordinator responds, or only one that runs 1.0.0', async () => {
   const { run } = await embeddedCluster()
   expect(await run('1:a')).toMatchObject({
     code: 1,

@@ -175,7 +175,7 @@ describe('is refused and changes nothing', () => {
     expect(await onNodes(cluster)).toEqual([undefined, undefined])
   })
 
-  test('by stores of an earlier release, which are named', async () => {
+  test('by 1.0.0 stores, which are named', async () => {
     const url = await falseNode((request, response) => {
       const code = request.method === 'GET' ? 'NOT_FOUND' : 'NAME_RESERVED'
       response.writeHead(request.method === 'GET' ? 404 : 400).end(JSON.stringify({ error: 'no', code }))

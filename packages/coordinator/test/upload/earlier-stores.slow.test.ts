@@ -1,4 +1,4 @@
-// Stores of an earlier release lose the headers and the expiry of a photo. During an upgrade such photos go to the
+// 1.0.0 stores lose the headers and the expiry of a photo. During an upgrade such photos go to the
 // other stores.
 import { EarlierStore } from '@backpack/test-cluster/earlier-store'
 import { jsonOf, send } from '@backpack/test-cluster/http-request'

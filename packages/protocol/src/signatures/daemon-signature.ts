@@ -28,7 +28,7 @@ export interface DaemonRequest {
   readonly version: string | undefined
   /** Content-Type; undefined when it is not sent. */
   readonly contentType: string | undefined
-  /** See metadataToSign(). Undefined if the request has no metadata, like those of earlier releases. */
+  /** See metadataToSign(). Undefined if the request has no metadata, like those of 1.0.0. */
   readonly metadata?: string | undefined
   /** Undefined: the store has none. */
   readonly storeUuid?: string | undefined

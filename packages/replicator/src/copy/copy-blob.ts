@@ -214,7 +214,7 @@ async function isSettled(
 }
 
 /**
- * A store of an earlier release would lose a photo's headers or expiry. Such tasks wait until it is upgraded; all others proceed.
+ * A 1.0.0 store would lose a photo's headers or expiry. Such tasks wait until it is upgraded; all others proceed.
  * Undefined if the copy can be tried. Sends no request as long as no store has refused a photo for this reason.
  */
 async function waitForUpgrade(

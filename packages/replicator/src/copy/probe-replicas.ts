@@ -52,7 +52,7 @@ export async function probeReplicas(
     !hasCopy(there, { version: wanted, metadataChecksum: wanted === newest ? metadataChecksum : undefined })
   )
     return probed
-  // An earlier release may have copied the blob without its metadata.
+  // Version 1.0.0 may have copied the blob without its metadata.
   const isBare = there?.outcome === 'found' && there.blob.detailsChecksum === undefined
   const atSource = isBare && source !== undefined ? await probe(source) : undefined
   if (atSource === undefined || isAsGood(there, atSource)) return { result: done('present') }

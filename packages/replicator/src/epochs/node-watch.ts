@@ -9,7 +9,7 @@ import * as z from 'zod'
 const holdMs = 4_000
 /** After a failure. The first reads of a starting store wait for its replicator. */
 const retryMs = 250
-/** A store of an earlier release has no epoch history. */
+/** A 1.0.0 store has no epoch history. */
 const pollOldStoreMs = 60_000
 
 const reportSchema: z.ZodType<LineageReport> = z.object({
@@ -24,7 +24,7 @@ const reportSchema: z.ZodType<LineageReport> = z.object({
   isEmpty: z.boolean(),
 })
 
-/** 'silent': the store is unreachable. 'unknown': it is of an earlier release. */
+/** 'silent': the store is unreachable. 'unknown': it runs 1.0.0. */
 export type PollResult = LineageReport | 'silent' | 'unknown'
 
 export function isReport(polled: PollResult | undefined): polled is LineageReport {

@@ -9,7 +9,7 @@ import { queryTombstoneTime, type TombstoneTime } from '../tombstone-time.js'
 export interface ShardTombstones {
   /** Some nodes may have dropped tombstones with versions before this time, in ms since 1970. 0: none has. */
   readonly droppedBeforeMs: number
-  /** Whether every node can omit them from its digest. Those of earlier releases cannot. */
+  /** Whether every node can omit them from its digest. Those that run 1.0.0 cannot. */
   readonly canBeLeftOut: boolean
   /** Nodes that may have photos that were deleted so long ago that others have dropped the tombstone. */
   readonly outdated: ReadonlySet<string>

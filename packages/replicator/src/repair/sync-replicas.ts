@@ -57,7 +57,7 @@ export interface SyncOptions {
   readonly beforeMs: number
   readonly copyTask: CopyTask
   readonly copyBatch?: CopyBatch | undefined
-  /** False for a node of an earlier release, which gets no blob with headers or an expiry. Default: all nodes store them. */
+  /** False for a 1.0.0 node, which gets no blob with headers or an expiry. Default: all nodes store them. */
   readonly supportsMetadata?: ((node: ServerNode) => Promise<boolean>) | undefined
   /** Default: no node has dropped any. */
   readonly tombstones?: Pick<ShardTombstones, 'droppedBeforeMs' | 'canBeLeftOut' | 'outdated'> | undefined

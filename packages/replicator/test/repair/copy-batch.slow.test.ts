@@ -67,7 +67,7 @@ test('with a cluster secret, too', async () => {
   await expect.poll(() => putsTo(cluster, '2')).toBe(1)
 })
 
-test.each(['1', '2'])('if node %s is of an earlier release, one by one', async (earlier) => {
+test.each(['1', '2'])('if node %s runs 1.0.0, one by one', async (earlier) => {
   const [cluster, names] = await filledCluster({ earlier: [earlier] })
   await cluster.replicate(repairsSoon)
   const plain = names.filter((name) => name !== 'with-details')

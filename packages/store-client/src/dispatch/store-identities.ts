@@ -23,7 +23,7 @@ const nilUuid = '00000000-0000-0000-0000-000000000000'
 const statsSchema = z.object({ usedBytes: z.number(), uuid: z.string().regex(storeUuidPattern).optional() })
 
 export interface StoreIdentity {
-  /** Undefined only for a store that has none, such as one of an earlier release. */
+  /** Undefined only for a store that has none, such as one that runs 1.0.0. */
   readonly storeUuid?: string | undefined
 }
 
@@ -88,7 +88,7 @@ function uuidIn(stats: string): string | undefined {
 
 /**
  * Identifies the store that responds at an address. Only a daemon with the cluster secret can prove its identity.
- * `getJson` queries the store. Returns undefined if it has no UUID, as in earlier releases, or no cluster secret or another one. Throws
+ * `getJson` queries the store. Returns undefined if it has no UUID, as in 1.0.0, or no cluster secret or another one. Throws
  * NODE_AWAY.
  */
 export async function identifyStore(

@@ -1,4 +1,4 @@
-// Tracks which stores support blob metadata and batches. Stores of earlier releases support neither.
+// Tracks which stores support blob metadata and batches. 1.0.0 stores support neither.
 import { ClusterError, codeOf, detailOf } from '@backpack/protocol'
 import { showNode } from '../node-responses.js'
 import type { StoreNode } from '../node-client.js'
@@ -11,12 +11,12 @@ const dropsMetadata = 'keeps no headers and no ends of photos'
 type QueryStats = (node: StoreNode) => Promise<unknown>
 
 /**
- * Stores of earlier releases drop metadata silently, so that a photo would lose its Content-Encoding, or never expire. A store is
+ * 1.0.0 stores drop metadata silently, so that a photo would lose its Content-Encoding, or never expire. A store is
  * therefore queried before it gets the first blob with metadata.
  */
 export class MetadataSupport {
   readonly #queryStats: QueryStats
-  /** By address. A store that supports metadata always will, because an earlier release cannot open its volumes. */
+  /** By address. A store that supports metadata always will, because 1.0.0 cannot open its volumes. */
   readonly #supported = new Set<string>()
   /** By address: when the store reported that it does not support metadata, on the clock of performance.now(). */
   readonly #unsupported = new Map<string, number>()

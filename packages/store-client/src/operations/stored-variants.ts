@@ -19,7 +19,7 @@ export interface StoredVariant {
   readonly data: Buffer
 }
 
-/** Error codes that only mean that the variant is not stored. An earlier release responds with NAME_RESERVED. */
+/** Error codes that only mean that the variant is not stored. Version 1.0.0 responds with NAME_RESERVED. */
 const notStoredCodes: ReadonlySet<unknown> = new Set([
   'NOT_FOUND',
   'NAME_RESERVED',

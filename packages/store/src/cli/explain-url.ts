@@ -23,7 +23,7 @@ export function explainUrl(error: unknown, url: URL): unknown {
 const unknownCodes: ReadonlySet<string | undefined> = new Set(['NAME_RESERVED', 'NOT_FOUND'])
 
 /**
- * For the body of an error response. `ifUnknown` is the advice when the store is of an earlier release, which does not support the
+ * For the body of an error response. `ifUnknown` is the advice when the store runs 1.0.0, which does not support the
  * request.
  */
 export function errorResponseOf(status: number, text: string, ifUnknown: string): Error {

@@ -1,5 +1,5 @@
 // Opens the name index of a store, or creates an empty one if the existing one does not match the volumes: they were restored from a
-// copy, an earlier release has removed some, or the index is damaged.
+// copy, some were removed without its knowledge, or the index is damaged.
 import { privateDirectoryMode } from '@backpack/system'
 import type { ClassicLevel } from 'classic-level'
 import fs from 'node:fs/promises'

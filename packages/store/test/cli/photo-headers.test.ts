@@ -106,7 +106,7 @@ test.each([
   })
 })
 
-test('a store of an earlier release that silently drops headers is detected', async () => {
+test('a 1.0.0 store that silently drops headers is detected', async () => {
   let puts = 0
   const server = createServer((request, response) => {
     if (request.method !== 'PUT') response.writeHead(404).end()

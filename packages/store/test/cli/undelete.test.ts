@@ -91,7 +91,7 @@ test('a photo written with a clock that is ahead is undeleted by a signed reques
   expect((await store.get('a'))?.data.toString()).toBe('first')
 })
 
-test('a store of an earlier release is reported as such', async () => {
+test('a 1.0.0 store is reported as such', async () => {
   const server = createServer((request, response) => {
     const code = request.method === 'GET' ? 'NOT_FOUND' : 'NAME_RESERVED'
     response.writeHead(request.method === 'GET' ? 404 : 400).end(JSON.stringify({ error: 'Reserved', code }))

@@ -11,7 +11,7 @@ interface Owner {
   startTicks: string
 }
 
-/** A directory with one lock file as earlier releases write it, made from our own by changing its content. */
+/** A directory with one lock file as 1.0.0 writes it, made from our own by changing its content. */
 function withLock(change: (own: Owner) => Owner | string, ageMs = 0): string {
   const path = temporaryDirectory()
   const lock = DirectoryLock.take(path)

@@ -1,4 +1,4 @@
-// A copy of the store that an earlier release made. See fixtures/store-of-format-1/README.md.
+// A copy of the store that 1.0.0 made. See fixtures/store-of-format-1/README.md.
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'

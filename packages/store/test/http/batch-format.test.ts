@@ -47,7 +47,7 @@ function taken(bytes: Buffer): ReceivedRecord[] {
   return typeof batch === 'string' ? [] : batch.records.filter(isIntact)
 }
 
-test('a batch is encoded as in its first release', () => {
+test('a batch is encoded as in 1.1.0', () => {
   const { bytes, checksum } = encodeBatch([photo])
   expect(bytes.toString('hex')).toBe(golden)
   expect(bytes.readUInt32LE(12)).toBe(checksum)

@@ -99,7 +99,7 @@ test('a store moves to a larger disk', async () => {
   expect(await contents(machine, [...photos, 'later.jpg'])).toEqual([...allPhotos, 'the photo later.jpg'])
 })
 
-test('a downgrade to an earlier release keeps the photos', async () => {
+test('a downgrade to 1.0.0 keeps the photos', async () => {
   const machine = await startMachine()
   await machine.run('Rolling back a single store')
   await machine.stop()

@@ -58,7 +58,7 @@ async function writeOn(store: Store, contents: Contents): Promise<void> {
 const oldMagics = ['BPINDEX1', 'volume of format 1', 'BPINDEX1', 'volume of format 1']
 const newMagics = ['BPINDEX2', 'volume of format 2', 'BPINDEX2', 'volume of format 2']
 
-test('a store of an earlier release is served, is clean, and keeps its format until the first upload', async () => {
+test('a 1.0.0 store is served, is clean, and keeps its format until the first upload', async () => {
   const { path, contents } = storeOfFormat1()
   const before = oldVolumes(path)
   expect(await checkDirectory(path)).toMatchObject({ clean: true, volumes: [{ format: 1 }, { format: 1 }] })

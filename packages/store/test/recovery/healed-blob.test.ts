@@ -105,7 +105,7 @@ test('a store whose volumes name no writer continues with the last one only', as
   await first.put('small', precious)
   await first.put('film', film)
   await first.close()
-  // Now the index logs stand in for the superblocks. They name no writer, like the volumes of the first release.
+  // Now the index logs stand in for the superblocks. They name no writer, like the volumes of 1.0.0.
   for (const volumeId of [1, 2]) patch(volumePath(path, volumeId), 0, Buffer.alloc(1))
   const store = await openStore({ path })
   expect((await store.put('film 2', film)).location.volumeId).toBe(3)

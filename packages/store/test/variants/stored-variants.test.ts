@@ -138,7 +138,7 @@ test('a store that does not know these targets stores nothing', async () => {
   const { node, photo } = await start()
   const address = await photo('cat.jpg')
   const sizes = clientWith(secret)
-  // An earlier release responds as this one does for any other reserved target.
+  // Version 1.0.0 responds as this one does for any other reserved target.
   const spy = vi.spyOn(StoreRequests.prototype, 'request')
   onTestFinished(() => spy.mockRestore())
   const misdirect = () =>

@@ -74,7 +74,7 @@ test.each(formats)('a block of format %i has exactly these bytes and reads back'
   })
 })
 
-test('an earlier release does not mistake a log of format 2 for one of its own', () => {
+test('version 1.0.0 does not mistake a log of format 2 for one of its own', () => {
   expect(Buffer.from(goldenHeader[2], 'hex').toString('latin1', 0, 8)).not.toBe('BPINDEX1')
 })
 

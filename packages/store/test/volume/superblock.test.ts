@@ -47,9 +47,9 @@ test('an intact superblock of a later format is FORMAT_UNKNOWN, not damage', () 
   expect(() => decodeSuperblock(bytes)).toThrow(/format version 3.*newer release/)
 })
 
-test('an earlier release sees the superblock as a later format, and rejects it', () => {
+test('version 1.0.0 sees the superblock as a later format, and rejects it', () => {
   const bytes = encodeSuperblock({ ...common, format: 2 })
-  // What the first releases checked, in this order: the magic, the checksum, and the format, of which they knew only 1.
+  // What 1.0.0 checked, in this order: the magic, the checksum, and the format, of which it knew only 1.
   expect(bytes.toString('latin1', 0, 8)).toBe('BPVOLUM1')
   expect(bytes.readUInt32LE(60)).toBe(crc32(bytes.subarray(0, 60)))
   expect(bytes.readUInt32LE(8)).toBe(2)

@@ -139,7 +139,7 @@ export class Daemon implements AsyncDisposable {
   }
 
   /**
-   * Undefined for a coordinator and for a store of an earlier release. If the daemon is unreachable, the request itself reports that.
+   * Undefined for a coordinator and for a 1.0.0 store. If the daemon is unreachable, the request itself reports that.
    */
   async #identify(): Promise<string | undefined> {
     if (this.#secret === undefined) return undefined

@@ -40,7 +40,7 @@ export function photoJsonOf(info: PhotoInfo): PhotoJson {
 
 const timeSchema = z.string().transform((text) => Date.parse(text))
 
-/** Exports of earlier releases have no headers and no expiry. */
+/** Exports written by 1.0.0 have no headers and no expiry. */
 export const photoJsonSchema = z
   .object({
     name: z.string(),
@@ -73,7 +73,7 @@ export interface ListedPhoto {
   readonly name: string
   /** Below the target, with slashes. */
   readonly path: string
-  /** Undefined in the list of an earlier release, which has names only. */
+  /** Undefined in a list written by 1.0.0, which has names only. */
   readonly info: ExportedInfo | undefined
 }
 

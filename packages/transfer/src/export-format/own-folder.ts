@@ -2,7 +2,7 @@
 export const ownFolder = '.backpack-export'
 
 /**
- * The file in it that records what the exported files cannot hold: see listed-photo.ts. Lists of earlier releases have only the names
+ * The file in it that records what the exported files cannot hold: see listed-photo.ts. Lists written by 1.0.0 have only the names
  * that are under other paths.
  */
 export const listName = 'escaped.ndjson'

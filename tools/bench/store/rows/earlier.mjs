@@ -1,4 +1,4 @@
-// PUT, overwrite and GET, compared with an earlier release. It shows what new features cost those who do not use them. It is small
+// PUT, overwrite and GET, compared with another checkout. It shows what new features cost those who do not use them. It is small
 // whatever --blobs says: at most 700 MB on disk.
 import { join } from 'node:path'
 import { workspaceRoot } from '../../../setup/commands.mjs'
@@ -32,7 +32,7 @@ export async function measureAgainstEarlier(context) {
       field,
       goal: { most },
     }
-    return compare(heading, runs, 'the earlier release', ['a new process for each run'])
+    return compare(heading, runs, 'the other checkout', ['a new process for each run'])
   }
   return [line('PUT', 'putUs', 0.8), line('PUT over another blob', 'overwriteUs'), line('hot GET', 'getUs')]
 }

@@ -25,7 +25,7 @@ export async function measureWarmOpen(context) {
   )
   const alone = lineOf('open', 'logs in memory', ours)
   if (theirs === undefined) return [alone]
-  const [both, against] = [{ ours, theirs }, 'the earlier release']
+  const [both, against] = [{ ours, theirs }, 'the other checkout']
   return [
     alone,
     compare(

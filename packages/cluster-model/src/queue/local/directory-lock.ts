@@ -1,4 +1,4 @@
-// Refuses a second process on the directory of a local queue. Earlier releases look only for a file `lock-<pid>-<random>` that
+// Refuses a second process on the directory of a local queue. Version 1.0.0 looks only for a file `lock-<pid>-<random>` that
 // describes its process in one line. So there is one beside the file of the lock.
 import fs from 'node:fs'
 import { join } from 'node:path'
@@ -55,7 +55,7 @@ export class DirectoryLock {
   }
 }
 
-/** The pid of a live process of an earlier release. Removes the files of dead ones. */
+/** The pid of a live 1.0.0 process. Removes the files of dead ones. */
 function formerOwner(directory: string, own: string): number | undefined {
   for (const name of fs.readdirSync(directory)) {
     const pid = Number(formerFile.exec(name)?.[1])

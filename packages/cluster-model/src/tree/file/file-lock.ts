@@ -10,7 +10,7 @@ import type { TreeProcesses } from './tree-processes.js'
 
 const pollMs = 3
 const backoffMs = 15
-/** Locks are held for milliseconds. A holder of an earlier release on another host or container is presumed dead after this long. */
+/** Locks are held for milliseconds. A 1.0.0 holder on another host or container is presumed dead after this long. */
 const foreignStaleMs = 10_000
 
 export interface FileLock {

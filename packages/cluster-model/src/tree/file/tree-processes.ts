@@ -1,5 +1,5 @@
 // The processes that write to a tree's file. Each open tree that writes has a file of the kind that guards stores and local queues:
-// `<file>.writer-<pid>-<random>`. Earlier releases look only at the names of locks and owners. So these names end with the same
+// `<file>.writer-<pid>-<random>`. Version 1.0.0 looks only at the names of locks and owners. So these names end with the same
 // random part, from which this release identifies their process.
 import { ClusterError } from '@backpack/protocol'
 import { findProcessFiles, isFlocked, livingOwnerOf, ProcessFile, privateFileMode } from '@backpack/system'
@@ -15,7 +15,7 @@ const cachedMax = 100
 
 const heartbeatMs = 5_000
 /**
- * An owner of an earlier release on another host or in another container is presumed dead when its file was not touched for this
+ * A 1.0.0 owner on another host or in another container is presumed dead when its file was not touched for this
  * long.
  */
 const foreignStaleMs = 30_000
@@ -37,7 +37,7 @@ export class TreeProcesses {
     return newIdentity(this.#own.id.slice(this.#own.id.indexOf('-') + 1))
   }
 
-  /** 'foreign': a process of an earlier release on another host or in another container. Nothing is known about it. */
+  /** 'foreign': a 1.0.0 process on another host or in another container. Nothing is known about it. */
   livenessOf(identity: string): 'alive' | 'dead' | 'foreign' {
     const liveness = livenessOf(identity)
     const id = writerOf(identity)

@@ -48,7 +48,7 @@ export interface ShownCondition {
   readonly repairs: ReadonlyMap<string, ShownRepair>
 }
 
-/** The first response. Undefined if no coordinator responds, or all are of an earlier release. */
+/** The first response. Undefined if no coordinator responds, or all run 1.0.0. */
 export async function queryCondition(
   snapshot: ClusterSnapshot,
   signal: AbortSignal,

@@ -1,4 +1,4 @@
-// Queries every daemon for its background jobs. One that does not respond, or is of an earlier release, has none.
+// Queries every daemon for its background jobs. One that does not respond, or is older than 1.2.0, has none.
 import type { ClusterSnapshot } from '@backpack/cluster-model'
 import * as z from 'zod'
 import { signedRead } from '../sign-from-model.js'

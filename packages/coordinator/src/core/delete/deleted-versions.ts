@@ -27,7 +27,7 @@ interface NodeResponse {
 export interface DeletedVersionsReport extends ShardVersions {
   /** Those that did not respond. */
   readonly unreachable: readonly ServerNode[]
-  /** Those of an earlier release, which cannot restore photos. */
+  /** Those that run 1.0.0, which cannot restore photos. */
   readonly earlier: readonly ServerNode[]
 }
 
@@ -126,7 +126,7 @@ function mergeVersions(responses: readonly NodeResponse[]): ShardVersions {
 }
 
 /**
- * Equal versions may differ: a store of an earlier release has lost the headers. What has more of them sorts later, so that it is
+ * Equal versions may differ: a 1.0.0 store has lost the headers. What has more of them sorts later, so that it is
  * preferred.
  */
 function keyOf({ etag, headers, expiresAtMs }: NodeVersion): string {

@@ -10,17 +10,17 @@ export interface NodeFigures {
   readonly availableBytes: number | undefined
   /** The number of live blobs, including uploads since the node was polled. Undefined if the node cannot tell. */
   readonly blobs: number | undefined
-  /** Undefined for a store of an earlier release. */
+  /** Undefined for a 1.0.0 store. */
   readonly storeUuid?: string | undefined
-  /** How far this process' clock is ahead of the node's; below 0 if it is behind. Undefined for a store of an earlier release. */
+  /** How far this process' clock is ahead of the node's; below 0 if it is behind. Undefined for a 1.0.0 store. */
   readonly clockAheadMs?: number | undefined
-  /** Whether it serves photos. Undefined for a store of an earlier release. */
+  /** Whether it serves photos. Undefined for a 1.0.0 store. */
   readonly isReady?: boolean | undefined
   /** Volumes that were sealed after a disk failure. */
   readonly sealedVolumes?: number | undefined
   /** Photos that are known to be damaged. */
   readonly damagedBlobs?: number | undefined
-  /** Undefined for a store of an earlier release. */
+  /** Undefined for a 1.0.0 store. */
   readonly packageVersion?: string | undefined
 }
 

@@ -256,7 +256,7 @@ async function sendTo(
 }
 
 /**
- * A request that no node would take, or a body that cannot be read, says nothing about the node. A node of an earlier release takes
+ * A request that no node would take, or a body that cannot be read, says nothing about the node. A 1.0.0 node takes
  * other blobs.
  */
 function isFaultOfNode(error: unknown): boolean {

@@ -89,7 +89,7 @@ export async function refuseForeignReplica(
   if (clusterSecret === undefined) return
   await using client = new ModelCopyClient(clusterSecret)
   const held = await client.version(node).catch((error: unknown) => {
-    // An earlier release has no such route.
+    // Stores before 1.2.0 have no such route.
     if (detailOf(error, 'status') === 404) return undefined
     refuseStart(
       `The new replica ${node.url} cannot be checked: ${messageOf(error)}`,

@@ -30,7 +30,7 @@ export interface DigestQuery {
   readonly nodes: Pick<NodeClient, 'getStream'>
   /** Only versions before this time count, in ms since 1970. */
   readonly beforeMs: number
-  /** Digests omit older tombstones. Undefined: none are omitted, as in earlier releases. */
+  /** Digests omit older tombstones. Undefined: none are omitted, as in 1.0.0. */
   readonly tombstonesFromMs?: number | undefined
   readonly signal: AbortSignal
 }
@@ -49,7 +49,7 @@ export async function readDigest(
     for (const line of lines) take(parse(bucketLineSchema, line, node))
 }
 
-/** Throws as readDigest(), and NODE_REFUSED if the store is of an earlier release. */
+/** Throws as readDigest(), and NODE_REFUSED if the store runs 1.0.0. */
 export async function readTotal(query: DigestQuery, node: ServerNode): Promise<DigestTotal> {
   const body = await open(query, node, `${digestTarget(query)}&total=1`)
   for await (const [line] of linesOf(body, node))
@@ -165,7 +165,7 @@ function damaged({ id, url }: ServerNode, what: string): ClusterError {
 
 /**
  * Most comparisons find no difference. Then one line of totals from each node is enough. Returns how many buckets the nodes have if
- * all are equal. Otherwise undefined, also if a node is unreachable, or is of an earlier release. Never rejects.
+ * all are equal. Otherwise undefined, also if a node is unreachable, or runs 1.0.0. Never rejects.
  */
 export async function compareTotals(
   query: DigestQuery,

@@ -2,7 +2,7 @@
 import { ProcessLock } from '@backpack/system'
 import { StoreError } from '../../errors.js'
 
-/** Earlier releases look for files of this name, too. */
+/** Version 1.0.0 looks for files of this name, too. */
 const prefix = 'lock'
 
 export const DirectoryLock = {

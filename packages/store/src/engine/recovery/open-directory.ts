@@ -21,7 +21,7 @@ const identitySchema = z.object({
   formatVersion: z.literal(formatVersion),
   /** This becomes the low bits of the versions that this store assigns. */
   storeId: z.int().min(0).max(65_535),
-  /** Signatures name the store by it. A store of an earlier release gets one when it is opened for writing. */
+  /** Signatures name the store by it. A 1.0.0 store gets one when it is opened for writing. */
   uuid: z.string().regex(storeUuidPattern).optional(),
   hashKey: z.string().regex(/^[0-9a-f]{16}$/),
   createdAt: z.string(),

@@ -244,7 +244,7 @@ export function chunkChecksum(bytes: Buffer, at: number, header: NeedleHeader, c
   return bytes.readUInt32LE(at + header.prefixBytes - (chunkCount(header.dataLength) - chunk) * 4)
 }
 
-/** The checksum of the metadata, which replicas of earlier releases do not store. 0 if there is none. */
+/** The checksum of the metadata, which 1.0.0 replicas do not store. 0 if there is none. */
 export function detailsChecksum(metadata: Uint8Array, expirySeconds: number): number {
   if (metadata.length === 0 && expirySeconds === 0) return 0
   const expiry = Buffer.alloc(4)

@@ -25,7 +25,7 @@ export interface Superblock {
   readonly salt: Buffer
   readonly createdAtMs: number
   readonly storeId: number
-  /** Undefined if the volume was made before a writer needed it, or by an earlier release. */
+  /** Undefined if the volume was made before a writer needed it, or by 1.0.0. */
   readonly writer?: WriterName | undefined
 }
 

@@ -35,7 +35,7 @@ export function registerOwnRoutes(
     const { damagedBlobs, ...stats } = await store.stats()
     const { withoutNames = false } = request.getDecorator<Permit>('permit')
     const damaged = withoutNames ? { count: damagedBlobs.count } : damagedBlobs
-    // Daemons send a photo with headers or an expiry only to a store that advertises this. Earlier releases would drop them, and do
+    // Daemons send a photo with headers or an expiry only to a store that advertises this. Version 1.0.0 would drop them, and does
     // not support batches.
     const capabilities = { keepsDetails: true, takesBatches: true, packageVersion: version }
     return {

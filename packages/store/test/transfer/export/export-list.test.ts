@@ -73,7 +73,7 @@ test('a partial line, or one that no export wrote, does not affect the others', 
   expect((await (await openList(target)).find('z'))?.name).toBe('z')
 })
 
-test('the list of an earlier release has names only', async () => {
+test('a list written by 1.0.0 has names only', async () => {
   const path = escapedSegments('../a').join('/')
   const list = await openList(makeTarget(`${JSON.stringify({ name: '../a', path, reason: 'x' })}\n`))
   expect(list.empty).toBe(false)

@@ -92,7 +92,7 @@ test('each refused photo reports a reason, and the others are stored', async () 
   )
 })
 
-test('a store of an earlier release gets every photo individually', async () => {
+test('a 1.0.0 store gets every photo individually', async () => {
   const earlier = await EarlierStore.start()
   const target = new HttpTarget(new URL(earlier.url), { connectionsMax: copyConcurrency })
   onTestFinished(() => target.close())
