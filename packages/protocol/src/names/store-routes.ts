@@ -31,7 +31,7 @@ export interface LineageReport {
 export const lineageVerdicts = ['known', 'sound', 'doubt', 'alone', 'misplaced'] as const
 export type LineageVerdict = (typeof lineageVerdicts)[number]
 
-/** The key follows, then the name of the original as in every other target of a blob. docs/design/formats/sizes.md has the requests. */
+/** The key follows, then the name of the original as in every other target of a blob. docs/design/formats/variants.md has the requests. */
 export const variantsTarget = '/-/sizes/'
 export const variantKeyPattern = /^[a-z0-9_.-]{1,64}$/
 export const storedVariantBytesMax = 16 * 1024 * 1024

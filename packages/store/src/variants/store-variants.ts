@@ -1,5 +1,5 @@
 // Caches the variants of a store's photos. A variant is valid only while its original is served in the same version, so nothing has to
-// be invalidated when a photo is removed. docs/design/formats/sizes.md has the rules.
+// be invalidated when a photo is removed. docs/design/formats/variants.md has the rules.
 import { storedVariantBytesMax, variantKeyPattern } from '@backpack/protocol'
 import { existsSync } from 'node:fs'
 import type { BlobFinder, FoundNeedle } from '../engine/blob/blob-finder.js'

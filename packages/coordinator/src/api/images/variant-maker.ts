@@ -162,7 +162,7 @@ export function toStoredVariant(picture: Picture): Picture {
 
 /**
  * Decides which stored variants may be served. Version 1.1.0 copied the EXIF thumbnail of the original into a variant, so one
- * with EXIF is served only if its stored content type marks it as built from the allow-list. See docs/design/formats/sizes.md. Returns
+ * with EXIF is served only if its stored content type marks it as built from the allow-list. See docs/design/formats/variants.md. Returns
  * undefined if the variant must be regenerated.
  */
 export function fromStoredVariant(stored: Picture): Picture | undefined {
