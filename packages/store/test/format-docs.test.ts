@@ -38,7 +38,7 @@ const record = indexRecord({
 })
 
 function pageText(page: string): string {
-  return readFileSync(new URL(`../../../docs/formats/${page}`, import.meta.url), 'utf8')
+  return readFileSync(new URL(`../../../docs/design/formats/${page}`, import.meta.url), 'utf8')
 }
 
 /** The bytes of each code block of a page that is a dump. */
