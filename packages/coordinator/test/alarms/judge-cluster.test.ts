@@ -88,7 +88,11 @@ const cases: [string, string, string, ClusterFacts][] = [
     '',
     'stores: 1.0.0, 1.1.0, 1.2.0',
     someFacts({
-      nodes: { 1: { packageVersion: undefined }, 2: { packageVersion: '0.0.0' }, 3: { packageVersion: '1.2.0' } },
+      nodes: {
+        1: { packageVersion: undefined },
+        2: { packageVersion: '0.0.0' },
+        3: { packageVersion: '1.2.0' },
+      },
     }),
   ],
   [
