@@ -35,7 +35,7 @@ export const logLevelArgument = z.enum(logLevels, `must be one of ${logLevels.jo
 
 /** The address of a daemon. If it has a path, the path comes before every name. */
 export const urlArgument = z
-  .url({ protocol: /^https?$/, error: 'must be an address such as http://127.0.0.1:10001' })
+  .url({ protocol: /^https?$/, error: 'must be a URL such as http://127.0.0.1:10001' })
   .transform((text) => new URL(text))
 
 const message = 'must be a duration such as 30m, 6h or 1d'

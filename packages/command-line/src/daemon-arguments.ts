@@ -56,7 +56,7 @@ export function storeSettingsOf(given: z.output<z.ZodObject<typeof storeArgument
     scrubDays: given.scrubDays || undefined,
   }
   if ((maintenance.keepDeletedMs ?? 0) >= (maintenance.eraseAfterMs ?? Number.POSITIVE_INFINITY)) {
-    throw usageError('erase-after: must be longer than --keep-deleted: erased blobs cannot be brought back')
+    throw usageError('erase-after: must be longer than --keep-deleted: erased blobs cannot be restored')
   }
   const { durability, reserveBytes, sizesBytesMax, compactGrace, batchBlobsMax, blobBytesMax } = given
   return {

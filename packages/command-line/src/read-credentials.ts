@@ -56,14 +56,16 @@ export async function readSecretOf(source: SecretSource): Promise<Secret | undef
     const secret = await readSecret(source)
     if (source.file !== undefined) await warnWhenReadable(source.file)
     if (secret?.isQuoted === true) {
-      printNote(`Warning: the ${source.noun} stands in quotes. They are part of it, everywhere it is used.`)
+      printNote(
+        `Warning: the ${source.noun} is enclosed in quotes. The quotes count as part of it wherever it is used.`,
+      )
     }
     return secret
   } catch (cause) {
     if (!(cause instanceof SecretError)) throw cause
     throw new CliError(`${cause.message}.`, {
       advice:
-        'A secret is a file of its own, such as `openssl rand -hex 32` makes, that only its user can read.',
+        'Put the secret in a separate file that only its owner can read. `openssl rand -hex 32` generates one.',
       cause,
     })
   }
@@ -109,15 +111,19 @@ function tlsOfEnvironment(): boolean {
 }
 
 async function readAuthorities(file: string): Promise<string> {
-  const advice = 'It must be the certificate of the authority that signed that of Redis, as PEM.'
+  const advice =
+    'The file must contain the PEM certificate of the authority that signed the Redis certificate.'
   let text: string
   try {
     text = (await readRegularFile(file, { bytesMax: caBytesMax })).toString('latin1')
   } catch (cause) {
-    throw new CliError(`The authorities for Redis cannot be read from ${file}: ${reasonOfUnread(cause)}.`, {
-      advice,
-      cause,
-    })
+    throw new CliError(
+      `The CA certificates for Redis cannot be read from ${file}: ${reasonOfUnread(cause)}.`,
+      {
+        advice,
+        cause,
+      },
+    )
   }
   if (text.includes('-----BEGIN CERTIFICATE-----')) return text
   throw new CliError(`${file} has no certificate.`, { advice })

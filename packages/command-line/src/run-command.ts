@@ -7,9 +7,9 @@ const advice: Readonly<Record<string, string>> = {
   DIRECTORY_NOT_EMPTY:
     'To store and serve the files of a folder, import them: `backpack import <folder> <new directory>`.',
   FORMAT_UNKNOWN:
-    'Check the path; `backpack serve <directory>` makes a new store. What a newer release wrote, only that can open.',
+    'Check the path; `backpack serve <directory>` creates a new store. A store written by a newer version needs that version.',
   VOLUME_UNREADABLE: 'The other volumes are fine. Never delete this one: copy it somewhere safe first.',
-  MODEL_MISSING: 'Is the root right? A new cluster is made with `backpack-cluster init`.',
+  MODEL_MISSING: 'Check the ZooKeeper root. To create a cluster, run `backpack-cluster init`.',
   KEY_MAP_AWAY: 'Is Redis running, and is --redis the right address?',
 }
 
@@ -89,7 +89,7 @@ export function reportError(error: unknown): number {
     return exitCodes.failed
   }
   printNote(error instanceof Error ? (error.stack ?? error.message) : String(error))
-  printNote('This is a fault of Backpack: please report it with the lines above.')
+  printNote('This is a bug in Backpack: please report it with the lines above.')
   return exitCodes.internal
 }
 

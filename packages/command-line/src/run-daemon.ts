@@ -62,7 +62,7 @@ export async function untilCluster(
   if (daemon.hasCluster) return
   printNote(`There is no cluster at ${zkRoot} on ${zkServers}: is the root right? Waiting for it.`)
   printNote(
-    `A new one is made with: backpack-cluster init <redis servers> --zookeeper ${zkServers} --root ${zkRoot}`,
+    `To create one, run: backpack-cluster init <redis servers> --zookeeper ${zkServers} --root ${zkRoot}`,
   )
   while (!daemon.hasCluster && !signal.aborted)
     await delay(pollIntervalMs, undefined, { signal }).catch(() => undefined)
@@ -101,19 +101,19 @@ export function listenError(cause: unknown, requested: RequestedAddress): unknow
   switch (code) {
     case 'EADDRINUSE':
       return new CliError(`Port ${port} of ${host} is in use by another program.`, {
-        advice: `Stop that one (\`ss -ltnp\` shows it), or choose another port${withPort}.`,
+        advice: `Stop that program (\`ss -ltnp\` shows it), or choose another port${withPort}.`,
         cause,
       })
     case 'EACCES':
       return new CliError(`This user may not listen on port ${port}.`, {
-        advice: `Choose a port from 1024 on${withPort}.`,
+        advice: `Choose a port of 1024 or higher${withPort}.`,
         cause,
       })
     case 'EADDRNOTAVAIL':
     case 'ENOTFOUND':
     case 'EAI_AGAIN':
     case 'EINVAL':
-      return new CliError(`${host} is no address of this machine.`, {
+      return new CliError(`${host} is not an address of this machine.`, {
         advice: `Use ${withHost}127.0.0.1 for this machine only, or ${withHost}0.0.0.0 for all its addresses.`,
         cause,
       })

@@ -39,7 +39,10 @@ export const redisAccessOptions = {
     type: 'string',
     describe: `Log in to Redis with the password in this file; default: ${redisVariables.password}`,
   },
-  'redis-tls': { type: 'boolean', describe: `Connect to Redis over TLS; default: on if ${redisVariables.tls}=1` },
+  'redis-tls': {
+    type: 'boolean',
+    describe: `Connect to Redis over TLS; default: on if ${redisVariables.tls}=1`,
+  },
   'redis-ca-file': {
     type: 'string',
     describe: `Connect to Redis over TLS and trust the certificate authorities in this PEM file; default: ${redisVariables.caFile}`,
@@ -54,7 +57,8 @@ export const uploadOptions = {
   },
   'upload-rate': {
     type: 'string',
-    describe: 'Abort an upload that averages fewer bytes per second than this over five minutes (500b, 4kb); default: 1kb',
+    describe:
+      'Abort an upload that averages fewer bytes per second than this over five minutes (500b, 4kb); default: 1kb',
   },
 } as const
 
@@ -74,7 +78,8 @@ export function logLevelOption(level: (typeof logLevels)[number]) {
 export const imageOptions = {
   presets: {
     type: 'string',
-    describe: 'Record the dimensions of uploaded images and generate these variants in advance, separated by commas: w=400,thumb',
+    describe:
+      'Record the dimensions of uploaded images and generate these variants in advance, separated by commas: w=400,thumb',
   },
   'images-config': {
     type: 'string',
@@ -90,11 +95,13 @@ export const storeOptions = {
   durability: {
     type: 'string',
     default: 'sync',
-    describe: "Acknowledge a PUT once it is synced to disk (sync), or once it is in the operating system's cache, where a power failure can lose it (os)",
+    describe:
+      "Acknowledge a PUT once it is synced to disk (sync), or once it is in the operating system's cache, where a power failure can lose it (os)",
   },
   'reserve-bytes': {
     type: 'string',
-    describe: 'Reject uploads when free disk space falls to this amount (10gb, 1.5tb); default: 3.5gb plus 2 % of the disk',
+    describe:
+      'Reject uploads when free disk space falls to this amount (10gb, 1.5tb); default: 3.5gb plus 2 % of the disk',
   },
   'sizes-bytes-max': {
     type: 'string',
@@ -104,7 +111,8 @@ export const storeOptions = {
   'compact-garbage': {
     type: 'string',
     default: String(100 * maintenanceDefaults.compactGarbageRatio),
-    describe: 'Compact a volume when this percentage of it is deleted or overwritten data; 0 disables automatic compaction',
+    describe:
+      'Compact a volume when this percentage of it is deleted or overwritten data; 0 disables automatic compaction',
   },
   'compact-grace': {
     type: 'string',

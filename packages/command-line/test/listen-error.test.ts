@@ -26,7 +26,7 @@ it('names the port that is taken, and the option where it is one', async () => {
 
 it('names an address that is none of this machine', async () => {
   const error = listenError(await failureOf('203.0.113.1', 0), { host: 'x', port: 0 }) as CliError
-  expect(error.message).toBe('203.0.113.1 is no address of this machine.')
+  expect(error.message).toBe('203.0.113.1 is not an address of this machine.')
 })
 
 it('gives back what is no such error', () => {

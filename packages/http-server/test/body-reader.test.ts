@@ -56,7 +56,7 @@ test('a client that keeps sending, but too slowly, is dropped', async () => {
     send()
     await next
   }
-  const last = expect(parts.next()).rejects.toThrow('must bring')
+  const last = expect(parts.next()).rejects.toThrow('must send at least')
   vi.advanceTimersByTime(silenceMs - 10_000)
   await last
 })
@@ -66,7 +66,7 @@ test('a client may continue after a short silence, and is dropped after a long o
   vi.advanceTimersByTime(silenceMs - 5_000)
   send()
   expect((await next).value).toHaveLength(partBytes)
-  const last = expect(parts.next()).rejects.toThrow('Nothing of the upload came')
+  const last = expect(parts.next()).rejects.toThrow('The upload sent no data')
   vi.advanceTimersByTime(silenceMs + 5_000)
   await last
 })

@@ -38,7 +38,8 @@ export async function parseXmlDocument(
     throw malformed(error instanceof LimitError ? error.message : 'it cannot be read as XML in UTF-8')
   }
   const [first, second] = document.children
-  if (first?.name !== root || second !== undefined) throw malformed(`it must be one element ${root}`)
+  if (first?.name !== root || second !== undefined)
+    throw malformed(`it must have the single root element ${root}`)
   return first
 }
 
@@ -55,7 +56,7 @@ function parserInto(document: XmlElement): sax.SAXParser {
     current.text += text
   }
   const refuseDeclaration = () => {
-    throw new LimitError('it may declare nothing')
+    throw new LimitError('it must not contain declarations')
   }
   return Object.assign(parser, {
     onopentag({ name }: sax.Tag) {
@@ -87,6 +88,7 @@ export function childrenOf(parent: XmlElement, name: string): XmlElement[] {
 export function childText(parent: XmlElement, name: string, malformed: Malformed): string | undefined {
   const [child, second] = childrenOf(parent, name)
   if (child === undefined) return undefined
-  if (second !== undefined || child.children.length > 0) throw malformed(`${name} must be one text`)
+  if (second !== undefined || child.children.length > 0)
+    throw malformed(`${name} must occur once and contain only text`)
   return child.text
 }

@@ -31,9 +31,9 @@ test('the photos of a batch response become a request with their names', () => {
 test('a response that does not match the request is rejected', () => {
   const passOn = (records: Parameters<typeof encodeBatch>[0]) =>
     passOnBatch(encodeBatch(records).bytes, names, buffers)
-  expect(passOn([{ ...photo, place: 4 }])).toBe('record 0 is about nothing that was asked for')
-  expect(passOn([photo, photo])).toBe('record 1 is about nothing that was asked for')
-  expect(passOnBatch(Buffer.alloc(0), names, buffers)).toBe('it does not begin as a batch does')
+  expect(passOn([{ ...photo, place: 4 }])).toBe('record 0 does not belong to any requested blob')
+  expect(passOn([photo, photo])).toBe('record 1 does not belong to any requested blob')
+  expect(passOnBatch(Buffer.alloc(0), names, buffers)).toBe('it does not begin with a batch header')
 })
 
 test('the status of each stored photo is found by its position', () => {

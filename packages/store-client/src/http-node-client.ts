@@ -178,7 +178,7 @@ export class HttpNodeClient implements NodeClient {
     if (status !== 201 && status !== 204 && status !== 409) {
       const error = errorIn(node, status, text)
       throw status === 411 && sent.sizeBytes === 0 && version !== undefined
-        ? ofEarlierRelease(node, 'takes no empty photos')
+        ? ofEarlierRelease(node, 'does not accept empty photos')
         : error
     }
     if (status === 409) return { outcome: 'older', version: presentVersion(response.headers) }

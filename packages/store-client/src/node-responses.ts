@@ -82,7 +82,7 @@ export function errorIn(node: StoreNode, status: number, text: string): ClusterE
   const { error, code } = parseErrorResponse(text)
   const reason = error ?? text.trim().slice(0, 200)
   if (status === 503) {
-    const unreachable = `Store ${showNode(node)} is away: 503 ${reason}`
+    const unreachable = `Store ${showNode(node)} is unavailable: 503 ${reason}`
     return new ClusterError('NODE_AWAY', unreachable, { nodeId: node.id, status, code })
   }
   const message = `Store ${showNode(node)} refused with ${status}${reason === '' ? '' : `: ${reason}`}`
@@ -134,14 +134,14 @@ export function parseErrorResponse(text: string): z.output<typeof errorResponseS
 }
 
 export function nodeUnreachable(node: StoreNode, reason: string, cause?: unknown): ClusterError {
-  return new ClusterError('NODE_AWAY', `Store ${showNode(node)} is away: ${reason}`, {
+  return new ClusterError('NODE_AWAY', `Store ${showNode(node)} is unreachable: ${reason}`, {
     nodeId: node.id,
     cause,
   })
 }
 
 export function notAStore(node: StoreNode, status: number, what: string): ClusterError {
-  const message = `${showNode(node)} does not answer as a store does: ${what} in a ${status}`
+  const message = `${showNode(node)} does not respond like a store: ${what} in a ${status}`
   return new ClusterError('NODE_REFUSED', message, { nodeId: node.id, status, code: undefined })
 }
 

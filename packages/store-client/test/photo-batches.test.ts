@@ -96,7 +96,7 @@ test('a silent node is unreachable, also in the middle of its response', async (
     const node = await socketNode((socket) => socket.once('data', () => socket.write(said)))
     const fetched = openClient({ idleMs: deadlineMs }).batches.fetch(node, wanted)
     await until(() => [...node.sockets].some(({ bytesRead }) => bytesRead > 0), 'the node has the request')
-    const message = expect.stringContaining(`said nothing for ${deadlineMs} ms`) as string
+    const message = expect.stringContaining(`sent no data for ${deadlineMs} ms`) as string
     await expect(clock.expire(fetched)).rejects.toMatchObject({ code: 'NODE_AWAY', message })
     await until(() => node.ended() === 1, 'the connection has ended')
     expect(node.connections()).toBe(1)

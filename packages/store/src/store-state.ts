@@ -25,7 +25,7 @@ export class StoreState {
 
   /** Throws READ_ONLY, STORE_FAILED, STORE_CLOSED. */
   requireWritable(): void {
-    if (this.#readOnly) throw new StoreError('READ_ONLY', 'The store was opened to read only')
+    if (this.#readOnly) throw new StoreError('READ_ONLY', 'The store was opened read-only')
     if (this.#state === 'failed')
       throw new StoreError('STORE_FAILED', 'The store failed and must be restarted')
     if (this.#state !== 'open') throw new StoreError('STORE_CLOSED', 'The store is closed')

@@ -13,7 +13,7 @@ export async function readRegularFile(
   // Without O_NONBLOCK, opening a pipe would wait for its writer.
   const handle = await open(file, constants.O_RDONLY | constants.O_NONBLOCK)
   try {
-    if (!(await handle.stat()).isFile()) throw new Error('it is no regular file')
+    if (!(await handle.stat()).isFile()) throw new Error('it is not a regular file')
     const bytes = await readUpTo(handle, bytesMax + 1)
     if (bytes.length > bytesMax) throw new Error(`it is larger than ${bytesMax} bytes`)
     return bytes

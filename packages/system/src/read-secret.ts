@@ -106,8 +106,7 @@ function parseLine(text: string, noun: string, bytesMin: number): string {
 }
 
 function noText(place: string, cause?: unknown): SecretError {
-  return new SecretError(
-    `The ${place} is not a line of UTF-8 text; \`openssl rand -hex 32\` makes one, as text`,
-    { cause },
-  )
+  return new SecretError(`The ${place} is not a line of UTF-8 text; \`openssl rand -hex 32\` generates one`, {
+    cause,
+  })
 }

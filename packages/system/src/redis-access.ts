@@ -52,19 +52,18 @@ const noWritesOf: Readonly<Record<string, NoWrites>> = {
   NOREPLICAS: 'alone',
 }
 const noWritesWhy: Readonly<Record<NoWrites, string>> = {
-  full: 'is full and takes no more writes: raise its maxmemory',
-  unsaved: 'cannot save to its disk and takes no writes: look at its log',
+  full: 'is full and rejects writes: raise its maxmemory',
+  unsaved: 'cannot save to its disk and rejects writes: check its log',
   replica: 'is a read-only replica: use the address of its primary',
-  alone: 'has fewer replicas than min-replicas-to-write and takes no writes',
+  alone: 'has fewer replicas than min-replicas-to-write and rejects writes',
 }
 /** Redis 6 puts the error of a command into a longer one when a script ran it. */
 const noWritesPattern = new RegExp(`(?:^|: -)(${Object.keys(noWritesOf).join('|')}) `)
 
 const passwordAdvice = 'give it with --redis-password-file or BACKPACK_REDIS_PASSWORD'
-const caAdvice =
-  'name a file with the certificate of the authority with --redis-ca-file or BACKPACK_REDIS_CA_FILE'
-const tlsAdvice = 'ask for it with --redis-tls or BACKPACK_REDIS_TLS=1'
-const plainAdvice = 'use its TLS port, or do not ask for TLS'
+const caAdvice = 'give the CA certificate with --redis-ca-file or BACKPACK_REDIS_CA_FILE'
+const tlsAdvice = 'enable it with --redis-tls or BACKPACK_REDIS_TLS=1'
+const plainAdvice = 'use its TLS port, or disable TLS'
 
 export function explainRedisError(error: unknown, access: RedisAccess): RedisFailure {
   const cause = withoutPassword(error, access.password)
@@ -73,7 +72,7 @@ export function explainRedisError(error: unknown, access: RedisAccess): RedisFai
   const noWrites = noWritesOf[noWritesPattern.exec(cause?.message ?? '')?.[1] ?? '']
   if (noWrites !== undefined) return { why: noWritesWhy[noWrites], isRejected: false, noWrites, cause }
   const message = cause === undefined || cause.message === '' ? '' : `: ${cause.message}`
-  const why = `does not answer${message}${hintFor(cause, access)}`
+  const why = `does not respond${message}${hintFor(cause, access)}`
   return { why, isRejected: false, noWrites: undefined, cause }
 }
 
@@ -82,19 +81,19 @@ function errorResponseOf(
   { user }: RedisAccess,
 ): string | undefined {
   const [word] = message.split(' ', 1)
-  if (word === 'NOAUTH') return `asks for a password: ${passwordAdvice}`
+  if (word === 'NOAUTH') return `requires a password: ${passwordAdvice}`
   if (word === 'WRONGPASS') {
     const whose = user === undefined ? 'its default user' : `its user ${JSON.stringify(user)}`
     return `refuses the password of ${whose}: ${passwordAdvice}, and another user with --redis-user`
   }
   if (word === 'NOPERM' || message.includes('ACL failure'))
-    return `does not let this user do what is needed: ${message}. Change the rules of the user with ACL SETUSER`
-  if (unknownAuthority.has(code)) return `has a certificate of an unknown authority (${code}): ${caAdvice}`
+    return `denies this user a required permission: ${message}. Change the rules of the user with ACL SETUSER`
+  if (unknownAuthority.has(code)) return `has a certificate from an unknown authority (${code}): ${caAdvice}`
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID')
     return `has a certificate for other addresses: ${message}. Use an address that the certificate names`
   if (code.startsWith('CERT_')) return `has a certificate that is not valid (${code}): renew it`
   if (code.includes('ALERT_CERTIFICATE_REQUIRED'))
-    return 'asks for a certificate of its clients: set tls-auth-clients no in its configuration'
+    return 'requires client certificates: set tls-auth-clients no in its configuration'
   if (noTls.has(code)) return `does not speak TLS at this port (${code}): ${plainAdvice}`
   return undefined
 }
@@ -105,7 +104,7 @@ function hintFor(cause: NodeJS.ErrnoException | undefined, { tls, ca }: RedisAcc
   if (cause !== undefined && cause.code !== (isEncrypted ? 'ETIMEDOUT' : 'ECONNRESET')) return ''
   return isEncrypted
     ? `. If it does not speak TLS at this port, ${plainAdvice}`
-    : `. If it takes only TLS, ${tlsAdvice}`
+    : `. If it accepts only TLS, ${tlsAdvice}`
 }
 
 function withoutPassword(error: unknown, password: Secret | undefined): NodeJS.ErrnoException | undefined {

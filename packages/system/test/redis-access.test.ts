@@ -18,7 +18,7 @@ test('the password is not shown when an old server echoes an unknown command', (
   const error = Object.assign(new Error(message), { command: { name: 'auth', args: ['bob', 'open sesame'] } })
   const { why, cause, isRejected } = explainRedisError(error, { password: new Secret('open sesame') })
   expect(isRejected).toBe(false)
-  expect(why).toBe(`does not answer: ${message.replace('open sesame', secretMask)}`)
+  expect(why).toBe(`does not respond: ${message.replace('open sesame', secretMask)}`)
   expect(JSON.stringify({ ...cause })).toBe('{}')
 })
 

@@ -41,8 +41,8 @@ it('comes from a file of its own, not from a pipe, a directory or a large file',
   const large = join(directory, 'large')
   writeFileSync(large, `${text}${'\n'.repeat(64 * 1024)}`)
   for (const [file, why] of [
-    [pipe, 'it is no regular file'],
-    [directory, 'it is no regular file'],
+    [pipe, 'it is not a regular file'],
+    [directory, 'it is not a regular file'],
     [large, 'it is larger than 65536 bytes'],
   ] as const) {
     const read = readSecret({ file, environment: undefined, noun: 'token' })

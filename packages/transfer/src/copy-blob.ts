@@ -188,7 +188,7 @@ async function readWhole(item: SourceItem): Promise<Buffer> {
   if (sizeBytes !== item.sizeBytes) {
     throw new TransferError(
       'LENGTH_MISMATCH',
-      `It had ${item.sizeBytes} bytes when it was found, and now has not`,
+      `It had ${item.sizeBytes} bytes when it was listed, but its size has changed`,
     )
   }
   return chunks.length === 1 ? (chunks[0] as Buffer) : Buffer.concat(chunks)

@@ -101,7 +101,7 @@ export async function copy<Item extends SourceItem>(
     async item(item, signal) {
       const { origin, name, sizeBytes } = item
       if (hasExpired(item, options)) {
-        const reason = `it ended at ${new Date(item.expiresAtMs ?? 0).toISOString()}`
+        const reason = `it expired at ${new Date(item.expiresAtMs ?? 0).toISOString()}`
         record({ origin, name, sizeBytes, checksum: undefined, outcome: 'skipped', reason })
         return
       }

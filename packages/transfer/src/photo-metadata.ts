@@ -69,7 +69,7 @@ export function hasDropped({ headers, expiry }: PhotoMetadata, responseHeaders: 
 }
 
 export const droppedText =
-  'This store is of an earlier release. It has stored the photo without its headers and its end: upgrade it, and send the photo again'
+  'This store runs a version before 1.1.0, so it stored the photo without its headers and expiry. Upgrade it, and send the photo again'
 
 function wholeSeconds(ms: number): number {
   return Math.ceil(ms / 1000)

@@ -38,7 +38,7 @@ export function hasCode(error: unknown, code: string): error is Error {
  */
 export function errorResponseText(status: number, body: string): string {
   const message = errorIn(body) ?? body.trim().slice(0, excerptLengthMax)
-  return message === '' ? `The answer was HTTP ${status}` : `${message} [HTTP ${status}]`
+  return message === '' ? `The response was HTTP ${status}` : `${message} [HTTP ${status}]`
 }
 
 /** Returns the error code in the response of a daemon. */

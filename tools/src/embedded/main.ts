@@ -55,7 +55,11 @@ export async function runEmbedded(argv: readonly string[]): Promise<void> {
             describe: 'The data directory',
           })
           .options({
-            host: { type: 'string', default: '127.0.0.1', describe: 'The address that the coordinator listens on' },
+            host: {
+              type: 'string',
+              default: '127.0.0.1',
+              describe: 'The address that the coordinator listens on',
+            },
             port: {
               type: 'string',
               default: '12001',
@@ -72,7 +76,10 @@ export async function runEmbedded(argv: readonly string[]): Promise<void> {
               default: '12011',
               describe: 'The port of the first store; the second uses the next; 0 picks free ones',
             },
-            capacity: { type: 'string', describe: 'The capacity of the shard when it is created, such as 100gb' },
+            capacity: {
+              type: 'string',
+              describe: 'The capacity of the shard when it is created, such as 100gb',
+            },
             ...storeOptions,
             durability: {
               choices: ['sync', 'os'],
@@ -88,7 +95,10 @@ export async function runEmbedded(argv: readonly string[]): Promise<void> {
           })
           .example([
             ['$0', 'On ./data, at http://127.0.0.1:12001/'],
-            ['$0 /var/photos --port 80 --host 0.0.0.0', 'Use another directory, and listen on all interfaces'],
+            [
+              '$0 /var/photos --port 80 --host 0.0.0.0',
+              'Use another directory, and listen on all interfaces',
+            ],
           ]),
       (given) => runCommand((signal) => serve(parseArguments(schema, given), signal)),
     )
@@ -114,8 +124,8 @@ async function serve(
   const clusterSecret = await readClusterSecret(clusterSecretFile)
   const log = pino({ level: logLevel })
   const onFatal = (error: Error) => {
-    log.fatal({ err: error }, 'a store cannot go on')
-    printNote(`A store cannot go on and everything stops: ${error.message}`)
+    log.fatal({ err: error }, 'a store cannot continue')
+    printNote(`The cluster is stopping after a fatal error in a store: ${error.message}`)
     process.exit(exitCodes.internal)
   }
   const cluster = await start({
@@ -130,11 +140,13 @@ async function serve(
   })
   announce(cluster, { directory, host: settings.host })
   if (isReachable(settings.host)) {
-    printNote(`Warning: whoever reaches ${settings.host} on this port can read, add and delete every photo.`)
+    printNote(
+      `Warning: anyone who can reach ${settings.host} on this port can read, add and delete every photo.`,
+    )
   }
   cluster.onAlarms(({ begun, ended }) => {
     for (const { message, remedy } of begun) printNote(`Problem: ${showName(message)}. ${remedy}`)
-    for (const { message } of ended) printNote(`Over: ${showName(message)}.`)
+    for (const { message } of ended) printNote(`Resolved: ${showName(message)}.`)
   })
   if (!signal.aborted) await once(signal, 'abort')
   await cluster.close()
@@ -149,7 +161,7 @@ async function start(options: EmbeddedOptions): Promise<EmbeddedCluster> {
     if (code !== 'EADDRINUSE') throw cause
     throw new CliError(`Port ${port ?? options.port} is in use by another program.`, {
       advice:
-        'Stop that one (`ss -ltnp` shows it), or choose others: npm start -- --port 12101 --store-port 12111',
+        'Stop that program (`ss -ltnp` shows it), or choose others: npm start -- --port 12101 --store-port 12111',
       cause,
     })
   }
@@ -164,7 +176,7 @@ function announce(
     everywhere ? `http://127.0.0.1:${new URL(address).port || '80'}/` : address
   const near = nearOf(url)
   printNote(`Serving ${directory} at ${url} (one shard on two stores: ${storeUrls.join(' ')})`)
-  if (queuedAtStart > 0) printNote(`Copies still to be made from before: ${queuedAtStart}`)
+  if (queuedAtStart > 0) printNote(`Copies still queued from the previous run: ${queuedAtStart}`)
   printNote(`Try it: curl -X PUT --data 'hello' '${near}hello.txt' && curl '${near}1:hello.txt'`)
   printNote(`S3: ${s3Url}${openBuckets.length === 0 ? '' : ` (open to any key: ${openBuckets.join(', ')})`}`)
   if (openBuckets.length > 0) {
@@ -172,7 +184,7 @@ function announce(
     printNote(`By name alone: curl -T cat.jpg ${photo} && curl -o copy.jpg ${photo}`)
   }
   const picture = openBuckets.length > 0 ? `${openBuckets[0]}/cat.jpg` : '1:cat.jpg'
-  printNote(`In any size: ${nearOf(imagesUrl)}${picture}?w=400`)
-  printNote(`See how it is: ${near}-/ui`)
+  printNote(`Resized: ${nearOf(imagesUrl)}${picture}?w=400`)
+  printNote(`Status: ${near}-/ui`)
   printNote('Ctrl-C stops it.')
 }

@@ -66,7 +66,7 @@ describe('while it runs', () => {
 
   test('the variant URL that the console prints returns a variant', async () => {
     const [, photo = '', size = ''] = await server.printed(
-      /curl -T cat\.jpg (\S+).*In any size: (\S+)\n/s,
+      /curl -T cat\.jpg (\S+).*Resized: (\S+)\n/s,
       limitMs,
     )
     await fetch(photo, {
@@ -103,7 +103,7 @@ test('the console reports the page, problems as they arise, and when they are re
   const directory = temporaryDirectory()
   const server = start(directory, '--capacity', '100kb')
   const { url } = await urlsOf(server)
-  const [, page = ''] = await server.printed(/See how it is: (\S+)/, limitMs)
+  const [, page = ''] = await server.printed(/Status: (\S+)/, limitMs)
   expect(await (await fetch(page)).text()).toContain('<title>Backpack cluster</title>')
   await fetch(`${url}large`, { method: 'PUT', body: 'x'.repeat(99_000) })
   await server.printed(/Problem: The writable shards have room for .* more\. Enlarge/, limitMs)

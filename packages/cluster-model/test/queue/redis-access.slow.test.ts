@@ -68,7 +68,7 @@ const wrong = new Secret('a-wrong-password')
 
 describe('the error names the problem and the fix for', () => {
   test.each<[string, (redis: GuardedRedis) => [number, RedisAccess], RegExp]>([
-    ['a missing password', ({ port }) => [port, {}], /asks for a password: .*--redis-password-file/],
+    ['a missing password', ({ port }) => [port, {}], /requires a password: .*--redis-password-file/],
     [
       'a wrong password',
       ({ port }) => [port, { password: wrong }],
@@ -85,7 +85,7 @@ describe('the error names the problem and the fix for', () => {
       /unknown authority \(DEPTH_ZERO_SELF_SIGNED_CERT\): .*--redis-ca-file/,
     ],
     ['another authority', ({ tlsPort }) => [tlsPort, { ca: otherAuthority() }], /unknown authority/],
-    ['a plain client of a TLS port', ({ tlsPort }) => [tlsPort, {}], /takes only TLS, .*--redis-tls/],
+    ['a plain client of a TLS port', ({ tlsPort }) => [tlsPort, {}], /accepts only TLS, .*--redis-tls/],
   ])('%s', async (_, placeOf, message) => {
     const redis = await startGuardedRedis()
     const [serverPort, access] = placeOf(redis)

@@ -56,7 +56,7 @@ export async function prepareDirectory(directory: string): Promise<void> {
   }
   if (has(dataFiles.migrated)) {
     refuseStart(
-      `The model of ${directory} has moved to ZooKeeper`,
+      `The cluster configuration of ${directory} has moved to ZooKeeper`,
       'Run its stores with `backpack serve`, and start backpack-coordinator and backpack-replicator.',
     )
   }

@@ -185,7 +185,7 @@ export class LocalStores {
     this.#work = this.#work
       .then(() => (this.#isClosed ? undefined : work()))
       .catch((err: unknown) =>
-        this.#options.log.error({ err }, 'the local stores could not follow the model'),
+        this.#options.log.error({ err }, 'the local stores could not apply the cluster configuration'),
       )
   }
 

@@ -53,7 +53,7 @@ const schema = z
   })
   .refine(
     ({ tlsCert, tlsKey }) => (tlsCert === undefined) === (tlsKey === undefined),
-    '--tls-cert and --tls-key go together',
+    '--tls-cert and --tls-key must be given together',
   )
 
 export async function runStart(given: unknown, signal: AbortSignal): Promise<number> {
@@ -72,8 +72,8 @@ export async function runStart(given: unknown, signal: AbortSignal): Promise<num
     clusterSecret: await readClusterSecret(options.clusterSecretFile),
     onNote: printNote,
     onFatal: (error: Error) => {
-      log.fatal({ err: error }, 'the server cannot go on')
-      printNote(`The server cannot go on and stops: ${error.message}`)
+      log.fatal({ err: error }, 'the server cannot continue')
+      printNote(`The server is stopping after a fatal error: ${error.message}`)
       process.exit(exitCodes.internal)
     },
   }
@@ -97,7 +97,7 @@ export async function runStart(given: unknown, signal: AbortSignal): Promise<num
     announce(server, directory)
     if (!isReady)
       printNote(
-        'Not ready yet: a store is unreachable, or is building its name index. /-/ready tells when it is.',
+        'Not ready yet: a store is unreachable, or is building its name index. /-/ready reports when the server is ready.',
       )
     server.coordinator.onAlarms(({ begun, ended }) => {
       for (const { message, remedy } of begun) printNote(`Problem: ${showName(message)}. ${remedy}`)
@@ -115,7 +115,7 @@ async function readAccess({ publicRead }: z.output<typeof schema>): Promise<Serv
   const accessKey = (await readVariable('BACKPACK_ACCESS_KEY', 'access key', 1))?.reveal()
   const secretKey = await readVariable('BACKPACK_SECRET_KEY', 'secret key', secretKeyBytesMin)
   if ((accessKey === undefined) !== (secretKey === undefined))
-    throw usageError('BACKPACK_ACCESS_KEY and BACKPACK_SECRET_KEY go together, but only one is set.')
+    throw usageError('BACKPACK_ACCESS_KEY and BACKPACK_SECRET_KEY must be set together, but only one is set.')
   const bucket = process.env['BACKPACK_BUCKET'] || undefined
   if (bucket !== undefined && !isBucketName(bucket))
     throw usageError(`BACKPACK_BUCKET: must have ${bucketNameRule}`)
@@ -152,7 +152,7 @@ function announce(
     if (problem !== undefined) printNote(`Warning: ${problem}. The other copies are served until it returns.`)
   if (shareDisk(copies))
     printNote('Warning: some copies are on the same file system, so one failure can destroy them together.')
-  if (queuedAtStart > 0) printNote(`Copies still to be made from before: ${queuedAtStart}`)
+  if (queuedAtStart > 0) printNote(`Copies still queued from the previous run: ${queuedAtStart}`)
   for (const warning of warnings) printNote(`Warning: ${warning}.`)
   const readable = [...snapshot.buckets.values()].filter(
     ({ access }) => typeof access !== 'string' && access.users.has('*'),

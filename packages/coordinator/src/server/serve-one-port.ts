@@ -75,7 +75,7 @@ function refuseOpenServer(host: string, model: ClusterSnapshot | undefined): voi
   const open = openBucketsOf(model)
   if (open.length === 0) return
   refuseStart(
-    `Everybody who reaches ${host} could write to ${open.join(', ')}`,
+    `Anyone who can reach ${host} could write to ${open.join(', ')}`,
     `Give each bucket a key: backpack-cluster key create <name> --bucket ${open[0]}`,
   )
 }

@@ -193,7 +193,7 @@ function checkDisks(disks: readonly string[], taken: readonly string[]): void {
     if (statSync(disk, { throwIfNoEntry: false })?.isDirectory() !== true)
       refuseStart(
         `The disk ${disk} is not a directory`,
-        'Mount the disk, and create the directory. It is not created for you, because it might land on the root file system.',
+        'Mount the disk, and create the directory. It is not created for you, because it might end up on the root file system.',
       )
     const twin = seen.get(realpathSync(disk))
     if (twin !== undefined)

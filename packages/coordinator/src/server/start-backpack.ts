@@ -36,12 +36,12 @@ const optionsSchema = z
   } satisfies ShapeOf<BackpackOptions>)
   .refine(
     ({ accessKey, secretKey }) => (accessKey === undefined) === (secretKey === undefined),
-    'accessKey and secretKey go together',
+    'accessKey and secretKey must be given together',
   )
   .refine(
     ({ directory, disks = [], replicas = [] }) =>
       directory !== undefined || disks.length + replicas.length === 0,
-    'disks and replicas need a directory that lasts',
+    'disks and replicas need a persistent directory',
   )
 
 /**
@@ -75,7 +75,7 @@ export async function startBackpack(options: BackpackOptions = {}): Promise<Back
       access: { key, bucket, publicRead },
       // Nothing in a temporary directory has to survive a power cut.
       store: { ...(given === undefined && { durability: 'os' }), ...rest.store },
-      onFatal: (err) => rest.log.error({ err }, 'the server cannot go on'),
+      onFatal: (err) => rest.log.error({ err }, 'the server cannot continue'),
     })
     for (const warning of server.warnings) rest.log.warn({}, warning)
     await server.coordinator.whenReady({ signal: AbortSignal.timeout(readyMsMax) })

@@ -40,7 +40,7 @@ test('status shows the jobs of all daemons, and a failing one until it recovers'
   await store.delete('a')
   await until(isFailing, 'compaction fails')
   expect(await text()).toMatch(
-    /^Failing jobs\n {2}compaction of the store at http:.*tried again \(\w+, .* ago\)$/m,
+    /^Failing jobs\n {2}compaction of the store at http:.*will be retried \(\w+, .* ago\)$/m,
   )
   expect(await (await fetch(`http://127.0.0.1:${port}/-/stats`)).text()).not.toContain('private path')
   const jobs = await jobsIn(treeFile)

@@ -29,7 +29,7 @@ test.each([
   ['nginx', '--check'],
 ])('%s reports that there is no cluster, and what to do', async (...args) => {
   const { code, stdout, stderr } = await run('/mistyped', ...args)
-  expect(stderr).toMatch(/not initialised.*\n.*Is the root right\?.*backpack-cluster init/)
+  expect(stderr).toMatch(/not initialised.*\n.*Check the ZooKeeper root\. To create a.*backpack-cluster init/)
   expect([code, stdout]).toEqual([1, ''])
 })
 

@@ -74,7 +74,7 @@ test('mistakes are refused with their reason', async () => {
   const before = (await run('show --json')).stdout
   const mistakes = {
     'add photos': 'already',
-    'add My_Photos': 'small letters',
+    'add My_Photos': 'lowercase letters',
     'grow photos 9': 'no shard "9"',
     'grow fotos 2': 'there are photos',
     'allow photos writer': 'openssl rand',

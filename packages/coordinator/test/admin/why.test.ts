@@ -150,7 +150,7 @@ test('unreachable coordinators are reported, and it fails if none responds', asy
 test.each([
   { args: ['9', '--as', 'shard'], exit: 1, says: 'There is no shard "9".' },
   { args: ['1', '--size', '2gb'], exit: 2, says: 'size: must be from 1b to 1gb' },
-  { args: ['1', '--coordinator', 'one:1'], exit: 2, says: 'coordinator: must be an address' },
+  { args: ['1', '--coordinator', 'one:1'], exit: 2, says: 'coordinator: must be a URL' },
 ])('$args is refused: $says', async ({ args, exit, says }) => {
   const { code, stderr } = await why(...args)
   expect(stderr).toContain(says)

@@ -138,7 +138,7 @@ describe('with TLS', () => {
     execFileSync('openssl', ['genpkey', '-algorithm', 'ed25519', '-out', files.keyFile])
     await reload()
     expect(await nameAt(url)).toBe('third')
-    expect(errors).toEqual([expect.stringContaining('not accepted')])
+    expect(errors).toEqual([expect.stringContaining('was rejected')])
   })
 
   test('an unusable certificate is rejected at startup', async () => {

@@ -7,7 +7,7 @@ import { coordinate, patientLimits, untilSeen } from '@backpack/test-cluster/sma
 import { expect, test, vi } from 'vitest'
 import { anonymous, smallS3 } from '../s3/small-s3.js'
 
-const behind = () => new StoreError('NAME_INDEX_BEHIND', 'The index of names is not complete')
+const behind = () => new StoreError('NAME_INDEX_BEHIND', 'The name index is not complete')
 const never = 3_600_000
 
 test('it is ready when the name index responds, writes nothing and reveals no details', async () => {

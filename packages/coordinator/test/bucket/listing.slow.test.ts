@@ -85,5 +85,5 @@ test('under load a listing has every acknowledged photo once, also one that move
 
 test('a store without a name index is reported as the cause', async () => {
   const { photos } = await bucketCluster({ nodesPerShard: [1], storeOptions: { nameIndex: false } })
-  await expect(photos.list()).rejects.toThrow(/Shard 1 cannot list names.*switched off/)
+  await expect(photos.list()).rejects.toThrow(/Shard 1 cannot list names.*disabled/)
 })

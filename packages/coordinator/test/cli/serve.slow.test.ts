@@ -142,7 +142,7 @@ describe('the daemon', () => {
     ]
     expect(await runCommand(bin, [...args, join(next, 'key')])).toMatchObject({
       code: 2,
-      stderr: expect.stringContaining('no certificate with its key') as string,
+      stderr: expect.stringContaining('not a certificate and its private key') as string,
     })
     const { daemon } = await started([...args, join(current, 'key')])
     const port = Number((await daemon.printed(/S3 and images: https:\S+:(\d+)\/\n/))[1])

@@ -80,7 +80,7 @@ test('an import resumes after Ctrl-C and a kill, and waits for stores that resta
   interrupted.kill('SIGINT')
   expect(await interrupted.ended()).toMatchObject({
     code: 130,
-    stderr: expect.stringContaining('again to go on') as string,
+    stderr: expect.stringContaining('again to resume') as string,
   })
   const killed = await importUntil(count / 4)
   killed.kill('SIGKILL')
@@ -91,7 +91,7 @@ test('an import resumes after Ctrl-C and a kill, and waits for stores that resta
   expect(await last.ended()).toMatchObject({
     code: 0,
     stdout: expect.stringContaining(
-      `there already\nEqual on both sides: ${count.toLocaleString('en-US')} photos`,
+      `already present\nEqual on both sides: ${count.toLocaleString('en-US')} photos`,
     ) as string,
   })
   await expectAll(photos, count)

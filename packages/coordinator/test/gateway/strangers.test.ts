@@ -105,7 +105,7 @@ describe('the address of a store', () => {
       }),
     ]
     expect(responses.map(({ status }) => status)).toEqual([200, 503, 400])
-    expect(responses[2]?.body.toString()).toContain('A content type reads')
+    expect(responses[2]?.body.toString()).toContain('A content type must have the form')
     for (const { body } of responses) expect(body.toString()).not.toContain('127.0.0.1')
   })
 })

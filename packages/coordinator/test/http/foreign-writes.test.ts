@@ -61,7 +61,7 @@ describe('a write', () => {
       expect([target, response.status, response.body.toString()]).toEqual([
         target,
         403,
-        expect.stringContaining('another site'),
+        expect.stringContaining('cross-origin write'),
       ])
     }
     expect(await gateway.node('11').read('a')).toBeUndefined()
@@ -71,7 +71,7 @@ describe('a write', () => {
     const gateway = await writtenGateway()
     for (const [port, method, target] of writesOf(gateway)) {
       const response = await send(port, method, target, { headers: { Host: own, ...headers }, body: 'x' })
-      expect(response.body.toString(), target).not.toContain('another site')
+      expect(response.body.toString(), target).not.toContain('cross-origin write')
     }
   })
 

@@ -26,7 +26,7 @@ test('the plain listener rejects it in JSON, and ignores what follows', async ()
     const response = await connection.read()
     expect([response?.status, JSON.parse(response?.body.toString() ?? '')]).toEqual([
       400,
-      { error: 'A request has one Host (RFC 9112, 3.2)', code: 'BAD_REQUEST' },
+      { error: 'A request must have exactly one Host header (RFC 9112, 3.2)', code: 'BAD_REQUEST' },
     ])
     expect((await connection.ended()).length).toBe(0)
   }

@@ -5,7 +5,7 @@ import { DigestCheck } from './body-digests.js'
 import type { ServerLimits } from '../server-limits.js'
 import { shareTick } from '@backpack/system'
 
-const digestMismatch = 'The body does not fit the digest in its headers: send it again'
+const digestMismatch = 'The body does not match the digest in its headers: send it again'
 
 export interface BodyErrors {
   /** The client is gone, or the body has another length than it announced. */
@@ -161,7 +161,7 @@ export class BodyReader {
       }
       if (fail === undefined) continue
       if (nowMs - reading.silentSinceMs >= reading.silenceMs) {
-        fail(this.#errors.tooSlow(`Nothing of the upload came for ${reading.silenceMs / 1000} s`))
+        fail(this.#errors.tooSlow(`The upload sent no data for ${reading.silenceMs / 1000} s`))
         continue
       }
       if (nowMs < windowEndsMs) continue
@@ -169,12 +169,12 @@ export class BodyReader {
       reading.seenBytes = 0
       reading.windowEndsMs = nowMs + bodyWindowMs
       if (windowBytes < (bodyBytesPerSecondMin * bodyWindowMs) / 1000) {
-        fail(this.#errors.tooSlow(`An upload must bring ${bodyBytesPerSecondMin} bytes a second`))
+        fail(this.#errors.tooSlow(`An upload must send at least ${bodyBytesPerSecondMin} bytes per second`))
       }
     }
   }
 }
 
 function mismatch(announcedBytes: number, receivedBytes: number): string {
-  return `${announcedBytes} bytes were announced, ${receivedBytes} came`
+  return `Expected ${announcedBytes} bytes, but received ${receivedBytes}`
 }

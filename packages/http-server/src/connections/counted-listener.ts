@@ -77,7 +77,7 @@ export class CountedListener {
       server.listen({ port, ...(host === '' ? {} : { host }), backlog }, resolve)
     })
     server.removeAllListeners('error')
-    server.on('error', (error) => log.error({ err: error }, 'a connection could not be taken'))
+    server.on('error', (error) => log.error({ err: error }, 'a connection could not be accepted'))
     this.#servers.push(server)
     return (server.address() as AddressInfo).port
   }
@@ -95,7 +95,7 @@ export class CountedListener {
     this.#http.closeIdleConnections()
     const sweep = setInterval(() => this.#http.closeIdleConnections(), sweepEveryMs)
     const deadline = setTimeout(() => {
-      log.warn({ connections: this.connections }, 'closing connections that did not end in time')
+      log.warn({ connections: this.connections }, 'closing connections that did not finish in time')
       for (const { socket } of this.#connections) socket.destroy()
     }, limits.drainMs)
     await closed

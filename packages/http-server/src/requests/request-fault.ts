@@ -76,16 +76,19 @@ export function expectsContinue({ headers, httpVersion }: IncomingMessage): bool
  */
 export function faultOfRequest(request: IncomingMessage, headersCountMax: number): Fault | undefined {
   const { headers, rawHeaders, httpVersion, httpVersionMajor } = request
-  if (httpVersionMajor !== 1) return { code: 'HTTP_VERSION_UNKNOWN', error: 'HTTP/1.1 is spoken here' }
+  if (httpVersionMajor !== 1)
+    return { code: 'HTTP_VERSION_UNKNOWN', error: 'This server supports only HTTP/1.1' }
   if (rawHeaders.length / 2 > headersCountMax) return tooLarge
   if (expectsContinue(request) && !continuePattern.test(headers.expect ?? '')) {
-    return { code: 'EXPECTATION_UNKNOWN', error: 'Nothing but 100-continue can be expected here' }
+    return { code: 'EXPECTATION_UNKNOWN', error: 'The only supported Expect header is 100-continue' }
   }
   let hosts = 0
   for (let at = 0; at < rawHeaders.length; at += 2) if (rawHeaders[at]?.toLowerCase() === 'host') hosts++
   // Versions before 1.1 do not require Host either.
   const isRight = hosts === 1 || (hosts === 0 && httpVersion !== '1.1')
-  return isRight ? undefined : { code: 'BAD_REQUEST', error: 'A request has one Host (RFC 9112, 3.2)' }
+  return isRight
+    ? undefined
+    : { code: 'BAD_REQUEST', error: 'A request must have exactly one Host header (RFC 9112, 3.2)' }
 }
 
 /**
@@ -95,9 +98,9 @@ export function faultOfRequest(request: IncomingMessage, headersCountMax: number
 export function faultOfError({ code = '' }: NodeJS.ErrnoException): Fault | undefined {
   if (code === 'HPE_HEADER_OVERFLOW') return tooLarge
   if (code === 'ERR_HTTP_REQUEST_TIMEOUT')
-    return { code: 'REQUEST_TOO_SLOW', error: 'The headers did not come in time' }
+    return { code: 'REQUEST_TOO_SLOW', error: 'The headers did not arrive in time' }
   if (!code.startsWith('HPE_')) return undefined
-  const error = 'This is no HTTP request; in a target, anything but ASCII must be percent-encoded'
+  const error = 'This is not a valid HTTP request. Non-ASCII characters in the URL must be percent-encoded'
   return { code: 'BAD_REQUEST', error }
 }
 

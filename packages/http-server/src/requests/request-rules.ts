@@ -28,7 +28,7 @@ type ErrorCode = FaultCode | 'METHOD_NOT_ALLOWED'
 
 const foreignWrite: Fault = {
   code: 'ORIGIN_FOREIGN',
-  error: 'A page of another site may not change anything here, because its origin is not allowed',
+  error: 'This cross-origin write is rejected, because its origin is not allowed',
 }
 
 /** What differs between listeners: the format of an error response, and what is refused. The APIs of 2013 use JSON. */

@@ -7,8 +7,8 @@ import type { Fault } from './request-fault.js'
 /** Gets the value without surrounding spaces. */
 type Rule = (value: string, method: string) => Fault | undefined
 
-const whole = 'a blob is written whole, in one request'
-const condition = 'this condition is not known'
+const whole = 'a blob must be uploaded whole, in one request'
+const condition = 'this condition is not supported'
 
 const rules: ReadonlyMap<string, Rule> = new Map<string, Rule>([
   ['content-range', () => notTaken('Content-Range', whole)],
@@ -22,13 +22,16 @@ const rules: ReadonlyMap<string, Rule> = new Map<string, Rule>([
     'transfer-encoding',
     only(/^chunked$/i, {
       code: 'TRANSFER_CODING_UNKNOWN',
-      error: 'Of the transfer codings, only "chunked" is known here',
+      error: 'The only supported transfer coding is "chunked"',
     }),
   ],
   ['content-type', (value, method) => (method === 'POST' ? undefined : formInstead(value))],
   ['if', () => notTaken('If', condition)],
   ['if-schedule-tag-match', () => notTaken('If-Schedule-Tag-Match', condition)],
-  ['trailer', only(/^(?!.*(?:digest|md5))/i, notTaken('Trailer', 'a digest stands before the body'))],
+  [
+    'trailer',
+    only(/^(?!.*(?:digest|md5))/i, notTaken('Trailer', 'send the digest in a header, before the body')),
+  ],
   ['x-http-method', sameMethod],
   ['x-http-method-override', sameMethod],
   ['x-method-override', sameMethod],
@@ -40,7 +43,7 @@ const rules: ReadonlyMap<string, Rule> = new Map<string, Rule>([
 
 const unknownDigest: Fault = {
   code: 'BAD_REQUEST',
-  error: 'The digest of the body is malformed, or by none of MD5, SHA-256 and SHA-512',
+  error: 'The digest of the body is malformed, or its algorithm is not MD5, SHA-256 or SHA-512',
 }
 
 /** Undefined if all headers of the write are supported. */
@@ -62,21 +65,21 @@ function only(accepted: RegExp, fault: Fault): Rule {
 }
 
 function notTaken(header: string, why: string): Fault {
-  return { code: 'BAD_REQUEST', error: `${header} is not taken here: ${why}` }
+  return { code: 'BAD_REQUEST', error: `${header} is not supported: ${why}` }
 }
 
 function encoded(header: string): Fault {
-  const error = `${header} is not undone here, so nobody could read the blob: send the bytes without it`
+  const error = `${header} is not decoded by this server, so the blob would be unreadable: send the bytes without it`
   return { code: 'MEDIA_TYPE_REFUSED', error }
 }
 
 function formInstead(contentType: string): Fault | undefined {
   if (!/^multipart\/form-data/i.test(contentType)) return undefined
-  const error = 'A PUT takes the bytes of the file alone, not a form: use curl -T FILE instead of curl -F'
+  const error = 'The body of a PUT must be the file itself, not a form: use curl -T FILE instead of curl -F'
   return { code: 'MEDIA_TYPE_REFUSED', error }
 }
 
 function sameMethod(value: string, method: string): Fault | undefined {
   if (value.toUpperCase() === method) return undefined
-  return notTaken('A method in a header', 'send the request with that method')
+  return notTaken('A method override header', 'send the request with that method')
 }

@@ -30,7 +30,7 @@ export async function readCertificate({ certFile, keyFile }: CertificateFiles): 
     if (!parsed.checkPrivateKey(createPrivateKey(key)))
       throw new Error('The key belongs to another certificate')
   } catch (cause) {
-    throw new Error(`${certFile} and ${keyFile} are no certificate with its key`, { cause })
+    throw new Error(`${certFile} and ${keyFile} are not a certificate and its private key`, { cause })
   }
   return { cert, key, endsAtMs }
 }

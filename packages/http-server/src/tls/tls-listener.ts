@@ -108,13 +108,13 @@ export class TlsListener {
       if (!cert.equals(this.#certificate.cert) || !key.equals(this.#certificate.key)) {
         this.#server.setSecureContext({ cert, key, minVersion })
         this.#certificate = certificate
-        log.info({ ends: new Date(certificate.endsAtMs).toISOString() }, 'the certificate was changed')
+        log.info({ ends: new Date(certificate.endsAtMs).toISOString() }, 'the certificate was reloaded')
         this.#warnIfExpired()
       }
     } catch (error) {
       const { message } = error as Error
       if (message !== this.#refused) {
-        log.error({ problem: message }, 'the new certificate is not accepted; the one before it stays in use')
+        log.error({ problem: message }, 'the new certificate was rejected; the previous one stays in use')
       }
       this.#refused = message
     }

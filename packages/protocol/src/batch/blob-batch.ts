@@ -138,27 +138,28 @@ export type HeadVisitor = (at: number, dataAt: number, dataEnd: number) => strin
 
 /** Verifies the heads of a whole batch, and visits them. Returns their checksum, or what is wrong if this is no batch. */
 export function visitHeads(bytes: Buffer, visit: HeadVisitor): number | string {
-  if (bytes.length < startBytes || bytes.readUInt32LE(0) !== magic) return 'it does not begin as a batch does'
+  if (bytes.length < startBytes || bytes.readUInt32LE(0) !== magic)
+    return 'it does not begin with a batch header'
   const format = bytes.readUInt16LE(4)
-  if (format !== formatVersion) return `its format is ${format}, and only ${formatVersion} is known`
+  if (format !== formatVersion) return `its format is ${format}, and only ${formatVersion} is supported`
   const count = bytes.readUInt16LE(6)
   const headsEnd = startBytes + bytes.readUInt32LE(8)
   if (count > batchRecordsMax) return `it has ${count} records instead of at most ${batchRecordsMax}`
-  if (headsEnd > bytes.length) return 'its heads are not complete'
+  if (headsEnd > bytes.length) return 'its record headers are incomplete'
   const checksum = bytes.readUInt32LE(12)
-  if (checksumOfHeads(bytes, headsEnd) !== checksum) return 'its heads are damaged'
+  if (checksumOfHeads(bytes, headsEnd) !== checksum) return 'its record headers are damaged'
   let dataAt = headsEnd
   let at = startBytes
   for (let read = 0; read < count; read++) {
     const end = at + headBytes > headsEnd ? Number.POSITIVE_INFINITY : endOfHead(bytes, at)
-    if (end > headsEnd) return `record ${read} goes beyond the heads`
+    if (end > headsEnd) return `record ${read} extends beyond the record headers`
     const dataEnd = dataAt + bytes.readUInt32LE(at + 8)
-    const wrong = dataEnd > bytes.length ? 'has more data than came' : visit(at, dataAt, dataEnd)
+    const wrong = dataEnd > bytes.length ? 'has more data than was received' : visit(at, dataAt, dataEnd)
     if (wrong !== undefined) return `record ${read} ${wrong}`
     dataAt = dataEnd
     at = end
   }
-  if (at !== headsEnd || dataAt !== bytes.length) return 'it has another length than its heads say'
+  if (at !== headsEnd || dataAt !== bytes.length) return 'its length does not match its record headers'
   return checksum
 }
 

@@ -36,7 +36,7 @@ export function passOnBatch(
   const wrong = visitHeads(response, (headAt, dataAt, dataEnd) => {
     const place = response.readUInt16LE(headAt + 28)
     const name = names[place]
-    if (name === undefined || seen[place] === 1) return 'is about nothing that was asked for'
+    if (name === undefined || seen[place] === 1) return 'does not belong to any requested blob'
     seen[place] = 1
     responded.push(place)
     if (response.readUInt16LE(headAt + 26) !== 200) return undefined

@@ -70,18 +70,18 @@ function expiryOf(
   nowMs: number,
 ): number | undefined {
   if (after !== undefined && at !== undefined)
-    throw invalid(`An upload has ${expireAfterHeader} or ${expiresAtHeader}, not both`)
+    throw invalid(`An upload may have ${expireAfterHeader} or ${expiresAtHeader}, not both`)
   if (after === undefined && at === undefined) return undefined
   const expiryMs = after === undefined ? parseHttpDate(String(at), nowMs) : nowMs + durationMs(String(after))
   if (expiryMs === undefined || Number.isNaN(expiryMs)) {
     throw invalid(
       after === undefined
-        ? `${expiresAtHeader} is a date as in HTTP: Sun, 06 Nov 2044 08:49:37 GMT`
-        : `${expireAfterHeader} is a number and a unit: 30s, 10m, 24h or 7d`,
+        ? `${expiresAtHeader} must be an HTTP date, such as Sun, 06 Nov 2044 08:49:37 GMT`
+        : `${expireAfterHeader} must be a number and a unit: 30s, 10m, 24h or 7d`,
     )
   }
   const seconds = Math.ceil(expiryMs / 1000)
-  if (seconds > expirySecondsMax) throw invalid('A blob can end at a time until the year 2106')
+  if (seconds > expirySecondsMax) throw invalid('The expiry time must not be later than the year 2106')
   return seconds * 1000
 }
 
@@ -142,24 +142,23 @@ export function headersToStore(headers: BlobHeaders): BlobHeaders | undefined {
     const name = given.toLowerCase()
     if (!isStoredHeader(name) || !namePattern.test(name)) {
       throw invalid(
-        `A blob cannot keep the header ${JSON.stringify(given)}. It keeps ${stored.join(', ')} and ${ownPrefix}…`,
+        `A blob cannot store the header ${JSON.stringify(given)}. The supported headers are ${stored.join(', ')} and ${ownPrefix}…`,
       )
     }
     const text: unknown = headers[given]
     if (text === undefined) continue
-    if (typeof text !== 'string') throw invalid(`The value of ${name} is no text`)
+    if (typeof text !== 'string') throw invalid(`The value of ${name} is not a string`)
     const value = checkedValue(name, trimHeaderValue(text))
     if (value === '' && !name.startsWith(ownPrefix)) continue
-    if (Object.hasOwn(result, name)) throw invalid(`The header ${name} is there twice`)
+    if (Object.hasOwn(result, name)) throw invalid(`The header ${name} is given twice`)
     result[name] = value
     count++
     allBytes += name.length + value.length
     if (name.startsWith(ownPrefix)) ownBytes += name.length + value.length
   }
-  if (ownBytes > ownBytesMax)
-    throw tooLarge(`The ${ownPrefix}… headers have more than ${ownBytesMax} bytes together`)
+  if (ownBytes > ownBytesMax) throw tooLarge(`The ${ownPrefix}… headers exceed ${ownBytesMax} bytes in total`)
   if (count > countMax || allBytes > allBytesMax)
-    throw tooLarge(`A blob keeps at most ${countMax} headers and ${allBytesMax} bytes of them`)
+    throw tooLarge(`A blob can store at most ${countMax} headers and ${allBytesMax} bytes of headers`)
   return count === 0 ? undefined : result
 }
 
@@ -181,7 +180,8 @@ export function headersInLines(lines: Buffer): BlobHeaders | undefined {
 }
 
 function checkedValue(name: string, value: string): string {
-  if (!valuePattern.test(value)) throw invalid(`The value of ${name} has characters that no header can have`)
+  if (!valuePattern.test(value))
+    throw invalid(`The value of ${name} contains characters that are not allowed in a header`)
   if (!name.startsWith(ownPrefix) && value.length > valueBytesMax)
     throw invalid(`The value of ${name} has more than ${valueBytesMax} bytes`)
   return name === 'content-encoding' && value !== '' ? appliedCodings(value) : value
@@ -192,7 +192,7 @@ function appliedCodings(value: string): string {
   const codings = value.split(',').map(trimHeaderValue)
   const applied = codings.filter((coding) => coding !== '' && coding.toLowerCase() !== 'identity')
   if (!applied.every((coding) => namePattern.test(coding)))
-    throw invalid('Content-Encoding is a list of names, such as gzip')
+    throw invalid('Content-Encoding must be a list of names, such as gzip')
   return applied.length === codings.length ? value : applied.join(', ')
 }
 

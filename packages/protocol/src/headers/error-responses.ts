@@ -52,12 +52,12 @@ const publicCodes: ReadonlySet<ClusterErrorCode> = new Set([
 
 const replacements: Readonly<Partial<Record<ClusterErrorCode, string>>> = {
   EDIT_LOCKED: 'The cluster is being edited: try again',
-  IMAGE_FAILED: 'The picture was not made; see the log',
-  NODE_AWAY: 'A store does not answer',
+  IMAGE_FAILED: 'The image could not be processed; see the log',
+  NODE_AWAY: 'A store is unreachable',
   NODE_REFUSED: 'A store refused the request',
   NOT_CONFIGURED: 'The server is not configured for this request; see the log',
-  SPOOL_FAILED: 'There is no room for uploads now',
-  TREE_AWAY: 'The model of the cluster is unreachable: try again',
+  SPOOL_FAILED: 'There is not enough free space for uploads',
+  TREE_AWAY: 'The cluster configuration is unreachable: try again',
 }
 
 /** The message that any client may read. Whoever sends it logs the error itself. */

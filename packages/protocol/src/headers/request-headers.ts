@@ -19,7 +19,7 @@ const conditions = ['if-match', 'if-none-match', 'if-unmodified-since'] as const
 /** An upload goes to any shard, so a condition on an existing blob cannot be checked. Ignoring it would lose data. */
 export function refuseConditions(headers: IncomingHttpHeaders): void {
   if (conditions.every((name) => headers[name] === undefined)) return
-  throw new ClusterError('CONDITION_REFUSED', 'A coordinator takes no conditions on an upload or a delete')
+  throw new ClusterError('CONDITION_REFUSED', 'A coordinator does not support conditional uploads or deletes')
 }
 
 /** Undefined if the client does not specify it. Throws COPIES_INVALID. */

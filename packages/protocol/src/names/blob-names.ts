@@ -27,10 +27,10 @@ export interface BlobAddress {
  */
 export function checkName(name: string): void {
   if (controlCharacter.test(name)) {
-    throw new ClusterError('NAME_INVALID', 'A name must hold no control characters')
+    throw new ClusterError('NAME_INVALID', 'A name must not contain control characters')
   }
   if (name === 'stats' || name.startsWith('-/')) {
-    throw new ClusterError('NAME_RESERVED', 'The names "stats" and "-/…" are the stores\' own')
+    throw new ClusterError('NAME_RESERVED', 'The names "stats" and "-/…" are reserved')
   }
   checkNameInBucket(name)
 }
@@ -40,7 +40,7 @@ export function checkNameInBucket(name: string): void {
   if (name === '') throw new ClusterError('NAME_INVALID', 'A name must have at least one byte')
   if (!name.isWellFormed()) throw new ClusterError('NAME_INVALID', 'A name must be well-formed Unicode')
   if (name.length > nameBytesMax || Buffer.byteLength(name) > nameBytesMax) {
-    throw new ClusterError('NAME_TOO_LONG', `A name may have ${nameBytesMax} bytes`)
+    throw new ClusterError('NAME_TOO_LONG', `A name may have at most ${nameBytesMax} bytes`)
   }
 }
 
@@ -102,7 +102,7 @@ export function nameOfPath(path: string): string | undefined {
 }
 
 export const bucketNameRule =
-  '3 to 63 small letters, digits, dots and hyphens, as in a host name that is no IP address'
+  '3 to 63 lowercase letters, digits, dots and hyphens, as in a host name that is not an IP address'
 
 /** The rules are those of S3. */
 export function isBucketName(name: string): boolean {

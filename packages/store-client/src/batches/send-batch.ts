@@ -104,5 +104,5 @@ function resultOf(node: StoreNode, record: ReceivedRecord, checksum: number): Pu
 }
 
 export function damaged(node: StoreNode): Error {
-  return nodeUnreachable(node, 'its answer about many photos is damaged')
+  return nodeUnreachable(node, 'its batch response is damaged')
 }

@@ -88,7 +88,7 @@ export class Exchange implements TransportHandler, RequestController {
   abort(reason: unknown): void {
     if (this.#isOver) return
     this.#end()
-    this.#controller?.abort(new Error('The request was given up'))
+    this.#controller?.abort(new Error('The request was aborted'))
     this.#handler.onError(reason)
   }
 
@@ -116,7 +116,7 @@ export class Exchange implements TransportHandler, RequestController {
   static #onSilence(exchange: Exchange): void {
     exchange.#timer = undefined
     exchange.#overdue = setImmediate(() => {
-      exchange.abort(nodeUnreachable(exchange.node, `it said nothing for ${exchange.#silenceMsMax} ms`))
+      exchange.abort(nodeUnreachable(exchange.node, `it sent no data for ${exchange.#silenceMsMax} ms`))
     })
   }
 

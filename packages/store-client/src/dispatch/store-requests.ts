@@ -66,7 +66,7 @@ export class StoreRequests {
     try {
       this.#requireOpen(node)
       if (!targetPattern.test(path)) {
-        const message = `${JSON.stringify(path)} is no request target`
+        const message = `${JSON.stringify(path)} is not a valid request target`
         throw new ClusterError('NODE_REFUSED', message, { nodeId: node.id, status: 400, code: 'BAD_REQUEST' })
       }
       signal?.throwIfAborted()
@@ -112,7 +112,7 @@ export class StoreRequests {
   }
 
   #requireOpen(node: StoreNode): void {
-    if (this.#closed) throw nodeUnreachable(node, 'the client to it is closed')
+    if (this.#closed) throw nodeUnreachable(node, 'the client for it is closed')
   }
 
   /** Whether a stream must be read for its MAC before the request can be signed. */

@@ -257,7 +257,7 @@ class ReadAttempt implements ResponseHandler {
 
   abort(end: ReadEnd | undefined): void {
     this.#end(end)
-    this.#controller?.abort(new Error('The response is not wanted'))
+    this.#controller?.abort(new Error('The response is no longer needed'))
   }
 
   #end(end: ReadEnd | undefined): void {

@@ -44,9 +44,13 @@ export class ModelCopyClient implements AsyncDisposable {
     const message = await readBytes(response.body, responseBytesMax)
     const text = decryptMessage(this.#secret, { storeUuid: node.storeUuid, challenge }, message)
     if (text === undefined)
-      throw new ClusterError('NODE_REFUSED', `Store ${showNode(node)} has not proved the cluster secret`, {
-        nodeId: node.id,
-      })
+      throw new ClusterError(
+        'NODE_REFUSED',
+        `Store ${showNode(node)} has not proved that it knows the cluster secret`,
+        {
+          nodeId: node.id,
+        },
+      )
     return modelVersionSchema.nullable().parse(JSON.parse(text)) ?? undefined
   }
 

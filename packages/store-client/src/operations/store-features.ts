@@ -6,7 +6,7 @@ import type { StoreNode } from '../node-client.js'
 /** Such a store may be upgraded at any time. */
 const requeryMs = 5_000
 const earlierRelease = 'RELEASE_EARLIER'
-const dropsMetadata = 'keeps no headers and no ends of photos'
+const dropsMetadata = 'cannot store headers or expiry times'
 
 type QueryStats = (node: StoreNode) => Promise<unknown>
 
@@ -73,7 +73,7 @@ export class MetadataSupport {
 
 /** NODE_REFUSED. `lacks` describes what the store cannot do, and details.stored whether it has stored something anyway. */
 export function ofEarlierRelease(node: StoreNode, lacks: string, stored = false): ClusterError {
-  const message = `Store ${showNode(node)} is of an earlier release, which ${lacks}: upgrade it`
+  const message = `Store ${showNode(node)} runs a version before 1.1.0, which ${lacks}: upgrade it`
   const code = earlierRelease
   return new ClusterError('NODE_REFUSED', message, { nodeId: node.id, status: 501, code, stored })
 }

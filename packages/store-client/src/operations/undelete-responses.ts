@@ -62,12 +62,12 @@ export async function undeletedIn(node: StoreNode, response: NodeResponse): Prom
 function errorOf(node: StoreNode, status: number, text: string): ClusterError {
   const error = errorIn(node, status, text)
   return unknownCodes.has(detailOf(error, 'code'))
-    ? ofEarlierRelease(node, 'cannot bring photos back')
+    ? ofEarlierRelease(node, 'cannot restore deleted photos')
     : error
 }
 
 function parsed<Schema extends z.ZodType>(schema: Schema, node: StoreNode, text: string): z.output<Schema> {
   const { success, data } = schema.safeParse(parseJson(text))
-  if (!success) throw notAStore(node, 200, 'another JSON than expected')
+  if (!success) throw notAStore(node, 200, 'unexpected JSON')
   return data
 }

@@ -158,7 +158,7 @@ export class SocketConnection {
   #onBytes(count: number): boolean {
     const request = this.#request
     if (request === undefined) {
-      this.fail(new Error('The store sent something that nobody asked for'))
+      this.fail(new Error('The store sent data without a request'))
       return false
     }
     this.#hasBegun = true

@@ -120,7 +120,7 @@ export class SocketTransport implements Transport {
   #endOverdue(connections: readonly SocketConnection[]): void {
     for (const connection of connections)
       if (this.#isOverdue(connection))
-        connection.fail(new Error(`it said nothing for ${this.#timeoutOf(connection)} ms`))
+        connection.fail(new Error(`it sent no data for ${this.#timeoutOf(connection)} ms`))
   }
 
   close(): void {

@@ -117,7 +117,7 @@ class UndiciRequest implements Dispatcher.DispatchHandler, RequestController {
 
   onRequestStart(controller: Dispatcher.DispatchController): void {
     this.#controller = controller
-    if (this.#handler === undefined) controller.abort(new Error('Nobody waits for this any more'))
+    if (this.#handler === undefined) controller.abort(new Error('The request was abandoned'))
     else this.#handler.onStart()
   }
 

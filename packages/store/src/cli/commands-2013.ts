@@ -55,7 +55,8 @@ export const commandsOf2013 = {
   },
   'restore-from-log': {
     arguments: ['<path>', '<data file id>', ...redis],
-    about: 'Restores to Redis the names that a volume holds and Redis has lost, newest\nfirst. Existing keys are not overwritten.',
+    about:
+      'Restores to Redis the names that a volume holds and Redis has lost, newest\nfirst. Existing keys are not overwritten.',
     firstSteps: [
       { say: 'To try it:', lines: ['backpack-add ./photos', 'backpack-restore-from-log ./photos 1'] },
     ],

@@ -4,7 +4,7 @@ import { StoreError } from '../errors.js'
 import { connectionErrors, errorResponseCode, errorResponseText } from '@backpack/transfer'
 
 const secretAdvice =
-  'Give the secret that the store has with --cluster-secret-file, or in BACKPACK_CLUSTER_SECRET. The clocks must agree, too.'
+  "Give the store's cluster secret with --cluster-secret-file or in BACKPACK_CLUSTER_SECRET, and check that the clocks agree."
 
 /** Returns an error unchanged if it is about neither a signature nor the connection. */
 export function explainUrl(error: unknown, url: URL): unknown {
@@ -14,7 +14,8 @@ export function explainUrl(error: unknown, url: URL): unknown {
   }
   if (!connectionErrors.has(code)) return error
   return new CliError(`${url.origin} cannot be reached: ${message}`, {
-    advice: 'Start a store with `backpack serve <directory>`, or say with --url where one is.',
+    advice:
+      'Start a store with `backpack serve <directory>`, or give the address of a running one with --url.',
     cause: error,
   })
 }

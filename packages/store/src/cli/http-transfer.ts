@@ -22,9 +22,9 @@ const unreachable: Record<string, string> = {
   ECONNREFUSED: 'nothing listens there',
   ENOTFOUND: 'there is no such host',
   EAI_AGAIN: 'its name cannot be resolved',
-  EHOSTUNREACH: 'there is no way to that host',
-  ENETUNREACH: 'there is no way to that network',
-  ETIMEDOUT: 'it does not answer',
+  EHOSTUNREACH: 'there is no route to that host',
+  ENETUNREACH: 'there is no route to that network',
+  ETIMEDOUT: 'it does not respond',
 }
 
 const brokenConnection = /^(ECONNRESET|ECONNABORTED|EPIPE|HPE_.*|UND_ERR_.*|ERR_SSL_.*)$/
@@ -137,7 +137,8 @@ function explainConnection(thrown: unknown, address: BlobAddress): unknown {
   const { code = '', message } = error as NodeJS.ErrnoException
   const reason = unreachable[code]
   if (reason !== undefined) {
-    const advice = 'Start a store with `backpack serve <directory>`, or say with --url where one is.'
+    const advice =
+      'Start a store with `backpack serve <directory>`, or give the address of a running one with --url.'
     return new CliError(`${address.base.origin} cannot be reached: ${reason}`, { advice, cause: error })
   }
   if (!brokenConnection.test(code)) return error
@@ -165,7 +166,7 @@ class Checksum extends Transform {
 function checkSum(result: TransferResponse, sum: number): void {
   const stored = parseEtag(result.header('etag'))?.checksum
   if (stored === undefined || Number.parseInt(stored, 16) === sum) return
-  throw new CliError(`The bytes were damaged on the way: checksum ${sum.toString(16)}, stored ${stored}`)
+  throw new CliError(`The bytes were damaged in transit: checksum ${sum.toString(16)}, stored ${stored}`)
 }
 
 function responseError(status: number, text: string): CliError {

@@ -53,11 +53,11 @@ export function refuseAccessAlone(
   { redisUser, redisPasswordFile, redisTls, redisCaFile }: RedisAccessArguments,
 ): void {
   const isGiven = [redisUser, redisPasswordFile, redisTls, redisCaFile].some((each) => each !== undefined)
-  if (redis === undefined && isGiven) throw usageError('redis: is missing, but there are options for it')
+  if (redis === undefined && isGiven) throw usageError('redis: is required by the other Redis options')
 }
 
 /** The address of a running store: http://host:port/ */
 export const storeUrlArgument = urlArgument.refine(
   ({ pathname, search }) => pathname === '/' && search === '',
-  'must be that of a store, without a path',
+  'must be the URL of a store, without a path',
 )

@@ -31,7 +31,11 @@ export async function* namesThrough(
       const { status, body } = await daemon.request({ method: 'GET', target, signal })
       const text = await readText(body, pageBytesMax)
       if (status === 200) return parseLines(text)
-      throw errorResponseOf(status, text, 'Only a store of this release or a later one lists names in order.')
+      throw errorResponseOf(
+        status,
+        text,
+        'Listing names in order requires a store of version 1.1.0 or later.',
+      )
     } catch (thrown) {
       signal.throwIfAborted()
       throw explainUrl(systemErrorOf(thrown), url)
@@ -45,7 +49,7 @@ export async function* namesInStore(
   query: NamesQuery,
   { quiet, signal }: { quiet: boolean; signal: AbortSignal },
 ): AsyncGenerator<ListEntry, void, undefined> {
-  const progress = new Progress({ label: 'making the index of names', enabled: !quiet })
+  const progress = new Progress({ label: 'building the name index', enabled: !quiet })
   try {
     // This starts building the index.
     await store.list({ limit: 1 }).catch(() => undefined)

@@ -27,10 +27,10 @@ async function* recordsOfLog(path: string): AsyncGenerator<IndexRecord, void, un
   try {
     const { superblock, tornBytes } = await surveyIndex(file)
     if (superblock === undefined) {
-      throw new CliError(`${path}: does not begin as an index log should; dump the volume beside it instead`)
+      throw new CliError(`${path}: is not a valid index log; dump the volume beside it instead`)
     }
     yield* readRecords(file, Number.POSITIVE_INFINITY)
-    if (tornBytes > 0) printNote(`Warning: ${path} ends with ${tornBytes} bytes that are no records`)
+    if (tornBytes > 0) printNote(`Warning: ${path} ends with ${tornBytes} bytes that are not valid records`)
   } finally {
     await file.close()
   }

@@ -107,7 +107,7 @@ export function compactThrough(
       checksum: store.secret && (await checksumOfBytes(body)),
       signal,
     })
-    const ifUnknown = 'Only a store of this release or a later one can be compacted while it runs.'
+    const ifUnknown = 'Compacting a running store requires version 1.1.0 or later.'
     if (response.status !== 200)
       throw errorResponseOf(response.status, await readText(response.body, errorResponseBytesMax), ifUnknown)
     for await (const line of linesOf(response.body)) {
@@ -116,7 +116,7 @@ export function compactThrough(
       else if ('result' in line) return line.result
       else throw new CliError(`${line.error} (${line.code})`)
     }
-    throw new CliError(`${store.url.origin} ended its answer early. Run the same command again to go on.`)
+    throw new CliError(`${store.url.origin} ended its response early. Run the same command again to resume.`)
   })
 }
 
@@ -141,7 +141,7 @@ async function withDaemon<Result>(
 async function resultOf(response: NodeResponse): Promise<unknown> {
   const { status, text } = await readDeferredJson(response)
   if (status === 200) return JSON.parse(text) as unknown
-  throw errorResponseOf(status, text, 'Only a store of this release or a later one brings blobs back.')
+  throw errorResponseOf(status, text, 'Restoring deleted blobs requires a store of version 1.1.0 or later.')
 }
 
 async function* linesOf(body: Readable): AsyncGenerator<CompactLine, void, undefined> {

@@ -54,14 +54,14 @@ export async function serveStore(settings: DaemonSettings, signal: AbortSignal):
   await refuseTakenOver(directory, clusterSecret)
   const log = pino({ level: logLevel })
   const onFatal = (error: Error) => {
-    log.fatal({ err: error }, 'the store cannot go on')
-    printNote(`The store cannot go on and stops: ${error.message}`)
+    log.fatal({ err: error }, 'the store cannot continue')
+    printNote(`The store is stopping after a fatal error: ${error.message}`)
     process.exit(exitCodes.internal)
   }
   let daemon: Daemon | undefined
   const lifecycle: DaemonLifecycle<Store> = {
     log,
-    finishing: 'answering the requests under way',
+    finishing: 'finishing the requests in progress',
     open: () => Store.open({ path: directory, log, onFatal, ...settings.store }),
     async serve(store) {
       // A takeover may have finished just before the store was locked.
@@ -112,23 +112,25 @@ function reportAccess(settings: DaemonSettings, log: Logger): void {
   const { host, clusterSecret, redirectToken, refuseUnsignedReads } = settings
   if (!isReachable(host)) {
     if (redirectToken === undefined || clusterSecret !== undefined) return
-    log.warn({ host }, 'gateways send clients to a store without a cluster secret')
-    printNote('Warning: clients that a gateway sends here can overwrite and delete every blob.')
+    log.warn({ host }, 'gateways redirect clients to a store without a cluster secret')
+    printNote('Warning: clients that a gateway redirects here can overwrite and delete every blob.')
     printNote('Set a secret with --cluster-secret-file.')
     return
   }
   if (clusterSecret !== undefined) {
     log.info({ host, refuseUnsignedReads }, 'listening beyond this machine; writes need the cluster secret')
     if (!refuseUnsignedReads) {
-      printNote(`Whoever reaches ${host} on this port can read blobs. --refuse-unsigned-reads stops that.`)
+      printNote(
+        `Anyone who can reach ${host} on this port can read blobs. --refuse-unsigned-reads prevents that.`,
+      )
     }
     return
   }
   log.warn({ host }, 'listening beyond this machine without a cluster secret')
   const anything = refuseUnsignedReads ? 'overwrite and delete' : 'read, overwrite and delete'
-  printNote(`Warning: whoever reaches ${host} on this port can ${anything} every blob.`)
-  printNote('Set a secret with --cluster-secret-file, and let only your own servers through:')
-  printNote('a firewall, or a proxy that checks who asks.')
+  printNote(`Warning: anyone who can reach ${host} on this port can ${anything} every blob.`)
+  printNote('Set a secret with --cluster-secret-file, and restrict access to your own servers')
+  printNote('with a firewall or an authenticating proxy.')
 }
 
 /**

@@ -60,11 +60,11 @@ async function inspectFile(
 ): Promise<Upload | string> {
   const stats = await stat(readFrom).catch((error: NodeJS.ErrnoException) => error)
   if (stats instanceof Error) return `${path}: ${stats.code === 'ENOENT' ? whyMissing(path) : stats.message}`
-  if (stats.isDirectory()) return `${path}: is a directory; \`backpack import\` takes whole trees`
+  if (stats.isDirectory()) return `${path}: is a directory; \`backpack import\` imports directories`
   if (!stats.isFile()) return `${path}: is not a regular file; pipe it in and upload -`
   // Most empty files are what a full disk or a broken download has left.
   if (stats.size === 0 && !allowEmpty) return `${path}: is empty; \`backpack upload --allow-empty\` stores it`
-  if (stats.size > blobBytesMax) return `${path}: is larger than 1 GB, the most that a blob may have`
+  if (stats.size > blobBytesMax) return `${path}: is larger than 1 GB, the maximum size of a blob`
   const contentType = path === standardInput ? undefined : guessContentType(path)
   const sizeBytes = stats.size
   const open = () => Readable.from(readSteadyFile(readFrom, { sizeBytes }), { objectMode: false })
@@ -74,7 +74,7 @@ async function inspectFile(
 /** Node shows each byte of an argument that is not UTF-8 as a replacement character. */
 function whyMissing(path: string): string {
   if (!path.includes('\ufffd')) return 'there is no such file'
-  return 'its name is not UTF-8; `backpack import` takes its folder, with --name-encoding'
+  return 'its name is not UTF-8; `backpack import` can import its folder with --name-encoding'
 }
 
 function sameNames(uploads: readonly Upload[]): string[] {
@@ -96,7 +96,7 @@ async function spoolInput(directory: string, signal: AbortSignal): Promise<strin
     transform(chunk: Buffer, _encoding, done) {
       sizeBytes += chunk.length
       if (sizeBytes > blobBytesMax)
-        done(new CliError('Standard input has more than 1 GB, the most that a blob may have'))
+        done(new CliError('Standard input is larger than 1 GB, the maximum size of a blob'))
       else done(null, chunk)
     },
   })

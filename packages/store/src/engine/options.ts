@@ -186,7 +186,7 @@ const optionsSchema = z
   } satisfies ShapeOf<StoreOptions>)
   .refine(isErasable, {
     path: ['eraseAfterMs'],
-    message: 'must be longer than keepDeletedMs: what is erased cannot be brought back',
+    message: 'must be longer than keepDeletedMs: erased blobs cannot be restored',
   })
 
 /** Whether deleted blobs can be retained for `keepDeletedMs` and still be erased within `eraseAfterMs`. */

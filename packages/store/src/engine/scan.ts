@@ -95,7 +95,7 @@ async function* scanData(
         yield finding
         continue
       }
-      context.log.warn({ volumeId: volume.id, ...finding }, 'scan left out damage')
+      context.log.warn({ volumeId: volume.id, ...finding }, 'the scan skipped damaged data')
       onDamage?.({ volumeId: volume.id, offsetBytes: finding.offsetBytes })
     }
   } catch (error) {
@@ -131,7 +131,7 @@ function parseCursor(after: string | undefined): { volumeId: number; endBytes: n
   if (after === undefined) return { volumeId: 0, endBytes: 0 }
   const [, volumeId, endBytes] = cursorPattern.exec(after) ?? []
   if (volumeId === undefined || endBytes === undefined) {
-    throw new StoreError('INVALID_OPTIONS', `${JSON.stringify(after)} is no cursor of a scan`)
+    throw new StoreError('INVALID_OPTIONS', `${JSON.stringify(after)} is not a valid scan cursor`)
   }
   return { volumeId: Number(volumeId), endBytes: Number(endBytes) }
 }

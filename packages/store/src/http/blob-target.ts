@@ -28,7 +28,7 @@ export function decodeTarget(target: string): string {
   if (!target.startsWith('/'))
     throw new StoreError('NAME_INVALID', 'The request target must begin with a slash')
   if (target.length > storedNameBytesMax * 3 + 1) {
-    throw new StoreError('NAME_TOO_LONG', `A name may have ${nameBytesMax} bytes`)
+    throw new StoreError('NAME_TOO_LONG', `A name may have at most ${nameBytesMax} bytes`)
   }
   try {
     return decodeURIComponent(target.slice(1))

@@ -121,7 +121,7 @@ function handleUnknown(request: FastifyRequest, reply: FastifyReply): void {
     reply.header('Allow', 'GET, HEAD, PUT, DELETE')
     sendCode(reply, 'METHOD_NOT_ALLOWED', 'This method is not served')
   } else if (request.method === 'GET' || request.method === 'HEAD') {
-    sendCode(reply, 'NOT_FOUND', 'There is nothing at this reserved target')
+    sendCode(reply, 'NOT_FOUND', 'There is no route at this reserved path')
   } else {
     reply.send(new StoreError('NAME_RESERVED', 'This name is reserved'))
   }

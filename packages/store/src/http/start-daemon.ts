@@ -56,8 +56,8 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
   const { store, host, port, log } = options
   const limits = { ...httpLimits, ...options.limits }
   if (options.redirectToken !== undefined && options.clusterSecret === undefined && isReachable(host)) {
-    const why = 'the clients that are sent here could overwrite and delete every blob'
-    throw new StoreError('INVALID_OPTIONS', `redirectToken needs a clusterSecret: else ${why}`)
+    const why = 'redirected clients could overwrite and delete every blob'
+    throw new StoreError('INVALID_OPTIONS', `redirectToken needs a clusterSecret: otherwise ${why}`)
   }
   const access = new RequestAccess({ ...options, storeUuid: store.uuid })
   const metrics = new DaemonMetrics(store)

@@ -30,7 +30,10 @@ export class Maintenance {
     if (readOnly) return
     if (scrubDays !== undefined) this.scrubber = new Scrubber(context, scrubDays)
     this.#noting = writeDeadline(options.path, options).catch((err: unknown) =>
-      log.warn({ err }, '`backpack erased` does not know when blobs are erased'),
+      log.warn(
+        { err },
+        'the erasure settings could not be saved, so `backpack erased` cannot report deadlines',
+      ),
     )
     if (eraseAfterMs !== undefined) this.#eraser = new Eraser(context, eraseAfterMs)
     if (compactGarbageRatio !== undefined) {

@@ -81,7 +81,7 @@ export class LogFollower {
       while (reader.validBytes < logBytes) {
         const piece = await reader.next()
         if (piece === undefined)
-          throw new Error(`The index log of volume ${volumeId} is damaged. The next start mends it`)
+          throw new Error(`The index log of volume ${volumeId} is damaged. The next start repairs it`)
         const { coversToBytes, validBytes: atBytes } = reader
         await this.#table.apply(piece, volumeId, { identity, coversToBytes })
         this.#pass(volumeId, { atBytes, coversToBytes })

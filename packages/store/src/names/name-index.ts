@@ -60,9 +60,9 @@ export class NameIndex implements NameLists {
     this.#context = context
     const { path, readOnly, nameIndex } = context.options
     this.#path = namesDirectory(path)
-    if (readOnly) this.#missing = 'the store was opened to read only'
+    if (readOnly) this.#missing = 'the store was opened read-only'
     else if (nameIndex === false) {
-      this.#missing = 'it is switched off'
+      this.#missing = 'it is disabled'
       // The index would miss the changes from now on.
       this.#removing = rm(this.#path, { recursive: true, force: true })
         .catch(() => disown(this.#path))
@@ -76,7 +76,7 @@ export class NameIndex implements NameLists {
     await this.#start()
     const worker = this.#worker
     if (worker === undefined) throw this.#unavailableError()
-    if (worker.waiting > listingsMax) throw new StoreError('STORE_BUSY', 'Too many listings wait')
+    if (worker.waiting > listingsMax) throw new StoreError('STORE_BUSY', 'Too many listings are waiting')
     try {
       for (let tries = 0; tries < listingTriesMax; tries++) {
         const startedAtMs = performance.now()
@@ -104,7 +104,7 @@ export class NameIndex implements NameLists {
     if (worker !== undefined)
       return Promise.race([this.#follow(), setTimeout(statusMsMax, worker.status, { ref: false })])
     if (this.#missing === undefined && this.#starting !== undefined) return { state: 'making', progress: 0 }
-    return { state: 'off', reason: this.#missing ?? 'it begins with the first listing' }
+    return { state: 'off', reason: this.#missing ?? 'it is built at the first listing' }
   }
 
   /** Call it when an index log has grown. */
@@ -137,14 +137,14 @@ export class NameIndex implements NameLists {
       void this.#follow()
       this.#released.add(volume)
       const timeout = setTimeout(releaseMsMax, undefined, isRead).then(() => {
-        throw new Error('this takes too long')
+        throw new Error('the wait timed out')
       })
       timeout.catch(() => undefined)
       await Promise.race([worker.request({ kind: 'release', volumeId }), timeout])
     } catch (err) {
       this.#context.options.log.warn(
         { err, volumeId },
-        'the name index has not read a volume, and is made anew',
+        'the name index has not read a volume, and will be rebuilt',
       )
       await disown(this.#path).catch(() => undefined)
       await worker.request({ kind: 'startAgain', volumeId }).catch(() => undefined)
@@ -199,7 +199,7 @@ export class NameIndex implements NameLists {
   #end(reason: string): void {
     this.#worker = undefined
     if (this.#missing !== undefined || this.#closed) return
-    this.#context.options.log.warn({ reason }, 'the name index has stopped, and starts again')
+    this.#context.options.log.warn({ reason }, 'the name index has stopped, and is restarting')
     const ended = { ref: false, signal: this.#closing.signal }
     const isAgain = performance.now() - this.#endedAtMs < 2 * restartMs.again
     this.#endedAtMs = performance.now()
@@ -233,11 +233,11 @@ export class NameIndex implements NameLists {
 
   #unavailableError(cause?: unknown): StoreError {
     if (this.#missing !== undefined) {
-      return new StoreError('NAME_INDEX_OFF', `This store has no index of its names: ${this.#missing}`)
+      return new StoreError('NAME_INDEX_OFF', `This store has no name index: ${this.#missing}`)
     }
     const { progress = 0, reason = cause && messageOf(cause) } = this.#worker?.status ?? {}
     const why = reason === undefined ? `${Math.floor(progress * 100)} % is done` : String(reason)
-    return new StoreError('NAME_INDEX_BEHIND', `The index of names is not complete: ${why}`, {
+    return new StoreError('NAME_INDEX_BEHIND', `The name index is not complete: ${why}`, {
       cause,
       progress,
     })

@@ -88,7 +88,7 @@ export class NamesWorker {
     if (this.#end !== undefined) return Promise.reject(this.#end)
     const id = ++this.#lastId
     const timeout = setTimeout(() => {
-      this.#end ??= new Error(`it did not answer within ${responseMsMax} ms`)
+      this.#end ??= new Error(`it did not respond within ${responseMsMax} ms`)
       this.#child.kill('SIGKILL')
     }, responseMsMax)
     return new Promise<NamesResponse>((resolve, reject) => {

@@ -85,11 +85,11 @@ export class StoreVariants implements Sizes {
       }
       const isStored = await (this.#ring ?? this.#start())
         .add({ ...body, ...about, tombstone: false, kind: needleKinds.derived }, markOf(original.entry))
-        .catch((cause: unknown) => Promise.reject(writeError(cause, 'A size could not be written')))
+        .catch((cause: unknown) => Promise.reject(writeError(cause, 'A variant could not be written')))
       if (!isStored)
         throw new StoreError(
           'DISK_FULL',
-          'There is no room for this size; see sizesBytesMax (--sizes-bytes-max)',
+          'There is no room for this variant; see sizesBytesMax (--sizes-bytes-max)',
         )
       this.#counts.stored++
       return true
@@ -217,10 +217,13 @@ export class StoreVariants implements Sizes {
 
 function checkedName({ name, key }: VariantAddress): Buffer {
   if (variantKeyPattern.test(key)) return encodeName(name)
-  throw new StoreError('INVALID_OPTIONS', 'The key of a size has 1 to 64 small letters, digits, _, . and -')
+  throw new StoreError(
+    'INVALID_OPTIONS',
+    'The key of a variant must have 1 to 64 lowercase letters, digits, _, . and -',
+  )
 }
 
 function checkLength(bytes: number): void {
   if (bytes > storedVariantBytesMax)
-    throw new StoreError('BLOB_TOO_LARGE', `A size may have ${storedVariantBytesMax} bytes`)
+    throw new StoreError('BLOB_TOO_LARGE', `A variant may have at most ${storedVariantBytesMax} bytes`)
 }

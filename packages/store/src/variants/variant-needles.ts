@@ -25,7 +25,7 @@ export function variantMetadata(key: string, originalChecksum: number): Buffer {
 
 /** Throws STORE_CLOSED if the volume was removed. */
 export async function whileOpen<T>(volume: VolumeFile, work: () => Promise<T>): Promise<T> {
-  if (!volume.acquire()) throw new StoreError('STORE_CLOSED', 'This volume of sizes is gone')
+  if (!volume.acquire()) throw new StoreError('STORE_CLOSED', 'This variant volume no longer exists')
   try {
     return await work()
   } finally {

@@ -60,7 +60,7 @@ export class VariantRing {
     const { path, log } = context.options
     this.#context = context
     this.#directory = variantsDirectory(path)
-    this.loaded = this.#load().catch((err: unknown) => log.warn({ err }, 'kept sizes cannot be read'))
+    this.loaded = this.#load().catch((err: unknown) => log.warn({ err }, 'cached variants cannot be read'))
     void this.#queue.run(() => this.loaded)
   }
 
@@ -163,7 +163,7 @@ export class VariantRing {
   /** It never rejects. */
   close(): Promise<void> {
     this.#isClosed = true
-    const note = (err: unknown) => this.#context.options.log.warn({ err }, 'the latest sizes may be lost')
+    const note = (err: unknown) => this.#context.options.log.warn({ err }, 'the latest variants may be lost')
     return this.#queue.run(async () => {
       const volumes = this.#volumes
       this.#volumes = []
@@ -211,7 +211,7 @@ export class VariantRing {
       await files.remove(join(this.#directory, indexFileName(volumeId)))
       await files.syncDirectory(this.#directory)
     } catch (err) {
-      log.warn({ err, volumeId }, 'a volume of sizes cannot be removed, and stays until the next start')
+      log.warn({ err, volumeId }, 'a variant volume cannot be removed, and stays until the next start')
     }
   }
 
@@ -245,7 +245,7 @@ export class VariantRing {
       await opened.load(marks.unknown)
       return opened
     } catch (err) {
-      log.warn({ err, volumeId }, 'a volume of sizes cannot be read, and is removed')
+      log.warn({ err, volumeId }, 'a variant volume cannot be read, and is removed')
       await (opened === undefined ? this.#removeFiles(volumeId) : this.discard(opened))
       return undefined
     }

@@ -64,7 +64,7 @@ export class VariantSweeper {
     const { keyMap, jobs } = this.#context
     const job = jobs.start({
       name,
-      failure: 'the search for old variants ended early, and is tried again',
+      failure: 'the search for old variants ended early, and will be retried',
       waitMs: () => everyMs,
       run: async () => (keyMap.ready() ? work() : 'skipped'),
     })
@@ -124,7 +124,7 @@ export class VariantSweeper {
         if (await ring.drop(variants))
           this.#context.options.log.warn(
             { err, volumeId: volume.id },
-            'a volume of sizes failed, and is removed',
+            'a variant volume failed, and is removed',
           )
       }
     }

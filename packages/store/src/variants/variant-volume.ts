@@ -89,7 +89,7 @@ export class VariantVolume {
         await setImmediate()
       }
     }
-    if (index.isDamaged) throw new Error(`The index log of volume ${id} of sizes is damaged`)
+    if (index.isDamaged) throw new Error(`The index log of variant volume ${id} is damaged`)
   }
 
   /** The needle there may be another variant with the same hash. */

@@ -68,7 +68,7 @@ test('with a secret, its holders can upload and read, and nobody else can write'
 describe('each combination of protective options is safe, warns of what it leaves open, or is refused', () => {
   const unsafe = /^Warning: (.*)$/m
   const everything = 'whoever reaches 0.0.0.0 on this port can read, overwrite and delete every blob.'
-  const sentHere = 'clients that a gateway sends here can overwrite and delete every blob.'
+  const sentHere = 'clients that a gateway redirects here can overwrite and delete every blob.'
   const openReads = 'Whoever reaches 0.0.0.0 on this port can read blobs.'
 
   test.each([
@@ -217,7 +217,7 @@ test('an import through a store with a secret signs its requests, and reports wh
   expect(unread.stderr).toContain('(SIGNATURE_INVALID) [HTTP 403]')
   expect(await backpack([...right, closed.url])).toMatchObject({ code: 0, stdout: done, stderr: '' })
   const again = await withSecret('backpack', ['import', root, '--url', closed.url])
-  expect(again).toMatchObject({ code: 0, stdout: 'Imported 0 blobs (0 B), 2 there already\n' })
+  expect(again).toMatchObject({ code: 0, stdout: 'Imported 0 blobs (0 B), 2 already present\n' })
 })
 
 test('the store accepts the sample command that it prints', async () => {

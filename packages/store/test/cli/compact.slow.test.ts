@@ -34,14 +34,14 @@ test('half the space of a stopped store is reclaimed, as the dry run predicted',
   const before = bytesOnDisk(path)
   const planned = await backpack(['compact', path, '--dry-run'])
   expect(planned).toMatchObject({ code: 0, stderr: '' })
-  expect(planned.stdout).toMatch(/^volume 1: 4\d\d\.\d KB would come back, 4\d\d\.\d KB would move$/m)
-  expect(planned.stdout).toMatch(/\n\d+\.?\d* KB would come back\.\n$/)
+  expect(planned.stdout).toMatch(/^volume 1: 4\d\d\.\d KB would be reclaimed, 4\d\d\.\d KB would move$/m)
+  expect(planned.stdout).toMatch(/\n\d+\.?\d* KB would be reclaimed\.\n$/)
   expect(bytesOnDisk(path)).toBe(before)
   expect((await backpack(['volumes', path])).stdout).not.toContain('compaction')
 
   const done = await backpack(['compact', path])
   expect(done).toMatchObject({ code: 0, stderr: '' })
-  expect(done.stdout).toMatch(/^volume 1: 4\d\d\.\d KB came back, 4\d\d\.\d KB moved$/m)
+  expect(done.stdout).toMatch(/^volume 1: 4\d\d\.\d KB reclaimed, 4\d\d\.\d KB moved$/m)
   expect(bytesOnDisk(path)).toBeLessThan(before * 0.55)
   const again = await backpack(['compact', path])
   expect(again).toMatchObject({
@@ -49,7 +49,7 @@ test('half the space of a stopped store is reclaimed, as the dry run predicted',
     stdout: 'Nothing to do: no volume has 25 % of deleted and overwritten blobs.\n',
   })
   expect((await backpack(['volumes', path])).stdout).toMatch(
-    /\nLast compaction \S+Z: 3 volumes removed, \d+\.?\d* KB came back, \d+\.?\d* KB moved\n$/,
+    /\nLast compaction \S+Z: 3 volumes removed, \d+\.?\d* KB reclaimed, \d+\.?\d* KB moved\n$/,
   )
   await expectKept(path)
 })
@@ -103,7 +103,7 @@ test.each(['with', 'without'])(
     await (await openStore(storeOptions)).close()
     const before = await redis.client.get('kept/1')
     const { code, stdout } = await backpack(['compact', path, ...(how === 'with' ? keyMap : [])])
-    expect(stdout).toContain('came back')
+    expect(stdout).toContain('reclaimed')
     expect(code).toBe(0)
     expect((await redis.client.get('kept/1')) === before).toBe(how === 'without')
     const { url } = await runDaemon({ storeOptions })
@@ -120,8 +120,8 @@ test('a damaged blob keeps no space, and the command reports it', async () => {
   const [first] = await needlesOf(path)
   flipBit(volumePath(path), (first?.offsetBytes ?? 0) + 1_000, 3)
   const { code, stdout, stderr } = await backpack(['compact', path])
-  expect(stdout).toMatch(/^volume 1: .* came back, .* moved, with 1 damaged blob$/m)
-  expect(stderr).toContain('`backpack check` names what is damaged.')
+  expect(stdout).toMatch(/^volume 1: .* reclaimed, .* moved, with 1 damaged blob$/m)
+  expect(stderr).toContain('`backpack check` lists the damaged blobs.')
   expect(code).toBe(1)
   const checked = await backpack(['check', path])
   expect([checked.code, checked.stdout]).toEqual([1, expect.stringContaining(`${first?.name.toString()}`)])
@@ -132,9 +132,9 @@ test('a volume with a damaged header stays, and the command says why', async () 
   const [first] = await needlesOf(path)
   flipBit(volumePath(path), (first?.offsetBytes ?? 0) + 10, 3)
   const { code, stdout, stderr } = await backpack(['compact', path])
-  expect(stdout).toMatch(/^volume 1: stays because of 1 damaged blob, 4\d\d\.\d KB moved$/m)
-  expect(stdout).toMatch(/^volume 2: .* came back/m)
-  expect(stderr).toContain('`backpack check` names what is damaged.')
+  expect(stdout).toMatch(/^volume 1: kept because of 1 damaged blob, 4\d\d\.\d KB moved$/m)
+  expect(stdout).toMatch(/^volume 2: .* reclaimed/m)
+  expect(stderr).toContain('`backpack check` lists the damaged blobs.')
   expect(code).toBe(1)
 })
 
@@ -146,14 +146,16 @@ test('on a full disk the command reports how much space is missing', async () =>
   }
   const { url } = await runDaemon({ storeOptions: { path, files } })
   const planned = await backpack(['compact', '--url', url, '--dry-run'])
-  expect(planned.stdout).toMatch(/^volume 1: .* would move; the disk lacks 4\.\d MB of room for that$/m)
+  expect(planned.stdout).toMatch(/^volume 1: .* would move; the disk lacks 4\.\d MB of free space for that$/m)
   const { code, stdout } = await backpack(['compact', '--url', url])
-  expect(stdout).toMatch(/^volume 1: stays, because the disk lacks 4\.\d MB of room to move 4\d\d\.\d KB$/m)
+  expect(stdout).toMatch(
+    /^volume 1: kept, because the disk lacks 4\.\d MB of free space to move 4\d\d\.\d KB$/m,
+  )
   expect(code).toBe(1)
 })
 
 test.each([
-  { args: [], says: 'directory: say which store, or give --url' },
+  { args: [], says: 'directory: give a data directory or --url' },
   { args: ['x', '--min-garbage', '101'], says: 'min-garbage: must be a whole number from 0 to 100' },
   { args: ['x', '--compact-rate', 'fast'], says: 'compact-rate: must be a size' },
   { args: ['x', '--compact-rate', '0'], says: 'compact-rate: must be more than 0' },
@@ -169,7 +171,7 @@ test('an invalid address is refused, and a response that is not from a store is 
   const both = await backpack(['compact', 'x', '--url', url])
   expect(both).toMatchObject({ code: 2, stderr: 'give a data directory or --url, not both\n' })
   const withPath = await backpack(['compact', '--url', `${url}photos`])
-  expect(withPath).toMatchObject({ code: 2, stderr: 'url: must be that of a store, without a path\n' })
+  expect(withPath).toMatchObject({ code: 2, stderr: 'url: must be the URL of a store, without a path\n' })
 
   const other = createServer((_request, response) => {
     response.writeHead(400).end('{"error":"This name is reserved","code":"NAME_RESERVED"}')
@@ -179,7 +181,7 @@ test('an invalid address is refused, and a response that is not from a store is 
   const { port } = other.address() as AddressInfo
   const earlier = await backpack(['compact', '--url', `http://127.0.0.1:${port}`])
   expect(earlier).toMatchObject({ code: 1, stdout: '' })
-  expect(earlier.stderr).toContain('Only a store of this release or a later one')
+  expect(earlier.stderr).toContain('requires version 1.1.0 or later')
   other.removeAllListeners('request').on('request', (_request, response) => void response.destroy())
   const broken = await backpack(['compact', '--url', `http://127.0.0.1:${port}`])
   expect(broken).toMatchObject({ code: 1, stdout: '' })

@@ -40,7 +40,7 @@ test('it reports old bytes with their location, says what to do, and exits with 
   const { code, stdout } = await backpack(['erased', path, 'cat.jpg'])
   expect(code).toBe(1)
   expect(stdout).toMatch(
-    /volume +offset +bytes +stored at +on the disk\n +1 +64 .*OLD BYTES\n +1 .*the present blob\n/,
+    /volume +offset +bytes +stored at +on the disk\n +1 +64 .*OLD BYTES\n +1 .*the current blob\n/,
   )
   expect(stdout).toContain('Old bytes are left in 1 place. Serve the directory with --erase-after 24h')
   expect(await reportOn(path, 'cat.jpg')).toMatchObject({
@@ -56,13 +56,13 @@ test('beside a running store it reports the erasure deadline, and later that the
   expect((await fetch(`${url}dog.jpg`, { method: 'DELETE' })).ok).toBe(true)
   const { code, stdout } = await backpack(['erased', path, 'dog.jpg'])
   expect(code).toBe(1)
-  expect(stdout).toMatch(/The store overwrites them until \d{4}-\d\d-\d\dT.*Z, if it runs\./)
+  expect(stdout).toMatch(/The store overwrites them by \d{4}-\d\d-\d\dT.*Z, if it is running\./)
   const { needles } = await reportOn(path, 'dog.jpg')
   const goneByMs = Date.parse(needles[0]?.goneBy ?? '')
   expect(Math.abs(goneByMs - Date.now() - 3_600_000)).toBeLessThan(600_000)
   writeFileSync(join(path, 'erase.json'), '{"eraseAfterMs":1}')
   expect((await backpack(['erased', path, 'dog.jpg'])).stdout).toMatch(
-    /The store had to overwrite them until .*its log says why/,
+    /The store should have overwritten them by .*its log says why/,
   )
 })
 
@@ -81,10 +81,8 @@ test('once the store has erased a blob, it finds only zeros, in every spelling o
   }
   const { stdout } = await backpack(['erased', path, name])
   expect(stdout).toContain('all zeros, except the name')
-  expect(stdout).toContain('Nothing of its contents is there any more.')
-  expect((await backpack(['erased', path, 'never stored'])).stdout).toContain(
-    'No volume has anything of the name',
-  )
+  expect(stdout).toContain('None of its data remains on the disk.')
+  expect((await backpack(['erased', path, 'never stored'])).stdout).toContain('No volume contains the name')
 })
 
 test('after `backpack rebuild` and without the tombstone, an erased blob does not come back', async () => {
@@ -124,7 +122,7 @@ test('damaged regions may contain bytes of any blob', async () => {
   writeFileSync(volumePath(path), readFileSync(volumePath(path)).fill('X', 70, 80))
   rmSync(indexPath(path))
   const { code, stdout } = await backpack(['erased', path, 'dog.jpg'])
-  expect(stdout).toMatch(/\n64 bytes in damaged parts of volumes may be of any blob/)
+  expect(stdout).toMatch(/\n64 bytes in damaged parts of volumes may belong to any blob/)
   expect(code).toBe(1)
 })
 

@@ -44,7 +44,7 @@ test('export --format ndjson writes to standard output or to a new file', async 
   expect(await backpack(['export', path, file, '--format', 'ndjson'])).toMatchObject({ code: 0 })
   expect(readFileSync(file, 'utf8')).toBe(piped.stdout)
   const again = await backpack(['export', path, file, '--format', 'ndjson'])
-  expect(again).toMatchObject({ code: 1, stderr: expect.stringContaining('is there already') as string })
+  expect(again).toMatchObject({ code: 1, stderr: expect.stringContaining('already exists') as string })
 })
 
 test('the export exits quietly when the reader of standard output disconnects', async () => {
@@ -64,7 +64,7 @@ test('damage makes the exit code 1, wrong arguments 2, a target inside the store
   bytes.writeUInt8(9, bytes.indexOf(Buffer.alloc(1000, 1)) + 1)
   writeFileSync(volume, bytes)
   const damaged = await backpack(['export', path, temporaryDirectory()])
-  expect(damaged.stderr).toContain('1 damaged region left out')
+  expect(damaged.stderr).toContain('1 damaged region skipped')
   expect(damaged.code).toBe(1)
   expect(await backpack(['export', path, join(path, 'volumes', 'x')])).toMatchObject({
     code: 1,

@@ -53,7 +53,7 @@ test.each([
   { args: ['list', 'x', '--frobnicate'], says: /frobnicate\n.*\nSee: backpack list --help/ },
   { args: ['list'], says: /give a data directory, or --url/ },
   { args: ['list', 'x', 'y'], says: /Unknown argument: y/ },
-  { args: ['get', 'x', '--url', 'ftp://x'], says: /url: must be an address/ },
+  { args: ['get', 'x', '--url', 'ftp://x'], says: /url: must be a URL/ },
   { args: ['get', 'x', '--range', '9'], says: /range: must be first-last/ },
   { args: ['list', 'x', '--after', 'first'], says: /after: must be the cursor/ },
   { args: ['upload', 'x', 'y', '--name', 'z'], says: /name: is for one file only/ },

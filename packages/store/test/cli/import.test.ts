@@ -68,7 +68,7 @@ test('symlinks are followed on request, but not in a cycle', async () => {
   symlinkSync(root, join(root, 'pets', 'circle'))
   const directory = temporaryDirectory()
   const { code, stdout, stderr } = await backpack(['import', root, directory, '--follow-links', '--verify'])
-  expect(stderr).toBe('failed: pets/circle: this link leads to a folder above it\n')
+  expect(stderr).toBe('failed: pets/circle: this link leads to one of its parent folders\n')
   expect(stdout).toContain('Imported 7 blobs')
   expect(code).toBe(1)
   const { stdout: names } = await backpack(['list', directory])

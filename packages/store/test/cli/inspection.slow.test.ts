@@ -130,7 +130,7 @@ test('volumes shows sizes and states, for people and machines', async () => {
   expect(second).toMatchObject({ id: 2, sizeBytes: 64 })
   const { stdout } = await backpack(['volumes', path])
   expect(stdout).toMatch(/^volume +size +index +state.* live +garbage +tombstones +format\n/)
-  expect(stdout).toMatch(/^ +2 +64 B +40 B +has room/m)
+  expect(stdout).toMatch(/^ +2 +64 B +40 B +writable/m)
   expect(stdout).toMatch(/2 volumes, \d+ B with their index logs\n$/)
 })
 
@@ -185,7 +185,9 @@ test('dump-index shows the expiry of a photo, and the kind of a needle that only
   expect(parts).not.toHaveProperty('expiresAt')
   const checked = await backpack(['check', path])
   expect(checked).toMatchObject({ code: 0 })
-  expect(checked.stdout).toContain('volume 1: 1 needle of a newer release, which only that can serve\n')
+  expect(checked.stdout).toContain(
+    'volume 1: 1 needle written by a newer version, which this version cannot serve\n',
+  )
 })
 
 test('dump-index refuses files that are neither index log nor volume', async () => {
@@ -194,7 +196,7 @@ test('dump-index refuses files that are neither index log nor volume', async () 
   fs.writeFileSync(garbage, 'no index log at all')
   for (const [file, says] of [
     [join(folder, 'photo.jpg'), 'neither an index log nor a volume'],
-    [garbage, 'does not begin as an index log should'],
+    [garbage, 'is not a valid index log'],
     [join(folder, '00000002.volume'), 'there is no such file or directory'],
   ] as const) {
     const { code, stderr } = await backpack(['dump-index', file])

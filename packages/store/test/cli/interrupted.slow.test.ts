@@ -27,7 +27,7 @@ test('export prints the cursor, and --after resumes from it', async () => {
   const target = join(temporaryDirectory(), 'target')
   const stopped = await interruptedAt(join(target, 'dir'), ['export', path, target])
   expect(stopped.code).toBe(130)
-  const [, cursor = ''] = /To go on from here, add: --after (\d+:\d+)/.exec(stopped.stderr) ?? []
+  const [, cursor = ''] = /To resume from here, add: --after (\d+:\d+)/.exec(stopped.stderr) ?? []
   const done = readdirSync(join(target, 'dir')).length
   expect(stopped.stderr).toContain(`Exported ${done} blob`)
   expect(done).toBeLessThan(blobs)
@@ -45,7 +45,7 @@ test('import stops with a summary; the same command then completes it', async ()
   const report = join(temporaryDirectory(), 'report.ndjson')
   const stopped = await interruptedAt(report, ['import', root, directory, '--report', report])
   expect(stopped.stdout).toMatch(/^Imported [\d,]+ blobs? \(/)
-  expect(stopped.stderr).toContain('Run the same command again to go on.')
+  expect(stopped.stderr).toContain('Run the same command again to resume.')
   expect(stopped.code).toBe(130)
   const imported = readFileSync(report, 'utf8').split('\n').length - 1
   expect(imported).toBeLessThan(files)
@@ -69,8 +69,8 @@ async function interruptCompaction(isRunning: boolean): Promise<void> {
   running.kill('SIGINT')
   const { code, stdout, stderr } = await running.ended()
   expect(code).toBe(130)
-  expect(stdout).toMatch(/^0 B came back, \d+\.?\d* KB moved\.\n$/m)
-  expect(stderr).toContain('What has moved stays moved.')
+  expect(stdout).toMatch(/^0 B reclaimed, \d+\.?\d* KB moved\.\n$/m)
+  expect(stderr).toContain('Interrupted. Run the same command again to resume.')
   const compact = () => backpack(['compact', ...where])
   // A daemon notices within moments that nobody reads the response.
   if (isRunning) await expect.poll(compact).toMatchObject({ code: 0 })

@@ -73,7 +73,7 @@ test('a mismatched or unknown encoding is reported', async () => {
   expect(unfit.stderr).toContain('its name is neither UTF-8 nor in the given encoding')
   for (const label of ['utf-16le', 'latin']) {
     const unknown = await backpack(['import', root, temporaryDirectory(), '--name-encoding', label])
-    expect(unknown.stderr).toContain('name-encoding: must be an encoding from before UTF-8, such as latin1')
+    expect(unknown.stderr).toContain('name-encoding: must be a legacy encoding, such as latin1')
     expect(unknown.code).toBe(2)
   }
 })
@@ -81,7 +81,7 @@ test('a mismatched or unknown encoding is reported', async () => {
 test('an argument that is not UTF-8 is refused with a hint on how to store it', async () => {
   const upload = await backpack(['upload', 'F\ufffdhre.jpg'])
   expect(upload.stderr).toContain(
-    'its name is not UTF-8; `backpack import` takes its folder, with --name-encoding',
+    'its name is not UTF-8; `backpack import` can import its folder with --name-encoding',
   )
   const folder = await backpack(['import', 'F\ufffdhren', temporaryDirectory()])
   expect(folder.stderr).toContain('Import the folder above it with --name-encoding, or rename it.')

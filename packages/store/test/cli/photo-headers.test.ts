@@ -27,11 +27,11 @@ test('import gives every photo the same headers and expiry, including photos tha
   expect((await backpack(['import', root, path])).stdout).toContain('Imported 2 blobs')
   const about = [...yearly, ...named, '--expire-after', '30d']
   expect((await backpack(['import', ...about, root, path])).stdout).toContain('Imported 2 blobs')
-  expect((await backpack(['import', ...about, root, path])).stdout).toContain('2 there already')
+  expect((await backpack(['import', ...about, root, path])).stdout).toContain('2 already present')
   // The metadata that was set earlier still applies.
   const note = ['--header', 'X-Amz-Meta-Note: later', '--expire-after', '60d']
   expect((await backpack(['import', ...note, root, path])).stdout).toContain('Imported 2 blobs')
-  expect((await backpack(['import', root, path])).stdout).toContain('2 there already')
+  expect((await backpack(['import', root, path])).stdout).toContain('2 already present')
   const store = await openStore({ path, readOnly: true })
   for (const name of ['a.jpg', 'empty']) {
     const { headers, expiresAtMs = 0 } = (await store.head(name)) ?? {}
@@ -85,7 +85,7 @@ test.each([
   ])
   expect(got.stderr).toContain('  cache-control: max-age=31536000\n')
   expect(got.stderr).toContain('  content-disposition: attachment; filename="Fähre 日本 à"\n')
-  expect(got.stderr).toContain(`It ends at ${end}\n`)
+  expect(got.stderr).toContain(`It expires at ${end}\n`)
   const imported = await backpack([
     'import',
     root,
@@ -125,7 +125,7 @@ test('a 1.0.0 store that silently drops headers is detected', async () => {
   ]) {
     expect((await backpack([...command, '--url', url])).code).toBe(0)
     const { code, stderr } = await backpack([...command, '--url', url, ...yearly])
-    expect([code, stderr]).toEqual([1, expect.stringContaining('This store is of an earlier release')])
+    expect([code, stderr]).toEqual([1, expect.stringContaining('This store runs a version before 1.1.0')])
   }
   expect(puts).toBe(4)
 })
@@ -138,7 +138,7 @@ test('info and list show the metadata of a photo', async () => {
   await store.put('a', Buffer.from('a'), { headers, expiresAtMs, contentType: 'text/plain' })
   await store.put('b', Buffer.from('b'))
   const info = await backpack(['info', path, 'a'])
-  expect(info.stdout).toContain('ends at       2090-01-02T03:04:05.000Z\n')
+  expect(info.stdout).toContain('expires at    2090-01-02T03:04:05.000Z\n')
   expect(info.stdout).toContain(
     'headers\n  content-disposition: attachment; filename="Fähre 日本 à"\n  x-amz-meta-a: 1\n',
   )
@@ -164,14 +164,17 @@ test('invalid headers and expiry times are refused before anything is stored', a
     [['--header', 'Cache-Control:'], "header: must be 'Name: value', such as"],
     [
       ['--header', 'Content-Type: image/png'],
-      'header: A blob cannot keep the header "content-type". It keeps cache-control',
+      'header: A blob cannot store the header "content-type". The supported headers are cache-control',
     ],
-    [['--header', 'Expires: a\u0007'], 'header: The value of expires has characters that no header can have'],
+    [
+      ['--header', 'Expires: a\u0007'],
+      'header: The value of expires contains characters that are not allowed in a header',
+    ],
     [[...yearly, '--header', 'cache-control: no-cache'], 'header: cache-control is given more than once'],
     [[...yearly, '--header', 'nothing'], "header: must be 'Name: value', such as"],
     [['--expire-after', 'soon'], 'expire-after: must be a duration such as 30m, 6h or 1d'],
     [['--expire-after', '0'], 'expire-after: must be longer than 0'],
-    [['--expire-after', '100000d'], 'expire-after: a photo can end until the year 2106'],
+    [['--expire-after', '100000d'], 'expire-after: the expiry time must not be later than the year 2106'],
   ]
   for (const [options, message] of cases) {
     for (const command of [

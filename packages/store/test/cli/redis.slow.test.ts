@@ -114,5 +114,8 @@ test('a password that Redis refuses stops serve with a remedy, and is not shown'
   expect(stderr).toMatch(/refuses the password of its default user: .*--redis-password-file.*KEY_MAP_REFUSED/)
   expect(stdout + stderr).not.toContain('a-wrong-password')
   const alone = await backpack(['serve', temporaryDirectory(), '--port', '0', '--redis-password-file', file])
-  expect(alone).toMatchObject({ code: 2, stderr: expect.stringContaining('redis: is missing') as string })
+  expect(alone).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('redis: is required by the other Redis') as string,
+  })
 })

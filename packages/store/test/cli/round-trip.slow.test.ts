@@ -88,13 +88,13 @@ test.each(forms)('all metadata of photos survives $form', async ({ target, optio
   const imported = await backpack(['import', exported, directory, '--verify'])
   expect(imported).toMatchObject({ code: 0, stdout: expect.stringContaining('Imported 10 blobs') as string })
   const again = await backpack(['import', exported, directory])
-  expect(again.stdout).toContain('Imported 0 blobs (0 B), 10 there already')
+  expect(again.stdout).toContain('Imported 0 blobs (0 B), 10 already present')
   await expectAll(await openStore({ path: directory, readOnly: true }))
 
   const { store, url } = await runDaemon()
   const uploaded = await backpack(['import', exported, '--url', url, '--verify'])
   expect(uploaded).toMatchObject({ code: 0, stdout: expect.stringContaining('Imported 10 blobs') as string })
-  expect((await backpack(['import', exported, '--url', url])).stdout).toContain('10 there already')
+  expect((await backpack(['import', exported, '--url', url])).stdout).toContain('10 already present')
   await expectAll(store)
 })
 

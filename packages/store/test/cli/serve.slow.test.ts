@@ -110,7 +110,7 @@ test('a bad host is explained, and the directory is free again', async () => {
   const directory = temporaryDirectory()
   for (const host of ['192.0.2.1', 'no-such-host.invalid', 'not a host']) {
     const bad = await backpack(['serve', directory, '--host', host, '--port', '0'])
-    expect(bad.stderr).toContain(`${host} is no address of this machine`)
+    expect(bad.stderr).toContain(`${host} is not an address of this machine`)
     expect(bad.code).toBe(1)
   }
   await openStore({ path: directory })
@@ -118,7 +118,7 @@ test('a bad host is explained, and the directory is free again', async () => {
 
 test('listening on a non-loopback address gives a warning', async () => {
   const open = await startServe(temporaryDirectory(), ['--host', '0.0.0.0'])
-  await open.running.printed(/Warning: whoever reaches 0\.0\.0\.0/)
+  await open.running.printed(/Warning: anyone who can reach 0\.0\.0\.0/)
   const [, example = ''] = await open.running.printed(/curl '(\S+)'\n/)
   expect(example).toMatch(/^http:\/\/127\.0\.0\.1:\d+\/hello\.txt$/)
 })
@@ -151,7 +151,7 @@ test('a store that cannot even record its failure says so and exits 70', async (
   await fetch(`${url}lost`, { method: 'PUT', body: 'x'.repeat(100_000) }).catch(() => undefined)
   const { code, stdout, stderr } = await running.ended()
   expect(code).toBe(70)
-  expect(stderr).toContain('The store cannot go on and stops')
-  expect(logLines(stdout).at(-1)).toMatchObject({ level: 60, msg: 'the store cannot go on' })
+  expect(stderr).toContain('The store is stopping after a fatal error')
+  expect(logLines(stdout).at(-1)).toMatchObject({ level: 60, msg: 'the store cannot continue' })
   expect((await backpack(['list', directory])).stdout).toBe('kept\n')
 })

@@ -113,7 +113,7 @@ test('when the daemon refuses one file the others are stored and the exit code i
   const taken = fileOf('small', 'x')
   const { code, stderr } = await backpack(['upload', refused, taken, '--url', url])
   expect(code).toBe(1)
-  expect(stderr).toMatch(/large: A blob may have 2000000 bytes.*\(BLOB_TOO_LARGE\) \[HTTP 413\]/)
+  expect(stderr).toMatch(/large: A blob may have at most 2000000 bytes.*\(BLOB_TOO_LARGE\) \[HTTP 413\]/)
   expect(stderr).toContain('1 file of 2 not uploaded.')
   expect((await store.get('small'))?.data.toString()).toBe('x')
 })
@@ -149,7 +149,7 @@ test('a missing, a deleted and a damaged blob exit 1 and leave no file', async (
   })
   const damaged = await backpack(['get', 'x', '--url', lying, '--output', join(folder, 'out')])
   expect(damaged.code).toBe(1)
-  expect(damaged.stderr).toContain('damaged on the way')
+  expect(damaged.stderr).toContain('damaged in transit')
   expect(fs.readdirSync(folder)).toEqual([])
 })
 

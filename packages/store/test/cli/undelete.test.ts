@@ -31,7 +31,7 @@ test('in a stopped store, the listed blobs can be undeleted', async () => {
   const [, version = ''] = versionPattern.exec(listed.stdout) ?? []
   const chosen = await backpack(['undelete', name, path, '--version', version])
   expect(chosen).toMatchObject({ code: 0, stderr: '' })
-  expect(chosen.stdout).toMatch(/^pets\/\.\.\/a ü\?\.jpg is back: 5 B, version [0-9a-f]{16}\n$/)
+  expect(chosen.stdout).toMatch(/^pets\/\.\.\/a ü\?\.jpg is restored: 5 B, version [0-9a-f]{16}\n$/)
   const info = await backpack(['info', path, name, '--json'])
   expect(JSON.parse(info.stdout)).toMatchObject({ contentType: 'image/jpeg', sizeBytes: 5 })
   const again = await backpack(['undelete', name, path, '--json'])
@@ -68,7 +68,7 @@ test('beside a running store it suggests --url, which undeletes the blob', async
   })
   expect(await backpack(['undelete', name, ...through])).toMatchObject({
     code: 0,
-    stdout: expect.stringContaining('is back: 10 B') as string,
+    stdout: expect.stringContaining('is restored: 10 B') as string,
     stderr: '',
   })
   expect((await backpack(['get', name, ...through])).stdout).toBe('the second')
@@ -99,10 +99,7 @@ test('a 1.0.0 store is reported as such', async () => {
   const url = `http://127.0.0.1:${await listenOnFreePort(server)}`
   for (const options of [[], ['--list']]) {
     const { code, stderr } = await backpack(['undelete', 'a', '--url', url, ...options])
-    expect([code, stderr]).toEqual([
-      1,
-      expect.stringContaining('Only a store of this release or a later one'),
-    ])
+    expect([code, stderr]).toEqual([1, expect.stringContaining('requires a store of version 1.1.0 or later')])
   }
 })
 

@@ -48,7 +48,7 @@ test('a running store is examined and not changed', async () => {
   expect(contentsOf(directory)).toEqual(before)
   expect(findings).toMatchObject({
     permissions: { state: 'ok' },
-    clock: { state: 'ok', says: expect.stringContaining('the newest photo is of') as string },
+    clock: { state: 'ok', says: expect.stringContaining('the newest photo was stored at') as string },
     memory: { says: expect.stringContaining('A store with 1 photo needs') as string },
   })
   expect(Object.keys(findings)).toEqual([
@@ -67,7 +67,10 @@ test('a missing directory is not created', async () => {
   const parent = temporaryDirectory()
   const directory = join(parent, 'new', 'store')
   const { permissions } = await examined(directory)
-  expect(permissions).toMatchObject({ state: 'ok', says: expect.stringContaining('will be made') as string })
+  expect(permissions).toMatchObject({
+    state: 'ok',
+    says: expect.stringContaining('will be created') as string,
+  })
   expect(fs.readdirSync(parent)).toEqual([])
 })
 
@@ -76,7 +79,7 @@ test('the text output has a line for each check, and the remedy below it', async
   expect(code).toBe(1)
   expect(stdout).toMatch(/^ok +permissions +\S/m)
   expect(stdout).toMatch(
-    /^fail +space +.* on a disk so small\n {4,}Use a larger disk, or lower --reserve-bytes$/m,
+    /^fail +space +.*the disk is too small to accept uploads\n {4,}Use a larger disk, or lower --reserve-bytes$/m,
   )
 })
 

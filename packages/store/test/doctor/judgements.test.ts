@@ -70,6 +70,6 @@ test('a clock behind the newest photo is a warning, but not by only a minute', (
   expect(judgeClock({ nowMs, newestAtMs: nowMs + 30_000 }).state).toBe('ok')
   expect(judgeClock({ nowMs, newestAtMs: nowMs + 3_600_000 })).toMatchObject({
     state: 'warn',
-    says: 'It is 2026-01-02T00:00:00Z, and the newest photo is of 2026-01-02T01:00:00Z: the clock is behind, or was ahead',
+    says: 'It is 2026-01-02T00:00:00Z, and the newest photo was stored at 2026-01-02T01:00:00Z: the clock is behind, or was ahead',
   })
 })

@@ -93,7 +93,7 @@ test('a damaged region with the only header of a photo stays until the photo is 
   const warnings: string[] = []
   const log = { info() {}, error() {}, warn: (_: object, message: string) => warnings.push(message) }
   const store = await openStore({ path, ...soon, log })
-  const isWarned = () => warnings.includes('damage is not overwritten: it may be a present blob')
+  const isWarned = () => warnings.includes('damaged data is not erased, because it may belong to a live blob')
   await until(isWarned, 'it is left alone')
   expect(isGone(path)).toBe(false)
   await store.put('a', harmless)

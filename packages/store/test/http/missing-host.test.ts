@@ -9,7 +9,7 @@ describe.each(httpPaths)('through the $httpPath', ({ fastLane }) => {
     const response = await requestOnce(port, `${target} HTTP/1.1\r\nContent-Length: 1\r\n\r\nx`)
     expect([response.status, JSON.parse(response.body.toString())]).toEqual([
       400,
-      { error: 'A request has one Host (RFC 9112, 3.2)', code: 'BAD_REQUEST' },
+      { error: 'A request must have exactly one Host header (RFC 9112, 3.2)', code: 'BAD_REQUEST' },
     ])
   })
 

@@ -31,7 +31,7 @@ test.each<[string, (redis: GuardedRedis) => RedisSettings]>([
 })
 
 test.each<[string, (redis: GuardedRedis) => RedisSettings, RegExp]>([
-  ['a missing password', ({ port }) => ({ port }), /asks for a password: .*--redis-password-file/],
+  ['a missing password', ({ port }) => ({ port }), /requires a password: .*--redis-password-file/],
   [
     'a wrong password',
     ({ port }) => ({ port, password: 'a-wrong-password' }),

@@ -41,6 +41,6 @@ test('an unresponsive worker is terminated', async () => {
   onTestFinished(() => void vi.useRealTimers())
   const requested = worker.request({ kind: 'release', volumeId: 1 })
   vi.runAllTimers()
-  await expect(requested).rejects.toThrow('did not answer')
-  expect(await ended).toContain('did not answer')
+  await expect(requested).rejects.toThrow('did not respond')
+  expect(await ended).toContain('did not respond')
 })

@@ -130,7 +130,7 @@ test('every command reads both formats in one directory', async () => {
   expect(list.stdout.trimEnd().split('\n').sort()).toEqual(live)
   expect((await backpack(['check', path])).stdout).toContain('4 volumes, 12 needles verified: no problems.')
   const volumes = await backpack(['volumes', path])
-  expect(volumes.stdout).toMatch(/^ +1 .* only read .* 1\n +2 .* only read .* 1\n +3 .* has room .* 2\n/m)
+  expect(volumes.stdout).toMatch(/^ +1 .* read-only .* 1\n +2 .* read-only .* 1\n +3 .* writable .* 2\n/m)
 
   const target = join(temporaryDirectory(), 'exported')
   expect((await backpack(['export', path, target])).code).toBe(0)

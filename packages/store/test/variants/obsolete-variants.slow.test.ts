@@ -110,13 +110,15 @@ test('the commands show old variants, erase them and reclaim their space', async
   expect(old.stdout).toMatch(/sizes\/2 .*OLD BYTES\nOld bytes are left in 2 places/)
   const present = await backpack(['erased', path, '2.jpg'])
   expect(present.code).toBe(0)
-  expect(present.stdout).toContain('a size of the present blob')
-  expect((await backpack(['compact', path, '--dry-run'])).stdout).toContain('of kept sizes would come back')
+  expect(present.stdout).toContain('a variant of the current blob')
+  expect((await backpack(['compact', path, '--dry-run'])).stdout).toContain(
+    'of cached variants would be reclaimed',
+  )
   const { url } = await startServe(path, ['--erase-after', '1s', '--sizes-bytes-max', '1gb'])
   for (const name of ['0.jpg', '1.jpg'])
     await until(async () => (await backpack(['erased', path, name])).code === 0, `${name} is erased`)
   expect(onDisk(path, sizes)).toEqual(['2.jpg'])
-  expect((await backpack(['compact', '--url', url])).stdout).toContain('of kept sizes came back')
+  expect((await backpack(['compact', '--url', url])).stdout).toContain('of cached variants reclaimed')
   expect(await (await fetch(`${url}-/stats`)).json()).toMatchObject({
     sizes: { count: 1, bytesMax: sizesBytesMax },
   })

@@ -92,7 +92,7 @@ export async function copyWithReport(
     return summary.counts.failed + summary.mismatched === 0 ? exitCodes.done : exitCodes.failed
   } catch (error) {
     bar.stop()
-    if (!signal.aborted) printNote('Stopped. Once this is mended, run the same command again to go on:')
+    if (!signal.aborted) printNote('Stopped. Fix this problem, then run the same command again to resume:')
     throw error
   } finally {
     bar.stop()
@@ -165,8 +165,8 @@ class ProblemList {
 
 const phrases: Record<CopyOutcome, string> = {
   imported: 'imported',
-  present: 'there already',
-  kept: 'kept as they were',
+  present: 'already present',
+  kept: 'left unchanged',
   skipped: 'skipped',
   failed: 'failed',
 }
@@ -183,5 +183,5 @@ function printSummary(summary: CopySummary, style: ReportStyle): void {
     printLine(`Read back ${countOf(verified + mismatched, style.noun)}: ${formatCount(mismatched)} differ.`)
   }
   for (const line of style.lines(summary)) printLine(line)
-  if (interrupted) printNote('Interrupted. Run the same command again to go on.')
+  if (interrupted) printNote('Interrupted. Run the same command again to resume.')
 }

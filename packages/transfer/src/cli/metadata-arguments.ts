@@ -36,7 +36,10 @@ function addHeader(headers: BlobHeaders, text: string): BlobHeaders | string {
 
 const expireAfterArgument = durationArgument
   .refine((ms) => ms > 0, 'must be longer than 0')
-  .refine((ms) => Date.now() + ms <= expirySecondsMax * 1000, 'a photo can end until the year 2106')
+  .refine(
+    (ms) => Date.now() + ms <= expirySecondsMax * 1000,
+    'the expiry time must not be later than the year 2106',
+  )
 
 /** Commands spread this into their schema. */
 export const metadataArguments = {
@@ -57,6 +60,6 @@ export function metadataOf({
 export const nameEncodingArgument = z.string().transform((label, context) => {
   const decode = nameDecoder(label)
   if (decode !== undefined) return decode
-  context.addIssue({ code: 'custom', message: 'must be an encoding from before UTF-8, such as latin1' })
+  context.addIssue({ code: 'custom', message: 'must be a legacy encoding, such as latin1' })
   return z.NEVER
 })

@@ -102,7 +102,7 @@ export class DirectorySource implements Source {
     if (!isUtf8(relative) && (await isPathBelow(this.#root.toString(), below)))
       return rejectionOf(origin, `there is another file with the name ${below}, in UTF-8; keep one`)
     if (below.startsWith(partPath))
-      return rejectionOf(origin, 'a part of a photo, of an export that was killed', 'skipped')
+      return rejectionOf(origin, 'a partial file left by an interrupted export', 'skipped')
     if (below.startsWith(`${ownFolder}/${replacedFolder}/`))
       return rejectionOf(origin, 'a file that an export has replaced', 'skipped')
     const name = this.#prefix + (listed?.name ?? below)
@@ -182,7 +182,7 @@ async function* walk(
     for (const found of await Promise.all(names.slice(at, at + concurrentStatsMax).map(statEntry))) {
       if ('error' in found || !found.stats.isDirectory()) yield found
       else if (inside.includes(identityOf(found.stats)))
-        yield { ...found, error: new Error('this link leads to a folder above it') }
+        yield { ...found, error: new Error('this link leads to one of its parent folders') }
       else yield* walk(found, { followLinks, above: inside })
     }
   }

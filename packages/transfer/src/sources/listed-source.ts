@@ -165,7 +165,7 @@ export class ListedSource implements Source {
       if (this.#options.ignoreEtags === true || (await (this.#areEtagsOpaque ??= this.#sampleEtags()))) return
       throw new TransferError(
         'CHECKSUM_MISMATCH',
-        'Its bytes do not have the MD5 of its ETag, so it is damaged at the source or on the way; if the ETags of this service are not MD5s, use --ignore-etags',
+        'Its bytes do not match the MD5 in its ETag, so it is damaged at the source or in transit; if the ETags of this service are not MD5s, use --ignore-etags',
       )
     })
   }
@@ -238,7 +238,7 @@ async function* checked(
   if (sizeBytes !== properties.sizeBytes || checksum !== (properties.checksum ?? checksum)) {
     throw new TransferError(
       'CHECKSUM_MISMATCH',
-      'Its bytes do not have the size and checksum that were said of them',
+      'Its data does not match the size and checksum that the source reported',
     )
   }
   if (md5 !== undefined) await checkMd5?.(md5.digest('hex'))

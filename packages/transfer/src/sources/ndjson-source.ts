@@ -61,7 +61,7 @@ export class NdjsonSource implements Source {
       if (line === undefined) {
         yield rejectionOf(
           origin,
-          'it is not a complete line of an export; it and what follows is not imported',
+          'it is not a complete line of an export; it and the following lines are not imported',
         )
         return
       }

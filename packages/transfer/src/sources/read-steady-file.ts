@@ -91,6 +91,6 @@ function isSame(before: BigIntStats, after: BigIntStats): boolean {
 function changed(): TransferError {
   return new TransferError(
     'LENGTH_MISMATCH',
-    'The file changed while it was read, so it is not stored; try again when nobody writes to it',
+    'The file changed while it was read, so it is not stored; try again when it is no longer being written',
   )
 }

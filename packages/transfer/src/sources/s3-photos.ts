@@ -219,5 +219,5 @@ function required(xml: XmlElement, element: string): string {
 }
 
 function noListing(): TransferError {
-  return new TransferError('READ_FAILED', 'The answer of the endpoint is not a listing of S3 (ListObjectsV2)')
+  return new TransferError('READ_FAILED', 'The response of the endpoint is not an S3 listing (ListObjectsV2)')
 }

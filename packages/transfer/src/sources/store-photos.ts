@@ -48,7 +48,7 @@ export class StorePhotos implements PhotoService {
         after = page[pageNames - 1]?.name
       } else {
         yield* page.slice(0, own)
-        const reason = 'what this store has of buckets; read a bucket through s3://'
+        const reason = 'the bucket data of this store; read a bucket through s3://'
         yield rejectionOf(`${ownPrefix}…`, reason, 'skipped')
         after = behindOwn
       }
@@ -88,7 +88,7 @@ export class StorePhotos implements PhotoService {
       throw new CliError(`${this.#url.origin} does not list names as a store does [HTTP ${status}].`, {
         advice: [
           'A bucket of another cluster is read through its S3 listener: s3://<bucket> --s3-endpoint <address>',
-          'For a store of an earlier release or without an index of names: `backpack export` it, and import the files.',
+          'For a store older than 1.1.0 or without a name index: `backpack export` it, and import the files.',
         ].join('\n'),
         cause,
       })

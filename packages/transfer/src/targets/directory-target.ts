@@ -26,9 +26,9 @@ const nameErrors = new Set(['EISDIR', 'ENAMETOOLONG', 'EINVAL', 'EILSEQ', 'ENOEN
 
 const problems = {
   blocked: 'its path leads through a file or a link, or to a folder',
-  refused: 'this disk does not take the name',
-  folded: 'this disk takes the name for another one that is there',
-  present: 'another file is there, which no export has written',
+  refused: 'this file system rejects the name',
+  folded: 'this file system confuses the name with an existing one',
+  present: 'a file that no export wrote already exists',
 } as const
 
 const reasons = {

@@ -138,7 +138,7 @@ export class HttpTarget implements BlobTarget {
 function checksumOf({ headers }: NodeResponse): number {
   const checksum = checksumIn(headers['etag'] as string | undefined)
   if (checksum !== undefined) return checksum
-  throw new TransferError('READ_FAILED', 'The answer is not that of a Backpack store: it has no ETag of one')
+  throw new TransferError('READ_FAILED', 'The response is not from a Backpack store: it has no Backpack ETag')
 }
 
 /**

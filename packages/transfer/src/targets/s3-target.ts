@@ -33,7 +33,10 @@ export class S3Target implements BlobTarget {
   async put(put: TargetPut): Promise<StoredBlob> {
     const { name, sizeBytes, contentType, onlyNew, signal, open } = put
     if (sizeBytes > putBytesMax) {
-      throw new TransferError('BLOB_TOO_LARGE', 'S3 takes at most 5 GiB at once; copy this one with rclone')
+      throw new TransferError(
+        'BLOB_TOO_LARGE',
+        'S3 accepts at most 5 GiB in one PUT; copy this object with rclone',
+      )
     }
     const bytes = open()
     const md5 = createHash('md5')

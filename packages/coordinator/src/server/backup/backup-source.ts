@@ -55,7 +55,7 @@ export async function readSource(directory: string): Promise<Source> {
     const { servers, shards, problems } = await readCluster(tree)
     if (problems.length > 0)
       refuse(
-        `The model of ${directory} is invalid: ${problems.join('; ')}`,
+        `The cluster configuration of ${directory} is invalid: ${problems.join('; ')}`,
         'Correct it with backpack-cluster.',
       )
     if (shards.size === 0)
@@ -125,7 +125,7 @@ function checkDirectory(directory: string): void {
     )
   if (has(dataFiles.migrated))
     refuse(
-      `The model of ${directory} has moved to ZooKeeper`,
+      `The cluster configuration of ${directory} has moved to ZooKeeper`,
       'Back up a cluster with `backpack hold`, rsync and `backpack-cluster model save`.',
     )
   if (has(dataFiles.model)) return
@@ -155,7 +155,7 @@ async function describeNode(
   const node = { id, place: path, uuid, lineage: recorded } as const
   if (identity === undefined) return { ...node, unavailable: 'has no store' }
   if (identity.uuid === undefined)
-    return { ...node, unavailable: 'has no readable UUID, which a start of the server assigns' }
+    return { ...node, unavailable: 'has no readable UUID, which the server assigns when it starts' }
   if (identity.uuid !== uuid || problem === 'misplaced') return { ...node, unavailable: 'has another store' }
   // The model may still have the record of the store that this one replaces.
   const lineage = recorded === 'compared' && !(await knowsOfComparison(path)) ? 'behind' : recorded

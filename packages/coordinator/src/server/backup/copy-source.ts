@@ -30,7 +30,7 @@ export interface Copied {
 
 const consequences = {
   covered: 'the backup keeps its intact copy',
-  damaged: 'the backup has no intact copy of that',
+  damaged: 'the backup has no intact copy of that data',
   reverted: 'the backup no longer has that data',
 }
 
@@ -110,7 +110,7 @@ function checkComplete(snapshot: SourceSnapshot, { force }: CopyOptions): void {
   if (gaps.length === 0 || force) return
   refuse(
     gaps.join('\n'),
-    'The previous backup is unchanged. Run the server with all its disks until `backpack-cluster status` shows that nothing waits, or use --force to back up what is here.',
+    'The previous backup is unchanged. Run the server with all its disks until `backpack-cluster status` shows that the queue is empty, or use --force to back up what is here.',
   )
 }
 
@@ -137,7 +137,7 @@ function conclude(
   const emptied = (previous?.shards ?? [])
     .filter((old) => segmentsOf({ shards: [old] }).length > 0)
     .filter((old) => segmentsOf({ shards: shards.filter(({ id }) => id === old.id) }).length === 0)
-    .map(({ id }) => `Shard ${id} is empty, and was not at the last backup`)
+    .map(({ id }) => `Shard ${id} is empty, but was not empty at the last backup`)
   const losses = found
     .filter(
       ({ kind, isInBackup }) => isInBackup && (kind === 'reverted' || (kind === 'damaged' && dropsVolumes)),

@@ -53,7 +53,7 @@ export async function runBackup(given: unknown, signal: AbortSignal): Promise<nu
     )
   if (options.json) printJson(report)
   else {
-    const figures = `${formatBytes(sizeBytes)} in all, ${formatBytes(writtenBytes)} written and verified, ${formatBytes(freedBytes)} freed`
+    const figures = `${formatBytes(sizeBytes)} in total, ${formatBytes(writtenBytes)} written and verified, ${formatBytes(freedBytes)} freed`
     printLine(`Backed up ${options.directory} to ${target}: ${figures}.`)
   }
   return problems.length === 0 ? exitCodes.done : exitCodeOfProblems
@@ -142,6 +142,6 @@ async function freeSpaceAndRefuse(
   await segments.removeAllBut(hashesOf((await readManifest(target))?.contents))
   refuse(
     `The disk of ${target} is full`,
-    'It still has its last complete backup, if it had one. Make room: old data is freed only after the new data is written.',
+    'It still has its last complete backup, if it had one. Free some space: old data is freed only after the new data is written.',
   )
 }

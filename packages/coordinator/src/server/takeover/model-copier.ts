@@ -171,7 +171,7 @@ export class ModelCopier {
         await this.#send(target.node, this.#copy, place)
         target.confirmed = key
         if (target.failure?.isReported === true)
-          this.#resolve({ store: place }, `${place} has the present buckets and keys`)
+          this.#resolve({ store: place }, `${place} has the current buckets and keys`)
         target.failure = undefined
       }
     } catch (error) {
@@ -192,17 +192,19 @@ export class ModelCopier {
   }
 
   async #send({ id, url, storeUuid }: ServerNode, copy: ModelCopy, place: string): Promise<void> {
-    if (storeUuid === undefined) throw new Error('It has not proved the cluster secret')
+    if (storeUuid === undefined) throw new Error('It has not proved that it knows the cluster secret')
     const node = { id, url, storeUuid }
     const held = await this.#client.version(node).catch((error: unknown) => {
-      throw detailOf(error, 'status') === 404 ? new Error('It runs an earlier release. Upgrade it') : error
+      throw detailOf(error, 'status') === 404
+        ? new Error('It runs a version before 1.2.0. Upgrade it')
+        : error
     })
     const order = held === undefined ? 'older' : compareVersions(held, copy)
     if (order === 'same') return
     if (order === 'older') return this.#client.send(node, copy)
     if (order === 'foreign')
       throw new Error(
-        `It has those of another server. If this server's are right, remove ${modelCopyFile} from the store's directory`,
+        `It has the buckets and keys of another server. If this server's are correct, remove ${modelCopyFile} from the store's directory`,
       )
     const { directory } = this.#options
     this.#supersededError ??=

@@ -11,7 +11,7 @@ export function requireOwner(directory: string): void {
   const { uid } = statSync(directory)
   if (process.getuid?.() === 0 && uid !== 0)
     refuse(
-      `${directory} belongs to another user than root`,
+      `${directory} belongs to a user other than root`,
       `Run the command as that user: sudo -u '#${uid}' …`,
     )
 }

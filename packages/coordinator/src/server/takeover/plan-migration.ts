@@ -133,7 +133,7 @@ export function addressWarnings(
     if (isReachable(host))
       return hasSecret
         ? []
-        : [`store ${id} has no cluster secret, so whoever reaches ${host} can change its photos`]
+        : [`store ${id} has no cluster secret, so anyone who can reach ${host} can change its photos`]
     return hasRemoteStore ? [`daemons on other machines cannot reach store ${id} at ${host}`] : []
   })
 }

@@ -61,7 +61,7 @@ export function restoredError(directory: string, place: string): ClusterError {
   const advice = `To keep the newer ones, run \`backpack takeover\` on that store. To keep the older ones, remove ${modelCopyFile} from the store's directory.`
   return new ClusterError(
     'START_REFUSED',
-    `${place} has newer buckets and keys, so ${directory} was set back.\n${advice}`,
+    `${place} has newer buckets and keys, so ${directory} is an outdated copy.\n${advice}`,
   )
 }
 

@@ -145,7 +145,7 @@ export async function runMigrate(given: unknown, signal: AbortSignal): Promise<v
       return printJson({ ...record.destination, ...record.queue, commands, warnings, isDryRun: dryRun })
     for (const warning of warnings) printNote(`Warning: ${warning}.`)
     printLine(
-      `${dryRun ? 'Would move' : 'Moved'} the model to ${zookeeper}${root}, and ${countOf(tasks, 'task')}, ${countOf(parked, 'parked task')} and ${countOf(record.queue.repairs, 'repair mark')} to Redis.`,
+      `${dryRun ? 'Would move' : 'Moved'} the cluster configuration to ${zookeeper}${root}, and ${countOf(tasks, 'task')}, ${countOf(parked, 'parked task')} and ${countOf(record.queue.repairs, 'repair mark')} to Redis.`,
     )
     printLine(
       `${dryRun ? 'Afterwards,' : 'Now'} run these instead of \`backpack start\`. Replicas keep running as they are.`,
@@ -217,7 +217,7 @@ async function openTarget(
   closers.push(() => queue.close())
   const { total, parked, needsRepair, servers, serversUp, serversTaking = serversUp } = await queue.figures()
   if (serversTaking < servers)
-    refuse('A Redis server takes no writes', 'It may be full, unable to save, or a replica.')
+    refuse('A Redis server rejects writes', 'It may be full, unable to save, or a replica.')
   const tree = await openTree({ zookeeper, root })
   closers.push(() => tree.close())
   const place = `${zookeeper}${root}`

@@ -89,7 +89,7 @@ async function requireCopy(directory: string): Promise<UsableCopy> {
     refuse(`${directory} belongs to a backup`, 'Restore it instead: backpack restore --help')
   if (has(dataFiles.model))
     refuse(
-      `${directory} is the data directory of a server already`,
+      `${directory} is already the data directory of a server`,
       `Start it: backpack start ${shellWord(directory)}`,
     )
   if (!has(dataFiles.store))
@@ -104,7 +104,7 @@ async function requireCopy(directory: string): Promise<UsableCopy> {
       restore,
     )
   if (copy === 'invalid')
-    refuse(`${join(directory, modelCopyFile)} is damaged, or of a newer release`, restore)
+    refuse(`${join(directory, modelCopyFile)} is damaged, or was written by a newer version`, restore)
   const { nodes } = copy
   if (nodes === null)
     refuse(

@@ -74,7 +74,7 @@ test('an import from another service handles pages, busy, missing and damaged ob
   expect([first.code, Object.keys(await contentsOf(photos))]).toEqual([1, ['a cat.jpg', 'busy']])
   expect(await photos.head('a cat.jpg')).toMatchObject({ contentType: 'image/jpeg' })
   fetched.length = 0
-  expect((await run('import', 's3://old', 'photos', ...args)).stdout).toContain('2 there already')
+  expect((await run('import', 's3://old', 'photos', ...args)).stdout).toContain('2 already present')
   expect(fetched.sort()).toEqual(['damaged', 'gone'])
 })
 

@@ -29,6 +29,6 @@ test('an HTTPS address alone is enough', async () => {
 test('a key that does not belong to the certificate is refused', async () => {
   await expect(readConfigFile(configWithKey('other'))).rejects.toMatchObject({
     code: 'INVALID_OPTIONS',
-    details: { problems: [expect.stringContaining('are no certificate with its key')] },
+    details: { problems: [expect.stringContaining('are not a certificate and its private key')] },
   })
 })

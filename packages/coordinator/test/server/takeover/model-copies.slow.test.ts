@@ -52,7 +52,7 @@ test('a store keeps the newest copy privately, also when its disk is full up to 
   expect(await copyIn(replica.path)).toEqual(successor)
 
   writeFileSync(join(replica.path, 'model.json'), '{"formatVersion":2}')
-  await expect(client.send(node, successor)).rejects.toThrow('damaged or of a newer release')
+  await expect(client.send(node, successor)).rejects.toThrow('damaged or was written by a newer version')
   rmSync(join(replica.path, 'store.json'))
   await expect(client.send(node, successor)).rejects.toThrow('directory of the store is gone')
 })
@@ -101,7 +101,7 @@ test('an unreachable store is reported and catches up, and so does one with a ne
   await editModel(server.directory, (tree) => revokeKey(tree, { accessKey: 'leaked-key' }))
   await server.untilLogged(`${replica.url} may have outdated buckets and keys`)
   await replica.start()
-  await server.untilLogged(`${replica.url} has the present buckets and keys`)
+  await server.untilLogged(`${replica.url} has the current buckets and keys`)
   expect((await copyIn(replica.path))?.nodes?.['/buckets-map']).not.toContain('leaked-key')
 
   await untilFilled(replica)
@@ -124,7 +124,7 @@ test('a data directory that was set back is not served, and does not replace new
   await (await startServer({ directory })).close()
   writeFileSync(join(directory, 'cluster.json'), earlier)
 
-  await expect(startServer({ directory })).rejects.toThrow('was set back')
+  await expect(startServer({ directory })).rejects.toThrow('is an outdated copy')
   const file = join(directory, 'store-1', 'model.json')
   expect(readFileSync(file, 'utf8')).toContain('later-key')
   rmSync(file)

@@ -66,7 +66,7 @@ test('a surviving disk takes over, also after a kill, and the old data directory
   // A kill before the last write leaves this.
   rmSync(join(disk, 'cluster.json'))
   expect((await takeover(disk)).stdout).toMatch(/buckets and keys are as of 2\d{3}-/)
-  expect((await takeover(disk)).stderr).toContain('is the data directory of a server already')
+  expect((await takeover(disk)).stderr).toContain('is already the data directory of a server')
 
   await expect(startServer({ directory: first.directory })).rejects.toThrow(replaced)
   const secret = secretOf(disk)

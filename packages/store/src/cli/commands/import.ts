@@ -13,12 +13,16 @@ export const importCommand: Command = {
   positionals: {
     source: {
       type: 'string',
-      describe: 'A directory, whose files are stored under their relative paths, or a file written by export --format ndjson',
+      describe:
+        'A directory, whose files are stored under their relative paths, or a file written by export --format ndjson',
     },
     directory: { type: 'string', describe: 'The data directory; it is created if missing' },
   },
   options: {
-    url: { type: 'string', describe: 'Upload to this running store instead of a data directory: http://host:port/' },
+    url: {
+      type: 'string',
+      describe: 'Upload to this running store instead of a data directory: http://host:port/',
+    },
     ...treeOptions,
     'from-2013': {
       type: 'string',
@@ -26,13 +30,21 @@ export const importCommand: Command = {
     },
     redis: {
       type: 'string',
-      describe: 'With --from-2013: the Redis of that store (host:port), which is only read; without it, the newest record of each name is used',
+      describe:
+        'With --from-2013: the Redis of that store (host:port), which is only read; without it, the newest record of each name is used',
     },
     ...redisAccessOptions,
     keep: { type: 'boolean', default: false, describe: 'Skip names that are already stored' },
     ...metadataOptions,
-    verify: { type: 'boolean', default: false, describe: 'After the import, read every blob back and compare it with its source' },
-    report: { type: 'string', describe: 'Write a report to this file: one line of JSON per imported file, with size and CRC-32' },
+    verify: {
+      type: 'boolean',
+      default: false,
+      describe: 'After the import, read every blob back and compare it with its source',
+    },
+    report: {
+      type: 'string',
+      describe: 'Write a report to this file: one line of JSON per imported file, with size and CRC-32',
+    },
     ...clusterSecretOption,
     ...jsonOption,
     ...quietOption,

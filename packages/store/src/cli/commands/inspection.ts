@@ -10,7 +10,10 @@ export const getCommand: Command = {
   options: {
     url: { type: 'string', default: defaultUrl, describe: 'The URL of the store' },
     output: { type: 'string', default: '-', describe: 'Write to this file; - is standard output' },
-    range: { type: 'string', describe: 'Download only this byte range: first-last (both included), first- or -count' },
+    range: {
+      type: 'string',
+      describe: 'Download only this byte range: first-last (both included), first- or -count',
+    },
     ...clusterSecretOption,
     ...quietOption,
   },
@@ -31,16 +34,19 @@ export const listCommand: Command = {
     headers: {
       type: 'boolean',
       default: false,
-      describe: 'With --json: also print content types and headers, which is slower because it reads the volumes',
+      describe:
+        'With --json: also print content types and headers, which is slower because it reads the volumes',
     },
     after: {
       type: 'string',
-      describe: 'Resume after this entry: a cursor that --json printed or, with --prefix, --delimiter or --url, a name',
+      describe:
+        'Resume after this entry: a cursor that --json printed or, with --prefix, --delimiter or --url, a name',
     },
     prefix: { type: 'string', describe: 'List only names that begin with this prefix, sorted by name' },
     delimiter: {
       type: 'string',
-      describe: 'Group names that contain this delimiter (such as /) after the prefix into one line, like a folder; sorts by name',
+      describe:
+        'Group names that contain this delimiter (such as /) after the prefix into one line, like a folder; sorts by name',
     },
     url: { type: 'string', describe: 'List the running store at this URL, sorted by name' },
     ...clusterSecretOption,
@@ -55,8 +61,7 @@ export const listCommand: Command = {
     ['$0 list ./data --json --after 1:4096', 'Only blobs stored after that entry'],
     ['$0 list --url http://127.0.0.1:10001/ --prefix 2026/ --delimiter /', 'List a folder'],
   ],
-  epilogue:
-    '--prefix and --delimiter cannot read the directory of a running store: give its --url instead.',
+  epilogue: '--prefix and --delimiter cannot read the directory of a running store: give its --url instead.',
   load: async () => (await import('../run/list.js')).runList,
 }
 
@@ -121,11 +126,18 @@ export const doctorCommand: Command = {
   usage: 'doctor <directory>',
   describe: 'Check that this machine suits a store',
   positionals: {
-    directory: { type: 'string', describe: 'The data directory; it need not exist, and the store may be running' },
+    directory: {
+      type: 'string',
+      describe: 'The data directory; it need not exist, and the store may be running',
+    },
   },
   options: {
     ...keyMapOptions,
-    'reserve-bytes': { type: 'string', describe: 'The free space to reserve, as given to `backpack serve` (10gb, 1.5tb); default: 3.5gb plus 2 % of the disk' },
+    'reserve-bytes': {
+      type: 'string',
+      describe:
+        'The free space to reserve, as given to `backpack serve` (10gb, 1.5tb); default: 3.5gb plus 2 % of the disk',
+    },
     ...jsonOption,
   },
   examples: [

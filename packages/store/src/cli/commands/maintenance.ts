@@ -10,7 +10,10 @@ export const compactCommand: Command = {
     directory: { type: 'string', describe: 'The data directory of a stopped store' },
   },
   options: {
-    url: { type: 'string', describe: 'Compact this running store instead of a data directory: http://host:port/' },
+    url: {
+      type: 'string',
+      describe: 'Compact this running store instead of a data directory: http://host:port/',
+    },
     'dry-run': { type: 'boolean', default: false, describe: 'Only report how much space would be reclaimed' },
     'min-garbage': {
       type: 'string',
@@ -104,7 +107,11 @@ export const holdCommand: Command = {
       default: '6h',
       describe: 'Release the hold automatically after this time (30m, 2d); at most 7d',
     },
-    release: { type: 'boolean', default: false, describe: 'Release the hold now, because the copy is complete' },
+    release: {
+      type: 'boolean',
+      default: false,
+      describe: 'Release the hold now, because the copy is complete',
+    },
     ...jsonOption,
   },
   examples: [

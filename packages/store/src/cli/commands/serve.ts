@@ -32,7 +32,8 @@ export const serveCommand: Command = {
     standalone: {
       type: 'boolean',
       default: false,
-      describe: 'Declare that this store has no replicas, so that compaction can drop the records of deleted names',
+      describe:
+        'Declare that this store has no replicas, so that compaction can drop the records of deleted names',
     },
     'name-index': {
       type: 'boolean',

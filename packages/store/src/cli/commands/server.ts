@@ -85,7 +85,10 @@ export const backupCommand: Command = {
   describe: 'Back up the photos, buckets and keys of a server',
   isRare: true,
   positionals: {
-    directory: { type: 'string', describe: 'The data directory of `backpack start`; the server may be running' },
+    directory: {
+      type: 'string',
+      describe: 'The data directory of `backpack start`; the server may be running',
+    },
     target: {
       type: 'string',
       describe: 'A new or empty directory, or the previous backup of this server; its parent must exist',
@@ -176,12 +179,17 @@ export const migrateCommand: Command = {
   positionals: { directory: { type: 'string', describe: 'The data directory of `backpack start`' } },
   options: {
     zookeeper: { type: 'string', describe: 'The ZooKeeper servers: host:port,host:port' },
-    root: { type: 'string', default: '/backpack', describe: 'The ZooKeeper path for the cluster configuration' },
+    root: {
+      type: 'string',
+      default: '/backpack',
+      describe: 'The ZooKeeper path for the cluster configuration',
+    },
     redis: { type: 'string', describe: 'The Redis servers of the queue: host:port,host:port' },
     'queue-key': { type: 'string', default: 'backpack-queue', describe: 'The prefix of the keys in Redis' },
     store: {
       type: 'string',
-      describe: 'The URL at which `backpack serve` will serve the local store; with several stores, repeat it as ID=URL',
+      describe:
+        'The URL at which `backpack serve` will serve the local store; with several stores, repeat it as ID=URL',
     },
     ...redisAccessOptions,
     'dry-run': { type: 'boolean', default: false, describe: 'Check everything, and move nothing' },

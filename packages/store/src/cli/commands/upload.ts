@@ -14,7 +14,10 @@ export const uploadCommand: Command = {
   options: {
     url: { type: 'string', default: defaultUrl, describe: 'The URL of the store' },
     name: { type: 'string', describe: 'Store the file under this name; requires a single file' },
-    'content-type': { type: 'string', describe: 'The content type to store; default: derived from the file extension' },
+    'content-type': {
+      type: 'string',
+      describe: 'The content type to store; default: derived from the file extension',
+    },
     'allow-empty': {
       type: 'boolean',
       default: false,

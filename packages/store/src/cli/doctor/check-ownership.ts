@@ -41,19 +41,19 @@ export async function checkOwnership(place: DirectorySurvey): Promise<Finding> {
       check,
       state: 'fail',
       says: `${directory} belongs to user ${found.uid}, but ${foreignFile.path} to user ${foreignFile.uid}`,
-      remedy: `Run every command as the user of the store. Now: chown -R --reference=${directory} ${directory}`,
+      remedy: `Run every command as the user of the store. To fix it: chown -R --reference=${directory} ${directory}`,
     }
   }
   if ((found.mode & othersMode) !== 0) {
     return {
       check,
       state: 'warn',
-      says: `Every user of this machine can look into ${directory}`,
-      remedy: `The next start of the store closes it, or now: chmod o= ${directory}`,
+      says: `Every user on this machine can list ${directory}`,
+      remedy: `The next start of the store restricts access. To do it now: chmod o= ${directory}`,
     }
   }
   const says = `${directory} belongs to user ${found.uid}`
-  return { check, state: 'ok', says: found.uid === user ? says : `${says}: run the store as that one` }
+  return { check, state: 'ok', says: found.uid === user ? says : `${says}: run the store as that user` }
 }
 
 function judgeMissing(place: {
@@ -64,11 +64,15 @@ function judgeMissing(place: {
 }): Finding {
   const { directory, nearest, who, isWritable } = place
   if (isWritable)
-    return { check, state: 'ok', says: `${directory} will be made, and will belong to ${who.toLowerCase()}` }
+    return {
+      check,
+      state: 'ok',
+      says: `${directory} will be created, and will belong to ${who.toLowerCase()}`,
+    }
   return {
     check,
     state: 'fail',
-    says: `${who} can neither see ${directory} nor make it: ${nearest} does not allow it`,
+    says: `${who} can neither access ${directory} nor create it: ${nearest} does not allow it`,
     remedy: `As root: install -d -m 700 -o USER ${directory}`,
   }
 }

@@ -34,14 +34,15 @@ export function judgeEviction(info: string): Finding {
     return {
       check,
       state: 'fail',
-      says: `Redis drops keys when its memory is full (maxmemory-policy ${policy}), and a store refuses that`,
+      says: `Redis evicts keys when its memory is full (maxmemory-policy ${policy}), and a store does not accept that policy`,
       remedy: 'CONFIG SET maxmemory-policy noeviction, and the same in redis.conf',
     }
   }
-  if (limitBytes === 0) return { check, state: 'ok', says: 'Redis drops no keys, and has no limit of memory' }
-  const says = `Redis drops no keys, and uses ${Math.round((100 * usedBytes) / limitBytes)} % of its memory`
+  if (limitBytes === 0)
+    return { check, state: 'ok', says: 'Redis does not evict keys, and has no memory limit' }
+  const says = `Redis does not evict keys, and uses ${Math.round((100 * usedBytes) / limitBytes)} % of its memory`
   if (usedBytes <= fullRatio * limitBytes) return { check, state: 'ok', says }
-  const remedy = 'Raise maxmemory: when it is reached, the store takes no photos'
+  const remedy = 'Raise maxmemory: when it is reached, the store rejects uploads'
   return { check, state: 'warn', says, remedy }
 }
 
@@ -50,7 +51,7 @@ export function judgePersistence(info: string, snapshots: string | undefined): F
   const check = 'redis persistence'
   const hasFailed = /^(rdb_last_bgsave_status|aof_last_write_status):err/m.test(info)
   if (hasFailed) {
-    const remedy = 'Look into the log of Redis, and whether its disk is full'
+    const remedy = 'Check the Redis log, and whether its disk is full'
     return { check, state: 'fail', says: 'Redis could not save its keys, and may refuse writes', remedy }
   }
   if (numberIn(info, 'aof_enabled') === 1) {
@@ -60,16 +61,18 @@ export function judgePersistence(info: string, snapshots: string | undefined): F
     return {
       check,
       state: 'warn',
-      says: 'Redis saves nothing: when it starts again, the store answers 503 until it has added all keys',
+      says: 'Redis has no persistence: after it restarts, the store responds with 503 until it has restored all keys',
       remedy: 'CONFIG SET appendonly yes, and the same in redis.conf',
     }
   }
   const saves =
-    snapshots === undefined ? 'Redis has no append-only file, perhaps snapshots' : 'Redis saves snapshots'
+    snapshots === undefined
+      ? 'Redis has no append-only file, but may save snapshots'
+      : 'Redis saves snapshots'
   return {
     check,
     state: 'ok',
-    says: `${saves}: when it starts again, the store answers 503 until it has added the missing keys`,
+    says: `${saves}: after it restarts, the store responds with 503 until it has restored the missing keys`,
   }
 }
 

@@ -38,15 +38,15 @@ export async function checkSpace({ nearest }: DirectorySurvey, reserve: Reserve)
 export function judgeSpace(disk: { freeBytes: number; totalBytes: number; reserveBytes: number }): Finding {
   const { freeBytes, totalBytes, reserveBytes } = disk
   const availableBytes = freeBytes - reserveBytes
-  const figures = `${formatBytes(freeBytes)} of ${formatBytes(totalBytes)} are free, and the store keeps ${formatBytes(reserveBytes)} of them free`
+  const figures = `${formatBytes(freeBytes)} of ${formatBytes(totalBytes)} are free, and the store reserves ${formatBytes(reserveBytes)}`
   const check = 'space'
   if (reserveBytes >= totalBytes) {
     const remedy = 'Use a larger disk, or lower --reserve-bytes'
-    return { check, state: 'fail', says: `${figures}: it takes no photo on a disk so small`, remedy }
+    return { check, state: 'fail', says: `${figures}: the disk is too small to accept uploads`, remedy }
   }
   if (availableBytes <= 0) {
     const remedy = 'Free some space, or move to a larger disk'
-    return { check, state: 'fail', says: `${figures}: it takes no more photos`, remedy }
+    return { check, state: 'fail', says: `${figures}: it rejects uploads`, remedy }
   }
   if (availableBytes < littleRatio * totalBytes) {
     const remedy = 'Plan to free some space, or to move to a larger disk'
@@ -75,7 +75,7 @@ export function judgeInodes(disk: { total: number; free: number; moreVolumes: nu
     check,
     state: free < otherFiles ? 'fail' : 'warn',
     says: `${says}, and a full disk needs ${formatCount(needed)} more`,
-    remedy: 'Remove other small files from this disk, or make its file system anew with more inodes',
+    remedy: 'Remove other small files from this disk, or recreate its file system with more inodes',
   }
 }
 
@@ -102,8 +102,8 @@ export function judgeSync(tookMs: number): Finding {
       state: 'warn',
       says: `${took}. That is faster than a disk can write, so the data is in a cache`,
       remedy:
-        'If the disk or its controller keeps that cache through a power cut (with a battery or capacitors), all is well. ' +
-        'Otherwise a power cut loses acknowledged photos: turn the write cache off, also that of the host of a virtual machine',
+        'If the disk or its controller keeps that cache through a power failure (with a battery or capacitors), this is safe. ' +
+        'Otherwise a power failure loses acknowledged photos: turn the write cache off, including on the host of a virtual machine',
     }
   }
   if (tookMs > slowMs) {
@@ -111,10 +111,10 @@ export function judgeSync(tookMs: number): Finding {
       check: 'sync',
       state: 'warn',
       says: `${took}, and every upload waits for one`,
-      remedy: 'Look for what else writes to this disk, or use a faster one',
+      remedy: 'Check what else writes to this disk, or use a faster one',
     }
   }
-  return { check: 'sync', state: 'ok', says: `${took}, as long as a disk may need to write` }
+  return { check: 'sync', state: 'ok', says: `${took}, which is plausible for a write to disk` }
 }
 
 /**

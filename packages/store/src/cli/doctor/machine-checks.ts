@@ -79,7 +79,7 @@ export function judgeMemory(store: {
     check,
     state: 'warn',
     says: `${says}; only ${formatBytes(freeBytes)} are free now`,
-    remedy: 'End other programs, or give the machine or the container more memory',
+    remedy: 'Stop other programs, or give the machine or the container more memory',
   }
 }
 
@@ -105,7 +105,7 @@ export function judgeOpenFiles(store: {
   const limited =
     limit === Number.POSITIVE_INFINITY ? 'There is no limit' : `The limit is ${formatCount(limit)}`
   const needed = otherFiles + filesPerVolume * volumesOfFullDisk + connections
-  const remedy = `Set LimitNOFILE=${2 ** Math.ceil(Math.log2(needed))} in the unit of systemd, or the same with ulimit -n`
+  const remedy = `Set LimitNOFILE=${2 ** Math.ceil(Math.log2(needed))} in the systemd unit, or the same with ulimit -n`
   if (limit < otherFiles + filesPerVolume * volumes) {
     return { check, state: 'fail', says: `${limited}: too few for ${formatCount(volumes)} volumes`, remedy }
   }
@@ -140,8 +140,8 @@ export function judgeClock(times: { nowMs: number; newestAtMs: number | undefine
   const now = `It is ${formatTime(nowMs)}`
   if (newestAtMs === undefined)
     return { check, state: 'ok', says: `${now}; there is no photo to compare with` }
-  const says = `${now}, and the newest photo is of ${formatTime(newestAtMs)}`
+  const says = `${now}, and the newest photo was stored at ${formatTime(newestAtMs)}`
   if (newestAtMs <= nowMs + aheadMsMax) return { check, state: 'ok', says }
-  const remedy = 'Let the clock be set over the network: timedatectl set-ntp true'
+  const remedy = 'Synchronize the clock with NTP: timedatectl set-ntp true'
   return { check, state: 'warn', says: `${says}: the clock is behind, or was ahead`, remedy }
 }

@@ -75,11 +75,13 @@ function describeVolume(volume: VolumeReport): string[] {
 function remarksOf({ volumeId, newerNeedles, tornBytes, sealedAtBytes, index }: VolumeReport): string[] {
   const remarks: string[] = []
   if (newerNeedles > 0)
-    remarks.push(`${countOf(newerNeedles, 'needle')} of a newer release, which only that can serve`)
+    remarks.push(
+      `${countOf(newerNeedles, 'needle')} written by a newer version, which this version cannot serve`,
+    )
   if (sealedAtBytes !== undefined)
     remarks.push(`sealed at byte ${sealedAtBytes} after a failed write or sync`)
   if (tornBytes > 0)
-    remarks.push(`${tornBytes} bytes of an unfinished write at the end; the next start cuts them off`)
+    remarks.push(`${tornBytes} bytes of an unfinished write at the end; the next start truncates them`)
   if (index.tornBytes > 0) remarks.push(`${index.tornBytes} unfinished bytes at the end of the index log`)
   if (index.unindexed > 0) remarks.push(`${countOf(index.unindexed, 'needle')} not yet in the index log`)
   return remarks.map((remark) => `volume ${volumeId}: ${remark}`)

@@ -57,7 +57,7 @@ export async function runCompact(given: unknown, signal: AbortSignal): Promise<n
     const secret = await readClusterSecret(clusterSecretFile)
     return compactAndReport((options) => compactThrough({ url, secret }, options), args, signal)
   }
-  if (directory === undefined) throw usageError('directory: say which store, or give --url')
+  if (directory === undefined) throw usageError('directory: give a data directory or --url')
   if (clusterSecretFile !== undefined) throw usageError('cluster-secret-file: only with --url')
   const { quiet, json } = args
   const keyMap = await keyMapOf(args)
@@ -125,27 +125,27 @@ function reportCompaction(
   }
   for (const volume of volumes) printLine(`volume ${volume.volumeId}: ${describe(volume)}`)
   if (interrupted) {
-    printLine(`${formatBytes(regainedBytes)} came back, ${formatBytes(movedBytes)} moved.`)
-    printNote('Interrupted. What has moved stays moved. Run the same command again to go on.')
+    printLine(`${formatBytes(regainedBytes)} reclaimed, ${formatBytes(movedBytes)} moved.`)
+    printNote('Interrupted. Run the same command again to resume.')
   } else if (volumes.length === 0) {
     if (sizesBytes === undefined)
       printLine(`Nothing to do: no volume has ${minGarbage} % of deleted and overwritten blobs.`)
   } else if (dryRun) {
-    printLine(`${formatBytes(sumOf(volumes, garbageOf))} would come back.`)
+    printLine(`${formatBytes(sumOf(volumes, garbageOf))} would be reclaimed.`)
   } else {
-    printLine(`${formatBytes(regainedBytes)} came back, ${formatBytes(movedBytes)} moved.`)
+    printLine(`${formatBytes(regainedBytes)} reclaimed, ${formatBytes(movedBytes)} moved.`)
     if (url !== undefined && regainedBytes > 0) {
-      printNote('The disk has them after the grace time of the store, usually a minute.')
+      printNote('The space is freed after the grace period of the store, usually a minute.')
     }
   }
   if (sizesBytes !== undefined)
-    printLine(`${formatBytes(sizesBytes)} of kept sizes ${dryRun ? 'would come' : 'came'} back.`)
+    printLine(`${formatBytes(sizesBytes)} of cached variants ${dryRun ? 'would be reclaimed' : 'reclaimed'}.`)
   if (volumes.some(({ outcome }) => outcome === 'damaged')) {
     printNote(
-      '`backpack check` names what is damaged. Store it again or let a replica heal it, then compact again.',
+      '`backpack check` lists the damaged blobs. Upload them again or let a repair restore them, then compact again.',
     )
   } else if (volumes.some(({ damagedNeedles }) => damagedNeedles > 0)) {
-    printNote('`backpack check` names what is damaged. Store it again or let a replica heal it.')
+    printNote('`backpack check` lists the damaged blobs. Upload them again or let a repair restore them.')
   }
 }
 
@@ -155,18 +155,19 @@ function describe(volume: CompactedVolume): string {
   switch (outcome) {
     case 'removed': {
       const damage = damagedNeedles > 0 ? `, with ${countOf(damagedNeedles, 'damaged blob')}` : ''
-      return `${garbage} came back, ${formatBytes(movedBytes)} moved${damage}`
+      return `${garbage} reclaimed, ${formatBytes(movedBytes)} moved${damage}`
     }
     case 'planned': {
-      const lacking = lackingBytes > 0 ? `; the disk lacks ${formatBytes(lackingBytes)} of room for that` : ''
-      return `${garbage} would come back, ${formatBytes(liveBytes + keptBytes)} would move${lacking}`
+      const lacking =
+        lackingBytes > 0 ? `; the disk lacks ${formatBytes(lackingBytes)} of free space for that` : ''
+      return `${garbage} would be reclaimed, ${formatBytes(liveBytes + keptBytes)} would move${lacking}`
     }
     case 'damaged': {
       const what = damagedNeedles > 0 ? countOf(damagedNeedles, 'damaged blob') : 'damage'
-      return `stays because of ${what}, ${formatBytes(movedBytes)} moved`
+      return `kept because of ${what}, ${formatBytes(movedBytes)} moved`
     }
     case 'no-room':
-      return `stays, because the disk lacks ${formatBytes(lackingBytes)} of room to move ${formatBytes(liveBytes + keptBytes)}`
+      return `kept, because the disk lacks ${formatBytes(lackingBytes)} of free space to move ${formatBytes(liveBytes + keptBytes)}`
   }
 }
 

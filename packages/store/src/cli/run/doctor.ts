@@ -61,6 +61,6 @@ async function runCheck(check: string, run: () => Promise<Finding>): Promise<Fin
   try {
     return await run()
   } catch (error) {
-    return { check, state: 'warn', says: `This could not be found out: ${(error as Error).message}` }
+    return { check, state: 'warn', says: `The check could not run: ${(error as Error).message}` }
   }
 }

@@ -18,8 +18,8 @@ import * as z from 'zod'
 const schema = z.object({ directory: pathArgument, name: z.string(), json: z.boolean() })
 
 const meanings: Record<NeedleOnDisk['state'], string> = {
-  present: 'the present blob',
-  deleted: 'says that it was deleted; has only the name',
+  present: 'the current blob',
+  deleted: 'tombstone; contains only the name',
   erased: 'all zeros, except the name',
   old: 'OLD BYTES',
 }
@@ -27,7 +27,7 @@ const meanings: Record<NeedleOnDisk['state'], string> = {
 export async function runErased(given: unknown, signal: AbortSignal): Promise<number> {
   const { directory, name, json } = parseArguments(schema, given)
   const names = spellingsOf(name)
-  const progress = new Progress({ label: 'looking into volumes', enabled: !json })
+  const progress = new Progress({ label: 'searching volumes', enabled: !json })
   let found: NameOnDisk
   try {
     found = await findName(directory, names, {
@@ -61,7 +61,7 @@ function storedAt(version: bigint): string {
 }
 
 function print(name: string, { needles, unknownBytes }: NameOnDisk, old: readonly NeedleOnDisk[]): void {
-  if (needles.length === 0) printLine(`No volume has anything of the name ${showName(name)}.`)
+  if (needles.length === 0) printLine(`No volume contains the name ${showName(name)}.`)
   else {
     const headings = ['>volume', '>offset', '>bytes', 'stored at', 'on the disk']
     for (const line of formatTable(
@@ -73,12 +73,12 @@ function print(name: string, { needles, unknownBytes }: NameOnDisk, old: readonl
   if (old.length > 0) printLine(adviceFor(old))
   if (unknownBytes > 0) {
     printLine(
-      `${formatCount(unknownBytes)} bytes in damaged parts of volumes may be of any blob. \`backpack check\` says where. A store with --erase-after overwrites them.`,
+      `${formatCount(unknownBytes)} bytes in damaged parts of volumes may belong to any blob. \`backpack check\` shows where. A store with --erase-after overwrites them.`,
     )
   }
   if (old.length === 0 && unknownBytes === 0 && needles.length > 0) {
     const hasPresent = needles.some(({ state }) => state === 'present')
-    printLine(hasPresent ? 'Only the present blob is there.' : 'Nothing of its contents is there any more.')
+    printLine(hasPresent ? 'Only the current blob is on the disk.' : 'None of its data remains on the disk.')
   }
 }
 
@@ -86,7 +86,7 @@ function describe(needle: NeedleOnDisk, name: string): string[] {
   const { volumeId, offsetBytes, lengthBytes, version, state, isSize = false } = needle
   const other = needle.name === name ? '' : ` (${showName(needle.name)})`
   const places = [isSize ? `sizes/${volumeId}` : volumeId, offsetBytes, lengthBytes].map(String)
-  const of = isSize && state === 'present' ? 'a size of ' : ''
+  const of = isSize && state === 'present' ? 'a variant of ' : ''
   return [...places, storedAt(version), of + meanings[state] + other]
 }
 
@@ -99,8 +99,8 @@ function adviceFor(old: readonly NeedleOnDisk[]): string {
   const latestMs = Math.max(...times.map((ms) => ms ?? 0))
   const latest = new Date(latestMs).toISOString()
   return latestMs > Date.now()
-    ? `${what} The store overwrites them until ${latest}, if it runs.`
-    : `${what} The store had to overwrite them until ${latest}. If it has run since then, its log says why it could not.`
+    ? `${what} The store overwrites them by ${latest}, if it is running.`
+    : `${what} The store should have overwritten them by ${latest}. If it has run since then, its log says why it could not.`
 }
 
 /**

@@ -65,7 +65,7 @@ async function exportAll(
     progress.stop()
     printSummary(summary, 'counts' in target ? target.counts : {})
     if ((failure !== undefined || summary.interrupted) && summary.cursor !== undefined)
-      printNote(`To go on from here, add: --after ${summary.cursor}`)
+      printNote(`To resume from here, add: --after ${summary.cursor}`)
     if (signal.aborted) return undefined
     if (failure !== undefined) return reportError(failure)
     return summary.damagedRegions === 0 ? exitCodes.done : exitCodes.failed
@@ -92,8 +92,8 @@ async function openTarget(
     return new NdjsonTarget(await FileOutput.open(target, { continued }))
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error
-    throw new CliError(`${target} is there already.`, {
-      advice: 'Name a new file, or go on with an interrupted export: --after <cursor>.',
+    throw new CliError(`${target} already exists.`, {
+      advice: 'Name a new file, or resume an interrupted export: --after <cursor>.',
       cause: error,
     })
   }
@@ -111,14 +111,16 @@ function printSummary(
     )
   }
   if (listed > 0) {
-    const what = `${countOf(listed, 'blob')} with headers, an end or a type that the name does not say`
-    printNote(`${what}: ${ownFolder}/${listName} in the target has that. Keep it with the files.`)
+    const what = `${countOf(listed, 'blob')} with headers, an expiry or a content type that differs from the extension`
+    printNote(
+      `${what}: ${ownFolder}/${listName} in the target records this metadata. Keep it with the files.`,
+    )
   }
   if (replaced > 0) printNote(`${countOf(replaced, 'older file')} replaced.`)
-  if (left > 0) printNote(`${countOf(left, 'file')} left as they were.`)
+  if (left > 0) printNote(`${countOf(left, 'file')} left unchanged.`)
   if (damagedRegions > 0) {
     printNote(
-      `${countOf(damagedRegions, 'damaged region')} left out; \`backpack check\` says what was in them.`,
+      `${countOf(damagedRegions, 'damaged region')} skipped; \`backpack check\` shows what they contained.`,
     )
   }
 }

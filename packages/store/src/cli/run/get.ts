@@ -55,7 +55,7 @@ async function getToOutput(transfer: RangeTransfer, onResponse: OnResponse): Pro
   await getBlob(transfer, (response) => {
     const contentType = response.header('content-type') ?? ''
     if (process.stdout.isTTY && !readableType.test(contentType)) {
-      throw new CliError(`This is ${contentType}, which would spoil the terminal.`, {
+      throw new CliError(`This is ${contentType}, which would garble the terminal.`, {
         advice: 'Write it to a file with --output <file>, or pipe it into a program.',
       })
     }
@@ -87,5 +87,5 @@ async function getToFile(
   printNote(`Wrote ${output} (${formatBytes((await stat(output)).size)})`)
   const { headers = {}, expiresAtMs } = response.metadata
   for (const line of headerLines(headers)) printNote(line)
-  if (expiresAtMs !== undefined) printNote(`It ends at ${new Date(expiresAtMs).toISOString()}`)
+  if (expiresAtMs !== undefined) printNote(`It expires at ${new Date(expiresAtMs).toISOString()}`)
 }

@@ -112,7 +112,7 @@ function placesOf({
   if (is2013 && prefix !== undefined) throw usageError('prefix: not with --from-2013')
   if (is2013 && nameEncoding !== undefined) throw usageError('name-encoding: not with --from-2013')
   if (!is2013 && redis !== undefined) throw usageError('redis: only with --from-2013')
-  if (to === undefined && url === undefined) throw usageError('directory: say where to, or give --url')
+  if (to === undefined && url === undefined) throw usageError('directory: give a data directory or --url')
   if (to !== undefined && url !== undefined)
     throw usageError('give one folder, and a data directory or --url, not both')
   if (url === undefined && clusterSecretFile !== undefined)

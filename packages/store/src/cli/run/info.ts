@@ -44,7 +44,7 @@ function printFacts(blob: BlobDescription): void {
     ['size', `${formatBytes(blob.sizeBytes)} (${formatCount(blob.sizeBytes)} bytes)`],
     ['content type', blob.contentType ?? 'not given'],
     ['stored at', blob.modifiedAt],
-    ...(blob.expiresAt === undefined ? [] : [['ends at', blob.expiresAt] satisfies [string, string]]),
+    ...(blob.expiresAt === undefined ? [] : [['expires at', blob.expiresAt] satisfies [string, string]]),
     ['version', blob.version],
     ['etag', blob.etag],
     ['checksum', `${blob.checksum} (CRC-32, verified)`],

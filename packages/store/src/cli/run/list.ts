@@ -42,7 +42,7 @@ export async function runList(given: unknown, signal: AbortSignal): Promise<numb
   if (headers && !json) throw usageError('headers: only with --json')
   if (args.prefix !== undefined || args.delimiter !== undefined || args.url !== undefined)
     return listByName(args, signal)
-  if (directory === undefined) throw usageError('give a data directory, or --url for a store that runs')
+  if (directory === undefined) throw usageError('give a data directory, or --url for a running store')
   if (after !== undefined && !cursor.test(after))
     throw usageError('after: must be the cursor of an entry that --json printed, such as 1:4096')
   await using store = await openReadOnly(directory, { quiet: quiet || json })
@@ -58,7 +58,7 @@ async function listByName(args: z.output<typeof schema>, signal: AbortSignal): P
   // Loaded only here, because the HTTP client takes a while to load.
   const { namesInStore, namesThrough } = await import('../names-in-order.js')
   if (directory === undefined) {
-    if (url === undefined) throw usageError('give a data directory, or --url for a store that runs')
+    if (url === undefined) throw usageError('give a data directory, or --url for a running store')
     const secret = await readClusterSecret(clusterSecretFile)
     return printLines(shown(namesThrough({ url, secret }, args, signal), show), signal)
   }

@@ -73,6 +73,6 @@ function report(rebuilt: readonly RebuiltIndex[], sizeBytes: number): void {
   for (const { volumeId, damagedBytes, damagedNeedles } of rebuilt) {
     if (damagedBytes === 0 && damagedNeedles === 0) continue
     const lost = `${countOf(damagedNeedles, 'blob')} with damaged data, ${formatBytes(damagedBytes)} unknown`
-    printNote(`Warning: volume ${volumeId} is damaged: ${lost}. \`backpack check\` says more.`)
+    printNote(`Warning: volume ${volumeId} is damaged: ${lost}. \`backpack check\` shows the details.`)
   }
 }

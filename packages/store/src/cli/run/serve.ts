@@ -43,12 +43,12 @@ export async function runServe(given: unknown, signal: AbortSignal): Promise<num
     access.redirectToken === undefined
   ) {
     throw usageError(
-      'refuse-unsigned-reads: needs --cluster-secret-file or --redirect-token-file: else nobody could read',
+      'refuse-unsigned-reads: needs --cluster-secret-file or --redirect-token-file, or no client could read',
     )
   }
   if (access.redirectToken !== undefined && access.clusterSecret === undefined && isReachable(options.host)) {
     throw usageError(
-      'redirect-token-file: needs --cluster-secret-file: else the clients that are sent here could overwrite and delete every blob',
+      'redirect-token-file: needs --cluster-secret-file, or redirected clients could overwrite and delete every blob',
     )
   }
   // fastify and pino take a while to load; no other command needs them.

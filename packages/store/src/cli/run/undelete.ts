@@ -54,7 +54,7 @@ export async function runUndelete(given: unknown, signal: AbortSignal): Promise<
   if (json) printJson(describeBlob(blob))
   else
     printLine(
-      `${showName(name)} is back: ${formatBytes(blob.sizeBytes)}, version ${formatVersion(blob.version)}`,
+      `${showName(name)} is restored: ${formatBytes(blob.sizeBytes)}, version ${formatVersion(blob.version)}`,
     )
 }
 
@@ -85,7 +85,7 @@ function inDirectory(directory: string, args: UndeleteArguments): UndeleteTarget
     },
     async undelete(name, version) {
       const keyMap = await keyMapOf(args)
-      await using store = await openStopped(directory, { verb: 'bring it back', quiet, keyMap })
+      await using store = await openStopped(directory, { verb: 'restore it', quiet, keyMap })
       return await store.undelete(name, { version })
     },
   }
@@ -104,7 +104,7 @@ function describeVersions(name: string, { versions, keepDeletedMs }: DeletedVers
 }
 
 function versionLines(name: string, { versions }: DeletedVersions): string[] {
-  if (versions.length === 0) return [`There is nothing of ${showName(name)} to bring back.`]
+  if (versions.length === 0) return [`There is no version of ${showName(name)} to restore.`]
   const rows = versions.map(
     ({ version, modifiedAtMs, sizeBytes, contentType = '', replacedAtMs, deleted }) => [
       formatVersion(version),
@@ -112,7 +112,7 @@ function versionLines(name: string, { versions }: DeletedVersions): string[] {
       formatBytes(sizeBytes),
       showName(contentType),
       replacedAtMs === undefined
-        ? 'is there now'
+        ? 'current version'
         : `${deleted ? 'deleted' : 'overwritten'} ${formatTime(replacedAtMs)}`,
     ],
   )

@@ -49,7 +49,7 @@ function describeCompaction({
   removedVolumes,
 }: LastCompaction): string {
   const removed = countOf(removedVolumes, 'volume')
-  const bytes = `${formatBytes(regainedBytes)} came back, ${formatBytes(movedBytes)} moved`
+  const bytes = `${formatBytes(regainedBytes)} reclaimed, ${formatBytes(movedBytes)} moved`
   return `Last compaction ${formatTime(endedAtMs)}: ${removed} removed, ${bytes}`
 }
 
@@ -59,7 +59,7 @@ function describeRow(volume: VolumeStats): string[] {
     String(id),
     formatBytes(sizeBytes),
     formatBytes(indexBytes),
-    sealed ? 'sealed after a failure' : writable ? 'has room' : format === 1 ? 'only read' : 'full',
+    sealed ? 'sealed after a failure' : writable ? 'writable' : format === 1 ? 'read-only' : 'full',
     String(damagedRegions),
     formatBytes(damagedBytes),
     formatBytes(use.liveBytes ?? 0),

@@ -61,7 +61,7 @@ export class BatchWrites {
     requireWritable()
     const encoded = encodePut(name, options)
     if (data.length > blobBytesMax) {
-      const message = `A blob may have ${blobBytesMax} bytes, this one has ${data.length}`
+      const message = `A blob may have at most ${blobBytesMax} bytes, this one has ${data.length}`
       throw new StoreError('BLOB_TOO_LARGE', message)
     }
     const dataChecksum = crc32(data)

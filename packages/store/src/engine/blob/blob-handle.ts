@@ -192,7 +192,7 @@ export class BlobHandle {
 
   #damaged(): StoreError {
     this.#onDamage(this.#found.entry)
-    return new StoreError('BLOB_DAMAGED', 'A chunk of the blob does not have its checksum', {
+    return new StoreError('BLOB_DAMAGED', 'A chunk of the blob does not match its checksum', {
       location: this.info.location,
     })
   }
@@ -201,7 +201,7 @@ export class BlobHandle {
 function isGone(): StoreError {
   return new StoreError(
     'STORE_CLOSED',
-    'The store is closed, or the blob was replaced and its space given back',
+    'The store is closed, or the blob was replaced and its space reclaimed',
   )
 }
 

@@ -104,7 +104,10 @@ export function toBlobInfo(fields: BlobFields): BlobInfo {
 /** Throws FORMAT_UNKNOWN if only a newer release can serve the needle. */
 export function infoOfNeedle(name: string, needle: NeedleRead, location: NeedleLocation): BlobInfo {
   if (!isServable(needle.bytes, 0, needle.header)) {
-    throw new StoreError('FORMAT_UNKNOWN', 'A newer release wrote this blob, and only that can serve it')
+    throw new StoreError(
+      'FORMAT_UNKNOWN',
+      'A newer version of Backpack wrote this blob, and this version cannot serve it',
+    )
   }
   const { dataLength, dataChecksum, expirySeconds } = needle.header
   return toBlobInfo({

@@ -74,7 +74,7 @@ export class DownloadMemory {
 /** Returns a buffer with room for `dataBytes`, which are one chunk or a blob without chunks, and for what comes before them. */
 function acquireReadBuffer(dataBytes: number): Buffer {
   const kind = kinds.find(({ bytes }) => dataBytes + roomBytes <= bytes)
-  if (kind === undefined) throw new RangeError(`${dataBytes} bytes are never read at once`)
+  if (kind === undefined) throw new RangeError(`${dataBytes} bytes exceed the limit for a single read`)
   return kind.free.pop() ?? Buffer.allocUnsafeSlow(kind.bytes)
 }
 

@@ -90,7 +90,7 @@ export function encodeContentType(contentType = ''): Buffer {
   if (!named || contentType.length > contentTypeBytesMax || !printableAscii.test(contentType)) {
     throw new StoreError(
       'CONTENT_TYPE_INVALID',
-      `A content type reads "type/subtype" and has at most ${contentTypeBytesMax} printable ASCII bytes`,
+      `A content type must have the form "type/subtype" and at most ${contentTypeBytesMax} printable ASCII bytes`,
     )
   }
   lastType = { text: contentType, bytes: Buffer.from(contentType, 'latin1') }
@@ -103,11 +103,12 @@ export function encodeContentType(contentType = ''): Buffer {
  */
 export function checkVersion(version: bigint | undefined): void {
   if (version === undefined) return
-  if (version < 0n || version > versionMax) throw new StoreError('VERSION_INVALID', 'A version has 64 bits')
+  if (version < 0n || version > versionMax)
+    throw new StoreError('VERSION_INVALID', 'A version must fit in 64 bits')
   if (versionMs(version) > versionMsMax) {
     throw new StoreError(
       'VERSION_INVALID',
-      `Version ${formatVersion(version)} is too near to the last one: no newer blob could replace it`,
+      `Version ${formatVersion(version)} is too close to the maximum: no newer blob could replace it`,
     )
   }
 }
@@ -117,7 +118,7 @@ function expirySecondsOf(expiresAtMs: number | undefined): number {
   if (expiresAtMs === undefined) return 0
   const seconds = Math.ceil(expiresAtMs / 1000)
   if (seconds > 0 && seconds <= expirySecondsMax) return seconds
-  throw new StoreError('HEADERS_INVALID', 'A blob can end at a time until the year 2106')
+  throw new StoreError('HEADERS_INVALID', 'The expiry time must not be later than the year 2106')
 }
 
 /** Throws CHECKSUM_MISMATCH if a CRC-32 is expected and `checksum` differs from it. */
@@ -139,13 +140,13 @@ export function checkPreconditions(
     ifNoneMatch !== undefined &&
     isEtagListed(etag, ifNoneMatch.replaceAll('W/"', '"'), 'strict')
   ) {
-    throw new StoreError('PRECONDITION_FAILED', 'There is such a blob of this name already')
+    throw new StoreError('PRECONDITION_FAILED', 'A matching blob of this name already exists')
   }
   const isOther =
     ifMatch === undefined
       ? live !== undefined && isModifiedSince(versionMs(live.version), ifUnmodifiedSinceMs)
       : etag === undefined || !isEtagListed(etag, ifMatch, 'strict')
-  if (isOther) throw new StoreError('PRECONDITION_FAILED', 'The blob is not the one that was expected')
+  if (isOther) throw new StoreError('PRECONDITION_FAILED', 'The stored blob does not match the condition')
 }
 
 /** Always throws VERSION_CONFLICT, with the present version in the details. */

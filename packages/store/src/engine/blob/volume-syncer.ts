@@ -43,7 +43,7 @@ export class VolumeSyncer {
       } catch (error) {
         this.#context.log.error(
           { err: error, volumeId: volume.id },
-          'an incomplete needle could not be cut off',
+          'an incomplete needle could not be truncated',
         )
       }
     }

@@ -99,7 +99,7 @@ class VolumeTail implements BodyDestination {
   readonly #prefix: Buffer
   #writing: Promise<void> = Promise.resolve()
   #isWritten = false
-  #failure: unknown = new StoreError('ABORTED', 'The upload was given up')
+  #failure: unknown = new StoreError('ABORTED', 'The upload was aborted')
   #leaving: Promise<void> | undefined
   #onLeft: () => void = () => undefined
 

@@ -151,7 +151,7 @@ export class VolumeWriter {
       while (this.#volume.file.retired)
       return this.#volume
     } catch (cause) {
-      throw writeError(cause, 'A new volume could not be made')
+      throw writeError(cause, 'A new volume could not be created')
     }
   }
 

@@ -11,7 +11,7 @@ export const DirectoryLock = {
     const lockedError = (pid: number) =>
       new StoreError(
         'DIRECTORY_LOCKED',
-        `${directory} is in use by process ${pid}; stop it first, or ask it over HTTP`,
+        `${directory} is in use by process ${pid}; stop it first, or use its HTTP API`,
         { pid, directory },
       )
     return ProcessLock.take({ directory, prefix, lockedError })

@@ -28,7 +28,7 @@ export async function warnOfSmallDisk(
   const reserveBytes = Math.ceil(reserveOf(totalBytes, options))
   if (reserveBytes < totalBytes) return
   const message =
-    'the disk is smaller than the reserve, so the store takes no blob: lower reserveBytes (--reserve-bytes)'
+    'the disk is smaller than the reserve, so the store rejects all uploads: lower reserveBytes (--reserve-bytes)'
   options.log.warn({ path, totalBytes, reserveBytes }, message)
 }
 

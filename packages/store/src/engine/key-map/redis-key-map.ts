@@ -52,7 +52,7 @@ export class RedisKeyMap implements KeyMap {
    */
   async load(source: LocationSource): Promise<void> {
     if (!this.#codec.isSound()) {
-      throw new StoreError('INVALID_OPTIONS', 'decodeValue does not give back what encodeValue was given')
+      throw new StoreError('INVALID_OPTIONS', 'decodeValue does not return what encodeValue was given')
     }
     this.#source = source
     await this.#connection.connected()
@@ -197,7 +197,10 @@ export class RedisKeyMap implements KeyMap {
     this.#gate = 'lookups'
     this.#opened++
     this.#writeFailure = writeFailure
-    this.#log.warn({ err: writeFailure }, 'Redis takes no writes: puts and deletes are refused until it does')
+    this.#log.warn(
+      { err: writeFailure },
+      'Redis rejects writes: puts and deletes fail until it accepts them again',
+    )
   }
 
   async #reopen(): Promise<void> {
@@ -230,6 +233,6 @@ export class RedisKeyMap implements KeyMap {
   }
 
   #notReady(): StoreError {
-    return new StoreError('KEY_MAP_AWAY', 'The key map waits for Redis')
+    return new StoreError('KEY_MAP_AWAY', 'The key map is waiting for Redis')
   }
 }

@@ -69,7 +69,7 @@ export class RedisLedger {
       const [otherId, otherPrefix] = details as [string, string]
       throw this.#connection.refused(
         `holds another store's keys: store ${otherId} has the prefix ${JSON.stringify(otherPrefix)}. Use ` +
-          '--redis-prefix or another database; if that store is no more, empty the database',
+          '--redis-prefix or another database; if that store no longer exists, empty the database',
       )
     }
     this.#token = token
@@ -229,7 +229,7 @@ export class RedisLedger {
   }
 
   #notAsLeft(): StoreError {
-    return this.#connection.unreachable('is not as this process left it')
+    return this.#connection.unreachable('was changed by another process')
   }
 
   /** -1 if another process set the token. */

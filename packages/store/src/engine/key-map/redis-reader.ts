@@ -44,12 +44,12 @@ export class RedisReader implements KeyMap {
         .exec(),
     )
     const [fields, value] = (reply ?? []).map(([error, result]) => {
-      if (error !== null) throw this.#connection.unreachable(`does not answer: ${error.message}`, error)
+      if (error !== null) throw this.#connection.unreachable(`does not respond: ${error.message}`, error)
       return result
     }) as [(string | null)[], Buffer | null]
     if (!this.#isCurrent(volumeIds, fields)) {
       throw this.#connection.unreachable(
-        'does not know all of this directory; open it again, as compaction may have moved blobs, or start the store on it once',
+        'does not have all keys of this directory; open it again, as compaction may have moved blobs, or start the store on it once',
       )
     }
     const entry = value === null ? undefined : this.#codec.decode(value)
@@ -72,7 +72,7 @@ export class RedisReader implements KeyMap {
   }
 
   publish(): Promise<void> {
-    return Promise.reject(new StoreError('READ_ONLY', 'The store was opened to read only'))
+    return Promise.reject(new StoreError('READ_ONLY', 'The store was opened read-only'))
   }
 
   ready(): boolean {

@@ -44,7 +44,7 @@ export async function synchronise(
     await ledger.resetMarker({ filling: false })
     const removed = await forgetDangling(context)
     await ledger.resetMarker({ filling: true })
-    log.info({ removed }, 'Redis is filled from the volumes')
+    log.info({ removed }, 'filling Redis from the volumes')
   }
   const progress = new Map<number, VolumeMarker>(plan.kind === 'gaps' ? marker.volumes : [])
   const positions = plan.kind === 'gaps' ? plan.from : new Map<number, number>()

@@ -60,9 +60,13 @@ export async function readIdentity(path: string, options: RecoverOptions): Promi
     })
   } catch (error) {
     if (error instanceof SyntaxError) {
-      throw new StoreError('FORMAT_UNKNOWN', `${identityPath} is no JSON; remove it and it is made anew`, {
-        cause: error,
-      })
+      throw new StoreError(
+        'FORMAT_UNKNOWN',
+        `${identityPath} is not valid JSON; remove it to have it recreated`,
+        {
+          cause: error,
+        },
+      )
     }
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error
   }

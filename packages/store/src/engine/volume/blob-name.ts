@@ -15,12 +15,12 @@ export function encodeName(name: string): Buffer {
   if (!name.isWellFormed()) throw new StoreError('NAME_INVALID', 'A name must be well-formed Unicode')
   const isInBucket = bucketOfName(name) !== undefined
   if (!isInBucket && controlCharacter.test(name))
-    throw new StoreError('NAME_INVALID', 'A name must hold no control characters')
+    throw new StoreError('NAME_INVALID', 'A name must not contain control characters')
   const bytes = Buffer.from(name, 'utf8')
   if (bytes.length > (isInBucket ? storedNameBytesMax : nameBytesMax)) {
     throw new StoreError(
       'NAME_TOO_LONG',
-      `A name may have ${nameBytesMax} bytes, this one has ${bytes.length}`,
+      `A name may have at most ${nameBytesMax} bytes, this one has ${bytes.length}`,
     )
   }
   return bytes
@@ -36,7 +36,7 @@ export function encodeNewName(name: string): Buffer {
   if (isReservedName(name)) {
     throw new StoreError(
       'NAME_RESERVED',
-      `The name ${JSON.stringify(name)} is reserved: "stats" and "-/…" are the store's own`,
+      `The name ${JSON.stringify(name)} is reserved: "stats" and "-/…" are used by the store itself`,
     )
   }
   return encodeName(name)

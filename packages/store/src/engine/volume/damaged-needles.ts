@@ -82,7 +82,10 @@ export class DamagedNeedles {
   async #save(file: DamagedFile): Promise<void> {
     while (this.#changed) {
       this.#changed = false
-      await file.tryWrite({ damaged: [...this.#places] }, 'damaged blobs are not remembered over a restart')
+      await file.tryWrite(
+        { damaged: [...this.#places] },
+        'the list of damaged blobs could not be saved, and will be lost on restart',
+      )
     }
   }
 }

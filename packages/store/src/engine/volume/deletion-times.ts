@@ -73,7 +73,8 @@ export class DeletionTimes {
     const diedAtMs = Object.fromEntries(
       [...this.#times].map(([id, times]) => [id, Object.fromEntries(times)]),
     )
-    const consequence = 'how long deleted blobs wait to be erased is not remembered over a restart'
+    const consequence =
+      'the erasure schedule of deleted blobs could not be saved, and will be lost on restart'
     if (!(await this.#file.tryWrite({ diedAtMs }, consequence))) this.#changed = true
   }
 }

@@ -59,7 +59,7 @@ export function decodeSuperblock(bytes: Buffer): Superblock | undefined {
   if (format !== 1 && format !== newestFormat) {
     throw new StoreError(
       'FORMAT_UNKNOWN',
-      `A volume has format version ${format}, this package knows 1 and ${newestFormat}: install a newer release`,
+      `A volume has format version ${format}, this package supports 1 and ${newestFormat}: install a newer release`,
     )
   }
   return {

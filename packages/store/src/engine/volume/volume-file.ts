@@ -104,7 +104,7 @@ export class VolumeFile {
       if (superblock === undefined || volumeFileName(superblock.volumeId) !== basename(path)) {
         throw new StoreError(
           'VOLUME_UNREADABLE',
-          `${path} does not begin as volume ${basename(path)} should, and its index cannot help; move it away or restore it from a replica`,
+          `${path} has no valid superblock for volume ${basename(path)}, and its index log cannot replace it; move it away or restore it from a replica`,
           { path },
         )
       }

@@ -77,7 +77,7 @@ export class RequestAccess {
     if (refuseUnsignedReads && clusterSecret === undefined && redirectToken === undefined) {
       throw new StoreError(
         'INVALID_OPTIONS',
-        'refuseUnsignedReads needs a clusterSecret or a redirectToken: else nobody could read',
+        'refuseUnsignedReads needs a clusterSecret or a redirectToken, or no client could read',
       )
     }
   }
@@ -104,13 +104,13 @@ export class RequestAccess {
     if (hasBody && checksum === undefined && !hasTrailingMac) {
       throw new StoreError(
         'SIGNATURE_INVALID',
-        `The signature of a ${method} must hold the checksum of its body`,
+        `The signature of a ${method} must include the checksum of its body`,
       )
     }
     // Without a version, the same request sent again would undo every change in between.
     const writes = method === 'PUT' || method === 'DELETE' || target.startsWith(undeleteTarget)
     if (writes && request.headers['x-backpack-version'] === undefined) {
-      throw new StoreError('VERSION_REQUIRED', `A signed ${method} of a blob must say its X-Backpack-Version`)
+      throw new StoreError('VERSION_REQUIRED', `A signed ${method} of a blob must include X-Backpack-Version`)
     }
     return { target, checksum: checksum === undefined ? undefined : Number.parseInt(checksum, 16), seal }
   }
@@ -201,7 +201,7 @@ export class RequestAccess {
     { method, target, headers }: Omit<AccessRequest, 'rawHeaders'>,
   ): Extract<SignatureCheck, { valid: true }> {
     if (headers['transfer-encoding'] !== undefined) {
-      throw new StoreError('SIGNATURE_INVALID', 'A signed request has a Content-Length, or no body')
+      throw new StoreError('SIGNATURE_INVALID', 'A signed request must have a Content-Length, or no body')
     }
     const signed = {
       method,
@@ -216,18 +216,18 @@ export class RequestAccess {
     if (checked.valid) return checked
     switch (checked.reason) {
       case 'missing':
-        throw unsigned('This takes a signature with the cluster secret')
+        throw unsigned('This request must be signed with the cluster secret')
       case 'malformed':
         throw new StoreError(
           'SIGNATURE_INVALID',
           'X-Backpack-Signature is not 2:<ms>:<checksum>:<seal>:<signature>',
         )
       case 'wrong':
-        throw new StoreError('SIGNATURE_INVALID', 'The signature is not that of this request to this store')
+        throw new StoreError('SIGNATURE_INVALID', 'The signature does not match this request and this store')
       case 'too old or too new':
         throw new StoreError(
           'SIGNATURE_INVALID',
-          'The request was signed more than 5 minutes ago, or ahead of this clock: set the clocks',
+          'The time of the signature differs from this clock by more than 5 minutes: synchronize the clocks',
         )
     }
   }
@@ -248,8 +248,8 @@ function unsigned(message: string): StoreError {
 }
 
 function requireGood(state: LinkState): void {
-  if (state === 'wrong') throw new StoreError('LINK_INVALID', 'The signature is not that of this link')
-  if (state === 'expired') throw new StoreError('LINK_EXPIRED', 'The time of this link is over')
+  if (state === 'wrong') throw new StoreError('LINK_INVALID', 'The signature does not match this link')
+  if (state === 'expired') throw new StoreError('LINK_EXPIRED', 'This link has expired')
 }
 
 function textOf(value: string | string[] | undefined): string | undefined {

@@ -118,7 +118,10 @@ function contentsOf(
   if (tombstone || hasExpired(expirySeconds))
     return { place, status: responseCatalogue.DELETED, version, expirySeconds }
   if (!isServable(bytes, 0, header))
-    throw new StoreError('FORMAT_UNKNOWN', 'A newer release wrote this blob, and only that can serve it')
+    throw new StoreError(
+      'FORMAT_UNKNOWN',
+      'A newer version of Backpack wrote this blob, and this version cannot serve it',
+    )
   if (version < atLeast) return { place, status: 412, version }
   if (!dataVerified || dataLength > batchBlobBytesMax) return { place, status: 413, version }
   const metadata = metadataIn(bytes, 0, header)

@@ -13,7 +13,10 @@ export function announcedBatchBytes({ headers }: FastifyRequest): number {
     throw new StoreError('LENGTH_REQUIRED', 'A batch needs a Content-Length')
   const sizeBytes = Number(length)
   if (sizeBytes > batchBytesMax)
-    throw new StoreError('BLOB_TOO_LARGE', `A batch may have ${batchBytesMax} bytes, this one has ${length}`)
+    throw new StoreError(
+      'BLOB_TOO_LARGE',
+      `A batch may have at most ${batchBytesMax} bytes, this one has ${length}`,
+    )
   return sizeBytes
 }
 
@@ -43,7 +46,7 @@ export function recordsIn(
 ): readonly ReceivedRecord[] {
   const batch = readBatch(requireMac(body, seal))
   if (typeof batch === 'string')
-    throw new StoreError('BATCH_INVALID', `The body is no batch of photos: ${batch}`)
+    throw new StoreError('BATCH_INVALID', `The body is not a valid batch of photos: ${batch}`)
   if (checksum !== undefined && checksum !== batch.checksum)
     throw new StoreError('CHECKSUM_MISMATCH', 'The batch does not have the checksum that was signed')
   return batch.records

@@ -29,7 +29,7 @@ export interface StoredBatch {
   readonly settled: Promise<unknown>
 }
 
-const stragglerError = new StoreError('STORE_BUSY', 'Somebody else is writing under this name')
+const stragglerError = new StoreError('STORE_BUSY', 'Another write to this name is in progress')
 
 /** With `isSigned`, every photo must have a version. Throws the errors of a store that takes no writes. */
 export async function storeBatch(
@@ -68,25 +68,22 @@ function optionsOf(record: ReceivedRecord, isSigned: boolean): PutOptions {
   if (namespace !== '')
     throw new StoreError('FORMAT_UNKNOWN', 'Only a newer release can store photos in a namespace')
   if (isSigned && version === undefined)
-    throw new StoreError('VERSION_REQUIRED', 'A signed PUT of a blob must say its version')
+    throw new StoreError('VERSION_REQUIRED', 'A signed PUT of a blob must include its version')
   if (data.length === 0 && version === undefined)
     throw new StoreError('LENGTH_REQUIRED', 'An upload needs at least one byte')
   if (data.length > batchBlobBytesMax)
-    throw new StoreError('BLOB_TOO_LARGE', `A blob in a batch may have ${batchBlobBytesMax} bytes`)
+    throw new StoreError('BLOB_TOO_LARGE', `A blob in a batch may have at most ${batchBlobBytesMax} bytes`)
   const contentType = contentTypeFor(name, record.contentType)
   const ifNoneMatch = record.status === onlyNewStatus ? '*' : undefined
   if (metadata.length === 0 && expirySeconds === 0) return { contentType, version, checksum, ifNoneMatch }
   const headers = headersInLines(metadata)
   // Otherwise some of the headers would be lost.
   if (!encodeMetadata(headers).equals(metadata))
-    throw new StoreError(
-      'HEADERS_INVALID',
-      'The headers of the blob are not in the form in which it keeps them',
-    )
+    throw new StoreError('HEADERS_INVALID', 'The headers of the blob are not in canonical form')
   const expiresAtMs = expirySeconds === 0 ? undefined : expirySeconds * 1000
   // A copy may arrive after its blob has expired: it still replaces the previous version.
   if (expiresAtMs !== undefined && expiresAtMs <= Date.now() && version === undefined)
-    throw new StoreError('HEADERS_INVALID', 'The time at which the blob ends has passed')
+    throw new StoreError('HEADERS_INVALID', 'The expiry time of the blob has passed')
   return { contentType, version, checksum, headers, expiresAtMs, ifNoneMatch }
 }
 

@@ -54,7 +54,7 @@ export class FastPath {
     const connections = new FastPathConnections({
       ...context,
       onBytes: (connection, bytes) => this.#onBytes(connection, bytes),
-      errorOf: () => new StoreError('ABORTED', 'The client has gone'),
+      errorOf: () => new StoreError('ABORTED', 'The client disconnected'),
     })
     this.#connections = connections
     const onResponded = (connection: FastPathConnection) => connections.finish(connection, undefined)

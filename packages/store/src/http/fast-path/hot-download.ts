@@ -64,7 +64,7 @@ export class HotDownload {
       await sendRest({ log, limits, connection }, { blob: found, memory, start: this.#at })
       return
     }
-    log.error({ name }, 'an answer ended early: the blob was replaced and its space given back')
+    log.error({ name }, 'a response ended early: the blob was replaced and its space reclaimed')
     connection.socket.destroy()
   }
 }

@@ -71,7 +71,7 @@ export async function sendRest(
       await new Promise<void>((resolve) => sendChunk(connection, limits, chunk, resolve))
     }
   } catch (error) {
-    log.error({ err: error, name }, 'an answer ended early')
+    log.error({ err: error, name }, 'a response ended early')
     socket.destroy()
   }
 }

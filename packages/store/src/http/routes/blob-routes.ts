@@ -38,7 +38,7 @@ export const blobRoute = '/blob'
 export const versionHeader = 'X-Backpack-Version'
 const noBlob = 'There is no blob of this name'
 const noBlobNorLink =
-  'There is no blob of this name. It ends like the link of a redirect: only a store with --redirect-token-file knows links'
+  'There is no blob of this name. The name looks like a redirect link, which a store serves only with --redirect-token-file'
 
 export function registerBlobRoutes(
   app: FastifyInstance,
@@ -114,7 +114,7 @@ export function announcedLength(request: FastifyRequest, isCopy: boolean): numbe
     throw new StoreError('LENGTH_REQUIRED', 'A PUT needs a Content-Length of at least 1')
   }
   if (!Number.isSafeInteger(sizeBytes) || sizeBytes > blobBytesMax) {
-    throw new StoreError('BLOB_TOO_LARGE', `A blob may have ${blobBytesMax} bytes`)
+    throw new StoreError('BLOB_TOO_LARGE', `A blob may have at most ${blobBytesMax} bytes`)
   }
   return sizeBytes
 }
@@ -175,7 +175,7 @@ export function sendData(
   reply.hijack()
   response.writeHead(reply.statusCode, reply.getHeaders() as OutgoingHttpHeaders)
   sendRange(response, order, first).catch((error: unknown) => {
-    log.error({ err: error, target: reply.request.originalUrl }, 'an answer ended early')
+    log.error({ err: error, target: reply.request.originalUrl }, 'a response ended early')
     response.destroy()
   })
   return reply
@@ -224,7 +224,7 @@ async function openPresent(store: Store, request: FastifyRequest, reply: Fastify
   }
   const outcome = evaluateConditions(request.headers, blob.info)
   if (outcome === 'failed') {
-    throw new StoreError('PRECONDITION_FAILED', 'The blob is not the one that was expected')
+    throw new StoreError('PRECONDITION_FAILED', 'The stored blob does not match the condition')
   }
   if (outcome === 'unchanged') {
     await reply

@@ -61,7 +61,7 @@ async function* compactInLines(
       if (draining()) abort.abort(new StoreError('STORE_CLOSED', 'The store is closing'))
     }
   } finally {
-    abort.abort(new StoreError('ABORTED', 'The client went away'))
+    abort.abort(new StoreError('ABORTED', 'The client disconnected'))
     await ended
   }
 }

@@ -29,13 +29,12 @@ const verdictQuery = z.strictObject({
 })
 
 const meanings: Readonly<Record<Exclude<LineageVerdict, 'known'>, string>> = {
-  sound: 'a replicator has compared this store. It serves all of its photos',
-  doubt:
-    'this store was put back from a copy. It serves what it had before when a replicator has compared it',
+  sound: 'a replicator has repaired this store, which now serves all of its photos',
+  doubt: 'this store was restored from a copy. It serves its older photos once a replicator has repaired it',
   alone:
-    'this store was put back from a copy. It serves everything, because no other node of its shard answers',
+    'this store was restored from a copy. It serves everything, because no other node of its shard is reachable',
   misplaced:
-    'this store has the disk of another shard, and serves nothing. Put the disks back where they belong, or start it with an empty directory',
+    'this store has the disk of another shard, and serves nothing. Return the disks to their own stores, or start it with an empty directory',
 }
 
 export function registerLineageRoutes(

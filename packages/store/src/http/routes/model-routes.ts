@@ -49,7 +49,10 @@ export function registerModelRoutes(
     const { secret, storeUuid } = access.requireSecret()
     const sizeBytes = Number(request.headers['content-length'] ?? 0)
     if (sizeBytes > modelCopyBytesMax)
-      throw new StoreError('BLOB_TOO_LARGE', `A copy of the model may have ${modelCopyBytesMax} bytes`)
+      throw new StoreError(
+        'BLOB_TOO_LARGE',
+        `A copy of the cluster configuration may have at most ${modelCopyBytesMax} bytes`,
+      )
     if (expectsContinue(request.raw)) reply.raw.writeContinue()
     const { seal } = request.getDecorator<Permit>('permit')
     const body = requireMac(await bodies.collect(request.raw, sizeBytes), seal)
@@ -58,7 +61,7 @@ export function registerModelRoutes(
       return sendCode(
         reply,
         'BAD_REQUEST',
-        'The body is not an encrypted copy of the model in format version 1',
+        'The body is not an encrypted copy of the cluster configuration in format version 1',
       )
     await writes.run(() => replaceHeld(store, copy))
     return reply.code(204).send()
@@ -66,7 +69,7 @@ export function registerModelRoutes(
 }
 
 function directoryOf({ writablePath }: Store): string {
-  if (writablePath === undefined) throw new StoreError('READ_ONLY', 'The store was opened to read only')
+  if (writablePath === undefined) throw new StoreError('READ_ONLY', 'The store was opened read-only')
   // The keys must not land in the empty mount point of a disk that has gone.
   if (!existsSync(join(writablePath, 'store.json')))
     throw new StoreError('STORE_FAILED', 'The directory of the store is gone')
@@ -78,7 +81,7 @@ async function readHeld(store: Store): Promise<ModelCopy | undefined> {
   if (held !== 'invalid') return held
   throw new StoreError(
     'FORMAT_UNKNOWN',
-    `The store's ${modelCopyFile} is damaged or of a newer release. Remove it`,
+    `The store's ${modelCopyFile} is damaged or was written by a newer version. Remove it`,
   )
 }
 
@@ -87,7 +90,7 @@ async function replaceHeld(store: Store, copy: ModelCopy): Promise<void> {
   const held = await readHeld(store)
   const order = held === undefined ? 'older' : compareVersions(held, copy)
   if (order !== 'older' && order !== 'same')
-    throw new StoreError('VERSION_CONFLICT', `The store has a ${order} copy of the model`)
+    throw new StoreError('VERSION_CONFLICT', `The store has a ${order} copy of the cluster configuration`)
   try {
     await writeModelCopy(directoryOf(store), copy)
   } catch (cause) {

@@ -22,7 +22,7 @@ export function registerNamesRoute(app: FastifyInstance, { store }: { store: Sto
     if (store.lineage.isSilent) {
       throw new StoreError(
         'STORE_IN_DOUBT',
-        'This store was put back from a copy and may have deleted blobs. Ask another node until a replicator has compared it',
+        'This store was restored from a copy and may contain deleted blobs. Use another node until a replicator has repaired it',
       )
     }
     const lines = await store.names.lines(query)

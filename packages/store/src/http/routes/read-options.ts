@@ -39,7 +39,7 @@ async function bodyOf({ request, reply, bodies }: OptionsSource): Promise<Buffer
   }
   const sizeBytes = Number(headers['content-length'] ?? 0)
   if (sizeBytes === 0) return Buffer.alloc(0)
-  if (sizeBytes > optionsBytesMax) throw invalid([`options: may have ${optionsBytesMax} bytes`])
+  if (sizeBytes > optionsBytesMax) throw invalid([`options: may have at most ${optionsBytesMax} bytes`])
   if (expectsContinue(raw)) reply.raw.writeContinue()
   const { checksum, seal } = request.getDecorator<Permit>('permit')
   const body = requireMac(await bodies.collect(raw, sizeBytes), seal)
@@ -50,7 +50,7 @@ async function bodyOf({ request, reply, bodies }: OptionsSource): Promise<Buffer
 }
 
 function invalid(problems: readonly string[]): StoreError {
-  return new StoreError('INVALID_OPTIONS', `Nothing is done: ${problems.join('; ')}`, { problems })
+  return new StoreError('INVALID_OPTIONS', `Invalid options: ${problems.join('; ')}`, { problems })
 }
 
 /** Throws INVALID_OPTIONS with every problem. */
@@ -61,5 +61,5 @@ export function parsedQuery<Schema extends z.ZodType>(
   const result = schema.safeParse(query)
   if (result.success) return result.data
   const problems = problemsOf(result.error, 'query')
-  throw new StoreError('INVALID_OPTIONS', `This is not answered: ${problems.join('; ')}`)
+  throw new StoreError('INVALID_OPTIONS', `Invalid request: ${problems.join('; ')}`)
 }

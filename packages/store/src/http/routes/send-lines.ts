@@ -87,7 +87,7 @@ export async function* withHeartbeat(
       yield result.value
     }
   } finally {
-    abort.abort(new Error('Nobody reads the answer any more'))
+    abort.abort(new Error('The client stopped reading the response'))
     next?.catch(() => undefined)
     await chunks.return().catch(() => undefined)
   }

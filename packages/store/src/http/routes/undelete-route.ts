@@ -58,7 +58,7 @@ async function sendWhenDone(
   for (const [name, value] of Object.entries(reply.getHeaders())) reply.raw.setHeader(name, value ?? '')
   await sendDeferredJson(reply.raw, work, (thrown) => {
     const { status, error, code, version } = errorResponseOf(thrown as Error)
-    if (status >= 500) log.error({ err: thrown }, 'a blob was not brought back')
+    if (status >= 500) log.error({ err: thrown }, 'a blob could not be restored')
     // What would otherwise be in the head.
     return { error, code, status, ...(version !== undefined && { version: formatVersion(version) }) }
   })

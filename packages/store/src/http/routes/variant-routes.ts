@@ -28,7 +28,7 @@ export function registerVariantRoutes(
 ): void {
   app.get(variantsRoute, async (request, reply) => {
     reply.header('Cache-Control', uncached)
-    const missing = () => sendCode(reply, 'NOT_FOUND', 'This size is not kept here')
+    const missing = () => sendCode(reply, 'NOT_FOUND', 'This variant is not cached here')
     const blob = await store.sizes.open(addressIn(request))
     if (blob === undefined) return missing()
     const { info } = blob
@@ -51,7 +51,7 @@ export function registerVariantRoutes(
         client: clientOfAddress(request.raw.socket.remoteAddress),
       })
       if (isStored) return await reply.code(201).send()
-      return await sendCode(reply, 'NOT_FOUND', 'The original is not served here in this version')
+      return await sendCode(reply, 'NOT_FOUND', 'This version of the original is not stored here')
     } catch (thrown) {
       // For a variant this is not a failure, and it must not flood the log.
       const { status, error, code } = errorResponseOf(thrown as Error)
@@ -65,7 +65,7 @@ export function registerVariantRoutes(
 function addressIn(request: FastifyRequest): VariantAddress {
   const version = requestedVersion(request)
   if (version === undefined)
-    throw new StoreError('VERSION_INVALID', `${versionHeader} must say the version of the original`)
+    throw new StoreError('VERSION_INVALID', `${versionHeader} must contain the version of the original`)
   const rest = request.originalUrl.slice(variantsTarget.length)
   const [key = ''] = rest.split('/', 1)
   return { name: decodeTarget(rest.slice(key.length)), version, key }

@@ -98,7 +98,10 @@ async function updateSegment(
     if (isWorse) onProblem({ kind: 'damaged', path, text })
     return { sizeBytes, sha256, needlesChecksum, damagedBytes }
   }
-  throw new StoreError('READ_FAILED', `${path} has other bytes at every read after offset ${offsetBytes}`)
+  throw new StoreError(
+    'READ_FAILED',
+    `${path} returns different bytes on every read after offset ${offsetBytes}`,
+  )
 }
 
 /** Needles that are gone from a segment with damage may have been cut off by recovery. */

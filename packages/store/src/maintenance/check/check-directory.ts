@@ -75,7 +75,7 @@ async function findVolumes(
       const volume = volumeFileName(volumeId)
       // The volume may be new: the listing is not a snapshot, and a running daemon adds volumes.
       if (names.includes(volume) || existsSync(join(folder, volume))) continue
-      problems.push(`${volume} is missing, though ${indexFileName(volumeId)} is there`)
+      problems.push(`${volume} is missing, though ${indexFileName(volumeId)} exists`)
     } else if (volumeFilePattern.test(name) && !(await isUnborn(folder, name))) {
       volumes.push({ path, sizeBytes: (await fs.stat(path)).size })
     }

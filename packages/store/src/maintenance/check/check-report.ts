@@ -87,10 +87,10 @@ export function describeProblems(
 ): string[] {
   const { damage, index, sizeBytes } = report
   const problems: string[] = []
-  if (!superblockSound) problems.push('the superblock is damaged; the index log stands in for it')
+  if (!superblockSound) problems.push('the superblock is damaged; the index log is used in its place')
   for (const region of damage) problems.push(describeDamage(region))
   if (sizeBytes < endBytes) {
-    problems.push(`the file ends at byte ${sizeBytes}, but once reached to byte ${endBytes}`)
+    problems.push(`the file ends at byte ${sizeBytes}, but once extended to byte ${endBytes}`)
   }
   if (index.state !== 'sound') problems.push(`the index log is ${index.state}; the next start rebuilds it`)
   const { missing, extra, differing } = index

@@ -50,7 +50,7 @@ export class AutoCompaction {
     this.#context = context
     this.#job = context.jobs.start({
       name: 'compaction',
-      failure: 'compaction ended early, and is tried again',
+      failure: 'compaction ended early, and will be retried',
       waitMs: () => Math.min(context.everyMs, shortageCheckMs),
       run: () => this.#run(),
     })

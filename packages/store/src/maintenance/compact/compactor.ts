@@ -195,7 +195,7 @@ export class Compactor {
         this.#last = { endedAtMs: Date.now(), ...figures }
         await this.#file.tryWrite(
           this.#last,
-          'the figures of this compaction are not remembered over a restart',
+          'the statistics of this compaction could not be saved, and will be lost on restart',
         )
       }
     }

@@ -115,7 +115,10 @@ export class RetiredVolumes {
   async #persist(): Promise<void> {
     const retired = Object.fromEntries([...this.#sinceMs].map(([{ id }, sinceMs]) => [id, sinceMs]))
     if (this.#sinceMs.size > 0) {
-      await this.#file.tryWrite({ retired }, 'emptied volumes are not remembered over a restart')
+      await this.#file.tryWrite(
+        { retired },
+        'the list of emptied volumes could not be saved, and will be lost on restart',
+      )
       return
     }
     await this.#file.remove().catch((err: unknown) => {

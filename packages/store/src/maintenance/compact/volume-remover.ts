@@ -41,7 +41,7 @@ export class VolumeRemover {
     const { keyMap } = this.#context
     // A Redis that takes no writes may lack the newest needles of this volume.
     keyMap.requireWritable?.()
-    if (!keyMap.ready()) throw new StoreError('KEY_MAP_AWAY', 'The key map waits for Redis')
+    if (!keyMap.ready()) throw new StoreError('KEY_MAP_AWAY', 'The key map is waiting for Redis')
     const { liveNeedles } = await measureVolume(
       currentContext(keyMap, signal),
       volume,

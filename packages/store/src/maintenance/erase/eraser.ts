@@ -26,7 +26,7 @@ export class Eraser {
     context.deletionTimes.load()
     this.#job = context.jobs.start({
       name: 'erasure',
-      failure: 'erasing ended early, and is tried again',
+      failure: 'erasing ended early, and will be retried',
       waitMs: () => everyMs,
       run: () => this.#run(),
     })

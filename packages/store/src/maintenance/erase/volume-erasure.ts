@@ -91,7 +91,7 @@ export class VolumeErasure {
     } finally {
       file.release()
     }
-    if (this.#volume.index.isDamaged) throw new Error('The index log is damaged. The next start mends it')
+    if (this.#volume.index.isDamaged) throw new Error('The index log is damaged. The next start repairs it')
     const waitMs = Math.min(round.dueAtMs, this.#recordAtMs) - Date.now()
     if (!round.mustMove) this.#dueAtMs = performance.now() + waitMs
     return round
@@ -136,7 +136,10 @@ export class VolumeErasure {
     const damagedBytes = await new DamageEraser(this.#volume, finder, this.#overwriter).run()
     const volumeId = this.#volume.id
     if (damagedBytes === 0) return
-    options.log.warn({ volumeId, damagedBytes }, 'damage is not overwritten: it may be a present blob')
+    options.log.warn(
+      { volumeId, damagedBytes },
+      'damaged data is not erased, because it may belong to a live blob',
+    )
     round.wait(Date.now())
   }
 

@@ -61,7 +61,7 @@ export class Scrubber {
     }
     this.#job = context.jobs.start({
       name: 'scrub',
-      failure: 'the scrub leaves out the rest of a volume',
+      failure: 'the scrub skips the rest of a volume',
       waitMs: () => (this.#hasThrown ? pauseMsMax : Math.min(this.#left.ms, pauseMsMax)),
       run: () => this.#run(),
     })
@@ -130,7 +130,7 @@ export class Scrubber {
     try {
       await work()
       if (volume.index.isDamaged)
-        options.log.warn(about, 'the index log is damaged, and is written anew at the next start')
+        options.log.warn(about, 'the index log is damaged, and will be rebuilt at the next start')
       return true
     } catch (err) {
       this.#job.signal.throwIfAborted()
@@ -183,7 +183,10 @@ export class Scrubber {
   }
 
   async #save(): Promise<void> {
-    await this.#file.tryWrite(this.#pass, 'how far the scrub is will not be known after a restart')
+    await this.#file.tryWrite(
+      this.#pass,
+      'the progress of the scrub could not be saved, and will be lost on restart',
+    )
     this.#savedAtMs = Date.now()
   }
 }

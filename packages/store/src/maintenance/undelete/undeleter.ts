@@ -112,7 +112,7 @@ export class Undeleter {
       const versions = await describeEarlier(volumes, name, found)
       if (versions !== 'moved') return new ListedVersions({ present, versions, keepDeletedMs })
       if (searches > searchesMax)
-        throw new StoreError('STORE_BUSY', 'Compaction moves the blobs of this name')
+        throw new StoreError('STORE_BUSY', 'Compaction is moving the blobs of this name')
     }
   }
 
@@ -175,7 +175,7 @@ export class Undeleter {
     const what =
       version === undefined
         ? 'There is no earlier blob of this name'
-        : 'This version of the blob is not there'
+        : 'This version of the blob does not exist'
     const retention =
       keepDeletedMs === undefined
         ? 'Without keepDeletedMs (--keep-deleted), a store keeps deleted and overwritten blobs only until their space is needed'

@@ -191,7 +191,7 @@ function bucketOf(text: string): BucketNumber {
   if (bucket !== undefined) return bucket
   throw new StoreError(
     'INVALID_OPTIONS',
-    `${JSON.stringify(text)} is no bucket: <hour since 1970>-<slot 0 to 15>`,
+    `${JSON.stringify(text)} is not a digest bucket: <hour since 1970>-<slot 0 to 15>`,
   )
 }
 
@@ -265,5 +265,5 @@ class ScanLock {
 }
 
 function busy(): StoreError {
-  return new StoreError('STORE_BUSY', 'Another digest is being made')
+  return new StoreError('STORE_BUSY', 'Another digest is being computed')
 }

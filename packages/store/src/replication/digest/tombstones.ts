@@ -48,7 +48,7 @@ export class Tombstones {
    */
   async raise(safeBeforeMs: number): Promise<void> {
     if (!Number.isSafeInteger(safeBeforeMs) || safeBeforeMs < 0 || safeBeforeMs > Date.now()) {
-      throw new StoreError('INVALID_OPTIONS', `${safeBeforeMs} is no time in the past, in ms since 1970`)
+      throw new StoreError('INVALID_OPTIONS', `${safeBeforeMs} is not a time in the past, in ms since 1970`)
     }
     return this.#saves.run(() => this.#save(safeBeforeMs))
   }

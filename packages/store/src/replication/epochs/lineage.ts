@@ -76,11 +76,14 @@ export class Lineage {
     if (isCopy && !context.standalone && context.writable) {
       context.log.warn(
         { node: state.node },
-        'volumes were copied here, perhaps from a backup. What they have is served when a replicator has compared it',
+        'volumes were copied here, perhaps from a backup. Their blobs are served once a replicator has repaired this store',
       )
     }
     // Without the file the store would be compared once more than necessary.
-    if (context.writable && (await lineage.#file.tryWrite(lineage.#state, 'this run is not noted')))
+    if (
+      context.writable &&
+      (await lineage.#file.tryWrite(lineage.#state, 'the epoch of this run could not be saved'))
+    )
       lineage.#written = lineage.#state
     return lineage
   }
@@ -119,7 +122,7 @@ export class Lineage {
     if (!this.isMisplaced) return
     throw new StoreError(
       'STORE_MISPLACED',
-      'This store has the disk of another shard. Put the disks back where they belong, or start it with an empty directory',
+      'This store has the disk of another shard. Return the disks to their own stores, or start it with an empty directory',
     )
   }
 
@@ -131,7 +134,7 @@ export class Lineage {
     if (!wasMoved && offsetBytes >= (this.#ends.get(volumeId) ?? 0)) return
     throw new StoreError(
       'STORE_IN_DOUBT',
-      'This store was put back from a copy and may have deleted blobs. Ask another node until a replicator has compared it. If there is no other node, start it with --standalone',
+      'This store was restored from a copy and may contain deleted blobs. Use another node until a replicator has repaired it. If there is no other node, start it with --standalone',
     )
   }
 

@@ -38,7 +38,7 @@ export class LogSource2013 implements Source {
       for (const { fromByte, toByte } of contents.gaps) {
         yield rejectionOf(
           `data_${fileId}.meta, bytes ${fromByte} to ${toByte - 1}`,
-          'no record can be made of them',
+          'they do not form a valid record',
         )
       }
       for (const { name, nameCut, offsetBytes, lengthBytes } of contents.records.toReversed()) {

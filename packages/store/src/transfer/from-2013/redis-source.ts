@@ -49,7 +49,7 @@ export class RedisSource2013 implements Source {
     const winners = await this.#findWinners()
     for await (const { raw, location } of this.#index.entries()) {
       if (location === undefined) {
-        yield rejectionOf(showBytes(raw), 'its value in Redis is no file:offset:length')
+        yield rejectionOf(showBytes(raw), 'its value in Redis is not of the form file:offset:length')
         continue
       }
       const blob = { raw, location }
@@ -131,7 +131,7 @@ export class RedisIndex2013 {
     redis.disconnect()
     throw new StoreError(
       'IMPORT_INVALID',
-      `Redis at ${address} has no hash "files": it is not that of a 2013 store`,
+      `Redis at ${address} has no hash "files": it does not belong to a 2013 store`,
     )
   }
 

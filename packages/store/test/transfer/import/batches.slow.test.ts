@@ -88,7 +88,7 @@ test('each refused photo reports a reason, and the others are stored', async () 
   const { summary, results } = await runToEnd(new DirectorySource(makePhotos()), await openTarget(url))
   expect(summary.counts).toMatchObject({ imported: 100, failed: count - 100 })
   expect(results.find(({ name }) => name === 'ü 100.png')?.reason).toBe(
-    'A blob may have 5 bytes, this one has 6 (BLOB_TOO_LARGE) [HTTP 413]',
+    'A blob may have at most 5 bytes, this one has 6 (BLOB_TOO_LARGE) [HTTP 413]',
   )
 })
 

@@ -192,7 +192,7 @@ test('a log with garbage, a truncated name or no log at all: what can be read is
   expect(run.summary.counts).toMatchObject({ imported: 2, failed: 3 })
   const reasons = failures(run).map(([, reason]) => reason)
   expect(reasons.filter((reason) => reason?.includes('beyond ASCII'))).toHaveLength(1)
-  expect(reasons.filter((reason) => reason?.includes('no record'))).toHaveLength(1)
+  expect(reasons.filter((reason) => reason?.includes('do not form a valid record'))).toHaveLength(1)
   expect(reasons.filter((reason) => reason?.includes('data_2.meta is missing'))).toHaveLength(1)
 })
 

@@ -57,7 +57,7 @@ export class ArrivingBody {
   /** Adds bytes; resolves when more may be added. Throws BLOB_TOO_LARGE, DISK_FULL, WRITE_FAILED and the errors of the destination. */
   async add(bytes: Buffer): Promise<void> {
     if (this.sizeBytes + bytes.length > this.#bytesMax) {
-      throw new StoreError('BLOB_TOO_LARGE', `A blob may have ${this.#bytesMax} bytes`)
+      throw new StoreError('BLOB_TOO_LARGE', `A blob may have at most ${this.#bytesMax} bytes`)
     }
     let rest = bytes
     while (this.#pendingBytes + rest.length >= chunkBytes) {
@@ -134,7 +134,7 @@ export class IncomingFile implements BodyDestination {
     try {
       return new IncomingFile(await files.open(path, 'wx+'), files, path)
     } catch (cause) {
-      throw writeError(cause, 'An upload could not be begun')
+      throw writeError(cause, 'An upload could not be started')
     }
   }
 

@@ -58,7 +58,7 @@ export class MemoryBudget {
   async take(bytes: number, client = ''): Promise<void> {
     if (this.tryTake(bytes, client)) return
     if (this.#waitingCount >= waitingMax)
-      throw new StoreError('STORE_BUSY', 'Too many requests wait for memory')
+      throw new StoreError('STORE_BUSY', 'Too many requests are waiting for memory')
     await new Promise<void>((resolve, reject) => {
       const giveUp = () => {
         this.#forget(client, waiter)

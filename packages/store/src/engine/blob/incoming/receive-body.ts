@@ -78,7 +78,10 @@ export async function receiveBody(source: BodySource, options: ReceiveOptions): 
   const { budget, sizeBytes, blobBytesMax, client } = options
   const announced = source instanceof Uint8Array ? source.byteLength : sizeBytes
   if (announced !== undefined && announced > blobBytesMax) {
-    throw new StoreError('BLOB_TOO_LARGE', `A blob may have ${blobBytesMax} bytes, this one has ${announced}`)
+    throw new StoreError(
+      'BLOB_TOO_LARGE',
+      `A blob may have at most ${blobBytesMax} bytes, this one has ${announced}`,
+    )
   }
   const isHeld = announced !== undefined && mayHold(source, announced, options)
   const chargedBytes = isHeld ? announced : wholeChecksumBytesMax + streamBytes
@@ -89,7 +92,7 @@ export async function receiveBody(source: BodySource, options: ReceiveOptions): 
     if (given instanceof SummedBody) return held([given.bytes], given.sums, charge)
     if (!(given instanceof Uint8Array)) return await receiveStream(given, charge, { ...options, isHeld })
     if (sizeBytes !== undefined && given.byteLength !== sizeBytes) {
-      throw new StoreError('LENGTH_MISMATCH', `${sizeBytes} bytes were announced, ${given.byteLength} given`)
+      throw new StoreError('LENGTH_MISMATCH', `Expected ${sizeBytes} bytes, but got ${given.byteLength}`)
     }
     if (!isHeld) return await receiveStream([given], charge, { ...options, sizeBytes: announced, isHeld })
     const bytes = toBuffer(given)
@@ -159,13 +162,13 @@ async function receiveStream(
     }
     throwIfAborted(signal)
     if (sizeBytes !== undefined && receivedBytes !== sizeBytes) {
-      throw new StoreError('LENGTH_MISMATCH', `${sizeBytes} bytes were announced, ${receivedBytes} came`)
+      throw new StoreError('LENGTH_MISMATCH', `Expected ${sizeBytes} bytes, but received ${receivedBytes}`)
     }
     // A source that yields nothing has most likely failed.
     if (receivedBytes === 0 && sizeBytes === undefined)
       throw new StoreError(
         'LENGTH_REQUIRED',
-        'The source of the blob is empty. If it should be, say `sizeBytes: 0`',
+        'The source of the blob is empty. To store an empty blob, pass `sizeBytes: 0`',
       )
     return await spill.finish()
   } catch (error) {
@@ -249,7 +252,7 @@ async function sumsOf(bytes: Buffer): Promise<Sums> {
 
 function throwIfAborted(signal: AbortSignal | undefined): void {
   if (signal?.aborted === true)
-    throw new StoreError('ABORTED', 'The upload was given up', { cause: signal.reason })
+    throw new StoreError('ABORTED', 'The upload was aborted', { cause: signal.reason })
 }
 
 function toBuffer(bytes: Uint8Array): Buffer {
