@@ -32,19 +32,11 @@ export class ReplicatorMetrics {
     this.#registry.total('copied', 'Photos copied since the start', stats.copied)
     this.#registry.total('copied_bytes', 'Bytes of the photos copied since the start', stats.copiedBytes)
     this.#registry.total('deleted', 'Deletes replicated since the start', stats.deleted)
-    this.#registry.total(
-      'closed',
-      'Tasks that no longer required a change since the start',
-      stats.closed,
-    )
+    this.#registry.total('closed', 'Tasks that no longer required a change since the start', stats.closed)
     this.#registry.total('failed', 'Failed attempts since the start', stats.failed)
     this.#registry.total('parked_since_start', 'Tasks parked by this process', stats.parked)
     this.#registry.total('repairs', 'Completed shard repairs since the start', stats.repairs)
-    this.#registry.total(
-      'repaired',
-      'Photos and deletes copied by repairs since the start',
-      stats.repaired,
-    )
+    this.#registry.total('repaired', 'Photos and deletes copied by repairs since the start', stats.repaired)
     this.#registry.set('repairing', 'Shards that this replicator is repairing', stats.repairing.length)
     this.#registry.set(
       'tombstones_stay',
@@ -57,7 +49,11 @@ export class ReplicatorMetrics {
       'Stores whose tasks are paused because they are unreachable or full',
       stats.awayNodes.length,
     )
-    this.#registry.set('queue_answers', '1 if any queue server is reachable, otherwise 0', stats.queueAnswers ? 1 : 0)
+    this.#registry.set(
+      'queue_answers',
+      '1 if any queue server is reachable, otherwise 0',
+      stats.queueAnswers ? 1 : 0,
+    )
     this.#setQueue(stats.queue)
     return this.#registry.render()
   }
@@ -77,6 +73,10 @@ export class ReplicatorMetrics {
     this.#registry.set('queue_oldest_seconds', 'Age of the oldest task that is not parked', seconds)
     this.#registry.set('queue_servers', 'Configured queue servers', figures?.servers)
     this.#registry.set('queue_servers_up', 'Reachable queue servers', figures?.serversUp)
-    this.#registry.set('needs_repair', 'Stores that need a full repair, for which no more tasks are queued', needsRepair)
+    this.#registry.set(
+      'needs_repair',
+      'Stores that need a full repair, for which no more tasks are queued',
+      needsRepair,
+    )
   }
 }

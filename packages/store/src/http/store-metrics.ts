@@ -21,7 +21,11 @@ export class StoreMetrics {
   async render(responses: ResponseCounts, connections: number): Promise<string> {
     const stats = await this.#store.stats()
     this.#registry.setRequests(responses)
-    this.#registry.set('ready', '1 if the store is serving requests, otherwise 0', this.#store.ready() ? 1 : 0)
+    this.#registry.set(
+      'ready',
+      '1 if the store is serving requests, otherwise 0',
+      this.#store.ready() ? 1 : 0,
+    )
     this.#registry.set('connections', 'Open connections', connections)
     this.#registry.set('names', 'Names in the key map, tombstones included', stats.keyMap.names)
     this.#registry.set('key_map_bytes', 'Memory used by the key map', stats.keyMap.memoryBytes)
@@ -37,7 +41,11 @@ export class StoreMetrics {
     this.#registry.total('put_bytes', 'Bytes stored since the start', stats.puts.bytes)
     this.#registry.total('deletes', 'Photos deleted since the start', stats.deletes)
     this.#registry.total('batches', 'Write batches committed since the start', stats.batches)
-    this.#registry.total('batched_blobs', 'Photos committed in write batches since the start', stats.batchedBlobs)
+    this.#registry.total(
+      'batched_blobs',
+      'Photos committed in write batches since the start',
+      stats.batchedBlobs,
+    )
     this.#registry.total(
       'damaged_reads',
       'Reads that failed their checksum since the start',
@@ -49,7 +57,11 @@ export class StoreMetrics {
     this.#registry.set('damaged_blobs', 'Photos known to be damaged', stats.damagedBlobs.count)
     const { state } = stats.nameIndex
     const isListed = state === 'off' ? undefined : Number(state === 'ready')
-    this.#registry.set('name_index_ready', '1 if names can be listed, otherwise 0; absent without a name index', isListed)
+    this.#registry.set(
+      'name_index_ready',
+      '1 if names can be listed, otherwise 0; absent without a name index',
+      isListed,
+    )
     this.#setUse(stats.volumes)
     this.#setCompaction(stats.lastCompaction)
     this.#setScrub(stats.scrub)
@@ -72,10 +84,26 @@ export class StoreMetrics {
 
   #setCompaction(last: LastCompaction | undefined): void {
     const registry = this.#registry
-    registry.set('last_compaction_timestamp_seconds', 'Unix time at which the last compaction finished', last && last.endedAtMs / 1000)
-    registry.set('last_compaction_moved_bytes', 'Bytes that the last compaction copied to other volumes', last?.movedBytes)
-    registry.set('last_compaction_regained_bytes', 'Bytes that the last compaction reclaimed', last?.regainedBytes)
-    registry.set('last_compaction_removed_volumes', 'Volumes that the last compaction removed', last?.removedVolumes)
+    registry.set(
+      'last_compaction_timestamp_seconds',
+      'Unix time at which the last compaction finished',
+      last && last.endedAtMs / 1000,
+    )
+    registry.set(
+      'last_compaction_moved_bytes',
+      'Bytes that the last compaction copied to other volumes',
+      last?.movedBytes,
+    )
+    registry.set(
+      'last_compaction_regained_bytes',
+      'Bytes that the last compaction reclaimed',
+      last?.regainedBytes,
+    )
+    registry.set(
+      'last_compaction_removed_volumes',
+      'Volumes that the last compaction removed',
+      last?.removedVolumes,
+    )
   }
 
   /** A sum is omitted while the value of any volume is unknown. */
@@ -93,7 +121,11 @@ export class StoreMetrics {
   #setScrub(scrub: ScrubStats | undefined): void {
     const registry = this.#registry
     const endedAtMs = scrub?.lastEndedAtMs
-    registry.set('scrub_last_end_timestamp_seconds', 'Unix time at which the last complete scrub finished', endedAtMs && endedAtMs / 1000)
+    registry.set(
+      'scrub_last_end_timestamp_seconds',
+      'Unix time at which the last complete scrub finished',
+      endedAtMs && endedAtMs / 1000,
+    )
     registry.set('scrub_progress_ratio', 'Progress of the current scrub, from 0 to 1', scrub?.progress)
     registry.set('scrub_read_bytes', 'Bytes read by the current scrub', scrub?.readBytes)
     registry.set('scrub_damaged_needles', 'Damaged records found by the current scrub', scrub?.damagedNeedles)

@@ -37,7 +37,11 @@ export class CoordinatorMetrics {
     )
     this.#registry.set('uploads_under_way', 'Uploads in progress', uploads.inFlight)
     this.#registry.total('files_uploaded', 'Successful uploads since the start', uploads.uploaded)
-    this.#registry.total('files_read', 'Photos served since the start, including range requests', served.filesRead)
+    this.#registry.total(
+      'files_read',
+      'Photos served since the start, including range requests',
+      served.filesRead,
+    )
     this.#registry.total(
       'files_failed',
       'Uploads that failed since the start because of a server error',
@@ -77,7 +81,11 @@ export class CoordinatorMetrics {
     this.#registry.set('nodes', 'Stores in the cluster', nodes.length)
     this.#registry.set('nodes_up', 'Reachable stores', nodes.filter(({ isUp }) => isUp).length)
     this.#registry.set('model_problems', 'Invalid parts of the cluster configuration', problems.length)
-    const perShard = this.#registry.labelled('in_flight_bytes', 'Bytes of the uploads in progress to a shard', 'shard')
+    const perShard = this.#registry.labelled(
+      'in_flight_bytes',
+      'Bytes of the uploads in progress to a shard',
+      'shard',
+    )
     perShard.reset()
     for (const [shard, bytes] of inFlightBytesByShard) perShard.set({ shard }, bytes)
   }
@@ -117,9 +125,17 @@ export class CoordinatorMetrics {
     const figures = await this.#core.status.queueFigures()
     this.#registry.set('queue_servers_up', 'Reachable queue servers', figures?.serversUp ?? 0)
     if (figures === undefined) return
-    const tasks = this.#registry.labelled('queue_tasks', 'Replication tasks by state: due, delayed, leased or parked', 'state')
+    const tasks = this.#registry.labelled(
+      'queue_tasks',
+      'Replication tasks by state: due, delayed, leased or parked',
+      'state',
+    )
     for (const state of ['due', 'delayed', 'leased', 'parked'] as const) tasks.set({ state }, figures[state])
-    this.#registry.set('queue_oldest_seconds', 'Age of the oldest replication task', figures.oldestAgeMs / 1000)
+    this.#registry.set(
+      'queue_oldest_seconds',
+      'Age of the oldest replication task',
+      figures.oldestAgeMs / 1000,
+    )
     this.#registry.set(
       'nodes_need_repair',
       'Stores that need a full repair',
@@ -129,10 +145,21 @@ export class CoordinatorMetrics {
 }
 
 function setAlarms(registry: MetricsRegistry, { alarms, underReplicated, copies }: ClusterCondition): void {
-  const active = registry.labelled('alarms', 'Active alarms, one series each', 'code', 'severity', 'shard', 'node')
+  const active = registry.labelled(
+    'alarms',
+    'Active alarms, one series each',
+    'code',
+    'severity',
+    'shard',
+    'node',
+  )
   active.reset()
   for (const { code, severity, shard = '', node = '' } of alarms) active.inc({ code, severity, shard, node })
-  registry.set('under_replicated_photos', 'Photos that are missing from at least one store of their shard', underReplicated)
+  registry.set(
+    'under_replicated_photos',
+    'Photos that are missing from at least one store of their shard',
+    underReplicated,
+  )
   const ofShards = registry.labelled(
     'shard_under_replicated_photos',
     'Under-replicated photos of a shard',

@@ -105,7 +105,8 @@ export const alarmKinds = {
   NODE_PUT_BACK: {
     meaning: 'A store was restored from a backup and is catching up',
     severity: 'warning',
-    remedy: 'No action is needed: replicators copy what it missed, and the other stores serve its requests until then.',
+    remedy:
+      'No action is needed: replicators copy what it missed, and the other stores serve its requests until then.',
   },
   NODE_INCOMPLETE: {
     meaning: 'A store was unreachable for so long that it needs a full repair',
@@ -143,7 +144,8 @@ export const alarmKinds = {
   CLOCK_DIFFERS: {
     meaning: 'The clocks of a store and a coordinator differ by more than 5 s',
     severity: 'warning',
-    remedy: 'Synchronise both machines with NTP. Their clocks determine which version of a photo is the newest.',
+    remedy:
+      'Synchronise both machines with NTP. Their clocks determine which version of a photo is the newest.',
   },
   COPIES_TOGETHER: {
     meaning: 'Two stores of a shard are on the same machine',
@@ -164,12 +166,14 @@ export const alarmKinds = {
   TASKS_LATE: {
     meaning: 'A replication task has been waiting for more than 2 minutes',
     severity: 'warning',
-    remedy: 'Check the logs of the replicators. If they are busy, start more of them or raise their concurrency.',
+    remedy:
+      'Check the logs of the replicators. If they are busy, start more of them or raise their concurrency.',
   },
   ZOOKEEPER_AWAY: {
     meaning: 'ZooKeeper is unreachable',
     severity: 'warning',
-    remedy: 'Start the ZooKeeper servers. Until then, daemons use the last known cluster configuration, and it cannot be changed.',
+    remedy:
+      'Start the ZooKeeper servers. Until then, daemons use the last known cluster configuration, and it cannot be changed.',
   },
   MODEL_PROBLEM: {
     meaning: 'Part of the cluster configuration is invalid',
