@@ -128,7 +128,7 @@ test('with a 1.0.0 store no tombstone may be dropped, and they are copied as bef
   await compareSome(replicator)
   await expect
     .poll(async () => (await replicator.stats()).tombstonesStay['1'])
-    .toBe('store 2 is older than 1.2.0')
+    .toBe('store 2 is older than 1.1.0')
   expect(safeTimes(cluster)).toEqual([0, 0])
   cluster.earlierStores.get('2')?.upgrade()
   await until(() => Math.min(...safeTimes(cluster)) > 0, 'both know a time')
@@ -143,7 +143,7 @@ test('a 1.0.0 store may join when others have dropped tombstones', async () => {
   expect(await cluster.read('1', 'deleted')).toBeUndefined()
   await expect
     .poll(async () => (await replicator.stats()).tombstonesStay['1'])
-    .toBe('store 2 is older than 1.2.0')
+    .toBe('store 2 is older than 1.1.0')
 })
 
 test('a task from before the cutoff time is closed if no node has any record of its photo', async () => {

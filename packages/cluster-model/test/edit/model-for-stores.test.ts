@@ -56,6 +56,6 @@ test('stores that do not match the shards, and an existing file, are refused', a
   await expect(write([])).rejects.toThrow('no store for these shards of the model: a')
   await expect(write([store, store])).rejects.toThrow('two stores')
   await expect(write([store, { ...store, shardId: 'b' }])).rejects.toThrow('no shard b')
-  await expect(write([store], source)).rejects.toThrow('already exists')
+  await expect(write([store], source)).rejects.toThrow('exists already')
   expect(existsSync(target)).toBe(false)
 })

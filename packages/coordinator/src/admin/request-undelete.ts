@@ -119,7 +119,7 @@ function refused(url: string, status: number, text: string): CliError {
     code: '',
   }
   if (code === 'NOT_FOUND') {
-    return new CliError(`The coordinator at ${url} is older than 1.2.0, and cannot restore photos.`, {
+    return new CliError(`The coordinator at ${url} is older than 1.1.0, and cannot restore photos.`, {
       advice: 'Upgrade it, or give another one: --coordinator http://host:port',
     })
   }

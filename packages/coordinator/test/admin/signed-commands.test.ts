@@ -161,7 +161,7 @@ describe('queue retry', () => {
     await setAdmins([{ user: 'mary', token, flags: 2 }])
     const { code, stderr } = await retry()
     expect(code).toBe(1)
-    expect(stderr).toContain('it responds with 403')
+    expect(stderr).toContain('it answers 403')
     expect(stderr).not.toContain(token)
   })
 })

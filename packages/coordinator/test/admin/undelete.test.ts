@@ -100,7 +100,7 @@ test('reports when no coordinator responds, or only one that runs 1.0.0', async 
   const refused = await run(`1:${name}`, '--coordinator', url)
   expect(refused).toMatchObject({
     code: 1,
-    stderr: expect.stringContaining('older than 1.2.0') as string,
+    stderr: expect.stringContaining('older than 1.1.0') as string,
   })
   expect(requested).toEqual(['GET /-/live', 'POST /-/undelete/1%3Apets/../a%20cat%3F.jpg'])
 })

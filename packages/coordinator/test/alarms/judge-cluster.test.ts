@@ -20,7 +20,7 @@ function withShards(change: Partial<Shard>): ClusterFacts {
 const cases: [string, string, string, ClusterFacts][] = [
   ['NODE_DOWN', 'shard 1 node 2', '(http://host-2:1) is unreachable', someFacts({ nodes: { 2: 'down' } })],
   ['NODE_NOT_READY', 'shard 1 node 2', 'does not serve', someFacts({ nodes: { 2: { isReady: false } } })],
-  ['VOLUME_SEALED', 'shard 1 node 2', 'closed 2 volumes', someFacts({ nodes: { 2: { sealedVolumes: 2 } } })],
+  ['VOLUME_SEALED', 'shard 1 node 2', 'sealed 2 volumes', someFacts({ nodes: { 2: { sealedVolumes: 2 } } })],
   ['PHOTOS_DAMAGED', 'shard 1 node 2', '1 damaged photo', someFacts({ nodes: { 2: { damagedBlobs: 1 } } })],
   [
     'DISK_FULL',
@@ -56,7 +56,7 @@ const cases: [string, string, string, ClusterFacts][] = [
     'shard 1 was incomplete: 3 copies failed',
     someFacts({ repairs: new Map([['1', endedWith('3 copies failed')]]) }),
   ],
-  ['QUEUE_AWAY', '', 'answers', someFacts({ queue: undefined })],
+  ['QUEUE_AWAY', '', 'responds', someFacts({ queue: undefined })],
   ['QUEUE_AWAY', '', 'accepts tasks', someFacts({ queue: { ...idle, serversTaking: 0 } })],
   [
     'QUEUE_SERVER_AWAY',

@@ -43,7 +43,7 @@ describe('a link', () => {
   })
 
   test.each(['DELETE', 'get', 'HEAD', '', 5, null])('is not made for the method %s', (method) => {
-    expect(() => sign({ method })).toThrow(/^method: must be GET, .* PUT or POST$/)
+    expect(() => sign({ method })).toThrow(/^method: must be GET \(which includes HEAD\), PUT or POST$/)
   })
 
   test.each(impossibleBuckets)('is not made for the bucket %j', (bucket) => {

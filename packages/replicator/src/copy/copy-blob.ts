@@ -234,7 +234,7 @@ async function waitForUpgrade(
     throw error
   }
   return failed(
-    `${target.id} is older than 1.2.0, and cannot store headers: upgrade it`,
+    `${target.id} is older than 1.1.0, and cannot store headers: upgrade it`,
     Number.POSITIVE_INFINITY,
   )
 }

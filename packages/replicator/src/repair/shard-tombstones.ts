@@ -38,7 +38,7 @@ export async function queryTombstones(
     try {
       const time = await queryTombstoneTime(nodes, node, signal)
       times.set(node.id, time)
-      if (!time.isKnown) obstacles.push(`store ${node.id} is older than 1.2.0`)
+      if (!time.isKnown) obstacles.push(`store ${node.id} is older than 1.1.0`)
       if (time.standalone)
         obstacles.push(`store ${node.id} was started as standalone, but its shard has other nodes`)
     } catch (error) {

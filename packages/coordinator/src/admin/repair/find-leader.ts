@@ -36,7 +36,7 @@ export async function requireLeader(
     if (leader?.takesRequests === true) return leader
     if (leader !== undefined) {
       throw new CliError(
-        `Shard ${shardId} is repaired by a replicator older than 1.2.0, on ${leader.hostname}, which does not accept repair requests.`,
+        `Shard ${shardId} is repaired by a replicator older than 1.1.0, on ${leader.hostname}, which does not accept repair requests.`,
         { advice: 'Upgrade it. Until then, it repairs the shard on its own schedule, every few hours.' },
       )
     }

@@ -107,7 +107,7 @@ async function replace(
   if (newResponse === 'silent')
     warnings.push(`No store responds at ${url} yet: start it there with an empty directory`)
   if (newResponse === 'unknown')
-    warnings.push(`The server at ${url} is not a store of version 1.2.0 or later`)
+    warnings.push(`The server at ${url} is not a store of version 1.1.0 or later`)
   if (typeof newResponse === 'object' && !newResponse.isEmpty) {
     if (newResponse.node !== undefined && newResponse.node !== id) {
       throw new CliError(`The store at ${url} has the photos of server ${newResponse.node}.`, {

@@ -76,7 +76,7 @@ export function nothingThere(
     return new ClusterError('NODES_AWAY', message)
   }
   if (earlier.length > 0) {
-    const message = `Nodes ${ids(earlier)} of ${where} are older than 1.2.0, and cannot restore photos: upgrade them`
+    const message = `Nodes ${ids(earlier)} of ${where} are older than 1.1.0, and cannot restore photos: upgrade them`
     return new ClusterError('NO_NODE_TOOK_IT', message)
   }
   const longestMs = Math.max(0, ...keepDeletedMs.map((ms) => ms ?? 0))

@@ -158,7 +158,7 @@ function failureOf(
   const message =
     old === undefined
       ? 'No node took the upload'
-      : 'No node took the upload: this photo needs stores of version 1.2.0 or later'
+      : 'No node took the upload: upgrade the stores to 1.1.0 or later for this photo'
   return new ClusterError('NO_NODE_TOOK_IT', message, {
     cause: old ?? errors.at(-1),
     shard: shard.id,
