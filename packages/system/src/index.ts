@@ -4,6 +4,7 @@ export { spaceOf, SpaceGuard } from './disk-space.js'
 export { importPackage } from './import-package.js'
 export { type DaemonLog, isExpected, logFailure, silentLog } from './log.js'
 export { makeDirectory } from './make-directory.js'
+export { nearestName } from './nearest-name.js'
 export { Jobs, type JobStatus, type PeriodicJob } from './periodic-job.js'
 export {
   closedMode,

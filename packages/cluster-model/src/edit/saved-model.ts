@@ -1,6 +1,6 @@
 // A backup of the model in a file, in case ZooKeeper's data is lost. The file has the format of an embedded cluster's, so every
 // command can read it. It has only the configuration: no daemons, no locks, and nothing that replicators know of the stores.
-import { parseJson } from '@backpack/system'
+import { decodeText, parseJson, TextError } from '@backpack/system'
 import type * as z from 'zod'
 import { readFileSync, statSync } from 'node:fs'
 import { ClusterError, codeOf, detailOf } from '@backpack/protocol'
@@ -210,8 +210,15 @@ function isEmpty({ servers, shards }: ValidatedModel): boolean {
 
 /** Undefined if there is no file. The advice for the file of a running cluster does not fit here: this file is the backup. */
 function readSaved(filePath: string, checkJson?: JsonCheck): TreeContent | undefined {
-  const checkText = () =>
-    statSync(filePath).size > fileBytesMax ? [] : (checkJson?.(readFileSync(filePath, 'utf8')) ?? [])
+  const checkText = () => {
+    if (statSync(filePath).size > fileBytesMax) return []
+    try {
+      return checkJson?.(decodeText(readFileSync(filePath))) ?? []
+    } catch (error) {
+      if (error instanceof TextError) return [error.message]
+      throw error
+    }
+  }
   let content: TreeContent | undefined
   try {
     content = new TreeFile(filePath).read()

@@ -34,7 +34,7 @@ export function aclListOf<Entry extends z.ZodType<{ readonly user: string }>>(en
     .superRefine((entries, context) => {
       const seen = new Set<string>()
       for (const [index, { user }] of entries.entries()) {
-        const message = `${JSON.stringify(user)} stands there twice`
+        const message = `${JSON.stringify(user)} appears twice`
         if (seen.has(user)) context.addIssue({ code: 'custom', path: [index, 'user'], message })
         seen.add(user)
       }

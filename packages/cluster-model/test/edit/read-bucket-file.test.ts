@@ -86,7 +86,7 @@ describe("Backrunner's bucket file", () => {
       'The file: Unrecognized key: "bucket"',
     ])
     expect(reasonsOf({ generic: { acl: [writer, writer] } })).toEqual([
-      'generic.acl.1.user: "writer" stands there twice',
+      'generic.acl.1.user: "writer" appears twice',
     ])
     expect(JSON.stringify(reasons)).not.toMatch(/secure/)
   })

@@ -43,7 +43,7 @@ describe('an ACL', () => {
   })
 
   test.each([
-    { what: 'a user twice', json: { acl: [mary, mary] }, says: 'acl.1.user: "mary" stands there twice' },
+    { what: 'a user twice', json: { acl: [mary, mary] }, says: 'acl.1.user: "mary" appears twice' },
     { what: 'flags above 7', json: { acl: [{ ...mary, flags: 8 }] }, says: 'acl.0.flags: must be a sum' },
     { what: 'flags below 0', json: { acl: [{ ...mary, flags: -1 }] }, says: 'acl.0.flags' },
     { what: 'half a flag', json: { acl: [{ ...mary, flags: 1.5 }] }, says: 'acl.0.flags' },

@@ -38,7 +38,7 @@ export function repeatedKeys(text: string): string[] {
       level.at = key
       if (level.keys.has(key)) {
         const path = levels.map(({ at }) => at).join('.')
-        messages.push(`line ${lineOf(text, index)}: ${path} stands there twice`)
+        messages.push(`line ${lineOf(text, index)}: ${path} appears twice`)
         if (messages.length === messagesMax) return messages
       }
       level.keys.add(key)

@@ -39,7 +39,7 @@ export class GatewayCommand {
   }
 
   #configurationError(problems: readonly string[], cause?: unknown): CliError {
-    return new CliError([`${this.#configFile} is invalid:`, ...problems].join('\n'), {
+    return new CliError([`Invalid configuration in ${this.#configFile}:`, ...problems].join('\n  '), {
       advice: 'docs/reference/configuration.md explains every key.',
       exitCode: exitCodes.usage,
       cause,

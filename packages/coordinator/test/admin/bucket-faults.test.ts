@@ -21,8 +21,8 @@ test('a file that names a bucket twice is refused, with both lines and without a
     code: 1,
     stdout: '',
     stderr:
-      'Standard input: line 3: buckets.b1 stands there twice\n' +
-      'Standard input: line 3: buckets.b1.max-size stands there twice\n',
+      'Standard input: line 3: buckets.b1 appears twice\n' +
+      'Standard input: line 3: buckets.b1.max-size appears twice\n',
   })
 })
 
@@ -54,12 +54,12 @@ test.each([
   ['{"a":{"a":{"a":1}},"b":"a"}', []],
   ['{"a":1,"b":[{"c":"a","d":"c"}],"c":"c"}', []],
   ['{"a":"\\"a\\":1,","b":"{","c":"}"}', []],
-  ['{"a":1,"a":2,"a":3}', ['line 1: a stands there twice', 'line 1: a stands there twice']],
-  ['{"a":1,\n"\\u0061":2}', ['line 2: a stands there twice']],
-  ['{"x":[0,{"y":[],\r\n\r\n"y" :{}}]}', ['line 3: x.1.y stands there twice']],
-  ['[[],{"a":[1,{}],"a":1}]', ['line 1: 1.a stands there twice']],
-  ['{"__proto__":1,"__proto__":2}', ['line 1: __proto__ stands there twice']],
-  ['{"":1,"":2}', ['line 1:  stands there twice']],
+  ['{"a":1,"a":2,"a":3}', ['line 1: a appears twice', 'line 1: a appears twice']],
+  ['{"a":1,\n"\\u0061":2}', ['line 2: a appears twice']],
+  ['{"x":[0,{"y":[],\r\n\r\n"y" :{}}]}', ['line 3: x.1.y appears twice']],
+  ['[[],{"a":[1,{}],"a":1}]', ['line 1: 1.a appears twice']],
+  ['{"__proto__":1,"__proto__":2}', ['line 1: __proto__ appears twice']],
+  ['{"":1,"":2}', ['line 1:  appears twice']],
 ])('in %j the repeated keys are %j', (text, expected) => {
   JSON.parse(text)
   expect(repeatedKeys(text)).toEqual(expected)

@@ -77,7 +77,9 @@ test('a daemon serves the gateway beside the API of 2013, and SIGHUP reloads the
 
   configure('address: 127.0.0.1:0', 'headers: {X-Round: three}', 'frob: 1', 'idle-timeout: soon')
   daemon.kill('SIGHUP')
-  await daemon.printed(/"problems":\["proxy\.idle-timeout: [^\]]+","proxy\.frob: there is no such name"\]/)
+  await daemon.printed(
+    /"problems":\["line \d+: proxy\.idle-timeout: [^\]]+","line \d+: proxy\.frob: unknown key; remove it or correct its spelling"\]/,
+  )
   expect(await headerOf(port)).toBe('two')
 
   configure('address: 127.0.0.1:1', 'headers: {X-Round: four}')
@@ -98,7 +100,7 @@ test('an invalid configuration stops the daemon before it listens, and all error
   for (const name of ['frob', 'address', 'free-space-ratio-soft']) expect(stderr).toContain(`proxy.${name}: `)
   expect(stderr).not.toContain(token)
   configure()
-  expect((await runCommand(bin, args())).stderr).toContain('proxy.address: is missing')
+  expect((await runCommand(bin, args())).stderr).toContain('proxy.address: is required')
   const missing = await runCommand(bin, [...place, '127.0.0.1', '0', '--config', '/none'])
   expect([missing.code, missing.stderr]).toEqual([2, expect.stringContaining('/none cannot be read: ENOENT')])
 })

@@ -206,7 +206,7 @@ describe('HTTPS', () => {
 
 describe('startup', () => {
   test.each([
-    ['without an address', {}, 'proxy.address: is missing'],
+    ['without an address', {}, 'proxy.address: is required'],
     [
       'with one address for both',
       { address: ':1', https_address: ':1', ...files },

@@ -113,7 +113,7 @@ test('all errors of a configuration are reported', async () => {
     presets: ['big'],
     tokenFile: join(temporaryDirectory(), 'none'),
   })
-  await expect(reading).rejects.toThrow(/sizes\.thumb: .*presets: .*tokenFile: /)
+  await expect(reading).rejects.toThrow(/sizes\.thumb: .*presets\.0: .*tokenFile: /s)
 })
 
 test.each(['', ' \n', '# widths: [400]\n', '---\n', 'null', '\ufeff'])(
@@ -121,7 +121,7 @@ test.each(['', ' \n', '# widths: [400]\n', '---\n', 'null', '\ufeff'])(
   async (text) => {
     const configFile = join(temporaryDirectory(), 'images.yaml')
     writeFileSync(configFile, text)
-    await expect(readImageConfig({ configFile })).rejects.toThrow(/images\.yaml is empty/)
+    await expect(readImageConfig({ configFile })).rejects.toThrow(/images\.yaml:\s+the file is empty/)
     writeFileSync(configFile, '{}')
     expect((await readImageConfig({ configFile })).widths).toBeUndefined()
   },

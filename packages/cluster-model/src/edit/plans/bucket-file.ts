@@ -1,5 +1,5 @@
 // Reads from Backrunner's bucket file what each bucket should be. Pure.
-import { parseSize, withUnit } from '@backpack/system'
+import { nearestName, parseSize, withUnit } from '@backpack/system'
 import * as z from 'zod'
 import { type ShardAclEntry, aclEntryShape, aclListOf, bucketLimitShape } from '../../schema/acl-schemas.js'
 import { idSchema } from '../../schema/znode-schemas.js'
@@ -82,8 +82,13 @@ function validPartOf(json: unknown): BucketFileFields {
   return { buckets: Object.fromEntries(valid) }
 }
 
-/** For an invalid id, the message says why it is invalid. */
+/** For an invalid id, the message says why it is invalid. For a misspelt key, it suggests the right one. */
 function messageOf(issue: z.core.$ZodIssue): string {
+  if (issue.code === 'unrecognized_keys') {
+    const known = ['groups', ...[bucketFileSchema.shape, rulesShape, aclEntryShape].flatMap(Object.keys)]
+    const nearest = issue.keys.flatMap((key) => (known.includes(key) ? [] : (nearestName(key, known) ?? [])))
+    if (nearest.length > 0) return `${issue.message}; did you mean ${nearest.join(', ')}?`
+  }
   return (issue.code === 'invalid_key' ? issue.issues[0]?.message : undefined) ?? issue.message
 }
 

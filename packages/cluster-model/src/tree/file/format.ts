@@ -1,6 +1,7 @@
 // The file format of a FileTree: JSON that a person can read. Data that is UTF-8 is stored as text, other data as base64.
 import * as z from 'zod'
 import { ClusterError } from '@backpack/protocol'
+import { decodeText } from '@backpack/system'
 import { emptyContent, type FileNode, type TreeContent } from './content.js'
 import { identityPattern } from './process-identity.js'
 import { nodeBytesMax, parentOf, isPath } from '../tree-rules.js'
@@ -44,7 +45,7 @@ const fileSchema = z.strictObject({
 export function decodeTree(filePath: string, bytes: Buffer): TreeContent {
   let json: unknown
   try {
-    json = JSON.parse(bytes.toString('utf8'))
+    json = JSON.parse(textOf(bytes))
   } catch (cause) {
     throw damaged(filePath, 'it is not JSON', cause)
   }
@@ -79,6 +80,15 @@ export function damaged(filePath: string, reason: string | readonly string[], ca
   const advice = 'restore it from a backup, or move it elsewhere to start with an empty cluster'
   const message = `${filePath} cannot be read as a cluster configuration: ${reasons.slice(0, problemsShownMax).join('; ')}; ${advice}`
   return new ClusterError('TREE_DAMAGED', message, { path: filePath, reasons, cause })
+}
+
+/** An editor may have added a byte-order mark, or saved the file as UTF-16. */
+function textOf(bytes: Buffer): string {
+  try {
+    return decodeText(bytes)
+  } catch {
+    return bytes.toString('utf8')
+  }
 }
 
 function showData(data: Buffer): { text: string } | { base64: string } {

@@ -1,16 +1,26 @@
 // Reads the text of a configuration file, and parses it as YAML, which includes JSON.
 import { ClusterError } from '@backpack/protocol'
 import { decodeText, readRegularFile, reasonOfUnread, TextError } from '@backpack/system'
-import { Lexer, LineCounter, parseDocument, type YAMLError } from 'yaml'
+import { Lexer, LineCounter, parseDocument } from 'yaml'
+import { placesOf, syntaxProblems } from './yaml-problems.js'
+
+export interface ParsedText {
+  readonly value: unknown
+  /** Duplicate keys. They are not thrown, so that the rest can still be checked. */
+  readonly problems: readonly string[]
+  /** Valid YAML that probably does not mean what its author intended. */
+  readonly warnings: readonly string[]
+  /** Adds the line number, and any likely cause, to a problem of the form `path: message`. */
+  readonly locate: (problem: string) => string
+}
 
 export const configBytesMax = 1024 * 1024
 const problemsMax = 100
-const problemCharactersMax = 300
+const problemCharactersMax = 400
 const depthMax = 20
 const aliasesMax = 100
-/** The parser's error code for a repeated name. */
-const repeatedName = 'DUPLICATE_KEY'
-const tooDeep = `the configuration has more than ${depthMax} levels`
+const tooDeep = `the configuration has more than ${depthMax} levels; check for unclosed brackets`
+const tooManyAliases = `aliases are expanded more than ${aliasesMax} times; write the values out`
 /** The lexer puts this before each scalar. The text after it is never a bracket, even if it looks like one. */
 const scalarMark = '\x1f'
 
@@ -22,8 +32,8 @@ export async function readConfigText(file: string): Promise<string> {
   try {
     return decodeConfig(await readRegularFile(file, { bytesMax: configBytesMax }))
   } catch (cause) {
-    if (cause instanceof TextError) throw configError([`${file}: ${cause.message}`], cause)
-    throw configError([`${file} cannot be read: ${reasonOfUnread(cause)}`], cause)
+    if (cause instanceof TextError) throw configError([cause.message], { file, cause })
+    throw configError([`the file cannot be read: ${reasonOfUnread(cause)}`], { file, cause })
   }
 }
 
@@ -37,48 +47,51 @@ function decodeConfig(bytes: Buffer): string {
   }
 }
 
-/**
- * Parses the text without checking the names. Throws INVALID_OPTIONS with the position of each error, but never quotes the
- * text.
- */
-export function parseConfigText(text: string): unknown {
-  const { value, problems } = parseText(text)
-  if (problems.length > 0) throw configError(problems)
-  return value
-}
-
-/** Like parseConfigText(), but returns repeated names as `problems`, so that the rest can still be checked. */
-export function parseText(text: string): { readonly value: unknown; readonly problems: readonly string[] } {
-  if (bracketDepth(text) > depthMax) throw configError([tooDeep])
+/** Parses the text without checking the keys. Throws INVALID_OPTIONS with the position of each error, but never quotes the text. */
+export function parseConfigText(text: string, file?: string): ParsedText {
+  if (bracketDepth(text) > depthMax) throw configError([tooDeep], { file })
   const lines = new LineCounter()
-  let value: unknown
-  let problems: readonly string[]
-  try {
-    const document = parseDocument(text, { prettyErrors: false, lineCounter: lines })
-    const found = [...document.errors, ...document.warnings]
-    problems = [...new Set(found.map((problem) => describeFault(problem, lines)))]
-    if (found.some(({ code }) => code !== repeatedName)) throw configError(problems)
-    value = document.toJS({ maxAliasCount: aliasesMax })
-  } catch (error) {
-    if (error instanceof Error && 'details' in error) throw error
-    // The text has unknown or too many aliases, or is nested too deeply for the parser.
-    throw configError(['this is neither YAML nor JSON'], error)
+  const guarded = <Result>(problem: string, work: () => Result): Result => {
+    try {
+      return work()
+    } catch {
+      // The error is dropped, because it may quote the text.
+      throw configError([problem], { file })
+    }
   }
-  if (!isShallow(value, depthMax)) throw configError([tooDeep])
-  return { value, problems }
+  const options = { prettyErrors: false, lineCounter: lines, logLevel: 'error' } as const
+  const document = guarded(tooDeep, () => parseDocument(text, options))
+  const source = { text, document, lines }
+  const problems = guarded(tooDeep, () => syntaxProblems(source))
+  if ([...document.errors, ...document.warnings].some(({ code }) => code !== 'DUPLICATE_KEY'))
+    throw configError(problems, { file })
+  let value: unknown
+  try {
+    value = document.toJS({ maxAliasCount: aliasesMax })
+  } catch {
+    throw configError(problems.length > 0 ? problems : [tooManyAliases], { file })
+  }
+  if (!isShallow(value, depthMax)) throw configError([tooDeep], { file })
+  const places = placesOf(source)
+  const warnings = [...places].flatMap(([path, { line, hint }]) =>
+    hint === undefined ? [] : [`line ${line}: ${path}: ${hint}`],
+  )
+  const locate = (problem: string): string => {
+    const place = places.get(problem.slice(0, problem.indexOf(': ')))
+    if (place === undefined) return problem
+    return `line ${place.line}: ${problem}${place.hint === undefined ? '' : ` (${place.hint})`}`
+  }
+  return { value, problems, warnings: warnings.slice(0, problemsMax), locate }
 }
 
-function describeFault({ code, pos }: YAMLError, lines: LineCounter): string {
-  const { line, col } = lines.linePos(pos[0])
-  const fault = code === repeatedName ? 'this name is there twice' : `this is neither YAML nor JSON (${code})`
-  return `line ${line}, column ${col}: ${fault}`
-}
-
-/** Makes an INVALID_OPTIONS error. `problems` in its details are lines for the author of the configuration. */
-export function configError(problems: readonly string[], cause?: unknown): ClusterError {
+/** Creates an INVALID_OPTIONS error. `problems` in its details are lines for the author of the configuration. */
+export function configError(
+  problems: readonly string[],
+  { file, cause }: { readonly file?: string | undefined; readonly cause?: unknown } = {},
+): ClusterError {
   const shown = problems.slice(0, problemsMax).map((problem) => problem.slice(0, problemCharactersMax))
   if (problems.length > problemsMax) shown.push(`and ${problems.length - problemsMax} more`)
-  const message = `The configuration is not accepted: ${shown.join('; ')}`
+  const message = [`Invalid configuration${file === undefined ? '' : ` in ${file}`}:`, ...shown].join('\n  ')
   return new ClusterError('INVALID_OPTIONS', message, {
     problems: shown,
     ...(cause === undefined ? {} : { cause }),

@@ -1,11 +1,12 @@
 // Reads the options for images, from a file too, and reports all problems at once.
-import { parseConfigText, readConfigText } from '../common/config-text.js'
-import { ClusterError, messageOf, type Secret } from '@backpack/protocol'
-import { parseDuration, parseSize, problemsOf, readSecret, withUnit } from '@backpack/system'
+import { configError, parseConfigText, readConfigText } from '../common/config-text.js'
+import { schemaProblems } from '../common/schema-problems.js'
+import { messageOf, type Secret } from '@backpack/protocol'
+import { parseDuration, parseSize, nearestName, readSecret, withUnit } from '@backpack/system'
 import { availableParallelism } from 'node:os'
 import { dirname, resolve } from 'node:path'
 import * as z from 'zod'
-import { parseVariantText, type Variant } from './variant.js'
+import { parseVariantText, sideMax, type Variant } from './variant.js'
 import { type ImageLimits, imageLimits, type ImageOptions } from '../../core/index.js'
 
 export interface ImageConfig {
@@ -17,6 +18,8 @@ export interface ImageConfig {
   readonly presets: readonly Variant[]
   readonly describe: boolean
   readonly limits: ImageLimits
+  /** Settings that are accepted but are probably mistakes. */
+  readonly warnings: readonly string[]
 }
 
 const presetsMax = 16
@@ -88,58 +91,80 @@ const schema = z.strictObject(
   'must be a map with entries such as "widths: [400, 800]"',
 )
 
+type Settings = z.output<typeof schema>
+
 /** Throws INVALID_OPTIONS. */
-export async function readImageConfig({ configFile, ...given }: ImageOptions): Promise<ImageConfig> {
-  const fromFile = configFile === undefined ? {} : checked(await readSettings(configFile))
-  if (fromFile.tokenFile !== undefined)
-    fromFile.tokenFile = resolve(dirname(configFile ?? ''), fromFile.tokenFile)
-  const options = { ...fromFile, ...checked(definedOf(given)) }
-  const problems: string[] = []
-  const variantOf = (place: string, text: string): Variant[] => {
-    try {
-      return [parseVariantText(text)]
-    } catch (error) {
-      problems.push(`${place}: ${messageOf(error)}`)
-      return []
-    }
-  }
-  const named = Object.entries(options.sizes ?? {})
-  const sizes = new Map(
-    named.flatMap(([name, text]) =>
-      variantOf(`sizes.${name}`, text).map((variant) => [name, variant] as const),
-    ),
-  )
-  const presets = (options.presets ?? []).flatMap((text) => sizes.get(text) ?? variantOf('presets', text))
+export async function readImageConfig({ configFile, ...rest }: ImageOptions): Promise<ImageConfig> {
+  const file = configFile === undefined ? undefined : await readSettings(configFile)
+  const parsed = schema.safeParse(definedOf(rest))
+  if (!parsed.success) throw configError(schemaProblems(parsed.error, schema))
+  const given = parsed.data
+  const options = { ...file?.settings, ...given }
+  // A setting that is given directly replaces the one in the file, so its problems have no line.
+  const isInFile = (problem: string) => !Object.keys(given).some((key) => problem.startsWith(key))
+  const locate = (problem: string) =>
+    file !== undefined && isInFile(problem) ? file.locate(problem) : problem
+  const { sizes, presets, problems } = parseVariants(options)
   const token = await readSecret({ file: options.tokenFile, environment: undefined, noun: 'token' }).catch(
     (error: unknown) => void problems.push(`tokenFile: ${messageOf(error)}`),
   )
-  if (problems.length > 0) throw invalidOptions(problems)
+  if (problems.length > 0)
+    throw configError(problems.map(locate), { file: problems.some(isInFile) ? configFile : undefined })
   const limits = { ...imageLimits, workers: availableParallelism(), ...definedOf(options.limits ?? {}) }
   const { unresizable = 'refuse', describe = presets.length > 0, widths = token && [] } = options
-  return { sizes, widths, token, unresizable, presets, describe, limits }
+  // Version 1.1.0 starts with such widths, so they are not errors.
+  const tooWide = (widths ?? []).flatMap((width, index) =>
+    width > sideMax
+      ? [
+          `widths.${index}: has no effect, because variants are at most ${sideMax} pixels wide; lower or remove it`,
+        ]
+      : [],
+  )
+  const warnings = [...(file?.warnings ?? []), ...tooWide.map(locate)]
+  return { sizes, widths, token, unresizable, presets, describe, limits, warnings }
 }
 
-/** The defaults allow every variant, so a file that was emptied by accident must not select them. */
-async function readSettings(file: string): Promise<unknown> {
-  const settings = parseConfigText(await readConfigText(file))
-  if (settings !== null && settings !== undefined) return settings
-  throw invalidOptions([
-    `${file} is empty or has only comments: list the allowed widths, or write {} to allow any size`,
-  ])
+async function readSettings(file: string) {
+  const { value, problems, warnings, locate } = parseConfigText(await readConfigText(file), file)
+  // The defaults allow every variant, so a file that was emptied by accident must not select them.
+  if (value === null || value === undefined)
+    throw configError(
+      ['the file is empty or has only comments; list the allowed widths, or write {} to allow any variant'],
+      { file },
+    )
+  const { data: settings, error } = schema.safeParse(value)
+  const invalid = error === undefined ? [] : schemaProblems(error, schema).map(locate)
+  if (settings === undefined || problems.length > 0) throw configError([...problems, ...invalid], { file })
+  if (settings.tokenFile !== undefined) settings.tokenFile = resolve(dirname(file), settings.tokenFile)
+  return { settings, warnings, locate }
+}
+
+function parseVariants({ sizes: named = {}, presets: listed = [] }: Settings) {
+  const problems: string[] = []
+  const variantOf = (path: string, text: string): Variant[] => {
+    try {
+      return [parseVariantText(text)]
+    } catch (error) {
+      problems.push(`${path}: ${messageOf(error)}`)
+      return []
+    }
+  }
+  const sizes = new Map(
+    Object.entries(named).flatMap(([name, text]) =>
+      variantOf(`sizes.${name}`, text).map((variant) => [name, variant] as const),
+    ),
+  )
+  const presets = listed.flatMap((text, index) => {
+    if (Object.hasOwn(named, text)) return sizes.get(text) ?? []
+    if (text.includes('=')) return variantOf(`presets.${index}`, text)
+    const nearest = nearestName(text, Object.keys(named))
+    const advice = nearest === undefined ? '' : `; did you mean ${nearest}?`
+    problems.push(`presets.${index}: must be a name from sizes, or a query string such as w=400${advice}`)
+    return []
+  })
+  return { sizes, presets, problems }
 }
 
 function definedOf(settings: object): object {
   return Object.fromEntries(Object.entries(settings).filter(([, value]) => value !== undefined))
-}
-
-function checked(value: unknown): z.output<typeof schema> {
-  const { success, data, error } = schema.safeParse(value)
-  if (success) return data
-  throw invalidOptions(problemsOf(error, 'images'))
-}
-
-function invalidOptions(problems: readonly string[]): ClusterError {
-  return new ClusterError('INVALID_OPTIONS', `Options for images not accepted: ${problems.join('; ')}`, {
-    problems,
-  })
 }

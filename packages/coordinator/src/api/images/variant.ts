@@ -1,5 +1,6 @@
 // Parses the variant that a query requests, using the parameters of imgix, and builds the key under which it is stored. Pure.
 import { ClusterError } from '@backpack/protocol'
+import { nearestName } from '@backpack/system'
 
 const fits = ['max', 'min', 'clip', 'crop', 'fill', 'scale'] as const
 const formats = ['jpeg', 'png', 'webp', 'avif', 'gif'] as const
@@ -31,7 +32,7 @@ export const variantParameters: ReadonlySet<string> = new Set([
   'auto',
 ])
 
-const sideMax = 8_192
+export const sideMax = 8_192
 const dprMax = 5
 /** Changing this number regenerates all variants. */
 const recipe = 1
@@ -67,14 +68,12 @@ export function parseVariant(query: Query): Variant | undefined {
 /** For a variant in a configuration, where a mistyped parameter must not go unnoticed: `w=200&h=200&fit=crop`. Throws SIZE_INVALID. */
 export function parseVariantText(text: string): Variant {
   const query = new Map(new URLSearchParams(text))
-  const variant = [...query.keys()].every((name) => variantParameters.has(name))
-    ? parseVariant(query)
-    : undefined
+  const unknown = [...query.keys()].find((name) => !variantParameters.has(name))
+  const variant = unknown === undefined ? parseVariant(query) : undefined
   if (variant !== undefined) return variant
-  throw new ClusterError(
-    'SIZE_INVALID',
-    `${JSON.stringify(text)} is not a valid variant, such as w=200&h=200&fit=crop`,
-  )
+  const nearest = text.includes('=') ? nearestName(unknown ?? '', [...variantParameters]) : undefined
+  const advice = nearest === undefined ? '' : `; did you mean the parameter ${nearest}?`
+  throw new ClusterError('SIZE_INVALID', `must be a query string such as w=200&h=200&fit=crop${advice}`)
 }
 
 export function enlarges(fit: Fit): boolean {

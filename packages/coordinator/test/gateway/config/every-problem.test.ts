@@ -5,7 +5,6 @@ import { describe, expect, onTestFinished, test } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { thrownBy } from '@backpack/test-cluster/thrown-by'
 import { LiveConfig } from '../../../src/api/gateway/config/live-config.js'
-import { parseConfigText } from '../../../src/api/common/config-text.js'
 
 const log = { info() {}, warn() {}, error() {} }
 
@@ -36,10 +35,10 @@ describe('at startup', () => {
     )
     writeFileSync(join(file, '..', 'token'), 'short')
     expect(await problemsOf(() => LiveConfig.open(file, { log }))).toEqual([
-      'proxy.idle-timeout: must be a number of seconds from 0.05 to 86400, or a duration such as 20s',
-      'proxy.frob: there is no such name',
-      expect.stringMatching(/^proxy\.redirect-token-file: .*5 bytes/),
-      'proxy.address: is missing; https_address would do too',
+      'line 3: proxy.idle-timeout: must be a number of seconds from 0.05 to 86400, or a duration such as 20s',
+      'line 2: proxy.frob: unknown key; remove it or correct its spelling',
+      expect.stringMatching(/^line 5: proxy\.redirect-token-file: .*5 bytes/),
+      'proxy.address: is required, unless https_address is set',
     ])
   })
 
@@ -48,20 +47,20 @@ describe('at startup', () => {
       'proxy:\n  https_address: x\n  cert_file: /none\n  key_file: /nowhere\n',
     )
     expect(problems).toEqual([
-      'proxy.https_address: must be host:port, such as 127.0.0.1:8080, "[::1]:8080", or :8080 for all interfaces',
-      expect.stringMatching(/^proxy\.cert_file: \/none cannot be read: ENOENT/),
-      expect.stringMatching(/^proxy\.key_file: \/nowhere cannot be read: ENOENT/),
+      'line 2: proxy.https_address: must be host:port, such as 127.0.0.1:8080, "[::1]:8080", or :8080 for all interfaces',
+      expect.stringMatching(/^line 3: proxy\.cert_file: \/none cannot be read: ENOENT/),
+      expect.stringMatching(/^line 4: proxy\.key_file: \/nowhere cannot be read: ENOENT/),
     ])
     expect(await startProblems('proxy:\n  https_address: ":0"\n  cert_file: /none\n')).toEqual([
       'proxy.key_file: is required with https_address',
-      expect.stringMatching(/^proxy\.cert_file: \/none cannot be read/),
+      expect.stringMatching(/^line 3: proxy\.cert_file: \/none cannot be read/),
     ])
   })
 
   test.each(['proxy: {}', 'proxy:\n  address: ""\n  https_address:\n'])(
     'a configuration without an address is refused: %j',
     async (text) => {
-      expect(await startProblems(text)).toEqual(['proxy.address: is missing; https_address would do too'])
+      expect(await startProblems(text)).toEqual(['proxy.address: is required, unless https_address is set'])
     },
   )
 })
@@ -72,19 +71,17 @@ describe('for invalid YAML', () => {
     const problems = await startProblems(text)
     expect(problems.length).toBeGreaterThan(1)
     expect(new Set(problems).size).toBe(problems.length)
-    for (const problem of problems)
-      expect(problem).toMatch(/^line \d, column \d+: this is neither YAML nor JSON \([A-Z_]+\)$/)
+    for (const problem of problems) expect(problem).toMatch(/^line \d, column \d+: [a-z][^_]+$/)
     expect(problems[0]).toContain('line 2, column 16')
   })
 
   test('a duplicate key is reported as such, along with the other problems', async () => {
     const text = 'proxy:\n  frob: hush\n  root: /hush\n  root: /a\n'
     expect(await startProblems(text)).toEqual([
-      'line 4, column 3: this name is there twice',
-      'proxy.frob: there is no such name',
-      'proxy.address: is missing; https_address would do too',
+      'line 4, column 3: duplicate key; remove or merge one of the two entries',
+      'line 2: proxy.frob: unknown key; remove it or correct its spelling',
+      'proxy.address: is required, unless https_address is set',
     ])
-    expect(() => parseConfigText(text)).toThrow('this name is there twice')
   })
 })
 
@@ -103,12 +100,12 @@ describe('over HTTP', () => {
       'proxy.cert_file: can be changed in the file only',
       'proxy.root: can be changed in the file only',
       'proxy.idle-timeout: must be a number of seconds from 0.05 to 86400, or a duration such as 20s',
-      'proxy.frob: there is no such name',
+      'proxy.frob: unknown key; remove it or correct its spelling',
       'proxy.key_file: is required with https_address',
     ])
     writeFileSync(token, 'short')
     expect(await problemsOf(() => live.replace({ proxy: { frob: 1 } }))).toEqual([
-      'proxy.frob: there is no such name',
+      'proxy.frob: unknown key; remove it or correct its spelling',
       expect.stringMatching(/^proxy\.redirect-token-file: .*5 bytes/),
     ])
   })
@@ -121,6 +118,6 @@ test('a key without a value counts as absent', async () => {
   await live.close()
   expect(live.config).toMatchObject({ headers: [], contentTypes: [], root: undefined, idleTimeoutMs: 60_000 })
   expect(await startProblems('proxy:\n  address: ":0"\n  frob:\n')).toEqual([
-    'proxy.frob: there is no such name',
+    'line 3: proxy.frob: unknown key; remove it or correct its spelling',
   ])
 })

@@ -22,7 +22,7 @@ const configOf = (proxy: object) => parseGatewayConfig({ proxy }, '/etc/backpack
 
 describe("the sample of Backrunner's manual", () => {
   test('is accepted in full, and ignored settings are reported', () => {
-    const { config, inert } = parseGatewayConfig(parseConfigText(manual), '/etc/backpack')
+    const { config, inert } = parseGatewayConfig(parseConfigText(manual).value, '/etc/backpack')
     expect(config).toMatchObject({
       address: undefined,
       httpsAddress: undefined,
@@ -54,7 +54,7 @@ describe("the sample of Backrunner's manual", () => {
   })
 
   test('shows no secret in JSON, in text or to a debugger', () => {
-    const { config } = parseGatewayConfig(parseConfigText(manual), '/')
+    const { config } = parseGatewayConfig(parseConfigText(manual).value, '/')
     const shown =
       JSON.stringify(config) + JSON.stringify(describeConfig(config)) + String(config.redirectToken)
     expect(shown).not.toContain('secure token')
@@ -63,7 +63,7 @@ describe("the sample of Backrunner's manual", () => {
   test('is the same in YAML', () => {
     const yaml =
       'proxy:\n  address: "127.0.0.1:80"\n  headers:\n    X-A: b\n  free-space-ratio-soft: 0.3 # more\n'
-    const { config } = parseGatewayConfig(parseConfigText(yaml), '/')
+    const { config } = parseGatewayConfig(parseConfigText(yaml).value, '/')
     expect(config.address).toEqual({ host: '127.0.0.1', port: 80, text: '127.0.0.1:80' })
     expect([config.headers, config.freeSpaceRatioSoft]).toEqual([[['X-A', 'b']], 0.3])
   })
@@ -195,7 +195,7 @@ test('a redirect port may be that of each node, and 0 means none', () => {
 
 describe('a rejected configuration', () => {
   test.each<[object, string]>([
-    [{ frob: 1 }, 'proxy.frob: there is no such name'],
+    [{ frob: 1 }, 'proxy.frob: unknown key; remove it or correct its spelling'],
     [{ address: 80 }, 'proxy.address: must be host:port, such as 127.0.0.1:8080'],
     [{ root: '/a\nb' }, 'proxy.root: must be one line'],
     [{ https_address: ':1', cert_file: 'c' }, 'proxy.key_file: is required with https_address'],
@@ -305,7 +305,7 @@ describe('a rejected configuration', () => {
 
   test('anything other than a map', () => {
     for (const value of [undefined, null, 1, 'text', [], {}]) {
-      expect(() => parseGatewayConfig(value, '/')).toThrow(/The configuration is not accepted/)
+      expect(() => parseGatewayConfig(value, '/')).toThrow(/Invalid configuration/)
     }
   })
 

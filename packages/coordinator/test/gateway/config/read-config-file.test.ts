@@ -36,18 +36,18 @@ describe('the text', () => {
   })
 
   test('may be in UTF-8 or UTF-16, with a byte-order mark', async () => {
-    const expected = parseConfigText(saved)
+    const expected = parseConfigText(saved).value
     for (const encoding of ['utf8', 'utf16le'] as const) {
       const file = written('')
       writeFileSync(file, Buffer.from(`\ufeff${saved}`, encoding))
-      expect(parseConfigText(await readConfigText(file))).toEqual(expected)
+      expect(parseConfigText(await readConfigText(file)).value).toEqual(expected)
     }
   })
 
   test('in a code page is refused with its line', async () => {
     const file = written('')
     writeFileSync(file, Buffer.from(saved, 'latin1'))
-    expect(await problemsOf(file)).toEqual([`${file}: line 3 is not UTF-8 text; save the file as UTF-8`])
+    expect(await problemsOf(file)).toEqual(['line 3 is not UTF-8 text; save the file as UTF-8'])
   })
 
   test.each([
@@ -60,17 +60,16 @@ describe('the text', () => {
     ],
     ['YAML with a comment', '# ours\nproxy: # this one\n  headers: {A: b}\n'],
   ])('may be %s', (_name, text) => {
-    expect(parseConfigText(text)).toEqual({ proxy: { headers: { A: 'b' } } })
+    expect(parseConfigText(text).value).toEqual({ proxy: { headers: { A: 'b' } } })
   })
 
   test.each([
-    ['a line that ends too early', 'proxy: {\n  redirect-token: "hush', 'line 2, column 24'],
-    ['a name that is there twice', 'proxy:\n  root: /hush\n  root: /a\n', 'line 3, column 3: this name'],
+    ['a line that ends too early', 'proxy: {\n  redirect-token: "hush', 'line 2, column 19'],
     ['a tag of somebody else', 'proxy: !hush 3', 'line 1, column 8'],
-    ['an alias of nothing', 'proxy: *hush', 'neither YAML nor JSON'],
-    ['aliases that multiply', bomb(), 'neither YAML nor JSON'],
+    ['an alias of nothing', 'proxy: *hush', 'must be in quotes'],
+    ['aliases that multiply', bomb(), 'more than 100 times'],
     ['brackets without end', '['.repeat(50_000), 'more than 20 levels'],
-    ['dashes without end', '- '.repeat(20_000), 'neither YAML nor JSON'],
+    ['dashes without end', '- '.repeat(20_000), 'more than 20 levels'],
     [
       'more levels than anybody needs',
       `{"proxy":${'['.repeat(60)}1${']'.repeat(60)}}`,
@@ -94,10 +93,10 @@ describe('the file', () => {
     const pipe = join(directory, 'pipe')
     execFileSync('mkfifo', [pipe])
     expect(await problemsOf(join(directory, 'none'))).toEqual([expect.stringContaining('ENOENT')])
-    expect(await problemsOf(directory)).toEqual([`${directory} cannot be read: it is no regular file`])
-    expect(await problemsOf(pipe)).toEqual([`${pipe} cannot be read: it is no regular file`])
+    expect(await problemsOf(directory)).toEqual([`the file cannot be read: it is no regular file`])
+    expect(await problemsOf(pipe)).toEqual([`the file cannot be read: it is no regular file`])
     const large = written(`proxy:\n  root: /a # ${'x'.repeat(1024 * 1024)}\n`)
-    expect(await problemsOf(large)).toEqual([`${large} cannot be read: it is larger than 1048576 bytes`])
+    expect(await problemsOf(large)).toEqual([`the file cannot be read: it is larger than 1048576 bytes`])
   })
 })
 
@@ -121,8 +120,8 @@ describe('files it names', () => {
     writeFileSync(join(file, '..', 'short'), 'hush')
     const problems = await problemsOf(file)
     expect(problems).toEqual([
-      expect.stringMatching(/^proxy\.redirect-token-file: .*4 bytes/),
-      expect.stringMatching(/^proxy\.cert_file: .*are no certificate with its key/),
+      expect.stringMatching(/^line 2: proxy\.redirect-token-file: .*4 bytes/),
+      expect.stringMatching(/^line 4: proxy\.cert_file: .*are no certificate with its key/),
     ])
     expect(problems.join()).not.toContain('hush')
   })
@@ -135,9 +134,9 @@ describe('files it names', () => {
     execFileSync('mkfifo', [pipe])
     onTestFinished(() => closeSync(openSync(pipe, constants.O_RDWR | constants.O_NONBLOCK)))
     expect(await problemsOf(file)).toEqual([
-      `proxy.redirect-token-file: The redirect token cannot be read from ${pipe}: it is no regular file`,
-      `proxy.cert_file: ${pipe} cannot be read: it is no regular file`,
-      `proxy.key_file: ${pipe} cannot be read: it is no regular file`,
+      `line 2: proxy.redirect-token-file: The redirect token cannot be read from ${pipe}: it is no regular file`,
+      `line 4: proxy.cert_file: ${pipe} cannot be read: it is no regular file`,
+      `line 5: proxy.key_file: ${pipe} cannot be read: it is no regular file`,
     ])
   })
 })

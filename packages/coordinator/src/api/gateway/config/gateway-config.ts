@@ -4,6 +4,7 @@ import { codeOf, detailOf, type Secret, secretMask } from '@backpack/protocol'
 import { resolve } from 'node:path'
 import type { z } from 'zod'
 import { configError } from '../../common/config-text.js'
+import { schemaProblems } from '../../common/schema-problems.js'
 import { fileSchema, inertProxyNames, omitBlankNames } from './config-schema.js'
 import { isSameAddress, type ListenAddress } from '../../common/listen-address.js'
 
@@ -59,7 +60,7 @@ const msPerSecond = 1000
 /** Relative paths start at `folder`. Throws INVALID_OPTIONS with every problem. The messages show no values. */
 export function parseGatewayConfig(value: unknown, folder: string): ParsedConfig {
   const parsed = fileSchema.safeParse(omitBlankNames(value))
-  if (!parsed.success) throw configError(problemsOf(parsed.error))
+  if (!parsed.success) throw configError(schemaProblems(parsed.error, fileSchema))
   const { elliptics, proxy } = parsed.data
   const inert = inertProxyNames.filter((name) => proxy[name] !== undefined).map((name) => `proxy.${name}`)
   return {
@@ -72,19 +73,6 @@ export function parseGatewayConfig(value: unknown, folder: string): ParsedConfig
 export function configProblems(error: unknown): readonly string[] {
   const problems = codeOf(error) === 'INVALID_OPTIONS' ? detailOf(error, 'problems') : undefined
   return Array.isArray(problems) ? (problems as string[]) : [(error as Error).message]
-}
-
-function problemsOf({ issues }: z.ZodError): string[] {
-  return issues.flatMap((issue) => {
-    if (issue.code !== 'unrecognized_keys') return [`${pathOf(issue.path)}: ${issue.message}`]
-    return issue.keys.map((key) => `${pathOf([...issue.path, key])}: there is no such name`)
-  })
-}
-
-/** Anybody may have written the names, so characters that could control a terminal are replaced. */
-function pathOf(path: readonly PropertyKey[]): string {
-  const text = path.map(String).join('.') || 'configuration'
-  return text.replace(/[^\x20-\x7e]/g, '?')
 }
 
 function toConfig(proxy: ProxySection, folder: string): GatewayConfig {

@@ -59,7 +59,9 @@ export class LiveConfig {
   /** Throws INVALID_OPTIONS, with every problem in details.problems. */
   static async open(file: string, { log }: { readonly log: DaemonLog }): Promise<LiveConfig> {
     const path = resolve(file)
-    const live = new LiveConfig(path, await readConfigFile(path, { addressNeeded: true }), log)
+    const read = await readConfigFile(path, { addressNeeded: true })
+    const live = new LiveConfig(path, read, log)
+    live.#logWarnings(read.warnings)
     if (live.inert.length > 0)
       log.info({ names: live.inert }, 'these names of the configuration mean nothing here')
     if (live.config.redirectToken?.isQuoted === true)
@@ -120,7 +122,7 @@ export class LiveConfig {
   async #reread(): Promise<void> {
     if (this.#closed) return
     try {
-      const { config, text } = await readConfigFile(this.#file)
+      const { config, text, warnings } = await readConfigFile(this.#file)
       this.#loggedProblems = undefined
       this.#checkedAtMs = Date.now()
       if (Date.now() < this.#heldUntilMs) {
@@ -129,6 +131,7 @@ export class LiveConfig {
       }
       if (text !== this.#text || !hasToken(this.#config, config)) {
         this.#text = text
+        this.#logWarnings(warnings)
         const rootBefore = this.#config.root
         const names = this.#apply(config)
         if (names.length > 0)
@@ -179,12 +182,19 @@ export class LiveConfig {
     if (!isFolder) this.#log.warn({ root }, 'the root of the static files is no folder: all of them are 404')
   }
 
+  #logWarnings(warnings: readonly string[]): void {
+    for (const warning of warnings) this.#log.warn({ file: this.#file }, warning)
+  }
+
   #logProblems(error: unknown): void {
     const problems = configProblems(error)
     const text = JSON.stringify(problems)
     if (text === this.#loggedProblems) return
     this.#loggedProblems = text
-    this.#log.error({ problems }, 'the configuration file is not accepted; what was read before stays in use')
+    this.#log.error(
+      { file: this.#file, problems },
+      'the configuration file is not accepted; what was read before stays in use',
+    )
   }
 
   #watchAndSchedule(): void {

@@ -1,7 +1,7 @@
 // Reads a configuration in YAML, which includes JSON. Also reads the files that it names, so that whatever is accepted
 // works.
 import { dirname } from 'node:path'
-import { configError, parseText, readConfigText } from '../../common/config-text.js'
+import { configError, parseConfigText, readConfigText } from '../../common/config-text.js'
 import {
   configProblems,
   type GatewayConfig,
@@ -36,13 +36,13 @@ export async function readConfig(
   const { redirectToken, problems: ofFiles } = await readNamedFiles(value, paths)
   const { address, https_address: httpsAddress } = proxyOf(value)
   const isMissing = addressNeeded && isBlank(address) && isBlank(httpsAddress)
-  const ofAddress = isMissing ? ['proxy.address: is missing; https_address would do too'] : []
+  const ofAddress = isMissing ? ['proxy.address: is required, unless https_address is set'] : []
   const others = [...ofFiles, ...ofAddress]
   let parsed: ParsedConfig
   try {
     parsed = parseGatewayConfig(value, folder)
   } catch (error) {
-    throw configError([...known, ...configProblems(error), ...others], error)
+    throw configError([...known, ...configProblems(error), ...others], { cause: error })
   }
   if (known.length + others.length > 0) throw configError([...known, ...others])
   const { config, inert } = parsed
@@ -53,10 +53,14 @@ export async function readConfig(
 export async function readConfigFile(
   file: string,
   { addressNeeded = false }: { readonly addressNeeded?: boolean } = {},
-): Promise<ReadConfig & { readonly text: string }> {
+): Promise<ReadConfig & { readonly text: string; readonly warnings: readonly string[] }> {
   const text = await readConfigText(file)
-  const { value, problems } = parseText(text)
+  const { value, problems, warnings, locate } = parseConfigText(text, file)
   const folder = dirname(file)
   const paths = pathsIn(value, folder)
-  return { ...(await readConfig(value, { paths, folder, addressNeeded, problems })), text }
+  try {
+    return { ...(await readConfig(value, { paths, folder, addressNeeded, problems })), text, warnings }
+  } catch (cause) {
+    throw configError(configProblems(cause).map(locate), { file, cause })
+  }
 }
