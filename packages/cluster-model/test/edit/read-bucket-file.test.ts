@@ -57,6 +57,11 @@ describe("Backrunner's bucket file", () => {
     ])
   })
 
+  test('may give max-size with a unit', () => {
+    const { buckets } = readBucketFile({ buckets: { 1: { groups: [1], 'max-size': '2GiB' } } })
+    expect(buckets[0]?.rules['max-size']).toBe(2 ** 31)
+  })
+
   test('may have an admin ACL, no generic section, no buckets', () => {
     expect(readBucketFile({ admin: { acl: [] } })).toEqual({
       buckets: [],
@@ -79,11 +84,11 @@ describe("Backrunner's bucket file", () => {
       'generic.acl.0.flags: must be a sum of 1, 2 and 4',
       'generic.max-size: must be a number of bytes, or a size such as "50GiB"',
       'buckets.b1.groups: must name at least one server',
-      'buckets.b2: Unrecognized key: "max_size"',
+      'buckets.b2: Unrecognized key: "max_size"; did you mean max-size?',
       'buckets.b3.groups: Invalid input: expected array, received undefined',
       'buckets.b/4: must be 1 to 32 letters, digits, - or _',
       'admin.acl.0.token: is a mask, not a token',
-      'The file: Unrecognized key: "bucket"',
+      'The file: Unrecognized key: "bucket"; did you mean buckets?',
     ])
     expect(reasonsOf({ generic: { acl: [writer, writer] } })).toEqual([
       'generic.acl.1.user: "writer" appears twice',

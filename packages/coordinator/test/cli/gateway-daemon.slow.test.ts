@@ -102,7 +102,10 @@ test('an invalid configuration stops the daemon before it listens, and all error
   configure()
   expect((await runCommand(bin, args())).stderr).toContain('proxy.address: is required')
   const missing = await runCommand(bin, [...place, '127.0.0.1', '0', '--config', '/none'])
-  expect([missing.code, missing.stderr]).toEqual([2, expect.stringContaining('/none cannot be read: ENOENT')])
+  expect([missing.code, missing.stderr]).toEqual([
+    2,
+    expect.stringContaining('/none:\n  the file cannot be read: ENOENT'),
+  ])
 })
 
 test('a port in use is reported in one line', async () => {

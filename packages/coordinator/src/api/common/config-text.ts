@@ -61,6 +61,8 @@ export function parseConfigText(text: string, file?: string): ParsedText {
   }
   const options = { prettyErrors: false, lineCounter: lines, logLevel: 'error' } as const
   const document = guarded(tooDeep, () => parseDocument(text, options))
+  if (document.errors.some(({ code }) => code === 'RESOURCE_EXHAUSTION'))
+    throw configError([tooDeep], { file })
   const source = { text, document, lines }
   const problems = guarded(tooDeep, () => syntaxProblems(source))
   if ([...document.errors, ...document.warnings].some(({ code }) => code !== 'DUPLICATE_KEY'))

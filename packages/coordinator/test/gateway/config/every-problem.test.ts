@@ -60,7 +60,9 @@ describe('at startup', () => {
   test.each(['proxy: {}', 'proxy:\n  address: ""\n  https_address:\n'])(
     'a configuration without an address is refused: %j',
     async (text) => {
-      expect(await startProblems(text)).toEqual(['proxy.address: is required, unless https_address is set'])
+      expect(await startProblems(text)).toEqual([
+        expect.stringMatching(/^(line 2: )?proxy\.address: is required, unless https_address is set$/),
+      ])
     },
   )
 })
