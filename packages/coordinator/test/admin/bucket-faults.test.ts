@@ -75,7 +75,7 @@ test('sign creates no link for a name that no store can hold, or for an invalid 
   expect(reserved).toEqual({
     code: 1,
     stdout: '',
-    stderr: 'The names "stats" and "-/…" are the stores\' own (NAME_RESERVED)\n',
+    stderr: 'The names "stats" and "-/…" are reserved (NAME_RESERVED)\n',
   })
   expect((await sign('b1', 'a\nb')).code).toBe(1)
   expect((await sign('b1', 'x'.repeat(1_025))).code).toBe(1)

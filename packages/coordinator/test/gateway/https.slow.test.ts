@@ -144,7 +144,7 @@ describe('HTTPS', () => {
     const next = makeCertificate(directory, 'next')
     const { gateway, port } = await started({ https_address: any, ...files })
     const refused = () =>
-      logged.filter((message) => message.includes('the new certificate is not accepted')).length
+      logged.filter((message) => message.includes('the new certificate was rejected')).length
     // The key of another certificate, then nothing at all.
     copyFileSync(next.certFile, site.certFile)
     await until(() => refused() === 1, 'the pair is refused')
@@ -182,7 +182,7 @@ describe('HTTPS', () => {
     await expect.poll(status).toBe(404)
     await expect.poll(() => accepted(port(true)).open.size).toBe(0)
     await gateway.drain()
-    expect(logged).not.toContain('closing connections that did not end in time')
+    expect(logged).not.toContain('closing connections that did not finish in time')
   })
 
   test('disconnects clients that do not speak TLS, or do not finish the handshake in time', async () => {

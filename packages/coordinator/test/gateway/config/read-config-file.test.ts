@@ -93,8 +93,8 @@ describe('the file', () => {
     const pipe = join(directory, 'pipe')
     execFileSync('mkfifo', [pipe])
     expect(await problemsOf(join(directory, 'none'))).toEqual([expect.stringContaining('ENOENT')])
-    expect(await problemsOf(directory)).toEqual([`the file cannot be read: it is no regular file`])
-    expect(await problemsOf(pipe)).toEqual([`the file cannot be read: it is no regular file`])
+    expect(await problemsOf(directory)).toEqual([`the file cannot be read: it is not a regular file`])
+    expect(await problemsOf(pipe)).toEqual([`the file cannot be read: it is not a regular file`])
     const large = written(`proxy:\n  root: /a # ${'x'.repeat(1024 * 1024)}\n`)
     expect(await problemsOf(large)).toEqual([`the file cannot be read: it is larger than 1048576 bytes`])
   })
@@ -121,7 +121,7 @@ describe('files it names', () => {
     const problems = await problemsOf(file)
     expect(problems).toEqual([
       expect.stringMatching(/^line 2: proxy\.redirect-token-file: .*4 bytes/),
-      expect.stringMatching(/^line 4: proxy\.cert_file: .*are no certificate with its key/),
+      expect.stringMatching(/^line 4: proxy\.cert_file: .*are not a certificate and its private key/),
     ])
     expect(problems.join()).not.toContain('hush')
   })
@@ -134,9 +134,9 @@ describe('files it names', () => {
     execFileSync('mkfifo', [pipe])
     onTestFinished(() => closeSync(openSync(pipe, constants.O_RDWR | constants.O_NONBLOCK)))
     expect(await problemsOf(file)).toEqual([
-      `line 2: proxy.redirect-token-file: The redirect token cannot be read from ${pipe}: it is no regular file`,
-      `line 4: proxy.cert_file: ${pipe} cannot be read: it is no regular file`,
-      `line 5: proxy.key_file: ${pipe} cannot be read: it is no regular file`,
+      `line 2: proxy.redirect-token-file: The redirect token cannot be read from ${pipe}: it is not a regular file`,
+      `line 4: proxy.cert_file: ${pipe} cannot be read: it is not a regular file`,
+      `line 5: proxy.key_file: ${pipe} cannot be read: it is not a regular file`,
     ])
   })
 })
