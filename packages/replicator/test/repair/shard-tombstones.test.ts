@@ -35,7 +35,7 @@ test('a node is outdated when it may lack deletions that others have forgotten',
 })
 
 test.each([
-  { what: 'runs 1.0.0', response: { keepsDetails: true }, canBeLeftOut: false },
+  { what: 'is older than 1.1.0', response: { keepsDetails: true }, canBeLeftOut: false },
   {
     what: 'was started as standalone',
     response: { tombstonesSafeBeforeMs: Date.now(), standalone: true },
