@@ -34,7 +34,7 @@ async function readUpTo(handle: FileHandle, bytesMax: number): Promise<Buffer> {
   return bytes.subarray(0, sizeBytes)
 }
 
-/** Why readRegularFile() rejected, in a few words: `ENOENT`, `it is no regular file`. */
+/** Why readRegularFile() rejected, in a few words: `ENOENT`, `it is not a regular file`. */
 export function reasonOfUnread(error: unknown): string {
   const { code, message } = error as NodeJS.ErrnoException
   return code ?? message
