@@ -1,23 +1,21 @@
 // The metrics of a replicator.
 import type { QueueFigures } from '@backpack/cluster-model'
 import { MetricsRegistry } from '@backpack/http-server'
-import { Histogram } from 'prom-client'
+import type { Histogram } from 'prom-client'
 import type { ReplicatorStats } from './counters.js'
 
-const prefix = 'backpack_replicator_'
 const secondsBuckets = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60]
 
 export class ReplicatorMetrics {
-  readonly #registry = new MetricsRegistry(prefix)
+  readonly #registry = new MetricsRegistry('backpack_replicator_')
   readonly #seconds: Histogram
 
   constructor() {
-    this.#seconds = new Histogram({
-      name: `${prefix}task_seconds`,
-      help: 'Duration of successful tasks, from claim to completion',
-      buckets: secondsBuckets,
-      registers: [this.#registry.registry],
-    })
+    this.#seconds = this.#registry.histogram(
+      'task_seconds',
+      'Duration of successful tasks, from claim to completion',
+      secondsBuckets,
+    )
   }
 
   get contentType(): string {

@@ -23,33 +23,36 @@ const bytesPerSecondMin = 32 * 1024
 const isObject = (value: unknown) => typeof value === 'object' && value !== null
 
 export interface ReplicatorOptions {
-  /** Where the model is. The replicator does not close a tree that is given. */
+  /** Where the cluster configuration is stored. If you pass an open `ClusterTree`, you must close it yourself. */
   cluster: TreeAddress | ClusterTree
-  /** Default: the Redis servers of the model. The replicator does not close a queue that is given. */
+  /** The replication queue. If you pass an open queue, you must close it yourself. Default: the cluster's Redis servers. */
   queue?: { directory: string } | ReplicationQueue | undefined
-  /** How to log in at the Redis servers of the model. Default: without a password and TLS. */
+  /** Credentials and TLS settings for the cluster's Redis servers. Default: no password and no TLS. */
   redis?: RedisAccessOptions | undefined
-  /** The cluster's secret, 16 to 4,096 bytes. It signs every request to a store, and is never logged. */
+  /** The cluster secret, 16 to 4,096 bytes. It signs every request to a store, and is never logged. */
   clusterSecret?: string | undefined
   /** How many tasks run at once. Default: 16. */
   concurrency?: number | undefined
-  /** At most this many blob bytes are copied per second. Undefined: no limit. */
+  /** Throttles replication to this rate. Default: no limit. */
   bandwidthBytesPerSecond?: number | undefined
   /** If this replicator is killed, other replicators get its tasks after this time. Default: 30,000. */
   leaseMs?: number | undefined
-  /** How often the nodes of each shard are compared. Default: 6 hours. 0: never, not even for a node that needs a repair. */
+  /** How often the stores of each shard are compared. 0 disables repairs, even for a store that needs one. Default: 6 hours. */
   repairEveryMs?: number | undefined
   /**
-   * Stores may drop a tombstone when all nodes of its shard have known it for so long. Make it longer than the age of any backup
-   * that you may restore, and the time that a node may be unreachable. Default: 10 days.
+   * Stores may drop a tombstone when all stores of its shard have had it for this long. Set it above the age of any backup
+   * that you may restore, and above the longest outage of a store. Default: 10 days.
    */
   keepTombstonesMs?: number | undefined
-  /** Where metrics and health are served, if there is a port. Default: 127.0.0.1. */
+  /** The listen address for metrics and health checks. Default: 127.0.0.1. */
   host?: string | undefined
-  /** 0 picks a free port. */
+  /** The listen port for metrics and health checks. 0 picks a free port. Default: no listener. */
   port?: number | undefined
+  /** A logger with `info`, `warn` and `error`, such as pino. Default: no logging. */
   log?: DaemonLog | undefined
+  /** Overrides internal limits and timeouts. */
   limits?: Partial<ReplicatorLimits> | undefined
+  /** Overrides internal limits and timeouts of repairs. */
   repairLimits?: Partial<RepairLoopLimits & RepairLimits> | undefined
 }
 

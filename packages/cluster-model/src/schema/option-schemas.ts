@@ -7,13 +7,13 @@ import { type RedisAccess, parseSecret, SecretError } from '@backpack/system'
 export type ShapeOf<Options> = { [Name in keyof Options]-?: z.ZodType<unknown, Options[Name]> }
 
 export interface RedisAccessOptions {
-  /** An ACL user. Undefined: the default user of Redis. */
+  /** The Redis ACL user. Default: the default user. */
   user?: string | undefined
-  /** It is wrapped at once and never logged. */
+  /** The Redis password. It is never logged. */
   password?: string | undefined
-  /** Connects over TLS. With `ca` that is the default. */
+  /** Whether to connect over TLS. Default: true if `ca` is set. */
   tls?: boolean | undefined
-  /** The certificates of the authorities to trust, as PEM. Default: those that Node trusts. */
+  /** The certificate authorities to trust, as PEM. Default: those that Node trusts. */
   ca?: string | undefined
 }
 

@@ -21,9 +21,9 @@ import { idTextSchema } from '@backpack/cluster-model'
 import * as z from 'zod'
 
 export interface GatewayClientOptions {
-  /** `http://host:port` or `https://host:port`. */
+  /** The address of the gateway: `http://host:port` or `https://host:port`. */
   readonly url: string
-  /** Without a user, requests are not signed. */
+  /** The user who signs requests. Without a user, requests are not signed. */
   readonly user?: string
   /** The user's token in the ACL of the buckets it uses. */
   readonly token?: string

@@ -1,20 +1,25 @@
 // What a coordinator knows of images without loading their folder: the options, and what uploads need of it.
 
 export const imageLimits = {
-  /** The child processes that work on pictures. Default: one for each processor. */
+  /** The number of worker processes. Default: one for each CPU. */
   workers: 0,
-  /** How many variants may wait for them, and for how long. Further ones get 503. */
+  /** How many variants can wait for a worker. Further requests fail with 503. */
   waitingMax: 128,
+  /** How long a variant can wait for a worker before its request fails with 503. */
   waitMs: 20_000,
-  /** A child process that needs more for one picture is terminated. */
+  /** The time limit for one image. The worker is then killed, and the request fails with 503. */
   workMs: 20_000,
+  /** The memory limit of a worker, checked every 10 ms. The worker is then killed, and the request fails with 422. */
   memoryBytesMax: 1024 ** 3,
-  /** It also exits after this long without work. */
+  /** A worker exits after being idle for this long. */
   idleMs: 60_000,
+  /** Larger originals are rejected with 422 before they are decoded. */
   originalBytesMax: 64 * 1024 ** 2,
+  /** Originals with more pixels are rejected with 422 before they are decoded. */
   originalPixelsMax: 210_000_000,
-  /** Of an animation with more frames, or with more pixels in all of them, only the first frame is made. */
+  /** If an animation has more frames, or its frames together exceed a pixel limit, only the first frame is used. */
   framesMax: 300,
+  /** Variants with more pixels are rejected with 422. */
   madePixelsMax: 40_000_000,
 }
 
@@ -22,20 +27,23 @@ export type ImageLimits = Readonly<typeof imageLimits>
 
 /** docs/guides/images.md explains them. */
 export interface ImageOptions {
-  /** A YAML or JSON file that has these options. Those that are given here take precedence. */
+  /** Libraries only: a YAML or JSON file with these options. Options that you pass directly take precedence. */
   readonly configFile?: string | undefined
-  /** For `?size=thumb`: `{ thumb: 'w=200&h=200&fit=crop' }`. */
+  /** Named variants. With `{ thumb: 'w=200&h=200&fit=crop' }`, clients can request `?size=thumb`. */
   readonly sizes?: Readonly<Record<string, string>> | undefined
-  /** Besides named and signed variants, only these widths are made. Default: any dimensions, unless there is a token. */
+  /**
+   * The widths that clients can request, besides named and signed variants. Default: any dimensions, or none with `tokenFile`.
+   */
   readonly widths?: readonly number[] | undefined
-  /** Contains the token with which variants are signed. */
+  /** A file with the token for signed URLs, which can request any variant. */
   readonly tokenFile?: string | undefined
-  /** The response for what cannot be resized. Default: 'refuse', which is 415. */
+  /** The response for a file that cannot be resized: 415, or the original. Default: `refuse`. */
   readonly unresizable?: 'refuse' | 'original' | undefined
-  /** Variants that are made after each upload: names, or queries. */
+  /** Up to 16 variants to generate after each upload, as names or query strings. */
   readonly presets?: readonly string[] | undefined
-  /** Whether uploads are measured. Default: if there are presets. */
+  /** Whether to record the dimensions, type and ThumbHash of each upload. Default: true if there are presets. */
   readonly describe?: boolean | undefined
+  /** Resource limits of the worker processes. */
   readonly limits?: Partial<ImageLimits> | undefined
 }
 

@@ -29,37 +29,38 @@ const isObject = (value: unknown) => typeof value === 'object' && value !== null
 const isFunction = (value: unknown) => typeof value === 'function'
 
 export interface CoordinatorOptions {
-  /** Where the model is. The coordinator does not close a tree that it is given. */
+  /** Where the cluster configuration is stored. If you pass an open `ClusterTree`, you must close it yourself. */
   cluster: TreeAddress | ClusterTree
-  /** Default: the Redis servers of the model. The coordinator does not close a queue that it is given. */
+  /** The replication queue. If you pass an open queue, you must close it yourself. Default: the cluster's Redis servers. */
   queue?: { directory: string } | ReplicationQueue | undefined
-  /** How to log in at the Redis servers of the model. Default: without a password and TLS. */
+  /** Credentials and TLS settings for the cluster's Redis servers. Default: no password and no TLS. */
   redis?: RedisAccessOptions | undefined
-  /** The cluster's secret, 16 to 4,096 bytes. It signs every request to a store. It is wrapped at once and never logged. */
+  /** The cluster secret, 16 to 4,096 bytes. It signs every request to a store, and is never logged. */
   clusterSecret?: string | undefined
   /**
-   * How many nodes get an upload before its response, unless the upload specifies it. The others get it through the queue. Default:
-   * all that are up.
+   * How many replicas are written before the response, unless the upload specifies it. The rest are queued. Default: all
+   * reachable stores.
    */
   copies?: number | undefined
-  /** The directory for bodies above 1 MiB. It is made if it is missing. Default: /var/tmp. */
+  /** The directory that buffers uploads above 1 MiB. It is created if it is missing. Default: /var/tmp. */
   spoolDirectory?: string | undefined
-  /** Space that always stays free on the disk of this directory. Default: 2 % of the disk, at most 1 GiB. */
+  /** Space that always stays free on the disk of `spoolDirectory`. Default: 2 % of the disk, at most 1 GiB. */
   spoolReserveBytes?: number | undefined
-  /** The default port is 8125. */
+  /** A statsd server to report to. Its port is 8125 unless you set it. */
   statsd?: { host: string; port?: number | undefined } | undefined
-  /** Receives what the coordinator reports about itself. Default: writes nothing. */
+  /** A logger with `info`, `warn` and `error`, such as pino. Default: no logging. */
   log?: DaemonLog | undefined
-  /** Used to choose shards. Returns a number from 0 to below 1. */
+  /** The source of randomness for choosing shards. It returns a number from 0 to below 1. Default: `Math.random`. */
   random?: (() => number) | undefined
-  /** How full shards may become. Called at every upload, so that it may change. */
+  /** Returns how full shards can become. It is called for every upload, so the limits can change. */
   freeSpaceLimits?: (() => FreeSpaceLimits) | undefined
-  /** The time between two rounds that poll the nodes for statistics, in ms. Called before each round. */
+  /** Returns the interval for polling the stores for statistics. It is called before each round. */
   statsEveryMs?: (() => number) | undefined
-  /** The jobs of other parts of this process. The status shows them after those of the coordinator. */
+  /** Returns the background jobs of other parts of this process, which the status lists after the coordinator's. */
   otherJobs?: (() => readonly JobStatus[]) | undefined
-  /** For listenImages(), and for what is done with uploaded pictures. */
+  /** The same settings as in the image configuration file, for listenImages() and for uploads. */
   images?: ImageOptions | undefined
+  /** Overrides internal limits and timeouts. */
   limits?: Partial<CoordinatorLimits> | undefined
 }
 

@@ -19,28 +19,31 @@ export interface StoreSettings {
 export interface BackpackOptions {
   /** The data directory. Default: a temporary one, which close() removes. */
   readonly directory?: string | undefined
-  /** Default: 127.0.0.1. Any address but loopback needs a key. */
+  /** The listen address. Any address other than loopback requires a key. Default: 127.0.0.1. */
   readonly host?: string | undefined
-  /** Default: 0, which picks a free port. */
+  /** The listen port. 0 picks a free port. Default: 0. */
   readonly port?: number | undefined
   /** PEM files for HTTPS. They are reloaded when they change. */
   readonly tls?: { readonly certFile: string; readonly keyFile: string } | undefined
-  /** With `secretKey`, creates an admin key, and makes the bucket private. Default: the server is open to this machine. */
+  /** With `secretKey`, creates an admin key and makes the bucket private. Default: open to clients on this machine. */
   readonly accessKey?: string | undefined
+  /** The secret of `accessKey`. */
   readonly secretKey?: string | undefined
-  /** Created if it is missing. Default: `photos`. */
+  /** A bucket to create if it does not exist. Default: `photos`. */
   readonly bucket?: string | undefined
-  /** Lets anybody read, but not list, the objects of the bucket. */
+  /** Allows anonymous clients to read, but not list, the objects of the bucket. */
   readonly publicRead?: boolean | undefined
-  /** Existing directories that get a copy each. Default: one copy in the data directory. */
+  /** Existing directories that each store a copy. Default: one copy in the data directory. */
   readonly disks?: readonly string[] | undefined
-  /** URLs of stores that get a copy each. They must have the cluster secret. */
+  /** URLs of stores that each store a copy. They need the cluster secret. */
   readonly replicas?: readonly string[] | undefined
-  /** Default: the one in the data directory, which the first start generates. */
+  /** The secret shared with replicas. Default: generated in the data directory at the first start. */
   readonly clusterSecret?: string | undefined
+  /** Options of Store.open() that apply to every store of the server. */
   readonly store?: StoreSettings | undefined
+  /** The same settings as in the image configuration file. */
   readonly images?: ImageOptions | undefined
-  /** A pino logger fits. Default: nothing is logged. */
+  /** A logger with `info`, `warn` and `error`, such as pino. Default: no logging. */
   readonly log?: DaemonLog | undefined
 }
 

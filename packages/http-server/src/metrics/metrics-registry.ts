@@ -1,5 +1,6 @@
 // Prometheus metrics of a daemon. The counts are kept elsewhere and copied here at each scrape.
-import { collectDefaultMetrics, Counter, Gauge, type Metric, Registry } from 'prom-client'
+// docs/reference/metrics.md is generated from the calls of its methods, so names and help texts must be string literals.
+import { collectDefaultMetrics, Counter, Gauge, Histogram, type Metric, Registry } from 'prom-client'
 import type { ResponseCounts } from './response-counts.js'
 import { monitorEventLoopDelay, performance } from 'node:perf_hooks'
 import { shareTick } from '@backpack/system'
@@ -69,6 +70,10 @@ export class MetricsRegistry {
 
   labelled(name: string, help: string, ...labelNames: string[]): Gauge<string> {
     return this.#gauge(name, help, labelNames)
+  }
+
+  histogram(name: string, help: string, buckets: number[]): Histogram {
+    return new Histogram({ name: this.#prefix + name, help, buckets, registers: [this.registry] })
   }
 
   #gauge(name: string, help: string, labelNames: string[]): Gauge<string> {

@@ -21,53 +21,53 @@ export interface RedisValue {
 }
 
 export interface RedisKeyMapSettings {
-  /** Default: 127.0.0.1. */
+  /** The Redis host. Default: 127.0.0.1. */
   host?: string | undefined
-  /** Default: 6379. */
+  /** The Redis port. Default: 6379. */
   port?: number | undefined
-  /** Default: 0. */
+  /** The Redis database. Default: 0. */
   db?: number | undefined
-  /** An ACL user. Default: the default user of Redis. */
+  /** The Redis ACL user. Default: the default user. */
   user?: string | undefined
-  /** It is wrapped at once and never logged. */
+  /** The Redis password. It is never logged. */
   password?: string | undefined
-  /** Uses TLS. With `ca` that is the default. */
+  /** Whether to connect over TLS. Default: true if `ca` is set. */
   tls?: boolean | undefined
-  /** The certificates of the authorities to trust, as PEM. Default: those that Node trusts. */
+  /** The certificate authorities to trust, as PEM. Default: those that Node trusts. */
   ca?: string | undefined
-  /**
-   * Put before every key. With '' the keys are plain names, as in 2013. If several stores share a database, no prefix may be the
-   * beginning of another.
-   */
+  /** The prefix of every key. If several stores share a database, no prefix may be the beginning of another. Default: none. */
   prefix?: string | undefined
-  /** Makes the Redis key for a name (UTF-8). Two names must never get the same key, and no key may begin with a NUL. */
+  /** Converts a name (UTF-8) to its Redis key. Keys must be unique, and must not begin with a NUL byte. */
   encodeKey?: ((name: Buffer) => Buffer) | undefined
+  /** Converts the location of a blob to its Redis value. */
   encodeValue?: ((entry: RedisValue) => string | Buffer) | undefined
+  /** The inverse of `encodeValue`. */
   decodeValue?: ((value: Buffer) => RedisValue | undefined) | undefined
   /** If a command gets no reply within this time, Redis counts as unreachable. Default: 2,000. */
   commandTimeoutMs?: number | undefined
 }
 
 export interface StoreOptions {
-  /** The data directory. It is made if it is missing. */
+  /** The data directory. It is created if it is missing. */
   path: string
   /**
-   * With 'sync', the default, a write is acknowledged when it survives a power cut. With 'os', when the operating system has it.
+   * With `sync`, a write is acknowledged once it would survive a power failure. With `os`, it is acknowledged once the
+   * operating system has received it. Default: `sync`.
    */
   durability?: 'sync' | 'os' | undefined
   /** Takes no lock and changes nothing on disk. Use it to read a directory while its daemon runs. */
   readOnly?: boolean | undefined
-  /** Default: a table in memory. */
+  /** Where the map from names to disk locations is stored. Default: a table in memory. */
   keyMap?: { kind: 'table' } | { kind: 'redis'; redis?: RedisKeyMapSettings | undefined } | undefined
-  /** A volume is closed for writing before it grows larger than this. Default and maximum: 3,500 MiB. */
+  /** The size limit of a volume file, at most 3,500 MiB. Default: 3,500 MiB. */
   volumeBytesMax?: number | undefined
-  /** Default and maximum: 1 GiB. */
+  /** The size limit of a blob, at most 1 GiB. Default: 1 GiB. */
   blobBytesMax?: number | undefined
-  /** The largest blob that is kept in memory until it is written. Default and maximum: 16 MiB. Tests use less. */
+  /** The largest blob that is buffered in memory until it is written, at most 16 MiB. Default: 16 MiB. */
   heldBytesMax?: number | undefined
   /** Disk space that always stays free. Default: one volume and 2 % of the disk. */
   reserveBytes?: number | undefined
-  /** Disk space for the variants that image servers make of the blobs. 0: none are cached. Default: 5 % of the disk, at most 32 GiB. */
+  /** Disk space for cached image variants. 0 disables the cache. Default: 5 % of the disk, at most 32 GiB. */
   sizesBytesMax?: number | undefined
   /** Memory for all uploads together. An extra quarter is reserved for clients that use little. Default: 160 MiB. */
   memoryBytesMax?: number | undefined
@@ -85,7 +85,7 @@ export interface StoreOptions {
    * is called.
    */
   compactGarbageRatio?: number | undefined
-  /** How often it checks for such volumes. Default: 3,600,000. When the disk is nearly full, it checks every minute. */
+  /** How often the store looks for volumes to compact. Default: 3,600,000, or every minute when the disk is nearly full. */
   compactIntervalMs?: number | undefined
   /**
    * How long a volume is retained after compaction has emptied it (less when the disk is nearly full), so that a copy of the directory
@@ -96,7 +96,7 @@ export interface StoreOptions {
   keepDeletedMs?: number | undefined
   /** The bytes of a deleted or replaced blob are gone from the volumes within this time. Default: when its volume is compacted. */
   eraseAfterMs?: number | undefined
-  /** No other store has copies of these blobs, so deletions need not be propagated. Default: false. */
+  /** Declares that the store has no replicas, so deletes need not be propagated. Default: false. */
   standalone?: boolean | undefined
   /** Reads every blob once in this many days, to find damage. Default: never. */
   scrubDays?: number | undefined
@@ -106,10 +106,11 @@ export interface StoreOptions {
   waitMsMax?: number | undefined
   /** How long close() waits for a stream or a scan that is not being read. After that they fail with STORE_CLOSED. Default: 10,000. */
   stalledMsMax?: number | undefined
-  /** How many bits of the name hash the table uses. Tests use fewer to force collisions. */
+  /** For tests: how many bits of the name hash the table uses. Fewer bits force collisions. Default: 64. */
   hashBits?: number | undefined
+  /** A logger with `info`, `warn` and `error`, such as pino. Default: no logging. */
   log?: DaemonLog | undefined
-  /** The file system. Tests use one that fails. */
+  /** For tests: replaces the file system. */
   files?: DiskFiles | undefined
   /** Called if the store cannot continue: it lost its lock, or cannot record that a volume is bad. The process should then exit. */
   onFatal?: ((error: Error) => void) | undefined

@@ -187,27 +187,74 @@ export const inertProxyNames = ['redirect-root', 'reader-io-flags', 'writer-io-f
 
 const proxyFields = z.strictObject(
   {
+    /**
+     * The HTTP listen address: `host:port`, `[IPv6]:port`, or `:port` for all interfaces. It must differ from the coordinator's
+     * own address.
+     */
     address: addressSchema,
+    /** The HTTPS listen address, in the same form. It supports TLS 1.2 and 1.3, with a handshake timeout of 10 s. */
     https_address: addressSchema,
+    /** A PEM file with the certificate, followed by its intermediate certificates. Required with `https_address`. */
     cert_file: textSchema,
+    /** A PEM file with the private key. Required with `https_address`. */
     key_file: textSchema,
+    /** A connection is closed after this long without a request, or if the client stops reading the response. Default: `60`. */
     'idle-timeout': secondsIn(secondsMin).optional(),
+    /**
+     * An upload that stalls for this long fails with 408. With 0, the coordinator's `--upload-silence` applies. Default:
+     * `idle-timeout` if it is set, otherwise `0`.
+     */
     'upload-idle-timeout': secondsIn(0).optional(),
+    /**
+     * Addresses and networks of proxies whose `X-Forwarded-For` identifies the client for per-client limits, such as
+     * `[127.0.0.1, 10.0.0.0/8]`.
+     */
     'trusted-proxies': proxiesSchema,
+    /**
+     * A shard with a smaller fraction of free space (0 to 1) is used only if there is no better one. Both ratios also apply to
+     * the plain API. Default: `0.2`, or the hard ratio if that is higher.
+     */
     'free-space-ratio-soft': ratioSchema,
+    /**
+     * The fraction of a shard that always stays free. It cannot exceed the soft ratio. Default: `0.15`, or the soft ratio if
+     * that is lower.
+     */
     'free-space-ratio-hard': ratioSchema,
+    /** How often the configuration and the certificate are reloaded. Changes to access lists and shards do not wait for it. */
     'bucket-update-interval': secondsSchema({ ifMissing: 30 }),
+    /**
+     * How often the coordinator polls the stores for statistics. Between polls, the free space limits do not count uploads
+     * through other coordinators.
+     */
     'bucket-stat-update-interval': secondsSchema({ ifMissing: 3 }),
+    /**
+     * The store port to which `/redirect/` sends clients. `node` uses each store's port in the cluster configuration, and 0
+     * disables redirects.
+     */
     'redirect-port': redirectPortSchema,
+    /** The token that signs redirects, 16 to 4,096 bytes. The stores need the same token. */
     'redirect-token': tokenSchema,
+    /** A file that contains the token. Use it instead of `redirect-token` to keep secrets out of the configuration. */
     'redirect-token-file': textSchema,
+    /** How long a redirect link is valid, in whole seconds. */
     'redirect-signature-timeout': wholeSecondsSchema({ ifMissing: 60 }),
+    /** Ignored; accepted for compatibility with Backrunner. */
     'redirect-root': inertText,
+    /**
+     * Headers added to every response, including errors. You cannot set connection or body headers, such as `Connection` and
+     * `Content-Length`, or those that the gateway sets, such as `Content-Type`, `Date`, `ETag`, `Location`, `Authorization` and
+     * `X-Ell-File`.
+     */
     headers: headersSchema,
+    /** The directory of static files. Without it, none are served. */
     root: textSchema,
+    /** Content types by the ending of the name, such as `mp4: video/mp4`. Case is ignored, and the longest match applies. */
     'content-types': contentTypesSchema,
+    /** Ignored; accepted for compatibility with Backrunner. */
     'reader-io-flags': inertNumber,
+    /** Ignored; accepted for compatibility with Backrunner. */
     'writer-io-flags': inertNumber,
+    /** How long a configuration sent over HTTP overrides the file. With 0, it lasts until the next reload. */
     'disable-config-update-for-seconds': secondsSchema({ ifMissing: 0, min: 0 }),
   },
   mapMessage,

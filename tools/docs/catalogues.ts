@@ -1,0 +1,84 @@
+// The references of the error codes, the metrics and the alarms.
+import { alarmKinds } from '../../packages/coordinator/src/core/alarms/alarm.js'
+import { code, prose, readText, table } from './markdown.js'
+import { readCalls, readMembers } from './read-source.js'
+
+const errorSections = {
+  'Store errors': [['store/src/errors.ts', 'errorCatalogue']],
+  'Cluster errors': [['protocol/src/errors.ts', 'clusterErrorCatalogue']],
+  'HTTP errors': [
+    ['http-server/src/requests/request-fault.ts', 'faultStatuses'],
+    ['coordinator/src/api/common/responses.ts', 'responseCatalogue'],
+    ['store/src/http/response-codes.ts', 'responseCatalogue'],
+  ],
+} as const
+
+/** The doc comment of a code is its meaning, followed by "Remedy: …". */
+export function renderErrors(): string[] {
+  return Object.entries(errorSections).flatMap(([title, catalogues]) => {
+    const members = catalogues.flatMap(([path, name]) => readMembers(path, name))
+    const rows = [...new Map(members.map((each) => [each.name, each])).values()].map((member) => {
+      const [meaning = '', remedy] = prose(member.comment).split(' Remedy: ')
+      if (remedy === undefined) throw new Error(`The code ${member.name} needs a doc comment with a remedy`)
+      return [code(member.name), /\d{3}/.exec(member.source)?.[0] ?? '', meaning, remedy]
+    })
+    return [`## ${title}`, table(['Code', 'Status', 'Meaning', 'Remedy'], rows.toSorted(byFirstCell))]
+  })
+}
+
+const metricFiles = {
+  Coordinator: 'coordinator/src/api/status/metrics.ts',
+  Store: 'store/src/http/store-metrics.ts',
+  Replicator: 'replicator/src/metrics.ts',
+  'Image server': 'coordinator/src/api/images/serve/image-metrics.ts',
+}
+
+/** By the method of MetricsRegistry that creates the metric. */
+const metricTypes: Readonly<Record<string, string>> = {
+  set: 'gauge',
+  labelled: 'gauge',
+  total: 'counter',
+  labelledTotal: 'counter',
+  histogram: 'histogram',
+}
+
+export function renderMetrics(): string[] {
+  const statsd = (name: string) => readMembers('coordinator/src/core/status/statsd.ts', name)
+  const statsdRows = [
+    ...statsd('clusterGauges'),
+    ...statsd('shardGauges').map((each) => ({ ...each, name: `<shard>.<rw|ro>.${each.name}` })),
+    ...statsd('uploadMetrics').map((each) => ({ ...each, name: each.source.replaceAll("'", '') })),
+  ].map(({ name, comment }) => [code(name), prose(comment)])
+  return [
+    ...Object.entries(metricFiles).flatMap(([title, path]) => [
+      `## ${title} metrics`,
+      table(['Metric', 'Type', 'Description'], metricRows(path).toSorted(byFirstCell)),
+    ]),
+    '## statsd metrics',
+    table(['Metric', 'Description'], statsdRows),
+  ]
+}
+
+function metricRows(path: string): string[][] {
+  const prefix = /'(backpack_\w*)'/.exec(readText(`packages/${path}`))?.[1] ?? ''
+  return readCalls(path).flatMap(({ method, strings: [name, help, ...labels] }) => {
+    if (method === 'setRequests')
+      return [[code(`${prefix}requests_total{method,status}`), 'counter', 'HTTP requests']]
+    const type = metricTypes[method]
+    if (type === undefined || help === undefined) return []
+    return [
+      [code(`${prefix}${name}${labels.length === 0 ? '' : `{${labels.join(',')}}`}`), type, prose(help)],
+    ]
+  })
+}
+
+export function renderAlarms(): string[] {
+  const rows = Object.entries(alarmKinds).map(([name, { severity, meaning, remedy }]) => {
+    return [code(name), severity, `${prose(meaning)}.`, prose(remedy)]
+  })
+  return ['## Alarm codes', table(['Code', 'Severity', 'Meaning', 'Remedy'], rows)]
+}
+
+function byFirstCell([one = '']: string[], [other = '']: string[]): number {
+  return one < other ? -1 : 1
+}

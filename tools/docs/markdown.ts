@@ -1,0 +1,36 @@
+// Turns plain text from the source into Markdown.
+import { readFileSync } from 'node:fs'
+import { posix } from 'node:path'
+
+export const root = new URL('../../', import.meta.url)
+
+export function readText(path: string): string {
+  return readFileSync(new URL(path, root), 'utf8')
+}
+
+export function code(text: string | number | boolean): string {
+  return `\`${text}\``
+}
+
+export function fence(language: string, lines: readonly string[]): string {
+  return [`\`\`\`${language}`, ...lines, '```'].join('\n')
+}
+
+/** Escapes what is outside of backticks, and turns mentions of pages of the manual into links. */
+export function prose(text: string): string {
+  return text
+    .replace(/\s+/g, ' ')
+    .replace(/`[^`]*`|[<*]/g, (found) => (found.length === 1 ? `\\${found}` : found))
+    .replace(/docs\/([\w/-]+\.md)(#[\w-]+)?/g, (_, page: string, anchor = '') => {
+      const title = /^# (.*)/.exec(readText(`docs/${page}`))?.[1] ?? page
+      return `[${title}](${posix.relative('reference', page)}${anchor})`
+    })
+}
+
+/** Empty if there are no rows. */
+export function table(headers: readonly string[], rows: readonly (readonly string[])[]): string {
+  if (rows.length === 0) return ''
+  return [headers, headers.map(() => '---'), ...rows]
+    .map((cells) => `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`)
+    .join('\n')
+}
