@@ -101,6 +101,16 @@ test.each([
   expect(code).toBe(1)
 })
 
+test.each(['utf8', 'utf16le'] as const)(
+  'a file in %s with a byte-order mark is restored',
+  async (encoding) => {
+    await run('old.json', 'model', 'save', saved)
+    writeFileSync(saved, `\ufeff${readFileSync(saved, 'utf8').replaceAll('\n', '\r\n')}`, encoding)
+    await setUp('new.json')
+    expect(await run('new.json', 'model', 'restore', saved)).toMatchObject({ code: 0, stderr: '' })
+  },
+)
+
 /** Saves the old model, and then adds or replaces znodes in the file. */
 async function saveWith(texts: Readonly<Record<string, string>>): Promise<void> {
   await run('old.json', 'model', 'save', saved)
