@@ -160,7 +160,7 @@ describe('a rejected file', () => {
     writeFileSync(file, '{"proxy":{"address":":0","frob":1}}')
     await expect(LiveConfig.open(file, { log: { info() {}, warn() {}, error() {} } })).rejects.toMatchObject({
       code: 'INVALID_OPTIONS',
-      details: { problems: ['proxy.frob: unknown key; remove it or correct its spelling'] },
+      details: { problems: ['line 1: proxy.frob: unknown key; remove it or correct its spelling'] },
     })
   })
 })
