@@ -13,7 +13,6 @@ test('every relative link and anchor in a Markdown file leads somewhere', () => 
     .map((path) => ({ path, ...readMarkdown(new URL(path, root)) }))
   const anchorsByFile = new Map(pages.map(({ url, anchors }) => [url.pathname, anchors]))
   const isBroken = (target: URL) => {
-    if (target.protocol !== 'file:') return false
     if (!existsSync(target)) return true
     const anchor = decodeURIComponent(target.hash.slice(1))
     return anchor !== '' && anchorsByFile.get(target.pathname)?.has(anchor) === false
@@ -32,5 +31,5 @@ function readMarkdown(url: URL) {
     if (token.type === 'heading') anchors.add(slugger.slug(token.text as string))
     if (token.type === 'link' || token.type === 'image') links.push(token.href as string)
   })
-  return { url, anchors, links }
+  return { url, anchors, links: links.filter((link) => !/^[a-z]+:/.test(link)) }
 }
