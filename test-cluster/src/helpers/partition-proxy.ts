@@ -11,6 +11,8 @@ interface Pair {
 }
 
 export class PartitionProxy {
+  /** Sees each piece of a request before it is forwarded. A partition that it sets applies to this piece already. */
+  onRequest: ((bytes: Buffer) => void) | undefined
   readonly #pairs = new Set<Pair>()
   #partition: Partition = 'none'
   readonly #listener = createServer({ noDelay: true })
@@ -47,7 +49,11 @@ export class PartitionProxy {
       [pair.server, pair.client],
     ] as const) {
       socket.on('error', () => undefined)
-      socket.on('data', (bytes) => other.write(bytes))
+      socket.on('data', (bytes: Buffer) => {
+        if (socket === client) this.onRequest?.(bytes)
+        if (socket.isPaused()) socket.unshift(bytes)
+        else other.write(bytes)
+      })
       socket.on('close', () => {
         this.#pairs.delete(pair)
         other.destroy()

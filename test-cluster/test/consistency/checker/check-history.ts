@@ -1,0 +1,82 @@
+// Checks each key of a history, and describes what violates linearizability. Pure.
+import { findExempt, hasWritten } from './exemptions.js'
+import { groupByKey, type History, type Operation, type Replica } from './history.js'
+import { findUnexplained, minimize } from './linearizability.js'
+
+export interface Verdict {
+  /** At most one for each key. */
+  readonly violations: readonly string[]
+  /** How many steps on single keys were not checked, and because of how many writes that no reachable node held. */
+  readonly exemptOperations: number
+  readonly exemptPeriods: number
+}
+
+/** Faults that ended this long before a violation are still shown. */
+const contextMs = 1_500
+const linesMax = 40
+
+export function checkHistory({ operations: all, replicas: allReplicas, faults }: History): Verdict {
+  const replicasByKey = groupByKey(allReplicas)
+  const violations: string[] = []
+  let [exemptOperations, exemptPeriods] = [0, 0]
+  for (const [key, recorded] of groupByKey(all)) {
+    const replicas = replicasByKey.get(key) ?? []
+    const operations = recorded.filter((operation) => mayHaveHappened(operation, replicas))
+    const exempt = findExempt({ operations, replicas, faults })
+    exemptOperations += exempt.size
+    exemptPeriods += new Set(exempt.values()).size
+    const checked = operations.flatMap((each) =>
+      exempt.has(each) ? withoutObservation(each, replicas) : each,
+    )
+    const unexplained = findUnexplained(checked)
+    if (unexplained !== undefined)
+      violations.push(describe(unexplained, { operations: minimize(checked, unexplained), replicas, faults }))
+  }
+  return { violations, exemptOperations, exemptPeriods }
+}
+
+/** An indeterminate write that no node has stored explains nothing. */
+function mayHaveHappened(
+  { isIndeterminate, writes, startMs }: Operation,
+  replicas: readonly Replica[],
+): boolean {
+  return (
+    isIndeterminate !== true || replicas.some(({ value, fromMs }) => value === writes && fromMs >= startMs)
+  )
+}
+
+function withoutObservation(operation: Operation, replicas: readonly Replica[]): Operation[] {
+  const { writes, label } = operation
+  if (writes === undefined) return []
+  const isIndeterminate = operation.isIndeterminate === true || !hasWritten(operation, replicas)
+  return [{ ...operation, label: `${label} (exempt)`, expects: undefined, isIndeterminate }]
+}
+
+function describe(unexplained: Operation, { operations, replicas, faults }: History): string {
+  const certain = operations.filter(({ isIndeterminate }) => isIndeterminate !== true)
+  const fromMs = Math.min(unexplained.startMs, ...certain.map(({ startMs }) => startMs))
+  const expected = new Set(certain.flatMap(({ expects }) => Object.values<unknown>(expects ?? {})))
+  const isExpected = (value: unknown) => value !== null && expected.has(value)
+  const span = (startMs: number, endMs: number) => `  ${startMs.toFixed(1)} to ${endMs.toFixed(1)} ms:`
+  const steps = operations
+    .filter(({ endMs, writes }) => endMs >= fromMs - contextMs || isExpected(writes))
+    .sort((one, other) => one.startMs - other.startMs)
+    .map(({ startMs, endMs, coordinator, label, expects, writes, isIndeterminate }) => {
+      const step = JSON.stringify({ ...expects, [isIndeterminate === true ? 'mayWrite' : 'writes']: writes })
+      return `${span(startMs, endMs)} coordinator ${coordinator}, ${label} ${step}`
+    })
+  const stored = replicas
+    .filter((each) => each.fromMs <= unexplained.endMs && (each.fromMs >= fromMs || isExpected(each.value)))
+    .map((each) => `${span(each.fromMs, each.toMs)} store ${each.node} has ${each.value} as ${each.version}`)
+  const around = faults
+    .filter(({ startMs, endMs }) => startMs <= unexplained.endMs && endMs >= fromMs - contextMs)
+    .map(({ startMs, endMs, label }) => `${span(startMs, endMs)} ${label}`)
+  return [
+    `${unexplained.key} is not linearizable at ${unexplained.endMs.toFixed(1)} ms (${unexplained.label})`,
+    ...steps.slice(-linesMax),
+    'Needles:',
+    ...stored.slice(-linesMax),
+    'Faults:',
+    ...around.slice(-linesMax),
+  ].join('\n')
+}

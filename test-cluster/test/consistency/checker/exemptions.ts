@@ -1,0 +1,92 @@
+// The one exception to linearizability: a request cannot see an acknowledged write that no reachable node holds. What it observed is
+// then not checked. What it wrote still must take effect. Pure.
+import type { Fault, History, Operation, Replica } from './history.js'
+
+interface Acknowledgement {
+  readonly version: string
+  /** When a response first revealed the write. */
+  readonly atMs: number
+  /** When a write that began after that was acknowledged. */
+  readonly replacedAtMs: number
+}
+
+/** Takes the history of one key. Returns the exempt operations, each with the version that was out of its reach. */
+export function findExempt(history: History): Map<Operation, string> {
+  const { operations, replicas, faults } = history
+  const acknowledgements = acknowledgementsIn(history)
+  const exempt = new Map<Operation, string>()
+  for (const operation of operations) {
+    const { startMs, expects, writes } = operation
+    // A delete that finds nothing to delete has only read.
+    if (expects === undefined && (writes !== null || hasWritten(operation, replicas))) continue
+    const endMs = Math.max(operation.endMs, storedAtMs(operation, replicas))
+    const during = faultsDuring({ ...operation, endMs }, faults)
+    const hidden = acknowledgements.find(({ version, atMs, replacedAtMs }) => {
+      if (atMs > endMs || replacedAtMs <= startMs || !replicas.some((each) => each.version === version))
+        return false
+      return !replicas.some(
+        (replica) =>
+          replica.version >= version &&
+          replica.fromMs <= Math.max(startMs, atMs) &&
+          replica.toMs >= endMs &&
+          !during.some(({ nodes }) => nodes?.includes(replica.node)),
+      )
+    })
+    if (hidden !== undefined) exempt.set(operation, hidden.version)
+  }
+  return exempt
+}
+
+function acknowledgementsIn(history: History): Acknowledgement[] {
+  const certain = history.operations.filter(({ isIndeterminate }) => isIndeterminate !== true)
+  const firstMs = new Map<string, number>()
+  for (const operation of certain) {
+    const version = operation.version ?? impliedVersion(operation, history)
+    if (version !== undefined)
+      firstMs.set(version, Math.min(operation.endMs, firstMs.get(version) ?? Infinity))
+  }
+  const writes = certain
+    .filter((operation) => hasWritten(operation, history.replicas))
+    .sort((one, other) => one.endMs - other.endMs)
+  return [...firstMs].map(([version, atMs]) => {
+    return { version, atMs, replacedAtMs: writes.find(({ startMs }) => startMs >= atMs)?.endMs ?? Infinity }
+  })
+}
+
+/** Deletes, misses and failed conditions return no version. They reveal the newest needle of their kind that they could reach. */
+function impliedVersion(operation: Operation, { replicas, faults }: History): string | undefined {
+  const { startMs, endMs, expects, writes } = operation
+  const isAbsent = writes === null || (expects !== undefined && 'is' in expects && expects.is === null)
+  const throughout = faultsDuring(operation, faults).filter(
+    (fault) => fault.startMs <= startMs && fault.endMs >= endMs,
+  )
+  let newest: string | undefined
+  for (const { node, version, value, fromMs, toMs } of replicas) {
+    if (fromMs > endMs || toMs < startMs || (isAbsent && value !== null) || version <= (newest ?? ''))
+      continue
+    if (!throughout.some(({ nodes }) => nodes?.includes(node))) newest = version
+  }
+  return newest
+}
+
+function faultsDuring({ startMs, endMs, coordinator }: Operation, faults: readonly Fault[]): Fault[] {
+  return faults.filter(
+    (fault) =>
+      fault.startMs <= endMs && fault.endMs >= startMs && (fault.coordinator ?? coordinator) === coordinator,
+  )
+}
+
+/** False for a read, and for a delete that left no tombstone. */
+export function hasWritten({ writes, startMs, endMs }: Operation, replicas: readonly Replica[]): boolean {
+  if (writes !== null) return writes !== undefined
+  const tombstones = replicas.filter(({ value, fromMs }) => value === null && fromMs <= endMs)
+  // The copy of an earlier tombstone is not this delete's work.
+  const earlier = new Set(tombstones.flatMap(({ version, fromMs }) => (fromMs <= startMs ? version : [])))
+  return tombstones.some(({ version }) => !earlier.has(version))
+}
+
+/** An indeterminate write may check its condition after its client has given up, but not after it is stored. */
+function storedAtMs({ isIndeterminate, writes }: Operation, replicas: readonly Replica[]): number {
+  if (isIndeterminate !== true || writes === null) return 0
+  return Math.min(...replicas.flatMap(({ value, fromMs }) => (value === writes ? fromMs : [])))
+}

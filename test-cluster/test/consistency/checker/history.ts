@@ -1,0 +1,62 @@
+// What a run records. All times are on one monotonic clock.
+
+/** The id of the write whose object a key holds, or null if it holds none. */
+export type Value = string | null
+
+/** As in S3, a conditional delete also succeeds if there is no object. */
+export type Expectation = { readonly is: Value } | { readonly isNot: Value } | { readonly isAbsentOr: Value }
+
+/** One request's atomic step on one key. A read only expects, a plain write only writes, and a conditional write does both. */
+export interface Operation {
+  readonly key: string
+  /** For the report, such as `PUT If-Match: 200`. */
+  readonly label: string
+  readonly coordinator: number
+  readonly startMs: number
+  /** When the response arrived, or the client gave up. */
+  readonly endMs: number
+  readonly expects?: Expectation | undefined
+  readonly writes?: Value | undefined
+  /** The write failed or timed out. It may take effect at any later time, or never. */
+  readonly isIndeterminate?: boolean
+  /** From the ETag of the response. */
+  readonly version?: string | undefined
+}
+
+/** A needle in the volumes of a node, until its disk was replaced. */
+export interface Replica {
+  readonly key: string
+  readonly node: number
+  readonly version: string
+  readonly value: Value
+  readonly fromMs: number
+  readonly toMs: number
+}
+
+export interface Fault {
+  readonly label: string
+  readonly startMs: number
+  readonly endMs: number
+  /** The nodes that it makes unreachable. */
+  readonly nodes?: readonly number[] | undefined
+  /** The only coordinator for which they are. Default: all. */
+  readonly coordinator?: number | undefined
+}
+
+export interface History {
+  readonly operations: readonly Operation[]
+  readonly replicas: readonly Replica[]
+  readonly faults: readonly Fault[]
+}
+
+export function groupByKey<Item extends { readonly key: string }>(
+  items: readonly Item[],
+): Map<string, Item[]> {
+  const groups = new Map<string, Item[]>()
+  for (const item of items) {
+    const group = groups.get(item.key) ?? []
+    group.push(item)
+    groups.set(item.key, group)
+  }
+  return groups
+}

@@ -1,0 +1,64 @@
+// Each process of the cluster loads this first. It applies the settings in the daemon's file: a wrong clock, and for a coordinator
+// short limits and its own proxies, so that one coordinator's links can be cut.
+import { existsSync, readFileSync, watch } from 'node:fs'
+import { Socket } from 'node:net'
+import { basename, join } from 'node:path'
+import { pathToFileURL } from 'node:url'
+
+/**
+ * @typedef {object} Settings
+ * @property {number} clockOffsetMs
+ * @property {Record<string, number>} [proxyPorts] by the port of the store
+ * @property {string} [zookeeper]
+ * @property {number} [sessionTimeoutMs]
+ * @property {Record<string, number>} [limits]
+ */
+
+const folder = process.env['BACKPACK_TEST_SETTINGS'] ?? ''
+const [, program = ''] = process.argv
+// Stores and coordinators are known by their directories, such as `store-1`.
+const path = process.argv.map((each) => join(folder, `${basename(each)}.json`)).find(existsSync)
+if (path !== undefined) await apply(path)
+
+/** @param {string} file */
+async function apply(file) {
+  /** @returns {Settings} */
+  const read = () => JSON.parse(readFileSync(file, 'utf8'))
+  let settings = read()
+  watch(folder, (_, name) => {
+    if (name === basename(file)) settings = read()
+  }).unref()
+  shiftClock(() => settings.clockOffsetMs)
+  const { proxyPorts, zookeeper, sessionTimeoutMs, limits } = settings
+  if (proxyPorts !== undefined) redirect(proxyPorts)
+  if (zookeeper === undefined) return
+  // The command has no flags for these options. It shares this class with the library.
+  const { Coordinator, openTree } = await import(pathToFileURL(join(program, '../../dist/index.js')).href)
+  const open = Coordinator.open.bind(Coordinator)
+  Coordinator.open = async (/** @type {{ cluster: object, limits: object }} */ options) => {
+    const cluster = await openTree({ ...options.cluster, zookeeper }, { sessionTimeoutMs })
+    return open({ ...options, cluster, limits: { ...options.limits, ...limits } })
+  }
+}
+
+/** @param {() => number} offsetMs */
+function shiftClock(offsetMs) {
+  const realNow = Date.now
+  Date.now = () => realNow() + offsetMs()
+  globalThis.Date = new Proxy(Date, {
+    construct: (target, args, newTarget) =>
+      Reflect.construct(target, args.length === 0 ? [Date.now()] : args, newTarget),
+  })
+}
+
+/** @param {Record<string, number>} ports */
+function redirect(ports) {
+  const { connect } = Socket.prototype
+  /** @this {Socket} @param {unknown[]} args */
+  Socket.prototype.connect = function (...args) {
+    // net.connect() passes its arguments as one array.
+    const options = Array.isArray(args[0]) ? args[0][0] : args[0]
+    if (ports[options?.port] !== undefined) options.port = ports[options.port]
+    return Reflect.apply(connect, this, args)
+  }
+}

@@ -1,0 +1,115 @@
+// One run on a new cluster: clients work while faults come and go, then the cluster rests, and the history is checked.
+import { range } from '../../../src/cluster/cluster-layout.js'
+import { pollUntil } from '../../../src/cluster/poll-until.js'
+import { SeededRandom } from '../../../src/helpers/seeded-random.js'
+import { until } from '../../../src/helpers/until.js'
+import { passed } from '../../helpers/at-once.js'
+import { checkHistory, type Verdict } from '../checker/check-history.js'
+import { coordinatorIds, FaultyCluster } from './faulty-cluster.js'
+import { type FaultKind, faultWeights, Nemesis } from './nemesis.js'
+import { keysOf, Workload } from './workload.js'
+
+export interface RunOptions {
+  /** Decides the faults. Their timing, and so the requests, differ from run to run. */
+  readonly seed: number
+  readonly faults: readonly FaultKind[]
+  /** A fault waits until clients have completed this many operations for each earlier one. */
+  readonly operationsPerFault: number
+  /** Has other builds of the daemons. */
+  readonly workspace?: string | undefined
+}
+
+export interface RunReport extends Verdict {
+  /** Operations with a definite result. */
+  readonly completed: number
+  /** Steps on single keys, of which a listing has many. */
+  readonly steps: number
+  readonly outcomes: Readonly<Record<string, number>>
+}
+
+const clientCount = 8
+const clientTimeoutMs = 600
+const overlappingMax = 4
+const restingMs = 30_000
+
+export function drawFaults(random: SeededRandom, count: number): FaultKind[] {
+  const weights = Object.entries(faultWeights) as [FaultKind, number][]
+  const total = weights.reduce((sum, [, weight]) => sum + weight, 0)
+  return range(count).flatMap(() => {
+    let draw = random.next() * total
+    return weights.find(([, weight]) => (draw -= weight) <= 0)?.[0] ?? 'pause a store'
+  })
+}
+
+export async function runHistory(options: RunOptions): Promise<RunReport> {
+  const { seed, faults, workspace } = options
+  const bucketCount = Math.max(1, Math.ceil(faults.filter((kind) => kind === 'add a shard').length / 2))
+  await using faulty = await FaultyCluster.start(bucketCount, workspace)
+  const workload = new Workload(faulty, new SeededRandom(seed + 1))
+  const nemesis = new Nemesis(faulty, workload, new SeededRandom(seed))
+  let isOver = false
+  const clients = range(clientCount).map(async (number) => {
+    const coordinator = 1 + (number % coordinatorIds.length)
+    while (!isOver) await workload.step({ coordinator, bucket: nemesis.bucket, timeoutMs: clientTimeoutMs })
+  })
+  try {
+    await injectFaults(nemesis, workload, options).finally(() => (isOver = true))
+    await Promise.all(clients)
+    for (const bucket of faulty.buckets) await checkAtRest(workload, bucket)
+  } finally {
+    await workload.close()
+  }
+  const { operations, problems, completed, outcomes } = workload
+  for (const { name, running } of faulty.cluster.members) if (!running) problems.push(`${name} has exited`)
+  const verdict = checkHistory({ operations, replicas: faulty.volumes.replicas, faults: nemesis.log })
+  const violations = [...problems, ...verdict.violations].map((text) => `Run with seed ${seed}: ${text}`)
+  return { ...verdict, violations, completed, steps: operations.length, outcomes }
+}
+
+async function injectFaults(
+  nemesis: Nemesis,
+  workload: Workload,
+  { seed, faults, operationsPerFault }: RunOptions,
+): Promise<void> {
+  const random = new SeededRandom(seed + 2)
+  const active = new Map<Promise<unknown>, readonly string[]>()
+  const untilCompleted = (count: number) =>
+    until(() => workload.completed >= count * operationsPerFault, 'clients complete operations')
+  for (const [at, kind] of faults.entries()) {
+    const { claims, run } = nemesis.plan(kind)
+    // Faults come in bursts: clients are slow during a fault, so waiting for them would keep faults apart.
+    if (at === 0 || random.chance(0.35)) await untilCompleted(Math.max(1, at))
+    else await passed(random.between(0, 200))
+    const isClaimed = () => [...active.values()].flat().some((name) => claims.includes(name))
+    while (active.size >= overlappingMax || isClaimed()) await Promise.race(active.keys())
+    const running: Promise<unknown> = run().then(() => active.delete(running))
+    // A fault that fails stays active, and is awaited later.
+    running.catch(() => undefined)
+    active.set(running, claims)
+  }
+  await Promise.all(active.keys())
+  await untilCompleted(faults.length)
+}
+
+/** Both coordinators must list what they return, and return whole objects. These reads are part of the history, too. */
+async function checkAtRest(workload: Workload, bucket: string): Promise<void> {
+  let differences: string[] = []
+  const agrees = async () => {
+    differences = []
+    for (const coordinator of coordinatorIds) {
+      const client = { coordinator, bucket, timeoutMs: restingMs }
+      const listed = await workload.list(client)
+      const compare = async (key: string) => {
+        const [inList, read] = [listed && (listed.get(key) ?? null), await workload.read(client, key)]
+        if (read === undefined || read !== inList)
+          differences.push(`coordinator ${coordinator} lists ${key} as ${inList}, and GET returns ${read}`)
+      }
+      await Promise.all(keysOf(bucket).map(compare))
+    }
+    return differences.length === 0
+  }
+  await pollUntil(agrees, 'listings equal reads', restingMs).catch((error: unknown) => {
+    if (differences.length === 0) throw error
+    workload.problems.push(`At rest (null: no object, undefined: an error):\n${differences.join('\n')}`)
+  })
+}

@@ -1,0 +1,316 @@
+// S3 requests on a few keys, recorded as a history. Each write has an id, which is its body and one of its headers.
+import { crc32 } from 'node:zlib'
+import { Agent } from 'undici'
+import type { HttpRequest, HttpResponse } from '../../../src/cluster/cluster-client.js'
+import { range } from '../../../src/cluster/cluster-layout.js'
+import type { SeededRandom } from '../../../src/helpers/seeded-random.js'
+import { passed } from '../../helpers/at-once.js'
+import type { Operation, Value } from '../checker/history.js'
+import type { FaultyCluster } from './faulty-cluster.js'
+import { writeHeader } from './volume-watch.js'
+
+/** Who sends a request, and where. */
+export interface Client {
+  readonly coordinator: number
+  readonly bucket: string
+  readonly timeoutMs: number
+}
+
+export type Condition = 'none' | 'absent' | 'unchanged'
+
+interface Exchange extends Pick<Operation, 'coordinator' | 'startMs' | 'endMs'> {
+  /** Undefined if there was no whole response. */
+  readonly response: HttpResponse | undefined
+  /** The status with its error code, or why there is none. */
+  readonly outcome: string
+}
+
+interface Write {
+  readonly method: string
+  readonly key: string
+  readonly value: Value
+  readonly expects?: { readonly is: Value } | undefined
+}
+
+/**
+ * The keys of a bucket by their use. `mixed` keys get every kind of write, `guarded` keys only conditional ones, and `archive` keys
+ * rare multipart uploads, which stay long enough for the sweep of parts. A copy is read from a `mixed` key and written to a `copy` key, so
+ * its checksum tells which write it has read. Only faults write `race` keys.
+ */
+const keyCounts = { mixed: 6, guarded: 3, copy: 2, race: 4, archive: 16 }
+const missing = '404 NoSuchKey'
+const refused = 'ECONNREFUSED'
+const backOffMs = 25
+/** Above 1 MiB, a body is streamed and not batched. */
+const largeBodyBytes = 1_100_000
+
+export function keysOf(bucket: string, use?: keyof typeof keyCounts): string[] {
+  return Object.entries(keyCounts).flatMap(([name, count]) =>
+    (use ?? name) === name ? range(count).map((number) => `${bucket}-${name}-${number}`) : [],
+  )
+}
+
+export class Workload {
+  readonly operations: Operation[] = []
+  /** Responses that are wrong whatever the order of operations. */
+  readonly problems: string[] = []
+  /** How often each request had each outcome. */
+  readonly outcomes: Record<string, number> = {}
+  /** Operations with a definite result. A listing counts once. */
+  completed = 0
+  readonly #faulty: FaultyCluster
+  readonly #random: SeededRandom
+  readonly #agent = new Agent()
+  /** What a client last saw of each key. */
+  readonly #lastSeen = new Map<string, { readonly etag: string; readonly value: string }>()
+  /** By key and the checksum of the body. */
+  readonly #written = new Map<string, string>()
+  #lastId = 0
+
+  constructor(faulty: FaultyCluster, random: SeededRandom) {
+    this.#faulty = faulty
+    this.#random = random
+  }
+
+  /** Sends a random request. */
+  async step(client: Client): Promise<void> {
+    const random = this.#random
+    const keyOf = (use?: keyof typeof keyCounts) => random.pick(keysOf(client.bucket, use))
+    const hot = () => keyOf(random.pick(['mixed', 'mixed', 'mixed', 'guarded', 'copy']))
+    const conditional = () => keyOf(random.pick(['mixed', 'guarded']))
+    const condition = () => random.pick(['absent', 'unchanged'] as const)
+    const choices: [weight: number, send: () => Promise<unknown>][] = [
+      [34, () => this.read(client, hot())],
+      [12, () => this.read(client, hot(), 'HEAD')],
+      [7, () => this.read(client, keyOf())],
+      [4, () => this.list(client)],
+      [16, () => this.put(client, keyOf('mixed'), 'none')],
+      [10, () => this.put(client, conditional(), condition())],
+      [6, () => this.delete(client, keyOf(random.pick(['mixed', 'mixed', 'copy'])), 'none')],
+      [3, () => this.delete(client, conditional(), 'unchanged')],
+      [4, () => this.#copy(client, keyOf('copy'), random.chance(0.3) ? condition() : 'none')],
+      [2, () => this.#uploadInParts(client, keyOf('mixed'), 'none')],
+      [1, () => this.#uploadInParts(client, conditional(), condition())],
+      [1, () => this.#uploadInParts(client, keyOf('archive'), 'absent')],
+    ]
+    let draw = random.between(1, 100)
+    await choices.find(([weight]) => (draw -= weight) <= 0)?.[1]()
+  }
+
+  /** Returns the ETag, null if there is no object, and undefined if the request failed. */
+  async read(
+    client: Client,
+    key: string,
+    method: 'GET' | 'HEAD' = 'GET',
+  ): Promise<string | null | undefined> {
+    const { response, outcome, ...span } = await this.#send(client, method, { method, path: `/${key}` })
+    const label = `${method}: ${outcome}`
+    if (outcome === missing || (method === 'HEAD' && outcome === '404')) {
+      this.#record({ key, label, ...span, expects: { is: null } })
+      return null
+    }
+    if (response?.status !== 200) return undefined
+    const [etag, value] = [String(response.headers['etag']), String(response.headers[writeHeader])]
+    const body = response.body.toString().trimEnd()
+    const isOwn = key.includes('-copy-') || body === value
+    if (method === 'GET' && (!isOwn || checksumOf(response.body) !== parseEtag(etag).checksum))
+      this.problems.push(`GET ${key} returned the body ${body.slice(0, 40)} for write ${value}, ETag ${etag}`)
+    this.#lastSeen.set(key, { etag, value })
+    this.#record({ key, label, ...span, expects: { is: value }, version: parseEtag(etag).version })
+    return etag
+  }
+
+  /** Counts as a read of every key. Returns the ETags by key, or undefined if the request failed. */
+  async list(client: Client): Promise<Map<string, string> | undefined> {
+    const { response, outcome, ...span } = await this.#send(client, 'list', { path: '?list-type=2' })
+    if (response?.status !== 200) return undefined
+    const entries = [...response.body.toString().matchAll(/<Contents>.*?<\/Contents>/gs)].map(
+      ([entry]) => [elementIn(entry, 'Key'), etagIn(entry)] as const,
+    )
+    const [etags, keys] = [new Map(entries), keysOf(client.bucket)]
+    if (keys.filter((key) => etags.has(key)).length !== entries.length)
+      this.problems.push(`A listing has unknown or repeated keys: ${entries.join(' ')}`)
+    for (const key of keys) {
+      const etag = etags.get(key)
+      const version = etag === undefined ? undefined : parseEtag(etag).version
+      const is = version === undefined ? null : this.#faulty.volumes.valueOf(key, version)
+      this.operations.push({ key, label: `list: ${outcome}`, ...span, expects: { is }, version })
+    }
+    this.completed++
+    return etags
+  }
+
+  /** Returns whether the result is definite. */
+  async put(client: Client, key: string, condition: Condition, value = this.nextId()): Promise<boolean> {
+    const { headers, expects, name } = this.#conditionOf(key, condition)
+    const body = this.#bodyOf(key, value)
+    const request = {
+      method: 'PUT',
+      path: `/${key}`,
+      body,
+      headers: { ...headers, [writeHeader]: value },
+    } as const
+    const method = `PUT${name}`
+    return this.#recordWrite({ method, key, value, expects }, await this.#send(client, method, request))
+  }
+
+  async delete(client: Client, key: string, condition: 'none' | 'unchanged'): Promise<void> {
+    if (condition === 'unchanged' && !this.#lastSeen.has(key)) return
+    const { headers, expects, name } = this.#conditionOf(key, condition)
+    const method = `DELETE${name}`
+    const exchange = await this.#send(client, method, { method: 'DELETE', path: `/${key}`, headers })
+    this.#recordWrite({ method, key, value: null, expects }, exchange)
+  }
+
+  nextId(): string {
+    return `write-${String(++this.#lastId).padStart(6, '0')}`
+  }
+
+  close(): Promise<void> {
+    return this.#agent.destroy()
+  }
+
+  async #copy(client: Client, key: string, condition: Condition): Promise<void> {
+    const [source, value] = [this.#random.pick(keysOf(client.bucket, 'mixed')), this.nextId()]
+    const { headers, expects, name } = this.#conditionOf(key, condition)
+    const copy = { 'x-amz-copy-source': `/${client.bucket}/${source}`, 'x-amz-metadata-directive': 'REPLACE' }
+    const method = `copy${name}`
+    const request = {
+      method: 'PUT',
+      path: `/${key}`,
+      headers: { ...headers, ...copy, [writeHeader]: value },
+    } as const
+    const exchange = await this.#send(client, method, request)
+    const { response, outcome, ...span } = exchange
+    const label = `source of a copy: ${outcome}`
+    if (outcome === missing) {
+      // With If-Match, either object may be the missing one.
+      if (headers['if-match'] === undefined)
+        this.#record({ key: source, label, ...span, expects: { is: null } })
+      return
+    }
+    this.#recordWrite({ method, key, value, expects }, exchange)
+    if (response?.status !== 200 || outcome !== '200') return
+    const { checksum } = parseEtag(etagIn(response.body.toString()))
+    const is = this.#written.get(`${source} ${checksum}`) ?? `unknown checksum ${checksum}`
+    const version = this.#faulty.volumes.replicas.findLast((each) => each.value === is)?.version
+    this.operations.push({ key: source, label, ...span, expects: { is }, version })
+  }
+
+  /** With one part, because all others need 5 MiB. */
+  async #uploadInParts(client: Client, key: string, condition: Condition): Promise<void> {
+    const value = this.nextId()
+    const begin = { method: 'POST', path: `/${key}?uploads`, headers: { [writeHeader]: value } } as const
+    const begun = await this.#send(client, 'begin upload', begin)
+    if (begun.outcome !== '200') return
+    const path = `/${key}?uploadId=${elementIn(String(begun.response?.body), 'UploadId')}`
+    const part = { method: 'PUT', path: `${path}&partNumber=1`, body: this.#bodyOf(key, value) } as const
+    const { response } = await this.#send(client, 'upload part', part)
+    if (response?.status !== 200) return
+    const parts = `<Part><PartNumber>1</PartNumber><ETag>${String(response.headers['etag'])}</ETag></Part>`
+    const body = `<CompleteMultipartUpload>${parts}</CompleteMultipartUpload>`
+    const { headers, expects, name } = this.#conditionOf(key, condition)
+    const method = `complete upload${name}`
+    const exchange = await this.#send(client, method, { method: 'POST', path, body, headers })
+    this.#recordWrite({ method, key, value, expects }, exchange)
+  }
+
+  #bodyOf(key: string, value: string): string {
+    const body = this.#random.chance(0.002) ? value.padEnd(largeBodyBytes) : value
+    this.#written.set(`${key} ${checksumOf(body)}`, value)
+    return body
+  }
+
+  #conditionOf(
+    key: string,
+    condition: Condition,
+  ): { headers: Record<string, string>; expects?: Write['expects']; name: string } {
+    if (condition === 'none') return { headers: {}, name: '' }
+    const seen = condition === 'unchanged' ? this.#lastSeen.get(key) : undefined
+    if (seen === undefined)
+      return { headers: { 'if-none-match': '*' }, expects: { is: null }, name: ' If-None-Match' }
+    return { headers: { 'if-match': seen.etag }, expects: { is: seen.value }, name: ' If-Match' }
+  }
+
+  /** Returns whether the result is definite. */
+  #recordWrite({ method, key, value, expects }: Write, { response, outcome, ...span }: Exchange): boolean {
+    const step = { key, label: `${method}: ${outcome}`, ...span }
+    const write = {
+      ...step,
+      expects: expects && value === null ? { isAbsentOr: expects.is } : expects,
+      writes: value,
+    }
+    if (outcome === '204') this.#record(write)
+    else if (outcome === '200' && value !== null) {
+      const etag = String(response?.headers['etag'] ?? etagIn(String(response?.body)))
+      this.#lastSeen.set(key, { etag, value })
+      this.#record({ ...write, version: parseEtag(etag).version })
+    } else if (outcome.endsWith(' PreconditionFailed') && expects !== undefined)
+      this.#record({ ...step, expects: { isNot: expects.is } })
+    else if (outcome.endsWith(' NoSuchKey')) this.#record({ ...step, expects: { is: null } })
+    else {
+      if (outcome !== refused) this.operations.push({ ...write, isIndeterminate: true })
+      return false
+    }
+    return true
+  }
+
+  #record(operation: Operation): void {
+    this.operations.push(operation)
+    this.completed++
+  }
+
+  async #send(
+    { coordinator, bucket, timeoutMs }: Client,
+    name: string,
+    request: HttpRequest,
+  ): Promise<Exchange> {
+    const { method = 'GET', path, body = null, headers = {} } = request
+    const origin = this.#faulty.s3Url(coordinator)
+    const startMs = this.#faulty.observe()
+    let response: HttpResponse | undefined
+    let outcome: string
+    try {
+      const signal = AbortSignal.timeout(timeoutMs)
+      const head = await this.#agent.request({
+        origin,
+        method,
+        path: `/${bucket}${path}`,
+        body,
+        headers,
+        signal,
+      })
+      response = {
+        status: head.statusCode,
+        headers: head.headers,
+        body: Buffer.from(await head.body.arrayBuffer()),
+      }
+      // The completion of an upload can report an error after the status 200.
+      const code = elementIn(response.body.toString('latin1', 0, 512), 'Code')
+      outcome = `${response.status} ${code}`.trim()
+    } catch (error) {
+      const { name: kind, code } = error as NodeJS.ErrnoException
+      outcome = typeof code === 'string' ? code : kind
+    }
+    const endMs = this.#faulty.observe()
+    this.outcomes[`${name}: ${outcome}`] = (this.outcomes[`${name}: ${outcome}`] ?? 0) + 1
+    if (response === undefined || response.status >= 500) await passed(backOffMs)
+    return { coordinator, startMs, endMs, response, outcome }
+  }
+}
+
+function elementIn(xml: string, name: string): string {
+  return new RegExp(`<${name}>([^<]*)</${name}>`).exec(xml)?.[1] ?? ''
+}
+
+function etagIn(xml: string): string {
+  return `"${/[0-9a-f]{16}-[0-9a-f]{8}/.exec(elementIn(xml, 'ETag'))?.[0]}"`
+}
+
+function parseEtag(etag: string): { version: string; checksum: string } {
+  return { version: etag.slice(1, 17), checksum: etag.slice(18, 26) }
+}
+
+function checksumOf(body: string | Buffer): string {
+  return crc32(body).toString(16).padStart(8, '0')
+}

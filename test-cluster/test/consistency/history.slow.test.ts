@@ -1,0 +1,37 @@
+// S3 clients use two coordinators while daemons are killed and paused, links are cut, clocks jump, and shards are added, emptied
+// and restored. Each key must be linearizable. docs/testing.md describes the checker.
+// @module-tag redis
+// @module-tag zookeeper
+import { expect, test } from 'vitest'
+import { faultCount, fullFaults } from '../../src/helpers/fault-count.js'
+import { printedRandom } from '../../src/helpers/seeded-random.js'
+import { type FaultKind, faultWeights } from './harness/nemesis.js'
+import { drawFaults, runHistory } from './harness/run-history.js'
+
+const faultsPerRun = 125
+const operationsPerFault = 100
+const everyKind = Object.keys(faultWeights) as FaultKind[]
+
+test('every key of a bucket is linearizable under faults, and listings equal reads', async () => {
+  const random = printedRandom('history')
+  const count = faultCount('faults', { short: 30, full: 1_000 })
+  const total = { completed: 0, steps: 0, exemptOperations: 0, exemptPeriods: 0 }
+  const violations: string[] = []
+  for (let done = 0; done < count; done += faultsPerRun) {
+    // Every run begins with a second shard, and the short one has every kind of fault.
+    const first: FaultKind[] = fullFaults ? ['add a shard'] : ['add a shard', ...everyKind]
+    const faults = [...first, ...drawFaults(random, Math.min(faultsPerRun, count) - first.length)]
+    const report = await runHistory({
+      seed: random.between(0, 2 ** 31),
+      faults,
+      operationsPerFault,
+    })
+    for (const name of Object.keys(total) as (keyof typeof total)[]) total[name] += report[name]
+    violations.push(...report.violations)
+    console.log(`${done + faults.length} faults, ${violations.length} violations`, total)
+  }
+  expect(violations.length, `Seed ${random.seed}\n${violations.slice(0, 5).join('\n\n')}\n`).toBe(0)
+  expect(total.completed).toBeGreaterThanOrEqual(count * operationsPerFault)
+  // A checker that exempts much proves little.
+  expect(total.exemptOperations).toBeLessThan(total.steps / 3)
+})
