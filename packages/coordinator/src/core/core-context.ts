@@ -24,6 +24,8 @@ export interface PartsOwner {
   readonly bucket: string
   readonly name: string
   readonly uploadId: string
+  /** The version of its photo, if the caller has seen that replaced or deleted. */
+  readonly replaced?: string | undefined
 }
 
 export interface UploadedImage {

@@ -49,6 +49,7 @@ import {
   readUploadOptions,
   uploadUnknown,
 } from './bucket/upload-records.js'
+import { type PartsVerification, verifyParts, type VerifyPartsOptions } from './bucket/verify-parts.js'
 
 export interface Core {
   /** Stores a blob outside of buckets, in the requested shard or in one that the core chooses. See handlePut(). */
@@ -96,6 +97,8 @@ export interface CoreBucket extends Omit<Bucket<BucketBody>, 'get'> {
   deletedVersions(name: string): Promise<DeletedVersionsReport>
   /** The options with which a multipart upload was begun. Throws UPLOAD_UNKNOWN. */
   uploadOptions(upload: UploadAddress): Promise<PhotoOptions>
+  /** See verifyParts(). */
+  verifyParts(options?: VerifyPartsOptions): Promise<PartsVerification>
   /** Removes the bucket from the model if it has no photos, and aborts its multipart uploads. */
   remove(): Promise<BucketRemoval>
 }
@@ -269,6 +272,10 @@ class BucketPhotos implements CoreBucket {
     const options = await readUploadOptions(this.#scope, upload)
     if (options === undefined) throw uploadUnknown()
     return options
+  }
+
+  verifyParts(options?: VerifyPartsOptions) {
+    return verifyParts(this.#scope, options)
   }
 
   remove() {

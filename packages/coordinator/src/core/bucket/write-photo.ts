@@ -26,6 +26,8 @@ export interface NeedleToWrite extends BodyOptions {
   readonly metadata?: BlobMetadata | undefined
   /** Only of a photo. Nobody has used the other names before. */
   readonly predecessor?: Predecessor
+  /** It gets the needle if it can, even if another shard has the name. It keeps a multipart photo in one shard. */
+  readonly preferredShardId?: string | undefined
 }
 
 /** Throws HEADERS_INVALID. */
@@ -48,7 +50,7 @@ export async function putPhoto(
   const find = async () => {
     const finding = await findName(scope, name, 'write')
     if (isConditional) checkConditions(finding, conditions)
-    predecessor.shardId = finding.newest?.shard.id
+    predecessor.shardId = photo.preferredShardId ?? finding.newest?.shard.id
     predecessor.version = finding.newest?.version
     return finding
   }
@@ -124,7 +126,8 @@ function unreachablePlace(
 
 function releaseParts({ context, bucketName }: BucketWriteScope, name: string, { newest }: Finding): void {
   const pointer = newest?.blob && pointerIn(newest.blob)
-  if (pointer !== undefined) context.releaseParts({ bucket: bucketName, name, uploadId: pointer.uploadId })
+  if (newest === undefined || pointer === undefined) return
+  context.releaseParts({ bucket: bucketName, name, uploadId: pointer.uploadId, replaced: newest.version })
 }
 
 export function hasConditions({ ifMatch, ifNoneMatch }: WriteConditions): boolean {
@@ -182,7 +185,7 @@ export function writeNeedle(scope: BucketWriteScope, needle: NeedleToWrite): Pro
   const { writableAtMs } = bucketOf(scope)
   return handlePut(scope.context, {
     name: needle.name,
-    predecessor: needle.predecessor ?? { shardId: undefined, version: undefined },
+    predecessor: needle.predecessor ?? { shardId: needle.preferredShardId, version: undefined },
     isInternal: needle.predecessor === undefined,
     client: needle.client,
     receive: receiverOf(scope, needle),
