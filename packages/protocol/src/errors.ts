@@ -61,6 +61,13 @@ export const clusterErrorCatalogue = {
   NODE_REFUSED: { status: 502 },
   /** A store sent data that differs from what it declared. Remedy: Check that store. */
   COPY_DAMAGED: { status: 502 },
+  /**
+   * A store has seen a newer cluster configuration than this coordinator.
+   * Remedy: Retry, and check the coordinator's connection to ZooKeeper.
+   */
+  MODEL_OUTDATED: { status: 503, retryAfterSeconds: 1 },
+  /** The write or delete was not completed in time. It may have taken effect, but will not do so later. Remedy: Retry. */
+  DEADLINE_EXCEEDED: { status: 503, retryAfterSeconds: 1 },
   // the coordinator
   /** The name is empty, is not UTF-8 or contains control characters. Remedy: Percent-encode the name as UTF-8. */
   NAME_INVALID: { status: 400 },

@@ -95,6 +95,17 @@ export {
   nameOfPath,
   pathOfName,
 } from './names/blob-names.js'
+export {
+  type Fence,
+  fenceClockPattern,
+  fenceHeader,
+  formatFence,
+  hasTrailingDeadline,
+  modelHeader,
+  noVersion,
+  parseFence,
+  trailingDeadlineBytes,
+} from './headers/fence.js'
 export { type HostAndPort, isReachable, showAddress, showHost, urlOf } from './names/hosts.js'
 export {
   lineageTarget,

@@ -4,7 +4,9 @@ import {
   bucketOfPath,
   checksumOfBytes,
   ClusterError,
+  type Fence,
   headersOfMetadata,
+  trailingDeadlineBytes,
   unverifiedHeader,
   type Secret,
 } from '@backpack/protocol'
@@ -24,7 +26,7 @@ import {
   errorResponseOf,
   versionOf,
 } from './node-responses.js'
-import { identifyStore } from './dispatch/store-identities.js'
+import { identifyStore, unlessAborted } from './dispatch/store-identities.js'
 import { NameLookups } from './batches/name-lookups.js'
 import type {
   NodeResponse,
@@ -40,11 +42,13 @@ import type {
   StoreNode,
   UndeleteNodeOptions,
   UndeleteNodeResult,
+  WriteFence,
 } from './node-client.js'
 import { PhotoBatches } from './batches/photo-batches.js'
 import { sendBatch } from './batches/send-batch.js'
-import { SentBody } from './dispatch/sent-body.js'
+import { SentBody, type Trailer } from './dispatch/sent-body.js'
 import type { StoreRequest } from './dispatch/exchange.js'
+import { StoreFences } from './dispatch/store-fences.js'
 import { StoreRequests } from './dispatch/store-requests.js'
 import { undeletedIn, undeletePath, versionsIn } from './operations/undelete-responses.js'
 import * as z from 'zod'
@@ -64,6 +68,8 @@ export type HttpNodeClientOptions = z.input<typeof optionsSchema> & {
   readonly clusterSecret?: Secret | undefined
   /** Also reads blobs that an unverified store does not serve until it has been compared. For the process that compares. */
   readonly readsUnverified?: boolean | undefined
+  /** The source of the model version. Default: requests have none. */
+  readonly fences?: StoreFences | undefined
 }
 
 export class HttpNodeClient implements NodeClient {
@@ -77,25 +83,34 @@ export class HttpNodeClient implements NodeClient {
   readonly #batched: BatchedRequests<PutNodeResult>
   readonly #batchSupport = new BatchSupport((node) => this.getJson(node, '/-/stats'))
   readonly #lookups: NameLookups
+  readonly #fences: StoreFences
+  /** By address: the queries for a store's clock that are in flight. */
+  readonly #clockQueries = new Map<string, Promise<unknown>>()
   /** For callers that know in advance which photos to copy from one store to another. */
   readonly batches: PhotoBatches
 
   /** Throws INVALID_OPTIONS. */
-  constructor({ clusterSecret, readsUnverified = false, ...options }: HttpNodeClientOptions = {}) {
+  constructor({
+    clusterSecret,
+    readsUnverified = false,
+    fences = new StoreFences(),
+    ...options
+  }: HttpNodeClientOptions = {}) {
     this.#readHeaders = readsUnverified ? { [unverifiedHeader]: 'show' } : {}
     const parsed = optionsSchema.safeParse(options)
     if (!parsed.success)
       throw new ClusterError('INVALID_OPTIONS', problemsOf(parsed.error, 'options').join('; '))
     const { idleMs: silenceMsMax, ...pools } = parsed.data
-    this.#requests = new StoreRequests({ ...pools, silenceMsMax, clusterSecret })
-    this.#others = new StoreRequests({ ...pools, silenceMsMax, clusterSecret })
-    const batches = new StoreRequests({ ...pools, silenceMsMax, clusterSecret })
+    this.#requests = new StoreRequests({ ...pools, silenceMsMax, clusterSecret, fences })
+    this.#others = new StoreRequests({ ...pools, silenceMsMax, clusterSecret, fences })
+    const batches = new StoreRequests({ ...pools, silenceMsMax, clusterSecret, fences })
     this.#batches = batches
     this.batches = new PhotoBatches(batches, this.#batchSupport)
     this.#batched = new BatchedRequests(this.#batchSupport, (node, records) =>
       sendBatch(batches, node, records),
     )
-    this.#lookups = new NameLookups(batches, this)
+    this.#lookups = new NameLookups(batches, this, fences)
+    this.#fences = fences
     this.#clusterSecret = clusterSecret
   }
 
@@ -143,18 +158,67 @@ export class HttpNodeClient implements NodeClient {
       if (node.storeUuid === undefined || !(await this.#batchSupport.find(node)))
         options = { ...options, isArriving: false, checksum: await checksumOfBytes(body()) }
     }
-    const alone = () => this.#putAlone(node, path, body, options)
-    if (!Buffer.isBuffer(body) || body.length > batchedBytesMax) return alone()
-    return this.#batched.request(node, { recordOf: () => recordOf(path, body, options), alone, signal })
+    return this.#write(node, { path, fence: options.fence, signal }, (fence, mayBatch) => {
+      const alone = () => this.#putAlone(node, { path, body, fence }, options)
+      if (!mayBatch || !Buffer.isBuffer(body) || body.length > batchedBytesMax) return alone()
+      return this.#batched.request(node, {
+        recordOf: () => recordOf(path, body, options, fence),
+        alone,
+        signal,
+      })
+    })
+  }
+
+  #write<Result>(
+    node: StoreNode,
+    {
+      path,
+      fence,
+      signal,
+    }: { path: string; fence: WriteFence | undefined; signal?: AbortSignal | undefined },
+    send: (fence: Fence | undefined, mayBatch: boolean) => Promise<Result>,
+  ): Promise<Result> {
+    if (fence === undefined) return send(undefined, true)
+    return this.#fences.write(node, { path, fence, send, queryStats: () => this.#queryClock(node, signal) })
+  }
+
+  /** Concurrent writes share one request. */
+  async #queryClock(node: StoreNode, signal: AbortSignal | undefined): Promise<unknown> {
+    signal?.throwIfAborted()
+    const { url } = node
+    const query =
+      this.#clockQueries.get(url) ??
+      this.getJson(node, '/-/stats').finally(() => this.#clockQueries.delete(url))
+    this.#clockQueries.set(url, query)
+    return unlessAborted(query, signal)
   }
 
   async #putAlone(
     node: StoreNode,
-    path: string,
-    body: ResendableBody,
-    { sizeBytes, contentType, version, checksum, isArriving, metadata, signal }: PutNodeOptions,
+    { path, body, fence }: { path: string; body: ResendableBody; fence: Fence | undefined },
+    {
+      sizeBytes,
+      contentType,
+      version,
+      checksum,
+      isArriving,
+      metadata,
+      signal,
+      fence: planned,
+    }: PutNodeOptions,
   ): Promise<PutNodeResult> {
-    const sent = new SentBody(body, sizeBytes)
+    let trailer: Trailer | undefined
+    // The deadline of a body that is still arriving is known only at its end.
+    if (
+      isArriving === true &&
+      !Buffer.isBuffer(body) &&
+      planned !== undefined &&
+      fence?.deadline !== undefined
+    ) {
+      fence = { ...fence, deadline: { clock: fence.deadline.clock, atMs: undefined } }
+      trailer = { sizeBytes: trailingDeadlineBytes, bytes: () => this.#fences.trailerOf(node, planned) }
+    }
+    const sent = new SentBody(body, sizeBytes, trailer)
     const plain = {
       'Content-Length': String(sent.sizeBytes),
       ...(contentType === undefined ? {} : { 'Content-Type': contentType }),
@@ -169,6 +233,7 @@ export class HttpNodeClient implements NodeClient {
       checksum,
       isArriving,
       signal,
+      fence,
       mayRepeat: 'rarely',
     } as const
     const response = await this.#requestsFor(request).requestWhole(node, request, errorResponseBytesMax)
@@ -199,9 +264,16 @@ export class HttpNodeClient implements NodeClient {
     path: string,
     version?: string,
     signal?: AbortSignal,
+    planned?: WriteFence,
   ): Promise<DeleteNodeResult> {
     const headers = versionHeader(version)
-    const response = await this.#request(node, { method: 'DELETE', path, headers, signal })
+    return this.#write(node, { path, fence: planned, signal }, (fence) =>
+      this.#deleteAt(node, { method: 'DELETE', path, headers, signal, fence }),
+    )
+  }
+
+  async #deleteAt(node: StoreNode, request: StoreRequest): Promise<DeleteNodeResult> {
+    const response = await this.#request(node, request)
     const { status } = response
     if (status !== 204 && status !== 404 && status !== 409) throw await errorResponseOf(node, response)
     await drain(response)
@@ -217,9 +289,15 @@ export class HttpNodeClient implements NodeClient {
     return versionsIn(node, await this.#request(node, request))
   }
 
-  async undelete(
+  undelete(node: StoreNode, path: string, options: UndeleteNodeOptions): Promise<UndeleteNodeResult> {
+    return this.#write(node, { path, fence: options.fence }, (fence) =>
+      this.#undeleteAt(node, { path, fence }, options),
+    )
+  }
+
+  async #undeleteAt(
     node: StoreNode,
-    path: string,
+    { path, fence }: { path: string; fence: Fence | undefined },
     { version, newVersion }: UndeleteNodeOptions,
   ): Promise<UndeleteNodeResult> {
     const options = Buffer.from(JSON.stringify({ version }))
@@ -233,12 +311,15 @@ export class HttpNodeClient implements NodeClient {
       },
       body: new SentBody(options, options.length),
       checksum: await checksumOfBytes(options),
+      fence,
     })
     return undeletedIn(node, response)
   }
 
   async getJson(node: StoreNode, target: string, signal?: AbortSignal): Promise<unknown> {
-    return this.#readJson(node, target, await this.getStream(node, target, signal))
+    const json = await this.#readJson(node, target, await this.getStream(node, target, signal))
+    if (target === '/-/stats') this.#fences.noteStats(node, json)
+    return json
   }
 
   async post(node: StoreNode, target: string, signal?: AbortSignal): Promise<unknown> {
@@ -281,9 +362,9 @@ export class HttpNodeClient implements NodeClient {
     return this.#requestsFor(request).request(node, request)
   }
 
-  #requestsFor({ method, path, isArriving }: StoreRequest): StoreRequests {
-    // The fast path of a store does not support a trailing MAC, and would give up the connection permanently.
-    if (isArriving === true && this.#clusterSecret !== undefined) return this.#others
+  #requestsFor({ method, path, isArriving, fence }: StoreRequest): StoreRequests {
+    // The fast path of a store does not support a trailing MAC or deadline, and would give up the connection permanently.
+    if (isArriving === true && (this.#clusterSecret !== undefined || fence !== undefined)) return this.#others
     const isOwn = path.startsWith('/-/') && bucketOfPath(path) === undefined
     return method === 'DELETE' || isOwn ? this.#others : this.#requests
   }

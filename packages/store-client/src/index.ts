@@ -4,6 +4,7 @@ export { requestBatched } from './batches/send-batch.js'
 export type { StoreRequest } from './dispatch/exchange.js'
 export { WholeBody } from './dispatch/handlers.js'
 export { exactBody, SentBody } from './dispatch/sent-body.js'
+export { deadlineExceeded, StoreFences } from './dispatch/store-fences.js'
 export { identifyStore } from './dispatch/store-identities.js'
 export { StoreRequests } from './dispatch/store-requests.js'
 export { addCacheHeaders } from './forward/cache-headers.js'
@@ -31,6 +32,7 @@ export {
   type PutNodeResult,
   type ResendableBody,
   type StoreNode,
+  type WriteFence,
 } from './node-client.js'
 export {
   metadataOfResponse,

@@ -88,7 +88,18 @@ export interface NodeVersions {
   readonly keepDeletedMs?: number | undefined
 }
 
+/** What a write was planned on. A store of 1.2.0 or later rejects the write if that is out of date. */
+export interface WriteFence {
+  /** On the clock of performance.now(). For a body that is still arriving, it is read again when the body has ended. */
+  readonly deadlineMs?: number | undefined
+  /** The version of the cluster model. Default: the present one for a name in a bucket, else none. */
+  readonly model?: number | undefined
+  /** The newest version that a conditional write saw, or `noVersion`. If the store has a newer one, the outcome is 'older'. */
+  readonly expected?: string | undefined
+}
+
 export interface UndeleteNodeOptions {
+  readonly fence?: WriteFence | undefined
   /** The photo to restore. */
   readonly version: string
   /** The version of the restored photo: the same on every node. */
@@ -116,6 +127,7 @@ export interface PutNodeOptions {
   readonly isArriving?: boolean | undefined
   /** Undefined for most blobs. If set, the blob is sent only to stores that support metadata. */
   readonly metadata?: BlobMetadata | undefined
+  readonly fence?: WriteFence | undefined
   readonly signal?: AbortSignal | undefined
 }
 
@@ -126,6 +138,7 @@ export type ResendableBody = Buffer | (() => Readable)
  * `path` is the blob's target on the node. Every call throws the signal's reason when it is aborted, and two errors:
  * NODE_AWAY: no connection, no response within the deadline, or a 503 (then with details.status and details.code).
  * NODE_REFUSED: any other status, with details.status and details.code.
+ * A request with a fence also throws DEADLINE_EXCEEDED and MODEL_OUTDATED (details.model).
  */
 export interface NodeClient extends AsyncDisposable {
   head(node: StoreNode, path: string, signal?: AbortSignal): Promise<HeadResult>
@@ -137,7 +150,13 @@ export interface NodeClient extends AsyncDisposable {
   supportsMetadata(node: StoreNode): Promise<boolean>
   /** Whether the node is known to drop metadata. Sends no request. */
   dropsMetadata(node: StoreNode): boolean
-  delete(node: StoreNode, path: string, version?: string, signal?: AbortSignal): Promise<DeleteNodeResult>
+  delete(
+    node: StoreNode,
+    path: string,
+    version?: string,
+    signal?: AbortSignal,
+    fence?: WriteFence,
+  ): Promise<DeleteNodeResult>
   /** The versions that the node can restore. For a 1.0.0 store, needsUpgrade() is true of the error. */
   deletedVersions(node: StoreNode, path: string, signal?: AbortSignal): Promise<NodeVersions>
   /** Restores a deleted or overwritten photo. Throws like deletedVersions(). */

@@ -82,6 +82,20 @@ export const errorCatalogue = {
    * Remedy: No action is needed: the newer version wins.
    */
   VERSION_CONFLICT: { status: 409 },
+  /** `X-Backpack-Fence` is malformed. See docs/design/formats/fences.md. Remedy: Correct or remove the header. */
+  FENCE_INVALID: { status: 400 },
+  /** A coordinator's write arrived after its deadline. Nothing was stored. Remedy: No action is needed: its client gets a 503. */
+  DEADLINE_EXCEEDED: { status: 412 },
+  /**
+   * A coordinator planned the request with an outdated cluster configuration. `X-Backpack-Model` contains the newest version.
+   * Remedy: Check the coordinator's connection to ZooKeeper.
+   */
+  MODEL_OUTDATED: { status: 412 },
+  /**
+   * The photo has changed since a coordinator checked the condition of its write. `X-Backpack-Version` contains the present version.
+   * Remedy: Read the photo again before you retry.
+   */
+  VERSION_UNEXPECTED: { status: 409 },
   /** `If-Match`, `If-None-Match` or `If-Unmodified-Since` was not satisfied. Remedy: Read the photo again before you retry. */
   PRECONDITION_FAILED: { status: 412 },
   /**

@@ -6,6 +6,7 @@ import { type BlobInfo, infoOfNeedle } from './engine/blob/blob-info.js'
 import type { DeleteResult, PutResult } from './engine/blob/blob-writer.js'
 import type { CompactOptions, CompactResult } from './maintenance/compact/compactor.js'
 import { DownloadMemory } from './engine/blob/download-memory.js'
+import { FenceGuard } from './engine/blob/fence-guard.js'
 import type { DigestBucket } from './replication/digest/digest-sums.js'
 import {
   type DigestEntry,
@@ -61,6 +62,8 @@ export class Store implements AsyncDisposable {
   readonly sizes: Sizes
   /** @internal The directory, unless the store was opened for reading. */
   readonly writablePath: string | undefined
+  /** @internal */
+  readonly fences = new FenceGuard()
   deletes = 0
   readonly #context: StoreContext
   readonly #finder: BlobFinder

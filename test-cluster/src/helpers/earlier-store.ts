@@ -1,5 +1,5 @@
 // A real store that behaves like 1.0.0: it drops the headers and the expiry of photos, keeps all
-// tombstones, and accepts no batches.
+// tombstones, accepts no batches and checks no fences.
 import {
   createServer,
   type IncomingHttpHeaders,
@@ -77,6 +77,7 @@ export class EarlierStore {
       const {
         keepsDetails: _,
         takesBatches: _takes,
+        fences: _fences,
         tombstonesSafeBeforeMs: _safe,
         ...stats
       } = JSON.parse(await text(reply)) as Record<string, unknown>

@@ -1,7 +1,7 @@
 // Opens the core: reads the model, creates the components that core-context.ts lists, and starts their jobs.
 import { type Closer, openCluster } from '@backpack/cluster-model'
 import { BodyReader } from '@backpack/http-server'
-import { HttpNodeClient, StoreRequests } from '@backpack/store-client'
+import { HttpNodeClient, StoreFences, StoreRequests } from '@backpack/store-client'
 import { Jobs } from '@backpack/system'
 import { hostname } from 'node:os'
 import { AlarmWatch } from './alarms/alarm-watch.js'
@@ -37,12 +37,18 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
   const { tree, watch, queue } = await openCluster(options, closers)
   const sizes = new ShardSizes({ tree, watch, log }, `${hostname()}:${process.pid}`)
   closers.push(() => sizes.close())
-  const nodes = new HttpNodeClient({ connectionsPerNodeMax: limits.nodeConnectionsMax, clusterSecret })
+  const fences = new StoreFences()
+  const nodes = new HttpNodeClient({
+    connectionsPerNodeMax: limits.nodeConnectionsMax,
+    clusterSecret,
+    fences,
+  })
   const reads = new StoreRequests({
     connectionsPerNodeMax: limits.nodeConnectionsMax,
     connectMs: limits.connectMs,
     silenceMsMax: limits.readSilenceMsMax,
     clusterSecret,
+    fences,
   })
   const jobs = new Jobs(log, options.otherJobs)
   const health = new NodeHealth()

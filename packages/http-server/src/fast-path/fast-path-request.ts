@@ -45,7 +45,9 @@ export interface OwnHeaders<Own> {
   readonly withBody: ReadonlySet<string>
   /** Those that change nothing without a body. */
   readonly ignored: ReadonlySet<string>
-  /** Receives those of a request with a body. Returns undefined if node:http must validate them. */
+  /** Those that are accepted without a body. */
+  readonly withoutBody?: ReadonlySet<string>
+  /** Receives those that were accepted. Returns undefined if node:http must validate them. */
   readonly read: (values: ReadonlyMap<string, string>) => Own | undefined
 }
 
@@ -193,6 +195,9 @@ function acceptHeaders<Own>(
       if (value.toLowerCase() !== 'keep-alive') return undefined
     } else if (bodyHeaders.has(name) || (withBody && own.withBody.has(name))) {
       if (!withBody || body.has(name)) return undefined
+      body.set(name, value)
+    } else if (!withBody && own.withoutBody?.has(name) === true) {
+      if (body.has(name)) return undefined
       body.set(name, value)
     } else if (
       withBody

@@ -40,6 +40,7 @@ const publicCodes: ReadonlySet<ClusterErrorCode> = new Set([
   'COORDINATOR_BUSY',
   'COORDINATOR_CLOSED',
   'COPIES_MISSING',
+  'DEADLINE_EXCEEDED',
   'MODEL_MISSING',
   'NODES_AWAY',
   'NOTHING_FITS',
@@ -53,6 +54,7 @@ const publicCodes: ReadonlySet<ClusterErrorCode> = new Set([
 const replacements: Readonly<Partial<Record<ClusterErrorCode, string>>> = {
   EDIT_LOCKED: 'The cluster is being edited: try again',
   IMAGE_FAILED: 'The image could not be processed; see the log',
+  MODEL_OUTDATED: 'The cluster configuration has changed: try again',
   NODE_AWAY: 'A store is unreachable',
   NODE_REFUSED: 'A store refused the request',
   NOT_CONFIGURED: 'The server is not configured for this request; see the log',

@@ -30,6 +30,8 @@ export interface DaemonRequest {
   readonly contentType: string | undefined
   /** See metadataToSign(). Undefined if the request has no metadata, like those of 1.0.0. */
   readonly metadata?: string | undefined
+  /** X-Backpack-Fence; undefined when it is not sent. */
+  readonly fence?: string | undefined
   /** Undefined: the store has none. */
   readonly storeUuid?: string | undefined
 }
@@ -90,6 +92,7 @@ function textOf(request: DaemonRequest, atMs: number): string {
   const { method, target, sizeBytes, checksum = '-', seal = '-', version, contentType, storeUuid } = request
   const fields = [method, target, sizeBytes, checksum, headerPart(version), headerPart(contentType)]
   if (request.metadata !== undefined) fields.push(request.metadata)
+  if (request.fence !== undefined) fields.push(`fence=${request.fence}`)
   return storeUuid === undefined
     ? ['backpack-daemon-1', atMs, ...fields].join('\n')
     : ['backpack-daemon-2', atMs, seal, ...fields].join('\n')

@@ -6,6 +6,7 @@ import {
   batchRecordsMax,
   type BlobMetadata,
   crc32,
+  type Fence,
   headerLines,
   headersToStore,
   nameOfPath,
@@ -28,9 +29,13 @@ const stallTimeoutMs = 250
 /** A batch of this size keeps neither side busy for long. */
 const bytesMax = 2 * 1024 * 1024
 
+export interface FencedRecord extends BatchRecord {
+  readonly fence?: Fence | undefined
+}
+
 export interface BatchedRequest<Result> {
   /** Undefined if the photo must be sent in a separate request. */
-  readonly recordOf: () => BatchRecord | undefined
+  readonly recordOf: () => FencedRecord | undefined
   /** Sends the request without batching. */
   readonly alone: () => Promise<Result>
   readonly signal: AbortSignal | undefined
@@ -39,7 +44,7 @@ export interface BatchedRequest<Result> {
 /** Undefined: the store does not support batches. Otherwise a result or an error for each record. Throws NODE_AWAY. */
 export type SendBatch<Result> = (
   node: StoreNode,
-  records: readonly BatchRecord[],
+  records: readonly FencedRecord[],
 ) => Promise<readonly (Result | Error)[] | undefined>
 
 type SupportCheck = Pick<BatchSupport, 'has' | 'refused'>
@@ -210,7 +215,8 @@ export function recordOf(
   path: string,
   body: Buffer,
   { contentType = '', version, checksum, metadata }: PutNodeOptions,
-): BatchRecord | undefined {
+  fence?: Fence,
+): FencedRecord | undefined {
   const isPlain = pathPattern.test(path) && typePattern.test(contentType)
   const isKnown = version === undefined || (versionPattern.test(version) && version !== '0000000000000000')
   if (!isPlain || !isKnown || (checksum !== undefined && !checksumPattern.test(checksum))) return undefined
@@ -225,6 +231,7 @@ export function recordOf(
     checksum: checksum === undefined ? crc32(body) : Number.parseInt(checksum, 16),
     expirySeconds: encoded.expirySeconds,
     metadata: encoded.lines,
+    fence,
   }
 }
 

@@ -1,16 +1,16 @@
 // Looks up a name on stores. Most of them do not have it, and that result costs far less in a batch than as the response to a HEAD.
 import {
   batchHeadTarget,
-  type BatchRecord,
   formatVersion,
   headersInLines,
   pathOfName,
   type ReceivedRecord,
 } from '@backpack/protocol'
-import { BatchedRequests } from './batched-requests.js'
+import { BatchedRequests, type FencedRecord } from './batched-requests.js'
 import { errorIn } from '../node-responses.js'
 import type { HeadResult, NodeClient, StoreNode } from '../node-client.js'
 import { requestBatched } from './send-batch.js'
+import type { StoreFences } from '../dispatch/store-fences.js'
 import type { StoreRequests } from '../dispatch/store-requests.js'
 
 const missing: HeadResult = { outcome: 'missing' }
@@ -20,25 +20,31 @@ const everyStore = { has: () => true, refused: () => undefined }
 export class NameLookups {
   readonly #requests: StoreRequests
   readonly #client: Pick<NodeClient, 'head'>
+  readonly #fences: StoreFences
   readonly #batched = new BatchedRequests(everyStore, (node, records) => this.#send(node, records))
 
-  constructor(requests: StoreRequests, client: Pick<NodeClient, 'head'>) {
+  constructor(requests: StoreRequests, client: Pick<NodeClient, 'head'>, fences: StoreFences) {
+    this.#fences = fences
     this.#requests = requests
     this.#client = client
   }
 
   lookUp(node: StoreNode, name: string): Promise<HeadResult> {
-    const alone = () => this.#lookUpAlone(node, name)
-    return this.#batched.request(node, { recordOf: () => ({ name, checksum: 0 }), alone, signal: undefined })
+    const record = { name, checksum: 0, fence: this.#fences.ofRead(node, `/${name}`) }
+    const alone = () => this.#lookUpAlone(node, record)
+    return this.#batched.request(node, { recordOf: () => record, alone, signal: undefined })
   }
 
-  async #lookUpAlone(node: StoreNode, name: string): Promise<HeadResult> {
-    const [result] = (await this.#send(node, [{ name }])) ?? []
+  async #lookUpAlone(node: StoreNode, record: FencedRecord & { name: string }): Promise<HeadResult> {
+    const [result] = (await this.#send(node, [record])) ?? []
     if (result instanceof Error) throw result
-    return result ?? this.#client.head(node, pathOfName(name))
+    return result ?? this.#client.head(node, pathOfName(record.name))
   }
 
-  async #send(node: StoreNode, records: readonly BatchRecord[]): Promise<(HeadResult | Error)[] | undefined> {
+  async #send(
+    node: StoreNode,
+    records: readonly FencedRecord[],
+  ): Promise<(HeadResult | Error)[] | undefined> {
     const results = await requestBatched(this.#requests, node, { target: batchHeadTarget, records })
     return results?.map((record) => resultOf(node, record))
   }

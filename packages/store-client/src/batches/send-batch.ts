@@ -1,10 +1,10 @@
 // Sends many photos to a store in one request, and reads the result for each of them.
 import {
   batchBytesMax,
-  type BatchRecord,
   batchTarget,
   encodeBatch,
   type EncodedBatch,
+  type Fence,
   formatChecksum,
   formatVersion,
   isIntact,
@@ -15,6 +15,8 @@ import { errorResponseBytesMax, errorIn, nodeUnreachable } from '../node-respons
 import type { PutNodeResult, StoreNode } from '../node-client.js'
 import { batchBuffers, type WholeResponse } from '../dispatch/handlers.js'
 import { SentBody } from '../dispatch/sent-body.js'
+import { strictestOf } from '../dispatch/store-fences.js'
+import type { FencedRecord } from './batched-requests.js'
 import type { StoreRequests } from '../dispatch/store-requests.js'
 
 const responseBytesMax = 2 * batchBytesMax
@@ -27,7 +29,7 @@ const responseBytesMax = 2 * batchBytesMax
 export async function sendBatch(
   requests: StoreRequests,
   node: StoreNode,
-  records: readonly BatchRecord[],
+  records: readonly FencedRecord[],
 ): Promise<(PutNodeResult | Error)[] | undefined> {
   const results = await requestBatched(requests, node, { target: batchTarget, records })
   return results?.map((each, place) => resultOf(node, each, records[place]?.checksum ?? 0))
@@ -37,9 +39,10 @@ export async function sendBatch(
 export async function requestBatched(
   requests: StoreRequests,
   node: StoreNode,
-  { target, records }: { readonly target: string; readonly records: readonly BatchRecord[] },
+  { target, records }: { readonly target: string; readonly records: readonly FencedRecord[] },
 ): Promise<ReceivedRecord[] | undefined> {
-  const response = await requestBatch(requests, { node, target, heads: encodeBatch(records, batchBuffers) })
+  const heads = encodeBatch(records, batchBuffers)
+  const response = await requestBatch(requests, { node, target, heads, fence: strictestOf(records) })
   if (response === undefined) return undefined
   // The response is short, and the records keep references into it.
   const batch = readBatch(Buffer.from(response.body))
@@ -60,6 +63,7 @@ interface BatchRequest {
   /** As in StoreRequest. Default: 'rarely'. */
   readonly mayRepeat?: 'freely' | 'rarely'
   readonly signal?: AbortSignal | undefined
+  readonly fence?: Fence | undefined
 }
 
 /**
@@ -68,7 +72,7 @@ interface BatchRequest {
  */
 export async function requestBatch(
   requests: StoreRequests,
-  { node, target, heads, data, mayRepeat = 'rarely', signal }: BatchRequest,
+  { node, target, heads, data, mayRepeat = 'rarely', signal, fence }: BatchRequest,
 ): Promise<WholeResponse | undefined> {
   const body = new SentBody(data === undefined ? heads.bytes : [heads.bytes, data])
   const request = {
@@ -79,6 +83,7 @@ export async function requestBatch(
     checksum: formatChecksum(heads.checksum),
     signal,
     mayRepeat,
+    fence,
   } as const
   const response = await requests.requestWhole(node, request, responseBytesMax)
   if (response.status === 200) {

@@ -1,6 +1,6 @@
 // One request to a node, between a transport and the caller's handler. It has the deadline, which limits the node's silence: time
 // counts only while waiting for the node, not while waiting for this process, the handler or the body's source.
-import { ClusterError, messageOf } from '@backpack/protocol'
+import { ClusterError, type Fence, messageOf } from '@backpack/protocol'
 import type { StoreNode } from '../node-client.js'
 import { nodeUnreachable, showNode } from '../node-responses.js'
 import type {
@@ -14,6 +14,7 @@ import type {
   TransportRequest,
 } from '../transports/transport.js'
 import type { SentBody } from './sent-body.js'
+import type { StoreFences } from './store-fences.js'
 
 export interface StoreRequest extends TransportRequest {
   readonly body?: SentBody | undefined
@@ -21,6 +22,8 @@ export interface StoreRequest extends TransportRequest {
   readonly checksum?: string | undefined
   readonly isArriving?: boolean | undefined
   readonly signal?: AbortSignal | undefined
+  /** Only for a store that checks fences. A GET or HEAD gets its fence from dispatch(). */
+  readonly fence?: Fence | undefined
   /** Whether the node may get the request twice. 'rarely': that does no harm, but must not be the rule. Default: never. */
   readonly mayRepeat?: 'freely' | 'rarely' | undefined
   /** The wait for a free connection is not the node's silence, because slow clients of this process may hold all of them. */
@@ -34,6 +37,8 @@ export interface StoreRequest extends TransportRequest {
 export class Exchange implements TransportHandler, RequestController {
   readonly node: StoreNode
   readonly request: StoreRequest
+  /** Set if the request has a fence. */
+  fences: StoreFences | undefined
   readonly #handler: ResponseHandler
   readonly #silenceMsMax: number
   #signed: TransportRequest
@@ -125,11 +130,14 @@ export class Exchange implements TransportHandler, RequestController {
   }
 
   onHead(head: ResponseHead): Buffer | undefined {
-    return this.#handler.onHead(head, this)
+    const rejection = this.fences?.rejectionIn(this.node, head)
+    if (rejection === undefined) return this.#handler.onHead(head, this)
+    this.abort(rejection)
+    return undefined
   }
 
   onData(chunk: ResponseChunk): boolean {
-    if (this.#handler.onData(chunk)) return true
+    if (this.#isOver || this.#handler.onData(chunk)) return true
     this.#isPaused = true
     this.onProgress(false)
     return false

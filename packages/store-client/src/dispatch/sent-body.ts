@@ -9,23 +9,34 @@ import type { TransportBody } from '../transports/transport.js'
 const chunkBytes = 256 * 1024
 const nothing = Buffer.alloc(0)
 
+/** Bytes that follow a stream, and are known only at its end. */
+export interface Trailer {
+  readonly sizeBytes: number
+  readonly bytes: () => Buffer
+}
+
 export class SentBody implements TransportBody {
   readonly sizeBytes: number
   readonly pieces: readonly Buffer[] | undefined
   /** The error of the source. The request then fails with it. */
   failure: unknown
   readonly #open: () => Readable
+  readonly #trailer: Trailer | undefined
   #source: Readable | undefined
   #macOfStream: string | undefined
   #trailingMac: BodyMac | undefined
   #destroyed = false
 
-  /** The size is needed only for a stream. */
-  constructor(body: ResendableBody | readonly Buffer[], sizeBytes = 0) {
+  /** The size and the trailer are only for a stream. */
+  constructor(body: ResendableBody | readonly Buffer[], sizeBytes = 0, trailer?: Trailer) {
     const pieces =
       typeof body === 'function' ? undefined : (Buffer.isBuffer(body) ? [body] : body).flatMap(chunksOf)
     this.pieces = pieces
-    this.sizeBytes = pieces === undefined ? sizeBytes : pieces.reduce((sum, { length }) => sum + length, 0)
+    this.#trailer = trailer
+    this.sizeBytes =
+      pieces === undefined
+        ? sizeBytes + (trailer?.sizeBytes ?? 0)
+        : pieces.reduce((sum, { length }) => sum + length, 0)
     this.#open = typeof body === 'function' ? body : () => Readable.from(pieces ?? [])
   }
 
@@ -65,7 +76,7 @@ export class SentBody implements TransportBody {
     if (this.#destroyed) return
     onProgress(false)
     try {
-      for await (const chunk of exactBody(this.#read(), this.sizeBytes)) {
+      for await (const chunk of exactBody(this.#read(), this.sizeBytes - (this.#trailer?.sizeBytes ?? 0))) {
         this.#trailingMac?.add(chunk)
         onProgress(true)
         yield chunk
@@ -76,6 +87,11 @@ export class SentBody implements TransportBody {
       throw error
     }
     onProgress(true)
+    if (this.#trailer !== undefined) {
+      const trailer = this.#trailer.bytes()
+      this.#trailingMac?.add(trailer)
+      yield trailer
+    }
     if (this.#trailingMac !== undefined)
       yield Buffer.from(this.#trailingMac.finish().slice(-macTagBytes), 'latin1')
   }

@@ -53,11 +53,7 @@ export class StoreIdentities {
     const { url } = node
     const pending = this.#pending.get(url) ?? this.#request(node).finally(() => this.#pending.delete(url))
     this.#pending.set(url, pending)
-    return new Promise((resolve, reject) => {
-      const onAbort = () => reject(signal?.reason as Error)
-      signal?.addEventListener('abort', onAbort, { once: true })
-      void pending.then(resolve, reject).finally(() => signal?.removeEventListener('abort', onAbort))
-    })
+    return unlessAborted(pending, signal)
   }
 
   close(): Promise<void> {
@@ -79,6 +75,18 @@ export class StoreIdentities {
     this.#cache.set(node.url, identity)
     return identity
   }
+}
+
+/** Stops waiting for shared work when the signal aborts. The work goes on. */
+export function unlessAborted<Result>(
+  work: Promise<Result>,
+  signal: AbortSignal | undefined,
+): Promise<Result> {
+  return new Promise((resolve, reject) => {
+    const onAbort = () => reject(signal?.reason as Error)
+    signal?.addEventListener('abort', onAbort, { once: true })
+    void work.then(resolve, reject).finally(() => signal?.removeEventListener('abort', onAbort))
+  })
 }
 
 function uuidIn(stats: string): string | undefined {

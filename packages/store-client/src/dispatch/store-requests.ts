@@ -3,6 +3,9 @@
 import {
   ClusterError,
   daemonSignatureHeader,
+  type Fence,
+  fenceHeader,
+  formatFence,
   identityTarget,
   metadataToSign,
   type Secret,
@@ -22,6 +25,7 @@ import type {
 import { UndiciTransport } from '../transports/undici-transport.js'
 import { Exchange, type StoreRequest } from './exchange.js'
 import { StreamHandler, WholeHandler, type WholeResponse } from './handlers.js'
+import type { StoreFences } from './store-fences.js'
 import { StoreIdentities, type StoreIdentity } from './store-identities.js'
 
 /** A request target: a slash, then only printable ASCII. Any other character could smuggle in a second request. */
@@ -35,6 +39,7 @@ export interface StoreRequestsOptions extends ConnectionLimits {
   readonly silenceMsMax: number
   /** Signs every request. Stores can require that. */
   readonly clusterSecret?: Secret | undefined
+  readonly fences?: StoreFences | undefined
 }
 
 export class StoreRequests {
@@ -46,16 +51,18 @@ export class StoreRequests {
   readonly #announcesLength = new Set<string>()
   readonly #silenceMsMax: number
   readonly #clusterSecret: Secret | undefined
+  readonly #fences: StoreFences | undefined
   /** Node keeps a list for each length of timer. Without this entry it would build and drop that of the deadlines for every request. */
   readonly #timerListKeeper: NodeJS.Timeout
   #closed = false
 
-  constructor({ silenceMsMax, clusterSecret, ...limits }: StoreRequestsOptions) {
+  constructor({ silenceMsMax, clusterSecret, fences, ...limits }: StoreRequestsOptions) {
     this.#undiciOnly = [new UndiciTransport(limits)]
     this.#allTransports = [new SocketTransport(limits), ...this.#undiciOnly]
     this.#identities = new StoreIdentities({ connectMs: limits.connectMs, silenceMsMax })
     this.#silenceMsMax = silenceMsMax
     this.#clusterSecret = clusterSecret
+    this.#fences = fences
     this.#timerListKeeper = setInterval(noop, silenceMsMax).unref()
   }
 
@@ -70,9 +77,13 @@ export class StoreRequests {
         throw new ClusterError('NODE_REFUSED', message, { nodeId: node.id, status: 400, code: 'BAD_REQUEST' })
       }
       signal?.throwIfAborted()
+      const isRead = request.method === 'GET' || request.method === 'HEAD'
+      const fence = isRead ? this.#fences?.ofRead(node, path) : request.fence
+      if (fence !== undefined) exchange.fences = this.#fences
       const identity = this.#identityFor(node, path)
-      if (identity !== undefined && !this.#readsBodyToSign(request, identity)) this.#send(exchange, identity)
-      else void this.#prepareAndSend(exchange, identity)
+      if (identity !== undefined && !this.#readsBodyToSign(request, identity))
+        this.#send(exchange, identity, fence)
+      else void this.#prepareAndSend(exchange, identity, fence)
     } catch (error) {
       exchange.abort(error)
     }
@@ -121,7 +132,11 @@ export class StoreRequests {
   }
 
   /** Never rejects. */
-  async #prepareAndSend(exchange: Exchange, known: StoreIdentity | undefined): Promise<void> {
+  async #prepareAndSend(
+    exchange: Exchange,
+    known: StoreIdentity | undefined,
+    fence: Fence | undefined,
+  ): Promise<void> {
     const { node, request } = exchange
     try {
       const identity = known ?? (await this.identityOf(node, request.signal))
@@ -129,7 +144,7 @@ export class StoreRequests {
       if (secret !== undefined && this.#readsBodyToSign(request, identity))
         await request.body?.readMac(secret)
       this.#requireOpen(node)
-      this.#send(exchange, identity)
+      this.#send(exchange, identity, fence)
     } catch (error) {
       exchange.abort(error)
     }
@@ -139,9 +154,10 @@ export class StoreRequests {
    * The socket transport costs less, but may send a request twice: after a stale connection, or if only undici can parse the response.
    * Behind some proxies that holds for every response.
    */
-  #send(exchange: Exchange, { storeUuid }: StoreIdentity): void {
-    const { node, request } = exchange
-    const { mayRepeat } = request
+  #send(exchange: Exchange, { storeUuid }: StoreIdentity, fence: Fence | undefined): void {
+    const { node } = exchange
+    const { mayRepeat } = exchange.request
+    const request = fence === undefined ? exchange.request : withFence(exchange.request, fence)
     const secret = this.#clusterSecret
     const isRepeatable =
       mayRepeat === 'freely' || (mayRepeat === 'rarely' && this.#announcesLength.has(node.url))
@@ -159,8 +175,22 @@ export class StoreRequests {
   }
 }
 
+function withFence(
+  { method, path, headers, body, checksum, isArriving }: StoreRequest,
+  fence: Fence,
+): StoreRequest {
+  return {
+    method,
+    path,
+    headers: { ...headers, [fenceHeader]: formatFence(fence) },
+    body,
+    checksum,
+    isArriving,
+  }
+}
+
 /**
- * Send it within five minutes: then the signature expires. It covers the metadata of a PUT, and Content-Type and X-Backpack-Version if
+ * Send it within five minutes: then the signature expires. It covers the fence, the metadata of a PUT, and Content-Type and X-Backpack-Version if
  * they are spelled exactly like this. Only a store with a UUID gets a MAC of the body.
  */
 function signRequest(
@@ -180,6 +210,7 @@ function signRequest(
     version: headers['X-Backpack-Version'],
     contentType: headers['Content-Type'] && trimHeaderValue(headers['Content-Type']),
     metadata: method === 'PUT' ? metadataToSign(headers) : undefined,
+    fence: headers[fenceHeader],
   })
   const signed: Record<string, string> = { ...headers, [daemonSignatureHeader]: signature }
   if (trailing !== undefined) signed['Content-Length'] = String(trailing.sizeBytes)

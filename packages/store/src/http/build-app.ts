@@ -1,6 +1,13 @@
 // Puts the routes of the daemon together. It does not listen.
 import { type BodyReader, endUnread, type ListenerRules, makeApp } from '@backpack/http-server'
-import { unverifiedHeader, variantsTarget, uncached } from '@backpack/protocol'
+import {
+  batchTarget,
+  detailOf,
+  modelHeader,
+  unverifiedHeader,
+  variantsTarget,
+  uncached,
+} from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
 import { modelCopyTarget } from '@backpack/store-client'
 import type { FastifyError, FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
@@ -21,6 +28,7 @@ import type { DaemonMetrics } from './metrics.js'
 import { registerModelRoutes } from './routes/model-routes.js'
 import { registerNamesRoute } from './routes/names-route.js'
 import { registerOwnRoutes } from './routes/own-routes.js'
+import { fenceIn } from './request-fence.js'
 import type { RequestLog } from './request-log.js'
 import type { Permit, RequestAccess } from './auth/request-access.js'
 import { registerVariantRoutes, variantsRoute } from './routes/variant-routes.js'
@@ -69,8 +77,9 @@ export function buildApp(context: AppContext): FastifyInstance<Server> {
     if (verdict !== undefined && isRead && showsBlobs(target)) void verdict.then(() => done())
     else done()
   })
-  app.addHook('onRequest', ({ originalUrl }, _reply, done) => {
-    if (isAboutBlobs(originalUrl)) store.lineage.requirePlace()
+  app.addHook('onRequest', (request, _reply, done) => {
+    if (isAboutBlobs(request.originalUrl)) store.lineage.requirePlace()
+    admitFence(store, request)
     done()
   })
   registerOwnRoutes(app, context)
@@ -84,6 +93,21 @@ export function buildApp(context: AppContext): FastifyInstance<Server> {
   registerBatchRoute(app, context)
   registerBlobRoutes(app, context)
   return app
+}
+
+/** Writes are checked later, under the lock of their name. Throws FENCE_INVALID and MODEL_OUTDATED. */
+function admitFence({ fences }: Store, request: FastifyRequest): void {
+  const fence = fenceIn(request.headers)
+  if (fence === undefined) return
+  const { method, originalUrl: target } = request
+  const isRead = method === 'GET' || method === 'HEAD'
+  if (isRead && target === '/-/stats') {
+    if (request.getDecorator<Permit>('permit').withoutNames !== true) fences.learn(fence)
+    return
+  }
+  // Anybody may read a blob, perhaps through a proxy that passes on all headers.
+  if (!isRead || target.startsWith('/-/names?')) fences.learn(fence)
+  if (isRead || target.startsWith(`${batchTarget}/`)) fences.requireModel(fence)
 }
 
 /** The router never sees the name of a blob. */
@@ -110,7 +134,8 @@ function handleError(
     log.error({ err: thrown, method: request.method, target: request.originalUrl }, 'request failed')
   if (retryAfterSeconds !== undefined) reply.header('Retry-After', String(retryAfterSeconds))
   if (version !== undefined) reply.header(versionHeader, formatVersion(version))
-  if (status === 403) reply.header('Cache-Control', uncached)
+  if (code === 'MODEL_OUTDATED') reply.header(modelHeader, String(detailOf(thrown, 'model')))
+  if (status === 403 || code === 'MODEL_OUTDATED') reply.header('Cache-Control', uncached)
   endUnread(request.raw, reply.raw)
   reply.code(status).send({ error, code })
 }

@@ -13,6 +13,7 @@ import { encodeMetadata } from '../volume/blob-metadata.js'
 import { encodeNewName } from '../volume/blob-name.js'
 import { contentTypeBytesMax } from '../volume/needle-format.js'
 import type { PresentNeedle } from './blob-finder.js'
+import type { WriteCheck } from './fence-guard.js'
 
 export interface Preconditions {
   /** Requires that the present blob has this ETag (with quotes). '*' only requires that there is a blob (RFC 9110, 13.1.1). */
@@ -21,6 +22,8 @@ export interface Preconditions {
   readonly ifNoneMatch?: string | undefined
   /** Requires that the present blob is not newer, to the second. Ignored if `ifMatch` is given (RFC 9110, 13.1.4). ms since 1970. */
   readonly ifUnmodifiedSinceMs?: number | undefined
+  /** @internal Checks the fence of a request. */
+  readonly checkFence?: WriteCheck | undefined
 }
 
 export interface PutOptions extends Preconditions {
@@ -128,11 +131,12 @@ export function checkChecksum(checksum: number, expected: number | undefined): v
   throw new StoreError('CHECKSUM_MISMATCH', `The body has the checksum ${came} instead of ${wanted}`)
 }
 
-/** Throws PRECONDITION_FAILED. */
+/** Throws PRECONDITION_FAILED, and the errors of a fence. */
 export function checkPreconditions(
   present: PresentNeedle | undefined,
-  { ifMatch, ifNoneMatch, ifUnmodifiedSinceMs }: Preconditions,
+  { ifMatch, ifNoneMatch, ifUnmodifiedSinceMs, checkFence }: Preconditions,
 ): void {
+  checkFence?.(present?.rank.version)
   const live = present?.live === true ? present.rank : undefined
   const etag = live === undefined ? undefined : formatEtag(live.version, live.dataChecksum)
   if (

@@ -6,6 +6,7 @@ import {
   type DaemonRequest,
   metadataToSign,
   type ExpectedMac,
+  fenceHeader,
   followsBody,
   proveIdentity,
   type Secret,
@@ -211,6 +212,7 @@ export class RequestAccess {
       version: textOf(headers['x-backpack-version']),
       contentType: headers['content-type'],
       metadata: method === 'PUT' ? metadataToSign(headers) : undefined,
+      fence: textOf(headers[fenceHeader]),
     }
     const checked = checkDaemonSignature(secret, signed, { header: textOf(headers[daemonSignatureHeader]) })
     if (checked.valid) return checked

@@ -2,6 +2,7 @@
 import {
   batchBlobBytesMax,
   type BatchRecord,
+  type Fence,
   headersInLines,
   encodeBatch,
   onlyNewStatus,
@@ -35,7 +36,7 @@ const stragglerError = new StoreError('STORE_BUSY', 'Another write to this name 
 export async function storeBatch(
   { store, log }: { readonly store: Store; readonly log: DaemonLog },
   records: readonly ReceivedRecord[],
-  isSigned: boolean,
+  { isSigned, fence }: { readonly isSigned: boolean; readonly fence: Fence | undefined },
 ): Promise<StoredBatch> {
   await store.batches.writes.begin()
   const responses: BatchRecord[] = []
@@ -51,7 +52,8 @@ export async function storeBatch(
       work.done()
     }
     try {
-      store.batches.writes.put(record.name, record.data, optionsOf(record, isSigned), onPut)
+      const checkFence = store.fences.checkOf(fence, record.version)
+      store.batches.writes.put(record.name, record.data, optionsOf(record, isSigned, checkFence), onPut)
     } catch (error) {
       onPut(error, undefined)
     }
@@ -62,7 +64,11 @@ export async function storeBatch(
 }
 
 /** Applies what node:http and the route of a PUT check, and throws the same errors. */
-function optionsOf(record: ReceivedRecord, isSigned: boolean): PutOptions {
+function optionsOf(
+  record: ReceivedRecord,
+  isSigned: boolean,
+  checkFence: PutOptions['checkFence'],
+): PutOptions {
   const { namespace, name, data, metadata, expirySeconds, checksum } = record
   const version = record.version === 0n ? undefined : record.version
   if (namespace !== '')
@@ -75,7 +81,8 @@ function optionsOf(record: ReceivedRecord, isSigned: boolean): PutOptions {
     throw new StoreError('BLOB_TOO_LARGE', `A blob in a batch may have at most ${batchBlobBytesMax} bytes`)
   const contentType = contentTypeFor(name, record.contentType)
   const ifNoneMatch = record.status === onlyNewStatus ? '*' : undefined
-  if (metadata.length === 0 && expirySeconds === 0) return { contentType, version, checksum, ifNoneMatch }
+  if (metadata.length === 0 && expirySeconds === 0)
+    return { contentType, version, checksum, ifNoneMatch, checkFence }
   const headers = headersInLines(metadata)
   // Otherwise some of the headers would be lost.
   if (!encodeMetadata(headers).equals(metadata))
@@ -84,7 +91,7 @@ function optionsOf(record: ReceivedRecord, isSigned: boolean): PutOptions {
   // A copy may arrive after its blob has expired: it still replaces the previous version.
   if (expiresAtMs !== undefined && expiresAtMs <= Date.now() && version === undefined)
     throw new StoreError('HEADERS_INVALID', 'The expiry time of the blob has passed')
-  return { contentType, version, checksum, headers, expiresAtMs, ifNoneMatch }
+  return { contentType, version, checksum, headers, expiresAtMs, ifNoneMatch, checkFence }
 }
 
 function errorRecord(thrown: Error, place: number): BatchRecord {

@@ -1,7 +1,14 @@
 // The fast path for batches. The body is read from the socket into reused buffers, because node:http allocates memory for every chunk,
 // which would cost more than storing the photos. Anything unusual goes to node:http.
 import { clientOfAddress, type FastPathConnection, readFastPathHeaders } from '@backpack/http-server'
-import { batchBytesMax, batchHeadTarget, batchReadTarget, batchTarget } from '@backpack/protocol'
+import {
+  batchBytesMax,
+  batchHeadTarget,
+  batchReadTarget,
+  batchTarget,
+  type Fence,
+  fenceHeader,
+} from '@backpack/protocol'
 import { type DaemonLog, ReusedBuffers } from '@backpack/system'
 import type { Store } from '../../store.js'
 import { errorResponseOf } from '../response-codes.js'
@@ -41,6 +48,7 @@ export interface BatchFastPathContext {
 interface Arriving {
   readonly target: string
   readonly permit: Permit
+  readonly fence: Fence | undefined
   readonly buffer: Buffer
   readonly sizeBytes: number
   readonly release: () => void
@@ -102,14 +110,16 @@ export class BatchFastPath {
     if (headers === undefined || headers.own.version !== undefined || headers.bodyBytes > batchBytesMax)
       return undefined
     const { bodyBytes: sizeBytes, contentType } = headers
-    const { signature } = headers.own
+    const { signature, fence, fenceText } = headers.own
     if (bytes.length - bodyStart > sizeBytes) return undefined
-    const permit = this.#permitOf({ target, sizeBytes, contentType, signature })
+    const permit = this.#permitOf({ target, sizeBytes, contentType, signature, fenceText })
     if (permit === undefined) return undefined
+    store.fences.learn(fence)
+    if (store.fences.isOutdated(fence)) return undefined
     const release = store.batches.writes.tryHold(sizeBytes, clientOfAddress(socket.remoteAddress))
     if (release === undefined) return undefined
     const arriving = {
-      ...{ target, permit, sizeBytes, release },
+      ...{ target, permit, fence, sizeBytes, release },
       buffer: this.#buffers.take(sizeBytes),
       sinceMs: performance.now(),
       receivedBytes: 0,
@@ -129,6 +139,7 @@ export class BatchFastPath {
     sizeBytes: number
     contentType: string
     signature: string | undefined
+    fenceText: string | undefined
   }): Permit | undefined {
     const { access } = this.#context
     const { target } = given
@@ -137,6 +148,7 @@ export class BatchFastPath {
       'content-length': String(given.sizeBytes),
       'content-type': given.contentType === '' ? undefined : given.contentType,
       'x-backpack-signature': given.signature,
+      [fenceHeader]: given.fenceText,
     }
     try {
       return access.permit({ method: 'POST', target, headers, rawHeaders: [] })
@@ -201,10 +213,14 @@ export class BatchFastPath {
   }
 
   /** Calls `done` when the body is not needed any more. If it rejects, the caller does. */
-  async #work({ target, permit, buffer, sizeBytes }: Arriving, done: () => void): Promise<BatchResponse> {
+  async #work(
+    { target, permit, fence, buffer, sizeBytes }: Arriving,
+    done: () => void,
+  ): Promise<BatchResponse> {
     const records = recordsIn(buffer.subarray(0, sizeBytes), permit)
     if (target === batchTarget) {
-      const { body, settled } = await storeBatch(this.#context, records, permit.checksum !== undefined)
+      const isSigned = permit.checksum !== undefined
+      const { body, settled } = await storeBatch(this.#context, records, { isSigned, fence })
       void settled.then(done)
       return { chunks: [body], sizeBytes: body.length }
     }

@@ -59,10 +59,13 @@ export class FastPathUploads {
     const name = request.nameText()
     if (name === undefined) return false
     const { missingBytes, bodyStart, contentType, own } = request
+    const { fences } = this.#context.store
+    fences.learn(own?.fence)
     const put = {
       contentType: contentTypeFor(name, contentType),
       version: own?.version,
       checksum: permit.checksum,
+      checkFence: fences.checkOf(own?.fence, own?.version),
     }
     if (missingBytes === 0) {
       if (!matchesMac(bytes.subarray(bodyStart), permit.seal)) return false

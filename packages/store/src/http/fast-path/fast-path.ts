@@ -115,7 +115,7 @@ export class FastPath {
       }
       return
     }
-    if (store.lineage.isSilent) {
+    if (store.lineage.isSilent || store.fences.isOutdated(request.own?.fence)) {
       this.#connections.handOver(connection, Buffer.from(bytes))
       return
     }
@@ -149,6 +149,7 @@ export class FastPath {
       version: own?.version === undefined ? undefined : formatVersion(own.version),
       contentType: contentType === '' ? undefined : contentType,
       signature: own?.signature,
+      fence: own?.fenceText,
     })
   }
 

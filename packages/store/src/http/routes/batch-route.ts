@@ -10,6 +10,7 @@ import { announcedBatchBytes, receiveBatch } from '../batch/receive-batch.js'
 import { headBatch } from '../batch/head-batch.js'
 import { readBatch } from '../batch/read-batch.js'
 import type { Permit, RequestAccess } from '../auth/request-access.js'
+import { fenceIn } from '../request-fence.js'
 import { storeBatch } from '../batch/store-batch.js'
 
 interface RouteContext {
@@ -30,7 +31,7 @@ export function registerBatchRoute(app: FastifyInstance, { store, bodies, log, a
     let settled: Promise<unknown> | undefined
     try {
       const records = await receiveBatch({ request, reply, bodies }, sizeBytes)
-      const stored = await storeBatch({ store, log }, records, isSigned)
+      const stored = await storeBatch({ store, log }, records, { isSigned, fence: fenceIn(request.headers) })
       settled = stored.settled
       reply.header('Content-Type', 'application/octet-stream')
       return await reply.send(stored.body)

@@ -3,6 +3,8 @@ import { type BodyReader, clientOfAddress, expectsContinue } from '@backpack/htt
 import {
   metadataOfUpload,
   followsBody,
+  hasTrailingDeadline,
+  trailingDeadlineBytes,
   unverifiedHeader,
   missingCacheControl,
   parseHttpDate,
@@ -29,6 +31,7 @@ import { decodeTarget } from '../blob-target.js'
 import { contentTypeFor } from '../guess-content-type.js'
 import { parseLink } from '../auth/redirect-link.js'
 import type { Permit } from '../auth/request-access.js'
+import { beforeDeadline, fenceIn } from '../request-fence.js'
 import { blobHeaders, metadataHeaders, unchangedHeaders } from '../response-head.js'
 import { requireMac, authenticatedChunks } from '../auth/body-mac.js'
 import { mayWait, type RangeOrder, type RangePart, readRangePart, sendRange } from '../send-range.js'
@@ -55,9 +58,18 @@ async function servePut(store: Store, bodies: BodyReader, request: FastifyReques
   const name = decodeTarget(target)
   const version = requestedVersion(request)
   const isCopy = version !== undefined
-  const sizeBytes = announcedLength(request, isCopy)
+  let fence = fenceIn(request.headers)
+  const trailerBytes = hasTrailingDeadline(fence) ? trailingDeadlineBytes : 0
+  const sizeBytes = announcedLength(request, isCopy, trailerBytes)
   const metadata = invalidAsOurs(() => metadataOfUpload(request.headers, { isCopy }))
-  const result = await store.put(name, bodyOf(reply, bodies, sizeBytes), {
+  const onDeadline = (atMs: number) => {
+    fence = { ...fence, deadline: fence?.deadline && { clock: fence.deadline.clock, atMs } }
+  }
+  const body =
+    trailerBytes === 0
+      ? bodyOf(reply, bodies, sizeBytes)
+      : beforeDeadline(chunksOf(reply, bodies, sizeBytes + trailerBytes), sizeBytes, onDeadline)
+  const result = await store.put(name, body, {
     sizeBytes,
     contentType: contentTypeFor(name, request.headers['content-type']),
     headers: metadata?.headers,
@@ -66,6 +78,7 @@ async function servePut(store: Store, bodies: BodyReader, request: FastifyReques
     checksum,
     client: clientOfAddress(request.raw.socket.remoteAddress),
     ...preconditionsOf(request),
+    checkFence: (present) => store.fences.checkOf(fence, version)?.(present),
   })
   reply.code(result.created ? 201 : 204)
   const { etag } = result
@@ -78,16 +91,22 @@ async function servePut(store: Store, bodies: BodyReader, request: FastifyReques
 export function bodyOf(reply: FastifyReply, bodies: BodyReader, sizeBytes: number): BodySource {
   const { request } = reply
   const { seal } = permitOf(request)
-  const goAhead = () => {
-    if (expectsContinue(request.raw)) reply.raw.writeContinue()
-  }
   const collect = async () => {
-    goAhead()
+    goAhead(reply)
     return requireMac(await bodies.collect(request.raw, sizeBytes), seal)
   }
   const small = sizeBytes <= wholeChecksumBytesMax && !followsBody(seal?.text)
-  const chunks = startingWith(goAhead, bodies.chunks(request.raw))
-  return small ? collect : seal === undefined ? chunks : authenticatedChunks(chunks, seal, sizeBytes)
+  return small ? collect : chunksOf(reply, bodies, sizeBytes)
+}
+
+function chunksOf(reply: FastifyReply, bodies: BodyReader, sizeBytes: number): AsyncGenerator<Buffer, void> {
+  const { seal } = permitOf(reply.request)
+  const chunks = startingWith(() => goAhead(reply), bodies.chunks(reply.request.raw))
+  return seal === undefined ? chunks : authenticatedChunks(chunks, seal, sizeBytes)
+}
+
+function goAhead(reply: FastifyReply): void {
+  if (expectsContinue(reply.request.raw)) reply.raw.writeContinue()
 }
 
 /** Returns what build-app.ts found out about the request before it came here. */
@@ -96,8 +115,8 @@ export function permitOf(request: FastifyRequest): Permit {
 }
 
 /** Tells the client to send its body when the rest of its request was accepted (RFC 9110, 10.1.1). */
-async function* startingWith(goAhead: () => void, chunks: AsyncGenerator<Buffer, void, undefined>) {
-  goAhead()
+async function* startingWith(onStart: () => void, chunks: AsyncGenerator<Buffer, void, undefined>) {
+  onStart()
   yield* chunks
 }
 
@@ -105,10 +124,11 @@ async function* startingWith(goAhead: () => void, chunks: AsyncGenerator<Buffer,
  * A body without a length or without any bytes gets 411, as in 2013. Scripts rely on this. Only a daemon that copies a blob knows
  * that it is empty on purpose.
  */
-export function announcedLength(request: FastifyRequest, isCopy: boolean): number {
+export function announcedLength(request: FastifyRequest, isCopy: boolean, trailerBytes = 0): number {
   const { headers } = request
   const length = headers['content-length']
-  const sizeBytes = Number(length) - (followsBody(permitOf(request).seal?.text) ? macTagBytes : 0)
+  const sizeBytes =
+    Number(length) - trailerBytes - (followsBody(permitOf(request).seal?.text) ? macTagBytes : 0)
   const isMissing = length === undefined || sizeBytes < 0 || headers['transfer-encoding'] !== undefined
   if (isMissing || (sizeBytes === 0 && !isCopy)) {
     throw new StoreError('LENGTH_REQUIRED', 'A PUT needs a Content-Length of at least 1')
@@ -238,8 +258,10 @@ async function openPresent(store: Store, request: FastifyRequest, reply: Fastify
 
 async function serveDelete(store: Store, request: FastifyRequest, reply: FastifyReply) {
   const name = decodeTarget(permitOf(request).target)
+  const requested = requestedVersion(request)
   const { outcome, version } = await store.delete(name, {
-    version: requestedVersion(request),
+    version: requested,
+    checkFence: store.fences.checkOf(fenceIn(request.headers), requested),
     ...preconditionsOf(request),
   })
   if (version !== undefined) reply.header(versionHeader, formatVersion(version))

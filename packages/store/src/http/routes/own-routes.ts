@@ -44,6 +44,7 @@ export function registerOwnRoutes(
       recovery: store.recovery,
       ready: isReady(),
       clockMs: Date.now(),
+      fences: store.fences.report(),
       ...capabilities,
     }
   })

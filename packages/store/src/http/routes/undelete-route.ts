@@ -9,6 +9,7 @@ import { formatVersion, parseVersion } from '../../engine/volume/blob-version.js
 import { errorResponseOf } from '../response-codes.js'
 import { preconditionsOf, requestedVersion } from './blob-routes.js'
 import { decodeTarget, undeleteTarget } from '../blob-target.js'
+import { fenceIn } from '../request-fence.js'
 import { readOptions } from './read-options.js'
 
 /** Every target below /-/undelete/ is routed here. */
@@ -37,7 +38,8 @@ export function registerUndeleteRoute(app: FastifyInstance, { store, bodies, log
     const newVersion = requestedVersion(request)
     const { version } = await readOptions(undeleteOptions, { request, reply, bodies })
     const client = clientOfAddress(request.raw.socket.remoteAddress)
-    const conditions = preconditionsOf(request)
+    const checkFence = store.fences.checkOf(fenceIn(request.headers), newVersion)
+    const conditions = { ...preconditionsOf(request), checkFence }
     return sendWhenDone(reply, store.undelete(name, { version, newVersion, client, ...conditions }), log)
   })
 }

@@ -1,0 +1,49 @@
+// A fence states the assumptions of a request, so that a store can reject it when they are out of date. It is sent as
+// `X-Backpack-Fence: <model>:<clock>:<deadline>:<expected>`, with `-` for each missing field. See docs/design/formats/fences.md.
+
+export const fenceHeader = 'x-backpack-fence'
+/** In a response that rejects a model version: the highest that the store has seen. */
+export const modelHeader = 'x-backpack-model'
+/** Every real version is newer. As `expected` it means that the writer saw no version. */
+export const noVersion = '0'.repeat(16)
+/** The length of a deadline that follows a body, in decimal digits. */
+export const trailingDeadlineBytes = 15
+export const fenceClockPattern = /^[0-9a-f]{8}$/
+
+const fencePattern = /^(?:(\d{1,15})|-):(?:([0-9a-f]{8}):(\d{1,15}|\+)|-:-):(?:([0-9a-f]{16})|-)$/
+
+export interface Fence {
+  /** The version of the cluster model that the request was planned with. */
+  readonly model?: number | undefined
+  readonly deadline?: FenceDeadline | undefined
+  /** The newest version of the name that a conditional write saw, as sixteen hex digits. */
+  readonly expected?: string | undefined
+}
+
+export interface FenceDeadline {
+  /** Identifies the store's clock, which starts again with every run. */
+  readonly clock: string
+  /** Whole milliseconds on that clock. Undefined: they follow the body. */
+  readonly atMs: number | undefined
+}
+
+export function formatFence({ model, deadline, expected }: Fence): string {
+  const time = deadline === undefined ? '-:-' : `${deadline.clock}:${deadline.atMs ?? '+'}`
+  return `${model ?? '-'}:${time}:${expected ?? '-'}`
+}
+
+/** Undefined if the text is malformed. */
+export function parseFence(text: string): Fence | undefined {
+  const match = fencePattern.exec(text)
+  if (match === null) return undefined
+  const [, model, clock, time, expected] = match
+  return {
+    model: model === undefined ? undefined : Number(model),
+    deadline: clock === undefined ? undefined : { clock, atMs: time === '+' ? undefined : Number(time) },
+    expected,
+  }
+}
+
+export function hasTrailingDeadline(fence: Fence | undefined): boolean {
+  return fence?.deadline !== undefined && fence.deadline.atMs === undefined
+}

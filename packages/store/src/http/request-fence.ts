@@ -1,0 +1,33 @@
+// The fence of a request that comes through node:http.
+import { type Fence, fenceHeader, parseFence, trailingDeadlineBytes } from '@backpack/protocol'
+import type { IncomingHttpHeaders } from 'node:http'
+import { StoreError } from '../errors.js'
+
+const deadlinePattern = new RegExp(`^\\d{${trailingDeadlineBytes}}$`)
+
+/** Throws FENCE_INVALID. */
+export function fenceIn(headers: IncomingHttpHeaders): Fence | undefined {
+  const text = headers[fenceHeader]
+  if (text === undefined) return undefined
+  const fence = parseFence(String(text))
+  if (fence !== undefined) return fence
+  throw new StoreError('FENCE_INVALID', 'X-Backpack-Fence is not <model>:<clock>:<deadline>:<expected>')
+}
+
+/** Yields the first `sizeBytes`, and reports the deadline that follows them before it ends. Throws FENCE_INVALID. */
+export async function* beforeDeadline(
+  chunks: AsyncIterable<Buffer>,
+  sizeBytes: number,
+  onDeadline: (atMs: number) => void,
+) {
+  let restBytes = sizeBytes
+  let text = ''
+  for await (const chunk of chunks) {
+    const data = chunk.subarray(0, restBytes)
+    restBytes -= data.length
+    text += chunk.toString('latin1', data.length)
+    if (data.length > 0) yield data
+  }
+  if (!deadlinePattern.test(text)) throw new StoreError('FENCE_INVALID', 'No deadline follows the body')
+  onDeadline(Number(text))
+}
