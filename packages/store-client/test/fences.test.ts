@@ -37,14 +37,19 @@ describe.each([
     const proxy = await TcpProxy.start(
       () => store.port,
       (client, server) => {
-        client.on('data', (chunk) => (link.holds ? held.push(() => server.write(chunk)) : server.write(chunk)))
+        client.on('data', (chunk) =>
+          link.holds ? held.push(() => server.write(chunk)) : server.write(chunk),
+        )
         server.pipe(client)
       },
     )
     const node = { id: '1', url: proxy.url, storeUuid: store.store.uuid }
     const clusterSecret = daemon.clusterSecret === undefined ? undefined : new Secret(secretText)
     async function clientWith(model: number | undefined, onNewerModel = (_: number) => {}) {
-      const client = openClient({ clusterSecret, fences: new StoreFences({ model: () => model, onNewerModel }) })
+      const client = openClient({
+        clusterSecret,
+        fences: new StoreFences({ model: () => model, onNewerModel }),
+      })
       await client.getJson(node, '/-/stats')
       return client
     }
@@ -67,7 +72,7 @@ describe.each([
       client.delete(node, path, third, undefined, fence),
       client.undelete(node, path, { version: first, newVersion: third, fence }),
     ])
-    await until(() => performance.now() > fence.deadlineMs + 2)
+    await until('the deadline has passed', () => performance.now() > fence.deadlineMs + 2)
     link.holds = false
     for (const send of link.held) send()
     for (const result of await writes) expect(result).toMatchObject({ reason: { code: 'DEADLINE_EXCEEDED' } })
@@ -79,7 +84,7 @@ describe.each([
     const { store, node, clientWith } = await setUp()
     const client = await clientWith(undefined)
     await store.restart()
-    await until(() => client.head(node, path).then(Boolean, () => false))
+    await until('the store responds', () => client.head(node, path).then(Boolean, () => false))
     expect(await put(client, node, { fence: inTime() })).toMatchObject({ outcome: 'stored' })
     const { now } = Date
     const clock = vi.spyOn(Date, 'now')
@@ -135,7 +140,9 @@ describe.each([
 
 test('a store that does not check fences gets none', async () => {
   const store = await EarlierStore.start()
-  expect(await put(openClient(), { id: '1', url: store.url }, { fence: inTime(), isArriving: true }, '/cat')).toMatchObject({
+  expect(
+    await put(openClient(), { id: '1', url: store.url }, { fence: inTime(), isArriving: true }, '/cat'),
+  ).toMatchObject({
     outcome: 'stored',
   })
   expect(await store.node.read('cat')).toEqual(meow)
