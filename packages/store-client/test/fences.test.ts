@@ -72,7 +72,7 @@ describe.each([
       client.delete(node, path, third, undefined, fence),
       client.undelete(node, path, { version: first, newVersion: third, fence }),
     ])
-    await until('the deadline has passed', () => performance.now() > fence.deadlineMs + 2)
+    await until(() => performance.now() > fence.deadlineMs + 2, 'the deadline has passed')
     link.holds = false
     for (const send of link.held) send()
     for (const result of await writes) expect(result).toMatchObject({ reason: { code: 'DEADLINE_EXCEEDED' } })
@@ -84,7 +84,7 @@ describe.each([
     const { store, node, clientWith } = await setUp()
     const client = await clientWith(undefined)
     await store.restart()
-    await until('the store responds', () => client.head(node, path).then(Boolean, () => false))
+    await until(() => client.head(node, path).then(() => true), 'the store responds')
     expect(await put(client, node, { fence: inTime() })).toMatchObject({ outcome: 'stored' })
     const { now } = Date
     const clock = vi.spyOn(Date, 'now')

@@ -63,7 +63,7 @@ export class Store implements AsyncDisposable {
   /** @internal The directory, unless the store was opened for reading. */
   readonly writablePath: string | undefined
   /** @internal */
-  readonly fences = new FenceGuard()
+  readonly fences = new FenceGuard(() => this.#writers.blobs.presentWrites())
   deletes = 0
   readonly #context: StoreContext
   readonly #finder: BlobFinder

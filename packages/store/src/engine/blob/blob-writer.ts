@@ -97,6 +97,11 @@ export class BlobWriter {
     return this.#locks.idle()
   }
 
+  /** Resolves when the puts and deletes that hold or await a lock now have ended. */
+  presentWrites(): Promise<unknown> {
+    return Promise.all(this.#locks.heldNames().map((name) => this.holding(name, () => Promise.resolve())))
+  }
+
   /** Like put(), for a caller that is holding the name. */
   async putHeld(name: string, { encoded, body, options }: NewBlob): Promise<PutResult> {
     const { name: nameBytes, contentType, metadata, expirySeconds } = encoded
@@ -273,6 +278,10 @@ export class NameLocks {
       return undefined
     }
     return new Promise((resolve) => waiting.push(resolve))
+  }
+
+  heldNames(): string[] {
+    return [...this.#waiting.keys()]
   }
 
   /** Takes the lock if it is free. */

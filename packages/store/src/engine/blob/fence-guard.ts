@@ -14,6 +14,18 @@ export class FenceGuard {
   #model = 0
   #wallOffsetMs = Date.now() - performance.now()
   #skippedMs = 0
+  readonly #presentWrites: () => Promise<unknown>
+  #olderWrites: Promise<unknown> | undefined
+
+  /** `presentWrites` resolves when the writes that hold a lock now have ended. */
+  constructor(presentWrites: () => Promise<unknown>) {
+    this.#presentWrites = presentWrites
+  }
+
+  /** Resolves when every write that was accepted with a lower model version has ended. A listing then includes them. */
+  get olderWrites(): Promise<unknown> | undefined {
+    return this.#olderWrites
+  }
 
   /** What a daemon needs to make fences for this store. */
   report(): { clock: string; nowMs: number; model: number } {
@@ -22,7 +34,9 @@ export class FenceGuard {
 
   /** Call it only for a request from a sender that may write. */
   learn(fence: Fence | undefined): void {
-    this.#model = Math.max(this.#model, fence?.model ?? 0)
+    if (fence?.model === undefined || fence.model <= this.#model) return
+    this.#model = fence.model
+    this.#olderWrites = this.#presentWrites()
   }
 
   isOutdated(fence: Fence | undefined): boolean {

@@ -25,6 +25,7 @@ export function registerNamesRoute(app: FastifyInstance, { store }: { store: Sto
         'This store was restored from a copy and may contain deleted blobs. Use another node until a replicator has repaired it',
       )
     }
+    await store.fences.olderWrites
     const lines = await store.names.lines(query)
     return reply.header('Content-Type', 'application/x-ndjson').send(Buffer.from(lines))
   })
