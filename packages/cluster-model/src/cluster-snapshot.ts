@@ -1,6 +1,6 @@
 // The model as callers see it: one frozen value. Each change of the cluster makes a new one.
 
-import type { Secret } from '@backpack/protocol'
+import { namespaceInName, type Secret } from '@backpack/protocol'
 
 /** What a user of a shard may do: Backrunner's flags, added up. 0: the user may read, with a signature. */
 export const aclFlags = { unsigned: 1, write: 2, admin: 4 } as const
@@ -78,12 +78,33 @@ export interface CorsRule {
 /** Shards with one namespace and one access list. The lists of these shards do not apply to its photos. */
 export interface NamedBucket {
   readonly name: string
+  /** The stores keep its photos under this. A later bucket with the same name gets another one. */
+  readonly namespace: string
+  /** The features that it requires and this version lacks. Unless it is empty, the bucket must not be used. */
+  readonly unsupportedFeatures: readonly string[]
   readonly shards: readonly Shard[]
   /** For each of its shards by id, also for one that the model has lost: when it starts to accept uploads, in ms since 1970. */
   readonly writableAtMs: ReadonlyMap<string, number>
   readonly access: ShardAccess
   readonly cors: readonly CorsRule[]
   readonly createdAtMs: number
+}
+
+const bucketsByNamespace = new WeakMap<object, ReadonlyMap<string, NamedBucket>>()
+
+/** The bucket that a name in the stores belongs to. Undefined outside of namespaces, and in one that no bucket has. */
+export function bucketOfName(
+  { buckets }: Pick<ClusterSnapshot, 'buckets'>,
+  storedName: string,
+): NamedBucket | undefined {
+  const namespace = namespaceInName(storedName)
+  if (namespace === undefined) return undefined
+  let index = bucketsByNamespace.get(buckets)
+  if (index === undefined) {
+    index = new Map([...buckets.values()].map((bucket) => [bucket.namespace, bucket]))
+    bucketsByNamespace.set(buckets, index)
+  }
+  return index.get(namespace)
 }
 
 export interface QueueAddresses {

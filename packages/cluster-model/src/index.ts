@@ -6,6 +6,7 @@ export {
   describeFlags,
   type AclEntry,
   aclFlags,
+  bucketOfName,
   type ClusterSnapshot,
   type CorsRule,
   type DaemonEntry,

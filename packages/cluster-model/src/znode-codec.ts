@@ -7,6 +7,7 @@ import {
   shardAclSchema,
   type BucketsMap,
   bucketsMapSchema,
+  withGuardShard,
 } from './schema/acl-schemas.js'
 import {
   type RepairRequest,
@@ -20,6 +21,7 @@ import {
   daemonSchema,
   type EpochRecord,
   epochRecordSchema,
+  modelReaderSchema,
   type QueueConfig,
   queueSchema,
   type ServersMap,
@@ -49,13 +51,14 @@ export const shardsMapCodec = jsonCodec<ShardsMap>(shardsMapSchema, {
 export const shardSizeCodec = jsonCodec<ShardSize>(shardSizeSchema)
 export const shardAclCodec = jsonCodec<ShardAclEntry>(shardAclSchema, { write: writeAcl, secret: true })
 export const bucketsMapCodec = jsonCodec<BucketsMap>(bucketsMapSchema, {
-  write: (buckets) => byId(buckets, writeAcl),
+  write: (buckets) => byId(buckets, (entry) => writeAcl(withGuardShard(entry))),
   secret: true,
 })
 export const queueCodec = jsonCodec<QueueConfig>(queueSchema, {
   write: (queue) => ({ ...queue, servers: queue.servers.map(writeAddress) }),
 })
 export const daemonCodec = jsonCodec<DaemonRegistration>(daemonSchema)
+export const modelReaderCodec = jsonCodec(modelReaderSchema)
 export const epochRecordCodec = jsonCodec<EpochRecord>(epochRecordSchema)
 export const repairRequestCodec = jsonCodec<RepairRequest>(repairRequestSchema)
 export const repairStateCodec = jsonCodec<RepairState>(repairStateSchema)

@@ -113,24 +113,24 @@ export class Coordinator implements AsyncDisposable {
 
   /** The photos of a bucket, by their names alone. */
   bucket(name: string): Bucket {
-    const bucket = this.#core.bucket(name)
-    const { uploads } = bucket
+    // Each call goes to the bucket that has the name at that time.
+    const bucket = () => this.#core.bucket(name)
     return {
       name,
-      put: (...args) => this.#call(() => bucket.put(...args)),
-      get: (...args) => this.#call(() => bucket.open(...args)),
-      head: (...args) => this.#call(() => bucket.head(...args)),
-      delete: (...args) => this.#call(() => bucket.delete(...args)),
-      undelete: (...args) => this.#call(() => bucket.undelete(...args)),
-      deletedVersions: (...args) => this.#call(() => bucket.deletedVersions(...args)),
-      list: (...args) => this.#call(() => bucket.list(...args)),
+      put: (...args) => this.#call(() => bucket().put(...args)),
+      get: (...args) => this.#call(() => bucket().open(...args)),
+      head: (...args) => this.#call(() => bucket().head(...args)),
+      delete: (...args) => this.#call(() => bucket().delete(...args)),
+      undelete: (...args) => this.#call(() => bucket().undelete(...args)),
+      deletedVersions: (...args) => this.#call(() => bucket().deletedVersions(...args)),
+      list: (...args) => this.#call(() => bucket().list(...args)),
       uploads: {
-        begin: (...args) => this.#call(() => uploads.begin(...args)),
-        putPart: (...args) => this.#call(() => uploads.putPart(...args)),
-        parts: (...args) => this.#call(() => uploads.parts(...args)),
-        complete: (...args) => this.#call(() => uploads.complete(...args)),
-        abort: (...args) => this.#call(() => uploads.abort(...args)),
-        list: (...args) => this.#call(() => uploads.list(...args)),
+        begin: (...args) => this.#call(() => bucket().uploads.begin(...args)),
+        putPart: (...args) => this.#call(() => bucket().uploads.putPart(...args)),
+        parts: (...args) => this.#call(() => bucket().uploads.parts(...args)),
+        complete: (...args) => this.#call(() => bucket().uploads.complete(...args)),
+        abort: (...args) => this.#call(() => bucket().uploads.abort(...args)),
+        list: (...args) => this.#call(() => bucket().uploads.list(...args)),
       },
     }
   }

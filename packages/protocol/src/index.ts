@@ -80,10 +80,15 @@ export {
 } from './headers/request-headers.js'
 export {
   bucketNameRule,
-  bucketOfName,
-  bucketOfPath,
+  namespaceInName,
+  namespaceInPath,
   isBucketName,
   namespaceOf,
+  isNamespace,
+  isNamespaceFor,
+  type NamespaceKind,
+  newNamespace,
+  photoNamespacesPrefix,
   storedNameBytesMax,
   addressOfTarget,
   type BlobAddress,
@@ -170,3 +175,4 @@ export {
   resolveRanges,
   type Validators,
 } from './headers/ranges-and-conditions.js'
+export { type Feature, supportedFeatures, unsupportedAmong } from './features.js'

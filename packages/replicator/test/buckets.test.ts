@@ -12,7 +12,8 @@ const often = {
   keepTombstonesMs: dayMs,
   repairLimits: { settleMs: 1, lookEveryMs: 20, retryMsMin: 20, retryMsMax: 40 },
 }
-const inBucket = (name: string) => `-/b/photos/${name}`
+const namespace = 'photos..0123456789ab'
+const inBucket = (name: string) => `-/b/${namespace}/${name}`
 const at = (version: string) => ({ version: BigInt(`0x${version}`) })
 
 /** Shard 3 does not belong to the bucket. */
@@ -21,7 +22,7 @@ async function afterAbsence() {
     shards: { '1': ['1'], '2': ['2'], '3': ['3'] },
     queueLimits: { backoffMostMs: 5 },
   })
-  await addBucket(cluster.tree, { name: 'photos', shardIds: ['1', '2'] })
+  await addBucket(cluster.tree, { name: 'photos', namespace, shardIds: ['1', '2'] })
   const names = [...['replaced', 'deleted', 'kept'].map(inBucket), 'plain']
   for (const name of names) await cluster.store('1').store.put(name, Buffer.from('old'), at(old))
   for (const name of [inBucket('replaced'), 'plain'])

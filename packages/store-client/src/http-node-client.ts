@@ -1,7 +1,7 @@
 // Talks to store nodes over HTTP, with one connection pool per node. Redirects are not followed: a store sends none, and only the
 // model decides which node gets a request.
 import {
-  bucketOfPath,
+  namespaceInPath,
   checksumOfBytes,
   ClusterError,
   type Fence,
@@ -365,7 +365,7 @@ export class HttpNodeClient implements NodeClient {
   #requestsFor({ method, path, isArriving, fence }: StoreRequest): StoreRequests {
     // The fast path of a store does not support a trailing MAC or deadline, and would give up the connection permanently.
     if (isArriving === true && (this.#clusterSecret !== undefined || fence !== undefined)) return this.#others
-    const isOwn = path.startsWith('/-/') && bucketOfPath(path) === undefined
+    const isOwn = path.startsWith('/-/') && namespaceInPath(path) === undefined
     return method === 'DELETE' || isOwn ? this.#others : this.#requests
   }
 

@@ -63,3 +63,4 @@ export {
 } from './operations/model-copy.js'
 export { BatchSupport, needsUpgrade } from './operations/store-features.js'
 export { type StoredVariant, StoredVariants } from './operations/stored-variants.js'
+export { queryNamespaces, queryStoreFeatures, type StoredNamespaces } from './operations/survey-stores.js'

@@ -1,6 +1,7 @@
 // Changes named buckets and keys, in the way and with the errors of edit-cluster.ts.
 import type { ClusterTree } from '../tree/cluster-tree.js'
 import { editBy } from './apply-edit.js'
+import { withDaemons } from './feature-gate.js'
 import { readModel, readBucketModel } from './read-model.js'
 import {
   planAddBucket,
@@ -23,14 +24,15 @@ export const revokeKey = editBy(planRevokeKey, readAllLists)
  * Applies the key and the bucket that a one-process server is started with. Idempotent: `done` names only what has changed. After
  * an interruption, the next call completes the work. A revoked key is ignored with a warning.
  */
-export const provisionAccess = editBy(planProvisioning, readAllLists)
+export const provisionAccess = editBy(planProvisioning, withDaemons(readAllLists))
 
-export const addBucket = editBy(planAddBucket, readModel)
+/** The bucket gets a new namespace, so it is refused while a daemon is known not to support that. */
+export const addBucket = editBy(planAddBucket, withDaemons(readModel))
 
 /** Uploads continue. After some seconds they also go to the new shards. */
 export const growBucket = editBy(planGrowBucket, readModel)
 
-/** Deletes no photos: a new bucket with this name and these shards would have them. */
+/** Deletes no photos: they stay in the bucket's namespace. */
 export const removeBucket = editBy(planRemoveBucket, readModel)
 
 /** Adds a user, or replaces that user's token and rights. */

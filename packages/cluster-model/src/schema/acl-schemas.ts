@@ -1,5 +1,5 @@
 // Who may use a shard or a named bucket, in the tree and in Backrunner's bucket file. A token becomes a Secret when it is read.
-import { Secret, bucketNameRule, isBucketName } from '@backpack/protocol'
+import { Secret, bucketNameRule, isBucketName, isNamespace } from '@backpack/protocol'
 import { idSchema } from './znode-schemas.js'
 import * as z from 'zod'
 
@@ -91,11 +91,33 @@ const bucketSchema = z.looseObject({
   provisionedKeys: z.array(z.string()).optional(),
   /** Whether the last start of a one-process server asked for public reading. */
   publicRead: z.boolean().optional(),
+  /** Where the stores keep its photos. Default: the name of the bucket. */
+  namespace: z.string().refine(isNamespace, 'must be the namespace of a bucket').optional(),
+  /** The features without which a daemon must not serve or edit the bucket. */
+  requires: z.array(z.string()).optional(),
 })
+
+/**
+ * Version 1.1.0 ignores `requires`, but refuses every request to a bucket that names an unknown shard. So in the tree, a bucket with
+ * requirements also lists this shard. It is dropped when the map is read.
+ */
+const guardShardId = 'requires-backpack-1_2_0'
+
+export function withGuardShard(entry: BucketEntry): BucketEntry {
+  if ((entry.requires ?? []).length === 0) return entry
+  return { ...entry, shards: [...entry.shards, { id: guardShardId }] }
+}
+
+function withoutGuardShard(entry: BucketEntry): BucketEntry {
+  if ((entry.requires ?? []).length === 0) return entry
+  return { ...entry, shards: entry.shards.filter(({ id }) => id !== guardShardId) }
+}
 
 export const bucketsMapSchema = z
   .record(z.string().refine(isBucketName, `must be ${bucketNameRule}`), bucketSchema)
-  .transform((byName) => new Map(Object.entries(byName)))
+  .transform(
+    (byName) => new Map(Object.entries(byName).map(([name, entry]) => [name, withoutGuardShard(entry)])),
+  )
 
 export type BucketEntry = z.output<typeof bucketSchema>
 export type BucketsMap = ReadonlyMap<string, BucketEntry>

@@ -115,6 +115,15 @@ export const daemonSchema = z.looseObject({
   /** Where it listens. Undefined: it does not. */
   url: z.string().optional(),
   packageVersion: z.string(),
+  /** Missing in version 1.1.0 and earlier. */
+  features: z.array(z.string()).optional(),
+})
+
+/** A daemon's own child of `/model-readers`. */
+export const modelReaderSchema = z.looseObject({
+  hostname: z.string(),
+  pid: z.int(),
+  features: z.array(z.string()),
 })
 
 export type Address = z.output<typeof addressSchema>

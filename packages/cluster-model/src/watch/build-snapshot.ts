@@ -10,7 +10,7 @@ import {
   type ShardAccess,
 } from '../cluster-snapshot.js'
 import type { ShardAclEntry, BucketEntry, BucketsMap } from '../schema/acl-schemas.js'
-import { urlOf } from '@backpack/protocol'
+import { unsupportedAmong, urlOf } from '@backpack/protocol'
 import {
   localDirectoryOf,
   type QueueConfig,
@@ -76,7 +76,11 @@ export function buildSnapshot(content: ModelContent): ClusterSnapshot {
     daemons: Object.freeze([...content.daemons]),
     adminAccess: accessOf(content.adminAcl, unlisted),
     requiresKeys: requiresKeys(content),
-    problems: Object.freeze([...content.problems, ...findContradictions(content)]),
+    problems: Object.freeze([
+      ...content.problems,
+      ...findContradictions(content),
+      ...findUnsupported(content),
+    ]),
   })
 }
 
@@ -106,6 +110,8 @@ function unlistedAccessOf({ adminAcl }: ModelContent): ShardAccess {
 function bucketOf(name: string, entry: BucketEntry, shards: ReadonlyMap<string, Shard>): NamedBucket {
   return Object.freeze({
     name,
+    namespace: entry.namespace ?? name,
+    unsupportedFeatures: Object.freeze(unsupportedAmong(entry.requires)),
     shards: Object.freeze(entry.shards.flatMap(({ id }) => shards.get(id) ?? [])),
     writableAtMs: new Map(entry.shards.map(({ id, writableAtMs = 0 }) => [id, writableAtMs])),
     access: accessOf({ acl: entry.acl }),
@@ -144,11 +150,24 @@ export function findContradictions({
       shardOf.set(node, id)
     }
   }
+  const ownerOf = new Map<string, string>()
   for (const [name, bucket] of buckets ?? []) {
+    const { namespace = name } = bucket
+    const other = ownerOf.get(namespace)
+    if (other !== undefined) problems.push(`Buckets ${other} and ${name} have the same namespace`)
+    ownerOf.set(namespace, name)
     for (const { id } of bucket.shards)
       if (!shards.has(id)) problems.push(`Bucket ${name} names shard ${id}, which is unknown`)
   }
   return problems
+}
+
+function findUnsupported({ buckets }: ModelContent): string[] {
+  return [...(buckets ?? [])].flatMap(([name, { requires }]) =>
+    unsupportedAmong(requires).map(
+      (feature) => `Bucket ${name} requires the feature ${feature}, which this version lacks`,
+    ),
+  )
 }
 
 /** After a reconnection everything is read again, usually without a change. */
@@ -158,8 +177,8 @@ export function sameSnapshot(one: ClusterSnapshot, other: ClusterSnapshot): bool
 
 function describe({ servers, shards, buckets, adminAccess, ...rest }: ClusterSnapshot): string {
   const accesses = [...[...shards.values()].map(({ access }) => access), adminAccess].map(describeAccess)
-  const named = [...buckets.values()].map(({ name, writableAtMs, access, cors, createdAtMs }) => {
-    return [name, [...writableAtMs], describeAccess(access), cors, createdAtMs]
+  const named = [...buckets.values()].map(({ shards: _, writableAtMs, access, ...bucket }) => {
+    return [bucket, [...writableAtMs], describeAccess(access)]
   })
   return JSON.stringify([[...servers.values()], [...shards.values()], accesses, named, rest])
 }

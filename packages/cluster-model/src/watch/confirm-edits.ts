@@ -4,10 +4,11 @@
 import { randomBytes } from 'node:crypto'
 import { hostname } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { isClusterError } from '@backpack/protocol'
+import { isClusterError, supportedFeatures } from '@backpack/protocol'
 import type { ClusterTree } from '../tree/cluster-tree.js'
 import { keepNode } from '../tree/keep-node.js'
 import type { LiveClusterWatch } from './watch-cluster.js'
+import { modelReaderCodec } from '../znode-codec.js'
 import { treePaths } from '../znode-paths.js'
 
 const folder = treePaths.modelReaders
@@ -68,7 +69,12 @@ export async function serveConfirmations(
     // The request is gone already, or the tree is unreachable and calls again when it is back.
     confirm().catch(() => undefined)
   })
-  const node = keepNode(tree, `${folder}/${own}`, noData)
+  const data = modelReaderCodec.encode({
+    hostname: hostname(),
+    pid: process.pid,
+    features: [...supportedFeatures],
+  })
+  const node = keepNode(tree, `${folder}/${own}`, data)
   await node.tried()
   // An edit that ended before the node existed did not wait for this daemon.
   if (node.held()) await Promise.race([watch.catchUp(), sleep(defaultTimeoutMs, undefined, { ref: false })])

@@ -1,7 +1,7 @@
 // The interface of the core: all that an adapter or the library class can do with a cluster. Nothing here checks who may do it.
 // Below the types, each member leads to the code that does the work.
 import type { ClusterSnapshot, ClusterTree, NamedBucket, ServerNode, Shard } from '@backpack/cluster-model'
-import type { NodeBlob, ReadEnd, StoredVariant } from '@backpack/store-client'
+import { type NodeBlob, queryStoreFeatures, type ReadEnd, type StoredVariant } from '@backpack/store-client'
 import type { DaemonLog } from '@backpack/system'
 import type {
   Bucket,
@@ -56,7 +56,7 @@ export interface Core {
   readonly put: (request: PutRequest) => Promise<PutReceipt>
   /** Sends no request. */
   readonly shard: (id: string) => CoreShard
-  /** Sends no request. If there is no such bucket, its methods throw. */
+  /** Sends no request. If there is no such bucket, its methods throw. It is for one request: it never follows its name to a later bucket. */
   readonly bucket: (name: string) => CoreBucket
   readonly replicas: Replicas
   readonly variants: Variants
@@ -116,6 +116,8 @@ export interface Replicas {
   readonly inspect: (blob: ShardBlob) => Promise<ReplicaState[]>
   /** Requests the statistics of one node. Throws NODE_AWAY and NODE_REFUSED. */
   readonly stats: (node: ServerNode) => Promise<unknown>
+  /** For the feature gate: the features of the stores that respond, by server id. */
+  readonly features: () => Promise<ReadonlyMap<string, readonly string[]>>
 }
 
 /** Image variants are stored on the nodes of their original, under a key that the adapter chooses. */
@@ -149,6 +151,7 @@ export function coreOf(context: CoreContext): Core {
       forward: (blob, attempt) => readReplicas(context, blob, attempt),
       locate: (blob) => locateBlob(context, blob),
       inspect: (blob) => inspectReplicas(context, blob),
+      features: () => queryStoreFeatures(nodes, [...watch.snapshot.servers.values()].filter(context.isUp)),
       stats: (node) =>
         queryNode(health, node, () =>
           nodes.getJson(node, '/-/stats', AbortSignal.timeout(limits.statsAnswerMs)),

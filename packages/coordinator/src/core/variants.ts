@@ -1,7 +1,7 @@
 // Finds the original of an image variant, and reads and stores its variants on the nodes of its shard. A variant can be
 // regenerated, so no node is required to have it or to store it.
-import type { Shard } from '@backpack/cluster-model'
-import { bucketOfName, ClusterError } from '@backpack/protocol'
+import { bucketOfName, type Shard } from '@backpack/cluster-model'
+import { namespaceInName, ClusterError } from '@backpack/protocol'
 import { type StoredVariant, StoredVariants } from '@backpack/store-client'
 import { orderNodes } from './nodes/node-order.js'
 import { tryNode } from './nodes/node-health.js'
@@ -39,8 +39,10 @@ export async function findOriginal(
   context: BucketReadContext,
   { name, shardId = '' }: OriginalAddress,
 ): Promise<Original> {
-  const bucketName = bucketOfName(name)
-  const scope = bucketName === undefined ? undefined : { context, bucketName }
+  const bucket = bucketOfName(context.watch.snapshot, name)
+  if (bucket === undefined && namespaceInName(name) !== undefined)
+    throw new ClusterError('BUCKET_UNKNOWN', 'The bucket of this photo was deleted')
+  const scope = bucket && { context, bucketName: bucket.name, namespace: bucket.namespace }
   const named = scope === undefined ? context.watch.snapshot.shards.get(shardId) : undefined
   const finding = named && (await findIn(context, [named], name))
   const live = scope === undefined ? finding && liveIn(finding) : await findLive(scope, name)

@@ -11,10 +11,11 @@ import {
   treePaths,
   watchCluster,
 } from '@backpack/cluster-model'
-import { codeOf, detailOf, type Secret } from '@backpack/protocol'
+import { codeOf, detailOf, isNamespaceFor, type Secret } from '@backpack/protocol'
 import { type DaemonLog, importPackage, Jobs } from '@backpack/system'
 import type * as ReplicatorPackage from '@backpack/replicator'
 import { join, resolve } from 'node:path'
+import { describeUnused, surveyNamespaces } from '../admin/survey-namespaces.js'
 import { Coordinator } from '../coordinator.js'
 import type { ImageOptions, CoordinatorLimits } from '../core/index.js'
 import type { StoreSettings } from './backpack-options.js'
@@ -32,6 +33,8 @@ import { refuseReplacedServer } from './takeover/refuse-replaced.js'
 import { readIdentity } from './takeover/server-identity.js'
 
 export const defaultBucket = 'photos'
+/** A store may have to build its name index first. */
+const surveyTimeoutMs = 30_000
 
 export interface ServerOptions {
   readonly directory: string
@@ -112,7 +115,7 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
     const version = await readIdentity(tree)
     const copyOptions: CopyOptions = { ...shared, version, disks, replicas, storePort, capacityBytes }
     const warnings = await setUpCopies(tree, stores, copyOptions)
-    warnings.push(...(await setUpAccess(tree, options.access)))
+    warnings.push(...(await setUpAccess(tree, options.access, clusterSecret)))
 
     const jobs = new Jobs(log)
     const copier =
@@ -167,17 +170,54 @@ async function openLockedQueue(directory: string): Promise<LocalQueue> {
 }
 
 /** Returns warnings. */
-async function setUpAccess(tree: ClusterTree, access: ServerAccess | undefined): Promise<readonly string[]> {
+async function setUpAccess(
+  tree: ClusterTree,
+  access: ServerAccess | undefined,
+  clusterSecret: Secret | undefined,
+): Promise<readonly string[]> {
   const { key, publicRead = false } = access ?? {}
   const bucket =
     access?.bucket ?? ((await needsFirstBucket(tree, key !== undefined)) ? defaultBucket : undefined)
   if (access === undefined && bucket === undefined) return []
+  const earlier = bucket === undefined ? undefined : await findEarlierPhotos(tree, bucket, clusterSecret)
   const { warnings } = await provisionAccess(tree, {
     ...(key && { key }),
     ...(bucket !== undefined && { bucket }),
+    namespace: earlier?.namespace,
     publicRead,
   })
-  return warnings
+  return [...warnings, ...(earlier?.warnings ?? [])]
+}
+
+/**
+ * Looks for photos of a bucket that is about to be created. If the model has never had a bucket, it was lost, and the bucket takes
+ * over its only earlier namespace. Otherwise a bucket may have been deleted on purpose, so the operator decides.
+ */
+async function findEarlierPhotos(
+  tree: ClusterTree,
+  name: string,
+  clusterSecret: Secret | undefined,
+): Promise<{ namespace?: string; warnings: string[] }> {
+  const snapshot = await readCluster(tree)
+  if (snapshot.buckets.has(name)) return { warnings: [] }
+  const { namespaces, unlistedShards } = await surveyNamespaces(snapshot, {
+    clusterSecret,
+    timeoutMs: surveyTimeoutMs,
+  })
+  const unused = namespaces.filter(({ bucket }) => bucket === undefined)
+  const [own, second] = unused.filter(({ namespace }) => isNamespaceFor(name, namespace))
+  const isLost = (await tree.get(treePaths.bucketsMap)) === undefined
+  const taken = isLost && second === undefined ? own : undefined
+  const warnings = unused.filter((each) => each !== taken).map(describeUnused)
+  if (unlistedShards.length > 0)
+    warnings.push(
+      `Bucket ${name} was created, but the stores did not list their names. If photos are missing, run: backpack-cluster bucket namespaces`,
+    )
+  if (taken === undefined) return { warnings }
+  warnings.push(
+    `Bucket ${name} was missing from the configuration, and serves the photos in the stores again`,
+  )
+  return { namespace: taken.namespace, warnings }
 }
 
 /** Without a key, a model with access lists gets none: an open bucket would let everybody write to its disks. */

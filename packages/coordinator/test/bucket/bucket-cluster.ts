@@ -16,7 +16,8 @@ export async function bucketCluster({ shardIds, ...plan }: ClusterPlan & { shard
   const limits = { ...patientLimits, nameIndexMs: 60_000, ...plan.limits }
   const cluster = await smallCluster({ nodesPerShard: [2, 2], ...plan, limits })
   const { tree, queue, coordinator, nodes } = cluster
-  await addBucket(tree, { name: 'photos', shardIds })
+  // Tests spell the names in the stores, so the namespace is not random.
+  await addBucket(tree, { name: 'photos', namespace: 'photos', shardIds })
   await until(() => coordinator.snapshot.buckets.has('photos'), 'the bucket is known')
   const nodesOf = (start: string) => [...nodes.values()].filter(({ id }) => id.startsWith(start))
   return {

@@ -39,7 +39,7 @@ test('a completion interrupted before closing its upload can be retried, with it
   const { photos, nodes } = await bucketCluster({ nodesPerShard: [1] })
   const { store } = nodes.get('11')!
   const { upload, parts } = await uploadOf(photos, 'a', ['x', 'y'])
-  const recordName = `${namespaceOf('photos', 'upload')}a\u0001${upload.uploadId}`
+  const recordName = `${namespaceOf({ namespace: 'photos' }, 'upload')}a\u0001${upload.uploadId}`
   const record = await store.get(recordName)
   const photo = await photos.uploads.complete(upload, parts, { ifNoneMatch: '*' })
   await store.put(recordName, record!.data)

@@ -3,7 +3,6 @@ import { msOfVersion } from '@backpack/protocol'
 import { until } from '@backpack/test-cluster/until'
 import { hash } from 'node:crypto'
 import { expect, test, vi } from 'vitest'
-import { folderOfUpload } from '../../src/core/bucket/photo-of.js'
 import { bucketCluster, storedParts, textOf, uploadOf } from './bucket-cluster.js'
 
 const bytes = (text: string) => Buffer.from(text)
@@ -104,7 +103,7 @@ test('an undelete that has lost its lock does not report the photo as restored',
   vi.spyOn(store, 'undelete').mockImplementation(async (name, options) => {
     const result = await undeleteNow(name, options)
     if (name.includes('/00001.'))
-      await tree.remove(`${treePaths.nameLocks}/${hash('sha256', folderOfUpload('photos', upload.uploadId))}`)
+      await tree.remove(`${treePaths.nameLocks}/${hash('sha256', `-/p/photos/${upload.uploadId}/`)}`)
     return result
   })
   await expect(photos.undelete('a')).rejects.toMatchObject({ code: 'TREE_AWAY' })
@@ -122,7 +121,7 @@ test('a new bucket does not inherit the photos of an earlier one with the same n
     () => coordinator.snapshot.buckets.size === 0 && Date.now() > msOfVersion(present),
     'it is gone',
   )
-  await addBucket(tree, { name: 'photos' })
+  await addBucket(tree, { name: 'photos', namespace: 'photos' })
   await until(() => coordinator.snapshot.buckets.has('photos'), 'the new one is known')
   expect((await photos.deletedVersions('a')).versions).toEqual([])
   await expect(photos.undelete('a')).rejects.toMatchObject(gone)

@@ -29,6 +29,6 @@ export async function startedCommand(args: readonly string[], env: Record<string
 export async function keysOnDisk(path: string): Promise<string[]> {
   await using store = await Store.open({ path, readOnly: true })
   const keys: string[] = []
-  for await (const { info } of store.scan()) keys.push(info.name.replace('-/b/photos/', ''))
+  for await (const { info } of store.scan()) keys.push(info.name.replace(/^-\/b\/photos(?:\.\.\w+)?\//, ''))
   return keys.sort()
 }

@@ -1,7 +1,7 @@
 // The names of blobs: their rules, and their form in request targets. A name is opaque UTF-8. On the wire, everything but unreserved
 // characters and `/` is escaped. A photo's address is `<shard>:<name>`, split at the first colon.
 //
-// Stores keep what belongs to a bucket in a namespace: `-/b/photos/cat.jpg`. Clients of coordinators, gateways and the edge cannot
+// Stores keep what belongs to a bucket in a namespace: `-/b/photos..3f9a1c0b7e2d/cat.jpg`. Clients of coordinators, gateways and the edge cannot
 // request a name that begins with `-/`, so the only way to such a photo is through the access list of its bucket.
 import { ClusterError } from '../errors.js'
 
@@ -13,6 +13,10 @@ const unchanged = /^[\w./-]*$/
 const letters = { photo: 'b', upload: 'u', part: 'p' } as const
 const namespacePattern = /^-\/[bup]\/([a-z0-9][a-z0-9.-]{1,61}[a-z0-9])\/(?!$)/
 const bucketPattern = /^(?!.*(?:\.\.|\.-|-\.))(?!\d+(?:\.\d+){3}$)[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/
+/** A namespace has at most 63 characters, which stores of every version with buckets accept. */
+const namespaceStemMax = 49
+/** No bucket name has two dots in a row, so this never equals a namespace that is the bare name of its bucket. */
+const generatedPattern = /^([a-z0-9][a-z0-9.-]{2,48})\.\.[0-9a-f]{12}$/
 const nameBytesMax = 1024
 const controlCharacter = /[\u0000-\u001f\u007f]/
 
@@ -54,7 +58,7 @@ export function nameOfTarget(target: string): string {
 /** Like nameOfTarget(), between daemons: the name may be in the namespace of a bucket. */
 export function storedNameOfTarget(target: string): string {
   const name = decodeTarget(target)
-  const isInBucket = bucketOfName(name) !== undefined && name.isWellFormed()
+  const isInBucket = namespaceInName(name) !== undefined && name.isWellFormed()
   if (!isInBucket || Buffer.byteLength(name) > storedNameBytesMax) checkName(name)
   return name
 }
@@ -109,17 +113,40 @@ export function isBucketName(name: string): boolean {
   return bucketPattern.test(name)
 }
 
+export type NamespaceKind = keyof typeof letters
+
+/** The names of the photos of all buckets begin with this. */
+export const photoNamespacesPrefix = `-/${letters.photo}/`
+
+/** A namespace that no earlier bucket had. It begins with the name, so that an operator recognises it. */
+export function newNamespace(bucketName: string): string {
+  // The first 12 digits of a UUID are random.
+  return `${bucketName.slice(0, namespaceStemMax)}..${crypto.randomUUID().replace('-', '').slice(0, 12)}`
+}
+
+export function isNamespace(text: string): boolean {
+  return isBucketName(text) || generatedPattern.test(text)
+}
+
+/** Whether a bucket with this name could have been given the namespace. */
+export function isNamespaceFor(bucketName: string, namespace: string): boolean {
+  return (
+    namespace === bucketName ||
+    generatedPattern.exec(namespace)?.[1] === bucketName.slice(0, namespaceStemMax)
+  )
+}
+
 /** The name prefix of a bucket's photos, of its multipart uploads, or of their parts. */
-export function namespaceOf(bucket: string, kind: keyof typeof letters): string {
-  return `-/${letters[kind]}/${bucket}/`
+export function namespaceOf(bucket: { readonly namespace: string }, kind: NamespaceKind): string {
+  return `-/${letters[kind]}/${bucket.namespace}/`
 }
 
 /** Undefined if the name is in no namespace. */
-export function bucketOfName(storedName: string): string | undefined {
+export function namespaceInName(storedName: string): string | undefined {
   return storedName.startsWith('-/') ? namespacePattern.exec(storedName)?.[1] : undefined
 }
 
-/** Like bucketOfName(), for the target of a request to a store. */
-export function bucketOfPath(path: string): string | undefined {
-  return path.startsWith('/-/') ? bucketOfName(path.slice(1)) : undefined
+/** Like namespaceInName(), for the target of a request to a store. */
+export function namespaceInPath(path: string): string | undefined {
+  return path.startsWith('/-/') ? namespaceInName(path.slice(1)) : undefined
 }

@@ -1,9 +1,9 @@
 // Repeats a delete that its target missed. The tombstone gets the version that the first node gave it.
-import type { ServerNode, Task, ClusterSnapshot } from '@backpack/cluster-model'
+import { bucketOfName, type ClusterSnapshot, type ServerNode, type Task } from '@backpack/cluster-model'
 import type { CopyContext } from './copy-context.js'
 import { targetFailure } from './node-failures.js'
 import { done, type TaskResult, failed } from './task-result.js'
-import { bucketOfPath, versionBefore } from '@backpack/protocol'
+import { versionBefore } from '@backpack/protocol'
 import { probeReplicas } from './probe-replicas.js'
 import type { TaskPlace } from './place-task.js'
 
@@ -29,9 +29,9 @@ export async function deleteBlob(
 export function successorsOf(
   { op, path, from }: Task,
   { shard }: TaskPlace,
-  { buckets }: ClusterSnapshot,
+  snapshot: ClusterSnapshot,
 ): readonly ServerNode[] | undefined {
-  const shards = op === 'delete' ? buckets.get(bucketOfPath(path) ?? '')?.shards : undefined
+  const shards = op === 'delete' ? bucketOfName(snapshot, path.slice(1))?.shards : undefined
   return shards?.find(({ id, nodes }) => id !== shard.id && nodes.some((node) => from.includes(node.id)))
     ?.nodes
 }

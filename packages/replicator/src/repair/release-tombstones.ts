@@ -5,7 +5,7 @@ import type { NodeClient } from '@backpack/store-client'
 import { differenceIn, type RepairReport } from './report/outcome.js'
 import type { ShardLeadership } from './schedule/shard-leadership.js'
 import { type ShardTombstones, sendTombstoneTime } from './shard-tombstones.js'
-import { bucketOfName, codeOf, messageOf, pathOfName, versionBefore } from '@backpack/protocol'
+import { namespaceInName, codeOf, messageOf, pathOfName, versionBefore } from '@backpack/protocol'
 import { type DigestQuery, readDigest, readListing } from './compare/query-digests.js'
 import type { ComparedBucket } from './compare/compare-digests.js'
 import { bucketAfter, type ListedNeedle, slotsPerHour } from './compare/digest-lines.js'
@@ -75,11 +75,11 @@ export async function releaseTombstones(
  */
 async function compareAcross(shard: Shard, options: AcrossOptions): Promise<string | undefined> {
   const others = new Map<string, ServerNode[]>()
-  for (const { name, shards } of options.snapshot.buckets.values()) {
+  for (const { namespace, shards } of options.snapshot.buckets.values()) {
     const rest = shards.filter(({ id }) => id !== shard.id)
     if (rest.length > 0 && rest.length < shards.length)
       others.set(
-        name,
+        namespace,
         rest.flatMap(({ nodes, leaving = [] }) => [...nodes, ...leaving]),
       )
   }
@@ -88,7 +88,7 @@ async function compareAcross(shard: Shard, options: AcrossOptions): Promise<stri
   try {
     for await (const needles of needlesOf(node, options)) {
       const requests = needles.flatMap((needle) => {
-        const nodes = others.get(bucketOfName(needle.name) ?? '') ?? []
+        const nodes = others.get(namespaceInName(needle.name) ?? '') ?? []
         return nodes.map((other) => dropIfOlder(other, needle, options))
       })
       await Promise.all(requests)

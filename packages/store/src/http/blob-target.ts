@@ -1,12 +1,12 @@
 // Makes the name of a blob from a request target. The name is everything after the first slash, including the query,
 // percent-decoded once.
-import { batchTarget, bucketOfPath, variantsTarget, storedNameBytesMax } from '@backpack/protocol'
+import { batchTarget, namespaceInPath, variantsTarget, storedNameBytesMax } from '@backpack/protocol'
 import { StoreError } from '../errors.js'
 import { nameBytesMax } from '../engine/volume/blob-name.js'
 
 /** Whether the daemon handles this target itself. */
 export function isReservedTarget(target: string): boolean {
-  if (target.startsWith('/-/')) return bucketOfPath(target) === undefined
+  if (target.startsWith('/-/')) return namespaceInPath(target) === undefined
   return target === '/stats' || target.startsWith('/stats?')
 }
 

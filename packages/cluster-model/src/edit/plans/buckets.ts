@@ -1,5 +1,5 @@
-// Plans the edits of named buckets. Pure, except for the time.
-import { bucketNameRule, isBucketName } from '@backpack/protocol'
+// Plans the edits of named buckets. Pure, except for the time and random ids.
+import { bucketNameRule, isBucketName, isNamespace, newNamespace, unsupportedAmong } from '@backpack/protocol'
 import { problemsOf } from '@backpack/system'
 import { describeFlags, type AclEntry, aclFlags, type CorsRule } from '../../cluster-snapshot.js'
 import {
@@ -11,6 +11,7 @@ import {
 import { bucketsMapCodec } from '../../znode-codec.js'
 import { treePaths } from '../../znode-paths.js'
 import { initialUsersOf, refuseReservedUser, reservedEntryOf } from './access-lists.js'
+import { type GatedRequest, requireFeature } from '../feature-gate.js'
 import { type ClusterModel, requireInitialised } from '../read-model.js'
 import { type EditPlan, listIds, type PlannedWrite, refuse } from './edit-plan.js'
 import * as z from 'zod'
@@ -38,7 +39,9 @@ export interface SetCorsRequest extends GrowingRequest {
   readonly cors: readonly CorsRule[]
 }
 
-export interface AddBucketRequest extends GrowingRequest {
+export interface AddBucketRequest extends GrowingRequest, GatedRequest {
+  /** A namespace that the stores already hold, to recover its photos. Default: a new one. */
+  readonly namespace?: string | undefined
   /** Default: all that are enabled, now or later. */
   readonly shardIds?: readonly string[] | undefined
   /** Default: none, so that everybody may do everything. If the model requires keys, its admins are added as writers. */
@@ -62,7 +65,7 @@ export function planAddBucket(model: ClusterModel, request: AddBucketRequest): E
 
 export function newBucket(
   model: ClusterModel,
-  { name, shardIds, acl: given = [] }: AddBucketRequest,
+  { name, shardIds, acl: given = [], namespace = newNamespace(name) }: AddBucketRequest,
 ): { entry: BucketEntry; warnings: string[] } {
   const acl = [...initialUsersOf(model), ...given]
   const { shards, buckets } = requireInitialised(model)
@@ -72,6 +75,10 @@ export function newBucket(
   if (reserved !== undefined) refuse(reserved)
   if (shards.has(name)) refuse(`A shard is called ${name}: choose another name`)
   if ((buckets?.size ?? 0) >= bucketsMax) refuse(`A cluster has at most ${bucketsMax} buckets`)
+  if (!isNamespace(namespace))
+    refuse(`${JSON.stringify(namespace)} is not a namespace: "bucket namespaces" lists those in the stores`)
+  for (const [other, entry] of buckets ?? [])
+    if ((entry.namespace ?? other) === namespace) refuse(`Bucket ${other} has the namespace ${namespace}`)
   const enabled = [...shards].flatMap(([id, { read_only }]) => (read_only === true ? [] : id))
   const ids = [...new Set(shardIds ?? enabled)]
   if (ids.length === 0)
@@ -85,7 +92,9 @@ export function newBucket(
     cors: [],
     createdAtMs: Date.now(),
   }
-  return { entry, warnings }
+  if (namespace === name) return { entry, warnings }
+  const gate = { feature: 'bucket-namespaces', action: 'Creating a bucket' } as const
+  return { entry: requireFeature(model, { ...entry, namespace }, gate), warnings }
 }
 
 export function planGrowBucket(
@@ -168,7 +177,10 @@ export function planSetCors(model: ClusterModel, { name, cors, leavesReserve }: 
 export function requireBucket(model: ClusterModel, name: string): BucketEntry {
   const { buckets } = requireInitialised(model)
   const known = listIds(buckets?.keys() ?? [])
-  return buckets?.get(name) ?? refuse(`There is no bucket ${JSON.stringify(name)}; there are ${known}`)
+  const entry = buckets?.get(name) ?? refuse(`There is no bucket ${JSON.stringify(name)}; there are ${known}`)
+  const [feature] = unsupportedAmong(entry.requires)
+  if (feature !== undefined) refuse(`Bucket ${name} requires the feature ${feature}: use a newer version`)
+  return entry
 }
 
 /** Returns warnings. */

@@ -4,15 +4,18 @@ import type { Secret } from '@backpack/protocol'
 import { aclFlags } from '../../cluster-snapshot.js'
 import { provisionedKeysMax } from '../../schema/acl-schemas.js'
 import { AccessLists, generateToken, keyDigest, withEntry } from './access-lists.js'
+import type { GatedRequest } from '../feature-gate.js'
 import { type BucketModel, requireInitialised } from '../read-model.js'
 import { type EditPlan, refuse } from './edit-plan.js'
 import { checkKey, warnOfOpenBuckets } from './keys.js'
 import { newBucket } from './buckets.js'
 
-export interface ProvisionRequest {
+export interface ProvisionRequest extends GatedRequest {
   readonly key?: { readonly accessKey: string; readonly secretKey: Secret } | undefined
   /** Created if it is missing. */
   readonly bucket?: string | undefined
+  /** For `bucket`, if it is created. Default: a new one. */
+  readonly namespace?: string | undefined
   /** Whether anybody may read, but not list, `bucket`. */
   readonly publicRead: boolean
 }
@@ -36,7 +39,7 @@ export function planProvisioning(model: BucketModel, request: ProvisionRequest):
   if (key !== undefined) checkKey(key)
   if (key !== undefined || lists.admin.requires_keys === true) lists.requireKeys()
   if (bucket !== undefined && !lists.buckets.has(bucket)) {
-    lists.buckets.set(bucket, newBucket(lists.model, { name: bucket }).entry)
+    lists.buckets.set(bucket, newBucket(lists.model, { name: bucket, namespace: request.namespace }).entry)
     draft.done.push(`Created bucket ${bucket}`)
   }
   if (key !== undefined) provisionKey(draft, key, bucket)

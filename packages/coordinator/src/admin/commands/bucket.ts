@@ -1,4 +1,4 @@
-import { type Command, type CommandGroup, jsonOption } from '@backpack/command-line'
+import { type Command, type CommandGroup, clusterSecretOption, jsonOption } from '@backpack/command-line'
 import { editOptions } from './shared-options.js'
 
 const name = { type: 'string', describe: 'The name of the bucket' } as const
@@ -18,6 +18,11 @@ const addCommand: Command = {
       describe:
         "Comma-separated IDs of the bucket's shards; default: all enabled shards, including those added later",
     },
+    namespace: {
+      type: 'string',
+      describe: 'A namespace from `bucket namespaces`, to serve its photos again; default: a new, empty one',
+    },
+    ...clusterSecretOption,
     ...editOptions,
   },
   examples: [
@@ -38,6 +43,16 @@ const listCommand: Command = {
     ['$0 bucket list --json', 'Print a JSON array'],
   ],
   load: async () => (await import('../run/bucket.js')).runBucketList,
+}
+
+const namespacesCommand: Command = {
+  usage: 'namespaces',
+  describe: 'List the namespaces that have photos in the stores',
+  options: { ...clusterSecretOption, ...jsonOption },
+  examples: [
+    ['$0 bucket namespaces', 'Find photos that belong to no bucket after the configuration was lost'],
+  ],
+  load: async () => (await import('../run/bucket.js')).runBucketNamespaces,
 }
 
 const growCommand: Command = {
@@ -155,6 +170,7 @@ export const bucketCommands: CommandGroup = {
     corsCommand,
     importCommand,
     showCommand,
+    namespacesCommand,
   ],
   examples: [
     [

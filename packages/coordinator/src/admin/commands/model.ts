@@ -1,5 +1,5 @@
 // The commands for the model as a whole: init, save and restore.
-import { type Command, type CommandGroup, jsonOption } from '@backpack/command-line'
+import { type Command, type CommandGroup, clusterSecretOption, jsonOption } from '@backpack/command-line'
 import { editOptions } from './shared-options.js'
 
 const path = { type: 'string', describe: 'The file that holds the saved cluster configuration' } as const
@@ -21,7 +21,7 @@ const restoreCommand: Command = {
   usage: 'restore <path>',
   describe: 'Restore a saved configuration to a cluster that has no servers or shards',
   positionals: { path },
-  options: editOptions,
+  options: { ...clusterSecretOption, ...editOptions },
   examples: [['$0 model restore /backup/model.json', 'Recover after ZooKeeper has lost all its data']],
   load: async () => (await import('../run/model.js')).runModelRestore,
 }

@@ -1,11 +1,22 @@
 // The commands that make and change buckets with a name of their own.
-import { aclFlags, addBucket, allowUser, denyUser, growBucket, setBucketCors } from '@backpack/cluster-model'
+import {
+  aclFlags,
+  addBucket,
+  allowUser,
+  denyUser,
+  growBucket,
+  readCluster,
+  setBucketCors,
+} from '@backpack/cluster-model'
 import { parseArguments, pathArgument, usageError } from '@backpack/command-line'
-import { Secret } from '@backpack/protocol'
+import { isNamespaceFor, Secret } from '@backpack/protocol'
+import { HttpNodeClient, queryStoreFeatures } from '@backpack/store-client'
 import { randomUUID } from 'node:crypto'
 import * as z from 'zod'
+import { clusterSecretOf } from '../cluster-options.js'
 import { readToken } from '../read-input.js'
 import { editShape, runEdits } from '../run-edit.js'
+import { describeUnused, surveyNamespaces } from '../survey-namespaces.js'
 
 const anybody = '*'
 const preflightCacheSeconds = 3_600
@@ -13,9 +24,31 @@ const preflightCacheSeconds = 3_600
 const bucketSchema = z.object({ name: z.string(), ...editShape })
 const idList = z.string().transform((text) => text.split(',').map((id) => id.trim()))
 
+const addSchema = bucketSchema.extend({
+  shards: idList.optional(),
+  namespace: z.string().optional(),
+  clusterSecretFile: pathArgument.optional(),
+})
+
 export async function runBucketAdd(given: unknown, signal: AbortSignal): Promise<void> {
-  const { name, shards, ...args } = parseArguments(bucketSchema.extend({ shards: idList.optional() }), given)
-  return runEdits(args, signal, [(tree, options) => addBucket(tree, { name, shardIds: shards }, options)])
+  const { name, shards, namespace, ...args } = parseArguments(addSchema, given)
+  const clusterSecret = await clusterSecretOf(args)
+  return runEdits(args, signal, [
+    async (tree, options) => {
+      const snapshot = await readCluster(tree)
+      await using client = new HttpNodeClient({ clusterSecret })
+      const [storeFeatures, { namespaces }] = await Promise.all([
+        queryStoreFeatures(client, snapshot.servers.values()),
+        surveyNamespaces(snapshot, { clusterSecret }),
+      ])
+      const report = await addBucket(tree, { name, shardIds: shards, namespace, storeFeatures }, options)
+      const hidden = namespaces.filter(
+        (each) =>
+          each.bucket === undefined && each.namespace !== namespace && isNamespaceFor(name, each.namespace),
+      )
+      return { ...report, warnings: [...report.warnings, ...hidden.map(describeUnused)] }
+    },
+  ])
 }
 
 export async function runBucketGrow(given: unknown, signal: AbortSignal): Promise<void> {

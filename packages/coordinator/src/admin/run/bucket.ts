@@ -13,6 +13,7 @@ import {
   capacityArgument,
   CliError,
   countOf,
+  exitCodes,
   formatCount,
   formatTable,
   parseArguments,
@@ -23,7 +24,7 @@ import {
   showName,
   formatTime,
 } from '@backpack/command-line'
-import { clusterShape, withCluster } from '../cluster-options.js'
+import { clusterSecretOf, clusterShape, withCluster } from '../cluster-options.js'
 import {
   accessWord,
   adminWord,
@@ -36,6 +37,7 @@ import {
 import { placeOfFault, repeatedKeys } from '../json-problems.js'
 import { nameOfInput, readInput } from '../read-input.js'
 import { editShape, runEdits } from '../run-edit.js'
+import { surveyNamespaces } from '../survey-namespaces.js'
 import * as z from 'zod'
 
 /** Enough for many shards, each with a znode of 1 MB. */
@@ -96,9 +98,10 @@ function shardsOf({ shards, buckets }: ClusterSnapshot, ids: readonly string[]):
   return [...new Set(ids)].flatMap((id) => shards.get(id) ?? [])
 }
 
-function describeNamed({ name, shards, access, cors }: NamedBucket) {
+function describeNamed({ name, namespace, shards, access, cors }: NamedBucket) {
   return {
     name,
+    namespace,
     shards: shards.map(({ id }) => id),
     access: accessWord(access),
     acl: describeUsers(access),
@@ -181,6 +184,33 @@ export async function runBucketList(given: unknown): Promise<void> {
   ])
   for (const line of formatTable(['bucket', 'access', 'shards', 'created', 'keys'], rows)) printLine(line)
   printLine(countOf(all.length, 'bucket'))
+}
+
+/** A store may have to build its name index first. */
+const namespacesTimeoutMs = 60_000
+
+export async function runBucketNamespaces(given: unknown): Promise<number> {
+  const schema = listSchema.extend({ clusterSecretFile: pathArgument.optional() })
+  const { json, ...args } = parseArguments(schema, given)
+  const { namespaces, unlistedShards } = await surveyNamespaces(await withCluster(args, readCluster), {
+    clusterSecret: await clusterSecretOf(args),
+    timeoutMs: namespacesTimeoutMs,
+  })
+  for (const id of unlistedShards)
+    printNote(
+      `Warning: No store of shard ${id} listed its names. Check that they run, and the cluster secret.`,
+    )
+  if (json) printJson(namespaces.map((each) => ({ ...each, bucket: each.bucket ?? null })))
+  else {
+    const rows = namespaces.map(({ namespace, bucket = '(none)', shards }) => [
+      namespace,
+      bucket,
+      shards.join(','),
+    ])
+    for (const line of formatTable(['namespace', 'bucket', 'shards'], rows)) printLine(line)
+    printLine(countOf(rows.length, 'namespace'))
+  }
+  return unlistedShards.length === 0 ? exitCodes.done : exitCodes.failed
 }
 
 /** What is possible without a secret. */

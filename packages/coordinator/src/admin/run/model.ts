@@ -1,10 +1,18 @@
 // The commands for the model as a whole, and for the place of the queue in it.
 import { parseJson } from '@backpack/system'
-import { restoreModel, saveModel, addressListSchema, initCluster, setQueue } from '@backpack/cluster-model'
+import {
+  restoreModel,
+  saveModel,
+  addressListSchema,
+  initCluster,
+  readCluster,
+  setQueue,
+} from '@backpack/cluster-model'
 import { countOf, parseArguments, pathArgument, printJson, printLine } from '@backpack/command-line'
-import { clusterShape, withCluster } from '../cluster-options.js'
+import { clusterSecretOf, clusterShape, withCluster } from '../cluster-options.js'
 import { placeOfFault, repeatedKeys } from '../json-problems.js'
 import { editShape, runEdits } from '../run-edit.js'
+import { describeUnused, surveyNamespaces } from '../survey-namespaces.js'
 import * as z from 'zod'
 
 const saveSchema = z.object({ path: pathArgument, json: z.boolean(), ...clusterShape })
@@ -16,11 +24,30 @@ export async function runModelSave(given: unknown): Promise<void> {
   else printLine(`Saved ${countOf(servers, 'server')} and ${countOf(shards, 'shard')}`)
 }
 
-const restoreSchema = z.object({ path: pathArgument, ...editShape })
+const restoreSchema = z.object({
+  path: pathArgument,
+  clusterSecretFile: pathArgument.optional(),
+  ...editShape,
+})
 
-export function runModelRestore(given: unknown, signal: AbortSignal): Promise<void> {
+export async function runModelRestore(given: unknown, signal: AbortSignal): Promise<void> {
   const { path, ...args } = parseArguments(restoreSchema, given)
-  return runEdits(args, signal, [(tree, options) => restoreModel(tree, path, { ...options, checkJson })])
+  const clusterSecret = await clusterSecretOf(args)
+  return runEdits(args, signal, [
+    async (tree, options) => {
+      const report = await restoreModel(tree, path, { ...options, checkJson })
+      if (args.dryRun) return report
+      // A bucket may have been created, or deleted and created again, since the file was saved.
+      const snapshot = await readCluster(tree)
+      const { namespaces, unlistedShards } = await surveyNamespaces(snapshot, { clusterSecret })
+      const warnings = namespaces.filter(({ bucket }) => bucket === undefined).map(describeUnused)
+      if (unlistedShards.length > 0 && snapshot.buckets.size > 0)
+        warnings.push(
+          `Shard ${unlistedShards.join(',')} did not list its names. Check later with "bucket namespaces" that all photos belong to a bucket`,
+        )
+      return { ...report, warnings: [...report.warnings, ...warnings] }
+    },
+  ])
 }
 
 function checkJson(text: string): string[] {

@@ -52,7 +52,7 @@ export async function runWhy(given: unknown, signal: AbortSignal): Promise<numbe
     const { bucketName = '', name = '' } = parseBucketAddress(what) ?? {}
     const bucket = snapshot.buckets.get(bucketName)
     if (bucket !== undefined && holders.every(({ nodes }) => nodes.every(({ state }) => state !== 'found'))) {
-      const stored = namespaceOf(bucketName, 'photo') + name
+      const stored = namespaceOf(bucket, 'photo') + name
       const inBucket = await findHolders(bucket.shards, { name: stored, clusterSecret, signal })
       if (inBucket.some(({ nodes }) => nodes.some(({ state }) => state === 'found' || state === 'deleted')))
         holders = inBucket

@@ -1,7 +1,7 @@
 // What the coordinator reports about itself and the cluster: /stats of 2013, and everything below /-/. fastify and prom-client
 // load with this file.
 import { makeApp } from '@backpack/http-server'
-import { errorResponseOf, uncached, bucketOfPath } from '@backpack/protocol'
+import { errorResponseOf, uncached, namespaceInPath } from '@backpack/protocol'
 import { problemsOf } from '@backpack/system'
 import { checkPlainAccess, plainRights } from '../auth/plain-access.js'
 import { withoutSignature } from '../common/without-signature.js'
@@ -11,7 +11,13 @@ import { readClusterPage } from './cluster-page.js'
 import { CoordinatorMetrics } from './metrics.js'
 import { hasAdminKey } from '../auth/admin-key.js'
 import type { Core } from '../../core/index.js'
-import type { ClusterSnapshot, ParkedTask, ShardAccess, Task } from '@backpack/cluster-model'
+import {
+  bucketOfName,
+  type ClusterSnapshot,
+  type ParkedTask,
+  type ShardAccess,
+  type Task,
+} from '@backpack/cluster-model'
 import * as z from 'zod'
 
 export interface StatusRoutes {
@@ -178,11 +184,13 @@ async function parkedTasksFor(request: IncomingMessage, core: Core): Promise<Par
   if (!guarded || (adminAccess !== 'open' && mayDo('admin', adminAccess))) return parked
   const readable = new Map<ShardAccess, boolean>()
   return parked.filter(({ task }) => {
-    const bucket = bucketOfPath(task.path)
-    const owner = bucket === undefined ? shards.get(shardOf(snapshot, task) ?? '') : buckets.get(bucket)
+    const isInBucket = namespaceInPath(task.path) !== undefined
+    const owner = isInBucket
+      ? bucketOfName(snapshot, task.path.slice(1))
+      : shards.get(shardOf(snapshot, task) ?? '')
     const access = owner?.access ?? 'closed'
     // To read a photo of a bucket, one has to know its name. Only writers see names here.
-    const right = bucket === undefined ? 'read' : 'write'
+    const right = isInBucket ? 'write' : 'read'
     let mayRead = readable.get(access)
     if (mayRead === undefined) {
       mayRead = mayDo(right, access)

@@ -1,6 +1,6 @@
 // The scope of every call to a bucket, and how the shards of the bucket are queried.
 import type { NamedBucket, ServerNode, Shard } from '@backpack/cluster-model'
-import { checkNameInBucket, ClusterError, codeOf, namespaceOf } from '@backpack/protocol'
+import { checkNameInBucket, ClusterError, codeOf, type NamespaceKind, namespaceOf } from '@backpack/protocol'
 import type { CoreContext } from '../core-context.js'
 import type { ReadContext } from '../read/read-replicas.js'
 import type { UploadContext } from '../upload/handle-put.js'
@@ -16,6 +16,8 @@ export type LookupContext = Pick<CoreContext, 'alarms' | 'health' | 'isUp' | 'li
 export interface BucketScope {
   readonly context: BucketReadContext
   readonly bucketName: string
+  /** Set by the first bucketOf(), so that one call never continues in a later bucket with the same name. */
+  namespace?: string
 }
 
 /** For calls that change the bucket. */
@@ -24,11 +26,19 @@ export interface BucketWriteScope extends BucketScope {
 }
 
 /** The bucket as it is now: it may grow during a call. Throws BUCKET_UNKNOWN and MODEL_MISSING. */
-export function bucketOf({ context, bucketName }: BucketScope): NamedBucket {
+export function bucketOf(scope: BucketScope): NamedBucket {
+  const { context, bucketName } = scope
   const bucket = context.watch.snapshot.buckets.get(bucketName)
   if (bucket === undefined) {
     const message = `There is no bucket ${JSON.stringify(bucketName)}; \`backpack-cluster bucket add\` creates one`
     throw new ClusterError('BUCKET_UNKNOWN', message)
+  }
+  scope.namespace ??= bucket.namespace
+  if (scope.namespace !== bucket.namespace)
+    throw new ClusterError('BUCKET_UNKNOWN', `Bucket ${bucketName} was deleted during the request`)
+  if (bucket.unsupportedFeatures.length > 0) {
+    const message = `Bucket ${bucketName} requires the feature ${bucket.unsupportedFeatures[0]}: upgrade this daemon`
+    throw new ClusterError('MODEL_MISSING', message)
   }
   if (bucket.shards.length < bucket.writableAtMs.size)
     throw new ClusterError(
@@ -38,10 +48,20 @@ export function bucketOf({ context, bucketName }: BucketScope): NamedBucket {
   return bucket
 }
 
-/** The name of a photo in the stores. Throws NAME_INVALID and NAME_TOO_LONG. */
-export function storedNameOf({ bucketName }: BucketScope, name: string): string {
+/** The prefix of the bucket's names of this kind in the stores. Throws like bucketOf(). */
+export function prefixOf(scope: BucketScope, kind: NamespaceKind): string {
+  return namespaceOf(bucketOf(scope), kind)
+}
+
+/** The name of a photo in the stores. Throws NAME_INVALID and NAME_TOO_LONG, and like bucketOf(). */
+export function storedNameOf(scope: BucketScope, name: string): string {
   checkNameInBucket(name)
-  return namespaceOf(bucketName, 'photo') + name
+  return prefixOf(scope, 'photo') + name
+}
+
+/** The prefix of the names of the parts and lists of an upload. */
+export function folderOfUpload(scope: BucketScope, uploadId: string): string {
+  return `${prefixOf(scope, 'part')}${uploadId}/`
 }
 
 export interface NodeResponse<Result> {

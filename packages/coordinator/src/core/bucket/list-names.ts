@@ -1,9 +1,9 @@
 // Lists the names of a bucket in order. Nodes list no tombstones, so those that omit a name are queried for a newer version.
 import type { ServerNode } from '@backpack/cluster-model'
-import { ClusterError, codeOf, namespaceOf } from '@backpack/protocol'
+import { ClusterError, codeOf } from '@backpack/protocol'
 import { parseOptions } from '@backpack/system'
 import * as z from 'zod'
-import { bucketOf, type BucketScope } from './bucket-scope.js'
+import { prefixOf, bucketOf, type BucketScope } from './bucket-scope.js'
 import type { PageOptions, PhotoPage } from './bucket.js'
 import { findName, liveIn, lookUp, versionIn } from './find-name.js'
 import {
@@ -42,7 +42,7 @@ export function parsePageOptions(options: PageOptions): z.output<typeof pageSche
 /** See Bucket.list(). */
 export async function listPhotos(scope: BucketScope, options: PageOptions): Promise<PhotoPage> {
   const { prefix, delimiter, after, limit } = parsePageOptions(options)
-  const namespace = namespaceOf(scope.bucketName, 'photo')
+  const namespace = prefixOf(scope, 'photo')
   const query = { prefix: namespace + prefix, delimiter, after: namespace + after }
   const lines = await listNames(scope, query, limit + 1)
   const shown = lines.slice(0, limit)

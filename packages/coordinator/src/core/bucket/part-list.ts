@@ -3,11 +3,11 @@ import { ClusterError } from '@backpack/protocol'
 import { Readable } from 'node:stream'
 import { json } from 'node:stream/consumers'
 import * as z from 'zod'
-import { bucketOf, type BucketScope } from './bucket-scope.js'
+import { folderOfUpload, bucketOf, type BucketScope } from './bucket-scope.js'
 import type { OpenPhoto } from './bucket.js'
 import { findName, liveIn } from './find-name.js'
 import type { PlacedPart } from '../nodes/bucket-caches.js'
-import { folderOfUpload, type PartsPointer } from './photo-of.js'
+import { type PartsPointer } from './photo-of.js'
 import { readNeedle } from '../read/read-replicas.js'
 
 export const listPrefix = 'list.'
@@ -34,7 +34,7 @@ export async function readPartList(
   scope: BucketScope,
   { uploadId, listId }: Pick<PartsPointer, 'uploadId' | 'listId'>,
 ): Promise<PartList> {
-  const list = await readJson(scope, folderOfUpload(scope.bucketName, uploadId) + listPrefix + listId)
+  const list = await readJson(scope, folderOfUpload(scope, uploadId) + listPrefix + listId)
   if (list === undefined) throw partMissing()
   return listSchema.parse(list)
 }
@@ -45,7 +45,7 @@ export async function readParts(
   pointer: PartsPointer,
   { start, end }: NonNullable<OpenPhoto['range']>,
 ): Promise<Readable> {
-  const folder = folderOfUpload(scope.bucketName, pointer.uploadId)
+  const folder = folderOfUpload(scope, pointer.uploadId)
   const parts = await placedParts(scope, pointer)
   async function* bodies() {
     for (let at = indexOfByte(parts, start); at < parts.length; at++) {
@@ -73,7 +73,7 @@ export async function readParts(
 }
 
 async function placedParts(scope: BucketScope, pointer: PartsPointer): Promise<readonly PlacedPart[]> {
-  const name = folderOfUpload(scope.bucketName, pointer.uploadId) + listPrefix + pointer.listId
+  const name = folderOfUpload(scope, pointer.uploadId) + listPrefix + pointer.listId
   const cached = scope.context.partLists.get(name)
   if (cached !== undefined) return cached
   const placed: PlacedPart[] = []

@@ -1,9 +1,9 @@
 // Decides when parts are checked: some minutes after their photo or upload is gone, and in a slow sweep. The sweep finds what was
 // abandoned, has expired, or was forgotten because a coordinator stopped.
 import type { PeriodicJob } from '@backpack/system'
-import { codeOf, formatVersion, msOfVersion, namespaceOf } from '@backpack/protocol'
+import { codeOf, formatVersion, msOfVersion } from '@backpack/protocol'
 import type { CoreContext, PartsOwner } from '../core-context.js'
-import type { BucketWriteContext, BucketWriteScope } from './bucket-scope.js'
+import { prefixOf, type BucketWriteContext, type BucketWriteScope } from './bucket-scope.js'
 import { walkNames } from './list-names.js'
 import { removeUnusedParts } from './remove-parts.js'
 
@@ -31,7 +31,7 @@ export class PartsMaintenance {
   readonly #context: MaintenanceContext
   readonly #leads: () => boolean
   readonly #waiting: Waiting[] = []
-  /** By bucket. */
+  /** By the prefix of the bucket's parts. */
   readonly #cursors = new Map<string, Cursors>()
   readonly #job: PeriodicJob
   #sweptAtMs = performance.now()
@@ -77,11 +77,11 @@ export class PartsMaintenance {
 
   async #sweep(scope: BucketWriteScope): Promise<void> {
     const { partUploadMs, partsGraceMs } = this.#context.limits
-    const prefix = namespaceOf(scope.bucketName, 'part')
+    const prefix = prefixOf(scope, 'part')
     const endedBeforeMs = Date.now() - partUploadMs - partsGraceMs
     const ended = prefix + formatVersion(BigInt(Math.floor(endedBeforeMs - partUploadMs)) << 16n)
-    const cursors = this.#cursors.get(scope.bucketName) ?? { ended, revisited: '' }
-    this.#cursors.set(scope.bucketName, cursors)
+    const cursors = this.#cursors.get(prefix) ?? { ended, revisited: '' }
+    this.#cursors.set(prefix, cursors)
     // Returns whether it has reached the end.
     const walk = async (cursor: keyof Cursors, countMax: number) => {
       let count = 0

@@ -1,6 +1,6 @@
 // What a needle says about its photo. The needle of a multipart photo is empty, and has a header that points to the part list.
 // docs/design/formats/buckets.md describes both. Pure.
-import { type BlobHeaders, msOfVersion, namespaceOf } from '@backpack/protocol'
+import { type BlobHeaders, msOfVersion } from '@backpack/protocol'
 import type { NodeBlob } from '@backpack/store-client'
 import type { ListedPhoto, Photo } from './bucket.js'
 
@@ -24,11 +24,6 @@ export function pointerIn({ headers }: Pick<NodeBlob, 'headers'>): PartsPointer 
 
 export function pointerHeader({ uploadId, listId, sizeBytes, checksum }: PartsPointer): BlobHeaders {
   return { [partsHeader]: `${uploadId} ${listId} ${sizeBytes} ${checksum}` }
-}
-
-/** The prefix of the names of the parts and lists of an upload. */
-export function folderOfUpload(bucketName: string, uploadId: string): string {
-  return `${namespaceOf(bucketName, 'part')}${uploadId}/`
 }
 
 export type BlobFacts = Pick<NodeBlob, 'version' | 'etag' | 'sizeBytes' | 'headers'>

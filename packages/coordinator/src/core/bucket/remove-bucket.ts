@@ -1,7 +1,7 @@
 // Removes an empty bucket, so that the next owner of its name gets nothing of it.
 import { removeBucket } from '@backpack/cluster-model'
-import { codeOf, namespaceOf } from '@backpack/protocol'
-import type { BucketWriteScope } from './bucket-scope.js'
+import { codeOf } from '@backpack/protocol'
+import { prefixOf, type BucketWriteScope } from './bucket-scope.js'
 import { listNames } from './list-names.js'
 import { closeUpload, listUploads } from './upload-records.js'
 import { deleteNeedle } from './write-photo.js'
@@ -18,7 +18,7 @@ export async function removeIfEmpty(scope: BucketWriteScope): Promise<BucketRemo
   const { context, bucketName } = scope
   // Photos that exist only on an unreachable node would pass to the next owner of the name.
   const list = (kind: 'photo' | 'part', count: number) =>
-    listNames(scope, { prefix: namespaceOf(bucketName, kind), needs: 'every node' }, count)
+    listNames(scope, { prefix: prefixOf(scope, kind), needs: 'every node' }, count)
   const hasPhotos = async () => (await list('photo', 1)).length > 0
   if (await hasPhotos()) return 'not empty'
   // Otherwise the next owner of the name could complete them and read their parts.

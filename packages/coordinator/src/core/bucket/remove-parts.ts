@@ -1,12 +1,18 @@
 // Removes the parts of an upload that no photo uses. A mistake would lose a photo, so none go while a node is unreachable or incomplete.
 import type { TreeLock } from '@backpack/cluster-model'
 import { msOfVersion } from '@backpack/protocol'
-import { bucketOf, type BucketWriteScope, requireEveryNode, storedNameOf } from './bucket-scope.js'
+import {
+  folderOfUpload,
+  bucketOf,
+  type BucketWriteScope,
+  requireEveryNode,
+  storedNameOf,
+} from './bucket-scope.js'
 import { lockName, deleteNeedle, dropOlder } from './write-photo.js'
 import { type Finding, findName, isLive } from './find-name.js'
 import { listNames, walkNames } from './list-names.js'
 import { listPrefix, readPartList } from './part-list.js'
-import { folderOfUpload, pointerIn } from './photo-of.js'
+import { pointerIn } from './photo-of.js'
 import { recordNameOf } from './upload-records.js'
 
 /** In lifetimes of an upload. */
@@ -20,7 +26,7 @@ interface Upload {
 
 /** Returns false if it is too early. Throws NODES_AWAY and what locks, listings and deletes throw. */
 export async function removeUnusedParts(scope: BucketWriteScope, upload: Upload): Promise<boolean> {
-  const prefix = folderOfUpload(scope.bucketName, upload.uploadId)
+  const prefix = folderOfUpload(scope, upload.uploadId)
   let used = await surelyUsedIds(scope, upload)
   if (used === undefined) return false
   let lock: TreeLock | undefined
@@ -47,7 +53,7 @@ export async function removeUnusedParts(scope: BucketWriteScope, upload: Upload)
 
 /** Serializes the removal of parts with the undelete of their photo. Throws like lockName(). */
 export function lockParts(scope: BucketWriteScope, uploadId: string): Promise<TreeLock> {
-  return lockName(scope, folderOfUpload(scope.bucketName, uploadId))
+  return lockName(scope, folderOfUpload(scope, uploadId))
 }
 
 /** Undefined if it is too early to tell. */
@@ -75,7 +81,7 @@ function noneIfYoung({ context: { limits } }: BucketWriteScope, uploadId: string
 
 /** Undefined if the upload was never completed. */
 async function nameInList(scope: BucketWriteScope, uploadId: string): Promise<string | undefined> {
-  const prefix = folderOfUpload(scope.bucketName, uploadId) + listPrefix
+  const prefix = folderOfUpload(scope, uploadId) + listPrefix
   const [list] = await listNames(scope, { prefix, needs: 'every node' }, 1)
   return list && (await readPartList(scope, { uploadId, listId: list.name.slice(prefix.length) })).name
 }

@@ -9,6 +9,7 @@ import {
   type ShardVersion,
 } from '../delete/deleted-versions.js'
 import {
+  folderOfUpload,
   bucketOf,
   type BucketWriteScope,
   requireEveryNode,
@@ -17,7 +18,7 @@ import {
 } from './bucket-scope.js'
 import { findIn, isLive } from './find-name.js'
 import { listPrefix, readPartList } from './part-list.js'
-import { folderOfUpload, listedPhotoOf, type PartsPointer, pointerIn, withoutPointer } from './photo-of.js'
+import { listedPhotoOf, type PartsPointer, pointerIn, withoutPointer } from './photo-of.js'
 import { lockParts } from './remove-parts.js'
 import { dropOlder } from './write-photo.js'
 
@@ -84,14 +85,15 @@ export async function deletedVersionsOf(
 
 /** A bucket of the same name that was removed may have been somebody else's. */
 function isOwn(scope: BucketWriteScope, { modifiedAtMs }: ShardVersion): boolean {
-  return modifiedAtMs >= bucketOf(scope).createdAtMs
+  const { name, namespace, createdAtMs } = bucketOf(scope)
+  return namespace !== name || modifiedAtMs >= createdAtMs
 }
 
 /** The list comes first, so after a kill it tells the sweep whose parts these are. */
 async function undeleteParts(scope: BucketWriteScope, pointer: PartsPointer): Promise<void> {
   const { shards } = bucketOf(scope)
   const undelete = async (id: string, among: readonly Shard[]) => {
-    const name = folderOfUpload(scope.bucketName, pointer.uploadId) + id
+    const name = folderOfUpload(scope, pointer.uploadId) + id
     const finding = await findIn(scope.context, among, name)
     // An unreachable node may have a tombstone, which would delete the part later.
     requireEveryNode(finding)

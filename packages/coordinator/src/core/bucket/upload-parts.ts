@@ -1,7 +1,7 @@
 // Receives the parts of an upload, and makes a photo of them without copying any data.
 import { formatChecksum, ClusterError, codeOf, combineChecksums } from '@backpack/protocol'
 import { hash, randomBytes } from 'node:crypto'
-import { type BucketWriteScope, storedNameOf } from './bucket-scope.js'
+import { folderOfUpload, type BucketWriteScope, storedNameOf } from './bucket-scope.js'
 import type {
   CompleteOptions,
   ListedPhoto,
@@ -15,7 +15,7 @@ import { findName, liveIn } from './find-name.js'
 import { walkNames } from './list-names.js'
 import type { NameQuery } from './node-pages.js'
 import { listPrefix, type PartList, readPartList, readParts } from './part-list.js'
-import { folderOfUpload, listedPhotoOf, pointerHeader, pointerIn } from './photo-of.js'
+import { listedPhotoOf, pointerHeader, pointerIn } from './photo-of.js'
 import { closeUpload, readUploadOptions, requireOpen, uploadUnknown } from './upload-records.js'
 
 export const partsMax = 10_000
@@ -37,7 +37,7 @@ export async function putPart(
     throw new ClusterError('PART_INVALID', `A part number must be from 1 to ${partsMax}`)
   await requireOpen(scope, upload)
   const id = `${digitsOf(number)}.${randomBytes(8).toString('hex')}`
-  const name = folderOfUpload(scope.bucketName, upload.uploadId) + id
+  const name = folderOfUpload(scope, upload.uploadId) + id
   const receipt = await writeNeedle(scope, { name, body, sizeBytes, client })
   return uploadedPartOf({ ...listedPhotoOf(id, receipt.shardId, receipt), number })
 }
@@ -92,7 +92,7 @@ export async function completeUpload(
   const listBytes = Buffer.from(JSON.stringify(list))
   const listId = hash('sha256', listBytes).slice(0, 32)
   await writeNeedle(scope, {
-    name: folderOfUpload(scope.bucketName, uploadId) + listPrefix + listId,
+    name: folderOfUpload(scope, uploadId) + listPrefix + listId,
     body: listBytes,
   })
   const pointer = { uploadId, listId, ...whole }
@@ -201,7 +201,7 @@ async function* storedParts(
   { uploadId }: UploadAddress,
   { needs, after = 0, firstCount }: PartQuery,
 ): AsyncGenerator<StoredPart, void, undefined> {
-  const prefix = folderOfUpload(scope.bucketName, uploadId)
+  const prefix = folderOfUpload(scope, uploadId)
   // A slash sorts directly after the dot that follows the number in an id.
   const query = { prefix, needs, after: `${prefix}${digitsOf(Math.min(after, partsMax))}/` }
   for await (const { name, shard, blob } of walkNames(scope, query, firstCount)) {

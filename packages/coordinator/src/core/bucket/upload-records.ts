@@ -1,8 +1,8 @@
 // A multipart upload is open as long as its record exists: an expiring needle with the metadata that the photo will get.
-import { checkNameInBucket, ClusterError, headersToStore, msOfVersion, namespaceOf } from '@backpack/protocol'
+import { checkNameInBucket, ClusterError, headersToStore, msOfVersion } from '@backpack/protocol'
 import { randomBytes } from 'node:crypto'
 import { mintVersion } from '../mint-version.js'
-import type { BucketWriteScope } from './bucket-scope.js'
+import { prefixOf, type BucketWriteScope } from './bucket-scope.js'
 import type { PartUploads, PhotoOptions, UploadAddress, UploadPage } from './bucket.js'
 import { findName, liveIn, type LiveNeedle } from './find-name.js'
 import { parsePageOptions, walkNames } from './list-names.js'
@@ -17,10 +17,10 @@ const idLength = 32
 const pointerLengthMax = 100
 
 /** Throws NAME_INVALID, NAME_TOO_LONG and UPLOAD_UNKNOWN. */
-export function recordNameOf({ bucketName }: BucketWriteScope, { name, uploadId }: UploadAddress): string {
+export function recordNameOf(scope: BucketWriteScope, { name, uploadId }: UploadAddress): string {
   checkNameInBucket(name)
   if (!idPattern.test(uploadId)) throw uploadUnknown()
-  return namespaceOf(bucketName, 'upload') + name + separator + uploadId
+  return prefixOf(scope, 'upload') + name + separator + uploadId
 }
 
 export function uploadUnknown(): ClusterError {
@@ -78,7 +78,7 @@ export async function listUploads(
   { afterUploadId = '', ...options }: NonNullable<Parameters<PartUploads['list']>[0]>,
 ): Promise<UploadPage> {
   const { prefix, delimiter, after, limit } = parsePageOptions(options)
-  const namespace = namespaceOf(scope.bucketName, 'upload')
+  const namespace = prefixOf(scope, 'upload')
   const behind = after === '' ? '' : after + separator + (idPattern.test(afterUploadId) ? afterUploadId : 'g')
   const uploads: UploadPage['uploads'][number][] = []
   const prefixes: string[] = []

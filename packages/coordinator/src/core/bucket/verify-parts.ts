@@ -1,10 +1,10 @@
 // Verifies that the part lists and parts of a bucket's multipart photos exist. It reads no part data.
-import { detailOf, formatVersion, msOfVersion, namespaceOf } from '@backpack/protocol'
-import { bucketOf, type BucketScope, storedNameOf } from './bucket-scope.js'
+import { detailOf, formatVersion, msOfVersion } from '@backpack/protocol'
+import { bucketOf, type BucketScope, folderOfUpload, prefixOf, storedNameOf } from './bucket-scope.js'
 import { findIn, findName, isLive, liveIn } from './find-name.js'
 import { listNames, walkNames } from './list-names.js'
 import { listPrefix, readPartList } from './part-list.js'
-import { folderOfUpload, type PartsPointer, pointerIn } from './photo-of.js'
+import { type PartsPointer, pointerIn } from './photo-of.js'
 
 export interface PartsVerification {
   /** How many multipart photos were verified. */
@@ -54,7 +54,7 @@ async function* listedPhotos(
   scope: BucketScope,
   { namesMax, signal }: { readonly namesMax?: number; readonly signal?: AbortSignal | undefined },
 ): AsyncGenerator<Candidate> {
-  const prefix = namespaceOf(scope.bucketName, 'photo')
+  const prefix = prefixOf(scope, 'photo')
   const lines =
     namesMax === undefined ? walkNames(scope, { prefix }) : await listNames(scope, { prefix }, namesMax)
   for await (const { name, blob } of lines) {
@@ -80,7 +80,7 @@ async function* sampledPhotos(scope: BucketScope, size: number): AsyncGenerator<
 }
 
 async function* photosOfRandomUploads(scope: BucketScope, count: number): AsyncGenerator<Candidate> {
-  const prefix = namespaceOf(scope.bucketName, 'part')
+  const prefix = prefixOf(scope, 'part')
   const oldest = await listNames(scope, { prefix, delimiter: '/' }, count)
   if (oldest[0] === undefined) return
   // Upload ids begin with their time.
@@ -113,7 +113,7 @@ function findList(scope: BucketScope, pointer: Pick<PartsPointer, 'uploadId' | '
 async function isWhole(scope: BucketScope, pointer: PartsPointer): Promise<boolean> {
   const list = await findList(scope, pointer)
   if (list === undefined) return false
-  const folder = folderOfUpload(scope.bucketName, pointer.uploadId)
+  const folder = folderOfUpload(scope, pointer.uploadId)
   for (let at = 0; at < list.parts.length; at += partsAtOnce) {
     const found = list.parts.slice(at, at + partsAtOnce).map(async ({ id, shardId, sizeBytes }) => {
       const shards = bucketOf(scope).shards.filter((shard) => shard.id === shardId)

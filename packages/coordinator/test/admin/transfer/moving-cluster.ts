@@ -32,7 +32,7 @@ export async function movingCluster(plan: ClusterPlan = {}) {
     ...plan,
   })
   const { tree, coordinator, treeFile } = cluster
-  for (const name of ['photos', 'copy']) await addBucket(tree, { name })
+  for (const name of ['photos', 'copy']) await addBucket(tree, { name, namespace: name })
   await until(() => coordinator.snapshot.buckets.size === 2, 'the buckets are known')
   const env: Record<string, string> = { ...noAccount, BACKPACK_FILE: treeFile }
   const run = (...args: string[]) => backpackCluster(args, { env })

@@ -1,5 +1,5 @@
 // The rules for names. For the store, names are opaque bytes. They are never paths on disk.
-import { bucketOfName, storedNameBytesMax } from '@backpack/protocol'
+import { namespaceInName, storedNameBytesMax } from '@backpack/protocol'
 import { StoreError } from '../../errors.js'
 
 export const nameBytesMax = 1024
@@ -13,7 +13,7 @@ const controlCharacter = /[\u0000-\u001f\u007f]/
 export function encodeName(name: string): Buffer {
   if (name === '') throw new StoreError('NAME_INVALID', 'A name must have at least one byte')
   if (!name.isWellFormed()) throw new StoreError('NAME_INVALID', 'A name must be well-formed Unicode')
-  const isInBucket = bucketOfName(name) !== undefined
+  const isInBucket = namespaceInName(name) !== undefined
   if (!isInBucket && controlCharacter.test(name))
     throw new StoreError('NAME_INVALID', 'A name must not contain control characters')
   const bytes = Buffer.from(name, 'utf8')
@@ -28,7 +28,7 @@ export function encodeName(name: string): Buffer {
 
 /** Whether the HTTP API reserves this name: `stats` and everything below `-/` that belongs to no bucket. */
 export function isReservedName(name: string): boolean {
-  return name === 'stats' || (name.startsWith('-/') && bucketOfName(name) === undefined)
+  return name === 'stats' || (name.startsWith('-/') && namespaceInName(name) === undefined)
 }
 
 /** Like encodeName(), for a name under which a blob will be written. Also throws NAME_RESERVED. */

@@ -8,7 +8,7 @@
 //   u32 needle length / 8, u32 expiry in seconds since 1970 (0: none), u32 metadata checksum (0: none), name. Packed, no padding.
 // The log of a volume of format 1 begins with "BPINDEX1". Its records have nothing between the flags and the name, and the data
 //   length of a damaged part is its length / 8.
-import { bucketOfName, crc32 } from '@backpack/protocol'
+import { namespaceInName, crc32 } from '@backpack/protocol'
 import { kindShift, needleAlignBytes, needleKinds, needleLength1 } from './needle-format.js'
 import type { Superblock, VolumeFormat } from './superblock.js'
 
@@ -43,7 +43,7 @@ export interface IndexRecord {
 /** Whether only a newer release can serve the needle. This one writes no other kinds than blobs, and zero bytes only in the names of buckets. */
 export function needsNewerRelease(record: IndexRecord): boolean {
   const { kind, name } = record
-  const isMarked = name.includes(0) && bucketOfName(name.toString('utf8')) === undefined
+  const isMarked = name.includes(0) && namespaceInName(name.toString('utf8')) === undefined
   return !isErased(record) && (kind !== needleKinds.blob || isMarked)
 }
 

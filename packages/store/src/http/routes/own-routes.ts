@@ -1,6 +1,6 @@
 // Routes with information about the daemon itself: /stats as in 2013, and everything below /-/.
 import type { FastifyInstance } from 'fastify'
-import { challengePattern, identityTarget } from '@backpack/protocol'
+import { challengePattern, identityTarget, supportedFeatures } from '@backpack/protocol'
 import type { Store } from '../../store.js'
 import { sendCode } from '../response-codes.js'
 import type { DaemonMetrics } from '../metrics.js'
@@ -37,7 +37,12 @@ export function registerOwnRoutes(
     const damaged = withoutNames ? { count: damagedBlobs.count } : damagedBlobs
     // Daemons send a photo with headers or an expiry only to a store that advertises this. Version 1.0.0 would drop them, and does
     // not support batches.
-    const capabilities = { keepsDetails: true, takesBatches: true, packageVersion: version }
+    const capabilities = {
+      keepsDetails: true,
+      takesBatches: true,
+      features: supportedFeatures,
+      packageVersion: version,
+    }
     return {
       ...stats,
       damagedBlobs: damaged,

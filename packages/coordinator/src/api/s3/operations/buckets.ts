@@ -76,7 +76,8 @@ export async function createBucket(call: Call): Promise<ApiResponse> {
   const acl = creator === 'anybody' ? {} : { acl: [{ ...creator, flags: aclFlags.write }] }
   let earlier: NamedBucket | undefined
   try {
-    await addBucket(core.tree, { name, ...acl, leavesReserve: true })
+    const storeFeatures = await core.replicas.features()
+    await addBucket(core.tree, { name, ...acl, storeFeatures, leavesReserve: true })
   } catch (error) {
     if (codeOf(error) === 'EDIT_REFUSED') earlier = (await readCluster(core.tree)).buckets.get(name)
     if (earlier === undefined) throw error

@@ -1,0 +1,11 @@
+// The features that a bucket can require of the daemons of its cluster. docs/design/formats/buckets.md describes the feature gate.
+
+/** What this version supports. Coordinators, replicators and image servers list it in the tree, and stores in their statistics. */
+export const supportedFeatures = ['bucket-namespaces'] as const
+
+export type Feature = (typeof supportedFeatures)[number]
+
+/** Those of `required` that this version does not support. */
+export function unsupportedAmong(required: readonly string[] = []): string[] {
+  return required.filter((feature) => !(supportedFeatures as readonly string[]).includes(feature))
+}

@@ -1,0 +1,79 @@
+// Queries all stores of a cluster before its buckets change: which features they support, and which namespaces they hold.
+import { detailOf, namespaceInName, photoNamespacesPrefix } from '@backpack/protocol'
+import { text } from 'node:stream/consumers'
+import { setTimeout } from 'node:timers/promises'
+import type { NodeClient, StoreNode } from '../node-client.js'
+
+const featuresTimeoutMs = 2_000
+const indexRetryMs = 100
+const pageLines = 1_000
+
+/** By server id. A store that does not respond is left out. One of version 1.1.0 or earlier has no features. */
+export async function queryStoreFeatures(
+  client: Pick<NodeClient, 'getJson'>,
+  nodes: Iterable<StoreNode>,
+): Promise<Map<string, readonly string[]>> {
+  const { results } = await queryEach(nodes, async (node) => {
+    const stats = await client.getJson(node, '/-/stats', AbortSignal.timeout(featuresTimeoutMs))
+    const features = (stats as { readonly features?: unknown } | null)?.features
+    return Array.isArray(features) ? features.map(String) : []
+  })
+  return results
+}
+
+export interface StoredNamespaces {
+  /** For each namespace that has photos: the ids of the servers that hold some. */
+  readonly holders: ReadonlyMap<string, readonly string[]>
+  /** The ids of the servers that did not list their names in time. */
+  readonly unlisted: readonly string[]
+}
+
+export async function queryNamespaces(
+  client: Pick<NodeClient, 'getJson' | 'getStream'>,
+  nodes: Iterable<StoreNode>,
+  timeoutMs: number,
+): Promise<StoredNamespaces> {
+  const signal = AbortSignal.timeout(timeoutMs)
+  const { results, failed } = await queryEach(nodes, (node) => listNamespaces(client, node, signal))
+  const holders = new Map<string, string[]>()
+  for (const [id, namespaces] of results)
+    for (const namespace of namespaces) holders.set(namespace, [...(holders.get(namespace) ?? []), id])
+  return { holders, unlisted: failed }
+}
+
+async function listNamespaces(
+  client: Pick<NodeClient, 'getJson' | 'getStream'>,
+  node: StoreNode,
+  signal: AbortSignal,
+): Promise<string[]> {
+  // A listing would make a new store start its name index.
+  const stats = (await client.getJson(node, '/-/stats', signal)) as { keyMap?: { names?: unknown } } | null
+  if (stats?.keyMap?.names === 0) return []
+  const folders: string[] = []
+  while (true) {
+    const [prefix, after, limit] = [photoNamespacesPrefix, folders.at(-1) ?? '', String(pageLines)]
+    const target = `/-/names?${new URLSearchParams({ prefix, delimiter: '/', after, limit }).toString()}`
+    try {
+      const lines = (await text(await client.getStream(node, target, signal))).split('\n').slice(0, -1)
+      folders.push(...lines.flatMap((line) => (JSON.parse(line) as { prefix?: string }).prefix ?? []))
+      if (lines.length < pageLines) return folders.flatMap((folder) => namespaceInName(`${folder}x`) ?? [])
+    } catch (error) {
+      if (detailOf(error, 'code') !== 'NAME_INDEX_BEHIND') throw error
+      await setTimeout(indexRetryMs, undefined, { signal })
+    }
+  }
+}
+
+/** The results are in the order of `nodes`. */
+async function queryEach<Result>(nodes: Iterable<StoreNode>, query: (node: StoreNode) => Promise<Result>) {
+  const all = [...nodes]
+  const outcomes = await Promise.allSettled(all.map(query))
+  const results = new Map<string, Result>()
+  const failed: string[] = []
+  for (const [at, outcome] of outcomes.entries()) {
+    const { id } = all[at] as StoreNode
+    if (outcome.status === 'fulfilled') results.set(id, outcome.value)
+    else failed.push(id)
+  }
+  return { results, failed }
+}
