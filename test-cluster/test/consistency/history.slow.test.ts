@@ -1,5 +1,5 @@
 // S3 clients use two coordinators while daemons are killed and paused, links are cut, clocks jump, and shards are added, emptied
-// and restored. Each key must be linearizable. docs/testing.md describes the checker.
+// and restored. Each key must be linearizable. CONTRIBUTING.md describes the checker.
 // @module-tag redis
 // @module-tag zookeeper
 import { expect, test } from 'vitest'
@@ -26,7 +26,9 @@ test('every key of a bucket is linearizable under faults, and listings equal rea
       faults,
       operationsPerFault,
     })
-    for (const name of Object.keys(total) as (keyof typeof total)[]) total[name] += report[name]
+    for (const name of ['completed', 'exemptOperations', 'exemptPeriods'] as const)
+      total[name] += report[name]
+    total.steps += report.history.operations.length
     violations.push(...report.violations)
     console.log(`${done + faults.length} faults, ${violations.length} violations`, total)
   }

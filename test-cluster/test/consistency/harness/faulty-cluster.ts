@@ -15,7 +15,7 @@ export const coordinatorIds = [1, 2]
 export const sessionTimeoutMs = 1_000
 
 /** Short, so that brief faults outlast them, and the sweep of parts runs during the test. */
-const limits = {
+export const limits = {
   furtherCopiesMs: 150,
   lateNodeTriedEveryMs: 1_000,
   readRepairAfterMs: 500,

@@ -7,7 +7,7 @@ import type { PartitionProxy } from '../../../src/helpers/partition-proxy.js'
 import type { SeededRandom } from '../../../src/helpers/seeded-random.js'
 import { passed } from '../../helpers/at-once.js'
 import type { Fault } from '../checker/history.js'
-import { coordinatorIds, type FaultyCluster, sessionTimeoutMs } from './faulty-cluster.js'
+import { coordinatorIds, type FaultyCluster, limits, sessionTimeoutMs } from './faulty-cluster.js'
 import { keysOf, type Workload } from './workload.js'
 
 /** How often each kind is drawn. Those that start a process or wait for a session to end are rare. */
@@ -47,7 +47,7 @@ const sessionEndMs = sessionTimeoutMs + 600
 /** A shard that joins a bucket is written after 3 s. */
 const joinedMs = 3_300
 /** Long enough for a sweep of parts. */
-const sweptMs = 2_000
+const sweptMs = 1_500
 const patientMs = 10_000
 
 export class Nemesis {
@@ -292,19 +292,37 @@ export class Nemesis {
   async #restoreOldModel(): Promise<void> {
     const { cluster, firstModelPath, buckets } = this.#faulty
     const nodes = ['2', '3'].flatMap((shardId) => cluster.nodesOf(shardId))
+    await this.#spreadObjects()
+    const swept = passed(limits.partsGraceMs + sweptMs)
     await this.#logged({ label: 'an old configuration is restored', nodes }, async () => {
       await cluster.zookeeper(1).loseData()
       await cluster.zookeeper(1).restart()
       await cluster.admin('model', 'restore', firstModelPath)
-      await passed(sessionEndMs + sweptMs)
+      await Promise.all([passed(sessionEndMs), swept])
       for (let at = 0; at < this.#shardsAdded; at++)
         await cluster.admin('bucket', 'grow', buckets[Math.floor(at / 2)] ?? '', String(2 + (at % 2)))
       // A coordinator that shows a later change has read the restored configuration.
-      const isKnown = async (id: number) => (await cluster.statsOf(id)).writable_shards < cluster.shards.size
-      await this.#drain('3', () =>
-        Promise.all(coordinatorIds.map((id) => pollUntil(() => isKnown(id), 'the configuration is known'))),
-      )
+      await this.#drain('3', () => this.#untilDisabledIsKnown())
     })
+  }
+
+  /** Completes uploads while shard 1 is disabled, so that some objects have only their parts there. */
+  async #spreadObjects(): Promise<void> {
+    const client = { coordinator: 1, bucket: this.bucket, timeoutMs: patientMs }
+    const keys = keysOf(client.bucket, 'spread')
+    const uploads = await Promise.all(keys.map((key) => this.#workload.beginUpload(client, key)))
+    await this.#drain('1', async () => {
+      await this.#untilDisabledIsKnown()
+      await Promise.all(uploads.flatMap((complete) => complete?.('none') ?? []))
+    })
+  }
+
+  async #untilDisabledIsKnown(): Promise<void> {
+    const { cluster } = this.#faulty
+    for (const id of coordinatorIds) {
+      const isKnown = async () => (await cluster.statsOf(id)).writable_shards < cluster.shards.size
+      await pollUntil(isKnown, `coordinator ${id} knows that a shard is disabled`)
+    }
   }
 
   #newPath(): string {

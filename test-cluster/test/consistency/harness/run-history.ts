@@ -5,6 +5,7 @@ import { SeededRandom } from '../../../src/helpers/seeded-random.js'
 import { until } from '../../../src/helpers/until.js'
 import { passed } from '../../helpers/at-once.js'
 import { checkHistory, type Verdict } from '../checker/check-history.js'
+import type { History } from '../checker/history.js'
 import { coordinatorIds, FaultyCluster } from './faulty-cluster.js'
 import { type FaultKind, faultWeights, Nemesis } from './nemesis.js'
 import { keysOf, Workload } from './workload.js'
@@ -22,8 +23,7 @@ export interface RunOptions {
 export interface RunReport extends Verdict {
   /** Operations with a definite result. */
   readonly completed: number
-  /** Steps on single keys, of which a listing has many. */
-  readonly steps: number
+  readonly history: History
   readonly outcomes: Readonly<Record<string, number>>
 }
 
@@ -61,9 +61,10 @@ export async function runHistory(options: RunOptions): Promise<RunReport> {
   }
   const { operations, problems, completed, outcomes } = workload
   for (const { name, running } of faulty.cluster.members) if (!running) problems.push(`${name} has exited`)
-  const verdict = checkHistory({ operations, replicas: faulty.volumes.replicas, faults: nemesis.log })
+  const history = { operations, replicas: faulty.volumes.replicas, faults: nemesis.log }
+  const verdict = checkHistory(history)
   const violations = [...problems, ...verdict.violations].map((text) => `Run with seed ${seed}: ${text}`)
-  return { ...verdict, violations, completed, steps: operations.length, outcomes }
+  return { ...verdict, violations, completed, history, outcomes }
 }
 
 async function injectFaults(

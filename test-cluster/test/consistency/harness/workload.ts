@@ -35,9 +35,9 @@ interface Write {
 /**
  * The keys of a bucket by their use. `mixed` keys get every kind of write, `guarded` keys only conditional ones, and `archive` keys
  * rare multipart uploads, which stay long enough for the sweep of parts. A copy is read from a `mixed` key and written to a `copy` key, so
- * its checksum tells which write it has read. Only faults write `race` keys.
+ * its checksum tells which write it has read. Only faults write `race` and `spread` keys.
  */
-const keyCounts = { mixed: 6, guarded: 3, copy: 2, race: 4, archive: 16 }
+const keyCounts = { mixed: 6, guarded: 3, copy: 2, race: 4, spread: 8, archive: 10 }
 const missing = '404 NoSuchKey'
 const refused = 'ECONNREFUSED'
 const backOffMs = 25
@@ -89,9 +89,9 @@ export class Workload {
       [6, () => this.delete(client, keyOf(random.pick(['mixed', 'mixed', 'copy'])), 'none')],
       [3, () => this.delete(client, conditional(), 'unchanged')],
       [4, () => this.#copy(client, keyOf('copy'), random.chance(0.3) ? condition() : 'none')],
-      [2, () => this.#uploadInParts(client, keyOf('mixed'), 'none')],
-      [1, () => this.#uploadInParts(client, conditional(), condition())],
-      [1, () => this.#uploadInParts(client, keyOf('archive'), 'absent')],
+      [2, () => this.uploadInParts(client, keyOf('mixed'), 'none')],
+      [1, () => this.uploadInParts(client, conditional(), condition())],
+      [1, () => this.uploadInParts(client, keyOf('archive'), 'absent')],
     ]
     let draw = random.between(1, 100)
     await choices.find(([weight]) => (draw -= weight) <= 0)?.[1]()
@@ -198,21 +198,31 @@ export class Workload {
   }
 
   /** With one part, because all others need 5 MiB. */
-  async #uploadInParts(client: Client, key: string, condition: Condition): Promise<void> {
+  async uploadInParts(client: Client, key: string, condition: Condition): Promise<void> {
+    await (await this.beginUpload(client, key))?.(condition)
+  }
+
+  /** Uploads the part. Returns a function that completes the upload, or undefined if a request failed. */
+  async beginUpload(
+    client: Client,
+    key: string,
+  ): Promise<((condition: Condition) => Promise<void>) | undefined> {
     const value = this.nextId()
     const begin = { method: 'POST', path: `/${key}?uploads`, headers: { [writeHeader]: value } } as const
     const begun = await this.#send(client, 'begin upload', begin)
-    if (begun.outcome !== '200') return
+    if (begun.outcome !== '200') return undefined
     const path = `/${key}?uploadId=${elementIn(String(begun.response?.body), 'UploadId')}`
     const part = { method: 'PUT', path: `${path}&partNumber=1`, body: this.#bodyOf(key, value) } as const
     const { response } = await this.#send(client, 'upload part', part)
-    if (response?.status !== 200) return
+    if (response?.status !== 200) return undefined
     const parts = `<Part><PartNumber>1</PartNumber><ETag>${String(response.headers['etag'])}</ETag></Part>`
     const body = `<CompleteMultipartUpload>${parts}</CompleteMultipartUpload>`
-    const { headers, expects, name } = this.#conditionOf(key, condition)
-    const method = `complete upload${name}`
-    const exchange = await this.#send(client, method, { method: 'POST', path, body, headers })
-    this.#recordWrite({ method, key, value, expects }, exchange)
+    return async (condition) => {
+      const { headers, expects, name } = this.#conditionOf(key, condition)
+      const method = `complete upload${name}`
+      const exchange = await this.#send(client, method, { method: 'POST', path, body, headers })
+      this.#recordWrite({ method, key, value, expects }, exchange)
+    }
   }
 
   #bodyOf(key: string, value: string): string {
