@@ -95,4 +95,5 @@ export {
   repairRequestCodec,
   repairStateCodec,
   shardSizeCodec,
+  versionClockCodec,
 } from './znode-codec.js'

@@ -31,6 +31,7 @@ import {
   shardSizeSchema,
   type ShardsMap,
   shardsMapSchema,
+  versionClockSchema,
 } from './schema/znode-schemas.js'
 import type { ClusterTree } from './tree/cluster-tree.js'
 
@@ -61,6 +62,7 @@ export const daemonCodec = jsonCodec<DaemonRegistration>(daemonSchema)
 export const modelReaderCodec = jsonCodec(modelReaderSchema)
 export const epochRecordCodec = jsonCodec<EpochRecord>(epochRecordSchema)
 export const repairRequestCodec = jsonCodec<RepairRequest>(repairRequestSchema)
+export const versionClockCodec = jsonCodec(versionClockSchema)
 export const repairStateCodec = jsonCodec<RepairState>(repairStateSchema)
 
 /** Undefined if there is no such znode, or it cannot be parsed. Throws TREE_AWAY and TREE_CLOSED. */

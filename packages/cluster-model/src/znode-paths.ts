@@ -22,6 +22,8 @@ export const treePaths = {
   editLock: '/edit-lock',
   /** Ephemeral: held by the coordinator that publishes the shards' sizes. */
   sizeLeader: '/size-turn',
+  /** How long versions stay ahead of the cluster's time. Missing if they never were. */
+  versionClock: '/version-clock',
   /** One ephemeral child per shard: the replicator that compares and repairs it. */
   repairs: '/repairs',
   /** One child per server: its epoch when a replicator last saw it, and its problem, if any. */

@@ -9,6 +9,8 @@ const statsSchema = z.object({
   tombstonesSafeBeforeMs: z.number().optional(),
   standalone: z.boolean().optional(),
   clockMs: z.number().optional(),
+  /** Missing before 1.2.0. */
+  passedMs: z.number().optional(),
   damagedBlobs: z
     .object({ count: z.number(), names: z.array(z.string()) })
     .optional()
@@ -23,6 +25,8 @@ export interface TombstoneTime {
   /** The store drops every tombstone, because it believes that it has no siblings. */
   readonly standalone: boolean
   readonly clockMs: number
+  /** The time by which the store deletes. It is before `clockMs` if the store doubts its clock. */
+  readonly passedMs: number
   /** Photos that the store cannot read any more, and the names of some of them. */
   readonly damaged: { readonly count: number; readonly names: ReadonlySet<string> }
 }
@@ -38,5 +42,5 @@ export async function queryTombstoneTime(
   const isKnown = tombstonesSafeBeforeMs !== undefined
   const damaged = { count: damagedBlobs?.count ?? 0, names: new Set(damagedBlobs?.names) }
   const safeBeforeMs = standalone ? 0 : (tombstonesSafeBeforeMs ?? 0)
-  return { safeBeforeMs, isKnown, standalone, clockMs, damaged }
+  return { safeBeforeMs, isKnown, standalone, clockMs, passedMs: parsed.data?.passedMs ?? clockMs, damaged }
 }

@@ -6,6 +6,7 @@ import { warnOfSmallDisk } from './engine/disk/space-guard.js'
 import { createKeyMap } from './engine/key-map/create-key-map.js'
 import type { KeyMap } from './engine/key-map/key-map.js'
 import { LocationIndex } from './engine/key-map/location-index.js'
+import { StoreClock } from './engine/store-clock.js'
 import { Lineage } from './replication/epochs/lineage.js'
 import { statVolumeFiles } from './replication/epochs/volume-files.js'
 import { refuseForeignFiles } from './engine/new-directory.js'
@@ -29,6 +30,7 @@ export interface StoreContext {
   readonly keyMap: KeyMap
   readonly tombstones: Tombstones
   readonly lineage: Lineage
+  readonly clock: StoreClock
   readonly jobs: Jobs
   readonly reports: readonly RecoveryReport[]
 }
@@ -63,9 +65,11 @@ export async function openContext(given: StoreOptions): Promise<StoreContext> {
         hashKey: identity.hashKey,
         source: new LocationIndex(volumes),
       })
+      const jobs = new Jobs(log)
       return {
         ...{ options, storeId, uuid, lock, volumes, keyMap, tombstones, lineage },
-        jobs: new Jobs(log),
+        clock: new StoreClock({ files, path, log, standalone, writable, jobs }),
+        jobs,
         reports: recovered.reports,
       }
     } catch (error) {

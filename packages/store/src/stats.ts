@@ -77,6 +77,8 @@ export interface StoreStats {
   readonly lastCompaction: LastCompaction | undefined
   /** Tombstones with versions before this time need not be kept for other stores. 0: all are kept. */
   readonly tombstonesSafeBeforeMs: number
+  /** The time in the highest version. With a key map in Redis, only versions that were written since the start count. */
+  readonly highestVersionMs?: number
   /** Undefined if the store does not scrub. */
   readonly scrub: ScrubStats | undefined
   /** Blobs that a read has found damaged and that have not been replaced since. */
@@ -141,6 +143,7 @@ export async function collectStats(
     bodyMemoryBytes: store.bodies.budget.usedBytes + store.downloads.usedBytes,
     lastCompaction: writers.compactor.last,
     tombstonesSafeBeforeMs: tombstones.safeBeforeMs,
+    highestVersionMs: volumes.highestVersionMs,
     scrub: writers.maintenance.scrubber?.stats,
     damagedBlobs,
     standalone: options.standalone,

@@ -58,7 +58,7 @@ export class StoreWriters {
   readonly #retired: RetiredVolumes
 
   constructor(context: StoreWritersContext) {
-    const { options, volumes, keyMap, tombstones, storeId, finder, space, onFatal } = context
+    const { options, volumes, keyMap, tombstones, storeId, finder, space, clock, onFatal } = context
     const { files, path, durability, batchBlobsMax, flushIntervalMs, log } = options
     const syncer = new VolumeSyncer({ volumes, log, onFatal })
     this.names = new NameIndex({ ...context, syncer })
@@ -89,7 +89,7 @@ export class StoreWriters {
     }
     const holding: MaintenanceContext['holding'] = (name, work) => blobs.holding(name, work)
     const { keepDeletedMs } = options
-    const liveness = new LivenessScan({ volumes, tombstones: context.tombstones, keepDeletedMs })
+    const liveness = new LivenessScan({ volumes, tombstones, clock, keepDeletedMs })
     const deletionTimes = new DeletionTimes({ files, path, log })
     const { all: writers, names } = this
     const remover = new VolumeRemover({ volumes, keyMap, liveness, finder, writers, names })
@@ -103,9 +103,9 @@ export class StoreWriters {
       remove: (volume) => remover.remove(volume),
     })
     this.compactor = new Compactor({
-      ...{ files, path, volumes, keyMap, finder, remover, liveness },
+      ...{ files, path, volumes, keyMap, finder, remover, liveness, clock },
       retired: this.#retired,
-      trash: new Trash({ volumes, writer: trashed, finder, holding, deletionTimes, keepDeletedMs }),
+      trash: new Trash({ volumes, writer: trashed, finder, holding, deletionTimes, clock, keepDeletedMs }),
       writer: moved,
       writers: this.all,
       holding,

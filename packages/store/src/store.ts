@@ -36,6 +36,7 @@ import { type ScanEntry, type ScanOptions, scanStore } from './engine/scan.js'
 import type { Sizes } from './variants/variants.js'
 import { StoreVariants } from './variants/store-variants.js'
 import { collectStats, OperationStats, type StoreStats } from './stats.js'
+import type { StoreClock } from './engine/store-clock.js'
 import { StoreState } from './store-state.js'
 import { BlobFinder } from './engine/blob/blob-finder.js'
 import { HotReader } from './engine/blob/hot-reader.js'
@@ -58,6 +59,8 @@ export class Store implements AsyncDisposable {
   readonly digests: StoreDigests
   readonly tombstones: Tombstones
   readonly lineage: Lineage
+  /** @internal */
+  readonly clock: StoreClock
   readonly names: NameLists
   readonly sizes: Sizes
   /** @internal The directory, unless the store was opened for reading. */
@@ -80,8 +83,9 @@ export class Store implements AsyncDisposable {
     this.recovery = context.reports
     this.tombstones = context.tombstones
     this.lineage = context.lineage
+    this.clock = context.clock
     this.#finder = new BlobFinder(keyMap, volumes)
-    this.digests = new StoreDigests({ volumes, keyMap, damaged: volumes.damaged })
+    this.digests = new StoreDigests({ volumes, keyMap, damaged: volumes.damaged, clock: context.clock })
     this.hotReader = keyMap instanceof TableKeyMap ? new HotReader(keyMap, volumes) : undefined
     const onFatal = (error: Error) => {
       this.#state.set('failed')
@@ -302,7 +306,12 @@ export class Store implements AsyncDisposable {
     this.#state.set('closing')
     this.digests.close()
     try {
-      await Promise.all([this.#writers.close(), this.tombstones.close(), this.lineage.close()])
+      await Promise.all([
+        this.#writers.close(),
+        this.tombstones.close(),
+        this.lineage.close(),
+        this.clock.close(),
+      ])
       await this.#context.keyMap.close()
       await this.#context.volumes.close(this.#context.options.stalledMsMax)
     } finally {

@@ -4,6 +4,8 @@ import type { NodeClient, StoreRequests } from '@backpack/store-client'
 import type { Readable } from 'node:stream'
 import type { ImageFacts } from './image-options.js'
 import type { AlarmWatch } from './alarms/alarm-watch.js'
+import type { ClusterClock } from './clock/cluster-clock.js'
+import type { VersionClock } from './clock/version-clock.js'
 import type { PartListCache, KnownPlaces } from './nodes/bucket-caches.js'
 import type { InFlight, UploadCounters } from './receive/upload-counters.js'
 import type { CoordinatorLimits, FreeSpaceLimits } from './limits.js'
@@ -51,6 +53,8 @@ export interface CoreContext {
   /** For reads whose responses are forwarded as they arrive. They have connections of their own. */
   readonly reads: StoreRequests
   readonly health: NodeHealth
+  readonly clock: ClusterClock
+  readonly versions: VersionClock
   readonly places: KnownPlaces
   readonly partLists: PartListCache
   /** Schedules the removal of an upload's parts, except those that its photo uses by then. */

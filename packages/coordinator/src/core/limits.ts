@@ -82,6 +82,14 @@ export const coordinatorLimits = {
   sizesEveryMs: 3_000,
   /** The coordinator logs a warning if its clock and that of a store differ by more than this. */
   clockDifferenceMsMax: 5_000,
+  /** An older reading of a store's clock confirms nothing. */
+  clockReadingMsMax: 300_000,
+  /** How long a write waits for the stores' clocks after a start or a jump, and for the tree to record a version from the future. */
+  clockPollMs: 500,
+  /** New versions exceed all that are up to this far in the future. */
+  versionLeadMsMax: 3_600_000,
+  /** The same while a node is unreachable. A version beyond this is exceeded only by writes to its name that find it. */
+  versionAheadMsMax: 31 * 86_400_000,
   /** How many nodes are queried for their statistics concurrently. */
   statsAskedMax: 16,
   /** Statistics that come later are ignored. */

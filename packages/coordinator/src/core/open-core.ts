@@ -6,6 +6,8 @@ import { Jobs } from '@backpack/system'
 import { hostname } from 'node:os'
 import { AlarmWatch } from './alarms/alarm-watch.js'
 import { PartsMaintenance } from './bucket/parts-maintenance.js'
+import { ClusterClock } from './clock/cluster-clock.js'
+import { VersionClock } from './clock/version-clock.js'
 import { type Core, coreOf } from './core.js'
 import type { CoreContext } from './core-context.js'
 import { KnownPlaces, makePartListCache } from './nodes/bucket-caches.js'
@@ -57,7 +59,21 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
   const writes = new WriteMeasurements()
   const uuids = new StoreUuids({ tree, watch, nodes, log, signs: clusterSecret !== undefined })
   const onRound = () => alarms.evaluateSoon()
-  const nodeStats = startNodeStats(options, { watch, nodes, health, writes, sizes, uuids, jobs, onRound })
+  const clock = new ClusterClock({ watch, limits, poll: (): Promise<void> => nodeStats.pollNow() })
+  const versions = new VersionClock({ clock, tree, watch, health, limits, log })
+  closers.push(() => versions.close())
+  const nodeStats = startNodeStats(options, {
+    clock,
+    versions,
+    watch,
+    nodes,
+    health,
+    writes,
+    sizes,
+    uuids,
+    jobs,
+    onRound,
+  })
   const queueLink = new QueueLink(queue, { limits, log })
   const alarms = new AlarmWatch({ tree, watch, health, nodeStats, queue: queueLink, limits, jobs })
   const orphans = new OrphanCopies({ nodes, health, limits, log, jobs })
@@ -68,6 +84,8 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
     nodes,
     reads,
     health,
+    clock,
+    versions,
     images: {},
     places: new KnownPlaces(limits),
     partLists: makePartListCache(),
@@ -114,13 +132,14 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
 
 function startNodeStats(
   { limits, log, statsEveryMs = () => limits.sizesEveryMs }: ResolvedOptions,
-  { watch, nodes, health, writes, sizes, uuids, jobs, onRound }: StatsContext,
+  { clock, versions, watch, nodes, health, writes, sizes, uuids, jobs, onRound }: StatsContext,
 ): NodeStats {
   const clocks = new ClockCheck({ log, differenceMsMax: limits.clockDifferenceMsMax })
   return new NodeStats({
     watch,
     nodes,
     health,
+    clock,
     limits,
     jobs,
     // The leader publishes the sizes for all coordinators, so its own configuration must not delay them.
@@ -128,6 +147,7 @@ function startNodeStats(
     onRound: async (responded, signal) => {
       writes.keep(watch.snapshot.servers)
       clocks.note(responded)
+      versions.observe([...responded.values()].map(({ highestVersionMs = 0 }) => highestVersionMs))
       onRound()
       if (!sizes.held) return
       await sizes.publish(responded, signal)
@@ -136,7 +156,8 @@ function startNodeStats(
   })
 }
 
-interface StatsContext extends Pick<CoreContext, 'watch' | 'nodes' | 'health' | 'writes' | 'jobs'> {
+interface StatsContext
+  extends Pick<CoreContext, 'clock' | 'versions' | 'watch' | 'nodes' | 'health' | 'writes' | 'jobs'> {
   readonly sizes: ShardSizes
   readonly uuids: StoreUuids
   /** Called after each round. */

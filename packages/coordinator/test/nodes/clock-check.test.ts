@@ -2,7 +2,7 @@ import { smallCluster } from '@backpack/test-cluster/small-cluster'
 import { expect, test } from 'vitest'
 import { send } from '@backpack/test-cluster/http-request'
 import { until } from '@backpack/test-cluster/until'
-import { aheadOf } from '../../src/core/nodes/node-figures.js'
+import { aheadOf } from '../../src/core/clock/cluster-clock.js'
 import { falseNode } from '../helpers/false-node.js'
 
 test('clock skew is only the difference that the response time does not explain', () => {

@@ -2,6 +2,7 @@
 import { type ReplicationQueue } from '@backpack/cluster-model'
 import { ClusterError } from '@backpack/protocol'
 import { type SmallCluster, smallCluster } from '@backpack/test-cluster/small-cluster'
+import type { ServerResponse } from 'node:http'
 import { expect, test } from 'vitest'
 import { jsonOf, send } from '@backpack/test-cluster/http-request'
 import { until } from '@backpack/test-cluster/until'
@@ -65,4 +66,31 @@ test('a node that stored an upload but did not respond gets its delete when it i
   const reply = await send(cluster.port, 'PUT', '/a', { body: 'x' })
   expect([reply.status, jsonOf(reply)]).toEqual([200, { shard_id: '2' }])
   await until(() => Promise.resolve(seen.includes('DELETE')), 'the node gets the delete')
+})
+
+test('a failed upload leaves no tombstone on a node that lacks the older photo of its replica', async () => {
+  const seen: string[] = []
+  const failing = (id: string, head: (response: ServerResponse) => ServerResponse) =>
+    falseNode((request, response) => {
+      seen.push(`${id} ${request.method} ${request.url}`)
+      if (request.method === 'HEAD') head(response).end()
+      else request.resume().on('end', () => response.writeHead(request.method === 'PUT' ? 500 : 204).end())
+    })
+  const hasOlder = (response: ServerResponse) =>
+    response.req.url === '/a'
+      ? response.writeHead(200, { ETag: '"0000000000010000-00000000"', 'Content-Length': 1 })
+      : response.writeHead(404)
+  const cluster = await smallCluster({
+    nodesPerShard: [2, 1],
+    otherNodes: {
+      11: await failing('11', (response) => response.writeHead(404)),
+      12: await failing('12', hasOlder),
+    },
+    options: { random: () => 0 },
+  })
+  for (const path of ['/a', '/b'])
+    expect(jsonOf(await send(cluster.port, 'PUT', path, { body: 'x' }))).toEqual({ shard_id: '2' })
+  // Orphans are handled in order.
+  await until(() => seen.includes('12 DELETE /b'), 'the second orphan is deleted')
+  expect(seen.filter((line) => line.endsWith('DELETE /a'))).toEqual([])
 })

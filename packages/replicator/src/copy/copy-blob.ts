@@ -18,6 +18,8 @@ import type { TaskPlace } from './place-task.js'
 import { done, type TaskResult, failed } from './task-result.js'
 import { queryTombstoneTime } from '../tombstone-time.js'
 
+const clockAheadMsMax = 5_000
+
 interface CopyRequest {
   readonly task: Task
   readonly target: ServerNode
@@ -111,6 +113,8 @@ async function copyFrom(
       return { miss: { why: 'absent', reason: `${source.id} has an older tombstone` } }
     }
     if (isAsGood(there, got)) return { result: done('present') }
+    const doubt = got.ended === true ? await doubtExpiry(context, source, signal) : undefined
+    if (doubt !== undefined) return doubt
     if (got.ended === true && there !== undefined && there.outcome !== 'found')
       return { result: done('gone') }
     return { result: await deleteBlob(context, { ...task, op: 'delete', version }, target, signal) }
@@ -129,6 +133,21 @@ async function copyFrom(
     return await forward(context, { source, blob, body }, request)
   } finally {
     body.destroy()
+  }
+}
+
+/** A source whose clock is ahead reports blobs as expired too early. Undefined if its report can be trusted. */
+async function doubtExpiry(
+  context: CopyContext,
+  source: ServerNode,
+  signal: AbortSignal,
+): Promise<{ result: TaskResult } | { miss: Miss } | undefined> {
+  try {
+    const { clockMs, passedMs } = await queryTombstoneTime(context.nodes, source, signal)
+    if (clockMs - Math.min(passedMs, Date.now()) <= clockAheadMsMax) return undefined
+    return { miss: { why: 'away', reason: `${source.id} reports an expiry, but its clock may be ahead` } }
+  } catch (error) {
+    return sourceFailure(context, source, error, signal)
   }
 }
 

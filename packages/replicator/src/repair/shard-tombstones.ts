@@ -53,7 +53,7 @@ export async function queryTombstones(
     droppedBeforeMs,
     canBeLeftOut: known.every(({ isKnown }) => isKnown),
     outdated: new Set([...times].flatMap(([id, time]) => (isOutdated(time) ? [id] : []))),
-    clockMs: Math.min(Date.now(), ...known.map(({ clockMs }) => clockMs)),
+    clockMs: Math.min(Date.now(), ...known.map(({ passedMs }) => passedMs)),
     obstacle: obstacles[0],
     damage: new Map([...times].map(([id, { damaged }]) => [id, damaged])),
   }

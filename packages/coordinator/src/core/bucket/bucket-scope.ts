@@ -9,7 +9,7 @@ export type BucketReadContext = ReadContext & Pick<CoreContext, 'alarms' | 'plac
 
 export type BucketWriteContext = BucketReadContext &
   UploadContext &
-  Pick<CoreContext, 'tree' | 'releaseParts'>
+  Pick<CoreContext, 'tree' | 'clock' | 'releaseParts'>
 
 export type LookupContext = Pick<CoreContext, 'alarms' | 'health' | 'isUp' | 'limits'>
 

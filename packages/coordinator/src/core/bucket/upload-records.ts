@@ -1,7 +1,13 @@
 // A multipart upload is open as long as its record exists: an expiring needle with the metadata that the photo will get.
-import { checkNameInBucket, ClusterError, headersToStore, msOfVersion } from '@backpack/protocol'
+import {
+  checkNameInBucket,
+  ClusterError,
+  formatVersion,
+  headersToStore,
+  msOfVersion,
+  versionOfTime,
+} from '@backpack/protocol'
 import { randomBytes } from 'node:crypto'
-import { mintVersion } from '../mint-version.js'
 import { prefixOf, type BucketWriteScope } from './bucket-scope.js'
 import type { PartUploads, PhotoOptions, UploadAddress, UploadPage } from './bucket.js'
 import { findName, liveIn, type LiveNeedle } from './find-name.js'
@@ -37,7 +43,10 @@ export async function beginUpload(
   options: PhotoOptions,
 ): Promise<UploadAddress> {
   // It begins with the time, so that ids sort by age.
-  const upload = { name, uploadId: mintVersion() + randomBytes(8).toString('hex') }
+  // Not a version: those can be ahead of the time, and the id tells the age of the upload.
+  await scope.context.clock.settle()
+  const nowMs = scope.context.clock.nowMs()
+  const upload = { name, uploadId: formatVersion(versionOfTime(nowMs)) + randomBytes(8).toString('hex') }
   const { contentType } = options
   const storedOptions: PhotoOptions = { contentType, ...metadataOfPhoto(options) }
   // Metadata that the photo cannot store is rejected now, not after all parts have arrived.
@@ -46,7 +55,7 @@ export async function beginUpload(
     name: recordNameOf(scope, upload),
     body: Buffer.from(JSON.stringify(storedOptions)),
     contentType,
-    metadata: metadataOfPhoto({ expiresAtMs: Date.now() + scope.context.limits.partUploadMs }),
+    metadata: metadataOfPhoto({ expiresAtMs: nowMs + scope.context.limits.partUploadMs }),
   })
   return upload
 }

@@ -3,11 +3,13 @@ import type { ServerNode, Shard, Task } from '@backpack/cluster-model'
 import type { DeleteNodeResult } from '@backpack/store-client'
 import { type BlobAddress, checkName, ClusterError, pathOfName } from '@backpack/protocol'
 import { tryNode, nodesToQuery } from '../nodes/node-health.js'
-import { mintVersion } from '../mint-version.js'
 import type { CoreContext } from '../core-context.js'
 import { shardToRead } from '../read/read-replicas.js'
 
-export type DeleteContext = Pick<CoreContext, 'watch' | 'nodes' | 'health' | 'isUp' | 'queue' | 'log'>
+export type DeleteContext = Pick<
+  CoreContext,
+  'versions' | 'watch' | 'nodes' | 'health' | 'isUp' | 'queue' | 'log'
+>
 
 export type DeleteReceipt =
   | { readonly outcome: 'deleted' /** Sixteen hex digits, of the tombstone. */; readonly version: string }
@@ -47,7 +49,7 @@ export async function writeTombstones(
 ): Promise<string> {
   let newest = newerThan
   for (let round = 0; round < roundsMax; round++) {
-    const version = mintVersion(newest)
+    const version = await context.versions.next(newest)
     const queried = nodesToQuery(context, nodes)
     const results = await Promise.all(queried.map((node) => deleteAt(context, node, path, version)))
     const reached = queried.filter((_, at) => results[at] !== undefined)

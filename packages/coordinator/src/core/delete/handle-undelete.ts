@@ -2,7 +2,6 @@
 // new version. The others get it through the queue, like the copies of an upload.
 import type { ServerNode, Shard, Task } from '@backpack/cluster-model'
 import { type BlobAddress, checkName, ClusterError, pathOfName } from '@backpack/protocol'
-import { mintVersion } from '../mint-version.js'
 import { tryNode } from '../nodes/node-health.js'
 import type { DeleteContext } from './handle-delete.js'
 import { shardToRead } from '../read/read-replicas.js'
@@ -70,7 +69,7 @@ export async function restoreVersion(
     const holders = shard.nodes.filter(hasIt)
     if (holders.length < shard.nodes.length) await requireQueue(context)
     await prepare?.(chosen, look)
-    const newVersion = mintVersion(present)
+    const newVersion = await context.versions.next(present)
     const options = { version: chosen.version, newVersion }
     const undeleteAt = (node: ServerNode) =>
       tryNode(context, node, () => context.nodes.undelete(node, path, options), 'a restore failed on a node')

@@ -14,6 +14,12 @@ export interface NodeFigures {
   readonly storeUuid?: string | undefined
   /** How far this process' clock is ahead of the node's; below 0 if it is behind. Undefined for a 1.0.0 store. */
   readonly clockAheadMs?: number | undefined
+  /** What the node's clock showed, in ms since 1970. Undefined for a 1.0.0 store. */
+  readonly clockMs?: number | undefined
+  /** The time in the highest version that the node has. Undefined before 1.2.0. */
+  readonly highestVersionMs?: number | undefined
+  /** Whether the node asks for the cluster's time. Undefined before 1.2.0. */
+  readonly needsClusterTime?: boolean | undefined
   /** Whether it serves photos. Undefined for a 1.0.0 store. */
   readonly isReady?: boolean | undefined
   /** Volumes that were sealed after a disk failure. */

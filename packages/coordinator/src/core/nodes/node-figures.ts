@@ -1,5 +1,6 @@
 // Takes from the /-/stats of a store what the cluster needs.
 import { storeUuidPattern } from '@backpack/protocol'
+import { aheadOf } from '../clock/cluster-clock.js'
 import type { NodeFigures } from './measurements.js'
 import type { DaemonLog } from '@backpack/system'
 import * as z from 'zod'
@@ -10,6 +11,8 @@ const statsSchema = z.object({
   usedBytes: count.min(0),
   availableBytes: count.min(0).nullish(),
   clockMs: count.min(0).optional().catch(undefined),
+  highestVersionMs: count.min(0).optional().catch(undefined),
+  needsClusterTime: z.boolean().optional().catch(undefined),
   // -1 means that the store's key map does not count its names.
   keyMap: z.object({ names: count.min(-1), tombstones: count.min(-1).optional() }).optional(),
   ready: z.boolean().optional().catch(undefined),
@@ -39,6 +42,9 @@ export function figuresOf(stats: unknown, queriedAtMs: number): NodeFigures | un
     blobs,
     storeUuid,
     clockAheadMs,
+    clockMs,
+    highestVersionMs: parsed.data.highestVersionMs,
+    needsClusterTime: parsed.data.needsClusterTime,
     isReady: ready,
     sealedVolumes: parsed.data.volumes?.filter(({ sealed }) => sealed).length,
     damagedBlobs: parsed.data.damagedBlobs?.count,
@@ -46,18 +52,7 @@ export function figuresOf(stats: unknown, queriedAtMs: number): NodeFigures | un
   }
 }
 
-/**
- * How far our clock is ahead of another one that was read at `clockMs`, some time between `fromMs` and `toMs` of ours. Below 0 if
- * it is behind. A slow response never looks like a difference. Pure.
- */
-export function aheadOf(clockMs: number, { fromMs, toMs }: { fromMs: number; toMs: number }): number {
-  return Math.max(0, fromMs - clockMs) + Math.min(0, toMs - clockMs)
-}
-
-/**
- * Compares the clock of this coordinator with those of the stores. It determines the versions of uploads. While it is ahead, a photo
- * that another coordinator stores later gets an older version, and both need a second try to overwrite what it wrote.
- */
+/** Logs the stores whose clocks differ from that of this coordinator. */
 export class ClockCheck {
   readonly #log: DaemonLog
   readonly #differenceMsMax: number

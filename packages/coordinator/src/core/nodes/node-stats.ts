@@ -3,6 +3,7 @@
 import type { Jobs, PeriodicJob } from '@backpack/system'
 import type { ClusterWatch, ServerNode } from '@backpack/cluster-model'
 import type { NodeClient } from '@backpack/store-client'
+import type { ClusterClock } from '../clock/cluster-clock.js'
 import { queryNode, type NodeHealth } from './node-health.js'
 import type { CoordinatorLimits } from '../limits.js'
 import type { NodeFigures } from './measurements.js'
@@ -12,6 +13,7 @@ export interface NodeStatsContext {
   readonly watch: ClusterWatch
   readonly nodes: NodeClient
   readonly health: NodeHealth
+  readonly clock: ClusterClock
   readonly limits: CoordinatorLimits
   readonly jobs: Jobs
   /** The time between two rounds, in ms. Called before each round. */
@@ -85,6 +87,11 @@ export class NodeStats {
     this.#wake()
   }
 
+  /** Resolves when a round that begins after this call has ended. Never rejects. */
+  pollNow(): Promise<void> {
+    return this.#job.runNow()
+  }
+
   /** Aborts a round in progress. Idempotent. */
   close(): Promise<void> {
     this.#endWatching()
@@ -120,19 +127,32 @@ export class NodeStats {
     if (!isQuiet) this.#quietRounds = 0
     for (const id of this.#known.keys()) if (!servers.has(id)) this.#known.delete(id)
     if (!this.#job.signal.aborted) await onRound(responded, this.#job.signal)
+    await this.#sendTime([...servers.values()].filter(({ id }) => responded.get(id)?.needsClusterTime))
+  }
+
+  /** A store that does not get the time asks again in the next round. */
+  async #sendTime(asking: readonly ServerNode[]): Promise<void> {
+    const { nodes, clock, limits } = this.#context
+    if (!clock.agrees || asking.length === 0) return
+    const signal = AbortSignal.any([AbortSignal.timeout(limits.statsAnswerMs), this.#job.signal])
+    const target = `/-/clock?now=${clock.nowMs()}`
+    await Promise.allSettled(asking.map((node) => nodes.post(node, target, signal)))
   }
 
   async #query(node: ServerNode): Promise<NodeFigures | undefined> {
-    const { nodes, health, limits } = this.#context
+    const { nodes, health, clock, limits } = this.#context
     const deadline = new AbortController()
     const timer = setTimeout(() => deadline.abort(), limits.statsAnswerMs)
     const signal = AbortSignal.any([deadline.signal, this.#job.signal])
     const meanwhile = { bytes: 0, blobs: 0 }
     this.#storedMeanwhile.set(node.id, meanwhile)
     const queriedAtMs = Date.now()
+    const fromMs = performance.now()
     try {
       const stats = await queryNode(health, node, () => nodes.getJson(node, '/-/stats', signal))
       const figures = figuresOf(stats, queriedAtMs)
+      const clockMs = figures?.clockMs
+      clock.note(node.id, clockMs === undefined ? undefined : { clockMs, fromMs, toMs: performance.now() })
       if (figures === undefined) this.#missed(node.id)
       else {
         const { bytes, blobs } = meanwhile
@@ -141,6 +161,7 @@ export class NodeStats {
       return figures
     } catch {
       if (deadline.signal.aborted) health.noteFailure(node.id)
+      clock.note(node.id, undefined)
       this.#missed(node.id)
       return undefined
     } finally {

@@ -17,6 +17,8 @@ export interface OrphanContext {
 
 interface OrphanCopy {
   readonly node: ServerNode
+  /** All nodes of its shard. */
+  readonly replicas: readonly ServerNode[]
   readonly path: string
   readonly version: string
   readonly sinceMs: number
@@ -41,7 +43,7 @@ export class OrphanCopies {
   add({ nodes }: Shard, { path, version }: { path: string; version: string }): void {
     const { limits, log } = this.#context
     const sinceMs = performance.now()
-    for (const node of nodes) this.#waiting.push({ node, path, version, sinceMs })
+    for (const node of nodes) this.#waiting.push({ node, replicas: nodes, path, version, sinceMs })
     const tooMany = this.#waiting.splice(0, this.#waiting.length - limits.givenUpCopiesMax)
     if (tooMany.length > 0) log.warn({ copies: tooMany.length }, 'abandoned copies may remain')
     void this.#job.runNow()
@@ -71,13 +73,16 @@ export class OrphanCopies {
   }
 
   /** False if the request must be retried. */
-  async #remove({ node, path, version }: OrphanCopy): Promise<boolean> {
+  async #remove({ node, replicas, path, version }: OrphanCopy): Promise<boolean> {
     const { nodes, health } = this.#context
     const { signal } = this.#job
+    const headAt = (each: ServerNode) => queryNode(health, each, () => nodes.head(each, path, signal))
     try {
-      const head = await queryNode(health, node, () => nodes.head(node, path, signal))
+      const head = await headAt(node)
+      // A repair would copy the tombstone to a replica with a photo that this node has missed.
+      const heads = head.outcome === 'found' ? [head] : await Promise.all(replicas.map(headAt))
       // Another photo of this name, which somebody may still need.
-      if (head.outcome === 'found' && head.blob.version !== version) return true
+      if (heads.some((each) => each.outcome === 'found' && each.blob.version !== version)) return true
       // Of equal versions a tombstone wins. So it also wins if the upload is still in flight to the node.
       await queryNode(health, node, () => nodes.delete(node, path, version, signal))
       return true

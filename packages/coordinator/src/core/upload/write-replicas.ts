@@ -3,14 +3,23 @@
 import type { ServerNode, Shard, Task } from '@backpack/cluster-model'
 import { needsUpgrade, type ResendableBody } from '@backpack/store-client'
 import { blamesRequest, ClusterError, type BlobMetadata, codeOf, detailOf } from '@backpack/protocol'
-import { mintVersion } from '../mint-version.js'
 import { orderNodes } from '../nodes/node-order.js'
 import type { CoreContext } from '../core-context.js'
 import { queryNode } from '../nodes/node-health.js'
 
 export type WriteContext = Pick<
   CoreContext,
-  'nodes' | 'health' | 'isUp' | 'stragglers' | 'writes' | 'nodeStats' | 'queue' | 'uploads' | 'limits' | 'log'
+  | 'versions'
+  | 'nodes'
+  | 'health'
+  | 'isUp'
+  | 'stragglers'
+  | 'writes'
+  | 'nodeStats'
+  | 'queue'
+  | 'uploads'
+  | 'limits'
+  | 'log'
 >
 
 interface UploadOptions {
@@ -92,14 +101,14 @@ const tooSlowStatus = 408
  */
 export async function uploadBlob(context: WriteContext, options: UploadOptions): Promise<StoredBlob> {
   const versions: string[] = []
-  let version = mintVersion(options.newerThan)
+  let version = await context.versions.next(options.newerThan)
   for (let tries = 1; ; tries++) {
     const outcomes = await sendVersion(context, options, version)
     if (outcomes.some((each) => each.outcome === 'stored' || (each.outcome === 'failed' && each.mayHaveIt)))
       versions.push(version)
     const newer = outcomes.flatMap((each) => (each.outcome === 'older' ? [each.version ?? version] : []))
     if (newer.length > 0 && tries < triesMax) {
-      version = mintVersion(newer.sort().at(-1))
+      version = await context.versions.next(newer.sort().at(-1))
       continue
     }
     const stored = outcomes.filter((each) => each.outcome === 'stored')

@@ -1,6 +1,7 @@
 // Appends needles to one volume at a time. Blobs that arrive during a write share the next write and its sync (group commit). A
 // commit has a fixed order: write the data, sync it, note it in the index, publish it in the key map, acknowledge it.
 import { writeError } from '../disk/disk-errors.js'
+import { versionMs } from '../volume/blob-version.js'
 import { StoreError } from '../../errors.js'
 import { pendingIndexBytesMax } from '../volume/index-log.js'
 import type { KeyMap } from '../key-map/key-map.js'
@@ -199,13 +200,16 @@ export class VolumeWriter {
     file.committedBytes = endBytes
     this.batches++
     this.blobs += batch.length
+    const { volumes } = this.#options
+    let highest = 0n
+    for (const { draft } of batch) if (draft.version > highest) highest = draft.version
+    volumes.highestVersionMs = Math.max(volumes.highestVersionMs, versionMs(highest))
     const publications = noteInIndex(volume, batch, startBytes)
     if (batch[0]?.draft.isDamaged === true) await this.#listDurably(volume)
     if (index.pendingBytes > indexFlushBytes || endBytes - file.syncedBytes > unsyncedBytesMax)
       this.#flushSoon()
     else this.#flushLater()
-    for (const { replaces } of publications)
-      if (replaces !== undefined) this.#options.volumes.noteGarbage(replaces)
+    for (const { replaces } of publications) if (replaces !== undefined) volumes.noteGarbage(replaces)
     const published = this.#options.keyMap.publish(publications, { volumeId: volume.id, endBytes })
     const acknowledge = () => {
       for (const [at, { entry }] of publications.entries()) {

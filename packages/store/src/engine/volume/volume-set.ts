@@ -24,6 +24,8 @@ export class VolumeSet {
   readonly storeId: number
   readonly volumeBytesMax: number
   readonly damaged: DamagedNeedles
+  /** The time in the highest version that was written since the start, or that the key map has loaded. */
+  highestVersionMs = 0
   readonly #volumes = new Map<number, Volume>()
   /** Empty volumes that no writer has taken yet. The oldest one is last. */
   readonly #spare: Volume[] = []
@@ -158,7 +160,9 @@ export class VolumeSet {
   /** Calls `visit` for every needle that the index logs list, except those that were erased, in order of volume and offset. */
   async forEachRecord(visit: (cursor: IndexCursor) => void, places?: SomePlaces): Promise<void> {
     const visitNeedle = (cursor: IndexCursor) => {
-      if (!cursor.damage && !isErased(cursor)) visit(cursor)
+      if (cursor.damage || isErased(cursor)) return
+      this.highestVersionMs = Math.max(this.highestVersionMs, cursor.versionMs)
+      visit(cursor)
     }
     for (const { id, index } of this.all()) {
       const isWanted = places && ((from: number, to: number) => places.mayBeIn(id, from, to))

@@ -33,6 +33,11 @@ const tombstonesQuery = z.strictObject({
   safeBefore: wholeNumber,
 })
 
+const clockQuery = z.strictObject({
+  /** ms since 1970 */
+  now: wholeNumber,
+})
+
 const listQuery = z
   .strictObject({
     before: wholeNumber,
@@ -73,6 +78,12 @@ export function registerDigestRoutes(app: FastifyInstance, { store }: { store: S
     await store.tombstones.raise(parsedQuery(tombstonesQuery, request).safeBefore)
     endUnread(request.raw, reply.raw)
     return { safeBeforeMs: store.tombstones.safeBeforeMs }
+  })
+
+  app.post('/-/clock', async (request, reply) => {
+    await store.clock.confirm(parsedQuery(clockQuery, request).now)
+    endUnread(request.raw, reply.raw)
+    return { passedMs: store.clock.passedMs }
   })
 }
 

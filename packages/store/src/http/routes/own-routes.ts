@@ -50,6 +50,8 @@ export function registerOwnRoutes(
       ready: isReady(),
       clockMs: Date.now(),
       fences: store.fences.report(),
+      passedMs: store.clock.passedMs,
+      needsClusterTime: store.clock.needsConfirmation,
       ...capabilities,
     }
   })

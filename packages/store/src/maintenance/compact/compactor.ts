@@ -202,14 +202,16 @@ export class Compactor {
     return { volumes, regainedBytes: figures.regainedBytes }
   }
 
-  /** Returns undefined if the volume has to wait for a body that is arriving there, however long that takes. */
+  /** Returns undefined if the volume has to wait: for a body that is arriving there, or for the clock to be corrected. */
   async #compact(
     volume: Volume,
     use: VolumeUse,
     onMoved: OnMoved,
     signal: AbortSignal,
   ): Promise<CompactedVolume | undefined> {
-    const { writers, remover, retired, log } = this.#context
+    const { writers, remover, retired, clock, log } = this.#context
+    // The trash would be dated too early, and be removed too soon.
+    if (use.keptBytes > 0 && clock.isBehind) return undefined
     if ((await this.#lackingBytes(use)) > 0) await retired.makeRoom()
     await this.#context.evictVariants(await this.#lackingBytes(use))
     const lackingBytes = await this.#lackingBytes(use)

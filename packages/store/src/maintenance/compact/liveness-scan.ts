@@ -8,7 +8,7 @@ import {
 } from '../../replication/digest/current-needles.js'
 import type { Tombstones } from '../../replication/digest/tombstones.js'
 import { hashKeyBytes, NameHash } from '../../engine/key-map/name-hash.js'
-import { hasExpired } from '../../engine/volume/blob-metadata.js'
+import type { StoreClock } from '../../engine/store-clock.js'
 import { type IndexCursor, isErased } from '../../engine/volume/index-format.js'
 import type { NeedleLocation, Place } from '../../engine/volume/needle-location.js'
 import type { VolumeSet } from '../../engine/volume/volume-set.js'
@@ -24,6 +24,7 @@ const bitsMax = 2 ** 30
 export interface LivenessScanContext {
   readonly volumes: VolumeSet
   readonly tombstones: Tombstones
+  readonly clock: StoreClock
   /** Undefined: there is no trash. */
   readonly keepDeletedMs: number | undefined
 }
@@ -50,11 +51,11 @@ export class LivenessScan implements Needs {
 
   /** Throws the errors of the key map. */
   async run(context: CurrentNeedlesContext): Promise<void> {
-    const { volumes, keepDeletedMs, tombstones } = this.#context
-    const { safeBeforeMs } = tombstones
+    const { volumes, keepDeletedMs, tombstones, clock } = this.#context
+    const safeBeforeMs = Math.min(tombstones.safeBeforeMs, clock.passedMs)
     const counted = context.keyMap.stats()
     if (keepDeletedMs === undefined && (safeBeforeMs === 0 || counted.tombstones === 0)) return
-    const changedSinceMs = Date.now() - (keepDeletedMs ?? 0)
+    const changedSinceMs = clock.passedMs - (keepDeletedMs ?? 0)
     const hash = new NameHash(randomBytes(hashKeyBytes))
     const findings = {
       safeBeforeMs,
@@ -89,11 +90,15 @@ export class LivenessScan implements Needs {
     return findings.needTombstone.has(cursor)
   }
 
+  hasExpired(expirySeconds: number): boolean {
+    return this.#context.clock.hasCertainlyExpired(expirySeconds)
+  }
+
   /** Whether a replaced needle belongs in the trash. `present` is where the newest one of its name is. */
   isRetained(cursor: IndexCursor, present: NeedleLocation | undefined): boolean {
     const findings = this.#findings
     if (this.#context.keepDeletedMs === undefined || present === undefined) return false
-    if (cursor.tombstone || isErased(cursor) || hasExpired(cursor.expirySeconds)) return false
+    if (cursor.tombstone || isErased(cursor) || this.hasExpired(cursor.expirySeconds)) return false
     // Once is enough: a trash volume stays until the retention of all its blobs is over.
     if (this.#writerOf(cursor) === 'bin') return false
     if (findings === undefined || findings.changed.has(cursor)) return true
@@ -116,8 +121,8 @@ export class LivenessScan implements Needs {
   }
 
   belongsInTrash({ file }: Volume): boolean {
-    const { keepDeletedMs } = this.#context
-    return keepDeletedMs !== undefined && file.superblock.createdAtMs < Date.now() - keepDeletedMs
+    const { keepDeletedMs, clock } = this.#context
+    return keepDeletedMs !== undefined && file.superblock.createdAtMs < clock.passedMs - keepDeletedMs
   }
 }
 

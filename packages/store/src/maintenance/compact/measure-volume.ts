@@ -29,13 +29,20 @@ export interface VolumeUse {
 export interface Needs {
   /** Whether the newest needle of a name is needed. */
   readonly isNeeded: (cursor: IndexCursor) => boolean
+  /** Whether a blob with this expiry is replaced by a tombstone when it moves. */
+  hasExpired(expirySeconds: number): boolean
   /** Whether a replaced needle is retained. `present` is where the newest one of its name is. */
   isRetained(cursor: IndexCursor, present: NeedleLocation | undefined): boolean
   /** Whether the volume's retained blobs are due for the trash. They are dropped only after they have been moved there once. */
   belongsInTrash(volume: Volume): boolean
 }
 
-const allCurrent: Needs = { isNeeded: () => true, isRetained: () => false, belongsInTrash: () => false }
+const allCurrent: Needs = {
+  isNeeded: () => true,
+  hasExpired,
+  isRetained: () => false,
+  belongsInTrash: () => false,
+}
 
 export interface PlanOptions {
   /** A volume is moved if at least this fraction of it is due. */
@@ -61,7 +68,7 @@ export async function measureVolume(
       const entry = present[at]
       if (entry !== undefined && standsAt(cursor, entry)) {
         if (!needs.isNeeded(cursor) || context.damaged.has(entry)) continue
-        liveBytes += hasExpired(cursor.expirySeconds) ? tombstoneBytesMax : cursor.lengthBytes
+        liveBytes += needs.hasExpired(cursor.expirySeconds) ? tombstoneBytesMax : cursor.lengthBytes
         liveNeedles++
         if (cursor.tombstone) tombstones++
       } else if (needs.isRetained(cursor, entry)) keptBytes += cursor.lengthBytes

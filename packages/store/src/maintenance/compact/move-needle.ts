@@ -3,7 +3,7 @@ import { type FoundNeedle, chunksVerify } from '../../engine/blob/blob-finder.js
 import type { VolumeWriter } from '../../engine/blob/volume-writer.js'
 import { readFully } from '../../engine/disk/whole-io.js'
 import { StoreError } from '../../errors.js'
-import { hasExpired } from '../../engine/volume/blob-metadata.js'
+import type { StoreClock } from '../../engine/store-clock.js'
 import {
   chunkBytes,
   chunkChecksum,
@@ -21,6 +21,7 @@ const nothing = Buffer.alloc(0)
 
 export interface NeedleMover extends MoveSource {
   readonly writer: VolumeWriter
+  readonly clock: StoreClock
   /** Runs `work` while nobody else writes under the name. */
   holding<T>(name: string, work: () => Promise<T>): Promise<T>
 }
@@ -50,7 +51,7 @@ export function moveNeedle(mover: NeedleMover, name: Buffer, place: Place): Prom
 }
 
 async function moveFound(
-  { finder, keyMap, volumes, writer }: NeedleMover,
+  { finder, keyMap, volumes, writer, clock }: NeedleMover,
   { found, isRecent }: HeldNeedle,
   { name, place }: { name: Buffer; place: Place },
 ): Promise<MoveEnd> {
@@ -62,7 +63,7 @@ async function moveFound(
   if (!file.acquire()) throw new StoreError('STORE_CLOSED', 'The store is closed')
   try {
     const { expirySeconds } = found.needle.header
-    if (hasExpired(expirySeconds)) {
+    if (clock.hasCertainlyExpired(expirySeconds)) {
       await writer.append({ ...tombstoneOf(found), ...target })
       return 'moved'
     }

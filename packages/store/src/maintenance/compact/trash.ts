@@ -29,10 +29,10 @@ export class Trash {
 
   /** Whether the volume belongs to the trash, and its retention is not over. */
   keeps({ file }: Volume): boolean {
-    const { keepDeletedMs } = this.#context
+    const { keepDeletedMs, clock } = this.#context
     const { writer, createdAtMs } = file.superblock
     if (writer !== 'bin' || keepDeletedMs === undefined) return false
-    return Date.now() < createdAtMs + keepDeletedMs * (1 + fillingRatio)
+    return clock.passedMs < createdAtMs + keepDeletedMs * (1 + fillingRatio)
   }
 
   /** From now on, no blob goes to a volume whose other blobs leave the trash much earlier. */

@@ -49,9 +49,10 @@ interface ReplacedNeedle {
 export function deletedAtMs(
   { version, expirySeconds }: ReplacedNeedle,
   present: { readonly version: bigint },
+  nowMs = Date.now(),
 ): number {
   const expiredAtMs = expirySeconds === 0 ? Number.POSITIVE_INFINITY : expirySeconds * 1000
   // The tombstone of an expired blob has the blob's version.
   const replacedAtMs = present.version === version ? Number.POSITIVE_INFINITY : versionMs(present.version)
-  return Math.min(expiredAtMs, replacedAtMs, Date.now())
+  return Math.min(expiredAtMs, replacedAtMs, nowMs)
 }

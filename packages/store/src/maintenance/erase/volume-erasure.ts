@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import type { PresentNeedle, BlobFinder } from '../../engine/blob/blob-finder.js'
 import { indexedNeedles, standsAt } from '../../replication/digest/current-needles.js'
 import type { MaintenanceContext } from '../maintenance-context.js'
-import { hasExpired } from '../../engine/volume/blob-metadata.js'
+import type { StoreClock } from '../../engine/store-clock.js'
 import { compareRank } from '../../engine/volume/blob-version.js'
 import { type IndexCursor, type IndexRecord, isErased } from '../../engine/volume/index-format.js'
 import { needleKinds } from '../../engine/volume/needle-format.js'
@@ -82,7 +82,7 @@ export class VolumeErasure {
     this.#scannedAtMs = performance.now()
     this.#scannedBytes = file.committedBytes
     this.#dueAtMs = Number.NEGATIVE_INFINITY
-    const round = new Round(this.#overwriter.isPossible ? ageMs : moveAgeMs)
+    const round = new Round(this.#overwriter.isPossible ? ageMs : moveAgeMs, this.#context.clock)
     try {
       await this.#eraseAll(round)
       if (this.#overwriter.isWritable) await this.#eraseDamage(round)
@@ -163,10 +163,10 @@ export class VolumeErasure {
 
   /** Returns whether the needle is an erased one now. */
   async #begin(needle: IndexRecord, round: Round): Promise<boolean> {
-    const { finder, volumes, holding, deleteVersion, deletionTimes } = this.#context
+    const { finder, volumes, holding, deleteVersion, deletionTimes, clock } = this.#context
     const { name, offsetBytes, version } = needle
     const place = { volumeId: this.#volume.id, offsetBytes }
-    if (hasExpired(needle.expirySeconds)) {
+    if (clock.hasCertainlyExpired(needle.expirySeconds)) {
       const present = await finder.present(name)
       // Its tombstone keeps older blobs from reappearing.
       if (present !== undefined && isSamePlace(present.entry, place)) await deleteVersion(name, version)
@@ -178,7 +178,8 @@ export class VolumeErasure {
         // A power cut would bring the older one back.
         const syncedBytes = volumes.get(present.entry.volumeId)?.file.syncedBytes ?? 0
         if (present.entry.offsetBytes >= syncedBytes) return round.wait(Date.now())
-        if (!round.isOld(deletionTimes.note(place, deletedAtMs(needle, present.rank)))) return false
+        const sinceMs = deletionTimes.note(place, deletedAtMs(needle, present.rank, clock.latestMs))
+        if (!round.isOld(sinceMs)) return false
       }
       if (!this.#overwriter.isPossible) return round.move()
       await this.#overwriter.begin(needle)
@@ -221,12 +222,14 @@ export class VolumeErasure {
 /** What one run finds in its volume. */
 class Round implements ErasureResult {
   readonly #ageMs: number
+  readonly #clock: StoreClock
   needles = 0
   bytes = 0
   mustMove = false
   dueAtMs = Number.POSITIVE_INFINITY
 
-  constructor(ageMs: number) {
+  constructor(ageMs: number, clock: StoreClock) {
+    this.#clock = clock
     this.#ageMs = ageMs
   }
 
@@ -237,7 +240,7 @@ class Round implements ErasureResult {
   ): boolean {
     const { expirySeconds, versionMs } = cursor
     if (isCurrent && expirySeconds === 0) return false
-    if (hasExpired(expirySeconds) || isErased(cursor)) return true
+    if (this.#clock.hasCertainlyExpired(expirySeconds) || isErased(cursor)) return true
     if (isCurrent) return this.wait(expirySeconds * 1000)
     if (deletedAtMs !== undefined && deletedAtMs <= Date.now()) return this.isOld(deletedAtMs)
     // It cannot have been replaced before it was stored.
@@ -247,7 +250,7 @@ class Round implements ErasureResult {
   /** Whether something that has been garbage since then must be erased now. */
   isOld(sinceMs: number): boolean {
     const dueAtMs = sinceMs + this.#ageMs
-    return dueAtMs <= Date.now() || this.wait(dueAtMs)
+    return dueAtMs <= this.#clock.passedMs || this.wait(dueAtMs)
   }
 
   wait(untilMs: number): false {

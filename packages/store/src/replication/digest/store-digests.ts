@@ -50,6 +50,7 @@ export interface StoreDigestsContext {
   readonly volumes: VolumeSet
   readonly keyMap: KeyMap
   readonly damaged: DamagedNeedles
+  readonly clock: { readonly passedMs: number }
 }
 
 /** A request that waits this long for another scan is refused, because its response should begin within a second. */
@@ -93,7 +94,7 @@ export class StoreDigests {
     await this.#scanLock.take()
     try {
       const wanted = (cursor: IndexCursor) => cursor.versionMs < beforeMs
-      const isDeleted = deletedBefore(beforeMs)
+      const isDeleted = deletedBefore(beforeMs, this.#context)
       for (const volume of this.#context.volumes.living()) {
         for await (const { cursor, places } of this.#scan(volume, wanted, signal)) {
           for (const place of places) {
@@ -130,7 +131,7 @@ export class StoreDigests {
       for (const volume of this.#context.volumes.living()) {
         if (!this.hours.mayHold(volume, { from, to })) continue
         for await (const needles of this.#scan(volume, wanted, signal)) {
-          const entries = entriesOf(needles, deletedBefore(beforeMs))
+          const entries = entriesOf(needles, deletedBefore(beforeMs, this.#context))
           // The caller may be slow, so other scans run meanwhile.
           this.#scanLock.release()
           scanning = false
@@ -180,8 +181,8 @@ export class StoreDigests {
  * Tells which needles count as deleted. A blob that has expired is compared like a tombstone, so that it replaces what a replica had
  * before it. All replicas decide alike, because they are queried with the same time.
  */
-function deletedBefore(beforeMs: number): (cursor: IndexCursor) => boolean {
-  const atMs = Math.min(beforeMs, Date.now())
+function deletedBefore(beforeMs: number, { clock }: StoreDigestsContext): (cursor: IndexCursor) => boolean {
+  const atMs = Math.min(beforeMs, clock.passedMs)
   return ({ tombstone, expirySeconds }) => tombstone || (expirySeconds !== 0 && expirySeconds * 1000 <= atMs)
 }
 

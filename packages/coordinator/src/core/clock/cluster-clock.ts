@@ -1,0 +1,118 @@
+// The cluster's time: the median of this coordinator's clock and those of the stores, which the statistics polls read. The readings
+// are tied to the monotonic clock, so a jump of this machine's clock does not move them.
+import { type ClusterWatch, isOneProcess } from '@backpack/cluster-model'
+import { SteadyClock, systemOriginMs, within } from '@backpack/system'
+import type { CoordinatorLimits } from '../limits.js'
+
+/** Clocks are read in whole milliseconds, and not at the same instant. */
+const precisionMs = 5
+/** After a jump of more than this, the stores are polled at once: their clocks may have jumped too. */
+const jumpMsMax = 1_000
+
+export interface ClusterClockContext {
+  readonly watch: Pick<ClusterWatch, 'snapshot'>
+  readonly limits: CoordinatorLimits
+  /** Resolves when the stores have been polled again. Never rejects. */
+  readonly poll: () => Promise<void>
+}
+
+/** A store's clock showed `clockMs` at some time between `fromMs` and `toMs` of performance.now(). */
+export interface ClockReading {
+  readonly clockMs: number
+  readonly fromMs: number
+  readonly toMs: number
+}
+
+export class ClusterClock {
+  readonly #context: ClusterClockContext
+  /** By node id, of those that responded to their last poll. */
+  readonly #readings = new Map<string, ClockReading & { readonly originMs: number }>()
+  readonly #steady = new SteadyClock()
+  /** What must be added to this clock to get the middle one of all clocks, or the middle two. */
+  #median: { readonly originMs: number; readonly lowMs: number; readonly highMs: number } | undefined
+  /** systemOriginMs() when the last poll was requested. */
+  #polledOriginMs = Number.NEGATIVE_INFINITY
+  #polling: Promise<void> | undefined
+
+  constructor(context: ClusterClockContext) {
+    this.#context = context
+  }
+
+  /**
+   * Whether most clocks of the cluster, including at least one store's, have recently agreed with this one, and it has not jumped
+   * since. Check it right before a deletion that depends on the time.
+   */
+  get agrees(): boolean {
+    const { watch, limits } = this.#context
+    // All its stores share one clock, so their agreement proves nothing.
+    if (isOneProcess(watch.snapshot) && this.#steady.aheadMs !== 0) return false
+    const originMs = systemOriginMs()
+    const ids = new Set([...watch.snapshot.shards.values()].flatMap(({ nodes }) => nodes.map(({ id }) => id)))
+    const agreeing = [...ids].filter((id) => {
+      const reading = this.#readings.get(id)
+      if (reading === undefined || performance.now() - reading.toMs > limits.clockReadingMsMax) return false
+      const differences = [offsetOf(reading, originMs), reading.originMs - originMs]
+      return differences.every((ms) => Math.abs(ms) <= limits.clockDifferenceMsMax)
+    })
+    return agreeing.length > 0 && 2 * (agreeing.length + 1) > ids.size + 1
+  }
+
+  /** Like `agrees`, but polls the stores before it returns false. */
+  async confirm(): Promise<boolean> {
+    if (!this.agrees) await this.#context.poll()
+    return this.agrees
+  }
+
+  /** Undefined unless nowMs() needs new readings: at the start, and after a jump. Then it resolves within `clockPollMs`. */
+  settle(): Promise<void> | undefined {
+    const originMs = systemOriginMs()
+    if (Math.abs(originMs - this.#polledOriginMs) <= jumpMsMax) return this.#polling
+    const isFirst = this.#polledOriginMs === Number.NEGATIVE_INFINITY
+    this.#polledOriginMs = originMs
+    if (isFirst && this.agrees) return undefined
+    const polling = within(this.#context.limits.clockPollMs, this.#context.poll()).then(() => {
+      if (this.#polling === polling) this.#polling = undefined
+    })
+    this.#polling = polling
+    return polling
+  }
+
+  /** The cluster's time in ms since 1970. In a tie it is the earlier time, unless that is before `passedMs`, a time known to be past. */
+  nowMs(passedMs = 0): number {
+    const originMs = systemOriginMs()
+    if (this.#median === undefined || Math.abs(originMs - this.#median.originMs) > precisionMs) {
+      const offsets = [0, ...[...this.#readings.values()].map((reading) => offsetOf(reading, originMs))]
+      offsets.sort((one, other) => one - other)
+      const [lowMs = 0, highMs = lowMs] = offsets.slice((offsets.length - 1) >> 1, (offsets.length >> 1) + 1)
+      this.#median = { originMs, lowMs, highMs }
+    }
+    const { lowMs, highMs } = this.#median
+    const { clockDifferenceMsMax, versionAheadMsMax } = this.#context.limits
+    const nowMs = Date.now()
+    if (highMs - lowMs > versionAheadMsMax) return nowMs + Math.min(Math.max(0, lowMs), highMs)
+    return nowMs + (nowMs + lowMs + clockDifferenceMsMax < passedMs ? highMs : lowMs)
+  }
+
+  /** `reading` is undefined if the node did not respond, or does not report its clock. */
+  note(nodeId: string, reading: ClockReading | undefined): void {
+    if (reading === undefined) this.#readings.delete(nodeId)
+    else this.#readings.set(nodeId, { ...reading, originMs: systemOriginMs() })
+    const { servers } = this.#context.watch.snapshot
+    for (const id of this.#readings.keys()) if (!servers.has(id)) this.#readings.delete(id)
+    this.#median = undefined
+  }
+}
+
+/**
+ * How far our clock is ahead of another one that was read at `clockMs`, some time between `fromMs` and `toMs` of ours. Below 0 if
+ * it is behind. A slow response never looks like a difference. Pure.
+ */
+export function aheadOf(clockMs: number, { fromMs, toMs }: { fromMs: number; toMs: number }): number {
+  return Math.max(0, fromMs - clockMs) + Math.min(0, toMs - clockMs)
+}
+
+/** What must be added to this machine's clock to get the store's. A slow response never looks like a difference. */
+function offsetOf({ clockMs, fromMs, toMs }: ClockReading, originMs: number): number {
+  const range = { fromMs: originMs + fromMs - precisionMs, toMs: originMs + toMs + precisionMs }
+  return -Math.round(aheadOf(clockMs, range))
+}
