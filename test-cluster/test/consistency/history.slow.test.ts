@@ -15,7 +15,7 @@ const everyKind = Object.keys(faultWeights) as FaultKind[]
 test('every key of a bucket is linearizable under faults, and listings equal reads', async () => {
   const random = printedRandom('history')
   const count = faultCount('faults', { short: 30, full: 1_000 })
-  const total = { completed: 0, steps: 0, exemptOperations: 0, exemptPeriods: 0 }
+  const total = { completed: 0, steps: 0, exemptOperations: 0, exemptPeriods: 0, exemptObjects: 0 }
   const violations: string[] = []
   for (let done = 0; done < count; done += faultsPerRun) {
     // Every run begins with a second shard, and the short one has every kind of fault.
@@ -26,7 +26,7 @@ test('every key of a bucket is linearizable under faults, and listings equal rea
       faults,
       operationsPerFault,
     })
-    for (const name of ['completed', 'exemptOperations', 'exemptPeriods'] as const)
+    for (const name of ['completed', 'exemptOperations', 'exemptPeriods', 'exemptObjects'] as const)
       total[name] += report[name]
     total.steps += report.history.operations.length
     violations.push(...report.violations)

@@ -8,7 +8,8 @@ import { checkHistory, type Verdict } from '../checker/check-history.js'
 import type { History } from '../checker/history.js'
 import { coordinatorIds, FaultyCluster } from './faulty-cluster.js'
 import { type FaultKind, faultWeights, Nemesis } from './nemesis.js'
-import { keysOf, Workload } from './workload.js'
+import { keysOf, parseEtag, Workload } from './workload.js'
+import type { VolumeWatch } from './volume-watch.js'
 
 export interface RunOptions {
   /** Decides the faults. Their timing, and so the requests, differ from run to run. */
@@ -23,6 +24,8 @@ export interface RunOptions {
 export interface RunReport extends Verdict {
   /** Operations with a definite result. */
   readonly completed: number
+  /** Multipart objects that were unreadable at the end, because every disk with one of their parts was replaced. */
+  readonly exemptObjects: number
   readonly history: History
   readonly outcomes: Readonly<Record<string, number>>
 }
@@ -48,6 +51,7 @@ export async function runHistory(options: RunOptions): Promise<RunReport> {
   const workload = new Workload(faulty, new SeededRandom(seed + 1))
   const nemesis = new Nemesis(faulty, workload, new SeededRandom(seed))
   let isOver = false
+  let exemptObjects = 0
   const clients = range(clientCount).map(async (number) => {
     const coordinator = 1 + (number % coordinatorIds.length)
     while (!isOver) await workload.step({ coordinator, bucket: nemesis.bucket, timeoutMs: clientTimeoutMs })
@@ -55,7 +59,7 @@ export async function runHistory(options: RunOptions): Promise<RunReport> {
   try {
     await injectFaults(nemesis, workload, options).finally(() => (isOver = true))
     await Promise.all(clients)
-    for (const bucket of faulty.buckets) await checkAtRest(workload, bucket)
+    for (const bucket of faulty.buckets) exemptObjects += await checkAtRest(workload, faulty.volumes, bucket)
   } finally {
     await workload.close()
   }
@@ -64,7 +68,7 @@ export async function runHistory(options: RunOptions): Promise<RunReport> {
   const history = { operations, replicas: faulty.volumes.replicas, faults: nemesis.log }
   const verdict = checkHistory(history)
   const violations = [...problems, ...verdict.violations].map((text) => `Run with seed ${seed}: ${text}`)
-  return { ...verdict, violations, completed, history, outcomes }
+  return { ...verdict, violations, exemptObjects, completed, history, outcomes }
 }
 
 async function injectFaults(
@@ -92,8 +96,12 @@ async function injectFaults(
   await untilCompleted(faults.length)
 }
 
-/** Both coordinators must list what they return, and return whole objects. These reads are part of the history, too. */
-async function checkAtRest(workload: Workload, bucket: string): Promise<void> {
+/**
+ * Both coordinators must list what they return, and return whole objects. These reads are part of the history, too. Returns the
+ * number of exempt objects.
+ */
+async function checkAtRest(workload: Workload, volumes: VolumeWatch, bucket: string): Promise<number> {
+  const lost = new Set<string>()
   let differences: string[] = []
   const agrees = async () => {
     differences = []
@@ -102,7 +110,8 @@ async function checkAtRest(workload: Workload, bucket: string): Promise<void> {
       const listed = await workload.list(client)
       const compare = async (key: string) => {
         const [inList, read] = [listed && (listed.get(key) ?? null), await workload.read(client, key)]
-        if (read === undefined || read !== inList)
+        if (read === undefined && volumes.hasLostPart(key, parseEtag(inList ?? '').version)) lost.add(key)
+        else if (read === undefined || read !== inList)
           differences.push(`coordinator ${coordinator} lists ${key} as ${inList}, and GET returns ${read}`)
       }
       await Promise.all(keysOf(bucket).map(compare))
@@ -113,4 +122,5 @@ async function checkAtRest(workload: Workload, bucket: string): Promise<void> {
     if (differences.length === 0) throw error
     workload.problems.push(`At rest (null: no object, undefined: an error):\n${differences.join('\n')}`)
   })
+  return lost.size
 }

@@ -9,6 +9,8 @@ export const writeHeader = 'x-amz-meta-write'
 const superblockBytes = 64
 const headerBytes = 40
 const objectPattern = /^-\/b\/.*\/([^/]+)$/
+const partPattern = /^-\/p\/.*\/([^/]+\/[^/]+)$/
+const uploadPattern = /x-amz-meta-backpack-parts: (\S+)/
 const writePattern = new RegExp(`${writeHeader}: (\\S+)`)
 
 interface Volume {
@@ -22,7 +24,9 @@ export class VolumeWatch {
   /** By path. */
   readonly #volumes = new Map<string, Volume>()
   /** By key and version. */
-  readonly #values = new Map<string, string | null>()
+  readonly #objects = new Map<string, { readonly value: string; readonly uploadId: string | undefined }>()
+  /** The nodes that have a part or its tombstone, by upload and id. */
+  readonly #partHolders = new Map<string, Set<number>>()
 
   /** Takes the directory of each node. */
   constructor(directories: ReadonlyMap<number, string>) {
@@ -50,12 +54,19 @@ export class VolumeWatch {
   forget(node: number, nowMs: number): void {
     for (const replica of this.replicas)
       if (replica.node === node) replica.toMs = Math.min(replica.toMs, nowMs)
+    for (const nodes of this.#partHolders.values()) nodes.delete(node)
     this.#closeVolumes(`${this.#directories.get(node)}/`)
   }
 
   /** A listing shows versions, but not the header that names the write. */
   valueOf(key: string, version: string): string {
-    return this.#values.get(`${key} ${version}`) ?? `unknown version ${version}`
+    return this.#objects.get(`${key} ${version}`)?.value ?? `unknown version ${version}`
+  }
+
+  /** Whether a part of this object was only on disks that were replaced. A part that a daemon deleted does not count. */
+  hasLostPart(key: string, version: string): boolean {
+    const uploadId = this.#objects.get(`${key} ${version}`)?.uploadId
+    return [...this.#partHolders].some(([part, nodes]) => part.startsWith(`${uploadId}/`) && nodes.size === 0)
   }
 
   close(): void {
@@ -79,13 +90,17 @@ export class VolumeWatch {
       const lengthBytes = 8 * rest.readUInt32LE(32)
       if (lengthBytes > rest.length) return
       const nameEnd = headerBytes + rest.readUInt16LE(24)
-      const [, key] = objectPattern.exec(rest.toString('utf8', headerBytes, nameEnd)) ?? []
+      const name = rest.toString('utf8', headerBytes, nameEnd)
+      const [key, part] = [objectPattern.exec(name)?.[1], partPattern.exec(name)?.[1]]
+      if (part !== undefined)
+        this.#partHolders.set(part, (this.#partHolders.get(part) ?? new Set<number>()).add(node))
       if (key !== undefined) {
         const details = rest.toString('latin1', nameEnd, nameEnd + rest.readUInt8(26) + rest.readUInt16LE(30))
         const version = rest.readBigUInt64LE(8).toString(16).padStart(16, '0')
         const value = (rest.readUInt8(27) & 1) === 1 ? null : (writePattern.exec(details)?.[1] ?? 'unnamed')
         this.replicas.push({ key, node, version, value, fromMs, toMs: Infinity })
-        if (value !== null) this.#values.set(`${key} ${version}`, value)
+        if (value !== null)
+          this.#objects.set(`${key} ${version}`, { value, uploadId: uploadPattern.exec(details)?.[1] })
       }
       volume.offsetBytes += lengthBytes
       rest = rest.subarray(lengthBytes)

@@ -317,7 +317,7 @@ function etagIn(xml: string): string {
   return `"${/[0-9a-f]{16}-[0-9a-f]{8}/.exec(elementIn(xml, 'ETag'))?.[0]}"`
 }
 
-function parseEtag(etag: string): { version: string; checksum: string } {
+export function parseEtag(etag: string): { version: string; checksum: string } {
   return { version: etag.slice(1, 17), checksum: etag.slice(18, 26) }
 }
 
