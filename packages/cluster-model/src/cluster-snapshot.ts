@@ -132,6 +132,8 @@ export interface ClusterSnapshot {
   readonly servers: ReadonlyMap<string, ServerNode>
   readonly shards: ReadonlyMap<string, Shard>
   readonly buckets: ReadonlyMap<string, NamedBucket>
+  /** Grows with every change of `buckets`. Undefined while there has never been a bucket. */
+  readonly modelVersion?: number | undefined
   /** Undefined while `/queue` is missing or unreadable. */
   readonly queue: QueueAddresses | undefined
   readonly daemons: readonly DaemonEntry[]

@@ -23,6 +23,7 @@ import {
   epochRecordSchema,
   modelReaderSchema,
   type QueueConfig,
+  modelOffsetSchema,
   queueSchema,
   type ServersMap,
   serversMapSchema,
@@ -50,6 +51,7 @@ export const shardsMapCodec = jsonCodec<ShardsMap>(shardsMapSchema, {
   write: (shards) => byId(shards, writeShard),
 })
 export const shardSizeCodec = jsonCodec<ShardSize>(shardSizeSchema)
+export const modelOffsetCodec = jsonCodec<{ offset: number }>(modelOffsetSchema)
 export const shardAclCodec = jsonCodec<ShardAclEntry>(shardAclSchema, { write: writeAcl, secret: true })
 export const bucketsMapCodec = jsonCodec<BucketsMap>(bucketsMapSchema, {
   write: (buckets) => byId(buckets, (entry) => writeAcl(withGuardShard(entry))),

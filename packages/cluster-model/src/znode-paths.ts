@@ -12,6 +12,10 @@ export const treePaths = {
   bucketsMap: '/buckets-map',
   /** One ephemeral child for each name that is being written conditionally. */
   nameLocks: '/name-locks',
+  /** Its 16 children hold one znode for each conditional write that some nodes may lack. */
+  writeIntents: '/write-intents',
+  /** Added to the version of /buckets-map to make the model version. */
+  modelOffset: '/model-offset',
   /** Who may administer. */
   adminAcl: '/admin-acl',
   /** One ephemeral child per running daemon. */

@@ -87,6 +87,9 @@ export const shardSizeSchema = z.looseObject({
   follows_disks: z.boolean().optional().catch(undefined),
 })
 
+/** `/model-offset`. */
+export const modelOffsetSchema = z.looseObject({ offset: z.int().min(0) })
+
 /** `/queue`: the Redis servers and the key of 2013. The names of our keys begin with it. */
 export const queueSchema = z.looseObject({
   key: z.string().min(1).max(256),

@@ -27,6 +27,7 @@ export interface ModelContent {
   /** By shard id. No entry: the shard has no ACL. 'unreadable': nobody may use the shard. */
   readonly acls: ReadonlyMap<string, ShardAclEntry | 'unreadable'>
   readonly buckets?: BucketsMap | undefined
+  readonly modelVersion?: number | undefined
   readonly adminAcl: ShardAclEntry | 'unreadable' | undefined
   readonly queue: QueueConfig | undefined
   readonly daemons: readonly DaemonEntry[]
@@ -72,6 +73,7 @@ export function buildSnapshot(content: ModelContent): ClusterSnapshot {
     buckets: new Map(
       [...(content.buckets ?? [])].map(([name, entry]) => [name, bucketOf(name, entry, shards)]),
     ),
+    modelVersion: content.modelVersion,
     queue: content.queue === undefined ? undefined : freezeQueue(content.queue),
     daemons: Object.freeze([...content.daemons]),
     adminAccess: accessOf(content.adminAcl, unlisted),

@@ -8,6 +8,7 @@ import type { ClusterTree } from '../tree/cluster-tree.js'
 import { WatchedZnode } from './watched-znode.js'
 import {
   bucketsMapCodec,
+  modelOffsetCodec,
   queueCodec,
   serversMapCodec,
   shardAclCodec,
@@ -17,6 +18,7 @@ import {
   type ZnodeCodec,
 } from '../znode-codec.js'
 import { treePaths, notInitialised } from '../znode-paths.js'
+import { modelVersionOf } from '../model-version.js'
 import { Listeners } from '../listeners.js'
 
 /** Changes within this time make one snapshot. */
@@ -88,6 +90,7 @@ class TreeWatch implements LiveClusterWatch {
   readonly #shards
   readonly #queue
   readonly #buckets
+  readonly #modelOffset
   readonly #adminAcl
   readonly #daemons
   readonly #sizes = new Map<string, WatchedZnode<ShardSize>>()
@@ -109,6 +112,7 @@ class TreeWatch implements LiveClusterWatch {
     this.#queue = this.#followZnode(treePaths.queue, queueCodec)
     this.#adminAcl = this.#followZnode(treePaths.adminAcl, shardAclCodec, optional)
     this.#buckets = this.#followZnode(treePaths.bucketsMap, bucketsMapCodec, optional)
+    this.#modelOffset = this.#followZnode(treePaths.modelOffset, modelOffsetCodec, optional)
     this.#daemons = this.#follow((changed) => new WatchedDaemons(tree, changed))
     this.#snapshot = this.#build()
   }
@@ -145,7 +149,7 @@ class TreeWatch implements LiveClusterWatch {
     this.#closed = true
     clearTimeout(this.#timer)
     this.#listeners.clear()
-    for (const source of [...this.#znodes(), this.#daemons]) source.close()
+    for (const source of [...this.#znodes(), this.#modelOffset, this.#daemons]) source.close()
   }
 
   /** Adds a source. It is stale at first and after each change. */
@@ -254,6 +258,13 @@ class TreeWatch implements LiveClusterWatch {
     this.#listeners.call(snapshot)
   }
 
+  /** An offset that is lost or damaged is no problem: it counts as 0 until a coordinator writes it again. */
+  #modelVersion(): number | undefined {
+    const { version } = this.#buckets
+    const { value, problem } = this.#modelOffset
+    return version === undefined ? undefined : modelVersionOf(version, problem === undefined ? value?.offset : 0)
+  }
+
   #build(): ClusterSnapshot {
     const sizes = [...this.#sizes].flatMap(([id, { value }]) =>
       value === undefined ? [] : [[id, value] as const],
@@ -268,6 +279,7 @@ class TreeWatch implements LiveClusterWatch {
       sizes: new Map(sizes),
       acls: new Map(acls),
       buckets: this.#buckets.value,
+      modelVersion: this.#modelVersion(),
       adminAcl: aclOf(this.#adminAcl),
       queue: this.#queue.value,
       daemons: this.#daemons.entries,

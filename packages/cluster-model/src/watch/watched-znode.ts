@@ -16,6 +16,7 @@ export class WatchedZnode<Value> {
   #hasExisted = false
   #problem: string | undefined
   #data: Buffer | undefined
+  #version: number | undefined
 
   /**
    * `changed` is called when read() must be called again. The caller makes the first read() itself. It is no problem if an
@@ -37,6 +38,11 @@ export class WatchedZnode<Value> {
   /** Undefined until the znode was read successfully. Kept when the znode is removed. */
   get value(): Value | undefined {
     return this.#value
+  }
+
+  /** The version of the znode that `value` was read from. */
+  get version(): number | undefined {
+    return this.#version
   }
 
   /** Whether the tree has responded and the znode has never existed. */
@@ -62,10 +68,14 @@ export class WatchedZnode<Value> {
       return
     }
     this.#hasExisted = true
-    if (this.#data?.equals(node.data) === true) return
-    this.#data = node.data
+    if (this.#data?.equals(node.data) !== true) this.#decode(node.data)
+    if (this.#problem === undefined) this.#version = node.version
+  }
+
+  #decode(data: Buffer): void {
+    this.#data = data
     try {
-      this.#value = this.#codec.decode(this.#path, node.data)
+      this.#value = this.#codec.decode(this.#path, data)
       this.#problem = undefined
     } catch (error) {
       if (!isClusterError(error)) throw error
