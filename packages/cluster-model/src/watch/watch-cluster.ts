@@ -262,7 +262,9 @@ class TreeWatch implements LiveClusterWatch {
   #modelVersion(): number | undefined {
     const { version } = this.#buckets
     const { value, problem } = this.#modelOffset
-    return version === undefined ? undefined : modelVersionOf(version, problem === undefined ? value?.offset : 0)
+    return version === undefined
+      ? undefined
+      : modelVersionOf(version, problem === undefined ? value?.offset : 0)
   }
 
   #build(): ClusterSnapshot {

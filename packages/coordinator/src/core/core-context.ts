@@ -9,6 +9,7 @@ import type { VersionClock } from './clock/version-clock.js'
 import type { PartListCache, KnownPlaces } from './nodes/bucket-caches.js'
 import type { InFlight, UploadCounters } from './receive/upload-counters.js'
 import type { CoordinatorLimits, FreeSpaceLimits } from './limits.js'
+import type { ModelVersion } from './model-version.js'
 import type { NodeStats } from './nodes/node-stats.js'
 import type { WriteMeasurements } from './nodes/write-measurements.js'
 import type { SharedDraw } from './nodes/shared-draw.js'
@@ -49,6 +50,7 @@ export interface CoreContext {
   readonly images: { watcher?: UploadWatcher }
   readonly tree: ClusterTree
   readonly watch: ClusterWatch
+  readonly model: ModelVersion
   readonly nodes: NodeClient
   /** For reads whose responses are forwarded as they arrive. They have connections of their own. */
   readonly reads: StoreRequests

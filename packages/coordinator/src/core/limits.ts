@@ -113,6 +113,10 @@ export const coordinatorLimits = {
   knownPlaceMs: 60_000,
   /** How long a conditional write waits for others of the same name. */
   nameLockMs: 10_000,
+  /** How long a request waits for a change of the cluster configuration that a store already knows. */
+  modelCatchUpMs: 3_000,
+  /** How long a shard that has joined a bucket takes no uploads while all of the bucket's first shards are unreachable. */
+  announceMsMax: 600_000,
   /** How long a listing waits for a store that is building its name index. */
   nameIndexMs: 5_000,
   /** A multipart upload expires after this time. */

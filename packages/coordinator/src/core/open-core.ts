@@ -10,6 +10,7 @@ import { ClusterClock } from './clock/cluster-clock.js'
 import { VersionClock } from './clock/version-clock.js'
 import { type Core, coreOf } from './core.js'
 import type { CoreContext } from './core-context.js'
+import { ModelVersion } from './model-version.js'
 import { KnownPlaces, makePartListCache } from './nodes/bucket-caches.js'
 import { ClockCheck } from './nodes/node-figures.js'
 import { NodeHealth, Stragglers } from './nodes/node-health.js'
@@ -39,7 +40,11 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
   const { tree, watch, queue } = await openCluster(options, closers)
   const sizes = new ShardSizes({ tree, watch, log }, `${hostname()}:${process.pid}`)
   closers.push(() => sizes.close())
-  const fences = new StoreFences()
+  const model = new ModelVersion({ tree, watch, limits })
+  const fences = new StoreFences({
+    model: () => model.current,
+    onNewerModel: (newer) => model.noteNewer(newer),
+  })
   const nodes = new HttpNodeClient({
     connectionsPerNodeMax: limits.nodeConnectionsMax,
     clusterSecret,
@@ -81,6 +86,7 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
   const context: CoreContext = {
     tree,
     watch,
+    model,
     nodes,
     reads,
     health,

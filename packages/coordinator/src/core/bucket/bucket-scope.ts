@@ -2,6 +2,7 @@
 import type { NamedBucket, ServerNode, Shard } from '@backpack/cluster-model'
 import { checkNameInBucket, ClusterError, codeOf, type NamespaceKind, namespaceOf } from '@backpack/protocol'
 import type { CoreContext } from '../core-context.js'
+import { isOutdated } from '../model-version.js'
 import type { ReadContext } from '../read/read-replicas.js'
 import type { UploadContext } from '../upload/handle-put.js'
 
@@ -11,7 +12,7 @@ export type BucketWriteContext = BucketReadContext &
   UploadContext &
   Pick<CoreContext, 'tree' | 'clock' | 'releaseParts'>
 
-export type LookupContext = Pick<CoreContext, 'alarms' | 'health' | 'isUp' | 'limits'>
+export type LookupContext = Pick<CoreContext, 'alarms' | 'health' | 'isUp' | 'limits' | 'model'>
 
 export interface BucketScope {
   readonly context: BucketReadContext
@@ -24,6 +25,8 @@ export interface BucketScope {
 export interface BucketWriteScope extends BucketScope {
   readonly context: BucketWriteContext
 }
+
+const triesMax = 4
 
 /** The bucket as it is now: it may grow during a call. Throws BUCKET_UNKNOWN and MODEL_MISSING. */
 export function bucketOf(scope: BucketScope): NamedBucket {
@@ -46,6 +49,26 @@ export function bucketOf(scope: BucketScope): NamedBucket {
       `A shard of bucket ${bucketName} is not in the cluster configuration`,
     )
   return bucket
+}
+
+/** Whether the bucket still has just these shards. Throws like bucketOf(). */
+export function hasShards(scope: BucketScope, shards: readonly Shard[]): boolean {
+  const present = bucketOf(scope).shards
+  return present.length === shards.length && present.every(({ id }, at) => id === shards[at]?.id)
+}
+
+/** Calls `query` with the shards of the bucket, and again if they have changed meanwhile. Throws MODEL_OUTDATED. */
+export async function withShards<Result>(
+  scope: BucketScope,
+  query: (shards: readonly Shard[]) => Promise<Result>,
+): Promise<Result> {
+  for (let tries = 0; tries < triesMax; tries++) {
+    if (scope.context.model.isBehind) await scope.context.model.catchUp()
+    const { shards } = bucketOf(scope)
+    const result = await query(shards)
+    if (hasShards(scope, shards)) return result
+  }
+  throw new ClusterError('COORDINATOR_BUSY', 'The shards of the bucket keep changing: try again')
 }
 
 /** The prefix of the bucket's names of this kind in the stores. Throws like bucketOf(). */
@@ -91,13 +114,17 @@ export async function queryShards<Result>(
   let cause: unknown
   let nodeCount = 0
   const onFailure = (error: unknown) => {
-    if (codeOf(error) === undefined) throw error
+    if (codeOf(error) === undefined || isOutdated(error)) throw error
     cause = error
   }
   for (const shard of shards) {
     nodeCount += Math.max(1, shard.nodes.length)
     for (const node of shard.nodes.filter(context.isUp))
-      requests.push(request(node).then((result) => responses.push({ shard, node, result }), onFailure))
+      requests.push(
+        context.model
+          .send(() => request(node))
+          .then((result) => responses.push({ shard, node, result }), onFailure),
+      )
   }
   await Promise.all(requests)
   const isComplete = responses.length === nodeCount

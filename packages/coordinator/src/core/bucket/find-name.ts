@@ -9,6 +9,7 @@ import {
   type BucketScope,
   requireEveryShard,
   type ShardResponses,
+  withShards,
 } from './bucket-scope.js'
 
 export interface Needle {
@@ -82,10 +83,9 @@ function queueReadRepair(
 export async function findName(scope: BucketScope, name: string, purpose?: Purpose): Promise<Finding> {
   let seen: string | undefined
   for (let round = 1; ; round++) {
-    const { shards } = bucketOf(scope)
-    const finding = await findIn(scope.context, shards, name, purpose)
+    const finding = await withShards(scope, (shards) => findIn(scope.context, shards, name, purpose))
     const { newest } = finding
-    if (newest === undefined || isLive(newest) || shards.length === 1) return finding
+    if (newest === undefined || isLive(newest) || bucketOf(scope).shards.length === 1) return finding
     if (newest.version === seen || round === roundsMax) return finding
     seen = newest.version
   }

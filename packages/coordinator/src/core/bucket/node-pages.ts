@@ -10,6 +10,7 @@ import {
   type NodeResponse,
   requireEveryShard,
   requireEveryNode,
+  withShards,
 } from './bucket-scope.js'
 import type { BlobFacts } from './photo-of.js'
 
@@ -91,7 +92,7 @@ async function queryPages(
   let wasSilent = false
   while (true) {
     const queriedAtMs = performance.now()
-    const round = await queryShards(scope.context, bucketOf(scope).shards, request)
+    const round = await withShards(scope, (shards) => queryShards(scope.context, shards, request))
     const { cause, unreachable, responses } = round
     const code = unreachable.length === 0 ? undefined : detailOf(cause, 'code')
     if (code === 'NAME_INDEX_OFF') {

@@ -16,7 +16,7 @@ import {
   requireEveryShard,
   storedNameOf,
 } from './bucket-scope.js'
-import { findIn, isLive } from './find-name.js'
+import { findIn, findName, isLive } from './find-name.js'
 import { listPrefix, readPartList } from './part-list.js'
 import { listedPhotoOf, type PartsPointer, pointerIn, withoutPointer } from './photo-of.js'
 import { lockParts } from './remove-parts.js'
@@ -32,7 +32,7 @@ export async function undeletePhoto(
   version: string | undefined,
 ): Promise<UndeleteReceipt> {
   const name = storedNameOf(scope, photoName)
-  const place = placeOf(scope, name, bucketOf(scope).shards)
+  const place = await placeInBucket(scope, name)
   /** The chosen photo and the one that it replaces. Whatever happens, one of them needs its parts no longer. */
   const touched: ShardVersion[] = []
   let headers: ShardVersion['headers']
@@ -68,10 +68,7 @@ export async function deletedVersionsOf(
   scope: BucketWriteScope,
   photoName: string,
 ): Promise<DeletedVersionsReport> {
-  const look = await versionsAt(
-    scope.context,
-    placeOf(scope, storedNameOf(scope, photoName), bucketOf(scope).shards),
-  )
+  const look = await versionsAt(scope.context, await placeInBucket(scope, storedNameOf(scope, photoName)))
   const own = look.versions.filter((each) => isOwn(scope, each))
   const versions = own.map((each, at) => {
     const { etag, sizeBytes } = listedPhotoOf(photoName, '', each)
@@ -112,6 +109,12 @@ async function undeleteParts(scope: BucketWriteScope, pointer: PartsPointer): Pr
       ),
     )
   }
+}
+
+/** The lookup makes a coordinator that has missed a new shard catch up. */
+async function placeInBucket(scope: BucketWriteScope, name: string): Promise<PhotoPlace> {
+  await findName(scope, name, 'write')
+  return placeOf(scope, name, bucketOf(scope).shards)
 }
 
 function placeOf({ bucketName }: BucketWriteScope, name: string, shards: readonly Shard[]): PhotoPlace {

@@ -9,7 +9,14 @@ import {
   versionBefore,
 } from '@backpack/protocol'
 import type { Predecessor } from '../placement/choose-shard.js'
-import { bucketOf, type BucketWriteScope, storedNameOf, requireEveryShard } from './bucket-scope.js'
+import { announceShards, hasUnannouncedShard, isWritable } from './announce-model.js'
+import {
+  bucketOf,
+  type BucketWriteScope,
+  storedNameOf,
+  requireEveryShard,
+  withShards,
+} from './bucket-scope.js'
 import type { ListedPhoto, PhotoOptions, WriteConditions, BodyOptions, PhotoBody } from './bucket.js'
 import { type Finding, findName, liveIn, type Needle, findIn } from './find-name.js'
 import { listedPhotoOf, partsHeader, pointerIn } from './photo-of.js'
@@ -181,8 +188,9 @@ export function receiverOf(
 }
 
 /** Writes one name in a bucket, be it that of a photo, an upload or a part. Like handlePut(). */
-export function writeNeedle(scope: BucketWriteScope, needle: NeedleToWrite): Promise<PutReceipt> {
-  const { writableAtMs } = bucketOf(scope)
+export async function writeNeedle(scope: BucketWriteScope, needle: NeedleToWrite): Promise<PutReceipt> {
+  const bucket = bucketOf(scope)
+  if (hasUnannouncedShard(scope.context, bucket)) await announceShards(scope)
   return handlePut(scope.context, {
     name: needle.name,
     predecessor: needle.predecessor ?? { shardId: needle.preferredShardId, version: undefined },
@@ -193,7 +201,7 @@ export function writeNeedle(scope: BucketWriteScope, needle: NeedleToWrite): Pro
     contentType: needle.contentType,
     metadata: needle.metadata,
     shardId: undefined,
-    mayUse: ({ id }) => (writableAtMs.get(id) ?? Number.POSITIVE_INFINITY) <= Date.now(),
+    mayUse: ({ id }) => isWritable(scope.context, bucket, id),
   })
 }
 
@@ -220,8 +228,14 @@ export async function dropOlder(
   const { shards } = bucketOf(scope)
   const own = shards.find(({ id }) => id === written.shardId)
   if (shards.length === 1 || own === undefined) return
-  const others = shards.filter((shard) => shard !== own)
-  const { newest, responses, unreachable } = await findIn(context, others, name, 'write')
+  const { newest, responses, unreachable } = await withShards(scope, (present) =>
+    findIn(
+      context,
+      present.filter(({ id }) => id !== own.id),
+      name,
+      'write',
+    ),
+  )
   if (newest === undefined && unreachable.length === 0) return
   const isBeaten = newest !== undefined && newest.version > written.version
   const winner = isBeaten ? newest : { shard: own, version: written.version }

@@ -8,7 +8,7 @@ import { shardToRead } from '../read/read-replicas.js'
 
 export type DeleteContext = Pick<
   CoreContext,
-  'versions' | 'watch' | 'nodes' | 'health' | 'isUp' | 'queue' | 'log'
+  'versions' | 'watch' | 'model' | 'nodes' | 'health' | 'isUp' | 'queue' | 'log'
 >
 
 export type DeleteReceipt =
@@ -114,7 +114,8 @@ export function deleteAt(
   path: string,
   version: string,
 ): Promise<DeleteNodeResult | undefined> {
-  return tryNode(context, node, () => context.nodes.delete(node, path, version), 'a delete failed on a node')
+  const send = () => context.nodes.delete(node, path, version)
+  return tryNode(context, node, () => context.model.send(send), 'a delete failed on a node')
 }
 
 /** Throws QUEUE_AWAY. */

@@ -17,7 +17,7 @@ import { orderNodes } from '../nodes/node-order.js'
 
 export type ReadContext = Pick<
   CoreContext,
-  'watch' | 'nodes' | 'reads' | 'health' | 'isUp' | 'readRepair' | 'log'
+  'watch' | 'model' | 'nodes' | 'reads' | 'health' | 'isUp' | 'readRepair' | 'log'
 >
 
 export interface ShardBlob {
@@ -138,7 +138,9 @@ function resolveAddress(context: ReadContext, { shardId, name }: BlobAddress): S
  * Throws like readReplicas().
  */
 export async function readNeedle(context: ReadContext, wanted: WantedNeedle): Promise<OpenBlob | undefined> {
-  const result = await readReplicas(context, wanted, (node, stores) => readNeedleAt(stores, node, wanted))
+  const result = await readReplicas(context, wanted, (node, stores) =>
+    context.model.send(() => readNeedleAt(stores, node, wanted)),
+  )
   return result.outcome === 'found' ? result : undefined
 }
 

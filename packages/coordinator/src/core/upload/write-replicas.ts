@@ -3,6 +3,7 @@
 import type { ServerNode, Shard, Task } from '@backpack/cluster-model'
 import { needsUpgrade, type ResendableBody } from '@backpack/store-client'
 import { blamesRequest, ClusterError, type BlobMetadata, codeOf, detailOf } from '@backpack/protocol'
+import { isOutdated } from '../model-version.js'
 import { orderNodes } from '../nodes/node-order.js'
 import type { CoreContext } from '../core-context.js'
 import { queryNode } from '../nodes/node-health.js'
@@ -10,6 +11,7 @@ import { queryNode } from '../nodes/node-health.js'
 export type WriteContext = Pick<
   CoreContext,
   | 'versions'
+  | 'model'
   | 'nodes'
   | 'health'
   | 'isUp'
@@ -225,7 +227,7 @@ function stragglerError(): ClusterError {
 
 /** Also records how fast and reliable the node is, for the choice of a shard. */
 async function sendTo(
-  { nodes, health, writes, log }: WriteContext,
+  { model, nodes, health, writes, log }: WriteContext,
   node: ServerNode,
   { blob, version, signal }: Pick<SendOptions, 'blob' | 'version'> & { signal: AbortSignal | undefined },
 ): Promise<NodeOutcome> {
@@ -242,7 +244,7 @@ async function sendTo(
   const startedAtMs = performance.now()
   let error: unknown
   try {
-    const result = await queryNode(health, node, () => nodes.put(node, path, body, options))
+    const result = await queryNode(health, node, () => model.send(() => nodes.put(node, path, body, options)))
     if (result.outcome === 'older') return { node, outcome: 'older', version: result.version }
     if (result.created) {
       const nowMs = performance.now()
@@ -260,7 +262,7 @@ async function sendTo(
   // A client disconnect says nothing about the node.
   if (codeOf(error) !== 'LENGTH_MISMATCH')
     log.warn({ err: error, node: node.id }, 'an upload failed on a node')
-  const mayHaveIt = !needsUpgrade(error) || detailOf(error, 'stored') === true
+  const mayHaveIt = !(needsUpgrade(error) || isOutdated(error)) || detailOf(error, 'stored') === true
   return { node, outcome: 'failed', error, mayHaveIt }
 }
 

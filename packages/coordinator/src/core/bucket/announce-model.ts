@@ -1,0 +1,62 @@
+// A coordinator that has missed the growth of a bucket queries only the earlier shards. So a new shard takes no needles until a store
+// of one of the first shards knows the model version, and rejects that coordinator.
+import type { NamedBucket, ServerNode } from '@backpack/cluster-model'
+import type { Announcement } from '../model-version.js'
+import { queryNode } from '../nodes/node-health.js'
+import { bucketOf, type BucketReadContext, type BucketScope, prefixOf } from './bucket-scope.js'
+
+/** Resolves when the store rejects model versions below the present one. Throws NODE_AWAY, NODE_REFUSED and MODEL_OUTDATED. */
+export async function announceModel(scope: BucketScope, node: ServerNode): Promise<void> {
+  const { nodes, health, model, limits } = scope.context
+  // Requests have a fence only once the statistics have shown that the store checks them.
+  await queryNode(health, node, () =>
+    nodes.getJson(node, '/-/stats', AbortSignal.timeout(limits.statsAnswerMs)),
+  )
+  await queryNode(health, node, () => model.send(() => nodes.lookUp(node, `${prefixOf(scope, 'photo')}-`)))
+}
+
+/** Whether the shard may take needles of the bucket now. */
+export function isWritable(context: BucketReadContext, bucket: NamedBucket, shardId: string): boolean {
+  return (
+    (bucket.writableAtMs.get(shardId) ?? Number.POSITIVE_INFINITY) <= Date.now() &&
+    !awaitsAnnouncement(context, bucket, shardId)
+  )
+}
+
+export function hasUnannouncedShard(context: BucketReadContext, bucket: NamedBucket): boolean {
+  return bucket.shards.some(({ id }) => awaitsAnnouncement(context, bucket, id))
+}
+
+function awaitsAnnouncement(
+  { model }: BucketReadContext,
+  { name, writableAtMs }: NamedBucket,
+  shardId: string,
+): boolean {
+  const atMs = writableAtMs.get(shardId)
+  return atMs !== 0 && model.announcements.get(name)?.shards.get(shardId) !== atMs
+}
+
+/** Concurrent writes share one announcement. If no store responds, only the shards that joined long ago become writable. */
+export function announceShards(scope: BucketScope): Promise<void> {
+  const { announcements } = scope.context.model
+  const announcement: Announcement = announcements.get(scope.bucketName) ?? {
+    shards: new Map(),
+    inFlight: undefined,
+  }
+  announcements.set(scope.bucketName, announcement)
+  announcement.inFlight ??= announce(scope, announcement).finally(() => {
+    announcement.inFlight = undefined
+  })
+  return announcement.inFlight
+}
+
+async function announce(scope: BucketScope, announcement: Announcement): Promise<void> {
+  const { isUp, limits } = scope.context
+  const { shards, writableAtMs } = bucketOf(scope)
+  const first = shards.filter(({ id }, at) => at === 0 || writableAtMs.get(id) === 0)
+  const nodes = first.flatMap((shard) => shard.nodes.filter(isUp))
+  const results = await Promise.allSettled(nodes.map((node) => announceModel(scope, node)))
+  const isKnown = results.some(({ status }) => status === 'fulfilled')
+  for (const [id, atMs] of writableAtMs)
+    if (isKnown || atMs + limits.announceMsMax < Date.now()) announcement.shards.set(id, atMs)
+}
