@@ -113,7 +113,10 @@ export {
 } from './headers/fence.js'
 export { type HostAndPort, isReachable, showAddress, showHost, urlOf } from './names/hosts.js'
 export {
+  type LeaseGrant,
+  leaseTarget,
   lineageTarget,
+  readLeaseMs,
   lineageVerdicts,
   type LineageReport,
   type LineageVerdict,

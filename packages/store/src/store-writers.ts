@@ -13,6 +13,7 @@ import { RetiredVolumes } from './maintenance/compact/retired-volumes.js'
 import { Trash } from './maintenance/compact/trash.js'
 import { LivenessScan } from './maintenance/compact/liveness-scan.js'
 import { VolumeRemover } from './maintenance/compact/volume-remover.js'
+import { LeaseGrants } from './replication/lease-grants.js'
 import type { VolumeHours } from './replication/digest/volume-hours.js'
 import { isShortOf } from './engine/disk/space-guard.js'
 import { DeletionTimes } from './engine/volume/deletion-times.js'
@@ -51,6 +52,7 @@ export class StoreWriters {
   readonly compactor: Compactor
   readonly undeleter: Undeleter
   readonly names: NameIndex
+  readonly leases = new LeaseGrants()
   readonly all: readonly VolumeWriter[]
   readonly #log: StoreContext['options']['log']
   readonly maintenance: Maintenance
@@ -63,11 +65,20 @@ export class StoreWriters {
     const syncer = new VolumeSyncer({ volumes, log, onFatal })
     this.names = new NameIndex({ ...context, syncer })
     const { noteIndexed: onIndexed } = this.names
-    const writer = { volumes, keyMap, durability, batchBlobsMax, flushIntervalMs, log, syncer, onIndexed }
+    const writer = {
+      volumes,
+      keyMap: this.leases.watch(keyMap),
+      durability,
+      batchBlobsMax,
+      flushIntervalMs,
+      log,
+      syncer,
+      onIndexed,
+    }
     const small = new VolumeWriter({ ...writer, name: 'small' })
     const large = new VolumeWriter({ ...writer, name: 'large' })
     // The old location is abandoned permanently, so the new one must survive a power cut.
-    const moved = new VolumeWriter({ ...writer, name: 'moved', durability: 'sync' })
+    const moved = new VolumeWriter({ ...writer, name: 'moved', durability: 'sync', keyMap })
     // Deleted blobs are never looked up.
     const unpublished: Pick<KeyMap, 'publish'> = {
       publish: (old, position) => keyMap.pass?.(old, position),

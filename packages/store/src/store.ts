@@ -7,6 +7,7 @@ import type { DeleteResult, PutResult } from './engine/blob/blob-writer.js'
 import type { CompactOptions, CompactResult } from './maintenance/compact/compactor.js'
 import { DownloadMemory } from './engine/blob/download-memory.js'
 import { FenceGuard } from './engine/blob/fence-guard.js'
+import type { LeaseGrants } from './replication/lease-grants.js'
 import type { DigestBucket } from './replication/digest/digest-sums.js'
 import {
   type DigestEntry,
@@ -67,6 +68,8 @@ export class Store implements AsyncDisposable {
   readonly writablePath: string | undefined
   /** @internal */
   readonly fences = new FenceGuard(() => this.#writers.blobs.presentWrites())
+  /** @internal */
+  readonly leases: LeaseGrants
   deletes = 0
   readonly #context: StoreContext
   readonly #finder: BlobFinder
@@ -103,6 +106,7 @@ export class Store implements AsyncDisposable {
     this.#writers = new StoreWriters({ ...context, ...shared, hours, sizes: variants, onFatal })
     this.batches = this.#writers.batches
     this.names = this.#writers.names
+    this.leases = this.#writers.leases
   }
 
   /**

@@ -25,7 +25,10 @@ export type SmallCluster = Awaited<ReturnType<typeof smallCluster>>
 export const patientLimits = { probeAnswerMs: 10_000, statsAnswerMs: 10_000, furtherCopiesMs: 10_000 }
 
 /** Opens a coordinator that does not listen. It is closed when the test ends. */
-export async function coordinate({ tree, queue }: LocalCluster, options: Partial<CoordinatorOptions> = {}) {
+export async function coordinate(
+  { tree, queue }: Pick<LocalCluster, 'tree' | 'queue'>,
+  options: Partial<CoordinatorOptions> = {},
+) {
   const spoolDirectory = options.spoolDirectory ?? temporaryDirectory()
   const coordinator = await Coordinator.open({
     cluster: tree,

@@ -10,6 +10,8 @@ import type { PartListCache, KnownPlaces } from './nodes/bucket-caches.js'
 import type { InFlight, UploadCounters } from './receive/upload-counters.js'
 import type { CoordinatorLimits, FreeSpaceLimits } from './limits.js'
 import type { ModelVersion } from './model-version.js'
+import type { NodeRechecks } from './nodes/node-rechecks.js'
+import type { ReadLeases } from './nodes/read-leases.js'
 import type { NodeStats } from './nodes/node-stats.js'
 import type { WriteMeasurements } from './nodes/write-measurements.js'
 import type { SharedDraw } from './nodes/shared-draw.js'
@@ -57,6 +59,8 @@ export interface CoreContext {
   readonly health: NodeHealth
   readonly clock: ClusterClock
   readonly versions: VersionClock
+  readonly rechecks: NodeRechecks
+  readonly leases: ReadLeases
   readonly places: KnownPlaces
   readonly partLists: PartListCache
   /** Schedules the removal of an upload's parts, except those that its photo uses by then. */

@@ -108,6 +108,9 @@ export const coordinatorLimits = {
   /** Every fifth round probes all nodes, not only those that failed. */
   probeAllRounds: 5,
   probeAnswerMs: 2_000,
+  /** How long reads of buckets wait for a node that has just failed, and how often they query it again while it is silent. */
+  recheckFirstMs: 500,
+  recheckEveryMs: 100,
   /** For how many names in buckets, and for how long, a coordinator caches the shard. */
   knownPlacesMax: 100_000,
   knownPlaceMs: 60_000,

@@ -15,8 +15,10 @@ import { KnownPlaces, makePartListCache } from './nodes/bucket-caches.js'
 import { ClockCheck } from './nodes/node-figures.js'
 import { NodeHealth, Stragglers } from './nodes/node-health.js'
 import { NodeProbe } from './nodes/node-probe.js'
+import { NodeRechecks } from './nodes/node-rechecks.js'
 import { NodeStats } from './nodes/node-stats.js'
 import { OrphanCopies } from './nodes/orphan-copies.js'
+import { ReadLeases } from './nodes/read-leases.js'
 import { ShardSizes } from './nodes/shard-sizes.js'
 import { SharedDraw } from './nodes/shared-draw.js'
 import { StoreUuids } from './nodes/store-uuids.js'
@@ -79,7 +81,8 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
     jobs,
     onRound,
   })
-  const queueLink = new QueueLink(queue, { limits, log })
+  const leases = new ReadLeases({ watch, nodes, limits })
+  const queueLink = new QueueLink(queue, { limits, log, leases })
   const alarms = new AlarmWatch({ tree, watch, health, nodeStats, queue: queueLink, limits, jobs })
   const orphans = new OrphanCopies({ nodes, health, limits, log, jobs })
   const readRepair = new ReadRepair({ queue: queueLink, log, waitMs: limits.readRepairAfterMs })
@@ -92,6 +95,8 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
     health,
     clock,
     versions,
+    rechecks: new NodeRechecks({ nodes, health, limits }),
+    leases,
     images: {},
     places: new KnownPlaces(limits),
     partLists: makePartListCache(),

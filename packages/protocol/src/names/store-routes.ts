@@ -35,3 +35,15 @@ export type LineageVerdict = (typeof lineageVerdicts)[number]
 export const variantsTarget = '/-/sizes/'
 export const variantKeyPattern = /^[a-z0-9_.-]{1,64}$/
 export const storedVariantBytesMax = 16 * 1024 * 1024
+
+/** See docs/design/formats/leases.md. */
+export const leaseTarget = '/-/lease'
+/** The term of a read lease. Daemons of all versions must agree on it. */
+export const readLeaseMs = 100
+
+export interface LeaseGrant {
+  /** The `after` of the next request. */
+  readonly cursor: number
+  /** The CRC-32 of each name that was written since `after`. Undefined if the store cannot tell. */
+  readonly changed?: readonly number[] | undefined
+}

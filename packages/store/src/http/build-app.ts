@@ -23,6 +23,7 @@ import { compactTarget } from './compact-lines.js'
 import { registerCompactRoute } from './routes/compact-route.js'
 import { registerDigestRoutes } from './routes/digest-routes.js'
 import type { HttpLimits } from './http-limits.js'
+import { registerLeaseRoutes } from './routes/lease-routes.js'
 import { registerLineageRoutes } from './routes/lineage-routes.js'
 import type { DaemonMetrics } from './metrics.js'
 import { registerModelRoutes } from './routes/model-routes.js'
@@ -85,6 +86,7 @@ export function buildApp(context: AppContext): FastifyInstance<Server> {
   registerOwnRoutes(app, context)
   registerDigestRoutes(app, context)
   registerNamesRoute(app, context)
+  registerLeaseRoutes(app, context)
   registerLineageRoutes(app, context)
   registerModelRoutes(app, context)
   registerCompactRoute(app, context)

@@ -1,5 +1,6 @@
 // Finds a name in the shards of a bucket. Of all that they have, the highest version counts.
 import type { ServerNode, Shard } from '@backpack/cluster-model'
+import { msOfVersion } from '@backpack/protocol'
 import type { HeadResult, NodeBlob } from '@backpack/store-client'
 import { queryNode } from '../nodes/node-health.js'
 import {
@@ -32,6 +33,8 @@ export interface Finding extends ShardResponses<HeadResult> {
 type Purpose = 'read' | 'write'
 
 const roundsMax = 4
+/** A write with an older version has ended, unless it is unusually slow. */
+const inFlightMs = 10_000
 
 export function lookUp(
   { health, nodes }: BucketReadContext,
@@ -61,16 +64,36 @@ export async function findIn(
     }
     if (newest === undefined || outranks(needle, newest)) newest = needle
   }
-  if (purpose === 'read' && isLive(newest)) queueReadRepair(context, { name, newest, responses })
+  if (purpose === 'read' && newest !== undefined) queueReadRepair(context, { name, newest, responses })
+  if (purpose === 'read' && newest !== undefined)
+    await untilVisible(context, newest, { responses, isComplete })
   return { responses, unreachable, isComplete, cause, newest }
+}
+
+/** A write may still be in flight. Once this read has returned it, no later one may return the old object under a lease. */
+function untilVisible(
+  { leases }: BucketReadContext,
+  { version }: Needle,
+  { responses, isComplete }: Pick<Finding, 'responses' | 'isComplete'>,
+): Promise<void> | undefined {
+  const mayBeHidden =
+    responses.some(({ result }) => result.outcome === 'found' && result.blob.version < version) ||
+    (!isComplete && Date.now() - msOfVersion(version) < inFlightMs)
+  if (!mayBeHidden) return undefined
+  return leases.expiryAt(responses.find(({ result }) => versionIn(result) === version)?.node)
 }
 
 function queueReadRepair(
   { readRepair }: BucketReadContext,
-  { name, newest, responses }: { name: string; newest: LiveNeedle; responses: Finding['responses'] },
+  { name, newest, responses }: { name: string; newest: Needle; responses: Finding['responses'] },
 ): void {
   const own = responses.filter(({ shard }) => shard === newest.shard)
-  const lacking = own.filter(({ result }) => versionIn(result) < newest.version).map(({ node }) => node)
+  // A node without the name needs no tombstone: it may have dropped it already.
+  const lacking = own
+    .filter(
+      ({ result }) => versionIn(result) < newest.version && (isLive(newest) || result.outcome === 'found'),
+    )
+    .map(({ node }) => node)
   const from = own.find(({ result }) => versionIn(result) === newest.version)?.node
   if (from !== undefined && lacking.length > 0)
     readRepair.note({ shardId: newest.shard.id, name, lacking, from })
@@ -81,6 +104,7 @@ function queueReadRepair(
  * second late enough sees only that, so a tombstone counts when it is seen for the second time.
  */
 export async function findName(scope: BucketScope, name: string, purpose?: Purpose): Promise<Finding> {
+  if (purpose !== 'write') await scope.context.rechecks.run(bucketOf(scope).shards, name)
   let seen: string | undefined
   for (let round = 1; ; round++) {
     const finding = await withShards(scope, (shards) => findIn(scope.context, shards, name, purpose))

@@ -53,6 +53,7 @@ export async function readMergedPage(
   query: NameQuery,
   limit: number,
 ): Promise<MergedPage> {
+  await scope.context.rechecks.run(bucketOf(scope).shards, query.prefix)
   const first = await queryPages(scope, query, limit)
   // A photo that moves to another shard can be in none of the pages of one moment. But then it is in those of the next.
   const second = bucketOf(scope).shards.length === 1 ? [] : await queryPages(scope, query, limit)

@@ -25,7 +25,8 @@ export type PartList = z.output<typeof listSchema>
 /** Undefined if there is none of this name. Throws NODES_AWAY. */
 export async function readJson(scope: BucketScope, name: string): Promise<unknown> {
   const live = liveIn(await findName(scope, name))
-  const read = live && (await readNeedle(scope.context, { shard: live.shard, name }))
+  const read =
+    live && (await readNeedle(scope.context, { shard: live.shard, name, versionMin: live.version }))
   return read && json(read.body)
 }
 

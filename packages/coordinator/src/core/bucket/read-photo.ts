@@ -1,12 +1,13 @@
 // Reads a photo of a bucket: from the shard where it was a moment ago, or else from where a lookup in all shards finds it.
-import type { Shard } from '@backpack/cluster-model'
-import { ClusterError, codeOf, requireRange } from '@backpack/protocol'
-import { bucketOf, type BucketScope, requireEveryNode, storedNameOf } from './bucket-scope.js'
+import type { ServerNode, Shard } from '@backpack/cluster-model'
+import { ClusterError, requireRange } from '@backpack/protocol'
+import { type BucketScope, requireEveryNode, storedNameOf } from './bucket-scope.js'
 import type { OpenPhoto, Photo, PhotoRange } from './bucket.js'
-import { findIn, findName, isLive, liveIn, type LiveNeedle } from './find-name.js'
+import { findName, isLive, liveIn, type LiveNeedle, lookUp } from './find-name.js'
 import { readParts } from './part-list.js'
 import { photoOf, pointerIn } from './photo-of.js'
-import { readNeedle, type WantedNeedle } from '../read/read-replicas.js'
+import { agrees, readChecked } from './read-checked.js'
+import { type OpenBlob, readNeedle, type WantedNeedle } from '../read/read-replicas.js'
 
 /** The photo may be replaced between the lookup and the read. */
 const triesMax = 5
@@ -24,11 +25,11 @@ export async function getPhoto(
   range: PhotoRange | undefined,
 ): Promise<OpenPhoto | undefined> {
   const name = storedNameOf(scope, photoName)
-  const likely = range === undefined ? likelyPlace(scope, name) : undefined
-  const there = likely && (await openWhole(scope, photoName, likely).catch(ignoreUnreachable))
-  if (there !== undefined) return there
+  const fetch = (shard: Shard, node: ServerNode) => readNeedle(scope.context, { shard, name }, [node])
+  const checked = range === undefined ? await readChecked(scope, name, fetch) : undefined
+  if (checked !== undefined) return wholeOf(scope, photoName, checked.shard, checked.read)
   for (let tries = 0; tries < triesMax; tries++) {
-    const live = await findLive(scope, name)
+    const live = await (range === undefined ? lookUpLive(scope, name) : findLive(scope, name))
     if (live === undefined) return undefined
     const open = await (range === undefined
       ? openWhole(scope, photoName, { shard: live.shard, name, versionMin: live.version })
@@ -41,25 +42,19 @@ export async function getPhoto(
   )
 }
 
-/** Undefined if all shards must be queried. One that was unreachable may still have a photo that has moved. */
-function likelyPlace(scope: BucketScope, name: string): WantedNeedle | undefined {
-  const { places, health, limits } = scope.context
-  const { shards } = bucketOf(scope)
-  const known = places.get(name)
-  const shard: Shard | undefined =
-    shards.length === 1 ? shards[0] : shards.find(({ id }) => id === known?.shardId)
-  if (shard === undefined || shard.nodes.some(({ id }) => health.hasFailedWithin(id, limits.knownPlaceMs)))
-    return undefined
-  return { shard, name, versionMin: known?.version }
-}
-
 /** Takes the stored name. Throws NODES_AWAY. */
 export async function findLive(scope: BucketScope, name: string): Promise<LiveNeedle | undefined> {
-  const likely = likelyPlace(scope, name)
-  if (likely?.versionMin !== undefined) {
-    const { newest } = await findIn(scope.context, [likely.shard], name)
-    if (isLive(newest) && newest.version >= likely.versionMin) return newest
-  }
+  const checked = await readChecked(scope, name, async (_, node) => {
+    const result = await lookUp(scope.context, node, name)
+    return result.outcome === 'found' ? result : undefined
+  })
+  if (checked === undefined) return lookUpLive(scope, name)
+  const { blob } = checked.read
+  return { shard: checked.shard, version: blob.version, blob }
+}
+
+async function lookUpLive(scope: BucketScope, name: string): Promise<LiveNeedle | undefined> {
+  const startedAtMs = performance.now()
   const versionMin = scope.context.places.get(name)?.version ?? ''
   const finding = await findName(scope, name)
   const { newest, unreachable } = finding
@@ -67,6 +62,11 @@ export async function findLive(scope: BucketScope, name: string): Promise<LiveNe
   if (isLive(newest) && newest.version < versionMin) requireEveryNode(finding)
   if (newest !== undefined && unreachable.length === 0)
     scope.context.places.note(name, newest.shard.id, newest.version)
+  if (isLive(newest) && finding.isComplete) {
+    const { version, shard: own } = newest
+    if (finding.responses.every(({ shard, result }) => agrees(result, version, shard === own)))
+      scope.context.leases.confirm(name, version, startedAtMs)
+  }
   return liveIn(finding)
 }
 
@@ -76,8 +76,16 @@ async function openWhole(
   wanted: WantedNeedle,
 ): Promise<OpenPhoto | undefined> {
   const read = await readNeedle(scope.context, wanted)
-  if (read === undefined) return undefined
-  const photo = photoOf(photoName, wanted.shard.id, read.blob)
+  return read && wholeOf(scope, photoName, wanted.shard, read)
+}
+
+async function wholeOf(
+  scope: BucketScope,
+  photoName: string,
+  shard: Shard,
+  read: OpenBlob,
+): Promise<OpenPhoto> {
+  const photo = photoOf(photoName, shard.id, read.blob)
   const pointer = pointerIn(read.blob)
   if (pointer === undefined) return { photo, range: undefined, body: read.body }
   read.body.resume()
@@ -106,9 +114,4 @@ async function openRange(
     versionMin: blob.version,
   })
   return read && { photo, range, body: read.body }
-}
-
-function ignoreUnreachable(error: unknown): undefined {
-  if (codeOf(error) !== 'NODES_AWAY') throw error
-  return undefined
 }

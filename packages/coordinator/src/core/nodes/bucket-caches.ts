@@ -30,7 +30,7 @@ export function makePartListCache(): PartListCache {
   return new LRUCache({ maxSize: weightMax, sizeCalculation: ({ length }) => length + listWeight })
 }
 
-/** Caches for some time which shard had a photo of a bucket, so that a read need not query all of them. */
+/** Caches for some time which shard had a photo of a bucket, so that a read can fetch it while it queries the others. */
 export class KnownPlaces {
   readonly #places: LRUCache<string, KnownPlace>
   readonly #ageMsMax: number

@@ -58,7 +58,8 @@ export class NodeProbe {
     const { nodes, health, limits } = this.#context
     this.#inFlight.add(node.id)
     const deadline = new AbortController()
-    const timer = setTimeout(() => deadline.abort(), limits.probeAnswerMs)
+    // If this process was paused, the response is read first.
+    const timer = setTimeout(() => setImmediate(() => deadline.abort()), limits.probeAnswerMs)
     const signal = AbortSignal.any([deadline.signal, this.#job.signal])
     try {
       await queryNode(health, node, () => nodes.getJson(node, '/-/live', signal))

@@ -3,11 +3,19 @@ import type { QueueFigures, ReplicationQueue, Task } from '@backpack/cluster-mod
 import { codeOf } from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
 import type { CoordinatorLimits } from '../limits.js'
+import type { ReadLeases } from '../nodes/read-leases.js'
+
+interface QueueLinkOptions {
+  readonly limits: CoordinatorLimits
+  readonly log: DaemonLog
+  readonly leases?: Pick<ReadLeases, 'expiryFor'>
+}
 
 export class QueueLink {
   readonly queue: ReplicationQueue
   readonly #limits: CoordinatorLimits
   readonly #log: DaemonLog
+  readonly #leases: QueueLinkOptions['leases']
   readonly #batches: TaskBatches
   #unreachableUntilMs = 0
   #figures: QueueFigures | undefined
@@ -15,11 +23,12 @@ export class QueueLink {
   #pendingQuery: Promise<QueueFigures | undefined> | undefined
   #loggedUnreachable = false
 
-  constructor(queue: ReplicationQueue, { limits, log }: { limits: CoordinatorLimits; log: DaemonLog }) {
+  constructor(queue: ReplicationQueue, { limits, log, leases }: QueueLinkOptions) {
     this.queue = queue
     this.#batches = new TaskBatches(queue, limits.pushesPerBatchMax)
     this.#limits = limits
     this.#log = log
+    this.#leases = leases
   }
 
   /** Whether the queue accepted nothing a moment ago. An upload should then go where all nodes are up. */
@@ -32,10 +41,13 @@ export class QueueLink {
     return this.#figures
   }
 
-  /** Returns false if no server of the queue accepted the tasks. Throws any other error of push(). */
+  /**
+   * Returns false if no server of the queue accepted the tasks. Throws any other error of push(). Every write that misses a node
+   * passes here before it is acknowledged, so this also waits for the read leases that could hide it.
+   */
   async push(tasks: readonly Task[]): Promise<boolean> {
     try {
-      await this.#batches.push(tasks)
+      await Promise.all([this.#batches.push(tasks), this.#leases?.expiryFor(tasks)])
       this.#unreachableUntilMs = 0
       return true
     } catch (error) {

@@ -17,7 +17,7 @@ import { orderNodes } from '../nodes/node-order.js'
 
 export type ReadContext = Pick<
   CoreContext,
-  'watch' | 'model' | 'nodes' | 'reads' | 'health' | 'isUp' | 'readRepair' | 'log'
+  'watch' | 'model' | 'nodes' | 'reads' | 'health' | 'isUp' | 'rechecks' | 'leases' | 'readRepair' | 'log'
 >
 
 export interface ShardBlob {
@@ -26,7 +26,7 @@ export interface ShardBlob {
 }
 
 export interface WantedNeedle extends ShardBlob {
-  /** A node that has an older version is skipped. */
+  /** A node that has an older needle is skipped. Without it, so is one that has a tombstone. */
   readonly versionMin?: string | undefined
   readonly range?: { readonly start: number; readonly end: number } | undefined
   /** A node that has another ETag is skipped. */
@@ -137,9 +137,16 @@ function resolveAddress(context: ReadContext, { shardId, name }: BlobAddress): S
  * Reads by the stored name. The size of the blob is that of the body. Undefined if the shard does not have it, or not any more.
  * Throws like readReplicas().
  */
-export async function readNeedle(context: ReadContext, wanted: WantedNeedle): Promise<OpenBlob | undefined> {
-  const result = await readReplicas(context, wanted, (node, stores) =>
-    context.model.send(() => readNeedleAt(stores, node, wanted)),
+export async function readNeedle(
+  context: ReadContext,
+  wanted: WantedNeedle,
+  order?: readonly ServerNode[],
+): Promise<OpenBlob | undefined> {
+  const result = await readReplicas(
+    context,
+    wanted,
+    (node, stores) => context.model.send(() => readNeedleAt(stores, node, wanted)),
+    order,
   )
   return result.outcome === 'found' ? result : undefined
 }
@@ -158,7 +165,7 @@ async function readNeedleAt(
   const { status, body } = response
   if (status === 404 || status === 410 || status === 412) {
     await drain(response)
-    return status === 410 && String(response.headers['x-backpack-version']) >= versionMin
+    return status === 410 && versionMin !== '' && String(response.headers['x-backpack-version']) >= versionMin
       ? { outcome: 'deleted' }
       : missing
   }

@@ -1,0 +1,73 @@
+// The usual read of a bucket, in one round trip. A write needs only one node, so a read needs all: it fetches the needle from one
+// node, and meanwhile queries all others of the bucket for their versions, unless their leases vouch for it.
+import type { ServerNode, Shard } from '@backpack/cluster-model'
+import { codeOf } from '@backpack/protocol'
+import type { HeadResult, NodeBlob } from '@backpack/store-client'
+import type { Readable } from 'node:stream'
+import { orderNodes } from '../nodes/node-order.js'
+import { bucketOf, type BucketScope, hasShards } from './bucket-scope.js'
+import { lookUp, versionIn } from './find-name.js'
+
+interface Fetched {
+  readonly blob: NodeBlob
+  readonly body?: Readable
+}
+
+interface Check {
+  readonly shard: Shard
+  /** Undefined if the node has failed. */
+  readonly result: Promise<HeadResult | undefined>
+}
+
+const leftToLookup: ReadonlySet<unknown> = new Set(['NODES_AWAY', 'NODE_AWAY', 'NODE_REFUSED', 'MODEL_OUTDATED'])
+
+/**
+ * Takes the stored name. Returns what `fetch` got from the likely place, if all nodes of the bucket agree on it. Otherwise the caller
+ * must look the name up, which also decides about misses, failures and read repair.
+ */
+export async function readChecked<Read extends Fetched>(
+  scope: BucketScope,
+  name: string,
+  fetch: (shard: Shard, node: ServerNode) => Promise<Read | undefined>,
+): Promise<{ readonly shard: Shard; readonly read: Read } | undefined> {
+  const { context } = scope
+  const { isUp, leases, places } = context
+  const { shards } = bucketOf(scope)
+  const shardId = shards.length === 1 ? shards[0]?.id : places.get(name)?.shardId
+  const own = shards.find(({ id }) => id === shardId)
+  if (own === undefined || !shards.every(({ nodes }) => nodes.length > 0 && nodes.every(isUp)))
+    return undefined
+  const from = orderNodes(own.nodes, name, isUp)[0] as ServerNode
+  const confirmed = leases.confirmedVersion(name, shards, from)
+  const startedAtMs = performance.now()
+  const checks: Check[] = []
+  for (const shard of confirmed === undefined ? shards : []) {
+    for (const node of shard.nodes)
+      if (node !== from) checks.push({ shard, result: lookUp(context, node, name).catch(() => undefined) })
+  }
+  const read = await fetch(own, from).catch(ignoreNodeFailure)
+  if (read === undefined) return undefined
+  const { version } = read.blob
+  let isNewest = confirmed === undefined || confirmed === version
+  for (const { shard, result } of checks) {
+    const there = await result
+    if (there === undefined || !agrees(there, version, shard === own)) isNewest = false
+  }
+  if (!isNewest || !hasShards(scope, shards) || context.model.isBehind) {
+    read.body?.destroy()
+    return undefined
+  }
+  if (checks.length > 0) leases.confirm(name, version, startedAtMs)
+  return { shard: own, read }
+}
+
+/** Whether a node has what it should if this live version is the newest. */
+export function agrees(result: HeadResult, version: string, isSameShard: boolean): boolean {
+  if (result.outcome === 'found') return isSameShard && result.blob.version === version
+  return !isSameShard && versionIn(result) < version
+}
+
+function ignoreNodeFailure(error: unknown): undefined {
+  if (!leftToLookup.has(codeOf(error))) throw error
+  return undefined
+}

@@ -1,0 +1,96 @@
+// A node that counts as down may be back, and have the only copy of a write. So a read of a bucket first checks it again. A refused
+// connection costs the read one round trip. A silent node must not delay every read: it always has a request outstanding, and reads
+// wait for it during a tenth of the time.
+import type { ServerNode, Shard } from '@backpack/cluster-model'
+import { codeOf, pathOfName } from '@backpack/protocol'
+import type { NodeClient } from '@backpack/store-client'
+import type { CoordinatorLimits } from '../limits.js'
+import type { NodeHealth } from './node-health.js'
+
+interface RecheckContext {
+  readonly nodes: Pick<NodeClient, 'head'>
+  readonly health: NodeHealth
+  readonly limits: Pick<CoordinatorLimits, 'recheckFirstMs' | 'recheckEveryMs' | 'knownPlaceMs'>
+}
+
+interface Recheck {
+  /** Identifies the outage. */
+  readonly downSinceMs: number | undefined
+  /** On the clock of performance.now(). */
+  readonly sentAtMs: number
+  /** Undefined once the node has responded or failed, or reads have waited long enough. */
+  wait: Promise<void> | undefined
+}
+
+const waitedShare = 0.1
+
+export class NodeRechecks {
+  readonly #context: RecheckContext
+  /** By node id: the latest request, unless it ended promptly. */
+  readonly #latest = new Map<string, Recheck>()
+
+  constructor(context: RecheckContext) {
+    this.#context = context
+  }
+
+  /** Afterwards the nodes that are back count as up. They are queried for this stored name. Never rejects. */
+  async run(shards: readonly Shard[], name: string): Promise<void> {
+    const { health, limits } = this.#context
+    const waits: (Promise<void> | undefined)[] = []
+    for (const { nodes } of shards) {
+      if (nodes.every(({ id }) => health.isUp(id))) continue
+      const up = nodes.filter(({ id }) => health.isUp(id))
+      const mayBeStale =
+        up.length > 0 && up.every(({ id }) => health.hasFailedWithin(id, limits.knownPlaceMs))
+      for (const node of nodes.filter((each) => !up.includes(each)))
+        waits.push(mayBeStale ? this.#insist(node, name) : this.#recheck(node, name, waitedShare))
+    }
+    if (waits.length > 0) await Promise.all(waits)
+  }
+
+  /** The other nodes may have missed writes, so the read waits for a request that was sent after it began. */
+  async #insist(node: ServerNode, name: string): Promise<void> {
+    await this.#latest.get(node.id)?.wait
+    if (!this.#context.health.isUp(node.id)) await this.#recheck(node, name, 1)
+  }
+
+  /** `share` is the part of the time for which reads wait for a silent node. */
+  #recheck(node: ServerNode, name: string, share: number): Promise<void> | undefined {
+    const { health, limits } = this.#context
+    const latest = this.#latest.get(node.id)
+    if (latest === undefined || latest.downSinceMs !== health.downSinceMs(node.id))
+      return this.#send(node, name, limits.recheckFirstMs)
+    if (latest.wait !== undefined) return latest.wait
+    const isDue = share === 1 || performance.now() - latest.sentAtMs >= limits.recheckEveryMs
+    return isDue ? this.#send(node, name, limits.recheckEveryMs * share) : undefined
+  }
+
+  #send(node: ServerNode, name: string, waitMs: number): Promise<void> {
+    const downSinceMs = this.#context.health.downSinceMs(node.id)
+    const recheck: Recheck = { downSinceMs, sentAtMs: performance.now(), wait: undefined }
+    this.#latest.set(node.id, recheck)
+    recheck.wait = new Promise((resolve) => {
+      const end = () => {
+        clearTimeout(timer)
+        recheck.wait = undefined
+        resolve()
+      }
+      // If this process was paused, the response is read first.
+      const timer = setTimeout(() => setImmediate(end), waitMs)
+      void this.#query(node, name, recheck).then(end)
+    })
+    return recheck.wait
+  }
+
+  /** A failure is not recorded: by the time that a request times out, a later one may have succeeded. */
+  async #query(node: ServerNode, name: string, recheck: Recheck): Promise<void> {
+    const { nodes, health, limits } = this.#context
+    const hasResponded = await nodes.head(node, pathOfName(name)).then(
+      () => true,
+      (error: unknown) => codeOf(error) === 'NODE_REFUSED',
+    )
+    if (hasResponded) health.noteSuccess(node.id)
+    const isPrompt = performance.now() - recheck.sentAtMs < limits.recheckEveryMs
+    if (hasResponded || isPrompt) this.#latest.delete(node.id)
+  }
+}

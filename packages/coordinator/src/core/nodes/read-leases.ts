@@ -1,0 +1,150 @@
+// Spares repeated reads of a name the queries to the other nodes of its bucket. Once all nodes have confirmed a version, it counts
+// as the newest while they renew their leases without reporting a write to that name. In return, a write that has missed a node
+// waits for the leases to expire before it is acknowledged. See docs/design/formats/leases.md.
+import type { ClusterWatch, ServerNode, Shard, Task } from '@backpack/cluster-model'
+import { codeOf, crc32, detailOf, leaseTarget, namespaceInPath, readLeaseMs } from '@backpack/protocol'
+import type { NodeClient } from '@backpack/store-client'
+import { LRUCache } from 'lru-cache'
+import { setTimeout as delay } from 'node:timers/promises'
+import * as z from 'zod'
+import type { CoordinatorLimits } from '../limits.js'
+
+interface LeaseContext {
+  readonly watch: ClusterWatch
+  readonly nodes: Pick<NodeClient, 'post' | 'getJson'>
+  readonly limits: Pick<CoordinatorLimits, 'knownPlacesMax'>
+}
+
+// All times are on the clock of performance.now().
+
+interface Lease {
+  cursor: number | undefined
+  /** Every write on the node since then has been reported. */
+  sinceMs: number
+  untilMs: number
+  renewAtMs: number
+  usedAtMs: number
+}
+
+interface Confirmation {
+  readonly version: string
+  /** Before the nodes were queried. */
+  readonly atMs: number
+  readonly slot: number
+}
+
+/** Allows for clocks that run at different rates, and for timers that fire early. */
+const validMs = 0.95 * readLeaseMs
+const renewAfterMs = 0.7 * readLeaseMs
+/** A store before 1.2.0 grants no leases, but may be upgraded at any time. */
+const refusedMs = 5_000
+/** Names share a slot by their checksum. A write to one of them only costs the others a confirmation. */
+const slotCount = 2 ** 18
+
+const grantSchema = z.object({ cursor: z.int(), changed: z.array(z.int().min(0)).optional() })
+const remainderSchema = z.object({ remainingMs: z.number() })
+
+export class ReadLeases {
+  readonly #context: LeaseContext
+  /** By node id. */
+  readonly #leases = new Map<string, Lease>()
+  /** By stored name. */
+  readonly #confirmations: LRUCache<string, Confirmation>
+  /** By slot: when a write was last reported. */
+  readonly #changedAtMs = new Float64Array(slotCount)
+  /** By node id: a query for the remaining time that has not been sent yet. */
+  readonly #nextQueries = new Map<string, Promise<void>>()
+
+  constructor(context: LeaseContext) {
+    this.#context = context
+    const maxSize = Math.max(1, context.limits.knownPlacesMax)
+    this.#confirmations = new LRUCache({ maxSize, sizeCalculation: () => 1 })
+  }
+
+  /** Call it when all nodes were queried after `atMs`: those of one shard had this version, and the others no live needle. */
+  confirm(name: string, version: string, atMs: number): void {
+    this.#confirmations.set(name, { version, atMs, slot: crc32(Buffer.from(name)) % slotCount })
+  }
+
+  /**
+   * No node of `shards`, except perhaps `from`, has an acknowledged write above the returned version. Undefined if they must be queried.
+   * Renews their leases in the background.
+   */
+  confirmedVersion(name: string, shards: readonly Shard[], from: ServerNode): string | undefined {
+    const nowMs = performance.now()
+    const confirmation = this.#confirmations.get(name)
+    const atMs = confirmation?.atMs ?? 0
+    let holds = confirmation !== undefined && (this.#changedAtMs[confirmation.slot] as number) < atMs
+    for (const { nodes } of shards) {
+      for (const node of nodes) {
+        if (node === from) continue
+        const { sinceMs, untilMs } = this.#use(node, nowMs)
+        if (nowMs >= untilMs || atMs <= sinceMs) holds = false
+      }
+    }
+    return holds ? confirmation?.version : undefined
+  }
+
+  #use(node: ServerNode, nowMs: number): Lease {
+    let lease = this.#leases.get(node.id)
+    if (lease === undefined) {
+      lease = { cursor: undefined, sinceMs: 0, untilMs: 0, renewAtMs: 0, usedAtMs: 0 }
+      this.#leases.set(node.id, lease)
+    }
+    // If reads are rare, a lease would expire unused.
+    if (nowMs >= lease.renewAtMs && nowMs - lease.usedAtMs < readLeaseMs) void this.#renew(node, lease)
+    lease.usedAtMs = nowMs
+    return lease
+  }
+
+  /** Never rejects. Without a lease, reads query the node and notice its failure. */
+  async #renew(node: ServerNode, lease: Lease): Promise<void> {
+    const sentAtMs = performance.now()
+    lease.renewAtMs = Number.POSITIVE_INFINITY
+    try {
+      const target = lease.cursor === undefined ? leaseTarget : `${leaseTarget}?after=${lease.cursor}`
+      const { cursor, changed } = grantSchema.parse(await this.#context.nodes.post(node, target))
+      const nowMs = performance.now()
+      if (changed === undefined) lease.sinceMs = nowMs
+      for (const checksum of changed ?? []) this.#changedAtMs[checksum % slotCount] = nowMs
+      lease.cursor = cursor
+      lease.untilMs = sentAtMs + validMs
+      lease.renewAtMs = sentAtMs + renewAfterMs
+    } catch (error) {
+      lease.renewAtMs = performance.now() + (codeOf(error) === 'NODE_AWAY' ? readLeaseMs : refusedMs)
+    }
+  }
+
+  /** Like expiryAt(), for the writes to buckets that these tasks complete. */
+  async expiryFor(tasks: readonly Task[]): Promise<void> {
+    const ids = new Set(tasks.flatMap(({ path, from }) => (namespaceInPath(path) === undefined ? [] : from)))
+    if (ids.size === 0) return
+    const { servers } = this.#context.watch.snapshot
+    await Promise.all([...ids].map((id) => this.expiryAt(servers.get(id))))
+  }
+
+  /** Resolves when every coordinator's reads see what the node has now. That takes at most the term of a lease. Never rejects. */
+  expiryAt(node: ServerNode | undefined): Promise<void> {
+    if (node === undefined) return delay(readLeaseMs)
+    let expiry = this.#nextQueries.get(node.id)
+    if (expiry === undefined) {
+      expiry = new Promise((resolve) => setImmediate(() => void this.#awaitExpiry(node, resolve)))
+      this.#nextQueries.set(node.id, expiry)
+    }
+    return expiry
+  }
+
+  async #awaitExpiry(node: ServerNode, resolve: () => void): Promise<void> {
+    this.#nextQueries.delete(node.id)
+    const wholeTerm = setTimeout(resolve, readLeaseMs)
+    try {
+      const { remainingMs } = remainderSchema.parse(await this.#context.nodes.getJson(node, leaseTarget))
+      if (remainingMs > 0) await delay(Math.min(remainingMs, readLeaseMs))
+    } catch (error) {
+      // A store that does not know the route has granted no leases.
+      if (detailOf(error, 'status') !== 404) return
+    }
+    clearTimeout(wholeTerm)
+    resolve()
+  }
+}
