@@ -19,7 +19,12 @@ interface Check {
   readonly result: Promise<HeadResult | undefined>
 }
 
-const leftToLookup: ReadonlySet<unknown> = new Set(['NODES_AWAY', 'NODE_AWAY', 'NODE_REFUSED', 'MODEL_OUTDATED'])
+const leftToLookup: ReadonlySet<unknown> = new Set([
+  'NODES_AWAY',
+  'NODE_AWAY',
+  'NODE_REFUSED',
+  'MODEL_OUTDATED',
+])
 
 /**
  * Takes the stored name. Returns what `fetch` got from the likely place, if all nodes of the bucket agree on it. Otherwise the caller
