@@ -1,5 +1,6 @@
 // `npm run lock`: updates the root package.json and the lockfiles after the dependencies or commands of a package have changed.
 // pnpm-lock.yaml is for the workspace, package-lock.json for those who install from the repository.
+// `npm version` runs it too, so that the published packages get the version of the root.
 
 import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -7,10 +8,14 @@ import { join } from 'node:path'
 import { mustRun, workspaceRoot } from './commands.mjs'
 import { s3ClientsFolder } from './programs.mjs'
 import { deriveRootPackage } from './root-package.mjs'
-import { readManifest } from './workspace.mjs'
+import { listPackages, readManifest } from './workspace.mjs'
 
 const manifest = { ...readManifest(workspaceRoot), ...deriveRootPackage() }
 writeFileSync(join(workspaceRoot, 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`)
+for (const { folder } of listPackages().filter(({ published }) => published)) {
+  const versioned = { ...readManifest(folder), version: manifest.version }
+  writeFileSync(join(folder, 'package.json'), `${JSON.stringify(versioned, null, 2)}\n`)
+}
 const pnpm = ['tools/bootstrap.mjs', 'pnpm', 'install', '--lockfile-only', '--no-frozen-lockfile']
 await mustRun('pnpm install', process.execPath, pnpm)
 for (const folder of [workspaceRoot, s3ClientsFolder]) {

@@ -69,7 +69,12 @@ function photoAt(core: Core, target: string): RequestedPhoto {
 }
 
 async function listOf({ address, container }: RequestedPhoto): Promise<object> {
-  const { present, versions, keepDeletedMs, unreachable } = await container.deletedVersions(address.name)
+  const {
+    present,
+    versions,
+    keepDeletedMs,
+    away: unreachable,
+  } = await container.deletedVersions(address.name)
   return {
     ...address,
     present,

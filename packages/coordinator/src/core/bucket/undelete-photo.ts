@@ -36,7 +36,10 @@ export async function undeletePhoto(
   const touched: ShardVersion[] = []
   let headers: ShardVersion['headers']
   let lock: TreeLock | undefined
-  const prepare = async (chosen: ShardVersion, { unreachable, versions, present }: DeletedVersionsReport) => {
+  const prepare = async (
+    chosen: ShardVersion,
+    { away: unreachable, versions, present }: DeletedVersionsReport,
+  ) => {
     const silent = place.shards.filter(({ nodes }) => nodes.every((node) => unreachable.includes(node)))
     requireEveryShard({ unreachable: silent, cause: undefined })
     if (!isOwn(scope, chosen))

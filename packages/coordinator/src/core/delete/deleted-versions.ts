@@ -25,8 +25,8 @@ interface NodeResponse {
 }
 
 export interface DeletedVersionsReport extends ShardVersions {
-  /** Those that did not respond. */
-  readonly unreachable: readonly ServerNode[]
+  /** The unreachable nodes. The library returns this field, so its name stays. */
+  readonly away: readonly ServerNode[]
   /** Those that run 1.0.0, which cannot restore photos. */
   readonly earlier: readonly ServerNode[]
 }
@@ -60,7 +60,7 @@ export async function queryVersions(
   await Promise.all(shards.flatMap(({ nodes }) => nodesToQuery(context, nodes)).map(request))
   const responded = new Set([...responses.map(({ node }) => node), ...earlier])
   const unreachable = shards.flatMap(({ nodes }) => nodes).filter((node) => !responded.has(node))
-  return { ...mergeVersions(responses), unreachable, earlier }
+  return { ...mergeVersions(responses), away: unreachable, earlier }
 }
 
 const hourMs = 3_600_000
@@ -68,7 +68,7 @@ const hourMs = 3_600_000
 /** Why there is nothing to restore: the error for the client. */
 export function nothingThere(
   { where }: PhotoPlace,
-  { unreachable, earlier, keepDeletedMs }: DeletedVersionsReport,
+  { away: unreachable, earlier, keepDeletedMs }: DeletedVersionsReport,
 ): ClusterError {
   const ids = (nodes: readonly ServerNode[]) => nodes.map(({ id }) => id).join(', ')
   if (unreachable.length > 0) {

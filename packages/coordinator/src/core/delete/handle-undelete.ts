@@ -98,7 +98,7 @@ export async function handleDeletedVersions(
 /** Like handleDeletedVersions(). */
 export async function versionsAt(context: DeleteContext, place: PhotoPlace): Promise<DeletedVersionsReport> {
   const look = await queryVersions(context, place)
-  if (look.versions.length === 0 && look.unreachable.length + look.earlier.length > 0)
+  if (look.versions.length === 0 && look.away.length + look.earlier.length > 0)
     throw nothingThere(place, look)
   return look
 }

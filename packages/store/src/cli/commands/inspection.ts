@@ -40,7 +40,7 @@ export const listCommand: Command = {
     after: {
       type: 'string',
       describe:
-        'Resume after this entry: a cursor that --json printed or, with --prefix, --delimiter or --url, a name',
+        'Resume after this entry: a name in a sorted listing, otherwise a cursor from the JSON output',
     },
     prefix: { type: 'string', describe: 'List only names that begin with this prefix, sorted by name' },
     delimiter: {

@@ -34,7 +34,7 @@ export const compactCommand: Command = {
     ['$0 compact ./data --dry-run', 'Show how much space would be reclaimed'],
     ['$0 compact --url http://127.0.0.1:10001/', 'Compact a store while it runs'],
     [
-      '$0 compact --url http://127.0.0.1:10001/ --compact-rate 1gb',
+      '$0 compact --compact-rate 1gb --url http://127.0.0.1:10001/',
       'Compact at full speed, which slows downloads',
     ],
   ],
