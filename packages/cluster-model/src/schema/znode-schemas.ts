@@ -109,8 +109,12 @@ export const epochRecordSchema = z.looseObject({
 
 export type EpochRecord = z.output<typeof epochRecordSchema>
 
-/** `/version-clock`: when the cluster's time catches up with its versions, in ms since 1970. */
-export const versionClockSchema = z.looseObject({ format: z.literal(1), aheadUntilMs: z.int().min(0) })
+/** `/version-clock`: versions had the time `versionMs` when the cluster's time was `atMs`. */
+export const versionClockSchema = z.looseObject({
+  format: z.literal(1),
+  versionMs: z.int().min(0),
+  atMs: z.int().min(0),
+})
 
 /** A child of `/daemons`. */
 export const daemonSchema = z.looseObject({

@@ -31,11 +31,11 @@ function clockWith(aheadMs: readonly (number | undefined)[], server = {}) {
   return { clock, watch }
 }
 
-/** Returns a function that starts the version clock of one more coordinator. All have the time `time.nowMs`. */
+/** Returns a function that starts the version clock of one more coordinator. Its time is `time.nowMs` plus `aheadMs`. */
 async function versionClocks(time: { nowMs: number }) {
   const { tree } = await LocalCluster.start({ shards: { 1: ['1'] } })
-  return () => {
-    const clock = { nowMs: () => time.nowMs, settle: () => undefined }
+  return (aheadMs = 0) => {
+    const clock = { nowMs: () => time.nowMs + aheadMs, settle: () => undefined }
     const { watch } = clockWith([0])
     const versions = new VersionClock({
       clock,
@@ -112,4 +112,19 @@ test('coordinators that are ahead of the time still order their writes by it, un
   }
   time.nowMs += 121_000
   expect(msOfVersion(await one.next())).toBe(time.nowMs)
+})
+
+test('coordinators whose times differ do not keep raising each other', async () => {
+  const time = { nowMs: Date.now() }
+  const start = await versionClocks(time)
+  const [right, ahead] = [start(), start(60_000)]
+  for (let round = 0; round < 5; round++) {
+    time.nowMs += 3_000
+    const version = await ahead.next()
+    expect(msOfVersion(version)).toBeLessThan(time.nowMs + 61_000)
+    right.observe([msOfVersion(version)])
+    expect((await right.next()) > version).toBe(true)
+    // Time for the watch of the other one.
+    await start().next()
+  }
 })

@@ -2,7 +2,7 @@
 // to every node that it tries. So a request that arrives late writes the same needle again, or an older one, but never a newer one.
 //
 // Versions from the future push this clock ahead. It then runs at half speed until the cluster's time has caught up. It must not stand
-// still, because only time orders the writes of different coordinators. They share the time of catching up through the tree.
+// still, because only time orders the writes of different coordinators. They share the lead through the tree.
 import { type ClusterTree, type ClusterWatch, treePaths, versionClockCodec } from '@backpack/cluster-model'
 import { codeOf, formatVersion, msOfVersion } from '@backpack/protocol'
 import { type DaemonLog, within } from '@backpack/system'
@@ -35,8 +35,9 @@ export class VersionClock {
   #storedMs = 0
   /** When the cluster's time catches up with this clock, in ms since 1970. */
   #aheadUntilMs = 0
-  /** The same, as far as the tree has it. Undefined until it was read. */
-  #sharedUntilMs: number | undefined
+  #isUnshared = false
+  /** The znode as it was last read or written. Undefined before that. */
+  #sharedText: string | undefined
   #syncing: Promise<void> = Promise.resolve()
   /** What writes wait for. */
   #recording: Promise<void> | undefined
@@ -69,9 +70,9 @@ export class VersionClock {
     const plausible = highestMs.filter((ms) => ms - nowMs <= this.#context.limits.versionAheadMsMax)
     this.#storedMs = Math.max(0, ...plausible)
     for (const ms of [this.#storedMs, this.#lastMs]) this.#advance(ms, this.#nowMs())
-    // The tree was unreachable, or has lost its contents.
-    if (this.#sharedUntilMs === undefined || this.#aheadUntilMs > Math.max(nowMs, this.#sharedUntilMs))
-      void this.#sync()
+    // The tree was unreachable.
+    const isDue = this.#sharedText === undefined || this.#isUnshared
+    if (isDue && this.#context.tree.state === 'connected') void this.#sync()
   }
 
   /** Idempotent. */
@@ -115,11 +116,16 @@ export class VersionClock {
   }
 
   #advance(seenMs: number, nowMs: number): void {
-    if (seenMs <= nowMs + slackMs) return
-    const untilMs = 2 * (seenMs + 1) - nowMs
-    if (this.#leadMs(untilMs, nowMs) <= this.#leadMs(this.#aheadUntilMs, nowMs) + slackMs) return
-    this.#aheadUntilMs = untilMs
+    if (!this.#raise(2 * (seenMs + 1) - nowMs, nowMs, slackMs)) return
+    this.#isUnshared = true
     this.#record()
+  }
+
+  /** False unless the lead grows by more than `growthMs`. */
+  #raise(untilMs: number, nowMs: number, growthMs: number): boolean {
+    const grows = this.#leadMs(untilMs, nowMs) > this.#leadMs(this.#aheadUntilMs, nowMs) + growthMs
+    if (grows) this.#aheadUntilMs = untilMs
+    return grows
   }
 
   #record(): void {
@@ -139,29 +145,35 @@ export class VersionClock {
     return this.#syncing
   }
 
-  /** This coordinator and the tree both end up with the later time. */
+  /** Takes over the lead in the tree, and writes this coordinator's if it has grown or the tree has lost it. */
   async #exchange(): Promise<void> {
     const { tree } = this.#context
     const path = treePaths.versionClock
     const node = await tree.get(path)
-    const sharedMs = node === undefined ? 0 : untilMsIn(node.data)
-    this.#sharedUntilMs = sharedMs
-    const [nowMs, ownMs] = [this.#nowMs(), this.#aheadUntilMs]
-    if (this.#leadMs(ownMs, nowMs) <= this.#leadMs(sharedMs, nowMs)) {
-      this.#aheadUntilMs = sharedMs
-      return
+    const nowMs = this.#nowMs()
+    const shared = node && decode(node.data)
+    if (shared !== undefined && node?.data.toString() !== this.#sharedText) {
+      // News counts from now, not from the writer's time. Otherwise coordinators whose times differ would keep raising each other.
+      const atMs = this.#sharedText === undefined ? shared.atMs : nowMs
+      this.#raise(2 * shared.versionMs - atMs, nowMs, 0)
     }
-    const data = versionClockCodec.encode({ format: 1, aheadUntilMs: ownMs })
-    // If another coordinator comes first, the watch leads here again.
-    await (node === undefined ? tree.create(path, data) : tree.set(path, data, node.version))
-    this.#sharedUntilMs = ownMs
+    this.#sharedText = node?.data.toString() ?? ''
+    const untilMs = this.#aheadUntilMs
+    const leadMs = this.#leadMs(untilMs, nowMs)
+    if (leadMs > 0 && (this.#isUnshared || shared === undefined)) {
+      const data = versionClockCodec.encode({ format: 1, versionMs: nowMs + leadMs, atMs: nowMs })
+      // If another coordinator comes first, the watch leads here again.
+      await (node === undefined ? tree.create(path, data) : tree.set(path, data, node.version))
+      this.#sharedText = data.toString()
+    }
+    if (untilMs === this.#aheadUntilMs) this.#isUnshared = false
   }
 }
 
-function untilMsIn(data: Buffer): number {
+function decode(data: Buffer) {
   try {
-    return versionClockCodec.decode(treePaths.versionClock, data).aheadUntilMs
+    return versionClockCodec.decode(treePaths.versionClock, data)
   } catch {
-    return 0
+    return undefined
   }
 }
