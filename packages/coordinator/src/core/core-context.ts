@@ -1,5 +1,6 @@
 // The components of the core. open-core.ts creates them, and each module picks those that it uses, as in ReadContext.
 import type { ClusterTree, ClusterWatch, ServerNode } from '@backpack/cluster-model'
+import type { Departures } from '@backpack/http-server'
 import type { NodeClient, StoreRequests } from '@backpack/store-client'
 import type { Readable } from 'node:stream'
 import type { ImageFacts } from './image-options.js'
@@ -71,6 +72,7 @@ export interface CoreContext {
   readonly alarms: AlarmWatch
   readonly receiver: UploadReceiver
   readonly served: ServedCounts
+  readonly departures: Departures
   readonly inFlight: InFlight
   readonly sharedDraw: SharedDraw
   readonly uploads: UploadCounters

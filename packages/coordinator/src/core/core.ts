@@ -2,6 +2,7 @@
 // Below the types, each member leads to the code that does the work.
 import type { ClusterSnapshot, ClusterTree, NamedBucket, ServerNode, Shard } from '@backpack/cluster-model'
 import { type NodeBlob, queryStoreFeatures, type ReadEnd, type StoredVariant } from '@backpack/store-client'
+import type { Departures, Requester } from '@backpack/http-server'
 import type { DaemonLog } from '@backpack/system'
 import type {
   Bucket,
@@ -55,13 +56,15 @@ export interface Core {
   /** Stores a blob outside of buckets, in the requested shard or in one that the core chooses. See handlePut(). */
   readonly put: (request: PutRequest) => Promise<PutReceipt>
   /** Sends no request. */
-  readonly shard: (id: string) => CoreShard
+  readonly shard: (id: string, requester?: Requester) => CoreShard
   /** Sends no request. If there is no such bucket, its methods throw. It is for one request: it never follows its name to a later bucket. */
-  readonly bucket: (name: string) => CoreBucket
+  readonly bucket: (name: string, requester?: Requester) => CoreBucket
   readonly replicas: Replicas
   readonly variants: Variants
   /** Receives request bodies, within the limits that all listeners share. */
   readonly receiver: BodyReceiver
+  /** Makes the `requester` of a write, which is dropped if that client gives up first. */
+  readonly departures: Pick<Departures, 'ofRequest' | 'ofSocket'>
   readonly status: ClusterStatus
   /** Listeners count their connections and responses here. */
   readonly served: ServedCounts
@@ -145,8 +148,8 @@ export function coreOf(context: CoreContext): Core {
   const { tree, watch, nodes, health, receiver, served, limits, log } = context
   return {
     put: (request) => handlePut(context, request),
-    shard: (id) => new ShardBlobs(context, id),
-    bucket: (name) => new BucketPhotos(context, name),
+    shard: (id, requester) => new ShardBlobs(context, id, requester),
+    bucket: (name, requester) => new BucketPhotos(context, name, requester),
     replicas: {
       forward: (blob, attempt) => readReplicas(context, blob, attempt),
       locate: (blob) => locateBlob(context, blob),
@@ -166,6 +169,7 @@ export function coreOf(context: CoreContext): Core {
       },
     },
     receiver,
+    departures: context.departures,
     status: new ClusterStatus(context),
     served,
     snapshot: () => watch.snapshot,
@@ -179,10 +183,12 @@ export function coreOf(context: CoreContext): Core {
 class ShardBlobs implements CoreShard {
   readonly #context: CoreContext
   readonly #id: string
+  readonly #requester: Requester | undefined
 
-  constructor(context: CoreContext, id: string) {
+  constructor(context: CoreContext, id: string, requester: Requester | undefined) {
     this.#context = context
     this.#id = id
+    this.#requester = requester
   }
 
   model() {
@@ -198,11 +204,16 @@ class ShardBlobs implements CoreShard {
   }
 
   delete(name: string) {
-    return handleDelete(this.#context, { shardId: this.#id, name })
+    return handleDelete(this.#context, { shardId: this.#id, name }, this.#requester)
   }
 
   undelete(name: string, options?: { readonly version?: string | undefined }) {
-    return handleUndelete(this.#context, { shardId: this.#id, name, version: options?.version })
+    return handleUndelete(this.#context, {
+      shardId: this.#id,
+      name,
+      version: options?.version,
+      requester: this.#requester,
+    })
   }
 
   deletedVersions(name: string) {
@@ -214,9 +225,9 @@ class BucketPhotos implements CoreBucket {
   readonly name: string
   readonly #scope: BucketWriteScope
 
-  constructor(context: CoreContext, name: string) {
+  constructor(context: CoreContext, name: string, requester: Requester | undefined) {
     this.name = name
-    this.#scope = { context, bucketName: name }
+    this.#scope = { context, bucketName: name, requester }
   }
 
   get uploads(): PartUploads<BucketBody> {

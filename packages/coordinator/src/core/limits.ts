@@ -28,6 +28,13 @@ export const coordinatorLimits = {
   sameShardMs: 2,
   sameShardUploadsMax: 64,
   sameShardBytesMax: 256 * 1024,
+  /** How long a write or delete may take after its request is complete. Sending the body at this rate is allowed in addition. */
+  writeMs: 30_000,
+  writeBytesPerSecondMin: mebibyte,
+  /** A timer that is this late means that the process has stalled. Waiting writes are then dropped if their client has closed. */
+  stallMs: 400,
+  /** A client that closes its side within this time after its request has only half-closed, and waits for the response. */
+  halfCloseMs: 250,
   /** How many shards are tried for one upload. */
   shardsTriedMax: 4,
   /** When one node has stored an upload, the others time out at twice its time plus this. They then get it through the queue. */

@@ -1,6 +1,6 @@
 // Opens the core: reads the model, creates the components that core-context.ts lists, and starts their jobs.
 import { type Closer, openCluster } from '@backpack/cluster-model'
-import { BodyReader } from '@backpack/http-server'
+import { BodyReader, Departures } from '@backpack/http-server'
 import { HttpNodeClient, StoreFences, StoreRequests } from '@backpack/store-client'
 import { Jobs } from '@backpack/system'
 import { hostname } from 'node:os'
@@ -108,6 +108,7 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
     alarms,
     receiver: new UploadReceiver({ limits, spoolDirectory, spoolSpace, bodies }),
     served: new ServedCounts(),
+    departures: new Departures(limits),
     inFlight: new InFlight(),
     sharedDraw: new SharedDraw(limits),
     uploads: new UploadCounters(limits),
@@ -127,6 +128,7 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
     () => nodes.close(),
     () => reads.close(),
     () => bodies.close(),
+    () => context.departures.close(),
     () => alarms.close(),
     () => nodeStats.close(),
     () => probe.close(),

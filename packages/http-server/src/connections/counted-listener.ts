@@ -3,6 +3,7 @@
 import type { Server as HttpServer } from 'node:http'
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net'
 import { noteAccepted } from '../fairness/accepted-first.js'
+import { noteOpened } from './connection-times.js'
 import { OpenConnections } from './open-connections.js'
 import type { ServerLog } from '../server-limits.js'
 import { alignTick, shareTick } from '@backpack/system'
@@ -117,10 +118,12 @@ export class CountedListener {
     wrap(accepted, (socket) => {
       connection.socket = socket
       if (enter === undefined) {
+        noteOpened(socket)
         this.#http.emit('connection', socket)
         return
       }
       connection.socket = enter(socket)
+      noteOpened(connection.socket)
       if (connection.socket !== accepted) connection.socket.once('close', forget)
     })
   }

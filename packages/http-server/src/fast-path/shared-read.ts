@@ -2,6 +2,7 @@
 // has this feature (`onread`) only for sockets that a program makes itself, not for those that a server accepts. So the accepted
 // connection moves to a socket that is made here. If this Node does not allow that, reading works in the usual way.
 import { Socket } from 'node:net'
+import { noteEnded } from '../connections/connection-times.js'
 
 /** The most bytes that one read can return. The rest stays in the kernel for the next read. */
 const sharedBytes = 64 * 1024
@@ -142,6 +143,7 @@ class OwnReading implements SharedRead {
 
   /** Whether the stream may know now that the client has ended its side. */
   #mayEnd(): boolean {
+    noteEnded(this.socket)
     if (this.#isHolding) this.#hasEnded = true
     else if (!this.#isOrdinary) this.#handlers.onEnding()
     return !this.#isHolding

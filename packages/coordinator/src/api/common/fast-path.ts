@@ -212,7 +212,9 @@ export class ApiHandler implements FastPathHandler {
   #schedule(connection: FastPathConnection, { method, target, headers }: RequestHead, held: HeldBytes): void {
     const client = clientOfAddress(connection.socket.remoteAddress)
     const body = { hold: () => Promise.resolve(held), parts: () => Readable.from([held.bytes]) }
-    const request = { method, target, headers, client, body }
+    const isRead = method === 'GET' || method === 'HEAD'
+    const requester = isRead ? undefined : this.#fastPath.core.departures.ofSocket(connection.socket)
+    const request = { method, target, headers, client, body, requester }
     this.#fastPath.schedule(connection, () => void this.#serve(connection, request, held))
   }
 

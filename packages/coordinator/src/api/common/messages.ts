@@ -1,4 +1,5 @@
 // A request and its response, whichever path carries them.
+import type { Requester } from '@backpack/http-server'
 import type { Readable } from 'node:stream'
 
 /** By lower-case name. Each character of a value is a byte. A header that came several times has commas between its values. */
@@ -11,6 +12,8 @@ export interface ApiRequest {
   /** Identifies the client among those that share a limit. */
   readonly client: string
   readonly body: RequestBody
+  /** Undefined for a GET or HEAD. */
+  readonly requester?: Requester | undefined
 }
 
 /** A client that waits for 100 Continue gets it when its body is first requested. */

@@ -23,6 +23,7 @@ export async function serveHttp(
     client,
     headers: headersOf(request),
     body: bodyOf(core, response, client),
+    requester: method === 'GET' || method === 'HEAD' ? undefined : core.departures.ofRequest(request),
   })
   const { status, headers } = result
   const body = result.body instanceof WholeBody ? result.body.copyOut() : result.body

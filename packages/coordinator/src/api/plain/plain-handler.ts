@@ -8,6 +8,7 @@ import {
   type FastPathConnection,
   FastPathRequest,
   type OwnHeaders,
+  type Requester,
 } from '@backpack/http-server'
 import { formatChecksum, checkName, copiesWanted, crc32, pathOfName, reasonFields } from '@backpack/protocol'
 import { ReusedBuffers } from '@backpack/system'
@@ -32,6 +33,7 @@ interface UploadHeaders {
 interface Upload extends UploadHeaders {
   readonly name: string
   readonly client: string
+  readonly requester: Requester
   readonly target: string
   readonly contentType: string | undefined
   /** The request, or a buffer for it if its body is still arriving. */
@@ -128,7 +130,7 @@ export class PlainHandler implements FastPathHandler {
   }
 
   #takeUpload(connection: FastPathConnection, bytes: Buffer): boolean {
-    const { receiver, limits } = this.#fastPath.core
+    const { receiver, departures, limits } = this.#fastPath.core
     const request = this.#request
     const { bodyBytes, bodyStart, missingBytes, own } = request
     const name = request.nameText()
@@ -147,6 +149,7 @@ export class PlainHandler implements FastPathHandler {
     const upload: Upload = {
       name,
       client,
+      requester: departures.ofSocket(connection.socket),
       bodyStart,
       isLarge,
       release,
@@ -181,6 +184,7 @@ export class PlainHandler implements FastPathHandler {
       const receipt = await core.put({
         name,
         client,
+        requester: upload.requester,
         shardId,
         contentType,
         copies,
@@ -220,8 +224,11 @@ export class PlainHandler implements FastPathHandler {
   }
 }
 
-async function received({ request, bodyStart, arriving, release }: Upload): Promise<ReceivedBody> {
-  await arriving?.whole
+async function received({ request, bodyStart, arriving, requester, release }: Upload): Promise<ReceivedBody> {
+  if (arriving !== undefined) {
+    await arriving.whole
+    requester.noteReceived()
+  }
   const body = request.subarray(bodyStart)
   return { sizeBytes: body.length, body, checksum: formatChecksum(crc32(body)), release }
 }

@@ -44,7 +44,7 @@ async function serveDelete(core: Core, request: IncomingMessage, response: Serve
   const { shardId, name } = addressOfTarget(request.url ?? '')
   const access = core.snapshot().shards.get(shardId)?.access ?? 'open'
   checkPlainAccess(access, request, 'write')
-  const receipt = await core.shard(shardId).delete(name)
+  const receipt = await core.shard(shardId, core.departures.ofRequest(request)).delete(name)
   if (receipt.outcome === 'missing') return sendCode(response, 'NOT_FOUND', 'There is no blob of this name')
   response.writeHead(204, { [versionHeader]: receipt.version })
   response.end()
@@ -68,6 +68,7 @@ async function servePut(core: Core, request: IncomingMessage, response: ServerRe
     receipt = await core.put({
       name,
       client,
+      requester: core.departures.ofRequest(request),
       receive: (onArriving) => {
         // The client may send its body only after everything else was accepted (RFC 9110, 10.1.1).
         if (expectsContinue(request)) response.writeContinue()

@@ -1,7 +1,7 @@
 // POST /-/undelete/<shard>:<name> or /-/undelete/<bucket>/<name> restores a deleted or overwritten photo on all nodes of its shard.
 // GET lists the available versions. Whoever may write to the shard or bucket may do both.
 import type { ShardAccess } from '@backpack/cluster-model'
-import { expectsContinue, sendDeferredJson, withinHeartbeat } from '@backpack/http-server'
+import { expectsContinue, type Requester, sendDeferredJson, withinHeartbeat } from '@backpack/http-server'
 import {
   addressOfTarget,
   decodeTarget,
@@ -41,8 +41,9 @@ export async function serveUndelete(
 ): Promise<void> {
   const { method, url = '' } = request
   if (method !== 'GET' && method !== 'POST') return sendWrongMethod(response, 'GET, POST')
+  const requester = core.departures.ofRequest(request)
   const allowedPhoto = () => {
-    const photo = photoAt(core, url.slice(undeleteTarget.length - 1))
+    const photo = photoAt(core, url.slice(undeleteTarget.length - 1), requester)
     if (!isAdmin()) checkPlainAccess(photo.access, request, 'write')
     return photo
   }
@@ -56,16 +57,16 @@ export async function serveUndelete(
   return sendWhenDone(core, response, undelete(allowedPhoto(), options.version))
 }
 
-function photoAt(core: Core, target: string): RequestedPhoto {
+function photoAt(core: Core, target: string, requester: Requester): RequestedPhoto {
   const inBucket = parseBucketAddress(decodeTarget(target))
   if (inBucket !== undefined) {
     const { bucketName, name } = inBucket
-    const bucket = core.bucket(bucketName)
+    const bucket = core.bucket(bucketName, requester)
     return { address: { bucket: bucketName, name }, access: bucket.model().access, container: bucket }
   }
   const { shardId, name } = addressOfTarget(target)
   const access = core.snapshot().shards.get(shardId)?.access ?? 'open'
-  return { address: { shard: shardId, name }, access, container: core.shard(shardId) }
+  return { address: { shard: shardId, name }, access, container: core.shard(shardId, requester) }
 }
 
 async function listOf({ address, container }: RequestedPhoto): Promise<object> {

@@ -22,6 +22,6 @@ export function allowedBucket({ core, signature, target, right = 'manage' }: Cal
   return checkRight(core.snapshot(), signature, target.bucket, right)
 }
 
-export function bucketOf({ core, target }: Call): CoreBucket {
-  return core.bucket(target.bucket)
+export function bucketOf({ core, request, target }: Call): CoreBucket {
+  return core.bucket(target.bucket, request.requester)
 }

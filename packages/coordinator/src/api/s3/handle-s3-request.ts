@@ -3,7 +3,7 @@ import { faultOfWriteHeader } from '@backpack/http-server'
 import { codeOf, detailOf, meaningOf, missingCacheControl, uncached } from '@backpack/protocol'
 import { logFailure } from '@backpack/system'
 import { randomBytes } from 'node:crypto'
-import type { Core } from '../../core/index.js'
+import { type Core, requireWaiting } from '../../core/index.js'
 import { noSuchBucket, type Right } from '../auth/bucket-rights.js'
 import { addCorsHeaders, preflightResponse, refuseForeignPage } from '../auth/cors.js'
 import { readClaim, Signature } from '../auth/sigv4.js'
@@ -179,6 +179,8 @@ async function operate(core: Core, sent: ApiRequest, target: Target): Promise<Ap
     // CORS rules apply to objects. A page that they allow to upload may not change the rules.
     refuseForeignPage(right === 'write' ? (cors ?? []) : [], request)
     checkWriteHeaders(request)
+    // For objects, the core checks this just before it writes.
+    if (right !== 'write') await requireWaiting(request.requester)
   }
   refuseObjectLock(sent, target)
   checkVersionId(target.query.get('versionId') || undefined)

@@ -1,5 +1,6 @@
 // The scope of every call to a bucket, and how the shards of the bucket are queried.
 import type { NamedBucket, ServerNode, Shard } from '@backpack/cluster-model'
+import type { Requester } from '@backpack/http-server'
 import { checkNameInBucket, ClusterError, codeOf, type NamespaceKind, namespaceOf } from '@backpack/protocol'
 import type { CoreContext } from '../core-context.js'
 import { isOutdated } from '../model-version.js'
@@ -24,6 +25,7 @@ export interface BucketScope {
 /** For calls that change the bucket. */
 export interface BucketWriteScope extends BucketScope {
   readonly context: BucketWriteContext
+  readonly requester?: Requester | undefined
 }
 
 const triesMax = 4

@@ -55,7 +55,11 @@ export async function undeletePhoto(
     await lock.requireHeld()
   }
   try {
-    const receipt = await restoreVersion(scope.context, place, { version, prepare })
+    const receipt = await restoreVersion(scope.context, place, {
+      version,
+      prepare,
+      requester: scope.requester,
+    })
     await dropOlder(scope, name, receipt)
     const { etag, sizeBytes } = listedPhotoOf(photoName, receipt.shardId, { ...receipt, headers })
     return { ...receipt, etag, sizeBytes }

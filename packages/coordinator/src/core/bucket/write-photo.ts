@@ -23,6 +23,7 @@ import { listedPhotoOf, partsHeader, pointerIn } from './photo-of.js'
 import { hash, randomUUID } from 'node:crypto'
 import { deleteAt, queueDeletes, writeTombstones } from '../delete/handle-delete.js'
 import { handlePut, type PutReceipt, type PutRequest } from '../upload/handle-put.js'
+import { WriteDeadline } from '../write-deadline.js'
 
 export type BucketBody = PhotoBody | PutRequest['receive']
 
@@ -103,6 +104,7 @@ export async function deletePhoto(
   conditions: WriteConditions,
 ): Promise<boolean> {
   const name = storedNameOf(scope, photoName)
+  const deadline = new WriteDeadline(scope.context.limits, scope.requester).start()
   const lock = hasConditions(conditions) ? await lockName(scope, name) : undefined
   try {
     const finding = await findName(scope, name, 'write')
@@ -112,7 +114,7 @@ export async function deletePhoto(
     const isLeft = !isComplete || responses.some(({ result }) => result.outcome === 'found')
     const place = newest ?? unreachablePlace(scope, finding)
     if (place === undefined || !isLeft) return false
-    const version = await deleteNeedle(scope, name, place)
+    const version = await deleteNeedle(scope, name, place, deadline)
     releaseParts(scope, photoName, finding)
     await dropOlder(scope, name, { shardId: place.shard.id, version })
     return liveIn(finding) !== undefined
@@ -196,6 +198,7 @@ export async function writeNeedle(scope: BucketWriteScope, needle: NeedleToWrite
     predecessor: needle.predecessor ?? { shardId: needle.preferredShardId, version: undefined },
     isInternal: needle.predecessor === undefined,
     client: needle.client,
+    requester: scope.requester,
     receive: receiverOf(scope, needle),
     announcedBytes: needle.sizeBytes,
     contentType: needle.contentType,
@@ -210,8 +213,9 @@ export function deleteNeedle(
   { context }: BucketWriteScope,
   name: string,
   { shard, version }: Pick<Needle, 'shard' | 'version'>,
+  deadline?: WriteDeadline,
 ): Promise<string> {
-  return writeTombstones(context, shard, { path: pathOfName(name), newerThan: version })
+  return writeTombstones(context, shard, { path: pathOfName(name), newerThan: version }, deadline)
 }
 
 /**

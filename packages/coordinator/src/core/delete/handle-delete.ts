@@ -1,14 +1,16 @@
 // Sends a delete to all nodes of the shard at once. Unreachable nodes get it from the queue.
 import type { ServerNode, Shard, Task } from '@backpack/cluster-model'
-import type { DeleteNodeResult } from '@backpack/store-client'
+import type { Requester } from '@backpack/http-server'
+import type { DeleteNodeResult, WriteFence } from '@backpack/store-client'
 import { type BlobAddress, checkName, ClusterError, pathOfName } from '@backpack/protocol'
 import { tryNode, nodesToQuery } from '../nodes/node-health.js'
 import type { CoreContext } from '../core-context.js'
+import { WriteDeadline } from '../write-deadline.js'
 import { shardToRead } from '../read/read-replicas.js'
 
 export type DeleteContext = Pick<
   CoreContext,
-  'versions' | 'watch' | 'model' | 'nodes' | 'health' | 'isUp' | 'queue' | 'log'
+  'versions' | 'watch' | 'model' | 'nodes' | 'health' | 'isUp' | 'queue' | 'limits' | 'log'
 >
 
 export type DeleteReceipt =
@@ -26,7 +28,9 @@ const roundsMax = 3
 export async function handleDelete(
   context: DeleteContext,
   { shardId, name }: BlobAddress,
+  requester?: Requester,
 ): Promise<DeleteReceipt> {
+  const deadline = new WriteDeadline(context.limits, requester).start()
   checkName(name)
   const shard = shardToRead(context, shardId)
   if (shard === undefined) return { outcome: 'missing' }
@@ -37,7 +41,7 @@ export async function handleDelete(
   if (present.deleted && present.allResponded) return { outcome: 'deleted', version: present.version }
   return {
     outcome: 'deleted',
-    version: await writeTombstones(context, shard, { path, newerThan: present.version }),
+    version: await writeTombstones(context, shard, { path, newerThan: present.version }, deadline),
   }
 }
 
@@ -46,12 +50,14 @@ export async function writeTombstones(
   context: DeleteContext,
   { id: shardId, nodes }: Shard,
   { path, newerThan }: { readonly path: string; readonly newerThan: string },
+  deadline = new WriteDeadline(context.limits).start(),
 ): Promise<string> {
   let newest = newerThan
   for (let round = 0; round < roundsMax; round++) {
     const version = await context.versions.next(newest)
+    await deadline.check()
     const queried = nodesToQuery(context, nodes)
-    const results = await Promise.all(queried.map((node) => deleteAt(context, node, path, version)))
+    const results = await Promise.all(queried.map((node) => deleteAt(context, node, path, version, deadline)))
     const reached = queried.filter((_, at) => results[at] !== undefined)
     if (reached.length === 0) break
     const unreachable = nodes.filter((node) => !reached.includes(node))
@@ -67,6 +73,7 @@ export async function writeTombstones(
       await queueDeletes(context, { shardId, path, version, from: nodes, unreachable })
     return version
   }
+  await deadline.check()
   throw new ClusterError('NODES_AWAY', `The nodes of shard ${shardId} do not all take the delete: try again`)
 }
 
@@ -113,8 +120,9 @@ export function deleteAt(
   node: ServerNode,
   path: string,
   version: string,
+  fence?: WriteFence,
 ): Promise<DeleteNodeResult | undefined> {
-  const send = () => context.nodes.delete(node, path, version)
+  const send = () => context.nodes.delete(node, path, version, undefined, fence)
   return tryNode(context, node, () => context.model.send(send), 'a delete failed on a node')
 }
 

@@ -1,9 +1,11 @@
 // Restores a deleted or overwritten photo on all nodes of its shard. Each node that still has it copies it by itself, all with the same
 // new version. The others get it through the queue, like the copies of an upload.
 import type { ServerNode, Shard, Task } from '@backpack/cluster-model'
+import type { Requester } from '@backpack/http-server'
 import { type BlobAddress, checkName, ClusterError, pathOfName } from '@backpack/protocol'
 import { tryNode } from '../nodes/node-health.js'
 import type { DeleteContext } from './handle-delete.js'
+import { WriteDeadline } from '../write-deadline.js'
 import { shardToRead } from '../read/read-replicas.js'
 import {
   gone,
@@ -17,6 +19,7 @@ import {
 export interface UndeleteRequest extends BlobAddress {
   /** The photo to restore, as handleDeletedVersions() lists them. Default: the newest that is older than the current one. */
   readonly version?: string | undefined
+  readonly requester?: Requester | undefined
 }
 
 export interface UndeleteReceipt {
@@ -39,12 +42,13 @@ const roundsMax = 3
  */
 export async function handleUndelete(
   context: DeleteContext,
-  { shardId, name, version }: UndeleteRequest,
+  { shardId, name, version, requester }: UndeleteRequest,
 ): Promise<UndeleteReceipt> {
-  return restoreVersion(context, placeOf(context, { shardId, name }), { version })
+  return restoreVersion(context, placeOf(context, { shardId, name }), { version, requester })
 }
 
 interface RestoreOptions {
+  readonly requester?: Requester | undefined
   readonly version?: string | undefined
   /** Called in each round, before anything is changed. */
   readonly prepare?: (chosen: ShardVersion, look: DeletedVersionsReport) => Promise<void>
@@ -54,7 +58,7 @@ interface RestoreOptions {
 export async function restoreVersion(
   context: DeleteContext,
   place: PhotoPlace,
-  { version, prepare }: RestoreOptions = {},
+  { version, prepare, requester }: RestoreOptions = {},
 ): Promise<UndeleteReceipt> {
   const { shards, path, where } = place
   for (let round = 0; round < roundsMax; round++) {
@@ -70,7 +74,10 @@ export async function restoreVersion(
     if (holders.length < shard.nodes.length) await requireQueue(context)
     await prepare?.(chosen, look)
     const newVersion = await context.versions.next(present)
-    const options = { version: chosen.version, newVersion }
+    // A store may have to search all its index logs first, so this gets as long as the largest upload.
+    const deadline = new WriteDeadline(context.limits, requester).start(context.limits.blobBytesMax)
+    await deadline.check()
+    const options = { version: chosen.version, newVersion, fence: deadline }
     const undeleteAt = (node: ServerNode) =>
       tryNode(context, node, () => context.nodes.undelete(node, path, options), 'a restore failed on a node')
     const results = await Promise.all(holders.map(undeleteAt))

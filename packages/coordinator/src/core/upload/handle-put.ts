@@ -1,5 +1,6 @@
 // An upload, step by step: receive → choose a shard → send it to its nodes → queue what they did not take.
 import type { ServerNode, Shard } from '@backpack/cluster-model'
+import type { Requester } from '@backpack/http-server'
 import {
   type BlobMetadata,
   checkName,
@@ -21,6 +22,7 @@ import type { ImageFacts } from '../image-options.js'
 import type { CoreContext } from '../core-context.js'
 import type { ArrivingBody, ReceivedBody, UploadSender } from '../receive/receive-upload.js'
 import { type UploadOutcome, UploadMoved } from '../receive/upload-counters.js'
+import { WriteDeadline } from '../write-deadline.js'
 import {
   isInShard,
   secureCopies,
@@ -43,6 +45,8 @@ export interface PutRequest {
   readonly isInternal?: boolean | undefined
   /** Who uploads, for the limits that clients share. Default: this process. */
   readonly client?: string | undefined
+  /** The upload is dropped if this client gives up before it is sent. */
+  readonly requester?: Requester | undefined
   /** Called once, after the upload was admitted. */
   readonly receive: (onArriving: UploadSender['onArriving']) => Promise<ReceivedBody>
   /** The size that the client announced, before the body arrives. */
@@ -79,19 +83,20 @@ export interface PutReceipt {
  * Resolves when every node of a shard has the blob, with its own durability, or a task in the queue. At least one has it.
  * Throws NAME_INVALID, NAME_RESERVED, NAME_TOO_LONG, COORDINATOR_BUSY, what `receive` throws, SHARD_UNKNOWN,
  * SHARD_READ_ONLY, SHARD_FULL, NOTHING_FITS, OUT_OF_SPACE, ACCESS_DENIED, NO_NODE_TOOK_IT, COPIES_MISSING (details.copies),
- * QUEUE_AWAY (details.copies), and NODE_REFUSED if a store blames the request (details.status, details.code).
+ * QUEUE_AWAY (details.copies), DEADLINE_EXCEEDED, and NODE_REFUSED if a store blames the request (details.status, details.code).
  */
 export async function handlePut(context: UploadContext, request: PutRequest): Promise<PutReceipt> {
   const startedAtMs = performance.now()
   const { uploads } = context
   const { client = '' } = request
   uploads.begin(client)
+  const deadline = new WriteDeadline(context.limits, request.requester)
   let received: ReceivedBody | undefined
   const early: { upload?: EarlyUpload | undefined } = {}
   const onArriving = (arriving: ArrivingBody) => {
     early.upload = EarlyUpload.begin(context, {
       arriving,
-      blob: blobOf(request),
+      blob: blobOf(request, deadline),
       placement: { ...request, copies: copiesOf(context, request) },
     })
   }
@@ -103,10 +108,11 @@ export async function handlePut(context: UploadContext, request: PutRequest): Pr
     // The facts of a picture go into its headers, and need the whole body.
     received = await request.receive(watcher === undefined ? onArriving : undefined)
     const { body, sizeBytes, contentType = request.contentType } = received
+    deadline.start(sizeBytes)
     const described =
       watcher && (await watcher.describe({ body, sizeBytes, contentType, metadata: request.metadata }))
     const whole = described === undefined ? request : { ...request, metadata: described.metadata }
-    const receipt = await storeSomewhere(context, whole, { received, early: early.upload })
+    const receipt = await storeSomewhere(context, whole, { received, early: early.upload, deadline })
     watcher?.stored({ name: request.name, shardId: receipt.shardId }, described?.image)
     uploads.end(client, 'uploaded', {
       sizeBytes: received.sizeBytes,
@@ -153,21 +159,26 @@ function copiesOf({ copies }: UploadContext, request: PutRequest): number | unde
   return request.copies ?? copies
 }
 
-function blobOf({ name, contentType, metadata }: PutRequest) {
-  return { name, path: pathOfName(name), contentType, metadata }
+function blobOf({ name, contentType, metadata }: PutRequest, deadline: WriteDeadline) {
+  return { name, path: pathOfName(name), contentType, metadata, deadline }
 }
 
 /** Tries one shard after the other until one has the blob safely. The first one may have most of it by now. */
 async function storeSomewhere(
   context: UploadContext,
   request: PutRequest,
-  { received, early }: { received: ReceivedBody; early: EarlyUpload | undefined },
+  {
+    received,
+    early,
+    deadline,
+  }: { received: ReceivedBody; early: EarlyUpload | undefined; deadline: WriteDeadline },
 ): Promise<PutReceipt> {
   const { sizeBytes, body, checksum, contentType = request.contentType } = received
   const { name, metadata, shardId, mayUse, onChoice, predecessor } = request
   const copies = copiesOf(context, request)
   // Field by field: V8 makes slow objects of spreads.
-  const blob = { name, path: pathOfName(name), contentType, metadata, sizeBytes, body, checksum }
+  const blob = { name, path: pathOfName(name), contentType, metadata, sizeBytes, body, checksum, deadline }
+  if (early !== undefined) await deadline.check()
   let begun = early
   const tried = new Set<string>()
   let failure: Error | undefined
@@ -211,6 +222,7 @@ async function storeSomewhere(
       context.inFlight.remove(shard.id, sizeBytes)
     }
   }
+  await deadline.check()
   throw failure ?? new ClusterError('NO_NODE_TOOK_IT', 'No node took the upload')
 }
 

@@ -6,6 +6,7 @@ import { blamesRequest, ClusterError, type BlobMetadata, codeOf, detailOf } from
 import { isOutdated } from '../model-version.js'
 import { orderNodes } from '../nodes/node-order.js'
 import type { CoreContext } from '../core-context.js'
+import type { WriteDeadline } from '../write-deadline.js'
 import { queryNode } from '../nodes/node-health.js'
 
 export type WriteContext = Pick<
@@ -63,6 +64,7 @@ export interface UploadedBlob {
   readonly checksum: string
   /** For a blob that is sent while it arrives. */
   readonly arrival?: Arrival | undefined
+  readonly deadline: WriteDeadline
 }
 
 type NodeOutcome = { readonly node: ServerNode } & (
@@ -128,6 +130,7 @@ async function sendVersion(
   { shard, blob, copies }: UploadOptions,
   version: string,
 ): Promise<NodeOutcome[]> {
+  await blob.deadline.check()
   const { isUp, stragglers, limits } = context
   const ordered = orderNodes(shard.nodes, blob.name, isUp)
   const ready = ordered.filter((node) => isUp(node) && stragglers.mayTry(node.id))
@@ -240,6 +243,7 @@ async function sendTo(
     version,
     signal,
     isArriving: arrival !== undefined,
+    fence: blob.deadline,
   }
   const startedAtMs = performance.now()
   let error: unknown

@@ -7,7 +7,7 @@ import { type GatewayContext, senderOf } from '../gateway-context.js'
 import { shardAndKey } from '../gateway-request.js'
 import type { Shard } from '@backpack/cluster-model'
 import { isExpected, logFailure } from '@backpack/system'
-import { FairShares } from '@backpack/http-server'
+import { FairShares, type Requester } from '@backpack/http-server'
 import { requireShard } from '../authorize.js'
 import { parseJson, readBody, textOf } from './read-body.js'
 import type { Core } from '../../../core/index.js'
@@ -35,7 +35,7 @@ export const deleteBlob: FastifyPluginCallback<GatewayContext> = (app, { core },
     config: { access: 'write' },
     handler: async (request, reply) => {
       const { shardId, key } = shardAndKey(request.target)
-      const receipt = await core.shard(shardId).delete(key)
+      const receipt = await core.shard(shardId, core.departures.ofRequest(request.raw)).delete(key)
       if (receipt.outcome !== 'deleted') throw blobMissing()
       return reply.header(versionHeader, receipt.version).type(plainText).send('deleted\n')
     },
@@ -63,10 +63,11 @@ export const bulkDelete: FastifyPluginCallback<GatewayContext> = (app, context, 
         throw new ClusterError('COORDINATOR_BUSY', `${requestsMax} lists of keys are being deleted`)
       }
       try {
+        const requester = context.core.departures.ofRequest(request.raw)
         const exchange = { request: request.raw, response: reply.raw }
         const keys = parseKeys(await readBody(context, exchange, bodyBytesMax))
         request.raw.socket.setTimeout(0)
-        return await deleteAll(context.core, shard, { keys, gone: disconnectSignal(reply) })
+        return await deleteAll(context.core, shard, { keys, requester, gone: disconnectSignal(reply) })
       } finally {
         inFlight.give(client)
       }
@@ -87,7 +88,7 @@ function parseKeys(body: Buffer): ReadonlySet<string> {
 async function deleteAll(
   core: Core,
   { id: shardId }: Shard,
-  { keys, gone }: { keys: ReadonlySet<string>; gone: AbortSignal },
+  { keys, requester, gone }: { keys: ReadonlySet<string>; requester: Requester; gone: AbortSignal },
 ): Promise<Record<string, string>> {
   const failed = new Map<string, string>()
   const failures: unknown[] = []
@@ -96,7 +97,7 @@ async function deleteAll(
     for (const name of waiting) {
       if (gone.aborted) return
       try {
-        const { outcome } = await core.shard(shardId).delete(name)
+        const { outcome } = await core.shard(shardId, requester).delete(name)
         if (outcome !== 'deleted') failed.set(name, 'There is no blob of this key')
       } catch (error) {
         const response = gatewayErrorResponseOf(error)

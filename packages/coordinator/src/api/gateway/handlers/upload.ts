@@ -88,6 +88,7 @@ async function storeUpload(
       shardId,
       mayUse,
       client: sender.client,
+      requester: core.departures.ofRequest(raw),
       announcedBytes: sizeBytes,
       contentType: headers['content-type'],
       metadata,

@@ -1,0 +1,44 @@
+// A write or delete is carried out only while somebody waits for it. Otherwise it could replace what its client has written since.
+import type { Requester } from '@backpack/http-server'
+import { ClusterError } from '@backpack/protocol'
+import { deadlineExceeded } from '@backpack/store-client'
+import type { CoordinatorLimits } from './limits.js'
+
+export class WriteDeadline {
+  /** On the clock of performance.now(). Undefined while the body is arriving. */
+  deadlineMs: number | undefined
+  readonly #limits: CoordinatorLimits
+  readonly #requester: Requester | undefined
+
+  /** Calls of the library and background jobs have no `requester`. */
+  constructor(limits: CoordinatorLimits, requester?: Requester) {
+    this.#limits = limits
+    this.#requester = requester
+  }
+
+  /** Call it when the request is complete. Only the first call counts. */
+  start(sizeBytes = 0): this {
+    const { writeMs, writeBytesPerSecondMin } = this.#limits
+    this.deadlineMs ??= performance.now() + writeMs + (1000 * sizeBytes) / writeBytesPerSecondMin
+    return this
+  }
+
+  /**
+   * Call it after making a version, and before sending it. If the process stalls later, that version is older than what the client
+   * writes next. Rejects with DEADLINE_EXCEEDED.
+   */
+  async check(): Promise<void> {
+    if (this.deadlineMs === undefined) return
+    if (performance.now() >= this.deadlineMs) throw deadlineExceeded()
+    await requireWaiting(this.#requester)
+  }
+}
+
+/** Rejects with DEADLINE_EXCEEDED if the client has given up. */
+export async function requireWaiting(requester: Requester | undefined): Promise<void> {
+  if ((await requester?.hasLeft()) !== true) return
+  throw new ClusterError(
+    'DEADLINE_EXCEEDED',
+    'The client closed its connection while the request was waiting',
+  )
+}

@@ -1,0 +1,140 @@
+// Finds out whether the client of a request has given up. A closed connection looks like one that its client has only half-closed, but
+// such a client ends its side together with its request. So a later end counts as a departure. After a stall of this process the times
+// are unknown, and every end counts.
+import { shareTick } from '@backpack/system'
+import type { IncomingMessage } from 'node:http'
+import type { Socket } from 'node:net'
+import { setImmediate, setTimeout } from 'node:timers/promises'
+import { timesOf } from './connection-times.js'
+import { AcceptedFirst } from '../fairness/accepted-first.js'
+
+export interface DepartureLimits {
+  /** A timer that is this late means that the process has stalled. */
+  readonly stallMs: number
+  /** A client that ends its side within this time after its request still waits for the response. */
+  readonly halfCloseMs: number
+  readonly checkEveryMs: number
+}
+
+/** Short stalls are noticed only by a short interval. It runs this long after a request, so that an idle daemon can sleep. */
+const activeMs = 30_000
+const activeEveryMs = 100
+/** The end of a connection is read after its data, in a later iteration of the event loop. It may also be a packet behind. */
+const endWaitMs = 50
+/** The requests that waited in the kernel have begun within this time after the last waiting connection was accepted. */
+const catchUpMs = 2_000
+/** More than the backlog of a listener: each iteration accepts one connection. */
+const acceptRoundsMax = 4_096
+
+interface Stall {
+  readonly endedAtMs: number
+  /** When the connections that arrived meanwhile had all been accepted. */
+  acceptedAtMs: number
+}
+
+export class Departures {
+  readonly limits: DepartureLimits
+  #stall: Stall | undefined
+  /** When the process is next known to run, unless it stalls. */
+  #dueAtMs: number
+  #activeUntilMs = 0
+  #stopActive: (() => void) | undefined
+  #stopTicks: (() => void) | undefined
+
+  constructor(limits: DepartureLimits) {
+    this.limits = limits
+    this.#dueAtMs = performance.now() + limits.checkEveryMs
+    this.#stopTicks = shareTick(limits.checkEveryMs, () => this.#tick())
+  }
+
+  /** Call it when a request of node:http begins. */
+  ofRequest(request: IncomingMessage): Requester {
+    const requester = this.ofSocket(request.socket)
+    request.once('end', () => requester.noteReceived())
+    return requester
+  }
+
+  /** Call it when a request of a fast path begins. */
+  ofSocket(socket: Socket): Requester {
+    const nowMs = performance.now()
+    this.#activeUntilMs = nowMs + activeMs
+    if (this.#stopTicks !== undefined) this.#stopActive ??= shareTick(activeEveryMs, () => this.#tick())
+    return new Requester(this, socket, nowMs)
+  }
+
+  /** Includes a stall that has just ended: input may be handled before the timers run. */
+  lastStall(nowMs: number): Readonly<Stall> | undefined {
+    if (nowMs - this.#dueAtMs >= this.limits.stallMs) this.#noteStall(nowMs)
+    this.#dueAtMs = nowMs + (this.#stopActive === undefined ? this.limits.checkEveryMs : activeEveryMs)
+    return this.#stall
+  }
+
+  close(): void {
+    this.#stopTicks?.()
+    this.#stopActive?.()
+    this.#stopTicks = undefined
+  }
+
+  #tick(): void {
+    const nowMs = performance.now()
+    if (nowMs > this.#activeUntilMs) {
+      this.#stopActive?.()
+      this.#stopActive = undefined
+    }
+    this.lastStall(nowMs)
+  }
+
+  #noteStall(endedAtMs: number): void {
+    const stall = { endedAtMs, acceptedAtMs: Number.POSITIVE_INFINITY }
+    this.#stall = stall
+    const rounds = new AcceptedFirst()
+    const onAccepted = () => {
+      stall.acceptedAtMs = performance.now()
+    }
+    // The present iteration may have accepted its connection already.
+    rounds.after(() => rounds.after(onAccepted, acceptRoundsMax), 1)
+  }
+}
+
+/** The client of one request. */
+export class Requester {
+  readonly #departures: Departures
+  readonly #socket: Socket
+  readonly #begunAtMs: number
+  #receivedAtMs: number
+
+  constructor(departures: Departures, socket: Socket, begunAtMs: number) {
+    this.#departures = departures
+    this.#socket = socket
+    this.#begunAtMs = begunAtMs
+    this.#receivedAtMs = begunAtMs
+  }
+
+  /** Call it when the body has been read. */
+  noteReceived(): void {
+    this.#receivedAtMs = performance.now()
+  }
+
+  /** Returns a promise only after a stall. */
+  hasLeft(): boolean | Promise<boolean> {
+    const times = timesOf(this.#socket)
+    if (this.#socket.destroyed || times === undefined) return this.#socket.destroyed
+    const nowMs = performance.now()
+    const stall = this.#departures.lastStall(nowMs)
+    const isAffected =
+      stall !== undefined &&
+      times.openedAtMs <= stall.acceptedAtMs &&
+      this.#begunAtMs <= stall.acceptedAtMs + catchUpMs
+    if (!isAffected) return (times.endedAtMs ?? 0) - this.#receivedAtMs > this.#departures.limits.halfCloseMs
+    if (times.endedAtMs !== undefined) return true
+    return this.#hasLeftAfter(Math.max(this.#receivedAtMs, stall.endedAtMs) + endWaitMs - nowMs)
+  }
+
+  async #hasLeftAfter(waitMs: number): Promise<boolean> {
+    if (waitMs > 0) await setTimeout(waitMs)
+    // Between these two the event loop reads from the sockets.
+    await setImmediate()
+    await setImmediate()
+    return this.#socket.destroyed || timesOf(this.#socket)?.endedAtMs !== undefined
+  }
+}
