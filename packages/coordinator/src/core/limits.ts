@@ -123,6 +123,11 @@ export const coordinatorLimits = {
   knownPlaceMs: 60_000,
   /** How long a conditional write waits for others of the same name. */
   nameLockMs: 10_000,
+  /** How many conditional writes that some nodes may lack are recorded in the tree. Beyond this the oldest are forgotten. */
+  intentsMax: 2_048,
+  /** How often the leading coordinator removes those that all nodes have, and after what time those that none has. */
+  intentsCheckedEveryMs: 30_000,
+  intentGraceMs: 3_600_000,
   /** How long a request waits for a change of the cluster configuration that a store already knows. */
   modelCatchUpMs: 3_000,
   /** How long a shard that has joined a bucket takes no uploads while all of the bucket's first shards are unreachable. */

@@ -6,6 +6,7 @@ import { Jobs } from '@backpack/system'
 import { hostname } from 'node:os'
 import { AlarmWatch } from './alarms/alarm-watch.js'
 import { PartsMaintenance } from './bucket/parts-maintenance.js'
+import { IntentCleanup } from './bucket/write-intents.js'
 import { ClusterClock } from './clock/cluster-clock.js'
 import { VersionClock } from './clock/version-clock.js'
 import { type Core, coreOf } from './core.js'
@@ -124,6 +125,7 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
   }
   const probe = new NodeProbe(context)
   const maintenance = new PartsMaintenance(context, () => sizes.held)
+  const intents = new IntentCleanup(context, () => sizes.held)
   closers.push(
     () => nodes.close(),
     () => reads.close(),
@@ -135,6 +137,7 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
     () => orphans.close(),
     () => readRepair.close(),
     () => maintenance.close(),
+    () => intents.close(),
   )
   if (statsd !== undefined) {
     const reporter = new StatsdReporter(context, statsd)

@@ -3,7 +3,13 @@
 import type { NamedBucket, ServerNode } from '@backpack/cluster-model'
 import type { Announcement } from '../model-version.js'
 import { queryNode } from '../nodes/node-health.js'
-import { bucketOf, type BucketReadContext, type BucketScope, prefixOf } from './bucket-scope.js'
+import {
+  bucketOf,
+  type BucketReadContext,
+  type BucketScope,
+  type BucketWriteScope,
+  prefixOf,
+} from './bucket-scope.js'
 
 /** Resolves when the store rejects model versions below the present one. Throws NODE_AWAY, NODE_REFUSED and MODEL_OUTDATED. */
 export async function announceModel(scope: BucketScope, node: ServerNode): Promise<void> {
@@ -37,7 +43,7 @@ function awaitsAnnouncement(
 }
 
 /** Concurrent writes share one announcement. If no store responds, only the shards that joined long ago become writable. */
-export function announceShards(scope: BucketScope): Promise<void> {
+export function announceShards(scope: BucketWriteScope): Promise<void> {
   const { announcements } = scope.context.model
   const announcement: Announcement = announcements.get(scope.bucketName) ?? {
     shards: new Map(),
@@ -50,13 +56,13 @@ export function announceShards(scope: BucketScope): Promise<void> {
   return announcement.inFlight
 }
 
-async function announce(scope: BucketScope, announcement: Announcement): Promise<void> {
-  const { isUp, limits } = scope.context
+async function announce(scope: BucketWriteScope, announcement: Announcement): Promise<void> {
+  const { clock, isUp, limits } = scope.context
   const { shards, writableAtMs } = bucketOf(scope)
   const first = shards.filter(({ id }, at) => at === 0 || writableAtMs.get(id) === 0)
   const nodes = first.flatMap((shard) => shard.nodes.filter(isUp))
   const results = await Promise.allSettled(nodes.map((node) => announceModel(scope, node)))
   const isKnown = results.some(({ status }) => status === 'fulfilled')
   for (const [id, atMs] of writableAtMs)
-    if (isKnown || atMs + limits.announceMsMax < Date.now()) announcement.shards.set(id, atMs)
+    if (isKnown || atMs + limits.announceMsMax < clock.nowMs()) announcement.shards.set(id, atMs)
 }

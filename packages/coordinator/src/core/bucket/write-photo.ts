@@ -18,12 +18,14 @@ import {
   withShards,
 } from './bucket-scope.js'
 import type { ListedPhoto, PhotoOptions, WriteConditions, BodyOptions, PhotoBody } from './bucket.js'
+import { ConditionalWrite } from './conditional-write.js'
 import { type Finding, findName, liveIn, type Needle, findIn } from './find-name.js'
 import { listedPhotoOf, partsHeader, pointerIn } from './photo-of.js'
 import { hash, randomUUID } from 'node:crypto'
 import { deleteAt, queueDeletes, writeTombstones } from '../delete/handle-delete.js'
 import { handlePut, type PutReceipt, type PutRequest } from '../upload/handle-put.js'
 import { WriteDeadline } from '../write-deadline.js'
+import type { WriteGuard, WritePlan } from '../write-guard.js'
 
 export type BucketBody = PhotoBody | PutRequest['receive']
 
@@ -34,6 +36,7 @@ export interface NeedleToWrite extends BodyOptions {
   readonly metadata?: BlobMetadata | undefined
   /** Only of a photo. Nobody has used the other names before. */
   readonly predecessor?: Predecessor
+  readonly guard?: WriteGuard | undefined
   /** It gets the needle if it can, even if another shard has the name. It keeps a multipart photo in one shard. */
   readonly preferredShardId?: string | undefined
 }
@@ -48,28 +51,28 @@ export function metadataOfPhoto(options: PhotoOptions): BlobMetadata | undefined
 /** See Bucket.put(). */
 export async function putPhoto(
   scope: BucketWriteScope,
-  photo: Omit<NeedleToWrite, 'predecessor'>,
+  photo: Omit<NeedleToWrite, 'predecessor' | 'guard'>,
   conditions: WriteConditions,
 ): Promise<ListedPhoto> {
   const { contentType, metadata, sizeBytes, client } = photo
   const name = storedNameOf(scope, photo.name)
-  const isConditional = hasConditions(conditions)
   const predecessor: Predecessor = { shardId: undefined, version: undefined }
-  const find = async () => {
-    const finding = await findName(scope, name, 'write')
-    if (isConditional) checkConditions(finding, conditions)
-    predecessor.shardId = photo.preferredShardId ?? finding.newest?.shard.id
+  let before = await findName(scope, name, 'write')
+  const check = (finding: Finding) => {
+    if (guard !== undefined) checkConditions(finding, conditions)
+    before = finding
+    predecessor.shardId = guard?.contestedShardId ?? photo.preferredShardId ?? finding.newest?.shard.id
     predecessor.version = finding.newest?.version
-    return finding
   }
-  let before = await find()
-  let lock: TreeLock | undefined
+  const guard: ConditionalWrite | undefined = hasConditions(conditions)
+    ? new ConditionalWrite(scope, { name, check })
+    : undefined
+  check(before)
   // The lock is taken when the body has arrived, so that a slow client blocks no other writer.
   const receiveAndLock = async () => {
     const received = await receiverOf(scope, photo)(undefined)
     try {
-      lock = await lockName(scope, name)
-      before = await find()
+      await guard?.begin(await lockName(scope, name))
       return received
     } catch (error) {
       received.release()
@@ -77,7 +80,7 @@ export async function putPhoto(
     }
   }
   try {
-    const body = isConditional ? receiveAndLock : photo.body
+    const body = guard === undefined ? photo.body : receiveAndLock
     const receipt = await writeNeedle(scope, {
       name,
       body,
@@ -86,14 +89,19 @@ export async function putPhoto(
       sizeBytes,
       client,
       predecessor,
+      guard,
     })
     releaseParts(scope, photo.name, before)
-    await dropOlder(scope, name, receipt)
+    try {
+      if (guard !== undefined) await guard.confirm()
+    } finally {
+      await dropOlder(scope, name, receipt)
+    }
     const blob = metadata === undefined ? receipt : { ...receipt, headers: metadata.headers }
     const stored = listedPhotoOf(photo.name, receipt.shardId, blob)
     return receipt.image === undefined ? stored : { ...stored, image: receipt.image }
   } finally {
-    if (lock !== undefined) await lock.release()
+    if (guard !== undefined) await guard.release()
   }
 }
 
@@ -105,21 +113,37 @@ export async function deletePhoto(
 ): Promise<boolean> {
   const name = storedNameOf(scope, photoName)
   const deadline = new WriteDeadline(scope.context.limits, scope.requester).start()
-  const lock = hasConditions(conditions) ? await lockName(scope, name) : undefined
+  let finding: Finding
+  const check = (latest: Finding) => {
+    checkConditions(latest, conditions)
+    finding = latest
+  }
+  const guard = hasConditions(conditions) ? new ConditionalWrite(scope, { name, check }) : undefined
   try {
-    const finding = await findName(scope, name, 'write')
-    checkConditions(finding, conditions)
+    finding = await (guard?.begin(await lockName(scope, name)) ?? findName(scope, name, 'write'))
+    check(finding)
     const { newest, responses, isComplete } = finding
     // A delete that failed half-way may have left the photo on some nodes.
     const isLeft = !isComplete || responses.some(({ result }) => result.outcome === 'found')
     const place = newest ?? unreachablePlace(scope, finding)
     if (place === undefined || !isLeft) return false
-    const version = await deleteNeedle(scope, name, place, deadline)
+    const send = (plan?: WritePlan) =>
+      writeTombstones(
+        scope.context,
+        place.shard,
+        { path: pathOfName(name), newerThan: place.version, plan },
+        deadline,
+      )
+    const version = await (guard?.attempt(place.shard, send) ?? send())
     releaseParts(scope, photoName, finding)
-    await dropOlder(scope, name, { shardId: place.shard.id, version })
+    try {
+      await guard?.confirm()
+    } finally {
+      await dropOlder(scope, name, { shardId: place.shard.id, version })
+    }
     return liveIn(finding) !== undefined
   } finally {
-    await lock?.release()
+    await guard?.release()
   }
 }
 
@@ -196,6 +220,7 @@ export async function writeNeedle(scope: BucketWriteScope, needle: NeedleToWrite
   return handlePut(scope.context, {
     name: needle.name,
     predecessor: needle.predecessor ?? { shardId: needle.preferredShardId, version: undefined },
+    guard: needle.guard,
     isInternal: needle.predecessor === undefined,
     client: needle.client,
     requester: scope.requester,
@@ -213,9 +238,8 @@ export function deleteNeedle(
   { context }: BucketWriteScope,
   name: string,
   { shard, version }: Pick<Needle, 'shard' | 'version'>,
-  deadline?: WriteDeadline,
 ): Promise<string> {
-  return writeTombstones(context, shard, { path: pathOfName(name), newerThan: version }, deadline)
+  return writeTombstones(context, shard, { path: pathOfName(name), newerThan: version })
 }
 
 /**

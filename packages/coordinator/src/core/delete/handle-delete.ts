@@ -7,6 +7,7 @@ import { tryNode, nodesToQuery } from '../nodes/node-health.js'
 import type { CoreContext } from '../core-context.js'
 import { WriteDeadline } from '../write-deadline.js'
 import { shardToRead } from '../read/read-replicas.js'
+import { writeConflict, type WritePlan } from '../write-guard.js'
 
 export type DeleteContext = Pick<
   CoreContext,
@@ -49,15 +50,20 @@ export async function handleDelete(
 export async function writeTombstones(
   context: DeleteContext,
   { id: shardId, nodes }: Shard,
-  { path, newerThan }: { readonly path: string; readonly newerThan: string },
+  {
+    path,
+    newerThan,
+    plan,
+  }: { readonly path: string; readonly newerThan: string; readonly plan?: WritePlan | undefined },
   deadline = new WriteDeadline(context.limits).start(),
 ): Promise<string> {
+  const fence = { deadlineMs: deadline.deadlineMs, expected: plan?.expected }
   let newest = newerThan
   for (let round = 0; round < roundsMax; round++) {
-    const version = await context.versions.next(newest)
+    const version = plan?.version ?? (await context.versions.next(newest))
     await deadline.check()
     const queried = nodesToQuery(context, nodes)
-    const results = await Promise.all(queried.map((node) => deleteAt(context, node, path, version, deadline)))
+    const results = await Promise.all(queried.map((node) => deleteAt(context, node, path, version, fence)))
     const reached = queried.filter((_, at) => results[at] !== undefined)
     if (reached.length === 0) break
     const unreachable = nodes.filter((node) => !reached.includes(node))
@@ -65,6 +71,8 @@ export async function writeTombstones(
     const newer = results.flatMap((result) =>
       result?.outcome === 'older' ? [result.version ?? version] : [],
     )
+    if (newer.length > 0 && plan !== undefined)
+      throw writeConflict({ mayBeStored: newer.length < queried.length })
     if (newer.length > 0) {
       newest = newer.sort().at(-1) ?? newest
       continue

@@ -23,6 +23,7 @@ import type { CoreContext } from '../core-context.js'
 import type { ArrivingBody, ReceivedBody, UploadSender } from '../receive/receive-upload.js'
 import { type UploadOutcome, UploadMoved } from '../receive/upload-counters.js'
 import { WriteDeadline } from '../write-deadline.js'
+import type { WriteGuard } from '../write-guard.js'
 import {
   isInShard,
   secureCopies,
@@ -41,6 +42,8 @@ export interface PutRequest {
   readonly name: string
   /** Only for a bucket, which has checked the name and prefixed its namespace. It may change until the body has arrived. */
   readonly predecessor?: Predecessor | undefined
+  /** Only for a conditional write. Its `receive` must not use `onArriving`. */
+  readonly guard?: WriteGuard | undefined
   /** For what a bucket stores beside its photos, such as their parts. */
   readonly isInternal?: boolean | undefined
   /** Who uploads, for the limits that clients share. Default: this process. */
@@ -174,7 +177,7 @@ async function storeSomewhere(
   }: { received: ReceivedBody; early: EarlyUpload | undefined; deadline: WriteDeadline },
 ): Promise<PutReceipt> {
   const { sizeBytes, body, checksum, contentType = request.contentType } = received
-  const { name, metadata, shardId, mayUse, onChoice, predecessor } = request
+  const { name, metadata, shardId, mayUse, onChoice, predecessor, guard } = request
   const copies = copiesOf(context, request)
   // Field by field: V8 makes slow objects of spreads.
   const blob = { name, path: pathOfName(name), contentType, metadata, sizeBytes, body, checksum, deadline }
@@ -196,7 +199,9 @@ async function storeSomewhere(
       begun = undefined
       // In a bucket the highest version of all shards counts, and an orphan gets a tombstone.
       const newerThan = orphans.at(-1)?.version ?? predecessor?.version
-      const stored = await (sent ?? uploadBlob(context, { shard, blob, copies, newerThan }))
+      const stored = await (sent ??
+        guard?.attempt(shard, (plan) => uploadBlob(context, { shard, blob, copies, plan })) ??
+        uploadBlob(context, { shard, blob, copies, newerThan }))
       // Nobody would look for a copy on a server that was drained or replaced while the blob was sent.
       const present = context.watch.snapshot.shards.get(shard.id)
       const staying = stored.nodes.filter((node) => isInShard(present, node))

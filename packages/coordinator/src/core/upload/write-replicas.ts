@@ -8,6 +8,7 @@ import { orderNodes } from '../nodes/node-order.js'
 import type { CoreContext } from '../core-context.js'
 import type { WriteDeadline } from '../write-deadline.js'
 import { queryNode } from '../nodes/node-health.js'
+import { writeConflict, type WritePlan } from '../write-guard.js'
 
 export type WriteContext = Pick<
   CoreContext,
@@ -32,6 +33,8 @@ interface UploadOptions {
   readonly copies: number | undefined
   /** A version that another shard may have of the name. */
   readonly newerThan?: string | undefined
+  /** Only for a conditional write. */
+  readonly plan?: WritePlan | undefined
 }
 
 export interface StoredBlob {
@@ -41,6 +44,8 @@ export interface StoredBlob {
   readonly nodes: readonly ServerNode[]
   /** Every version that a node may have of this upload. */
   readonly versions: readonly string[]
+  /** See WritePlan. */
+  readonly expected: string | undefined
 }
 
 /** Filled in when the whole blob has arrived. Until then no node can have all of it. */
@@ -78,6 +83,7 @@ type NodeOutcome = { readonly node: ServerNode } & (
 interface SendOptions {
   readonly blob: UploadedBlob
   readonly version: string
+  readonly expected: string | undefined
   /** Once the first node has the blob, the others time out at twice its time plus this. Default: only when they stop responding. */
   readonly furtherMs?: number | undefined
 }
@@ -105,12 +111,14 @@ const tooSlowStatus = 408
  */
 export async function uploadBlob(context: WriteContext, options: UploadOptions): Promise<StoredBlob> {
   const versions: string[] = []
-  let version = await context.versions.next(options.newerThan)
+  const { plan } = options
+  let version = plan?.version ?? (await context.versions.next(options.newerThan))
   for (let tries = 1; ; tries++) {
     const outcomes = await sendVersion(context, options, version)
     if (outcomes.some((each) => each.outcome === 'stored' || (each.outcome === 'failed' && each.mayHaveIt)))
       versions.push(version)
     const newer = outcomes.flatMap((each) => (each.outcome === 'older' ? [each.version ?? version] : []))
+    if (newer.length > 0 && plan !== undefined) throw writeConflict({ mayBeStored: versions.length > 0 })
     if (newer.length > 0 && tries < triesMax) {
       version = await context.versions.next(newer.sort().at(-1))
       continue
@@ -120,14 +128,14 @@ export async function uploadBlob(context: WriteContext, options: UploadOptions):
     if (stored.some(({ created }) => created)) noteStored(context, options)
     // A node that has something newer even now was given it since the last try.
     const nodes = outcomes.flatMap(({ node, outcome }) => (outcome === 'failed' ? [] : [node]))
-    return { version, etag: etagOf(options.blob, version), nodes, versions }
+    return { version, etag: etagOf(options.blob, version), nodes, versions, expected: plan?.expected }
   }
 }
 
 /** Ends when a node has something newer, because then all nodes get another version, or when the request is to blame. */
 async function sendVersion(
   context: WriteContext,
-  { shard, blob, copies }: UploadOptions,
+  { shard, blob, copies, plan }: UploadOptions,
   version: string,
 ): Promise<NodeOutcome[]> {
   await blob.deadline.check()
@@ -136,11 +144,12 @@ async function sendVersion(
   const ready = ordered.filter((node) => isUp(node) && stragglers.mayTry(node.id))
   const waiting = [...ready, ...ordered.filter((node) => !ready.includes(node))]
   const furtherMs = copies === undefined ? limits.furtherCopiesMs : undefined
+  const options = { blob, version, expected: plan?.expected, furtherMs }
   const outcomes: NodeOutcome[] = []
   const wanted = copies ?? 1
   let atOnce = copies ?? Math.max(1, ready.length)
   while (atOnce > 0 && waiting.length > 0) {
-    outcomes.push(...(await sendToNodes(context, waiting.splice(0, atOnce), { blob, version, furtherMs })))
+    outcomes.push(...(await sendToNodes(context, waiting.splice(0, atOnce), options)))
     const stored = outcomes.filter(({ outcome }) => outcome === 'stored').length
     if (
       outcomes.some(({ outcome }) => outcome === 'older') ||
@@ -195,14 +204,14 @@ function etagOf({ checksum, arrival }: UploadedBlob, version: string): string {
 async function sendToNodes(
   context: WriteContext,
   nodes: readonly ServerNode[],
-  { blob, version, furtherMs }: SendOptions,
+  { blob, version, expected, furtherMs }: SendOptions,
 ): Promise<NodeOutcome[]> {
   const startedAtMs = performance.now()
   const deadline = furtherMs === undefined || nodes.length === 1 ? undefined : new AbortController()
   let timer: NodeJS.Timeout | undefined
   const outcomes = await Promise.all(
     nodes.map(async (node) => {
-      const outcome = await sendTo(context, node, { blob, version, signal: deadline?.signal })
+      const outcome = await sendTo(context, node, { blob, version, expected, signal: deadline?.signal })
       if (deadline !== undefined && outcome.outcome !== 'failed') {
         context.stragglers.noteInTime(node.id)
         timer ??= setTimeout(
@@ -232,7 +241,7 @@ function stragglerError(): ClusterError {
 async function sendTo(
   { model, nodes, health, writes, log }: WriteContext,
   node: ServerNode,
-  { blob, version, signal }: Pick<SendOptions, 'blob' | 'version'> & { signal: AbortSignal | undefined },
+  { blob, version, expected, signal }: SendOptions & { signal: AbortSignal | undefined },
 ): Promise<NodeOutcome> {
   const { path, body, sizeBytes, contentType, checksum, metadata, arrival } = blob
   const options = {
@@ -243,7 +252,7 @@ async function sendTo(
     version,
     signal,
     isArriving: arrival !== undefined,
-    fence: blob.deadline,
+    fence: expected === undefined ? blob.deadline : { deadlineMs: blob.deadline.deadlineMs, expected },
   }
   const startedAtMs = performance.now()
   let error: unknown
@@ -290,7 +299,7 @@ export async function secureCopies(
   context: WriteContext,
   { shard, blob, stored, made, copies }: SecureOptions,
 ): Promise<readonly ServerNode[]> {
-  const { version, versions } = stored
+  const { version, versions, expected } = stored
   const from = made.map(({ id }) => id)
   const lacking = shard.nodes.filter(({ id }) => !from.includes(id))
   if (lacking.length > 0) {
@@ -300,7 +309,9 @@ export async function secureCopies(
     if (await context.queue.push(tasks)) {
       context.uploads.queuedCopies += tasks.length
     } else {
-      const outcomes = await sendToNodes(context, lacking, { blob, version })
+      const outcomes = await sendToNodes(context, lacking, { blob, version, expected })
+      if (expected !== undefined && outcomes.some(({ outcome }) => outcome === 'older'))
+        throw writeConflict({ mayBeStored: true })
       made = [...made, ...outcomes.flatMap(({ node, outcome }) => (outcome === 'failed' ? [] : [node]))]
       if (made.length < shard.nodes.length) {
         const message = `No queue server takes tasks and not every node can be reached: ${made.length} copies were made`

@@ -1,0 +1,127 @@
+// A conditional write, step by step: lock the name → check the condition → record an intent → write → confirm.
+// The lock alone is not enough, because it ends with the session of a paused coordinator. So stores reject the write if they have
+// anything newer than the check saw, its intent makes later writers outrank it, and it is acknowledged only if it still has the lock.
+import type { Shard, TreeLock } from '@backpack/cluster-model'
+import { ClusterError, codeOf, noVersion } from '@backpack/protocol'
+import { isRejectedEverywhere, type WriteGuard, writeConflict, type WritePlan } from '../write-guard.js'
+import { bucketOf, type BucketWriteScope } from './bucket-scope.js'
+import { type Finding, findName, versionIn } from './find-name.js'
+import { isSettled, NameIntents, versionsInShard, type WriteIntent } from './write-intents.js'
+
+export interface ConditionalOptions {
+  /** The name in the stores. */
+  readonly name: string
+  /** Throws if the condition does not hold. It is called again if the name changes before the write. */
+  readonly check: (finding: Finding) => void
+}
+
+/** How often the condition is evaluated while unconditional writes keep changing the name. */
+const triesMax = 4
+
+export class ConditionalWrite implements WriteGuard {
+  readonly #scope: BucketWriteScope
+  readonly #options: ConditionalOptions
+  readonly #intents: NameIntents
+  #lock: TreeLock | undefined
+  /** The newest version that the last check saw. */
+  #seen = noVersion
+  /** Of earlier writers, oldest first. */
+  #earlier: readonly WriteIntent[] = []
+  /** One for each shard that may have the write, oldest first. */
+  readonly #own: WriteIntent[] = []
+
+  constructor(scope: BucketWriteScope, options: ConditionalOptions) {
+    this.#scope = scope
+    this.#options = options
+    this.#intents = new NameIntents(scope, options.name)
+  }
+
+  /** The shard that an earlier write may still reach. If this one goes there too, the stores decide between them. */
+  get contestedShardId(): string | undefined {
+    return this.#earlier.findLast(({ version }) => version > this.#seen)?.shardId
+  }
+
+  /** Takes over the lock of the name, which release() frees. Throws NODES_AWAY, TREE_AWAY and what `check` throws. */
+  begin(lock: TreeLock): Promise<Finding> {
+    this.#lock = lock
+    return this.#check()
+  }
+
+  async attempt<Result>(shard: Shard, send: (plan: WritePlan) => Promise<Result>): Promise<Result> {
+    for (let tries = 1; ; tries++) {
+      const intent = await this.#record(shard)
+      try {
+        return await send({ version: intent.version, expected: this.#seen })
+      } catch (error) {
+        // A failed condition tells the client that nothing was written.
+        if (!isRejectedEverywhere(error) || this.#own.length > 1) throw error
+        await this.#intents.remove(this.#own.splice(0))
+        if (tries === triesMax) throw error
+      }
+      await this.#check()
+    }
+  }
+
+  /** Call it after the write. The write may be acknowledged only if this resolves. Throws COORDINATOR_BUSY and TREE_AWAY. */
+  async confirm(): Promise<void> {
+    const intent = this.#own.at(-1) as WriteIntent
+    const finding = await findName(this.#scope, this.#options.name, 'write')
+    // The stores of one shard cannot reject a write because of what another shard has taken.
+    const isNews = (version: string) =>
+      version > this.#seen && !this.#own.some((own) => own.version === version)
+    if (
+      finding.responses.some(({ shard, result }) => shard.id !== intent.shardId && isNews(versionIn(result)))
+    )
+      throw writeConflict({ mayBeStored: true })
+    await (isSettled(finding, intent) ? this.#intents.remove([intent]) : this.#intents.touch(intent))
+    await this.#requireLock()
+    await this.#intents.remove([...this.#earlier, ...this.#own.slice(0, -1)]).catch(ignoreUnreachable)
+  }
+
+  /** Never throws. */
+  async release(): Promise<void> {
+    await this.#lock?.release()
+  }
+
+  async #check(): Promise<Finding> {
+    this.#earlier = await this.#intents.read()
+    const finding = await findName(this.#scope, this.#options.name, 'write')
+    this.#seen = finding.newest?.version ?? noVersion
+    const { writableAtMs } = bucketOf(this.#scope)
+    const mayBeHidden = (intent: WriteIntent) =>
+      intent.version > this.#seen &&
+      writableAtMs.has(intent.shardId) &&
+      versionsInShard(finding, intent) === undefined
+    if (this.#earlier.some(mayBeHidden))
+      throw new ClusterError(
+        'NODES_AWAY',
+        'An unreachable node may have a newer photo of this name: try again',
+      )
+    this.#options.check(finding)
+    return finding
+  }
+
+  /** Whoever takes the lock after this has resolved finds the intent. */
+  async #record(shard: Shard): Promise<WriteIntent> {
+    const known = [this.#seen, ...[...this.#earlier, ...this.#own].map(({ version }) => version)]
+    const version = await this.#scope.context.versions.next(known.sort().at(-1))
+    const intent = await this.#intents.add({ version, shardId: shard.id })
+    try {
+      await this.#requireLock()
+    } catch (error) {
+      await this.#intents.remove([intent]).catch(ignoreUnreachable)
+      throw error
+    }
+    this.#own.push(intent)
+    return intent
+  }
+
+  #requireLock(): Promise<void> {
+    return (this.#lock as TreeLock).requireHeld()
+  }
+}
+
+/** IntentCleanup removes what is left. */
+function ignoreUnreachable(error: unknown): void {
+  if (codeOf(error) !== 'TREE_AWAY') throw error
+}

@@ -1,0 +1,163 @@
+// Two replicas have no majority, so the tree is the witness of conditional writes. Before a write is sent, its version and shard are
+// recorded there. The record stays until every node of the shard has the write. See docs/design/formats/buckets.md.
+import { type ClusterTree, makeFolder, treePaths } from '@backpack/cluster-model'
+import { codeOf } from '@backpack/protocol'
+import type { PeriodicJob } from '@backpack/system'
+import { hash } from 'node:crypto'
+import * as z from 'zod'
+import type { CoreContext } from '../core-context.js'
+import type { BucketWriteContext, BucketWriteScope } from './bucket-scope.js'
+import { type Finding, findName, versionIn } from './find-name.js'
+
+export interface WriteIntent {
+  /** Of its znode. It is never used twice. */
+  readonly path: string
+  readonly version: string
+  readonly shardId: string
+}
+
+/** One for each first digit of a hash, so that a write lists only a part of the intents. */
+const folderCount = 16
+const namePattern = /^[0-9a-f]{32}\.([0-9a-f]{16})\.(.+)$/
+const dataSchema = z.object({ format: z.literal(1), bucket: z.string(), name: z.string() })
+
+/** The intents of one stored name. Every method throws TREE_AWAY. */
+export class NameIntents {
+  readonly #scope: BucketWriteScope
+  readonly #data: Buffer
+  readonly #folder: string
+  readonly #prefix: string
+  #inFolder: readonly WriteIntent[] = []
+
+  constructor(scope: BucketWriteScope, name: string) {
+    const digest = hash('sha256', name).slice(0, 32)
+    this.#scope = scope
+    this.#data = Buffer.from(JSON.stringify({ format: 1, bucket: scope.bucketName, name }))
+    this.#folder = `${treePaths.writeIntents}/${digest[0]}`
+    this.#prefix = `${this.#folder}/${digest}.`
+  }
+
+  /** Oldest first. */
+  async read(): Promise<WriteIntent[]> {
+    this.#inFolder = await intentsIn(this.#scope.context.tree, this.#folder)
+    return this.#inFolder.filter(({ path }) => path.startsWith(this.#prefix))
+  }
+
+  /** Call read() first. A full folder loses its oldest intents, so that writes go on while a node stays away. */
+  async add({ version, shardId }: Omit<WriteIntent, 'path'>): Promise<WriteIntent> {
+    const { tree, limits } = this.#scope.context
+    const path = `${this.#prefix}${version}.${shardId}`
+    await tree.create(path, this.#data).catch(async (error: unknown) => {
+      if (codeOf(error) !== 'NODE_MISSING') throw error
+      await makeFolder(tree, treePaths.writeIntents)
+      await makeFolder(tree, this.#folder)
+      await tree.create(path, this.#data)
+    })
+    const excess = this.#inFolder.length + 1 - Math.ceil(limits.intentsMax / folderCount)
+    const others = this.#inFolder.filter((each) => !each.path.startsWith(this.#prefix))
+    await this.remove(others.slice(0, Math.max(0, excess)))
+    return { path, version, shardId }
+  }
+
+  /** Changes nothing. Unlike a read, a write passes through ZooKeeper's leader, so the reads that follow it are up to date. */
+  async touch({ path }: WriteIntent): Promise<void> {
+    await this.#scope.context.tree.set(path, this.#data, 0).catch(ignoreMissing)
+  }
+
+  async remove(intents: readonly WriteIntent[]): Promise<void> {
+    await Promise.all(intents.map(({ path }) => this.#scope.context.tree.remove(path).catch(ignoreMissing)))
+  }
+}
+
+/** Oldest first. */
+async function intentsIn(tree: ClusterTree, folder: string): Promise<WriteIntent[]> {
+  const intents = ((await tree.children(folder)) ?? []).flatMap((name) => {
+    const [, version, shardId] = namePattern.exec(name) ?? []
+    return version === undefined || shardId === undefined
+      ? []
+      : { path: `${folder}/${name}`, version, shardId }
+  })
+  return intents.sort((one, other) => (one.version < other.version ? -1 : 1))
+}
+
+function ignoreMissing(error: unknown): void {
+  if (codeOf(error) !== 'NODE_MISSING') throw error
+}
+
+/** The versions on the nodes of the intent's shard. Undefined unless all of them have responded. */
+export function versionsInShard({ responses }: Finding, { shardId }: WriteIntent): string[] | undefined {
+  const own = responses.filter(({ shard }) => shard.id === shardId)
+  return own.length === own[0]?.shard.nodes.length ? own.map(({ result }) => versionIn(result)) : undefined
+}
+
+/** Whether every node of its shard has the write or a later one, and no other node still serves what it replaced. */
+export function isSettled(finding: Finding, intent: WriteIntent): boolean {
+  return (
+    versionsInShard(finding, intent)?.every((version) => version >= intent.version) === true &&
+    finding.responses.every(
+      ({ result }) => result.outcome !== 'found' || result.blob.version >= intent.version,
+    )
+  )
+}
+
+type CleanupContext = BucketWriteContext & Pick<CoreContext, 'jobs'>
+
+/** The leading coordinator removes the intents whose nodes agree. */
+export class IntentCleanup {
+  readonly #context: CleanupContext
+  readonly #job: PeriodicJob
+  /** By path, on the clock of performance.now(). */
+  #firstSeenMs = new Map<string, number>()
+
+  constructor(context: CleanupContext, leads: () => boolean) {
+    this.#context = context
+    this.#job = context.jobs.start({
+      name: 'write-intent-cleanup',
+      failure: 'the intents of conditional writes will be removed later',
+      everyMs: context.limits.intentsCheckedEveryMs,
+      run: async () => (leads() ? this.#run() : 'skipped'),
+    })
+  }
+
+  /** Idempotent. */
+  close(): Promise<void> {
+    return this.#job.close()
+  }
+
+  async #run(): Promise<'skipped' | undefined> {
+    const { tree, limits } = this.#context
+    const intents: WriteIntent[] = []
+    for (const folder of (await tree.children(treePaths.writeIntents)) ?? [])
+      intents.push(...(await intentsIn(tree, `${treePaths.writeIntents}/${folder}`)))
+    const nowMs = performance.now()
+    this.#firstSeenMs = new Map(intents.map(({ path }) => [path, this.#firstSeenMs.get(path) ?? nowMs]))
+    for (const intent of intents) {
+      if (this.#job.signal.aborted) break
+      const isOverdue = nowMs - (this.#firstSeenMs.get(intent.path) ?? nowMs) >= limits.intentGraceMs
+      if (await this.#isObsolete(intent, isOverdue)) await tree.remove(intent.path).catch(ignoreMissing)
+    }
+    return intents.length === 0 ? 'skipped' : undefined
+  }
+
+  /** `isOverdue`: the deadline of the write has long passed, so it cannot arrive any more. */
+  async #isObsolete(intent: WriteIntent, isOverdue: boolean): Promise<boolean> {
+    const context = this.#context
+    const shard = context.watch.snapshot.shards.get(intent.shardId)
+    if (shard?.nodes.every(context.isUp) === false) return false
+    const node = await context.tree.get(intent.path)
+    const data = node && parseData(node.data)
+    const bucket = context.watch.snapshot.buckets.get(data?.bucket ?? '')
+    if (data === undefined || bucket?.writableAtMs.has(intent.shardId) !== true) return isOverdue
+    const finding = await findName({ context, bucketName: bucket.name }, data.name)
+    const isNowhere = versionsInShard(finding, intent)?.every((version) => version < intent.version) === true
+    return isSettled(finding, intent) || (isOverdue && isNowhere)
+  }
+}
+
+function parseData(data: Buffer): z.output<typeof dataSchema> | undefined {
+  try {
+    return dataSchema.parse(JSON.parse(data.toString()))
+  } catch {
+    return undefined
+  }
+}
