@@ -39,7 +39,7 @@ export function mutantPlugin(mutants: readonly Mutant[]) {
 }
 
 /** Throws if the mutant does not fit the source any more. */
-export function requireFitting(mutant: Mutant): void {
+export function requireFitting(mutant: Omit<Mutant, 'suite'>): void {
   for (const { file } of mutant.edits) {
     const path = join(packages, file)
     mutate(mutant, path, readFileSync(path, 'utf8'))
@@ -47,7 +47,7 @@ export function requireFitting(mutant: Mutant): void {
 }
 
 /** Returns the source with the bug, or what it was if the mutant leaves this file alone. */
-function mutate({ title, edits }: Mutant, path: string, source: string): string {
+export function mutate({ title, edits }: Omit<Mutant, 'suite'>, path: string, source: string): string {
   let mutated = source
   for (const { file, text, replacement } of edits) {
     if (path !== join(packages, file)) continue
