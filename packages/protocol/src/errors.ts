@@ -66,7 +66,7 @@ export const clusterErrorCatalogue = {
    * Remedy: Retry, and check the coordinator's connection to ZooKeeper.
    */
   MODEL_OUTDATED: { status: 503, retryAfterSeconds: 1 },
-  /** The write or delete was not completed in time. It may have taken effect, but will not do so later. Remedy: Retry. */
+  /** The write or delete was not completed in time, or its client closed the connection. It may have taken effect. Remedy: Retry. */
   DEADLINE_EXCEEDED: { status: 503, retryAfterSeconds: 1 },
   // the coordinator
   /** The name is empty, is not UTF-8 or contains control characters. Remedy: Percent-encode the name as UTF-8. */
