@@ -69,6 +69,30 @@ groups:
         annotations:
           summary: "No queue server accepts tasks, so an upload fails unless every store of its shard is reachable"
           description: "Start the Redis servers of the queue, or free their memory and disks. `backpack-cluster queue show` gives the reason."
+      - alert: BackpackBucketUnreadable
+        expr: max(backpack_coordinator_alarms{code="BUCKET_UNREADABLE"}) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "A lookup of a missing object in a bucket fails, so some of its reads and deletes fail"
+          description: "Make at least one complete store reachable in each shard of the bucket. The message names the shard."
+      - alert: BackpackBucketUnlistable
+        expr: max(backpack_coordinator_alarms{code="BUCKET_UNLISTABLE"}) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "A bucket cannot be listed, so its listings and multipart uploads fail"
+          description: "Start the stores of the shard that the message names, without `--no-name-index`. If they are building their name index, wait. If their disks are full, free some space."
+      - alert: BackpackPartsMissing
+        expr: max(backpack_coordinator_alarms{code="PARTS_MISSING"}) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Multipart objects are listed, but cannot be read because parts are missing"
+          description: "`backpack-cluster check` names all such objects. Restore their shards from a backup, or upload them again, or delete them."
       - alert: BackpackNoReplicator
         expr: max(backpack_coordinator_alarms{code="NO_REPLICATOR"}) > 0
         for: 1m
@@ -117,6 +141,14 @@ groups:
         annotations:
           summary: "A store was unreachable for so long that it needs a full repair (node {{ $labels.node }} of shard {{ $labels.shard }})"
           description: "No action is needed while replicators and the other stores of the shard are running."
+      - alert: BackpackShardIncomplete
+        expr: max by (shard) (backpack_coordinator_alarms{code="SHARD_INCOMPLETE"}) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A shard missed changes of a bucket, so reading its objects requires the other shards of the bucket (shard {{ $labels.shard }})"
+          description: "Start all stores of these shards, and a replicator with repairs enabled. It then repairs the shard automatically."
       - alert: BackpackRepairIncomplete
         expr: max by (shard) (backpack_coordinator_alarms{code="REPAIR_INCOMPLETE"}) > 0
         for: 5m

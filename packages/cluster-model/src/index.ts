@@ -1,5 +1,6 @@
 export { adoptModelVersion } from './model-version.js'
 export { setStoreUuid } from './store-uuid.js'
+export { claimIncomplete, markIncomplete, readIncomplete } from './incomplete-shards.js'
 export { requestRepair, type RequestedRepair } from './request-repair.js'
 export { confirmEdits } from './watch/confirm-edits.js'
 export {

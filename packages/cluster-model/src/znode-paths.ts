@@ -34,6 +34,8 @@ export const treePaths = {
   lineage: '/lineage',
   /** One child per requested repair: `<shard>.<any word>`. The replicator that leads the shard writes the result into it. */
   repairRequests: '/repair-requests',
+  /** One child per shard that missed a change of a bucket, until a repair has compared it with the other shards. */
+  incompleteShards: '/incomplete-shards',
   repairStates: '/repair-state',
   /** The progress of a shard's repair, and the result of the last one. Written by the replicator that leads the shard. */
   repairState: (shardId: string) => `/repair-state/${shardId}`,

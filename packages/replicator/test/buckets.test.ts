@@ -1,5 +1,5 @@
 // Photos of a bucket that were replaced or deleted in another shard while theirs was unreachable.
-import { addBucket, type Task } from '@backpack/cluster-model'
+import { addBucket, repairRequestCodec, requestRepair, type Task } from '@backpack/cluster-model'
 import { pathOfName } from '@backpack/protocol'
 import { until } from '@backpack/test-cluster/until'
 import { LocalCluster, versionOf } from '@backpack/test-cluster/local-cluster'
@@ -75,6 +75,34 @@ test('without tasks, tombstones stay until all shards of the bucket have been co
   await until(() => tombstones.safeBeforeMs > 0, 'they may go')
   expect(await left('1')).toEqual([inBucket('kept'), 'plain'])
   expect(await left('2')).toEqual([inBucket('replaced'), 'plain'])
+})
+
+test('a dry run counts superseded photos, and a requested repair deletes them in both directions', async () => {
+  const { cluster, left } = await afterAbsence()
+  await cluster.store('2').store.put(inBucket('kept'), Buffer.from('older'), at(versionOf(10 * dayMs)))
+  await cluster.replicate({ repairEveryMs: 2 ** 40 })
+  const repair = async (dryRun: boolean) => {
+    const { path } = await requestRepair(cluster.tree, { shard: '1', node: undefined, dryRun })
+    const read = async () => repairRequestCodec.decode(path, (await cluster.tree.get(path))!.data).result
+    await until(async () => (await read()) !== undefined, 'the repair has ended')
+    return read()
+  }
+  expect(await repair(true)).toMatchObject({ equal: false, nodesEqual: true, superseded: 3 })
+  expect(await repair(false)).toMatchObject({ equal: true, superseded: 3 })
+  expect(await left('1')).toEqual([inBucket('kept'), 'plain'])
+  expect(await left('2')).toEqual([inBucket('replaced'), 'plain'])
+})
+
+test('a shard that was unreachable is repaired when it returns, even if nobody recorded a missed change', async () => {
+  const { cluster } = await afterAbsence()
+  await cluster.store('1').stop()
+  const replicator = await cluster.replicate({ repairEveryMs: 2 ** 40 })
+  const hasPolled = async () =>
+    (await replicator.stats()).jobs.some(({ name, lastRunAtMs }) => name === 'epoch-watch:1' && lastRunAtMs)
+  await until(hasPolled, 'the absence is noticed')
+  await cluster.store('2').store.delete(inBucket('kept'))
+  await cluster.store('1').restart()
+  await until(async () => (await cluster.store('1').read(inBucket('kept'))) === undefined, 'it is deleted')
 })
 
 test('a repair copies all that belongs to a bucket, with any name', async () => {

@@ -21,8 +21,12 @@ const resultSchema = z.looseObject({
   by: processSchema,
   startedAtMs: z.number(),
   endedAtMs: z.number(),
-  /** Whether the nodes have the same photos now. */
+  /** Whether the nodes have the same photos now, and no shard of their buckets has a superseded one. */
   equal: z.boolean(),
+  /** The first half of `equal`. Missing before 1.2.0. */
+  nodesEqual: z.boolean().optional(),
+  /** The replicas of objects that were replaced or deleted in another shard of their bucket. Missing before 1.2.0. */
+  superseded: z.number().optional(),
   /** The copies and deletes that were applied to nodes, and those that failed. */
   copied: z.number(),
   deleted: z.number(),

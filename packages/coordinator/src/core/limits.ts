@@ -140,6 +140,9 @@ export const coordinatorLimits = {
   partsGraceMs: 300_000,
   /** How often the leading coordinator looks for parts that nobody has removed. */
   partsSweepEveryMs: 3_600_000,
+  /** How often buckets are tried while the status is being requested, and while it is not. */
+  bucketCheckMs: 5_000,
+  bucketCheckIdleMs: 600_000,
   statsdEveryMs: 10_000,
   /** How many parked tasks are listed. */
   parkedListedMax: 1_000,

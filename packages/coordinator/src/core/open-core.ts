@@ -13,6 +13,7 @@ import { type Core, coreOf } from './core.js'
 import type { CoreContext } from './core-context.js'
 import { ModelVersion } from './model-version.js'
 import { KnownPlaces, makePartListCache } from './nodes/bucket-caches.js'
+import { IncompleteShards } from './nodes/incomplete-shards.js'
 import { ClockCheck } from './nodes/node-figures.js'
 import { NodeHealth, Stragglers } from './nodes/node-health.js'
 import { NodeProbe } from './nodes/node-probe.js'
@@ -31,6 +32,7 @@ import { bodyErrors, UploadReceiver } from './receive/receive-upload.js'
 import { guardSpool, prepareSpool } from './receive/spool-file.js'
 import { InFlight, UploadCounters } from './receive/upload-counters.js'
 import { ServedCounts } from './served-counts.js'
+import { BucketChecks } from './status/bucket-checks.js'
 import { StatsdReporter } from './status/statsd.js'
 
 /**
@@ -61,6 +63,8 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
     fences,
   })
   const jobs = new Jobs(log, options.otherJobs)
+  const incompleteShards = await IncompleteShards.open({ tree, jobs })
+  closers.push(() => incompleteShards.close())
   const health = new NodeHealth()
   const bodies = new BodyReader(limits, bodyErrors)
   const spoolSpace = guardSpool(spoolDirectory, options.spoolReserveBytes)
@@ -84,7 +88,17 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
   })
   const leases = new ReadLeases({ watch, nodes, limits })
   const queueLink = new QueueLink(queue, { limits, log, leases })
-  const alarms = new AlarmWatch({ tree, watch, health, nodeStats, queue: queueLink, limits, jobs })
+  const alarms: AlarmWatch = new AlarmWatch({
+    incompleteShards,
+    checkBuckets: (occasion) => bucketChecks.read(occasion),
+    tree,
+    watch,
+    health,
+    nodeStats,
+    queue: queueLink,
+    limits,
+    jobs,
+  })
   const orphans = new OrphanCopies({ nodes, health, limits, log, jobs })
   const readRepair = new ReadRepair({ queue: queueLink, log, waitMs: limits.readRepairAfterMs })
   const context: CoreContext = {
@@ -100,6 +114,7 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
     leases,
     images: {},
     places: new KnownPlaces(limits),
+    incompleteShards,
     partLists: makePartListCache(),
     releaseParts: (owner) => maintenance.release(owner),
     stragglers: new Stragglers(limits.lateNodeTriedEveryMs),
@@ -124,6 +139,7 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
     freeSpaceLimits,
   }
   const probe = new NodeProbe(context)
+  const bucketChecks = new BucketChecks(context)
   const maintenance = new PartsMaintenance(context, () => sizes.held)
   const intents = new IntentCleanup(context, () => sizes.held)
   closers.push(
@@ -138,6 +154,7 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
     () => readRepair.close(),
     () => maintenance.close(),
     () => intents.close(),
+    () => bucketChecks.close(),
   )
   if (statsd !== undefined) {
     const reporter = new StatsdReporter(context, statsd)

@@ -64,6 +64,8 @@ export function someFacts({ nodes = {}, ...changes }: Changes = {}): ClusterFact
     epochs: new Map(),
     photosBefore: new Map(),
     repairs: new Map(),
+    incompleteShards: new Set(),
+    buckets: [],
     clockDifferenceMsMax: 5_000,
     ...changes,
     node: (id): NodeFacts => {

@@ -24,6 +24,10 @@ export interface ShardEpochsContext {
   readonly onNeed: () => void
   /** Called when a node responds that was unreachable or was restarted. */
   readonly onBack?: () => void
+  /** Called repeatedly while no node responds. */
+  readonly onAllUnreachable?: () => void
+  /** Called when all nodes turn out to be restored, so that none has what was written since. Must not reject. */
+  readonly onAllRestored?: () => Promise<void>
   readonly jobs: Jobs
   readonly log: Pick<DaemonLog, 'info' | 'warn'>
 }
@@ -84,6 +88,10 @@ export class ShardEpochs {
       const isInNeed = hasMoreDamage || record?.problem !== undefined
       return isInNeed && !isMisplaced && isReport(polled) ? [node] : []
     })
+  }
+
+  isAnyReachable(): boolean {
+    return [...this.#known.values()].some(({ polled }) => isReachable(polled))
   }
 
   /** Whether there are several nodes, and all of them are reachable. */
@@ -159,6 +167,8 @@ export class ShardEpochs {
       if (isBack(known.polled, polled)) this.#context.onBack?.()
       known.polled = polled
       if (polled !== 'silent') known.respondedAtMs = performance.now()
+      else if ([...this.#known.values()].every((each) => each.polled === 'silent'))
+        this.#context.onAllUnreachable?.()
       if (isReport(polled)) await this.#judge(known, polled)
       await this.#sendVerdicts()
       if (isReport(polled)) await this.#heal(known, polled)
@@ -230,6 +240,8 @@ export class ShardEpochs {
     if (problem === 'new') this.#context.log.info(about, 'a node was never compared with its shard')
     else this.#context.log.warn(about, 'a node was wiped or restored')
     await this.#record(known, { ...record, problem, sinceMs: Date.now() })
+    const problems = [...this.#known.values()].map((each) => each.record?.problem)
+    if (problems.includes('put back') && !problems.includes(undefined)) await this.#context.onAllRestored?.()
   }
 
   /** A node that is in no shard any more, or in this one, may have been given another id. */

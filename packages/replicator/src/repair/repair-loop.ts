@@ -1,9 +1,10 @@
-// Repairs the shards that this process leads: each one every few hours, and at once when a node missed too much. One replicator
+// Repairs the shards that this process leads: each one every few hours, and at once when a node or the shard missed too much. One replicator
 // of the cluster leads a shard, until it exits or leads more than its share.
 import type { Jobs, PeriodicJob } from '@backpack/system'
 import {
-  type ClusterTree,
   keepNode,
+  markIncomplete,
+  readIncomplete,
   type ReplicationQueue,
   type ServerNode,
   type Shard,
@@ -12,6 +13,7 @@ import {
 import { codeOf } from '@backpack/protocol'
 import { EpochRecords } from '../epochs/judge-epochs.js'
 import { ShardEpochs } from '../epochs/shard-epochs.js'
+import { sharesBuckets } from './compare/compare-shards.js'
 import { ExitedCoordinators } from './schedule/exited-coordinators.js'
 import { AdminRequests, type WaitingRepair } from './schedule/admin-requests.js'
 import type { RepairLimits } from './sync-replicas.js'
@@ -41,7 +43,6 @@ export const repairLoopLimits = {
 export type RepairLoopLimits = { readonly [Limit in keyof typeof repairLoopLimits]: number }
 
 export interface RepairLoopOptions extends Omit<RepairRunnerOptions, 'queue' | 'limits'> {
-  readonly tree: ClusterTree
   readonly jobs: Jobs
   readonly queue: Pick<ReplicationQueue, 'figures' | 'beginRepair' | 'endRepair'>
   /**
@@ -65,6 +66,7 @@ export class RepairLoop {
   readonly #requests: AdminRequests
   readonly #balancer: ShardBalancer
   readonly #job: PeriodicJob
+  readonly #stopWatching: () => void
 
   /** Starts at once. No error stops it before close(). */
   constructor(options: RepairLoopOptions) {
@@ -82,6 +84,7 @@ export class RepairLoop {
       waitMs: () => this.#limits.lookEveryMs,
       run: () => this.#check(),
     })
+    this.#stopWatching = tree.watchChildren(treePaths.incompleteShards, () => this.#checkSoon())
     void this.#job.runNow()
   }
 
@@ -103,6 +106,7 @@ export class RepairLoop {
   /** Aborts the running repairs and lets other replicators lead. Idempotent. */
   async close(): Promise<void> {
     this.#requests.close()
+    this.#stopWatching()
     await this.#job.close()
     const shards = [...this.#shards.values()]
     this.#shards.clear()
@@ -114,13 +118,19 @@ export class RepairLoop {
     const needing = await this.#nodesInNeed()
     const led = await this.#led()
     const requested = await this.#requests.read(new Set(led.map(({ shard }) => shard.id)))
-    // Requested repairs and nodes that need repair go first. Regular rounds get the remaining slots.
+    const incomplete = await readIncomplete(this.#options.tree)
+    const hasMissed = ({ shard, leadership }: LedShard) =>
+      incomplete.has(shard.id) ||
+      (leadership.absence.isUnsettled && sharesBuckets(this.#options.watch.snapshot, shard.id))
+    // Requested repairs, and nodes and shards that need repair, go first. Regular rounds get the remaining slots.
     for (const { shard, leadership } of led) {
       const nodes = inNeed(shard, needing)
       const request = requested.get(shard.id)
       const isNeeded = nodes.length > 0 || leadership.epochs.inNeed().length > 0
       if (request !== undefined && (leadership.mayRetry() || !leadership.hasFailed))
         this.#start(leadership, () => this.#handleRequest({ shard, leadership }, request, nodes))
+      else if (hasMissed({ shard, leadership }) && this.#mayCatchUp(leadership))
+        this.#start(leadership, () => this.#repairs.afterAbsence(shard, leadership, nodes))
       else if (isNeeded && leadership.mayRetry())
         this.#start(leadership, () => this.#repairs.inNeed(shard, leadership, nodes))
     }
@@ -134,6 +144,17 @@ export class RepairLoop {
         this.#start(leadership, () => this.#repairs.afterCoordinators(shard, leadership))
     }
     await this.#share(led)
+    for (const { leadership } of led.filter(hasMissed)) {
+      if (leadership.awaited.length > 0) this.#start(leadership, () => this.#repairs.awaitNodes(leadership))
+    }
+  }
+
+  /** If the shard is resting, it brings the next check forward to the end of the rest. */
+  #mayCatchUp(leadership: ShardLeadership): boolean {
+    if (!leadership.mayRetry() || !leadership.epochs.isAnyReachable()) return false
+    const { restMs } = leadership.absence
+    if (restMs > 0) this.#job.runWithin(restMs)
+    return restMs === 0
   }
 
   /** The shards that this process leads now. */
@@ -212,7 +233,18 @@ export class RepairLoop {
       ...{ nodes, copyTask, log, jobs, records: new EpochRecords(tree) },
       shardOf: (nodeId) =>
         [...watch.snapshot.shards.values()].find((shard) => shard.nodes.some(({ id }) => id === nodeId))?.id,
-      onBack: () => this.#shards.get(shardId)?.noteNodeBack(),
+      onBack: () => {
+        const leadership = this.#shards.get(shardId)
+        leadership?.noteNodeBack()
+        if (leadership?.absence.isUnsettled && sharesBuckets(watch.snapshot, shardId)) this.#checkSoon()
+      },
+      onAllUnreachable: () => this.#shards.get(shardId)?.absence.note(),
+      onAllRestored: async () => {
+        if (!sharesBuckets(watch.snapshot, shardId)) return
+        await markIncomplete(tree, shardId, 0).catch((err: unknown) =>
+          log.warn({ err, shard: shardId }, 'a restored shard was not recorded as incomplete'),
+        )
+      },
       onNeed: () => {
         this.#shards.get(shardId)?.retryNow()
         this.#checkSoon()

@@ -1,15 +1,19 @@
-// Compares and repairs one shard: in the regular round, when a node missed too much, or on request.
-import type {
-  ClusterWatch,
-  RepairResult,
-  ReplicationQueue,
-  ServerNode,
-  Shard,
-  Task,
+// Repairs one shard. Whatever its occasion, a repair first makes the nodes equal, and then compares the shard with the other shards of
+// its buckets.
+import {
+  claimIncomplete,
+  type ClusterTree,
+  type ClusterWatch,
+  type RepairResult,
+  type ReplicationQueue,
+  type ServerNode,
+  type Shard,
+  type Task,
 } from '@backpack/cluster-model'
 import { messageOf } from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
 import type { NodeClient } from '@backpack/store-client'
+import { compareShards, type Span } from './compare/compare-shards.js'
 import { versionMsEnd } from './compare/digest-lines.js'
 import { type Compared, releaseTombstones } from './release-tombstones.js'
 import { RepairProgress } from './report/progress.js'
@@ -25,6 +29,7 @@ import { queryTombstones } from './shard-tombstones.js'
 const inFlightMs = 10_000
 
 export interface RepairRunnerOptions {
+  readonly tree: ClusterTree
   readonly watch: Pick<ClusterWatch, 'snapshot'>
   readonly queue: Pick<ReplicationQueue, 'beginRepair' | 'endRepair'>
   readonly nodes: Pick<NodeClient, 'getStream' | 'getJson' | 'post' | 'delete' | 'lookUp'>
@@ -48,6 +53,17 @@ interface RepairKind {
   readonly isRequested?: boolean
   readonly onlyTo?: string | undefined
   readonly dryRun?: boolean
+  /** Whether the shard may have missed changes of its buckets at any time, without a record of that. */
+  readonly mayHaveMissed?: boolean
+  /** Called when the nodes are equal. Their recovery must not depend on other shards. */
+  readonly onNodesEqual?: () => Promise<void>
+}
+
+interface Repaired extends Compared {
+  /** Whether all nodes and all shards of its buckets were compared, and nothing is missing. */
+  readonly isComplete: boolean
+  /** Undefined if it was interrupted. */
+  readonly result: RepairResult | undefined
 }
 
 export class RepairRunner {
@@ -68,16 +84,12 @@ export class RepairRunner {
     const beforeMs = Date.now() - this.#settleMs
     let compared = await this.#repair(shard, leadership, { beforeMs })
     // Tombstones may be dropped only if a comparison finds the nodes equal. Copies alone do not prove that.
-    const isRepaired = isWhole(compared.report) && compared.report.differing > 0
+    const isRepaired = compared.isComplete && compared.report.differing > 0
     if (isRepaired && compared.tombstones.obstacle === undefined)
       compared = await this.#repair(shard, leadership, { beforeMs })
-    if (isWhole(compared.report)) leadership.done()
+    if (compared.isComplete) leadership.done()
     else leadership.retryLater()
-    leadership.tombstonesStay = await releaseTombstones(
-      shard,
-      { ...compared, beforeMs },
-      { ...this.#options, leadership },
-    )
+    leadership.tombstonesStay = await releaseTombstones(shard, compared, { ...this.#options, leadership })
   }
 
   /** For nodes that missed too much for the queue, and wiped, restored or replaced ones. Returns false if all are unreachable. */
@@ -90,11 +102,36 @@ export class RepairRunner {
 
   /** For writes that coordinators left incomplete. The regular round stays on schedule, because only it releases tombstones. */
   afterCoordinators(shard: Shard, leadership: ShardLeadership): Promise<void> {
-    return leadership.coordinators.settleBy(async () => {
-      const { report } = await this.#repair(shard, leadership, { beforeMs: versionMsEnd })
-      if (!isWhole(report)) leadership.retryLater()
-      return isWhole(report)
-    })
+    return leadership.coordinators.settleBy(() => this.#catchUp(shard, leadership))
+  }
+
+  /** For a shard that was unreachable, or is recorded as incomplete. */
+  async afterAbsence(
+    shard: Shard,
+    leadership: ShardLeadership,
+    needing: readonly ServerNode[],
+  ): Promise<void> {
+    const startedAtMs = performance.now()
+    if (!(await this.inNeed(shard, leadership, needing))) await this.#catchUp(shard, leadership)
+    // One that failed has a wait of its own, which ends when a node returns.
+    if (leadership.mayRetry()) leadership.absence.restAfter(performance.now() - startedAtMs)
+  }
+
+  /** Returns whether a node has returned that the last repair could not reach. */
+  async awaitNodes(leadership: ShardLeadership): Promise<boolean> {
+    const { awaited, signal } = leadership
+    const probes = awaited.map((node) => this.#options.nodes.getJson(node, '/-/ready', signal))
+    const results = await Promise.allSettled(probes)
+    leadership.awaited = awaited.filter((_, at) => results[at]?.status === 'rejected')
+    if (leadership.awaited.length === awaited.length) return false
+    leadership.noteNodeBack()
+    return true
+  }
+
+  async #catchUp(shard: Shard, leadership: ShardLeadership): Promise<boolean> {
+    const { isComplete } = await this.#repair(shard, leadership, { beforeMs: versionMsEnd })
+    if (!isComplete) leadership.retryLater()
+    return isComplete
   }
 
   /** Undefined if it ended early, because this process no longer leads the shard. Another replicator must then continue. */
@@ -108,8 +145,8 @@ export class RepairRunner {
       return this.#complete(shard, leadership, { reachable, isRequested: true })
     }
     const beforeMs = dryRun ? Date.now() - inFlightMs : versionMsEnd
-    return (await this.#repair(shard, leadership, { beforeMs, dryRun, onlyTo: node, isRequested: true }))
-      .result
+    const kind = { beforeMs, dryRun, onlyTo: node, isRequested: true, mayHaveMissed: true }
+    return (await this.#repair(shard, leadership, kind)).result
   }
 
   /** From beginRepair() on, the queue keeps tasks for the node again. The comparison finds what the node missed before. */
@@ -121,24 +158,33 @@ export class RepairRunner {
     const { queue } = this.#options
     for (const { id } of reachable) await queue.beginRepair(id)
     const begun = leadership.epochs.begin()
-    const { report, result } = await this.#repair(shard, leadership, { beforeMs: versionMsEnd, isRequested })
-    if (!isWhole(report)) {
-      leadership.retryLater()
-      // Regular rounds wait until the nodes are complete.
-      leadership.tombstonesStay = differenceIn(report)
-      return result
+    let isSettled = false
+    const onNodesEqual = async () => {
+      for (const { id } of reachable) await queue.endRepair(id)
+      isSettled = await leadership.epochs.settle(begun)
     }
-    for (const { id } of reachable) await queue.endRepair(id)
-    if (await leadership.epochs.settle(begun)) leadership.done()
+    const mayHaveMissed = isRequested || leadership.epochs.restored().size > 0
+    const kind = { beforeMs: versionMsEnd, isRequested, mayHaveMissed, onNodesEqual }
+    const { report, isComplete, result } = await this.#repair(shard, leadership, kind)
+    // Regular rounds wait until the nodes are complete.
+    if (!isWhole(report)) leadership.tombstonesStay = differenceIn(report)
+    if (isComplete && isSettled) leadership.done()
     else leadership.retryLater()
     return result
   }
 
-  async #repair(
-    given: Shard,
-    leadership: ShardLeadership,
-    { beforeMs, isRequested = false, onlyTo, dryRun = false }: RepairKind,
-  ): Promise<Compared & { readonly result: RepairResult | undefined }> {
+  /** A repair that throws stays unfinished in the tree. */
+  async #repair(shard: Shard, leadership: ShardLeadership, kind: RepairKind): Promise<Repaired> {
+    try {
+      return await this.#runSteps(shard, leadership, kind)
+    } catch (error) {
+      await this.#states.leave(shard.id)
+      throw error
+    }
+  }
+
+  async #runSteps(given: Shard, leadership: ShardLeadership, kind: RepairKind): Promise<Repaired> {
+    const { beforeMs, isRequested = false, onlyTo, dryRun = false } = kind
     const whole = (await this.#options.prepare?.(given, leadership.signal)) ?? given
     const leaving = whole.leaving ?? []
     const all = [...whole.nodes, ...leaving]
@@ -162,25 +208,66 @@ export class RepairRunner {
     const report = await syncReplicas({
       ...{ shard, nodes, beforeMs, copyTask, copyBatch, supportsMetadata, tombstones, restored },
       ...{ unreachable, targets, dryRun, progress, signal, mayGoOn, limits },
-    }).catch(async (error: unknown) => {
-      await this.#states.leave(shard.id)
-      throw error
     })
-    const isInterrupted = leadership.signal.aborted || !leadership.held()
+    if (!dryRun) this.#report(report, tombstones.outdated)
+    if (isWhole(report)) await kind.onNodesEqual?.()
+    const isInterrupted = () => signal.aborted || !leadership.held()
+    const safeBeforeMs = Math.max(0, Math.min(beforeMs, tombstones.clockMs) - keepTombstonesMs)
+    const across = isInterrupted()
+      ? { superseded: 0, problem: 'the comparison ended early' }
+      : await this.#compareAcross(shard, leadership, { ...kind, ...tombstones, safeBeforeMs })
     const wasDamaged = [...damage.values()].some(({ count }) => count > 0)
     // Damage is also repaired outside the comparison, which then finds nothing there.
     const { damage: damageLeft } = wasDamaged
       ? await queryTombstones(shard.nodes, { nodes, keepTombstonesMs, signal })
       : queried
-    const ended = { report, progress, dryRun, onlyTo, damage, damageLeft, misplaced }
-    const result = isInterrupted ? undefined : resultOf(ended, thisProcess)
+    const ended = { report, progress, dryRun, onlyTo, damage, damageLeft, misplaced, across }
+    const result = isInterrupted() ? undefined : resultOf(ended, thisProcess)
     if (result === undefined) await this.#states.leave(shard.id)
     else {
       this.#states.end(shard.id, result)
       if (isRequested) await this.#states.writeNow(shard.id)
     }
-    if (!dryRun) this.#report(report, tombstones.outdated)
-    return { report, tombstones, result }
+    const isComplete = isWhole(report) && across.problem === undefined
+    return { report, tombstones, acrossProblem: across.problem, safeBeforeMs, isComplete, result }
+  }
+
+  async #compareAcross(
+    shard: Shard,
+    leadership: ShardLeadership,
+    given: RepairKind & { readonly droppedBeforeMs: number; readonly safeBeforeMs: number },
+  ): Promise<{ readonly superseded: number; readonly problem: string | undefined }> {
+    const { droppedBeforeMs, safeBeforeMs, dryRun = false, mayHaveMissed = false } = given
+    const { tree, watch, nodes, log } = this.#options
+    const { absence, signal } = leadership
+    const settledMs = Math.min(given.beforeMs, Date.now() - this.#settleMs)
+    const begun = absence.begin()
+    const claim = dryRun ? undefined : await claimIncomplete(tree, shard.id)
+    const missedFromMs = Math.min(begun.sinceMs, claim?.fromMs ?? Number.POSITIVE_INFINITY)
+    const hasMissed = Number.isFinite(missedFromMs)
+    const beforeMs = hasMissed && !dryRun ? versionMsEnd : given.beforeMs
+    // What is new since the last time, and again what may be dropped now: a shard may have been restored from a backup since.
+    const spans: Span[] = [
+      [droppedBeforeMs, safeBeforeMs],
+      [Math.max(droppedBeforeMs, mayHaveMissed ? 0 : leadership.comparedAcrossMs), beforeMs],
+    ]
+    const { superseded, problem, unreachable } = await compareShards(shard, {
+      ...{ nodes, snapshot: watch.snapshot, spans, beforeMs, dryRun, signal },
+      ...{ missedFromMs, withRetained: mayHaveMissed },
+    })
+    if (!dryRun) leadership.awaited = unreachable
+    if (!dryRun && superseded > 0) log.info({ shard: shard.id, superseded }, 'superseded photos were deleted')
+    if (problem !== undefined) {
+      const reason = `it was not compared with the other shards of its buckets: ${problem}`
+      if (!dryRun) log.warn({ shard: shard.id, reason }, 'shard partly compared')
+      return { superseded, problem: reason }
+    }
+    if (!dryRun) {
+      leadership.comparedAcrossMs = settledMs
+      begun.settle()
+      if (await claim?.release()) log.info({ shard: shard.id }, 'a shard is complete again')
+    }
+    return { superseded, problem }
   }
 
   #report(report: RepairReport, outdated: ReadonlySet<string>): void {

@@ -25,14 +25,18 @@ function describeCopies({ dryRun, done, total, restMs }: RepairState): string {
 /** How the repair of a shard ended. */
 export function renderResult(shard: string, result: RepairResult | undefined, dryRun: boolean): string[] {
   if (result === undefined) return [`Shard ${shard}: the replicator did not report a result`]
-  const { equal, copied, deleted, nodes, problems } = result
+  const { equal, copied, deleted, superseded = 0, nodes, problems } = result
   const changes = [
     ...(copied > 0 ? [`${countOf(copied, 'photo')} copied`] : []),
     ...(deleted > 0 ? [`${countOf(deleted, 'delete')} passed on`] : []),
+    ...(superseded > 0
+      ? [`${countOf(superseded, 'superseded replica')} ${dryRun ? 'found' : 'deleted'}`]
+      : []),
   ]
   const what = result.node === undefined ? 'its nodes' : `server ${result.node}`
   const sound = result.node === undefined ? 'are equal' : 'has everything'
-  const outcome = equal ? `${what} ${sound}` : problems.length > 0 ? 'NOT COMPLETE' : `${what} DIFFER`
+  const isIncomplete = problems.length > 0 || result.nodesEqual === true
+  const outcome = equal ? `${what} ${sound}` : isIncomplete ? 'NOT COMPLETE' : `${what} DIFFER`
   const found = dryRun ? Object.entries(nodes).flatMap(([id, each]) => describeNode(id, each)) : []
   return [
     `Shard ${shard}: ${[...changes, outcome].join(', ')}`,

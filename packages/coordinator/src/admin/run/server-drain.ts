@@ -44,7 +44,7 @@ export function runServerDrain(given: unknown, signal: AbortSignal): Promise<num
     if (dryRun) {
       const found = renderResult(shard.id, compared, true)
       printReport({ ...planned, done: [...planned.done, ...found] }, args)
-      return compared?.equal === true ? exitCodes.done : exitCodes.failed
+      return (compared?.nodesEqual ?? compared?.equal) === true ? exitCodes.done : exitCodes.failed
     }
     requireEqual(compared, id, shard.id)
     const begun = await beginDrain(tree, { id, copiesMin }, { signal })
@@ -108,7 +108,8 @@ async function compare(
 }
 
 function requireEqual(result: RepairResult | undefined, serverId: string, shardId: string): void {
-  if (result?.equal === true) return
+  // Other shards need not be reachable.
+  if ((result?.nodesEqual ?? result?.equal) === true) return
   throw new CliError(
     [`Server ${serverId} cannot be removed yet.`, ...renderResult(shardId, result, false)].join('\n'),
     { advice: 'Fix the cause, and run the command again.' },

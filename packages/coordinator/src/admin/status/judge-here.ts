@@ -3,6 +3,7 @@ import {
   type ClusterSnapshot,
   type ClusterTree,
   type QueueFigures,
+  readIncomplete,
   type ServerNode,
 } from '@backpack/cluster-model'
 import { HttpNodeClient } from '@backpack/store-client'
@@ -43,6 +44,8 @@ export async function judgeHere(
     },
     ...notes,
     photosBefore: new Map(),
+    // Only a coordinator tries the buckets.
+    buckets: [],
     clockDifferenceMsMax: coordinatorLimits.clockDifferenceMsMax,
   })
   return {
@@ -56,7 +59,8 @@ export async function judgeHere(
 async function readNotes(tree: ClusterTree) {
   const notes = new ReplicatorNotes(tree)
   try {
-    return await notes.read()
+    const incompleteShards = await readIncomplete(tree).catch(() => new Set<string>())
+    return { ...(await notes.read()), incompleteShards }
   } finally {
     notes.close()
   }

@@ -7,7 +7,7 @@ import type { NodeHealth } from '../nodes/node-health.js'
 import type { NodeStats } from '../nodes/node-stats.js'
 import type { QueueLink } from '../queue/queue-link.js'
 import { type Alarm, keyOf } from './alarm.js'
-import { type ClusterFacts, countByTarget, ReplicatorNotes } from './cluster-facts.js'
+import { type BucketFacts, type ClusterFacts, countByTarget, ReplicatorNotes } from './cluster-facts.js'
 import { type ClusterCondition, judgeCluster } from './judge-cluster.js'
 
 export interface AlarmWatchContext {
@@ -15,6 +15,9 @@ export interface AlarmWatchContext {
   readonly watch: ClusterWatch
   readonly health: NodeHealth
   readonly nodeStats: Pick<NodeStats, 'of'>
+  readonly incompleteShards: { readonly ids: ReadonlySet<string> }
+  /** See BucketChecks.read(). */
+  readonly checkBuckets: (occasion: 'request' | 'background') => Promise<readonly BucketFacts[]>
   readonly queue: QueueLink
   readonly limits: CoordinatorLimits
   readonly jobs: Jobs
@@ -50,7 +53,9 @@ export class AlarmWatch {
 
   /** What is wrong now. */
   async look(): Promise<ClusterCondition> {
-    return this.#judge(await this.#context.queue.figures())
+    const { queue, checkBuckets } = this.#context
+    const [figures, buckets] = await Promise.all([queue.figures(), checkBuckets('request')])
+    return this.#judge(figures, buckets)
   }
 
   /** Whether a replicator has found that the node was wiped, restored or replaced, and has not finished repairing it. */
@@ -77,7 +82,8 @@ export class AlarmWatch {
   }
 
   async #evaluateAndNotify(): Promise<void> {
-    const { alarms } = await this.#judge(await this.#context.queue.queryFigures())
+    const { queue, checkBuckets } = this.#context
+    const { alarms } = await this.#judge(await queue.queryFigures(), await checkBuckets('background'))
     // So the first listener hears of everything that is wrong already.
     if (this.#listeners.size === 0) return
     const changes = this.#changes.next(alarms)
@@ -85,8 +91,8 @@ export class AlarmWatch {
     for (const listener of this.#listeners) listener(changes)
   }
 
-  async #judge(queue: QueueFigures | undefined): Promise<ClusterCondition> {
-    const facts = await this.#collect(queue)
+  async #judge(queue: QueueFigures | undefined, buckets: readonly BucketFacts[]): Promise<ClusterCondition> {
+    const facts = { ...(await this.#collect(queue)), buckets }
     const { alarms, copies, ...rest } = judgeCluster(facts)
     this.#codes = [...new Set(alarms.map(({ code }) => code))]
     this.#photos = new Map(
@@ -95,7 +101,7 @@ export class AlarmWatch {
     return { alarms: this.#dated(alarms, facts.atMs), copies, ...rest }
   }
 
-  async #collect(figures: QueueFigures | undefined): Promise<ClusterFacts> {
+  async #collect(figures: QueueFigures | undefined): Promise<Omit<ClusterFacts, 'buckets'>> {
     const { tree, watch, health, nodeStats, limits } = this.#context
     const notes = await this.#notes.read()
     const parked = await this.#countParked(figures)
@@ -110,6 +116,7 @@ export class AlarmWatch {
         return { isUp: downSinceMs === undefined, downSinceMs, figures: nodeStats.of(id) }
       },
       ...notes,
+      incompleteShards: this.#context.incompleteShards.ids,
       photosBefore: this.#photos,
       clockDifferenceMsMax: limits.clockDifferenceMsMax,
     }

@@ -79,6 +79,24 @@ export const alarmKinds = {
     remedy:
       'Start the Redis servers of the queue, or free their memory and disks. `backpack-cluster queue show` gives the reason.',
   },
+  BUCKET_UNREADABLE: {
+    meaning: 'A lookup of a missing object in a bucket fails, so some of its reads and deletes fail',
+    severity: 'critical',
+    remedy:
+      'Make at least one complete store reachable in each shard of the bucket. The message names the shard.',
+  },
+  BUCKET_UNLISTABLE: {
+    meaning: 'A bucket cannot be listed, so its listings and multipart uploads fail',
+    severity: 'critical',
+    remedy:
+      'Start the stores of the shard that the message names, without `--no-name-index`. If they are building their name index, wait. If their disks are full, free some space.',
+  },
+  PARTS_MISSING: {
+    meaning: 'Multipart objects are listed, but cannot be read because parts are missing',
+    severity: 'critical',
+    remedy:
+      '`backpack-cluster check` names all such objects. Restore their shards from a backup, or upload them again, or delete them.',
+  },
   NO_REPLICATOR: {
     meaning: 'No replicator is running, so missing replicas are not created',
     severity: 'critical',
@@ -112,6 +130,13 @@ export const alarmKinds = {
     meaning: 'A store was unreachable for so long that it needs a full repair',
     severity: 'warning',
     remedy: 'No action is needed while replicators and the other stores of the shard are running.',
+  },
+  SHARD_INCOMPLETE: {
+    meaning:
+      'A shard missed changes of a bucket, so reading its objects requires the other shards of the bucket',
+    severity: 'warning',
+    remedy:
+      'Start all stores of these shards, and a replicator with repairs enabled. It then repairs the shard automatically.',
   },
   REPAIR_INCOMPLETE: {
     meaning: 'The last repair of a shard did not complete',

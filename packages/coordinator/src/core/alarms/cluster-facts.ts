@@ -22,6 +22,16 @@ export interface NodeFacts {
   readonly figures: NodeFigures | undefined
 }
 
+/** What went wrong when a bucket was tried. */
+export interface BucketFacts {
+  readonly name: string
+  /** Why the lookup of a missing name failed. */
+  readonly lookupError: string | undefined
+  readonly listingError: string | undefined
+  /** How many multipart photos are known to lack parts. */
+  readonly damaged: number
+}
+
 export interface ClusterFacts {
   readonly atMs: number
   readonly model: Pick<ClusterSnapshot, 'servers' | 'shards' | 'daemons' | 'problems'>
@@ -37,6 +47,9 @@ export interface ClusterFacts {
   readonly photosBefore: ReadonlyMap<string, number>
   /** The progress of repairs, by shard id. */
   readonly repairs: ReadonlyMap<string, RepairState>
+  /** The ids of the shards that missed a change of a bucket. */
+  readonly incompleteShards: ReadonlySet<string>
+  readonly buckets: readonly BucketFacts[]
   readonly clockDifferenceMsMax: number
 }
 

@@ -2,6 +2,7 @@
 import { isOneProcess, type RepairState, type QueueFigures, warnOfSharedHosts } from '@backpack/cluster-model'
 import { describeVersion } from '../../package-version.js'
 import { type Alarm, raise, sortAlarms, type AlarmCode } from './alarm.js'
+import { alarmsOfBuckets } from './bucket-alarms.js'
 import type { ClusterFacts } from './cluster-facts.js'
 import { copiesOf, type ShardCopies, sumOfMissing } from './missing-copies.js'
 import { alarmsOfNode } from './node-alarms.js'
@@ -44,6 +45,7 @@ export function judgeCluster(facts: ClusterFacts): ClusterCondition {
       raise('SHARD_AWAY', `All nodes of shard ${id} are unreachable`, { shard: id }),
     ),
     ...ofNodes,
+    ...alarmsOfBuckets(facts),
     ...alarmsOfRepairs(facts),
     ...alarmsOfQueue(facts),
     ...alarmsOfModel(facts),
@@ -65,7 +67,9 @@ function alarmsOfRepairs({ model, repairs, node }: ClusterFacts): Alarm[] {
   return [...model.shards.values()].flatMap(({ id, nodes }) => {
     const { last, phase } = repairs.get(id) ?? {}
     if (phase !== 'done' || last === undefined || last.problems.length === 0) return []
-    if (!nodes.every((each) => node(each.id).isUp)) return []
+    // If its own nodes are equal, the cause is in another shard.
+    const needed = last.nodesEqual === true ? [...model.shards.values()].flatMap((each) => each.nodes) : nodes
+    if (!needed.every((each) => node(each.id).isUp)) return []
     const message = `The last repair of shard ${id} was incomplete: ${last.problems.join('; ')}`
     return [raise('REPAIR_INCOMPLETE', message, { shard: id, sinceMs: last.endedAtMs })]
   })

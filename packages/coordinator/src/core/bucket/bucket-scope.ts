@@ -7,7 +7,8 @@ import { isOutdated } from '../model-version.js'
 import type { ReadContext } from '../read/read-replicas.js'
 import type { UploadContext } from '../upload/handle-put.js'
 
-export type BucketReadContext = ReadContext & Pick<CoreContext, 'alarms' | 'places' | 'partLists' | 'limits'>
+export type BucketReadContext = ReadContext &
+  Pick<CoreContext, 'alarms' | 'incompleteShards' | 'places' | 'partLists' | 'limits'>
 
 export type BucketWriteContext = BucketReadContext &
   UploadContext &

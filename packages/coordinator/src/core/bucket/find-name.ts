@@ -27,6 +27,8 @@ export interface LiveNeedle extends Needle {
 export interface Finding extends ShardResponses<HeadResult> {
   /** Undefined if no node that responded knows the name. */
   readonly newest: Needle | undefined
+  /** Whether `newest` is in a shard that missed changes, so that an unreachable shard may have a newer needle. */
+  readonly isDoubtful: boolean
 }
 
 /** A read queues the copies that it finds missing. A write is about to replace or delete them. */
@@ -67,7 +69,12 @@ export async function findIn(
   if (purpose === 'read' && newest !== undefined) queueReadRepair(context, { name, newest, responses })
   if (purpose === 'read' && newest !== undefined)
     await untilVisible(context, newest, { responses, isComplete })
-  return { responses, unreachable, isComplete, cause, newest }
+  const place = newest?.shard
+  const isDoubtful =
+    place !== undefined &&
+    context.incompleteShards.has(place.id) &&
+    unreachable.some((shard) => shard !== place)
+  return { responses, unreachable, isComplete, cause, newest, isDoubtful }
 }
 
 /** A write may still be in flight. Once this read has returned it, no later one may return the old object under a lease. */
@@ -115,9 +122,9 @@ export async function findName(scope: BucketScope, name: string, purpose?: Purpo
   }
 }
 
-/** Undefined if there is no such blob. Throws NODES_AWAY if an unreachable shard may have one. */
+/** Undefined if there is no such blob. Throws NODES_AWAY if an unreachable shard may have one, or its successor. */
 export function liveIn(finding: Finding): LiveNeedle | undefined {
-  if (isLive(finding.newest)) return finding.newest
+  if (isLive(finding.newest) && !finding.isDoubtful) return finding.newest
   requireEveryShard(finding)
   return undefined
 }

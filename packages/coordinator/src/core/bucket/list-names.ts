@@ -99,7 +99,8 @@ async function verify(
   const { name, shard, blob, nodeIds } = line
   const siblings = nodes.get(shard.id)?.filter(({ id }) => !nodeIds.has(id)) ?? []
   if (blob === undefined) {
-    const isThere = siblings.length === 0 || (await listNames(scope, { prefix: name }, 1)).length > 0
+    const isCertain = siblings.length === 0 && !scope.context.incompleteShards.has(shard.id)
+    const isThere = isCertain || (await listNames(scope, { prefix: name }, 1)).length > 0
     return isThere ? line : undefined
   }
   // An empty needle may stand for a multipart photo. Only its headers tell.

@@ -18,6 +18,8 @@ export interface PartsVerification {
 export interface VerifyPartsOptions {
   /** Verifies at most this many photos, at a cost that does not depend on the size of the bucket. Default: all photos. */
   readonly sampleSize?: number | undefined
+  /** These photos are verified in addition to a sample. */
+  readonly alsoNames?: readonly string[] | undefined
   readonly signal?: AbortSignal | undefined
 }
 
@@ -34,11 +36,12 @@ const sampledNamesMax = 200
 /** Throws NODES_AWAY if a shard is unreachable, and what listings throw. */
 export async function verifyParts(
   scope: BucketScope,
-  { sampleSize, signal }: VerifyPartsOptions = {},
+  { sampleSize, alsoNames = [], signal }: VerifyPartsOptions = {},
 ): Promise<PartsVerification> {
   const damagedNames: string[] = []
   let [checked, damaged] = [0, 0]
-  const photos = sampleSize === undefined ? listedPhotos(scope, { signal }) : sampledPhotos(scope, sampleSize)
+  const photos =
+    sampleSize === undefined ? listedPhotos(scope, { signal }) : sampledPhotos(scope, sampleSize, alsoNames)
   for await (const { name, pointer } of photos) {
     signal?.throwIfAborted()
     checked++
@@ -65,14 +68,22 @@ async function* listedPhotos(
 }
 
 /** Upload folders lead to multipart photos among any number of others. Only a listing finds those whose whole folder is lost. */
-async function* sampledPhotos(scope: BucketScope, size: number): AsyncGenerator<Candidate> {
-  const seen = new Set<string>()
+async function* sampledPhotos(
+  scope: BucketScope,
+  size: number,
+  alsoNames: readonly string[],
+): AsyncGenerator<Candidate> {
+  const seen = new Set(alsoNames)
+  for (const name of alsoNames) {
+    const pointer = await pointerOf(scope, name)
+    if (pointer !== undefined) yield { name, pointer }
+  }
   for (const photos of [
     photosOfRandomUploads(scope, Math.floor(size / 2)),
     listedPhotos(scope, { namesMax: sampledNamesMax }),
   ]) {
     for await (const photo of photos) {
-      if (seen.size === size) return
+      if (seen.size === size + alsoNames.length) return
       if (!seen.has(photo.name)) yield photo
       seen.add(photo.name)
     }

@@ -276,6 +276,8 @@ export async function dropOlder(
     const queried = shard === own || holders.includes(shard) ? shard.nodes.filter(context.isUp) : []
     const results = await Promise.all(queried.map((node) => deleteAt(context, node, path, version)))
     const left = shard.nodes.filter((node) => results[queried.indexOf(node)] === undefined)
+    if (left.length === shard.nodes.length)
+      await context.incompleteShards.noteMissed(shard.id, winner.version)
     if (left.length > 0)
       await queueDeletes(context, {
         shardId: shard.id,

@@ -12,7 +12,9 @@ import {
   loadModel,
   type ModelNodes,
   openTree,
+  markIncomplete,
   readCluster,
+  readIncomplete,
   readModelNodes,
   RedisQueue,
   restoreModel,
@@ -244,6 +246,7 @@ async function copyModel(source: ClusterTree, target: ClusterTree, nodes: ModelN
     const node = await source.get(path)
     if (node !== undefined) await writeNode(target, path, node.data)
   }
+  for (const shardId of await readIncomplete(source)) await markIncomplete(target, shardId, 0)
 }
 
 /** Nothing updates the stores' copies from now on, so they are replaced by one that `backpack takeover` refuses. Returns warnings. */

@@ -33,6 +33,8 @@ export interface EndedRepair {
   readonly damageLeft: KnownDamage
   /** Nodes that were excluded, because they have the disk of another shard. */
   readonly misplaced: Iterable<string>
+  /** The comparison with the other shards of its buckets. */
+  readonly across: { readonly superseded: number; readonly problem: string | undefined }
 }
 
 /** Why the nodes may still lack deletions. Undefined if the comparison found them equal. */
@@ -55,14 +57,18 @@ export function isWhole({ complete, failed }: RepairReport): boolean {
 }
 
 export function resultOf(ended: EndedRepair, by: RepairResult['by']): RepairResult {
-  const { report, progress, dryRun, onlyTo } = ended
+  const { report, progress, dryRun, onlyTo, across } = ended
   const { copied, deleted, failed } = report
   const { nodes } = progress.figures()
   const problems = problemsOf(ended, nodes)
   const isSame = !dryRun || Object.values(nodes).every((found) => sumOf(found) === 0)
+  const nodesEqual = isSame && problems.length === 0
+  const { superseded } = across
+  if (across.problem !== undefined) problems.push(across.problem)
+  const equal = nodesEqual && across.problem === undefined && !(dryRun && superseded > 0)
   return {
     ...{ by, startedAtMs: progress.startedAtMs, endedAtMs: Date.now() },
-    ...{ equal: isSame && problems.length === 0, copied, deleted, failed, nodes, problems, node: onlyTo },
+    ...{ equal, nodesEqual, copied, deleted, superseded, failed, nodes, problems, node: onlyTo },
   }
 }
 

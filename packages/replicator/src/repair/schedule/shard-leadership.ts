@@ -1,7 +1,8 @@
 // One shard in the repair loop: whether this process leads it, and when its next repair is due.
-import type { HeldNode, RepairState } from '@backpack/cluster-model'
+import type { HeldNode, RepairState, ServerNode } from '@backpack/cluster-model'
 import type { ShardEpochs } from '../../epochs/shard-epochs.js'
 import type { ExitedCoordinators } from './exited-coordinators.js'
+import { ShardAbsence } from './shard-absence.js'
 
 export interface ShardTimes {
   readonly repairEveryMs: number
@@ -22,6 +23,9 @@ export class ShardLeadership {
   tombstonesStay: string | undefined
   /** Older versions were compared with the other shards of their buckets, in ms since 1970. */
   comparedAcrossMs = 0
+  /** The nodes that the last comparison with those shards could not reach. */
+  awaited: readonly ServerNode[] = []
+  readonly absence = new ShardAbsence()
   readonly #closing = new AbortController()
   readonly #leadership: HeldNode
   readonly #times: ShardTimes

@@ -12,27 +12,61 @@ import {
   showName,
 } from '@backpack/command-line'
 import * as z from 'zod'
+import { StoreError } from '../../errors.js'
 import { checkDirectory } from '../../maintenance/check/check-directory.js'
 import type { CheckReport, VolumeReport } from '../../maintenance/check/check-report.js'
+import { checkParts, partsPrefix, type PartsReport } from '../check-parts.js'
+import { openReadOnly } from '../open-store.js'
 
 const schema = z.object({ directory: pathArgument, json: z.boolean(), quiet: z.boolean() })
 
+/** `multipart` is missing if the store has no parts. */
+type FullReport = CheckReport & { readonly multipart?: PartsReport }
+
 export async function runCheck(given: unknown, signal: AbortSignal): Promise<number | void> {
   const { directory, json, quiet } = parseArguments(schema, given)
-  const report = await checkWithProgress(directory, { signal, enabled: !json && !quiet })
+  let hasParts = false
+  const onName = (name: Buffer) => {
+    hasParts ||= name.toString('latin1', 0, partsPrefix.length) === partsPrefix
+  }
+  let report: FullReport = await checkWithProgress(directory, { signal, onName, enabled: !json && !quiet })
+  if (hasParts) report = await withParts(report, signal)
   if (json) printJson(report)
   else printReport(report)
   return report.clean ? exitCodes.done : exitCodes.failed
 }
 
+async function withParts(report: CheckReport, signal: AbortSignal): Promise<FullReport> {
+  let multipart: PartsReport
+  try {
+    await using store = await openReadOnly(report.directory, { quiet: true })
+    multipart = await checkParts(store, signal)
+  } catch (error) {
+    // The damage that was found may keep the store from opening.
+    if (report.clean || !(error instanceof StoreError)) throw error
+    return report
+  }
+  const { damaged, damagedNames } = multipart
+  const problems = damagedNames.map((name) => `the multipart object ${JSON.stringify(name)} lacks parts`)
+  if (damaged > problems.length)
+    problems.push(`${formatCount(damaged - problems.length)} more objects lack parts`)
+  return {
+    ...report,
+    multipart,
+    problems: [...report.problems, ...problems],
+    clean: report.clean && damaged === 0,
+  }
+}
+
 async function checkWithProgress(
   directory: string,
-  { signal, enabled }: { signal: AbortSignal; enabled: boolean },
+  { signal, onName, enabled }: { signal: AbortSignal; onName: (name: Buffer) => void; enabled: boolean },
 ): Promise<CheckReport> {
   using progress = new Progress({ label: 'checking', unit: 'bytes', enabled })
   let shownBytes = 0
   return await checkDirectory(directory, {
     signal,
+    onName,
     onProgress(doneBytes, totalBytes) {
       progress.setTotal(totalBytes)
       progress.advance(doneBytes - shownBytes)
@@ -41,14 +75,18 @@ async function checkWithProgress(
   })
 }
 
-function printReport(report: CheckReport): void {
-  const { volumes, ownerPid } = report
+function printReport(report: FullReport): void {
+  const { volumes, ownerPid, multipart } = report
   if (volumes.length > 0) {
     const headings = ['>volume', '>size', '>blobs', '>tombstones', '>data', 'state']
     for (const line of formatTable(headings, volumes.map(describeVolume))) printLine(line)
   }
   if (ownerPid !== undefined) printLine(`Process ${ownerPid} was writing to the directory meanwhile.`)
   for (const volume of volumes) for (const remark of remarksOf(volume)) printLine(remark)
+  if (multipart !== undefined && multipart.unverified > 0) {
+    const objects = countOf(multipart.unverified, 'multipart object')
+    printLine(`${objects} may have parts in other shards: verify them with backpack-cluster check.`)
+  }
   const problems = [
     ...volumes.flatMap((volume) => volume.problems.map((text) => `volume ${volume.volumeId}: ${text}`)),
     ...report.problems,

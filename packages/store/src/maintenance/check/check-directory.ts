@@ -19,6 +19,8 @@ import { checkVolume } from './check-volume.js'
 export interface CheckOptions {
   /** Called often, with the number of bytes that were checked so far and the number of all bytes. */
   readonly onProgress?: (doneBytes: number, totalBytes: number) => void
+  /** Called with the name of every needle. */
+  readonly onName?: (name: Buffer) => void
   readonly signal?: AbortSignal
   readonly files?: DiskFiles
 }
@@ -43,6 +45,7 @@ export async function checkDirectory(directory: string, options: CheckOptions = 
       const report = await checkVolume(path, {
         files,
         signal,
+        onName: options.onName,
         owned: ownerPid !== undefined,
         onProgress: (bytes) => onProgress?.(doneBytes + bytes, totalBytes),
       })

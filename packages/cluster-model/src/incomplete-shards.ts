@@ -1,0 +1,94 @@
+// Records that a shard missed a change of a bucket, and may still have an object that was replaced or deleted in another shard.
+// A repair claims the record before it compares, and removes it only if no change was missed since. See docs/design/formats/buckets.md.
+import { codeOf } from '@backpack/protocol'
+import { parseJson } from '@backpack/system'
+import * as z from 'zod'
+import type { ClusterTree } from './tree/cluster-tree.js'
+import { makeFolder } from './tree/write-node.js'
+import { treePaths } from './znode-paths.js'
+
+const hourMs = 3_600_000
+const triesMax = 8
+
+const recordSchema = z.object({ format: z.literal(1), fromMs: z.number().min(0), claimed: z.boolean() })
+
+type IncompleteRecord = z.output<typeof recordSchema>
+
+export interface IncompleteClaim {
+  /** No missed change has a version before this time, in ms since 1970. */
+  readonly fromMs: number
+  /** Marks the shard as complete. Returns false if it missed another change since the claim. Throws TREE_AWAY and TREE_CLOSED. */
+  release(): Promise<boolean>
+}
+
+/** `versionMs` is the time of the missed version. Only the first of many calls writes. Throws TREE_AWAY and TREE_CLOSED. */
+export function markIncomplete(tree: ClusterTree, shardId: string, versionMs: number): Promise<void> {
+  const path = pathOf(shardId)
+  const fromMs = versionMs - (versionMs % hourMs)
+  return retryOnConflict(async () => {
+    const node = await tree.get(path)
+    if (node === undefined) {
+      await makeFolder(tree, treePaths.incompleteShards)
+      return tree.create(path, encode({ fromMs, claimed: false }))
+    }
+    const record = decode(node.data)
+    if (record.claimed || record.fromMs > fromMs)
+      await tree.set(path, encode({ fromMs: Math.min(fromMs, record.fromMs), claimed: false }), node.version)
+  })
+}
+
+/** Call it before a comparison. Undefined if the shard is complete. Throws TREE_AWAY and TREE_CLOSED. */
+export function claimIncomplete(tree: ClusterTree, shardId: string): Promise<IncompleteClaim | undefined> {
+  const path = pathOf(shardId)
+  return retryOnConflict(async () => {
+    const node = await tree.get(path)
+    if (node === undefined) return undefined
+    const { fromMs, claimed } = decode(node.data)
+    const version = claimed
+      ? node.version
+      : await tree.set(path, encode({ fromMs, claimed: true }), node.version)
+    const release = async () => {
+      try {
+        await tree.remove(path, version)
+        return true
+      } catch (error) {
+        if (!isConflict(error)) throw error
+        return false
+      }
+    }
+    return { fromMs, release }
+  })
+}
+
+/** The ids of the incomplete shards. Throws TREE_AWAY and TREE_CLOSED. */
+export async function readIncomplete(tree: ClusterTree): Promise<ReadonlySet<string>> {
+  return new Set(await tree.children(treePaths.incompleteShards))
+}
+
+function pathOf(shardId: string): string {
+  return `${treePaths.incompleteShards}/${shardId}`
+}
+
+function encode(record: Omit<IncompleteRecord, 'format'>): Buffer {
+  return Buffer.from(JSON.stringify({ format: 1, ...record }))
+}
+
+/** After an unreadable record, any change may be missing. */
+function decode(data: Buffer): Omit<IncompleteRecord, 'format'> {
+  return recordSchema.safeParse(parseJson(data.toString())).data ?? { fromMs: 0, claimed: false }
+}
+
+async function retryOnConflict<Result>(attempt: () => Promise<Result>): Promise<Result> {
+  for (let tries = 1; ; tries++) {
+    try {
+      return await attempt()
+    } catch (error) {
+      if (!isConflict(error) || tries === triesMax) throw error
+    }
+  }
+}
+
+function isConflict(error: unknown): boolean {
+  const code = codeOf(error)
+  return code === 'VERSION_MISMATCH' || code === 'NODE_EXISTS' || code === 'NODE_MISSING'
+}

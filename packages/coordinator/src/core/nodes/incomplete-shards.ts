@@ -1,0 +1,78 @@
+// The shards that missed a change of a bucket and were not repaired since. They are recorded in the tree, so that every coordinator
+// knows them. Reads use a copy in memory, which a watch keeps current.
+import { type ClusterTree, markIncomplete, readIncomplete, treePaths } from '@backpack/cluster-model'
+import { msOfVersion } from '@backpack/protocol'
+import type { Jobs, PeriodicJob } from '@backpack/system'
+import { setTimeout } from 'node:timers/promises'
+
+const retryMs = 1_000
+/** A write waits this long for the record, and not at all while the tree is known to be slow or unreachable. */
+const waitMsMax = 1_000
+
+export class IncompleteShards {
+  readonly #tree: ClusterTree
+  readonly #job: PeriodicJob
+  readonly #stopWatching: () => void
+  #recorded: ReadonlySet<string> = new Set()
+  /** What is not in the tree yet, by shard id: the time of the oldest missed version. */
+  readonly #unrecorded = new Map<string, { readonly versionMs: number }>()
+  #isTreeLate = false
+
+  private constructor({ tree, jobs }: { readonly tree: ClusterTree; readonly jobs: Jobs }) {
+    this.#tree = tree
+    this.#job = jobs.start({
+      name: 'incomplete-shards',
+      failure: 'the incomplete shards cannot be read or recorded',
+      waitMs: () => (this.#isTreeLate ? retryMs : undefined),
+      run: () => this.#sync(),
+    })
+    this.#stopWatching = tree.watchChildren(treePaths.incompleteShards, () => void this.#job.runNow())
+  }
+
+  /** Never rejects. */
+  static async open(context: { readonly tree: ClusterTree; readonly jobs: Jobs }): Promise<IncompleteShards> {
+    const shards = new IncompleteShards(context)
+    await shards.#job.runNow()
+    return shards
+  }
+
+  get ids(): ReadonlySet<string> {
+    return new Set([...this.#recorded, ...this.#unrecorded.keys()])
+  }
+
+  has(shardId: string): boolean {
+    return this.#recorded.has(shardId) || this.#unrecorded.has(shardId)
+  }
+
+  /**
+   * Call it after the change is stored elsewhere, and before it is acknowledged. Concurrent calls share their requests to the tree. If
+   * the tree is unreachable, it resolves anyway, and the record is written later. Never rejects.
+   */
+  async noteMissed(shardId: string, version: string): Promise<void> {
+    const before = this.#unrecorded.get(shardId)?.versionMs ?? Number.POSITIVE_INFINITY
+    this.#unrecorded.set(shardId, { versionMs: Math.min(before, msOfVersion(version)) })
+    if (this.#isTreeLate) return this.#job.runWithin(retryMs)
+    const synced = new AbortController()
+    void this.#job.runNow().then(() => synced.abort())
+    if (await setTimeout(waitMsMax, true, synced).catch(() => false)) this.#isTreeLate = true
+  }
+
+  /** Idempotent. */
+  close(): Promise<void> {
+    this.#stopWatching()
+    return this.#job.close()
+  }
+
+  async #sync(): Promise<void> {
+    try {
+      const missed = [...this.#unrecorded]
+      await Promise.all(missed.map(([id, { versionMs }]) => markIncomplete(this.#tree, id, versionMs)))
+      this.#recorded = await readIncomplete(this.#tree)
+      for (const [id, entry] of missed) if (this.#unrecorded.get(id) === entry) this.#unrecorded.delete(id)
+      this.#isTreeLate = false
+    } catch (error) {
+      this.#isTreeLate = true
+      throw error
+    }
+  }
+}

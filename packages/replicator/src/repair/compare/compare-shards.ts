@@ -1,0 +1,174 @@
+// Compares a shard with the other shards of its buckets. Where a name has a newer needle in one shard, an older photo in another gets
+// a tombstone. Until then, only the newer needle keeps that photo from being served.
+import type { ClusterSnapshot, ServerNode, Shard } from '@backpack/cluster-model'
+import { codeOf, messageOf, namespaceInName, pathOfName, versionBefore } from '@backpack/protocol'
+import type { NodeClient } from '@backpack/store-client'
+import { queryTombstoneTime } from '../../tombstone-time.js'
+import type { ComparedBucket } from './compare-digests.js'
+import { bucketAfter, type ListedNeedle, slotsPerHour } from './digest-lines.js'
+import { planSlices } from './plan-slices.js'
+import { type DigestQuery, readDigest, readListing } from './query-digests.js'
+
+const sliceNamesMax = 50_000
+/** For each node, this many names are looked up at once. */
+const lookupsAtOnce = 250
+
+/** A time range of versions: from and to, in ms since 1970. */
+export type Span = readonly [number, number]
+
+export interface ShardComparisonOptions extends DigestQuery {
+  readonly nodes: Pick<NodeClient, 'getJson' | 'getStream' | 'lookUp' | 'delete'>
+  readonly snapshot: Pick<ClusterSnapshot, 'buckets'>
+  /** The versions of this shard that are looked up in the others. */
+  readonly spans: readonly Span[]
+  /** The versions of the other shards from this time on are looked up in this one. Infinity leaves them to those shards' repairs. */
+  readonly missedFromMs: number
+  /** Also looks up all their versions from the time for which they retain tombstones. */
+  readonly withRetained: boolean
+  readonly dryRun: boolean
+}
+
+export interface ShardComparison {
+  /** How many replicas of superseded photos were found. Unless it was a dry run, they were deleted. */
+  readonly superseded: number
+  /** Why the comparison is incomplete. The reachable nodes were compared anyway. */
+  readonly problem: string | undefined
+  /** The nodes that did not respond at the start. */
+  readonly unreachable: readonly ServerNode[]
+}
+
+export function sharesBuckets({ buckets }: Pick<ClusterSnapshot, 'buckets'>, shardId: string): boolean {
+  return [...buckets.values()].some(
+    ({ shards }) => shards.length > 1 && shards.some(({ id }) => id === shardId),
+  )
+}
+
+/** `shard.nodes` must include those that are leaving. Never rejects because of a node. Throws the signal's reason. */
+export function compareShards(
+  shard: Pick<Shard, 'id' | 'nodes'>,
+  options: ShardComparisonOptions,
+): Promise<ShardComparison> {
+  return new Comparison(options).run(shard)
+}
+
+class Comparison {
+  readonly #options: ShardComparisonOptions
+  /** By node id. These nodes are left out from then on. */
+  readonly #failures = new Map<string, string>()
+  /** By node id: the time before which it may have dropped tombstones. */
+  readonly #droppedBeforeMs = new Map<string, number>()
+  #superseded = 0
+
+  constructor(options: ShardComparisonOptions) {
+    this.#options = options
+  }
+
+  async run(own: Pick<Shard, 'id' | 'nodes'>): Promise<ShardComparison> {
+    const { snapshot, spans, missedFromMs, withRetained, beforeMs } = this.#options
+    const byShard = new Map<string, readonly ServerNode[]>()
+    const byNamespace = new Map<string, readonly ServerNode[]>()
+    let unknown: string | undefined
+    for (const { name, namespace, shards, writableAtMs } of snapshot.buckets.values()) {
+      if (!shards.some(({ id }) => id === own.id)) continue
+      if (shards.length < writableAtMs.size)
+        unknown = `a shard of bucket ${name} is not in the cluster configuration`
+      const others = shards.filter(({ id }) => id !== own.id)
+      for (const { id, nodes, leaving = [] } of others) byShard.set(id, [...nodes, ...leaving])
+      byNamespace.set(
+        namespace,
+        others.flatMap(({ id }) => byShard.get(id) ?? []),
+      )
+    }
+    if (byShard.size === 0) return { superseded: 0, problem: unknown, unreachable: [] }
+    const unreachable = await this.#probe([...own.nodes, ...[...byShard.values()].flat()])
+    if (withRetained || Number.isFinite(missedFromMs)) {
+      for (const nodes of byShard.values()) {
+        const retainedMs = Math.min(...nodes.map(({ id }) => this.#droppedBeforeMs.get(id) ?? 0))
+        const span: Span = [withRetained ? Math.min(retainedMs, missedFromMs) : missedFromMs, beforeMs]
+        await this.#applyNewer(nodes, [span], (namespace) => (byNamespace.has(namespace) ? own.nodes : []))
+      }
+    }
+    await this.#applyNewer(own.nodes, spans, (namespace) => byNamespace.get(namespace) ?? [])
+    const [failure] = this.#failures.values()
+    return { superseded: this.#superseded, problem: failure ?? unknown, unreachable }
+  }
+
+  /** Returns the nodes that do not respond. */
+  async #probe(all: readonly ServerNode[]): Promise<ServerNode[]> {
+    const { nodes, signal } = this.#options
+    const probe = async (node: ServerNode) => {
+      this.#droppedBeforeMs.set(node.id, (await queryTombstoneTime(nodes, node, signal)).safeBeforeMs)
+    }
+    await Promise.all(all.map((node) => this.#tryNode(node, () => probe(node))))
+    return all.filter(({ id }) => this.#failures.has(id))
+  }
+
+  /** The sources are the nodes of one shard. They may differ, so each one lists what the ones before it did not have. */
+  async #applyNewer(
+    sources: readonly ServerNode[],
+    spans: readonly Span[],
+    targetsOf: (namespace: string) => readonly ServerNode[],
+  ): Promise<void> {
+    const listed = new Set<string>()
+    for (const source of sources) {
+      await this.#tryNode(source, async () => {
+        for await (const needles of needlesOf(source, { ...this.#options, spans }, listed)) {
+          const requests = needles.flatMap((needle) =>
+            targetsOf(namespaceInName(needle.name) ?? '').map((target) =>
+              this.#tryNode(target, () => this.#dropIfOlder(target, needle)),
+            ),
+          )
+          await Promise.all(requests)
+        }
+      })
+    }
+  }
+
+  async #dropIfOlder(node: ServerNode, { name, version }: ListedNeedle): Promise<void> {
+    const { nodes, signal, dryRun } = this.#options
+    const there = await nodes.lookUp(node, name)
+    if (there.outcome !== 'found' || there.blob.version >= version) return
+    if (!dryRun) await nodes.delete(node, pathOfName(name), versionBefore(version), signal)
+    this.#superseded++
+  }
+
+  async #tryNode({ id }: ServerNode, work: () => Promise<void>): Promise<void> {
+    if (this.#failures.has(id)) return
+    try {
+      await work()
+    } catch (error) {
+      this.#options.signal.throwIfAborted()
+      if (codeOf(error) === undefined) throw error
+      this.#failures.set(id, messageOf(error))
+    }
+  }
+}
+
+/** Skips the groups of names whose digests are in `listed`, and adds the others at the end. */
+async function* needlesOf(
+  node: ServerNode,
+  options: DigestQuery & Pick<ShardComparisonOptions, 'spans'>,
+  listed: Set<string>,
+): AsyncGenerator<ListedNeedle[], void, undefined> {
+  const groups: ComparedBucket[] = []
+  const digests: string[] = []
+  await readDigest(options, node, ({ bucket, live, tombstones }) => {
+    const digest = `${bucket} ${live.sum} ${tombstones.sum}`
+    const isWanted = ([from, to]: Span) =>
+      bucket >= bucketAfter(from) - slotsPerHour && bucket < bucketAfter(to)
+    const differs = options.spans.some(isWanted) && !listed.has(digest)
+    if (differs) digests.push(digest)
+    groups.push({ bucket, names: live.count + tombstones.count, differs })
+  })
+  groups.sort((one, other) => one.bucket - other.bucket)
+  for (const slice of planSlices(groups, sliceNamesMax)) {
+    const limits = { needlesMax: 4 * sliceNamesMax, bytesMax: Number.POSITIVE_INFINITY }
+    const listing = await readListing(options, node, { ...slice, ...limits })
+    const needles = listing === 'long' ? [] : [...listing.values()]
+    for (let at = 0; at < needles.length; at += lookupsAtOnce) {
+      options.signal.throwIfAborted()
+      yield needles.slice(at, at + lookupsAtOnce)
+    }
+  }
+  for (const digest of digests) listed.add(digest)
+}
