@@ -100,7 +100,7 @@ test('a shard that was unreachable is repaired when it returns, even if nobody r
   const hasPolled = async () =>
     (await replicator.stats()).jobs.some(({ name, lastRunAtMs }) => name === 'epoch-watch:1' && lastRunAtMs)
   await until(hasPolled, 'the absence is noticed')
-  await cluster.store('2').store.delete(inBucket('kept'))
+  await cluster.store('2').store.delete(inBucket('kept'), at(versionOf(0)))
   await cluster.store('1').restart()
   await until(async () => (await cluster.store('1').read(inBucket('kept'))) === undefined, 'it is deleted')
 })

@@ -6,7 +6,7 @@ import { doctorCommand, statusCommand, statsCommand, whyCommand } from './comman
 import { initCommand, modelCommands } from './commands/model.js'
 import { keyCommands } from './commands/key.js'
 import { queueCommands } from './commands/queue.js'
-import { repairCommand, undeleteCommand, signCommand } from './commands/photos.js'
+import { checkCommand, repairCommand, undeleteCommand, signCommand } from './commands/photos.js'
 import { serverCommands } from './commands/server.js'
 import { shardCommands } from './commands/shard.js'
 import { clusterOptions } from './commands/shared-options.js'
@@ -41,6 +41,7 @@ export const backpackCluster: ProgramOfCommands = {
     queueCommands,
     modelCommands,
     repairCommand,
+    checkCommand,
     statusCommand,
     doctorCommand,
     statsCommand,

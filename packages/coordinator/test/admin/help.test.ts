@@ -28,6 +28,7 @@ const commands = [
   'model save',
   'model restore',
   'repair',
+  'check',
   'status',
   'stats',
   'why',

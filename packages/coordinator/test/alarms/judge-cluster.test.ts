@@ -23,7 +23,12 @@ const cases: [string, string, string, ClusterFacts][] = [
   ['NODE_DOWN', 'shard 1 node 2', '(http://host-2:1) is unreachable', someFacts({ nodes: { 2: 'down' } })],
   ['SHARD_INCOMPLETE', 'shard 1', 'missed changes', someFacts({ incompleteShards: new Set(['1', '9']) })],
   ['BUCKET_UNREADABLE', '', 'bucket photos: why', someFacts({ buckets: [{ ...sound, lookupError: 'why' }] })],
-  ['BUCKET_UNLISTABLE', '', 'bucket photos: why', someFacts({ buckets: [{ ...sound, listingError: 'why' }] })],
+  [
+    'BUCKET_UNLISTABLE',
+    '',
+    'bucket photos: why',
+    someFacts({ buckets: [{ ...sound, listingError: 'why' }] }),
+  ],
   ['PARTS_MISSING', '', '2 multipart objects', someFacts({ buckets: [{ ...sound, damaged: 2 }] })],
   ['NODE_NOT_READY', 'shard 1 node 2', 'does not serve', someFacts({ nodes: { 2: { isReady: false } } })],
   ['VOLUME_SEALED', 'shard 1 node 2', 'sealed 2 volumes', someFacts({ nodes: { 2: { sealedVolumes: 2 } } })],

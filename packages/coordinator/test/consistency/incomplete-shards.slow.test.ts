@@ -74,7 +74,12 @@ test('a shard that missed changes is not believed without the others, until it h
   expect((await ask('GET /photos/kept')).text).toBe('old')
   expect((await ask('GET /photos?list-type=2&delimiter=%2F')).all('Prefix')).not.toContain('folder/')
   await cluster.stop('2')
-  for (const line of ['GET /photos/folder/deleted', 'GET /photos/replaced', 'HEAD /photos/replaced', 'GET /photos/kept'])
+  for (const line of [
+    'GET /photos/folder/deleted',
+    'GET /photos/replaced',
+    'HEAD /photos/replaced',
+    'GET /photos/kept',
+  ])
     expect(await outcome(line)).toMatch(/^503/)
   await using later = await Coordinator.open({ cluster: tree, queue, limits })
   await expect(later.bucket('photos').get('replaced')).rejects.toMatchObject({ code: 'NODES_AWAY' })

@@ -14,7 +14,14 @@ test.each([
 ])('damage that %s', (_, left, problems) => {
   const damage = damagedAt2(1)
   const progress = new RepairProgress(['1', '2'], damage)
-  const ended = { report, progress, damage, damageLeft: damagedAt2(left), across: { superseded: 0, problem: undefined }, misplaced: [] }
+  const ended = {
+    report,
+    progress,
+    damage,
+    damageLeft: damagedAt2(left),
+    across: { superseded: 0, problem: undefined },
+    misplaced: [],
+  }
   const result = resultOf({ ...ended, dryRun: false, onlyTo: undefined }, { hostname: 'one', pid: 1 })
   expect(result).toMatchObject({ problems, equal: left === 0 })
 })

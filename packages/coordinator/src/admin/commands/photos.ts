@@ -1,5 +1,5 @@
-// The commands that act on photos: repair, undelete and sign.
-import { type Command, jsonOption } from '@backpack/command-line'
+// The commands that act on photos: repair, check, undelete and sign.
+import { clusterSecretOption, type Command, jsonOption, redisAccessOptions } from '@backpack/command-line'
 
 export const repairCommand: Command = {
   usage: 'repair',
@@ -9,6 +9,8 @@ export const repairCommand: Command = {
     node: { type: 'string', describe: 'Copy missing photos only to the server with this ID' },
     'dry-run': { type: 'boolean', default: false, describe: 'Report the differences without repairing them' },
     watch: { type: 'boolean', default: false, describe: 'Show progress until the repair finishes' },
+    ...clusterSecretOption,
+    ...redisAccessOptions,
     ...jsonOption,
   },
   examples: [
@@ -19,9 +21,33 @@ export const repairCommand: Command = {
   epilogue: [
     'The replicators run the repair, and continue if this command is interrupted. To follow a repair in progress, run the same command with --watch.',
     '',
-    'Exit code 1: the nodes differ, or a node could not be compared. Without --watch, exit code 0 can also mean that the repair has only started.',
+    'A repair also compares the shards of each bucket, and deletes objects that were replaced or deleted in another shard. When it has finished, the command verifies multipart objects, as `check` does.',
+    '',
+    'Exit code 1: the nodes differ, a node or bucket could not be compared, or parts are missing. Without --watch, exit code 0 can also mean that the repair has only started.',
   ].join('\n'),
   load: async () => (await import('../run/repair.js')).runRepair,
+}
+
+export const checkCommand: Command = {
+  usage: 'check',
+  describe: 'Verify that no multipart object lacks parts',
+  isRare: true,
+  options: {
+    bucket: { type: 'string', describe: 'The name of the bucket to check; default: all buckets' },
+    ...clusterSecretOption,
+    ...redisAccessOptions,
+    ...jsonOption,
+  },
+  examples: [
+    ['$0 check', 'Check all buckets'],
+    ['$0 check --bucket photos --json', 'Check one bucket and print a JSON object'],
+  ],
+  epilogue: [
+    'The command looks up the parts of every listed object, and names up to 1,000 objects per bucket that lack some. It reads no data: `backpack check` verifies the bytes of a store.',
+    '',
+    'Exit code 1: parts are missing, or a bucket could not be checked.',
+  ].join('\n'),
+  load: async () => (await import('../run/check.js')).runCheck,
 }
 
 export const undeleteCommand: Command = {

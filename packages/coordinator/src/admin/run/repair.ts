@@ -8,10 +8,12 @@ import {
   printNote,
   showName,
 } from '@backpack/command-line'
-import { clusterShape, withCluster } from '../cluster-options.js'
+import { withCluster } from '../cluster-options.js'
+import { checkBuckets, damageAdvice, isSound, renderCheck } from '../repair/check-buckets.js'
 import { requireLeader } from '../repair/find-leader.js'
 import { type RequestedShard, followRepairs, type ShardRepairView } from '../repair/follow-repairs.js'
 import { ProgressLines, renderProgress, renderResult } from '../repair/render-repair.js'
+import { coreShape, withCore } from '../with-core.js'
 import * as z from 'zod'
 
 /** A repair that ends sooner is reported at once, also without --watch. */
@@ -25,7 +27,7 @@ const schema = z.object({
   dryRun: z.boolean(),
   watch: z.boolean(),
   json: z.boolean(),
-  ...clusterShape,
+  ...coreShape,
 })
 
 type RepairArguments = z.output<typeof schema>
@@ -34,12 +36,43 @@ export function runRepair(given: unknown, signal: AbortSignal): Promise<number |
   const args = parseArguments(schema, given)
   const { node, dryRun } = args
   return withCluster(args, async (tree) => {
-    const shards = shardsToRepair(await readCluster(tree), args)
+    const model = await readCluster(tree)
+    const shards = shardsToRepair(model, args)
     for (const shard of shards) await requireLeader(tree, shard, signal)
     const requested: RequestedShard[] = []
     for (const shard of shards)
       requested.push({ shard, ...(await requestRepair(tree, { shard, node, dryRun })) })
-    return report(await follow(tree, requested, args, signal), args)
+    const views = await follow(tree, requested, args, signal)
+    const exitCode = report(views, args)
+    const buckets = [...model.buckets.values()].flatMap((bucket) =>
+      bucket.shards.some(({ id }) => shards.includes(id)) ? bucket.name : [],
+    )
+    if (buckets.length === 0 || views.some(({ finished }) => !finished)) return exitCode
+    return (await verifyParts(buckets, args, signal)) ? exitCode : exitCodes.failed
+  })
+}
+
+/** Prints only problems. A repair needs no cluster secret, so without one it warns instead of failing. */
+function verifyParts(
+  buckets: readonly string[],
+  args: RepairArguments,
+  signal: AbortSignal,
+): Promise<boolean> {
+  return withCore(args, async (core) => {
+    let [areSound, damaged] = [true, 0]
+    for await (const check of checkBuckets(core, buckets, signal)) {
+      if (check.needsSecret) {
+        printNote(`Warning: the parts of multipart objects were not verified. ${check.error}.`)
+        break
+      }
+      if (isSound(check)) continue
+      if (args.json) printJson(check)
+      else for (const line of renderCheck(check)) printLine(line)
+      areSound = false
+      damaged += check.damaged
+    }
+    if (damaged > 0) printNote(damageAdvice)
+    return areSound
   })
 }
 

@@ -1,0 +1,35 @@
+// Opens a core for a command that works on the stores directly, as a coordinator does.
+import { closeAll, type Closer } from '@backpack/cluster-model'
+import { pathArgument, readRedisAccess, redisAccessArguments } from '@backpack/command-line'
+import type * as z from 'zod'
+import { type Core, openCore, resolveOptions } from '../core/index.js'
+import { clusterSecretOf, clusterShape, withCluster } from './cluster-options.js'
+
+/** To be spread into the schema of the command. */
+export const coreShape = {
+  clusterSecretFile: pathArgument.optional(),
+  ...redisAccessArguments,
+  ...clusterShape,
+}
+
+/** No client is waiting, so a slow store times out later than in a daemon. */
+const limits = { connectMs: 10_000, probeAnswerMs: 20_000, statsAnswerMs: 10_000, readSilenceMsMax: 20_000 }
+
+export async function withCore<Result>(
+  args: z.output<z.ZodObject<typeof coreShape>>,
+  work: (core: Core) => Promise<Result>,
+): Promise<Result> {
+  const clusterSecret = (await clusterSecretOf(args))?.revealAll()
+  const access = await readRedisAccess(args)
+  const redis = { ...access, password: access.password?.reveal() }
+  return withCluster(args, async (tree) => {
+    const closers: Closer[] = []
+    try {
+      return await work(
+        await openCore(resolveOptions({ cluster: tree, redis, clusterSecret, limits }), closers),
+      )
+    } finally {
+      await closeAll(closers)
+    }
+  })
+}
