@@ -39,6 +39,7 @@ export interface NeedleToWrite extends BodyOptions {
   readonly guard?: WriteGuard | undefined
   /** It gets the needle if it can, even if another shard has the name. It keeps a multipart photo in one shard. */
   readonly preferredShardId?: string | undefined
+  readonly deadline?: WriteDeadline
 }
 
 /** Throws HEADERS_INVALID. */
@@ -68,9 +69,11 @@ export async function putPhoto(
     ? new ConditionalWrite(scope, { name, check })
     : undefined
   check(before)
+  const deadline = new WriteDeadline(scope.context.limits, scope.requester)
   // The lock is taken when the body has arrived, so that a slow client blocks no other writer.
   const receiveAndLock = async () => {
     const received = await receiverOf(scope, photo)(undefined)
+    deadline.start(received.sizeBytes)
     try {
       await guard?.begin(await lockName(scope, name))
       return received
@@ -90,6 +93,7 @@ export async function putPhoto(
       client,
       predecessor,
       guard,
+      deadline,
     })
     releaseParts(scope, photo.name, before)
     try {
@@ -224,6 +228,7 @@ export async function writeNeedle(scope: BucketWriteScope, needle: NeedleToWrite
     isInternal: needle.predecessor === undefined,
     client: needle.client,
     requester: scope.requester,
+    deadline: needle.deadline,
     receive: receiverOf(scope, needle),
     announcedBytes: needle.sizeBytes,
     contentType: needle.contentType,

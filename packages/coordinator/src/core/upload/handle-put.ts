@@ -50,6 +50,8 @@ export interface PutRequest {
   readonly client?: string | undefined
   /** The upload is dropped if this client gives up before it is sent. */
   readonly requester?: Requester | undefined
+  /** For a caller whose `receive` waits for more than the body, and so starts the deadline itself. It replaces `requester`. */
+  readonly deadline?: WriteDeadline | undefined
   /** Called once, after the upload was admitted. */
   readonly receive: (onArriving: UploadSender['onArriving']) => Promise<ReceivedBody>
   /** The size that the client announced, before the body arrives. */
@@ -93,7 +95,7 @@ export async function handlePut(context: UploadContext, request: PutRequest): Pr
   const { uploads } = context
   const { client = '' } = request
   uploads.begin(client)
-  const deadline = new WriteDeadline(context.limits, request.requester)
+  const deadline = request.deadline ?? new WriteDeadline(context.limits, request.requester)
   let received: ReceivedBody | undefined
   const early: { upload?: EarlyUpload | undefined } = {}
   const onArriving = (arriving: ArrivingBody) => {
