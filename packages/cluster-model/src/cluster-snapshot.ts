@@ -82,6 +82,8 @@ export interface NamedBucket {
   readonly namespace: string
   /** The features that it requires and this version lacks. Unless it is empty, the bucket must not be used. */
   readonly unsupportedFeatures: readonly string[]
+  /** Set while it is closed to uploads, because it is being deleted. */
+  readonly closingId?: string | undefined
   readonly shards: readonly Shard[]
   /** For each of its shards by id, also for one that the model has lost: when it starts to accept uploads, in ms since 1970. */
   readonly writableAtMs: ReadonlyMap<string, number>

@@ -1,29 +1,16 @@
 // A 1.0.0 cluster is upgraded daemon by daemon, in two orders, under load, and rolled back. Nothing is rejected or lost.
 // @module-tag redis
 // @module-tag zookeeper
-import { execFileSync } from 'node:child_process'
-import { existsSync, rmSync } from 'node:fs'
-import { join } from 'node:path'
+import { rmSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { TestCluster } from '../../src/cluster/test-cluster.js'
-import { workspaceFolder } from '../../src/cluster/workspace-programs.js'
 import { fullFaults } from '../../src/helpers/fault-count.js'
 import { until } from '../../src/helpers/until.js'
+import { buildRelease } from './build-release.js'
 
 const firstRelease = '1a623c9'
 const buildMs = 30 * 60_000
 const limitMs = 10 * 60_000
-
-/** Builds 1.0.0 once, from the history of this repository. */
-function buildFirstRelease(): string {
-  const folder = join(workspaceFolder(), 'node_modules/.cache/backpack', `release-${firstRelease}`)
-  const run = (cwd: string, program: string, ...args: string[]) =>
-    execFileSync(program, args, { cwd, stdio: ['ignore', 'ignore', 'inherit'] })
-  if (!existsSync(folder)) run(workspaceFolder(), 'git', 'clone', '--quiet', '--no-checkout', '.', folder)
-  run(folder, 'git', 'checkout', '--quiet', firstRelease)
-  run(folder, 'npm', 'run', 'build')
-  return folder
-}
 
 // Building 1.0.0 takes minutes and needs the history of the repository.
 describe.runIf(fullFaults)('a 1.0.0 cluster', () => {
@@ -31,7 +18,7 @@ describe.runIf(fullFaults)('a 1.0.0 cluster', () => {
   const shardOf = new Map<string, string>()
 
   beforeAll(async () => {
-    const formerWorkspace = process.env['BACKPACK_FORMER_WORKSPACE'] ?? buildFirstRelease()
+    const formerWorkspace = buildRelease(firstRelease)
     cluster = await TestCluster.start({
       formerWorkspace,
       clusterSecret: 'the secret of this cluster',

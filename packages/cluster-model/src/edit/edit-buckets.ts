@@ -11,6 +11,7 @@ import {
   planRemoveBucket,
   planSetCors,
 } from './plans/buckets.js'
+import { planCloseBucket, planRemoveClosedBucket, planReopenBucket } from './plans/bucket-closing.js'
 import { planCreateKey, planRevokeKey } from './plans/keys.js'
 import { planProvisioning } from './plans/provisioning.js'
 
@@ -34,6 +35,15 @@ export const growBucket = editBy(planGrowBucket, readModel)
 
 /** Deletes no photos: they stay in the bucket's namespace. */
 export const removeBucket = editBy(planRemoveBucket, readModel)
+
+/** Changes nothing if the bucket is closed already, or gone. Refused while a daemon is known not to support closing. */
+export const closeBucket = editBy(planCloseBucket, withDaemons(readModel))
+
+/** Changes nothing unless the bucket is still closed with this id. */
+export const reopenBucket = editBy(planReopenBucket, readModel)
+
+/** Changes nothing unless the bucket is still closed with this id. */
+export const removeClosedBucket = editBy(planRemoveClosedBucket, readModel)
 
 /** Adds a user, or replaces that user's token and rights. */
 export const allowUser = editBy(planAllowUser, readModel)

@@ -95,6 +95,8 @@ const bucketSchema = z.looseObject({
   namespace: z.string().refine(isNamespace, 'must be the namespace of a bucket').optional(),
   /** The features without which a daemon must not serve or edit the bucket. */
   requires: z.array(z.string()).optional(),
+  /** Set while the bucket is closed to uploads, because it is being deleted. */
+  closingId: z.string().optional(),
 })
 
 /**

@@ -38,6 +38,7 @@ import { handleDeletedVersions, handleUndelete, type UndeleteReceipt } from './d
 import type { DeletedVersionsReport } from './delete/deleted-versions.js'
 import { handlePut, type PutReceipt, type PutRequest } from './upload/handle-put.js'
 import { bucketOf, type BucketWriteScope, storedNameOf } from './bucket/bucket-scope.js'
+import { whileOpen } from './bucket/closed-buckets.js'
 import { listPhotos } from './bucket/list-names.js'
 import { putInParts } from './bucket/put-in-parts.js'
 import { getPhoto, headPhoto } from './bucket/read-photo.js'
@@ -233,10 +234,11 @@ class BucketPhotos implements CoreBucket {
   get uploads(): PartUploads<BucketBody> {
     const scope = this.#scope
     return {
-      begin: (name, options = {}) => beginUpload(scope, name, options),
-      putPart: (part, body, options) => putPart(scope, part, { ...options, body }),
+      begin: (name, options = {}) => whileOpen(scope, () => beginUpload(scope, name, options)),
+      putPart: (part, body, options) => whileOpen(scope, () => putPart(scope, part, { ...options, body })),
       parts: (upload, options) => listParts(scope, upload, options),
-      complete: (upload, wanted, options) => completeUpload(scope, upload, { ...options, wanted }),
+      complete: (upload, wanted, options) =>
+        whileOpen(scope, () => completeUpload(scope, upload, { ...options, wanted })),
       abort: (upload) => closeUpload(scope, upload),
       list: (options = {}) => listUploads(scope, options),
     }
@@ -250,7 +252,11 @@ class BucketPhotos implements CoreBucket {
     return storedNameOf(this.#scope, name)
   }
 
-  async put(name: string, body: BucketBody, options: PhotoOptions & BodyOptions & WriteConditions = {}) {
+  put(name: string, body: BucketBody, options: PhotoOptions & BodyOptions & WriteConditions = {}) {
+    return whileOpen(this.#scope, () => this.#put(name, body, options))
+  }
+
+  #put(name: string, body: BucketBody, options: PhotoOptions & BodyOptions & WriteConditions) {
     const { contentType, sizeBytes, client } = options
     if (typeof body !== 'function' && (sizeBytes ?? 0) > this.#scope.context.limits.blobBytesMax)
       return putInParts(this.#scope, { name, body }, options)
@@ -271,7 +277,7 @@ class BucketPhotos implements CoreBucket {
   }
 
   undelete(name: string, options?: { readonly version?: string | undefined }) {
-    return undeletePhoto(this.#scope, name, options?.version)
+    return whileOpen(this.#scope, () => undeletePhoto(this.#scope, name, options?.version))
   }
 
   deletedVersions(name: string) {

@@ -134,6 +134,8 @@ export const coordinatorLimits = {
   announceMsMax: 600_000,
   /** How long a listing waits for a store that is building its name index. */
   nameIndexMs: 5_000,
+  /** A bucket that is being deleted accepts uploads again after this time. */
+  bucketClosedMs: 15_000,
   /** A multipart upload expires after this time. */
   partUploadMs: 86_400_000,
   /** How long parts remain after their photo or upload is gone, for requests in flight. */

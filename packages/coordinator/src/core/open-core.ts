@@ -5,6 +5,7 @@ import { HttpNodeClient, StoreFences, StoreRequests } from '@backpack/store-clie
 import { Jobs } from '@backpack/system'
 import { hostname } from 'node:os'
 import { AlarmWatch } from './alarms/alarm-watch.js'
+import { BucketReopener } from './bucket/closed-buckets.js'
 import { PartsMaintenance } from './bucket/parts-maintenance.js'
 import { IntentCleanup } from './bucket/write-intents.js'
 import { ClusterClock } from './clock/cluster-clock.js'
@@ -140,6 +141,7 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
   }
   const probe = new NodeProbe(context)
   const bucketChecks = new BucketChecks(context)
+  const reopener = new BucketReopener(context)
   const maintenance = new PartsMaintenance(context, () => sizes.held)
   const intents = new IntentCleanup(context, () => sizes.held)
   closers.push(
@@ -150,6 +152,7 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
     () => alarms.close(),
     () => nodeStats.close(),
     () => probe.close(),
+    () => reopener.close(),
     () => orphans.close(),
     () => readRepair.close(),
     () => maintenance.close(),

@@ -209,7 +209,7 @@ function withShards(entry: BucketEntry, ids: readonly string[]): BucketEntry {
 }
 
 /** Empty if nothing changes. */
-function writeBuckets(
+export function writeBuckets(
   model: ClusterModel,
   changes: readonly (readonly [string, BucketEntry | undefined])[],
   leavesReserve = false,

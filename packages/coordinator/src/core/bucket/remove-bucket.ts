@@ -1,47 +1,106 @@
-// Removes an empty bucket, so that the next owner of its name gets nothing of it.
-import { removeBucket } from '@backpack/cluster-model'
-import { codeOf } from '@backpack/protocol'
-import { prefixOf, type BucketWriteScope } from './bucket-scope.js'
+// Removes an empty bucket, step by step: close it to uploads → check that it is empty → remove it, or reopen it.
+import { closeBucket, type NamedBucket, readCluster, removeClosedBucket } from '@backpack/cluster-model'
+import { ClusterError, codeOf } from '@backpack/protocol'
+import { queryStoreFeatures } from '@backpack/store-client'
+import { randomUUID } from 'node:crypto'
+import { setTimeout as delay } from 'node:timers/promises'
+import { bucketOf, type BucketWriteScope, prefixOf } from './bucket-scope.js'
+import { reopenOrLog } from './closed-buckets.js'
 import { listNames } from './list-names.js'
+import type { NameLine } from './node-pages.js'
 import { closeUpload, listUploads } from './upload-records.js'
 import { deleteNeedle } from './write-photo.js'
 
-/** After 'uploads left' and 'parts left' a later call can succeed: there were too many for one call. */
-export type BucketRemoval = 'removed' | 'not empty' | 'uploads left' | 'parts left'
+/**
+ * After 'uploads left' and 'parts left' a later call can succeed: there were too many for one call. 'interrupted': the bucket was
+ * reopened meanwhile.
+ */
+export type BucketRemoval = 'removed' | 'not empty' | 'uploads left' | 'parts left' | 'interrupted'
 
 /** The maximum number of leftover parts of deleted photos that are deleted with their bucket. */
 const leftPartsMax = 10_000
 const deletesAtOnce = 32
+const seenMsMax = 5_000
+const pollMs = 2
 
-/** Throws NODES_AWAY unless all nodes of the bucket respond, and the errors of removeBucket(). */
+/** Throws NODES_AWAY unless all nodes of the bucket respond, BUCKET_UNKNOWN, and the errors of edits. */
 export async function removeIfEmpty(scope: BucketWriteScope): Promise<BucketRemoval> {
-  const { context, bucketName } = scope
-  // Photos that exist only on an unreachable node would pass to the next owner of the name.
-  const list = (kind: 'photo' | 'part', count: number) =>
-    listNames(scope, { prefix: prefixOf(scope, kind), needs: 'every node' }, count)
-  const hasPhotos = async () => (await list('photo', 1)).length > 0
-  if (await hasPhotos()) return 'not empty'
-  // Otherwise the next owner of the name could complete them and read their parts.
-  const { uploads, next } = await listUploads(scope, {})
-  for (const upload of uploads) {
-    await closeUpload(scope, upload).catch((error: unknown) => {
-      if (codeOf(error) !== 'UPLOAD_UNKNOWN') throw error
-    })
+  const { context, bucketName: name } = scope
+  // A bucket that is in use is not closed at all.
+  if (await hasPhotos(scope)) return 'not empty'
+  const closingId = await close(scope)
+  if (closingId === undefined) return 'interrupted'
+  let isRemoved = false
+  try {
+    // The listing carries the version of the model with the closing. So a store first finishes the writes that were planned before
+    // it, and rejects such writes from then on.
+    if (await hasPhotos(scope)) return 'not empty'
+    const { uploads, next } = await listUploads(scope, {})
+    for (const upload of uploads) {
+      await closeUpload(scope, upload).catch((error: unknown) => {
+        if (codeOf(error) !== 'UPLOAD_UNKNOWN') throw error
+      })
+    }
+    if (next !== undefined) return 'uploads left'
+    const parts = await list(scope, 'part', leftPartsMax + 1)
+    if (parts.length > leftPartsMax) return 'parts left'
+    isRemoved = (await removeClosedBucket(context.tree, { name, closingId })).changed
+    if (!isRemoved) return 'interrupted'
+    // Nothing cleans up the parts of a removed bucket. Before the removal, it might still have been reopened.
+    await deleteParts(scope, parts)
+    return 'removed'
+  } finally {
+    if (!isRemoved) {
+      await reopenOrLog(context, { name, closingId })
+      await untilSeen(scope, (bucket) => bucket?.closingId !== closingId)
+    }
   }
-  if (next !== undefined) return 'uploads left'
-  const left = await list('part', leftPartsMax + 1)
-  if (left.length > leftPartsMax) return 'parts left'
-  // An upload may have ended meanwhile.
-  if (await hasPhotos()) return 'not empty'
-  await removeBucket(context.tree, { name: bucketName })
-  // Nothing cleans up the parts of a removed bucket. Before the removal, an upload might still have needed them.
-  while (left.length > 0) {
-    const some = left.splice(0, deletesAtOnce)
+}
+
+/** Returns the id of the closing once the local snapshot has it. Concurrent calls share one. Undefined if it has ended already. */
+async function close(scope: BucketWriteScope): Promise<string | undefined> {
+  const { context, bucketName: name } = scope
+  const { namespace, shards } = bucketOf(scope)
+  const nodes = shards.flatMap((shard) => shard.nodes)
+  // The statistics also tell the client that a store checks fences.
+  const storeFeatures = await queryStoreFeatures(context.nodes, nodes)
+  if (storeFeatures.size < nodes.length)
+    throw new ClusterError('NODES_AWAY', 'Some nodes of the bucket are unreachable')
+  const own = randomUUID()
+  const { changed } = await closeBucket(context.tree, { name, namespace, closingId: own, storeFeatures })
+  const closingId = changed ? own : (await readCluster(context.tree)).buckets.get(name)?.closingId
+  await untilSeen(scope, (bucket) => bucket === undefined || bucket.closingId === closingId)
+  return bucketOf(scope).closingId === closingId ? closingId : undefined
+}
+
+async function hasPhotos(scope: BucketWriteScope): Promise<boolean> {
+  return (await list(scope, 'photo', 1)).length > 0
+}
+
+/** An unreachable node may have the only copy of a photo. */
+function list(scope: BucketWriteScope, kind: 'photo' | 'part', count: number): Promise<NameLine[]> {
+  return listNames(scope, { prefix: prefixOf(scope, kind), needs: 'every node' }, count)
+}
+
+async function deleteParts(scope: BucketWriteScope, parts: readonly NameLine[]): Promise<void> {
+  for (let at = 0; at < parts.length; at += deletesAtOnce) {
     await Promise.all(
-      some.map(
-        async ({ name, shard, blob }) => blob && deleteNeedle(scope, name, { shard, version: blob.version }),
-      ),
+      parts
+        .slice(at, at + deletesAtOnce)
+        .map(
+          async ({ name, shard, blob }) =>
+            blob && deleteNeedle(scope, name, { shard, version: blob.version }),
+        ),
     )
   }
-  return 'removed'
+}
+
+/** Also resolves on timeout. */
+async function untilSeen(
+  { context, bucketName }: BucketWriteScope,
+  isEdited: (bucket: NamedBucket | undefined) => boolean,
+): Promise<void> {
+  const untilMs = performance.now() + seenMsMax
+  while (!isEdited(context.watch.snapshot.buckets.get(bucketName)) && performance.now() < untilMs)
+    await delay(pollMs)
 }

@@ -19,6 +19,7 @@ import {
 } from './bucket-scope.js'
 import type { ListedPhoto, PhotoOptions, WriteConditions, BodyOptions, PhotoBody } from './bucket.js'
 import { ConditionalWrite } from './conditional-write.js'
+import { requireNotClosed } from './closed-buckets.js'
 import { type Finding, findName, liveIn, type Needle, findIn } from './find-name.js'
 import { listedPhotoOf, partsHeader, pointerIn } from './photo-of.js'
 import { hash, randomUUID } from 'node:crypto'
@@ -234,7 +235,11 @@ export async function writeNeedle(scope: BucketWriteScope, needle: NeedleToWrite
     contentType: needle.contentType,
     metadata: needle.metadata,
     shardId: undefined,
-    mayUse: ({ id }) => isWritable(scope.context, bucket, id),
+    mayUse: ({ id }) => {
+      // The bucket may be deleted while the body arrives. Nothing would ever remove what is stored after that.
+      if (needle.predecessor !== undefined) requireNotClosed(scope)
+      return isWritable(scope.context, bucket, id)
+    },
   })
 }
 

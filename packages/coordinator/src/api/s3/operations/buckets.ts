@@ -93,19 +93,22 @@ function alreadyExists({ signature }: Call, { name, access }: NamedBucket): ApiE
 }
 
 export async function deleteBucket(call: Call): Promise<ApiResponse> {
-  const outcome = await bucketOf(call).remove()
+  const photos = bucketOf(call)
+  const { createdAtMs } = photos.model()
+  const outcome = await photos.remove()
   if (outcome === 'not empty')
     throw new ApiError('BucketNotEmpty', 'The bucket you tried to delete is not empty', {
       BucketName: call.target.bucket,
     })
+  if (outcome === 'interrupted') throw new ApiError('SlowDown', 'The deletion was interrupted: try again')
   if (outcome === 'uploads left')
     throw new ApiError('SlowDown', 'The bucket has more uploads to abort: try again')
   if (outcome === 'parts left')
     throw new ApiError(
       'SlowDown',
-      'The parts of deleted objects are being removed: try again in a few minutes',
+      'The bucket has many unused parts: try again in a few minutes, or remove them with `backpack-cluster bucket orphans`',
     )
-  await untilSeen(call, (bucket) => bucket === undefined)
+  await untilSeen(call, (bucket) => bucket?.createdAtMs !== createdAtMs)
   return { status: 204, headers: {} }
 }
 

@@ -1,0 +1,94 @@
+// DeleteBucket races with uploads through another coordinator, and the bucket is created again.
+import { closeBucket } from '@backpack/cluster-model'
+import { coordinate, patientLimits } from '@backpack/test-cluster/small-cluster'
+import { until } from '@backpack/test-cluster/until'
+import { expect, test } from 'vitest'
+import { smallS3 } from '../s3/small-s3.js'
+import { heldCluster } from './held-cluster.js'
+
+/** A request without a key goes to the bucket. */
+async function twoCoordinators() {
+  const held = await heldCluster({ 1: ['11'] })
+  return { ...held, one: await held.open(), other: await held.open() }
+}
+
+test.each([
+  ['late', 404],
+  ['cut', 503],
+] as const)(
+  'a coordinator whose link to the tree is %s acknowledges no upload to a deleted bucket',
+  async (state, status) => {
+    const { one, other } = await twoCoordinators()
+    other.link.set(state)
+    expect(await one.status('DELETE')).toBe(204)
+    expect(await other.status('PUT a', {}, 'late')).toBe(status)
+  },
+)
+
+test('an upload that reaches its store after DeleteBucket is not acknowledged, and not in a new bucket', async () => {
+  const { one, other, hold } = await twoCoordinators()
+  const holding = hold('11')
+  const putting = other.status('PUT a', {}, 'late')
+  const release = await holding
+  other.link.set('late')
+  expect([await one.status('DELETE'), await one.status('PUT')]).toEqual([204, 200])
+  release()
+  expect(await putting).toBe(404)
+  expect(await one.status('GET a')).toBe(404)
+  expect((await one.ask('GET')).text).not.toContain('<Key>')
+})
+
+test('of DeleteBucket and a concurrent upload at most one succeeds', async () => {
+  const { one, other } = await twoCoordinators()
+  for (let round = 0; round < 4; round++) {
+    let isDeleting = true
+    const deleting = one.status('DELETE').finally(() => (isDeleting = false))
+    // Each round begins its uploads at a later step of the deletion.
+    for (let step = 0; step < round * 2; step++) await one.status('HEAD')
+    const statuses: number[] = []
+    do statuses.push(await other.status('PUT a', {}, 'raced'))
+    while (isDeleting)
+    if ((await deleting) === 204) {
+      expect(statuses).not.toContain(200)
+      expect([await one.status('PUT'), await one.status('GET a')]).toEqual([200, 404])
+    } else {
+      expect(await deleting).toBe(409)
+      expect([await one.status('PUT a', {}, 'open again'), await one.status('DELETE a')]).toEqual([200, 204])
+    }
+  }
+})
+
+test('an upload whose bucket is deleted and created again while its body arrives is rejected', async () => {
+  const buckets = { photos: { wendy: 2 }, kept: { wendy: 2 } }
+  const { outcome, ask, coordinator, storedNames } = await smallS3({ lists: true, buckets })
+  async function* body() {
+    yield Buffer.from('before')
+    expect([await outcome('DELETE /photos'), await outcome('PUT /photos')]).toEqual(['204', '200'])
+    yield Buffer.from('after')
+  }
+  const photos = coordinator.bucket('photos')
+  await expect(photos.put('a', body())).rejects.toMatchObject({ code: 'BUCKET_UNKNOWN' })
+  expect((await ask('GET /photos')).all('Key')).toEqual([])
+  expect(await storedNames()).toEqual([])
+  await photos.put('b', Buffer.from('in the new bucket'))
+  expect((await ask('GET /photos')).all('Key')).toEqual(['b'])
+})
+
+test('a bucket that a killed coordinator left closed serves reads, and is reopened', async () => {
+  const s3 = await smallS3()
+  const { outcome, tree, coordinator } = s3
+  expect(await outcome('PUT /photos/a', { body: 'a' })).toBe('200')
+  const { namespace } = coordinator.snapshot.buckets.get('photos')!
+  await closeBucket(tree, { name: 'photos', namespace, closingId: 'abandoned' })
+  await until(() => coordinator.snapshot.buckets.get('photos')?.closingId !== undefined, 'it is closed')
+  expect(await outcome('GET /photos/a')).toBe('200')
+  const copy = { headers: { 'x-amz-copy-source': '/photos/a' } }
+  for (const [line, sent] of [
+    ['PUT /photos/b', { body: 'b' }],
+    ['PUT /photos/b', copy],
+    ['POST /photos/b?uploads', {}],
+  ] as const)
+    expect(await outcome(line, sent)).toBe('503 SlowDown')
+  await coordinate(s3, { limits: { ...patientLimits, bucketClosedMs: 20 } })
+  await until(async () => (await outcome('PUT /photos/b', { body: 'b' })) === '200', 'it is open again')
+})

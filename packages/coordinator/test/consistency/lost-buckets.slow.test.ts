@@ -1,0 +1,44 @@
+// The cluster configuration loses a bucket whose objects are still in the stores.
+import { removeBucket, saveModel, treePaths } from '@backpack/cluster-model'
+import { startCommand } from '@backpack/test-cluster/run-command'
+import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
+import { until } from '@backpack/test-cluster/until'
+import { rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { silentLog } from '@backpack/system'
+import { openServer } from '../../src/server/open-server.js'
+import { textOf } from '../bucket/bucket-cluster.js'
+import { smallS3 } from '../s3/small-s3.js'
+
+test('commands name a namespace that no bucket has, and `bucket add --namespace` serves it again', async () => {
+  const { outcome, ask, tree, treeFile, coordinator } = await smallS3({ lists: true })
+  const run = (...args: string[]) => startCommand('backpack-cluster', [...args, '--file', treeFile]).ended()
+  await outcome('PUT /photos/a', { body: 'kept' })
+  const { namespace } = coordinator.snapshot.buckets.get('photos')!
+  await removeBucket(tree, { name: 'photos' })
+  const saved = join(temporaryDirectory(), 'model.json')
+  await saveModel(tree, saved)
+  await tree.remove(treePaths.bucketsMap)
+  const [listed, restored, added] = await Promise.all([
+    run('bucket', 'namespaces', '--json'),
+    run('model', 'restore', saved),
+    run('bucket', 'add', 'photos', '--dry-run'),
+  ])
+  expect(JSON.parse(listed.stdout)).toEqual([{ namespace, bucket: null, shards: ['1'] }])
+  for (const { stderr } of [restored, added]) expect(stderr).toContain(`--namespace ${namespace} --shards 1`)
+  expect((await run('bucket', 'add', 'found', '--namespace', namespace)).code).toBe(0)
+  await until(() => coordinator.snapshot.buckets.has('found'), 'the bucket is known')
+  expect((await ask('GET /found/a', { user: undefined })).text).toBe('kept')
+})
+
+test('a server that has lost its configuration serves the objects of its first bucket again', async () => {
+  const directory = temporaryDirectory()
+  const open = () => openServer({ directory, isDevelopment: true, log: silentLog, onFatal: () => undefined })
+  const first = await open()
+  await first.coordinator.bucket('photos').put('a', Buffer.from('kept')).finally(first.close)
+  rmSync(join(directory, 'cluster.json'))
+  const second = await open()
+  expect(await textOf(second.coordinator.bucket('photos'), 'a').finally(second.close)).toBe('kept')
+  expect(second.warnings.join()).toContain('serves the photos in the stores again')
+})
