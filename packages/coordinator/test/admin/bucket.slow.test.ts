@@ -144,9 +144,9 @@ describe('bucket show', () => {
       code: 0,
       stderr: '',
       stdout: [
-        'bucket  groups  max size  max blobs  user    may                       token',
-        'b1      1,2         none       none  *       read, unsigned            ********',
-        '                                     writer  read, write               ********',
+        'bucket  groups  max size  max blobs  user    may                        token',
+        'b1      1,2         none       none  *       read, unsigned             ********',
+        '                                     writer  read, write                ********',
         'b2      3,4          1gb      5,000  -       everything, without a key',
         '2 buckets',
         '',

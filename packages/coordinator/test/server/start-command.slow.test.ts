@@ -77,11 +77,11 @@ test('a restart does not revive a revoked key', async () => {
 test.each([
   [['--host', '0.0.0.0'], {}, 1, 'has no key'],
   [[], { ...keyVariables, BACKPACK_SECRET_KEY: 'short' }, 1, 'it must have 8'],
-  [[], { BACKPACK_ACCESS_KEY: 'app' }, 2, 'must be given together'],
+  [[], { BACKPACK_ACCESS_KEY: 'app' }, 2, 'must be set together'],
   [[], { ...keyVariables, BACKPACK_SECRET_KEY_FILE: 'file' }, 2, 'not both'],
   [[], { BACKPACK_BUCKET: 'My Photos' }, 2, 'BACKPACK_BUCKET'],
   [['--tls-cert', 'cert.pem', '--tls-key', 'key.pem'], {}, 1, 'cannot be read'],
-  [['--tls-cert', 'cert.pem'], {}, 2, 'must be given together'],
+  [['--tls-cert', 'cert.pem'], {}, 2, 'must be set together'],
   [['--keep-deleted', '7d', '--erase-after', '1d'], {}, 2, 'must be longer'],
 ])('%j with %j is refused before anything is created', async (args, env, code, message) => {
   const directory = join(temporaryDirectory(), 'data')

@@ -67,9 +67,9 @@ test('with a secret, its holders can upload and read, and nobody else can write'
 
 describe('each combination of protective options is safe, warns of what it leaves open, or is refused', () => {
   const unsafe = /^Warning: (.*)$/m
-  const everything = 'whoever reaches 0.0.0.0 on this port can read, overwrite and delete every blob.'
+  const everything = 'anyone who can reach 0.0.0.0 on this port can read, overwrite and delete every blob.'
   const sentHere = 'clients that a gateway redirects here can overwrite and delete every blob.'
-  const openReads = 'Whoever reaches 0.0.0.0 on this port can read blobs.'
+  const openReads = 'Anyone who can reach 0.0.0.0 on this port can read blobs.'
 
   test.each([
     { beyond: false, options: [], warns: undefined },
@@ -100,7 +100,7 @@ describe('each combination of protective options is safe, warns of what it leave
     const result = await backpack(['serve', directory, '--port', '0', ...argumentsOf(options, beyond)])
     expect(result).toMatchObject({
       code: 2,
-      stderr: expect.stringContaining(`needs ${needs}: else`) as string,
+      stderr: expect.stringContaining(`needs ${needs}, or `) as string,
     })
     expect(fs.existsSync(directory)).toBe(false)
   })
