@@ -8,7 +8,7 @@ import type { ReadContext } from '../read/read-replicas.js'
 import type { UploadContext } from '../upload/handle-put.js'
 
 export type BucketReadContext = ReadContext &
-  Pick<CoreContext, 'alarms' | 'incompleteShards' | 'places' | 'partLists' | 'limits'>
+  Pick<CoreContext, 'alarms' | 'incompleteShards' | 'clock' | 'places' | 'partLists' | 'limits'>
 
 export type BucketWriteContext = BucketReadContext &
   UploadContext &

@@ -79,13 +79,13 @@ export async function findIn(
 
 /** A write may still be in flight. Once this read has returned it, no later one may return the old object under a lease. */
 function untilVisible(
-  { leases }: BucketReadContext,
+  { clock, leases }: BucketReadContext,
   { version }: Needle,
   { responses, isComplete }: Pick<Finding, 'responses' | 'isComplete'>,
 ): Promise<void> | undefined {
   const mayBeHidden =
     responses.some(({ result }) => result.outcome === 'found' && result.blob.version < version) ||
-    (!isComplete && Date.now() - msOfVersion(version) < inFlightMs)
+    (!isComplete && clock.nowMs() - msOfVersion(version) < inFlightMs)
   if (!mayBeHidden) return undefined
   return leases.expiryAt(responses.find(({ result }) => versionIn(result) === version)?.node)
 }

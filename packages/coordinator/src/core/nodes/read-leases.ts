@@ -71,10 +71,11 @@ export class ReadLeases {
    * Renews their leases in the background.
    */
   confirmedVersion(name: string, shards: readonly Shard[], from: ServerNode): string | undefined {
-    const nowMs = performance.now()
     const confirmation = this.#confirmations.get(name)
-    const atMs = confirmation?.atMs ?? 0
-    let holds = confirmation !== undefined && (this.#changedAtMs[confirmation.slot] as number) < atMs
+    if (confirmation === undefined) return undefined
+    const { version, atMs, slot } = confirmation
+    const nowMs = performance.now()
+    let holds = (this.#changedAtMs[slot] as number) < atMs
     for (const { nodes } of shards) {
       for (const node of nodes) {
         if (node === from) continue
@@ -82,7 +83,7 @@ export class ReadLeases {
         if (nowMs >= untilMs || atMs <= sinceMs) holds = false
       }
     }
-    return holds ? confirmation?.version : undefined
+    return holds ? version : undefined
   }
 
   #use(node: ServerNode, nowMs: number): Lease {
@@ -91,7 +92,7 @@ export class ReadLeases {
       lease = { cursor: undefined, sinceMs: 0, untilMs: 0, renewAtMs: 0, usedAtMs: 0 }
       this.#leases.set(node.id, lease)
     }
-    // If reads are rare, a lease would expire unused.
+    // If repeated reads are rare, a lease would expire unused.
     if (nowMs >= lease.renewAtMs && nowMs - lease.usedAtMs < readLeaseMs) void this.#renew(node, lease)
     lease.usedAtMs = nowMs
     return lease
