@@ -33,6 +33,7 @@ export interface PartsOwner {
   readonly uploadId: string
   /** The version of its photo, if the caller has seen that replaced or deleted. */
   readonly replaced?: string | undefined
+  readonly isAborted?: boolean
 }
 
 export interface UploadedImage {
@@ -68,6 +69,8 @@ export interface CoreContext {
   readonly partLists: PartListCache
   /** Schedules the removal of an upload's parts, except those that its photo uses by then. */
   readonly releaseParts: (owner: PartsOwner) => void
+  /** How many uploads the sweep has found orphaned, by bucket. Only the leading coordinator has any. */
+  readonly orphanedUploads: Map<string, number>
   readonly stragglers: Stragglers
   readonly queue: QueueLink
   readonly readRepair: ReadRepair

@@ -40,13 +40,14 @@ import { handlePut, type PutReceipt, type PutRequest } from './upload/handle-put
 import { bucketOf, type BucketWriteScope, storedNameOf } from './bucket/bucket-scope.js'
 import { whileOpen } from './bucket/closed-buckets.js'
 import { listPhotos } from './bucket/list-names.js'
+import { findOrphans, type OrphanedUpload, removeOrphan } from './bucket/orphaned-uploads.js'
 import { putInParts } from './bucket/put-in-parts.js'
 import { getPhoto, headPhoto } from './bucket/read-photo.js'
 import { deletedVersionsOf, undeletePhoto } from './bucket/undelete-photo.js'
 import { completeUpload, listParts, putPart } from './bucket/upload-parts.js'
 import {
+  abortUpload,
   beginUpload,
-  closeUpload,
   listUploads,
   readUploadOptions,
   uploadUnknown,
@@ -101,6 +102,10 @@ export interface CoreBucket extends Omit<Bucket<BucketBody>, 'get'> {
   deletedVersions(name: string): Promise<DeletedVersionsReport>
   /** The options with which a multipart upload was begun. Throws UPLOAD_UNKNOWN. */
   uploadOptions(upload: UploadAddress): Promise<PhotoOptions>
+  /** See findOrphans(). */
+  orphans(signal?: AbortSignal): AsyncIterable<OrphanedUpload>
+  /** See removeOrphan(). */
+  removeOrphan(uploadId: string): Promise<boolean>
   /** See verifyParts(). */
   verifyParts(options?: VerifyPartsOptions): Promise<PartsVerification>
   /** Removes the bucket from the model if it has no photos, and aborts its multipart uploads. */
@@ -239,7 +244,7 @@ class BucketPhotos implements CoreBucket {
       parts: (upload, options) => listParts(scope, upload, options),
       complete: (upload, wanted, options) =>
         whileOpen(scope, () => completeUpload(scope, upload, { ...options, wanted })),
-      abort: (upload) => closeUpload(scope, upload),
+      abort: (upload) => abortUpload(scope, upload),
       list: (options = {}) => listUploads(scope, options),
     }
   }
@@ -292,6 +297,14 @@ class BucketPhotos implements CoreBucket {
     const options = await readUploadOptions(this.#scope, upload)
     if (options === undefined) throw uploadUnknown()
     return options
+  }
+
+  orphans(signal?: AbortSignal) {
+    return findOrphans(this.#scope, signal)
+  }
+
+  removeOrphan(uploadId: string) {
+    return removeOrphan(this.#scope, uploadId)
   }
 
   verifyParts(options?: VerifyPartsOptions) {

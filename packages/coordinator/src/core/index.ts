@@ -31,6 +31,7 @@ export {
   type UploadAddress,
   type WriteConditions,
 } from './bucket/bucket.js'
+export type { OrphanedUpload } from './bucket/orphaned-uploads.js'
 export type { UploadedImage, UploadWatcher } from './core-context.js'
 export type { DeleteReceipt } from './delete/handle-delete.js'
 export type { ChoiceExplanation } from './placement/explain-choice.js'

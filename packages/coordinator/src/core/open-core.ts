@@ -118,6 +118,7 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
     incompleteShards,
     partLists: makePartListCache(),
     releaseParts: (owner) => maintenance.release(owner),
+    orphanedUploads: new Map(),
     stragglers: new Stragglers(limits.lateNodeTriedEveryMs),
     isUp: ({ id }) => health.isUp(id),
     queue: queueLink,

@@ -78,12 +78,12 @@ export async function uploadOf({ uploads }: Bucket, name: string, texts: readonl
   return { upload, parts }
 }
 
-/** The contents of the parts in all stores, and `list` for each part list. */
+/** The contents of the parts in all stores, and `list` for each part list. Markers are left out. */
 export async function storedParts({ nodes }: Awaited<ReturnType<typeof bucketCluster>>): Promise<string> {
   const found: string[] = []
   for (const { store } of nodes.values()) {
     for await (const { info, data } of store.scan({ withData: true }))
-      if (info.name.startsWith('-/p/')) found.push(info.name.includes('/list.') ? 'list' : String(data))
+      if (info.name.startsWith('-/p/') && !info.name.includes('/list.state.')) found.push(info.name.includes('/list.') ? 'list' : String(data))
   }
   return found.sort().join(' ')
 }

@@ -4,6 +4,7 @@ import { Readable } from 'node:stream'
 import { expect, test } from 'vitest'
 import { bucketCluster, storedParts, textOf, uploadOf } from './bucket-cluster.js'
 import { advanceClock } from '../helpers/advance-clock.js'
+import { Coordinator } from '../../src/coordinator.js'
 import { coordinatorLimits } from '../../src/core/limits.js'
 
 const uploadExpiryMs = coordinatorLimits.partUploadMs + 60_000
@@ -149,4 +150,69 @@ test('a body that is too large for a needle is stored in parts, if it has its le
   await put(3_000)
   expect(await textOf(photos, 'a')).toBe(chunks.join(''))
   expect((await photos.uploads.list()).uploads).toEqual([])
+})
+
+test('the grace period counts from the replacement, also if that follows the completion closely', async () => {
+  const limits = { partsGraceMs: 500 }
+  const cluster = await bucketCluster({ nodesPerShard: [1], limits })
+  const { photos, nodes } = cluster
+  const { upload, parts } = await uploadOf(photos, 'a', ['old'])
+  const { modifiedAtMs } = await photos.uploads.complete(upload, parts)
+  await until(() => Date.now() > modifiedAtMs + 400, 'the check after the completion is nearly due')
+  const replacedAtMs = Date.now()
+  await photos.put('a', Buffer.from('new'))
+  await until(async () => (await storedParts(cluster)) === '', 'the parts are gone')
+  expect(Date.now()).toBeGreaterThanOrEqual(replacedAtMs + limits.partsGraceMs)
+  await expect.poll(() => nodes.get('11')!.store.list({ prefix: '-/p/' })).toEqual([])
+})
+
+test('the sweep removes the parts of expired photos, and of uploads whose coordinator stopped after the abort', async () => {
+  const limits = { partsGraceMs: 100, partsSweepEveryMs: 100 }
+  const cluster = await bucketCluster({ nodesPerShard: [1], limits })
+  const { photos, tree, queue } = cluster
+  const { upload, parts } = await uploadOf(photos, 'a', ['expired'])
+  await photos.uploads.complete(upload, parts, { expiresAtMs: Date.now() + 3_600_000 })
+  const other = await Coordinator.open({ cluster: tree, queue })
+  await other.bucket('photos').uploads.abort((await uploadOf(photos, 'b', ['aborted'])).upload)
+  await other.close()
+  advanceClock(uploadExpiryMs)
+  await expect.poll(() => storedParts(cluster)).toBe('')
+})
+
+test('uploads without markers, as 1.1.0 begins them, are completed, aborted and cleaned up', async () => {
+  const cluster = await bucketCluster({ nodesPerShard: [1], limits: { partsGraceMs: 100 } })
+  const { photos, nodes } = cluster
+  const begin = async (name: string) => {
+    const upload = { name, uploadId: Date.now().toString(16).padStart(12, '0').padEnd(32, name) }
+    await nodes.get('11')!.store.put(`-/u/photos/${name}\u0001${upload.uploadId}`, Buffer.from('{}'))
+    return { upload, part: await photos.uploads.putPart({ ...upload, number: 1 }, Buffer.from(name)) }
+  }
+  const { upload, part } = await begin('a')
+  await photos.uploads.complete(upload, [part])
+  await photos.uploads.abort((await begin('b')).upload)
+  await expect.poll(() => storedParts(cluster)).toBe('a list')
+  expect(await textOf(photos, 'a')).toBe('a')
+  await photos.delete('a')
+  await expect.poll(() => storedParts(cluster)).toBe('')
+})
+
+test('a multipart photo is in one shard, and spills into only one other', async () => {
+  const limits = { sameShardBytesMax: 0, blobBytesMax: 1_000 }
+  const { photos, nodes, setWritable } = await bucketCluster({ nodesPerShard: [1, 1, 1], limits })
+  const shardsWith = async (pattern: RegExp) => {
+    const ids = new Set<string>()
+    for (const { id, store } of nodes.values())
+      for await (const { info } of store.scan()) if (pattern.test(info.name)) ids.add(id.charAt(0))
+    return [...ids]
+  }
+  const { shardId } = await photos.put('a', Buffer.from('small'))
+  await photos.put('a', Buffer.alloc(8_000), { sizeBytes: 8_000 })
+  expect(await shardsWith(/./)).toEqual([shardId])
+  const upload = await photos.uploads.begin('a')
+  await setWritable(shardId, false)
+  const parts = []
+  for (let number = 1; number <= 8; number++)
+    parts.push(await photos.uploads.putPart({ ...upload, number }, Buffer.from('x')))
+  const spilled = await photos.uploads.complete(upload, parts)
+  expect(await shardsWith(new RegExp(`${upload.uploadId}/`))).toEqual([spilled.shardId])
 })

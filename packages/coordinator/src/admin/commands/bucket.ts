@@ -111,6 +111,27 @@ const corsCommand: Command = {
   load: async () => (await edits()).runBucketCors,
 }
 
+const orphansCommand: Command = {
+  usage: 'orphans <name>',
+  describe: 'List or delete the parts of multipart uploads that no object is found to use',
+  positionals: { name },
+  options: {
+    delete: {
+      type: 'boolean',
+      default: false,
+      describe: 'Delete them; do not use this while a shard is missing or waiting to be restored',
+    },
+    ...clusterSecretOption,
+    ...redisAccessOptions,
+    ...jsonOption,
+  },
+  examples: [
+    ['$0 bucket orphans photos', 'List the orphaned uploads without changing anything'],
+    ['$0 bucket orphans photos --delete', 'Fails while a store of the bucket is unreachable or incomplete'],
+  ],
+  load: async () => (await import('../run/bucket-orphans.js')).runBucketOrphans,
+}
+
 const importCommand: Command = {
   usage: 'import <buckets>',
   describe: 'Import the users and limits of shards from a Backrunner bucket file',
@@ -168,6 +189,7 @@ export const bucketCommands: CommandGroup = {
     allowCommand,
     denyCommand,
     corsCommand,
+    orphansCommand,
     importCommand,
     showCommand,
     namespacesCommand,

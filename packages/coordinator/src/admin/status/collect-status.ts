@@ -17,6 +17,8 @@ export interface ClusterStatus {
   readonly daemons: readonly DaemonEntry[]
   /** The background jobs of all daemons that respond. */
   readonly jobs: readonly ShownJob[]
+  /** How many multipart uploads the last sweep found orphaned, by bucket. */
+  readonly orphanedUploads?: Readonly<Record<string, number>>
   /** Problems of the model. They are among the alarms, too. */
   readonly problems: readonly string[]
   /** Everything that is wrong, the worst first. */
@@ -70,7 +72,7 @@ export async function collectStatus({
   const { shards, servers, daemons, problems } = snapshot
   // Loaded only here, because the HTTP client takes a while to load.
   const { queryNodes } = await import('./query-nodes.js')
-  const [states, { status: queue, parked }, reported, jobs] = await Promise.all([
+  const [states, { status: queue, parked }, reported, { jobs, orphanedUploads }] = await Promise.all([
     queryNodes(servers.values(), signal),
     readQueue(openQueue),
     queryCondition(snapshot, signal),
@@ -106,6 +108,7 @@ export async function collectStatus({
     queue,
     daemons,
     jobs,
+    orphanedUploads,
     problems: [...treeProblems, ...problems],
     alarms: condition.alarms,
     underReplicated: condition.underReplicated,

@@ -14,15 +14,22 @@ const jobSchema = z.object({
   nextRunAtMs: z.number().optional(),
   lastError: z.object({ atMs: z.number(), code: z.string().optional(), message: z.string() }).optional(),
 })
-const responseSchema = z.object({ jobs: z.array(jobSchema) })
+const responseSchema = z.object({ jobs: z.array(jobSchema), orphanedUploads: z.record(z.string(), z.number()).default({}) })
 
 export interface ShownJob extends z.output<typeof jobSchema> {
   readonly daemon: keyof typeof paths
   readonly url: string
 }
 
+export interface JobReports {
+  readonly jobs: readonly ShownJob[]
+  /** How many multipart uploads the last sweep found orphaned, by bucket. */
+  readonly orphanedUploads: Readonly<Record<string, number>>
+}
+
 /** Never rejects. */
-export async function queryJobs(snapshot: ClusterSnapshot, signal: AbortSignal): Promise<ShownJob[]> {
+export async function queryJobs(snapshot: ClusterSnapshot, signal: AbortSignal): Promise<JobReports> {
+  const orphanedUploads: Record<string, number> = {}
   const deadline = AbortSignal.timeout(timeoutMs)
   const queryOne = async (daemon: ShownJob['daemon'], url: string): Promise<ShownJob[]> => {
     try {
@@ -31,7 +38,9 @@ export async function queryJobs(snapshot: ClusterSnapshot, signal: AbortSignal):
         headers: daemon === 'coordinator' ? signedRead(snapshot, paths[daemon]) : {},
         signal: AbortSignal.any([signal, deadline]),
       })
-      return responseSchema.parse(await response.json()).jobs.map((job) => ({ daemon, url, ...job }))
+      const report = responseSchema.parse(await response.json())
+      Object.assign(orphanedUploads, report.orphanedUploads)
+      return report.jobs.map((job) => ({ daemon, url, ...job }))
     } catch {
       return []
     }
@@ -40,5 +49,5 @@ export async function queryJobs(snapshot: ClusterSnapshot, signal: AbortSignal):
     ...[...snapshot.servers.values()].map(({ url }) => queryOne('store', url)),
     ...snapshot.daemons.flatMap(({ kind, url }) => (url === undefined ? [] : queryOne(kind, url))),
   ])
-  return found.flat()
+  return { jobs: found.flat(), orphanedUploads }
 }

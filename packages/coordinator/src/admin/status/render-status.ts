@@ -16,6 +16,7 @@ export function renderStatus(status: ClusterStatus, { problemsFirst = false } = 
   const problems = [
     ...section('Problems', renderProblems(status)),
     ...section('Failing jobs', renderFailingJobs(status)),
+    ...section('Orphaned parts', renderOrphans(status)),
   ]
   return [
     `Cluster ${cluster} at ${time}Z`,
@@ -68,6 +69,12 @@ function renderFailingJobs({ jobs, atMs }: ClusterStatus): string[] {
     const details = lastError.code === undefined ? ago : `${lastError.code}, ${ago}`
     return `${name} of the ${daemon} at ${url}: ${lastError.message} (${details})`
   })
+}
+
+function renderOrphans({ orphanedUploads = {} }: ClusterStatus): string[] {
+  return Object.entries(orphanedUploads).map(
+    ([bucket, count]) => `${bucket}: ${countOf(count, 'upload')}; see \`backpack-cluster bucket orphans ${bucket}\``,
+  )
 }
 
 function renderAlarm({ severity, message, sinceMs, remedy }: ShownAlarm, atMs: number): string[] {

@@ -10,7 +10,7 @@ import type {
   WriteConditions,
 } from './bucket.js'
 import { completeUpload, partsMax, putPart } from './upload-parts.js'
-import { beginUpload, closeUpload } from './upload-records.js'
+import { abortUpload, beginUpload } from './upload-records.js'
 
 export async function putInParts(
   scope: BucketWriteScope,
@@ -20,7 +20,7 @@ export async function putInParts(
   const { blobBytesMax } = scope.context.limits
   if (sizeBytes > partsMax * blobBytesMax)
     throw new ClusterError('BLOB_TOO_LARGE', `A photo must not exceed ${partsMax * blobBytesMax} bytes`)
-  const upload = await beginUpload(scope, name, options)
+  const upload = await beginUpload(scope, name, options, sizeBytes)
   const chunks = cutAt(body instanceof Uint8Array ? [body] : body, blobBytesMax)
   try {
     const wanted: UploadedPart[] = []
@@ -33,7 +33,7 @@ export async function putInParts(
       throw new ClusterError('LENGTH_MISMATCH', `${sizeBytes} bytes were declared, but more were received`)
     return await completeUpload(scope, upload, { wanted, ifMatch, ifNoneMatch })
   } catch (error) {
-    await Promise.allSettled([chunks.return(), closeUpload(scope, upload)])
+    await Promise.allSettled([chunks.return(), abortUpload(scope, upload)])
     throw error
   }
 }

@@ -35,6 +35,8 @@ export async function undeletePhoto(
   const place = await placeInBucket(scope, name)
   /** The chosen photo and the one that it replaces. Whatever happens, one of them needs its parts no longer. */
   const touched: ShardVersion[] = []
+  /** Those that may be the photo now, under a new version. */
+  const restored = new Set<string>()
   let headers: ShardVersion['headers']
   let lock: TreeLock | undefined
   const prepare = async (
@@ -53,6 +55,7 @@ export async function undeletePhoto(
     lock = await lockParts(scope, pointer.uploadId)
     await undeleteParts(scope, pointer)
     await lock.requireHeld()
+    restored.add(chosen.version)
   }
   try {
     const receipt = await restoreVersion(scope.context, place, {
@@ -64,8 +67,12 @@ export async function undeletePhoto(
     const { etag, sizeBytes } = listedPhotoOf(photoName, receipt.shardId, { ...receipt, headers })
     return { ...receipt, etag, sizeBytes }
   } finally {
-    for (const { uploadId } of touched.flatMap((each) => pointerIn(each) ?? []))
-      scope.context.releaseParts({ bucket: scope.bucketName, name: photoName, uploadId })
+    for (const each of touched) {
+      const { uploadId } = pointerIn(each) ?? {}
+      const replaced = restored.has(each.version) ? undefined : each.version
+      if (uploadId !== undefined)
+        scope.context.releaseParts({ bucket: scope.bucketName, name: photoName, uploadId, replaced })
+    }
     await lock?.release()
   }
 }
@@ -93,7 +100,10 @@ function isOwn(scope: BucketWriteScope, { modifiedAtMs }: ShardVersion): boolean
   return namespace !== name || modifiedAtMs >= createdAtMs
 }
 
-/** The list comes first, so after a kill it tells the sweep whose parts these are. */
+/**
+ * The list comes first, so after a kill it tells the sweep whose parts these are. It gets a new version even if it is still there: that
+ * voids the evidence that the photo is gone.
+ */
 async function undeleteParts(scope: BucketWriteScope, pointer: PartsPointer): Promise<void> {
   const { shards } = bucketOf(scope)
   const undelete = async (id: string, among: readonly Shard[]) => {
@@ -101,7 +111,9 @@ async function undeleteParts(scope: BucketWriteScope, pointer: PartsPointer): Pr
     const finding = await findIn(scope.context, among, name)
     // An unreachable node may have a tombstone, which would delete the part later.
     requireEveryNode(finding)
-    if (!isLive(finding.newest)) await restoreVersion(scope.context, placeOf(scope, name, among))
+    const version = isLive(finding.newest) ? finding.newest.version : undefined
+    if (version === undefined || id.startsWith(listPrefix))
+      await restoreVersion(scope.context, placeOf(scope, name, among), { version })
   }
   await undelete(listPrefix + pointer.listId, shards)
   const { parts } = await readPartList(scope, pointer)

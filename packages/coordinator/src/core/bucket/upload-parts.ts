@@ -10,12 +10,14 @@ import type {
   UploadAddress,
   UploadedPart,
 } from './bucket.js'
-import { withQuotes, metadataOfPhoto, putPhoto, type NeedleToWrite, writeNeedle } from './write-photo.js'
+import { checkConditions, hasConditions, withQuotes, metadataOfPhoto, putPhoto, type NeedleToWrite, writeNeedle } from './write-photo.js'
 import { findName, liveIn } from './find-name.js'
 import { walkNames } from './list-names.js'
 import type { NameQuery } from './node-pages.js'
 import { listPrefix, type PartList, readPartList, readParts } from './part-list.js'
 import { listedPhotoOf, pointerHeader, pointerIn } from './photo-of.js'
+import { markCompleted, recordIntentToComplete } from './upload-markers.js'
+import { shardForParts, shardOfParts } from './upload-shard.js'
 import { closeUpload, readUploadOptions, requireOpen, uploadUnknown } from './upload-records.js'
 
 export const partsMax = 10_000
@@ -35,10 +37,12 @@ export async function putPart(
 ): Promise<UploadedPart> {
   if (!Number.isInteger(number) || number < 1 || number > partsMax)
     throw new ClusterError('PART_INVALID', `A part number must be from 1 to ${partsMax}`)
-  await requireOpen(scope, upload)
+  const { shard } = await requireOpen(scope, upload)
+  const wanted = { uploadId: upload.uploadId, shardId: shard.id, sizeBytes: sizeBytes ?? 0 }
+  const preferredShardId = shardForParts(scope, wanted)
   const id = `${digitsOf(number)}.${randomBytes(8).toString('hex')}`
   const name = folderOfUpload(scope, upload.uploadId) + id
-  const receipt = await writeNeedle(scope, { name, body, sizeBytes, client })
+  const receipt = await writeNeedle(scope, { name, body, sizeBytes, client, preferredShardId })
   return uploadedPartOf({ ...listedPhotoOf(id, receipt.shardId, receipt), number })
 }
 
@@ -64,7 +68,7 @@ export async function listParts(
   return [...latest.values()].map(uploadedPartOf)
 }
 
-/** See PartUploads.complete(). It writes the list, then the photo, and then closes the upload. After a kill it can be repeated. */
+/** See PartUploads.complete(). It writes the list, the intent, the photo and its marker, and closes the upload. After a kill it can be repeated. */
 export async function completeUpload(
   scope: BucketWriteScope,
   upload: UploadAddress,
@@ -84,6 +88,8 @@ export async function completeUpload(
   const expiresAtMs = expiryOf(begunOptions, options)
   const parts = await findParts(scope, upload, wanted)
   const whole = await sumUp(parts, options)
+  // Once the list is written, an abort no longer frees the parts.
+  if (hasConditions(options)) checkConditions(await findName(scope, storedNameOf(scope, name), 'write'), options)
   const list: PartList = {
     format: 1,
     name,
@@ -91,9 +97,10 @@ export async function completeUpload(
   }
   const listBytes = Buffer.from(JSON.stringify(list))
   const listId = hash('sha256', listBytes).slice(0, 32)
-  await writeNeedle(scope, {
+  const { shardId: preferredShardId } = await writeNeedle(scope, {
     name: folderOfUpload(scope, uploadId) + listPrefix + listId,
     body: listBytes,
+    preferredShardId: shardOfParts(parts),
   })
   const pointer = { uploadId, listId, ...whole }
   const { sizeBytes } = whole
@@ -106,14 +113,16 @@ export async function completeUpload(
     contentType: begunOptions.contentType,
     metadata: givenMetadata,
   })
-  // If it is aborted from now on, the photo is there long before anything searches for parts to remove.
+  await recordIntentToComplete(scope, uploadId, await requireOpen(scope, upload))
+  // An abort or expiry either shows here, or comes after the intent and leaves the parts alone.
   await requireOpen(scope, upload)
   const metadata = described?.metadata ?? givenMetadata
   const photo = await putPhoto(
     scope,
-    { name, body: nothing, contentType: begunOptions.contentType, metadata },
+    { name, body: nothing, contentType: begunOptions.contentType, metadata, preferredShardId },
     options,
   )
+  await markCompleted(scope, upload, { shardId: photo.shardId, version: photo.version, expiresAtMs })
   await closeIfOpen(scope, upload)
   if (described === undefined) return photo
   watcher?.stored({ name: storedNameOf(scope, name), shardId: photo.shardId }, described.image)

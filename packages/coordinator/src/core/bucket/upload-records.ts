@@ -8,12 +8,14 @@ import {
   versionOfTime,
 } from '@backpack/protocol'
 import { randomBytes } from 'node:crypto'
-import { prefixOf, type BucketWriteScope } from './bucket-scope.js'
+import { prefixOf, type BucketWriteScope, storedNameOf } from './bucket-scope.js'
 import type { PartUploads, PhotoOptions, UploadAddress, UploadPage } from './bucket.js'
 import { findName, liveIn, type LiveNeedle } from './find-name.js'
 import { parsePageOptions, walkNames } from './list-names.js'
 import { readJson } from './part-list.js'
 import { partsHeader } from './photo-of.js'
+import { abortedMarker, begunMarker, tryWriteMarker, writeMarker } from './upload-markers.js'
+import { shardForParts } from './upload-shard.js'
 import { deleteNeedle, writeNeedle, metadataOfPhoto } from './write-photo.js'
 
 /** Between the name and the id. It sorts before all that names usually have. */
@@ -36,11 +38,12 @@ export function uploadUnknown(): ClusterError {
   )
 }
 
-/** See PartUploads.begin(). */
+/** See PartUploads.begin(). The upload belongs to the shard of its record. `sizeBytes` is that of the photo, if it is known. */
 export async function beginUpload(
   scope: BucketWriteScope,
   name: string,
   options: PhotoOptions,
+  sizeBytes = 0,
 ): Promise<UploadAddress> {
   // It begins with the time, so that ids sort by age.
   // Not a version: those can be ahead of the time, and the id tells the age of the upload.
@@ -51,12 +54,19 @@ export async function beginUpload(
   const storedOptions: PhotoOptions = { contentType, ...metadataOfPhoto(options) }
   // Metadata that the photo cannot store is rejected now, not after all parts have arrived.
   headersToStore({ ...storedOptions.headers, [partsHeader]: 'x'.repeat(pointerLengthMax) })
-  await writeNeedle(scope, {
+  // In the shard of the name, every backup has either the old photo or the new one.
+  const named = (await findName(scope, storedNameOf(scope, name), 'write')).newest?.shard.id
+  const preferredShardId =
+    sizeBytes === 0 ? named : shardForParts(scope, { uploadId: upload.uploadId, shardId: named, sizeBytes })
+  const expiresAtMs = nowMs + scope.context.limits.partUploadMs
+  const { shardId, version } = await writeNeedle(scope, {
     name: recordNameOf(scope, upload),
     body: Buffer.from(JSON.stringify(storedOptions)),
     contentType,
-    metadata: metadataOfPhoto({ expiresAtMs: nowMs + scope.context.limits.partUploadMs }),
+    metadata: metadataOfPhoto({ expiresAtMs }),
+    preferredShardId,
   })
+  await writeMarker(scope, upload, { id: begunMarker, shardId, recordVersion: version, expiresAtMs })
   return upload
 }
 
@@ -75,7 +85,16 @@ export async function requireOpen(scope: BucketWriteScope, upload: UploadAddress
   return record
 }
 
-/** Parts that no photo uses are removed some time later. Throws UPLOAD_UNKNOWN. */
+/** See PartUploads.abort(). The parts are removed some time later, unless a completion was attempted. Throws UPLOAD_UNKNOWN. */
+export async function abortUpload(scope: BucketWriteScope, upload: UploadAddress): Promise<void> {
+  const { name, uploadId } = upload
+  const record = await requireOpen(scope, upload)
+  await deleteNeedle(scope, recordNameOf(scope, upload), record)
+  scope.context.releaseParts({ bucket: scope.bucketName, name, uploadId, isAborted: true })
+  await tryWriteMarker(scope, upload, { id: abortedMarker, shardId: record.shard.id })
+}
+
+/** Parts that its photo does not use are removed some time later. Throws UPLOAD_UNKNOWN. */
 export async function closeUpload(scope: BucketWriteScope, upload: UploadAddress): Promise<void> {
   await deleteNeedle(scope, recordNameOf(scope, upload), await requireOpen(scope, upload))
   scope.context.releaseParts({ bucket: scope.bucketName, name: upload.name, uploadId: upload.uploadId })

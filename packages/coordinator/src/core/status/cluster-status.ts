@@ -9,7 +9,7 @@ import { Readiness, type ReadinessContext } from './readiness.js'
 
 type StatusContext = ReadinessContext &
   PlacementContext &
-  Pick<CoreContext, 'uploads' | 'receiver' | 'served' | 'copies' | 'jobs'>
+  Pick<CoreContext, 'uploads' | 'receiver' | 'served' | 'copies' | 'jobs' | 'orphanedUploads'>
 
 interface ClusterSizes {
   /** The capacity of all shards. Copies do not count: each shard has the capacity of one node. */
@@ -113,6 +113,7 @@ async function describeCluster({
   uploads,
   served,
   jobs,
+  orphanedUploads,
 }: StatusContext) {
   const { snapshot } = watch
   const [figures, condition] = await Promise.all([queue.figures(), alarms.look()])
@@ -148,6 +149,8 @@ async function describeCluster({
     problems: snapshot.problems,
     /** Of this process. */
     jobs: jobs.status(),
+    /** By bucket. Only the leading coordinator counts them. */
+    orphanedUploads: Object.fromEntries(orphanedUploads),
   }
 }
 

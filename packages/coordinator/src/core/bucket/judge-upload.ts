@@ -1,0 +1,165 @@
+// Decides whether the parts of an upload are garbage. Only needles that are present count as evidence: whatever is absent may be in a
+// shard that is empty, restored from a backup, or missing from the configuration.
+import { ClusterError, msOfVersion } from '@backpack/protocol'
+import {
+  bucketOf,
+  type BucketWriteScope,
+  folderOfUpload,
+  requireEveryNode,
+  storedNameOf,
+} from './bucket-scope.js'
+import type { UploadAddress } from './bucket.js'
+import { findName, isLive, type LiveNeedle, type Needle } from './find-name.js'
+import { walkNames } from './list-names.js'
+import { listPrefix, readPartList } from './part-list.js'
+import { pointerIn } from './photo-of.js'
+import { abortedMarker, begunMarker, completedPrefix, markerPrefix, readMarker } from './upload-markers.js'
+import { recordNameOf } from './upload-records.js'
+
+/** An upload, and what this coordinator has seen happen to it. That is evidence too, for uploads that have no markers. */
+export interface KnownUpload {
+  readonly uploadId: string
+  readonly name?: string | undefined
+  readonly isAborted?: boolean | undefined
+  /** The version of its photo, which was seen replaced or deleted. */
+  readonly replaced?: string | undefined
+  /** When that was seen, on the clock of versions. */
+  readonly seenAtMs?: number | undefined
+}
+
+export type Verdict = { readonly name: string | undefined } & (
+  | { readonly kind: 'open' }
+  /** `ids` are the needles of the folder that stay. `isMarked`: a marker has the version of the photo. */
+  | { readonly kind: 'used'; readonly ids: Set<string>; readonly photo: LiveNeedle; readonly isMarked: boolean }
+  /** A photo uses it, but its part list is missing. */
+  | { readonly kind: 'damaged' }
+  /** Its photo of this version was replaced or deleted, or has expired. */
+  | { readonly kind: 'replaced'; readonly version: string }
+  /** It was aborted or has expired, and can never have been completed. */
+  | { readonly kind: 'abandoned' }
+  /** No photo is found that uses it, and nothing proves that there is none. */
+  | { readonly kind: 'orphan' }
+  /** Like an orphan, but requests for it may still be in flight. */
+  | { readonly kind: 'recent' }
+)
+
+/** The part lists and markers of a folder: their versions by id. */
+type Folder = ReadonlyMap<string, string>
+
+interface Evidence {
+  readonly upload: KnownUpload & UploadAddress
+  readonly folder: Folder
+  readonly record: Needle | undefined
+}
+
+/** Throws NODES_AWAY while a node of the bucket is unreachable, and like requireReliableCluster(). */
+export async function judgeUpload(scope: BucketWriteScope, known: KnownUpload): Promise<Verdict> {
+  await requireReliableCluster(scope)
+  const verdict = await findVerdict(scope, known)
+  // A clock may have jumped meanwhile, or a node may have been replaced.
+  await requireReliableCluster(scope)
+  return verdict
+}
+
+/** Throws NODES_AWAY if a node of the bucket is incomplete, or if the stores do not confirm this clock. */
+export async function requireReliableCluster(scope: BucketWriteScope): Promise<void> {
+  if (!(await scope.context.clock.confirm()))
+    throw new ClusterError('NODES_AWAY', "The stores are unreachable, or their clocks differ from this machine's")
+  for (const { id } of bucketOf(scope).shards.flatMap((shard) => shard.nodes)) {
+    if (await scope.context.alarms.isIncomplete(id))
+      throw new ClusterError('NODES_AWAY', `Node ${id} is incomplete until it has been repaired`)
+  }
+}
+
+async function findVerdict(scope: BucketWriteScope, known: KnownUpload): Promise<Verdict> {
+  const { uploadId } = known
+  const { partUploadMs, partsGraceMs } = scope.context.limits
+  const folder = await readFolder(scope, uploadId)
+  const [anyId] = folder.keys()
+  const name = known.name ?? (anyId && (await readMarker(scope, uploadId, anyId))?.name)
+  const isOld = Date.now() > msOfVersion(uploadId) + partUploadMs + partsGraceMs
+  if (name === undefined) return { name, kind: isOld ? 'orphan' : 'recent' }
+  const upload = { ...known, name }
+  const record = await findSurely(scope, recordNameOf(scope, upload))
+  if (isLive(record)) return { name, kind: 'open' }
+  const evidence = { upload, folder, record }
+  const newest = await findSurely(scope, storedNameOf(scope, name))
+  if (isLive(newest) && pointerIn(newest.blob)?.uploadId === uploadId) return usedBy(scope, evidence, newest)
+  const version = newest && (await replacedVersion(scope, evidence, newest))
+  if (version !== undefined) return { name, kind: 'replaced', version }
+  if (await isAbandoned(scope, evidence)) return { name, kind: 'abandoned' }
+  return { name, kind: isOld ? 'orphan' : 'recent' }
+}
+
+async function readFolder(scope: BucketWriteScope, uploadId: string): Promise<Folder> {
+  const prefix = folderOfUpload(scope, uploadId)
+  const folder = new Map<string, string>()
+  for await (const { name, blob } of walkNames(scope, { prefix: prefix + listPrefix, needs: 'every node' }))
+    if (blob !== undefined) folder.set(name.slice(prefix.length), blob.version)
+  return folder
+}
+
+function listsIn(folder: Folder): { readonly id: string; readonly version: string }[] {
+  return [...folder].flatMap(([id, version]) => (id.startsWith(markerPrefix) ? [] : { id, version }))
+}
+
+/** The parts of every list stay: a second completion with other parts may have succeeded too. */
+async function usedBy(
+  scope: BucketWriteScope,
+  { upload: { name, uploadId }, folder }: Evidence,
+  photo: LiveNeedle,
+): Promise<Verdict> {
+  const marker = completedPrefix + photo.version
+  const lists = listsIn(folder).map(({ id }) => id)
+  if (!lists.includes(listPrefix + pointerIn(photo.blob)?.listId)) return { name, kind: 'damaged' }
+  const laterMarkers = [...folder.keys()].filter((id) => id.startsWith(completedPrefix) && id > marker)
+  const ids = new Set([marker, ...laterMarkers, ...lists])
+  for (const list of lists) {
+    const { parts } = await readPartList(scope, { uploadId, listId: list.slice(listPrefix.length) })
+    for (const { id } of parts) ids.add(id)
+  }
+  return { name, kind: 'used', ids, photo, isMarked: folder.has(marker) }
+}
+
+/** The last version of the upload's photo, if `newest` proves that it is gone. */
+async function replacedVersion(
+  scope: BucketWriteScope,
+  { upload: { uploadId, replaced, seenAtMs = 0 }, folder }: Evidence,
+  newest: Needle,
+): Promise<string | undefined> {
+  const marked = [...folder.keys()].filter((id) => id.startsWith(completedPrefix))
+  const versions = [replaced ?? [], marked.map((id) => id.slice(completedPrefix.length))].flat()
+  const version = versions.sort().at(-1)
+  if (version === undefined || newest.version < version) return undefined
+  // Completions and undeletes write the list before the photo. After a later list, the photo may have a version that nobody has recorded.
+  const knownUntilMs = Math.max(msOfVersion(version), replaced === undefined ? 0 : seenAtMs)
+  if (listsIn(folder).some((list) => msOfVersion(list.version) > knownUntilMs)) return undefined
+  if (newest.version > version) return version
+  // An expired needle keeps its version. The clock of its store alone proves nothing.
+  const marker = await readMarker(scope, uploadId, completedPrefix + version)
+  return !isLive(newest) && (marker?.expiresAtMs ?? Number.POSITIVE_INFINITY) < Date.now() ? version : undefined
+}
+
+/**
+ * A completion removes the marker `begun` and then checks that the record is live. Here the record was found closed first, so if the
+ * marker is still there, no completion has succeeded and none will.
+ */
+async function isAbandoned(scope: BucketWriteScope, { upload, folder, record }: Evidence): Promise<boolean> {
+  // A coordinator of 1.1.0 completes an upload without removing the marker, but it writes a list.
+  if (record === undefined || listsIn(folder).length > 0) return false
+  const begun = await findSurely(scope, folderOfUpload(scope, upload.uploadId) + begunMarker)
+  // An upload that began under 1.1.0 has no marker. An intent to complete it would have left a tombstone beside its record.
+  if (begun === undefined) return upload.isAborted === true
+  if (!isLive(begun) || begun.shard.id !== record.shard.id) return false
+  if (upload.isAborted === true || folder.has(abortedMarker)) return true
+  const { recordVersion, expiresAtMs } = (await readMarker(scope, upload.uploadId, begunMarker)) ?? {}
+  // A record that has kept its version has expired. A later one is the tombstone of an abort or a completion.
+  if (record.version !== recordVersion || expiresAtMs === undefined) return false
+  return Date.now() > expiresAtMs + scope.context.limits.partsGraceMs
+}
+
+async function findSurely(scope: BucketWriteScope, name: string): Promise<Needle | undefined> {
+  const finding = await findName(scope, name)
+  requireEveryNode(finding)
+  return finding.newest
+}
