@@ -83,7 +83,8 @@ export async function storedParts({ nodes }: Awaited<ReturnType<typeof bucketClu
   const found: string[] = []
   for (const { store } of nodes.values()) {
     for await (const { info, data } of store.scan({ withData: true }))
-      if (info.name.startsWith('-/p/') && !info.name.includes('/list.state.')) found.push(info.name.includes('/list.') ? 'list' : String(data))
+      if (info.name.startsWith('-/p/') && !info.name.includes('/list.state.'))
+        found.push(info.name.includes('/list.') ? 'list' : String(data))
   }
   return found.sort().join(' ')
 }

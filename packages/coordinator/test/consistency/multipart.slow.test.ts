@@ -44,7 +44,13 @@ async function start(plan: S3Plan = {}) {
     await node(id).stop()
     work(node(id).path)
     await node(id).restart()
-    await until(() => node(id).store.list().then(Boolean, () => false), 'the store can list')
+    await until(
+      () =>
+        node(id)
+          .store.list()
+          .then(Boolean, () => false),
+      'the store can list',
+    )
     await untilSeen(s3, id, 'up')
   }
 
@@ -126,8 +132,19 @@ test('a coordinator whose clock is two days ahead keeps the parts of open upload
   const port = await freePort()
   const url = `http://127.0.0.1:${port}`
   startCommand('backpack', ['serve', temporaryDirectory(), '--host', '127.0.0.1', '--port', String(port)])
-  await until(() => fetch(`${url}/-/names`).then(({ ok }) => ok, () => false), 'the store can list')
-  const { begin, sweeps, read } = await start({ nodesPerShard: [1], otherNodes: { 11: url }, limits: sweepingOften })
+  await until(
+    () =>
+      fetch(`${url}/-/names`).then(
+        ({ ok }) => ok,
+        () => false,
+      ),
+    'the store can list',
+  )
+  const { begin, sweeps, read } = await start({
+    nodesPerShard: [1],
+    otherNodes: { 11: url },
+    limits: sweepingOften,
+  })
   const upload = await begin('a')
   const { now } = Date
   const correctClock = () => void (Date.now = now)
@@ -180,11 +197,16 @@ test('orphans are reported, and removed only by the command while all nodes resp
   const { node, run, partCount } = s3
   await s3.upload('kept')
   // A part of an upload that 1.1.0 began, and whose record is gone.
-  const folder = (await s3.storedNames()).find((name) => name.startsWith('-/p/'))!.split('/', 3).join('/')
+  const folder = (await s3.storedNames())
+    .find((name) => name.startsWith('-/p/'))!
+    .split('/', 3)
+    .join('/')
   const uploadId = (Date.now() - twoDaysMs).toString(16).padStart(12, '0').padEnd(32, '0')
   await node('11').store.put(`${folder}/${uploadId}/00001.0`, Buffer.from('left'))
   await s3.sweeps()
-  expect((await run('status')).stdout).toContain('photos: 1 upload; see `backpack-cluster bucket orphans photos`')
+  expect((await run('status')).stdout).toContain(
+    'photos: 1 upload; see `backpack-cluster bucket orphans photos`',
+  )
   expect(JSON.parse((await run('bucket', 'orphans', 'photos', '--json')).stdout)).toMatchObject({
     orphans: [{ uploadId, name: null, parts: 1, sizeBytes: 4, deleted: false }],
   })
@@ -205,5 +227,9 @@ test('an object whose parts are lost is found by a full verification and by a sa
   onTestFinished(() => closeAll(closers))
   const bucket = (await openCore(resolveOptions({ cluster: tree, queue }), closers)).bucket('photos')
   for (const sampleSize of [undefined, 4])
-    expect(await bucket.verifyParts({ sampleSize })).toEqual({ checked: 2, damaged: 1, damagedNames: ['damaged'] })
+    expect(await bucket.verifyParts({ sampleSize })).toEqual({
+      checked: 2,
+      damaged: 1,
+      damagedNames: ['damaged'],
+    })
 })

@@ -1,4 +1,10 @@
-import { type Command, type CommandGroup, clusterSecretOption, jsonOption } from '@backpack/command-line'
+import {
+  type Command,
+  type CommandGroup,
+  clusterSecretOption,
+  jsonOption,
+  redisAccessOptions,
+} from '@backpack/command-line'
 import { editOptions } from './shared-options.js'
 
 const name = { type: 'string', describe: 'The name of the bucket' } as const

@@ -29,7 +29,8 @@ export async function runBucketOrphans(given: unknown, signal: AbortSignal): Pro
     const bucket = core.bucket(name)
     const shown: ShownOrphan[] = []
     for await (const orphan of bucket.orphans(signal)) {
-      if (!deletes || (await bucket.removeOrphan(orphan.uploadId))) shown.push({ ...orphan, deleted: deletes })
+      if (!deletes || (await bucket.removeOrphan(orphan.uploadId)))
+        shown.push({ ...orphan, deleted: deletes })
     }
     return shown
   })
@@ -45,7 +46,9 @@ export async function runBucketOrphans(given: unknown, signal: AbortSignal): Pro
   if (rows.length > 0)
     for (const line of formatTable(['upload', 'started', '>parts', '>size', 'object'], rows)) printLine(line)
   const sizeBytes = orphans.reduce((sum, orphan) => sum + orphan.sizeBytes, 0)
-  printLine(`${deletes ? 'Deleted' : 'Found'} ${countOf(rows.length, 'orphaned upload')} (${formatBytes(sizeBytes)})`)
+  printLine(
+    `${deletes ? 'Deleted' : 'Found'} ${countOf(rows.length, 'orphaned upload')} (${formatBytes(sizeBytes)})`,
+  )
   if (!deletes && rows.length > 0)
     printNote('If no shard of the bucket is missing or waiting to be restored, delete them with --delete.')
 }

@@ -14,7 +14,10 @@ const jobSchema = z.object({
   nextRunAtMs: z.number().optional(),
   lastError: z.object({ atMs: z.number(), code: z.string().optional(), message: z.string() }).optional(),
 })
-const responseSchema = z.object({ jobs: z.array(jobSchema), orphanedUploads: z.record(z.string(), z.number()).default({}) })
+const responseSchema = z.object({
+  jobs: z.array(jobSchema),
+  orphanedUploads: z.record(z.string(), z.number()).default({}),
+})
 
 export interface ShownJob extends z.output<typeof jobSchema> {
   readonly daemon: keyof typeof paths

@@ -73,7 +73,8 @@ function renderFailingJobs({ jobs, atMs }: ClusterStatus): string[] {
 
 function renderOrphans({ orphanedUploads = {} }: ClusterStatus): string[] {
   return Object.entries(orphanedUploads).map(
-    ([bucket, count]) => `${bucket}: ${countOf(count, 'upload')}; see \`backpack-cluster bucket orphans ${bucket}\``,
+    ([bucket, count]) =>
+      `${bucket}: ${countOf(count, 'upload')}; see \`backpack-cluster bucket orphans ${bucket}\``,
   )
 }
 

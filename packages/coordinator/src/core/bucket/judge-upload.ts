@@ -30,7 +30,12 @@ export interface KnownUpload {
 export type Verdict = { readonly name: string | undefined } & (
   | { readonly kind: 'open' }
   /** `ids` are the needles of the folder that stay. `isMarked`: a marker has the version of the photo. */
-  | { readonly kind: 'used'; readonly ids: Set<string>; readonly photo: LiveNeedle; readonly isMarked: boolean }
+  | {
+      readonly kind: 'used'
+      readonly ids: Set<string>
+      readonly photo: LiveNeedle
+      readonly isMarked: boolean
+    }
   /** A photo uses it, but its part list is missing. */
   | { readonly kind: 'damaged' }
   /** Its photo of this version was replaced or deleted, or has expired. */
@@ -64,7 +69,10 @@ export async function judgeUpload(scope: BucketWriteScope, known: KnownUpload): 
 /** Throws NODES_AWAY if a node of the bucket is incomplete, or if the stores do not confirm this clock. */
 export async function requireReliableCluster(scope: BucketWriteScope): Promise<void> {
   if (!(await scope.context.clock.confirm()))
-    throw new ClusterError('NODES_AWAY', "The stores are unreachable, or their clocks differ from this machine's")
+    throw new ClusterError(
+      'NODES_AWAY',
+      "The stores are unreachable, or their clocks differ from this machine's",
+    )
   for (const { id } of bucketOf(scope).shards.flatMap((shard) => shard.nodes)) {
     if (await scope.context.alarms.isIncomplete(id))
       throw new ClusterError('NODES_AWAY', `Node ${id} is incomplete until it has been repaired`)
@@ -137,7 +145,9 @@ async function replacedVersion(
   if (newest.version > version) return version
   // An expired needle keeps its version. The clock of its store alone proves nothing.
   const marker = await readMarker(scope, uploadId, completedPrefix + version)
-  return !isLive(newest) && (marker?.expiresAtMs ?? Number.POSITIVE_INFINITY) < Date.now() ? version : undefined
+  return !isLive(newest) && (marker?.expiresAtMs ?? Number.POSITIVE_INFINITY) < Date.now()
+    ? version
+    : undefined
 }
 
 /**

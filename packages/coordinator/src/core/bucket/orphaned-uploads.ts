@@ -16,7 +16,10 @@ export interface OrphanedUpload {
 }
 
 /** Oldest first. Throws like judgeUpload(). */
-export async function* findOrphans(scope: BucketWriteScope, signal?: AbortSignal): AsyncGenerator<OrphanedUpload> {
+export async function* findOrphans(
+  scope: BucketWriteScope,
+  signal?: AbortSignal,
+): AsyncGenerator<OrphanedUpload> {
   await requireReliableCluster(scope)
   for await (const uploadId of uploadIdsOf(scope)) {
     signal?.throwIfAborted()

@@ -102,7 +102,11 @@ export class PartsMaintenance {
     // The photo was undeleted, its completion was interrupted, or 1.1.0 wrote it.
     if (kind === 'used' && !verdict.isMarked) {
       const { shard, version, blob } = verdict.photo
-      await markCompleted(scope, { name, uploadId }, { shardId: shard.id, version, expiresAtMs: blob.expiresAtMs })
+      await markCompleted(
+        scope,
+        { name, uploadId },
+        { shardId: shard.id, version, expiresAtMs: blob.expiresAtMs },
+      )
     }
     return kind
   }

@@ -8,7 +8,7 @@ import { bucketOf, type BucketWriteScope, prefixOf } from './bucket-scope.js'
 import { reopenOrLog } from './closed-buckets.js'
 import { listNames } from './list-names.js'
 import type { NameLine } from './node-pages.js'
-import { closeUpload, listUploads } from './upload-records.js'
+import { abortUpload, listUploads } from './upload-records.js'
 import { deleteNeedle } from './write-photo.js'
 
 /**
@@ -37,7 +37,7 @@ export async function removeIfEmpty(scope: BucketWriteScope): Promise<BucketRemo
     if (await hasPhotos(scope)) return 'not empty'
     const { uploads, next } = await listUploads(scope, {})
     for (const upload of uploads) {
-      await closeUpload(scope, upload).catch((error: unknown) => {
+      await abortUpload(scope, upload).catch((error: unknown) => {
         if (codeOf(error) !== 'UPLOAD_UNKNOWN') throw error
       })
     }

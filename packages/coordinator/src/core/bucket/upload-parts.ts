@@ -10,7 +10,15 @@ import type {
   UploadAddress,
   UploadedPart,
 } from './bucket.js'
-import { checkConditions, hasConditions, withQuotes, metadataOfPhoto, putPhoto, type NeedleToWrite, writeNeedle } from './write-photo.js'
+import {
+  checkConditions,
+  hasConditions,
+  withQuotes,
+  metadataOfPhoto,
+  putPhoto,
+  type NeedleToWrite,
+  writeNeedle,
+} from './write-photo.js'
 import { findName, liveIn } from './find-name.js'
 import { walkNames } from './list-names.js'
 import type { NameQuery } from './node-pages.js'
@@ -89,7 +97,8 @@ export async function completeUpload(
   const parts = await findParts(scope, upload, wanted)
   const whole = await sumUp(parts, options)
   // Once the list is written, an abort no longer frees the parts.
-  if (hasConditions(options)) checkConditions(await findName(scope, storedNameOf(scope, name), 'write'), options)
+  if (hasConditions(options))
+    checkConditions(await findName(scope, storedNameOf(scope, name), 'write'), options)
   const list: PartList = {
     format: 1,
     name,
