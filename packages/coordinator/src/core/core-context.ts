@@ -33,6 +33,8 @@ export interface PartsOwner {
   readonly uploadId: string
   /** The version of its photo, if the caller has seen that replaced or deleted. */
   readonly replaced?: string | undefined
+  /** The version that an undelete gave its list before it failed to restore the photo. */
+  readonly listVersion?: string | undefined
   readonly isAborted?: boolean
 }
 

@@ -23,8 +23,8 @@ export interface KnownUpload {
   readonly isAborted?: boolean | undefined
   /** The version of its photo, which was seen replaced or deleted. */
   readonly replaced?: string | undefined
-  /** When that was seen, on the clock of versions. */
-  readonly seenAtMs?: number | undefined
+  /** The version that an undelete gave its list before it failed to restore the photo. */
+  readonly listVersion?: string | undefined
 }
 
 export type Verdict = { readonly name: string | undefined } & (
@@ -132,7 +132,7 @@ async function usedBy(
 /** The last version of the upload's photo, if `newest` proves that it is gone. */
 async function replacedVersion(
   scope: BucketWriteScope,
-  { upload: { uploadId, replaced, seenAtMs = 0 }, folder }: Evidence,
+  { upload: { uploadId, replaced, listVersion = '' }, folder }: Evidence,
   newest: Needle,
 ): Promise<string | undefined> {
   const marked = [...folder.keys()].filter((id) => id.startsWith(completedPrefix))
@@ -140,8 +140,8 @@ async function replacedVersion(
   const version = versions.sort().at(-1)
   if (version === undefined || newest.version < version) return undefined
   // Completions and undeletes write the list before the photo. After a later list, the photo may have a version that nobody has recorded.
-  const knownUntilMs = Math.max(msOfVersion(version), replaced === undefined ? 0 : seenAtMs)
-  if (listsIn(folder).some((list) => msOfVersion(list.version) > knownUntilMs)) return undefined
+  const isLater = (list: string) => list > listVersion && msOfVersion(list) > msOfVersion(version)
+  if (listsIn(folder).some((list) => isLater(list.version))) return undefined
   if (newest.version > version) return version
   // An expired needle keeps its version. The clock of its store alone proves nothing.
   const marker = await readMarker(scope, uploadId, completedPrefix + version)

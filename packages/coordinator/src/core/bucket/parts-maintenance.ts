@@ -53,7 +53,7 @@ export class PartsMaintenance {
   }
 
   release(owner: PartsOwner): void {
-    this.#enqueue({ ...owner, seenAtMs: msOfVersion(this.#context.versions.next()), tries: 0 })
+    this.#enqueue({ ...owner, tries: 0 })
   }
 
   /** Idempotent. */

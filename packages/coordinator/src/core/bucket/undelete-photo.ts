@@ -37,6 +37,8 @@ export async function undeletePhoto(
   const touched: ShardVersion[] = []
   /** Those that may be the photo now, under a new version. */
   const restored = new Set<string>()
+  /** By the id of the upload. */
+  const listVersions = new Map<string, string>()
   let headers: ShardVersion['headers']
   let lock: TreeLock | undefined
   const prepare = async (
@@ -53,6 +55,7 @@ export async function undeletePhoto(
     if (pointer === undefined) return
     await lock?.release()
     lock = await lockParts(scope, pointer.uploadId)
+    listVersions.set(pointer.uploadId, await undeleteList(scope, pointer))
     await undeleteParts(scope, pointer)
     await lock.requireHeld()
     restored.add(chosen.version)
@@ -69,9 +72,11 @@ export async function undeletePhoto(
   } finally {
     for (const each of touched) {
       const { uploadId } = pointerIn(each) ?? {}
-      const replaced = restored.has(each.version) ? undefined : each.version
-      if (uploadId !== undefined)
-        scope.context.releaseParts({ bucket: scope.bucketName, name: photoName, uploadId, replaced })
+      if (uploadId === undefined) continue
+      const seen = restored.has(each.version)
+        ? {}
+        : { replaced: each.version, listVersion: listVersions.get(uploadId) }
+      scope.context.releaseParts({ bucket: scope.bucketName, name: photoName, uploadId, ...seen })
     }
     await lock?.release()
   }
@@ -102,32 +107,33 @@ function isOwn(scope: BucketWriteScope, { modifiedAtMs }: ShardVersion): boolean
 
 /**
  * The list comes first, so after a kill it tells the sweep whose parts these are. It gets a new version even if it is still there: that
- * voids the evidence that the photo is gone.
+ * voids the evidence that the photo is gone. Returns that version.
  */
-async function undeleteParts(scope: BucketWriteScope, pointer: PartsPointer): Promise<void> {
+async function undeleteList(scope: BucketWriteScope, { uploadId, listId }: PartsPointer): Promise<string> {
   const { shards } = bucketOf(scope)
-  const undelete = async (id: string, among: readonly Shard[]) => {
-    const name = folderOfUpload(scope, pointer.uploadId) + id
-    const finding = await findIn(scope.context, among, name)
-    // An unreachable node may have a tombstone, which would delete the part later.
-    requireEveryNode(finding)
-    const version = isLive(finding.newest) ? finding.newest.version : undefined
-    if (version === undefined || id.startsWith(listPrefix))
-      await restoreVersion(scope.context, placeOf(scope, name, among), { version })
-  }
-  await undelete(listPrefix + pointer.listId, shards)
+  const name = folderOfUpload(scope, uploadId) + listPrefix + listId
+  const version = await liveVersionOf(scope, name, shards)
+  return (await restoreVersion(scope.context, placeOf(scope, name, shards), { version })).version
+}
+
+async function undeleteParts(scope: BucketWriteScope, pointer: PartsPointer): Promise<void> {
   const { parts } = await readPartList(scope, pointer)
   for (let at = 0; at < parts.length; at += partsAtOnce) {
-    const some = parts.slice(at, at + partsAtOnce)
-    await Promise.all(
-      some.map(({ id, shardId }) =>
-        undelete(
-          id,
-          shards.filter((shard) => shard.id === shardId),
-        ),
-      ),
-    )
+    const some = parts.slice(at, at + partsAtOnce).map(async ({ id, shardId }) => {
+      const name = folderOfUpload(scope, pointer.uploadId) + id
+      const shards = bucketOf(scope).shards.filter((shard) => shard.id === shardId)
+      if ((await liveVersionOf(scope, name, shards)) === undefined)
+        await restoreVersion(scope.context, placeOf(scope, name, shards))
+    })
+    await Promise.all(some)
   }
+}
+
+async function liveVersionOf({ context }: BucketWriteScope, name: string, shards: readonly Shard[]) {
+  const finding = await findIn(context, shards, name)
+  // An unreachable node may have a tombstone, which would delete the needle later.
+  requireEveryNode(finding)
+  return isLive(finding.newest) ? finding.newest.version : undefined
 }
 
 /** The lookup makes a coordinator that has missed a new shard catch up. */

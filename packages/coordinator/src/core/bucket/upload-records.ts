@@ -45,8 +45,7 @@ export async function beginUpload(
   options: PhotoOptions,
   sizeBytes = 0,
 ): Promise<UploadAddress> {
-  // It begins with the time, so that ids sort by age.
-  // Not a version: those can be ahead of the time, and the id tells the age of the upload.
+  // The id begins with the time, so that ids sort by age. A version could be ahead of the time.
   await scope.context.clock.settle()
   const nowMs = scope.context.clock.nowMs()
   const upload = { name, uploadId: formatVersion(versionOfTime(nowMs)) + randomBytes(8).toString('hex') }
