@@ -72,6 +72,26 @@ test('of two writers that different replicas accept, the acknowledged one wins, 
   for (const store of held.stores.values()) expect(String(await store.read('-/b/photos/a'))).toBe('winner')
 })
 
+test('a completion that lost on one replica is not acknowledged when it is repeated', async () => {
+  const held = await heldCluster({ 1: ['11', '12'] })
+  const [paused, other] = [await held.open(), await held.open()]
+  const [, uploadId] = /<UploadId>(\w+)/.exec((await paused.ask('POST a?uploads')).text) ?? []
+  const { etag } = await paused.ask(`PUT a?uploadId=${uploadId}&partNumber=1`, {}, 'paused')
+  const list = `<CompleteMultipartUpload><Part><PartNumber>1</PartNumber><ETag>${etag}</ETag></Part></CompleteMultipartUpload>`
+  const complete = async () => (await paused.ask(`POST a?uploadId=${uploadId}`, create, list)).text
+  const holding = Promise.all([held.hold('11'), held.hold('12')])
+  const late = complete()
+  const [releaseFirst, releaseSecond] = await holding
+  await held.expireLocks()
+  void held.hold('11').then((release) => release('lose'))
+  expect(await other.status('PUT a', create, 'winner')).toBe(200)
+  releaseFirst()
+  releaseSecond()
+  expect(await late).toContain('<Code>SlowDown<')
+  held.unreachable.add('12')
+  expect(await complete()).toContain('<Error>')
+})
+
 test('a paused writer that chose another shard does not outrank the winner', async () => {
   const held = await heldCluster({ 1: ['11'], 2: ['21'] })
   const [paused, other] = [await held.open(), await held.open(lastShard)]

@@ -45,7 +45,7 @@ export async function heldCluster(shards: Record<string, string[]>, shardIds?: s
     tree,
     stores,
     unreachable,
-    /** Resolves when the next write to each of these nodes has arrived. */
+    /** Resolves when the next write of an object to each of these nodes has arrived. */
     hold: async (...ids: string[]): Promise<Release> => {
       const held = await Promise.all(
         ids.map((id) => new Promise<Release>((resolve) => holds.set(id, resolve))),
@@ -89,7 +89,7 @@ export async function heldCluster(shards: Record<string, string[]>, shardIds?: s
 }
 
 function isWrite({ method, url }: IncomingMessage): boolean {
-  return method === 'PUT' || method === 'DELETE' || url === '/-/blobs'
+  return (method === 'PUT' || method === 'DELETE') && url?.startsWith('/-/b/') === true
 }
 
 /** 'late': changes are reported only once the tree is read, as after a pause. */

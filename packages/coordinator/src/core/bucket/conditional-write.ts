@@ -85,6 +85,7 @@ export class ConditionalWrite implements WriteGuard {
 
   async #check(): Promise<Finding> {
     this.#earlier = await this.#intents.read()
+    await this.#scope.context.rechecks.run(bucketOf(this.#scope).shards, this.#options.name)
     const finding = await findName(this.#scope, this.#options.name, 'write')
     this.#seen = finding.newest?.version ?? noVersion
     const { writableAtMs } = bucketOf(this.#scope)

@@ -16,6 +16,7 @@ import {
   withQuotes,
   metadataOfPhoto,
   putPhoto,
+  requireUncontested,
   type NeedleToWrite,
   writeNeedle,
 } from './write-photo.js'
@@ -89,6 +90,8 @@ export async function completeUpload(
     if (begunOptions === undefined || codeOf(error) !== 'NODES_AWAY') throw error
   })
   if (before !== undefined) {
+    // An upload is closed only after its completion has succeeded.
+    if (begunOptions !== undefined && hasConditions(options)) await requireUncontested(scope, before)
     if (begunOptions !== undefined) await closeIfOpen(scope, upload)
     return before
   }

@@ -26,7 +26,8 @@ import { hash, randomUUID } from 'node:crypto'
 import { deleteAt, queueDeletes, writeTombstones } from '../delete/handle-delete.js'
 import { handlePut, type PutReceipt, type PutRequest } from '../upload/handle-put.js'
 import { WriteDeadline } from '../write-deadline.js'
-import type { WriteGuard, WritePlan } from '../write-guard.js'
+import { NameIntents } from './write-intents.js'
+import { type WriteGuard, writeConflict, type WritePlan } from '../write-guard.js'
 
 export type BucketBody = PhotoBody | PutRequest['receive']
 
@@ -181,6 +182,21 @@ export async function lockName(
   const lock = await takeLock(tree, { path, data: Buffer.from(randomUUID()), waitMs: limits.nameLockMs })
   if (lock !== undefined) return lock
   throw new ClusterError('COORDINATOR_BUSY', 'Concurrent writes to this name conflict: try again')
+}
+
+/**
+ * Call it before acknowledging a repeated conditional write whose needle is there already. A competitor that did not see the needle
+ * may have outranked it on another node. Throws COORDINATOR_BUSY and TREE_AWAY.
+ */
+export async function requireUncontested(scope: BucketWriteScope, { name, version }: ListedPhoto): Promise<void> {
+  const storedName = storedNameOf(scope, name)
+  const lock = await lockName(scope, storedName)
+  try {
+    const intents = await new NameIntents(scope, storedName).read()
+    if (intents.some((intent) => intent.version > version)) throw writeConflict({ mayBeStored: true })
+  } finally {
+    await lock.release()
+  }
 }
 
 /** Throws PRECONDITION_FAILED (details.exists) and NODES_AWAY. */
