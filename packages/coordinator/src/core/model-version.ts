@@ -40,7 +40,7 @@ export class ModelVersion {
     return this.#isBelow(this.#reported)
   }
 
-  /** Call it when a store rejects a request. */
+  /** Call it when a store reports a version above the current one. */
   noteNewer(version: number): void {
     this.#reported = Math.max(this.#reported, version)
     this.catchUp().catch(() => undefined)

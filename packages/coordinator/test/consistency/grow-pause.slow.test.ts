@@ -65,6 +65,18 @@ test('a coordinator that is cut off serves a bucket until it grows, and then ret
   await expect.poll(() => stale.status('GET a')).toBe(200)
 })
 
+test('a coordinator that is cut off learns of a change from the statistics of any store', async () => {
+  const held = await heldCluster(shards, ['1'])
+  const stale = await held.open({ limits: { sizesEveryMs: 50 } })
+  stale.link.set('cut')
+  const current = await putInNewShard(held)
+  await current.coordinator.close()
+  await held.stores.get('11')?.stop()
+  await held.stores.get('11')?.restart()
+  // Only the new shard's store still knows the model version.
+  await expect.poll(async () => (await stale.ask('GET a')).text).toContain('configuration has changed')
+})
+
 test('a write that was sent before the bucket grew is sent again', async () => {
   const held = await heldCluster(shards, ['1'])
   const stale = await openWarm(held)

@@ -15,7 +15,11 @@ import { showNode } from '../node-responses.js'
 import type { ResponseHead } from '../transports/transport.js'
 
 const statsSchema = z.object({
-  fences: z.object({ clock: z.string().regex(fenceClockPattern), nowMs: z.int().min(0) }),
+  fences: z.object({
+    clock: z.string().regex(fenceClockPattern),
+    nowMs: z.int().min(0),
+    model: z.int().min(0).default(0),
+  }),
 })
 const inBucket = /^\/-\/(?:undelete\/-\/)?[bup]\//
 const aboutBuckets = /^\/-\/(?:names\?|stats$)/
@@ -26,7 +30,7 @@ const latestMs = 10 ** trailingDeadlineBytes - 1
 export interface StoreFencesOptions {
   /** The present version of the cluster model, a whole number below 10^15. Undefined: requests have none. */
   readonly model?: () => number | undefined
-  /** Called when a store rejects a request because it has seen this higher version. */
+  /** Called when a store has seen this higher version, as a rejection or its statistics show. */
   readonly onNewerModel?: (model: number) => void
 }
 
@@ -58,6 +62,8 @@ export class StoreFences {
   noteStats({ url }: StoreNode, stats: unknown): void {
     const fences = statsSchema.safeParse(stats).data?.fences
     this.#clocks.set(url, fences && { clock: fences.clock, offsetMs: fences.nowMs - performance.now() })
+    if (fences !== undefined && fences.model > (this.#options.model?.() ?? fences.model))
+      this.#options.onNewerModel?.(fences.model)
   }
 
   /** Only requests about buckets depend on the model. */

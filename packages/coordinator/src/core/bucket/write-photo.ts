@@ -188,7 +188,10 @@ export async function lockName(
  * Call it before acknowledging a repeated conditional write whose needle is there already. A competitor that did not see the needle
  * may have outranked it on another node. Throws COORDINATOR_BUSY and TREE_AWAY.
  */
-export async function requireUncontested(scope: BucketWriteScope, { name, version }: ListedPhoto): Promise<void> {
+export async function requireUncontested(
+  scope: BucketWriteScope,
+  { name, version }: ListedPhoto,
+): Promise<void> {
   const storedName = storedNameOf(scope, name)
   const lock = await lockName(scope, storedName)
   try {
