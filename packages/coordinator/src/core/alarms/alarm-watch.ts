@@ -65,7 +65,7 @@ export class AlarmWatch {
 
   /** Evaluates the alarms and notifies the listeners of changes. Call it every few seconds. */
   evaluateSoon(): void {
-    void this.#job.runNow()
+    if (!this.#job.status.running) void this.#job.runNow()
   }
 
   /** The listener must not throw. Returns a function that unsubscribes it. */

@@ -63,6 +63,7 @@ export async function readReplicas<Result extends AttemptResult>(
   const lacking: ServerNode[] = []
   let failures: Failure[] | undefined
   for (const node of order) {
+    const wasUp = context.isUp(node)
     let result: AttemptResult
     try {
       result = await attempt(node, context.reads)
@@ -77,7 +78,7 @@ export async function readReplicas<Result extends AttemptResult>(
       if (result.damaged === true) lacking.push(node)
       failures = [...(failures ?? []), result]
       const fields = { err: result.cause, status: result.status, node: node.id, shard: shard.id }
-      context.log.warn(fields, 'a read failed on a node')
+      if (wasUp) context.log.warn(fields, 'a read failed on a node')
     } else {
       if (lacking.length > 0 && (result.outcome === 'found' || result.outcome === 'sent'))
         context.readRepair.note({ shardId: shard.id, name, lacking, from: node })
