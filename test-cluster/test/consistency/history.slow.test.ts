@@ -25,6 +25,8 @@ test('every key of a bucket is linearizable under faults, and listings equal rea
       seed: random.between(0, 2 ** 31),
       faults,
       operationsPerFault,
+      // A conditional write that fails can replace a concurrent unconditional one: see docs/design/consistency.md.
+      separatesWrites: !fullFaults,
     })
     for (const name of ['completed', 'exemptOperations', 'exemptPeriods', 'exemptObjects'] as const)
       total[name] += report[name]

@@ -1,0 +1,35 @@
+// The history checker is only as good as the bugs it finds. The short form checks only that they still apply to the source.
+// @module-tag redis
+// @module-tag zookeeper
+import { expect, test } from 'vitest'
+import { faultCount } from '../../src/helpers/fault-count.js'
+import { requireFitting } from '../../src/helpers/mutants.js'
+import { buildMutant } from './harness/build-mutant.js'
+import { runHistory } from './harness/run-history.js'
+import { mutants } from './mutants.js'
+
+/** Timing also decides, so one run may miss what the next one finds. */
+const seeds = [1, 2, 3]
+const count = faultCount('mutants of buckets', { short: 0, full: mutants.length })
+
+test('every mutant applies to the source', () => {
+  for (const mutant of mutants) requireFitting(mutant)
+})
+
+test.each(mutants.slice(0, count))('the checker finds a cluster that $title', async (mutant) => {
+  const workspace = await buildMutant(mutant)
+  let found: string | undefined
+  for (const seed of seeds) {
+    const { violations } = await runHistory({
+      seed,
+      faults: mutant.faults,
+      operationsPerFault: 50,
+      separatesWrites: true,
+      workspace,
+    })
+    found = violations.find((text) => mutant.symptom.test(text))
+    if (found !== undefined) break
+  }
+  console.log(found)
+  expect(found).toBeDefined()
+})

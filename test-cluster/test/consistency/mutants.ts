@@ -1,0 +1,51 @@
+// Safeguards of buckets whose removal the history checker must detect.
+import type { Mutant } from '../../src/helpers/mutants.js'
+import type { FaultKind } from './harness/nemesis.js'
+
+export interface HistoryMutant extends Omit<Mutant, 'suite'> {
+  /** The faults that expose it. */
+  readonly faults: readonly FaultKind[]
+  /** The violation that it causes. */
+  readonly symptom: RegExp
+}
+
+const repeated = (count: number, ...kinds: FaultKind[]) => Array.from({ length: count }, () => kinds).flat()
+
+export const mutants: readonly HistoryMutant[] = [
+  {
+    title: 'ignores the fences of writes',
+    faults: repeated(8, 'pause a conditional write'),
+    symptom: /is not linearizable.*"(?:is|isAbsentOr)":[^,]+,"(?:writes|mayWrite)"/s,
+    edits: [
+      {
+        file: 'store/src/engine/blob/put-rules.ts',
+        text: 'checkFence?.(present?.rank.version)',
+        replacement: '',
+      },
+    ],
+  },
+  {
+    title: 'reads from one replica without checking its siblings',
+    faults: repeated(8, 'pause a machine', 'cut a link to a store', 'cut a link to a store'),
+    symptom: /is not linearizable at \S+ ms \((?:GET|source of a copy): 200\)/,
+    edits: [
+      {
+        file: 'coordinator/src/core/bucket/read-checked.ts',
+        text: 'if (node !== from) checks.push(',
+        replacement: 'if (false) checks.push(',
+      },
+    ],
+  },
+  {
+    title: 'deletes parts whose object it does not find',
+    faults: ['add a shard', 'restore an old configuration'],
+    symptom: /lists \S+ as "\S+", and GET returns undefined/,
+    edits: [
+      {
+        file: 'coordinator/src/core/bucket/remove-parts.ts',
+        text: "return verdict.kind === 'abandoned'",
+        replacement: "return verdict.kind !== 'open'",
+      },
+    ],
+  },
+]
