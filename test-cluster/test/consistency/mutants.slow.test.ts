@@ -22,9 +22,7 @@ test.each(mutants.slice(0, count))('the checker finds a cluster that $title', as
   for (const seed of seeds) {
     const { violations } = await runHistory({
       seed,
-      faults: mutant.faults,
-      operationsPerFault: 50,
-      separatesWrites: true,
+      ...mutant,
       workspace,
     })
     found = violations.find((text) => mutant.symptom.test(text))

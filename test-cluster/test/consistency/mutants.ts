@@ -1,10 +1,9 @@
 // Safeguards of buckets whose removal the history checker must detect.
 import type { Mutant } from '../../src/helpers/mutants.js'
 import type { FaultKind } from './harness/nemesis.js'
+import type { RunOptions } from './harness/run-history.js'
 
-export interface HistoryMutant extends Omit<Mutant, 'suite'> {
-  /** The faults that expose it. */
-  readonly faults: readonly FaultKind[]
+export interface HistoryMutant extends Omit<Mutant, 'suite'>, Omit<RunOptions, 'seed' | 'workspace'> {
   /** The violation that it causes. */
   readonly symptom: RegExp
 }
@@ -14,7 +13,9 @@ const repeated = (count: number, ...kinds: FaultKind[]) => Array.from({ length: 
 export const mutants: readonly HistoryMutant[] = [
   {
     title: 'ignores the fences of writes',
-    faults: repeated(8, 'pause a conditional write'),
+    // Locks still serialise conditional writes, so it takes a race with an unconditional one. All nodes stay reachable.
+    faults: repeated(12, 'pause the replicator'),
+    operationsPerFault: 400,
     symptom: /is not linearizable.*"(?:is|isAbsentOr)":[^,]+,"(?:writes|mayWrite)"/s,
     edits: [
       {
@@ -27,6 +28,8 @@ export const mutants: readonly HistoryMutant[] = [
   {
     title: 'reads from one replica without checking its siblings',
     faults: repeated(8, 'pause a machine', 'cut a link to a store', 'cut a link to a store'),
+    operationsPerFault: 50,
+    separatesWrites: true,
     symptom: /is not linearizable at \S+ ms \((?:GET|source of a copy): 200\)/,
     edits: [
       {
@@ -39,6 +42,8 @@ export const mutants: readonly HistoryMutant[] = [
   {
     title: 'deletes parts whose object it does not find',
     faults: ['add a shard', 'restore an old configuration'],
+    operationsPerFault: 50,
+    separatesWrites: true,
     symptom: /lists \S+ as "\S+", and GET returns undefined/,
     edits: [
       {
