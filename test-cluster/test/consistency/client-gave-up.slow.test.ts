@@ -66,7 +66,7 @@ test('abandoned requests neither replace, delete nor revive what was written sin
     ),
   )
   const opened = await Promise.all(
-    cases.map(({ age, port }) => (age === 'open' ? RawConnection.open(port) : undefined)),
+    cases.map(async ({ age, port }) => (age === 'open' ? RawConnection.open(port) : undefined)),
   )
 
   cluster.coordinator(1).freeze()

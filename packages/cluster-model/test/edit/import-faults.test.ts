@@ -37,7 +37,7 @@ describe('a bucket file with mistakes', () => {
       details: {
         reasons: [
           'generic.acl.0.flags: must be a sum of 1, 2 and 4',
-          'buckets.c: Unrecognized key: "max_size"',
+          'buckets.c: Unrecognized key: "max_size"; did you mean max-size?',
           'buckets.d/e: must be 1 to 32 letters, digits, - or _',
           'admin.acl: Invalid input: expected array, received string',
           'Shard a has nodes 1, the file says 2: correct the file, or update the shard',

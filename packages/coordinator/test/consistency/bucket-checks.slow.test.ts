@@ -52,7 +52,7 @@ test('a multipart object that lacks a part raises an alarm, and fails `check` an
   const checkStore = () => runHosted('backpack', ['check', node('11').path], {})
   expect(await run('check')).toMatchObject({
     code: 0,
-    stdout: expect.stringContaining('2 multipart objects'),
+    stdout: expect.stringContaining('2 multipart objects') as string,
   })
   expect(await checkStore()).toMatchObject({ code: 0 })
   expect(await alarms()).toEqual([])
@@ -63,12 +63,12 @@ test('a multipart object that lacks a part raises an alarm, and fails `check` an
     .toEqual(['PARTS_MISSING Parts are missing from at least 1 multipart object in bucket photos'])
   const stdout = expect.stringContaining(
     'Bucket photos: PARTS ARE MISSING from 1 of 2 multipart objects\n  broken\n',
-  )
+  ) as string
   expect(await run('check')).toMatchObject({ code: 1, stdout })
   expect(await run('repair', '--watch')).toMatchObject({ code: 1, stdout })
   expect(await checkStore()).toMatchObject({
     code: 1,
-    stdout: expect.stringContaining('/broken" lacks parts'),
+    stdout: expect.stringContaining('/broken" lacks parts') as string,
   })
 
   expect(await outcome('DELETE /photos/broken')).toBe('204')

@@ -44,7 +44,10 @@ test.each([
   const stale = await openWarm(held)
   stale.link.set('late')
   const current = await putInNewShard(held)
-  expect(await stale.ask(line, headers)).toMatchObject({ status, text: expect.stringMatching(text) })
+  expect(await stale.ask(line, headers)).toMatchObject({
+    status,
+    text: expect.stringMatching(text) as string,
+  })
   expect(await current.status('HEAD a')).toBe(status === 204 ? 404 : 200)
 })
 

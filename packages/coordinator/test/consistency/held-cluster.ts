@@ -60,7 +60,7 @@ export async function heldCluster(shards: Record<string, string[]>, shardIds?: s
         await tree.remove(`${treePaths.nameLocks}/${name}`)
     },
     /** A coordinator with an S3 listener. It always draws `draw` to choose a shard. */
-    open: async ({ draw = 0, limits = {} as Partial<CoordinatorLimits> } = {}) => {
+    open: async ({ draw = 0, limits = {} }: { draw?: number; limits?: Partial<CoordinatorLimits> } = {}) => {
       const link = new TreeLink(tree)
       const coordinator = await coordinate(cluster, {
         cluster: link.tree,

@@ -5,7 +5,7 @@ import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { until } from '@backpack/test-cluster/until'
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { silentLog } from '@backpack/system'
 import { openServer } from '../../src/server/open-server.js'
 import { textOf } from '../bucket/bucket-cluster.js'
@@ -36,9 +36,11 @@ test('a server that has lost its configuration serves the objects of its first b
   const directory = temporaryDirectory()
   const open = () => openServer({ directory, isDevelopment: true, log: silentLog, onFatal: () => undefined })
   const first = await open()
-  await first.coordinator.bucket('photos').put('a', Buffer.from('kept')).finally(first.close)
+  await first.coordinator.bucket('photos').put('a', Buffer.from('kept'))
+  await first.close()
   rmSync(join(directory, 'cluster.json'))
   const second = await open()
-  expect(await textOf(second.coordinator.bucket('photos'), 'a').finally(second.close)).toBe('kept')
+  onTestFinished(second.close)
+  expect(await textOf(second.coordinator.bucket('photos'), 'a')).toBe('kept')
   expect(second.warnings.join()).toContain('serves the photos in the stores again')
 })
