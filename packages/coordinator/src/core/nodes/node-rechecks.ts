@@ -45,7 +45,7 @@ export class NodeRechecks {
       for (const node of nodes.filter((each) => !up.includes(each)))
         waits.push(mayBeStale ? this.#insist(node, name) : this.#recheck(node, name, waitedShare))
     }
-    if (waits.length > 0) await Promise.all(waits)
+    if (waits.length > 0) await Promise.all(waits.filter((wait) => wait !== undefined))
   }
 
   /** The other nodes may have missed writes, so the read waits for a request that was sent after it began. */
