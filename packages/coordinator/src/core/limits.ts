@@ -130,8 +130,11 @@ export const coordinatorLimits = {
   intentGraceMs: 3_600_000,
   /** How long a request waits for a change of the cluster configuration that a store already knows. */
   modelCatchUpMs: 3_000,
-  /** How long a shard that has joined a bucket takes no uploads while all of the bucket's first shards are unreachable. */
-  announceMsMax: 600_000,
+  /**
+   * How long a shard that has joined a bucket takes no uploads while all of the bucket's first shards are unreachable. It exceeds
+   * `writeMs` plus a ZooKeeper session.
+   */
+  announceMsMax: 45_000,
   /** How long a listing waits for a store that is building its name index. */
   nameIndexMs: 5_000,
   /** A bucket that is being deleted accepts uploads again after this time. */

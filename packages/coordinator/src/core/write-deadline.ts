@@ -3,6 +3,7 @@ import type { Requester } from '@backpack/http-server'
 import { ClusterError } from '@backpack/protocol'
 import { deadlineExceeded } from '@backpack/store-client'
 import type { CoordinatorLimits } from './limits.js'
+import type { WritePlan } from './write-guard.js'
 
 export class WriteDeadline {
   /** On the clock of performance.now(). Undefined while the body is arriving. */
@@ -31,6 +32,16 @@ export class WriteDeadline {
     if (this.deadlineMs === undefined) return
     if (performance.now() >= this.deadlineMs) throw deadlineExceeded()
     await requireWaiting(this.#requester)
+  }
+
+  /** Like check(), for a version that no node has been sent yet. `plan` is that of a conditional write. */
+  async checkUnsent(plan: WritePlan | undefined): Promise<void> {
+    try {
+      await this.check()
+    } catch (error) {
+      plan?.noteUnsent()
+      throw error
+    }
   }
 }
 

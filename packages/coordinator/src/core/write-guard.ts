@@ -7,6 +7,8 @@ export interface WritePlan {
   readonly version: string
   /** A node that has a newer version than this rejects the write. */
   readonly expected: string
+  /** Call it if the write is dropped before any node was contacted. */
+  readonly noteUnsent: () => void
 }
 
 export interface WriteGuard {

@@ -1,5 +1,6 @@
 // Conditional writes whose coordinator is paused between the check and the write, for longer than its lock lasts.
-import { treePaths } from '@backpack/cluster-model'
+import { takeLock, treePaths } from '@backpack/cluster-model'
+import { hash } from 'node:crypto'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { heldCluster } from './held-cluster.js'
 
@@ -158,6 +159,39 @@ test('conditional writes go on with one node down, and wait for a write that onl
   await expect.poll(() => second.status('PUT a', create, 'x')).toBe(412)
   await held.cluster.replicate()
   await expect.poll(() => intentsIn(held), { timeout: 20_000 }).toEqual([])
+})
+
+test.each(['PUT', 'DELETE'])(
+  'a conditional %s that was never sent does not block its name',
+  async (method) => {
+    const held = await heldCluster({ 1: ['11', '12'] })
+    const [late, other] = [await held.open({ limits: { writeMs: 1 } }), await held.open()]
+    const { etag } = await other.ask('PUT a', {}, 'old')
+    held.unreachable.add('12')
+    const lock = await takeLock(held.tree, {
+      path: `${treePaths.nameLocks}/${hash('sha256', '-/b/photos/a')}`,
+      data: Buffer.from('test'),
+      waitMs: 1_000,
+    })
+    const status = late.status(`${method} a`, { 'if-match': etag })
+    expect(await other.status('GET a')).toBe(200)
+    await lock?.release()
+    expect([await status, await intentsIn(held)]).toEqual([503, []])
+    expect(await other.status('PUT a', { 'if-match': etag }, 'new')).toBe(200)
+  },
+)
+
+test('a condition is checked against a node that counts as down but is back', async () => {
+  const held = await heldCluster({ 1: ['11', '12'] })
+  const writer = await held.open({ limits: { probeFailedEveryMs: 60_000, sizesEveryMs: 60_000 } })
+  const other = await held.open()
+  await writer.ask('PUT a', {}, 'old')
+  held.unreachable.add('12')
+  await writer.ask('PUT b', {}, 'b')
+  held.unreachable.clear()
+  void held.hold('11').then((release) => release('lose'))
+  const { etag } = await other.ask('PUT a', {}, 'new')
+  expect(await writer.status('PUT a', { 'if-match': etag }, 'newer')).toBe(200)
 })
 
 test('the number of write intents is bounded', async () => {

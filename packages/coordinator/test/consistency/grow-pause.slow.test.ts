@@ -101,6 +101,14 @@ test('a new shard takes no objects while the first one cannot be told of it', as
   await expect.poll(() => current.status('PUT a', {}, 'new')).toBe(200)
 })
 
+test('a new shard takes objects within a minute if the first one stays unreachable', async () => {
+  const held = await heldCluster(shards, ['1'])
+  held.unreachable.add('11')
+  await growBucket(held.tree, { name: 'photos', shardIds: ['2'] })
+  advanceClock(60_000)
+  expect(await (await held.open()).status('PUT a', {}, 'new')).toBe(200)
+})
+
 test('stores that know a higher model version than a new tree lock nobody out, and still reject stale requests', async () => {
   const held = await heldCluster(shards, ['1'])
   const { tree } = held

@@ -50,9 +50,13 @@ export class ConditionalWrite implements WriteGuard {
   async attempt<Result>(shard: Shard, send: (plan: WritePlan) => Promise<Result>): Promise<Result> {
     for (let tries = 1; ; tries++) {
       const intent = await this.#record(shard)
+      const unsent: WriteIntent[] = []
+      const noteUnsent = () => unsent.push(...this.#own.splice(-1))
       try {
-        return await send({ version: intent.version, expected: this.#seen })
+        return await send({ version: intent.version, expected: this.#seen, noteUnsent })
       } catch (error) {
+        // Its intent would block the name while a node of the shard is down.
+        await this.#intents.remove(unsent).catch(ignoreUnreachable)
         // A failed condition tells the client that nothing was written.
         if (!isRejectedEverywhere(error) || this.#own.length > 1) throw error
         await this.#intents.remove(this.#own.splice(0))
@@ -85,8 +89,7 @@ export class ConditionalWrite implements WriteGuard {
 
   async #check(): Promise<Finding> {
     this.#earlier = await this.#intents.read()
-    await this.#scope.context.rechecks.run(bucketOf(this.#scope).shards, this.#options.name)
-    const finding = await findName(this.#scope, this.#options.name, 'write')
+    const finding = await findName(this.#scope, this.#options.name, 'condition')
     this.#seen = finding.newest?.version ?? noVersion
     const { writableAtMs } = bucketOf(this.#scope)
     const mayBeHidden = (intent: WriteIntent) =>

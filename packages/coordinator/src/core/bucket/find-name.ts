@@ -31,8 +31,8 @@ export interface Finding extends ShardResponses<HeadResult> {
   readonly isDoubtful: boolean
 }
 
-/** A read queues the copies that it finds missing. A write is about to replace or delete them. */
-type Purpose = 'read' | 'write'
+/** A read queues the copies that it finds missing. A write is about to replace or delete them. Reads and conditions recheck nodes that count as down. */
+type Purpose = 'read' | 'write' | 'condition'
 
 const roundsMax = 4
 /** A write with an older version has ended, unless it is unusually slow. */

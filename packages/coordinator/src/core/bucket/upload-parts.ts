@@ -101,7 +101,7 @@ export async function completeUpload(
   const whole = await sumUp(parts, options)
   // Once the list is written, an abort no longer frees the parts.
   if (hasConditions(options))
-    checkConditions(await findName(scope, storedNameOf(scope, name), 'write'), options)
+    checkConditions(await findName(scope, storedNameOf(scope, name), 'condition'), options)
   const list: PartList = {
     format: 1,
     name,

@@ -60,7 +60,7 @@ export async function putPhoto(
   const { contentType, metadata, sizeBytes, client } = photo
   const name = storedNameOf(scope, photo.name)
   const predecessor: Predecessor = { shardId: undefined, version: undefined }
-  let before = await findName(scope, name, 'write')
+  let before = await findName(scope, name, hasConditions(conditions) ? 'condition' : 'write')
   const check = (finding: Finding) => {
     if (guard !== undefined) checkConditions(finding, conditions)
     before = finding

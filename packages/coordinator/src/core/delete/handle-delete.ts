@@ -61,7 +61,7 @@ export async function writeTombstones(
   let newest = newerThan
   for (let round = 0; round < roundsMax; round++) {
     const version = plan?.version ?? (await context.versions.next(newest))
-    await deadline.check()
+    await deadline.checkUnsent(plan)
     const queried = nodesToQuery(context, nodes)
     const results = await Promise.all(queried.map((node) => deleteAt(context, node, path, version, fence)))
     const reached = queried.filter((_, at) => results[at] !== undefined)

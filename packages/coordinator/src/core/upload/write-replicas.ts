@@ -138,7 +138,7 @@ async function sendVersion(
   { shard, blob, copies, plan }: UploadOptions,
   version: string,
 ): Promise<NodeOutcome[]> {
-  await blob.deadline.check()
+  await blob.deadline.checkUnsent(plan)
   const { isUp, stragglers, limits } = context
   const ordered = orderNodes(shard.nodes, blob.name, isUp)
   const ready = ordered.filter((node) => isUp(node) && stragglers.mayTry(node.id))
