@@ -42,7 +42,9 @@ export function openWritable(
 
 async function open(options: StoreOptions, quiet: boolean): Promise<Store> {
   using _progress = new Progress({ label: `opening ${options.path}`, enabled: !quiet })
-  return await Store.open({ ...options, log: noteLog })
+  const store = await Store.open({ ...options, log: noteLog })
+  store.clock.trustSystemClock()
+  return store
 }
 
 /**

@@ -1,14 +1,22 @@
 // The time by which a store deletes: expired blobs, the trash, and what it erases. It is the system's time, unless that is ahead of
 // the cluster's time, which coordinators send, or has jumped ahead in a store that never got one.
-import { type Jobs, type PeriodicJob, SteadyClock } from '@backpack/system'
+import { type Jobs, type PeriodicJob, SteadyClock, within } from '@backpack/system'
 import * as z from 'zod'
 import { StateFile, type StateFileContext } from './disk/state-file.js'
 
-const fileSchema = z.object({ format: z.literal(1), passedMs: z.int().min(0) })
+const fileSchema = z.object({
+  format: z.literal(1),
+  passedMs: z.int().min(0),
+  unconfirmedMs: z.int().min(0).optional(),
+})
 
 const checkEveryMs = 60_000
 const confirmEveryMs = 600_000
 const saveEveryMs = 3_600_000
+/** A stalled disk delays close() by at most this. */
+const saveMsMax = 2_000
+/** How long a store runs on a saved time that no coordinator confirms, over all its restarts. */
+const unconfirmedMsMax = 24 * 3_600_000
 
 export interface StoreClockContext extends StateFileContext {
   readonly standalone: boolean
@@ -17,11 +25,13 @@ export interface StoreClockContext extends StateFileContext {
 }
 
 export class StoreClock {
-  readonly #steady = new SteadyClock()
+  #steady = new SteadyClock()
   readonly #file: StateFile<z.infer<typeof fileSchema>>
   readonly #job: PeriodicJob | undefined
-  #isInCluster = false
-  /** Both are on the clock of performance.now(). */
+  #shouldSave = false
+  #usesSavedTime = false
+  /** These three are on the clock of performance.now(). */
+  #unconfirmedSinceMs: number | undefined
   #confirmedAtMs = Number.NEGATIVE_INFINITY
   #savedAtMs = Number.NEGATIVE_INFINITY
 
@@ -29,8 +39,12 @@ export class StoreClock {
     this.#file = new StateFile(context, 'clock.json', fileSchema)
     const saved = context.standalone ? undefined : this.#file.read()
     // The clock may have changed while the store was stopped. Until a coordinator confirms it, only the saved time is certain.
-    if (saved !== undefined) this.#steady.set(saved.passedMs)
-    this.#isInCluster = saved !== undefined
+    if (saved !== undefined) {
+      this.#steady.set(saved.passedMs)
+      this.#unconfirmedSinceMs = performance.now() - (saved.unconfirmedMs ?? 0)
+      this.#usesSavedTime = true
+      this.#shouldSave = true
+    }
     if (!context.writable) return
     this.#job = context.jobs.start({
       name: 'clock-check',
@@ -42,23 +56,23 @@ export class StoreClock {
 
   /** A time that has certainly passed, in ms since 1970. Deletions are due by this time. */
   get passedMs(): number {
-    const { aheadMs } = this.#steady
+    const aheadMs = this.#aheadMs
     return Date.now() - Math.max(0, aheadMs)
   }
 
   /** The latest that the time may be. Retention periods begin at this time. */
   get latestMs(): number {
-    const { aheadMs } = this.#steady
+    const aheadMs = this.#aheadMs
     return Date.now() - Math.min(0, aheadMs)
   }
 
   /** Whether the system clock is behind, so that the dates of new files are too early. */
   get isBehind(): boolean {
-    return this.#steady.aheadMs < 0
+    return this.#aheadMs < 0
   }
 
   get needsConfirmation(): boolean {
-    return this.#steady.aheadMs !== 0 || performance.now() - this.#confirmedAtMs > confirmEveryMs
+    return this.#aheadMs !== 0 || performance.now() - this.#confirmedAtMs > confirmEveryMs
   }
 
   /** Like hasExpired(), for whoever destroys the blob. */
@@ -69,23 +83,54 @@ export class StoreClock {
   /** Takes the cluster's time, in ms since 1970. Never rejects. */
   async confirm(nowMs: number): Promise<void> {
     this.#steady.set(nowMs)
-    this.#isInCluster = true
+    // The file must not go on saying that the time is unconfirmed.
+    if (this.#unconfirmedSinceMs !== undefined) this.#savedAtMs = Number.NEGATIVE_INFINITY
+    this.#unconfirmedSinceMs = undefined
+    this.#usesSavedTime = false
+    this.#shouldSave = true
     this.#confirmedAtMs = performance.now()
     await this.#job?.runNow()
   }
 
-  /** When it resolves, the file is not touched any more. */
+  /** Ignores the saved time, and leaves its file as it is. For commands that an operator runs. */
+  trustSystemClock(): void {
+    this.#dropSavedTime()
+    this.#shouldSave = false
+  }
+
+  /** Saves the time. When it resolves, the file is not touched any more, unless the disk has stalled. */
   async close(): Promise<void> {
-    await this.#job?.close()
+    if (this.#job === undefined) return
+    await this.#job.close()
+    await within(saveMsMax, this.#save())
+  }
+
+  get #unconfirmedMs(): number {
+    return this.#unconfirmedSinceMs === undefined
+      ? 0
+      : Math.round(performance.now() - this.#unconfirmedSinceMs)
+  }
+
+  get #aheadMs(): number {
+    if (this.#usesSavedTime && this.#unconfirmedMs >= unconfirmedMsMax) this.#dropSavedTime()
+    return this.#steady.aheadMs
+  }
+
+  #dropSavedTime(): void {
+    this.#steady = new SteadyClock()
+    this.#usesSavedTime = false
+  }
+
+  async #save(): Promise<void> {
+    if (!this.#shouldSave) return
+    this.#savedAtMs = performance.now()
+    const state = { format: 1, passedMs: this.passedMs, unconfirmedMs: this.#unconfirmedMs } as const
+    await this.#file.tryWrite(state, "the cluster's time could not be saved, and will be lost on restart")
   }
 
   async #check(): Promise<void> {
-    if (this.#isInCluster && performance.now() - this.#savedAtMs > saveEveryMs) {
-      this.#savedAtMs = performance.now()
-      const consequence = "the cluster's time could not be saved, and will be lost on restart"
-      await this.#file.tryWrite({ format: 1, passedMs: this.passedMs }, consequence)
-    }
-    const { aheadMs } = this.#steady
+    if (performance.now() - this.#savedAtMs > saveEveryMs) await this.#save()
+    const aheadMs = this.#aheadMs
     if (aheadMs !== 0) throw new Error(`The system clock may be ${aheadMs > 0 ? 'ahead' : 'behind'}`)
   }
 }

@@ -3,6 +3,7 @@ import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { MachineClock } from '@backpack/test-cluster/machine-clock'
 import { until } from '@backpack/test-cluster/until'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import { openWritable } from '../../src/cli/open-store.js'
 import { versionOfTime } from '../../src/engine/volume/blob-version.js'
 import { filesWith } from '../helpers/old-bytes.js'
 import { openStore } from '../helpers/open-store.js'
@@ -68,4 +69,29 @@ test('a store whose clock is behind starts no trash volume, which would be remov
   await store.compact(all)
   await store.undelete('deleted')
   expect((await store.get('deleted'))?.data).toEqual(bodyOf('deleted'))
+})
+
+test('a saved time counts for a day of running over all restarts, and not for offline commands', async () => {
+  const path = temporaryDirectory()
+  let ranMs = 0
+  const now = performance.now.bind(performance)
+  const monotonic = vi.spyOn(performance, 'now').mockImplementation(() => now() + ranMs)
+  onTestFinished(() => monotonic.mockRestore())
+  const first = await openStore({ path })
+  await first.clock.confirm(Date.now() - 10 * dayMs)
+  await first.close()
+  const daysBehind = ({ clock }: typeof first) => Math.round((Date.now() - clock.passedMs) / dayMs)
+
+  const offline = await openWritable(path, { quiet: true })
+  expect(daysBehind(offline)).toBe(0)
+  await offline.close()
+
+  const second = await openStore({ path })
+  expect(daysBehind(second)).toBe(10)
+  ranMs += 0.75 * dayMs
+  await second.close()
+  const third = await openStore({ path })
+  expect(daysBehind(third)).toBe(9)
+  ranMs += 0.25 * dayMs
+  expect(daysBehind(third)).toBe(0)
 })
