@@ -1,5 +1,5 @@
 // DeleteBucket races with uploads through another coordinator, and the bucket is created again.
-import { closeBucket } from '@backpack/cluster-model'
+import { closeBucket, epochRecordCodec, markIncomplete } from '@backpack/cluster-model'
 import { coordinate, patientLimits } from '@backpack/test-cluster/small-cluster'
 import { until } from '@backpack/test-cluster/until'
 import { expect, test } from 'vitest'
@@ -91,4 +91,22 @@ test('a bucket that a killed coordinator left closed serves reads, and is reopen
     expect(await outcome(line, sent)).toBe('503 SlowDown')
   await coordinate(s3, { limits: { ...patientLimits, bucketClosedMs: 20 } })
   await until(async () => (await outcome('PUT /photos/b', { body: 'b' })) === '200', 'it is open again')
+})
+
+test.each([
+  ['emptied', 503],
+  ['put back', 503],
+  ['new', 204],
+] as const)('DeleteBucket with stores that are %s returns %i', async (problem, status) => {
+  const { tree, open } = await heldCluster({ 1: ['11', '12'] })
+  if ((await tree.children('/lineage')) === undefined) await tree.create('/lineage', Buffer.alloc(0))
+  for (const id of ['11', '12']) await tree.create(`/lineage/${id}`, epochRecordCodec.encode({ problem }))
+  expect(await (await open()).status('DELETE')).toBe(status)
+})
+
+test('DeleteBucket refuses while a shard is incomplete, and leaves the bucket open', async () => {
+  const { tree, open } = await heldCluster({ 1: ['11'] })
+  await markIncomplete(tree, '1', 0)
+  const { status } = await open()
+  expect([await status('DELETE'), await status('PUT a', {}, 'a')]).toEqual([503, 200])
 })

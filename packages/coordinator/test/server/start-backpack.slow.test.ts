@@ -68,3 +68,8 @@ test('a start that fails leaves nothing behind', async () => {
     await expect(startBackpack(options)).rejects.toMatchObject({ code: 'INVALID_OPTIONS' })
   expect(readdirSync(temporary)).toEqual([])
 })
+
+test('the bucket of a new server can be deleted at once', async () => {
+  const { bucket, status } = await started()
+  expect(await status('DELETE', `/${bucket}`)).toBe(204)
+})

@@ -23,11 +23,12 @@ const deletesAtOnce = 32
 const seenMsMax = 5_000
 const pollMs = 2
 
-/** Throws NODES_AWAY unless all nodes of the bucket respond, BUCKET_UNKNOWN, and the errors of edits. */
+/** Throws NODES_AWAY unless all nodes of the bucket respond and are complete, BUCKET_UNKNOWN, and the errors of edits. */
 export async function removeIfEmpty(scope: BucketWriteScope): Promise<BucketRemoval> {
   const { context, bucketName: name } = scope
   // A bucket that is in use is not closed at all.
   if (await hasPhotos(scope)) return 'not empty'
+  await requireComplete(scope)
   const closingId = await close(scope)
   if (closingId === undefined) return 'interrupted'
   let isRemoved = false
@@ -44,6 +45,7 @@ export async function removeIfEmpty(scope: BucketWriteScope): Promise<BucketRemo
     if (next !== undefined) return 'uploads left'
     const parts = await list(scope, 'part', leftPartsMax + 1)
     if (parts.length > leftPartsMax) return 'parts left'
+    await requireComplete(scope)
     isRemoved = (await removeClosedBucket(context.tree, { name, closingId })).changed
     if (!isRemoved) return 'interrupted'
     // Nothing cleans up the parts of a removed bucket. Before the removal, it might still have been reopened.
@@ -71,6 +73,16 @@ async function close(scope: BucketWriteScope): Promise<string | undefined> {
   const closingId = changed ? own : (await readCluster(context.tree)).buckets.get(name)?.closingId
   await untilSeen(scope, (bucket) => bucket === undefined || bucket.closingId === closingId)
   return bucketOf(scope).closingId === closingId ? closingId : undefined
+}
+
+/** An empty listing proves nothing if stores have lost data. */
+async function requireComplete(scope: BucketWriteScope): Promise<void> {
+  const { alarms, incompleteShards } = scope.context
+  for (const { id, nodes } of bucketOf(scope).shards) {
+    const losses = await Promise.all(nodes.map((node) => alarms.hasLostData(node.id)))
+    if (incompleteShards.has(id) || losses.includes(true))
+      throw new ClusterError('NODES_AWAY', `Shard ${id} is incomplete until it has been repaired`)
+  }
 }
 
 async function hasPhotos(scope: BucketWriteScope): Promise<boolean> {
