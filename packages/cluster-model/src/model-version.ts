@@ -1,6 +1,6 @@
 // The model version orders the states of the buckets, so that stores can reject requests that were planned with an earlier one. It is
 // the version of /buckets-map, which every writer raises, plus an offset that makes up for a tree that has started again at 0.
-import { codeOf } from '@backpack/protocol'
+import { codeOf, plausibleModelMax } from '@backpack/protocol'
 import type { ClusterTree } from './tree/cluster-tree.js'
 import { modelOffsetCodec, readIfValid } from './znode-codec.js'
 import { treePaths } from './znode-paths.js'
@@ -14,9 +14,10 @@ export function modelVersionOf(bucketsVersion: number, offset = 0): number {
 
 /**
  * Call it after a store has reported `reported`. If the tree is below that even now, the store has its number from an earlier tree,
- * and the offset is raised. Throws TREE_AWAY and TREE_CLOSED.
+ * and the offset is raised. An implausible number is ignored. Throws TREE_AWAY and TREE_CLOSED.
  */
 export async function adoptModelVersion(tree: ClusterTree, reported: number): Promise<void> {
+  if (reported > plausibleModelMax) return
   const path = treePaths.modelOffset
   const node = await tree.get(path)
   const offset = (await readIfValid(tree, path, modelOffsetCodec))?.offset

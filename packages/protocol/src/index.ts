@@ -109,6 +109,7 @@ export {
   modelHeader,
   noVersion,
   parseFence,
+  plausibleModelMax,
   trailingDeadlineBytes,
 } from './headers/fence.js'
 export { type HostAndPort, isReachable, showAddress, showHost, urlOf } from './names/hosts.js'

@@ -90,7 +90,7 @@ export interface NodeVersions {
 
 /** What a write was planned on. A store of 1.2.0 or later rejects the write if that is out of date. */
 export interface WriteFence {
-  /** On the clock of performance.now(). For a body that is still arriving, it is read again when the body has ended. */
+  /** On the clock of performance.now(). It is read again before each send, and when a body that was still arriving has ended. */
   readonly deadlineMs?: number | undefined
   /** The version of the cluster model. Default: the present one for a name in a bucket, else none. */
   readonly model?: number | undefined

@@ -119,6 +119,13 @@ describe.each([
     expect(await current.head(node, path)).toMatchObject({ outcome: 'found' })
   })
 
+  test('an implausible model is not learned', async () => {
+    const { store, node, clientWith } = await setUp()
+    for (const model of [10 ** 15 - 1, 10 ** 14, 7])
+      await put(await clientWith(model), node, { fence: inTime() }, `${path}${model}`)
+    expect(store.store.fences.report().model).toBe(7)
+  })
+
   test('a read does not raise the model', async () => {
     const { store, node, clientWith } = await setUp()
     await (await clientWith(9)).head(node, path)

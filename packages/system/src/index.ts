@@ -46,7 +46,7 @@ export {
 } from './redis-access.js'
 export { Sequence } from './sequence.js'
 export { alignTick, shareTick } from './share-tick.js'
-export { SteadyClock, systemOriginMs } from './steady-clock.js'
+export { SteadyClock, SuspendedTime, systemOriginMs } from './steady-clock.js'
 export { Throttle } from './throttle.js'
 export { ReusedBuffers } from './reused-buffers.js'
 export { parseDuration, parseSize, withUnit } from './units.js'

@@ -63,3 +63,20 @@ export class SteadyClock {
     }
   }
 }
+
+/** A smaller step of the wall clock may be rounding, or a delay between reading the two clocks. */
+const stepMsMin = 1_000
+
+/** The time that performance.now() has missed while the machine was suspended. Every forward step of the wall clock counts as that. */
+export class SuspendedTime {
+  #originMs = systemOriginMs()
+  #totalMs = 0
+
+  /** Since this object was made. It never decreases. */
+  get totalMs(): number {
+    const originMs = systemOriginMs()
+    if (originMs - this.#originMs >= stepMsMin) this.#totalMs += originMs - this.#originMs
+    this.#originMs = originMs
+    return this.#totalMs
+  }
+}

@@ -1,13 +1,13 @@
 // A write or delete is carried out only while somebody waits for it. Otherwise it could replace what its client has written since.
 import type { Requester } from '@backpack/http-server'
 import { ClusterError } from '@backpack/protocol'
-import { deadlineExceeded } from '@backpack/store-client'
+import { deadlineExceeded, type WriteFence } from '@backpack/store-client'
+import { SuspendedTime } from '@backpack/system'
 import type { CoordinatorLimits } from './limits.js'
 import type { WritePlan } from './write-guard.js'
 
 export class WriteDeadline {
-  /** On the clock of performance.now(). Undefined while the body is arriving. */
-  deadlineMs: number | undefined
+  #started: { readonly deadlineMs: number; readonly suspended: SuspendedTime } | undefined
   readonly #limits: CoordinatorLimits
   readonly #requester: Requester | undefined
 
@@ -17,10 +17,30 @@ export class WriteDeadline {
     this.#requester = requester
   }
 
+  /** On the clock of performance.now(), so it moves back when the machine was suspended. Undefined while the body is arriving. */
+  get deadlineMs(): number | undefined {
+    return this.#started && this.#started.deadlineMs - this.#started.suspended.totalMs
+  }
+
+  /** The fence follows later changes of the deadline. */
+  fenceWith(expected: string | undefined): WriteFence {
+    if (expected === undefined) return this
+    const read = () => this.deadlineMs
+    return {
+      expected,
+      get deadlineMs() {
+        return read()
+      },
+    }
+  }
+
   /** Call it when the request is complete. Only the first call counts. */
   start(sizeBytes = 0): this {
     const { writeMs, writeBytesPerSecondMin } = this.#limits
-    this.deadlineMs ??= performance.now() + writeMs + (1000 * sizeBytes) / writeBytesPerSecondMin
+    this.#started ??= {
+      suspended: new SuspendedTime(),
+      deadlineMs: performance.now() + writeMs + (1000 * sizeBytes) / writeBytesPerSecondMin,
+    }
     return this
   }
 
@@ -29,8 +49,9 @@ export class WriteDeadline {
    * writes next. Rejects with DEADLINE_EXCEEDED.
    */
   async check(): Promise<void> {
-    if (this.deadlineMs === undefined) return
-    if (performance.now() >= this.deadlineMs) throw deadlineExceeded()
+    const { deadlineMs } = this
+    if (deadlineMs === undefined) return
+    if (performance.now() >= deadlineMs) throw deadlineExceeded()
     await requireWaiting(this.#requester)
   }
 

@@ -1,5 +1,5 @@
 // A bucket grows while a coordinator is paused or cut off from the tree.
-import { growBucket, treePaths } from '@backpack/cluster-model'
+import { adoptModelVersion, growBucket, treePaths } from '@backpack/cluster-model'
 import { expect, test } from 'vitest'
 import { advanceClock } from '../helpers/advance-clock.js'
 import { heldCluster } from './held-cluster.js'
@@ -123,4 +123,10 @@ test('stores that know a higher model version than a new tree lock nobody out, a
   stale.link.set('cut')
   await putInNewShard(held)
   expect(await stale.status('GET a')).toBe(503)
+})
+
+test('an implausible model version is not adopted', async () => {
+  const { tree } = await heldCluster(shards, ['1'])
+  await adoptModelVersion(tree, 10 ** 15 - 1)
+  expect(await tree.get(treePaths.modelOffset)).toBeUndefined()
 })

@@ -4,6 +4,7 @@ import { StoreNode } from '@backpack/test-cluster/store-node'
 import { TcpProxy } from '@backpack/test-cluster/tcp-proxy'
 import { until } from '@backpack/test-cluster/until'
 import { expect, test } from 'vitest'
+import { advanceClock } from '../helpers/advance-clock.js'
 import { bytesOf, prepare } from '../s3/signing.js'
 import { type S3Plan, smallS3 } from '../s3/small-s3.js'
 
@@ -83,3 +84,17 @@ test.each([true, false])(
     expect((await ask('GET /photos/cat')).text).toBe('first')
   },
 )
+
+test.each([
+  ['PUT', { body: 'late' }],
+  ['PUT', { body: 'late', headers: { 'if-match': '*' } }],
+  ['DELETE', {}],
+])('a %s is not sent again after the machine was suspended (%j)', async (method, options) => {
+  const { link, ask, outcome, releaseAfter } = await heldCluster({})
+  link.holds = /^(?:PUT|DELETE) \/-\/b\//
+  const late = outcome(`${method} /photos/cat`, options)
+  await until(() => link.held.length > 0, 'the write is held')
+  advanceClock(600_000)
+  await releaseAfter(0)
+  expect([await late, (await ask('GET /photos/cat')).text]).toEqual(['503 ServiceUnavailable', 'first'])
+})

@@ -1,7 +1,7 @@
 // Finds out whether the client of a request has given up. A closed connection looks like one that its client has only half-closed, but
-// such a client ends its side together with its request. So a later end counts as a departure. After a stall of this process the times
-// are unknown, and every end counts.
-import { shareTick } from '@backpack/system'
+// such a client ends its side together with its request. So a later end counts as a departure. After a stall of this process or a
+// suspension of its machine the times are unknown, and every end counts that was not seen before.
+import { shareTick, SuspendedTime } from '@backpack/system'
 import type { IncomingMessage } from 'node:http'
 import type { Socket } from 'node:net'
 import { setImmediate, setTimeout } from 'node:timers/promises'
@@ -25,8 +25,12 @@ const endWaitMs = 50
 const catchUpMs = 2_000
 /** More than the backlog of a listener: each iteration accepts one connection. */
 const acceptRoundsMax = 4_096
+/** How many stalls are remembered. They last longer together than a write may wait. */
+const stallsMax = 32
 
 interface Stall {
+  /** What was seen until then was seen before the stall. */
+  readonly begunAtMs: number
   readonly endedAtMs: number
   /** When the connections that arrived meanwhile had all been accepted. */
   acceptedAtMs: number
@@ -34,7 +38,10 @@ interface Stall {
 
 export class Departures {
   readonly limits: DepartureLimits
-  #stall: Stall | undefined
+  readonly #stalls: Stall[] = []
+  readonly #suspended = new SuspendedTime()
+  #suspendedMs = 0
+  #checkedAtMs = performance.now()
   /** When the process is next known to run, unless it stalls. */
   #dueAtMs: number
   #activeUntilMs = 0
@@ -58,15 +65,22 @@ export class Departures {
   ofSocket(socket: Socket): Requester {
     const nowMs = performance.now()
     this.#activeUntilMs = nowMs + activeMs
-    if (this.#stopTicks !== undefined) this.#stopActive ??= shareTick(activeEveryMs, () => this.#tick())
+    if (this.#stopTicks !== undefined && this.#stopActive === undefined) {
+      this.#stopActive = shareTick(activeEveryMs, () => this.#tick())
+      this.#tick()
+    }
     return new Requester(this, socket, nowMs)
   }
 
   /** Includes a stall that has just ended: input may be handled before the timers run. */
-  lastStall(nowMs: number): Readonly<Stall> | undefined {
-    if (nowMs - this.#dueAtMs >= this.limits.stallMs) this.#noteStall(nowMs)
+  stalls(nowMs: number): readonly Readonly<Stall>[] {
+    const suspendedMs = this.#suspended.totalMs
+    if (suspendedMs - this.#suspendedMs >= this.limits.stallMs) this.#noteStall(this.#checkedAtMs, nowMs)
+    else if (nowMs - this.#dueAtMs >= this.limits.stallMs) this.#noteStall(this.#dueAtMs, nowMs)
+    this.#suspendedMs = suspendedMs
+    this.#checkedAtMs = nowMs
     this.#dueAtMs = nowMs + (this.#stopActive === undefined ? this.limits.checkEveryMs : activeEveryMs)
-    return this.#stall
+    return this.#stalls
   }
 
   close(): void {
@@ -81,12 +95,12 @@ export class Departures {
       this.#stopActive?.()
       this.#stopActive = undefined
     }
-    this.lastStall(nowMs)
+    this.stalls(nowMs)
   }
 
-  #noteStall(endedAtMs: number): void {
-    const stall = { endedAtMs, acceptedAtMs: Number.POSITIVE_INFINITY }
-    this.#stall = stall
+  #noteStall(begunAtMs: number, endedAtMs: number): void {
+    const stall = { begunAtMs, endedAtMs, acceptedAtMs: Number.POSITIVE_INFINITY }
+    if (this.#stalls.push(stall) > stallsMax) this.#stalls.shift()
     const rounds = new AcceptedFirst()
     const onAccepted = () => {
       stall.acceptedAtMs = performance.now()
@@ -120,12 +134,16 @@ export class Requester {
     const times = timesOf(this.#socket)
     if (this.#socket.destroyed || times === undefined) return this.#socket.destroyed
     const nowMs = performance.now()
-    const stall = this.#departures.lastStall(nowMs)
-    const isAffected =
-      stall !== undefined &&
-      times.openedAtMs <= stall.acceptedAtMs &&
-      this.#begunAtMs <= stall.acceptedAtMs + catchUpMs
-    if (!isAffected) return (times.endedAtMs ?? 0) - this.#receivedAtMs > this.#departures.limits.halfCloseMs
+    const stall = this.#departures
+      .stalls(nowMs)
+      .findLast(
+        ({ begunAtMs, acceptedAtMs }) =>
+          times.openedAtMs <= acceptedAtMs &&
+          this.#begunAtMs <= acceptedAtMs + catchUpMs &&
+          (times.endedAtMs ?? nowMs) >= begunAtMs,
+      )
+    if (stall === undefined)
+      return (times.endedAtMs ?? 0) - this.#receivedAtMs > this.#departures.limits.halfCloseMs
     if (times.endedAtMs !== undefined) return true
     return this.#hasLeftAfter(Math.max(this.#receivedAtMs, stall.endedAtMs) + endWaitMs - nowMs)
   }

@@ -8,6 +8,8 @@ export const modelHeader = 'x-backpack-model'
 export const noVersion = '0'.repeat(16)
 /** The length of a deadline that follows a body, in decimal digits. */
 export const trailingDeadlineBytes = 15
+/** Nobody adopts a higher model version, so that a fence always has room for later ones. */
+export const plausibleModelMax = 10 ** 14
 export const fenceClockPattern = /^[0-9a-f]{8}$/
 
 const fencePattern = /^(?:(\d{1,15})|-):(?:([0-9a-f]{8}):(\d{1,15}|\+)|-:-):(?:([0-9a-f]{16})|-)$/

@@ -7,6 +7,7 @@ import {
   type Fence,
   fenceClockPattern,
   modelHeader,
+  plausibleModelMax,
   trailingDeadlineBytes,
 } from '@backpack/protocol'
 import * as z from 'zod'
@@ -63,7 +64,7 @@ export class StoreFences {
     const fences = statsSchema.safeParse(stats).data?.fences
     this.#clocks.set(url, fences && { clock: fences.clock, offsetMs: fences.nowMs - performance.now() })
     if (fences !== undefined && fences.model > (this.#options.model?.() ?? fences.model))
-      this.#options.onNewerModel?.(fences.model)
+      this.#noteNewer(fences.model)
   }
 
   /** Only requests about buckets depend on the model. */
@@ -112,9 +113,13 @@ export class StoreFences {
   rejectionIn(node: StoreNode, { status, headers }: ResponseHead): ClusterError | undefined {
     const model = status === 412 ? Number(headers[modelHeader]) : Number.NaN
     if (!Number.isSafeInteger(model)) return undefined
-    this.#options.onNewerModel?.(model)
+    this.#noteNewer(model)
     const message = `Store ${showNode(node)} has seen a newer cluster configuration`
     return new ClusterError('MODEL_OUTDATED', message, { nodeId: node.id, model })
+  }
+
+  #noteNewer(model: number): void {
+    if (model <= plausibleModelMax) this.#options.onNewerModel?.(model)
   }
 
   #noteRefusal(node: StoreNode, error: unknown): void {

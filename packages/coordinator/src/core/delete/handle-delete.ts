@@ -57,7 +57,7 @@ export async function writeTombstones(
   }: { readonly path: string; readonly newerThan: string; readonly plan?: WritePlan | undefined },
   deadline = new WriteDeadline(context.limits).start(),
 ): Promise<string> {
-  const fence = { deadlineMs: deadline.deadlineMs, expected: plan?.expected }
+  const fence = deadline.fenceWith(plan?.expected)
   let newest = newerThan
   for (let round = 0; round < roundsMax; round++) {
     const version = plan?.version ?? (await context.versions.next(newest))

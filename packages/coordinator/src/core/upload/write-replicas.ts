@@ -252,7 +252,7 @@ async function sendTo(
     version,
     signal,
     isArriving: arrival !== undefined,
-    fence: expected === undefined ? blob.deadline : { deadlineMs: blob.deadline.deadlineMs, expected },
+    fence: blob.deadline.fenceWith(expected),
   }
   const startedAtMs = performance.now()
   let error: unknown

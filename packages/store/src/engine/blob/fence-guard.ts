@@ -1,10 +1,11 @@
 // Rejects requests whose fence is out of date, such as those of a coordinator that was paused. Nothing here is stored on disk.
-import { type Fence, formatVersion } from '@backpack/protocol'
+import { type Fence, formatVersion, plausibleModelMax } from '@backpack/protocol'
+import { SuspendedTime } from '@backpack/system'
 import { randomBytes } from 'node:crypto'
 import { StoreError } from '../../errors.js'
 
-/** A smaller step of the wall clock may be rounding, or a delay between reading the two clocks. */
-const stepMsMin = 1_000
+/** No version of a znode is higher. */
+const znodeVersionMax = 2 ** 31
 
 /** Receives the version that the name has, while its lock is held. Throws if the write must not happen. */
 export type WriteCheck = (present: bigint | undefined) => void
@@ -12,8 +13,7 @@ export type WriteCheck = (present: bigint | undefined) => void
 export class FenceGuard {
   readonly #clock = randomBytes(4).toString('hex')
   #model = 0
-  #wallOffsetMs = Date.now() - performance.now()
-  #skippedMs = 0
+  readonly #suspended = new SuspendedTime()
   readonly #presentWrites: () => Promise<unknown>
   #olderWrites: Promise<unknown> | undefined
 
@@ -35,6 +35,8 @@ export class FenceGuard {
   /** Call it only for a request from a sender that may write. */
   learn(fence: Fence | undefined): void {
     if (fence?.model === undefined || fence.model <= this.#model) return
+    // Coordinators adopt what a store has learned. The bound grows with time, so that their next versions are learned, too.
+    if (fence.model > Math.min(plausibleModelMax, znodeVersionMax + Date.now())) return
     this.#model = fence.model
     this.#olderWrites = this.#presentWrites()
   }
@@ -70,10 +72,6 @@ export class FenceGuard {
    * a step that was a correction, writes are rejected once and sent again.
    */
   #nowMs(): number {
-    const monotonicMs = performance.now()
-    const offsetMs = Date.now() - monotonicMs
-    if (offsetMs - this.#wallOffsetMs >= stepMsMin) this.#skippedMs += offsetMs - this.#wallOffsetMs
-    this.#wallOffsetMs = offsetMs
-    return Math.floor(monotonicMs + this.#skippedMs)
+    return Math.floor(performance.now() + this.#suspended.totalMs)
   }
 }
