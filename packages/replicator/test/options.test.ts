@@ -28,6 +28,6 @@ test('every problem is reported at once, unknown options too', () => {
 
 test('a bandwidth so low that stores would consider the uploads too slow is refused', () => {
   const options = { cluster, concurrency: 16, bandwidthBytesPerSecond: 100_000 }
-  expect(() => resolveOptions(options)).toThrow(/32768 for each of the 16 tasks/)
+  expect(() => resolveOptions(options)).toThrow(/32768 for each of the 16 concurrent tasks/)
   expect(resolveOptions({ ...options, concurrency: 2 }).bandwidthBytesPerSecond).toBe(100_000)
 })

@@ -5,6 +5,7 @@ import { workspaceFolder } from '../../src/cluster/workspace-programs.js'
 import { procedurePages, readPage } from '../../src/helpers/page-commands.js'
 
 const testFiles = [
+  'packages/coordinator/test/consistency/lost-buckets.slow.test.ts',
   'packages/coordinator/test/server/backup/round-trip.slow.test.ts',
   'packages/coordinator/test/server/copies.slow.test.ts',
   'packages/coordinator/test/server/takeover/growing.slow.test.ts',

@@ -65,7 +65,7 @@ test('status shows the rest when the whole queue is unreachable', async () => {
   try {
     const { code, stdout } = await run('status')
     expect(stdout).toContain(`Cluster ${zooKeeper.connectString}/photos at `)
-    expect(stdout).toMatch(/Queue\n {2}.*0 of 2 servers|Queue\n(.|\n)*(answer|away)/i)
+    expect(stdout).toMatch(/Queue\n {2}No queue server responds/)
     expect(code).toBe(0)
   } finally {
     await redis.restart()

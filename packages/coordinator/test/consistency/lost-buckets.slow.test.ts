@@ -1,5 +1,6 @@
 // The cluster configuration loses a bucket whose objects are still in the stores.
 import { removeBucket, saveModel, treePaths } from '@backpack/cluster-model'
+import { readPage } from '@backpack/test-cluster/page-commands'
 import { startCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { until } from '@backpack/test-cluster/until'
@@ -27,9 +28,12 @@ test('commands name a namespace that no bucket has, and `bucket add --namespace`
   ])
   expect(JSON.parse(listed.stdout)).toEqual([{ namespace, bucket: null, shards: ['1'] }])
   for (const { stderr } of [restored, added]) expect(stderr).toContain(`--namespace ${namespace} --shards 1`)
-  expect((await run('bucket', 'add', 'found', '--namespace', namespace)).code).toBe(0)
-  await until(() => coordinator.snapshot.buckets.has('found'), 'the bucket is known')
-  expect((await ask('GET /found/a', { user: undefined })).text).toBe('kept')
+  for (const command of readPage('operations/recovery.md').get('Recovering a bucket') ?? []) {
+    const typed = command.replace(/photos\.\.\w+/, namespace).replace('--shards 1,2', '--shards 1')
+    expect(await run(...typed.split(' ').slice(1))).toMatchObject({ code: 0 })
+  }
+  await until(() => coordinator.snapshot.buckets.has('photos'), 'the bucket is known')
+  expect((await ask('GET /photos/a', { user: undefined })).text).toBe('kept')
 })
 
 test('a server that has lost its configuration serves the objects of its first bucket again', async () => {
