@@ -33,7 +33,7 @@ export const mutants: readonly HistoryMutant[] = [
     symptom: /is not linearizable at \S+ ms \((?:GET|source of a copy): 200\)/,
     edits: [
       {
-        file: 'coordinator/src/core/bucket/read-checked.ts',
+        file: 'coordinator/src/core/bucket/objects/read-checked.ts',
         text: 'if (node !== from) checks.push(',
         replacement: 'if (false) checks.push(',
       },
@@ -47,7 +47,7 @@ export const mutants: readonly HistoryMutant[] = [
     symptom: /lists \S+ as "\S+", and GET returns undefined/,
     edits: [
       {
-        file: 'coordinator/src/core/bucket/remove-parts.ts',
+        file: 'coordinator/src/core/bucket/multipart/remove-parts.ts',
         text: "return verdict.kind === 'abandoned'",
         replacement: "return verdict.kind !== 'open'",
       },

@@ -13,9 +13,9 @@ import type {
   PartUploads,
   PhotoRange,
   WriteConditions,
-} from './bucket/bucket.js'
+} from './bucket/objects/bucket.js'
 import { type BucketRemoval, removeIfEmpty } from './bucket/remove-bucket.js'
-import { type BucketBody, deletePhoto, metadataOfPhoto, putPhoto } from './bucket/write-photo.js'
+import { type BucketBody, deletePhoto, metadataOfPhoto, putPhoto } from './bucket/objects/write-photo.js'
 import type { UploadWatcher, CoreContext } from './core-context.js'
 import { handleDelete, type DeleteReceipt } from './delete/handle-delete.js'
 import type { CoordinatorLimits } from './limits.js'
@@ -37,22 +37,26 @@ import { ClusterStatus } from './status/cluster-status.js'
 import { handleDeletedVersions, handleUndelete, type UndeleteReceipt } from './delete/handle-undelete.js'
 import type { DeletedVersionsReport } from './delete/deleted-versions.js'
 import { handlePut, type PutReceipt, type PutRequest } from './upload/handle-put.js'
-import { bucketOf, type BucketWriteScope, storedNameOf } from './bucket/bucket-scope.js'
-import { whileOpen } from './bucket/closed-buckets.js'
-import { listPhotos } from './bucket/list-names.js'
-import { findOrphans, type OrphanedUpload, removeOrphan } from './bucket/orphaned-uploads.js'
-import { putInParts } from './bucket/put-in-parts.js'
-import { getPhoto, headPhoto } from './bucket/read-photo.js'
+import { bucketOf, type BucketWriteScope, storedNameOf } from './bucket/objects/bucket-scope.js'
+import { whileOpen } from './bucket/objects/closed-buckets.js'
+import { listPhotos } from './bucket/objects/list-names.js'
+import { findOrphans, type OrphanedUpload, removeOrphan } from './bucket/multipart/orphaned-uploads.js'
+import { putInParts } from './bucket/multipart/put-in-parts.js'
+import { getPhoto, headPhoto } from './bucket/objects/read-photo.js'
 import { deletedVersionsOf, undeletePhoto } from './bucket/undelete-photo.js'
-import { completeUpload, listParts, putPart } from './bucket/upload-parts.js'
+import { completeUpload, listParts, putPart } from './bucket/multipart/upload-parts.js'
 import {
   abortUpload,
   beginUpload,
   listUploads,
   readUploadOptions,
   uploadUnknown,
-} from './bucket/upload-records.js'
-import { type PartsVerification, verifyParts, type VerifyPartsOptions } from './bucket/verify-parts.js'
+} from './bucket/multipart/upload-records.js'
+import {
+  type PartsVerification,
+  verifyParts,
+  type VerifyPartsOptions,
+} from './bucket/multipart/verify-parts.js'
 
 export interface Core {
   /** Stores a blob outside of buckets, in the requested shard or in one that the core chooses. See handlePut(). */

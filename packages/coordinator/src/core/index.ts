@@ -30,8 +30,8 @@ export {
   type PhotoRange,
   type UploadAddress,
   type WriteConditions,
-} from './bucket/bucket.js'
-export type { OrphanedUpload } from './bucket/orphaned-uploads.js'
+} from './bucket/objects/bucket.js'
+export type { OrphanedUpload } from './bucket/multipart/orphaned-uploads.js'
 export type { UploadedImage, UploadWatcher } from './core-context.js'
 export type { DeleteReceipt } from './delete/handle-delete.js'
 export type { ChoiceExplanation } from './placement/explain-choice.js'

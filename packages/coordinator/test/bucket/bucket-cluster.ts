@@ -9,7 +9,7 @@ import {
 } from '@backpack/test-cluster/small-cluster'
 import { text } from 'node:stream/consumers'
 import { onTestFinished } from 'vitest'
-import type { Bucket, PageOptions } from '../../src/core/bucket/bucket.js'
+import type { Bucket, PageOptions } from '../../src/core/bucket/objects/bucket.js'
 import { Coordinator } from '../../src/coordinator.js'
 
 export async function bucketCluster({ shardIds, ...plan }: ClusterPlan & { shardIds?: string[] } = {}) {

@@ -7,7 +7,7 @@ import fs from 'node:fs'
 import { join } from 'node:path'
 import { crc32 } from 'node:zlib'
 import { expect, test } from 'vitest'
-import type { Bucket } from '../../src/core/bucket/bucket.js'
+import type { Bucket } from '../../src/core/bucket/objects/bucket.js'
 import { movingCluster, untilListed } from '../admin/transfer/moving-cluster.js'
 
 const perFolder = 1_000

@@ -4,12 +4,12 @@ import { ClusterError, codeOf } from '@backpack/protocol'
 import { queryStoreFeatures } from '@backpack/store-client'
 import { randomUUID } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
-import { bucketOf, type BucketWriteScope, prefixOf } from './bucket-scope.js'
-import { reopenOrLog } from './closed-buckets.js'
-import { listNames } from './list-names.js'
-import type { NameLine } from './node-pages.js'
-import { abortUpload, listUploads } from './upload-records.js'
-import { deleteNeedle } from './write-photo.js'
+import { bucketOf, type BucketWriteScope, prefixOf } from './objects/bucket-scope.js'
+import { reopenOrLog } from './objects/closed-buckets.js'
+import { listNames } from './objects/list-names.js'
+import type { NameLine } from './objects/node-pages.js'
+import { abortUpload, listUploads } from './multipart/upload-records.js'
+import { deleteNeedle } from './objects/write-photo.js'
 
 /**
  * After 'uploads left' and 'parts left' a later call can succeed: there were too many for one call. 'interrupted': the bucket was

@@ -15,12 +15,12 @@ import {
   requireEveryNode,
   requireEveryShard,
   storedNameOf,
-} from './bucket-scope.js'
-import { findIn, findName, isLive } from './find-name.js'
-import { listPrefix, readPartList } from './part-list.js'
-import { listedPhotoOf, type PartsPointer, pointerIn, withoutPointer } from './photo-of.js'
-import { lockParts } from './remove-parts.js'
-import { dropOlder } from './write-photo.js'
+} from './objects/bucket-scope.js'
+import { findIn, findName, isLive } from './objects/find-name.js'
+import { listPrefix, readPartList } from './objects/part-list.js'
+import { listedPhotoOf, type PartsPointer, pointerIn, withoutPointer } from './objects/photo-of.js'
+import { lockParts } from './multipart/remove-parts.js'
+import { dropOlder } from './objects/write-photo.js'
 
 /** A store batches the searches for parts that are requested concurrently. */
 const partsAtOnce = 16

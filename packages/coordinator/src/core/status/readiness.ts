@@ -4,7 +4,7 @@ import type { ClusterSnapshot, ServerNode } from '@backpack/cluster-model'
 import { detailOf, messageOf } from '@backpack/protocol'
 import { text } from 'node:stream/consumers'
 import { setTimeout } from 'node:timers/promises'
-import { type LookupContext, queryShards } from '../bucket/bucket-scope.js'
+import { type LookupContext, queryShards } from '../bucket/objects/bucket-scope.js'
 import { queryNode } from '../nodes/node-health.js'
 import type { CoreContext } from '../core-context.js'
 

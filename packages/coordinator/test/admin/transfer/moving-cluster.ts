@@ -8,7 +8,7 @@ import fs from 'node:fs'
 import { dirname, join } from 'node:path'
 import { buffer } from 'node:stream/consumers'
 import { expect } from 'vitest'
-import type { Bucket } from '../../../src/core/bucket/bucket.js'
+import type { Bucket } from '../../../src/core/bucket/objects/bucket.js'
 import { backpackCluster } from '../backpack-cluster.js'
 
 export interface Summary {

@@ -6,9 +6,9 @@ import * as z from 'zod'
 import { folderOfUpload, bucketOf, type BucketScope } from './bucket-scope.js'
 import type { OpenPhoto } from './bucket.js'
 import { findName, liveIn } from './find-name.js'
-import type { PlacedPart } from '../nodes/bucket-caches.js'
+import type { PlacedPart } from '../../nodes/bucket-caches.js'
 import { type PartsPointer } from './photo-of.js'
-import { readNeedle } from '../read/read-replicas.js'
+import { readNeedle } from '../../read/read-replicas.js'
 
 export const listPrefix = 'list.'
 

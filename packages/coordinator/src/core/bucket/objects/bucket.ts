@@ -1,9 +1,9 @@
 // What programs can do with a bucket: photos that have a name, and no shard id. core.ts leads to the code of each call.
 import type { BlobHeaders } from '@backpack/protocol'
 import type { Readable } from 'node:stream'
-import type { ImageFacts } from '../image-options.js'
-import type { UndeleteReceipt } from '../delete/handle-undelete.js'
-import type { ShardVersions } from '../delete/deleted-versions.js'
+import type { ImageFacts } from '../../image-options.js'
+import type { UndeleteReceipt } from '../../delete/handle-undelete.js'
+import type { ShardVersions } from '../../delete/deleted-versions.js'
 
 /** If an iterable throws, even after its last bytes, nothing is stored, and the call throws the same. */
 export type PhotoBody = Uint8Array | AsyncIterable<Uint8Array>

@@ -1,9 +1,9 @@
 // Removes the needles of an upload's folder that judge-upload.ts finds to be garbage.
 import type { TreeLock } from '@backpack/cluster-model'
-import { type BucketWriteScope, folderOfUpload, prefixOf } from './bucket-scope.js'
+import { type BucketWriteScope, folderOfUpload, prefixOf } from '../objects/bucket-scope.js'
 import { judgeUpload, type KnownUpload, type Verdict } from './judge-upload.js'
-import { walkNames } from './list-names.js'
-import { lockName, deleteNeedle, dropOlder } from './write-photo.js'
+import { walkNames } from '../objects/list-names.js'
+import { lockName, deleteNeedle, dropOlder } from '../objects/write-photo.js'
 
 /** Returns the last verdict. Throws like judgeUpload(), and what locks, listings and deletes throw. */
 export function removeUnusedParts(scope: BucketWriteScope, upload: KnownUpload): Promise<Verdict> {

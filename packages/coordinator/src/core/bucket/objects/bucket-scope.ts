@@ -2,10 +2,10 @@
 import type { NamedBucket, ServerNode, Shard } from '@backpack/cluster-model'
 import type { Requester } from '@backpack/http-server'
 import { checkNameInBucket, ClusterError, codeOf, type NamespaceKind, namespaceOf } from '@backpack/protocol'
-import type { CoreContext } from '../core-context.js'
-import { isOutdated } from '../model-version.js'
-import type { ReadContext } from '../read/read-replicas.js'
-import type { UploadContext } from '../upload/handle-put.js'
+import type { CoreContext } from '../../core-context.js'
+import { isOutdated } from '../../model-version.js'
+import type { ReadContext } from '../../read/read-replicas.js'
+import type { UploadContext } from '../../upload/handle-put.js'
 
 export type BucketReadContext = ReadContext &
   Pick<CoreContext, 'alarms' | 'incompleteShards' | 'clock' | 'places' | 'partLists' | 'limits'>

@@ -5,7 +5,7 @@ import { codeOf } from '@backpack/protocol'
 import type { PeriodicJob } from '@backpack/system'
 import { hash } from 'node:crypto'
 import * as z from 'zod'
-import type { CoreContext } from '../core-context.js'
+import type { CoreContext } from '../../core-context.js'
 import type { BucketWriteContext, BucketWriteScope } from './bucket-scope.js'
 import { type Finding, findName, versionIn } from './find-name.js'
 

@@ -1,6 +1,6 @@
 // Stores a body that is too large for one needle as a multipart upload.
 import { ClusterError } from '@backpack/protocol'
-import type { BucketWriteScope } from './bucket-scope.js'
+import type { BucketWriteScope } from '../objects/bucket-scope.js'
 import type {
   BodyOptions,
   ListedPhoto,
@@ -8,7 +8,7 @@ import type {
   PhotoOptions,
   UploadedPart,
   WriteConditions,
-} from './bucket.js'
+} from '../objects/bucket.js'
 import { completeUpload, partsMax, putPart } from './upload-parts.js'
 import { abortUpload, beginUpload } from './upload-records.js'
 

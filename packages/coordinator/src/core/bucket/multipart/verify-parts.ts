@@ -1,10 +1,16 @@
 // Verifies that the part lists and parts of a bucket's multipart photos exist. It reads no part data.
 import { detailOf, formatVersion, msOfVersion } from '@backpack/protocol'
-import { bucketOf, type BucketScope, folderOfUpload, prefixOf, storedNameOf } from './bucket-scope.js'
-import { findIn, findName, isLive, liveIn } from './find-name.js'
-import { listNames, walkNames } from './list-names.js'
-import { listPrefix, readPartList } from './part-list.js'
-import { type PartsPointer, pointerIn } from './photo-of.js'
+import {
+  bucketOf,
+  type BucketScope,
+  folderOfUpload,
+  prefixOf,
+  storedNameOf,
+} from '../objects/bucket-scope.js'
+import { findIn, findName, isLive, liveIn } from '../objects/find-name.js'
+import { listNames, walkNames } from '../objects/list-names.js'
+import { listPrefix, readPartList } from '../objects/part-list.js'
+import { type PartsPointer, pointerIn } from '../objects/photo-of.js'
 
 export interface PartsVerification {
   /** How many multipart photos were verified. */

@@ -2,11 +2,11 @@
 // Each is also a valid part list without parts, so coordinators of 1.1.0 take it for no part. See docs/design/formats/buckets.md.
 import { codeOf } from '@backpack/protocol'
 import * as z from 'zod'
-import { type BucketWriteScope, folderOfUpload } from './bucket-scope.js'
-import type { UploadAddress } from './bucket.js'
-import { findIn, type Needle } from './find-name.js'
-import { listPrefix, readJson } from './part-list.js'
-import { deleteNeedle, writeNeedle } from './write-photo.js'
+import { type BucketWriteScope, folderOfUpload } from '../objects/bucket-scope.js'
+import type { UploadAddress } from '../objects/bucket.js'
+import { findIn, type Needle } from '../objects/find-name.js'
+import { listPrefix, readJson } from '../objects/part-list.js'
+import { deleteNeedle, writeNeedle } from '../objects/write-photo.js'
 
 /** It sorts after all part lists, so markers are removed last. */
 export const markerPrefix = `${listPrefix}state.`

@@ -4,7 +4,7 @@ import type { ServerNode, Shard } from '@backpack/cluster-model'
 import { codeOf } from '@backpack/protocol'
 import type { HeadResult, NodeBlob } from '@backpack/store-client'
 import type { Readable } from 'node:stream'
-import { orderNodes } from '../nodes/node-order.js'
+import { orderNodes } from '../../nodes/node-order.js'
 import { bucketOf, type BucketScope, hasShards } from './bucket-scope.js'
 import { lookUp, versionIn } from './find-name.js'
 

@@ -7,7 +7,7 @@ import { findName, isLive, liveIn, type LiveNeedle, lookUp } from './find-name.j
 import { readParts } from './part-list.js'
 import { photoOf, pointerIn } from './photo-of.js'
 import { agrees, readChecked } from './read-checked.js'
-import { type OpenBlob, readNeedle, type WantedNeedle } from '../read/read-replicas.js'
+import { type OpenBlob, readNeedle, type WantedNeedle } from '../../read/read-replicas.js'
 
 /** The photo may be replaced between the lookup and the read. */
 const triesMax = 5

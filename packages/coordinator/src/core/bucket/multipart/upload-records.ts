@@ -8,15 +8,15 @@ import {
   versionOfTime,
 } from '@backpack/protocol'
 import { randomBytes } from 'node:crypto'
-import { prefixOf, type BucketWriteScope, storedNameOf } from './bucket-scope.js'
-import type { PartUploads, PhotoOptions, UploadAddress, UploadPage } from './bucket.js'
-import { findName, liveIn, type LiveNeedle } from './find-name.js'
-import { parsePageOptions, walkNames } from './list-names.js'
-import { readJson } from './part-list.js'
-import { partsHeader } from './photo-of.js'
+import { prefixOf, type BucketWriteScope, storedNameOf } from '../objects/bucket-scope.js'
+import type { PartUploads, PhotoOptions, UploadAddress, UploadPage } from '../objects/bucket.js'
+import { findName, liveIn, type LiveNeedle } from '../objects/find-name.js'
+import { parsePageOptions, walkNames } from '../objects/list-names.js'
+import { readJson } from '../objects/part-list.js'
+import { partsHeader } from '../objects/photo-of.js'
 import { abortedMarker, begunMarker, tryWriteMarker, writeMarker } from './upload-markers.js'
 import { shardForParts } from './upload-shard.js'
-import { deleteNeedle, writeNeedle, metadataOfPhoto } from './write-photo.js'
+import { deleteNeedle, writeNeedle, metadataOfPhoto } from '../objects/write-photo.js'
 
 /** Between the name and the id. It sorts before all that names usually have. */
 const separator = '\u0001'

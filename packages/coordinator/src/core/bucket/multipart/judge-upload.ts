@@ -7,12 +7,12 @@ import {
   folderOfUpload,
   requireEveryNode,
   storedNameOf,
-} from './bucket-scope.js'
-import type { UploadAddress } from './bucket.js'
-import { findName, isLive, type LiveNeedle, type Needle } from './find-name.js'
-import { walkNames } from './list-names.js'
-import { listPrefix, readPartList } from './part-list.js'
-import { pointerIn } from './photo-of.js'
+} from '../objects/bucket-scope.js'
+import type { UploadAddress } from '../objects/bucket.js'
+import { findName, isLive, type LiveNeedle, type Needle } from '../objects/find-name.js'
+import { walkNames } from '../objects/list-names.js'
+import { listPrefix, readPartList } from '../objects/part-list.js'
+import { pointerIn } from '../objects/photo-of.js'
 import { abortedMarker, begunMarker, completedPrefix, markerPrefix, readMarker } from './upload-markers.js'
 import { recordNameOf } from './upload-records.js'
 

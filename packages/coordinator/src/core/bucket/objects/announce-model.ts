@@ -1,8 +1,8 @@
 // A coordinator that has missed the growth of a bucket queries only the earlier shards. So a new shard takes no needles until a store
 // of one of the first shards knows the model version, and rejects that coordinator.
 import type { NamedBucket, ServerNode } from '@backpack/cluster-model'
-import type { Announcement } from '../model-version.js'
-import { queryNode } from '../nodes/node-health.js'
+import type { Announcement } from '../../model-version.js'
+import { queryNode } from '../../nodes/node-health.js'
 import {
   bucketOf,
   type BucketReadContext,

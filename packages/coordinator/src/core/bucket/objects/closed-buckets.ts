@@ -1,7 +1,7 @@
 // A bucket is closed to uploads while remove-bucket.ts checks that it is empty. This is what that means for everybody else.
 import { type ClusterSnapshot, reopenBucket } from '@backpack/cluster-model'
 import { ClusterError } from '@backpack/protocol'
-import type { CoreContext } from '../core-context.js'
+import type { CoreContext } from '../../core-context.js'
 import { bucketOf, type BucketScope } from './bucket-scope.js'
 
 /** Throws COORDINATOR_BUSY if the bucket is closed, and like bucketOf(). */

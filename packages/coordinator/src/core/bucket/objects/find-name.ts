@@ -2,7 +2,7 @@
 import type { ServerNode, Shard } from '@backpack/cluster-model'
 import { msOfVersion } from '@backpack/protocol'
 import type { HeadResult, NodeBlob } from '@backpack/store-client'
-import { queryNode } from '../nodes/node-health.js'
+import { queryNode } from '../../nodes/node-health.js'
 import {
   queryShards,
   bucketOf,

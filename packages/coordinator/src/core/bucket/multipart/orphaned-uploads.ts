@@ -1,9 +1,9 @@
 // Lists and removes orphans: uploads whose parts no photo is found to use, but for which there is no evidence that they are garbage.
 import { msOfVersion } from '@backpack/protocol'
-import { type BucketWriteScope, folderOfUpload } from './bucket-scope.js'
+import { type BucketWriteScope, folderOfUpload } from '../objects/bucket-scope.js'
 import { judgeUpload, requireReliableCluster } from './judge-upload.js'
-import { walkNames } from './list-names.js'
-import { listPrefix } from './part-list.js'
+import { walkNames } from '../objects/list-names.js'
+import { listPrefix } from '../objects/part-list.js'
 import { removeParts, uploadIdsOf } from './remove-parts.js'
 
 export interface OrphanedUpload {

@@ -1,7 +1,7 @@
 // Receives the parts of an upload, and makes a photo of them without copying any data.
 import { formatChecksum, ClusterError, codeOf, combineChecksums } from '@backpack/protocol'
 import { hash, randomBytes } from 'node:crypto'
-import { folderOfUpload, type BucketWriteScope, storedNameOf } from './bucket-scope.js'
+import { folderOfUpload, type BucketWriteScope, storedNameOf } from '../objects/bucket-scope.js'
 import type {
   CompleteOptions,
   ListedPhoto,
@@ -9,7 +9,7 @@ import type {
   PhotoOptions,
   UploadAddress,
   UploadedPart,
-} from './bucket.js'
+} from '../objects/bucket.js'
 import {
   checkConditions,
   hasConditions,
@@ -19,12 +19,12 @@ import {
   requireUncontested,
   type NeedleToWrite,
   writeNeedle,
-} from './write-photo.js'
-import { findName, liveIn } from './find-name.js'
-import { walkNames } from './list-names.js'
-import type { NameQuery } from './node-pages.js'
-import { listPrefix, type PartList, readPartList, readParts } from './part-list.js'
-import { listedPhotoOf, pointerHeader, pointerIn } from './photo-of.js'
+} from '../objects/write-photo.js'
+import { findName, liveIn } from '../objects/find-name.js'
+import { walkNames } from '../objects/list-names.js'
+import type { NameQuery } from '../objects/node-pages.js'
+import { listPrefix, type PartList, readPartList, readParts } from '../objects/part-list.js'
+import { listedPhotoOf, pointerHeader, pointerIn } from '../objects/photo-of.js'
 import { markCompleted, recordIntentToComplete } from './upload-markers.js'
 import { shardForParts, shardOfParts } from './upload-shard.js'
 import { closeUpload, readUploadOptions, requireOpen, uploadUnknown } from './upload-records.js'

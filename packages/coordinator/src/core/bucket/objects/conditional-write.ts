@@ -3,7 +3,7 @@
 // anything newer than the check saw, its intent makes later writers outrank it, and it is acknowledged only if it still has the lock.
 import type { Shard, TreeLock } from '@backpack/cluster-model'
 import { ClusterError, codeOf, noVersion } from '@backpack/protocol'
-import { isRejectedEverywhere, type WriteGuard, writeConflict, type WritePlan } from '../write-guard.js'
+import { isRejectedEverywhere, type WriteGuard, writeConflict, type WritePlan } from '../../write-guard.js'
 import { bucketOf, type BucketWriteScope } from './bucket-scope.js'
 import { type Finding, findName, versionIn } from './find-name.js'
 import { isSettled, NameIntents, versionsInShard, type WriteIntent } from './write-intents.js'

@@ -8,7 +8,7 @@ import {
   pathOfName,
   versionBefore,
 } from '@backpack/protocol'
-import type { Predecessor } from '../placement/choose-shard.js'
+import type { Predecessor } from '../../placement/choose-shard.js'
 import { announceShards, hasUnannouncedShard, isWritable } from './announce-model.js'
 import {
   bucketOf,
@@ -23,11 +23,11 @@ import { requireNotClosed } from './closed-buckets.js'
 import { type Finding, findName, liveIn, type Needle, findIn } from './find-name.js'
 import { listedPhotoOf, partsHeader, pointerIn } from './photo-of.js'
 import { hash, randomUUID } from 'node:crypto'
-import { deleteAt, queueDeletes, writeTombstones } from '../delete/handle-delete.js'
-import { handlePut, type PutReceipt, type PutRequest } from '../upload/handle-put.js'
-import { WriteDeadline } from '../write-deadline.js'
+import { deleteAt, queueDeletes, writeTombstones } from '../../delete/handle-delete.js'
+import { handlePut, type PutReceipt, type PutRequest } from '../../upload/handle-put.js'
+import { WriteDeadline } from '../../write-deadline.js'
 import { NameIntents } from './write-intents.js'
-import { type WriteGuard, writeConflict, type WritePlan } from '../write-guard.js'
+import { type WriteGuard, writeConflict, type WritePlan } from '../../write-guard.js'
 
 export type BucketBody = PhotoBody | PutRequest['receive']
 

@@ -2,8 +2,8 @@
 // abandoned, has expired, or was forgotten because a coordinator stopped. It also counts the orphans, which only a command removes.
 import type { PeriodicJob } from '@backpack/system'
 import { codeOf, formatVersion, msOfVersion } from '@backpack/protocol'
-import type { CoreContext, PartsOwner } from '../core-context.js'
-import type { BucketWriteContext, BucketWriteScope } from './bucket-scope.js'
+import type { CoreContext, PartsOwner } from '../../core-context.js'
+import type { BucketWriteContext, BucketWriteScope } from '../objects/bucket-scope.js'
 import { type KnownUpload, requireReliableCluster, type Verdict } from './judge-upload.js'
 import { removeUnusedParts, uploadIdsOf } from './remove-parts.js'
 import { markCompleted } from './upload-markers.js'

@@ -2,9 +2,9 @@
 // and whole in that shard's backup.
 import type { Shard } from '@backpack/cluster-model'
 import { hash } from 'node:crypto'
-import { weighShards } from '../placement/choose-shard.js'
-import { isRated } from '../placement/score-shards.js'
-import { bucketOf, type BucketWriteScope } from './bucket-scope.js'
+import { weighShards } from '../../placement/choose-shard.js'
+import { isRated } from '../../placement/score-shards.js'
+import { bucketOf, type BucketWriteScope } from '../objects/bucket-scope.js'
 
 interface Wanted {
   readonly uploadId: string
