@@ -81,7 +81,7 @@ test.each([
   [[], { ...keyVariables, BACKPACK_SECRET_KEY_FILE: 'file' }, 2, 'not both'],
   [[], { BACKPACK_BUCKET: 'My Photos' }, 2, 'BACKPACK_BUCKET'],
   [['--tls-cert', 'cert.pem', '--tls-key', 'key.pem'], {}, 1, 'cannot be read'],
-  [['--tls-cert', 'cert.pem'], {}, 2, 'must be set together'],
+  [['--tls-cert', 'cert.pem'], {}, 2, 'must be given together'],
   [['--keep-deleted', '7d', '--erase-after', '1d'], {}, 2, 'must be longer'],
 ])('%j with %j is refused before anything is created', async (args, env, code, message) => {
   const directory = join(temporaryDirectory(), 'data')
