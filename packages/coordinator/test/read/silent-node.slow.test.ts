@@ -11,8 +11,13 @@ const names = Array.from({ length: 12 }, (_, at) => `photo-${at}.jpg`)
 /** `requests` has what node 12 was sent, except for probes and statistics. */
 async function clusterWithSilentNode() {
   const requests: string[] = []
-  const silent = createServer(({ url = '' }) => {
-    if (url !== '/-/live' && url !== '/-/stats') requests.push(url)
+  let isSilent = false
+  const silent = createServer(({ url = '' }, response) => {
+    // A write needs the node's statistics first, so the node falls silent with the first request for a photo.
+    if (url === '/-/stats' && !isSilent) response.setHeader('content-type', 'application/json').end('{}')
+    if (url === '/-/live' || url === '/-/stats') return
+    isSilent = true
+    requests.push(url)
   })
   const otherNodes = { 12: `http://127.0.0.1:${await listenOnFreePort(silent)}` }
   // Only the deadline of a request can find out that the node is silent.

@@ -67,7 +67,7 @@ export const listCommand: Command = {
 
 export const infoCommand: Command = {
   usage: 'info <directory> <name>',
-  describe: 'Show the location of a blob and verify it',
+  describe: 'Show where a blob is, and verify it',
   positionals: {
     directory: { type: 'string', describe: 'The data directory; the store may be running' },
     name: { type: 'string', describe: "The blob's name" },
