@@ -23,7 +23,7 @@ export const compactCommand: Command = {
     'compact-rate': {
       type: 'string',
       describe:
-        'Throttle to this many bytes per second (500kb, 1gb); default: 32mb with --url, otherwise unlimited',
+        'Throttle to this many bytes per second (500kb, 1gb); default: 32mb for a running store, otherwise unlimited',
     },
     ...keyMapOptions,
     ...clusterSecretOption,
