@@ -4,7 +4,7 @@ import { codeOf, detailOf, meaningOf, missingCacheControl, uncached } from '@bac
 import { logFailure } from '@backpack/system'
 import { randomBytes } from 'node:crypto'
 import { type Core, requireWaiting } from '../../core/index.js'
-import { noSuchBucket, type Right } from '../auth/bucket-rights.js'
+import { noSuchBucket } from '../auth/bucket-rights.js'
 import { addCorsHeaders, preflightResponse, refuseForeignPage } from '../auth/cors.js'
 import { readClaim, Signature } from '../auth/sigv4.js'
 import { asApiError, apiStatuses, ApiError } from '../common/api-error.js'
@@ -13,82 +13,15 @@ import { bucketOfHost, invalidUri, parseTarget, type Target } from '../common/ta
 import { crc32Header } from './body/checksums.js'
 import { hasBody, refuseBody, checkBucketConfiguration, pathStyleRequired } from './body/unexpected-body.js'
 import { allowedBucket, type Call } from './call.js'
-import {
-  deleteBucketCors,
-  getBucketCors,
-  putBucketCors,
-  createBucket,
-  deleteBucket,
-  listBuckets,
-} from './operations/buckets.js'
-import { completeMultipartUpload } from './operations/complete-upload.js'
+import { createBucket } from './operations/buckets.js'
 import { checkVersionId } from './operations/conditions.js'
-import { copyObject, copySourceHeader, uploadPartCopy } from './operations/copy-object.js'
-import { deleteObject, deleteObjects } from './operations/delete-objects.js'
-import { getAcl, getBucketLocation, getBucketVersioning, headBucket } from './operations/fixed-responses.js'
+import { copySourceHeader } from './operations/copy-object.js'
 import { getObject } from './operations/get-object.js'
-import { listMultipartUploads, listObjects, listObjectVersions } from './operations/listings.js'
-import { abortMultipartUpload, createMultipartUpload, listParts, uploadPart } from './operations/multipart.js'
-import { putObject } from './operations/put-object.js'
+import { type Route, routeOf } from './routes.js'
 import { errorDocument, xmlType } from './xml.js'
 
-type Operation = (call: Call) => ApiResponse | Promise<ApiResponse>
-type Route = readonly [operation: Operation, right?: Right]
-
-const routes = (table: Record<string, Route>): ReadonlyMap<string, Route> => new Map(Object.entries(table))
-
-const ofService = routes({ GET: [listBuckets], HEAD: [listBuckets] })
-
-const ofBucket = routes({
-  HEAD: [headBucket, 'read'],
-  GET: [listObjects, 'list'],
-  'GET versions': [listObjectVersions, 'list'],
-  'GET uploads': [listMultipartUploads, 'list'],
-  'GET location': [getBucketLocation, 'read'],
-  'GET versioning': [getBucketVersioning, 'read'],
-  'GET acl': [getAcl, 'list'],
-  'GET cors': [getBucketCors, 'list'],
-  PUT: [createBucket],
-  'PUT cors': [putBucketCors, 'manage'],
-  'POST delete': [deleteObjects, 'write'],
-  DELETE: [deleteBucket, 'manage'],
-  'DELETE cors': [deleteBucketCors, 'manage'],
-})
-
-const putOrCopyObject = uploadOrCopy(putObject, copyObject)
-const putOrCopyPart = uploadOrCopy(uploadPart, uploadPartCopy)
-
-const ofObject = routes({
-  HEAD: [getObject, 'read'],
-  GET: [getObject, 'read'],
-  'GET acl': [getAcl, 'read'],
-  'GET uploadId': [listParts, 'list'],
-  PUT: [putOrCopyObject, 'write'],
-  'PUT uploadId': [putOrCopyPart, 'write'],
-  'POST uploads': [createMultipartUpload, 'write'],
-  'POST uploadId': [completeMultipartUpload, 'write'],
-  DELETE: [deleteObject, 'write'],
-  'DELETE uploadId': [abortMultipartUpload, 'write'],
-})
-
-const uploads: ReadonlySet<Operation> = new Set([putOrCopyObject, putOrCopyPart])
-const documentReaders: ReadonlySet<Operation> = new Set([
-  putBucketCors,
-  deleteObjects,
-  completeMultipartUpload,
-])
 /** Some SDKs name the operation in the parameter `x-id`. */
 const objectOperation = /^(?:Put|Get|Copy|Delete)Object$/
-
-const words = (text: string): ReadonlySet<string> => new Set(text.split(/\s+/))
-/** S3 tells operations apart by a word in the query: the subresource. */
-const objectSubresources = words(
-  'acl attributes legal-hold renameObject restore retention select tagging torrent uploadId uploads',
-)
-const bucketSubresources =
-  words(`abac accelerate acl analytics cors delete encryption intelligent-tiering inventory lifecycle location
-  logging metadataConfiguration metadataTable metrics notification object-lock ownershipControls policy policyStatus publicAccessBlock
-  replication requestPayment session tagging uploadId uploads versioning versions website`)
 
 const movedHeader =
   /^x-amz-(?!(?:algorithm|credential|date|expires|signedheaders|signature|content-sha256)$)/i
@@ -167,12 +100,13 @@ async function operate(core: Core, sent: ApiRequest, target: Target): Promise<Ap
   }
   const claim = readClaim(headers, target, Date.now())
   const signature = claim && new Signature(claim, sent, target)
-  const [operation, right] = routeOf(method, target)
+  const route = routeOf(method, target)
+  const [operation, right] = route
   // Third parties append arbitrary parameters to the URL of a public photo.
   if (target.isQueryMalformed && (claim !== undefined || operation !== getObject)) throw invalidUri()
   const request = claim?.isLink === true ? withHeadersOfLink(sent, target) : sent
   requirePathStyle(request, target)
-  if (hasBody(request)) await checkBody(operation, request)
+  if (hasBody(request)) await checkBody(route, request)
   const call: Call = { core, request, target, signature, right }
   if (right !== undefined) allowedBucket(call)
   if (method !== 'GET' && method !== 'HEAD') {
@@ -209,10 +143,6 @@ function errorResponseOf(
   return { status, headers, body: Buffer.from(document) }
 }
 
-function uploadOrCopy(upload: Operation, copy: Operation): Operation {
-  return (call) => (call.request.headers.has(copySourceHeader) ? copy(call) : upload(call))
-}
-
 /** Throws InvalidRequest if a request for an object has no key, because its SDK has put the bucket into the host name. */
 function requirePathStyle({ headers }: ApiRequest, { key, query }: Target): void {
   if (key === '' && (headers.has(copySourceHeader) || objectOperation.test(query.get('x-id') ?? '')))
@@ -220,39 +150,10 @@ function requirePathStyle({ headers }: ApiRequest, { key, query }: Target): void
 }
 
 /** Rejects with InvalidRequest if the operation would ignore the body of this request. */
-async function checkBody(operation: Operation, request: ApiRequest): Promise<void> {
-  const isUpload = uploads.has(operation) && !request.headers.has(copySourceHeader)
+async function checkBody([operation, , body]: Route, request: ApiRequest): Promise<void> {
+  const isUpload = body === 'upload' && !request.headers.has(copySourceHeader)
   if (operation === createBucket) await checkBucketConfiguration(request)
-  else if (!isUpload && !documentReaders.has(operation)) await refuseBody(request)
-}
-
-/** Whether the request is a GetObject or a HeadObject. Throws like routeOf(). */
-export function isObjectRead(method: string, target: Target): boolean {
-  return routeOf(method, target)[0] === getObject
-}
-
-/** Throws NotImplemented, MethodNotAllowed or InvalidArgument. */
-function routeOf(method: string, { bucket, key, query }: Target): Route {
-  const isRead = method === 'GET' || method === 'HEAD'
-  const subresources = key === '' ? bucketSubresources : objectSubresources
-  let name = method
-  for (const [word, value] of query) {
-    // S3 gets new subresources. A write to an unknown one must not replace or delete the object itself.
-    if (subresources.has(word) || (!isRead && value === '' && !/^(?:x-|partNumber$|versionId$)/i.test(word)))
-      name += ` ${word}`
-  }
-  if (!isRead && query.has('partNumber') && !query.has('uploadId'))
-    throw new ApiError('InvalidArgument', 'A partNumber needs an uploadId')
-  const route = (bucket === '' ? ofService : key === '' ? ofBucket : ofObject).get(name)
-  if (route !== undefined) return route
-  if (name !== method)
-    throw new ApiError('NotImplemented', `Backpack does not implement this operation: ${name}`)
-  if (method === 'POST' && bucket !== '' && key === '')
-    throw new ApiError(
-      'NotImplemented',
-      'Backpack does not support POST form uploads: use a presigned URL for PUT',
-    )
-  throw new ApiError('MethodNotAllowed', 'The specified method is not allowed against this resource.')
+  else if (!isUpload && body !== 'document') await refuseBody(request)
 }
 
 /** SDKs move `x-amz-…` headers into the query of a link. Returns the request with these among its headers. */
