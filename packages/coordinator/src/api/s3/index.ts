@@ -7,7 +7,8 @@ import { serveHttp } from '../common/serve-http.js'
 import { handleS3Request } from './handle-s3-request.js'
 import { errorDocument, xmlType } from './xml.js'
 
-export { handleS3Request, isObjectRead } from './handle-s3-request.js'
+export { handleS3Request } from './handle-s3-request.js'
+export { isObjectRead } from './routes.js'
 
 const faultCodes: Readonly<Record<string, string>> = {
   HEADERS_TOO_LARGE: 'RequestHeaderSectionTooLarge',
