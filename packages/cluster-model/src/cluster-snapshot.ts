@@ -75,8 +75,13 @@ export interface CorsRule {
   readonly maxAgeSeconds?: number | undefined
 }
 
+/** What the manager of a bucket can set. schema/bucket-settings.ts has the limits. */
+export interface BucketSettings {
+  readonly cors: readonly CorsRule[]
+}
+
 /** Shards with one namespace and one access list. The lists of these shards do not apply to its photos. */
-export interface NamedBucket {
+export interface NamedBucket extends BucketSettings {
   readonly name: string
   /** The stores keep its photos under this. A later bucket with the same name gets another one. */
   readonly namespace: string
@@ -88,7 +93,6 @@ export interface NamedBucket {
   /** For each of its shards by id, also for one that the model has lost: when it starts to accept uploads, in ms since 1970. */
   readonly writableAtMs: ReadonlyMap<string, number>
   readonly access: ShardAccess
-  readonly cors: readonly CorsRule[]
   readonly createdAtMs: number
 }
 

@@ -9,6 +9,7 @@ export {
   type AclEntry,
   aclFlags,
   bucketOfName,
+  type BucketSettings,
   type ClusterSnapshot,
   type CorsRule,
   type DaemonEntry,
@@ -44,12 +45,13 @@ export {
   reopenBucket,
   removeBucket,
   removeClosedBucket,
-  setBucketCors,
+  setBucketSettings,
   createKey,
   provisionAccess,
   revokeKey,
 } from './edit/edit-buckets.js'
 export type { EditOptions, EditReport } from './edit/apply-edit.js'
+export { settingsOf } from './schema/bucket-settings.js'
 export { generateToken } from './edit/plans/access-lists.js'
 export { whyReserved } from './edit/plans/buckets.js'
 export { adoptLocalStores, type LocalStore, setLocalStores } from './edit/edit-local-stores.js'

@@ -9,9 +9,9 @@ import {
   planDenyUser,
   planGrowBucket,
   planRemoveBucket,
-  planSetCors,
 } from './plans/buckets.js'
 import { planCloseBucket, planRemoveClosedBucket, planReopenBucket } from './plans/bucket-closing.js'
+import { planSetSettings } from './plans/bucket-settings.js'
 import { planCreateKey, planRevokeKey } from './plans/keys.js'
 import { planProvisioning } from './plans/provisioning.js'
 
@@ -51,8 +51,8 @@ export const allowUser = editBy(planAllowUser, readModel)
 /** Refuses to remove the last user, because that would open the bucket. */
 export const denyUser = editBy(planDenyUser, readModel)
 
-/** Replaces all rules. */
-export const setBucketCors = editBy(planSetCors, readModel)
+/** Refuses a value beyond the limits, and a setting that a daemon is known not to support. */
+export const setBucketSettings = editBy(planSetSettings, withDaemons(readModel))
 
 function readAllLists(tree: ClusterTree) {
   return readBucketModel(tree)

@@ -1,5 +1,6 @@
 // Who may use a shard or a named bucket, in the tree and in Backrunner's bucket file. A token becomes a Secret when it is read.
 import { Secret, bucketNameRule, isBucketName, isNamespace } from '@backpack/protocol'
+import { bucketSettingsShape } from './bucket-settings.js'
 import { idSchema } from './znode-schemas.js'
 import * as z from 'zod'
 
@@ -62,30 +63,13 @@ export const shardAclSchema = z.looseObject({
 
 export type ShardAclEntry = z.output<typeof shardAclSchema>
 
-const words = z
-  .array(z.string().regex(/^[!-~]{1,255}$/, 'must be 1 to 255 characters without spaces'))
-  .max(100)
-
-export const corsRulesSchema = z
-  .array(
-    z.object({
-      id: z.string().max(255).optional(),
-      origins: words.min(1),
-      methods: z.array(z.enum(['GET', 'HEAD', 'PUT', 'POST', 'DELETE'])).min(1),
-      headers: words,
-      exposeHeaders: words,
-      maxAgeSeconds: z.int().min(0).optional(),
-    }),
-  )
-  .max(100)
-
 const bucketSchema = z.looseObject({
   /** In the order in which they were added. None is ever removed, because it may have photos. */
   shards: z.array(z.looseObject({ id: idSchema, writableAtMs: z.number().optional() })),
   /** Whether each shard that is enabled joins it. */
   grows: z.boolean(),
   acl: aclListOf(z.looseObject(aclEntryShape)),
-  cors: corsRulesSchema,
+  ...bucketSettingsShape,
   createdAtMs: z.number(),
   /** The keys that starts of a one-process server have made writers. They do so only once. */
   provisionedKeys: z.array(z.string()).optional(),

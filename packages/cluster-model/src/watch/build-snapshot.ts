@@ -1,4 +1,5 @@
 // Builds the frozen snapshot that callers see from the content of the tree, and compares snapshots. Pure.
+import { settingsOf } from '../schema/bucket-settings.js'
 import {
   type AclEntry,
   type ClusterSnapshot,
@@ -118,7 +119,7 @@ function bucketOf(name: string, entry: BucketEntry, shards: ReadonlyMap<string, 
     shards: Object.freeze(entry.shards.flatMap(({ id }) => shards.get(id) ?? [])),
     writableAtMs: new Map(entry.shards.map(({ id, writableAtMs = 0 }) => [id, writableAtMs])),
     access: accessOf({ acl: entry.acl }),
-    cors: entry.cors,
+    ...settingsOf(entry),
     createdAtMs: entry.createdAtMs,
   })
 }

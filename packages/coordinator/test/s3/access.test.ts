@@ -1,5 +1,5 @@
 // Who may do what with objects and buckets, and which pages may.
-import { addBucket, allowUser, setBucketCors, treePaths } from '@backpack/cluster-model'
+import { addBucket, allowUser, setBucketSettings, treePaths } from '@backpack/cluster-model'
 import { Secret } from '@backpack/protocol'
 import { until } from '@backpack/test-cluster/until'
 import { expect, test } from 'vitest'
@@ -126,7 +126,7 @@ test('S3 clients leave the operator a reserve of bytes, and can always free some
   const { outcome, tree } = s3
   const origins = Array.from({ length: 100 }, () => 'x'.repeat(250))
   const rule = { origins, methods: ['GET'], headers: [], exposeHeaders: [] }
-  await setBucketCors(tree, { name: 'photos', cors: [rule] })
+  await setBucketSettings(tree, { name: 'photos', settings: { cors: [rule] } })
   await plantBuckets(
     s3,
     Array.from({ length: 32 }, (_, at) => `bucket-${at}`),
@@ -138,7 +138,7 @@ test('S3 clients leave the operator a reserve of bytes, and can always free some
   expect(await outcome('PUT /more')).toBe('409 OperationAborted')
   expect(await outcome('DELETE /photos?cors')).toBe('204')
   await addBucket(tree, { name: 'more' })
-  await setBucketCors(tree, { name: 'more', cors: [rule] })
+  await setBucketSettings(tree, { name: 'more', settings: { cors: [rule] } })
 })
 
 test('CORS rules decide which pages may read and write', async () => {

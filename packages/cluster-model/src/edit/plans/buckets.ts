@@ -1,13 +1,8 @@
 // Plans the edits of named buckets. Pure, except for the time and random ids.
 import { bucketNameRule, isBucketName, isNamespace, newNamespace, unsupportedAmong } from '@backpack/protocol'
 import { problemsOf } from '@backpack/system'
-import { describeFlags, type AclEntry, aclFlags, type CorsRule } from '../../cluster-snapshot.js'
-import {
-  aclEntryShape,
-  type BucketEntry,
-  type BucketsMap,
-  corsRulesSchema,
-} from '../../schema/acl-schemas.js'
+import { describeFlags, type AclEntry, aclFlags } from '../../cluster-snapshot.js'
+import { aclEntryShape, type BucketEntry, type BucketsMap } from '../../schema/acl-schemas.js'
 import { bucketsMapCodec } from '../../znode-codec.js'
 import { treePaths } from '../../znode-paths.js'
 import { initialUsersOf, refuseReservedUser, reservedEntryOf } from './access-lists.js'
@@ -33,10 +28,6 @@ export interface BucketRequest {
 export interface GrowingRequest extends BucketRequest {
   /** For edits by clients: refuses to use the part of the map that is reserved for the operator. Default: false. */
   readonly leavesReserve?: boolean | undefined
-}
-
-export interface SetCorsRequest extends GrowingRequest {
-  readonly cors: readonly CorsRule[]
 }
 
 export interface AddBucketRequest extends GrowingRequest, GatedRequest {
@@ -161,19 +152,6 @@ export function planDenyUser(
   return { writes: writeBuckets(model, [[name, { ...entry, acl }]]), done, warnings: [] }
 }
 
-export function planSetCors(model: ClusterModel, { name, cors, leavesReserve }: SetCorsRequest): EditPlan {
-  const entry = requireBucket(model, name)
-  const { success, data, error } = corsRulesSchema.safeParse(cors)
-  if (!success) refuse(...problemsOf(error, 'cors'))
-  const origins = data.flatMap((rule) => rule.origins).join(', ') || 'no other site'
-  const done = [`Web pages from ${origins} may send requests to bucket ${name}`]
-  return {
-    writes: writeBuckets(model, [[name, { ...entry, cors: data }]], leavesReserve),
-    done,
-    warnings: [],
-  }
-}
-
 export function requireBucket(model: ClusterModel, name: string): BucketEntry {
   const { buckets } = requireInitialised(model)
   const known = listIds(buckets?.keys() ?? [])
@@ -227,7 +205,7 @@ export function writeBuckets(
     data.length > Math.max(before.length, clientLimits.bytes)
   if (leavesReserve && exceedsLimits) {
     refuse(
-      `Clients may create ${clientLimits.buckets} buckets with ${clientLimits.bytes} bytes of users and CORS rules in total: delete some, or ask the operator`,
+      `Clients may create ${clientLimits.buckets} buckets with ${clientLimits.bytes} bytes of users and settings in total: delete some, or ask the operator`,
     )
   }
   return data.equals(before) ? [] : [{ path: treePaths.bucketsMap, data }]

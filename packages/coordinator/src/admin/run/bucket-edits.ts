@@ -6,7 +6,7 @@ import {
   denyUser,
   growBucket,
   readCluster,
-  setBucketCors,
+  setBucketSettings,
 } from '@backpack/cluster-model'
 import { parseArguments, pathArgument, usageError } from '@backpack/command-line'
 import { isNamespaceFor, Secret } from '@backpack/protocol'
@@ -98,6 +98,6 @@ export async function runBucketCors(given: unknown, signal: AbortSignal): Promis
     maxAgeSeconds: preflightCacheSeconds,
   }
   return runEdits(args, signal, [
-    (tree, options) => setBucketCors(tree, { name, cors: none ? [] : [rule] }, options),
+    (tree, options) => setBucketSettings(tree, { name, settings: { cors: none ? [] : [rule] } }, options),
   ])
 }

@@ -6,6 +6,7 @@ import {
   importBuckets,
   type NamedBucket,
   readCluster,
+  settingsOf,
   type Shard,
   type ShardAccess,
 } from '@backpack/cluster-model'
@@ -98,14 +99,15 @@ function shardsOf({ shards, buckets }: ClusterSnapshot, ids: readonly string[]):
   return [...new Set(ids)].flatMap((id) => shards.get(id) ?? [])
 }
 
-function describeNamed({ name, namespace, shards, access, cors }: NamedBucket) {
+function describeNamed(bucket: NamedBucket) {
+  const { name, namespace, shards, access } = bucket
   return {
     name,
     namespace,
     shards: shards.map(({ id }) => id),
     access: accessWord(access),
     acl: describeUsers(access),
-    cors,
+    ...settingsOf(bucket),
   }
 }
 
@@ -166,12 +168,13 @@ export async function runBucketList(given: unknown): Promise<void> {
   const { buckets, problems } = await withCluster(args, readCluster)
   for (const problem of problems) printNote(`Warning: ${showName(problem)}.`)
   const all = [...buckets.values()]
-    .map(({ name, access, shards, createdAtMs }) => ({
-      name,
-      access: exposureOf(access),
-      keys: keysOf(access).map(({ user }) => user),
-      shards: shards.map(({ id }) => id),
-      createdAtMs,
+    .map((bucket) => ({
+      name: bucket.name,
+      access: exposureOf(bucket.access),
+      keys: keysOf(bucket.access).map(({ user }) => user),
+      shards: bucket.shards.map(({ id }) => id),
+      createdAtMs: bucket.createdAtMs,
+      ...settingsOf(bucket),
     }))
     .sort((one, other) => (one.name < other.name ? -1 : 1))
   if (json) return printJson(all)

@@ -6,29 +6,19 @@ import {
   readCluster,
   whyReserved,
   type CorsRule,
-  setBucketCors,
 } from '@backpack/cluster-model'
-import {
-  bucketNameRule,
-  childrenOf,
-  codeOf,
-  isBucketName,
-  messageOf,
-  type XmlElement,
-} from '@backpack/protocol'
-import { setTimeout as delay } from 'node:timers/promises'
+import { bucketNameRule, childrenOf, codeOf, isBucketName, type XmlElement } from '@backpack/protocol'
 import { creatorOf, denialOf, isAdmin, may, verifiedAnywhere } from '../../auth/bucket-rights.js'
 import { ApiError } from '../../common/api-error.js'
 import type { ApiResponse } from '../../common/messages.js'
 import { wholeNumberIn } from '../../common/target.js'
 import { documentOf } from '../body/payload.js'
 import { bucketOf, type Call, allowedBucket } from '../call.js'
+import { setSettings, untilSeen } from '../edit-bucket.js'
 import { malformedXml, textOf, element, fields, xmlResponse, xmlTime } from '../xml.js'
 import { owner } from './fixed-responses.js'
 
 const corsBytesMax = 64 * 1024
-const waitMsMax = 5_000
-const pollMs = 2
 
 /** Returns the buckets that the sender may list. */
 export function listBuckets({ core, signature, target: { query } }: Call): ApiResponse {
@@ -123,23 +113,13 @@ export async function putBucketCors(call: Call): Promise<ApiResponse> {
   const document = await documentOf(call, 'CORSConfiguration', { bytesMax: corsBytesMax })
   const cors = childrenOf(document, 'CORSRule').map(readRule)
   if (cors.length === 0) throw malformedXml('it needs a CORSRule')
-  await setRules(call, cors)
+  await setSettings(call, { cors })
   return { status: 200, headers: {} }
 }
 
 export async function deleteBucketCors(call: Call): Promise<ApiResponse> {
-  await setRules(call, [])
+  await setSettings(call, { cors: [] })
   return { status: 204, headers: {} }
-}
-
-async function setRules(call: Call, cors: CorsRule[]): Promise<void> {
-  try {
-    await setBucketCors(call.core.tree, { name: call.target.bucket, cors, leavesReserve: true })
-  } catch (error) {
-    // The cluster model validates the rules.
-    throw codeOf(error) === 'EDIT_REFUSED' ? new ApiError('InvalidRequest', messageOf(error)) : error
-  }
-  await untilSeen(call, (bucket) => bucket === undefined || writeRules(bucket.cors) === writeRules(cors))
 }
 
 function readRule(rule: XmlElement): CorsRule {
@@ -177,17 +157,4 @@ function writeRules(rules: readonly CorsRule[]): string {
       fields({ MaxAgeSeconds: rule.maxAgeSeconds }),
     )
   return rules.map(write).join('')
-}
-
-/**
- * An edit reaches the local snapshot through the tree, a moment after it was made. The next request of the client must see it.
- * Also resolves on timeout: somebody else may have changed the bucket again.
- */
-async function untilSeen(
-  { core, target }: Call,
-  isEdited: (bucket: NamedBucket | undefined) => boolean,
-): Promise<void> {
-  const untilMs = performance.now() + waitMsMax
-  while (!isEdited(core.snapshot().buckets.get(target.bucket)) && performance.now() < untilMs)
-    await delay(pollMs)
 }

@@ -1,0 +1,50 @@
+// Plans the one edit that changes settings of a bucket. Pure.
+import type { Feature } from '@backpack/protocol'
+import { problemsOf } from '@backpack/system'
+import * as z from 'zod'
+import type { BucketSettings } from '../../cluster-snapshot.js'
+import type { BucketEntry } from '../../schema/acl-schemas.js'
+import { bucketSettingsShape } from '../../schema/bucket-settings.js'
+import { type GatedRequest, requireFeature } from '../feature-gate.js'
+import type { ClusterModel } from '../read-model.js'
+import { type GrowingRequest, requireBucket, writeBuckets } from './buckets.js'
+import { type EditPlan, refuse } from './edit-plan.js'
+
+export interface SettingsRequest extends GrowingRequest, GatedRequest {
+  /** Each replaces the present value, and undefined removes it. Settings that are not named stay. */
+  readonly settings: Partial<BucketSettings>
+}
+
+interface SettingRule {
+  /** What is true after the edit, as a sentence. */
+  readonly describe: (name: string, settings: BucketSettings) => string
+  /** For a setting that a daemon without the feature would get wrong. It applies whenever the setting is given a value. */
+  readonly gate?: { readonly feature: Feature; readonly action: string }
+}
+
+const rules: Readonly<Record<keyof BucketSettings, SettingRule>> = {
+  cors: {
+    describe: (name, { cors }) =>
+      `Web pages from ${cors.flatMap((rule) => rule.origins).join(', ') || 'no other site'} may send requests to bucket ${name}`,
+  },
+}
+
+const settingsSchema = z.object(bucketSettingsShape)
+
+export function planSetSettings(model: ClusterModel, request: SettingsRequest): EditPlan {
+  const { name, settings, leavesReserve } = request
+  const present = requireBucket(model, name)
+  const { success, data, error } = settingsSchema.safeParse({ ...present, ...settings })
+  if (!success) refuse(...problemsOf(error, 'settings'))
+  const fields = settingsSchema.keyof().options.filter((field) => field in settings)
+  let entry: BucketEntry = { ...present, ...data }
+  for (const field of fields) {
+    const { gate } = rules[field]
+    if (gate !== undefined && data[field] !== undefined) entry = requireFeature(model, entry, gate)
+  }
+  return {
+    writes: writeBuckets(model, [[name, entry]], leavesReserve),
+    done: fields.map((field) => rules[field].describe(name, entry)),
+    warnings: [],
+  }
+}

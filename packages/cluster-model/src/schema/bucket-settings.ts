@@ -1,0 +1,33 @@
+// The settings of a bucket, with their limits. Each is a field of the bucket's entry in the tree, and of NamedBucket.
+import * as z from 'zod'
+import type { BucketSettings } from '../cluster-snapshot.js'
+
+const words = z
+  .array(z.string().regex(/^[!-~]{1,255}$/, 'must be 1 to 255 characters without spaces'))
+  .max(100)
+
+const corsRulesSchema = z
+  .array(
+    z.object({
+      id: z.string().max(255).optional(),
+      origins: words.min(1),
+      methods: z.array(z.enum(['GET', 'HEAD', 'PUT', 'POST', 'DELETE'])).min(1),
+      headers: words,
+      exposeHeaders: words,
+      maxAgeSeconds: z.int().min(0).optional(),
+    }),
+  )
+  .max(100)
+
+/** All but `cors` are optional: earlier versions do not write them. */
+export const bucketSettingsShape = {
+  cors: corsRulesSchema,
+} satisfies Record<keyof BucketSettings, z.ZodType>
+
+/** The fields of a bucket, or of its entry, that are settings and have a value. */
+export function settingsOf(bucket: BucketSettings): BucketSettings {
+  const settings = Object.entries(bucket).filter(
+    ([field, value]) => Object.hasOwn(bucketSettingsShape, field) && value !== undefined,
+  )
+  return { cors: bucket.cors, ...Object.fromEntries(settings) }
+}

@@ -1,0 +1,40 @@
+// Edits the bucket of a request in the cluster model, so that the client's next request sees the change.
+import { type BucketSettings, type NamedBucket, setBucketSettings } from '@backpack/cluster-model'
+import { codeOf, messageOf } from '@backpack/protocol'
+import { setTimeout as delay } from 'node:timers/promises'
+import { isDeepStrictEqual } from 'node:util'
+import { ApiError } from '../common/api-error.js'
+import type { Call } from './call.js'
+
+const waitMsMax = 5_000
+const pollMs = 2
+
+/** Undefined removes a setting. Rejects with InvalidRequest if the cluster model, which validates the values, refuses the edit. */
+export async function setSettings(call: Call, settings: Partial<BucketSettings>): Promise<void> {
+  const { core, target } = call
+  try {
+    await setBucketSettings(core.tree, { name: target.bucket, settings, leavesReserve: true })
+  } catch (error) {
+    throw codeOf(error) === 'EDIT_REFUSED' ? new ApiError('InvalidRequest', messageOf(error)) : error
+  }
+  // The tree has JSON, which omits undefined fields.
+  const asStored = (value: unknown): unknown => JSON.parse(JSON.stringify(value ?? null))
+  const isSet = (bucket: NamedBucket) =>
+    Object.entries(settings).every(([field, value]) =>
+      isDeepStrictEqual(asStored(Reflect.get(bucket, field)), asStored(value)),
+    )
+  await untilSeen(call, (bucket) => bucket === undefined || isSet(bucket))
+}
+
+/**
+ * An edit reaches the local snapshot through the tree, a moment after it was made. The next request of the client must see it.
+ * Also resolves on timeout: somebody else may have changed the bucket again.
+ */
+export async function untilSeen(
+  { core, target }: Call,
+  isEdited: (bucket: NamedBucket | undefined) => boolean,
+): Promise<void> {
+  const untilMs = performance.now() + waitMsMax
+  while (!isEdited(core.snapshot().buckets.get(target.bucket)) && performance.now() < untilMs)
+    await delay(pollMs)
+}
