@@ -65,10 +65,19 @@ export async function mustRun(what, ...command) {
   return output
 }
 
-/** The full path of a program on PATH or in /usr/sbin, which not everybody's PATH has. @param {string} program */
+/** Where micromamba installs the package that has this command. @param {string} program */
+export function condaPrefixOf(program) {
+  return join(workspaceRoot, '.cache', 'conda-forge', program)
+}
+
+/**
+ * The full path of a program on PATH, in /usr/sbin (which not everybody's PATH has), or installed from conda-forge.
+ * @param {string} program
+ */
 export function findProgram(program) {
   const folders = (process.env['PATH'] ?? '').split(delimiter).filter((folder) => folder !== '')
-  return [...folders, '/usr/sbin'].map((folder) => join(folder, program)).find(isExecutable)
+  const others = ['/usr/sbin', join(condaPrefixOf(program), 'bin')]
+  return [...folders, ...others].map((folder) => join(folder, program)).find(isExecutable)
 }
 
 /** @param {string} path */

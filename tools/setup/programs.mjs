@@ -3,7 +3,7 @@
 import { spawnSync } from 'node:child_process'
 import { existsSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import { findProgram, run, workspaceRoot } from './commands.mjs'
+import { condaPrefixOf, findProgram, run, workspaceRoot } from './commands.mjs'
 import { step } from './console.mjs'
 import { SetupError } from './setup-error.mjs'
 
@@ -81,11 +81,26 @@ export const catalogue = {
     setup: ['npm', 'ci', '--prefix', s3ClientsFolder, '--ignore-scripts', '--no-audit', '--no-fund'],
     elsewhere: 'npm ci --prefix tools/s3-clients',
   },
+  minio: fromCondaForge('minio', 'minio-server'),
   ...Object.fromEntries(
     ['chromium', 'curl', 'openssl', 'rclone', 'restic', 'rsync', 's3cmd', 'vmtouch', 'wget', 'wrk'].map(
       (name) => [name, { commands: [name] }],
     ),
   ),
+}
+
+/**
+ * A program that Debian lacks. It is not put on PATH, so start it by the path from findProgram().
+ * @param {string} command @param {string} name of the package @returns {Program}
+ */
+function fromCondaForge(command, name) {
+  const options = ['--yes', '--quiet', '--override-channels', '--channel', 'conda-forge']
+  return {
+    commands: [command],
+    debian: () => [],
+    setup: ['micromamba', 'create', ...options, '--prefix', condaPrefixOf(command), name],
+    elsewhere: `${command} on PATH, or micromamba on PATH to install conda-forge's ${name}`,
+  }
 }
 
 /** @param {readonly string[]} names */
@@ -108,8 +123,9 @@ export async function installPrograms(names) {
     await attempt(`Installing Debian's ${packages.join(', ')} (no service is started)`, command)
   }
   for (const name of findMissing(names)) {
-    const { setup } = programOf(name)
-    if (setup !== undefined && debianPackages(name).length === 0) await attempt(`Setting up ${name}`, setup)
+    const { setup = [] } = programOf(name)
+    const canSetUp = setup[0] !== undefined && !isMissing(setup[0]) && debianPackages(name).length === 0
+    if (canSetUp) await attempt(`Setting up ${name}`, setup)
   }
   return findMissing(names)
 }

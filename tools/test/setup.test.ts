@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { findProgram, run, workspaceRoot } from '../setup/commands.mjs'
 import { formatDuration } from '../setup/console.mjs'
-import { ensurePrograms } from '../setup/programs.mjs'
+import { ensurePrograms, howToInstall } from '../setup/programs.mjs'
 
 test.each([
   ['18.20.4', 'Node 18.20.4 is too old: Backpack needs Node 20.19'],
@@ -43,6 +43,12 @@ test('ensurePrograms() names each missing program and its packages where it cann
     message: 'Missing: redis, ffmpeg.',
     advice: expect.stringMatching(/install --no-install-recommends redis-server ffmpeg$/) as unknown,
   })
+})
+
+test('the advice for a program from conda-forge names micromamba, and no Debian package', () => {
+  expect(howToInstall(['minio'])).toBe(
+    "minio needs minio on PATH, or micromamba on PATH to install conda-forge's minio-server",
+  )
 })
 
 test('formatDuration() gives seconds below a minute, and minutes from there', () => {
