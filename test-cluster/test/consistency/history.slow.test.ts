@@ -2,11 +2,14 @@
 // and restored. Each key must be linearizable. CONTRIBUTING.md describes the checker.
 // @module-tag redis
 // @module-tag zookeeper
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { workspaceFolder } from '../../src/cluster/workspace-programs.js'
 import { faultCount, fullFaults } from '../../src/helpers/fault-count.js'
 import { printedRandom } from '../../src/helpers/seeded-random.js'
 import { type FaultKind, faultWeights } from './harness/nemesis.js'
-import { drawFaults, runHistory } from './harness/run-history.js'
+import { drawFaults, runHistory, type RunReport } from './harness/run-history.js'
 
 const faultsPerRun = 125
 const operationsPerFault = 100
@@ -21,8 +24,9 @@ test('every key of a bucket is linearizable under faults, and listings equal rea
     // Every run begins with a second shard, and the short one has every kind of fault.
     const first: FaultKind[] = fullFaults ? ['add a shard'] : ['add a shard', ...everyKind]
     const faults = [...first, ...drawFaults(random, Math.min(faultsPerRun, count) - first.length)]
+    const seed = random.between(0, 2 ** 31)
     const report = await runHistory({
-      seed: random.between(0, 2 ** 31),
+      seed,
       faults,
       operationsPerFault,
       // A conditional write that fails can replace a concurrent unconditional one: see docs/design/consistency.md.
@@ -32,6 +36,7 @@ test('every key of a bucket is linearizable under faults, and listings equal rea
       total[name] += report[name]
     total.steps += report.history.operations.length
     violations.push(...report.violations)
+    if (report.violations.length > 0) console.log(`The history is in ${saveReport(seed, report)}`)
     console.log(`${done + faults.length} faults, ${violations.length} violations`, total)
   }
   expect(violations.length, `Seed ${random.seed}\n${violations.slice(0, 5).join('\n\n')}\n`).toBe(0)
@@ -39,3 +44,13 @@ test('every key of a bucket is linearizable under faults, and listings equal rea
   // A checker that exempts much proves little.
   expect(total.exemptOperations).toBeLessThan(total.steps / 3)
 })
+
+/** Outside the temporary directory of the tests, which is removed. Returns the path. */
+function saveReport(seed: number, report: RunReport): string {
+  const folder = join(workspaceFolder(), '.cache/histories')
+  const path = join(folder, `${seed}-${Date.now()}`)
+  mkdirSync(folder, { recursive: true })
+  writeFileSync(`${path}.txt`, report.violations.join('\n\n'))
+  writeFileSync(`${path}.json`, JSON.stringify(report))
+  return `${path}.json`
+}
