@@ -27,6 +27,7 @@ import {
   type ShardVersions,
   type UndeleteReceipt,
 } from './core/index.js'
+import { libraryBucket } from './library-bucket.js'
 
 export interface PutBlobOptions {
   /** Stored unchanged. If undefined, the store derives it from the name. */
@@ -113,26 +114,7 @@ export class Coordinator implements AsyncDisposable {
 
   /** The photos of a bucket, by their names alone. */
   bucket(name: string): Bucket {
-    // Each call goes to the bucket that has the name at that time.
-    const bucket = () => this.#core.bucket(name)
-    return {
-      name,
-      put: (...args) => this.#call(() => bucket().put(...args)),
-      get: (...args) => this.#call(() => bucket().open(...args)),
-      head: (...args) => this.#call(() => bucket().head(...args)),
-      delete: (...args) => this.#call(() => bucket().delete(...args)),
-      undelete: (...args) => this.#call(() => bucket().undelete(...args)),
-      deletedVersions: (...args) => this.#call(() => bucket().deletedVersions(...args)),
-      list: (...args) => this.#call(() => bucket().list(...args)),
-      uploads: {
-        begin: (...args) => this.#call(() => bucket().uploads.begin(...args)),
-        putPart: (...args) => this.#call(() => bucket().uploads.putPart(...args)),
-        parts: (...args) => this.#call(() => bucket().uploads.parts(...args)),
-        complete: (...args) => this.#call(() => bucket().uploads.complete(...args)),
-        abort: (...args) => this.#call(() => bucket().uploads.abort(...args)),
-        list: (...args) => this.#call(() => bucket().uploads.list(...args)),
-      },
-    }
+    return libraryBucket(name, (operation) => this.#call(() => operation(this.#core.bucket(name))))
   }
 
   /** Stores a blob, with the guarantees and errors of handlePut(). Also throws COORDINATOR_CLOSED, COPIES_INVALID and HEADERS_INVALID. */

@@ -26,6 +26,7 @@ export {
   isClusterError,
   messageOf,
 } from './errors.js'
+export { attributeHeaders, isAttributeHeader } from './headers/attribute-headers.js'
 export {
   type BlobHeaders,
   headerLines,

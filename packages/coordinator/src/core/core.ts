@@ -9,6 +9,7 @@ import type {
   PhotoOptions,
   UploadAddress,
   BodyOptions,
+  InternalOptions,
   PageOptions,
   PartUploads,
   PhotoRange,
@@ -97,7 +98,7 @@ export interface CoreShard {
 }
 
 /** The photos of one bucket: put, open, head, delete, undelete, list and multipart uploads, as in Bucket. */
-export interface CoreBucket extends Omit<Bucket<BucketBody>, 'get'> {
+export interface CoreBucket extends Omit<Bucket<BucketBody, InternalOptions>, 'get'> {
   /** The bucket in the current model. Throws BUCKET_UNKNOWN and MODEL_MISSING. */
   model(): NamedBucket
   /** The name of a photo in the stores. Throws NAME_INVALID and NAME_TOO_LONG. */
@@ -105,7 +106,7 @@ export interface CoreBucket extends Omit<Bucket<BucketBody>, 'get'> {
   open: Bucket['get']
   deletedVersions(name: string): Promise<DeletedVersionsReport>
   /** The options with which a multipart upload was begun. Throws UPLOAD_UNKNOWN. */
-  uploadOptions(upload: UploadAddress): Promise<PhotoOptions>
+  uploadOptions(upload: UploadAddress): Promise<PhotoOptions & InternalOptions>
   /** See findOrphans(). */
   orphans(signal?: AbortSignal): AsyncIterable<OrphanedUpload>
   /** See removeOrphan(). */
@@ -240,7 +241,7 @@ class BucketPhotos implements CoreBucket {
     this.#scope = { context, bucketName: name, requester }
   }
 
-  get uploads(): PartUploads<BucketBody> {
+  get uploads(): PartUploads<BucketBody, InternalOptions> {
     const scope = this.#scope
     return {
       begin: (name, options = {}) => whileOpen(scope, () => beginUpload(scope, name, options)),
@@ -261,16 +262,28 @@ class BucketPhotos implements CoreBucket {
     return storedNameOf(this.#scope, name)
   }
 
-  put(name: string, body: BucketBody, options: PhotoOptions & BodyOptions & WriteConditions = {}) {
+  put(
+    name: string,
+    body: BucketBody,
+    options: PhotoOptions & BodyOptions & WriteConditions & InternalOptions = {},
+  ) {
     return whileOpen(this.#scope, () => this.#put(name, body, options))
   }
 
-  #put(name: string, body: BucketBody, options: PhotoOptions & BodyOptions & WriteConditions) {
-    const { contentType, sizeBytes, client } = options
+  #put(
+    name: string,
+    body: BucketBody,
+    options: PhotoOptions & BodyOptions & WriteConditions & InternalOptions,
+  ) {
+    const { contentType, attributes, sizeBytes, client } = options
     if (typeof body !== 'function' && (sizeBytes ?? 0) > this.#scope.context.limits.blobBytesMax)
       return putInParts(this.#scope, { name, body }, options)
     const metadata = metadataOfPhoto(options)
-    return putPhoto(this.#scope, { name, body, contentType, metadata, sizeBytes, client }, options)
+    return putPhoto(
+      this.#scope,
+      { name, body, contentType, metadata, attributes, sizeBytes, client },
+      options,
+    )
   }
 
   open(name: string, options?: { readonly range?: PhotoRange | undefined }) {
@@ -281,7 +294,7 @@ class BucketPhotos implements CoreBucket {
     return headPhoto(this.#scope, name)
   }
 
-  delete(name: string, options: WriteConditions = {}) {
+  delete(name: string, options: WriteConditions & InternalOptions = {}) {
     return deletePhoto(this.#scope, name, options)
   }
 

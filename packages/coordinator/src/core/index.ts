@@ -20,6 +20,7 @@ export {
   type Bucket,
   type ListedPhoto,
   type OpenPhoto,
+  type InternalOptions,
   type PageOptions,
   parseBucketAddress,
   type PartPageOptions,
@@ -29,8 +30,17 @@ export {
   type PhotoPage,
   type PhotoRange,
   type UploadAddress,
+  type UploadedPart,
   type WriteConditions,
 } from './bucket/objects/bucket.js'
+export {
+  type BodyAttributes,
+  isStorableEtag,
+  type ObjectAttributes,
+  type ObjectChecksum,
+  s3EtagOf,
+  s3ModifiedAtMs,
+} from './object-attributes.js'
 export type { OrphanedUpload } from './bucket/multipart/orphaned-uploads.js'
 export type { UploadedImage, UploadWatcher } from './core-context.js'
 export type { DeleteReceipt } from './delete/handle-delete.js'

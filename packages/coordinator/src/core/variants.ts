@@ -51,10 +51,13 @@ export async function findOriginal(
       deleted: finding?.newest !== undefined,
     })
   const { shard, blob, version } = live
-  // Outside of buckets, the header that points to multipart parts is untrusted text.
+  // Outside of buckets, the reserved headers are untrusted text.
   const pointer = scope && pointerIn(blob)
   const { etag, sizeBytes } = blob
-  const photo = { ...photoOf(name, shard.id, blob), ...(pointer === undefined && { etag, sizeBytes }) }
+  const photo = {
+    ...photoOf(name, shard.id, blob),
+    ...(scope === undefined && { etag, sizeBytes, attributes: undefined }),
+  }
   return {
     shard,
     photo,

@@ -2,6 +2,7 @@
 // about the blob returns the stored headers.
 import type { IncomingHttpHeaders } from 'node:http'
 import { ClusterError } from '../errors.js'
+import { attributeHeaders, isAttributeHeader } from './attribute-headers.js'
 import { parseHttpDate, trimHeaderValue } from './header-values.js'
 
 /** Only in a PUT: `30s`, `10m`, `24h` or `7d`. The first daemon that receives the upload converts it to an absolute time. */
@@ -122,6 +123,8 @@ const valueBytesMax = 2 * 1024
 /** The responses of a store have at most 16 KiB of headers, and a server accepts at most 100. Some are left for other headers. */
 const allBytesMax = 12 * 1024
 const countMax = 64
+/** The attributes of an object have room of their own, except that its tags share `allBytesMax`. */
+const attributeBytesMax = 384
 
 const namePattern = /^[\w!#$%&'*+.^`|~-]+$/
 const valuePattern = /^[\t\u0020-\u007e\u0080-\u00ff]*$/
@@ -137,7 +140,7 @@ export function isStoredHeader(name: string): boolean {
  */
 export function headersToStore(headers: BlobHeaders): BlobHeaders | undefined {
   const result: Record<string, string> = {}
-  let [count, allBytes, ownBytes] = [0, 0, 0]
+  let [count, allBytes, ownBytes, attributeBytes, tagBytes] = [0, 0, 0, 0, 0]
   for (const given in headers) {
     const name = given.toLowerCase()
     if (!isStoredHeader(name) || !namePattern.test(name)) {
@@ -152,14 +155,22 @@ export function headersToStore(headers: BlobHeaders): BlobHeaders | undefined {
     if (value === '' && !name.startsWith(ownPrefix)) continue
     if (Object.hasOwn(result, name)) throw invalid(`The header ${name} is given twice`)
     result[name] = value
-    count++
-    allBytes += name.length + value.length
-    if (name.startsWith(ownPrefix)) ownBytes += name.length + value.length
+    const sizeBytes = name.length + value.length
+    if (name === attributeHeaders.tags) tagBytes = sizeBytes
+    else if (isAttributeHeader(name) && attributeBytes + sizeBytes <= attributeBytesMax)
+      attributeBytes += sizeBytes
+    else {
+      count++
+      allBytes += sizeBytes
+      if (name.startsWith(ownPrefix)) ownBytes += sizeBytes
+    }
   }
   if (ownBytes > ownBytesMax) throw tooLarge(`The ${ownPrefix}… headers exceed ${ownBytesMax} bytes in total`)
   if (count > countMax || allBytes > allBytesMax)
     throw tooLarge(`A blob can store at most ${countMax} headers and ${allBytesMax} bytes of headers`)
-  return count === 0 ? undefined : result
+  if (allBytes + tagBytes > allBytesMax)
+    throw tooLarge(`The tags and the metadata together exceed ${allBytesMax} bytes: shorten one of them`)
+  return count + attributeBytes + tagBytes === 0 ? undefined : result
 }
 
 /** The form in which a store keeps them: `name: value`, CR and LF for each, sorted. Takes what headersToStore() returns. */

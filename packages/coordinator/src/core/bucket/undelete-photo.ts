@@ -18,7 +18,7 @@ import {
 } from './objects/bucket-scope.js'
 import { findIn, findName, isLive } from './objects/find-name.js'
 import { listPrefix, readPartList } from './objects/part-list.js'
-import { listedPhotoOf, type PartsPointer, pointerIn, withoutPointer } from './objects/photo-of.js'
+import { listedPhotoOf, type PartsPointer, pointerIn, withoutReserved } from './objects/photo-of.js'
 import { lockParts } from './multipart/remove-parts.js'
 import { dropOlder } from './objects/write-photo.js'
 
@@ -94,7 +94,7 @@ export async function deletedVersionsOf(
     const next = own[at - 1]
     // An overwrite in another shard has left a tombstone, too.
     const deleted = each.deleted && each.replacedAtMs !== (next && msOfVersion(versionBefore(next.version)))
-    return { ...each, etag, sizeBytes, deleted, headers: withoutPointer(each.headers) }
+    return { ...each, etag, sizeBytes, deleted, headers: withoutReserved(each.headers) }
   })
   return { ...look, versions }
 }

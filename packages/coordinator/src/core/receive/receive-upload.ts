@@ -5,6 +5,7 @@ import { type BodyErrors, type BodyReader, type BodySender, FairShares } from '@
 import { formatChecksum, ClusterError, crc32 } from '@backpack/protocol'
 import type { SpaceGuard } from '@backpack/system'
 import type { IncomingMessage } from 'node:http'
+import type { BodyAttributes } from '../object-attributes.js'
 import type { CoordinatorLimits } from '../limits.js'
 import { fileOfForm, isForm } from './form-file.js'
 import { SpoolFile } from './spool-file.js'
@@ -17,14 +18,24 @@ export interface ReceivedBody {
   readonly checksum: string
   /** The type of a file that came in a form. */
   readonly contentType?: string | undefined
+  /** For an object or a part. A `receive` function adds them. */
+  readonly attributes?: BodyAttributes | undefined
   release(): void
 }
+
+/** Stands for the CRC-32 of a body that has not arrived yet. */
+export const noChecksum = '00000000'
 
 /** A large body that is still arriving. */
 export interface ArrivingBody {
   readonly sizeBytes: number
   /** Yields the bytes as they arrive, but the last ones only after letGo(). Fails with LENGTH_MISMATCH if these never come. */
   readonly body: ResendableBody
+  /**
+   * Placeholders for the attributes that the received body will have, with values of the same lengths. Without them, a body that
+   * has attributes is sent again.
+   */
+  readonly attributes?: BodyAttributes | undefined
   /** Call it when the body was received. */
   letGo(): void
   cutOff(): void

@@ -20,7 +20,12 @@ import {
 import type { ChoiceExplanation } from '../placement/explain-choice.js'
 import type { ImageFacts } from '../image-options.js'
 import type { CoreContext } from '../core-context.js'
-import type { ArrivingBody, ReceivedBody, UploadSender } from '../receive/receive-upload.js'
+import {
+  type ArrivingBody,
+  noChecksum,
+  type ReceivedBody,
+  type UploadSender,
+} from '../receive/receive-upload.js'
 import { type UploadOutcome, UploadMoved } from '../receive/upload-counters.js'
 import { WriteDeadline } from '../write-deadline.js'
 import type { WriteGuard } from '../write-guard.js'
@@ -59,6 +64,10 @@ export interface PutRequest {
   readonly contentType: string | undefined
   /** The stored headers and the expiry of the blob. */
   readonly metadata?: BlobMetadata | undefined
+  /** Replaces `metadata` if that depends on the body. For a body that is still arriving, it gets placeholders. */
+  readonly metadataFor?:
+    | ((body: Pick<ReceivedBody, 'checksum' | 'attributes'>) => BlobMetadata | undefined)
+    | undefined
   /** The only shard that may take the blob, to overwrite one there. If undefined, the coordinator chooses. */
   readonly shardId: string | undefined
   /** How many nodes get it before the response. The others get it through the queue. Default: the option `copies`. */
@@ -99,6 +108,8 @@ export async function handlePut(context: UploadContext, request: PutRequest): Pr
   let received: ReceivedBody | undefined
   const early: { upload?: EarlyUpload | undefined } = {}
   const onArriving = (arriving: ArrivingBody) => {
+    if (metadataOf(request, { checksum: noChecksum, attributes: arriving.attributes }) !== request.metadata)
+      return
     early.upload = EarlyUpload.begin(context, {
       arriving,
       blob: blobOf(request, deadline),
@@ -114,10 +125,19 @@ export async function handlePut(context: UploadContext, request: PutRequest): Pr
     received = await request.receive(watcher === undefined ? onArriving : undefined)
     const { body, sizeBytes, contentType = request.contentType } = received
     deadline.start(sizeBytes)
-    const described =
-      watcher && (await watcher.describe({ body, sizeBytes, contentType, metadata: request.metadata }))
-    const whole = described === undefined ? request : { ...request, metadata: described.metadata }
-    const receipt = await storeSomewhere(context, whole, { received, early: early.upload, deadline })
+    const given = metadataOf(request, received)
+    const described = watcher && (await watcher.describe({ body, sizeBytes, contentType, metadata: given }))
+    const metadata = described?.metadata ?? given
+    if (metadata !== request.metadata) {
+      early.upload?.end()
+      early.upload = undefined
+    }
+    const receipt = await storeSomewhere(context, request, {
+      received,
+      metadata,
+      early: early.upload,
+      deadline,
+    })
     watcher?.stored({ name: request.name, shardId: receipt.shardId }, described?.image)
     uploads.end(client, 'uploaded', {
       sizeBytes: received.sizeBytes,
@@ -131,6 +151,13 @@ export async function handlePut(context: UploadContext, request: PutRequest): Pr
     early.upload?.end()
     received?.release()
   }
+}
+
+function metadataOf(
+  { metadata, metadataFor }: PutRequest,
+  body: Pick<ReceivedBody, 'checksum' | 'attributes'>,
+): BlobMetadata | undefined {
+  return metadataFor === undefined ? metadata : metadataFor(body)
 }
 
 function outcomeOf(error: unknown): UploadOutcome {
@@ -174,12 +201,18 @@ async function storeSomewhere(
   request: PutRequest,
   {
     received,
+    metadata,
     early,
     deadline,
-  }: { received: ReceivedBody; early: EarlyUpload | undefined; deadline: WriteDeadline },
+  }: {
+    received: ReceivedBody
+    metadata: BlobMetadata | undefined
+    early: EarlyUpload | undefined
+    deadline: WriteDeadline
+  },
 ): Promise<PutReceipt> {
   const { sizeBytes, body, checksum, contentType = request.contentType } = received
-  const { name, metadata, shardId, mayUse, onChoice, predecessor, guard } = request
+  const { name, shardId, mayUse, onChoice, predecessor, guard } = request
   const copies = copiesOf(context, request)
   // Field by field: V8 makes slow objects of spreads.
   const blob = { name, path: pathOfName(name), contentType, metadata, sizeBytes, body, checksum, deadline }

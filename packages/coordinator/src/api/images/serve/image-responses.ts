@@ -19,7 +19,7 @@ import {
 import { addCacheHeaders } from '@backpack/store-client'
 import type { ResponseHeaders, ApiResponse, ApiRequest } from '../../common/messages.js'
 import { type VariantPicture, mayHaveExif } from '../variant-maker.js'
-import type { Photo, Original } from '../../../core/index.js'
+import { type Photo, type Original, s3EtagOf, s3ModifiedAtMs } from '../../../core/index.js'
 
 /** How long an image may be cached while its AVIF variant is being generated. */
 const interimSeconds = 60
@@ -54,7 +54,7 @@ export function variantResponse(
   // The date is that of the original, so it would also validate a cached variant that has the original's EXIF thumbnail.
   if (conditions['if-modified-since'] !== undefined && mayHaveExif(picture))
     conditions = { ...conditions, 'if-modified-since': undefined }
-  if (isUnchanged(conditions, { etag, modifiedAtMs: photo.modifiedAtMs })) return { status: 304, headers }
+  if (isUnchanged(conditions, { etag, modifiedAtMs: s3ModifiedAtMs(photo) })) return { status: 304, headers }
   headers['content-type'] = contentType
   headers['x-backpack-size'] = isNew ? 'made' : 'kept'
   return { status: 200, headers, body: data }
@@ -64,8 +64,9 @@ export function variantResponse(
 export async function originalResponse(responseContext: ResponseContext): Promise<ApiResponse | undefined> {
   const { request, original } = responseContext
   const { photo } = original
-  const common = commonHeaders(responseContext, photo.etag)
-  if (isUnchanged(readConditionsOf(request.headers), photo)) return { status: 304, headers: common }
+  const validators = { etag: s3EtagOf(photo), modifiedAtMs: s3ModifiedAtMs(photo) }
+  const common = commonHeaders(responseContext, validators.etag)
+  if (isUnchanged(readConditionsOf(request.headers), validators)) return { status: 304, headers: common }
   const headers: ResponseHeaders = {
     ...photo.headers,
     ...common,
@@ -75,7 +76,7 @@ export async function originalResponse(responseContext: ResponseContext): Promis
   const policy = documentPolicyFor(photo.contentType)
   if (policy !== undefined) headers[documentPolicyHeader] = policy
   if (request.method === 'HEAD') return { status: 200, headers, sizeBytes: photo.sizeBytes }
-  const requested = allowsRange(request.headers.get('if-range'), photo.etag, 'lenient')
+  const requested = allowsRange(request.headers.get('if-range'), validators.etag, 'lenient')
     ? parseRange(request.headers.get('range'))
     : undefined
   const range = requested && requireRange(requested, photo.sizeBytes)
@@ -103,11 +104,12 @@ function commonHeaders(
 ): ResponseHeaders {
   const { expiresAtMs, headers: { 'cache-control': own, expires: ownExpires } = {} } = photo
   const headers: ResponseHeaders = {
-    etag,
-    'last-modified': new Date(photo.modifiedAtMs).toUTCString(),
+    // addCacheHeaders() takes the version from it.
+    etag: photo.etag,
+    'last-modified': new Date(s3ModifiedAtMs(photo)).toUTCString(),
     'x-backpack-version': photo.version,
   }
-  if (isPersonal) return { ...headers, 'cache-control': uncached }
+  if (isPersonal) return { ...headers, etag, 'cache-control': uncached }
   if (ownExpires !== undefined) headers['expires'] = ownExpires
   if (expiresAtMs !== undefined) headers['x-backpack-expires-at'] = new Date(expiresAtMs).toUTCString()
   const lifetime = { version, maxAgeSeconds: shard.maxAgeSeconds }
@@ -116,5 +118,6 @@ function commonHeaders(
     lifetime,
     caching: { own, ownExpires, expiresAtMs },
   })
+  headers['etag'] = etag
   return headers
 }

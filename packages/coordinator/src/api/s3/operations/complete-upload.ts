@@ -1,6 +1,7 @@
 // CompleteMultipartUpload: checks the list of parts and what the client declares about the whole object, and creates the object.
 import { childrenOf, parseEtag, quoteEtag, type XmlElement } from '@backpack/protocol'
 import { crc32 } from 'node:zlib'
+import { s3EtagOf } from '../../../core/index.js'
 import { ApiError } from '../../common/api-error.js'
 import type { RequestHeaders, ApiResponse } from '../../common/messages.js'
 import { encodePath, wholeNumberIn } from '../../common/target.js'
@@ -55,7 +56,7 @@ export async function completeMultipartUpload(call: Call): Promise<ApiResponse> 
     Location: `${scheme}://${headers.get('host') ?? ''}${encodePath(path)}`,
     Bucket: bucket,
     Key: key,
-    ETag: photo.etag,
+    ETag: s3EtagOf(photo),
     ChecksumCRC32: headers.get(crc32Header),
     ChecksumType: checksum && 'FULL_OBJECT',
     ...others,

@@ -1,6 +1,12 @@
 // The conditions of a request. Clients of S3 often leave the quotes of an ETag out. Pure.
-import { evaluateConditions, quoteEtag, readConditionsOf, type Validators } from '@backpack/protocol'
-import type { WriteConditions } from '../../../core/index.js'
+import { evaluateConditions, quoteEtag, readConditionsOf } from '@backpack/protocol'
+import {
+  type InternalOptions,
+  type ListedPhoto,
+  s3EtagOf,
+  s3ModifiedAtMs,
+  type WriteConditions,
+} from '../../../core/index.js'
 import { ApiError } from '../../common/api-error.js'
 import type { RequestHeaders } from '../../common/messages.js'
 
@@ -8,8 +14,9 @@ function etagsIn(header: string | undefined): string[] | undefined {
   return header?.split(',').map(quoteEtag)
 }
 
-export function writeConditionsOf(headers: RequestHeaders): WriteConditions {
+export function writeConditionsOf(headers: RequestHeaders): WriteConditions & InternalOptions {
   return {
+    comparesS3Etag: true,
     ifMatch: etagsIn(headers.get('if-match'))?.join(','),
     ifNoneMatch: etagsIn(headers.get('if-none-match'))?.join(','),
   }
@@ -22,8 +29,9 @@ export function hasReadConditions(headers: RequestHeaders): boolean {
 }
 
 /** Whether the client has this photo already. For a copy, the condition headers begin with `prefix`. Throws PreconditionFailed. */
-export function isUnchanged(photo: Validators, headers: RequestHeaders, prefix = ''): boolean {
-  const outcome = evaluateConditions(readConditionsOf(headers, prefix), photo, 'lenient')
+export function isUnchanged(photo: ListedPhoto, headers: RequestHeaders, prefix = ''): boolean {
+  const validators = { etag: s3EtagOf(photo), modifiedAtMs: s3ModifiedAtMs(photo) }
+  const outcome = evaluateConditions(readConditionsOf(headers, prefix), validators, 'lenient')
   if (outcome === 'failed') throw conditionFailed()
   return outcome === 'unchanged'
 }

@@ -1,5 +1,5 @@
 // CopyObject and UploadPartCopy. The bytes go through the coordinator, and the copy is an upload like any other.
-import type { ListedPhoto, OpenPhoto } from '../../../core/index.js'
+import { type ListedPhoto, type OpenPhoto, s3EtagOf } from '../../../core/index.js'
 import { checkRight } from '../../auth/bucket-rights.js'
 import { refuseForeignPage } from '../../auth/cors.js'
 import { noSuchKey, ApiError } from '../../common/api-error.js'
@@ -16,7 +16,7 @@ export const copySourceHeader = 'x-amz-copy-source'
 /** As in S3. Clients copy larger objects in parts. */
 const copyBytesMax = 5 * 1024 ** 3
 
-type Copy = Pick<ListedPhoto, 'etag' | 'modifiedAtMs' | 'checksum'>
+type Copy = Pick<ListedPhoto, 'etag' | 'modifiedAtMs' | 'checksum' | 'attributes'>
 
 export async function copyObject(call: Call): Promise<ApiResponse> {
   const { headers, client } = call.request
@@ -77,8 +77,13 @@ async function copyFrom(
   open.body.on('error', () => undefined)
   try {
     if (isUnchanged(open.photo, request.headers, `${copySourceHeader}-`)) throw conditionFailed()
-    const { etag, modifiedAtMs, checksum } = await store(open)
-    return fields({ LastModified: xmlTime(modifiedAtMs), ETag: etag, ChecksumCRC32: crc32InBase64(checksum) })
+    const copy = await store(open)
+    const { modifiedAtMs, checksum } = copy
+    return fields({
+      LastModified: xmlTime(modifiedAtMs),
+      ETag: s3EtagOf(copy),
+      ChecksumCRC32: crc32InBase64(checksum),
+    })
   } finally {
     open.body.destroy()
   }

@@ -63,7 +63,7 @@ function readObject(object: XmlElement) {
 
 async function deleteKey(call: Call, key: string, conditions: WriteConditions): Promise<void> {
   try {
-    await bucketOf(call).delete(key, conditions)
+    await bucketOf(call).delete(key, { ...conditions, comparesS3Etag: true })
   } catch (error) {
     if (!isConditionOnMissing(error)) throw error
   }

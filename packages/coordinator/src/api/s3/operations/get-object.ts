@@ -13,7 +13,7 @@ import {
   cachedUntil,
   uncached,
 } from '@backpack/protocol'
-import type { OpenPhoto, Photo } from '../../../core/index.js'
+import { type OpenPhoto, type Photo, s3EtagOf, s3ModifiedAtMs } from '../../../core/index.js'
 import { verifiedIn } from '../../auth/bucket-rights.js'
 import { noSuchKey, ApiError } from '../../common/api-error.js'
 import { type ResponseHeaders, type ApiResponse, asHeaderValue } from '../../common/messages.js'
@@ -53,7 +53,7 @@ export async function getObject(call: Call): Promise<ApiResponse> {
     const photo = found(await bucket.head(key), key)
     if (isUnchanged(photo, headers))
       return { status: 304, headers: withoutContentHeaders(objectHeaders(call, photo, overrides)) }
-    const range = allowsRange(headers.get('if-range'), photo.etag, 'lenient') ? requested : undefined
+    const range = allowsRange(headers.get('if-range'), s3EtagOf(photo), 'lenient') ? requested : undefined
     if (method === 'HEAD')
       return responseOf(call, { photo, range: range && requireRange(range, photo.sizeBytes) }, overrides)
     const open = found(await bucket.open(key, { range }), key)
@@ -115,8 +115,8 @@ function isSigned(call: Call): boolean {
 function objectHeaders(call: Call, photo: Photo, overrides: ResponseHeaders | undefined): ResponseHeaders {
   const headers: ResponseHeaders = {
     'Content-Type': photo.contentType,
-    ETag: photo.etag,
-    'Last-Modified': new Date(photo.modifiedAtMs).toUTCString(),
+    ETag: s3EtagOf(photo),
+    'Last-Modified': new Date(s3ModifiedAtMs(photo)).toUTCString(),
     'Accept-Ranges': 'bytes',
   }
   for (const name in photo.headers) headers[spellings.get(name) ?? name] = photo.headers[name] ?? ''

@@ -1,5 +1,11 @@
 // ListObjects in both versions, ListObjectVersions and ListMultipartUploads. They differ mostly in how they name the continuation marker.
-import type { ListedPhoto, PageOptions, PhotoPage } from '../../../core/index.js'
+import {
+  type ListedPhoto,
+  type PageOptions,
+  type PhotoPage,
+  s3EtagOf,
+  s3ModifiedAtMs,
+} from '../../../core/index.js'
 import { ApiError } from '../../common/api-error.js'
 import type { ApiResponse } from '../../common/messages.js'
 import { encodePath, type Target, wholeNumberIn } from '../../common/target.js'
@@ -44,12 +50,12 @@ class Listing {
     return name === undefined || this.#encoding === undefined ? name : encodePath(name)
   }
 
-  photoFields({ name, modifiedAtMs, etag, sizeBytes }: ListedPhoto): string {
+  photoFields(photo: ListedPhoto): string {
     return fields({
-      Key: this.encode(name),
-      LastModified: xmlTime(modifiedAtMs),
-      ETag: etag,
-      Size: sizeBytes,
+      Key: this.encode(photo.name),
+      LastModified: xmlTime(s3ModifiedAtMs(photo)),
+      ETag: s3EtagOf(photo),
+      Size: photo.sizeBytes,
       StorageClass: 'STANDARD',
     })
   }

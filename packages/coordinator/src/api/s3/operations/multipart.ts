@@ -1,5 +1,5 @@
 // A multipart upload, up to its completion: CreateMultipartUpload, UploadPart, ListParts and AbortMultipartUpload.
-import type { UploadAddress } from '../../../core/index.js'
+import { s3EtagOf, type UploadAddress } from '../../../core/index.js'
 import { ApiError } from '../../common/api-error.js'
 import type { ApiResponse } from '../../common/messages.js'
 import { wholeNumberIn } from '../../common/target.js'
@@ -53,7 +53,7 @@ export async function uploadPart(call: Call): Promise<ApiResponse> {
   await checkPartExpiry(call)
   const { payload, receive } = uploadOf(call)
   const options = { sizeBytes: payload.sizeBytes, client: call.request.client }
-  const { etag } = await bucketOf(call).uploads.putPart(part, receive, options)
+  const etag = s3EtagOf(await bucketOf(call).uploads.putPart(part, receive, options))
   return { status: 200, headers: { ETag: etag, ...payload.verified } }
 }
 
@@ -74,10 +74,15 @@ export async function listParts(call: Call): Promise<ApiResponse> {
     MaxParts: limit,
     IsTruncated: limit > 0 && rest.length > limit,
   }
-  const entries = page.map(({ number, modifiedAtMs, etag, sizeBytes }) =>
+  const entries = page.map((part) =>
     element(
       'Part',
-      fields({ PartNumber: number, LastModified: xmlTime(modifiedAtMs), ETag: etag, Size: sizeBytes }),
+      fields({
+        PartNumber: part.number,
+        LastModified: xmlTime(part.modifiedAtMs),
+        ETag: s3EtagOf(part),
+        Size: part.sizeBytes,
+      }),
     ),
   )
   return xmlResponse('ListPartsResult', fields(head), element('Initiator', ownerFields), owner, ...entries)

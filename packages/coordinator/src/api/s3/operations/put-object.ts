@@ -1,6 +1,6 @@
 // PutObject, and the upload headers that are stored with an object.
 import { metadataOfUpload, isStoredHeader } from '@backpack/protocol'
-import { headersOfFacts, type PhotoOptions } from '../../../core/index.js'
+import { headersOfFacts, type PhotoOptions, s3EtagOf } from '../../../core/index.js'
 import type { RequestHeaders, ApiResponse } from '../../common/messages.js'
 import { uploadOf } from '../body/payload.js'
 import { bucketOf, type Call } from '../call.js'
@@ -12,7 +12,7 @@ const expiresAt = 'x-backpack-expires-at'
 export async function putObject(call: Call): Promise<ApiResponse> {
   const { request, target } = call
   const { contentType, headers, expiresAtMs } = photoOptionsOf(request.headers)
-  const { ifMatch, ifNoneMatch } = writeConditionsOf(request.headers)
+  const { ifMatch, ifNoneMatch, comparesS3Etag } = writeConditionsOf(request.headers)
   const { payload, receive } = uploadOf(call)
   const { sizeBytes, verified } = payload
   // Field by field: V8 makes slow objects of spreads.
@@ -22,11 +22,16 @@ export async function putObject(call: Call): Promise<ApiResponse> {
     expiresAtMs,
     ifMatch,
     ifNoneMatch,
+    comparesS3Etag,
     sizeBytes,
     client: request.client,
   }
-  const { etag, image } = await bucketOf(call).put(target.key, receive, options)
-  return { status: 200, headers: Object.assign({ ETag: etag }, verified, image && headersOfFacts(image)) }
+  const photo = await bucketOf(call).put(target.key, receive, options)
+  const { image } = photo
+  return {
+    status: 200,
+    headers: Object.assign({ ETag: s3EtagOf(photo) }, verified, image && headersOfFacts(image)),
+  }
 }
 
 /** Throws HEADERS_INVALID. */

@@ -3,6 +3,7 @@ import { ClusterError } from '@backpack/protocol'
 import type { BucketWriteScope } from '../objects/bucket-scope.js'
 import type {
   BodyOptions,
+  InternalOptions,
   ListedPhoto,
   PhotoBody,
   PhotoOptions,
@@ -15,7 +16,14 @@ import { abortUpload, beginUpload } from './upload-records.js'
 export async function putInParts(
   scope: BucketWriteScope,
   { name, body }: { readonly name: string; readonly body: PhotoBody },
-  { sizeBytes = 0, client, ifMatch, ifNoneMatch, ...options }: PhotoOptions & BodyOptions & WriteConditions,
+  {
+    sizeBytes = 0,
+    client,
+    ifMatch,
+    ifNoneMatch,
+    comparesS3Etag,
+    ...options
+  }: PhotoOptions & BodyOptions & WriteConditions & InternalOptions,
 ): Promise<ListedPhoto> {
   const { blobBytesMax } = scope.context.limits
   if (sizeBytes > partsMax * blobBytesMax)
@@ -31,7 +39,7 @@ export async function putInParts(
     }
     if ((await chunks.next()).done !== true)
       throw new ClusterError('LENGTH_MISMATCH', `${sizeBytes} bytes were declared, but more were received`)
-    return await completeUpload(scope, upload, { wanted, ifMatch, ifNoneMatch })
+    return await completeUpload(scope, upload, { wanted, ifMatch, ifNoneMatch, comparesS3Etag })
   } catch (error) {
     await Promise.allSettled([chunks.return(), abortUpload(scope, upload)])
     throw error

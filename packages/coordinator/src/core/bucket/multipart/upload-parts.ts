@@ -4,6 +4,7 @@ import { hash, randomBytes } from 'node:crypto'
 import { folderOfUpload, type BucketWriteScope, storedNameOf } from '../objects/bucket-scope.js'
 import type {
   CompleteOptions,
+  InternalOptions,
   ListedPhoto,
   PartPageOptions,
   PhotoOptions,
@@ -24,7 +25,8 @@ import { findName, liveIn } from '../objects/find-name.js'
 import { walkNames } from '../objects/list-names.js'
 import type { NameQuery } from '../objects/node-pages.js'
 import { listPrefix, type PartList, readPartList, readParts } from '../objects/part-list.js'
-import { listedPhotoOf, pointerHeader, pointerIn } from '../objects/photo-of.js'
+import { mergeAttributes, s3EtagOf } from '../../object-attributes.js'
+import { listedPhotoOf, pointerHeader, pointerIn, withoutReserved } from '../objects/photo-of.js'
 import { markCompleted, recordIntentToComplete } from './upload-markers.js'
 import { shardForParts, shardOfParts } from './upload-shard.js'
 import { closeUpload, readUploadOptions, requireOpen, uploadUnknown } from './upload-records.js'
@@ -42,7 +44,12 @@ type PartQuery = Pick<NameQuery, 'needs'> &
 export async function putPart(
   scope: BucketWriteScope,
   { number, ...upload }: UploadAddress & { readonly number: number },
-  { body, sizeBytes, client }: Pick<NeedleToWrite, 'body' | 'sizeBytes' | 'client'>,
+  {
+    body,
+    attributes,
+    sizeBytes,
+    client,
+  }: Pick<NeedleToWrite, 'body' | 'attributes' | 'sizeBytes' | 'client'>,
 ): Promise<UploadedPart> {
   if (!Number.isInteger(number) || number < 1 || number > partsMax)
     throw new ClusterError('PART_INVALID', `A part number must be from 1 to ${partsMax}`)
@@ -51,7 +58,7 @@ export async function putPart(
   const preferredShardId = shardForParts(scope, wanted)
   const id = `${digitsOf(number)}.${randomBytes(8).toString('hex')}`
   const name = folderOfUpload(scope, upload.uploadId) + id
-  const receipt = await writeNeedle(scope, { name, body, sizeBytes, client, preferredShardId })
+  const receipt = await writeNeedle(scope, { name, body, attributes, sizeBytes, client, preferredShardId })
   return uploadedPartOf({ ...listedPhotoOf(id, receipt.shardId, receipt), number })
 }
 
@@ -81,7 +88,7 @@ export async function listParts(
 export async function completeUpload(
   scope: BucketWriteScope,
   upload: UploadAddress,
-  { wanted, ...options }: CompleteOptions & { readonly wanted: readonly WantedPart[] },
+  { wanted, ...options }: CompleteOptions & InternalOptions & { readonly wanted: readonly WantedPart[] },
 ): Promise<ListedPhoto> {
   const { name, uploadId } = upload
   const begunOptions = await readUploadOptions(scope, upload)
@@ -116,7 +123,10 @@ export async function completeUpload(
   })
   const pointer = { uploadId, listId, ...whole }
   const { sizeBytes } = whole
-  const givenMetadata = { headers: { ...begunOptions.headers, ...pointerHeader(pointer) }, expiresAtMs }
+  const givenMetadata = {
+    headers: { ...withoutReserved(begunOptions.headers), ...pointerHeader(pointer) },
+    expiresAtMs,
+  }
   const { watcher } = scope.context.images
   const body = () => readParts(scope, pointer, { start: 0, end: sizeBytes - 1 })
   const described = await watcher?.describe({
@@ -129,9 +139,10 @@ export async function completeUpload(
   // An abort or expiry either shows here, or comes after the intent and leaves the parts alone.
   await requireOpen(scope, upload)
   const metadata = described?.metadata ?? givenMetadata
+  const attributes = mergeAttributes(begunOptions.attributes, options.attributes)
   const photo = await putPhoto(
     scope,
-    { name, body: nothing, contentType: begunOptions.contentType, metadata, preferredShardId },
+    { name, body: nothing, contentType: begunOptions.contentType, metadata, attributes, preferredShardId },
     options,
   )
   await markCompleted(scope, upload, { shardId: photo.shardId, version: photo.version, expiresAtMs })
@@ -161,9 +172,9 @@ async function completedBefore(
   const live = liveIn(await findName(scope, storedNameOf(scope, upload.name), 'write'))
   const pointer = live && pointerIn(live.blob)
   if (live === undefined || pointer?.uploadId !== upload.uploadId) return undefined
-  const parts = await findParts(scope, upload, wanted)
-  const stored = (await readPartList(scope, pointer)).parts
-  if (stored.map(({ id }) => id).join() !== parts.map(({ name }) => name).join()) return undefined
+  const listed = (await readPartList(scope, pointer)).parts.map(({ id }) => id)
+  const parts = await findParts(scope, upload, wanted, new Set(listed))
+  if (listed.join() !== parts.map(({ name }) => name).join()) return undefined
   // Throws if another checksum is expected now.
   await sumUp(parts, options)
   return listedPhotoOf(upload.name, live.shard.id, live.blob)
@@ -175,11 +186,15 @@ async function closeIfOpen(scope: BucketWriteScope, upload: UploadAddress): Prom
   })
 }
 
-/** An unreachable shard matters only if a part is not found without it. */
+/**
+ * An unreachable shard matters only if a part is not found without it. A part that was uploaded twice has the same MD5 both times:
+ * then one of `preferredIds` is taken, or else the newest.
+ */
 async function findParts(
   scope: BucketWriteScope,
   upload: UploadAddress,
   wanted: readonly WantedPart[],
+  preferredIds?: ReadonlySet<string>,
 ): Promise<StoredPart[]> {
   if (wanted.length === 0 || wanted.some(({ number }, at) => !(number > (wanted[at - 1]?.number ?? 0))))
     throw new ClusterError(
@@ -188,9 +203,12 @@ async function findParts(
     )
   const etags = new Map(wanted.map(({ number, etag }) => [number, withQuotes(etag)]))
   const found = new Map<number, StoredPart>()
+  const rankOf = (part?: StoredPart) => (part ? `${preferredIds?.has(part.name) ? 1 : 0}${part.version}` : '')
   for (const needs of ['nobody', 'every shard'] as const) {
-    for await (const part of storedParts(scope, upload, { needs }))
-      if (etags.get(part.number) === part.etag) found.set(part.number, part)
+    for await (const part of storedParts(scope, upload, { needs })) {
+      const isWanted = [part.etag, s3EtagOf(part)].includes(etags.get(part.number) ?? '')
+      if (isWanted && rankOf(part) > rankOf(found.get(part.number))) found.set(part.number, part)
+    }
     if (found.size === wanted.length) return wanted.flatMap(({ number }) => found.get(number) ?? [])
   }
   const lacking = wanted.find(({ number }) => !found.has(number))
@@ -206,7 +224,10 @@ async function sumUp(
     const message = `Part ${small.number} has ${small.sizeBytes} bytes; all but the last need ${partBytesMin}`
     throw new ClusterError('PART_TOO_SMALL', message)
   }
-  await checkSizes?.(parts.map(({ sizeBytes }) => sizeBytes))
+  await checkSizes?.(
+    parts.map(({ sizeBytes }) => sizeBytes),
+    parts.map(uploadedPartOf),
+  )
   let [sizeBytes, sum] = [0, 0]
   for (const part of parts) {
     sizeBytes += part.sizeBytes
@@ -236,6 +257,13 @@ function digitsOf(number: number): string {
   return String(number).padStart(5, '0')
 }
 
-function uploadedPartOf({ number, sizeBytes, etag, checksum, modifiedAtMs }: StoredPart): UploadedPart {
-  return { number, sizeBytes, etag, checksum, modifiedAtMs }
+function uploadedPartOf({
+  number,
+  sizeBytes,
+  etag,
+  checksum,
+  modifiedAtMs,
+  attributes,
+}: StoredPart): UploadedPart {
+  return { number, sizeBytes, etag, checksum, modifiedAtMs, attributes }
 }

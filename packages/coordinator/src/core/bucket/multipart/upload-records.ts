@@ -9,11 +9,18 @@ import {
 } from '@backpack/protocol'
 import { randomBytes } from 'node:crypto'
 import { prefixOf, type BucketWriteScope, storedNameOf } from '../objects/bucket-scope.js'
-import type { PartUploads, PhotoOptions, UploadAddress, UploadPage } from '../objects/bucket.js'
+import type {
+  InternalOptions,
+  PartUploads,
+  PhotoOptions,
+  UploadAddress,
+  UploadPage,
+} from '../objects/bucket.js'
 import { findName, liveIn, type LiveNeedle } from '../objects/find-name.js'
 import { parsePageOptions, walkNames } from '../objects/list-names.js'
 import { readJson } from '../objects/part-list.js'
-import { partsHeader } from '../objects/photo-of.js'
+import { partsHeader, withAttributes } from '../objects/photo-of.js'
+import { noChecksum } from '../../receive/receive-upload.js'
 import { abortedMarker, begunMarker, tryWriteMarker, writeMarker } from './upload-markers.js'
 import { shardForParts } from './upload-shard.js'
 import { deleteNeedle, writeNeedle, metadataOfPhoto } from '../objects/write-photo.js'
@@ -42,17 +49,21 @@ export function uploadUnknown(): ClusterError {
 export async function beginUpload(
   scope: BucketWriteScope,
   name: string,
-  options: PhotoOptions,
+  options: PhotoOptions & InternalOptions,
   sizeBytes = 0,
 ): Promise<UploadAddress> {
   // The id begins with the time, so that ids sort by age. A version could be ahead of the time.
   await scope.context.clock.settle()
   const nowMs = scope.context.clock.nowMs()
   const upload = { name, uploadId: formatVersion(versionOfTime(nowMs)) + randomBytes(8).toString('hex') }
-  const { contentType } = options
-  const storedOptions: PhotoOptions = { contentType, ...metadataOfPhoto(options) }
+  const { contentType, attributes } = options
+  const metadata = metadataOfPhoto(options)
+  const storedOptions = { contentType, ...metadata, attributes }
   // Metadata that the photo cannot store is rejected now, not after all parts have arrived.
-  headersToStore({ ...storedOptions.headers, [partsHeader]: 'x'.repeat(pointerLengthMax) })
+  headersToStore({
+    ...withAttributes(metadata, attributes, noChecksum)?.headers,
+    [partsHeader]: 'x'.repeat(pointerLengthMax),
+  })
   // In the shard of the name, every backup has either the old photo or the new one.
   const named = (await findName(scope, storedNameOf(scope, name), 'write')).newest?.shard.id
   const preferredShardId =
@@ -73,7 +84,7 @@ export async function beginUpload(
 export async function readUploadOptions(
   scope: BucketWriteScope,
   upload: UploadAddress,
-): Promise<PhotoOptions | undefined> {
+): Promise<(PhotoOptions & InternalOptions) | undefined> {
   return (await readJson(scope, recordNameOf(scope, upload))) as PhotoOptions | undefined
 }
 

@@ -4,6 +4,7 @@ import type { Readable } from 'node:stream'
 import type { ImageFacts } from '../../image-options.js'
 import type { UndeleteReceipt } from '../../delete/handle-undelete.js'
 import type { ShardVersions } from '../../delete/deleted-versions.js'
+import type { ObjectAttributes } from '../../object-attributes.js'
 
 /** If an iterable throws, even after its last bytes, nothing is stored, and the call throws the same. */
 export type PhotoBody = Uint8Array | AsyncIterable<Uint8Array>
@@ -22,6 +23,8 @@ export interface ListedPhoto {
   readonly shardId: string
   /** Only in the result of an upload that was measured. */
   readonly image?: ImageFacts
+  /** Internal: the library never returns them. A listing has only `etag` and `modifiedAtMs` for certain. */
+  readonly attributes?: ObjectAttributes | undefined
 }
 
 export interface Photo extends ListedPhoto {
@@ -65,6 +68,14 @@ export interface BodyOptions {
   readonly client?: string | undefined
 }
 
+/** What writes accept inside the coordinator, but not from callers of the library. */
+export interface InternalOptions {
+  /** Those of complete() are added to those of begin(). What a `receive` function supplies takes precedence. */
+  readonly attributes?: ObjectAttributes | undefined
+  /** Whether the conditions refer to s3EtagOf() instead of `etag`. */
+  readonly comparesS3Etag?: boolean | undefined
+}
+
 export interface PageOptions {
   readonly prefix?: string | undefined
   /** Names that have this after the prefix are grouped up to that point, like the files of a folder. */
@@ -87,22 +98,26 @@ export interface PhotoPage {
  * A name is any well-formed text of 1 to 1,024 bytes. Nothing here checks the access list. Every call can throw BUCKET_UNKNOWN,
  * NAME_INVALID, NAME_TOO_LONG, and NODES_AWAY if the result depends on a shard that is unreachable.
  */
-export interface Bucket<Body = PhotoBody> {
+export interface Bucket<Body = PhotoBody, Extra = unknown> {
   readonly name: string
   /** Replaces the photo of this name, wherever it is. Has the guarantees and errors of Coordinator.put(). */
-  put(name: string, body: Body, options?: PhotoOptions & BodyOptions & WriteConditions): Promise<ListedPhoto>
+  put(
+    name: string,
+    body: Body,
+    options?: PhotoOptions & BodyOptions & WriteConditions & Extra,
+  ): Promise<ListedPhoto>
   /** Undefined if there is no such photo. Throws RANGE_INVALID (details.sizeBytes). */
   get(name: string, options?: { readonly range?: PhotoRange | undefined }): Promise<OpenPhoto | undefined>
   head(name: string): Promise<Photo | undefined>
   /** Returns whether there was such a photo. */
-  delete(name: string, options?: WriteConditions): Promise<boolean>
+  delete(name: string, options?: WriteConditions & Extra): Promise<boolean>
   /** Restores this version, or else the one before the current one. Has the guarantees and errors of Coordinator.undelete(). */
   undelete(name: string, options?: { readonly version?: string | undefined }): Promise<UndeleteReceipt>
   /** Lists the versions that undelete() could restore. */
   deletedVersions(name: string): Promise<ShardVersions>
   /** Has every photo that was acknowledged before the call, and none that was deleted before it. */
   list(options?: PageOptions): Promise<PhotoPage>
-  readonly uploads: PartUploads<Body>
+  readonly uploads: PartUploads<Body, Extra>
 }
 
 export interface UploadAddress {
@@ -110,7 +125,8 @@ export interface UploadAddress {
   readonly uploadId: string
 }
 
-export interface UploadedPart extends Pick<ListedPhoto, 'sizeBytes' | 'etag' | 'checksum' | 'modifiedAtMs'> {
+export interface UploadedPart
+  extends Pick<ListedPhoto, 'sizeBytes' | 'etag' | 'checksum' | 'modifiedAtMs' | 'attributes'> {
   /** 1 to 10,000. */
   readonly number: number
 }
@@ -137,18 +153,20 @@ export interface CompleteOptions extends WriteConditions {
   readonly checksum?: string | undefined
   /** Replaces the expiry of begin(); null removes it. If the expiry has passed, the call throws HEADERS_INVALID. */
   readonly expiresAtMs?: number | null | undefined
-  /** Gets the sizes of the parts before anything is written. The call throws what this throws. */
-  readonly checkSizes?: ((sizesBytes: readonly number[]) => Promise<void>) | undefined
+  /** Gets the sizes of the parts, and the parts, before anything is written. The call throws what this throws. */
+  readonly checkSizes?:
+    | ((sizesBytes: readonly number[], parts: readonly UploadedPart[]) => Promise<void>)
+    | undefined
 }
 
 /** Multipart uploads. Calls throw UPLOAD_UNKNOWN once the upload was completed or aborted, or is a day old. */
-export interface PartUploads<Body = PhotoBody> {
-  begin(name: string, options?: PhotoOptions): Promise<UploadAddress>
+export interface PartUploads<Body = PhotoBody, Extra = unknown> {
+  begin(name: string, options?: PhotoOptions & Extra): Promise<UploadAddress>
   /** Throws PART_INVALID for a wrong number. */
   putPart(
     part: UploadAddress & { readonly number: number },
     body: Body,
-    options?: BodyOptions,
+    options?: BodyOptions & Extra,
   ): Promise<UploadedPart>
   /** The most recently uploaded part of each number, in order of number. */
   parts(upload: UploadAddress, options?: PartPageOptions): Promise<UploadedPart[]>
@@ -156,7 +174,7 @@ export interface PartUploads<Body = PhotoBody> {
   complete(
     upload: UploadAddress,
     context: readonly Pick<UploadedPart, 'number' | 'etag'>[],
-    options?: CompleteOptions,
+    options?: CompleteOptions & Extra,
   ): Promise<ListedPhoto>
   abort(upload: UploadAddress): Promise<void>
   list(options?: PageOptions & { readonly afterUploadId?: string | undefined }): Promise<UploadPage>

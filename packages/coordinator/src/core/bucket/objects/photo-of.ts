@@ -1,8 +1,15 @@
 // What a needle says about its photo. The needle of a multipart photo is empty, and has a header that points to the part list.
 // docs/design/formats/buckets.md describes both. Pure.
-import { type BlobHeaders, msOfVersion } from '@backpack/protocol'
+import {
+  type BlobHeaders,
+  type BlobMetadata,
+  headersToStore,
+  isAttributeHeader,
+  msOfVersion,
+} from '@backpack/protocol'
 import type { NodeBlob } from '@backpack/store-client'
 import type { ListedPhoto, Photo } from './bucket.js'
+import { attributesIn, headersOfAttributes, type ObjectAttributes } from '../../object-attributes.js'
 
 /** It has a name that stores persist and copy like any other. Clients can neither set nor see it. */
 export const partsHeader = 'x-amz-meta-backpack-parts'
@@ -34,13 +41,14 @@ export function listedPhotoOf(name: string, shardId: string, blob: BlobFacts): L
   const checksum = pointer?.checksum ?? blob.etag.slice(-9, -1)
   const sizeBytes = pointer?.sizeBytes ?? blob.sizeBytes
   const etag = pointer === undefined ? blob.etag : `"${version}-${checksum}"`
-  return { name, sizeBytes, etag, version, checksum, modifiedAtMs: msOfVersion(version), shardId }
+  const attributes = attributesIn(blob.headers, checksum)
+  return { name, sizeBytes, etag, version, checksum, modifiedAtMs: msOfVersion(version), shardId, attributes }
 }
 
 export function photoOf(name: string, shardId: string, blob: NodeBlob): Photo {
-  const { sizeBytes, etag, version, checksum, modifiedAtMs } = listedPhotoOf(name, shardId, blob)
+  const { sizeBytes, etag, version, checksum, modifiedAtMs, attributes } = listedPhotoOf(name, shardId, blob)
   const { contentType, expiresAtMs } = blob
-  const headers = withoutPointer(blob.headers)
+  const headers = withoutReserved(blob.headers)
   // Field by field: V8 makes slow objects of spreads.
   return {
     name,
@@ -53,11 +61,29 @@ export function photoOf(name: string, shardId: string, blob: NodeBlob): Photo {
     contentType,
     headers,
     expiresAtMs,
+    attributes,
   }
 }
 
-export function withoutPointer(headers: BlobHeaders | undefined): BlobHeaders | undefined {
-  if (headers?.[partsHeader] === undefined) return headers
-  const others = Object.entries(headers).filter(([name]) => name !== partsHeader)
-  return others.length === 0 ? undefined : Object.fromEntries(others)
+/** The metadata for a needle whose data has this CRC-32. Throws HEADERS_INVALID. */
+export function withAttributes(
+  metadata: BlobMetadata | undefined,
+  attributes: ObjectAttributes | undefined,
+  checksum: string,
+): BlobMetadata | undefined {
+  if (attributes === undefined) return metadata
+  const added = headersOfAttributes(attributes, (metadata && pointerIn(metadata)?.checksum) ?? checksum)
+  const headers = headersToStore(Object.assign({}, metadata?.headers, added))
+  return headers === undefined ? metadata : { headers, expiresAtMs: metadata?.expiresAtMs }
+}
+
+export function isReservedHeader(name: string): boolean {
+  return name === partsHeader || isAttributeHeader(name)
+}
+
+/** The user's metadata. */
+export function withoutReserved(headers: BlobHeaders | undefined): BlobHeaders | undefined {
+  let own: Record<string, string> | undefined
+  for (const name in headers) if (!isReservedHeader(name)) (own ??= {})[name] = headers[name] as string
+  return own
 }

@@ -1,6 +1,7 @@
 // An upload to a bucket, step by step: find the name → store the photo, there if possible → remove what other shards have. And a delete.
 import { type TreeLock, takeLock, treePaths, type Shard } from '@backpack/cluster-model'
 import {
+  type BlobHeaders,
   type BlobMetadata,
   ClusterError,
   metadataOfOptions,
@@ -17,14 +18,23 @@ import {
   requireEveryShard,
   withShards,
 } from './bucket-scope.js'
-import type { ListedPhoto, PhotoOptions, WriteConditions, BodyOptions, PhotoBody } from './bucket.js'
+import type {
+  InternalOptions,
+  ListedPhoto,
+  PhotoOptions,
+  WriteConditions,
+  BodyOptions,
+  PhotoBody,
+} from './bucket.js'
 import { ConditionalWrite } from './conditional-write.js'
 import { requireNotClosed } from './closed-buckets.js'
 import { type Finding, findName, liveIn, type Needle, findIn } from './find-name.js'
-import { listedPhotoOf, partsHeader, pointerIn } from './photo-of.js'
+import { mergeAttributes, type ObjectAttributes, s3EtagOf } from '../../object-attributes.js'
+import { isReservedHeader, listedPhotoOf, pointerIn, withAttributes } from './photo-of.js'
 import { hash, randomUUID } from 'node:crypto'
 import { deleteAt, queueDeletes, writeTombstones } from '../../delete/handle-delete.js'
 import { handlePut, type PutReceipt, type PutRequest } from '../../upload/handle-put.js'
+import { noChecksum } from '../../receive/receive-upload.js'
 import { WriteDeadline } from '../../write-deadline.js'
 import { NameIntents } from './write-intents.js'
 import { type WriteGuard, writeConflict, type WritePlan } from '../../write-guard.js'
@@ -36,6 +46,7 @@ export interface NeedleToWrite extends BodyOptions {
   readonly body: BucketBody
   readonly contentType?: string | undefined
   readonly metadata?: BlobMetadata | undefined
+  readonly attributes?: ObjectAttributes | undefined
   /** Only of a photo. Nobody has used the other names before. */
   readonly predecessor?: Predecessor
   readonly guard?: WriteGuard | undefined
@@ -47,17 +58,19 @@ export interface NeedleToWrite extends BodyOptions {
 /** Throws HEADERS_INVALID. */
 export function metadataOfPhoto(options: PhotoOptions): BlobMetadata | undefined {
   const metadata = metadataOfOptions(options)
-  if (metadata?.headers?.[partsHeader] === undefined) return metadata
-  throw new ClusterError('HEADERS_INVALID', `The header ${partsHeader} is reserved by Backpack`)
+  for (const name in metadata?.headers)
+    if (isReservedHeader(name))
+      throw new ClusterError('HEADERS_INVALID', `The header ${name} is reserved by Backpack`)
+  return metadata
 }
 
 /** See Bucket.put(). */
 export async function putPhoto(
   scope: BucketWriteScope,
   photo: Omit<NeedleToWrite, 'predecessor' | 'guard'>,
-  conditions: WriteConditions,
+  conditions: WriteConditions & InternalOptions,
 ): Promise<ListedPhoto> {
-  const { contentType, metadata, sizeBytes, client } = photo
+  const { contentType, metadata, attributes, sizeBytes, client } = photo
   const name = storedNameOf(scope, photo.name)
   const predecessor: Predecessor = { shardId: undefined, version: undefined }
   let before = await findName(scope, name, hasConditions(conditions) ? 'condition' : 'write')
@@ -91,6 +104,7 @@ export async function putPhoto(
       body,
       contentType,
       metadata,
+      attributes,
       sizeBytes,
       client,
       predecessor,
@@ -103,8 +117,7 @@ export async function putPhoto(
     } finally {
       await dropOlder(scope, name, receipt)
     }
-    const blob = metadata === undefined ? receipt : { ...receipt, headers: metadata.headers }
-    const stored = listedPhotoOf(photo.name, receipt.shardId, blob)
+    const stored = listedPhotoOf(photo.name, receipt.shardId, receipt)
     return receipt.image === undefined ? stored : { ...stored, image: receipt.image }
   } finally {
     if (guard !== undefined) await guard.release()
@@ -115,7 +128,7 @@ export async function putPhoto(
 export async function deletePhoto(
   scope: BucketWriteScope,
   photoName: string,
-  conditions: WriteConditions,
+  conditions: WriteConditions & InternalOptions,
 ): Promise<boolean> {
   const name = storedNameOf(scope, photoName)
   const deadline = new WriteDeadline(scope.context.limits, scope.requester).start()
@@ -203,7 +216,10 @@ export async function requireUncontested(
 }
 
 /** Throws PRECONDITION_FAILED (details.exists) and NODES_AWAY. */
-export function checkConditions(finding: Finding, { ifMatch, ifNoneMatch }: WriteConditions): void {
+export function checkConditions(
+  finding: Finding,
+  { ifMatch, ifNoneMatch, comparesS3Etag }: WriteConditions & InternalOptions,
+): void {
   const live = liveIn(finding)
   // The node that has responded for this shard may have missed a change.
   if (
@@ -212,7 +228,8 @@ export function checkConditions(finding: Finding, { ifMatch, ifNoneMatch }: Writ
     finding.unreachable.includes(live.shard)
   )
     requireEveryShard(finding)
-  const etag = live && listedPhotoOf('', live.shard.id, live.blob).etag
+  const photo = live && listedPhotoOf('', live.shard.id, live.blob)
+  const etag = photo && (comparesS3Etag === true ? s3EtagOf(photo) : photo.etag)
   const exists = etag !== undefined
   if (ifMatch !== undefined && !isAmong(etag, ifMatch))
     throw new ClusterError('PRECONDITION_FAILED', 'The photo does not match the precondition', { exists })
@@ -237,11 +254,16 @@ export function receiverOf(
   return typeof body === 'function' ? body : () => context.receiver.receiveFrom(body, sizeBytes)
 }
 
-/** Writes one name in a bucket, be it that of a photo, an upload or a part. Like handlePut(). */
-export async function writeNeedle(scope: BucketWriteScope, needle: NeedleToWrite): Promise<PutReceipt> {
+/** Writes one name in a bucket, be it that of a photo, an upload or a part. Like handlePut(); `headers` include the attributes. */
+export async function writeNeedle(
+  scope: BucketWriteScope,
+  needle: NeedleToWrite,
+): Promise<PutReceipt & { readonly headers: BlobHeaders | undefined }> {
   const bucket = bucketOf(scope)
   if (hasUnannouncedShard(scope.context, bucket)) await announceShards(scope)
-  return handlePut(scope.context, {
+  // Attributes that cannot be stored are refused before the body arrives.
+  let metadata = withAttributes(needle.metadata, needle.attributes, noChecksum)
+  const receipt = await handlePut(scope.context, {
     name: needle.name,
     predecessor: needle.predecessor ?? { shardId: needle.preferredShardId, version: undefined },
     guard: needle.guard,
@@ -253,6 +275,10 @@ export async function writeNeedle(scope: BucketWriteScope, needle: NeedleToWrite
     announcedBytes: needle.sizeBytes,
     contentType: needle.contentType,
     metadata: needle.metadata,
+    metadataFor: ({ checksum, attributes }) => {
+      metadata = withAttributes(needle.metadata, mergeAttributes(needle.attributes, attributes), checksum)
+      return metadata
+    },
     shardId: undefined,
     mayUse: ({ id }) => {
       // The bucket may be deleted while the body arrives. Nothing would ever remove what is stored after that.
@@ -260,6 +286,7 @@ export async function writeNeedle(scope: BucketWriteScope, needle: NeedleToWrite
       return isWritable(scope.context, bucket, id)
     },
   })
+  return Object.assign(receipt, { headers: metadata?.headers })
 }
 
 /** Returns the version of the tombstone. Throws like handleDelete(). */

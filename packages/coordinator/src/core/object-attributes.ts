@@ -1,0 +1,122 @@
+// What Backpack records about an object besides the user's metadata, and its form in the headers of a needle. Pure.
+// docs/design/formats/buckets.md describes the headers.
+import { attributeHeaders, type BlobHeaders, ClusterError } from '@backpack/protocol'
+
+export interface ObjectChecksum {
+  /** As S3 names it, such as `CRC32C`. */
+  readonly algorithm: string
+  readonly type: 'FULL_OBJECT' | 'COMPOSITE'
+  /** In Base64, and for a composite checksum followed by `-N`. Empty while a multipart upload is open. */
+  readonly value: string
+}
+
+export interface ObjectAttributes {
+  /** The ETag for S3 and the image server, without quotes: an MD5, `…-N`, or an imported or preserved one. */
+  readonly etag?: string | undefined
+  /** An imported Last-Modified. */
+  readonly modifiedAtMs?: number | undefined
+  readonly checksum?: ObjectChecksum | undefined
+  readonly tags?: Readonly<Record<string, string>> | undefined
+}
+
+/** The attributes that are known only when a body has ended. */
+export type BodyAttributes = Pick<ObjectAttributes, 'etag' | 'checksum'>
+
+interface WithAttributes {
+  readonly attributes?: ObjectAttributes | undefined
+}
+
+/** No commas or quotes, which separate ETags in conditions. */
+const etagPattern = /^[\w+/=.:~-]{1,80}$/
+/** Up to the year 5138. */
+const timePattern = /^\d{1,14}$/
+const checksumPattern = /^([A-Z\d]{1,16}) (FULL_OBJECT|COMPOSITE) ([A-Za-z\d+/=]{1,88}(?:-\d{1,5})?)$/
+
+/** With its quotes. */
+export function s3EtagOf({ etag, attributes }: WithAttributes & { readonly etag: string }): string {
+  return attributes?.etag === undefined ? etag : `"${attributes.etag}"`
+}
+
+export function s3ModifiedAtMs(photo: WithAttributes & { readonly modifiedAtMs: number }): number {
+  return photo.attributes?.modifiedAtMs ?? photo.modifiedAtMs
+}
+
+/** Whether an object can have this ETag, which has no quotes. */
+export function isStorableEtag(etag: string): boolean {
+  return etagPattern.test(etag)
+}
+
+/**
+ * Values that describe the bytes begin with their CRC-32, `crc`. So they are void if a client of 1.1.0, to which they are ordinary
+ * metadata, has stored them with other bytes. Throws HEADERS_INVALID.
+ */
+export function headersOfAttributes(
+  { etag, modifiedAtMs, checksum, tags }: ObjectAttributes,
+  crc: string,
+): BlobHeaders {
+  const headers: Record<string, string> = {}
+  const add = (name: string, value: string, pattern: RegExp) => {
+    if (!pattern.test(value))
+      throw new ClusterError('HEADERS_INVALID', `${JSON.stringify(value)} is not a valid value of ${name}`)
+    headers[name] = `${crc} ${value}`
+  }
+  if (etag !== undefined) add(attributeHeaders.etag, etag, etagPattern)
+  if (modifiedAtMs !== undefined) add(attributeHeaders.modifiedAtMs, String(modifiedAtMs), timePattern)
+  if (checksum !== undefined && checksum.value !== '')
+    add(
+      attributeHeaders.checksum,
+      `${checksum.algorithm} ${checksum.type} ${checksum.value}`,
+      checksumPattern,
+    )
+  if (tags !== undefined && Object.keys(tags).length > 0) {
+    const json = JSON.stringify(tags).replaceAll('\x7f', '\\u007f')
+    headers[attributeHeaders.tags] = Buffer.from(json).toString('latin1')
+  }
+  return headers
+}
+
+/** Ignores malformed values, and those of bytes with another CRC-32. Undefined if no attribute is left. */
+export function attributesIn(headers: BlobHeaders | undefined, crc: string): ObjectAttributes | undefined {
+  if (headers === undefined) return undefined
+  let found: { -readonly [Name in keyof ObjectAttributes]: ObjectAttributes[Name] } | undefined
+  const read = (name: string, pattern: RegExp) => {
+    const text = headers[name]
+    return text?.startsWith(`${crc} `) === true ? pattern.exec(text.slice(crc.length + 1)) : null
+  }
+  const etag = read(attributeHeaders.etag, etagPattern)
+  if (etag !== null) found = { etag: etag[0] }
+  const time = read(attributeHeaders.modifiedAtMs, timePattern)
+  if (time !== null) (found ??= {}).modifiedAtMs = Number(time[0])
+  const checksum = read(attributeHeaders.checksum, checksumPattern)
+  if (checksum !== null) {
+    const [, algorithm = '', type, value = ''] = checksum
+    ;(found ??= {}).checksum = { algorithm, type: type as ObjectChecksum['type'], value }
+  }
+  const tags = parseTags(headers[attributeHeaders.tags])
+  if (tags !== undefined) (found ??= {}).tags = tags
+  return found
+}
+
+/** Where both have an attribute, `later` wins. */
+export function mergeAttributes(
+  earlier: ObjectAttributes | undefined,
+  later: ObjectAttributes | undefined,
+): ObjectAttributes | undefined {
+  if (earlier === undefined || later === undefined) return earlier ?? later
+  return {
+    etag: later.etag ?? earlier.etag,
+    modifiedAtMs: later.modifiedAtMs ?? earlier.modifiedAtMs,
+    checksum: later.checksum ?? earlier.checksum,
+    tags: later.tags ?? earlier.tags,
+  }
+}
+
+function parseTags(text: string | undefined): ObjectAttributes['tags'] {
+  if (text?.startsWith('{"') !== true) return undefined
+  try {
+    const tags = JSON.parse(Buffer.from(text, 'latin1').toString()) as Record<string, string>
+    return Object.values(tags).every((value) => typeof value === 'string') ? tags : undefined
+  } catch {
+    return undefined
+  }
+}

@@ -1,0 +1,52 @@
+// A bucket as the library presents it. Object attributes belong to S3: callers of the library can neither set nor see them.
+import type { Bucket, CoreBucket, ObjectAttributes } from './core/index.js'
+
+/** `call` runs an operation on the bucket that has the name at that time. */
+export function libraryBucket(
+  name: string,
+  call: <Result>(operation: (bucket: CoreBucket) => Promise<Result>) => Promise<Result>,
+): Bucket {
+  return {
+    name,
+    put: (photoName, body, options) =>
+      call((bucket) => bucket.put(photoName, body, publicOptions(options))).then(withoutAttributes),
+    get: async (...args) => {
+      const open = await call((bucket) => bucket.open(...args))
+      return open && { ...open, photo: withoutAttributes(open.photo) }
+    },
+    head: async (...args) => {
+      const photo = await call((bucket) => bucket.head(...args))
+      return photo && withoutAttributes(photo)
+    },
+    delete: (photoName, options) => call((bucket) => bucket.delete(photoName, publicOptions(options))),
+    undelete: (...args) => call((bucket) => bucket.undelete(...args)),
+    deletedVersions: (...args) => call((bucket) => bucket.deletedVersions(...args)),
+    list: async (...args) => {
+      const page = await call((bucket) => bucket.list(...args))
+      return { ...page, photos: page.photos.map(withoutAttributes) }
+    },
+    uploads: {
+      begin: (photoName, options) => call(({ uploads }) => uploads.begin(photoName, publicOptions(options))),
+      putPart: (part, body, options) =>
+        call(({ uploads }) => uploads.putPart(part, body, publicOptions(options))).then(withoutAttributes),
+      parts: async (...args) => (await call(({ uploads }) => uploads.parts(...args))).map(withoutAttributes),
+      complete: (upload, parts, options) =>
+        call(({ uploads }) => uploads.complete(upload, parts, publicOptions(options))).then(
+          withoutAttributes,
+        ),
+      abort: (...args) => call(({ uploads }) => uploads.abort(...args)),
+      list: (...args) => call(({ uploads }) => uploads.list(...args)),
+    },
+  }
+}
+
+function publicOptions<Options extends object>(options: Options | undefined): Options | undefined {
+  return options && { ...options, attributes: undefined, comparesS3Etag: undefined }
+}
+
+function withoutAttributes<Result extends { readonly attributes?: ObjectAttributes | undefined }>(
+  result: Result,
+): Result {
+  const { attributes: _, ...rest } = result
+  return rest as Result
+}
