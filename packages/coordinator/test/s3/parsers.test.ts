@@ -1,7 +1,7 @@
 // Encoded data round-trips, and any other input gives an S3 error.
 import { Secret } from '@backpack/protocol'
 import { expect, test } from 'vitest'
-import { readClaim, Signature, SignatureChain } from '../../src/api/auth/sigv4.js'
+import { readClaim, SignatureV4, SignatureChain } from '../../src/api/auth/sigv4.js'
 import { checksumKinds } from '../../src/api/s3/body/checksums.js'
 import { ChunkDecoder } from '../../src/api/s3/body/chunk-decoder.js'
 import { parseXml, textOf, element, fields } from '../../src/api/s3/xml.js'
@@ -98,7 +98,7 @@ test('any key and query that the SDK signs are read and verified', async () => {
       const sent = await prepare('GET', `/photos/${encodePath(key)}?${new URLSearchParams(query)}`, requested)
       const [target, headers] = [parseTarget(sent.target), new Map(Object.entries(sent.headers))]
       expect([target.key, Object.fromEntries(target.query)]).toMatchObject([key, query])
-      const signature = new Signature(
+      const signature = new SignatureV4(
         readClaim(headers, target, Date.now())!,
         { method: 'GET', headers },
         target,
@@ -153,7 +153,7 @@ test('a signature builds its canonical request once, and verifies each token onc
   const target = parseTarget(request.target)
   const claim = readClaim(headers, target, Date.now())!
   const counts = { canonicalRequests: 0, verifications: 0 }
-  const signature = new Signature(
+  const signature = new SignatureV4(
     {
       ...claim,
       get signature() {

@@ -77,7 +77,7 @@ export function cacheTier(options: NginxOptions): TierText {
         'map $request_uri $backpack_signed',
         'default "";',
         '"~[?]expires=[0-9]+&signature=[0-9a-f]+$" 1;',
-        ofImages ? '"~[?&]X-Amz-Signature=" 1;' : '"~^/[A-Za-z0-9_-]+:" "";',
+        ofImages ? '"~[?&](?:X-Amz-)?Signature=" 1;' : '"~^/[A-Za-z0-9_-]+:" "";',
         '"~[?&][^=&]*(?:signature|%)" 1;',
       ),
       '',

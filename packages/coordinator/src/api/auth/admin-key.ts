@@ -6,7 +6,7 @@ import { codeOf, uncached } from '@backpack/protocol'
 import { hash, timingSafeEqual } from 'node:crypto'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { sendCode } from '../common/responses.js'
-import { readClaim, Signature } from './sigv4.js'
+import { readClaim, SignatureV4 } from './sigv4.js'
 import { isAdmin } from './bucket-rights.js'
 import { headersOf } from '../common/serve-http.js'
 import { ApiError } from '../common/api-error.js'
@@ -71,5 +71,5 @@ function hasAdminSigV4(snapshot: ClusterSnapshot, request: IncomingMessage): boo
   const target = parseTarget(request.url ?? '')
   const claim = readClaim(headers, target, Date.now())
   const sent = { method: request.method ?? '', headers }
-  return claim !== undefined && isAdmin(snapshot, new Signature(claim, sent, target))
+  return claim !== undefined && isAdmin(snapshot, new SignatureV4(claim, sent, target))
 }

@@ -7,7 +7,7 @@ import {
   type ShardAccess,
 } from '@backpack/cluster-model'
 import { ApiError } from '../common/api-error.js'
-import { type Signature, signatureMismatch } from './sigv4.js'
+import { type Signature, signatureMismatch } from './signature.js'
 
 /** To manage a bucket is to delete it or to change its CORS rules. */
 export type Right = 'read' | 'list' | 'write' | 'manage'

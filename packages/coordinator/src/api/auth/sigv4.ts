@@ -1,14 +1,23 @@
-// Reads and verifies AWS Signature Version 4: of a request, and of the chunks and the trailer of its body. Pure.
+// Reads and verifies AWS Signature Version 4: of a request, of the chunks and the trailer of its body, and of a form's policy. Pure.
 import { parseHttpDate, percentEncode, type Secret } from '@backpack/protocol'
 import { createHmac, createSecretKey, hash, type KeyObject, timingSafeEqual } from 'node:crypto'
 import { ApiError, type ApiCode } from '../common/api-error.js'
 import type { ApiRequest, RequestHeaders } from '../common/messages.js'
 import { encodePath, type Target } from '../common/target.js'
+import {
+  headerNotSigned,
+  linkExpired,
+  oncePerToken,
+  type Signature,
+  signatureMismatch,
+  signedTwice,
+} from './signature.js'
 
 const algorithm = 'AWS4-HMAC-SHA256'
 const emptyHash = hash('sha256', '')
 const skewMsMax = 15 * 60_000
 const linkSecondsMax = 7 * 86_400
+const timeAdvice = 'X-Amz-Date must have the form 20130524T000000Z'
 
 /** The signature fields of a request, before verification. */
 export interface Claim {
@@ -23,24 +32,17 @@ export interface Claim {
   readonly signature: string
 }
 
-export class Signature {
+export class SignatureV4 implements Signature {
   readonly claim: Claim
+  readonly isMadeWith = oncePerToken((token) => this.#verify(token))
   readonly #request: Pick<ApiRequest, 'method' | 'headers'>
   readonly #target: Target
-  /** By the text of the token: each access list has its own Secret, and a user may be in a thousand lists. */
-  readonly #verdicts = new Map<string, boolean>()
   #stringsToSign: readonly string[] | undefined
 
   constructor(claim: Claim, request: Pick<ApiRequest, 'method' | 'headers'>, target: Target) {
     this.claim = claim
     this.#request = request
     this.#target = target
-  }
-
-  isMadeWith(token: Secret): boolean {
-    const verdict = this.#verdicts.get(token.reveal()) ?? this.#verify(token)
-    this.#verdicts.set(token.reveal(), verdict)
-    return verdict
   }
 
   #verify(token: Secret): boolean {
@@ -110,11 +112,19 @@ export class SignatureChain {
   }
 }
 
-export function signatureMismatch(): ApiError {
-  return new ApiError(
-    'SignatureDoesNotMatch',
-    'The signature does not match. Check the secret key, and that no proxy changes the Host or the target.',
-  )
+/** `policy` is the field of the form, in base64. Throws InvalidArgument. */
+export function policySignatureV4(
+  policy: string,
+  given: { algorithm: string; credential: string; time: string; signature: string },
+): Signature {
+  const code = 'InvalidArgument'
+  if (given.algorithm !== algorithm) throw new ApiError(code, `X-Amz-Algorithm must be ${algorithm}`)
+  if (parseTime(given.time) === undefined) throw new ApiError(code, timeAdvice)
+  const { user, scope } = splitCredential(given.credential, given.time, code)
+  return {
+    claim: { user, isLink: true, payloadHash: 'UNSIGNED-PAYLOAD' },
+    isMadeWith: oncePerToken((token) => isSignatureOf(signingKey(token, scope), policy, given.signature)),
+  }
 }
 
 function isSignatureOf(key: KeyObject, text: string, signature: string): boolean {
@@ -142,7 +152,7 @@ function signingKey(token: Secret, scope: string): KeyObject {
 
 /**
  * Reads a signature from the Authorization header or from the query of a link, and checks everything about it that needs no token.
- * Undefined for an anonymous request. Throws ApiError.
+ * Undefined for an anonymous request. Throws ApiError, also for Version 2.
  */
 export function readClaim(headers: RequestHeaders, { query }: Target, nowMs: number): Claim | undefined {
   const authorization = headers.get('authorization') ?? ''
@@ -151,13 +161,12 @@ export function readClaim(headers: RequestHeaders, { query }: Target, nowMs: num
     // s3cmd looks for the first two sentences, and then switches the signature version automatically.
     throw new ApiError(
       'InvalidRequest',
-      `The authorization mechanism you have provided is not supported. Please use ${algorithm}.` +
-        (authorization === '' ? " In boto3: Config(signature_version='s3v4')." : ''),
+      `The authorization mechanism you have provided is not supported. Please use ${algorithm}. ` +
+        'Signature Version 2 is accepted only in presigned links and POST forms.',
     )
   }
   if (authorization === '' && !isLink) return undefined
-  if (authorization !== '' && isLink)
-    throw new ApiError('InvalidArgument', 'A request is signed in its query or by Authorization, not by both')
+  if (authorization !== '' && isLink) throw signedTwice()
   const claim = isLink ? claimOfLink(query, headers, nowMs) : claimOfHeader(authorization, headers, nowMs)
   refuseUnsigned(headers, claim)
   return claim
@@ -211,14 +220,15 @@ function claimOfLink(query: Target['query'], headers: RequestHeaders, nowMs: num
     throw new ApiError(code, `X-Amz-Algorithm must be ${algorithm}`)
   const time = required('X-Amz-Date')
   const timeMs = parseTime(time)
-  if (timeMs === undefined) throw new ApiError(code, 'X-Amz-Date must have the form 20130524T000000Z')
+  if (timeMs === undefined) throw new ApiError(code, timeAdvice)
   const seconds = required('X-Amz-Expires')
-  if (!/^\d+$/.test(seconds) || Number(seconds) > linkSecondsMax)
-    throw new ApiError(code, `X-Amz-Expires must be 0 to ${linkSecondsMax} seconds`)
+  if (!/^-?\d+$/.test(seconds)) throw new ApiError(code, 'X-Amz-Expires must be a number of seconds')
+  if (Number(seconds) > linkSecondsMax)
+    throw new ApiError('AccessDenied', `X-Amz-Expires must not exceed a week: ${linkSecondsMax} seconds`)
   const { user, scope } = splitCredential(required('X-Amz-Credential'), time, code)
   const signedHeaders = splitNames(required('X-Amz-SignedHeaders'))
   const signature = required('X-Amz-Signature')
-  if (nowMs >= timeMs + Number(seconds) * 1000) throw new ApiError('AccessDenied', 'Request has expired')
+  if (Number(seconds) < 0 || nowMs >= timeMs + Number(seconds) * 1000) throw linkExpired()
   if (timeMs - nowMs > skewMsMax) throw new ApiError('AccessDenied', 'Request is not valid yet')
   const inHeader = signedHeaders.includes('x-amz-content-sha256')
     ? headers.get('x-amz-content-sha256')
@@ -242,9 +252,7 @@ function refuseUnsigned(headers: RequestHeaders, { signedHeaders }: Claim): void
   for (const name of headers.keys()) {
     if (!/^(?:host$|x-backpack-|x-amz-(?!content-sha256$))/.test(name) || signedHeaders.includes(name))
       continue
-    throw new ApiError('AccessDenied', 'There were headers present in the request which were not signed', {
-      HeadersNotSigned: name,
-    })
+    throw headerNotSigned(name)
   }
 }
 

@@ -44,3 +44,8 @@ export interface ApiResponse {
 export function asHeaderValue(text: string): string {
   return Buffer.from(text).toString('latin1')
 }
+
+/** Whether a name and a text from a query or a form can become a header. */
+export function isHeaderLine(name: string, text: string): boolean {
+  return /^[\w!#$%&'*+.^`|~-]+$/.test(name) && !/[\0-\x08\n-\x1f\x7f]/.test(text)
+}

@@ -2,7 +2,7 @@
 import type { NamedBucket } from '@backpack/cluster-model'
 import type { Core, CoreBucket } from '../../core/index.js'
 import { checkRight, type Right } from '../auth/bucket-rights.js'
-import type { Signature } from '../auth/sigv4.js'
+import type { Signature } from '../auth/signature.js'
 import type { ApiRequest } from '../common/messages.js'
 import type { Target } from '../common/target.js'
 

@@ -6,7 +6,9 @@ import { randomBytes } from 'node:crypto'
 import { type Core, requireWaiting } from '../../core/index.js'
 import { noSuchBucket } from '../auth/bucket-rights.js'
 import { addCorsHeaders, preflightResponse, refuseForeignPage } from '../auth/cors.js'
-import { readClaim, Signature } from '../auth/sigv4.js'
+import type { Signature } from '../auth/signature.js'
+import { isLinkV2, readLinkV2, signedHeaderV2 } from '../auth/sigv2.js'
+import { readClaim, SignatureV4 } from '../auth/sigv4.js'
 import { asApiError, apiStatuses, ApiError } from '../common/api-error.js'
 import { type ResponseHeaders, type ApiResponse, type ApiRequest, asHeaderValue } from '../common/messages.js'
 import { bucketOfHost, invalidUri, parseTarget, type Target } from '../common/target.js'
@@ -17,7 +19,7 @@ import { createBucket } from './operations/buckets.js'
 import { checkVersionId } from './operations/conditions.js'
 import { copySourceHeader } from './operations/copy-object.js'
 import { getObject } from './operations/get-object.js'
-import { type Route, routeOf } from './routes.js'
+import { isSubresource, type Route, routeOf } from './routes.js'
 import { errorDocument, xmlType } from './xml.js'
 
 /** Some SDKs name the operation in the parameter `x-id`. */
@@ -73,7 +75,9 @@ export async function handleS3Request(
         'request failed',
       )
     const isAnonymous =
-      !request.headers.has('authorization') && target?.query.has('X-Amz-Signature') === false
+      !request.headers.has('authorization') &&
+      target?.query.has('X-Amz-Signature') === false &&
+      !isLinkV2(target)
     response = errorResponseOf(thrown, { requestId, resource: target?.rawPath ?? '', isAnonymous })
   }
   const { status, headers, body, sizeBytes } = response
@@ -98,13 +102,12 @@ async function operate(core: Core, sent: ApiRequest, target: Target): Promise<Ap
     if (hasBody(sent)) await refuseBody(sent)
     return preflightResponse(cors, headers)
   }
-  const claim = readClaim(headers, target, Date.now())
-  const signature = claim && new Signature(claim, sent, target)
+  const signature = signatureOf(sent, target)
   const route = routeOf(method, target)
   const [operation, right] = route
   // Third parties append arbitrary parameters to the URL of a public photo.
-  if (target.isQueryMalformed && (claim !== undefined || operation !== getObject)) throw invalidUri()
-  const request = claim?.isLink === true ? withHeadersOfLink(sent, target) : sent
+  if (target.isQueryMalformed && (signature !== undefined || operation !== getObject)) throw invalidUri()
+  const request = signature?.claim.isLink === true ? withHeadersOfLink(sent, target) : sent
   requirePathStyle(request, target)
   if (hasBody(request)) await checkBody(route, request)
   const call: Call = { core, request, target, signature, right }
@@ -119,6 +122,14 @@ async function operate(core: Core, sent: ApiRequest, target: Target): Promise<Ap
   refuseObjectLock(sent, target)
   checkVersionId(target.query.get('versionId') || undefined)
   return await operation(call)
+}
+
+/** Undefined for an anonymous request. Throws ApiError. */
+function signatureOf(request: ApiRequest, target: Target): Signature | undefined {
+  const nowMs = Date.now()
+  if (isLinkV2(target)) return readLinkV2(request, target, { nowMs, isSubresource })
+  const claim = readClaim(request.headers, target, nowMs)
+  return claim && new SignatureV4(claim, request, target)
 }
 
 function errorResponseOf(
@@ -157,10 +168,11 @@ async function checkBody([operation, , body]: Route, request: ApiRequest): Promi
 }
 
 /** SDKs move `x-amz-…` headers into the query of a link. Returns the request with these among its headers. */
-function withHeadersOfLink(request: ApiRequest, { query }: Target): ApiRequest {
+function withHeadersOfLink(request: ApiRequest, target: Target): ApiRequest {
   let headers: Map<string, string> | undefined
-  for (const [parameter, value] of query) {
-    if (!movedHeader.test(parameter)) continue
+  const moved = isLinkV2(target) ? signedHeaderV2 : movedHeader
+  for (const [parameter, value] of target.query) {
+    if (!moved.test(parameter)) continue
     const name = parameter.toLowerCase()
     if (name === crc32Header && value === checksumOfNothing) continue
     headers ??= new Map(request.headers)

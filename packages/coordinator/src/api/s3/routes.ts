@@ -69,6 +69,10 @@ const bucketSubresources =
   logging metadataConfiguration metadataTable metrics notification object-lock ownershipControls policy policyStatus publicAccessBlock
   replication requestPayment session tagging uploadId uploads versioning versions website`)
 
+export function isSubresource(name: string): boolean {
+  return objectSubresources.has(name) || bucketSubresources.has(name)
+}
+
 /** Whether the request is a GetObject or a HeadObject. Throws like routeOf(). */
 export function isObjectRead(method: string, target: Target): boolean {
   return routeOf(method, target)[0] === getObject

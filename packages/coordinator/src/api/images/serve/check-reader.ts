@@ -5,7 +5,9 @@ import { checkAccess, isPersonal, mayAccess } from '../../auth/check-access.js'
 import { readCredentials } from '../../auth/read-credentials.js'
 import { checkName, ClusterError } from '@backpack/protocol'
 import type { IncomingMessage } from 'node:http'
-import { readClaim, Signature } from '../../auth/sigv4.js'
+import type { Signature } from '../../auth/signature.js'
+import { isLinkV2, linkParametersV2, readLinkV2 } from '../../auth/sigv2.js'
+import { readClaim, SignatureV4 } from '../../auth/sigv4.js'
 import { may } from '../../auth/bucket-rights.js'
 import type { ApiRequest } from '../../common/messages.js'
 import { bucketOfHost, type Target } from '../../common/target.js'
@@ -38,21 +40,12 @@ export function checkReader(core: Core, request: ImageRequest, target: Target): 
   const bare = target.parameters.filter(([each]) => !isVariantParameter(each))
   const asSent = target.parameters.filter(([each]) => each !== 's')
   const signable = [asSent, bare]
-  const isS3Signed =
-    target.query.has('X-Amz-Signature') || request.headers.get('authorization')?.startsWith('AWS4') === true
-  const claim =
-    isS3Signed && shardId === undefined ? readClaim(request.headers, target, Date.now()) : undefined
+  const signatures = shardId === undefined ? s3SignaturesOf(request, target, { asSent, bare }) : []
   // If the host names a bucket, S3 takes the whole path for a key in that bucket, and the image port does not.
   const isSameObject =
     request.s3Target !== undefined || bucketOfHost(core.snapshot(), request.headers.get('host')) === undefined
-  if (claim && isSameObject && isGetObject(target)) {
-    // A variant shows the whole photo, so none can be added to a signature for a range.
-    const candidates = claim.signedHeaders.includes('range') ? [asSent] : signable
-    const signatures = candidates.map(
-      (parameters) => new Signature(claim, request, { ...target, parameters }),
-    )
-    if (signatures.some((signature) => may(access, signature, 'read'))) return { name, isPersonal: true }
-  }
+  if (isSameObject && isGetObject(target) && signatures.some((each) => may(access, each, 'read')))
+    return { name, isPersonal: true }
   const requesterOf = (query: Target['parameters']) => {
     const credentials = readCredentials(request.raw, {
       path: request.s3Target === undefined ? target.path : `/${target.bucket}/${target.key}`,
@@ -66,6 +59,24 @@ export function checkReader(core: Core, request: ImageRequest, target: Target): 
   if (target.query.has('offset') && !mayAccess(access, requesterOf([])))
     throw new ClusterError('ACCESS_DENIED', 'A link with an offset is valid only at a gateway')
   return { name, shardId, isPersonal: isPersonal(requester.credentials) }
+}
+
+/** One for each query that may have been signed: with the variant parameters, and without them. */
+function s3SignaturesOf(
+  request: ImageRequest,
+  target: Target,
+  { asSent, bare }: Record<'asSent' | 'bare', Target['parameters']>,
+): Signature[] {
+  const nowMs = Date.now()
+  // Version 2 signs no variant parameter. isGetObject() excludes the subresources.
+  if (isLinkV2(target)) return [readLinkV2(request, target, { nowMs, isSubresource: () => false })]
+  const isSigned =
+    target.query.has('X-Amz-Signature') || request.headers.get('authorization')?.startsWith('AWS4') === true
+  const claim = isSigned ? readClaim(request.headers, target, nowMs) : undefined
+  if (claim === undefined) return []
+  // A variant shows the whole photo, so none can be added to a signature for a range.
+  const candidates = claim.signedHeaders.includes('range') ? [asSent] : [asSent, bare]
+  return candidates.map((parameters) => new SignatureV4(claim, request, { ...target, parameters }))
 }
 
 /** `/<bucket>/<name>` as in S3, `/<shard>:<name>` as at a coordinator, or `/get/<shard>/<name>` as at a gateway. */
@@ -106,6 +117,7 @@ function isGetObject(target: Target): boolean {
     ([name, value]) =>
       isVariantParameter(name) ||
       name === 'v' ||
+      (isLinkV2(target) && linkParametersV2.has(name)) ||
       getObjectPrefix.test(name) ||
       getObjectValues.get(name)?.includes(value) === true,
   )

@@ -9,7 +9,7 @@ import {
   type UploadSender,
 } from '../../../core/index.js'
 import { verifiedAnywhere, verifiedIn } from '../../auth/bucket-rights.js'
-import { SignatureChain } from '../../auth/sigv4.js'
+import { SignatureChain, SignatureV4 } from '../../auth/sigv4.js'
 import { ApiError } from '../../common/api-error.js'
 import type { ResponseHeaders, HeldBytes, RequestHeaders, ApiRequest } from '../../common/messages.js'
 import { wholeNumberIn } from '../../common/target.js'
@@ -95,7 +95,9 @@ function payloadOf(call: Call, { bytesMax, ignoresChecksums = false }: BodyRules
   const chain = () => {
     const entry =
       verifiedIn(allowedBucket(call).access, signature) ?? verifiedAnywhere(core.snapshot(), signature)
-    return entry && signature && new SignatureChain(signature.claim, entry.token)
+    return entry && signature instanceof SignatureV4
+      ? new SignatureChain(signature.claim, entry.token)
+      : undefined
   }
   return new Payload(request, { payloadHash, chain, ignoresChecksums, bytesMax })
 }
