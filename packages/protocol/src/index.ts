@@ -126,6 +126,7 @@ export {
   variantKeyPattern,
   variantsTarget,
 } from './names/store-routes.js'
+export { bucketTagsMax, faultOfTags, objectTagsMax, sortedTags, type Tags } from './names/tags.js'
 export {
   formatVersion,
   msOfVersion,

@@ -9,7 +9,8 @@ export interface XmlElement {
   text: string
 }
 
-const depthMax = 4
+/** The deepest element is the key of a tag in the filter of a lifecycle rule. */
+const depthMax = 6
 /** Enough for 10,000 parts with all their checksums. Attributes count, too. */
 const nodesMax = 100_000
 /** The parser yields to other requests after this many bytes. */

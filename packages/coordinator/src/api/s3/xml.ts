@@ -56,3 +56,11 @@ export function parseXml(bytes: Buffer, root: string): Promise<XmlElement> {
 export function textOf(parent: XmlElement, name: string): string | undefined {
   return childText(parent, name, malformedXml)
 }
+
+/** The children of an element that may contain nothing else: neither other elements nor text. */
+export function onlyChildren(parent: XmlElement, names: readonly string[]): readonly XmlElement[] {
+  const other = parent.children.find(({ name }) => !names.includes(name))
+  if (other === undefined && parent.text.trim() === '') return parent.children
+  const found = other === undefined ? 'text' : other.name.slice(0, 100)
+  throw malformedXml(`${parent.name} may contain ${names.join(', ')}, but not ${found}`)
+}
