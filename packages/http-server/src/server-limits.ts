@@ -14,6 +14,8 @@ export interface ServerLimits {
   /** The slowest accepted reader, measured over each window in which a response waits for it. */
   readonly answerBytesPerSecondMin: number
   readonly answerWindowMs: number
+  /** Both minimum rates apply only while there are more connections, or more bodies, than this. Default: 0. */
+  readonly slowClientsMax?: number
   /** Request line and headers together. */
   readonly headerBytesMax: number
   readonly headersCountMax: number

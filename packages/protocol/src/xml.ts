@@ -16,6 +16,21 @@ const nodesMax = 100_000
 /** The parser yields to other requests after this many bytes. */
 const sliceBytes = 32 * 1024
 
+/** XML 1.0 forbids references to these characters, but keys may contain them, and S3 writes and reads them like this. */
+const entities: Record<string, string> = Object.assign(Object.create(null) as object, {
+  amp: '&',
+  apos: "'",
+  gt: '>',
+  lt: '<',
+  quot: '"',
+})
+for (const code of [...Array(32).keys(), 0xff_fe, 0xff_ff]) {
+  for (const digits of [1, 2, 3, 4]) {
+    entities[`#${String(code).padStart(digits, '0')}`] = String.fromCharCode(code)
+    entities[`#x${code.toString(16).padStart(digits, '0')}`] = String.fromCharCode(code)
+  }
+}
+
 /** Makes the error that is thrown for a malformed document. */
 type Malformed = (why: string) => Error
 
@@ -60,6 +75,7 @@ function parserInto(document: XmlElement): sax.SAXParser {
     throw new LimitError('it must not contain declarations')
   }
   return Object.assign(parser, {
+    ENTITIES: entities,
     onopentag({ name }: sax.Tag) {
       count()
       if (parents.push(current) > depthMax) throw new LimitError('it is nested too deeply')

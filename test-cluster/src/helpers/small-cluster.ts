@@ -22,7 +22,12 @@ export interface ClusterPlan extends Pick<LocalClusterOptions, 'capacityBytes' |
 export type SmallCluster = Awaited<ReturnType<typeof smallCluster>>
 
 /** The stores share the process of the coordinator. When that stalls on a busy machine, they must not count as down. */
-export const patientLimits = { probeAnswerMs: 10_000, statsAnswerMs: 10_000, furtherCopiesMs: 10_000 }
+export const patientLimits = {
+  probeAnswerMs: 10_000,
+  statsAnswerMs: 10_000,
+  furtherCopiesMs: 10_000,
+  copyQuietMs: 60_000,
+}
 
 /** Opens a coordinator that does not listen. It is closed when the test ends. */
 export async function coordinate(

@@ -24,6 +24,11 @@ export const coordinatorLimits = {
   /** Slowest acceptable upload, measured over each window. */
   bodyBytesPerSecondMin: 1024,
   bodyWindowMs: 300_000,
+  /** S3 has no minimum rates. So they apply only beyond this many uploads or connections, unless a rate is configured. */
+  slowClientsMax: 256,
+  /** An S3 copy or completion that takes longer gets the status 200, and then a space at this interval until its result is known. */
+  copyQuietMs: 5_000,
+  copySpaceEveryMs: 1_000,
   /** Small uploads go to the same shard if they begin within this time, up to this count and size. */
   sameShardMs: 2,
   sameShardUploadsMax: 64,
@@ -56,8 +61,8 @@ export const coordinatorLimits = {
   connectMs: 2_000,
   /** How long a node may be silent during a read. Noticed within half a second, so a silent node costs at most 5 s. */
   readSilenceMsMax: 4_000,
-  /** From the first byte of a request to the end of its headers. */
-  headersMs: 10_000,
+  /** From the first byte of a request to the end of its headers. S3 tolerates 20 s of silence. */
+  headersMs: 20_000,
   /** How long a kept-alive connection may have no request. */
   keepAliveMs: 72_000,
   /** How long a client may read nothing of its response. */
@@ -156,6 +161,14 @@ export const coordinatorLimits = {
 } as const
 
 export type CoordinatorLimits = { readonly [Limit in keyof typeof coordinatorLimits]: number }
+
+/** Adds the defaults. */
+export function resolveLimits(given: Partial<CoordinatorLimits>): CoordinatorLimits {
+  const limits = { ...coordinatorLimits, ...given }
+  const hasRate = (given.bodyBytesPerSecondMin ?? given.answerBytesPerSecondMin) !== undefined
+  const share = Math.min(limits.slowClientsMax, limits.uploadsMax / 2, limits.connectionsMax / 4)
+  return { ...limits, slowClientsMax: given.slowClientsMax ?? (hasRate ? 0 : Math.floor(share)) }
+}
 
 /** The fractions of a shard's capacity that uploads leave free, each 0 to 1. */
 export interface FreeSpaceLimits {

@@ -14,12 +14,7 @@ import { existsSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import * as z from 'zod'
 import type { ImageOptions } from './image-options.js'
-import {
-  type CoordinatorLimits,
-  coordinatorLimits,
-  type FreeSpaceLimits,
-  noFreeSpaceLimits,
-} from './limits.js'
+import { type CoordinatorLimits, resolveLimits, type FreeSpaceLimits, noFreeSpaceLimits } from './limits.js'
 
 const statsdPort = 8125
 /** For large files: /tmp is in memory on many machines. */
@@ -82,10 +77,7 @@ const optionsSchema = z.strictObject({
   statsEveryMs: z.custom<() => number>(isFunction).optional(),
   otherJobs: z.custom<() => readonly JobStatus[]>(isFunction).optional(),
   images: z.custom<ImageOptions>(isObject).optional(),
-  limits: z
-    .custom<Partial<CoordinatorLimits>>(isObject)
-    .default({})
-    .transform((limits): CoordinatorLimits => ({ ...coordinatorLimits, ...limits })),
+  limits: z.custom<Partial<CoordinatorLimits>>(isObject).default({}).transform(resolveLimits),
 } satisfies ShapeOf<CoordinatorOptions>)
 
 export type ResolvedOptions = Readonly<z.output<typeof optionsSchema>>

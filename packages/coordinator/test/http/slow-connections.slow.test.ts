@@ -100,7 +100,10 @@ test.each([
   ['JSON', 'POST /-/queue/retry', 'Content-Type: application/json\r\nContent-Length: 60000'],
 ])('a body that never arrives after %s closes the connection', async (_, start, header) => {
   const accepted = watchAccepted()
-  const { port } = await smallCluster({ nodesPerShard: [1], limits: { bodyWindowMs: 100 } })
+  const { port } = await smallCluster({
+    nodesPerShard: [1],
+    limits: { bodyWindowMs: 100, slowClientsMax: 0 },
+  })
   const drip = header.startsWith('Transfer') ? '1\r\nx\r\n' : ' '
   const client = ticking(slowSender(port, `${start} HTTP/1.1\r\nHost: a\r\n${header}\r\n\r\n`, drip))
   await until(() => accepted(port).ever.size === 1, 'it is connected')
@@ -119,7 +122,7 @@ test('neither a body queued behind another response nor a connection without a r
   const { port } = await smallCluster({
     nodesPerShard: [1],
     otherNodes: { 11: slow },
-    limits: { bodyWindowMs: windowMs, answerWindowMs: windowMs },
+    limits: { bodyWindowMs: windowMs, answerWindowMs: windowMs, slowClientsMax: 0 },
   })
   const idle = await RawConnection.open(port)
   idle.write('GET /-/live HTTP/1.1\r\nHost: a\r\n\r\n')

@@ -152,7 +152,8 @@ export class BodyReader {
 
   #check(): void {
     const nowMs = performance.now()
-    const { bodyWindowMs, bodyBytesPerSecondMin } = this.#limits
+    const { bodyWindowMs, bodyBytesPerSecondMin, slowClientsMax = 0 } = this.#limits
+    const isCrowded = this.#readings.size > slowClientsMax
     for (const reading of this.#readings) {
       const { fail, windowBytes, windowEndsMs, seenBytes } = reading
       if (fail === undefined || windowBytes !== seenBytes) {
@@ -168,7 +169,7 @@ export class BodyReader {
       reading.windowBytes = 0
       reading.seenBytes = 0
       reading.windowEndsMs = nowMs + bodyWindowMs
-      if (windowBytes < (bodyBytesPerSecondMin * bodyWindowMs) / 1000) {
+      if (isCrowded && windowBytes < (bodyBytesPerSecondMin * bodyWindowMs) / 1000) {
         fail(this.#errors.tooSlow(`An upload must send at least ${bodyBytesPerSecondMin} bytes per second`))
       }
     }

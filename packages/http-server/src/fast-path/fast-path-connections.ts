@@ -147,7 +147,10 @@ export class FastPathConnections {
   #closeOverdue(): void {
     this.#nowMs = Date.now()
     const { limits } = this.#context
+    const isCrowded = this.#connections.size > (limits.slowClientsMax ?? 0)
     for (const connection of this.#connections.values()) {
+      // The timeout of the socket still closes it if the client reads nothing.
+      if (!isCrowded && connection.socket.writableLength > 0 && connection.socket.timeout) continue
       if (isOverdue(connection, this.#nowMs, limits)) connection.socket.destroy()
       else if (connection.body?.isOverdue(this.#nowMs) === true) this.#handOverPartialBody(connection)
     }

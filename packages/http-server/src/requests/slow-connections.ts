@@ -48,6 +48,7 @@ export class SlowConnections {
 
   #check(): void {
     const nowMs = performance.now()
+    const isCrowded = this.#windows.size > (this.#limits.slowClientsMax ?? 0)
     for (const [socket, window] of this.#windows) {
       const awaited = this.#awaitedOf(socket)
       if (awaited === undefined) {
@@ -57,7 +58,7 @@ export class SlowConnections {
       const bytes = bytesThrough(socket, awaited)
       if (window?.awaited === awaited) {
         if (nowMs < window.endsMs) continue
-        if (bytes - window.startBytes < this.#bytesMin(awaited)) {
+        if (isCrowded && bytes - window.startBytes < this.#bytesMin(awaited)) {
           socket.destroy()
           continue
         }

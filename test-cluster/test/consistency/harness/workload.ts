@@ -299,8 +299,10 @@ export class Workload {
         headers: head.headers,
         body: Buffer.from(await head.body.arrayBuffer()),
       }
-      // The completion of an upload can report an error after the status 200.
       const code = elementIn(response.body.toString('latin1', 0, 512), 'Code')
+      // A slow copy or completion reports its error after the status 200.
+      if (response.status === 200 && method !== 'GET' && code !== '')
+        response = { ...response, status: { PreconditionFailed: 412, NoSuchKey: 404 }[code] ?? 503 }
       outcome = `${response.status} ${code}`.trim()
     } catch (error) {
       const { name: kind, code } = error as NodeJS.ErrnoException

@@ -237,12 +237,21 @@ export class ApiHandler implements FastPathHandler {
 
   async #stream(connection: FastPathConnection, response: ApiResponse, body: Readable): Promise<void> {
     const client = new ReadingClient(this.#fastPath, connection)
+    const isChunked = response.headers['Content-Length'] === undefined
+    if (isChunked) response.headers['Transfer-Encoding'] = 'chunked'
     this.#fastPath.send(connection, response)
-    for await (const chunk of body) {
+    for await (const chunk of isChunked ? framed(body) : body) {
       if (client.isGone()) return
       await new Promise<void>((resolve) => client.write(chunk as Buffer, resolve))
     }
   }
+}
+
+/** The chunked transfer coding. A stream of bytes has no empty chunk, which would end it. */
+async function* framed(body: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+  for await (const chunk of body)
+    yield Buffer.concat([Buffer.from(`${chunk.length.toString(16)}\r\n`), chunk, Buffer.from('\r\n')])
+  yield Buffer.from('0\r\n\r\n')
 }
 
 /** A client that receives a photo chunk by chunk. */
@@ -283,12 +292,13 @@ export class ReadingClient implements RawClient {
 
   /** Closes the connection of a client that keeps reading chunks, but too slowly. */
   #recordFlushed(bytes: number, sinceMs: number): void {
-    const { answerWindowMs, answerBytesPerSecondMin } = this.#fastPath.core.limits
+    const { answerWindowMs, answerBytesPerSecondMin, slowClientsMax } = this.#fastPath.core.limits
     this.#waitsSinceMs = undefined
     this.#waitedMs += performance.now() - sinceMs
     this.#flushedBytes += bytes
     if (this.#waitedMs < answerWindowMs) return
-    if (this.#flushedBytes < (answerBytesPerSecondMin * this.#waitedMs) / 1000) this.breakOff()
+    const isCrowded = this.#fastPath.connections.size > slowClientsMax
+    if (isCrowded && this.#flushedBytes < (answerBytesPerSecondMin * this.#waitedMs) / 1000) this.breakOff()
     this.#waitedMs = 0
     this.#flushedBytes = 0
   }

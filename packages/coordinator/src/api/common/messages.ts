@@ -36,7 +36,7 @@ export interface ApiResponse {
   /** The fast path writes them unchecked. handleS3Request() adds Content-Length. */
   readonly headers: ResponseHeaders
   readonly body?: Buffer | Readable | undefined
-  /** The size of a stream, or of the body that a HEAD omits. */
+  /** The size of a stream, or of the body that a HEAD omits. A stream without Content-Length is sent in chunks. */
   readonly sizeBytes?: number | undefined
 }
 

@@ -19,6 +19,7 @@ import { createBucket } from './operations/buckets.js'
 import { checkVersionId } from './operations/conditions.js'
 import { copySourceHeader } from './operations/copy-object.js'
 import { getObject } from './operations/get-object.js'
+import { bodyOfPending, type PendingResponse } from './keep-alive.js'
 import { isSubresource, type Route, routeOf } from './routes.js'
 import { errorDocument, xmlType } from './xml.js'
 
@@ -60,26 +61,17 @@ export async function handleS3Request(
   const requestId = idPrefix + (++requests).toString(16)
   const snapshot = core.snapshot()
   let target: Target | undefined
-  let response: ApiResponse
+  let response: PendingResponse
   try {
     target = parseTarget(request.target, bucketOfHost(snapshot, request.headers.get('host')))
     if (rejection !== undefined) throw rejection
     response = await operate(core, request, target)
   } catch (thrown) {
-    // The query is left out: it may have a signature.
-    if (meaningOf(thrown).status >= 500)
-      logFailure(
-        core.log,
-        thrown,
-        { method: request.method, target: target?.rawPath, requestId },
-        'request failed',
-      )
-    const isAnonymous =
-      !request.headers.has('authorization') &&
-      target?.query.has('X-Amz-Signature') === false &&
-      !isLinkV2(target)
-    response = errorResponseOf(thrown, { requestId, resource: target?.rawPath ?? '', isAnonymous })
+    response = responseToFailure(thrown, { core, request, target, requestId })
   }
+  const pending = response.pending?.catch((thrown: unknown) =>
+    responseToFailure(thrown, { core, request, target, requestId }),
+  )
   const { status, headers, body, sizeBytes } = response
   const isObject = headers['ETag'] !== undefined
   // An object determines its own cache lifetime.
@@ -88,9 +80,11 @@ export async function handleS3Request(
   headers['x-amz-request-id'] = requestId
   addCorsHeaders(headers, snapshot.buckets.get(target?.bucket ?? '')?.cors ?? [], request)
   // It comes last: node:http changes the bytes of a Content-Disposition that follows it.
-  if (status !== 204 && status !== 304)
+  if (status !== 204 && status !== 304 && pending === undefined)
     headers['Content-Length'] = String(sizeBytes ?? (Buffer.isBuffer(body) ? body.length : 0))
   core.served.countPhotoResponse(request.method, status, isObject)
+  if (pending !== undefined)
+    return { status, headers, body: bodyOfPending(pending, core.limits.copySpaceEveryMs) }
   return request.method === 'HEAD' ? { status, headers } : response
 }
 
@@ -130,6 +124,33 @@ function signatureOf(request: ApiRequest, target: Target): Signature | undefined
   if (isLinkV2(target)) return readLinkV2(request, target, { nowMs, isSubresource })
   const claim = readClaim(request.headers, target, nowMs)
   return claim && new SignatureV4(claim, request, target)
+}
+
+interface FailedRequest {
+  readonly core: Core
+  readonly request: ApiRequest
+  readonly target: Target | undefined
+  readonly requestId: string
+}
+
+/** Logs the error unless the client is to blame. */
+function responseToFailure(
+  thrown: unknown,
+  { core, request, target, requestId }: FailedRequest,
+): ApiResponse {
+  // The query is left out: it may have a signature.
+  if (meaningOf(thrown).status >= 500)
+    logFailure(
+      core.log,
+      thrown,
+      { method: request.method, target: target?.rawPath, requestId },
+      'request failed',
+    )
+  const isAnonymous =
+    !request.headers.has('authorization') &&
+    target?.query.has('X-Amz-Signature') === false &&
+    !isLinkV2(target)
+  return errorResponseOf(thrown, { requestId, resource: target?.rawPath ?? '', isAnonymous })
 }
 
 function errorResponseOf(

@@ -3,7 +3,7 @@ import type { ApiResponse } from '../common/messages.js'
 import { childText, parseXmlDocument, type XmlElement } from '@backpack/protocol'
 import { ApiError } from '../common/api-error.js'
 
-const declaration = '<?xml version="1.0" encoding="UTF-8"?>\n'
+export const xmlDeclaration = '<?xml version="1.0" encoding="UTF-8"?>\n'
 export const xmlType = 'application/xml'
 
 const entities: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;' }
@@ -31,13 +31,13 @@ export function element(name: string, ...children: readonly string[]): string {
 }
 
 export function xmlResponse(root: string, ...children: readonly string[]): ApiResponse {
-  const xml = `${declaration}<${root} xmlns="http://s3.amazonaws.com/doc/2006-03-01/">${children.join('')}</${root}>`
+  const xml = `${xmlDeclaration}<${root} xmlns="http://s3.amazonaws.com/doc/2006-03-01/">${children.join('')}</${root}>`
   return { status: 200, headers: { 'Content-Type': xmlType }, body: Buffer.from(xml) }
 }
 
 /** Control characters are left out: a client must be able to read the code, whatever key the error names. */
 export function errorDocument(values: Readonly<Record<string, string>>): string {
-  return declaration + element('Error', fields(values).replace(/&#x\w+;/g, ''))
+  return xmlDeclaration + element('Error', fields(values).replace(/&#x\w+;/g, ''))
 }
 
 /** In whole seconds, like Last-Modified: clients compare the two. */

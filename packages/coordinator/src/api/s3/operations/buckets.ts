@@ -18,6 +18,7 @@ import { setSettings, untilSeen } from '../edit-bucket.js'
 import { malformedXml, textOf, element, fields, xmlResponse, xmlTime } from '../xml.js'
 import { owner } from './fixed-responses.js'
 
+const bucketsPerPageMax = 10_000
 const corsBytesMax = 64 * 1024
 
 /** Returns the buckets that the sender may list. */
@@ -35,9 +36,14 @@ export function listBuckets({ core, signature, target: { query } }: Call): ApiRe
   const rest = visible
     .filter(({ name }) => name.startsWith(prefix ?? '') && name > (query.get('continuation-token') ?? ''))
     .sort((one, other) => (one.name < other.name ? -1 : 1))
-  const page = rest.slice(0, wholeNumberIn(query, 'max-buckets'))
+  const limit = wholeNumberIn(query, 'max-buckets') ?? bucketsPerPageMax
+  if (limit < 1 || limit > bucketsPerPageMax)
+    throw new ApiError('InvalidArgument', `max-buckets must be 1 to ${bucketsPerPageMax}`)
+  const page = rest.slice(0, limit)
+  // Backpack accepts any region, so every bucket is in the one that the client asks for.
+  const region = query.get('bucket-region')
   const entries = page.map(({ name, createdAtMs }) =>
-    element('Bucket', fields({ Name: name, CreationDate: xmlTime(createdAtMs) })),
+    element('Bucket', fields({ Name: name, CreationDate: xmlTime(createdAtMs), BucketRegion: region })),
   )
   const next = page.length < rest.length ? page.at(-1)?.name : undefined
   return xmlResponse(

@@ -14,6 +14,7 @@ import {
 } from '../body/checksums.js'
 import { documentOf } from '../body/payload.js'
 import { bucketOf, type Call } from '../call.js'
+import { keptAlive } from '../keep-alive.js'
 import { malformedXml, textOf, fields, xmlResponse } from '../xml.js'
 import { writeConditionsOf } from './conditions.js'
 import { partsMax, uploadAddressOf } from './multipart.js'
@@ -32,10 +33,14 @@ interface NamedPart {
 }
 
 export async function completeMultipartUpload(call: Call): Promise<ApiResponse> {
-  const { headers } = call.request
-  const { bucket, key, path } = call.target
   const rules = { bytesMax: documentBytesMax, ignoresChecksums: true }
   const parts = readParts(await documentOf(call, 'CompleteMultipartUpload', rules))
+  return keptAlive(call, complete(call, parts))
+}
+
+async function complete(call: Call, parts: readonly NamedPart[]): Promise<ApiResponse> {
+  const { headers } = call.request
+  const { bucket, key, path } = call.target
   const checksum = wholeChecksumOf(headers, parts)
   let others = {}
   const checkSizes = async (sizesBytes: readonly number[]) => {

@@ -7,6 +7,7 @@ import type { ApiResponse } from '../../common/messages.js'
 import { parseTarget, type Target } from '../../common/target.js'
 import { crc32InBase64 } from '../body/checksums.js'
 import { bucketOf, type Call } from '../call.js'
+import { keptAlive } from '../keep-alive.js'
 import { fields, xmlResponse, xmlTime } from '../xml.js'
 import { checkVersionId, conditionFailed, isUnchanged, writeConditionsOf } from './conditions.js'
 import { checkPartExpiry, partAddressOf } from './multipart.js'
@@ -30,7 +31,7 @@ export async function copyObject(call: Call): Promise<ApiResponse> {
   if (directive === 'COPY' && isOntoItself && stated === undefined && !headers.has('x-amz-storage-class'))
     throw new ApiError('InvalidRequest', 'To copy an object to itself, set x-amz-metadata-directive: REPLACE')
   const replaced = directive === 'REPLACE' ? photoOptionsOf(headers) : undefined
-  const result = await copyFrom(call, { source, range: undefined }, ({ photo, body }) => {
+  const result = copyFrom(call, { source, range: undefined }, ({ photo, body }) => {
     const { sizeBytes, contentType } = photo
     if (sizeBytes > copyBytesMax)
       throw new ApiError('InvalidRequest', 'Copy an object of more than 5 GiB in parts')
@@ -45,7 +46,10 @@ export async function copyObject(call: Call): Promise<ApiResponse> {
       client,
     })
   })
-  return xmlResponse('CopyObjectResult', result)
+  return keptAlive(
+    call,
+    result.then((xml) => xmlResponse('CopyObjectResult', xml)),
+  )
 }
 
 export async function uploadPartCopy(call: Call): Promise<ApiResponse> {
@@ -53,13 +57,16 @@ export async function uploadPartCopy(call: Call): Promise<ApiResponse> {
   const part = partAddressOf(call)
   await checkPartExpiry(call)
   const range = sourceRangeOf(headers.get('x-amz-copy-source-range'))
-  const result = await copyFrom(call, { source: sourceOf(call), range }, ({ photo, body }) => {
+  const result = copyFrom(call, { source: sourceOf(call), range }, ({ photo, body }) => {
     if (range !== undefined && range.end >= photo.sizeBytes)
       throw new ApiError('InvalidRange', `The source has only ${photo.sizeBytes} bytes`)
     const sizeBytes = range === undefined ? photo.sizeBytes : range.end - range.start + 1
     return bucketOf(call).uploads.putPart(part, body, { sizeBytes, client })
   })
-  return xmlResponse('CopyPartResult', result)
+  return keptAlive(
+    call,
+    result.then((xml) => xmlResponse('CopyPartResult', xml)),
+  )
 }
 
 /** Returns the elements of the response. */

@@ -14,6 +14,9 @@ import { element, fields, xmlResponse, xmlTime } from '../xml.js'
 import { owner, ownerFields } from './fixed-responses.js'
 
 const entriesMax = 1_000
+const keyBytesMax = 1_024
+/** By length in UTF-8. */
+const lastCharacters = ['', '\u007f', '\u07ff', '\uffff']
 
 export function pageSizeIn(query: Target['query'], name: string): number {
   return Math.min(wholeNumberIn(query, name) ?? entriesMax, entriesMax)
@@ -38,11 +41,29 @@ class Listing {
   }
 
   optionsAfter(after: string | undefined): PageOptions {
-    return { prefix: this.#prefix, delimiter: this.#delimiter, after: after || undefined, limit: this.limit }
+    const delimiter = fitsKey(this.#delimiter ?? '') ? this.#delimiter : undefined
+    return {
+      prefix: this.#prefix,
+      delimiter,
+      after: after ? cutToKey(this.#folderOr(after)) : undefined,
+      limit: this.limit,
+    }
+  }
+
+  /** Whether no key can be listed. */
+  get isEmpty(): boolean {
+    return this.limit === 0 || !fitsKey(this.#prefix)
+  }
+
+  /** A folder sorts before its keys, so a listing that starts after one of them omits the folder. */
+  #folderOr(key: string): string {
+    if (this.#delimiter === undefined || !key.startsWith(this.#prefix)) return key
+    const at = key.indexOf(this.#delimiter, this.#prefix.length)
+    return at < 0 ? key : key.slice(0, at + this.#delimiter.length)
   }
 
   async photosAfter(after: string | undefined): Promise<PhotoPage> {
-    if (this.limit === 0) return { photos: [], prefixes: [], next: undefined }
+    if (this.isEmpty) return { photos: [], prefixes: [], next: undefined }
     return bucketOf(this.#call).list(this.optionsAfter(after))
   }
 
@@ -76,6 +97,17 @@ class Listing {
     )
     return head + entries.join('') + folders.join('')
   }
+}
+
+function fitsKey(text: string): boolean {
+  return Buffer.byteLength(text) <= keyBytesMax
+}
+
+/** The last possible key that does not sort after the marker. The same keys follow both. */
+function cutToKey(marker: string): string {
+  if (fitsKey(marker)) return marker
+  const { read, written } = new TextEncoder().encodeInto(marker, new Uint8Array(keyBytesMax))
+  return marker.slice(0, read) + (lastCharacters[keyBytesMax - written] ?? '')
 }
 
 export async function listObjects(call: Call): Promise<ApiResponse> {
@@ -148,10 +180,9 @@ export async function listMultipartUploads(call: Call): Promise<ApiResponse> {
   const listing = new Listing(call, 'max-uploads')
   const marker = query.get('key-marker') ?? ''
   const afterUploadId = (marker && query.get('upload-id-marker')) || undefined
-  const page =
-    listing.limit === 0
-      ? { uploads: [], prefixes: [], next: undefined }
-      : await bucketOf(call).uploads.list({ ...listing.optionsAfter(marker), afterUploadId })
+  const page = listing.isEmpty
+    ? { uploads: [], prefixes: [], next: undefined }
+    : await bucketOf(call).uploads.list({ ...listing.optionsAfter(marker), afterUploadId })
   const entries = page.uploads.map(({ name, uploadId, startedAtMs }) => {
     const upload = {
       Key: listing.encode(name),
