@@ -45,6 +45,8 @@ test('the deletion time is that of replacement or expiry, whichever came first; 
   expect(deletedAtMs(photo, { version: at(5_000) })).toBe(5_000)
   expect(deletedAtMs({ ...photo, expirySeconds: 3 }, { version: at(5_000) })).toBe(3_000)
   expect(deletedAtMs({ ...photo, expirySeconds: 3 }, photo)).toBe(3_000)
+  // New tags. A backup that is running may still have to copy the old needle.
+  expect(deletedAtMs(photo, { version: photo.version + 2n }, nowMs)).toBe(nowMs)
   const seenAtMs = deletedAtMs(photo, { version: at(nowMs + day) })
   expect(seenAtMs).toBeGreaterThanOrEqual(nowMs)
   expect(seenAtMs).toBeLessThanOrEqual(Date.now())

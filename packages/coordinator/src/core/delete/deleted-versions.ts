@@ -1,6 +1,6 @@
 // Queries all nodes of some shards for the versions of a photo that they can restore.
 import type { ServerNode, Shard } from '@backpack/cluster-model'
-import { ClusterError, codeOf } from '@backpack/protocol'
+import { ClusterError, codeOf, namespaceInPath } from '@backpack/protocol'
 import { needsUpgrade, type NodeVersion, type NodeVersions } from '@backpack/store-client'
 import { queryNode, nodesToQuery } from '../nodes/node-health.js'
 import type { DeleteContext } from './handle-delete.js'
@@ -60,7 +60,16 @@ export async function queryVersions(
   await Promise.all(shards.flatMap(({ nodes }) => nodesToQuery(context, nodes)).map(request))
   const responded = new Set([...responses.map(({ node }) => node), ...earlier])
   const unreachable = shards.flatMap(({ nodes }) => nodes).filter((node) => !responded.has(node))
-  return { ...mergeVersions(responses), away: unreachable, earlier }
+  const merged = mergeVersions(responses)
+  const versions = namespaceInPath(path) === undefined ? merged.versions : withoutRetagged(merged.versions)
+  return { ...merged, versions, away: unreachable, earlier }
+}
+
+/** Tagging writes the same bytes again within the millisecond of their version. Only the newest of these needles is listed. */
+function withoutRetagged(versions: readonly ShardVersion[]): ShardVersion[] {
+  const uploadOf = ({ version, etag }: ShardVersion) => `${msOf(version)}${etag.slice(-10)}`
+  const newest = new Map(versions.toReversed().map((each) => [uploadOf(each), each.version]))
+  return versions.filter((each) => newest.get(uploadOf(each)) === each.version)
 }
 
 const hourMs = 3_600_000

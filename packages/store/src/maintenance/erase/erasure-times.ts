@@ -52,7 +52,8 @@ export function deletedAtMs(
   nowMs = Date.now(),
 ): number {
   const expiredAtMs = expirySeconds === 0 ? Number.POSITIVE_INFINITY : expirySeconds * 1000
-  // The tombstone of an expired blob has the blob's version.
-  const replacedAtMs = present.version === version ? Number.POSITIVE_INFINITY : versionMs(present.version)
+  // The tombstone of an expired blob has the blob's version, and a blob with new tags its millisecond. Neither tells when it was written.
+  const presentMs = versionMs(present.version)
+  const replacedAtMs = presentMs === versionMs(version) ? Number.POSITIVE_INFINITY : presentMs
   return Math.min(expiredAtMs, replacedAtMs, nowMs)
 }

@@ -142,7 +142,9 @@ async function replacedVersion(
   // Completions and undeletes write the list before the photo. After a later list, the photo may have a version that nobody has recorded.
   const isLater = (list: string) => list > listVersion && msOfVersion(list) > msOfVersion(version)
   if (listsIn(folder).some((list) => isLater(list.version))) return undefined
-  if (newest.version > version) return version
+  // Tagging raises a version within its millisecond. The store may only believe that such a needle has expired, or it has changed shards.
+  if (newest.version > version && (isLive(newest) || msOfVersion(newest.version) > msOfVersion(version)))
+    return version
   // An expired needle keeps its version. The clock of its store alone proves nothing.
   const marker = await readMarker(scope, uploadId, completedPrefix + version)
   return !isLive(newest) && (marker?.expiresAtMs ?? Number.POSITIVE_INFINITY) < Date.now()
