@@ -12,6 +12,13 @@ export function modelVersionOf(bucketsVersion: number, offset = 0): number {
   return Math.min(modelVersionMax, bucketsVersion + offset)
 }
 
+/** Undefined if there has never been a bucket. Throws TREE_AWAY and TREE_CLOSED. */
+export async function readModelVersion(tree: ClusterTree): Promise<number | undefined> {
+  const offset = (await readIfValid(tree, treePaths.modelOffset, modelOffsetCodec))?.offset
+  const buckets = await tree.get(treePaths.bucketsMap)
+  return buckets && modelVersionOf(buckets.version, offset)
+}
+
 /**
  * Call it after a store has reported `reported`. If the tree is below that even now, the store has its number from an earlier tree,
  * and the offset is raised. An implausible number is ignored. Throws TREE_AWAY and TREE_CLOSED.

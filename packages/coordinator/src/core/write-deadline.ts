@@ -1,17 +1,20 @@
 // A write or delete is carried out only while somebody waits for it. Otherwise it could replace what its client has written since.
-import type { Requester } from '@backpack/http-server'
+import type { Requester as HttpRequester } from '@backpack/http-server'
 import { ClusterError } from '@backpack/protocol'
 import { deadlineExceeded, type WriteFence } from '@backpack/store-client'
 import { SuspendedTime } from '@backpack/system'
 import type { CoordinatorLimits } from './limits.js'
 import type { WritePlan } from './write-guard.js'
 
+/** A client, or a background job that may change its mind. */
+export type Requester = Pick<HttpRequester, 'hasLeft'>
+
 export class WriteDeadline {
   #started: { readonly deadlineMs: number; readonly suspended: SuspendedTime } | undefined
   readonly #limits: CoordinatorLimits
   readonly #requester: Requester | undefined
 
-  /** Calls of the library and background jobs have no `requester`. */
+  /** Calls of the library and most background jobs have no `requester`. */
   constructor(limits: CoordinatorLimits, requester?: Requester) {
     this.#limits = limits
     this.#requester = requester
