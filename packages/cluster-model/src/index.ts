@@ -1,5 +1,6 @@
 export { adoptModelVersion } from './model-version.js'
 export { setStoreUuid } from './store-uuid.js'
+export { type EpochProblem, judgeEpochs, lineageReportSchema } from './judge-epochs.js'
 export { claimIncomplete, markIncomplete, readIncomplete } from './incomplete-shards.js'
 export { requestRepair, type RequestedRepair } from './request-repair.js'
 export { confirmEdits } from './watch/confirm-edits.js'
@@ -78,6 +79,7 @@ export type {
   Task,
 } from './queue/replication-queue.js'
 export { closeAll, type Closer, clusterPlaceShape, type OpenCluster, openCluster } from './open-cluster.js'
+export { digestOfBucket } from './watch/build-snapshot.js'
 export { readCluster, type ClusterWatch, watchCluster } from './watch/watch-cluster.js'
 export { registerDaemon } from './register-daemon.js'
 export { warnOfSharedHosts } from './edit/plans/shard-warnings.js'

@@ -7,13 +7,13 @@ import { Departures } from '../src/connections/departures.js'
 
 const stallMs = 60_000
 
-async function beginRequest() {
+async function beginRequest({ isAfterStall = false } = {}) {
   const server = createServer({ allowHalfOpen: true }).listen(0, '127.0.0.1')
   await once(server, 'listening')
   const client = connect((server.address() as AddressInfo).port, '127.0.0.1')
   const [socket] = (await once(server, 'connection')) as [Socket]
   noteOpened(socket)
-  const departures = new Departures({ stallMs, halfCloseMs: 10 * stallMs, checkEveryMs: 1_000 })
+  const departures = new Departures({ stallMs, halfCloseMs: 10 * stallMs })
   const [wallNow, monotonicNow] = [Date.now, performance.now.bind(performance)]
   const ahead = { wallMs: 0, monotonicMs: 0 }
   vi.spyOn(Date, 'now').mockImplementation(() => wallNow() + ahead.wallMs)
@@ -24,6 +24,7 @@ async function beginRequest() {
     for (const each of [client, socket]) each.destroy()
     server.close()
   })
+  if (isAfterStall) ahead.wallMs = ahead.monotonicMs = 1.6 * stallMs
   return {
     requester: departures.ofSocket(socket),
     async halfClose() {
@@ -51,5 +52,11 @@ test.each(['stall', 'suspension'])('an end after a %s is a departure, even after
   await halfClose()
   expect(await requester.hasLeft()).toBe(true)
   pause(kind)
+  expect(await requester.hasLeft()).toBe(true)
+})
+
+test('an idle daemon notices a short stall before a request', async () => {
+  const { requester, halfClose } = await beginRequest({ isAfterStall: true })
+  await halfClose()
   expect(await requester.hasLeft()).toBe(true)
 })

@@ -116,6 +116,9 @@ export {
 export { type HostAndPort, isReachable, showAddress, showHost, urlOf } from './names/hosts.js'
 export {
   type LeaseGrant,
+  bucketDigestLength,
+  type BucketDigests,
+  bucketDigestsTarget,
   leaseTarget,
   lineageTarget,
   readLeaseMs,

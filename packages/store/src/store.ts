@@ -67,7 +67,7 @@ export class Store implements AsyncDisposable {
   /** @internal The directory, unless the store was opened for reading. */
   readonly writablePath: string | undefined
   /** @internal */
-  readonly fences = new FenceGuard(() => this.#writers.blobs.presentWrites())
+  readonly fences: FenceGuard
   /** @internal */
   readonly leases: LeaseGrants
   deletes = 0
@@ -87,6 +87,8 @@ export class Store implements AsyncDisposable {
     this.tombstones = context.tombstones
     this.lineage = context.lineage
     this.clock = context.clock
+    const presentWrites = () => this.#writers.blobs.presentWrites()
+    this.fences = new FenceGuard({ ...options, writable: !options.readOnly, presentWrites })
     this.#finder = new BlobFinder(keyMap, volumes)
     this.digests = new StoreDigests({ volumes, keyMap, damaged: volumes.damaged, clock: context.clock })
     this.hotReader = keyMap instanceof TableKeyMap ? new HotReader(keyMap, volumes) : undefined
@@ -315,6 +317,7 @@ export class Store implements AsyncDisposable {
         this.tombstones.close(),
         this.lineage.close(),
         this.clock.close(),
+        this.fences.close(),
       ])
       await this.#context.keyMap.close()
       await this.#context.volumes.close(this.#context.options.stalledMsMax)

@@ -11,7 +11,8 @@ import {
   type ShardAccess,
 } from '../cluster-snapshot.js'
 import type { ShardAclEntry, BucketEntry, BucketsMap } from '../schema/acl-schemas.js'
-import { unsupportedAmong, urlOf } from '@backpack/protocol'
+import { bucketDigestLength, unsupportedAmong, urlOf } from '@backpack/protocol'
+import { hash } from 'node:crypto'
 import {
   localDirectoryOf,
   type QueueConfig,
@@ -181,10 +182,17 @@ export function sameSnapshot(one: ClusterSnapshot, other: ClusterSnapshot): bool
 
 function describe({ servers, shards, buckets, adminAccess, ...rest }: ClusterSnapshot): string {
   const accesses = [...[...shards.values()].map(({ access }) => access), adminAccess].map(describeAccess)
-  const named = [...buckets.values()].map(({ shards: _, writableAtMs, access, ...bucket }) => {
-    return [bucket, [...writableAtMs], describeAccess(access)]
-  })
+  const named = [...buckets.values()].map(describeBucket)
   return JSON.stringify([[...servers.values()], [...shards.values()], accesses, named, rest])
+}
+
+/** Changes with every edit of the bucket. */
+export function digestOfBucket(bucket: NamedBucket): string {
+  return hash('sha256', JSON.stringify(describeBucket(bucket)), 'base64url').slice(0, bucketDigestLength)
+}
+
+function describeBucket({ shards: _, writableAtMs, access, ...bucket }: NamedBucket): unknown {
+  return [bucket, [...writableAtMs], describeAccess(access)]
 }
 
 /** Secrets hide their text, so tokens are revealed to notice a change. The text is only compared. */

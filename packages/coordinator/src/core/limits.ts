@@ -37,7 +37,7 @@ export const coordinatorLimits = {
   writeMs: 30_000,
   writeBytesPerSecondMin: mebibyte,
   /** A timer that is this late means that the process has stalled. Waiting writes are then dropped if their client has closed. */
-  stallMs: 1_000,
+  stallMs: 500,
   /** A client that closes its side within this time after its request has only half-closed, and waits for the response. */
   halfCloseMs: 250,
   /** How many shards are tried for one upload. */

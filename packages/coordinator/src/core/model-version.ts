@@ -1,13 +1,32 @@
 // Stores reject requests about buckets that were planned with an older model than they have seen. The coordinator then reads the
 // tree and repeats the request. Until it has caught up it looks up no name, because other stores may not know of the change.
-import { adoptModelVersion, type ClusterTree, type ClusterWatch } from '@backpack/cluster-model'
-import { ClusterError, codeOf } from '@backpack/protocol'
+// If the tree is unreachable, it goes on with the newer version for the buckets that are the same in both.
+import {
+  adoptModelVersion,
+  type ClusterTree,
+  type ClusterWatch,
+  digestOfBucket,
+  type NamedBucket,
+} from '@backpack/cluster-model'
+import { bucketDigestLength, type BucketDigests, ClusterError, codeOf } from '@backpack/protocol'
+import { setTimeout as delay } from 'node:timers/promises'
 import type { CoordinatorLimits } from './limits.js'
 
 interface ModelContext {
   readonly tree: ClusterTree
   readonly watch: ClusterWatch
   readonly limits: CoordinatorLimits
+  /** See nodes/bucket-digests.ts. */
+  readonly fetchDigests: (modelMin: number) => Promise<BucketDigests | undefined>
+}
+
+/** A version that is known only from its digests. */
+interface UnreadVersion {
+  readonly model: number
+  readonly digests: ReadonlySet<string>
+  /** The version of the snapshot. Another one shows that the tree is reachable again. */
+  readonly snapshotVersion: number | undefined
+  readonly isUnchanged: WeakMap<NamedBucket, boolean>
 }
 
 /** See bucket/announce-model.ts. */
@@ -18,12 +37,15 @@ export interface Announcement {
 }
 
 const triesMax = 4
+const digestsPollMs = 50
 
 export class ModelVersion {
   readonly #context: ModelContext
   /** The highest that a store has reported. */
   #reported = 0
   #catchingUp: Promise<void> | undefined
+  #unread: UnreadVersion | undefined
+  #rereading: Promise<void> | undefined
   /** By the name of a bucket. */
   readonly announcements = new Map<string, Announcement>()
 
@@ -32,7 +54,25 @@ export class ModelVersion {
   }
 
   get current(): number | undefined {
-    return this.#context.watch.snapshot.modelVersion
+    const { modelVersion } = this.#context.watch.snapshot
+    if (this.#unread?.snapshotVersion !== modelVersion) this.#unread = undefined
+    return this.#unread?.model ?? modelVersion
+  }
+
+  /** Throws MODEL_OUTDATED if the bucket is different in the current version, which this coordinator could not read. */
+  requireUnchanged(bucket: NamedBucket): void {
+    const unread = this.#unread
+    if (unread === undefined || this.current !== unread.model) return
+    const isUnchanged = unread.isUnchanged.get(bucket) ?? unread.digests.has(digestOfBucket(bucket))
+    unread.isUnchanged.set(bucket, isUnchanged)
+    if (isUnchanged) return
+    // If the version is that of an earlier tree, no change of the snapshot would end this state.
+    this.#rereading ??= adoptModelVersion(this.#context.tree, unread.model)
+      .catch(() => undefined)
+      .finally(() => {
+        this.#rereading = undefined
+      })
+    throw outdated(undefined)
   }
 
   /** Whether a store has reported a higher version. */
@@ -48,7 +88,7 @@ export class ModelVersion {
 
   /**
    * Sends a request to one store, and again if its model version was outdated. The model may have changed by the end, so a caller
-   * that needs every shard must check that. Throws MODEL_OUTDATED if the tree is unreachable.
+   * that needs every shard must check that. Throws like catchUp().
    */
   async send<Result>(request: () => Promise<Result>): Promise<Result> {
     for (let tries = 1; ; tries++) {
@@ -76,9 +116,13 @@ export class ModelVersion {
   async #reach(version: number): Promise<void> {
     const { tree, watch, limits } = this.#context
     if (!this.#isBelow(version)) return
-    await adoptModelVersion(tree, version).catch((cause: unknown) => {
-      throw codeOf(cause) === undefined ? cause : outdated(cause)
-    })
+    if (tree.state !== 'connected') return this.#reachUnread(version, undefined)
+    try {
+      await adoptModelVersion(tree, version)
+    } catch (cause) {
+      if (codeOf(cause) === undefined) throw cause
+      return this.#reachUnread(version, cause)
+    }
     if (!this.#isBelow(version)) return
     await new Promise<void>((resolve) => {
       const end = () => {
@@ -90,6 +134,27 @@ export class ModelVersion {
       const stopWatching = watch.onChange(() => this.#isBelow(version) || end())
     })
     if (this.#isBelow(version)) throw outdated(undefined)
+  }
+
+  /** A store can learn a version shortly before it gets its digests. */
+  async #reachUnread(version: number, cause: unknown): Promise<void> {
+    const { watch, limits, fetchDigests } = this.#context
+    const untilMs = performance.now() + limits.modelCatchUpMs
+    while (true) {
+      const fetched = await fetchDigests(version)
+      if (!this.#isBelow(version)) return
+      if (fetched !== undefined) {
+        this.#unread = {
+          model: fetched.model,
+          digests: new Set(fetched.digests.match(new RegExp(`.{${bucketDigestLength}}`, 'g'))),
+          snapshotVersion: watch.snapshot.modelVersion,
+          isUnchanged: new WeakMap(),
+        }
+        return
+      }
+      if (performance.now() >= untilMs) throw outdated(cause)
+      await delay(digestsPollMs, undefined, { ref: false })
+    }
   }
 }
 

@@ -14,6 +14,7 @@ import { type Core, coreOf } from './core.js'
 import type { CoreContext } from './core-context.js'
 import { ModelVersion } from './model-version.js'
 import { KnownPlaces, makePartListCache } from './nodes/bucket-caches.js'
+import { fetchDigests, publishDigests } from './nodes/bucket-digests.js'
 import { IncompleteShards } from './nodes/incomplete-shards.js'
 import { ClockCheck } from './nodes/node-figures.js'
 import { NodeHealth, Stragglers } from './nodes/node-health.js'
@@ -46,7 +47,12 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
   const { tree, watch, queue } = await openCluster(options, closers)
   const sizes = new ShardSizes({ tree, watch, log }, `${hostname()}:${process.pid}`)
   closers.push(() => sizes.close())
-  const model = new ModelVersion({ tree, watch, limits })
+  const model: ModelVersion = new ModelVersion({
+    tree,
+    watch,
+    limits,
+    fetchDigests: (modelMin) => fetchDigests({ watch, nodes, health, limits }, modelMin),
+  })
   const fences = new StoreFences({
     model: () => model.current,
     onNewerModel: (newer) => model.noteNewer(newer),
@@ -186,6 +192,7 @@ function startNodeStats(
       clocks.note(responded)
       versions.observe([...responded.values()].map(({ highestVersionMs = 0 }) => highestVersionMs))
       onRound()
+      void publishDigests({ watch, nodes, health, limits }, responded)
       if (!sizes.held) return
       await sizes.publish(responded, signal)
       await uuids.publish(responded, signal)

@@ -1,5 +1,5 @@
 // DeleteBucket races with uploads through another coordinator, and the bucket is created again.
-import { closeBucket, epochRecordCodec, markIncomplete } from '@backpack/cluster-model'
+import { closeBucket, epochRecordCodec, markIncomplete, setStoreUuid } from '@backpack/cluster-model'
 import { coordinate, patientLimits } from '@backpack/test-cluster/small-cluster'
 import { until } from '@backpack/test-cluster/until'
 import { expect, test } from 'vitest'
@@ -109,4 +109,28 @@ test('DeleteBucket refuses while a shard is incomplete, and leaves the bucket op
   await markIncomplete(tree, '1', 0)
   const { status } = await open()
   expect([await status('DELETE'), await status('PUT a', {}, 'a')]).toEqual([503, 200])
+})
+
+test.each([
+  ['has a record of its epoch', true, 3_600_000],
+  ['has its old UUID', false, 3_600_000],
+  ['has its new UUID', false, 20],
+])('DeleteBucket refuses on a wiped store of which the model %s', async (_, isRecorded, sizesEveryMs) => {
+  const { tree, open, stores } = await heldCluster({ 1: ['11'] })
+  const node = stores.get('11')!
+  const { status, coordinator } = await open({ limits: { sizesEveryMs } })
+  const untilPublished = () =>
+    until(() => coordinator.snapshot.servers.get('11')?.storeUuid === node.store.uuid, 'the UUID is known')
+  await untilPublished()
+  expect(await status('PUT a', {}, 'a')).toBe(200)
+  const { run } = node.store.lineage.report()
+  await node.restartEmpty()
+  if (isRecorded) {
+    if ((await tree.children('/lineage')) === undefined) await tree.create('/lineage', Buffer.alloc(0))
+    await tree.create('/lineage/11', epochRecordCodec.encode({ run }))
+    await setStoreUuid(tree, '11', node.store.uuid!)
+  }
+  if (isRecorded || sizesEveryMs === 20) await untilPublished()
+  await until(async () => (await status('GET')) === 200, 'the store lists nothing')
+  expect(await status('DELETE')).toBe(503)
 })

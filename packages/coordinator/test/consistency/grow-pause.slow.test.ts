@@ -1,5 +1,6 @@
 // A bucket grows while a coordinator is paused or cut off from the tree.
-import { adoptModelVersion, growBucket, treePaths } from '@backpack/cluster-model'
+import { addBucket, adoptModelVersion, denyUser, growBucket, treePaths } from '@backpack/cluster-model'
+import { Secret } from '@backpack/protocol'
 import { expect, test } from 'vitest'
 import { advanceClock } from '../helpers/advance-clock.js'
 import { heldCluster } from './held-cluster.js'
@@ -23,8 +24,8 @@ async function putInNewShard(held: Held) {
 }
 
 /** The coordinator has served a request, as it would have before a pause. */
-async function openWarm(held: Held) {
-  const opened = await held.open()
+async function openWarm(held: Held, limits = {}) {
+  const opened = await held.open({ limits })
   const isKnown = async () => {
     await opened.ask('PUT warm', {}, 'warm')
     return held.stores.get('11')?.store.fences.report().model === opened.coordinator.snapshot.modelVersion
@@ -60,7 +61,6 @@ test('a coordinator that is cut off serves a bucket until it grows, and then ret
   expect(await ask()).toEqual([404, 204, 200, 200])
   await putInNewShard(held)
   expect(await ask()).toEqual([503, 503, 503, 503])
-  // A store forgets the model version when it restarts.
   await held.stores.get('11')?.stop()
   await held.stores.get('11')?.restart()
   expect(await ask()).toEqual([503, 503, 503, 503])
@@ -74,10 +74,57 @@ test('a coordinator that is cut off learns of a change from the statistics of an
   stale.link.set('cut')
   const current = await putInNewShard(held)
   await current.coordinator.close()
-  await held.stores.get('11')?.stop()
-  await held.stores.get('11')?.restart()
-  // Only the new shard's store still knows the model version.
+  held.unreachable.add('11')
   await expect.poll(async () => (await stale.ask('GET a')).text).toContain('configuration has changed')
+})
+
+test('a coordinator that is cut off is rejected by stores that have restarted since the growth', async () => {
+  const held = await heldCluster(shards, ['1'])
+  const stale = await openWarm(held, { sizesEveryMs: 3_600_000 })
+  stale.link.set('cut')
+  await (await putInNewShard(held)).coordinator.close()
+  for (const store of held.stores.values()) {
+    await store.stop()
+    await store.restart()
+  }
+  // It may not have noticed yet that its connections are gone.
+  await expect.poll(async () => (await stale.ask('GET a')).text).toContain('configuration has changed')
+  stale.link.set('connected')
+  await expect.poll(() => stale.status('GET a')).toBe(200)
+})
+
+test('a coordinator that is cut off returns 503 only for the buckets that were edited', async () => {
+  const held = await heldCluster(shards, ['1'])
+  const { tree } = held
+  const acl = ['kept', 'revoked'].map((user) => ({ user, token: new Secret(user), flags: 2 }))
+  await addBucket(tree, { name: 'other', namespace: 'other', acl })
+  const stale = await openWarm(held)
+  const other = stale.coordinator.bucket('other')
+  await other.put('a', Buffer.from('a'))
+  stale.link.set('cut')
+  const current = await held.open()
+  const untilStoreKnows = async (edit: Promise<unknown>) => {
+    const before = current.coordinator.snapshot.modelVersion ?? 0
+    await edit
+    await expect.poll(() => current.coordinator.snapshot.modelVersion).toBeGreaterThan(before)
+    expect(await current.status('PUT b', {}, 'b')).toBe(200)
+  }
+  const ask = () =>
+    Promise.all(['GET warm', 'DELETE a', 'PUT c', 'GET ?list-type=2'].map((line) => stale.status(line)))
+
+  await untilStoreKnows(denyUser(tree, { name: 'other', user: 'revoked' }))
+  expect(await ask()).toEqual([200, 204, 200, 200])
+  await expect(other.get('a')).rejects.toMatchObject({ code: 'MODEL_OUTDATED' })
+  await expect(other.delete('a')).rejects.toMatchObject({ code: 'MODEL_OUTDATED' })
+
+  await untilStoreKnows(addBucket(tree, { name: 'third', namespace: 'third' }))
+  expect(await ask()).toEqual([200, 204, 200, 200])
+
+  await untilStoreKnows(growBucket(tree, { name: 'photos', shardIds: ['2'] }))
+  expect(await ask()).toEqual([503, 503, 503, 503])
+  stale.link.set('connected')
+  await expect.poll(ask).toEqual([200, 204, 200, 200])
+  expect(await other.head('a')).toBeDefined()
 })
 
 test('a write that was sent before the bucket grew is sent again', async () => {

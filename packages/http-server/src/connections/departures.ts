@@ -13,12 +13,8 @@ export interface DepartureLimits {
   readonly stallMs: number
   /** A client that ends its side within this time after its request still waits for the response. */
   readonly halfCloseMs: number
-  readonly checkEveryMs: number
 }
 
-/** Short stalls are noticed only by a short interval. It runs this long after a request, so that an idle daemon can sleep. */
-const activeMs = 30_000
-const activeEveryMs = 100
 /** The end of a connection is read after its data, in a later iteration of the event loop. It may also be a packet behind. */
 const endWaitMs = 50
 /** The requests that waited in the kernel have begun within this time after the last waiting connection was accepted. */
@@ -26,7 +22,7 @@ const catchUpMs = 2_000
 /** More than the backlog of a listener: each iteration accepts one connection. */
 const acceptRoundsMax = 4_096
 /** How many stalls are remembered. They last longer together than a write may wait. */
-const stallsMax = 32
+const stallsMax = 64
 
 interface Stall {
   /** What was seen until then was seen before the stall. */
@@ -44,14 +40,15 @@ export class Departures {
   #checkedAtMs = performance.now()
   /** When the process is next known to run, unless it stalls. */
   #dueAtMs: number
-  #activeUntilMs = 0
-  #stopActive: (() => void) | undefined
-  #stopTicks: (() => void) | undefined
+  /** The timer also runs while there are no requests, because they can arrive during a stall. */
+  readonly #tickMs: number
+  readonly #stopTicks: () => void
 
   constructor(limits: DepartureLimits) {
     this.limits = limits
-    this.#dueAtMs = performance.now() + limits.checkEveryMs
-    this.#stopTicks = shareTick(limits.checkEveryMs, () => this.#tick())
+    this.#tickMs = limits.stallMs / 2
+    this.#dueAtMs = performance.now() + this.#tickMs
+    this.#stopTicks = shareTick(this.#tickMs, () => void this.stalls(performance.now()))
   }
 
   /** Call it when a request of node:http begins. */
@@ -63,13 +60,7 @@ export class Departures {
 
   /** Call it when a request of a fast path begins. */
   ofSocket(socket: Socket): Requester {
-    const nowMs = performance.now()
-    this.#activeUntilMs = nowMs + activeMs
-    if (this.#stopTicks !== undefined && this.#stopActive === undefined) {
-      this.#stopActive = shareTick(activeEveryMs, () => this.#tick())
-      this.#tick()
-    }
-    return new Requester(this, socket, nowMs)
+    return new Requester(this, socket, performance.now())
   }
 
   /** Includes a stall that has just ended: input may be handled before the timers run. */
@@ -79,23 +70,12 @@ export class Departures {
     else if (nowMs - this.#dueAtMs >= this.limits.stallMs) this.#noteStall(this.#dueAtMs, nowMs)
     this.#suspendedMs = suspendedMs
     this.#checkedAtMs = nowMs
-    this.#dueAtMs = nowMs + (this.#stopActive === undefined ? this.limits.checkEveryMs : activeEveryMs)
+    this.#dueAtMs = nowMs + this.#tickMs
     return this.#stalls
   }
 
   close(): void {
-    this.#stopTicks?.()
-    this.#stopActive?.()
-    this.#stopTicks = undefined
-  }
-
-  #tick(): void {
-    const nowMs = performance.now()
-    if (nowMs > this.#activeUntilMs) {
-      this.#stopActive?.()
-      this.#stopActive = undefined
-    }
-    this.stalls(nowMs)
+    this.#stopTicks()
   }
 
   #noteStall(begunAtMs: number, endedAtMs: number): void {

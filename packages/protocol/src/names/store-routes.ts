@@ -36,6 +36,17 @@ export const variantsTarget = '/-/sizes/'
 export const variantKeyPattern = /^[a-z0-9_.-]{1,64}$/
 export const storedVariantBytesMax = 16 * 1024 * 1024
 
+/** See docs/design/formats/fences.md. */
+export const bucketDigestsTarget = '/-/bucket-digests'
+/** The length of one digest, in characters of base64url. */
+export const bucketDigestLength = 8
+
+export interface BucketDigests {
+  readonly model: number
+  /** The digests of all buckets in that version of the model, without separators. */
+  readonly digests: string
+}
+
 /** See docs/design/formats/leases.md. */
 export const leaseTarget = '/-/lease'
 /** The term of a read lease. Daemons of all versions must agree on it. */

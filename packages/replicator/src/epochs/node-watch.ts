@@ -1,28 +1,15 @@
 // Long-polls one store for its epoch history. The store holds each request for a few seconds, so that a restart is noticed at once
 // without frequent requests.
 import type { Jobs, PeriodicJob } from '@backpack/system'
-import type { ServerNode } from '@backpack/cluster-model'
+import { lineageReportSchema, type ServerNode } from '@backpack/cluster-model'
 import { detailOf, type LineageReport, lineageTarget } from '@backpack/protocol'
 import type { NodeClient } from '@backpack/store-client'
-import * as z from 'zod'
 
 const holdMs = 4_000
 /** After a failure. The first reads of a starting store wait for its replicator. */
 const retryMs = 250
 /** A 1.0.0 store has no epoch history. */
 const pollOldStoreMs = 60_000
-
-const reportSchema: z.ZodType<LineageReport> = z.object({
-  run: z.string(),
-  earlierRuns: z.array(z.string()),
-  changedAtMs: z.number(),
-  openedWithChangeMs: z.number(),
-  node: z.string().optional(),
-  inDoubt: z.boolean(),
-  awaitsVerdict: z.boolean().default(false),
-  damagesNoted: z.number(),
-  isEmpty: z.boolean(),
-})
 
 /** 'silent': the store is unreachable. 'unknown': it runs 1.0.0. */
 export type PollResult = LineageReport | 'silent' | 'unknown'
@@ -77,7 +64,7 @@ export async function queryNodeState(
 ): Promise<PollResult> {
   try {
     const response = await nodes.getJson(node, `${lineageTarget}?wait=${waitMs}`, signal)
-    return reportSchema.safeParse(response).data ?? 'unknown'
+    return lineageReportSchema.safeParse(response).data ?? 'unknown'
   } catch (error) {
     if (detailOf(error, 'status') === 404) return 'unknown'
     onUnreachable?.(error)

@@ -1,11 +1,17 @@
 // Watches the nodes of a shard that this process leads. A node that was wiped, restored or replaced must be compared with the others.
 // Until then, one that was restored from a backup is told not to serve its data, as long as other nodes can serve reads.
-import type { EpochRecord, ServerNode, Shard } from '@backpack/cluster-model'
+import {
+  type EpochProblem,
+  type EpochRecord,
+  judgeEpochs,
+  type ServerNode,
+  type Shard,
+} from '@backpack/cluster-model'
 import { type LineageReport, lineageTarget, type LineageVerdict } from '@backpack/protocol'
 import type { DaemonLog, Jobs, PeriodicJob } from '@backpack/system'
 import type { NodeClient } from '@backpack/store-client'
 import { healDamage, type HealerContext } from './heal-damage.js'
-import { judgeEpochs, type EpochProblem, type EpochRecords } from './judge-epochs.js'
+import type { EpochRecords } from './epoch-records.js'
 import { isReachable, queryNodeState, isBack, isReport, type PollResult, watchNode } from './node-watch.js'
 
 /** The last change of a healthy node is recorded only this often, because each write stays in ZooKeeper's log permanently. */

@@ -11,7 +11,7 @@ import {
   treePaths,
 } from '@backpack/cluster-model'
 import { codeOf } from '@backpack/protocol'
-import { EpochRecords } from '../epochs/judge-epochs.js'
+import { EpochRecords } from '../epochs/epoch-records.js'
 import { ShardEpochs } from '../epochs/shard-epochs.js'
 import { sharesBuckets } from './compare/compare-shards.js'
 import { ExitedCoordinators } from './schedule/exited-coordinators.js'

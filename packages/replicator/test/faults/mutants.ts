@@ -19,7 +19,7 @@ export const mutants: readonly Mutant[] = [
     suite: 'replicator/test/epochs/changed-nodes.slow',
     edits: [
       {
-        file: 'replicator/src/epochs/judge-epochs.ts',
+        file: 'cluster-model/src/judge-epochs.ts',
         text: "if (inDoubt) return 'put back'",
         replacement: 'return undefined',
       },

@@ -63,11 +63,6 @@ export class AlarmWatch {
     return (await this.#notes.read()).epochs.get(nodeId)?.problem !== undefined
   }
 
-  /** Like isIncomplete(), but false for a node that was only never compared, as all nodes of a new cluster are. */
-  async hasLostData(nodeId: string): Promise<boolean> {
-    return ((await this.#notes.read()).epochs.get(nodeId)?.problem ?? 'new') !== 'new'
-  }
-
   /** Evaluates the alarms and notifies the listeners of changes. Call it every few seconds. */
   evaluateSoon(): void {
     if (!this.#job.status.running) void this.#job.runNow()

@@ -1,9 +1,16 @@
 // Removes an empty bucket, step by step: close it to uploads → check that it is empty → remove it, or reopen it.
-import { closeBucket, type NamedBucket, readCluster, removeClosedBucket } from '@backpack/cluster-model'
+import {
+  closeBucket,
+  type NamedBucket,
+  readCluster,
+  readIncomplete,
+  removeClosedBucket,
+} from '@backpack/cluster-model'
 import { ClusterError, codeOf } from '@backpack/protocol'
 import { queryStoreFeatures } from '@backpack/store-client'
 import { randomUUID } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
+import { hasLostData } from '../nodes/store-uuids.js'
 import { bucketOf, type BucketWriteScope, prefixOf } from './objects/bucket-scope.js'
 import { reopenOrLog } from './objects/closed-buckets.js'
 import { listNames } from './objects/list-names.js'
@@ -77,10 +84,11 @@ async function close(scope: BucketWriteScope): Promise<string | undefined> {
 
 /** An empty listing proves nothing if stores have lost data. */
 async function requireComplete(scope: BucketWriteScope): Promise<void> {
-  const { alarms, incompleteShards } = scope.context
+  const { context } = scope
   for (const { id, nodes } of bucketOf(scope).shards) {
-    const losses = await Promise.all(nodes.map((node) => alarms.hasLostData(node.id)))
-    if (incompleteShards.has(id) || losses.includes(true))
+    const losses = await Promise.all(nodes.map((node) => hasLostData(context, node)))
+    // The shard is marked before a new UUID is published, so this order misses neither.
+    if (losses.includes(true) || (await readIncomplete(context.tree)).has(id))
       throw new ClusterError('NODES_AWAY', `Shard ${id} is incomplete until it has been repaired`)
   }
 }

@@ -20,6 +20,8 @@ export interface NodeFigures {
   readonly highestVersionMs?: number | undefined
   /** Whether the node asks for the cluster's time. Undefined before 1.2.0. */
   readonly needsClusterTime?: boolean | undefined
+  /** The model version of the bucket digests that it has. Undefined before 1.2.0. */
+  readonly digestsModel?: number | undefined
   /** Whether it serves photos. Undefined for a 1.0.0 store. */
   readonly isReady?: boolean | undefined
   /** Volumes that were sealed after a disk failure. */

@@ -13,6 +13,7 @@ const statsSchema = z.object({
   clockMs: count.min(0).optional().catch(undefined),
   highestVersionMs: count.min(0).optional().catch(undefined),
   needsClusterTime: z.boolean().optional().catch(undefined),
+  fences: z.object({ digestsModel: count }).optional().catch(undefined),
   // -1 means that the store's key map does not count its names.
   keyMap: z.object({ names: count.min(-1), tombstones: count.min(-1).optional() }).optional(),
   ready: z.boolean().optional().catch(undefined),
@@ -45,6 +46,7 @@ export function figuresOf(stats: unknown, queriedAtMs: number): NodeFigures | un
     clockMs,
     highestVersionMs: parsed.data.highestVersionMs,
     needsClusterTime: parsed.data.needsClusterTime,
+    digestsModel: parsed.data.fences?.digestsModel,
     isReady: ready,
     sealedVolumes: parsed.data.volumes?.filter(({ sealed }) => sealed).length,
     damagedBlobs: parsed.data.damagedBlobs?.count,

@@ -30,6 +30,9 @@ interface Known {
   missedRounds: number
 }
 
+/** A round also tells the stores of an edit of the buckets. */
+const afterEditMs = 200
+
 export class NodeStats {
   readonly #context: NodeStatsContext
   readonly #known = new Map<string, Known>()
@@ -43,7 +46,12 @@ export class NodeStats {
 
   constructor(context: NodeStatsContext) {
     this.#context = context
-    this.#endWatching = context.watch.onChange(() => this.#wake())
+    let { modelVersion } = context.watch.snapshot
+    this.#endWatching = context.watch.onChange((snapshot) => {
+      this.#wake()
+      if (snapshot.modelVersion !== modelVersion) this.#job.runWithin(afterEditMs)
+      modelVersion = snapshot.modelVersion
+    })
     this.#job = context.jobs.start({
       name: 'node-statistics',
       failure: 'the statistics of the nodes are not up to date',

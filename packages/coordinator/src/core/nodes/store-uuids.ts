@@ -1,9 +1,23 @@
 // Keeps the UUIDs of the stores in the model, so that daemons and gateways can sign for one store alone. One coordinator, the
 // leader, writes them. A store with a new disk has a new UUID, and proves with the cluster secret that it belongs here.
-import { type ClusterTree, type ClusterWatch, type ServerNode, setStoreUuid } from '@backpack/cluster-model'
+import {
+  type ClusterTree,
+  type ClusterWatch,
+  type EpochRecord,
+  epochRecordCodec,
+  judgeEpochs,
+  lineageReportSchema,
+  markIncomplete,
+  readIfValid,
+  type ServerNode,
+  setStoreUuid,
+  treePaths,
+} from '@backpack/cluster-model'
+import { ClusterError, codeOf, lineageTarget } from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
 import type { NodeClient } from '@backpack/store-client'
 import type { NodeFigures } from './measurements.js'
+import { figuresOf } from './node-figures.js'
 
 export interface StoreUuidsContext {
   readonly tree: ClusterTree
@@ -51,6 +65,11 @@ export class StoreUuids {
       this.#warnOnce(node, `twin ${twin.id}`, message, { other: twin.id })
       return
     }
+    // Without a record of the store's epochs, the old UUID is the only sign that it has lost its data.
+    if (node.storeUuid !== undefined && (await readEpochRecord(tree, node))?.run === undefined) {
+      for (const { id, nodes: members } of watch.snapshot.shards.values())
+        if (members.some((member) => member.id === node.id)) await markIncomplete(tree, id, 0)
+    }
     await setStoreUuid(tree, node.id, storeUuid)
     this.#logged.delete(node.id)
   }
@@ -60,4 +79,33 @@ export class StoreUuids {
     this.#logged.set(id, what)
     this.#context.log.warn({ server: id, ...fields }, message)
   }
+}
+
+/**
+ * Whether the store was wiped, restored or replaced, and is not repaired yet. It does not depend on a replicator having noticed that.
+ * Throws NODES_AWAY and the errors of the tree.
+ */
+export async function hasLostData(
+  { tree, nodes }: { readonly tree: ClusterTree; readonly nodes: Pick<NodeClient, 'getJson'> },
+  node: ServerNode,
+): Promise<boolean> {
+  const query = (target: string) =>
+    nodes.getJson(node, target).catch((cause: unknown) => {
+      if (codeOf(cause) === undefined) throw cause
+      throw new ClusterError('NODES_AWAY', `Node ${node.id} does not respond`, { cause })
+    })
+  const [stats, lineage, record] = await Promise.all([
+    query('/-/stats'),
+    query(lineageTarget),
+    readEpochRecord(tree, node),
+  ])
+  if (node.storeUuid !== undefined && node.storeUuid !== figuresOf(stats, 0)?.storeUuid) return true
+  const report = lineageReportSchema.safeParse(lineage).data
+  const problems = [record?.problem, report && judgeEpochs(record, report, () => false)]
+  // All nodes of a new cluster were never compared.
+  return problems.some((problem) => problem !== undefined && problem !== 'new')
+}
+
+function readEpochRecord(tree: ClusterTree, { id }: ServerNode): Promise<EpochRecord | undefined> {
+  return readIfValid(tree, `${treePaths.lineage}/${id}`, epochRecordCodec)
 }

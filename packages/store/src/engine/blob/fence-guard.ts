@@ -1,25 +1,49 @@
-// Rejects requests whose fence is out of date, such as those of a coordinator that was paused. Nothing here is stored on disk.
-import { type Fence, formatVersion, plausibleModelMax } from '@backpack/protocol'
-import { SuspendedTime } from '@backpack/system'
+// Rejects requests whose fence is out of date, such as those of a coordinator that was paused.
+import { type BucketDigests, type Fence, formatVersion, plausibleModelMax } from '@backpack/protocol'
+import { Sequence, SuspendedTime, within } from '@backpack/system'
 import { randomBytes } from 'node:crypto'
+import * as z from 'zod'
 import { StoreError } from '../../errors.js'
+import { StateFile, type StateFileContext } from '../disk/state-file.js'
 
 /** No version of a znode is higher. */
 const znodeVersionMax = 2 ** 31
+/** A stalled disk delays a response or close() by at most this. */
+const saveMsMax = 1_000
+
+const fileSchema = z.object({ format: z.literal(1), model: z.int().min(0).max(plausibleModelMax) })
+
+export interface FenceGuardContext extends StateFileContext {
+  readonly writable: boolean
+  /** Resolves when the writes that hold a lock now have ended. */
+  readonly presentWrites: () => Promise<unknown>
+}
 
 /** Receives the version that the name has, while its lock is held. Throws if the write must not happen. */
 export type WriteCheck = (present: bigint | undefined) => void
 
 export class FenceGuard {
   readonly #clock = randomBytes(4).toString('hex')
-  #model = 0
+  #model: number
+  #savedModel: number
+  #digests: BucketDigests = { model: 0, digests: '' }
+  /** Undefined if the store is read-only or closed. */
+  #file: StateFile<z.infer<typeof fileSchema>> | undefined
+  readonly #saves = new Sequence()
   readonly #suspended = new SuspendedTime()
   readonly #presentWrites: () => Promise<unknown>
   #olderWrites: Promise<unknown> | undefined
 
-  /** `presentWrites` resolves when the writes that hold a lock now have ended. */
-  constructor(presentWrites: () => Promise<unknown>) {
-    this.#presentWrites = presentWrites
+  constructor(context: FenceGuardContext) {
+    this.#presentWrites = context.presentWrites
+    this.#file = context.writable ? new StateFile(context, 'fence.json', fileSchema) : undefined
+    this.#model = this.#file?.read()?.model ?? 0
+    this.#savedModel = this.#model
+  }
+
+  /** The newest that a coordinator has sent in this run. */
+  get digests(): BucketDigests {
+    return this.#digests
   }
 
   /** Resolves when every write that was accepted with a lower model version has ended. A listing then includes them. */
@@ -28,8 +52,8 @@ export class FenceGuard {
   }
 
   /** What a daemon needs to make fences for this store. */
-  report(): { clock: string; nowMs: number; model: number } {
-    return { clock: this.#clock, nowMs: this.#nowMs(), model: this.#model }
+  report(): { clock: string; nowMs: number; model: number; digestsModel: number } {
+    return { clock: this.#clock, nowMs: this.#nowMs(), model: this.#model, digestsModel: this.#digests.model }
   }
 
   /** Call it only for a request from a sender that may write. */
@@ -39,6 +63,33 @@ export class FenceGuard {
     if (fence.model > Math.min(plausibleModelMax, znodeVersionMax + Date.now())) return
     this.#model = fence.model
     this.#olderWrites = this.#presentWrites()
+    void this.#saves.run(() => this.#save())
+  }
+
+  /** Like learn(). */
+  learnDigests(digests: BucketDigests): void {
+    this.learn(digests)
+    if (digests.model > this.#digests.model && digests.model <= this.#model) this.#digests = digests
+  }
+
+  /** Resolves when the model version will survive a restart, unless the disk has failed or stalled. */
+  async saved(): Promise<void> {
+    if (this.#savedModel < this.#model) await within(saveMsMax, this.#saves.idle)
+  }
+
+  async close(): Promise<void> {
+    await this.saved()
+    this.#file = undefined
+  }
+
+  /** A failure is not retried before the next version. */
+  async #save(): Promise<void> {
+    const model = this.#model
+    if (model === this.#savedModel) return
+    const consequence =
+      'the version of the cluster configuration could not be saved, and will be lost on restart'
+    await this.#file?.tryWrite({ format: 1, model }, consequence)
+    this.#savedModel = model
   }
 
   isOutdated(fence: Fence | undefined): boolean {

@@ -1,6 +1,7 @@
-// Coordinators renew their read leases here, and find out how long those of others can last.
+// Coordinators renew their read leases here, and find out how long those of others can last. They also exchange the digests
+// of the buckets here.
 import { endUnread } from '@backpack/http-server'
-import { leaseTarget } from '@backpack/protocol'
+import { bucketDigestLength, bucketDigestsTarget, leaseTarget } from '@backpack/protocol'
 import type { FastifyInstance } from 'fastify'
 import * as z from 'zod'
 import type { Store } from '../../store.js'
@@ -15,6 +16,17 @@ const grantQuery = z.strictObject({
     .optional(),
 })
 
+const digestsQuery = z.strictObject({
+  model: z
+    .string()
+    .regex(/^\d{1,15}$/, 'must be a model version')
+    .transform(Number),
+  digests: z
+    .string()
+    .regex(/^[\w-]*$/, 'must be base64url')
+    .refine(({ length }) => length % bucketDigestLength === 0, 'must be whole digests'),
+})
+
 export function registerLeaseRoutes(
   app: FastifyInstance,
   { store, access }: { store: Store; access: RequestAccess },
@@ -26,5 +38,13 @@ export function registerLeaseRoutes(
     const { after } = parsedQuery(grantQuery, request)
     endUnread(request.raw, reply.raw)
     return store.leases.grant(after)
+  })
+
+  app.get(bucketDigestsTarget, () => store.fences.digests)
+
+  app.post(bucketDigestsTarget, (request, reply) => {
+    store.fences.learnDigests(parsedQuery(digestsQuery, request))
+    endUnread(request.raw, reply.raw)
+    return { model: store.fences.digests.model }
   })
 }

@@ -26,6 +26,7 @@ export function registerNamesRoute(app: FastifyInstance, { store }: { store: Sto
       )
     }
     await store.fences.olderWrites
+    await store.fences.saved()
     const lines = await store.names.lines(query)
     return reply.header('Content-Type', 'application/x-ndjson').send(Buffer.from(lines))
   })

@@ -32,6 +32,7 @@ export function registerOwnRoutes(
   })
 
   app.get('/-/stats', options, async (request) => {
+    await store.fences.saved()
     const { damagedBlobs, ...stats } = await store.stats()
     const { withoutNames = false } = request.getDecorator<Permit>('permit')
     const damaged = withoutNames ? { count: damagedBlobs.count } : damagedBlobs

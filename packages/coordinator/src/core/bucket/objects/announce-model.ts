@@ -14,11 +14,13 @@ import {
 /** Resolves when the store rejects model versions below the present one. Throws NODE_AWAY, NODE_REFUSED and MODEL_OUTDATED. */
 export async function announceModel(scope: BucketScope, node: ServerNode): Promise<void> {
   const { nodes, health, model, limits } = scope.context
+  const queryStats = () =>
+    queryNode(health, node, () => nodes.getJson(node, '/-/stats', AbortSignal.timeout(limits.statsAnswerMs)))
   // Requests have a fence only once the statistics have shown that the store checks them.
-  await queryNode(health, node, () =>
-    nodes.getJson(node, '/-/stats', AbortSignal.timeout(limits.statsAnswerMs)),
-  )
+  await queryStats()
   await queryNode(health, node, () => model.send(() => nodes.lookUp(node, `${prefixOf(scope, 'photo')}-`)))
+  // The store responds once it has saved the version.
+  await queryStats()
 }
 
 /** Whether the shard may take needles of the bucket now. */

@@ -31,7 +31,7 @@ export interface BucketWriteScope extends BucketScope {
 
 const triesMax = 4
 
-/** The bucket as it is now: it may grow during a call. Throws BUCKET_UNKNOWN and MODEL_MISSING. */
+/** The bucket as it is now: it may grow during a call. Throws BUCKET_UNKNOWN, MODEL_MISSING and MODEL_OUTDATED. */
 export function bucketOf(scope: BucketScope): NamedBucket {
   const { context, bucketName } = scope
   const bucket = context.watch.snapshot.buckets.get(bucketName)
@@ -39,6 +39,7 @@ export function bucketOf(scope: BucketScope): NamedBucket {
     const message = `There is no bucket ${JSON.stringify(bucketName)}; \`backpack-cluster bucket add\` creates one`
     throw new ClusterError('BUCKET_UNKNOWN', message)
   }
+  context.model.requireUnchanged(bucket)
   scope.namespace ??= bucket.namespace
   if (scope.namespace !== bucket.namespace)
     throw new ClusterError('BUCKET_UNKNOWN', `Bucket ${bucketName} was deleted during the request`)

@@ -1,16 +1,19 @@
-// Decides from its epoch history whether a store is still the node that the cluster has a record of. The records are in the tree, so
-// they persist when another replicator takes over.
-import {
-  type EpochRecord,
-  type ClusterTree,
-  epochRecordCodec,
-  treePaths,
-  writeNode,
-  readIfValid,
-} from '@backpack/cluster-model'
+// Decides from its epoch history whether a store is still the node that the cluster has a record of.
 import type { LineageReport } from '@backpack/protocol'
+import * as z from 'zod'
+import type { EpochRecord } from './schema/znode-schemas.js'
 
-const pathOf = (nodeId: string) => `${treePaths.lineage}/${nodeId}`
+export const lineageReportSchema: z.ZodType<LineageReport> = z.object({
+  run: z.string(),
+  earlierRuns: z.array(z.string()),
+  changedAtMs: z.number(),
+  openedWithChangeMs: z.number(),
+  node: z.string().optional(),
+  inDoubt: z.boolean(),
+  awaitsVerdict: z.boolean().default(false),
+  damagesNoted: z.number(),
+  isEmpty: z.boolean(),
+})
 
 export type EpochProblem = NonNullable<EpochRecord['problem']>
 
@@ -31,22 +34,4 @@ export function judgeEpochs(
   if (!earlierRuns.includes(known.run)) return isEmpty ? 'emptied' : 'put back'
   // The epoch began with less data than the previous one had: the disk was rolled back, or lost what was never synced.
   return openedWithChangeMs + fileTimesMs < (known.changedAtMs ?? 0) ? 'put back' : undefined
-}
-
-export class EpochRecords {
-  readonly #tree: ClusterTree
-
-  constructor(tree: ClusterTree) {
-    this.#tree = tree
-  }
-
-  /** Undefined if there is none, or none that can be read. Throws TREE_AWAY and TREE_CLOSED. */
-  read(nodeId: string): Promise<EpochRecord | undefined> {
-    return readIfValid(this.#tree, pathOf(nodeId), epochRecordCodec)
-  }
-
-  /** Throws TREE_AWAY, TREE_CLOSED, and VERSION_MISMATCH or NODE_EXISTS if another replicator writes at the same time. */
-  write(nodeId: string, record: EpochRecord): Promise<void> {
-    return writeNode(this.#tree, pathOf(nodeId), epochRecordCodec.encode(record))
-  }
 }
