@@ -7,13 +7,13 @@ import { HttpConnection, requestHead } from './http-client.mjs'
 const fillConnections = 32
 const spotChecks = 200
 
-/** Throws unless each PUT succeeds. @param {Blobs & { pool: Pool, headerOf?: (number: number) => string }} blobs */
-export function fillOverHttp({ port, pool, first, count, headerOf }) {
+/** Throws unless each PUT succeeds. @param {Blobs & { pool: Pool, prefix?: string, headerOf?: (number: number) => string }} blobs */
+export function fillOverHttp({ port, pool, first, count, prefix = '', headerOf }) {
   return overHttp(port, range(count, first), async (connection, number) => {
     const head = requestHead(
       'PUT',
       port,
-      blobName(number),
+      prefix + blobName(number),
       `Content-Length: ${blobBytes}\r\n${headerOf?.(number) ?? ''}`,
     )
     const { status } = await connection.send(head, blobBody(pool, number))

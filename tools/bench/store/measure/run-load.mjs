@@ -15,6 +15,7 @@ const settleMs = 1_200
 /**
  * @typedef {object} Hooks
  * @property {number} [bytesPerAnswerMin]
+ * @property {number} [settleMs] replaces the usual wait before the CPU is read
  * @property {'locked' | 'cached'} [hot] makes a run void that was not served from memory
  * @property {() => Promise<(string | number)[] | void>} [prepare] may return the arguments of the script
  * @property {(requests: number) => Promise<unknown>} [finish] waits for work that follows the responses; its time counts
@@ -53,7 +54,11 @@ export async function measureCpu({ pids }, load) {
 }
 
 /** @param {string} folder @param {Target} server @param {Load} load */
-async function measureOnce(folder, server, { bytesPerAnswerMin, hot, finish, ...load }) {
+async function measureOnce(
+  folder,
+  server,
+  { bytesPerAnswerMin, hot, finish, settleMs: waitMs = settleMs, ...load },
+) {
   const endProfile = await startProfile(server.pids)
   const cacheBefore = readPageCache()
   const diskBefore = readDiskStats(folder)
@@ -69,7 +74,7 @@ async function measureOnce(folder, server, { bytesPerAnswerMin, hot, finish, ...
   const diskAfter = readDiskStats(folder)
   const cacheAfter = readPageCache()
   const ownBytes = readDeviceBytes(server.pids) - ownBytesBefore
-  await delay(settleMs)
+  await delay(waitMs)
   const cpu = readCpu(server.pids)
   await endProfile()
   const totalUs = cpu.totalUs - before.cpu.totalUs
