@@ -119,6 +119,7 @@ export {
   bucketDigestLength,
   type BucketDigests,
   bucketDigestsTarget,
+  leaseGroupCount,
   leaseTarget,
   lineageTarget,
   readLeaseMs,

@@ -52,7 +52,7 @@ export class StoreWriters {
   readonly compactor: Compactor
   readonly undeleter: Undeleter
   readonly names: NameIndex
-  readonly leases = new LeaseGrants()
+  readonly leases: LeaseGrants
   readonly all: readonly VolumeWriter[]
   readonly #log: StoreContext['options']['log']
   readonly maintenance: Maintenance
@@ -65,6 +65,7 @@ export class StoreWriters {
     const syncer = new VolumeSyncer({ volumes, log, onFatal })
     this.names = new NameIndex({ ...context, syncer })
     const { noteIndexed: onIndexed } = this.names
+    this.leases = new LeaseGrants({ keyMap, volumes, clock, log })
     const writer = {
       volumes,
       keyMap: this.leases.watch(keyMap),
@@ -78,7 +79,12 @@ export class StoreWriters {
     const small = new VolumeWriter({ ...writer, name: 'small' })
     const large = new VolumeWriter({ ...writer, name: 'large' })
     // The old location is abandoned permanently, so the new one must survive a power cut.
-    const moved = new VolumeWriter({ ...writer, name: 'moved', durability: 'sync', keyMap })
+    const moved = new VolumeWriter({
+      ...writer,
+      name: 'moved',
+      durability: 'sync',
+      keyMap: this.leases.watchMoves(keyMap),
+    })
     // Deleted blobs are never looked up.
     const unpublished: Pick<KeyMap, 'publish'> = {
       publish: (old, position) => keyMap.pass?.(old, position),
@@ -144,6 +150,7 @@ export class StoreWriters {
   /** Waits for operations in flight, and writes the index logs. A failure is logged. */
   async close(): Promise<void> {
     await Promise.all([
+      this.leases.close(),
       this.maintenance.close(),
       this.compactor.close(),
       this.undeleter.close(),

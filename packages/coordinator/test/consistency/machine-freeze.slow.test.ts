@@ -170,3 +170,41 @@ test('a repeated read queries no sibling, and yet sees a write that only the sib
     await reading
   }
 })
+
+test('a first read queries no sibling while the nodes are in sync, and yet sees a write that only the sibling has', async () => {
+  const stores = [await proxiedStore(), await proxiedStore()] as const
+  const otherNodes = { '11': stores[0].url, '12': stores[1].url }
+  const { ask, writer, putAll, readAll } = await twoCoordinators({ nodesPerShard: [2], otherNodes })
+  const read = async (key: string) => (await ask(`GET /photos/${key}`)).text
+  const queried: string[] = []
+  let dropsWrites = false
+  for (const store of stores) {
+    store.proxy.onRequest = (bytes) => {
+      queried.push(...(bytes.toString('latin1').match(/(?<!(?:GET|PUT) \/)-\/b\/[^/]+\/first-\d+\./g) ?? []))
+      if (
+        dropsWrites &&
+        store === stores[0] &&
+        /^(?:PUT \/|POST \/-\/blobs )/.test(bytes.toString('latin1', 0, 16))
+      )
+        bytes.write('BAD')
+    }
+  }
+  await Promise.all([writer.put('busy', Buffer.from('busy')), putAll('missed', 'old')])
+  let isBusy = true
+  const reading = (async () => {
+    while (isBusy) await read('busy')
+  })()
+  let count = 0
+  await until(async () => {
+    const key = `first-${count++}.`
+    await writer.put(key, Buffer.from('first'))
+    queried.length = 0
+    expect(await read(key)).toBe('first')
+    return !queried.some((name) => name.endsWith(key))
+  }, 'a first read needs no query')
+  dropsWrites = true
+  await putAll('missed', 'new')
+  expect(await readAll('missed')).toEqual(['new'])
+  isBusy = false
+  await reading
+})

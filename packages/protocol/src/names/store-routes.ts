@@ -52,9 +52,14 @@ export const leaseTarget = '/-/lease'
 /** The term of a read lease. Daemons of all versions must agree on it. */
 export const readLeaseMs = 100
 
+/** A name belongs to the group with the number of its CRC-32 modulo this. */
+export const leaseGroupCount = 4_096
+
 export interface LeaseGrant {
   /** The `after` of the next request. */
   readonly cursor: number
   /** The CRC-32 of each name that was written since `after`. Undefined if the store cannot tell. */
   readonly changed?: readonly number[] | undefined
+  /** With `changed`, the sum of each name's group; otherwise those of all groups. Undefined while the store has none. */
+  readonly sums?: readonly number[] | undefined
 }

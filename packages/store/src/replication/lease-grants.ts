@@ -1,21 +1,39 @@
 // Grants read leases to coordinators. Each grant lists the names in buckets that were written since the coordinator's last one.
 // Nothing is kept per coordinator, and no write waits here. See docs/design/formats/leases.md.
 import { crc32, type LeaseGrant, readLeaseMs } from '@backpack/protocol'
+import type { DaemonLog } from '@backpack/system'
 import { randomInt } from 'node:crypto'
 import type { KeyMap, Publication } from '../engine/key-map/key-map.js'
+import { hyphen, type SumsContext, VersionSums } from './version-sums.js'
 
 const changesMax = 8_192
-/** The first byte of every name in a bucket. */
-const hyphen = 0x2d
+const dayMs = 86_400_000
+const scanEveryMsMin = 60_000
+
+export interface LeaseGrantsContext extends SumsContext {
+  readonly clock: { readonly passedMs: number }
+  readonly log: DaemonLog
+}
 
 export class LeaseGrants {
-  /** Random, so that a cursor from before a restart is out of range. */
-  readonly #first = randomInt(2 ** 48 - 1)
+  readonly #context: LeaseGrantsContext
+  /** The oldest valid cursor. Random, so that a cursor from before a restart is out of range. */
+  #first = randomInt(2 ** 48 - 1)
   #next = this.#first
   /** A ring of checksums of names. Undefined until the first grant. */
   #changes: Uint32Array | undefined
   /** On the clock of performance.now(). A lease from before a restart may still be valid. */
   #grantedAtMs = performance.now()
+  /** Undefined until the first grant, and with a key map in Redis. */
+  #sums: VersionSums | undefined
+  /** The count of damaged needles when the sums were begun. A write may not find out which version such a needle had. */
+  #damagesNoted = 0
+  #scan: Promise<void> | undefined
+  #nextScanAtMs = 0
+
+  constructor(context: LeaseGrantsContext) {
+    this.#context = context
+  }
 
   /** How long a lease that was granted before now can still be valid. */
   get remainingMs(): number {
@@ -25,14 +43,58 @@ export class LeaseGrants {
   grant(after: number | undefined): LeaseGrant {
     this.#changes ??= new Uint32Array(changesMax)
     this.#grantedAtMs = performance.now()
+    this.#refreshSums()
     const [ring, cursor] = [this.#changes, this.#next]
+    const sums = this.#scan === undefined ? this.#sums : undefined
     if (after === undefined || after > cursor || after < Math.max(this.#first, cursor - changesMax))
-      return { cursor }
+      return { cursor, sums: sums?.all() }
     const changed = Array.from(
       { length: cursor - after },
       (_, at) => ring[(after + at) % changesMax] as number,
     )
-    return { cursor, changed }
+    return { cursor, changed, sums: sums && changed.map((checksum) => sums.of(checksum)) }
+  }
+
+  /** For the writer of compaction. A scan could miss a needle that moves, or count it twice. */
+  watchMoves(keyMap: KeyMap): Pick<KeyMap, 'publish'> {
+    return {
+      publish: (publications, position) => {
+        this.#sums?.abandonScan()
+        return keyMap.publish(publications, position)
+      },
+    }
+  }
+
+  async close(): Promise<void> {
+    this.#nextScanAtMs = Number.POSITIVE_INFINITY
+    this.#sums?.abandonScan()
+    await this.#scan
+  }
+
+  #refreshSums(): void {
+    const { keyMap, volumes, clock } = this.#context
+    if (keyMap.exact || this.#scan !== undefined) return
+    // All stores choose the same time. No write is in flight for a day, so none can arrive below a tombstone that does not count.
+    const fromMs = (Math.floor(clock.passedMs / dayMs) - 1) * dayMs
+    if (this.#sums?.fromMs === fromMs && this.#damagesNoted === volumes.damaged.notedCount) return
+    this.#sums = undefined
+    if (performance.now() < this.#nextScanAtMs) return
+    this.#nextScanAtMs = performance.now() + scanEveryMsMin
+    this.#damagesNoted = volumes.damaged.notedCount
+    this.#sums = new VersionSums(fromMs)
+    this.#scan = this.#complete(this.#sums)
+  }
+
+  async #complete(sums: VersionSums): Promise<void> {
+    try {
+      await sums.scan(this.#context)
+      // The next grant of each coordinator has all sums.
+      this.#first = ++this.#next
+    } catch (err) {
+      this.#sums = undefined
+      this.#context.log.info({ err }, 'the version sums were not computed, so first reads query this store')
+    }
+    this.#scan = undefined
   }
 
   /** Records each write when lookups can see it, and before it is acknowledged. */
@@ -49,7 +111,11 @@ export class LeaseGrants {
 
   #note(publications: readonly Publication[]): void {
     if (this.#changes === undefined) return
-    for (const { name } of publications)
-      if (name[0] === hyphen) this.#changes[this.#next++ % changesMax] = crc32(name)
+    for (const publication of publications) {
+      if (publication.name[0] !== hyphen) continue
+      const checksum = crc32(publication.name)
+      this.#changes[this.#next++ % changesMax] = checksum
+      this.#sums?.note(publication, checksum)
+    }
   }
 }

@@ -1,5 +1,5 @@
-import { crc32, type LeaseGrant } from '@backpack/protocol'
-import { expect, test } from 'vitest'
+import { crc32, type LeaseGrant, leaseGroupCount } from '@backpack/protocol'
+import { expect, test, vi } from 'vitest'
 import { runDaemon } from '../helpers/daemon.js'
 
 async function grant(url: string, after?: number): Promise<LeaseGrant> {
@@ -7,9 +7,18 @@ async function grant(url: string, after?: number): Promise<LeaseGrant> {
   return (await (await fetch(`${url}-/lease${query}`, { method: 'POST' })).json()) as LeaseGrant
 }
 
+/** The end of the scan for the sums invalidates earlier cursors. */
+function grantWithSums(url: string): Promise<LeaseGrant> {
+  return vi.waitFor(async () => {
+    const granted = await grant(url)
+    expect(granted.sums).toHaveLength(leaseGroupCount)
+    return granted
+  }, 10_000)
+}
+
 test('a lease lists the writes and deletes in buckets since the previous one', async () => {
   const { url, store } = await runDaemon()
-  const first = await grant(url)
+  const first = await grantWithSums(url)
   expect(first.changed).toBeUndefined()
   await store.put('-/b/photos/a', Buffer.from('small'))
   await store.put('plain', Buffer.from('small'))
@@ -23,9 +32,51 @@ test('a lease lists the writes and deletes in buckets since the previous one', a
 
 test('a lease lists nothing for the cursor of another run, or after too many changes', async () => {
   const [{ url, store }, other] = [await runDaemon(), await runDaemon()]
-  const { cursor } = await grant(url)
+  const { cursor } = await grantWithSums(url)
   expect((await grant(other.url, cursor)).changed).toBeUndefined()
   await Promise.all(Array.from({ length: 8_193 }, (_, at) => store.put(`-/b/photos/${at}`, Buffer.from('x'))))
   expect((await grant(url, cursor)).changed).toBeUndefined()
   expect((await grant(url, cursor + 1)).changed).toHaveLength(8_192)
+})
+
+const versionAt = (ms: number) => BigInt(ms) << 16n
+
+test('stores have the same sums if and only if they have the same versions', async () => {
+  const [one, other] = [await runDaemon(), await runDaemon()]
+  const nowMs = Date.now()
+  const write = ({ store }: typeof one, key: string, step: number, isDelete = false) => {
+    const [name, options] = [`-/b/photos/${key}`, { version: versionAt(nowMs + step) }]
+    return isDelete ? store.delete(name, options) : store.put(name, Buffer.from(key), options)
+  }
+  const differences = async () => {
+    const [{ sums = [] }, { sums: others = [] }] = [
+      await grantWithSums(one.url),
+      await grantWithSums(other.url),
+    ]
+    return sums.filter((sum, group) => sum !== others[group]).length
+  }
+  const keys = Array.from({ length: 300 }, (_, at) => String(at))
+  await Promise.all(keys.map((key) => write(one, key, 0)))
+  // These writes race with the scan of one store. The other one gets only their results, before its scan.
+  const writing = keys.map((key, at) => write(one, key, 1).then(() => write(one, key, 2, at % 3 === 0)))
+  one.store.leases.grant(undefined)
+  await Promise.all([...writing, ...keys.map((key, at) => write(other, key, 2, at % 3 === 0))])
+  await one.store.put('plain', Buffer.from('in no bucket'))
+  await one.store.delete('-/b/photos/long-ago', { version: versionAt(nowMs - 3 * 86_400_000) })
+  expect(await differences()).toBe(0)
+  for (const [key, isDelete] of [
+    ['1', false],
+    ['2', true],
+    ['3', false],
+    ['new', false],
+    ['unknown', true],
+  ] as const) {
+    const { cursor } = await grant(one.url)
+    await write(one, key, 3, isDelete)
+    expect(await differences()).toBe(1)
+    await write(other, key, 3, isDelete)
+    expect(await differences()).toBe(0)
+    const { changed: [checksum = 0] = [], sums } = await grant(one.url, cursor)
+    expect(sums).toEqual([(await grant(other.url)).sums?.[checksum % leaseGroupCount]])
+  }
 })

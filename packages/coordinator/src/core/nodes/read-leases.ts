@@ -1,8 +1,17 @@
-// Spares repeated reads of a name the queries to the other nodes of its bucket. Once all nodes have confirmed a version, it counts
-// as the newest while they renew their leases without reporting a write to that name. In return, a write that has missed a node
-// waits for the leases to expire before it is acknowledged. See docs/design/formats/leases.md.
+// Spares reads of a name the queries to the other nodes of its bucket. Once all nodes have confirmed a version, it counts as the
+// newest while they renew their leases without reporting a write to that name. Nodes whose leases report the same sum for a name
+// need no confirmation. In return, a write that has missed a node waits for the leases to expire before it is acknowledged.
+// See docs/design/formats/leases.md.
 import type { ClusterWatch, ServerNode, Shard, Task } from '@backpack/cluster-model'
-import { codeOf, crc32, detailOf, leaseTarget, namespaceInPath, readLeaseMs } from '@backpack/protocol'
+import {
+  codeOf,
+  crc32,
+  detailOf,
+  leaseGroupCount,
+  leaseTarget,
+  namespaceInPath,
+  readLeaseMs,
+} from '@backpack/protocol'
 import type { NodeClient } from '@backpack/store-client'
 import { LRUCache } from 'lru-cache'
 import { setTimeout as delay } from 'node:timers/promises'
@@ -24,6 +33,8 @@ interface Lease {
   untilMs: number
   renewAtMs: number
   usedAtMs: number
+  /** By group of names, as of the last grant. Undefined if the node has reported none. */
+  sums: Float64Array | undefined
 }
 
 interface Confirmation {
@@ -36,12 +47,17 @@ interface Confirmation {
 /** Allows for clocks that run at different rates, and for timers that fire early. */
 const validMs = 0.95 * readLeaseMs
 const renewAfterMs = 0.7 * readLeaseMs
+const sameReadMs = 1
 /** A store before 1.2.0 grants no leases, but may be upgraded at any time. */
 const refusedMs = 5_000
 /** Names share a slot by their checksum. A write to one of them only costs the others a confirmation. */
 const slotCount = 2 ** 18
 
-const grantSchema = z.object({ cursor: z.int(), changed: z.array(z.int().min(0)).optional() })
+const grantSchema = z.object({
+  cursor: z.int(),
+  changed: z.array(z.int().min(0)).optional(),
+  sums: z.array(z.number()).optional(),
+})
 const remainderSchema = z.object({ remainingMs: z.number() })
 
 export class ReadLeases {
@@ -86,13 +102,30 @@ export class ReadLeases {
     return holds ? version : undefined
   }
 
+  /** Whether each of the nodes has every acknowledged write of the name that one of them has. Renews their leases in the background. */
+  areInSync(name: string, nodes: readonly ServerNode[]): boolean {
+    const group = crc32(Buffer.from(name)) % leaseGroupCount
+    const nowMs = performance.now()
+    let first: number | undefined
+    let agree = true
+    for (const node of nodes) {
+      const { sums, untilMs } = this.#use(node, nowMs)
+      const sum = sums?.[group]
+      first ??= sum
+      if (nowMs >= untilMs || sum === undefined || sum !== first) agree = false
+    }
+    return agree
+  }
+
   #use(node: ServerNode, nowMs: number): Lease {
     let lease = this.#leases.get(node.id)
     if (lease === undefined) {
-      lease = { cursor: undefined, sinceMs: 0, untilMs: 0, renewAtMs: 0, usedAtMs: 0 }
+      lease = { cursor: undefined, sinceMs: 0, untilMs: 0, renewAtMs: 0, usedAtMs: 0, sums: undefined }
       this.#leases.set(node.id, lease)
     }
-    // If repeated reads are rare, a lease would expire unused.
+    // One read can use a lease twice, and must not count as two.
+    if (nowMs - lease.usedAtMs < sameReadMs) return lease
+    // If reads are rare, a lease would expire unused.
     if (nowMs >= lease.renewAtMs && nowMs - lease.usedAtMs < readLeaseMs) void this.#renew(node, lease)
     lease.usedAtMs = nowMs
     return lease
@@ -104,10 +137,12 @@ export class ReadLeases {
     lease.renewAtMs = Number.POSITIVE_INFINITY
     try {
       const target = lease.cursor === undefined ? leaseTarget : `${leaseTarget}?after=${lease.cursor}`
-      const { cursor, changed } = grantSchema.parse(await this.#context.nodes.post(node, target))
+      const grant = grantSchema.parse(await this.#context.nodes.post(node, target))
+      const { cursor, changed } = grant
       const nowMs = performance.now()
       if (changed === undefined) lease.sinceMs = nowMs
       for (const checksum of changed ?? []) this.#changedAtMs[checksum % slotCount] = nowMs
+      lease.sums = sumsAfter(lease.sums, grant)
       lease.cursor = cursor
       lease.untilMs = sentAtMs + validMs
       lease.renewAtMs = sentAtMs + renewAfterMs
@@ -148,4 +183,15 @@ export class ReadLeases {
     clearTimeout(wholeTerm)
     resolve()
   }
+}
+
+function sumsAfter(
+  known: Float64Array | undefined,
+  { changed, sums }: z.output<typeof grantSchema>,
+): Float64Array | undefined {
+  if (sums === undefined) return undefined
+  if (changed === undefined) return Float64Array.from(sums)
+  if (known === undefined) return undefined
+  for (const [at, checksum] of changed.entries()) known[checksum % leaseGroupCount] = sums[at] ?? Number.NaN
+  return known
 }

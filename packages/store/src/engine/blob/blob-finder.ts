@@ -23,6 +23,7 @@ export interface PresentNeedle {
   readonly entry: NeedleLocation
   readonly rank: NeedleRank
   readonly dataLength: number
+  readonly expirySeconds: number
   /** Whether a read of the name returns a blob: it was not deleted and has not expired. */
   readonly live: boolean
   /**
@@ -129,6 +130,7 @@ export class BlobFinder {
         entry,
         rank: rankOf(needle),
         dataLength,
+        expirySeconds,
         live: !tombstone && !hasExpired(expirySeconds),
         sound,
       }
@@ -145,11 +147,12 @@ export class BlobFinder {
     if (record === undefined) {
       if (!this.#keyMap.exact) return undefined
       const rank = { version: 0n, tombstone: false, dataChecksum: 0, detailsChecksum: 0 }
-      return { entry, rank, dataLength: 0, live: true, sound: false }
+      return { entry, rank, dataLength: 0, expirySeconds: 0, live: true, sound: false }
     }
     if (!record.name.equals(name)) return undefined
     const { tombstone, dataLength, expirySeconds } = record
-    return { entry, rank: record, dataLength, live: !tombstone && !hasExpired(expirySeconds), sound: false }
+    const live = !tombstone && !hasExpired(expirySeconds)
+    return { entry, rank: record, dataLength, expirySeconds, live, sound: false }
   }
 
   /** Whether a needle that a replica sends is newer than, equal to, or older than the present one. */

@@ -139,7 +139,7 @@ export class BlobWriter {
     if (inMemory) this.#context.space.claim(dataLength)
     const writer =
       body.writer ?? (dataLength <= wholeChecksumBytesMax ? this.#context.small : this.#context.large)
-    const location = await writer.append(draftOf({ encoded, body, version, replaces: present?.entry }))
+    const location = await writer.append(draftOf({ encoded, body, version, present }))
     return resultAt(location, true)
   }
 
@@ -162,7 +162,7 @@ export class BlobWriter {
     try {
       checkPreconditions(undefined, options)
       space.claim(body.dataLength)
-      small.add(draftOf({ encoded, body, version, replaces: undefined }), { stored, failed })
+      small.add(draftOf({ encoded, body, version, present: undefined }), { stored, failed })
     } catch (error) {
       failed(error)
     }
@@ -200,6 +200,7 @@ export class BlobWriter {
       chunkChecksums: [],
       data: [],
       replaces: present?.entry,
+      replaced: present,
     })
     return new Deletion('deleted', version)
   }
@@ -247,8 +248,8 @@ function draftOf({
   encoded: { name, contentType, metadata, expirySeconds },
   body: { data, dataLength, dataChecksum, chunkChecksums },
   version,
-  replaces,
-}: Pick<NewBlob, 'encoded' | 'body'> & Pick<Draft, 'version' | 'replaces'>): Draft {
+  present,
+}: Pick<NewBlob, 'encoded' | 'body'> & { version: bigint; present: PresentNeedle | undefined }): Draft {
   return {
     name,
     contentType,
@@ -261,7 +262,8 @@ function draftOf({
     dataChecksum,
     chunkChecksums,
     data,
-    replaces,
+    replaces: present?.entry,
+    replaced: present,
   }
 }
 

@@ -42,6 +42,8 @@ export interface NeedleDraft extends NeedleFields {
 export interface Draft extends NeedleDraft {
   /** The location that the key map had for this name. The name must stay locked until its writer has reported the outcome. */
   readonly replaces: NeedleLocation | undefined
+  /** The needle at that location. Compaction omits it. */
+  readonly replaced?: Publication['replaced']
   /** The needle must go to a volume with a higher id. All drafts of one batch must have the same. */
   readonly aboveVolumeId?: number | undefined
   /** Its data is in a file, and fails its checksums. */
@@ -185,6 +187,6 @@ export function noteInIndex(
     if (tombstone && volume.tombstones !== undefined) volume.tombstones++
     const entry = { volumeId: volume.id, offsetBytes, lengthBytes, tombstone }
     offsetBytes += lengthBytes
-    return { name, entry, version, replaces }
+    return { name, entry, version, replaces, expirySeconds, replaced: draft.replaced }
   })
 }

@@ -12,6 +12,14 @@ export interface Publication {
   readonly version: bigint
   /** What find() returned for this name, if the needle there really has this name. Undefined if the name was unknown. */
   readonly replaces: NeedleLocation | undefined
+  /** For read leases; key maps need neither. */
+  readonly expirySeconds?: number
+  readonly replaced?: ReplacedNeedle | undefined
+}
+
+export interface ReplacedNeedle {
+  readonly rank: NeedleRank
+  readonly expirySeconds: number
 }
 
 /** A position in a volume. Everything before it has been published. */

@@ -43,10 +43,11 @@ export async function readChecked<Read extends Fetched>(
   if (own === undefined || !shards.every(({ nodes }) => nodes.length > 0 && nodes.every(isUp)))
     return undefined
   const from = orderNodes(own.nodes, name, isUp)[0] as ServerNode
-  const confirmed = leases.confirmedVersion(name, shards, from)
+  const isInSync = shards.length === 1 && (own.nodes.length === 1 || leases.areInSync(name, own.nodes))
+  const confirmed = isInSync ? undefined : leases.confirmedVersion(name, shards, from)
   const startedAtMs = performance.now()
   const checks: Check[] = []
-  for (const shard of confirmed === undefined ? shards : []) {
+  for (const shard of isInSync || confirmed !== undefined ? [] : shards) {
     for (const node of shard.nodes)
       if (node !== from) checks.push({ shard, result: lookUp(context, node, name).catch(() => undefined) })
   }

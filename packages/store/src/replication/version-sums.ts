@@ -1,0 +1,120 @@
+// Sums a hash of the name and version of the current needles in buckets, for each group of names. Nodes with the same sum have the
+// same versions of those names. One scan of the index logs computes the sums, and every write updates them.
+// See docs/design/formats/leases.md.
+import { crc32, leaseGroupCount } from '@backpack/protocol'
+import type { KeyMap, Publication } from '../engine/key-map/key-map.js'
+import { versionMs } from '../engine/volume/blob-version.js'
+import type { IndexCursor } from '../engine/volume/index-format.js'
+import type { NeedleLocation, Place } from '../engine/volume/needle-location.js'
+import type { VolumeSet } from '../engine/volume/volume-set.js'
+import { indexedNeedles, standsAt } from './digest/current-needles.js'
+
+export interface SumsContext {
+  /** It must respond synchronously, so that no write comes between a lookup and its use. */
+  readonly keyMap: KeyMap
+  readonly volumes: VolumeSet
+}
+
+interface Needle {
+  readonly version: bigint
+  readonly tombstone: boolean
+  readonly expirySeconds: number
+}
+
+/** The first byte of every name in a bucket. */
+export const hyphen = 0x2d
+const modulus = 2 ** 48
+const writesDuringScanMax = 500_000
+
+export class VersionSums {
+  /** Needles that were deleted or had expired before this time do not count, because nodes drop them at different times. */
+  readonly fromMs: number
+  readonly #sums = new Float64Array(leaseGroupCount)
+  /**
+   * The scan counts the needles that were current when it began. By place: whether a needle that was replaced or written since is one
+   * of them. Undefined after the scan.
+   */
+  #wasCurrent: Map<string, boolean> | undefined = new Map()
+  #isAbandoned = false
+
+  constructor(fromMs: number) {
+    this.fromMs = fromMs
+  }
+
+  all(): number[] {
+    return Array.from(this.#sums)
+  }
+
+  /** Takes the CRC-32 of a name. */
+  of(checksum: number): number {
+    return this.#sums[checksum % leaseGroupCount] as number
+  }
+
+  /** Call it for every write to a bucket from the creation of this object on. `checksum` is that of the name. */
+  note({ entry, version, expirySeconds = 0, replaces, replaced }: Publication, checksum: number): void {
+    this.#add(checksum, { version, tombstone: entry.tombstone, expirySeconds }, 1)
+    if (replaced !== undefined) {
+      const { rank } = replaced
+      const old = { version: rank.version, tombstone: rank.tombstone, expirySeconds: replaced.expirySeconds }
+      this.#add(checksum, old, -1)
+    }
+    const wasCurrent = this.#wasCurrent
+    if (wasCurrent === undefined || this.#isAbandoned) return
+    wasCurrent.set(keyOf(entry), false)
+    if (replaces !== undefined && !wasCurrent.has(keyOf(replaces))) wasCurrent.set(keyOf(replaces), true)
+    if (wasCurrent.size > writesDuringScanMax) this.abandonScan()
+  }
+
+  /** Makes scan() reject, unless it has ended. */
+  abandonScan(): void {
+    this.#isAbandoned = true
+  }
+
+  /** Throws the errors of the disk, and after abandonScan(). */
+  async scan({ keyMap, volumes }: SumsContext): Promise<void> {
+    const wasCurrent = this.#wasCurrent as Map<string, boolean>
+    const throwIfStopped = () => {
+      if (this.#isAbandoned) throw new Error('The scan was abandoned')
+    }
+    const count = (cursor: IndexCursor) => {
+      if (cursor.bytes[cursor.nameStart] !== hyphen) return false
+      const name = cursor.bytes.subarray(cursor.nameStart, cursor.nameEnd)
+      const entry = keyMap.find(name) as NeedleLocation | undefined
+      const known = wasCurrent.size === 0 ? undefined : wasCurrent.get(keyOf(cursor))
+      if (known ?? (entry !== undefined && standsAt(cursor, entry))) {
+        const { tombstone, expirySeconds } = cursor
+        this.#add(crc32(name), { version: BigInt(`0x${cursor.versionHex}`), tombstone, expirySeconds }, 1)
+      }
+      return false
+    }
+    // `count` wants no record, so the first step runs to the end.
+    for (const volume of volumes.all())
+      await indexedNeedles({ keyMap, damaged: volumes.damaged, throwIfStopped }, volume, count).next()
+    throwIfStopped()
+    this.#wasCurrent = undefined
+  }
+
+  #add(checksum: number, { version, tombstone, expirySeconds }: Needle, sign: 1 | -1): void {
+    const isMortal = tombstone || expirySeconds !== 0
+    if (isMortal && Math.max(versionMs(version), expirySeconds * 1000) < this.fromMs) return
+    const group = checksum % leaseGroupCount
+    this.#sums[group] = ((this.#sums[group] as number) + sign * hashOf(checksum, version) + modulus) % modulus
+  }
+}
+
+function keyOf({ volumeId, offsetBytes }: Place): string {
+  return `${volumeId}:${offsetBytes}`
+}
+
+/** 48 bits. It must never change: otherwise stores of two releases would never agree. */
+function hashOf(checksum: number, version: bigint): number {
+  const [high, low] = [Number(version >> 32n), Number(version & 0xffff_ffffn)]
+  return (mix(mix(mix(checksum) ^ low) ^ high) >>> 16) * 2 ** 32 + mix(mix(mix(high) ^ checksum) ^ low)
+}
+
+/** The finalizer of MurmurHash3 (public domain, by Austin Appleby). */
+function mix(value: number): number {
+  const once = Math.imul(value ^ (value >>> 16), 0x85ebca6b)
+  const twice = Math.imul(once ^ (once >>> 13), 0xc2b2ae35)
+  return (twice ^ (twice >>> 16)) >>> 0
+}
