@@ -25,13 +25,7 @@ test('every key of a bucket is linearizable under faults, and listings equal rea
     const first: FaultKind[] = fullFaults ? ['add a shard'] : ['add a shard', ...everyKind]
     const faults = [...first, ...drawFaults(random, Math.min(faultsPerRun, count) - first.length)]
     const seed = random.between(0, 2 ** 31)
-    const report = await runHistory({
-      seed,
-      faults,
-      operationsPerFault,
-      // A conditional write that fails can replace a concurrent unconditional one: see docs/design/consistency.md.
-      separatesWrites: !fullFaults,
-    })
+    const report = await runHistory({ seed, faults, operationsPerFault })
     for (const name of ['completed', 'exemptOperations', 'exemptPeriods', 'exemptObjects'] as const)
       total[name] += report[name]
     total.steps += report.history.operations.length

@@ -29,7 +29,6 @@ export const mutants: readonly HistoryMutant[] = [
     title: 'reads from one replica without checking its siblings',
     faults: repeated(8, 'pause a machine', 'cut a link to a store', 'cut a link to a store'),
     operationsPerFault: 50,
-    separatesWrites: true,
     symptom: /is not linearizable at \S+ ms \((?:GET|source of a copy): 200\)/,
     edits: [
       {
@@ -43,7 +42,6 @@ export const mutants: readonly HistoryMutant[] = [
     title: 'deletes parts whose object it does not find',
     faults: ['add a shard', 'restore an old configuration'],
     operationsPerFault: 50,
-    separatesWrites: true,
     symptom: /lists \S+ as "\S+", and GET returns undefined/,
     edits: [
       {

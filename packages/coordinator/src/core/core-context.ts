@@ -13,6 +13,7 @@ import type { CoordinatorLimits, FreeSpaceLimits } from './limits.js'
 import type { ModelVersion } from './model-version.js'
 import type { NodeRechecks } from './nodes/node-rechecks.js'
 import type { ReadLeases } from './nodes/read-leases.js'
+import type { IntentReader } from './nodes/intent-reader.js'
 import type { IncompleteShards } from './nodes/incomplete-shards.js'
 import type { NodeStats } from './nodes/node-stats.js'
 import type { WriteMeasurements } from './nodes/write-measurements.js'
@@ -68,6 +69,7 @@ export interface CoreContext {
   readonly leases: ReadLeases
   readonly places: KnownPlaces
   readonly incompleteShards: IncompleteShards
+  readonly intents: IntentReader
   readonly partLists: PartListCache
   /** Schedules the removal of an upload's parts, except those that its photo uses by then. */
   readonly releaseParts: (owner: PartsOwner) => void

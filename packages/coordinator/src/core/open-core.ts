@@ -16,6 +16,7 @@ import { ModelVersion } from './model-version.js'
 import { KnownPlaces, makePartListCache } from './nodes/bucket-caches.js'
 import { fetchDigests, publishDigests } from './nodes/bucket-digests.js'
 import { IncompleteShards } from './nodes/incomplete-shards.js'
+import { IntentReader } from './nodes/intent-reader.js'
 import { ClockCheck } from './nodes/node-figures.js'
 import { NodeHealth, Stragglers } from './nodes/node-health.js'
 import { NodeProbe } from './nodes/node-probe.js'
@@ -122,6 +123,7 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
     images: {},
     places: new KnownPlaces(limits),
     incompleteShards,
+    intents: new IntentReader(tree),
     partLists: makePartListCache(),
     releaseParts: (owner) => maintenance.release(owner),
     orphanedUploads: new Map(),

@@ -1,4 +1,4 @@
-// What the code that writes to replicas knows of a conditional write. See bucket/conditional-write.ts.
+// What the code that writes to replicas knows of a write to an object. See conditional-write.ts and unconditional-write.ts in bucket/objects.
 import type { Shard } from '@backpack/cluster-model'
 import { ClusterError, detailOf } from '@backpack/protocol'
 
@@ -14,6 +14,20 @@ export interface WritePlan {
 export interface WriteGuard {
   /** Calls `send`, which throws writeConflict() if a node rejects the write. It may then be called again. */
   attempt<Result>(shard: Shard, send: (plan: WritePlan) => Promise<Result>): Promise<Result>
+}
+
+/** An unconditional write that at least one node has stored. */
+export interface SentWrite {
+  readonly shard: Shard
+  readonly version: string
+  readonly isOnAllNodes: boolean
+  /** The highest version of the nodes that rejected it because they have something newer. */
+  readonly newer: string | undefined
+}
+
+export interface WriteReview {
+  /** Undefined if the write may be acknowledged. Otherwise it must be sent again, with a version above the returned one. */
+  versionToExceed(sent: SentWrite): Promise<string | undefined>
 }
 
 export function writeConflict(details: { readonly mayBeStored: boolean }): ClusterError {

@@ -89,6 +89,7 @@ export async function heldCluster(shards: Record<string, string[]>, shardIds?: s
 }
 
 function isWrite({ method, url }: IncomingMessage): boolean {
+  if (method === 'POST') return url?.includes('undelete') === true
   return (method === 'PUT' || method === 'DELETE') && url?.startsWith('/-/b/') === true
 }
 

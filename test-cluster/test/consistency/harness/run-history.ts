@@ -17,8 +17,6 @@ export interface RunOptions {
   readonly faults: readonly FaultKind[]
   /** A fault waits until clients have completed this many operations for each earlier one. */
   readonly operationsPerFault: number
-  /** No key gets both conditional and unconditional writes. Default: false. */
-  readonly separatesWrites?: boolean
   /** Has other builds of the daemons. */
   readonly workspace?: string | undefined
 }
@@ -47,7 +45,7 @@ export function drawFaults(random: SeededRandom, count: number): FaultKind[] {
 }
 
 export async function runHistory(options: RunOptions): Promise<RunReport> {
-  const { seed, faults, workspace, separatesWrites = false } = options
+  const { seed, faults, workspace } = options
   const bucketCount = Math.max(1, Math.ceil(faults.filter((kind) => kind === 'add a shard').length / 2))
   await using faulty = await FaultyCluster.start(bucketCount, workspace)
   const workload = new Workload(faulty, new SeededRandom(seed + 1))
@@ -56,11 +54,7 @@ export async function runHistory(options: RunOptions): Promise<RunReport> {
   let exemptObjects = 0
   const clients = range(clientCount).map(async (number) => {
     const coordinator = 1 + (number % coordinatorIds.length)
-    while (!isOver)
-      await workload.step(
-        { coordinator, bucket: nemesis.bucket, timeoutMs: clientTimeoutMs },
-        separatesWrites,
-      )
+    while (!isOver) await workload.step({ coordinator, bucket: nemesis.bucket, timeoutMs: clientTimeoutMs })
   })
   try {
     await injectFaults(nemesis, workload, options).finally(() => (isOver = true))

@@ -72,12 +72,12 @@ export class Workload {
     this.#random = random
   }
 
-  /** Sends a random request. With `separatesWrites`, no key gets both conditional and unconditional writes. */
-  async step(client: Client, separatesWrites: boolean): Promise<void> {
+  /** Sends a random request. */
+  async step(client: Client): Promise<void> {
     const random = this.#random
     const keyOf = (use?: keyof typeof keyCounts) => random.pick(keysOf(client.bucket, use))
     const hot = () => keyOf(random.pick(['mixed', 'mixed', 'mixed', 'guarded', 'copy']))
-    const conditional = () => keyOf(separatesWrites ? 'guarded' : random.pick(['mixed', 'guarded']))
+    const conditional = () => keyOf(random.pick(['mixed', 'guarded']))
     const condition = () => random.pick(['absent', 'unchanged'] as const)
     const choices: [weight: number, send: () => Promise<unknown>][] = [
       [34, () => this.read(client, hot())],
@@ -88,11 +88,7 @@ export class Workload {
       [10, () => this.put(client, conditional(), condition())],
       [6, () => this.delete(client, keyOf(random.pick(['mixed', 'mixed', 'copy'])), 'none')],
       [3, () => this.delete(client, conditional(), 'unchanged')],
-      [
-        4,
-        () =>
-          this.#copy(client, keyOf('copy'), !separatesWrites && random.chance(0.3) ? condition() : 'none'),
-      ],
+      [4, () => this.#copy(client, keyOf('copy'), random.chance(0.3) ? condition() : 'none')],
       [2, () => this.uploadInParts(client, keyOf('mixed'), 'none')],
       [1, () => this.uploadInParts(client, conditional(), condition())],
       [1, () => this.uploadInParts(client, keyOf('archive'), 'absent')],

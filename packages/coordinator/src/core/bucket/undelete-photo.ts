@@ -20,6 +20,7 @@ import { findIn, findName, isLive } from './objects/find-name.js'
 import { listPrefix, readPartList } from './objects/part-list.js'
 import { listedPhotoOf, type PartsPointer, pointerIn, withoutReserved } from './objects/photo-of.js'
 import { lockParts } from './multipart/remove-parts.js'
+import { UnconditionalWrite } from './objects/unconditional-write.js'
 import { dropOlder } from './objects/write-photo.js'
 
 /** A store batches the searches for parts that are requested concurrently. */
@@ -65,6 +66,7 @@ export async function undeletePhoto(
       version,
       prepare,
       requester: scope.requester,
+      review: new UnconditionalWrite(scope, name),
     })
     await dropOlder(scope, name, receipt)
     const { etag, sizeBytes } = listedPhotoOf(photoName, receipt.shardId, { ...receipt, headers })

@@ -18,6 +18,15 @@ const stepMax = 64
 /** A version that is ahead by no more than this does not push the clock. */
 const slackMs = 50
 
+/** The clock makes even versions. A conditional write uses the following one, so that other writers can recognise it. */
+export function asConditional(version: string): string {
+  return formatVersion(BigInt(`0x${version}`) | 1n)
+}
+
+export function isConditional(version: string): boolean {
+  return Number.parseInt(version.slice(-1), 16) % 2 === 1
+}
+
 export interface VersionClockContext {
   readonly clock: Pick<ClusterClock, 'nowMs' | 'settle'>
   readonly tree: ClusterTree
@@ -92,9 +101,9 @@ export class VersionClock {
   #mint(presentMs: number, nowMs: number): string {
     const timeMs = this.#timeMs(nowMs)
     const ms = Math.max(timeMs, presentMs + 1)
-    let version = (BigInt(ms) << tailBits) | BigInt(randomInt(firstTailEnd))
+    let version = (BigInt(ms) << tailBits) | BigInt(2 * randomInt(firstTailEnd / 2))
     if (version <= this.#last && this.#lastMs <= timeMs + 2 * slackMs)
-      version = this.#last + BigInt(randomInt(2, stepMax))
+      version = this.#last + BigInt(2 * randomInt(1, stepMax / 2))
     // A name whose version is far ahead must not date other names.
     if (ms <= timeMs + 2 * slackMs) this.#last = version
     return formatVersion(version)

@@ -7,7 +7,7 @@ import { tryNode, nodesToQuery } from '../nodes/node-health.js'
 import type { CoreContext } from '../core-context.js'
 import { WriteDeadline } from '../write-deadline.js'
 import { shardToRead } from '../read/read-replicas.js'
-import { writeConflict, type WritePlan } from '../write-guard.js'
+import { writeConflict, type WritePlan, type WriteReview } from '../write-guard.js'
 
 export type DeleteContext = Pick<
   CoreContext,
@@ -46,17 +46,23 @@ export async function handleDelete(
   }
 }
 
+interface Tombstone {
+  readonly path: string
+  readonly newerThan: string
+  /** Only for a conditional delete. */
+  readonly plan?: WritePlan | undefined
+  /** Only for an unconditional delete of an object in a bucket. */
+  readonly review?: WriteReview | undefined
+}
+
 /** The second half of handleDelete(), for callers that know that the shard has the blob. Returns the version of the tombstones. */
 export async function writeTombstones(
   context: DeleteContext,
-  { id: shardId, nodes }: Shard,
-  {
-    path,
-    newerThan,
-    plan,
-  }: { readonly path: string; readonly newerThan: string; readonly plan?: WritePlan | undefined },
+  shard: Shard,
+  { path, newerThan, plan, review }: Tombstone,
   deadline = new WriteDeadline(context.limits).start(),
 ): Promise<string> {
+  const { id: shardId, nodes } = shard
   const fence = deadline.fenceWith(plan?.expected)
   let newest = newerThan
   for (let round = 0; round < roundsMax; round++) {
@@ -73,8 +79,14 @@ export async function writeTombstones(
     )
     if (newer.length > 0 && plan !== undefined)
       throw writeConflict({ mayBeStored: newer.length < queried.length })
-    if (newer.length > 0) {
-      newest = newer.sort().at(-1) ?? newest
+    const isOnAllNodes = newer.length + unreachable.length === 0
+    const sent = { shard, version, isOnAllNodes, newer: newer.sort().at(-1) }
+    const toExceed =
+      review === undefined || newer.length === reached.length
+        ? sent.newer
+        : await review.versionToExceed(sent)
+    if (toExceed !== undefined) {
+      newest = toExceed
       continue
     }
     if (unreachable.length > 0)

@@ -6,6 +6,7 @@ import { type BlobAddress, checkName, ClusterError, pathOfName } from '@backpack
 import { tryNode } from '../nodes/node-health.js'
 import type { DeleteContext } from './handle-delete.js'
 import { WriteDeadline } from '../write-deadline.js'
+import type { WriteReview } from '../write-guard.js'
 import { shardToRead } from '../read/read-replicas.js'
 import {
   gone,
@@ -50,6 +51,8 @@ export async function handleUndelete(
 interface RestoreOptions {
   readonly requester?: Requester | undefined
   readonly version?: string | undefined
+  /** Only for an object in a bucket. */
+  readonly review?: WriteReview
   /** Called in each round, before anything is changed. */
   readonly prepare?: (chosen: ShardVersion, look: DeletedVersionsReport) => Promise<void>
 }
@@ -58,9 +61,11 @@ interface RestoreOptions {
 export async function restoreVersion(
   context: DeleteContext,
   place: PhotoPlace,
-  { version, prepare, requester }: RestoreOptions = {},
+  { version: wanted, prepare, requester, review }: RestoreOptions = {},
 ): Promise<UndeleteReceipt> {
   const { shards, path, where } = place
+  let version = wanted
+  let toExceed: string | undefined
   for (let round = 0; round < roundsMax; round++) {
     const look = await queryVersions(context, place)
     const { present = '', versions } = look
@@ -73,7 +78,9 @@ export async function restoreVersion(
     const holders = shard.nodes.filter(hasIt)
     if (holders.length < shard.nodes.length) await requireQueue(context)
     await prepare?.(chosen, look)
-    const newVersion = await context.versions.next(present)
+    const newVersion = await context.versions.next(
+      toExceed !== undefined && toExceed > present ? toExceed : present,
+    )
     // A store may have to search all its index logs first, so this gets as long as the largest upload.
     const deadline = new WriteDeadline(context.limits, requester).start(context.limits.blobBytesMax)
     await deadline.check()
@@ -86,6 +93,10 @@ export async function restoreVersion(
     const nodes = holders.filter((_, at) => results[at]?.outcome === 'stored')
     const stored = results.find((result) => result?.outcome === 'stored')
     if (stored?.outcome !== 'stored') continue
+    const isOnAllNodes = nodes.length === shard.nodes.length
+    toExceed = await review?.versionToExceed({ shard, version: newVersion, isOnAllNodes, newer: undefined })
+    version = chosen.version
+    if (toExceed !== undefined) continue
     await queueCopies(context, { shard, path, version: newVersion, nodes })
     const { etag } = stored
     return { shardId: shard.id, version: newVersion, etag, sizeBytes: chosen.sizeBytes, nodes }

@@ -28,7 +28,7 @@ import {
 } from '../receive/receive-upload.js'
 import { type UploadOutcome, UploadMoved } from '../receive/upload-counters.js'
 import { WriteDeadline } from '../write-deadline.js'
-import type { WriteGuard } from '../write-guard.js'
+import type { WriteGuard, WriteReview } from '../write-guard.js'
 import {
   isInShard,
   secureCopies,
@@ -49,6 +49,8 @@ export interface PutRequest {
   readonly predecessor?: Predecessor | undefined
   /** Only for a conditional write. Its `receive` must not use `onArriving`. */
   readonly guard?: WriteGuard | undefined
+  /** Only for an unconditional write of an object in a bucket. */
+  readonly review?: WriteReview | undefined
   /** For what a bucket stores beside its photos, such as their parts. */
   readonly isInternal?: boolean | undefined
   /** Who uploads, for the limits that clients share. Default: this process. */
@@ -114,6 +116,7 @@ export async function handlePut(context: UploadContext, request: PutRequest): Pr
       arriving,
       blob: blobOf(request, deadline),
       placement: { ...request, copies: copiesOf(context, request) },
+      review: request.review,
     })
   }
   try {
@@ -236,7 +239,7 @@ async function storeSomewhere(
       const newerThan = orphans.at(-1)?.version ?? predecessor?.version
       const stored = await (sent ??
         guard?.attempt(shard, (plan) => uploadBlob(context, { shard, blob, copies, plan })) ??
-        uploadBlob(context, { shard, blob, copies, newerThan }))
+        uploadBlob(context, { shard, blob, copies, newerThan, review: request.review }))
       // Nobody would look for a copy on a server that was drained or replaced while the blob was sent.
       const present = context.watch.snapshot.shards.get(shard.id)
       const staying = stored.nodes.filter((node) => isInShard(present, node))
@@ -276,6 +279,7 @@ interface EarlyOptions {
   readonly arriving: ArrivingBody
   readonly blob: Omit<UploadedBlob, 'body' | 'sizeBytes' | 'checksum' | 'arrival'>
   readonly placement: Omit<PlacementRequest, 'sizeBytes' | 'tried'>
+  readonly review: WriteReview | undefined
 }
 
 /**
@@ -291,7 +295,7 @@ class EarlyUpload {
   #isInFlight = true
 
   private constructor(context: UploadContext, shard: Shard, options: EarlyOptions) {
-    const { arriving, blob, placement } = options
+    const { arriving, blob, placement, review } = options
     const { sizeBytes, body } = arriving
     this.#context = context
     this.#options = options
@@ -299,7 +303,13 @@ class EarlyUpload {
     context.inFlight.add(shard.id, sizeBytes)
     const whole = { ...blob, sizeBytes, body, checksum: '', arrival: this.#arrival }
     const { copies, predecessor } = placement
-    this.#stored = uploadBlob(context, { shard, blob: whole, copies, newerThan: predecessor?.version })
+    this.#stored = uploadBlob(context, {
+      shard,
+      blob: whole,
+      copies,
+      newerThan: predecessor?.version,
+      review,
+    })
     // Nothing awaits it if the client disconnects.
     this.#stored.catch(() => undefined)
   }

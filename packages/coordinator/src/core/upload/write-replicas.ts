@@ -8,7 +8,7 @@ import { orderNodes } from '../nodes/node-order.js'
 import type { CoreContext } from '../core-context.js'
 import type { WriteDeadline } from '../write-deadline.js'
 import { queryNode } from '../nodes/node-health.js'
-import { writeConflict, type WritePlan } from '../write-guard.js'
+import { writeConflict, type WritePlan, type WriteReview } from '../write-guard.js'
 
 export type WriteContext = Pick<
   CoreContext,
@@ -35,6 +35,8 @@ interface UploadOptions {
   readonly newerThan?: string | undefined
   /** Only for a conditional write. */
   readonly plan?: WritePlan | undefined
+  /** Only for an unconditional write of an object in a bucket. */
+  readonly review?: WriteReview | undefined
 }
 
 export interface StoredBlob {
@@ -111,20 +113,29 @@ const tooSlowStatus = 408
  */
 export async function uploadBlob(context: WriteContext, options: UploadOptions): Promise<StoredBlob> {
   const versions: string[] = []
-  const { plan } = options
+  const { shard, plan, review } = options
   let version = plan?.version ?? (await context.versions.next(options.newerThan))
   for (let tries = 1; ; tries++) {
     const outcomes = await sendVersion(context, options, version)
     if (outcomes.some((each) => each.outcome === 'stored' || (each.outcome === 'failed' && each.mayHaveIt)))
       versions.push(version)
-    const newer = outcomes.flatMap((each) => (each.outcome === 'older' ? [each.version ?? version] : []))
-    if (newer.length > 0 && plan !== undefined) throw writeConflict({ mayBeStored: versions.length > 0 })
-    if (newer.length > 0 && tries < triesMax) {
-      version = await context.versions.next(newer.sort().at(-1))
+    const newer = outcomes
+      .flatMap((each) => (each.outcome === 'older' ? [each.version ?? version] : []))
+      .sort()
+      .at(-1)
+    if (newer !== undefined && plan !== undefined) throw writeConflict({ mayBeStored: versions.length > 0 })
+    const stored = outcomes.filter((each) => each.outcome === 'stored')
+    const isOnAllNodes = stored.length === shard.nodes.length
+    const toExceed =
+      review === undefined || stored.length === 0
+        ? newer
+        : await review.versionToExceed({ shard, version, isOnAllNodes, newer })
+    if (toExceed !== undefined && tries < triesMax) {
+      version = await context.versions.next(toExceed)
       continue
     }
-    const stored = outcomes.filter((each) => each.outcome === 'stored')
-    if (stored.length === 0) throw failureOf(outcomes, { shard: options.shard, versions })
+    if (stored.length === 0) throw failureOf(outcomes, { shard, versions })
+    if (toExceed !== undefined && review !== undefined) throw writeConflict({ mayBeStored: true })
     if (stored.some(({ created }) => created)) noteStored(context, options)
     // A node that has something newer even now was given it since the last try.
     const nodes = outcomes.flatMap(({ node, outcome }) => (outcome === 'failed' ? [] : [node]))

@@ -12,7 +12,7 @@ export type BucketReadContext = ReadContext &
 
 export type BucketWriteContext = BucketReadContext &
   UploadContext &
-  Pick<CoreContext, 'tree' | 'clock' | 'releaseParts'>
+  Pick<CoreContext, 'tree' | 'intents' | 'clock' | 'releaseParts'>
 
 export type LookupContext = Pick<CoreContext, 'alarms' | 'health' | 'isUp' | 'limits' | 'model'>
 

@@ -1,12 +1,14 @@
-// A conditional write, step by step: lock the name → check the condition → record an intent → write → confirm.
+// A conditional write, step by step: lock the name → check the condition → record an intent → look again → write → confirm.
 // The lock alone is not enough, because it ends with the session of a paused coordinator. So stores reject the write if they have
 // anything newer than the check saw, its intent makes later writers outrank it, and it is acknowledged only if it still has the lock.
 import type { Shard, TreeLock } from '@backpack/cluster-model'
 import { ClusterError, codeOf, noVersion } from '@backpack/protocol'
+import { asConditional } from '../../clock/version-clock.js'
+import type { WriteIntent } from '../../nodes/intent-reader.js'
 import { isRejectedEverywhere, type WriteGuard, writeConflict, type WritePlan } from '../../write-guard.js'
 import { bucketOf, type BucketWriteScope } from './bucket-scope.js'
 import { type Finding, findName, versionIn } from './find-name.js'
-import { isSettled, NameIntents, versionsInShard, type WriteIntent } from './write-intents.js'
+import { isSettled, NameIntents, versionsInShard } from './write-intents.js'
 
 export interface ConditionalOptions {
   /** The name in the stores. */
@@ -53,6 +55,7 @@ export class ConditionalWrite implements WriteGuard {
       const unsent: WriteIntent[] = []
       const noteUnsent = () => unsent.push(...this.#own.splice(-1))
       try {
+        await this.#requireUnchanged(noteUnsent)
         return await send({ version: intent.version, expected: this.#seen, noteUnsent })
       } catch (error) {
         // Its intent would block the name while a node of the shard is down.
@@ -71,15 +74,18 @@ export class ConditionalWrite implements WriteGuard {
     const intent = this.#own.at(-1) as WriteIntent
     const finding = await findName(this.#scope, this.#options.name, 'write')
     // The stores of one shard cannot reject a write because of what another shard has taken.
-    const isNews = (version: string) =>
-      version > this.#seen && !this.#own.some((own) => own.version === version)
     if (
-      finding.responses.some(({ shard, result }) => shard.id !== intent.shardId && isNews(versionIn(result)))
+      finding.responses.some(
+        ({ shard, result }) => shard.id !== intent.shardId && this.#isNews(versionIn(result)),
+      )
     )
       throw writeConflict({ mayBeStored: true })
-    await (isSettled(finding, intent) ? this.#intents.remove([intent]) : this.#intents.touch(intent))
+    await (isSettled(finding, intent) ? this.#intents.remove([intent]) : this.#intents.confirm(intent))
     await this.#requireLock()
-    await this.#intents.remove([...this.#earlier, ...this.#own.slice(0, -1)]).catch(ignoreUnreachable)
+    await Promise.all([
+      this.#intents.remove(this.#own.slice(0, -1)),
+      this.#intents.removeConfirmed(this.#earlier),
+    ]).catch(ignoreUnreachable)
   }
 
   /** Never throws. */
@@ -108,8 +114,8 @@ export class ConditionalWrite implements WriteGuard {
   /** Whoever takes the lock after this has resolved finds the intent. */
   async #record(shard: Shard): Promise<WriteIntent> {
     const known = [this.#seen, ...[...this.#earlier, ...this.#own].map(({ version }) => version)]
-    const version = await this.#scope.context.versions.next(known.sort().at(-1))
-    const intent = await this.#intents.add({ version, shardId: shard.id })
+    const version = asConditional(await this.#scope.context.versions.next(known.sort().at(-1)))
+    const intent = await this.#intents.add({ version, expected: this.#seen, shardId: shard.id })
     try {
       await this.#requireLock()
     } catch (error) {
@@ -118,6 +124,19 @@ export class ConditionalWrite implements WriteGuard {
     }
     this.#own.push(intent)
     return intent
+  }
+
+  /** An unconditional write either shows here, or was stored after the intent was recorded and can find it. */
+  async #requireUnchanged(noteUnsent: () => void): Promise<void> {
+    const { newest } = await findName(this.#scope, this.#options.name, 'write').catch((error: unknown) => {
+      noteUnsent()
+      throw error
+    })
+    if (this.#isNews(newest?.version ?? noVersion)) throw writeConflict({ mayBeStored: false })
+  }
+
+  #isNews(version: string): boolean {
+    return version > this.#seen && !this.#own.some((own) => own.version === version)
   }
 
   #requireLock(): Promise<void> {

@@ -67,7 +67,7 @@ export async function findIn(
     if (newest === undefined || outranks(needle, newest)) newest = needle
   }
   if (purpose === 'read' && newest !== undefined) queueReadRepair(context, { name, newest, responses })
-  if (purpose === 'read' && newest !== undefined)
+  if (purpose !== 'write' && newest !== undefined)
     await untilVisible(context, newest, { responses, isComplete })
   const place = newest?.shard
   const isDoubtful =
@@ -77,7 +77,7 @@ export async function findIn(
   return { responses, unreachable, isComplete, cause, newest, isDoubtful }
 }
 
-/** A write may still be in flight. Once this read has returned it, no later one may return the old object under a lease. */
+/** A write may still be in flight. Once a read or a failed condition has revealed it, no later read may return the old object under a lease. */
 function untilVisible(
   { clock, leases }: BucketReadContext,
   { version }: Needle,

@@ -1,24 +1,16 @@
 // Two replicas have no majority, so the tree is the witness of conditional writes. Before a write is sent, its version and shard are
 // recorded there. The record stays until every node of the shard has the write. See docs/design/formats/buckets.md.
-import { type ClusterTree, makeFolder, treePaths } from '@backpack/cluster-model'
+import { makeFolder, treePaths } from '@backpack/cluster-model'
 import { codeOf } from '@backpack/protocol'
 import type { PeriodicJob } from '@backpack/system'
-import { hash } from 'node:crypto'
 import * as z from 'zod'
 import type { CoreContext } from '../../core-context.js'
+import { ignoreMissing, intentsIn, placeOf, type WriteIntent } from '../../nodes/intent-reader.js'
 import type { BucketWriteContext, BucketWriteScope } from './bucket-scope.js'
 import { type Finding, findName, versionIn } from './find-name.js'
 
-export interface WriteIntent {
-  /** Of its znode. It is never used twice. */
-  readonly path: string
-  readonly version: string
-  readonly shardId: string
-}
-
 /** One for each first digit of a hash, so that a write lists only a part of the intents. */
 const folderCount = 16
-const namePattern = /^[0-9a-f]{32}\.([0-9a-f]{16})\.(.+)$/
 const dataSchema = z.object({ format: z.literal(1), bucket: z.string(), name: z.string() })
 
 /** The intents of one stored name. Every method throws TREE_AWAY. */
@@ -30,11 +22,11 @@ export class NameIntents {
   #inFolder: readonly WriteIntent[] = []
 
   constructor(scope: BucketWriteScope, name: string) {
-    const digest = hash('sha256', name).slice(0, 32)
+    const { folder, prefix } = placeOf(name)
     this.#scope = scope
     this.#data = Buffer.from(JSON.stringify({ format: 1, bucket: scope.bucketName, name }))
-    this.#folder = `${treePaths.writeIntents}/${digest[0]}`
-    this.#prefix = `${this.#folder}/${digest}.`
+    this.#folder = folder
+    this.#prefix = prefix
   }
 
   /** Oldest first. */
@@ -44,9 +36,9 @@ export class NameIntents {
   }
 
   /** Call read() first. A full folder loses its oldest intents, so that writes go on while a node stays away. */
-  async add({ version, shardId }: Omit<WriteIntent, 'path'>): Promise<WriteIntent> {
+  async add({ version, expected, shardId }: Omit<WriteIntent, 'path'>): Promise<WriteIntent> {
     const { tree, limits } = this.#scope.context
-    const path = `${this.#prefix}${version}.${shardId}`
+    const path = `${this.#prefix}${version}.${expected}.${shardId}`
     await tree.create(path, this.#data).catch(async (error: unknown) => {
       if (codeOf(error) !== 'NODE_MISSING') throw error
       await makeFolder(tree, treePaths.writeIntents)
@@ -54,34 +46,31 @@ export class NameIntents {
       await tree.create(path, this.#data)
     })
     const excess = this.#inFolder.length + 1 - Math.ceil(limits.intentsMax / folderCount)
-    const others = this.#inFolder.filter((each) => !each.path.startsWith(this.#prefix))
-    await this.remove(others.slice(0, Math.max(0, excess)))
-    return { path, version, shardId }
+    const dispensable = this.#inFolder.filter(
+      (each) => !each.path.startsWith(this.#prefix) || each.version < expected,
+    )
+    await this.remove(dispensable.slice(0, Math.max(0, excess)))
+    return { path, version, expected, shardId }
   }
 
-  /** Changes nothing. Unlike a read, a write passes through ZooKeeper's leader, so the reads that follow it are up to date. */
-  async touch({ path }: WriteIntent): Promise<void> {
+  /** Raises the version of the znode to 1. Unlike a read, a write passes through ZooKeeper's leader, so the reads that follow it are up to date. */
+  async confirm({ path }: WriteIntent): Promise<void> {
     await this.#scope.context.tree.set(path, this.#data, 0).catch(ignoreMissing)
   }
 
   async remove(intents: readonly WriteIntent[]): Promise<void> {
     await Promise.all(intents.map(({ path }) => this.#scope.context.tree.remove(path).catch(ignoreMissing)))
   }
-}
 
-/** Oldest first. */
-async function intentsIn(tree: ClusterTree, folder: string): Promise<WriteIntent[]> {
-  const intents = ((await tree.children(folder)) ?? []).flatMap((name) => {
-    const [, version, shardId] = namePattern.exec(name) ?? []
-    return version === undefined || shardId === undefined
-      ? []
-      : { path: `${folder}/${name}`, version, shardId }
-  })
-  return intents.sort((one, other) => (one.version < other.version ? -1 : 1))
-}
-
-function ignoreMissing(error: unknown): void {
-  if (codeOf(error) !== 'NODE_MISSING') throw error
+  /** The write of any other may have outranked an unconditional one, which must still find it. */
+  async removeConfirmed(intents: readonly WriteIntent[]): Promise<void> {
+    const ignoreUnconfirmed = (error: unknown) => {
+      if (codeOf(error) !== 'VERSION_MISMATCH') ignoreMissing(error)
+    }
+    await Promise.all(
+      intents.map(({ path }) => this.#scope.context.tree.remove(path, 1).catch(ignoreUnconfirmed)),
+    )
+  }
 }
 
 /** The versions on the nodes of the intent's shard. Undefined unless all of them have responded. */
@@ -133,8 +122,10 @@ export class IntentCleanup {
     this.#firstSeenMs = new Map(intents.map(({ path }) => [path, this.#firstSeenMs.get(path) ?? nowMs]))
     for (const intent of intents) {
       if (this.#job.signal.aborted) break
-      const isOverdue = nowMs - (this.#firstSeenMs.get(intent.path) ?? nowMs) >= limits.intentGraceMs
-      if (await this.#isObsolete(intent, isOverdue)) await tree.remove(intent.path).catch(ignoreMissing)
+      const ageMs = nowMs - (this.#firstSeenMs.get(intent.path) ?? nowMs)
+      // A concurrent unconditional write may still need a new one.
+      if (ageMs > 0 && (await this.#isObsolete(intent, ageMs >= limits.intentGraceMs)))
+        await tree.remove(intent.path).catch(ignoreMissing)
     }
     return intents.length === 0 ? 'skipped' : undefined
   }

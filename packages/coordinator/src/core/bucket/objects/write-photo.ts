@@ -11,13 +11,7 @@ import {
 } from '@backpack/protocol'
 import type { Predecessor } from '../../placement/choose-shard.js'
 import { announceShards, hasUnannouncedShard, isWritable } from './announce-model.js'
-import {
-  bucketOf,
-  type BucketWriteScope,
-  storedNameOf,
-  requireEveryShard,
-  withShards,
-} from './bucket-scope.js'
+import { bucketOf, type BucketWriteScope, storedNameOf, requireEveryShard } from './bucket-scope.js'
 import type {
   InternalOptions,
   ListedPhoto,
@@ -28,7 +22,7 @@ import type {
 } from './bucket.js'
 import { ConditionalWrite } from './conditional-write.js'
 import { requireNotClosed } from './closed-buckets.js'
-import { type Finding, findName, liveIn, type Needle, findIn } from './find-name.js'
+import { type Finding, findName, liveIn, type Needle } from './find-name.js'
 import { mergeAttributes, type ObjectAttributes, s3EtagOf } from '../../object-attributes.js'
 import { isReservedHeader, listedPhotoOf, pointerIn, withAttributes } from './photo-of.js'
 import { hash, randomUUID } from 'node:crypto'
@@ -36,8 +30,9 @@ import { deleteAt, queueDeletes, writeTombstones } from '../../delete/handle-del
 import { handlePut, type PutReceipt, type PutRequest } from '../../upload/handle-put.js'
 import { noChecksum } from '../../receive/receive-upload.js'
 import { WriteDeadline } from '../../write-deadline.js'
+import { findElsewhere, UnconditionalWrite } from './unconditional-write.js'
 import { NameIntents } from './write-intents.js'
-import { type WriteGuard, writeConflict, type WritePlan } from '../../write-guard.js'
+import { type WriteGuard, writeConflict, type WritePlan, type WriteReview } from '../../write-guard.js'
 
 export type BucketBody = PhotoBody | PutRequest['receive']
 
@@ -50,6 +45,7 @@ export interface NeedleToWrite extends BodyOptions {
   /** Only of a photo. Nobody has used the other names before. */
   readonly predecessor?: Predecessor
   readonly guard?: WriteGuard | undefined
+  readonly review?: WriteReview | undefined
   /** It gets the needle if it can, even if another shard has the name. It keeps a multipart photo in one shard. */
   readonly preferredShardId?: string | undefined
   readonly deadline?: WriteDeadline
@@ -67,7 +63,7 @@ export function metadataOfPhoto(options: PhotoOptions): BlobMetadata | undefined
 /** See Bucket.put(). */
 export async function putPhoto(
   scope: BucketWriteScope,
-  photo: Omit<NeedleToWrite, 'predecessor' | 'guard'>,
+  photo: Omit<NeedleToWrite, 'predecessor' | 'guard' | 'review'>,
   conditions: WriteConditions & InternalOptions,
 ): Promise<ListedPhoto> {
   const { contentType, metadata, attributes, sizeBytes, client } = photo
@@ -84,6 +80,7 @@ export async function putPhoto(
     ? new ConditionalWrite(scope, { name, check })
     : undefined
   check(before)
+  const review = guard === undefined ? new UnconditionalWrite(scope, name, before) : undefined
   const deadline = new WriteDeadline(scope.context.limits, scope.requester)
   // The lock is taken when the body has arrived, so that a slow client blocks no other writer.
   const receiveAndLock = async () => {
@@ -109,13 +106,14 @@ export async function putPhoto(
       client,
       predecessor,
       guard,
+      review,
       deadline,
     })
     releaseParts(scope, photo.name, before)
     try {
       if (guard !== undefined) await guard.confirm()
     } finally {
-      await dropOlder(scope, name, receipt)
+      await dropOlder(scope, name, receipt, review?.elsewhere)
     }
     const stored = listedPhotoOf(photo.name, receipt.shardId, receipt)
     return receipt.image === undefined ? stored : { ...stored, image: receipt.image }
@@ -146,11 +144,12 @@ export async function deletePhoto(
     const isLeft = !isComplete || responses.some(({ result }) => result.outcome === 'found')
     const place = newest ?? unreachablePlace(scope, finding)
     if (place === undefined || !isLeft) return false
+    const review = guard === undefined ? new UnconditionalWrite(scope, name, finding) : undefined
     const send = (plan?: WritePlan) =>
       writeTombstones(
         scope.context,
         place.shard,
-        { path: pathOfName(name), newerThan: place.version, plan },
+        { path: pathOfName(name), newerThan: place.version, plan, review },
         deadline,
       )
     const version = await (guard?.attempt(place.shard, send) ?? send())
@@ -158,7 +157,7 @@ export async function deletePhoto(
     try {
       await guard?.confirm()
     } finally {
-      await dropOlder(scope, name, { shardId: place.shard.id, version })
+      await dropOlder(scope, name, { shardId: place.shard.id, version }, review?.elsewhere)
     }
     return liveIn(finding) !== undefined
   } finally {
@@ -267,6 +266,7 @@ export async function writeNeedle(
     name: needle.name,
     predecessor: needle.predecessor ?? { shardId: needle.preferredShardId, version: undefined },
     guard: needle.guard,
+    review: needle.review,
     isInternal: needle.predecessor === undefined,
     client: needle.client,
     requester: scope.requester,
@@ -300,26 +300,22 @@ export function deleteNeedle(
 
 /**
  * Call it after a write or delete. Of two writers in different shards, at least one sees the other here. Whatever is not the newest gets
- * a tombstone, or a task for one. Throws QUEUE_AWAY.
+ * a tombstone, or a task for one. `elsewhere` spares the lookup. Throws QUEUE_AWAY.
  */
 export async function dropOlder(
   scope: BucketWriteScope,
   name: string,
   written: { readonly shardId: string; readonly version: string },
+  elsewhere?: Finding,
 ): Promise<void> {
   const { context } = scope
   context.places.note(name, written.shardId, written.version)
   const { shards } = bucketOf(scope)
   const own = shards.find(({ id }) => id === written.shardId)
   if (shards.length === 1 || own === undefined) return
-  const { newest, responses, unreachable } = await withShards(scope, (present) =>
-    findIn(
-      context,
-      present.filter(({ id }) => id !== own.id),
-      name,
-      'write',
-    ),
-  )
+  const finding = elsewhere ?? (await findElsewhere(scope, name, own.id))
+  if (finding === undefined) return
+  const { newest, responses, unreachable } = finding
   if (newest === undefined && unreachable.length === 0) return
   const isBeaten = newest !== undefined && newest.version > written.version
   const winner = isBeaten ? newest : { shard: own, version: written.version }

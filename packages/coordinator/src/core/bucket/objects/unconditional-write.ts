@@ -1,0 +1,69 @@
+// Orders an unconditional write among concurrent ones. One with a higher version counts as having come after it, unless that is a
+// conditional write that did not see it. Then it is written again, above that. See docs/design/formats/buckets.md.
+import type { Shard } from '@backpack/cluster-model'
+import { codeOf } from '@backpack/protocol'
+import { isConditional } from '../../clock/version-clock.js'
+import type { SentWrite, WriteReview } from '../../write-guard.js'
+import { bucketOf, type BucketWriteScope, withShards } from './bucket-scope.js'
+import { findIn, type Finding } from './find-name.js'
+
+export class UnconditionalWrite implements WriteReview {
+  readonly #scope: BucketWriteScope
+  readonly #name: string
+  readonly #before: Finding | undefined
+  #elsewhere: Finding | undefined
+
+  /** Takes the stored name, and the lookup with which the write began. */
+  constructor(scope: BucketWriteScope, name: string, before?: Finding) {
+    this.#scope = scope
+    this.#name = name
+    this.#before = before
+  }
+
+  /** What the other shards had after the write, if they were queried. */
+  get elsewhere(): Finding | undefined {
+    return this.#elsewhere
+  }
+
+  async versionToExceed(sent: SentWrite): Promise<string | undefined> {
+    const { shard, version, newer } = sent
+    if (newer !== undefined && !this.#hasQueriedAllOf(shard)) return newer
+    this.#elsewhere = await findElsewhere(this.#scope, this.#name, shard.id).catch(ignoreCoded)
+    const rival = this.#elsewhere?.newest?.version ?? ''
+    if (rival > version && isConditional(rival)) return rival
+    if (sent.isOnAllNodes && rival <= version && (this.#elsewhere?.unreachable.length ?? 0) === 0)
+      return undefined
+    // A conditional write that has no intent yet looks the name up later, and finds this write.
+    const intents = await this.#scope.context.intents.read(this.#name)
+    if (intents === undefined) return newer
+    return intents.findLast((intent) => intent.expected < version && version < intent.version)?.version
+  }
+
+  /** Otherwise a newer version on a node may have been acknowledged before this write began. */
+  #hasQueriedAllOf({ id, nodes }: Shard): boolean {
+    return this.#before?.responses.filter(({ shard }) => shard.id === id).length === nodes.length
+  }
+}
+
+/** Looks a name up in the other shards of the bucket. Undefined if there are none. */
+export async function findElsewhere(
+  scope: BucketWriteScope,
+  name: string,
+  shardId: string,
+): Promise<Finding | undefined> {
+  if (bucketOf(scope).shards.length === 1) return undefined
+  return withShards(scope, (shards) =>
+    findIn(
+      scope.context,
+      shards.filter(({ id }) => id !== shardId),
+      name,
+      'write',
+    ),
+  )
+}
+
+/** The missing copies must still be queued. dropOlder() repeats the lookup, and reports its error. */
+function ignoreCoded(error: unknown): undefined {
+  if (codeOf(error) === undefined) throw error
+  return undefined
+}
