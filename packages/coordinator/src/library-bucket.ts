@@ -41,7 +41,7 @@ export function libraryBucket(
 }
 
 function publicOptions<Options extends object>(options: Options | undefined): Options | undefined {
-  return options && { ...options, attributes: undefined, comparesS3Etag: undefined }
+  return options && { ...options, attributes: undefined, comparesS3Etag: undefined, checksumsOf: undefined }
 }
 
 function withoutAttributes<Result extends { readonly attributes?: ObjectAttributes | undefined }>(

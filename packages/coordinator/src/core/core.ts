@@ -43,7 +43,7 @@ import { whileOpen } from './bucket/objects/closed-buckets.js'
 import { listPhotos } from './bucket/objects/list-names.js'
 import { findOrphans, type OrphanedUpload, removeOrphan } from './bucket/multipart/orphaned-uploads.js'
 import { putInParts } from './bucket/multipart/put-in-parts.js'
-import { getPhoto, headPhoto } from './bucket/objects/read-photo.js'
+import { getPhoto, headPhoto, layoutOfPhoto, type PhotoLayout } from './bucket/objects/read-photo.js'
 import { deletedVersionsOf, undeletePhoto } from './bucket/undelete-photo.js'
 import { completeUpload, listParts, putPart } from './bucket/multipart/upload-parts.js'
 import {
@@ -104,6 +104,8 @@ export interface CoreBucket extends Omit<Bucket<BucketBody, InternalOptions>, 'g
   /** The name of a photo in the stores. Throws NAME_INVALID and NAME_TOO_LONG. */
   storedName(name: string): string
   open: Bucket['get']
+  /** See layoutOfPhoto(). */
+  layout(name: string): Promise<PhotoLayout | undefined>
   deletedVersions(name: string): Promise<DeletedVersionsReport>
   /** The options with which a multipart upload was begun. Throws UPLOAD_UNKNOWN. */
   uploadOptions(upload: UploadAddress): Promise<PhotoOptions & InternalOptions>
@@ -292,6 +294,10 @@ class BucketPhotos implements CoreBucket {
 
   head(name: string) {
     return headPhoto(this.#scope, name)
+  }
+
+  layout(name: string) {
+    return layoutOfPhoto(this.#scope, name)
   }
 
   delete(name: string, options: WriteConditions & InternalOptions = {}) {

@@ -41,6 +41,8 @@ export {
   s3EtagOf,
   s3ModifiedAtMs,
 } from './object-attributes.js'
+export type { CompletedChecksums, PartsToComplete } from './bucket/objects/bucket.js'
+export type { PhotoLayout } from './bucket/objects/read-photo.js'
 export type { OrphanedUpload } from './bucket/multipart/orphaned-uploads.js'
 export type { UploadedImage, UploadWatcher } from './core-context.js'
 export type { DeleteReceipt } from './delete/handle-delete.js'

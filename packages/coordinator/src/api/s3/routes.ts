@@ -19,6 +19,7 @@ import { getAcl, getBucketLocation, getBucketVersioning, headBucket } from './op
 import { getObject } from './operations/get-object.js'
 import { listMultipartUploads, listObjects, listObjectVersions } from './operations/listings.js'
 import { abortMultipartUpload, createMultipartUpload, listParts, uploadPart } from './operations/multipart.js'
+import { getObjectAttributes } from './operations/object-attributes.js'
 import { putObject } from './operations/put-object.js'
 
 type Operation = (call: Call) => ApiResponse | Promise<ApiResponse>
@@ -50,6 +51,7 @@ const ofObject = routes({
   HEAD: [getObject, 'read'],
   GET: [getObject, 'read'],
   'GET acl': [getAcl, 'read'],
+  'GET attributes': [getObjectAttributes, 'read'],
   'GET uploadId': [listParts, 'list'],
   PUT: [uploadOrCopy(putObject, copyObject), 'write', 'upload'],
   'PUT uploadId': [uploadOrCopy(uploadPart, uploadPartCopy), 'write', 'upload'],

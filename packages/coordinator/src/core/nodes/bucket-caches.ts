@@ -15,12 +15,14 @@ export interface PlacedPart {
   /** Of its first byte in the photo. */
   readonly offset: number
   readonly sizeBytes: number
+  /** For S3, in Base64. */
+  readonly checksum?: { readonly algorithm: string; readonly value: string } | undefined
 }
 
 /** By the name that the list has in the stores. */
 export type PartListCache = LRUCache<string, readonly PlacedPart[]>
 
-/** About 20 MB, and ten photos with the most parts. */
+/** About 30 MB, and ten photos with the most parts. */
 const weightMax = 101_000
 /** What a list costs in memory besides its parts, counted in parts. */
 const listWeight = 4

@@ -1,6 +1,8 @@
 // The algorithms of the `x-amz-checksum-…` headers. CRC-32 is not computed here, because every upload has it anyway.
 import type { IHasher } from 'hash-wasm'
 import { createHash } from 'node:crypto'
+import { crc32 } from 'node:zlib'
+import type { ListedPhoto, ObjectChecksum } from '../../../core/index.js'
 import { ApiError } from '../../common/api-error.js'
 
 export interface Digester {
@@ -15,11 +17,14 @@ interface ChecksumKind {
   readonly begin?: () => Digester | Promise<Digester>
 }
 
+const headerPrefix = 'x-amz-checksum-'
 export const crc32Header = 'x-amz-checksum-crc32'
+export const algorithmHeader = 'x-amz-checksum-algorithm'
+export const typeHeader = 'x-amz-checksum-type'
 
 /** By header. Other algorithms are accepted without a check. */
 export const checksumKinds: ReadonlyMap<string, ChecksumKind> = new Map<string, ChecksumKind>([
-  [crc32Header, { sizeBytes: 4 }],
+  [crc32Header, { sizeBytes: 4, polynomial: 0xedb8_8320n }],
   [
     'x-amz-checksum-crc32c',
     {
@@ -48,6 +53,39 @@ export const checksumKinds: ReadonlyMap<string, ChecksumKind> = new Map<string, 
   ],
 ])
 
+/** As S3 names them, such as `CRC32C`. */
+export const algorithms: readonly string[] = [...checksumKinds.keys()].map((header) =>
+  header.slice(headerPrefix.length).toUpperCase(),
+)
+
+export function headerOf(algorithm: string): string {
+  return headerPrefix + algorithm.toLowerCase()
+}
+
+/** Throws InvalidRequest. */
+export function kindOf(algorithm: string): ChecksumKind {
+  const kind = checksumKinds.get(headerOf(algorithm))
+  if (kind !== undefined) return kind
+  throw new ApiError('InvalidRequest', `The checksum algorithm must be one of ${algorithms.join(', ')}`)
+}
+
+/** The stored checksum of an object or a part, or else its CRC-32. */
+export function checksumOf({
+  checksum,
+  attributes,
+}: Pick<ListedPhoto, 'checksum' | 'attributes'>): ObjectChecksum {
+  return attributes?.checksum ?? fullChecksum('CRC32', Buffer.from(checksum, 'hex'))
+}
+
+export function fullChecksum(algorithm: string, digest: Buffer): ObjectChecksum {
+  return { algorithm, type: 'FULL_OBJECT', value: digest.toString('base64') }
+}
+
+/** For an XML document. */
+export function checksumFields(checksum: Omit<ObjectChecksum, 'type'> | undefined): Record<string, string> {
+  return checksum === undefined ? {} : { [`Checksum${checksum.algorithm}`]: checksum.value }
+}
+
 function wasm() {
   return import('hash-wasm')
 }
@@ -71,48 +109,35 @@ export function decodeDigest(text: string, sizeBytes: number): Buffer | undefine
   return bytes.length === sizeBytes && bytes.toString('base64') === text ? bytes : undefined
 }
 
-/** The checksum of a photo as S3 writes it. */
-export function crc32InBase64(checksum: string): string {
-  return Buffer.from(checksum, 'hex').toString('base64')
+/** Throws InvalidRequest. */
+export function decodeChecksum(algorithm: string, text: string): Buffer {
+  const digest = decodeDigest(text, kindOf(algorithm).sizeBytes)
+  if (digest !== undefined) return digest
+  throw new ApiError('InvalidRequest', `Value for ${headerOf(algorithm)} header is invalid.`)
 }
 
-interface DeclaredChecksums {
-  readonly header: string
-  /** With `-<count of parts>` it can only be the checksum of the checksums. */
-  readonly whole: string
-  readonly parts: readonly (string | undefined)[]
-  readonly sizesBytes: readonly number[]
+/** In Base64. */
+export async function digestOf(algorithm: string, bytes: Buffer): Promise<string> {
+  const digester = await kindOf(algorithm).begin?.()
+  if (digester === undefined) return base64Of(BigInt(crc32(bytes)), 4)
+  digester.update(bytes)
+  return digester.digest().toString('base64')
 }
 
-/**
- * Compares the checksum of an object with those of its parts, without reading a byte. For the algorithms that stores do not record.
- * Returns the type of checksum that matches, or undefined if that of a part is missing. Throws InvalidRequest and BadDigest.
- */
-export async function checkWholeChecksum(
-  { sizeBytes, polynomial, begin }: ChecksumKind,
-  { header, whole, parts, sizesBytes }: DeclaredChecksums,
-): Promise<'COMPOSITE' | 'FULL_OBJECT' | undefined> {
-  const decode = (text = '') => {
-    const digest = decodeDigest(text, sizeBytes)
-    if (digest === undefined) throw new ApiError('InvalidRequest', `A value for ${header} is invalid.`)
-    return digest
-  }
-  const [text, count] = whole.split('-')
-  const declared = decode(text)
-  if (begin === undefined || !parts.every(Boolean)) return undefined
-  const digests = parts.map(decode)
-  const digester = await begin()
-  digester.update(Buffer.concat(digests))
-  if (digester.digest().equals(declared) && Number(count ?? parts.length) === parts.length) return 'COMPOSITE'
-  if (count === undefined && polynomial !== undefined) {
-    const append = appender(polynomial, sizeBytes)
-    const sum = digests.reduce(
-      (before, digest, at) => append(before, sizesBytes[at] ?? 0) ^ numberOf(digest),
-      0n,
-    )
-    if (sum === numberOf(declared)) return 'FULL_OBJECT'
-  }
-  throw new ApiError('BadDigest', `The parts do not match ${header}`)
+/** The CRC of consecutive parts, from their CRCs and sizes. In Base64. */
+export function combineCrcs(
+  algorithm: string,
+  crcs: readonly Buffer[],
+  sizesBytes: readonly number[],
+): string {
+  const { polynomial = 0n, sizeBytes } = kindOf(algorithm)
+  const append = appender(polynomial, sizeBytes)
+  const sum = crcs.reduce((before, crc, at) => append(before, sizesBytes[at] ?? 0) ^ numberOf(crc), 0n)
+  return base64Of(sum, sizeBytes)
+}
+
+function base64Of(crc: bigint, sizeBytes: number): string {
+  return Buffer.from(crc.toString(16).padStart(2 * sizeBytes, '0'), 'hex').toString('base64')
 }
 
 function numberOf(digest: Buffer): bigint {

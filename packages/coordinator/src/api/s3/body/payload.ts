@@ -1,6 +1,5 @@
 // The body of a request, without its framing, verified against everything that the headers and trailers declare.
 import { crc32, formatChecksum, type XmlElement } from '@backpack/protocol'
-import { createHash } from 'node:crypto'
 import { buffer } from 'node:stream/consumers'
 import {
   type BodyReceiver,
@@ -15,7 +14,15 @@ import type { ResponseHeaders, HeldBytes, RequestHeaders, ApiRequest } from '../
 import { wholeNumberIn } from '../../common/target.js'
 import { allowedBucket, type Call } from '../call.js'
 import { parseXml } from '../xml.js'
-import { checksumKinds, decodeDigest, type Digester } from './checksums.js'
+import {
+  algorithms,
+  decodeChecksum,
+  decodeDigest,
+  type Digester,
+  fullChecksum,
+  headerOf,
+  kindOf,
+} from './checksums.js'
 import { ChunkDecoder, malformedTrailer } from './chunk-decoder.js'
 
 interface PayloadOptions {
@@ -27,9 +34,12 @@ interface PayloadOptions {
   readonly ignoresChecksums: boolean
   /** For a document. The receiver knows the limit for a photo. */
   readonly bytesMax: number
+  readonly algorithm: string | undefined
 }
 
 interface BodyRules {
+  /** The checksum that is computed and stored, whether the request declares it or not. Default: one that it declares. */
+  readonly algorithm?: string | undefined
   readonly bytesMax: number
   readonly ignoresChecksums?: boolean
 }
@@ -38,23 +48,26 @@ interface Check {
   readonly header: string
   /** Undefined if it comes in the trailer. */
   readonly expected: Buffer | undefined
-  /** Stays undefined for CRC-32. */
-  digester: Digester | undefined
+  readonly algorithm: string
 }
 
 const hashHeader = 'x-amz-content-sha256'
 const signedChunks = /^STREAMING-AWS4-HMAC-SHA256-PAYLOAD(?:-TRAILER)?$/
+const checksumHeaders = algorithms.map((algorithm) => ({ algorithm, header: headerOf(algorithm) }))
 const noTrailers: ReadonlyMap<string, string> = new Map()
 
 /** Documents are parsed one after the other, so that only one of those in spool files is in memory. */
 let parsing: Promise<unknown> = Promise.resolve()
 
 /** The body of PutObject or UploadPart. The bucket calls `receive` when it has admitted the upload. */
-export function uploadOf(call: Call): { readonly payload: Payload; readonly receive: PutRequest['receive'] } {
+export function uploadOf(
+  call: Call,
+  algorithm?: string,
+): { readonly payload: Payload; readonly receive: PutRequest['receive'] } {
   const { headers } = call.request
   if (!headers.has('content-length') && !headers.has('transfer-encoding'))
     throw new ApiError('MissingContentLength', 'An upload needs a Content-Length')
-  const payload = payloadOf(call, { bytesMax: Number.POSITIVE_INFINITY })
+  const payload = payloadOf(call, { bytesMax: Number.POSITIVE_INFINITY, algorithm })
   call.core.receiver.checkSize(payload.sizeBytes)
   const receive: PutRequest['receive'] = async (onArriving) => {
     const received = await payload.receive(call.core.receiver, onArriving)
@@ -87,7 +100,7 @@ export async function documentOf(call: Call, root: string, rules: BodyRules): Pr
   }
 }
 
-function payloadOf(call: Call, { bytesMax, ignoresChecksums = false }: BodyRules): Payload {
+function payloadOf(call: Call, { bytesMax, algorithm, ignoresChecksums = false }: BodyRules): Payload {
   const { request, signature, core } = call
   const signed = signature?.claim.payloadHash ?? 'UNSIGNED-PAYLOAD'
   const payloadHash =
@@ -99,7 +112,7 @@ function payloadOf(call: Call, { bytesMax, ignoresChecksums = false }: BodyRules
       ? new SignatureChain(signature.claim, entry.token)
       : undefined
   }
-  return new Payload(request, { payloadHash, chain, ignoresChecksums, bytesMax })
+  return new Payload(request, { payloadHash, chain, ignoresChecksums, bytesMax, algorithm })
 }
 
 class Payload {
@@ -110,12 +123,19 @@ class Payload {
   readonly #request: ApiRequest
   readonly #decoder: ChunkDecoder | undefined
   readonly #checks: Check[] = []
+  /** One for each algorithm, however many headers use it. CRC-32 needs none. */
+  readonly #digesters = new Map<string, Digester>()
   readonly #bytesMax: number
+  /** Of the checksum that is stored. */
+  #algorithm: string | undefined
   #trailers = noTrailers
   #receivedBytes = 0
 
   /** Throws ApiError if the headers are wrong already. */
-  constructor(request: ApiRequest, { payloadHash, chain, ignoresChecksums, bytesMax }: PayloadOptions) {
+  constructor(
+    request: ApiRequest,
+    { payloadHash, chain, ignoresChecksums, bytesMax, algorithm }: PayloadOptions,
+  ) {
     const { headers } = request
     this.#request = request
     this.#bytesMax = bytesMax
@@ -128,13 +148,21 @@ class Payload {
     else if (payloadHash !== 'UNSIGNED-PAYLOAD') this.#expectHash(payloadHash)
     this.#expectMd5(headers.get('content-md5'))
     if (!ignoresChecksums) this.#expectChecksums(headers)
+    this.#algorithm = algorithm ?? this.#algorithm
+  }
+
+  /** Whether the request declares a checksum. */
+  get hasChecksum(): boolean {
+    return this.#algorithm !== undefined
   }
 
   /** Throws ApiError and the errors of the receiver, and leaves nothing behind then. */
   async receive(receiver: BodyReceiver, onArriving?: UploadSender['onArriving']): Promise<ReceivedBody> {
-    for (const check of this.#checks) {
-      const begin = checksumKinds.get(check.header)?.begin
-      if (begin !== undefined) check.digester = await begin()
+    const kept = this.#algorithm === 'CRC32' ? undefined : this.#algorithm
+    for (const algorithm of [...this.#checks.map((check) => check.algorithm), kept ?? 'CRC32']) {
+      const begin =
+        algorithm === 'CRC32' || this.#digesters.has(algorithm) ? undefined : kindOf(algorithm).begin
+      if (begin !== undefined) this.#digesters.set(algorithm, await begin())
     }
     const { body, client } = this.#request
     const holding = body.hold()
@@ -142,13 +170,20 @@ class Payload {
       holding === undefined
         ? await receiver.receiveParts(this.#chunks(), this.sizeBytes, {
             client,
-            onArriving,
+            onArriving: kept === undefined ? onArriving : withPlaceholder(onArriving, kept),
             mayBeEmpty: true,
           })
         : this.#whole(await holding)
     try {
-      for (const check of this.#checks) this.#verify(check, received)
-      return received
+      const digests = new Map<string, Buffer>()
+      for (const [algorithm, digester] of this.#digesters) digests.set(algorithm, digester.digest())
+      const digestOf = (algorithm: string) => digests.get(algorithm) ?? Buffer.from(received.checksum, 'hex')
+      for (const check of this.#checks) this.#verify(check, digestOf(check.algorithm))
+      if (kept === undefined) return received
+      return {
+        ...received,
+        attributes: { ...received.attributes, checksum: fullChecksum(kept, digestOf(kept)) },
+      }
     } catch (error) {
       received.release()
       throw error
@@ -178,7 +213,7 @@ class Payload {
     const data = this.#decoder?.decode(bytes) ?? bytes
     this.#receivedBytes += data.length
     this.#checkSize(this.#receivedBytes)
-    for (const { digester } of this.#checks) digester?.update(data)
+    for (const digester of this.#digesters.values()) digester.update(data)
     return data
   }
 
@@ -203,7 +238,7 @@ class Payload {
     this.#checks.push({
       header: hashHeader,
       expected: Buffer.from(text, 'hex'),
-      digester: createHash('sha256'),
+      algorithm: 'SHA256',
     })
   }
 
@@ -211,27 +246,43 @@ class Payload {
     if (text === undefined) return
     const expected = decodeDigest(text, 16)
     if (expected === undefined) throw new ApiError('InvalidDigest', 'Content-MD5 must be 16 bytes in base64')
-    this.#checks.push({ header: 'Content-MD5', expected, digester: createHash('md5') })
+    this.#checks.push({ header: 'Content-MD5', expected, algorithm: 'MD5' })
   }
 
   #expectChecksums(headers: RequestHeaders): void {
     const trailing = trailersNamedIn(headers)
-    for (const header of checksumKinds.keys()) {
+    for (const { header, algorithm } of checksumHeaders) {
       const text = headers.get(header)
+      const isTrailing = trailing.includes(header)
       if (text !== undefined)
-        this.#checks.push({ header, expected: checksumIn(header, text), digester: undefined })
-      if (trailing.includes(header)) this.#checks.push({ header, expected: undefined, digester: undefined })
+        this.#checks.push({ header, expected: decodeChecksum(algorithm, text), algorithm })
+      if (isTrailing) this.#checks.push({ header, expected: undefined, algorithm })
+      // Of several, the last is stored: CRC-32, which every object has anyway, is the first.
+      if (text !== undefined || isTrailing) this.#algorithm = algorithm
     }
   }
 
-  #verify({ header, expected, digester }: Check, { checksum }: ReceivedBody): void {
-    const found = digester?.digest() ?? Buffer.from(checksum, 'hex')
-    if (!found.equals(expected ?? checksumIn(header, this.#trailers.get(header)))) {
+  #verify({ header, expected, algorithm }: Check, found: Buffer): void {
+    const trailer = this.#trailers.get(header)
+    if (expected === undefined && trailer === undefined) throw malformedTrailer()
+    if (!found.equals(expected ?? decodeChecksum(algorithm, trailer ?? ''))) {
       const code = header === hashHeader ? 'XAmzContentSHA256Mismatch' : 'BadDigest'
       throw new ApiError(code, `The body does not match its ${header}: send it again`)
     }
-    if (checksumKinds.has(header)) this.verified[header] = found.toString('base64')
+    if (header.startsWith('x-amz-checksum-')) this.verified[header] = found.toString('base64')
   }
+}
+
+/** With a checksum of the right length, a large body can be sent to the stores while it arrives. */
+function withPlaceholder(
+  onArriving: UploadSender['onArriving'],
+  algorithm: string,
+): UploadSender['onArriving'] {
+  const checksum = fullChecksum(algorithm, Buffer.alloc(kindOf(algorithm).sizeBytes))
+  return (
+    onArriving &&
+    ((arriving) => onArriving({ ...arriving, attributes: { ...arriving.attributes, checksum } }))
+  )
 }
 
 /** An anonymous client sends no x-amz-content-sha256 that could declare the framing. */
@@ -248,11 +299,4 @@ function trailersNamedIn(headers: RequestHeaders): readonly string[] {
       ?.toLowerCase()
       .match(/[^, \t]+/g) ?? []
   )
-}
-
-function checksumIn(header: string, text: string | undefined): Buffer {
-  if (text === undefined) throw malformedTrailer()
-  const bytes = decodeDigest(text, checksumKinds.get(header)?.sizeBytes ?? 0)
-  if (bytes === undefined) throw new ApiError('InvalidRequest', `Value for ${header} header is invalid.`)
-  return bytes
 }

@@ -1,16 +1,22 @@
 // CopyObject and UploadPartCopy. The bytes go through the coordinator, and the copy is an upload like any other.
-import { type ListedPhoto, type OpenPhoto, s3EtagOf } from '../../../core/index.js'
+import {
+  type ListedPhoto,
+  type ObjectChecksum,
+  type OpenPhoto,
+  type PutRequest,
+  s3EtagOf,
+} from '../../../core/index.js'
 import { checkRight } from '../../auth/bucket-rights.js'
 import { refuseForeignPage } from '../../auth/cors.js'
 import { noSuchKey, ApiError } from '../../common/api-error.js'
 import type { ApiResponse } from '../../common/messages.js'
 import { parseTarget, type Target } from '../../common/target.js'
-import { crc32InBase64 } from '../body/checksums.js'
+import { algorithmHeader, checksumFields, checksumOf, fullChecksum, kindOf } from '../body/checksums.js'
 import { bucketOf, type Call } from '../call.js'
 import { keptAlive } from '../keep-alive.js'
 import { fields, xmlResponse, xmlTime } from '../xml.js'
 import { checkVersionId, conditionFailed, isUnchanged, writeConditionsOf } from './conditions.js'
-import { checkPartExpiry, partAddressOf } from './multipart.js'
+import { partAddressOf, preparePart } from './multipart.js'
 import { photoOptionsOf, statedExpiryOf } from './put-object.js'
 
 export const copySourceHeader = 'x-amz-copy-source'
@@ -28,18 +34,29 @@ export async function copyObject(call: Call): Promise<ApiResponse> {
     throw new ApiError('InvalidArgument', 'x-amz-metadata-directive must be COPY or REPLACE')
   const isOntoItself = source.bucket === bucket && source.key === key
   const stated = statedExpiryOf(headers)
-  if (directive === 'COPY' && isOntoItself && stated === undefined && !headers.has('x-amz-storage-class'))
+  const requested = headers.get(algorithmHeader)?.toUpperCase()
+  if (requested !== undefined) kindOf(requested)
+  const changesNothing =
+    stated === undefined && requested === undefined && !headers.has('x-amz-storage-class')
+  if (directive === 'COPY' && isOntoItself && changesNothing)
     throw new ApiError('InvalidRequest', 'To copy an object to itself, set x-amz-metadata-directive: REPLACE')
   const replaced = directive === 'REPLACE' ? photoOptionsOf(headers) : undefined
-  const result = copyFrom(call, { source, range: undefined }, ({ photo, body }) => {
+  const result = copyFrom(call, { source, range: undefined }, async ({ photo, body }) => {
     const { sizeBytes, contentType } = photo
     if (sizeBytes > copyBytesMax)
       throw new ApiError('InvalidRequest', 'Copy an object of more than 5 GiB in parts')
     const metadata = replaced ?? { contentType, headers: photo.headers }
     // The expiry belongs to the key. Clients rename with a copy, and edit metadata with a copy onto itself.
     const expiresAtMs = stated === undefined && isOntoItself ? photo.expiresAtMs : (stated ?? undefined)
-    return bucketOf(call).put(key, body, {
+    const own = checksumOf(photo)
+    const algorithm = requested ?? own.algorithm
+    // A copy has no parts, so a composite checksum is computed anew, over all bytes.
+    const isKept = algorithm === own.algorithm && own.type === 'FULL_OBJECT'
+    const copy = await hashing(call, { body, sizeBytes }, isKept ? undefined : algorithm)
+    return bucketOf(call).put(key, copy.body, {
       ...metadata,
+      attributes: { checksum: isKept ? photo.attributes?.checksum : undefined },
+      checksumsOf: async () => ({ whole: copy.checksum() }),
       expiresAtMs,
       ...writeConditionsOf(headers),
       sizeBytes,
@@ -48,33 +65,74 @@ export async function copyObject(call: Call): Promise<ApiResponse> {
   })
   return keptAlive(
     call,
-    result.then((xml) => xmlResponse('CopyObjectResult', xml)),
+    result.then((copy) =>
+      xmlResponse('CopyObjectResult', resultOf(copy), fields({ ChecksumType: 'FULL_OBJECT' })),
+    ),
   )
 }
 
 export async function uploadPartCopy(call: Call): Promise<ApiResponse> {
   const { headers, client } = call.request
   const part = partAddressOf(call)
-  await checkPartExpiry(call)
+  const algorithm = await preparePart(call)
   const range = sourceRangeOf(headers.get('x-amz-copy-source-range'))
-  const result = copyFrom(call, { source: sourceOf(call), range }, ({ photo, body }) => {
+  const result = copyFrom(call, { source: sourceOf(call), range }, async ({ photo, body }) => {
     if (range !== undefined && range.end >= photo.sizeBytes)
       throw new ApiError('InvalidRange', `The source has only ${photo.sizeBytes} bytes`)
     const sizeBytes = range === undefined ? photo.sizeBytes : range.end - range.start + 1
-    return bucketOf(call).uploads.putPart(part, body, { sizeBytes, client })
+    call.core.receiver.checkSize(sizeBytes)
+    const copy = await hashing(call, { body, sizeBytes }, algorithm)
+    return bucketOf(call).uploads.putPart(part, copy.body, { sizeBytes, client })
   })
   return keptAlive(
     call,
-    result.then((xml) => xmlResponse('CopyPartResult', xml)),
+    result.then((copy) => xmlResponse('CopyPartResult', resultOf(copy))),
   )
 }
 
-/** Returns the elements of the response. */
+interface HashedBody {
+  readonly body: AsyncIterable<Buffer> | PutRequest['receive']
+  /** Call it when the body has ended. Undefined if none was computed. */
+  readonly checksum: () => ObjectChecksum | undefined
+}
+
+/** Computes a checksum while the bytes are copied, unless it is a CRC-32. */
+async function hashing(
+  { core }: Call,
+  { body, sizeBytes }: { readonly body: AsyncIterable<Buffer>; readonly sizeBytes: number },
+  algorithm = 'CRC32',
+): Promise<HashedBody> {
+  const digester = await kindOf(algorithm).begin?.()
+  if (digester === undefined) return { body, checksum: () => undefined }
+  const checksum = () => fullChecksum(algorithm, digester.digest())
+  async function* chunks() {
+    for await (const chunk of body) {
+      digester?.update(chunk)
+      yield chunk
+    }
+  }
+  // The bucket stores this in parts, and asks for the checksum when it completes them.
+  if (sizeBytes > core.limits.blobBytesMax) return { body: chunks(), checksum }
+  const receive = async () => {
+    const received = await core.receiver.receiveFrom(chunks(), sizeBytes)
+    return { ...received, attributes: { ...received.attributes, checksum: checksum() } }
+  }
+  return { body: receive, checksum: () => undefined }
+}
+
+function resultOf(copy: Copy): string {
+  return fields({
+    LastModified: xmlTime(copy.modifiedAtMs),
+    ETag: s3EtagOf(copy),
+    ...checksumFields(checksumOf(copy)),
+  })
+}
+
 async function copyFrom(
   { core, request, signature }: Call,
   { source, range }: { readonly source: Target; readonly range: OpenPhoto['range'] },
   store: (open: OpenPhoto) => Promise<Copy>,
-): Promise<string> {
+): Promise<Copy> {
   const { cors } = checkRight(core.snapshot(), signature, source.bucket, 'read')
   // A page must not get at another bucket by copying from it.
   refuseForeignPage(cors, request, 'GET')
@@ -84,13 +142,7 @@ async function copyFrom(
   open.body.on('error', () => undefined)
   try {
     if (isUnchanged(open.photo, request.headers, `${copySourceHeader}-`)) throw conditionFailed()
-    const copy = await store(open)
-    const { modifiedAtMs, checksum } = copy
-    return fields({
-      LastModified: xmlTime(modifiedAtMs),
-      ETag: s3EtagOf(copy),
-      ChecksumCRC32: crc32InBase64(checksum),
-    })
+    return await store(open)
   } finally {
     open.body.destroy()
   }

@@ -1,6 +1,7 @@
 // GetObject and HeadObject, and the headers with which an object is served.
 import {
   allowsRange,
+  codeOf,
   formatContentRange,
   parseRange,
   requireRange,
@@ -13,12 +14,18 @@ import {
   cachedUntil,
   uncached,
 } from '@backpack/protocol'
-import { type OpenPhoto, type Photo, s3EtagOf, s3ModifiedAtMs } from '../../../core/index.js'
+import {
+  type ObjectChecksum,
+  type OpenPhoto,
+  type Photo,
+  s3EtagOf,
+  s3ModifiedAtMs,
+} from '../../../core/index.js'
 import { verifiedIn } from '../../auth/bucket-rights.js'
 import { noSuchKey, ApiError } from '../../common/api-error.js'
 import { type ResponseHeaders, type ApiResponse, asHeaderValue } from '../../common/messages.js'
 import { wholeNumberIn } from '../../common/target.js'
-import { crc32Header, crc32InBase64 } from '../body/checksums.js'
+import { checksumOf, headerOf, typeHeader } from '../body/checksums.js'
 import { bucketOf, type Call, allowedBucket } from '../call.js'
 import { hasReadConditions, isUnchanged } from './conditions.js'
 
@@ -45,8 +52,7 @@ export async function getObject(call: Call): Promise<ApiResponse> {
   const partNumber = wholeNumberIn(call.target.query, 'partNumber')
   if (partNumber !== undefined && requested !== undefined)
     throw new ApiError('InvalidRequest', 'Specify either a range or a partNumber, not both')
-  if ((partNumber ?? 1) !== 1)
-    throw new ApiError('InvalidPartNumber', 'Every object is read as one part: request a range instead')
+  if (partNumber !== undefined) return getPart(call, partNumber, overrides)
   if (method === 'GET' && !hasReadConditions(headers))
     return responseOf(call, found(await bucket.open(key, { range: requested }), key), overrides)
   for (let attempt = 0; attempt < attemptsMax; attempt++) {
@@ -60,7 +66,57 @@ export async function getObject(call: Call): Promise<ApiResponse> {
     if (open.photo.etag === photo.etag) return responseOf(call, open, overrides)
     open.body.destroy()
   }
-  throw new ApiError('SlowDown', 'The object was overwritten repeatedly during the read: try again')
+  throw overwritten()
+}
+
+/** Parts are numbered by their position. An object that was not uploaded in parts has one. */
+async function getPart(
+  call: Call,
+  number: number,
+  overrides: ResponseHeaders | undefined,
+): Promise<ApiResponse> {
+  const { method, headers: sent } = call.request
+  const { key } = call.target
+  const bucket = bucketOf(call)
+  for (let attempt = 0; attempt < attemptsMax; attempt++) {
+    const { photo, parts } = found(await bucket.layout(key), key)
+    const headers = objectHeaders(call, photo, overrides)
+    if (isUnchanged(photo, sent)) return { status: 304, headers: withoutContentHeaders(headers) }
+    const whole = checksumOf(photo)
+    const all = parts ?? [{ offset: 0, sizeBytes: photo.sizeBytes, checksum: whole }]
+    const part = all[number - 1]
+    if (part === undefined)
+      throw new ApiError('InvalidPartNumber', `partNumber must be 1 to ${all.length} for this object`)
+    const { offset, sizeBytes, checksum } = part
+    if (parts !== undefined) headers['x-amz-mp-parts-count'] = String(parts.length)
+    if (checksum !== undefined && wantsChecksum(call)) addChecksum(headers, { ...checksum, type: whole.type })
+    // No range can describe an empty part.
+    if (sizeBytes === 0) return { status: 200, headers }
+    const range = { start: offset, end: offset + sizeBytes - 1 }
+    // Clients that download part by part take the size of the object from this header.
+    headers['Content-Range'] = formatContentRange(range, photo.sizeBytes)
+    if (method === 'HEAD') return { status: 206, headers, sizeBytes }
+    // Stores verify a needle that is read without a range. A range fails only if a shorter object has replaced this one.
+    const open = await bucket.open(key, { range: parts && range }).catch((error: unknown) => {
+      if (codeOf(error) !== 'RANGE_INVALID') throw error
+    })
+    if (open?.photo.etag === photo.etag) return { status: 206, headers, body: open.body, sizeBytes }
+    open?.body.destroy()
+  }
+  throw overwritten()
+}
+
+function overwritten(): ApiError {
+  return new ApiError('SlowDown', 'The object was overwritten repeatedly during the read: try again')
+}
+
+function wantsChecksum({ request }: Call): boolean {
+  return request.headers.get('x-amz-checksum-mode')?.toUpperCase() === 'ENABLED'
+}
+
+function addChecksum(headers: ResponseHeaders, { algorithm, type, value }: ObjectChecksum): void {
+  headers[headerOf(algorithm)] = value
+  headers[typeHeader] = type
 }
 
 function found<Found>(value: Found | undefined, key: string): Found {
@@ -78,15 +134,8 @@ function responseOf(
     headers['Content-Range'] = formatContentRange(range, photo.sizeBytes)
     return { status: 206, headers, body, sizeBytes: range.end - range.start + 1 }
   }
-  if (call.request.headers.get('x-amz-checksum-mode')?.toUpperCase() === 'ENABLED') {
-    headers[crc32Header] = crc32InBase64(photo.checksum)
-    headers['x-amz-checksum-type'] = 'FULL_OBJECT'
-  }
-  const { sizeBytes } = photo
-  // Clients that download part by part take the size of the object from this header.
-  const isPart = sizeBytes > 0 && call.target.query.has('partNumber')
-  if (isPart) headers['Content-Range'] = `bytes 0-${sizeBytes - 1}/${sizeBytes}`
-  return { status: isPart ? 206 : 200, headers, body, sizeBytes }
+  if (wantsChecksum(call)) addChecksum(headers, checksumOf(photo))
+  return { status: 200, headers, body, sizeBytes: photo.sizeBytes }
 }
 
 /** The headers that the `response-…` parameters request. Throws ApiError. */

@@ -3,12 +3,14 @@ import { s3EtagOf, type UploadAddress } from '../../../core/index.js'
 import { ApiError } from '../../common/api-error.js'
 import type { ApiResponse } from '../../common/messages.js'
 import { wholeNumberIn } from '../../common/target.js'
+import { algorithmHeader, checksumOf, headerOf, typeHeader } from '../body/checksums.js'
 import { uploadOf } from '../body/payload.js'
 import { bucketOf, type Call } from '../call.js'
 import { element, fields, xmlResponse, xmlTime } from '../xml.js'
 import { owner, ownerFields } from './fixed-responses.js'
 import { pageSizeIn } from './listings.js'
 import { photoOptionsOf, statedExpiryOf } from './put-object.js'
+import { checksumOfPart, plannedChecksumOf } from './upload-checksum.js'
 
 export const partsMax = 10_000
 
@@ -24,12 +26,15 @@ export function partAddressOf(call: Call): UploadAddress & { readonly number: nu
   return { ...uploadAddressOf(call), number }
 }
 
-/** A part cannot set an expiry. Clients that add the header to every request of an upload have set it already. */
-export async function checkPartExpiry(call: Call): Promise<void> {
+/**
+ * Returns the checksum algorithm of the upload that a part is for. A part cannot set an expiry: clients that add the header to every
+ * request of an upload have set it already. Throws UPLOAD_UNKNOWN and InvalidRequest.
+ */
+export async function preparePart(call: Call): Promise<string | undefined> {
   const stated = statedExpiryOf(call.request.headers)
-  if (stated === undefined) return
-  const options = await bucketOf(call).uploadOptions(uploadAddressOf(call))
-  if ((stated === null) === (options.expiresAtMs === undefined)) return
+  const { expiresAtMs, attributes } = await bucketOf(call).uploadOptions(uploadAddressOf(call))
+  if (stated === undefined || (stated === null) === (expiresAtMs === undefined))
+    return attributes?.checksum?.algorithm
   const message =
     'A part cannot change the expiry: send the header with CreateMultipartUpload or CompleteMultipartUpload'
   throw new ApiError('InvalidRequest', message)
@@ -37,24 +42,30 @@ export async function checkPartExpiry(call: Call): Promise<void> {
 
 export async function createMultipartUpload(call: Call): Promise<ApiResponse> {
   const { bucket, key } = call.target
-  const { uploadId } = await bucketOf(call).uploads.begin(key, photoOptionsOf(call.request.headers))
+  const { headers } = call.request
+  const checksum = plannedChecksumOf(headers)
+  const options = { ...photoOptionsOf(headers), attributes: { checksum } }
+  const { uploadId } = await bucketOf(call).uploads.begin(key, options)
   const response = xmlResponse(
     'InitiateMultipartUploadResult',
     fields({ Bucket: bucket, Key: key, UploadId: uploadId }),
   )
   // Some clients learn from the response which checksum their parts must have.
-  const algorithm = call.request.headers.get('x-amz-checksum-algorithm') ?? ''
-  if (/^\w+$/.test(algorithm)) response.headers['x-amz-checksum-algorithm'] = algorithm
+  const algorithm = checksum?.algorithm ?? headers.get(algorithmHeader) ?? ''
+  if (/^\w+$/.test(algorithm)) response.headers[algorithmHeader] = algorithm
+  if (checksum !== undefined) response.headers[typeHeader] = checksum.type
   return response
 }
 
 export async function uploadPart(call: Call): Promise<ApiResponse> {
   const part = partAddressOf(call)
-  await checkPartExpiry(call)
-  const { payload, receive } = uploadOf(call)
+  const algorithm = await preparePart(call)
+  const { payload, receive } = uploadOf(call, algorithm)
   const options = { sizeBytes: payload.sizeBytes, client: call.request.client }
-  const etag = s3EtagOf(await bucketOf(call).uploads.putPart(part, receive, options))
-  return { status: 200, headers: { ETag: etag, ...payload.verified } }
+  const stored = await bucketOf(call).uploads.putPart(part, receive, options)
+  const headers: ApiResponse['headers'] = { ETag: s3EtagOf(stored), ...payload.verified }
+  if (algorithm !== undefined) headers[headerOf(algorithm)] = checksumOf(stored).value
+  return { status: 200, headers }
 }
 
 export async function listParts(call: Call): Promise<ApiResponse> {
@@ -62,7 +73,9 @@ export async function listParts(call: Call): Promise<ApiResponse> {
   const upload = uploadAddressOf(call)
   const limit = pageSizeIn(query, 'max-parts')
   const marker = wholeNumberIn(query, 'part-number-marker') ?? 0
-  const rest = await bucketOf(call).uploads.parts(upload, { after: marker, limit: limit + 1 })
+  const { algorithm, type } = (await bucketOf(call).uploadOptions(upload)).attributes?.checksum ?? {}
+  const withChecksums = (algorithm ?? 'CRC32') !== 'CRC32'
+  const rest = await bucketOf(call).uploads.parts(upload, { after: marker, limit: limit + 1, withChecksums })
   const page = rest.slice(0, limit)
   const head = {
     Bucket: bucket,
@@ -73,6 +86,8 @@ export async function listParts(call: Call): Promise<ApiResponse> {
     NextPartNumberMarker: page.at(-1)?.number ?? 0,
     MaxParts: limit,
     IsTruncated: limit > 0 && rest.length > limit,
+    ChecksumAlgorithm: algorithm,
+    ChecksumType: type,
   }
   const entries = page.map((part) =>
     element(
@@ -82,6 +97,7 @@ export async function listParts(call: Call): Promise<ApiResponse> {
         LastModified: xmlTime(part.modifiedAtMs),
         ETag: s3EtagOf(part),
         Size: part.sizeBytes,
+        ...(algorithm && { [`Checksum${algorithm}`]: checksumOfPart(part, algorithm) }),
       }),
     ),
   )

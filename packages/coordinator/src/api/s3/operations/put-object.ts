@@ -2,6 +2,7 @@
 import { metadataOfUpload, isStoredHeader } from '@backpack/protocol'
 import { headersOfFacts, type PhotoOptions, s3EtagOf } from '../../../core/index.js'
 import type { RequestHeaders, ApiResponse } from '../../common/messages.js'
+import { typeHeader } from '../body/checksums.js'
 import { uploadOf } from '../body/payload.js'
 import { bucketOf, type Call } from '../call.js'
 import { writeConditionsOf } from './conditions.js'
@@ -28,6 +29,7 @@ export async function putObject(call: Call): Promise<ApiResponse> {
   }
   const photo = await bucketOf(call).put(target.key, receive, options)
   const { image } = photo
+  if (payload.hasChecksum) verified[typeHeader] = 'FULL_OBJECT'
   return {
     status: 200,
     headers: Object.assign({ ETag: s3EtagOf(photo) }, verified, image && headersOfFacts(image)),

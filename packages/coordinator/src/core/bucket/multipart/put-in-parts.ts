@@ -22,6 +22,7 @@ export async function putInParts(
     ifMatch,
     ifNoneMatch,
     comparesS3Etag,
+    checksumsOf,
     ...options
   }: PhotoOptions & BodyOptions & WriteConditions & InternalOptions,
 ): Promise<ListedPhoto> {
@@ -39,7 +40,7 @@ export async function putInParts(
     }
     if ((await chunks.next()).done !== true)
       throw new ClusterError('LENGTH_MISMATCH', `${sizeBytes} bytes were declared, but more were received`)
-    return await completeUpload(scope, upload, { wanted, ifMatch, ifNoneMatch, comparesS3Etag })
+    return await completeUpload(scope, upload, { wanted, ifMatch, ifNoneMatch, comparesS3Etag, checksumsOf })
   } catch (error) {
     await Promise.allSettled([chunks.return(), abortUpload(scope, upload)])
     throw error

@@ -3,6 +3,7 @@ import { formatChecksum, ClusterError, codeOf, combineChecksums } from '@backpac
 import { hash, randomBytes } from 'node:crypto'
 import { folderOfUpload, type BucketWriteScope, storedNameOf } from '../objects/bucket-scope.js'
 import type {
+  CompletedChecksums,
   CompleteOptions,
   InternalOptions,
   ListedPhoto,
@@ -25,8 +26,9 @@ import { findName, liveIn } from '../objects/find-name.js'
 import { walkNames } from '../objects/list-names.js'
 import type { NameQuery } from '../objects/node-pages.js'
 import { listPrefix, type PartList, readPartList, readParts } from '../objects/part-list.js'
-import { mergeAttributes, s3EtagOf } from '../../object-attributes.js'
+import { mergeAttributes, type ObjectChecksum, s3EtagOf } from '../../object-attributes.js'
 import { listedPhotoOf, pointerHeader, pointerIn, withoutReserved } from '../objects/photo-of.js'
+import { withChecksums } from './part-checksums.js'
 import { markCompleted, recordIntentToComplete } from './upload-markers.js'
 import { shardForParts, shardOfParts } from './upload-shard.js'
 import { closeUpload, readUploadOptions, requireOpen, uploadUnknown } from './upload-records.js'
@@ -66,7 +68,7 @@ export async function putPart(
 export async function listParts(
   scope: BucketWriteScope,
   upload: UploadAddress,
-  { after = 0, limit = partsMax }: PartPageOptions = {},
+  { after = 0, limit = partsMax, ...options }: PartPageOptions & InternalOptions = {},
 ): Promise<UploadedPart[]> {
   if (!Number.isInteger(after) || after < 0 || !Number.isInteger(limit) || limit < 1)
     throw new ClusterError(
@@ -81,7 +83,9 @@ export async function listParts(
     if (latest.size === limit && !latest.has(part.number)) break
     if (part.version > (latest.get(part.number)?.version ?? '')) latest.set(part.number, part)
   }
-  return [...latest.values()].map(uploadedPartOf)
+  const parts = [...latest.values()]
+  const folder = folderOfUpload(scope, upload.uploadId)
+  return (options.withChecksums ? await withChecksums(scope, folder, parts) : parts).map(uploadedPartOf)
 }
 
 /** See PartUploads.complete(). It writes the list, the intent, the photo and its marker, and closes the upload. After a kill it can be repeated. */
@@ -106,13 +110,21 @@ export async function completeUpload(
   const expiresAtMs = expiryOf(begunOptions, options)
   const parts = await findParts(scope, upload, wanted)
   const whole = await sumUp(parts, options)
+  const planned = begunOptions.attributes?.checksum
+  const checksums = await checksumsOfParts(scope, { uploadId, parts, planned }, options)
   // Once the list is written, an abort no longer frees the parts.
   if (hasConditions(options))
     checkConditions(await findName(scope, storedNameOf(scope, name), 'condition'), options)
   const list: PartList = {
     format: 1,
     name,
-    parts: parts.map(({ name: id, shardId, sizeBytes }) => ({ id, shardId, sizeBytes })),
+    checksumAlgorithm: checksums.ofParts?.algorithm,
+    parts: parts.map(({ name: id, shardId, sizeBytes }, at) => ({
+      id,
+      shardId,
+      sizeBytes,
+      checksum: checksums.ofParts?.values[at],
+    })),
   }
   const listBytes = Buffer.from(JSON.stringify(list))
   const listId = hash('sha256', listBytes).slice(0, 32)
@@ -139,7 +151,9 @@ export async function completeUpload(
   // An abort or expiry either shows here, or comes after the intent and leaves the parts alone.
   await requireOpen(scope, upload)
   const metadata = described?.metadata ?? givenMetadata
-  const attributes = mergeAttributes(begunOptions.attributes, options.attributes)
+  const attributes = mergeAttributes(mergeAttributes(begunOptions.attributes, options.attributes), {
+    checksum: checksums.whole,
+  })
   const photo = await putPhoto(
     scope,
     { name, body: nothing, contentType: begunOptions.contentType, metadata, attributes, preferredShardId },
@@ -167,7 +181,7 @@ function expiryOf(begun: PhotoOptions, { expiresAtMs }: CompleteOptions): number
 async function completedBefore(
   scope: BucketWriteScope,
   upload: UploadAddress,
-  { wanted, ...options }: CompleteOptions & { readonly wanted: readonly WantedPart[] },
+  { wanted, ...options }: CompleteOptions & InternalOptions & { readonly wanted: readonly WantedPart[] },
 ): Promise<ListedPhoto | undefined> {
   const live = liveIn(await findName(scope, storedNameOf(scope, upload.name), 'write'))
   const pointer = live && pointerIn(live.blob)
@@ -177,6 +191,7 @@ async function completedBefore(
   if (listed.join() !== parts.map(({ name }) => name).join()) return undefined
   // Throws if another checksum is expected now.
   await sumUp(parts, options)
+  await checksumsOfParts(scope, { uploadId: upload.uploadId, parts }, options)
   return listedPhotoOf(upload.name, live.shard.id, live.blob)
 }
 
@@ -224,10 +239,7 @@ async function sumUp(
     const message = `Part ${small.number} has ${small.sizeBytes} bytes; all but the last need ${partBytesMin}`
     throw new ClusterError('PART_TOO_SMALL', message)
   }
-  await checkSizes?.(
-    parts.map(({ sizeBytes }) => sizeBytes),
-    parts.map(uploadedPartOf),
-  )
+  await checkSizes?.(parts.map(({ sizeBytes }) => sizeBytes))
   let [sizeBytes, sum] = [0, 0]
   for (const part of parts) {
     sizeBytes += part.sizeBytes
@@ -236,6 +248,19 @@ async function sumUp(
   const checksum = formatChecksum(sum)
   if (expected === undefined || expected === checksum) return { sizeBytes, checksum }
   throw new ClusterError('CHECKSUM_MISMATCH', `The parts together have the checksum ${checksum}`)
+}
+
+async function checksumsOfParts(
+  scope: BucketWriteScope,
+  {
+    uploadId,
+    parts,
+    planned,
+  }: { uploadId: string; parts: StoredPart[]; planned?: ObjectChecksum | undefined },
+  { checksumsOf }: InternalOptions,
+): Promise<CompletedChecksums> {
+  const lookUpChecksums = () => withChecksums(scope, folderOfUpload(scope, uploadId), parts)
+  return (await checksumsOf?.({ planned, parts, lookUpChecksums })) ?? {}
 }
 
 async function* storedParts(

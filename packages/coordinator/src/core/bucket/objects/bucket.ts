@@ -4,7 +4,7 @@ import type { Readable } from 'node:stream'
 import type { ImageFacts } from '../../image-options.js'
 import type { UndeleteReceipt } from '../../delete/handle-undelete.js'
 import type { ShardVersions } from '../../delete/deleted-versions.js'
-import type { ObjectAttributes } from '../../object-attributes.js'
+import type { ObjectAttributes, ObjectChecksum } from '../../object-attributes.js'
 
 /** If an iterable throws, even after its last bytes, nothing is stored, and the call throws the same. */
 export type PhotoBody = Uint8Array | AsyncIterable<Uint8Array>
@@ -74,6 +74,25 @@ export interface InternalOptions {
   readonly attributes?: ObjectAttributes | undefined
   /** Whether the conditions refer to s3EtagOf() instead of `etag`. */
   readonly comparesS3Etag?: boolean | undefined
+  /** For complete(), and for a put() that needs several parts. It is called before the photo is written, and may throw to prevent that. */
+  readonly checksumsOf?: ((upload: PartsToComplete) => Promise<CompletedChecksums>) | undefined
+  /** For parts(): whether they come with `attributes.checksum`, at the cost of a lookup each. */
+  readonly withChecksums?: boolean | undefined
+}
+
+export interface PartsToComplete {
+  /** From the attributes of begin(). Undefined also if the upload is closed, and the completion is a repetition. */
+  readonly planned: ObjectChecksum | undefined
+  readonly parts: readonly UploadedPart[]
+  /** The same parts with `attributes.checksum`. */
+  readonly lookUpChecksums: () => Promise<readonly UploadedPart[]>
+}
+
+export interface CompletedChecksums {
+  /** It becomes an attribute of the photo. */
+  readonly whole?: ObjectChecksum | undefined
+  /** For the part list: a value in Base64 for each part. */
+  readonly ofParts?: { readonly algorithm: string; readonly values: readonly string[] } | undefined
 }
 
 export interface PageOptions {
@@ -154,9 +173,7 @@ export interface CompleteOptions extends WriteConditions {
   /** Replaces the expiry of begin(); null removes it. If the expiry has passed, the call throws HEADERS_INVALID. */
   readonly expiresAtMs?: number | null | undefined
   /** Gets the sizes of the parts, and the parts, before anything is written. The call throws what this throws. */
-  readonly checkSizes?:
-    | ((sizesBytes: readonly number[], parts: readonly UploadedPart[]) => Promise<void>)
-    | undefined
+  readonly checkSizes?: ((sizesBytes: readonly number[]) => Promise<void>) | undefined
 }
 
 /** Multipart uploads. Calls throw UPLOAD_UNKNOWN once the upload was completed or aborted, or is a day old. */
@@ -169,7 +186,7 @@ export interface PartUploads<Body = PhotoBody, Extra = unknown> {
     options?: BodyOptions & Extra,
   ): Promise<UploadedPart>
   /** The most recently uploaded part of each number, in order of number. */
-  parts(upload: UploadAddress, options?: PartPageOptions): Promise<UploadedPart[]>
+  parts(upload: UploadAddress, options?: PartPageOptions & Extra): Promise<UploadedPart[]>
   /** Makes a photo of these parts. It may be repeated. Throws PART_INVALID if one is unknown, or if their numbers do not rise. */
   complete(
     upload: UploadAddress,

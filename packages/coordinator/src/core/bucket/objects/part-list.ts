@@ -16,8 +16,17 @@ const listSchema = z.object({
   format: z.literal(1),
   /** Of the photo. */
   name: z.string(),
+  /** Of the checksums of the parts, as S3 names it. */
+  checksumAlgorithm: z.string().optional(),
   /** The ids are names in the folder of the upload. */
-  parts: z.array(z.object({ id: z.string(), shardId: z.string(), sizeBytes: z.int().min(0) })),
+  parts: z.array(
+    z.object({
+      id: z.string(),
+      shardId: z.string(),
+      sizeBytes: z.int().min(0),
+      checksum: z.string().optional(),
+    }),
+  ),
 })
 
 export type PartList = z.output<typeof listSchema>
@@ -73,14 +82,17 @@ export async function readParts(
   return Readable.from(chunks(), { objectMode: false }).once('close', () => first?.destroy())
 }
 
-async function placedParts(scope: BucketScope, pointer: PartsPointer): Promise<readonly PlacedPart[]> {
+/** Throws like readPartList(). */
+export async function placedParts(scope: BucketScope, pointer: PartsPointer): Promise<readonly PlacedPart[]> {
   const name = folderOfUpload(scope, pointer.uploadId) + listPrefix + pointer.listId
   const cached = scope.context.partLists.get(name)
   if (cached !== undefined) return cached
   const placed: PlacedPart[] = []
   let offset = 0
-  for (const { id, shardId, sizeBytes } of (await readPartList(scope, pointer)).parts) {
-    placed.push({ id, shardId, offset, sizeBytes })
+  const { parts, checksumAlgorithm: algorithm } = await readPartList(scope, pointer)
+  for (const { id, shardId, sizeBytes, checksum: value } of parts) {
+    const checksum = algorithm === undefined || value === undefined ? undefined : { algorithm, value }
+    placed.push({ id, shardId, offset, sizeBytes, checksum })
     offset += sizeBytes
   }
   scope.context.partLists.set(name, placed)

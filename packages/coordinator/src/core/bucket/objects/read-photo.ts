@@ -4,7 +4,8 @@ import { ClusterError, requireRange } from '@backpack/protocol'
 import { type BucketScope, requireEveryNode, storedNameOf } from './bucket-scope.js'
 import type { OpenPhoto, Photo, PhotoRange } from './bucket.js'
 import { findName, isLive, liveIn, type LiveNeedle, lookUp } from './find-name.js'
-import { readParts } from './part-list.js'
+import type { PlacedPart } from '../../nodes/bucket-caches.js'
+import { placedParts, readParts } from './part-list.js'
 import { photoOf, pointerIn } from './photo-of.js'
 import { agrees, readChecked } from './read-checked.js'
 import { type OpenBlob, readNeedle, type WantedNeedle } from '../../read/read-replicas.js'
@@ -16,6 +17,21 @@ const triesMax = 5
 export async function headPhoto(scope: BucketScope, photoName: string): Promise<Photo | undefined> {
   const live = await findLive(scope, storedNameOf(scope, photoName))
   return live && photoOf(photoName, live.shard.id, live.blob)
+}
+
+export interface PhotoLayout {
+  readonly photo: Photo
+  /** Undefined unless it is a multipart photo. */
+  readonly parts: readonly PlacedPart[] | undefined
+}
+
+/** Like headPhoto(), with the parts. */
+export async function layoutOfPhoto(scope: BucketScope, photoName: string): Promise<PhotoLayout | undefined> {
+  const live = await findLive(scope, storedNameOf(scope, photoName))
+  if (live === undefined) return undefined
+  const pointer = pointerIn(live.blob)
+  const photo = photoOf(photoName, live.shard.id, live.blob)
+  return { photo, parts: pointer && (await placedParts(scope, pointer)) }
 }
 
 /** See Bucket.get(). */
