@@ -144,6 +144,8 @@ export const coordinatorLimits = {
   nameIndexMs: 5_000,
   /** A bucket that is being deleted accepts uploads again after this time. */
   bucketClosedMs: 15_000,
+  /** Through S3, every part of a multipart upload but the last needs this size. */
+  partBytesMin: 5 * mebibyte,
   /** A multipart upload expires after this time. */
   partUploadMs: 86_400_000,
   /** How long parts remain after their photo or upload is gone, for requests in flight. */

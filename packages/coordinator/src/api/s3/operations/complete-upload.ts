@@ -14,7 +14,6 @@ import { partsMax, uploadAddressOf } from './multipart.js'
 import { statedExpiryOf } from './put-object.js'
 import { checkUpload, type ListedPart } from './upload-checksum.js'
 
-const partBytesMin = 5 * 1024 * 1024
 /** 10,000 parts with their checksums have about 2 MB. */
 const documentBytesMax = 3 * 1024 * 1024
 
@@ -43,7 +42,7 @@ async function complete(call: Call, parts: readonly NamedPart[]): Promise<ApiRes
   }
   const options = {
     ...writeConditionsOf(headers),
-    partBytesMin,
+    partBytesMin: call.core.limits.partBytesMin,
     checksumsOf,
     expiresAtMs: statedExpiryOf(headers),
   }
