@@ -152,6 +152,12 @@ export const coordinatorLimits = {
   partsGraceMs: 300_000,
   /** How often the leading coordinator looks for parts that nobody has removed. */
   partsSweepEveryMs: 3_600_000,
+  /** The shortest rest between two passes of a bucket's lifecycle rules, and after a failure. */
+  lifecycleEveryMs: 60_000,
+  /** How many objects these passes list, look up and delete in a second, for all buckets together. */
+  lifecycleListedPerSecond: 10_000,
+  lifecycleLookupsPerSecond: 500,
+  lifecycleDeletesPerSecond: 50,
   /** How often buckets are tried while the status is being requested, and while it is not. */
   bucketCheckMs: 5_000,
   bucketCheckIdleMs: 600_000,

@@ -15,6 +15,8 @@ export interface ConditionalOptions {
   readonly name: string
   /** Throws if the condition does not hold. It is called again if the name changes before the write. */
   readonly check: (finding: Finding) => void
+  /** Replaces the clock. It gets the version that the check saw, and those of all known intents. */
+  readonly chooseVersion?: (seen: string, intended: readonly string[]) => string
 }
 
 /** How often the condition is evaluated while unconditional writes keep changing the name. */
@@ -84,7 +86,7 @@ export class ConditionalWrite implements WriteGuard {
     await this.#requireLock()
     await Promise.all([
       this.#intents.remove(this.#own.slice(0, -1)),
-      this.#intents.removeConfirmed(this.#earlier),
+      this.#intents.removeConfirmed(this.#earlier.filter(({ version }) => version < intent.version)),
     ]).catch(ignoreUnreachable)
   }
 
@@ -114,7 +116,9 @@ export class ConditionalWrite implements WriteGuard {
   /** Whoever takes the lock after this has resolved finds the intent. */
   async #record(shard: Shard): Promise<WriteIntent> {
     const known = [this.#seen, ...[...this.#earlier, ...this.#own].map(({ version }) => version)]
-    const version = asConditional(await this.#scope.context.versions.next(known.sort().at(-1)))
+    const version =
+      this.#options.chooseVersion?.(this.#seen, known.slice(1)) ??
+      asConditional(await this.#scope.context.versions.next(known.sort().at(-1)))
     const intent = await this.#intents.add({ version, expected: this.#seen, shardId: shard.id })
     try {
       await this.#requireLock()
