@@ -57,6 +57,7 @@ export type { PutReceipt, PutRequest } from './upload/handle-put.js'
 
 // Pure functions and errors
 export { accessDenied, asIn2013 } from './placement/placement-errors.js'
+export { type FormFile, isForm, openForm } from './receive/form-file.js'
 export { UploadMoved } from './receive/upload-counters.js'
 
 // Alarms. `backpack-cluster status` evaluates them itself if no coordinator responds.

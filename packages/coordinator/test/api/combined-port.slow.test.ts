@@ -14,6 +14,7 @@ import sharp from 'sharp'
 import { describe, expect, test } from 'vitest'
 import { sharedFixture } from '../helpers/shared-fixture.js'
 import { jpegOf } from '../images/small-images.js'
+import { signLinkV2 } from '../s3/forms.js'
 import type { Prepared } from '../s3/signing.js'
 import { anonymous, type Sent, smallS3 } from '../s3/small-s3.js'
 
@@ -33,6 +34,22 @@ describe('without TLS', () => {
       return outcome === '200' ? (await sharp(body).metadata()).width : outcome
     }
     return { ...cluster, jpeg, widthAt }
+  })
+
+  test('a link with Signature Version 2 opens the variants of the object that it reads, and no more', async () => {
+    const { ask, widthAt } = await shared()
+    const link = (signed: string, more = '') => `/photos/cat.jpg?${signLinkV2(signed)}&w=50${more}`
+    const reading = 'GET /photos/cat.jpg'
+    expect(await widthAt(link(reading), anonymous)).toBe(50)
+    expect((await ask(`GET ${link(reading)}`, anonymous)).headers['cache-control']).toBe('private, no-store')
+    for (const target of [
+      link('GET /photos/dog.jpg'),
+      link('HEAD /photos/cat.jpg'),
+      link(`${reading}?acl`),
+      link(`${reading}?partNumber=2`, '&partNumber=2'),
+      link(reading, '&x-backpack-a=1'),
+    ])
+      expect(await widthAt(target, anonymous), target).toMatch(/^403/)
   })
 
   test('size parameters resize, also when added to a presigned link or signed into it', async () => {

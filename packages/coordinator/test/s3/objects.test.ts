@@ -190,7 +190,6 @@ test('an unimplemented operation is reported as such, and leaves the object unch
     'PUT /photos/a?novelty',
     'DELETE /photos?policy',
     'GET /photos?lifecycle',
-    'POST /photos',
   ])
     expect(await outcome(line), line).toBe('501 NotImplemented')
   for (const line of ['DELETE /photos/a?versionId=7', 'PUT /photos/a?partNumber=1'])

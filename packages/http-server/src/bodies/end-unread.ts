@@ -16,6 +16,8 @@ export function endUnread(request: IncomingMessage, response: ServerResponse): v
   const chunked = headers['transfer-encoding'] !== undefined
   const large = Number(headers['content-length'] ?? 0) > unreadBytesMax
   if ((chunked || large) && !readableEnded) endConnection(request, response)
+  // node:http discards the rest only of a body that nobody began to read.
+  else if (!readableEnded && request.readableDidRead) request.removeAllListeners('readable').resume()
 }
 
 /** Closes the connection after this response, whatever the client still sends. Call it before the head is written, too. */

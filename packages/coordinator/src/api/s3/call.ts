@@ -3,8 +3,8 @@ import type { NamedBucket } from '@backpack/cluster-model'
 import type { Core, CoreBucket } from '../../core/index.js'
 import { checkRight, type Right } from '../auth/bucket-rights.js'
 import type { Signature } from '../auth/signature.js'
-import type { ApiRequest } from '../common/messages.js'
-import type { Target } from '../common/target.js'
+import type { ApiRequest, ApiResponse } from '../common/messages.js'
+import { encodePath, type Target } from '../common/target.js'
 
 export interface Call {
   readonly core: Core
@@ -17,6 +17,9 @@ export interface Call {
   readonly right: Right | undefined
 }
 
+/** Carries out another request, with the checks of its route. */
+export type Perform = (call: Call) => Promise<ApiResponse>
+
 /** Checks the sender's permission against the current model. Throws like checkRight(). */
 export function allowedBucket({ core, signature, target, right = 'manage' }: Call): NamedBucket {
   return checkRight(core.snapshot(), signature, target.bucket, right)
@@ -24,4 +27,10 @@ export function allowedBucket({ core, signature, target, right = 'manage' }: Cal
 
 export function bucketOf({ core, request, target }: Call): CoreBucket {
   return core.bucket(target.bucket, request.requester)
+}
+
+/** Libraries store this as the address of an upload. Only its sender gets it, so the headers can be trusted. */
+export function urlOf({ request: { headers }, target }: Call): string {
+  const scheme = headers.get('x-forwarded-proto') === 'https' ? 'https' : 'http'
+  return `${scheme}://${headers.get('host') ?? ''}${encodePath(target.path)}`
 }

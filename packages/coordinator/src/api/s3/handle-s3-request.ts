@@ -90,32 +90,44 @@ export async function handleS3Request(
 
 async function operate(core: Core, sent: ApiRequest, target: Target): Promise<ApiResponse> {
   const { method, headers } = sent
-  const cors = core.snapshot().buckets.get(target.bucket)?.cors
   if (method === 'OPTIONS') {
+    const cors = core.snapshot().buckets.get(target.bucket)?.cors
     if (cors === undefined) throw noSuchBucket(target.bucket)
     if (hasBody(sent)) await refuseBody(sent)
     return preflightResponse(cors, headers)
   }
   const signature = signatureOf(sent, target)
   const route = routeOf(method, target)
-  const [operation, right] = route
+  const [operation, right, body] = route
   // Third parties append arbitrary parameters to the URL of a public photo.
   if (target.isQueryMalformed && (signature !== undefined || operation !== getObject)) throw invalidUri()
   const request = signature?.claim.isLink === true ? withHeadersOfLink(sent, target) : sent
   requirePathStyle(request, target)
-  if (hasBody(request)) await checkBody(route, request)
   const call: Call = { core, request, target, signature, right }
+  // A form names its sender and its key in its body, so it is checked later, as the PutObject that it becomes.
+  if (body === 'form') return await operation(call, perform)
+  if (hasBody(request)) await checkBody(route, request)
+  return await perform(call, route)
+}
+
+async function perform(
+  call: Call,
+  [operation] = routeOf(call.request.method, call.target),
+): Promise<ApiResponse> {
+  const { core, request, target, right } = call
+  const { method } = request
   if (right !== undefined) allowedBucket(call)
   if (method !== 'GET' && method !== 'HEAD') {
     // CORS rules apply to objects. A page that they allow to upload may not change the rules.
-    refuseForeignPage(right === 'write' ? (cors ?? []) : [], request)
+    const cors = right === 'write' ? core.snapshot().buckets.get(target.bucket)?.cors : undefined
+    refuseForeignPage(cors ?? [], request)
     checkWriteHeaders(request)
     // For objects, the core checks this just before it writes.
     if (right !== 'write') await requireWaiting(request.requester)
   }
-  refuseObjectLock(sent, target)
+  refuseObjectLock(request, target)
   checkVersionId(target.query.get('versionId') || undefined)
-  return await operation(call)
+  return await operation(call, perform)
 }
 
 /** Undefined for an anonymous request. Throws ApiError. */

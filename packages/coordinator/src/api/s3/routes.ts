@@ -3,7 +3,7 @@ import type { Right } from '../auth/bucket-rights.js'
 import { ApiError } from '../common/api-error.js'
 import type { ApiResponse } from '../common/messages.js'
 import type { Target } from '../common/target.js'
-import type { Call } from './call.js'
+import type { Call, Perform } from './call.js'
 import {
   deleteBucketCors,
   getBucketCors,
@@ -20,12 +20,13 @@ import { getObject } from './operations/get-object.js'
 import { listMultipartUploads, listObjects, listObjectVersions } from './operations/listings.js'
 import { abortMultipartUpload, createMultipartUpload, listParts, uploadPart } from './operations/multipart.js'
 import { getObjectAttributes } from './operations/object-attributes.js'
+import { postObject } from './operations/post-object.js'
 import { putObject } from './operations/put-object.js'
 
-type Operation = (call: Call) => ApiResponse | Promise<ApiResponse>
+type Operation = (call: Call, perform: Perform) => ApiResponse | Promise<ApiResponse>
 /** What an operation reads from the body of its request. An `upload` has no body if it is a copy. Any other body is refused. */
-type Body = 'document' | 'upload'
-export type Route = readonly [operation: Operation, right?: Right, body?: Body]
+type Body = 'document' | 'form' | 'upload'
+export type Route = readonly [operation: Operation, right?: Right | undefined, body?: Body]
 
 const routes = (table: Record<string, Route>): ReadonlyMap<string, Route> => new Map(Object.entries(table))
 
@@ -42,6 +43,7 @@ const ofBucket = routes({
   'GET cors': [getBucketCors, 'list'],
   PUT: [createBucket],
   'PUT cors': [putBucketCors, 'manage', 'document'],
+  POST: [postObject, undefined, 'form'],
   'POST delete': [deleteObjects, 'write', 'document'],
   DELETE: [deleteBucket, 'manage'],
   'DELETE cors': [deleteBucketCors, 'manage'],
@@ -96,14 +98,9 @@ export function routeOf(method: string, { bucket, key, query }: Target): Route {
   if (route !== undefined) return route
   if (name !== method)
     throw new ApiError('NotImplemented', `Backpack does not implement this operation: ${name}`)
-  if (method === 'POST' && bucket !== '' && key === '')
-    throw new ApiError(
-      'NotImplemented',
-      'Backpack does not support POST form uploads: use a presigned URL for PUT',
-    )
   throw new ApiError('MethodNotAllowed', 'The specified method is not allowed against this resource.')
 }
 
 function uploadOrCopy(upload: Operation, copy: Operation): Operation {
-  return (call) => (call.request.headers.has(copySourceHeader) ? copy(call) : upload(call))
+  return (call, perform) => (call.request.headers.has(copySourceHeader) ? copy : upload)(call, perform)
 }

@@ -1,13 +1,32 @@
 // Extracts the file from an HTML form (RFC 7578) as it streams in.
 import { ClusterError } from '@backpack/protocol'
-import type { Readable } from 'node:stream'
-import { pipeline } from 'node:stream/promises'
+import { setImmediate } from 'node:timers/promises'
 
 const formPattern = /^multipart\/form-data\b/i
 const plainEncoding = /^(?:7bit|8bit|binary)$/i
-/** Other fields, such as the name of a button, are left out. */
-const fieldsMax = 100
 const fieldBytesMax = 64 * 1024
+
+export interface FormRules {
+  /** The name of the file's field, in lower case. Default: a part is the file if it has a file name or binary content. */
+  readonly fileField?: string
+  /** Keeps the fields. The limit applies to everything in the form but the bytes of the file. Default: fields are left out. */
+  readonly otherBytesMax?: number
+}
+
+export interface FormFile {
+  /** Those before the file. Later ones, such as the name of a button, are left out. */
+  readonly fields: readonly (readonly [name: string, value: string])[]
+  /** Without folders. Undefined if the part has none. */
+  readonly name: string | undefined
+  readonly type: string
+  /** Ends only when the whole form has arrived and is valid. Throws like openForm(): then the bytes that came are not a whole file. */
+  readonly bytes: AsyncIterable<Buffer>
+  /** Stops reading the body. Call it in any case. */
+  close(): Promise<void>
+}
+
+type FileHead = Pick<FormFile, 'name' | 'type'> & { readonly encoding: string }
+type FormPiece = FormFile['fields'][number] | FileHead | Buffer
 
 /** A PUT of a form is rejected earlier. */
 export function isForm(contentType: string | undefined): contentType is string {
@@ -15,65 +34,97 @@ export function isForm(contentType: string | undefined): contentType is string {
 }
 
 /**
- * The bytes of the only file. `onType` gets its type before the first of them. Throws REQUEST_INVALID, and what `body` throws. Then
- * the bytes that came are not a whole file.
+ * Reads a form up to the first byte of its only file. Throws what `body` throws, and REQUEST_INVALID with `details.form`: `malformed`,
+ * `tooLarge` or `files`.
  */
-export async function* fileOfForm(
+export async function openForm(
   body: AsyncIterable<Buffer>,
   contentType: string,
-  onType: (type: string) => void,
-): AsyncGenerator<Buffer, void, undefined> {
-  // Loaded here, because few uploads are forms.
-  const { Busboy } = await import('@fastify/busboy')
-  let form: InstanceType<typeof Busboy>
-  try {
-    const limits = { fields: fieldsMax, fieldSize: fieldBytesMax }
-    form = new Busboy({ headers: { 'content-type': contentType }, limits })
-  } catch (cause) {
-    throw invalid('The form has no boundary', cause)
+  rules: FormRules = {},
+): Promise<FormFile> {
+  const pieces = piecesOf(body, contentType, rules)
+  const close = async () => void (await pieces.return())
+  const fields: FormFile['fields'][number][] = []
+  for (let next = await pieces.next(); next.done !== true; next = await pieces.next()) {
+    const piece = next.value
+    if ('encoding' in piece)
+      return { fields, name: piece.name, type: piece.type, bytes: bytesOf(piece, pieces), close }
+    if (!Buffer.isBuffer(piece) && rules.otherBytesMax !== undefined) fields.push(piece)
   }
-  let file: Readable | undefined
-  let fault: ClusterError | undefined
-  let hasName = false
-  const opened = new Promise<void>((resolve) => {
-    form.on('file', (_field, stream, name, encoding, type) => {
-      hasName = (name ?? '') !== ''
-      if (file !== undefined) fault = invalid('The form must have one file: each has its own address')
-      else if (!plainEncoding.test(encoding)) fault = invalid('The file in the form is encoded')
-      if (fault === undefined) onType(type)
-      else stream.resume()
-      file ??= stream
-      resolve()
-    })
-  })
-  let broken: unknown
-  let isEmpty = true
-  const sent = pipeline(body, form).catch((error: unknown) => {
-    broken = error
-    file?.destroy(error as Error)
-  })
-  await Promise.race([opened, sent])
-  try {
-    if (file !== undefined && fault === undefined) {
-      for await (const chunk of file as AsyncIterable<Buffer>) {
-        isEmpty = false
-        yield chunk
-      }
-    }
-  } catch (error) {
-    broken ??= error
-  } finally {
-    // A consumer that stops reading early exits here.
-    if (!form.writableFinished && (broken !== undefined || file?.readableEnded !== true)) file?.resume()
-  }
-  await sent
-  if (broken !== undefined)
-    throw broken instanceof ClusterError ? broken : invalid('The form ends early', broken)
-  if (fault !== undefined) throw fault
-  // A browser sends a nameless part without a byte when nobody has chosen a file.
-  if (file === undefined || (isEmpty && !hasName)) throw invalid('The form has no file')
+  throw invalid('files', 'The form has no file')
 }
 
-function invalid(message: string, cause?: unknown): ClusterError {
-  return new ClusterError('REQUEST_INVALID', message, { cause })
+async function* bytesOf({ name, type }: FileHead, pieces: AsyncIterable<FormPiece>): AsyncGenerator<Buffer> {
+  let isEmpty = true
+  for await (const piece of pieces) {
+    if (!Buffer.isBuffer(piece)) continue
+    isEmpty = false
+    yield piece
+  }
+  // A browser sends a nameless binary part without a byte when nobody has chosen a file.
+  if (isEmpty && (name === '' || (name === undefined && type === 'application/octet-stream')))
+    throw invalid('files', 'The form has no file')
+}
+
+/** Reads the next chunk of the body only when the pieces of the last one were taken. */
+async function* piecesOf(
+  body: AsyncIterable<Buffer>,
+  contentType: string,
+  { fileField, otherBytesMax }: FormRules,
+): AsyncGenerator<FormPiece, void, undefined> {
+  const parser = await parserFor(contentType, { fileField, fieldSize: otherBytesMax ?? fieldBytesMax })
+  const pieces: FormPiece[] = []
+  let fault: ClusterError | undefined
+  let [files, otherBytes, isWhole] = [0, 0, false]
+  const fail = (cause: unknown) => void (fault ??= malformed(cause))
+  parser.on('error', fail).on('finish', () => (isWhole = true))
+  parser.on('field', (name, value) => pieces.push([name ?? '', value]))
+  parser.on('file', (_field, stream, name, encoding, type) => {
+    if (++files > 1) fault ??= invalid('files', 'The form must have one file: each has its own address')
+    if (!plainEncoding.test(encoding)) fault ??= invalid('malformed', 'The file in the form is encoded')
+    pieces.push({ name, type, encoding })
+    stream.on('error', fail).on('data', (bytes: Buffer) => {
+      otherBytes -= bytes.length
+      pieces.push(bytes)
+    })
+  })
+  // The parser does no I/O, so by the next turn it has done all that it can. Waiting for its callbacks could take forever.
+  for await (const chunk of body) {
+    otherBytes += chunk.length
+    parser.write(chunk)
+    await setImmediate()
+    if (otherBytes > (otherBytesMax ?? Number.POSITIVE_INFINITY))
+      throw invalid('tooLarge', `Apart from its file, the form must not exceed ${otherBytesMax} bytes`)
+    if (fault !== undefined || parser.writableLength > 0) throw fault ?? malformed()
+    yield* pieces.splice(0)
+  }
+  parser.end()
+  await setImmediate()
+  if (fault !== undefined || !isWhole) throw fault ?? malformed()
+  yield* pieces
+}
+
+async function parserFor(
+  contentType: string,
+  { fileField, fieldSize }: { fileField: string | undefined; fieldSize: number },
+) {
+  // Loaded here, because few uploads are forms.
+  const { Busboy } = await import('@fastify/busboy')
+  try {
+    return new Busboy({
+      headers: { 'content-type': contentType },
+      limits: { fieldSize },
+      ...(fileField !== undefined && { isPartAFile: (name) => name?.toLowerCase() === fileField }),
+    })
+  } catch (cause) {
+    throw invalid('malformed', 'The form has no boundary', cause)
+  }
+}
+
+function malformed(cause?: unknown): ClusterError {
+  return invalid('malformed', 'The form ends early, or is malformed', cause)
+}
+
+function invalid(form: 'malformed' | 'tooLarge' | 'files', message: string, cause?: unknown): ClusterError {
+  return new ClusterError('REQUEST_INVALID', message, { form, cause })
 }

@@ -7,7 +7,7 @@ import type { SpaceGuard } from '@backpack/system'
 import type { IncomingMessage } from 'node:http'
 import type { BodyAttributes } from '../object-attributes.js'
 import type { CoordinatorLimits } from '../limits.js'
-import { fileOfForm, isForm } from './form-file.js'
+import { isForm, openForm } from './form-file.js'
 import { SpoolFile } from './spool-file.js'
 
 /** release() frees its memory or its file, and never throws. */
@@ -161,11 +161,15 @@ export class UploadReceiver {
     formType: string,
     { client, silenceMs, mayBeEmpty }: UploadSender,
   ): Promise<ReceivedBody> {
-    let contentType: string | undefined
-    const file = fileOfForm(this.#bodies.chunks(request, silenceMs), formType, (type) => {
-      contentType = type
-    })
-    return { ...(await this.receiveParts(file, undefined, { client, mayBeEmpty })), contentType }
+    const file = await openForm(this.#bodies.chunks(request, silenceMs), formType)
+    try {
+      return {
+        ...(await this.receiveParts(file.bytes, undefined, { client, mayBeEmpty })),
+        contentType: file.type,
+      }
+    } finally {
+      await file.close()
+    }
   }
 
   /** For a body with a known length, whose memory is already reserved. */
