@@ -138,7 +138,7 @@ export class ModelVersion {
 
   /** A store can learn a version shortly before it gets its digests. */
   async #reachUnread(version: number, cause: unknown): Promise<void> {
-    const { watch, limits, fetchDigests } = this.#context
+    const { tree, watch, limits, fetchDigests } = this.#context
     const untilMs = performance.now() + limits.modelCatchUpMs
     while (true) {
       const fetched = await fetchDigests(version)
@@ -152,8 +152,8 @@ export class ModelVersion {
         }
         return
       }
-      if (performance.now() >= untilMs) throw outdated(cause)
-      await delay(digestsPollMs, undefined, { ref: false })
+      if (performance.now() >= untilMs || tree.state === 'closed') throw outdated(cause)
+      await delay(digestsPollMs)
     }
   }
 }

@@ -65,8 +65,10 @@ export class StoreUuids {
       this.#warnOnce(node, `twin ${twin.id}`, message, { other: twin.id })
       return
     }
-    // Without a record of the store's epochs, the old UUID is the only sign that it has lost its data.
-    if (node.storeUuid !== undefined && (await readEpochRecord(tree, node))?.run === undefined) {
+    // Without a record of the store's epochs, the old UUID is the only sign that it has lost its data. That of a
+    // local store is not replaced here.
+    const isReplaced = node.storeUuid !== undefined && node.localDirectory === undefined
+    if (isReplaced && (await readEpochRecord(tree, node))?.run === undefined) {
       for (const { id, nodes: members } of watch.snapshot.shards.values())
         if (members.some((member) => member.id === node.id)) await markIncomplete(tree, id, 0)
     }
