@@ -63,6 +63,8 @@ export function parseLines(lines: string): ListEntry[] {
     .slice(0, -1)
     .map((line) => {
       const entry = JSON.parse(line) as ListedPrefix | (Omit<ListedBlob, 'version'> & { version: string })
+      // They are for coordinators.
+      Reflect.deleteProperty(entry, 'attributes')
       return 'prefix' in entry ? entry : { ...entry, version: BigInt(`0x${entry.version}`) }
     })
 }

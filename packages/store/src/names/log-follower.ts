@@ -1,10 +1,16 @@
 // Reads the index logs of a store from the position that the name index has reached, and adds their records to it.
 import { join } from 'node:path'
 import { nodeDiskFiles } from '../engine/disk/disk-files.js'
+import type { IndexRecord } from '../engine/volume/index-format.js'
 import { IndexLogReader } from '../engine/volume/index-log-reader.js'
-import { indexFileName } from '../engine/volume/volume-file.js'
+import { indexFileName, volumeFileName } from '../engine/volume/volume-file.js'
+import { readAttributes } from './listed-attributes.js'
 import type { KnownVolume } from './name-folder.js'
 import type { NameTable } from './name-table.js'
+
+const needlesAtOnce = 32
+/** On a slow disk, the needles of one block are read in several steps, so that the worker keeps responding. */
+const readingMsMax = 5_000
 
 export interface FollowedVolume extends KnownVolume {
   /** How long its index log is. All of that is written. */
@@ -83,7 +89,8 @@ export class LogFollower {
         if (piece === undefined)
           throw new Error(`The index log of volume ${volumeId} is damaged. The next start repairs it`)
         const { coversToBytes, validBytes: atBytes } = reader
-        await this.#table.apply(piece, volumeId, { identity, coversToBytes })
+        const read = (records: readonly IndexRecord[]) => this.#readAttributes(volumeId, records)
+        if (!(await this.#table.apply(piece, volumeId, { identity, coversToBytes }, read))) return
         this.#pass(volumeId, { atBytes, coversToBytes })
         if (!mayGoOn()) return
       }
@@ -106,6 +113,21 @@ export class LogFollower {
     this.#readBytes -= this.#places.get(volumeId)?.atBytes ?? 0
     this.#volumes.delete(volumeId)
     this.#places.delete(volumeId)
+  }
+
+  async #readAttributes(volumeId: number, records: readonly IndexRecord[]): Promise<string[]> {
+    const untilMs = performance.now() + readingMsMax
+    const file = await nodeDiskFiles.open(join(this.#directory, volumeFileName(volumeId)), 'r')
+    const found: string[] = []
+    try {
+      do {
+        const some = records.slice(found.length, found.length + needlesAtOnce)
+        found.push(...(await Promise.all(some.map((record) => readAttributes(file, record)))))
+      } while (found.length < records.length && performance.now() < untilMs)
+      return found
+    } finally {
+      await file.close()
+    }
   }
 
   #pass(volumeId: number, place: Place): void {

@@ -4,7 +4,7 @@ import type { NeedleRank } from '../engine/volume/blob-version.js'
 import { type IndexRecord, needsNewerRelease } from '../engine/volume/index-format.js'
 
 /** If this number changes, every store rebuilds its index. */
-export const namesFormat = 2
+export const namesFormat = 3
 const entryBytes = 24
 const checksumBytes = 4
 
@@ -30,6 +30,8 @@ export interface NameEntry extends NeedleRank {
   readonly expirySeconds: number
   /** For a hidden entry, the last volume that has the needle. The entry is removed with that volume. 0 for a listed entry. */
   readonly volumeId: number
+  /** See listed-attributes.ts. Empty if there are none. */
+  readonly attributes: string
 }
 
 export function isListed({ volumeId }: NameEntry): boolean {
@@ -44,13 +46,15 @@ export function keyOf(space: number, name: Buffer): Buffer {
 }
 
 export function encodeEntry(key: Buffer, entry: NameEntry): Buffer {
-  const bytes = Buffer.allocUnsafe(entryBytes + checksumBytes)
+  const end = entryBytes + entry.attributes.length
+  const bytes = Buffer.allocUnsafe(end + checksumBytes)
   bytes.writeBigUInt64BE(entry.version, 0)
   bytes.writeUInt32BE(entry.dataChecksum, 8)
   bytes.writeUInt32BE(entry.detailsChecksum, 12)
   bytes.writeUInt32BE(isListed(entry) ? entry.dataLength : entry.volumeId, 16)
   bytes.writeUInt32BE(isListed(entry) ? entry.expirySeconds : Number(entry.tombstone), 20)
-  bytes.writeUInt32BE(checksumOf(key, bytes.subarray(0, entryBytes)), entryBytes)
+  if (end > entryBytes) bytes.write(entry.attributes, entryBytes, 'latin1')
+  bytes.writeUInt32BE(checksumOf(key, bytes.subarray(0, end)), end)
   return bytes
 }
 
@@ -67,6 +71,7 @@ export function decodeEntry(key: Buffer, bytes: Buffer): NameEntry {
     dataLength: isPhoto ? first : 0,
     expirySeconds: isPhoto ? second : 0,
     volumeId: isPhoto ? 0 : first,
+    attributes: attributesIn(bytes),
   }
 }
 
@@ -81,7 +86,13 @@ export function listedFields(key: string, bytes: Buffer) {
     dataChecksum: bytes.readUInt32BE(8),
     dataLength: bytes.readUInt32BE(16),
     expirySeconds: bytes.readUInt32BE(20),
+    attributes: attributesIn(bytes),
   }
+}
+
+function attributesIn(bytes: Buffer): string {
+  const end = bytes.length - checksumBytes
+  return end === entryBytes ? '' : bytes.toString('latin1', entryBytes, end)
 }
 
 export function encodeJson(key: Buffer, value: object): Buffer {
@@ -112,7 +123,7 @@ function checksumOf(key: Buffer | string, value: Buffer): number {
   return crc32(value, crc32(key))
 }
 
-/** What a record of the volume's index log says about its name. */
+/** What a record of the volume's index log says about its name. That excludes attributes. */
 export function entryOf(record: IndexRecord, volumeId: number): NameEntry {
   const { version, tombstone, dataChecksum, detailsChecksum, dataLength, expirySeconds } = record
   const isHidden = tombstone || needsNewerRelease(record)
@@ -124,5 +135,6 @@ export function entryOf(record: IndexRecord, volumeId: number): NameEntry {
     dataLength: isHidden ? 0 : dataLength,
     expirySeconds: isHidden ? 0 : expirySeconds,
     volumeId: isHidden ? volumeId : 0,
+    attributes: '',
   }
 }

@@ -1,6 +1,7 @@
 // Reads one page of the name index as lines of JSON. With a delimiter, names that continue after it are grouped into one line, like
 // the files of a folder. Names are strings here, since that takes half the time. LevelDB compares their UTF-8.
 import { hasExpired } from '../engine/volume/blob-metadata.js'
+import { attributesField } from './listed-attributes.js'
 import { keySpaces, listedFields } from './name-entry.js'
 import type { NameDatabase } from './name-table.js'
 
@@ -117,5 +118,5 @@ function photoLine(name: string, fields: ReturnType<typeof listedFields>): strin
   const expiry = expirySeconds === 0 ? '' : `,"expiresAtMs":${expirySeconds * 1000}`
   const about = `"sizeBytes":${dataLength},"version":"${versionHex}","checksum":${dataChecksum}`
   const etag = `"etag":"\\"${versionHex}-${checksumHex}\\""`
-  return `{"name":${JSON.stringify(name)},${about},${etag},"modifiedAtMs":${versionMs}${expiry}}\n`
+  return `{"name":${JSON.stringify(name)},${about},${etag},"modifiedAtMs":${versionMs}${expiry}${attributesField(name, fields.attributes)}}\n`
 }

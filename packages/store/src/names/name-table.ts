@@ -4,6 +4,7 @@ import type { ClassicLevel } from 'classic-level'
 import { hasExpired } from '../engine/volume/blob-metadata.js'
 import { compareRank } from '../engine/volume/blob-version.js'
 import { IndexCursor, type IndexPiece, type IndexRecord, isErased } from '../engine/volume/index-format.js'
+import { mayHaveAttributes } from './listed-attributes.js'
 import {
   decodeEntry,
   decodeJson,
@@ -43,6 +44,15 @@ interface WriteOptions {
   readonly versionMax?: bigint
   readonly sync?: boolean
 }
+
+interface Change {
+  readonly record: IndexRecord
+  entry: NameEntry
+  readonly revives: boolean
+}
+
+/** Returns the attributes of these needles, or of the first ones if all would take too long. */
+export type AttributesReader = (records: readonly IndexRecord[]) => Promise<readonly string[]>
 
 const stateKey = Buffer.of(keySpaces.state)
 
@@ -113,9 +123,12 @@ export class NameTable {
     await this.#write(this.database.batch(), { marks })
   }
 
-  /** Applies some records of the volume's index log, and the mark after them. */
-  async apply(piece: IndexPiece, volumeId: number, mark: Mark): Promise<void> {
-    const changed = new Map<string, { name: Buffer; entry: NameEntry; revives: boolean }>()
+  /**
+   * Applies some records of the volume's index log, and the mark after them. Returns false if `read` has left needles out. Then the
+   * mark stays, and the next call with this piece does the rest.
+   */
+  async apply(piece: IndexPiece, volumeId: number, mark: Mark, read?: AttributesReader): Promise<boolean> {
+    const changed = new Map<string, Change>()
     let versionMax = this.#versionMax
     for (const record of recordsIn(piece)) {
       const { name, version } = record
@@ -125,17 +138,25 @@ export class NameTable {
       if (version > versionMax) versionMax = version
       if (present !== undefined && !replaces(entry, present)) continue
       const revives = present !== undefined && isListed(entry) && !isListed(present)
-      changed.set(text, { name, entry, revives })
+      changed.set(text, { record, entry, revives })
     }
+    const unread = read === undefined ? [] : await addAttributes([...changed.values()], read)
+    for (const { record } of unread) changed.delete(record.name.toString('latin1'))
     const batch = this.database.batch()
-    for (const { name, entry, revives } of changed.values()) {
+    for (const {
+      record: { name },
+      entry,
+      revives,
+    } of changed.values()) {
       const key = keyOf(isListed(entry) ? keySpaces.listed : keySpaces.hidden, name)
       batch.put(key, encodeEntry(key, entry))
       if (!isListed(entry)) batch.del(keyOf(keySpaces.listed, name))
       else if (revives) batch.del(keyOf(keySpaces.hidden, name))
       if (!isListed(entry) && this.#expiredToSeconds !== 0) batch.del(keyOf(keySpaces.expired, name))
     }
-    await this.#write(batch, { marks: [[volumeId, mark]], versionMax })
+    const isWhole = unread.length === 0
+    await this.#write(batch, { marks: isWhole ? [[volumeId, mark]] : [], versionMax })
+    return isWhole
   }
 
   /** Takes those of these listed entries that have expired out of listings. They must be the current ones. */
@@ -227,6 +248,17 @@ export class NameTable {
     this.#volumeIdMax = volumeIdMax
     for (const [id, mark] of marks) this.marks.set(id, mark)
   }
+}
+
+/** Returns the changes whose needles were not read. */
+async function addAttributes(changes: readonly Change[], read: AttributesReader): Promise<Change[]> {
+  const wanted = changes.filter(({ record, entry }) => isListed(entry) && mayHaveAttributes(record))
+  const found = wanted.length === 0 ? [] : await read(wanted.map(({ record }) => record))
+  for (const [at, attributes] of found.entries()) {
+    const change = wanted[at] as Change
+    change.entry = { ...change.entry, attributes }
+  }
+  return wanted.slice(found.length)
 }
 
 /** A tombstone that compaction has moved is noted in its new volume. */
