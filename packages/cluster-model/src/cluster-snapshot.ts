@@ -78,6 +78,8 @@ export interface CorsRule {
 /** What the manager of a bucket can set. schema/bucket-settings.ts has the limits. */
 export interface BucketSettings {
   readonly cors: readonly CorsRule[]
+  /** The ETags that new objects have in S3 and the image server. Default: those of the stores, which are opaque. */
+  readonly etags?: 'md5' | undefined
 }
 
 /** Shards with one namespace and one access list. The lists of these shards do not apply to its photos. */

@@ -1,7 +1,12 @@
 // The features that a bucket can require of the daemons of its cluster. docs/design/formats/buckets.md describes the feature gate.
 
 /** What this version supports. Coordinators, replicators and image servers list it in the tree, and stores in their statistics. */
-export const supportedFeatures = ['bucket-namespaces', 'bucket-closing'] as const
+export const supportedFeatures = [
+  'bucket-namespaces',
+  'bucket-closing',
+  'md5-etags',
+  'trailing-metadata',
+] as const
 
 export type Feature = (typeof supportedFeatures)[number]
 

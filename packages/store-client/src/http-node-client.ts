@@ -5,6 +5,7 @@ import {
   checksumOfBytes,
   ClusterError,
   type Fence,
+  headerLines,
   headersOfMetadata,
   trailingDeadlineBytes,
   unverifiedHeader,
@@ -153,10 +154,13 @@ export class HttpNodeClient implements NodeClient {
       throw new TypeError('A body must come with its checksum when requests are signed')
     }
     if (metadata !== undefined) await this.#metadataSupport.check(node)
-    if (options.isArriving === true && this.#clusterSecret !== undefined && !Buffer.isBuffer(body)) {
-      // Only a store that accepts batches supports a MAC that trails the body.
-      if (node.storeUuid === undefined || !(await this.#batchSupport.find(node)))
-        options = { ...options, isArriving: false, checksum: await checksumOfBytes(body()) }
+    if (
+      options.isArriving === true &&
+      !Buffer.isBuffer(body) &&
+      !(await this.#takesArriving(node, options))
+    ) {
+      const whole = { isArriving: false, checksum: await checksumOfBytes(body()), finalMetadata: undefined }
+      options = { ...options, ...whole, metadata: options.finalMetadata?.() ?? metadata }
     }
     return this.#write(node, { path, fence: options.fence, signal }, (fence, mayBatch) => {
       const alone = () => this.#putAlone(node, { path, body, fence }, options)
@@ -167,6 +171,15 @@ export class HttpNodeClient implements NodeClient {
         signal,
       })
     })
+  }
+
+  /** Whether the store supports everything that would trail the body. Otherwise it gets the body when that has arrived. */
+  async #takesArriving(node: StoreNode, { fence, finalMetadata }: PutNodeOptions): Promise<boolean> {
+    if (finalMetadata !== undefined && (fence === undefined || !this.#fences.takesTrailingMetadata(node)))
+      return false
+    if (this.#clusterSecret === undefined) return true
+    // Only a store that accepts batches supports a MAC that trails the body.
+    return node.storeUuid !== undefined && (await this.#batchSupport.find(node))
   }
 
   #write<Result>(
@@ -203,6 +216,7 @@ export class HttpNodeClient implements NodeClient {
       checksum,
       isArriving,
       metadata,
+      finalMetadata,
       signal,
       fence: planned,
     }: PutNodeOptions,
@@ -215,8 +229,19 @@ export class HttpNodeClient implements NodeClient {
       planned !== undefined &&
       fence?.deadline !== undefined
     ) {
-      fence = { ...fence, deadline: { clock: fence.deadline.clock, atMs: undefined } }
-      trailer = { sizeBytes: trailingDeadlineBytes, bytes: () => this.#fences.trailerOf(node, planned) }
+      const metadataBytes = finalMetadata && headerLines(metadata?.headers ?? {}).length
+      fence = { ...fence, deadline: { clock: fence.deadline.clock, atMs: undefined, metadataBytes } }
+      trailer = {
+        sizeBytes: trailingDeadlineBytes + (metadataBytes ?? 0),
+        bytes: () =>
+          Buffer.concat([
+            this.#fences.trailerOf(node, planned),
+            headerLines(finalMetadata?.()?.headers ?? {}),
+          ]),
+      }
+    } else if (finalMetadata !== undefined) {
+      // It would store the placeholders.
+      throw new ClusterError('NODE_AWAY', 'The store has stopped accepting fences', { nodeId: node.id })
     }
     const sent = new SentBody(body, sizeBytes, trailer)
     const plain = {

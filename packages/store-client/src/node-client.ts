@@ -127,6 +127,8 @@ export interface PutNodeOptions {
   readonly isArriving?: boolean | undefined
   /** Undefined for most blobs. If set, the blob is sent only to stores that support metadata. */
   readonly metadata?: BlobMetadata | undefined
+  /** For a body that is arriving: `metadata` has placeholders, and this returns metadata of the same length once the body has ended. */
+  readonly finalMetadata?: (() => BlobMetadata | undefined) | undefined
   readonly fence?: WriteFence | undefined
   readonly signal?: AbortSignal | undefined
 }

@@ -31,6 +31,7 @@ import {
   type DeleteOptions,
   encodePut,
   type PutOptions,
+  withFinalHeaders,
 } from './engine/blob/put-rules.js'
 import type { RecoveryReport } from './engine/recovery/recover-volume.js'
 import { type ScanEntry, type ScanOptions, scanStore } from './engine/scan.js'
@@ -135,7 +136,11 @@ export class Store implements AsyncDisposable {
     try {
       checkChecksum(body.dataChecksum, options.checksum)
       this.#state.requireWritable()
-      const result = await this.#writers.blobs.put(name, { encoded, body, options })
+      const result = await this.#writers.blobs.put(name, {
+        encoded: withFinalHeaders(encoded, options),
+        body,
+        options,
+      })
       this.puts.add(body.dataLength, performance.now() - startedAtMs)
       return result
     } finally {

@@ -22,6 +22,7 @@ const corsRulesSchema = z
 /** All but `cors` are optional: earlier versions do not write them. */
 export const bucketSettingsShape = {
   cors: corsRulesSchema,
+  etags: z.literal('md5').optional(),
 } satisfies Record<keyof BucketSettings, z.ZodType>
 
 /** The fields of a bucket, or of its entry, that are settings and have a value. */

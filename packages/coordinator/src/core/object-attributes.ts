@@ -1,6 +1,7 @@
 // What Backpack records about an object besides the user's metadata, and its form in the headers of a needle. Pure.
 // docs/design/formats/buckets.md describes the headers.
 import { attributeHeaders, type BlobHeaders, ClusterError } from '@backpack/protocol'
+import { hash } from 'node:crypto'
 
 export interface ObjectChecksum {
   /** As S3 names it, such as `CRC32C`. */
@@ -39,6 +40,13 @@ export function s3EtagOf({ etag, attributes }: WithAttributes & { readonly etag:
 
 export function s3ModifiedAtMs(photo: WithAttributes & { readonly modifiedAtMs: number }): number {
   return photo.attributes?.modifiedAtMs ?? photo.modifiedAtMs
+}
+
+/** The MD5 of the parts' MD5s, and their number. Undefined if a part was stored before its bucket had MD5 ETags. */
+export function multipartEtagOf(parts: readonly WithAttributes[]): string | undefined {
+  const md5s = parts.map(({ attributes }) => attributes?.etag ?? '')
+  if (!md5s.every((md5) => /^[0-9a-f]{32}$/.test(md5))) return undefined
+  return `${hash('md5', Buffer.from(md5s.join(''), 'hex'))}-${parts.length}`
 }
 
 /** Whether an object can have this ETag, which has no quotes. */

@@ -59,7 +59,7 @@ test('the guard shard survives edits, and a bucket with an unknown feature fails
   const map = JSON.parse(data.toString()) as { photos: { requires: string[] } }
   expect(map.photos).toMatchObject({
     namespace: expect.stringMatching(/^photos\.\.[0-9a-f]{12}$/) as string,
-    requires: ['bucket-namespaces'],
+    requires: ['bucket-namespaces', 'md5-etags'],
     shards: [{ id: '1' }, { id: 'requires-backpack-1_2_0' }],
   })
   expect(coordinator.snapshot.problems).toEqual([])

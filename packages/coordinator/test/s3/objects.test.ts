@@ -136,7 +136,8 @@ test('conditions of a write', async () => {
   const racing = await Promise.all([1, 2, 3].map(() => put({ 'if-none-match': '*' })))
   expect(racing.sort()).toEqual(['200', '412 PreconditionFailed', '412 PreconditionFailed'])
   const headers = { 'if-match': (await ask('HEAD /photos/a')).headers['etag']!.slice(1, -1) }
-  expect([await put(headers), await put(headers)]).toEqual(['200', '412 PreconditionFailed'])
+  const change = () => outcome('PUT /photos/a', { headers, body: 'other bytes' })
+  expect([await change(), await change()]).toEqual(['200', '412 PreconditionFailed'])
   expect(await outcome('DELETE /photos/a', { headers })).toBe('412 PreconditionFailed')
   expect([await outcome('DELETE /photos/a'), await outcome('DELETE /photos/a', { headers })]).toEqual([
     '204',

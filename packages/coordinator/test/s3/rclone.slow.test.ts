@@ -23,7 +23,7 @@ test('rclone touch keeps the expiry of an object, and rclone moveto leaves it be
   const { etag } = (await ask('PUT /photos/temporary', { body: 'photo', headers: expiry })).headers
   await rclone('touch', ':s3:photos/temporary')
   const touched = (await ask('HEAD /photos/temporary')).headers
-  expect(touched['etag']).not.toBe(etag)
+  expect(touched).toMatchObject({ etag, 'x-amz-meta-mtime': expect.any(String) as string })
   expect.soft(touched).toMatchObject(expiry)
   await ask('PUT /photos/temporary', { body: 'photo', headers: expiry })
   expect((await rclone('moveto', ':s3:photos/temporary', ':s3:photos/final')).stderr).toContain('server-side')

@@ -12,7 +12,7 @@ export const trailingDeadlineBytes = 15
 export const plausibleModelMax = 10 ** 14
 export const fenceClockPattern = /^[0-9a-f]{8}$/
 
-const fencePattern = /^(?:(\d{1,15})|-):(?:([0-9a-f]{8}):(\d{1,15}|\+)|-:-):(?:([0-9a-f]{16})|-)$/
+const fencePattern = /^(?:(\d{1,15})|-):(?:([0-9a-f]{8}):(\d{1,15}|\+\d{0,5})|-:-):(?:([0-9a-f]{16})|-)$/
 
 export interface Fence {
   /** The version of the cluster model that the request was planned with. */
@@ -27,10 +27,15 @@ export interface FenceDeadline {
   readonly clock: string
   /** Whole milliseconds on that clock. Undefined: they follow the body. */
   readonly atMs: number | undefined
+  /** If they follow the body: the length of the header lines that follow them, and replace the stored headers of the request. */
+  readonly metadataBytes?: number | undefined
 }
 
 export function formatFence({ model, deadline, expected }: Fence): string {
-  const time = deadline === undefined ? '-:-' : `${deadline.clock}:${deadline.atMs ?? '+'}`
+  const time =
+    deadline === undefined
+      ? '-:-'
+      : `${deadline.clock}:${deadline.atMs ?? `+${deadline.metadataBytes ?? ''}`}`
   return `${model ?? '-'}:${time}:${expected ?? '-'}`
 }
 
@@ -38,12 +43,17 @@ export function formatFence({ model, deadline, expected }: Fence): string {
 export function parseFence(text: string): Fence | undefined {
   const match = fencePattern.exec(text)
   if (match === null) return undefined
-  const [, model, clock, time, expected] = match
+  const [, model, clock, time = '', expected] = match
   return {
     model: model === undefined ? undefined : Number(model),
-    deadline: clock === undefined ? undefined : { clock, atMs: time === '+' ? undefined : Number(time) },
+    deadline: clock === undefined ? undefined : deadlineOf(clock, time),
     expected,
   }
+}
+
+function deadlineOf(clock: string, time: string): FenceDeadline {
+  if (!time.startsWith('+')) return { clock, atMs: Number(time) }
+  return time === '+' ? { clock, atMs: undefined } : { clock, atMs: undefined, metadataBytes: Number(time) }
 }
 
 export function hasTrailingDeadline(fence: Fence | undefined): boolean {

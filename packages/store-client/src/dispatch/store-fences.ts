@@ -4,6 +4,7 @@ import {
   ClusterError,
   codeOf,
   detailOf,
+  type Feature,
   type Fence,
   fenceClockPattern,
   modelHeader,
@@ -16,6 +17,7 @@ import { showNode } from '../node-responses.js'
 import type { ResponseHead } from '../transports/transport.js'
 
 const statsSchema = z.object({
+  features: z.array(z.string()).catch([]),
   fences: z.object({
     clock: z.string().regex(fenceClockPattern),
     nowMs: z.int().min(0),
@@ -39,6 +41,7 @@ interface StoreClock {
   readonly clock: string
   /** The store's time minus performance.now(). A slow response makes it too low, so deadlines are early rather than late. */
   readonly offsetMs: number
+  readonly takesTrailingMetadata: boolean
 }
 
 interface FencedWrite<Result> {
@@ -61,8 +64,12 @@ export class StoreFences {
 
   /** Call it as soon as a store's statistics have arrived. */
   noteStats({ url }: StoreNode, stats: unknown): void {
-    const fences = statsSchema.safeParse(stats).data?.fences
-    this.#clocks.set(url, fences && { clock: fences.clock, offsetMs: fences.nowMs - performance.now() })
+    const { fences, features = [] } = statsSchema.safeParse(stats).data ?? {}
+    const takesTrailingMetadata = features.includes('trailing-metadata' satisfies Feature)
+    this.#clocks.set(
+      url,
+      fences && { clock: fences.clock, offsetMs: fences.nowMs - performance.now(), takesTrailingMetadata },
+    )
     if (fences !== undefined && fences.model > (this.#options.model?.() ?? fences.model))
       this.#noteNewer(fences.model)
   }
@@ -100,6 +107,11 @@ export class StoreFences {
         needsClock = isStale
       }
     }
+  }
+
+  /** False until the store's statistics have arrived. */
+  takesTrailingMetadata({ url }: StoreNode): boolean {
+    return this.#clocks.get(url)?.takesTrailingMetadata === true
   }
 
   /** The deadline that follows a body. Call it when the body has ended. */

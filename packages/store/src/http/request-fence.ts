@@ -1,5 +1,12 @@
 // The fence of a request that comes through node:http.
-import { type Fence, fenceHeader, parseFence, trailingDeadlineBytes } from '@backpack/protocol'
+import {
+  type BlobHeaders,
+  type Fence,
+  fenceHeader,
+  headersInLines,
+  parseFence,
+  trailingDeadlineBytes,
+} from '@backpack/protocol'
 import type { IncomingHttpHeaders } from 'node:http'
 import { StoreError } from '../errors.js'
 
@@ -14,11 +21,11 @@ export function fenceIn(headers: IncomingHttpHeaders): Fence | undefined {
   throw new StoreError('FENCE_INVALID', 'X-Backpack-Fence is not <model>:<clock>:<deadline>:<expected>')
 }
 
-/** Yields the first `sizeBytes`, and reports the deadline that follows them before it ends. Throws FENCE_INVALID. */
+/** Yields the first `sizeBytes`, and reports the deadline and any headers that follow them before it ends. Throws FENCE_INVALID. */
 export async function* beforeDeadline(
   chunks: AsyncIterable<Buffer>,
   sizeBytes: number,
-  onDeadline: (atMs: number) => void,
+  onTrailer: (atMs: number, headers: BlobHeaders | undefined) => void,
 ) {
   let restBytes = sizeBytes
   let text = ''
@@ -28,6 +35,7 @@ export async function* beforeDeadline(
     text += chunk.toString('latin1', data.length)
     if (data.length > 0) yield data
   }
-  if (!deadlinePattern.test(text)) throw new StoreError('FENCE_INVALID', 'No deadline follows the body')
-  onDeadline(Number(text))
+  const deadline = text.slice(0, trailingDeadlineBytes)
+  if (!deadlinePattern.test(deadline)) throw new StoreError('FENCE_INVALID', 'No deadline follows the body')
+  onTrailer(Number(deadline), headersInLines(Buffer.from(text.slice(trailingDeadlineBytes), 'latin1')))
 }

@@ -27,6 +27,11 @@ const rules: Readonly<Record<keyof BucketSettings, SettingRule>> = {
     describe: (name, { cors }) =>
       `Web pages from ${cors.flatMap((rule) => rule.origins).join(', ') || 'no other site'} may send requests to bucket ${name}`,
   },
+  etags: {
+    describe: (name, { etags }) =>
+      `New objects of bucket ${name} get ${etags === 'md5' ? 'MD5' : 'opaque'} ETags; stored objects keep theirs`,
+    gate: { feature: 'md5-etags', action: 'Switching to MD5 ETags' },
+  },
 }
 
 const settingsSchema = z.object(bucketSettingsShape)

@@ -83,9 +83,12 @@ export function newBucket(
     cors: [],
     createdAtMs: Date.now(),
   }
+  // A recovered bucket of 1.1.0 stays one that 1.1.0 can serve.
   if (namespace === name) return { entry, warnings }
-  const gate = { feature: 'bucket-namespaces', action: 'Creating a bucket' } as const
-  return { entry: requireFeature(model, { ...entry, namespace }, gate), warnings }
+  let gated: BucketEntry = { ...entry, namespace, etags: 'md5' }
+  for (const feature of ['bucket-namespaces', 'md5-etags'] as const)
+    gated = requireFeature(model, gated, { feature, action: 'Creating a bucket' })
+  return { entry: gated, warnings }
 }
 
 export function planGrowBucket(

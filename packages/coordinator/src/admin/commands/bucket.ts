@@ -117,6 +117,18 @@ const corsCommand: Command = {
   load: async () => (await edits()).runBucketCors,
 }
 
+const etagsCommand: Command = {
+  usage: 'etags <name> <form>',
+  describe: 'Set the form of the S3 ETags of new objects; stored objects keep theirs',
+  positionals: {
+    name,
+    form: { type: 'string', describe: 'md5, as in a new bucket, or opaque, as in a bucket of 1.1.0' },
+  },
+  options: { ...clusterSecretOption, ...editOptions },
+  examples: [['$0 bucket etags photos md5', 'Let rclone and s3cmd compare the checksums of new objects']],
+  load: async () => (await edits()).runBucketEtags,
+}
+
 const orphansCommand: Command = {
   usage: 'orphans <name>',
   describe: 'List or delete the parts of multipart uploads that no object is found to use',
@@ -195,6 +207,7 @@ export const bucketCommands: CommandGroup = {
     allowCommand,
     denyCommand,
     corsCommand,
+    etagsCommand,
     orphansCommand,
     importCommand,
     showCommand,

@@ -101,3 +101,21 @@ export async function runBucketCors(given: unknown, signal: AbortSignal): Promis
     (tree, options) => setBucketSettings(tree, { name, settings: { cors: none ? [] : [rule] } }, options),
   ])
 }
+
+const etagsSchema = bucketSchema.extend({
+  form: z.enum(['md5', 'opaque'], 'must be md5 or opaque'),
+  clusterSecretFile: pathArgument.optional(),
+})
+
+export async function runBucketEtags(given: unknown, signal: AbortSignal): Promise<void> {
+  const { name, form, ...args } = parseArguments(etagsSchema, given)
+  const clusterSecret = await clusterSecretOf(args)
+  const settings = { etags: form === 'md5' ? form : undefined }
+  return runEdits(args, signal, [
+    async (tree, options) => {
+      await using client = new HttpNodeClient({ clusterSecret })
+      const storeFeatures = await queryStoreFeatures(client, (await readCluster(tree)).servers.values())
+      return setBucketSettings(tree, { name, settings, storeFeatures }, options)
+    },
+  ])
+}

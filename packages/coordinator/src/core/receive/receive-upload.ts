@@ -4,7 +4,9 @@ import type { ResendableBody } from '@backpack/store-client'
 import { type BodyErrors, type BodyReader, type BodySender, FairShares } from '@backpack/http-server'
 import { formatChecksum, ClusterError, crc32 } from '@backpack/protocol'
 import type { SpaceGuard } from '@backpack/system'
+import { createHash, hash } from 'node:crypto'
 import type { IncomingMessage } from 'node:http'
+import { setImmediate } from 'node:timers/promises'
 import type { BodyAttributes } from '../object-attributes.js'
 import type { CoordinatorLimits } from '../limits.js'
 import { isForm, openForm } from './form-file.js'
@@ -16,6 +18,8 @@ export interface ReceivedBody {
   readonly body: ResendableBody
   /** The CRC-32 of the received bytes, eight hex digits. Always computed, because 5 KB take only 1 µs. */
   readonly checksum: string
+  /** In hex, if it was computed while the body arrived. */
+  readonly md5?: string | undefined
   /** The type of a file that came in a form. */
   readonly contentType?: string | undefined
   /** For an object or a part. A `receive` function adds them. */
@@ -44,6 +48,8 @@ export interface ArrivingBody {
 export interface UploadSender extends BodySender {
   /** Called when the first bytes of a large body have arrived, unless too many others are arriving. */
   readonly onArriving?: ((arriving: ArrivingBody) => void) | undefined
+  /** Whether receiveParts() computes `md5`. Default: no. */
+  readonly needsMd5?: boolean | undefined
   /** Default: no. The plain API responds with 411, as in 2013. */
   readonly mayBeEmpty?: boolean | undefined
 }
@@ -125,10 +131,11 @@ export class UploadReceiver {
   async receiveFrom(
     source: Uint8Array | AsyncIterable<Uint8Array>,
     sizeBytes: number | undefined,
+    needsMd5 = false,
   ): Promise<ReceivedBody> {
     if (!(source instanceof Uint8Array)) {
       this.checkSize(sizeBytes)
-      return this.receiveParts(source, sizeBytes, { client: '', mayBeEmpty: true })
+      return this.receiveParts(source, sizeBytes, { client: '', mayBeEmpty: true, needsMd5 })
     }
     this.checkSize(source.byteLength)
     if (sizeBytes !== undefined && sizeBytes !== source.byteLength)
@@ -192,7 +199,7 @@ export class UploadReceiver {
   async receiveParts(
     source: AsyncIterable<Uint8Array>,
     sizeBytes: number | undefined,
-    { client, mayBeEmpty, onArriving }: Omit<UploadSender, 'silenceMs'>,
+    { client, mayBeEmpty, onArriving, needsMd5 }: Omit<UploadSender, 'silenceMs'>,
   ): Promise<ReceivedBody> {
     const { memoryBodyBytesMax, blobBytesMax } = this.#limits
     const mayHold = (sizeBytes ?? 0) <= memoryBodyBytesMax && this.#takeMemory(client, memoryBodyBytesMax)
@@ -200,6 +207,7 @@ export class UploadReceiver {
     let held: Uint8Array[] = []
     let receivedBytes = 0
     let sum = 0
+    const md5 = needsMd5 === true ? createHash('md5') : undefined
     let spool: SpoolFile | undefined
     const isSentEarly =
       onArriving !== undefined &&
@@ -211,6 +219,7 @@ export class UploadReceiver {
         receivedBytes += chunk.byteLength
         if (receivedBytes > blobBytesMax) throw this.#tooLarge()
         sum = crc32(chunk, sum)
+        md5?.update(chunk)
         if (spool === undefined && receivedBytes <= chargedBytes) {
           held.push(chunk)
           continue
@@ -235,7 +244,7 @@ export class UploadReceiver {
     const whole = spool
     const body = whole === undefined ? Buffer.concat(held) : () => whole.read()
     const release = this.#releaserOf(client, chargedBytes, spool)
-    return { sizeBytes: receivedBytes, body, checksum: formatChecksum(sum), release }
+    return { sizeBytes: receivedBytes, body, checksum: formatChecksum(sum), md5: md5?.digest('hex'), release }
   }
 
   #releaserOf(client: string, chargedBytes: number, spool: SpoolFile | undefined): () => void {
@@ -248,6 +257,32 @@ export class UploadReceiver {
       this.#spoolFiles--
       void spool.close()
     }
+  }
+}
+
+/** How much of a body is hashed before yielding to the event loop. */
+const hashedAtOnceBytes = 1024 * 1024
+
+/** Adds `md5` if the body lacks it. Throws SPOOL_FAILED, and releases the body then. */
+export async function withMd5(received: ReceivedBody): Promise<ReceivedBody> {
+  const { body, sizeBytes } = received
+  if (received.md5 !== undefined) return received
+  if (Buffer.isBuffer(body) && sizeBytes <= hashedAtOnceBytes)
+    return Object.assign(received, { md5: hash('md5', body) })
+  const md5 = createHash('md5')
+  try {
+    for await (const chunk of Buffer.isBuffer(body) ? slicesOf(body) : body()) md5.update(chunk as Buffer)
+  } catch (error) {
+    received.release()
+    throw error
+  }
+  return { ...received, md5: md5.digest('hex') }
+}
+
+async function* slicesOf(bytes: Buffer): AsyncGenerator<Buffer, void, undefined> {
+  for (let at = 0; at < bytes.length; at += hashedAtOnceBytes) {
+    if (at > 0) await setImmediate()
+    yield bytes.subarray(at, at + hashedAtOnceBytes)
   }
 }
 

@@ -7,6 +7,7 @@ import {
   ClusterError,
   codeOf,
   detailOf,
+  headerLines,
   meaningOf,
   pathOfName,
 } from '@backpack/protocol'
@@ -59,8 +60,8 @@ export interface PutRequest {
   readonly requester?: Requester | undefined
   /** For a caller whose `receive` waits for more than the body, and so starts the deadline itself. It replaces `requester`. */
   readonly deadline?: WriteDeadline | undefined
-  /** Called once, after the upload was admitted. */
-  readonly receive: (onArriving: UploadSender['onArriving']) => Promise<ReceivedBody>
+  /** Called once, after the upload was admitted. It should pass both arguments on to the receiver. */
+  readonly receive: (onArriving: UploadSender['onArriving'], needsMd5?: boolean) => Promise<ReceivedBody>
   /** The size that the client announced, before the body arrives. */
   readonly announcedBytes?: number | undefined
   readonly contentType: string | undefined
@@ -68,7 +69,7 @@ export interface PutRequest {
   readonly metadata?: BlobMetadata | undefined
   /** Replaces `metadata` if that depends on the body. For a body that is still arriving, it gets placeholders. */
   readonly metadataFor?:
-    | ((body: Pick<ReceivedBody, 'checksum' | 'attributes'>) => BlobMetadata | undefined)
+    | ((body: Pick<ReceivedBody, 'checksum' | 'md5' | 'attributes'>) => BlobMetadata | undefined)
     | undefined
   /** The only shard that may take the blob, to overwrite one there. If undefined, the coordinator chooses. */
   readonly shardId: string | undefined
@@ -110,11 +111,17 @@ export async function handlePut(context: UploadContext, request: PutRequest): Pr
   let received: ReceivedBody | undefined
   const early: { upload?: EarlyUpload | undefined } = {}
   const onArriving = (arriving: ArrivingBody) => {
-    if (metadataOf(request, { checksum: noChecksum, attributes: arriving.attributes }) !== request.metadata)
-      return
+    const metadata = metadataOf(request, { checksum: noChecksum, attributes: arriving.attributes })
     early.upload = EarlyUpload.begin(context, {
       arriving,
-      blob: blobOf(request, deadline),
+      blob: {
+        name: request.name,
+        path: pathOfName(request.name),
+        contentType: request.contentType,
+        metadata,
+        deadline,
+      },
+      hasPlaceholders: metadata !== request.metadata,
       placement: { ...request, copies: copiesOf(context, request) },
       review: request.review,
     })
@@ -131,8 +138,8 @@ export async function handlePut(context: UploadContext, request: PutRequest): Pr
     const given = metadataOf(request, received)
     const described = watcher && (await watcher.describe({ body, sizeBytes, contentType, metadata: given }))
     const metadata = described?.metadata ?? given
-    if (metadata !== request.metadata) {
-      early.upload?.end()
+    if (early.upload?.hasRoomFor(metadata) === false) {
+      early.upload.end()
       early.upload = undefined
     }
     const receipt = await storeSomewhere(context, request, {
@@ -158,7 +165,7 @@ export async function handlePut(context: UploadContext, request: PutRequest): Pr
 
 function metadataOf(
   { metadata, metadataFor }: PutRequest,
-  body: Pick<ReceivedBody, 'checksum' | 'attributes'>,
+  body: Pick<ReceivedBody, 'checksum' | 'md5' | 'attributes'>,
 ): BlobMetadata | undefined {
   return metadataFor === undefined ? metadata : metadataFor(body)
 }
@@ -192,10 +199,6 @@ function copiesOf({ copies }: UploadContext, request: PutRequest): number | unde
   // Readers of a bucket rely on every node that is up, so no copy is left to the queue on purpose.
   if (request.predecessor !== undefined && copies === 1) return undefined
   return request.copies ?? copies
-}
-
-function blobOf({ name, contentType, metadata }: PutRequest, deadline: WriteDeadline) {
-  return { name, path: pathOfName(name), contentType, metadata, deadline }
 }
 
 /** Tries one shard after the other until one has the blob safely. The first one may have most of it by now. */
@@ -233,7 +236,7 @@ async function storeSomewhere(
     if (begunShard === undefined || begun?.wasInterrupted !== true) tried.add(shard.id)
     context.inFlight.add(shard.id, sizeBytes)
     try {
-      const sent = begunShard === undefined ? undefined : begun?.finish(checksum)
+      const sent = begunShard === undefined ? undefined : begun?.finish(checksum, metadata)
       begun = undefined
       // In a bucket the highest version of all shards counts, and an orphan gets a tombstone.
       const newerThan = orphans.at(-1)?.version ?? predecessor?.version
@@ -278,6 +281,8 @@ function isFailureOfShard(error: unknown): boolean {
 interface EarlyOptions {
   readonly arriving: ArrivingBody
   readonly blob: Omit<UploadedBlob, 'body' | 'sizeBytes' | 'checksum' | 'arrival'>
+  /** Whether the metadata of `blob` is preliminary. */
+  readonly hasPlaceholders: boolean
   readonly placement: Omit<PlacementRequest, 'sizeBytes' | 'tried'>
   readonly review: WriteReview | undefined
 }
@@ -290,16 +295,17 @@ class EarlyUpload {
   readonly #context: UploadContext
   readonly #options: EarlyOptions
   readonly #shard: Shard
-  readonly #arrival: Arrival = { wholeAtMs: undefined }
+  readonly #arrival: Arrival
   readonly #stored: Promise<StoredBlob>
   #isInFlight = true
 
   private constructor(context: UploadContext, shard: Shard, options: EarlyOptions) {
-    const { arriving, blob, placement, review } = options
+    const { arriving, blob, placement, review, hasPlaceholders } = options
     const { sizeBytes, body } = arriving
     this.#context = context
     this.#options = options
     this.#shard = shard
+    this.#arrival = { wholeAtMs: undefined, hasPlaceholders }
     context.inFlight.add(shard.id, sizeBytes)
     const whole = { ...blob, sizeBytes, body, checksum: '', arrival: this.#arrival }
     const { copies, predecessor } = placement
@@ -355,9 +361,17 @@ class EarlyUpload {
     }
   }
 
+  /** Whether the nodes can still be given this metadata. */
+  hasRoomFor(metadata: BlobMetadata | undefined): boolean {
+    const { blob, hasPlaceholders } = this.#options
+    const lengthOf = (each: BlobMetadata | undefined) => headerLines(each?.headers ?? {}).length
+    return hasPlaceholders ? lengthOf(metadata) === lengthOf(blob.metadata) : metadata === blob.metadata
+  }
+
   /** Lets the nodes have the last bytes. Throws like uploadBlob(). */
-  finish(checksum: string): Promise<StoredBlob> {
+  finish(checksum: string, metadata: BlobMetadata | undefined): Promise<StoredBlob> {
     this.#arrival.checksum = checksum
+    this.#arrival.metadata = metadata
     this.#arrival.wholeAtMs = performance.now()
     this.#options.arriving.letGo()
     return this.#stored

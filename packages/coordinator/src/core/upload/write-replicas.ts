@@ -53,6 +53,9 @@ export interface StoredBlob {
 /** Filled in when the whole blob has arrived. Until then no node can have all of it. */
 export interface Arrival {
   checksum?: string
+  metadata?: BlobMetadata | undefined
+  /** Whether the blob's metadata has placeholders, which `metadata` replaces. */
+  readonly hasPlaceholders: boolean
   /** On the clock of performance.now(). */
   wholeAtMs: number | undefined
   /** Whether a node has failed before that. */
@@ -260,6 +263,7 @@ async function sendTo(
     contentType,
     checksum,
     metadata,
+    finalMetadata: arrival?.hasPlaceholders === true ? () => arrival.metadata : undefined,
     version,
     signal,
     isArriving: arrival !== undefined,

@@ -34,6 +34,8 @@ export interface PutOptions extends Preconditions {
    * together. Clients get them with the blob.
    */
   readonly headers?: BlobHeaders | undefined
+  /** @internal Called when the body has ended. They replace `headers`, which must have had the same length. */
+  readonly finalHeaders?: (() => BlobHeaders | undefined) | undefined
   /** From then on the blob counts as deleted. Milliseconds since 1970, rounded up to whole seconds. */
   readonly expiresAtMs?: number | undefined
   /** Only for copies: the version that the first store assigned. If omitted, this store assigns one. */
@@ -81,6 +83,14 @@ export function encodePut(name: string, options: PutOptions): EncodedPut {
     metadata: encodeMetadata(headers),
     expirySeconds: expirySecondsOf(expiresAtMs),
   }
+}
+
+/** The data may be in its volume by now, behind the room for metadata of the first length. Throws HEADERS_INVALID. */
+export function withFinalHeaders(encoded: EncodedPut, { finalHeaders }: PutOptions): EncodedPut {
+  if (finalHeaders === undefined) return encoded
+  const metadata = encodeMetadata(finalHeaders())
+  if (metadata.length === encoded.metadata.length) return { ...encoded, metadata }
+  throw new StoreError('HEADERS_INVALID', 'The headers after the body differ in length from those before it')
 }
 
 /** Most photos of one sender have the same type. */

@@ -74,10 +74,12 @@ export class FastPathResponse {
   }
 
   /** The response to a PUT that was stored. */
-  created(etag: string): Buffer {
+  created(etag: string, metadata?: Buffer): Buffer {
+    const details =
+      metadata === undefined ? '' : `\r\n${metadataHeader}: ${formatChecksum(detailsChecksum(metadata, 0))}`
     const version = etag.slice(1, 17)
     const text =
-      `HTTP/1.1 201 Created\r\nETag: ${etag}\r\nX-Backpack-Version: ${version}\r\nContent-Length: 0\r\nDate: ${this.#dates.format(Date.now())}` +
+      `HTTP/1.1 201 Created\r\nETag: ${etag}\r\nX-Backpack-Version: ${version}${details}\r\nContent-Length: 0\r\nDate: ${this.#dates.format(Date.now())}` +
       `\r\nConnection: keep-alive\r\nKeep-Alive: timeout=${this.#keepAliveSeconds}\r\n\r\n`
     return Buffer.from(text, 'latin1')
   }

@@ -6,7 +6,7 @@ import {
   FastPathBody,
   type FastPathConnection,
 } from '@backpack/http-server'
-import { MacCheck } from '@backpack/protocol'
+import { headerLines, MacCheck } from '@backpack/protocol'
 import { type DaemonLog, ReusedBuffers } from '@backpack/system'
 import { formatEtag } from '../../engine/blob/blob-info.js'
 import type { PutListener, Stored } from '../../engine/blob/blob-writer.js'
@@ -63,6 +63,7 @@ export class FastPathUploads {
     fences.learn(own?.fence)
     const put = {
       contentType: contentTypeFor(name, contentType),
+      headers: own?.attributes,
       version: own?.version,
       checksum: permit.checksum,
       checkFence: fences.checkOf(own?.fence, own?.version),
@@ -72,7 +73,7 @@ export class FastPathUploads {
       const whole = this.#copy(bytes)
       this.#context.begin(connection)
       const stored = this.#putSmall(name, whole.subarray(bodyStart), put)
-      void this.#respond(connection, { name, request: whole, stored })
+      void this.#respond(connection, { name, request: whole, put, stored })
       return true
     }
     return this.#receive(connection, request, { name, bytes, seal: permit.seal, put })
@@ -139,21 +140,27 @@ export class FastPathUploads {
       return new SummedBody(whole.subarray(bodyStart), sums.finish())
     }
     const stored = store.put(name, source, { ...put, sizeBytes: bodyBytes, client })
-    void this.#respond(connection, { name, request: whole, stored })
+    void this.#respond(connection, { name, request: whole, put, stored })
     return true
   }
 
   async #respond(
     connection: FastPathConnection,
-    { name, request, stored }: { name: string; request: Buffer; stored: Promise<Stored> },
+    {
+      name,
+      request,
+      put,
+      stored,
+    }: { name: string; request: Buffer; put: PutOptions; stored: Promise<Stored> },
   ): Promise<void> {
     const { response, write, finish } = this.#context
     const { body, socket } = connection
     let result: UploadResponse | undefined
     try {
       const { version, checksum, created } = await stored
+      const metadata = put.headers && headerLines(put.headers)
       // If exactly this needle was already stored, node:http responds. It finds the needle there again.
-      if (created) result = { status: 201, bytes: response.created(formatEtag(version, checksum)) }
+      if (created) result = { status: 201, bytes: response.created(formatEtag(version, checksum), metadata) }
     } catch (error) {
       // The connection may have gone to node:http, or closed.
       if (connection.body !== body || socket.destroyed) return

@@ -4,6 +4,7 @@
 import { type BodyReader, type FastPathConnection, FastPathConnections } from '@backpack/http-server'
 import type { Server } from 'node:http'
 import type { Socket } from 'node:net'
+import { metadataToSign } from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
 import { StoreError } from '../../errors.js'
 import type { Store } from '../../store.js'
@@ -150,6 +151,7 @@ export class FastPath {
       contentType: contentType === '' ? undefined : contentType,
       signature: own?.signature,
       fence: own?.fenceText,
+      metadata: own?.attributes && metadataToSign(own.attributes),
     })
   }
 

@@ -1,6 +1,13 @@
 // The headers of a plain request that only stores know.
 import { FastPathRequest, type OwnHeaders } from '@backpack/http-server'
-import { type Fence, fenceHeader, hasTrailingDeadline, parseFence } from '@backpack/protocol'
+import {
+  attributeHeaders,
+  type BlobHeaders,
+  type Fence,
+  fenceHeader,
+  hasTrailingDeadline,
+  parseFence,
+} from '@backpack/protocol'
 import { parseVersion } from '../../engine/volume/blob-version.js'
 
 const versionHeader = 'x-backpack-version'
@@ -14,10 +21,15 @@ export interface StoreHeaders {
   readonly fence: Fence | undefined
   /** The fence as it was sent and signed. */
   readonly fenceText: string | undefined
+  /** The only metadata that the fast path stores. */
+  readonly attributes: BlobHeaders | undefined
 }
 
+/** Most objects of a bucket have one of them. */
+const attributeNames = [attributeHeaders.etag, attributeHeaders.modifiedAtMs, attributeHeaders.checksum]
+
 export const storeHeaders: OwnHeaders<StoreHeaders> = {
-  withBody: new Set([versionHeader, signatureHeader, fenceHeader]),
+  withBody: new Set([versionHeader, signatureHeader, fenceHeader, ...attributeNames]),
   withoutBody: new Set([fenceHeader]),
   ignored: new Set([signatureHeader]),
   read(values) {
@@ -27,7 +39,12 @@ export const storeHeaders: OwnHeaders<StoreHeaders> = {
     const fenceText = values.get(fenceHeader)
     const fence = fenceText === undefined ? undefined : parseFence(fenceText)
     if (fenceText !== undefined && (fence === undefined || hasTrailingDeadline(fence))) return undefined
-    return { version, signature: values.get(signatureHeader), fence, fenceText }
+    let attributes: Record<string, string> | undefined
+    for (const name of attributeNames) {
+      const value = values.get(name)
+      if (value !== undefined) (attributes ??= {})[name] = value
+    }
+    return { version, signature: values.get(signatureHeader), fence, fenceText, attributes }
   },
 }
 

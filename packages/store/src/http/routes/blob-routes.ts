@@ -1,6 +1,7 @@
 // PUT, GET, HEAD and DELETE of a blob through fastify. These routes can do everything, unlike the fast path.
 import { type BodyReader, clientOfAddress, expectsContinue } from '@backpack/http-server'
 import {
+  type BlobHeaders,
   metadataOfUpload,
   followsBody,
   hasTrailingDeadline,
@@ -59,20 +60,24 @@ async function servePut(store: Store, bodies: BodyReader, request: FastifyReques
   const version = requestedVersion(request)
   const isCopy = version !== undefined
   let fence = fenceIn(request.headers)
-  const trailerBytes = hasTrailingDeadline(fence) ? trailingDeadlineBytes : 0
+  const metadataBytes = fence?.deadline?.metadataBytes ?? 0
+  const trailerBytes = hasTrailingDeadline(fence) ? trailingDeadlineBytes + metadataBytes : 0
   const sizeBytes = announcedLength(request, isCopy, trailerBytes)
   const metadata = invalidAsOurs(() => metadataOfUpload(request.headers, { isCopy }))
-  const onDeadline = (atMs: number) => {
+  let finalHeaders: BlobHeaders | undefined
+  const onTrailer = (atMs: number, headers: BlobHeaders | undefined) => {
+    finalHeaders = headers
     fence = { ...fence, deadline: fence?.deadline && { clock: fence.deadline.clock, atMs } }
   }
   const body =
     trailerBytes === 0
       ? bodyOf(reply, bodies, sizeBytes)
-      : beforeDeadline(chunksOf(reply, bodies, sizeBytes + trailerBytes), sizeBytes, onDeadline)
+      : beforeDeadline(chunksOf(reply, bodies, sizeBytes + trailerBytes), sizeBytes, onTrailer)
   const result = await store.put(name, body, {
     sizeBytes,
     contentType: contentTypeFor(name, request.headers['content-type']),
     headers: metadata?.headers,
+    finalHeaders: metadataBytes === 0 ? undefined : () => finalHeaders,
     expiresAtMs: metadata?.expiresAtMs,
     version,
     checksum,

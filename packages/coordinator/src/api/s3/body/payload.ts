@@ -69,8 +69,8 @@ export function uploadOf(
     throw new ApiError('MissingContentLength', 'An upload needs a Content-Length')
   const payload = payloadOf(call, { bytesMax: Number.POSITIVE_INFINITY, algorithm })
   call.core.receiver.checkSize(payload.sizeBytes)
-  const receive: PutRequest['receive'] = async (onArriving) => {
-    const received = await payload.receive(call.core.receiver, onArriving)
+  const receive: PutRequest['receive'] = async (onArriving, needsMd5) => {
+    const received = await payload.receive(call.core.receiver, onArriving, needsMd5)
     try {
       // The user may have lost the permission while the body was arriving.
       allowedBucket(call)
@@ -157,7 +157,11 @@ class Payload {
   }
 
   /** Throws ApiError and the errors of the receiver, and leaves nothing behind then. */
-  async receive(receiver: BodyReceiver, onArriving?: UploadSender['onArriving']): Promise<ReceivedBody> {
+  async receive(
+    receiver: BodyReceiver,
+    onArriving?: UploadSender['onArriving'],
+    needsMd5 = false,
+  ): Promise<ReceivedBody> {
     const kept = this.#algorithm === 'CRC32' ? undefined : this.#algorithm
     for (const algorithm of [...this.#checks.map((check) => check.algorithm), kept ?? 'CRC32']) {
       const begin =
@@ -171,6 +175,7 @@ class Payload {
         ? await receiver.receiveParts(this.#chunks(), this.sizeBytes, {
             client,
             onArriving: kept === undefined ? onArriving : withPlaceholder(onArriving, kept),
+            needsMd5: needsMd5 && !this.#digesters.has('MD5'),
             mayBeEmpty: true,
           })
         : this.#whole(await holding)
@@ -179,6 +184,7 @@ class Payload {
       for (const [algorithm, digester] of this.#digesters) digests.set(algorithm, digester.digest())
       const digestOf = (algorithm: string) => digests.get(algorithm) ?? Buffer.from(received.checksum, 'hex')
       for (const check of this.#checks) this.#verify(check, digestOf(check.algorithm))
+      if (digests.has('MD5')) Object.assign(received, { md5: digestOf('MD5').toString('hex') })
       if (kept === undefined) return received
       return {
         ...received,

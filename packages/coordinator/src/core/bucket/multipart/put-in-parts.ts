@@ -1,6 +1,7 @@
-// Stores a body that is too large for one needle as a multipart upload.
+// Stores a body that is too large for one needle as a multipart upload. Its sender knows of no parts, so its ETag is the MD5 of all bytes.
 import { ClusterError } from '@backpack/protocol'
-import type { BucketWriteScope } from '../objects/bucket-scope.js'
+import { createHash, type Hash } from 'node:crypto'
+import { bucketOf, type BucketWriteScope } from '../objects/bucket-scope.js'
 import type {
   BodyOptions,
   InternalOptions,
@@ -31,16 +32,20 @@ export async function putInParts(
     throw new ClusterError('BLOB_TOO_LARGE', `A photo must not exceed ${partsMax * blobBytesMax} bytes`)
   const upload = await beginUpload(scope, name, options, sizeBytes)
   const chunks = cutAt(body instanceof Uint8Array ? [body] : body, blobBytesMax)
+  const needsMd5 = bucketOf(scope).etags === 'md5' && options.attributes?.etag === undefined
+  const md5 = needsMd5 ? createHash('md5') : undefined
   try {
     const wanted: UploadedPart[] = []
     for (let leftBytes = sizeBytes; leftBytes > 0; leftBytes -= blobBytesMax) {
       const partBytes = Math.min(leftBytes, blobBytesMax)
-      const part = { body: take(chunks, partBytes), sizeBytes: partBytes, client }
+      const part = { body: take(chunks, partBytes, md5), sizeBytes: partBytes, client, getsEtag: false }
       wanted.push(await putPart(scope, { ...upload, number: wanted.length + 1 }, part))
     }
     if ((await chunks.next()).done !== true)
       throw new ClusterError('LENGTH_MISMATCH', `${sizeBytes} bytes were declared, but more were received`)
-    return await completeUpload(scope, upload, { wanted, ifMatch, ifNoneMatch, comparesS3Etag, checksumsOf })
+    const attributes = md5 && { etag: md5.digest('hex') }
+    const conditions = { ifMatch, ifNoneMatch, comparesS3Etag }
+    return await completeUpload(scope, upload, { wanted, attributes, checksumsOf, ...conditions })
   } catch (error) {
     await Promise.allSettled([chunks.return(), abortUpload(scope, upload)])
     throw error
@@ -63,11 +68,12 @@ async function* cutAt(
   }
 }
 
-async function* take(chunks: AsyncIterator<Uint8Array, void>, sizeBytes: number) {
+async function* take(chunks: AsyncIterator<Uint8Array, void>, sizeBytes: number, md5: Hash | undefined) {
   for (let takenBytes = 0; takenBytes < sizeBytes; ) {
     const next = await chunks.next()
     if (next.done === true) return
     takenBytes += next.value.length
+    md5?.update(next.value)
     yield next.value
   }
 }

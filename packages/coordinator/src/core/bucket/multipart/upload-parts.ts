@@ -26,7 +26,7 @@ import { findName, liveIn } from '../objects/find-name.js'
 import { walkNames } from '../objects/list-names.js'
 import type { NameQuery } from '../objects/node-pages.js'
 import { listPrefix, type PartList, readPartList, readParts } from '../objects/part-list.js'
-import { mergeAttributes, type ObjectChecksum, s3EtagOf } from '../../object-attributes.js'
+import { mergeAttributes, multipartEtagOf, type ObjectChecksum, s3EtagOf } from '../../object-attributes.js'
 import { listedPhotoOf, pointerHeader, pointerIn, withoutReserved } from '../objects/photo-of.js'
 import { withChecksums } from './part-checksums.js'
 import { markCompleted, recordIntentToComplete } from './upload-markers.js'
@@ -49,9 +49,10 @@ export async function putPart(
   {
     body,
     attributes,
+    getsEtag = true,
     sizeBytes,
     client,
-  }: Pick<NeedleToWrite, 'body' | 'attributes' | 'sizeBytes' | 'client'>,
+  }: Pick<NeedleToWrite, 'body' | 'getsEtag' | 'attributes' | 'sizeBytes' | 'client'>,
 ): Promise<UploadedPart> {
   if (!Number.isInteger(number) || number < 1 || number > partsMax)
     throw new ClusterError('PART_INVALID', `A part number must be from 1 to ${partsMax}`)
@@ -60,7 +61,15 @@ export async function putPart(
   const preferredShardId = shardForParts(scope, wanted)
   const id = `${digitsOf(number)}.${randomBytes(8).toString('hex')}`
   const name = folderOfUpload(scope, upload.uploadId) + id
-  const receipt = await writeNeedle(scope, { name, body, attributes, sizeBytes, client, preferredShardId })
+  const receipt = await writeNeedle(scope, {
+    name,
+    body,
+    attributes,
+    getsEtag,
+    sizeBytes,
+    client,
+    preferredShardId,
+  })
   return uploadedPartOf({ ...listedPhotoOf(id, receipt.shardId, receipt), number })
 }
 
@@ -151,9 +160,12 @@ export async function completeUpload(
   // An abort or expiry either shows here, or comes after the intent and leaves the parts alone.
   await requireOpen(scope, upload)
   const metadata = described?.metadata ?? givenMetadata
-  const attributes = mergeAttributes(mergeAttributes(begunOptions.attributes, options.attributes), {
-    checksum: checksums.whole,
-  })
+  const given = mergeAttributes(begunOptions.attributes, options.attributes)
+  const attributes = {
+    ...given,
+    etag: given?.etag ?? multipartEtagOf(parts),
+    checksum: checksums.whole ?? given?.checksum,
+  }
   const photo = await putPhoto(
     scope,
     { name, body: nothing, contentType: begunOptions.contentType, metadata, attributes, preferredShardId },

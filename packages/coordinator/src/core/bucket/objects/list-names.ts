@@ -104,7 +104,8 @@ async function verify(
     return isThere ? line : undefined
   }
   // An empty needle may stand for a multipart photo. Only its headers tell.
-  if (siblings.length === 0 && blob.sizeBytes > 0) {
+  const isComplete = blob.sizeBytes > 0 && (line.hasAttributes || !needsAttributes(scope, name))
+  if (siblings.length === 0 && isComplete) {
     const lookups: Promise<boolean>[] = []
     for (const [id, [node]] of nodes)
       if (id !== shard.id && node !== undefined) lookups.push(mayHaveNewer(scope, node, line))
@@ -112,6 +113,11 @@ async function verify(
   }
   const live = liveIn(await findName(scope, name))
   return live && { name, shard: live.shard, blob: live.blob }
+}
+
+/** Other buckets may be on stores of 1.1.0, where a lookup of every name would slow all listings down. */
+function needsAttributes(scope: BucketScope, name: string): boolean {
+  return bucketOf(scope).etags === 'md5' && !name.startsWith(prefixOf(scope, 'upload'))
 }
 
 function mayHaveNewer(

@@ -1,6 +1,6 @@
 // Requests a page of names from all nodes of a bucket, and merges the pages over the range that all of them cover.
 import type { ServerNode, Shard } from '@backpack/cluster-model'
-import { ClusterError, detailOf } from '@backpack/protocol'
+import { attributeHeaders, ClusterError, detailOf } from '@backpack/protocol'
 import { text } from 'node:stream/consumers'
 import { setTimeout } from 'node:timers/promises'
 import {
@@ -33,6 +33,8 @@ export interface NameLine {
 export interface MergedLine extends NameLine {
   /** The ids of the nodes that have listed this version. */
   readonly nodeIds: Set<string>
+  /** Whether `blob` has the headers of the attributes that listings show. Stores of 1.1.0 do not list them. */
+  readonly hasAttributes: boolean
 }
 
 export interface MergedPage {
@@ -42,6 +44,12 @@ export interface MergedPage {
   readonly nodes: ReadonlyMap<string, readonly ServerNode[]>
   /** Undefined if no node has more. */
   readonly next: string | undefined
+}
+
+interface ListedNeedle extends Omit<BlobFacts, 'headers'> {
+  readonly name: string
+  /** The values of two headers. */
+  readonly attributes?: { readonly etag?: string; readonly modified?: string }
 }
 
 const retryDelayMs = 200
@@ -67,11 +75,14 @@ export async function readMergedPage(
     const lines = result.split('\n').slice(0, -1).map(parseLine)
     const last = lines[limit - 1]?.name
     if (last !== undefined && (next === undefined || compareNames(last, next) < 0)) next = last
-    for (const { name, blob } of lines) {
+    for (const { name, blob, hasAttributes } of lines) {
       const known = byName.get(name)
       if (known === undefined || (blob?.version ?? '') > (known.blob?.version ?? ''))
-        byName.set(name, { name, shard, blob, nodeIds: new Set([node.id]) })
-      else if (blob?.version === known.blob?.version) known.nodeIds.add(node.id)
+        byName.set(name, { name, shard, blob, hasAttributes, nodeIds: new Set([node.id]) })
+      else if (blob?.version === known.blob?.version) {
+        known.nodeIds.add(node.id)
+        if (hasAttributes && !known.hasAttributes) byName.set(name, { ...known, blob, hasAttributes })
+      }
     }
   }
   const nodes = new Map<string, ServerNode[]>()
@@ -113,9 +124,15 @@ async function queryPages(
   }
 }
 
-function parseLine(line: string): Pick<NameLine, 'name' | 'blob'> {
-  const entry = JSON.parse(line) as { prefix: string } | (BlobFacts & { name: string })
-  return 'prefix' in entry ? { name: entry.prefix, blob: undefined } : { name: entry.name, blob: entry }
+function parseLine(line: string): Pick<MergedLine, 'name' | 'blob' | 'hasAttributes'> {
+  const entry = JSON.parse(line) as { prefix: string } | ListedNeedle
+  if ('prefix' in entry) return { name: entry.prefix, blob: undefined, hasAttributes: false }
+  const { name, version, etag, sizeBytes, attributes } = entry
+  const headers = attributes && {
+    [attributeHeaders.etag]: attributes.etag ?? '',
+    [attributeHeaders.modifiedAtMs]: attributes.modified ?? '',
+  }
+  return { name, blob: { version, etag, sizeBytes, headers }, hasAttributes: headers !== undefined }
 }
 
 /** By their UTF-8 bytes, which is by code points. `<` would put an emoji before U+FFFF. */

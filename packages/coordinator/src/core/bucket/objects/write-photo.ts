@@ -28,7 +28,7 @@ import { isReservedHeader, listedPhotoOf, pointerIn, withAttributes } from './ph
 import { hash, randomUUID } from 'node:crypto'
 import { deleteAt, queueDeletes, writeTombstones } from '../../delete/handle-delete.js'
 import { handlePut, type PutReceipt, type PutRequest } from '../../upload/handle-put.js'
-import { noChecksum } from '../../receive/receive-upload.js'
+import { noChecksum, withMd5 } from '../../receive/receive-upload.js'
 import { WriteDeadline } from '../../write-deadline.js'
 import { findElsewhere, UnconditionalWrite } from './unconditional-write.js'
 import { NameIntents } from './write-intents.js'
@@ -42,6 +42,8 @@ export interface NeedleToWrite extends BodyOptions {
   readonly contentType?: string | undefined
   readonly metadata?: BlobMetadata | undefined
   readonly attributes?: ObjectAttributes | undefined
+  /** For the bytes of a photo or a part: in a bucket with MD5 ETags they get one, unless `attributes` has an ETag. */
+  readonly getsEtag?: boolean | undefined
   /** Only of a photo. Nobody has used the other names before. */
   readonly predecessor?: Predecessor
   readonly guard?: WriteGuard | undefined
@@ -50,6 +52,9 @@ export interface NeedleToWrite extends BodyOptions {
   readonly preferredShardId?: string | undefined
   readonly deadline?: WriteDeadline
 }
+
+/** Stands for the MD5 of a body that has not arrived yet. */
+const noMd5 = '0'.repeat(32)
 
 /** Throws HEADERS_INVALID. */
 export function metadataOfPhoto(options: PhotoOptions): BlobMetadata | undefined {
@@ -83,8 +88,8 @@ export async function putPhoto(
   const review = guard === undefined ? new UnconditionalWrite(scope, name, before) : undefined
   const deadline = new WriteDeadline(scope.context.limits, scope.requester)
   // The lock is taken when the body has arrived, so that a slow client blocks no other writer.
-  const receiveAndLock = async () => {
-    const received = await receiverOf(scope, photo)(undefined)
+  const receiveAndLock: PutRequest['receive'] = async (_, needsMd5) => {
+    const received = await receiverOf(scope, photo)(undefined, needsMd5)
     deadline.start(received.sizeBytes)
     try {
       await guard?.begin(await lockName(scope, name))
@@ -102,6 +107,7 @@ export async function putPhoto(
       contentType,
       metadata,
       attributes,
+      getsEtag: metadata === undefined || pointerIn(metadata) === undefined,
       sizeBytes,
       client,
       predecessor,
@@ -250,7 +256,9 @@ export function receiverOf(
   { context }: BucketWriteScope,
   { body, sizeBytes }: Pick<NeedleToWrite, 'body' | 'sizeBytes'>,
 ): PutRequest['receive'] {
-  return typeof body === 'function' ? body : () => context.receiver.receiveFrom(body, sizeBytes)
+  return typeof body === 'function'
+    ? body
+    : (_, needsMd5) => context.receiver.receiveFrom(body, sizeBytes, needsMd5)
 }
 
 /** Writes one name in a bucket, be it that of a photo, an upload or a part. Like handlePut(); `headers` include the attributes. */
@@ -262,6 +270,8 @@ export async function writeNeedle(
   if (hasUnannouncedShard(scope.context, bucket)) await announceShards(scope)
   // Attributes that cannot be stored are refused before the body arrives.
   let metadata = withAttributes(needle.metadata, needle.attributes, noChecksum)
+  const needsMd5 = needle.getsEtag === true && bucket.etags === 'md5' && needle.attributes?.etag === undefined
+  const receive = receiverOf(scope, needle)
   const receipt = await handlePut(scope.context, {
     name: needle.name,
     predecessor: needle.predecessor ?? { shardId: needle.preferredShardId, version: undefined },
@@ -271,12 +281,13 @@ export async function writeNeedle(
     client: needle.client,
     requester: scope.requester,
     deadline: needle.deadline,
-    receive: receiverOf(scope, needle),
+    receive: needsMd5 ? (onArriving) => receive(onArriving, true).then(withMd5) : receive,
     announcedBytes: needle.sizeBytes,
     contentType: needle.contentType,
     metadata: needle.metadata,
-    metadataFor: ({ checksum, attributes }) => {
-      metadata = withAttributes(needle.metadata, mergeAttributes(needle.attributes, attributes), checksum)
+    metadataFor: ({ checksum, md5 = noMd5, attributes }) => {
+      const known = mergeAttributes(needle.attributes, needsMd5 ? { etag: md5 } : undefined)
+      metadata = withAttributes(needle.metadata, mergeAttributes(known, attributes), checksum)
       return metadata
     },
     shardId: undefined,
