@@ -22,6 +22,7 @@ export const limits = {
   probeFailedEveryMs: 100,
   knownPlaceMs: 1_500,
   nameLockMs: 500,
+  partBytesMin: 8,
   partUploadMs: 4_000,
   partsGraceMs: 4_000,
   partsSweepEveryMs: 500,

@@ -8,7 +8,7 @@ import { checkHistory, type Verdict } from '../checker/check-history.js'
 import type { History } from '../checker/history.js'
 import { coordinatorIds, FaultyCluster } from './faulty-cluster.js'
 import { type FaultKind, faultWeights, Nemesis } from './nemesis.js'
-import { keysOf, parseEtag, Workload } from './workload.js'
+import { keysOf, Workload } from './workload.js'
 import type { VolumeWatch } from './volume-watch.js'
 
 export interface RunOptions {
@@ -110,7 +110,7 @@ async function checkAtRest(workload: Workload, volumes: VolumeWatch, bucket: str
       const listed = await workload.list(client)
       const compare = async (key: string) => {
         const [inList, read] = [listed && (listed.get(key) ?? null), await workload.read(client, key)]
-        if (read === undefined && volumes.hasLostPart(key, parseEtag(inList ?? '').version)) lost.add(key)
+        if (read === undefined && volumes.hasLostPart(workload.sourceOf(inList ?? ''))) lost.add(key)
         else if (read === undefined || read !== inList)
           differences.push(`coordinator ${coordinator} lists ${key} as ${inList}, and GET returns ${read}`)
       }

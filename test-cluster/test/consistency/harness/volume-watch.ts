@@ -13,6 +13,21 @@ const partPattern = /^-\/p\/.*\/([^/]+\/[^/]+)$/
 const uploadPattern = /x-amz-meta-backpack-parts: (\S+)/
 const writePattern = new RegExp(`${writeHeader}: (\\S+)`)
 
+interface Needle {
+  readonly key: string
+  readonly value: string
+  readonly version: string
+  readonly details: string
+  /** The id with which its data begin. That of a copy is the id of its source. */
+  readonly source: string | undefined
+}
+
+interface StoredObject {
+  readonly uploadId: string | undefined
+  /** One for each time that the write was sent, oldest first. */
+  versions: string[]
+}
+
 interface Volume {
   readonly descriptor: number
   offsetBytes: number
@@ -23,8 +38,10 @@ export class VolumeWatch {
   readonly #directories: ReadonlyMap<number, string>
   /** By path. */
   readonly #volumes = new Map<string, Volume>()
-  /** By key and version. */
-  readonly #objects = new Map<string, { readonly value: string; readonly uploadId: string | undefined }>()
+  /** By the id of the write. */
+  readonly #objects = new Map<string, StoredObject>()
+  /** The ids of the writes, by key and source. */
+  readonly #copies = new Map<string, Set<string>>()
   /** The nodes that have a part or its tombstone, by upload and id. */
   readonly #partHolders = new Map<string, Set<number>>()
 
@@ -58,14 +75,19 @@ export class VolumeWatch {
     this.#closeVolumes(`${this.#directories.get(node)}/`)
   }
 
-  /** A listing shows versions, but not the header that names the write. */
-  valueOf(key: string, version: string): string {
-    return this.#objects.get(`${key} ${version}`)?.value ?? `unknown version ${version}`
+  /** Responses do not show versions. This is the highest that the write has on any node. */
+  versionOf(value: string): string | undefined {
+    return this.#objects.get(value)?.versions.at(-1)
+  }
+
+  /** The writes that have given this key the body of `source`. */
+  copiesOf(key: string, source: string): string[] {
+    return [...(this.#copies.get(`${key} ${source}`) ?? [])]
   }
 
   /** Whether a part of this object was only on disks that were replaced. A part that a daemon deleted does not count. */
-  hasLostPart(key: string, version: string): boolean {
-    const uploadId = this.#objects.get(`${key} ${version}`)?.uploadId
+  hasLostPart(value: string): boolean {
+    const uploadId = this.#objects.get(value)?.uploadId
     return [...this.#partHolders].some(([part, nodes]) => part.startsWith(`${uploadId}/`) && nodes.size === 0)
   }
 
@@ -79,6 +101,17 @@ export class VolumeWatch {
       closeSync(descriptor)
       this.#volumes.delete(path)
     }
+  }
+
+  /** Returns the version of the write. Tagging rewrites a needle within the millisecond of that version, and is not a write. */
+  #noteObject({ key, value, version, details, source }: Needle): string {
+    const object = this.#objects.get(value) ?? { uploadId: uploadPattern.exec(details)?.[1], versions: [] }
+    this.#objects.set(value, object)
+    const copies = this.#copies.get(`${key} ${source}`) ?? new Set<string>()
+    this.#copies.set(`${key} ${source}`, copies.add(value))
+    const original = object.versions.find((each) => each.slice(0, 12) === version.slice(0, 12))
+    if (original === undefined) object.versions = [...object.versions, version].sort()
+    return original ?? version
   }
 
   #readNeedles(volume: Volume, { node, fromMs }: Pick<Replica, 'node' | 'fromMs'>): void {
@@ -95,12 +128,17 @@ export class VolumeWatch {
       if (part !== undefined)
         this.#partHolders.set(part, (this.#partHolders.get(part) ?? new Set<number>()).add(node))
       if (key !== undefined) {
-        const details = rest.toString('latin1', nameEnd, nameEnd + rest.readUInt8(26) + rest.readUInt16LE(30))
-        const version = rest.readBigUInt64LE(8).toString(16).padStart(16, '0')
+        const detailsEnd = nameEnd + rest.readUInt8(26) + rest.readUInt16LE(30)
+        const details = rest.toString('latin1', nameEnd, detailsEnd)
+        let version = rest.readBigUInt64LE(8).toString(16).padStart(16, '0')
         const value = (rest.readUInt8(27) & 1) === 1 ? null : (writePattern.exec(details)?.[1] ?? 'unnamed')
+        if (value !== null) {
+          const source = /write-\d+/.exec(
+            rest.toString('latin1', detailsEnd, Math.min(lengthBytes, detailsEnd + 64)),
+          )
+          version = this.#noteObject({ key, value, version, details, source: source?.[0] })
+        }
         this.replicas.push({ key, node, version, value, fromMs, toMs: Infinity })
-        if (value !== null)
-          this.#objects.set(`${key} ${version}`, { value, uploadId: uploadPattern.exec(details)?.[1] })
       }
       volume.offsetBytes += lengthBytes
       rest = rest.subarray(lengthBytes)

@@ -1,12 +1,12 @@
 // S3 requests on a few keys, recorded as a history. Each write has an id, which is its body and one of its headers.
-import { crc32 } from 'node:zlib'
+import { hash } from 'node:crypto'
 import { Agent } from 'undici'
 import type { HttpRequest, HttpResponse } from '../../../src/cluster/cluster-client.js'
 import { range } from '../../../src/cluster/cluster-layout.js'
 import type { SeededRandom } from '../../../src/helpers/seeded-random.js'
 import { passed } from '../../helpers/at-once.js'
 import type { Operation, Value } from '../checker/history.js'
-import type { FaultyCluster } from './faulty-cluster.js'
+import { type FaultyCluster, limits } from './faulty-cluster.js'
 import { writeHeader } from './volume-watch.js'
 
 /** Who sends a request, and where. */
@@ -35,7 +35,7 @@ interface Write {
 /**
  * The keys of a bucket by their use. `mixed` keys get every kind of write, `guarded` keys only conditional ones, and `archive` keys
  * rare multipart uploads, which stay long enough for the sweep of parts. A copy is read from a `mixed` key and written to a `copy` key, so
- * its checksum tells which write it has read. Only faults write `race` and `spread` keys.
+ * its ETag tells which write it has read. Only faults write `race` and `spread` keys.
  */
 const keyCounts = { mixed: 6, guarded: 3, copy: 2, race: 4, spread: 8, archive: 10 }
 const missing = '404 NoSuchKey'
@@ -63,7 +63,7 @@ export class Workload {
   readonly #agent = new Agent()
   /** What a client last saw of each key. */
   readonly #lastSeen = new Map<string, { readonly etag: string; readonly value: string }>()
-  /** By key and the checksum of the body. */
+  /** The ids of the writes, by the ETags that their bodies can have. */
   readonly #written = new Map<string, string>()
   #lastId = 0
 
@@ -80,7 +80,8 @@ export class Workload {
     const conditional = () => keyOf(random.pick(['mixed', 'guarded']))
     const condition = () => random.pick(['absent', 'unchanged'] as const)
     const choices: [weight: number, send: () => Promise<unknown>][] = [
-      [34, () => this.read(client, hot())],
+      [31, () => this.read(client, hot())],
+      [3, () => this.#tag(client, hot())],
       [12, () => this.read(client, hot(), 'HEAD')],
       [7, () => this.read(client, keyOf())],
       [4, () => this.list(client)],
@@ -88,7 +89,7 @@ export class Workload {
       [10, () => this.put(client, conditional(), condition())],
       [6, () => this.delete(client, keyOf(random.pick(['mixed', 'mixed', 'copy'])), 'none')],
       [3, () => this.delete(client, conditional(), 'unchanged')],
-      [4, () => this.#copy(client, keyOf('copy'), random.chance(0.3) ? condition() : 'none')],
+      [4, () => this.#copy(client, keyOf('copy'), random.chance(0.3) ? 'absent' : 'none')],
       [2, () => this.uploadInParts(client, keyOf('mixed'), 'none')],
       [1, () => this.uploadInParts(client, conditional(), condition())],
       [1, () => this.uploadInParts(client, keyOf('archive'), 'absent')],
@@ -113,10 +114,10 @@ export class Workload {
     const [etag, value] = [String(response.headers['etag']), String(response.headers[writeHeader])]
     const body = response.body.toString().trimEnd()
     const isOwn = key.includes('-copy-') || body === value
-    if (method === 'GET' && (!isOwn || checksumOf(response.body) !== parseEtag(etag).checksum))
+    if (method === 'GET' && (!isOwn || !etagsOf(response.body.toString()).includes(etag)))
       this.problems.push(`GET ${key} returned the body ${body.slice(0, 40)} for write ${value}, ETag ${etag}`)
     this.#lastSeen.set(key, { etag, value })
-    this.#record({ key, label, ...span, expects: { is: value }, version: parseEtag(etag).version })
+    this.#record({ key, label, ...span, expects: { is: value }, version: this.#versionOf(value) })
     return etag
   }
 
@@ -132,9 +133,16 @@ export class Workload {
       this.problems.push(`A listing has unknown or repeated keys: ${entries.join(' ')}`)
     for (const key of keys) {
       const etag = etags.get(key)
-      const version = etag === undefined ? undefined : parseEtag(etag).version
-      const is = version === undefined ? null : this.#faulty.volumes.valueOf(key, version)
-      this.operations.push({ key, label: `list: ${outcome}`, ...span, expects: { is }, version })
+      const [is = null, other] = etag === undefined ? [] : this.#valuesWith(key, etag)
+      // Copies of one source have the same ETag.
+      if (other !== undefined) continue
+      this.operations.push({
+        key,
+        label: `list: ${outcome}`,
+        ...span,
+        expects: { is },
+        version: this.#versionOf(is),
+      })
     }
     this.completed++
     return etags
@@ -143,7 +151,7 @@ export class Workload {
   /** Returns whether the result is definite. */
   async put(client: Client, key: string, condition: Condition, value = this.nextId()): Promise<boolean> {
     const { headers, expects, name } = this.#conditionOf(key, condition)
-    const body = this.#bodyOf(key, value)
+    const body = this.#bodyOf(value)
     const request = {
       method: 'PUT',
       path: `/${key}`,
@@ -170,7 +178,36 @@ export class Workload {
     return this.#agent.destroy()
   }
 
-  async #copy(client: Client, key: string, condition: Condition): Promise<void> {
+  /** The id of the write whose body has this ETag. */
+  sourceOf(etag: string): string {
+    return this.#written.get(etag) ?? `unknown ETag ${etag}`
+  }
+
+  #valuesWith(key: string, etag: string): string[] {
+    const source = this.sourceOf(etag)
+    const copies = key.includes('-copy-') ? this.#faulty.volumes.copiesOf(key, source) : []
+    return copies.length === 0 ? [source] : copies
+  }
+
+  #versionOf(value: Value): string | undefined {
+    return value === null ? undefined : this.#faulty.volumes.versionOf(value)
+  }
+
+  /** Whatever its outcome, it must not change which object the key has. So it counts as a read. */
+  async #tag(client: Client, key: string): Promise<void> {
+    const tag = `<Tag><Key>round</Key><Value>${this.completed}</Value></Tag>`
+    const body = `<Tagging><TagSet>${tag}</TagSet></Tagging>`
+    const { outcome, coordinator, startMs, endMs } = await this.#send(client, 'tag', {
+      method: 'PUT',
+      path: `/${key}?tagging`,
+      body,
+    })
+    const step = { key, label: `tag: ${outcome}`, coordinator, startMs, endMs }
+    if (outcome === '200') this.#record({ ...step, expects: { isNot: null } })
+    else if (outcome === missing) this.#record({ ...step, expects: { is: null } })
+  }
+
+  async #copy(client: Client, key: string, condition: 'none' | 'absent'): Promise<void> {
     const [source, value] = [this.#random.pick(keysOf(client.bucket, 'mixed')), this.nextId()]
     const { headers, expects, name } = this.#conditionOf(key, condition)
     const copy = { 'x-amz-copy-source': `/${client.bucket}/${source}`, 'x-amz-metadata-directive': 'REPLACE' }
@@ -184,25 +221,20 @@ export class Workload {
     const { response, outcome, ...span } = exchange
     const label = `source of a copy: ${outcome}`
     if (outcome === missing) {
-      // With If-Match, either object may be the missing one.
-      if (headers['if-match'] === undefined)
-        this.#record({ key: source, label, ...span, expects: { is: null } })
+      this.#record({ key: source, label, ...span, expects: { is: null } })
       return
     }
     this.#recordWrite({ method, key, value, expects }, exchange)
     if (response?.status !== 200 || outcome !== '200') return
-    const { checksum } = parseEtag(etagIn(response.body.toString()))
-    const is = this.#written.get(`${source} ${checksum}`) ?? `unknown checksum ${checksum}`
-    const version = this.#faulty.volumes.replicas.findLast((each) => each.value === is)?.version
-    this.operations.push({ key: source, label, ...span, expects: { is }, version })
+    const is = this.sourceOf(etagIn(response.body.toString()))
+    this.operations.push({ key: source, label, ...span, expects: { is }, version: this.#versionOf(is) })
   }
 
-  /** With one part, because all others need 5 MiB. */
   async uploadInParts(client: Client, key: string, condition: Condition): Promise<void> {
     await (await this.beginUpload(client, key))?.(condition)
   }
 
-  /** Uploads the part. Returns a function that completes the upload, or undefined if a request failed. */
+  /** Uploads two parts. Returns a function that completes the upload, or undefined if a request failed. */
   async beginUpload(
     client: Client,
     key: string,
@@ -212,10 +244,13 @@ export class Workload {
     const begun = await this.#send(client, 'begin upload', begin)
     if (begun.outcome !== '200') return undefined
     const path = `/${key}?uploadId=${elementIn(String(begun.response?.body), 'UploadId')}`
-    const part = { method: 'PUT', path: `${path}&partNumber=1`, body: this.#bodyOf(key, value) } as const
-    const { response } = await this.#send(client, 'upload part', part)
-    if (response?.status !== 200) return undefined
-    const parts = `<Part><PartNumber>1</PartNumber><ETag>${String(response.headers['etag'])}</ETag></Part>`
+    let parts = ''
+    for (const [at, body] of partsOf(this.#bodyOf(value)).entries()) {
+      const part = { method: 'PUT', path: `${path}&partNumber=${at + 1}`, body } as const
+      const { response } = await this.#send(client, 'upload part', part)
+      if (response?.status !== 200) return undefined
+      parts += `<Part><PartNumber>${at + 1}</PartNumber><ETag>${String(response.headers['etag'])}</ETag></Part>`
+    }
     const body = `<CompleteMultipartUpload>${parts}</CompleteMultipartUpload>`
     return async (condition) => {
       const { headers, expects, name } = this.#conditionOf(key, condition)
@@ -225,9 +260,9 @@ export class Workload {
     }
   }
 
-  #bodyOf(key: string, value: string): string {
+  #bodyOf(value: string): string {
     const body = this.#random.chance(0.002) ? value.padEnd(largeBodyBytes) : value
-    this.#written.set(`${key} ${checksumOf(body)}`, value)
+    for (const etag of etagsOf(body)) this.#written.set(etag, value)
     return body
   }
 
@@ -254,7 +289,7 @@ export class Workload {
     else if (outcome === '200' && value !== null) {
       const etag = String(response?.headers['etag'] ?? etagIn(String(response?.body)))
       this.#lastSeen.set(key, { etag, value })
-      this.#record({ ...write, version: parseEtag(etag).version })
+      this.#record({ ...write, version: this.#versionOf(value) })
     } else if (outcome.endsWith(' PreconditionFailed') && expects !== undefined)
       this.#record({ ...step, expects: { isNot: expects.is } })
     else if (outcome.endsWith(' NoSuchKey')) this.#record({ ...step, expects: { is: null } })
@@ -316,13 +351,15 @@ function elementIn(xml: string, name: string): string {
 }
 
 function etagIn(xml: string): string {
-  return `"${/[0-9a-f]{16}-[0-9a-f]{8}/.exec(elementIn(xml, 'ETag'))?.[0]}"`
+  return `"${/[0-9a-f]{32}(?:-\d+)?/.exec(elementIn(xml, 'ETag'))?.[0]}"`
 }
 
-export function parseEtag(etag: string): { version: string; checksum: string } {
-  return { version: etag.slice(1, 17), checksum: etag.slice(18, 26) }
+function partsOf(body: string): string[] {
+  return [body.slice(0, limits.partBytesMin), body.slice(limits.partBytesMin)]
 }
 
-function checksumOf(body: string | Buffer): string {
-  return crc32(body).toString(16).padStart(8, '0')
+/** That of a single upload, and that of a multipart upload. */
+function etagsOf(body: string): string[] {
+  const digests = Buffer.concat(partsOf(body).map((part) => hash('md5', part, 'buffer')))
+  return [`"${hash('md5', body)}"`, `"${hash('md5', digests)}-2"`]
 }
