@@ -29,7 +29,7 @@ import { hash, randomUUID } from 'node:crypto'
 import { deleteAt, queueDeletes, writeTombstones } from '../../delete/handle-delete.js'
 import { handlePut, type PutReceipt, type PutRequest } from '../../upload/handle-put.js'
 import { noChecksum, withMd5 } from '../../receive/receive-upload.js'
-import { WriteDeadline } from '../../write-deadline.js'
+import { type Requester, WriteDeadline } from '../../write-deadline.js'
 import { findElsewhere, UnconditionalWrite } from './unconditional-write.js'
 import { NameIntents } from './write-intents.js'
 import { type WriteGuard, writeConflict, type WritePlan, type WriteReview } from '../../write-guard.js'
@@ -51,6 +51,8 @@ export interface NeedleToWrite extends BodyOptions {
   /** It gets the needle if it can, even if another shard has the name. It keeps a multipart photo in one shard. */
   readonly preferredShardId?: string | undefined
   readonly deadline?: WriteDeadline
+  /** The same photo with other attributes. It has been measured already. */
+  readonly isRewrite?: boolean
 }
 
 /** Stands for the MD5 of a body that has not arrived yet. */
@@ -133,9 +135,10 @@ export async function deletePhoto(
   scope: BucketWriteScope,
   photoName: string,
   conditions: WriteConditions & InternalOptions,
+  requester: Requester | undefined = scope.requester,
 ): Promise<boolean> {
   const name = storedNameOf(scope, photoName)
-  const deadline = new WriteDeadline(scope.context.limits, scope.requester).start()
+  const deadline = new WriteDeadline(scope.context.limits, requester).start()
   let finding: Finding
   const check = (latest: Finding) => {
     checkConditions(latest, conditions)
@@ -277,7 +280,7 @@ export async function writeNeedle(
     predecessor: needle.predecessor ?? { shardId: needle.preferredShardId, version: undefined },
     guard: needle.guard,
     review: needle.review,
-    isInternal: needle.predecessor === undefined,
+    isInternal: needle.predecessor === undefined || needle.isRewrite === true,
     client: needle.client,
     requester: scope.requester,
     deadline: needle.deadline,
