@@ -53,6 +53,7 @@ function request()
     position = 1
     wrapped = wrapped + 1
   end
+  if #bodies == 0 then return heads[position] end
   return heads[position] .. bodies[position % #bodies + 1]
 end
 
