@@ -28,6 +28,29 @@ test('rclone copies, checks, syncs, moves and purges', async () => {
   expect(await reader.type('rclone lsf -R backpack:photos')).toBe('')
 })
 
+test('rclone and s3cmd detect a change that keeps the size of a file', async () => {
+  const reader = await Reader.start()
+  await reader.follow('rclone')
+  await reader.follow('s3cmd')
+  const run = (command: string) => reader.type(`${command} 2>&1 || true`)
+  const folders = 'pictures backpack:photos/2026 --retries 1 -v'
+  const change = (text: string) => reader.write('pictures/note.txt', text)
+  const stored = () => reader.type('rclone cat backpack:photos/2026/note.txt')
+  change('one')
+  await run(`rclone sync --checksum ${folders}`)
+  expect(await run(`rclone check ${folders}`)).not.toContain('could not be checked')
+  change('two')
+  expect(await run(`rclone check ${folders}`)).toContain('1 differences found')
+  await run(`rclone sync --checksum ${folders}`)
+  expect(await stored()).toBe('two')
+  change('six')
+  const synced = await run('s3cmd sync pictures/ s3://photos/2026/')
+  expect(synced.match(/^upload: \S+/gm)).toEqual(["upload: 'pictures/note.txt'"])
+  change('ten')
+  await run(`rclone move --checksum ${folders}`)
+  expect(await stored()).toBe('ten')
+})
+
 test('s3cmd syncs, lists, uploads in parts, moves, downloads and deletes', async () => {
   const reader = await Reader.start()
   expect(await reader.follow('s3cmd')).toMatch(/DIR +s3:\/\/photos\/2026\/pets\//)

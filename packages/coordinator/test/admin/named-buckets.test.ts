@@ -33,6 +33,8 @@ test('a bucket is created, grows, gets users and origins, and is in a copy of th
     'allow photos writer --write --token-file -',
     'allow photos *',
     'cors photos https://example.com/',
+    'etags photos opaque',
+    'etags photos md5',
     'show',
   ]
   for (const words of commands) {
@@ -46,7 +48,15 @@ test('a bucket is created, grows, gets users and origins, and is in a copy of th
     { user: '*', flags: 1 },
   ]
   expect(JSON.parse((await run('show photos --json')).stdout)).toMatchObject({
-    named: [{ name: 'photos', shards: ['1', '2', '3'], acl, cors: [{ origins: ['https://example.com'] }] }],
+    named: [
+      {
+        name: 'photos',
+        shards: ['1', '2', '3'],
+        acl,
+        etags: 'md5',
+        cors: [{ origins: ['https://example.com'] }],
+      },
+    ],
   })
   expect((await run('deny photos *')).code).toBe(0)
   expect((await run('deny photos writer')).stderr).toContain('would be open to everybody')
@@ -76,6 +86,7 @@ test('mistakes are refused with their reason', async () => {
     'add photos': 'already',
     'add My_Photos': 'lowercase letters',
     'grow photos 9': 'no shard "9"',
+    'etags fotos md5': 'there are photos',
     'grow fotos 2': 'there are photos',
     'allow photos writer': 'openssl rand',
     'cors photos example.com': 'https://example.com',

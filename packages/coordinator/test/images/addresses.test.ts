@@ -1,3 +1,4 @@
+import { setBucketSettings } from '@backpack/cluster-model'
 import { send } from '@backpack/test-cluster/http-request'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import * as fc from 'fast-check'
@@ -162,4 +163,15 @@ test('any metadata gives a line of text as its copyright, or none', () => {
     fc.property(blocks, (each) => /^\P{Cc}{1,500}$/u.test(copyrightIn(each) ?? 'none')),
     { numRuns: 1_000, seed: 1 },
   )
+})
+
+test('an original has its MD5 ETag, and is immutable at the address of its version', async () => {
+  const { photos, get, tree, coordinator } = await smallImages()
+  await setBucketSettings(tree, { name: 'photos', settings: { etags: 'md5' } })
+  await expect.poll(() => coordinator.snapshot.buckets.get('photos')?.etags).toBe('md5')
+  const { version } = await photos.put('md5.txt', Buffer.from('hello'))
+  const etag = '"5d41402abc4b2a76b9719d911017c592"'
+  const { headers } = await get(`/photos/md5.txt?v=${version}`)
+  expect([headers.etag, headers['cache-control']]).toEqual([etag, 'max-age=31536000, immutable'])
+  expect((await get('/photos/md5.txt', { 'If-None-Match': etag })).status).toBe(304)
 })

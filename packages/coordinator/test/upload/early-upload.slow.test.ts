@@ -2,6 +2,7 @@
 // refused after its last byte.
 import { dueTasks, type SmallCluster, smallCluster } from '@backpack/test-cluster/small-cluster'
 import { once } from 'node:events'
+import { hash } from 'node:crypto'
 import { readdirSync } from 'node:fs'
 import { type ClientRequest, type IncomingMessage, request as httpRequest } from 'node:http'
 import { beginDrain } from '@backpack/cluster-model'
@@ -12,6 +13,7 @@ import { StoreNode, type StoreNodeOptions } from '@backpack/test-cluster/store-n
 import { expect, test } from 'vitest'
 import { aclLine, authorizationOf, smallGateway } from '../gateway/small-gateway.js'
 import { falseNode } from '../helpers/false-node.js'
+import { smallS3 } from '../s3/small-s3.js'
 
 const body = patternBytes(3 * 1024 * 1024)
 const half = body.length / 2
@@ -223,4 +225,32 @@ test('photos that reuse the same memory keep their own bytes', async () => {
     }
   }
   await Promise.all([10, 20, 30].map(sendSome))
+})
+
+test('an object with an MD5 ETag is streamed too, except to a store that takes no trailing metadata', async () => {
+  const watched = await watchedStore('12')
+  const earlier = await StoreNode.start({ id: '13' })
+  const withoutFeature = await TcpProxy.start(
+    () => earlier.port,
+    (client, target) => {
+      client.pipe(target).on('data', (piece: Buffer) => {
+        client.write(piece.toString('latin1').replace('trailing-metadata', 'something-unknown'), 'latin1')
+      })
+    },
+  )
+  const otherNodes = { 12: watched.url, 13: withoutFeature.url }
+  const cluster = await smallS3({ nodesPerShard: [3], otherNodes, buckets: { photos: {} } })
+  // From then on, the features of the stores are known.
+  await cluster.ask('PUT /photos/first', { body: 'first', user: undefined })
+  const checksum = { 'x-amz-checksum-sha1': hash('sha1', body, 'base64') }
+  const upload = beginUpload(cluster.s3.port, '/photos/a', checksum)
+  await watched.untilHalf()
+  expect((await endOf(upload)).headers.etag).toBe(`"${hash('md5', body)}"`)
+  expect(watched.seen.receivedBytes).toBeLessThan(1.2 * body.length)
+  const name = `-/b/${cluster.coordinator.snapshot.buckets.get('photos')?.namespace}/a`
+  for (const { store } of [cluster.node('11'), watched.store, earlier]) {
+    const { info, data } = (await store.get(name))!
+    expect(data.equals(body)).toBe(true)
+    expect(info.headers?.['x-amz-meta-backpack-etag']).toBe(`${info.etag.slice(-9, -1)} ${hash('md5', body)}`)
+  }
 })

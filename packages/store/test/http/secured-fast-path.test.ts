@@ -22,6 +22,11 @@ const signedPut = (target: string, signed = checksum) => {
   const requested = { method: 'PUT', target, sizeBytes: 4, checksum: signed, ...plain, version }
   return `X-Backpack-Version: ${version}\r\nX-Backpack-Signature: ${signDaemonRequest(secret, requested)}`
 }
+const attribute = `x-amz-meta-backpack-etag:${checksum} 4a4be40c96ac6314e91d93f38043a634`
+const signedWithAttribute = `X-Backpack-Version: ${version}\r\n${attribute}\r\nX-Backpack-Signature: ${signDaemonRequest(
+  secret,
+  { method: 'PUT', target: '/b', sizeBytes: 4, checksum, ...plain, version, metadata: attribute },
+)}`
 const unversionedPut = (target: string) => {
   const requested = { method: 'PUT', target, sizeBytes: 4, checksum, ...plain }
   return `X-Backpack-Signature: ${signDaemonRequest(secret, requested)}`
@@ -81,6 +86,13 @@ test.each<[string, Partial<DaemonOptions>, string | readonly string[], string]>(
   ['a GET of a store with a secret', { clusterSecret }, get('/a'), 'fast 200'],
   ['a signed GET of a store with a secret', { clusterSecret }, get('/a', signedGet), 'fast 200'],
   ['a signed PUT', { clusterSecret }, put('/b', 'meow', signedPut('/b')), 'fast 201'],
+  ['a signed PUT with an attribute', { clusterSecret }, put('/b', 'meow', signedWithAttribute), 'fast 201'],
+  [
+    'a PUT with an unsigned attribute',
+    { clusterSecret },
+    put('/b', 'meow', `${signedPut('/b')}\r\n${attribute}`),
+    'slow 403',
+  ],
   ['a signed PUT in pieces', { clusterSecret }, inPieces(put('/b', 'meow', signedPut('/b'))), 'fast 201'],
   ['an unsigned PUT in pieces', { clusterSecret }, inPieces(put('/b', 'meow')), 'slow 403'],
   [

@@ -113,8 +113,8 @@ async function hashing(
   }
   // The bucket stores this in parts, and asks for the checksum when it completes them.
   if (sizeBytes > core.limits.blobBytesMax) return { body: chunks(), checksum }
-  const receive = async () => {
-    const received = await core.receiver.receiveFrom(chunks(), sizeBytes)
+  const receive = async (_: unknown, needsMd5?: boolean) => {
+    const received = await core.receiver.receiveFrom(chunks(), sizeBytes, needsMd5)
     return { ...received, attributes: { ...received.attributes, checksum: checksum() } }
   }
   return { body: receive, checksum: () => undefined }
