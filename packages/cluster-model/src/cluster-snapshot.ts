@@ -75,11 +75,22 @@ export interface CorsRule {
   readonly maxAgeSeconds?: number | undefined
 }
 
+/** What anybody may do in a bucket, with any valid key or with none. A pattern is an exact text, or a prefix followed by `*`. */
+export interface PublicAccess {
+  /** Patterns for the keys that anybody may read. */
+  readonly objects: readonly string[]
+  /** Patterns for the `prefix` parameters with which anybody may list objects. */
+  readonly listings: readonly string[]
+  /** Whether anybody may ask for the region, as clients do before they read. */
+  readonly location: boolean
+}
+
 /** What the manager of a bucket can set. schema/bucket-settings.ts has the limits. */
 export interface BucketSettings {
   readonly cors: readonly CorsRule[]
   /** The ETags that new objects have in S3 and the image server. Default: those of the stores, which are opaque. */
   readonly etags?: 'md5' | undefined
+  readonly publicAccess?: PublicAccess | undefined
 }
 
 /** Shards with one namespace and one access list. The lists of these shards do not apply to its photos. */

@@ -3,6 +3,13 @@ export { setStoreUuid } from './store-uuid.js'
 export { type EpochProblem, judgeEpochs, lineageReportSchema } from './judge-epochs.js'
 export { claimIncomplete, markIncomplete, readIncomplete } from './incomplete-shards.js'
 export { requestRepair, type RequestedRepair } from './request-repair.js'
+export {
+  type AnonymousAccess,
+  anonymousAccessOf,
+  describePublicAccess,
+  matchesPattern,
+  noAnonymousAccess,
+} from './anonymous-access.js'
 export { confirmEdits } from './watch/confirm-edits.js'
 export {
   describeAdminFlags,
@@ -40,6 +47,7 @@ export {
 export {
   addBucket,
   allowUser,
+  changeAnonymousAccess,
   denyUser,
   growBucket,
   closeBucket,

@@ -1,7 +1,9 @@
 // Checks the options that daemons share, for their stores, uploads and images, and gives the library options that they stand for.
+import { isS3Domain, s3DomainRule } from '@backpack/protocol'
 import * as z from 'zod'
 import { sizeArgument, wholeNumberArgument, durationArgument, pathArgument } from './arguments.js'
 import { usageError } from './cli-error.js'
+import { s3DomainVariable } from './shared-options.js'
 
 const blobBytesMax = 2 ** 30
 
@@ -37,6 +39,14 @@ export const imageArguments = {
     .optional(),
   imagesConfig: pathArgument.optional(),
 }
+
+/** Without the option, the environment variable counts. */
+export const s3DomainArgument = z
+  .union([z.string(), z.array(z.string())])
+  .optional()
+  .transform((given) => [given ?? (process.env[s3DomainVariable] || [])].flat())
+  .transform((texts) => texts.flatMap((text) => text.split(',')).map((domain) => domain.trim()))
+  .refine((domains) => domains.every(isS3Domain), `must be ${s3DomainRule}, also in ${s3DomainVariable}`)
 
 export type StoreSettings = ReturnType<typeof storeSettingsOf>
 

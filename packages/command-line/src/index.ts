@@ -22,6 +22,7 @@ export type {
 export {
   imageArguments,
   imageOptionsOf,
+  s3DomainArgument,
   storeArguments,
   storeSettingsOf,
   uploadArguments,
@@ -68,6 +69,7 @@ export {
   maintenanceDefaults,
   quietOption,
   redisAccessOptions,
+  s3DomainOption,
   storeOptions,
   uploadOptions,
 } from './shared-options.js'

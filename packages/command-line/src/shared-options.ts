@@ -49,6 +49,16 @@ export const redisAccessOptions = {
   },
 } as const
 
+export const s3DomainVariable = 'BACKPACK_S3_DOMAIN'
+
+/** For every daemon that serves buckets. */
+export const s3DomainOption = {
+  's3-domain': {
+    type: 'string',
+    describe: `Also serve each bucket at BUCKET.DOMAIN (virtual-hosted style); can be repeated; default: ${s3DomainVariable}, separated by commas`,
+  },
+} as const
+
 /** For every daemon that accepts uploads. */
 export const uploadOptions = {
   'upload-silence': {

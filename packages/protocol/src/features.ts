@@ -6,6 +6,7 @@ export const supportedFeatures = [
   'bucket-closing',
   'md5-etags',
   'trailing-metadata',
+  'public-access',
 ] as const
 
 export type Feature = (typeof supportedFeatures)[number]

@@ -186,3 +186,4 @@ export {
   type Validators,
 } from './headers/ranges-and-conditions.js'
 export { type Feature, supportedFeatures, unsupportedAmong } from './features.js'
+export { hostNameOf, isS3Domain, s3DomainRule } from './s3-domain.js'

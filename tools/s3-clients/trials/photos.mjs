@@ -4,7 +4,7 @@ import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
-import { createServer } from 'node:http'
+import { Agent, createServer } from 'node:http'
 import { s3 } from '../s3.mjs'
 
 const jpegOf = (sizeBytes) => randomBytes(sizeBytes).fill('ffd8ffe0', 0, 4, 'hex')
@@ -41,6 +41,13 @@ export async function emptyBucket() {
   const { Contents = [] } = await s3.send(new ListObjectsV2Command({ Bucket: 'photos' }))
   for (const { Key } of Contents) await s3.send(new DeleteObjectCommand({ Bucket: 'photos', Key }))
   await assertEmpty()
+}
+
+/** Like a wildcard DNS record: every host name is this machine. */
+export function localAgent() {
+  const lookup = (_host, { all }, done) =>
+    all ? done(null, [{ address: '127.0.0.1', family: 4 }]) : done(null, '127.0.0.1', 4)
+  return new Agent({ lookup })
 }
 
 /** Calls `work` with the address of a server that has this handler. */

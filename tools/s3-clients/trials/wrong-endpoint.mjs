@@ -1,18 +1,14 @@
 // A client that is configured wrongly gets an error that says what to change, and stores nothing.
 import { S3 } from '@aws-sdk/client-s3'
 import assert from 'node:assert/strict'
-import { Agent } from 'node:http'
 import { config } from '../s3.mjs'
-import { assertEmpty, small } from './photos.mjs'
+import { assertEmpty, localAgent, small } from './photos.mjs'
 
-/** Like a wildcard DNS record: every host name is this machine. */
-const lookup = (_host, { all }, done) =>
-  all ? done(null, [{ address: '127.0.0.1', family: 4 }]) : done(null, '127.0.0.1', 4)
 const virtualHosted = new S3({
   ...config,
   endpoint: config.endpoint.replace('127.0.0.1', 's3.localhost'),
   forcePathStyle: false,
-  requestHandler: { httpAgent: new Agent({ lookup }) },
+  requestHandler: { httpAgent: localAgent() },
 })
 const cat = { Bucket: 'photos', Key: 'cat.jpg' }
 const pathStyle = { name: 'InvalidRequest', message: /forcePathStyle/ }

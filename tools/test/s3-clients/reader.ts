@@ -92,9 +92,9 @@ export class Reader {
     return server
   }
 
-  /** Runs the page's `backpack start` on free ports. */
+  /** Runs the page's `backpack start` on free ports, with a domain for virtual-hosted buckets. */
   async #serve(command: string): Promise<void> {
-    const ports = '--port 0 --store-port 0 --plain-port 0'
+    const ports = '--port 0 --store-port 0 --plain-port 0 --s3-domain s3.test'
     const backpack = `'${process.execPath}' '${builtCommand('backpack')}'`
     const server = this.launch(command.replace(startLine, `env $1${backpack} $2 ${ports}`))
     const [, host = ''] = await server.printed(/^Serving \S+ at http:\/\/(\S+) /m)

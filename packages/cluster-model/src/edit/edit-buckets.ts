@@ -6,6 +6,7 @@ import { readModel, readBucketModel } from './read-model.js'
 import {
   planAddBucket,
   planAllowUser,
+  planAnonymousAccess,
   planDenyUser,
   planGrowBucket,
   planRemoveBucket,
@@ -48,8 +49,11 @@ export const removeClosedBucket = editBy(planRemoveClosedBucket, readModel)
 /** Adds a user, or replaces that user's token and rights. */
 export const allowUser = editBy(planAllowUser, readModel)
 
-/** Refuses to remove the last user, because that would open the bucket. */
+/** Refuses to remove the last user, because that would open the bucket. With the user `*`, all public access ends. */
 export const denyUser = editBy(planDenyUser, readModel)
+
+/** Never opens a bucket, and never closes an open one. */
+export const changeAnonymousAccess = editBy(planAnonymousAccess, withDaemons(readModel))
 
 /** Refuses a value beyond the limits, and a setting that a daemon is known not to support. */
 export const setBucketSettings = editBy(planSetSettings, withDaemons(readModel))

@@ -19,10 +19,26 @@ const corsRulesSchema = z
   )
   .max(100)
 
+const publicPatterns = z
+  .array(
+    z
+      .string()
+      .max(1024)
+      .regex(/^[^*?\p{Cc}\p{Cs}]*\*?$/u, 'must have no ? and no control character, and * only at its end'),
+  )
+  .max(100)
+
+export const publicAccessSchema = z.object({
+  objects: publicPatterns,
+  listings: publicPatterns,
+  location: z.boolean(),
+})
+
 /** All but `cors` are optional: earlier versions do not write them. */
 export const bucketSettingsShape = {
   cors: corsRulesSchema,
   etags: z.literal('md5').optional(),
+  publicAccess: publicAccessSchema.optional(),
 } satisfies Record<keyof BucketSettings, z.ZodType>
 
 /** The fields of a bucket, or of its entry, that are settings and have a value. */

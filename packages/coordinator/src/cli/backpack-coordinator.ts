@@ -5,6 +5,7 @@ import {
   logLevelOption,
   type ProgramOfArguments,
   redisAccessOptions,
+  s3DomainOption,
   uploadOptions,
 } from '@backpack/command-line'
 
@@ -74,6 +75,7 @@ export const backpackCoordinator: ProgramOfArguments = {
         'Serve --combined over HTTPS with this PEM certificate, which is reloaded when it changes or on SIGHUP',
     },
     'tls-key': { type: 'string', describe: 'The PEM file with the private key of --tls-cert' },
+    ...s3DomainOption,
     ...imageOptions,
     ...uploadOptions,
     ...clusterSecretOption,

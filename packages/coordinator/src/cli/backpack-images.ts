@@ -4,6 +4,7 @@ import {
   logLevelOption,
   type ProgramOfArguments,
   redisAccessOptions,
+  s3DomainOption,
 } from '@backpack/command-line'
 
 export const backpackImages: ProgramOfArguments = {
@@ -32,6 +33,7 @@ export const backpackImages: ProgramOfArguments = {
       type: 'string',
       describe: 'A YAML or JSON file with named variants, allowed widths and limits',
     },
+    ...s3DomainOption,
     ...clusterSecretOption,
     ...redisAccessOptions,
     ...logLevelOption('warn'),

@@ -52,6 +52,7 @@ export async function serveCoordinator(settings: DaemonSettings, signal: AbortSi
         ...(clusterSecret === undefined ? {} : { clusterSecret: clusterSecret.revealAll() }),
         ...(spool === undefined ? {} : { spoolDirectory: spool }),
         spoolReserveBytes,
+        s3Domains: settings.s3Domain,
         ...(statsd === undefined ? {} : { statsd }),
       }),
     async serve(coordinator) {

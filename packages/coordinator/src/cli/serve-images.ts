@@ -31,6 +31,7 @@ export async function runServeImages(given: unknown, signal: AbortSignal): Promi
         redis: { ...redis, password: redis.password?.reveal() },
         clusterSecret: clusterSecret?.revealAll(),
         images: { configFile },
+        s3Domains: args.s3Domain,
         log,
       }),
     async serve(coordinator) {

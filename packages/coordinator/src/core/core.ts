@@ -79,6 +79,8 @@ export interface Core {
   readonly snapshot: () => ClusterSnapshot
   /** For edits of the model. */
   readonly tree: ClusterTree
+  /** The domains of virtual-hosted buckets, in lower case. The longest comes first, because one may be within another. */
+  readonly s3Domains: readonly string[]
   readonly limits: CoordinatorLimits
   readonly log: DaemonLog
 }
@@ -157,7 +159,7 @@ export type BodyReceiver = Pick<
   'bodies' | 'checkSize' | 'receiveFrom' | 'receiveParts' | 'receiveRequest' | 'tryHold'
 >
 
-export function coreOf(context: CoreContext): Core {
+export function coreOf(context: CoreContext, s3Domains: readonly string[]): Core {
   const { tree, watch, nodes, health, receiver, served, limits, log } = context
   return {
     put: (request) => handlePut(context, request),
@@ -187,6 +189,7 @@ export function coreOf(context: CoreContext): Core {
     served,
     snapshot: () => watch.snapshot,
     tree,
+    s3Domains,
     limits,
     log,
   }

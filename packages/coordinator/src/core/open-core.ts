@@ -172,7 +172,7 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
     const reporter = new StatsdReporter(context, statsd)
     closers.push(() => reporter.close())
   }
-  return coreOf(context)
+  return coreOf(context, options.s3Domains)
 }
 
 function startNodeStats(

@@ -1,5 +1,5 @@
 // Options of a coordinator: parsed once, frozen, passed down. Units are in the names.
-import { ClusterError } from '@backpack/protocol'
+import { ClusterError, hostNameOf, isS3Domain, s3DomainRule } from '@backpack/protocol'
 import { type DaemonLog, type JobStatus, parseOptions, silentLog } from '@backpack/system'
 import {
   clusterPlaceShape,
@@ -55,6 +55,8 @@ export interface CoordinatorOptions {
   otherJobs?: (() => readonly JobStatus[]) | undefined
   /** The same settings as in the image configuration file, for listenImages() and for uploads. */
   images?: ImageOptions | undefined
+  /** Domains under which the S3 and image listeners also serve each bucket, as `<bucket>.<domain>`. Default: none. */
+  s3Domains?: readonly string[] | undefined
   /** Overrides internal limits and timeouts. */
   limits?: Partial<CoordinatorLimits> | undefined
 }
@@ -77,6 +79,11 @@ const optionsSchema = z.strictObject({
   statsEveryMs: z.custom<() => number>(isFunction).optional(),
   otherJobs: z.custom<() => readonly JobStatus[]>(isFunction).optional(),
   images: z.custom<ImageOptions>(isObject).optional(),
+  s3Domains: z
+    .array(z.string().refine(isS3Domain, `must be ${s3DomainRule}`))
+    .readonly()
+    .default([])
+    .transform((domains) => domains.map(hostNameOf).sort((one, other) => other.length - one.length)),
   limits: z.custom<Partial<CoordinatorLimits>>(isObject).default({}).transform(resolveLimits),
 } satisfies ShapeOf<CoordinatorOptions>)
 

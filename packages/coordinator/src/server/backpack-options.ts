@@ -33,6 +33,8 @@ export interface BackpackOptions {
   readonly bucket?: string | undefined
   /** Allows anonymous clients to read, but not list, the objects of the bucket. */
   readonly publicRead?: boolean | undefined
+  /** Domains under which each bucket is also served, as `<bucket>.<domain>`. Default: none. */
+  readonly s3Domains?: readonly string[] | undefined
   /** Existing directories that each store a copy. Default: one copy in the data directory. */
   readonly disks?: readonly string[] | undefined
   /** URLs of stores that each store a copy. They need the cluster secret. */

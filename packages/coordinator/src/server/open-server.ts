@@ -52,6 +52,7 @@ export interface ServerOptions {
   readonly access?: ServerAccess | undefined
   readonly store?: StoreSettings | undefined
   readonly images?: ImageOptions | undefined
+  readonly s3Domains?: readonly string[] | undefined
   readonly limits?: Partial<CoordinatorLimits> | undefined
   readonly log: DaemonLog
   /** Receives warnings for the operator, which are also logged. */
@@ -126,10 +127,17 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
     const daemon = { cluster: tree, queue, log, clusterSecret: clusterSecret?.reveal() }
     const replicator = await Replicator.open(daemon)
     closers.push(() => replicator.close())
-    const { images, limits } = options
+    const { images, limits, s3Domains } = options
     const spoolDirectory = join(directory, dataFiles.spool)
     const otherJobs = () => [...jobs.status(), ...replicator.jobs]
-    const coordinator = await Coordinator.open({ ...daemon, spoolDirectory, images, limits, otherJobs })
+    const coordinator = await Coordinator.open({
+      ...daemon,
+      spoolDirectory,
+      images,
+      limits,
+      s3Domains,
+      otherJobs,
+    })
     closers.push(() => coordinator.close())
     stores.follow()
 

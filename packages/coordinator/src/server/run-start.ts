@@ -1,4 +1,5 @@
 // `backpack start`: its arguments, its environment and what it prints.
+import { anonymousAccessOf } from '@backpack/cluster-model'
 import {
   exitCodes,
   imageArguments,
@@ -12,6 +13,7 @@ import {
   readClusterSecret,
   readSecretOf,
   runDaemon,
+  s3DomainArgument,
   showName,
   storeArguments,
   storeSettingsOf,
@@ -41,6 +43,7 @@ const schema = z
     tlsCert: pathArgument.optional(),
     tlsKey: pathArgument.optional(),
     publicRead: z.boolean(),
+    s3Domain: s3DomainArgument,
     disk: repeatable,
     replica: repeatable,
     clusterSecretFile: pathArgument.optional(),
@@ -63,6 +66,7 @@ export async function runStart(given: unknown, signal: AbortSignal): Promise<num
   const settings = {
     ...{ directory, host, port, plainPort, storePort, log },
     tls: certFile === undefined ? undefined : { certFile, keyFile },
+    s3Domains: options.s3Domain,
     disks: options.disk,
     replicas: options.replica,
     store: storeSettingsOf(options),
@@ -154,10 +158,11 @@ function announce(
     printNote('Warning: some copies are on the same file system, so one failure can destroy them together.')
   if (queuedAtStart > 0) printNote(`Copies still queued from the previous run: ${queuedAtStart}`)
   for (const warning of warnings) printNote(`Warning: ${warning}.`)
-  const readable = [...snapshot.buckets.values()].filter(
-    ({ access }) => typeof access !== 'string' && access.users.has('*'),
-  )
-  if (readable.length > 0) printNote(`Readable without a key: ${readable.map(({ name }) => name).join(', ')}`)
+  const readable = [...snapshot.buckets.values()].flatMap((each) => {
+    const { objects } = anonymousAccessOf(each)
+    return objects.includes('*') ? each.name : objects.map((pattern) => `${each.name}/${pattern}`)
+  })
+  if (readable.length > 0) printNote(`Readable without a key: ${readable.join(', ')}`)
   if (!snapshot.requiresKeys)
     printNote(
       'No key is set, so the server is open to every program on this machine. BACKPACK_ACCESS_KEY and BACKPACK_SECRET_KEY set one.',

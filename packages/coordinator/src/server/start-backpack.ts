@@ -1,5 +1,5 @@
 import { clusterSecretSchema, type ShapeOf } from '@backpack/cluster-model'
-import { ClusterError, Secret } from '@backpack/protocol'
+import { ClusterError, isS3Domain, s3DomainRule, Secret } from '@backpack/protocol'
 import { type DaemonLog, parseOptions, silentLog } from '@backpack/system'
 import { rmSync } from 'node:fs'
 import { mkdtemp, rm } from 'node:fs/promises'
@@ -27,6 +27,10 @@ const optionsSchema = z
     secretKey: text.optional(),
     bucket: text.default(defaultBucket),
     publicRead: z.boolean().default(false),
+    s3Domains: z
+      .array(z.string().refine(isS3Domain, `must be ${s3DomainRule}`))
+      .readonly()
+      .optional(),
     disks: z.array(text).readonly().optional(),
     replicas: z.array(text).readonly().optional(),
     clusterSecret: clusterSecretSchema.optional(),

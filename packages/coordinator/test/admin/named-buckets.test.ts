@@ -71,6 +71,26 @@ test('a bucket is created, grows, gets users and origins, and is in a copy of th
   )
 })
 
+test('public prefixes are added, shown and removed', async () => {
+  const listed = async () => JSON.parse((await run('list --json')).stdout) as unknown
+  await run('add photos')
+  await run('allow photos writer --write --token-file -', 'the token of the writer')
+  expect((await run('allow photos * --prefix a/ --prefix b/')).stdout).toContain('may read "a/*", "b/*"')
+  expect((await run('show photos')).stdout).toContain('read "a/*", "b/*"')
+  const mistakes = {
+    'allow photos writer --prefix c/': "only for the user '*'",
+    'allow photos * --prefix c/*': 'without *',
+    'allow photos * --prefix c/ --write': 'can only be read',
+    'deny photos * --prefix a/b/': 'would stay public',
+    'deny photos * --prefix c/': 'not a public prefix',
+  }
+  for (const [words, reason] of Object.entries(mistakes)) expect((await run(words)).stderr).toContain(reason)
+  await run('deny photos * --prefix a/')
+  expect(await listed()).toMatchObject([{ access: 'partly-public', publicAccess: { objects: ['b/*'] } }])
+  await run('deny photos *')
+  expect(await listed()).toMatchObject([{ access: 'private' }])
+})
+
 test('a bucket without shards spans all enabled shards, including later ones', async () => {
   await run('add all')
   await run('add some --shards 1')

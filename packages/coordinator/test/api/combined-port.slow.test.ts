@@ -15,6 +15,7 @@ import { describe, expect, test } from 'vitest'
 import { sharedFixture } from '../helpers/shared-fixture.js'
 import { jpegOf } from '../images/small-images.js'
 import { signLinkV2 } from '../s3/forms.js'
+import { downloadPolicy } from '../s3/public-access/policies.js'
 import type { Prepared } from '../s3/signing.js'
 import { anonymous, type Sent, smallS3 } from '../s3/small-s3.js'
 
@@ -24,7 +25,12 @@ describe('without TLS', () => {
   const shared = sharedFixture(async () => {
     const images = { sizes: { thumb: 'w=20' }, limits: { workers: 1, workMs: 120_000, waitMs: 120_000 } }
     const buckets = { photos: { wendy: 2 }, public: { wendy: 2, '*': 1 } }
-    const cluster = await smallS3({ combined: true, lists: true, buckets, options: { images } })
+    const cluster = await smallS3({
+      combined: true,
+      lists: true,
+      buckets,
+      options: { images, s3Domains: ['s3.test'] },
+    })
     const jpeg = await jpegOf(800, 600)
     for (const bucket of Object.keys(buckets))
       await cluster.ask(`PUT /${bucket}/cat.jpg`, { body: jpeg, headers: { 'content-type': 'image/jpeg' } })
@@ -71,6 +77,29 @@ describe('without TLS', () => {
     expect(await widthAt('/photos/cat.jpg?w=400', { expiresIn: 60, token: 'another token' })).toBe('403')
     // With this host, the signature is for the key `photos/cat.jpg` of another bucket.
     expect(await widthAt('/photos/cat.jpg?w=400', { headers: { host: 'public.localhost' } })).toBe('404')
+  })
+
+  test('the combined port and the image port obey public prefixes and the host names of buckets', async () => {
+    const { ask, widthAt, jpeg, coordinator, s3 } = await shared()
+    const headers = { host: 'photos.s3.test' }
+    await ask('PUT /photos/open/cat.jpg', { body: jpeg })
+    for (const { port } of [s3, await coordinator.listenImages(address)]) {
+      const anybody = { ...anonymous, port }
+      await ask('PUT /photos?policy', { body: downloadPolicy('open/') })
+      expect(await widthAt('/photos/open/cat.jpg?w=40', anybody)).toBe(40)
+      expect(await widthAt('/open/cat.jpg?w=40', { ...anybody, headers })).toBe(40)
+      expect((await ask('GET /photos/open/cat.jpg?w=40', anybody)).headers['cache-control']).toMatch(
+        /max-age/,
+      )
+      expect(await widthAt('/photos/open/../cat.jpg?w=40', anybody)).toBe('404')
+      for (const key of ['cat.jpg', 'missing'])
+        expect(await widthAt(`/photos/${key}?w=40`, anybody)).toBe('403')
+      await ask('DELETE /photos?policy')
+      expect(await widthAt('/photos/open/cat.jpg?w=40', anybody)).toBe('403')
+      expect(await widthAt('/cat.jpg?w=40', { port, headers, expiresIn: 60 })).toBe(40)
+      expect(await widthAt('/public/cat.jpg?w=40', { port, headers })).toBe('404')
+      expect(await widthAt('/-/live', { ...anybody, headers })).toMatch(/^403/)
+    }
   })
 
   test('all other requests are S3', async () => {

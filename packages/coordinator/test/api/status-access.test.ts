@@ -104,7 +104,10 @@ describe('a server that requires keys', () => {
     const { snapshot } = (await shared()).coordinator
     const accepts = (user: string, flags: number) => {
       const users = new Map([[user, { user, flags, token: new Secret(tokenOf(user)) }]])
-      return hasAdminKey({ ...snapshot, adminAccess: { users } }, basic(user) as IncomingMessage)
+      return hasAdminKey(
+        { snapshot: () => ({ ...snapshot, adminAccess: { users } }), s3Domains: [] },
+        basic(user) as IncomingMessage,
+      )
     }
     expect(accepts('a:b', aclFlags.admin)).toBe(true)
     expect([accepts('writer', aclFlags.write), accepts('*', aclFlags.admin)]).toEqual([false, false])

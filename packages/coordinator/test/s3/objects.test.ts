@@ -186,10 +186,10 @@ test('an unimplemented operation is reported as such, and leaves the object unch
   const { ask, outcome } = await sharedS3()
   await ask('PUT /photos/a', { body })
   for (const line of [
-    'PUT /photos/a?acl',
+    'PUT /photos/a?retention',
     'DELETE /photos/a?tagging',
     'PUT /photos/a?novelty',
-    'DELETE /photos?policy',
+    'DELETE /photos?website',
     'GET /photos?lifecycle',
   ])
     expect(await outcome(line), line).toBe('501 NotImplemented')

@@ -10,9 +10,12 @@ import type { ClusterModel } from '../read-model.js'
 import { type GrowingRequest, requireBucket, writeBuckets } from './buckets.js'
 import { type EditPlan, refuse } from './edit-plan.js'
 
+/** Public access changes together with the user `*`: see public-access.ts. */
+type PlainSettings = Omit<BucketSettings, 'publicAccess'>
+
 export interface SettingsRequest extends GrowingRequest, GatedRequest {
   /** Each replaces the present value, and undefined removes it. Settings that are not named stay. */
-  readonly settings: Partial<BucketSettings>
+  readonly settings: Partial<PlainSettings>
 }
 
 interface SettingRule {
@@ -22,7 +25,7 @@ interface SettingRule {
   readonly gate?: { readonly feature: Feature; readonly action: string }
 }
 
-const rules: Readonly<Record<keyof BucketSettings, SettingRule>> = {
+const rules: Readonly<Record<keyof PlainSettings, SettingRule>> = {
   cors: {
     describe: (name, { cors }) =>
       `Web pages from ${cors.flatMap((rule) => rule.origins).join(', ') || 'no other site'} may send requests to bucket ${name}`,
@@ -34,7 +37,7 @@ const rules: Readonly<Record<keyof BucketSettings, SettingRule>> = {
   },
 }
 
-const settingsSchema = z.object(bucketSettingsShape)
+const settingsSchema = z.object(bucketSettingsShape).omit({ publicAccess: true })
 
 export function planSetSettings(model: ClusterModel, request: SettingsRequest): EditPlan {
   const { name, settings, leavesReserve } = request

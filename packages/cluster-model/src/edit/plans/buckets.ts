@@ -1,6 +1,7 @@
 // Plans the edits of named buckets. Pure, except for the time and random ids.
 import { bucketNameRule, isBucketName, isNamespace, newNamespace, unsupportedAmong } from '@backpack/protocol'
 import { problemsOf } from '@backpack/system'
+import { type AnonymousAccess, noAnonymousAccess } from '../../anonymous-access.js'
 import { describeFlags, type AclEntry, aclFlags } from '../../cluster-snapshot.js'
 import { aclEntryShape, type BucketEntry, type BucketsMap } from '../../schema/acl-schemas.js'
 import { bucketsMapCodec } from '../../znode-codec.js'
@@ -9,6 +10,7 @@ import { initialUsersOf, refuseReservedUser, reservedEntryOf } from './access-li
 import { type GatedRequest, requireFeature } from '../feature-gate.js'
 import { type ClusterModel, requireInitialised } from '../read-model.js'
 import { type EditPlan, listIds, type PlannedWrite, refuse } from './edit-plan.js'
+import { accessOfEntry, describeAnonymousAccess, withAnonymousAccess } from './public-access.js'
 import * as z from 'zod'
 
 const bucketsMax = 1_000
@@ -37,6 +39,13 @@ export interface AddBucketRequest extends GrowingRequest, GatedRequest {
   readonly shardIds?: readonly string[] | undefined
   /** Default: none, so that everybody may do everything. If the model requires keys, its admins are added as writers. */
   readonly acl?: readonly AclEntry[] | undefined
+  /** Replaces what `acl` allows the user `*`. */
+  readonly anonymous?: AnonymousAccess | undefined
+}
+
+export interface AnonymousAccessRequest extends GrowingRequest, GatedRequest {
+  /** Returns what anybody may do from now on. It is called again if another edit was faster. */
+  readonly change: (present: AnonymousAccess) => AnonymousAccess
 }
 
 /** Why a new bucket may not have this name. Undefined if it may. An existing bucket keeps its name. */
@@ -46,8 +55,9 @@ export function whyReserved(name: string): string | undefined {
 }
 
 export function planAddBucket(model: ClusterModel, request: AddBucketRequest): EditPlan {
-  const { name, leavesReserve } = request
-  const { entry, warnings } = newBucket(model, request)
+  const { name, leavesReserve, anonymous } = request
+  const { entry: created, warnings } = newBucket(model, request)
+  const entry = anonymous === undefined ? created : withAnonymousAccess(model, created, anonymous)
   const done = [`Added bucket ${name} with shards ${listIds(entry.shards.map(({ id }) => id))}`]
   if (reservedEntryOf(model) !== undefined)
     done.push(`It is private: admin keys may write to it, and "key create NAME --bucket ${name}" adds a key`)
@@ -144,15 +154,33 @@ export function planDenyUser(
   refuseReservedUser(user)
   const acl = entry.acl.filter((each) => each.user !== user)
   const shown = JSON.stringify(user)
-  if (acl.length === entry.acl.length) refuse(`Bucket ${name} has no user ${shown}`)
-  if (acl.length === 0) {
+  const endsPublicAccess = user === '*' && entry.publicAccess !== undefined
+  if (acl.length === entry.acl.length && !endsPublicAccess) refuse(`Bucket ${name} has no user ${shown}`)
+  if (acl.length === 0 && entry.acl.length > 0) {
     acl.push(
       reservedEntryOf(model) ??
         refuse(`Without ${shown}, bucket ${name} would be open to everybody: allow another user first`),
     )
   }
   const done = [`Removed user ${shown} from bucket ${name}`]
-  return { writes: writeBuckets(model, [[name, { ...entry, acl }]]), done, warnings: [] }
+  const denied = { ...entry, acl }
+  const changed = endsPublicAccess ? withAnonymousAccess(model, denied, noAnonymousAccess) : denied
+  return { writes: writeBuckets(model, [[name, changed]]), done, warnings: warnIfOpen(name, changed) }
+}
+
+export function planAnonymousAccess(model: ClusterModel, request: AnonymousAccessRequest): EditPlan {
+  const { name, change, leavesReserve } = request
+  const present = requireBucket(model, name)
+  const entry = withAnonymousAccess(model, present, change(accessOfEntry(present)))
+  return {
+    writes: writeBuckets(model, [[name, entry]], leavesReserve),
+    done: [describeAnonymousAccess(name, entry)],
+    warnings: warnIfOpen(name, entry),
+  }
+}
+
+function warnIfOpen(name: string, { acl }: BucketEntry): string[] {
+  return acl.length === 0 ? [`Everybody may read and write bucket ${name} until it has a user`] : []
 }
 
 export function requireBucket(model: ClusterModel, name: string): BucketEntry {

@@ -76,6 +76,10 @@ const allowCommand: Command = {
   positionals: { name, user },
   options: {
     write: { type: 'boolean', default: false, describe: 'Allow uploads and deletes as well as reads' },
+    prefix: {
+      type: 'string',
+      describe: "For '*': allow only reads of the keys that begin with this prefix; can be repeated",
+    },
     'token-file': {
       type: 'string',
       describe: "A file that contains the user's token (the S3 secret key), or - for standard input",
@@ -85,6 +89,7 @@ const allowCommand: Command = {
   examples: [
     ['$0 bucket allow photos writer --write --token-file F', 'Give an application read and write access'],
     ["$0 bucket allow photos '*'", 'Allow anonymous reads of photos by name'],
+    ["$0 bucket allow photos '*' --prefix public/", 'Publish one folder of a private bucket'],
   ],
   load: async () => (await edits()).runBucketAllow,
 }
@@ -93,8 +98,14 @@ const denyCommand: Command = {
   usage: 'deny <name> <user>',
   describe: 'Remove a user from a bucket',
   positionals: { name, user },
-  options: editOptions,
-  examples: [["$0 bucket deny photos '*'", 'Require a signature for every read again']],
+  options: {
+    prefix: { type: 'string', describe: "For '*': remove only this public prefix; can be repeated" },
+    ...editOptions,
+  },
+  examples: [
+    ["$0 bucket deny photos '*'", 'Require a signature for every read again'],
+    ["$0 bucket deny photos '*' --prefix public/", 'Make one folder private again'],
+  ],
   load: async () => (await edits()).runBucketDeny,
 }
 

@@ -3,12 +3,15 @@ import {
   aclFlags,
   addBucket,
   allowUser,
+  type AnonymousAccess,
+  changeAnonymousAccess,
   denyUser,
+  matchesPattern,
   growBucket,
   readCluster,
   setBucketSettings,
 } from '@backpack/cluster-model'
-import { parseArguments, pathArgument, usageError } from '@backpack/command-line'
+import { CliError, parseArguments, pathArgument, usageError } from '@backpack/command-line'
 import { isNamespaceFor, Secret } from '@backpack/protocol'
 import { HttpNodeClient, queryStoreFeatures } from '@backpack/store-client'
 import { randomUUID } from 'node:crypto'
@@ -57,17 +60,40 @@ export async function runBucketGrow(given: unknown, signal: AbortSignal): Promis
   return runEdits(args, signal, [(tree, options) => growBucket(tree, request, options)])
 }
 
-const allowSchema = bucketSchema.extend({
-  user: z.string(),
+const prefix = z
+  .string()
+  .regex(
+    /^[^*?/][^*?]*$/,
+    'must be the beginning of a key, such as public/, without * or ? or a leading slash',
+  )
+const userSchema = bucketSchema
+  .extend({
+    user: z.string(),
+    prefix: z.preprocess((given) => [given ?? []].flat(), z.array(prefix)),
+  })
+  .refine(({ user, prefix }) => user === anybody || prefix.length === 0, {
+    path: ['prefix'],
+    message: "is only for the user '*': a key has access to the whole bucket",
+  })
+
+const allowSchema = userSchema.safeExtend({
   write: z.boolean(),
   tokenFile: pathArgument.optional(),
 })
 
 export async function runBucketAllow(given: unknown, signal: AbortSignal): Promise<void> {
-  const { name, user, write, tokenFile, ...args } = parseArguments(allowSchema, given)
+  const { name, user, write, tokenFile, prefix: prefixes, ...args } = parseArguments(allowSchema, given)
   const isAnybody = user === anybody
   if (isAnybody && tokenFile !== undefined)
     throw usageError("token-file: '*' stands for anonymous requests, which need no token")
+  if (prefixes.length > 0) {
+    if (write) throw usageError('write: a public prefix can only be read')
+    const change = (present: AnonymousAccess) => ({
+      ...present,
+      objects: [...present.objects, ...prefixes.map((each) => `${each}*`)],
+    })
+    return runEdits(args, signal, [(tree, options) => changeAnonymousAccess(tree, { name, change }, options)])
+  }
   if (!isAnybody && tokenFile === undefined)
     throw usageError('token-file: a user needs a token; `openssl rand -hex 32 > FILE` creates one')
   const token = tokenFile === undefined ? new Secret(randomUUID()) : await readToken(tokenFile)
@@ -76,8 +102,29 @@ export async function runBucketAllow(given: unknown, signal: AbortSignal): Promi
 }
 
 export async function runBucketDeny(given: unknown, signal: AbortSignal): Promise<void> {
-  const { name, user, ...args } = parseArguments(bucketSchema.extend({ user: z.string() }), given)
-  return runEdits(args, signal, [(tree, options) => denyUser(tree, { name, user }, options)])
+  const { name, user, prefix: prefixes, ...args } = parseArguments(userSchema, given)
+  const change = (present: AnonymousAccess) => withoutPrefixes(present, prefixes)
+  return runEdits(args, signal, [
+    (tree, options) =>
+      prefixes.length === 0
+        ? denyUser(tree, { name, user }, options)
+        : changeAnonymousAccess(tree, { name, change }, options),
+  ])
+}
+
+/** Removes every grant within the prefixes. Throws CliError if there is none, or if a wider grant would keep a prefix public. */
+function withoutPrefixes(present: AnonymousAccess, prefixes: readonly string[]): AnonymousAccess {
+  const isOutside = (pattern: string) => !prefixes.some((each) => pattern.startsWith(each))
+  const objects = present.objects.filter(isOutside)
+  const advice = "`bucket show` lists what is public, and `bucket deny NAME '*'` ends all of it."
+  for (const each of prefixes) {
+    if (matchesPattern(objects, each))
+      throw new CliError(`${JSON.stringify(each)} would stay public, as part of a wider grant.`, { advice })
+    if (![...present.objects, ...present.listings].some((pattern) => pattern.startsWith(each)))
+      throw new CliError(`${JSON.stringify(each)} is not a public prefix.`, { advice })
+  }
+  const listings = present.listings.filter(isOutside)
+  return { ...present, objects, listings, location: present.location && objects.length + listings.length > 0 }
 }
 
 const origin = z

@@ -2,13 +2,13 @@
 import { parseJson } from '@backpack/system'
 import {
   type ClusterSnapshot,
+  describePublicAccess,
   formatSize,
   importBuckets,
   type NamedBucket,
   readCluster,
   settingsOf,
   type Shard,
-  type ShardAccess,
 } from '@backpack/cluster-model'
 import {
   capacityArgument,
@@ -112,9 +112,13 @@ function describeNamed(bucket: NamedBucket) {
 }
 
 function renderNamed(buckets: readonly NamedBucket[]): string[] {
-  const rows = buckets.flatMap(({ name, shards, access, cors }) => {
+  const rows = buckets.flatMap(({ name, shards, access, cors, publicAccess }) => {
     const origins = cors.flatMap((rule) => rule.origins).join(' ') || 'none'
-    return rowsOf([name, shards.map(({ id }) => id).join(','), origins], access)
+    const grants = publicAccess === undefined ? [] : describePublicAccess(publicAccess)
+    return [
+      ...rowsOf([name, shards.map(({ id }) => id).join(','), origins], access),
+      ...grants.map((grant) => ['', '', '', '*', grant, '']),
+    ]
   })
   return rows.length === 0
     ? []
@@ -170,7 +174,7 @@ export async function runBucketList(given: unknown): Promise<void> {
   const all = [...buckets.values()]
     .map((bucket) => ({
       name: bucket.name,
-      access: exposureOf(bucket.access),
+      access: exposureOf(bucket),
       keys: keysOf(bucket.access).map(({ user }) => user),
       shards: bucket.shards.map(({ id }) => id),
       createdAtMs: bucket.createdAtMs,
@@ -217,7 +221,14 @@ export async function runBucketNamespaces(given: unknown): Promise<number> {
 }
 
 /** What is possible without a secret. */
-function exposureOf(access: ShardAccess): 'open' | 'public-read' | 'private' {
+function exposureOf({
+  access,
+  publicAccess,
+}: NamedBucket): 'open' | 'public-read' | 'partly-public' | 'private' {
   if (access === 'open' || unsignedUsersOf(access, 'write').length > 0) return 'open'
-  return unsignedUsersOf(access, 'unsigned').length > 0 ? 'public-read' : 'private'
+  if (unsignedUsersOf(access, 'unsigned').length > 0 || publicAccess?.objects.includes('*') === true)
+    return 'public-read'
+  return publicAccess !== undefined && describePublicAccess(publicAccess).length > 0
+    ? 'partly-public'
+    : 'private'
 }

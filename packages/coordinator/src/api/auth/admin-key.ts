@@ -1,6 +1,6 @@
 // Decides whether a request for metrics or status comes from an administrator. The peer's address never counts: behind a proxy,
 // every request comes from this machine.
-import { aclFlags, type ClusterSnapshot, type ShardAccess } from '@backpack/cluster-model'
+import { aclFlags, type ShardAccess } from '@backpack/cluster-model'
 import { plainRights } from './plain-access.js'
 import { codeOf, uncached } from '@backpack/protocol'
 import { hash, timingSafeEqual } from 'node:crypto'
@@ -10,7 +10,7 @@ import { readClaim, SignatureV4 } from './sigv4.js'
 import { isAdmin } from './bucket-rights.js'
 import { headersOf } from '../common/serve-http.js'
 import { ApiError } from '../common/api-error.js'
-import { bucketOfHost, parseTarget } from '../common/target.js'
+import { bucketOfHost, type HostRules, parseTarget } from '../common/target.js'
 
 /** Supervisors call these without credentials, and under any host name. */
 export function isHealthCheck(target: string): boolean {
@@ -18,13 +18,13 @@ export function isHealthCheck(target: string): boolean {
 }
 
 /** Accepts HTTP Basic, AWS Signature Version 4 and the signature of the plain API. False if there is no admin list. */
-export function hasAdminKey(snapshot: ClusterSnapshot, request: IncomingMessage): boolean {
-  const { adminAccess } = snapshot
+export function hasAdminKey(core: HostRules, request: IncomingMessage): boolean {
+  const { adminAccess } = core.snapshot()
   if (typeof adminAccess === 'string') return false
   const basic = /^basic +(\S+)$/i.exec(request.headers.authorization ?? '')?.[1]
   if (basic !== undefined) return !isSentForOtherOrigin(request) && isAdminPassword(adminAccess, basic)
   try {
-    return plainRights(request)('admin', adminAccess) || hasAdminSigV4(snapshot, request)
+    return plainRights(request)('admin', adminAccess) || hasAdminSigV4(core, request)
   } catch (error) {
     // The signature or the target is malformed.
     if (error instanceof ApiError || codeOf(error) !== undefined) return false
@@ -33,9 +33,9 @@ export function hasAdminKey(snapshot: ClusterSnapshot, request: IncomingMessage)
 }
 
 /** Responds with 401 and returns false unless the request has an admin key. Keeps either response out of caches. */
-export function requireAdminKey(snapshot: ClusterSnapshot, response: ServerResponse): boolean {
+export function requireAdminKey(core: HostRules, response: ServerResponse): boolean {
   response.setHeader('Cache-Control', uncached)
-  if (hasAdminKey(snapshot, response.req)) return true
+  if (hasAdminKey(core, response.req)) return true
   response.setHeader('WWW-Authenticate', 'Basic realm="Backpack", charset="UTF-8"')
   sendCode(
     response,
@@ -64,12 +64,12 @@ function isAdminPassword({ users }: Exclude<ShardAccess, string>, encoded: strin
   return matches.some(({ user, flags }) => user !== '*' && (flags & aclFlags.admin) !== 0)
 }
 
-function hasAdminSigV4(snapshot: ClusterSnapshot, request: IncomingMessage): boolean {
+function hasAdminSigV4(core: HostRules, request: IncomingMessage): boolean {
   const headers = headersOf(request)
   // Such a signature was made for an object of that bucket.
-  if (bucketOfHost(snapshot, headers.get('host')) !== undefined) return false
+  if (bucketOfHost(core, headers.get('host')) !== undefined) return false
   const target = parseTarget(request.url ?? '')
   const claim = readClaim(headers, target, Date.now())
   const sent = { method: request.method ?? '', headers }
-  return claim !== undefined && isAdmin(snapshot, new SignatureV4(claim, sent, target))
+  return claim !== undefined && isAdmin(core.snapshot(), new SignatureV4(claim, sent, target))
 }

@@ -3,33 +3,61 @@ import {
   type AclEntry,
   aclFlags,
   type ClusterSnapshot,
+  matchesPattern,
   type NamedBucket,
   type ShardAccess,
 } from '@backpack/cluster-model'
 import { ApiError } from '../common/api-error.js'
 import { type Signature, signatureMismatch } from './signature.js'
 
-/** To manage a bucket is to delete it or to change its CORS rules. */
-export type Right = 'read' | 'list' | 'write' | 'manage'
+/**
+ * To manage a bucket is to delete it or to change its settings. The last four are the parts of reading and listing that a bucket's
+ * public access can grant.
+ */
+export type Right =
+  | 'read'
+  | 'list'
+  | 'write'
+  | 'manage'
+  | 'getObject'
+  | 'getLocation'
+  | 'headBucket'
+  | 'listObjects'
 
 /** Undefined: anonymous. */
 type Sender = Signature | undefined
 
 const anybody = '*'
 
-/** Returns the bucket. Throws NoSuchBucket, or what denialOf() returns. */
+/** Returns the bucket. `subject` is as for isPublic(). Throws NoSuchBucket, or what denialOf() returns. */
 export function checkRight(
   snapshot: ClusterSnapshot,
   sender: Sender,
   name: string,
   right: Right,
+  subject = '',
 ): NamedBucket {
   const bucket = snapshot.buckets.get(name)
   if (bucket === undefined) throw noSuchBucket(name)
   const isAllowed =
     right === 'manage' ? mayManage(snapshot, sender, bucket) : may(bucket.access, sender, right)
-  if (!isAllowed) throw denialOf(snapshot, sender)
-  return bucket
+  if (isAllowed) return bucket
+  // A wrong signature is reported even where none is needed.
+  if (
+    isPublic(bucket, right, subject) &&
+    (sender === undefined || verifiedAnywhere(snapshot, sender) !== undefined)
+  )
+    return bucket
+  throw denialOf(snapshot, sender)
+}
+
+/** Whether the bucket's public access grants the right. `subject` is the key of an object, or the prefix of a listing. */
+export function isPublic({ publicAccess }: NamedBucket, right: Right, subject: string): boolean {
+  if (publicAccess === undefined) return false
+  if (right === 'getObject') return matchesPattern(publicAccess.objects, subject)
+  if (right === 'listObjects') return matchesPattern(publicAccess.listings, subject)
+  if (right === 'headBucket') return publicAccess.listings.includes('*')
+  return right === 'getLocation' && publicAccess.location
 }
 
 export function noSuchBucket(name: string): ApiError {
@@ -43,7 +71,8 @@ export function may(access: ShardAccess, sender: Sender, right: Exclude<Right, '
   if ((right === 'write' || right === 'admin') && !has(entry, right)) return false
   if (verifiedIn(access, sender) !== undefined) return true
   // Names that nobody can guess protect public photos, so those who read without a signature get no list of them.
-  return has(entry, 'unsigned') && (right !== 'list' || has(entry, 'write'))
+  const isListing = right === 'list' || right === 'listObjects'
+  return has(entry, 'unsigned') && (!isListing || has(entry, 'write'))
 }
 
 /** The entry whose token signed the request. That of `*` proves nothing: it is usually a placeholder. */

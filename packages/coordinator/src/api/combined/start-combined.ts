@@ -13,7 +13,7 @@ import type { ApiRequest } from '../common/messages.js'
 import { type CombinedListening, type CombinedOptions, openPort } from '../common/open-port.js'
 import { sendCode, sendJson, sendThrown, sendWrongMethod } from '../common/responses.js'
 import { serveHttp } from '../common/serve-http.js'
-import { bucketOfHost, parseTarget, type Target } from '../common/target.js'
+import { bucketOfHost, parseTarget, subdomainOf, type Target } from '../common/target.js'
 import { type ImageContext, type ImageService, openImageService, variantParameters } from '../images/index.js'
 import { endpointOf, handleS3Request, isObjectRead, xmlForm } from '../s3/index.js'
 import type { StatusRoutes } from '../status/status-routes.js'
@@ -50,8 +50,7 @@ export async function startCombined(
   async function serveStatus(response: ServerResponse, isDraining: () => boolean): Promise<void> {
     const { method, url = '' } = response.req
     const [path = ''] = url.split('?', 1)
-    if (!isHealthCheck(url) && isProtected(core.snapshot()) && !requireAdminKey(core.snapshot(), response))
-      return
+    if (!isHealthCheck(url) && isProtected(core.snapshot()) && !requireAdminKey(core, response)) return
     response.setHeader('Cache-Control', uncached)
     if (!statusPaths.has(path))
       return sendCode(response, 'NOT_FOUND', `This port has ${[...statusPaths].join(', ')}`)
@@ -70,8 +69,8 @@ export async function startCombined(
 
   const handler: ListenHandler = async (request, response, listener) => {
     const line = lineOf(request)
-    const api = apiOf(core.snapshot(), line)
-    if (isRebindable(core.snapshot(), line)) {
+    const api = apiOf(core, line)
+    if (isRebindable(core, line)) {
       if (api === 'status')
         return sendThrown(response, new ClusterError('ACCESS_DENIED', foreignHostAdvice), log)
       const denial = new ApiError('AccessDenied', foreignHostAdvice)
@@ -84,14 +83,14 @@ export async function startCombined(
 
   function accepts({ method, target, headers }: RequestHead): boolean {
     const line = { method, target, host: headers.get('host') }
-    return apiOf(core.snapshot(), line) === 's3' && !isRebindable(core.snapshot(), line)
+    return apiOf(core, line) === 's3' && !isRebindable(core, line)
   }
 
   const listening = await openPort(core, handler, {
     host,
     port,
     tls: tls && { files: () => tls, watchesFiles: true },
-    rules: { ...xmlForm, judgesWrites: (request) => apiOf(core.snapshot(), lineOf(request)) === 's3' },
+    rules: { ...xmlForm, judgesWrites: (request) => apiOf(core, lineOf(request)) === 's3' },
     fastPath:
       fastLane && !tls
         ? fastPathWith(core, (fastPath) => new ApiHandler(fastPath, { respond, accepts }))
@@ -112,16 +111,19 @@ function lineOf({ method = '', url = '', headers }: IncomingMessage): RequestLin
 }
 
 /** Decides which API a request is for. */
-function apiOf(snapshot: ClusterSnapshot, { method, target, host }: RequestLine): Api {
+function apiOf(core: Core, { method, target, host }: RequestLine): Api {
   // No bucket can have the name `-`, but a key can begin with it.
-  if (target.startsWith('/-/') && bucketOfHost(snapshot, host) === undefined) return 'status'
+  if (target.startsWith('/-/') && bucketOfHost(core, host) === undefined) return 'status'
   if ((method !== 'GET' && method !== 'HEAD') || !target.includes('?')) return 's3'
   try {
-    const parsed = parseTarget(target, bucketOfHost(snapshot, host))
+    const parsed = parseTarget(target, bucketOfHost(core, host))
     const isResized = parsed.parameters.some(([name]) => variantParameters.has(name) || name === 'size')
     // Only the S3 API can report that there is no such version.
     const isCurrent = ['', 'null'].includes(parsed.query.get('versionId') ?? '')
-    return isResized && isCurrent && snapshot.buckets.has(parsed.bucket) && isObjectRead(method, parsed)
+    return isResized &&
+      isCurrent &&
+      core.snapshot().buckets.has(parsed.bucket) &&
+      isObjectRead(method, parsed)
       ? parsed
       : 's3'
   } catch (error) {
@@ -136,12 +138,15 @@ function isProtected({ requiresKeys, adminAccess }: ClusterSnapshot): boolean {
 }
 
 /** Whether the request has a foreign Host, and is for something that needs no key. */
-function isRebindable(snapshot: ClusterSnapshot, { target, host }: RequestLine): boolean {
+function isRebindable(core: Core, { target, host }: RequestLine): boolean {
   if (!isForeignHost(host) || isHealthCheck(target)) return false
+  // The operator vouches for a configured domain.
+  if (subdomainOf(core.s3Domains, host) !== undefined) return false
+  const snapshot = core.snapshot()
   if (!isProtected(snapshot)) return true
   try {
     const [path = ''] = target.split('?', 1)
-    return snapshot.buckets.get(parseTarget(path, bucketOfHost(snapshot, host)).bucket)?.access === 'open'
+    return snapshot.buckets.get(parseTarget(path, bucketOfHost(core, host)).bucket)?.access === 'open'
   } catch (error) {
     if (error instanceof ApiError) return false
     throw error

@@ -1,6 +1,6 @@
 // Reads the bucket, the key and the query from a request target. A key is not a path: dots and slashes stay as they are. Pure.
-import { percentEncode } from '@backpack/protocol'
-import type { ClusterSnapshot } from '@backpack/cluster-model'
+import { hostNameOf, percentEncode } from '@backpack/protocol'
+import type { Core } from '../../core/index.js'
 import { ApiError } from './api-error.js'
 
 export interface Target {
@@ -19,10 +19,26 @@ export interface Target {
   readonly isQueryMalformed: boolean
 }
 
-/** SDKs turn the endpoint `localhost` into `photos.localhost`. In other host names, nothing identifies the bucket part. */
-export function bucketOfHost({ buckets }: ClusterSnapshot, host = ''): string | undefined {
-  const name = /^(.+)\.localhost(?::\d+)?$/.exec(host)?.[1]
-  return name !== undefined && buckets.has(name) ? name : undefined
+/** What decides whether a host name names a bucket. */
+export type HostRules = Pick<Core, 'snapshot' | 's3Domains'>
+
+/**
+ * Undefined if the path names the bucket. SDKs turn the endpoint `localhost` into `photos.localhost`, so that works without a
+ * configured domain, but only for a bucket that exists.
+ */
+export function bucketOfHost({ snapshot, s3Domains }: HostRules, host = ''): string | undefined {
+  const subdomain = subdomainOf(s3Domains, host)
+  if (subdomain !== undefined) return subdomain || undefined
+  const name = /^(.+)\.localhost\.?(?::\d*)?$/i.exec(host)?.[1]?.toLowerCase()
+  return name !== undefined && snapshot().buckets.has(name) ? name : undefined
+}
+
+/** What precedes the first of `domains` that the host is in: empty for the domain itself, undefined if it is in none. */
+export function subdomainOf(domains: readonly string[], host = ''): string | undefined {
+  if (domains.length === 0) return undefined
+  const name = hostNameOf(host)
+  const domain = domains.find((each) => name === each || name.endsWith(`.${each}`))
+  return domain === undefined ? undefined : name.slice(0, -domain.length - 1)
 }
 
 /** `hostBucket` is given if the path has only the key. Throws InvalidURI. */

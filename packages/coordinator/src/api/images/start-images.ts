@@ -4,6 +4,7 @@ import { uncached } from '@backpack/protocol'
 import type { ServerResponse } from 'node:http'
 import { sendJson } from '../common/responses.js'
 import { type Listening, type ListenOptions, openPort } from '../common/open-port.js'
+import { subdomainOf } from '../common/target.js'
 import type { ImageContext } from './open-images.js'
 import { ImageService } from './serve/image-service.js'
 import { requireAdminKey } from '../auth/admin-key.js'
@@ -19,13 +20,15 @@ export function startImages(
   const headers = { 'cache-control': uncached }
 
   async function sendMetrics(response: ServerResponse): Promise<void> {
-    if (core.snapshot().requiresKeys && !requireAdminKey(core.snapshot(), response)) return
+    if (core.snapshot().requiresKeys && !requireAdminKey(core, response)) return
     const { contentType, text } = await service.renderMetrics({ withProcess: true })
     response.writeHead(200, { ...headers, 'content-type': contentType }).end(text)
   }
 
-  const handler: ListenHandler = async ({ method = '', url }, response, { isDraining }) => {
-    const target = method === 'GET' || method === 'HEAD' ? url : undefined
+  const handler: ListenHandler = async (request, response, { isDraining }) => {
+    const { method = '', url } = request
+    const isBucketHost = Boolean(subdomainOf(core.s3Domains, request.headers.host))
+    const target = (method === 'GET' || method === 'HEAD') && !isBucketHost ? url : undefined
     const ready = !isDraining && core.snapshot().shards.size > 0
     if (target === '/-/live') sendJson(response, 200, { live: true }, headers)
     else if (target === '/-/ready') sendJson(response, ready ? 200 : 503, { ready }, headers)

@@ -44,11 +44,11 @@ export async function startPlain(
     if (url.startsWith(undeleteTarget)) {
       // A signed request may also come from a user who can write to the bucket. The route checks that.
       const isSigned = /^(?!basic |AWS4-)/i.test(headers.authorization ?? 'basic ')
-      if (snapshot.requiresKeys && !isSigned && !requireAdminKey(snapshot, response)) return
-      const isAdmin = () => core.snapshot().requiresKeys && hasAdminKey(core.snapshot(), request)
+      if (snapshot.requiresKeys && !isSigned && !requireAdminKey(core, response)) return
+      const isAdmin = () => core.snapshot().requiresKeys && hasAdminKey(core, request)
       return serveCounted(response, serveUndelete(core, request, response, isAdmin))
     }
-    if (snapshot.requiresKeys && !isHealthCheck(url) && !requireAdminKey(snapshot, response)) return
+    if (snapshot.requiresKeys && !isHealthCheck(url) && !requireAdminKey(core, response)) return
     const routes = await openStatus()
     routes.serve(request, response)
   }

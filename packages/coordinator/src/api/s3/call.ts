@@ -22,7 +22,8 @@ export type Perform = (call: Call) => Promise<ApiResponse>
 
 /** Checks the sender's permission against the current model. Throws like checkRight(). */
 export function allowedBucket({ core, signature, target, right = 'manage' }: Call): NamedBucket {
-  return checkRight(core.snapshot(), signature, target.bucket, right)
+  const subject = right === 'listObjects' ? target.query.get('prefix') : target.key
+  return checkRight(core.snapshot(), signature, target.bucket, right, subject)
 }
 
 export function bucketOf({ core, request, target }: Call): CoreBucket {

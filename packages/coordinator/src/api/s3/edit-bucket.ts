@@ -1,5 +1,13 @@
 // Edits the bucket of a request in the cluster model, so that the client's next request sees the change.
-import { type BucketSettings, type NamedBucket, setBucketSettings } from '@backpack/cluster-model'
+import {
+  type AnonymousAccess,
+  anonymousAccessOf,
+  changeAnonymousAccess,
+  readCluster,
+  type BucketSettings,
+  type NamedBucket,
+  setBucketSettings,
+} from '@backpack/cluster-model'
 import { codeOf, messageOf } from '@backpack/protocol'
 import { setTimeout as delay } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
@@ -12,11 +20,7 @@ const pollMs = 2
 /** Undefined removes a setting. Rejects with InvalidRequest if the cluster model, which validates the values, refuses the edit. */
 export async function setSettings(call: Call, settings: Partial<BucketSettings>): Promise<void> {
   const { core, target } = call
-  try {
-    await setBucketSettings(core.tree, { name: target.bucket, settings, leavesReserve: true })
-  } catch (error) {
-    throw codeOf(error) === 'EDIT_REFUSED' ? new ApiError('InvalidRequest', messageOf(error)) : error
-  }
+  await setBucketSettings(core.tree, { name: target.bucket, settings, leavesReserve: true }).catch(rethrow)
   // The tree has JSON, which omits undefined fields.
   const asStored = (value: unknown): unknown => JSON.parse(JSON.stringify(value ?? null))
   const isSet = (bucket: NamedBucket) =>
@@ -24,6 +28,23 @@ export async function setSettings(call: Call, settings: Partial<BucketSettings>)
       isDeepStrictEqual(asStored(Reflect.get(bucket, field)), asStored(value)),
     )
   await untilSeen(call, (bucket) => bucket === undefined || isSet(bucket))
+}
+
+/** Rejects like setSettings(). */
+export async function setAnonymousAccess(
+  call: Call,
+  change: (present: AnonymousAccess) => AnonymousAccess,
+): Promise<void> {
+  const { core, target } = call
+  await changeAnonymousAccess(core.tree, { name: target.bucket, change, leavesReserve: true }).catch(rethrow)
+  const stateOf = (bucket: NamedBucket | undefined) =>
+    bucket && [anonymousAccessOf(bucket), bucket.publicAccess]
+  const stored = stateOf((await readCluster(core.tree)).buckets.get(target.bucket))
+  await untilSeen(call, (bucket) => isDeepStrictEqual(stateOf(bucket), stored))
+}
+
+function rethrow(error: unknown): never {
+  throw codeOf(error) === 'EDIT_REFUSED' ? new ApiError('InvalidRequest', messageOf(error)) : error
 }
 
 /**

@@ -63,7 +63,7 @@ export async function handleS3Request(
   let target: Target | undefined
   let response: PendingResponse
   try {
-    target = parseTarget(request.target, bucketOfHost(snapshot, request.headers.get('host')))
+    target = parseTarget(request.target, bucketOfHost(core, request.headers.get('host')))
     if (rejection !== undefined) throw rejection
     response = await operate(core, request, target)
   } catch (thrown) {

@@ -15,13 +15,22 @@ import {
 import { completeMultipartUpload } from './operations/complete-upload.js'
 import { copyObject, copySourceHeader, uploadPartCopy } from './operations/copy-object.js'
 import { deleteObject, deleteObjects } from './operations/delete-objects.js'
-import { getAcl, getBucketLocation, getBucketVersioning, headBucket } from './operations/fixed-responses.js'
+import { getBucketLocation, getBucketVersioning, headBucket } from './operations/fixed-responses.js'
 import { getObject } from './operations/get-object.js'
 import { listMultipartUploads, listObjects, listObjectVersions } from './operations/listings.js'
 import { abortMultipartUpload, createMultipartUpload, listParts, uploadPart } from './operations/multipart.js'
 import { getObjectAttributes } from './operations/object-attributes.js'
 import { postObject } from './operations/post-object.js'
 import { putObject } from './operations/put-object.js'
+import {
+  deleteBucketPolicy,
+  getAcl,
+  getBucketPolicy,
+  getBucketPolicyStatus,
+  putBucketAcl,
+  putBucketPolicy,
+  putObjectAcl,
+} from './operations/public-access.js'
 
 type Operation = (call: Call, perform: Perform) => ApiResponse | Promise<ApiResponse>
 /** What an operation reads from the body of its request. An `upload` has no body if it is a copy. Any other body is refused. */
@@ -33,29 +42,35 @@ const routes = (table: Record<string, Route>): ReadonlyMap<string, Route> => new
 const ofService = routes({ GET: [listBuckets], HEAD: [listBuckets] })
 
 const ofBucket = routes({
-  HEAD: [headBucket, 'read'],
-  GET: [listObjects, 'list'],
+  HEAD: [headBucket, 'headBucket'],
+  GET: [listObjects, 'listObjects'],
   'GET versions': [listObjectVersions, 'list'],
   'GET uploads': [listMultipartUploads, 'list'],
-  'GET location': [getBucketLocation, 'read'],
+  'GET location': [getBucketLocation, 'getLocation'],
   'GET versioning': [getBucketVersioning, 'read'],
   'GET acl': [getAcl, 'list'],
   'GET cors': [getBucketCors, 'list'],
+  'GET policy': [getBucketPolicy, 'list'],
+  'GET policyStatus': [getBucketPolicyStatus, 'list'],
   PUT: [createBucket],
+  'PUT acl': [putBucketAcl, 'manage', 'document'],
+  'PUT policy': [putBucketPolicy, 'manage', 'document'],
   'PUT cors': [putBucketCors, 'manage', 'document'],
   POST: [postObject, undefined, 'form'],
   'POST delete': [deleteObjects, 'write', 'document'],
   DELETE: [deleteBucket, 'manage'],
+  'DELETE policy': [deleteBucketPolicy, 'manage'],
   'DELETE cors': [deleteBucketCors, 'manage'],
 })
 
 const ofObject = routes({
-  HEAD: [getObject, 'read'],
-  GET: [getObject, 'read'],
+  HEAD: [getObject, 'getObject'],
+  GET: [getObject, 'getObject'],
   'GET acl': [getAcl, 'read'],
   'GET attributes': [getObjectAttributes, 'read'],
   'GET uploadId': [listParts, 'list'],
   PUT: [uploadOrCopy(putObject, copyObject), 'write', 'upload'],
+  'PUT acl': [putObjectAcl, 'write', 'document'],
   'PUT uploadId': [uploadOrCopy(uploadPart, uploadPartCopy), 'write', 'upload'],
   'POST uploads': [createMultipartUpload, 'write'],
   'POST uploadId': [completeMultipartUpload, 'write', 'document'],
@@ -69,13 +84,47 @@ const objectSubresources = words(
   'acl attributes legal-hold renameObject restore retention select tagging torrent uploadId uploads',
 )
 const bucketSubresources =
-  words(`abac accelerate acl analytics cors delete encryption intelligent-tiering inventory lifecycle location
+  words(`abac accelerate acl analytics cors default-storage-class delete encryption intelligent-tiering inventory lifecycle location
   logging metadataConfiguration metadataTable metrics notification object-lock ownershipControls policy policyStatus publicAccessBlock
   replication requestPayment session tagging uploadId uploads versioning versions website`)
+
+/** Subresources only without a value: with one, third parties use such words in the addresses of photos. */
+const bareSubresources = words('annotation part')
 
 export function isSubresource(name: string): boolean {
   return objectSubresources.has(name) || bucketSubresources.has(name)
 }
+
+/** What to use in place of the features that are left out on purpose. */
+const alternatives: readonly (readonly [subresources: ReadonlySet<string>, advice: string])[] = [
+  [
+    words('versioning'),
+    'To recover deleted or overwritten objects, use --keep-deleted and `backpack-cluster undelete`',
+  ],
+  [
+    words('object-lock retention legal-hold'),
+    'Objects cannot be locked. Protect them with read-only keys, --keep-deleted and backups',
+  ],
+  [words('encryption'), 'Encrypt the disks of the stores, or encrypt in the client'],
+  [
+    words('abac ownershipControls publicAccessBlock'),
+    'Access is granted by `backpack-cluster key create`, a bucket policy or a canned ACL',
+  ],
+  [words('notification'), 'It sends no events. Let the application announce its uploads, or list the bucket'],
+  [
+    words('replication'),
+    'Every object is copied to all stores of its shard. For another site, use `backpack-cluster export`',
+  ],
+  [
+    words('analytics logging metrics'),
+    'Use the Prometheus metrics at /-/metrics, or the access log of a proxy',
+  ],
+  [
+    words('default-storage-class intelligent-tiering restore'),
+    'There is one storage class, and every object can be read at once',
+  ],
+  [words('renameObject'), 'Use CopyObject and DeleteObject'],
+]
 
 /** Whether the request is a GetObject or a HeadObject. Throws like routeOf(). */
 export function isObjectRead(method: string, target: Target): boolean {
@@ -89,16 +138,26 @@ export function routeOf(method: string, { bucket, key, query }: Target): Route {
   let name = method
   for (const [word, value] of query) {
     // S3 gets new subresources. A write to an unknown one must not replace or delete the object itself.
-    if (subresources.has(word) || (!isRead && value === '' && !/^(?:x-|partNumber$|versionId$)/i.test(word)))
-      name += ` ${word}`
+    const countsIfBare = isRead ? bareSubresources.has(word) : !/^(?:x-|partNumber$|versionId$)/i.test(word)
+    if (subresources.has(word) || (value === '' && countsIfBare)) name += ` ${word}`
   }
+  // Without this, they would be taken for ListBuckets and PostObject.
+  if (bucket === '' && query.get('x-id') === 'ListDirectoryBuckets')
+    throw notImplemented('ListDirectoryBuckets')
+  if (bucket === 'WriteGetObjectResponse' && method === 'POST') throw notImplemented(bucket)
   if (!isRead && query.has('partNumber') && !query.has('uploadId'))
     throw new ApiError('InvalidArgument', 'A partNumber needs an uploadId')
   const route = (bucket === '' ? ofService : key === '' ? ofBucket : ofObject).get(name)
   if (route !== undefined) return route
-  if (name !== method)
-    throw new ApiError('NotImplemented', `Backpack does not implement this operation: ${name}`)
+  if (name !== method) throw notImplemented(name)
   throw new ApiError('MethodNotAllowed', 'The specified method is not allowed against this resource.')
+}
+
+/** `name` is the name of an operation, or the method and the subresources. */
+function notImplemented(name: string): ApiError {
+  const [, advice] = alternatives.find(([subresources]) => subresources.has(name.split(' ')[1] ?? '')) ?? []
+  const message = `Backpack does not implement this operation: ${name}`
+  return new ApiError('NotImplemented', advice === undefined ? message : `${message}. ${advice}`)
 }
 
 function uploadOrCopy(upload: Operation, copy: Operation): Operation {

@@ -91,7 +91,7 @@ function registerRoutes(
   const metrics = new CoordinatorMetrics(core)
   /** Whether the server requires keys, and the request has that of an administrator. */
   const hasRequiredKey = (request: IncomingMessage) =>
-    core.snapshot().requiresKeys && hasAdminKey(core.snapshot(), request)
+    core.snapshot().requiresKeys && hasAdminKey(core, request)
   const startedAtMs = performance.now()
 
   // If there is an admin ACL, only administrators may change anything.

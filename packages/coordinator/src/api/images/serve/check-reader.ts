@@ -8,7 +8,7 @@ import type { IncomingMessage } from 'node:http'
 import type { Signature } from '../../auth/signature.js'
 import { isLinkV2, linkParametersV2, readLinkV2 } from '../../auth/sigv2.js'
 import { readClaim, SignatureV4 } from '../../auth/sigv4.js'
-import { may } from '../../auth/bucket-rights.js'
+import { isPublic, may } from '../../auth/bucket-rights.js'
 import type { ApiRequest } from '../../common/messages.js'
 import { bucketOfHost, type Target } from '../../common/target.js'
 import type { Core, OriginalAddress } from '../../../core/index.js'
@@ -16,7 +16,7 @@ import { variantParameters } from '../variant.js'
 
 export interface ImageRequest extends ApiRequest {
   readonly raw: IncomingMessage
-  /** On the combined port: the target as S3 reads it. It always names an object of a bucket. */
+  /** On the combined port, and on the host name of a bucket: the target as S3 reads it. It always names an object of a bucket. */
   readonly s3Target?: Target | undefined
 }
 
@@ -43,7 +43,7 @@ export function checkReader(core: Core, request: ImageRequest, target: Target): 
   const signatures = shardId === undefined ? s3SignaturesOf(request, target, { asSent, bare }) : []
   // If the host names a bucket, S3 takes the whole path for a key in that bucket, and the image port does not.
   const isSameObject =
-    request.s3Target !== undefined || bucketOfHost(core.snapshot(), request.headers.get('host')) === undefined
+    request.s3Target !== undefined || bucketOfHost(core, request.headers.get('host')) === undefined
   if (isSameObject && isGetObject(target) && signatures.some((each) => may(access, each, 'read')))
     return { name, isPersonal: true }
   const requesterOf = (query: Target['parameters']) => {
@@ -93,7 +93,8 @@ function addressOf(
     if (key === '')
       throw new ClusterError('BLOB_MISSING', 'The address of a photo is /<bucket>/<name> or /<shard>:<name>')
     const photos = core.bucket(bucket)
-    return { access: photos.model().access, name: photos.storedName(key) }
+    const model = photos.model()
+    return { access: isPublic(model, 'getObject', key) ? 'open' : model.access, name: photos.storedName(key) }
   }
   checkName(name)
   const shard = core.shard(shardId).model()

@@ -11,7 +11,7 @@ import { logFailure } from '@backpack/system'
 import { addCorsHeaders, preflightResponse } from '../../auth/cors.js'
 import type { ResponseHeaders, ApiResponse, ApiRequest } from '../../common/messages.js'
 import { ApiError, apiStatuses } from '../../common/api-error.js'
-import { parseTarget, type Target } from '../../common/target.js'
+import { parseTarget, subdomainOf, type Target } from '../../common/target.js'
 import type { ImageContext } from '../open-images.js'
 import { accepts, type Variant, parseVariant } from '../variant.js'
 import { checkReader, type ImageRequest } from './check-reader.js'
@@ -33,14 +33,17 @@ const codesOfStatus: Readonly<Record<number, string>> = {
 export async function handleImageRequest(
   core: Core,
   images: ImageContext,
-  request: ImageRequest,
+  sent: ImageRequest,
 ): Promise<ApiResponse> {
-  const { method } = request
+  const { method } = sent
+  let request = sent
   let target: Target | undefined
   const rulesOf = () => core.snapshot().buckets.get(target?.bucket ?? '')?.cors ?? []
   let response: ApiResponse
   try {
-    target = request.s3Target ?? parseTarget(request.target)
+    const hostBucket = subdomainOf(core.s3Domains, sent.headers.get('host')) || undefined
+    target = sent.s3Target ?? parseTarget(sent.target, hostBucket)
+    if (hostBucket !== undefined) request = { ...sent, s3Target: target }
     if (method === 'OPTIONS') response = preflightResponse(rulesOf(), request.headers)
     else if (method === 'GET' || method === 'HEAD') response = await read(core, images, { request, target })
     else throw new ApiError('MethodNotAllowed', 'The image server is read-only: upload to a coordinator')

@@ -37,7 +37,7 @@ export function pathStyleRequired(): ApiError {
   return new ApiError(
     'InvalidRequest',
     'This looks like a request for an object, but its path names only a bucket. ' +
-      'Use path-style addresses, /BUCKET/KEY (forcePathStyle: true in the AWS SDK). ' +
+      'Use path-style addresses, /BUCKET/KEY (forcePathStyle: true in the AWS SDK), or start the server with --s3-domain. ' +
       'CreateBucket accepts no body but a CreateBucketConfiguration.',
   )
 }

@@ -133,7 +133,7 @@ async function copyFrom(
   { source, range }: { readonly source: Target; readonly range: OpenPhoto['range'] },
   store: (open: OpenPhoto) => Promise<Copy>,
 ): Promise<Copy> {
-  const { cors } = checkRight(core.snapshot(), signature, source.bucket, 'read')
+  const { cors } = checkRight(core.snapshot(), signature, source.bucket, 'getObject', source.key)
   // A page must not get at another bucket by copying from it.
   refuseForeignPage(cors, request, 'GET')
   const open = await core.bucket(source.bucket).open(source.key, { range })

@@ -1,0 +1,127 @@
+// The operations on bucket policies and ACLs. Neither is stored: both are views of what anybody may do in the bucket.
+import { anonymousAccessOf, type NamedBucket, noAnonymousAccess } from '@backpack/cluster-model'
+import { isUtf8 } from 'node:buffer'
+import { buffer } from 'node:stream/consumers'
+import { isPublic, may } from '../../auth/bucket-rights.js'
+import { ApiError, noSuchKey } from '../../common/api-error.js'
+import type { ApiResponse } from '../../common/messages.js'
+import { documentOf, uploadOf } from '../body/payload.js'
+import { hasBody } from '../body/unexpected-body.js'
+import { allowedBucket, bucketOf, type Call } from '../call.js'
+import { setAnonymousAccess } from '../edit-bucket.js'
+import { owner, ownerFields } from './fixed-responses.js'
+import { element, fields, xmlResponse } from '../xml.js'
+import { formatPolicy, parsePolicy, policyBytesMax } from '../public-access/bucket-policy.js'
+import { allUsers, type CannedAcl, cannedAclOf, withAcl } from '../public-access/canned-acl.js'
+
+const aclBytesMax = 32 * 1024
+
+export function getBucketPolicy(call: Call): ApiResponse {
+  const bucket = allowedBucket(call)
+  const policy = formatPolicy(anonymousAccessOf(bucket), bucket.name)
+  if (policy === undefined)
+    throw new ApiError('NoSuchBucketPolicy', 'The bucket policy does not exist', { BucketName: bucket.name })
+  return { status: 200, headers: { 'Content-Type': 'application/json' }, body: Buffer.from(policy) }
+}
+
+export async function putBucketPolicy(call: Call): Promise<ApiResponse> {
+  const access = parsePolicy(await receivePolicy(call), call.target.bucket)
+  await setAnonymousAccess(call, () => access)
+  return { status: 204, headers: {} }
+}
+
+export async function deleteBucketPolicy(call: Call): Promise<ApiResponse> {
+  await setAnonymousAccess(call, () => noAnonymousAccess)
+  return { status: 204, headers: {} }
+}
+
+export function getBucketPolicyStatus(call: Call): ApiResponse {
+  const bucket = allowedBucket(call)
+  const { objects, listings } = anonymousAccessOf(bucket)
+  const status = { IsPublic: bucket.access === 'open' || objects.length + listings.length > 0 }
+  return xmlResponse('PolicyStatus', fields(status))
+}
+
+/** GetBucketAcl and GetObjectAcl. Libraries learn from it whether an object is public. */
+export async function getAcl(call: Call): Promise<ApiResponse> {
+  const { key } = call.target
+  if (key !== '') await requireObject(call)
+  const acl = presentAcl(allowedBucket(call), key)
+  const everybody = fields({ URI: allUsers })
+  const grants = [
+    grant('CanonicalUser', ownerFields, 'FULL_CONTROL'),
+    acl === 'private' ? '' : grant('Group', everybody, 'READ'),
+    acl === 'public-read-write' && key === '' ? grant('Group', everybody, 'WRITE') : '',
+  ]
+  return xmlResponse('AccessControlPolicy', owner, element('AccessControlList', ...grants))
+}
+
+export async function putBucketAcl(call: Call): Promise<ApiResponse> {
+  const acl = await requestedAcl(call)
+  if (allowedBucket(call).access === 'open' && acl !== 'public-read-write') {
+    throw new ApiError(
+      'InvalidRequest',
+      `The bucket cannot be ${acl}: it has no key, so anybody may read and write it. ` +
+        `First run \`backpack-cluster key create NAME --bucket ${call.target.bucket}\``,
+    )
+  }
+  await setAnonymousAccess(call, (present) => withAcl(present, acl))
+  return { status: 200, headers: {} }
+}
+
+/** Objects have no ACL of their own, so this can only confirm what is true. */
+export async function putObjectAcl(call: Call): Promise<ApiResponse> {
+  const acl = await requestedAcl(call)
+  await requireObject(call)
+  const present = presentAcl(allowedBucket(call), call.target.key)
+  // WRITE means nothing on an object, so GetObjectAcl never reports it.
+  if (acl === present || (acl === 'public-read' && present !== 'private')) return { status: 200, headers: {} }
+  throw new ApiError(
+    'NotImplemented',
+    `Backpack has no ACLs for single objects, and this one is ${present}. ` +
+      'A bucket policy decides which keys and prefixes are public',
+  )
+}
+
+/** Of the bucket if `key` is empty. */
+function presentAcl(bucket: NamedBucket, key: string): CannedAcl {
+  if (may(bucket.access, undefined, 'write')) return 'public-read-write'
+  const right = key === '' ? 'listObjects' : 'getObject'
+  return may(bucket.access, undefined, right) || isPublic(bucket, right, key) ? 'public-read' : 'private'
+}
+
+async function receivePolicy(call: Call): Promise<string> {
+  const { payload, receive } = uploadOf(call)
+  if (payload.sizeBytes === undefined)
+    throw new ApiError('MissingContentLength', 'A policy needs a Content-Length')
+  if (payload.sizeBytes > policyBytesMax)
+    throw new ApiError('MalformedPolicy', `A policy has at most ${policyBytesMax} bytes`)
+  const received = await receive(() => undefined)
+  try {
+    const { body } = received
+    const bytes = Buffer.isBuffer(body) ? body : await buffer(await body())
+    if (!isUtf8(bytes)) throw new ApiError('MalformedPolicy', 'The policy is not valid UTF-8')
+    return bytes.toString()
+  } finally {
+    received.release()
+  }
+}
+
+async function requestedAcl(call: Call): Promise<CannedAcl> {
+  const document = hasBody(call.request)
+    ? await documentOf(call, 'AccessControlPolicy', { bytesMax: aclBytesMax })
+    : undefined
+  const acl = cannedAclOf(call.request.headers, document)
+  if (acl !== undefined) return acl
+  throw new ApiError('MissingSecurityHeader', 'The request needs x-amz-acl, grant headers or a document')
+}
+
+async function requireObject(call: Call): Promise<void> {
+  const { key } = call.target
+  if ((await bucketOf(call).head(key)) === undefined) throw noSuchKey(key)
+}
+
+function grant(type: string, grantee: string, permission: string): string {
+  const attributes = `xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:type="${type}"`
+  return element('Grant', `<Grantee ${attributes}>${grantee}</Grantee>`, fields({ Permission: permission }))
+}

@@ -1,0 +1,106 @@
+// Reads the ACL of a request as one of the canned ACLs, whether it is named, or spelled out in grant headers or a document. Pure.
+import type { AnonymousAccess } from '@backpack/cluster-model'
+import { childrenOf, type XmlElement } from '@backpack/protocol'
+import { ApiError } from '../../common/api-error.js'
+import type { RequestHeaders } from '../../common/messages.js'
+import { malformedXml, textOf } from '../xml.js'
+
+export type CannedAcl = 'private' | 'public-read' | 'public-read-write'
+
+interface Grant {
+  /** `id=…`, `uri=…` or `emailaddress=…` */
+  readonly grantee: string
+  readonly permission: string
+}
+
+export const ownerId = 'backpack'
+export const allUsers = 'http://acs.amazonaws.com/groups/global/AllUsers'
+
+const cannedAcls: ReadonlyMap<string, CannedAcl> = new Map([
+  ['private', 'private'],
+  ['public-read', 'public-read'],
+  ['public-read-write', 'public-read-write'],
+  // Buckets and objects have the same owner.
+  ['bucket-owner-read', 'private'],
+  ['bucket-owner-full-control', 'private'],
+])
+const otherCannedAcls = ['authenticated-read', 'aws-exec-read', 'log-delivery-write']
+const permissions = ['READ', 'WRITE', 'READ_ACP', 'WRITE_ACP', 'FULL_CONTROL']
+
+/** Undefined if the request has no ACL. Throws InvalidArgument, InvalidRequest, MalformedXML and NotImplemented. */
+export function cannedAclOf(headers: RequestHeaders, document?: XmlElement): CannedAcl | undefined {
+  const name = headers.get('x-amz-acl') || undefined
+  const granted = permissions.flatMap((permission) => grantsOfHeader(headers, permission))
+  if ([name, granted[0], document].filter((form) => form !== undefined).length > 1)
+    throw new ApiError('InvalidRequest', 'Specify only one of x-amz-acl, grant headers and a document')
+  if (document !== undefined) return aclOfGrants(grantsOfDocument(document))
+  if (name === undefined) return granted.length === 0 ? undefined : aclOfGrants(granted)
+  const canned = cannedAcls.get(name)
+  if (canned !== undefined) return canned
+  if (otherCannedAcls.includes(name)) throw unsupported(`the ACL ${name}`)
+  throw new ApiError('InvalidArgument', 'x-amz-acl must be private, public-read or public-read-write', {
+    ArgumentName: 'x-amz-acl',
+  })
+}
+
+/** An ACL is about the whole bucket, so public prefixes stay. As at Amazon, READ on a bucket allows listing it. */
+export function withAcl(present: AnonymousAccess, acl: CannedAcl): AnonymousAccess {
+  const changed = (patterns: readonly string[]) =>
+    acl === 'private' ? patterns.filter((pattern) => pattern !== '*') : ['*', ...patterns]
+  const [objects, listings] = [changed(present.objects), changed(present.listings)]
+  const location = acl !== 'private' || (present.location && objects.length + listings.length > 0)
+  return { objects, listings, location, writes: acl === 'public-read-write' }
+}
+
+function grantsOfHeader(headers: RequestHeaders, permission: string): Grant[] {
+  const header = `x-amz-grant-${permission.toLowerCase().replace('_', '-')}`
+  return (headers.get(header)?.split(',') ?? []).map((text) => {
+    const [, type, value] = /^(id|uri|emailaddress)="?([^"]+)"?$/i.exec(text.trim()) ?? []
+    if (type === undefined)
+      throw new ApiError('InvalidArgument', `${header} must list grantees as id="…" or uri="…"`)
+    return { grantee: `${type.toLowerCase()}=${value}`, permission }
+  })
+}
+
+function grantsOfDocument(document: XmlElement): Grant[] {
+  for (const owner of childrenOf(document, 'Owner')) {
+    if ((textOf(owner, 'ID')?.trim() || ownerId) !== ownerId)
+      throw unsupported(`an owner other than ${ownerId}`)
+  }
+  const [list, second] = childrenOf(document, 'AccessControlList')
+  if (list === undefined || second !== undefined) throw malformedXml('it needs one AccessControlList')
+  return list.children.map((grant) => {
+    const permission = textOf(grant, 'Permission')?.trim() ?? ''
+    const names = childrenOf(grant, 'Grantee')
+      .flatMap(({ children }) => children)
+      .filter(({ name, text }) => name !== 'DisplayName' && name !== 'Type' && text.trim() !== '')
+      .map(({ name, text }) => `${name.toLowerCase()}=${text.trim()}`)
+    const [grantee] = names
+    const isWhole = grant.name === 'Grant' && grant.children.length === 2 && names.length === 1
+    if (grantee === undefined || !isWhole || !permissions.includes(permission))
+      throw malformedXml('each Grant needs one Grantee and one Permission')
+    return { grantee, permission }
+  })
+}
+
+/** The owner always has full control, so grants to the owner say nothing new. */
+function aclOfGrants(grants: readonly Grant[]): CannedAcl {
+  const granted = new Set<string>()
+  for (const { grantee, permission } of grants) {
+    if (grantee === `id=${ownerId}`) continue
+    if (grantee !== `uri=${allUsers}` || (permission !== 'READ' && permission !== 'WRITE'))
+      throw unsupported(`a grant of ${permission} to ${JSON.stringify(grantee.slice(0, 100))}`)
+    granted.add(permission)
+  }
+  if (granted.size === 0) return 'private'
+  if (!granted.has('READ')) throw unsupported('a grant of WRITE without READ')
+  return granted.has('WRITE') ? 'public-read-write' : 'public-read'
+}
+
+function unsupported(what: string): ApiError {
+  return new ApiError(
+    'NotImplemented',
+    `Backpack does not implement ${what}. An ACL can be private, public-read or public-read-write. ` +
+      'To give one user access, use `backpack-cluster key create`',
+  )
+}
