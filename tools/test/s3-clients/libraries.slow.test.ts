@@ -12,7 +12,7 @@ import { Reader } from './reader.js'
 
 const node = `'${process.execPath}'`
 
-const trials = ['client-s3', 'lib-storage', 'strapi', 'payload', 'tus', 'minio', 'virtual-hosts']
+const trials = ['client-s3', 'checksums', 'lib-storage', 'strapi', 'payload', 'tus', 'minio', 'virtual-hosts']
 
 // One process for all, because loading the AWS SDK takes longer than a trial.
 test(`these libraries work: ${trials.join(', ')}`, async () => {

@@ -9,6 +9,7 @@ import { findName, liveIn } from './find-name.js'
 import type { PlacedPart } from '../../nodes/bucket-caches.js'
 import { type PartsPointer } from './photo-of.js'
 import { readNeedle } from '../../read/read-replicas.js'
+import { resumableBody } from '../../read/resumable-body.js'
 
 export const listPrefix = 'list.'
 
@@ -65,9 +66,11 @@ export async function readParts(
       const piece = { start: Math.max(0, start - offset), end: Math.min(sizeBytes - 1, end - offset) }
       const range = piece.end - piece.start + 1 === sizeBytes ? undefined : piece
       const shard = bucketOf(scope).shards.find((each) => each.id === shardId)
-      const read = shard && (await readNeedle(scope.context, { shard, name: folder + id, range }))
+      if (shard === undefined) throw partMissing()
+      const wanted = { shard, name: folder + id, range }
+      const read = await readNeedle(scope.context, wanted)
       if (read === undefined) throw partMissing()
-      yield read.body
+      yield resumableBody(scope.context, wanted, read)
     }
     return undefined
   }

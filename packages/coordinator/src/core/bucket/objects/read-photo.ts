@@ -9,6 +9,7 @@ import { placedParts, readParts } from './part-list.js'
 import { photoOf, pointerIn } from './photo-of.js'
 import { agrees, readChecked } from './read-checked.js'
 import { type OpenBlob, readNeedle, type WantedNeedle } from '../../read/read-replicas.js'
+import { resumableBody } from '../../read/resumable-body.js'
 
 /** The photo may be replaced between the lookup and the read. */
 const triesMax = 5
@@ -43,7 +44,7 @@ export async function getPhoto(
   const name = storedNameOf(scope, photoName)
   const fetch = (shard: Shard, node: ServerNode) => readNeedle(scope.context, { shard, name }, [node])
   const checked = range === undefined ? await readChecked(scope, name, fetch) : undefined
-  if (checked !== undefined) return wholeOf(scope, photoName, checked.shard, checked.read)
+  if (checked !== undefined) return wholeOf(scope, photoName, { shard: checked.shard, name }, checked.read)
   for (let tries = 0; tries < triesMax; tries++) {
     const live = await (range === undefined ? lookUpLive(scope, name) : findLive(scope, name))
     if (live === undefined) return undefined
@@ -92,18 +93,18 @@ async function openWhole(
   wanted: WantedNeedle,
 ): Promise<OpenPhoto | undefined> {
   const read = await readNeedle(scope.context, wanted)
-  return read && wholeOf(scope, photoName, wanted.shard, read)
+  return read && wholeOf(scope, photoName, wanted, read)
 }
 
 async function wholeOf(
   scope: BucketScope,
   photoName: string,
-  shard: Shard,
+  wanted: WantedNeedle,
   read: OpenBlob,
 ): Promise<OpenPhoto> {
-  const photo = photoOf(photoName, shard.id, read.blob)
+  const photo = photoOf(photoName, wanted.shard.id, read.blob)
   const pointer = pointerIn(read.blob)
-  if (pointer === undefined) return { photo, range: undefined, body: read.body }
+  if (pointer === undefined) return { photo, range: undefined, body: resumableBody(scope.context, wanted, read) }
   read.body.resume()
   return {
     photo,
@@ -129,5 +130,5 @@ async function openRange(
     etag: blob.etag,
     versionMin: blob.version,
   })
-  return read && { photo, range, body: read.body }
+  return read && { photo, range, body: resumableBody(scope.context, { shard, name, range }, read) }
 }
