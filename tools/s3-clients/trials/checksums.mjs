@@ -22,7 +22,12 @@ for (const ChecksumAlgorithm of ['CRC32', 'CRC32C', 'CRC64NVME', 'SHA1', 'SHA256
     const put = await client.putObject({ Bucket, Key: 'one', ChecksumAlgorithm, ...body })
     const copy = await client.copyObject({ Bucket, Key: 'copy', CopySource: 'photos/one' })
     assert.ok(put[field])
-    for (const result of [put, copy.CopyObjectResult, await read({ Key: 'one' }), await read({ Key: 'copy' })])
+    for (const result of [
+      put,
+      copy.CopyObjectResult,
+      await read({ Key: 'one' }),
+      await read({ Key: 'copy' }),
+    ])
       assert.deepEqual([result[field], result.ChecksumType], [put[field], 'FULL_OBJECT'])
   }
 }
@@ -44,8 +49,15 @@ for (const [ChecksumAlgorithm, ChecksumType] of [
   ]
   const listed = await client.listParts(upload)
   assert.deepEqual([listed.ChecksumAlgorithm, listed.ChecksumType], [ChecksumAlgorithm, ChecksumType])
-  assert.deepEqual(listed.Parts.map((part) => part[field]), results.map((result) => result[field]))
-  const Parts = results.map((result, at) => ({ PartNumber: at + 1, ETag: result.ETag, [field]: result[field] }))
+  assert.deepEqual(
+    listed.Parts.map((part) => part[field]),
+    results.map((result) => result[field]),
+  )
+  const Parts = results.map((result, at) => ({
+    PartNumber: at + 1,
+    ETag: result.ETag,
+    [field]: result[field],
+  }))
   const done = await client.completeMultipartUpload({ ...upload, MultipartUpload: { Parts } })
   assert.equal(done[field].endsWith('-2'), ChecksumType === 'COMPOSITE')
   const whole = await read(object)
@@ -67,6 +79,9 @@ for (const [ChecksumAlgorithm, ChecksumType] of [
 
 // A copy has no parts, so its checksum covers all bytes.
 const { CopyObjectResult } = await client.copyObject({ Bucket, Key: 'copy', CopySource: 'photos/parts' })
-assert.equal(CopyObjectResult.ChecksumSHA256, createHash('sha256').update(Buffer.concat(pieces)).digest('base64'))
+assert.equal(
+  CopyObjectResult.ChecksumSHA256,
+  createHash('sha256').update(Buffer.concat(pieces)).digest('base64'),
+)
 await client.copyObject({ Bucket, Key: 'small', CopySource: 'photos/small', ChecksumAlgorithm: 'SHA1' })
 assert.ok((await read({ Key: 'small' })).ChecksumSHA1)

@@ -29,11 +29,15 @@ async function begin(key: string, headers: Record<string, string>) {
   const part = async (number: number, body: string) =>
     partXml(number, (await ask(`PUT ${upload}&partNumber=${number}`, { body })).headers['etag']!)
   const complete = (parts: string, sent = {}) =>
-    ask(`POST ${upload}`, { headers: sent, body: `<CompleteMultipartUpload>${parts}</CompleteMultipartUpload>` })
+    ask(`POST ${upload}`, {
+      headers: sent,
+      body: `<CompleteMultipartUpload>${parts}</CompleteMultipartUpload>`,
+    })
   return { uploadId, part, complete }
 }
 
-const listing = (part: string, value: string) => part.replace('<ETag>', `<ChecksumSHA256>${value}</ChecksumSHA256><ETag>`)
+const listing = (part: string, value: string) =>
+  part.replace('<ETag>', `<ChecksumSHA256>${value}</ChecksumSHA256><ETag>`)
 
 test('an upload refuses a type that its algorithm does not have', async () => {
   const { outcome } = await sharedS3()
@@ -54,7 +58,8 @@ test('parts get the checksum of their upload without declaring it, and a complet
     ['BadDigest', one, { 'x-amz-checksum-sha256': compositeOf('two') }],
     ['BadDigest', one, { 'x-amz-checksum-type': 'FULL_OBJECT' }],
   ]
-  for (const [code, parts, headers] of cases) expect((await complete(parts, headers)).outcome).toBe(`400 ${code}`)
+  for (const [code, parts, headers] of cases)
+    expect((await complete(parts, headers)).outcome).toBe(`400 ${code}`)
   for (const _ of ['first', 'repeated'])
     expect((await complete(one)).all('ChecksumSHA256')).toEqual([compositeOf('one')])
   expect((await complete(one, { 'x-amz-checksum-sha256': compositeOf('two') })).outcome).toBe('400 BadDigest')
@@ -67,7 +72,9 @@ test('a checksum that only the client has computed is not stored', async () => {
   const { uploadId, complete } = await begin('claimed', withSha256)
   const address = { name: 'claimed', uploadId, number: 1 }
   const { etag } = await coordinator.bucket('photos').uploads.putPart(address, Buffer.from('one'))
-  const done = await complete(listing(partXml(1, etag), sha256('lie')), { 'x-amz-checksum-sha256': compositeOf('lie') })
+  const done = await complete(listing(partXml(1, etag), sha256('lie')), {
+    'x-amz-checksum-sha256': compositeOf('lie'),
+  })
   expect(done.outcome).toBe('200')
   for (const target of ['claimed', 'claimed?partNumber=1'])
     expect(await checksumsOf(target)).toEqual({ crc32: crc32Of('one'), type: 'FULL_OBJECT' })
@@ -78,7 +85,9 @@ test('an object whose part list has no checksums is read by part, and copied in 
   const { uploads } = coordinator.bucket('photos')
   const upload = await uploads.begin('old')
   const pieces = [Buffer.alloc(blobBytesMax, 'a'), Buffer.from('end'), Buffer.alloc(0)]
-  const parts = await Promise.all(pieces.map((piece, at) => uploads.putPart({ ...upload, number: at + 1 }, piece)))
+  const parts = await Promise.all(
+    pieces.map((piece, at) => uploads.putPart({ ...upload, number: at + 1 }, piece)),
+  )
   await uploads.complete(upload, parts)
   expect(await ask('GET /photos/old?partNumber=2')).toMatchObject({
     outcome: '206',

@@ -30,7 +30,12 @@ test.each([true, false])('slow copies and completions send spaces (fast path: %s
   const connection = await RawConnection.open(s3.port)
   let received = ''
   connection.socket.on('data', (bytes: Buffer) => (received += bytes.toString()))
-  const slowly = async (method: string, target: string, sent: Partial<RequestToSign>, meanwhile = async () => {}) => {
+  const slowly = async (
+    method: string,
+    target: string,
+    sent: Partial<RequestToSign>,
+    meanwhile = async () => {},
+  ) => {
     received = ''
     const release = holdStores()
     connection.write(bytesOf(await prepare(method, target, { user: 'wendy', ...sent })))

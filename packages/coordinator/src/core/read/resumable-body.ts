@@ -31,7 +31,13 @@ export function resumableBody(
         return
       } catch (error) {
         if (resumable.destroyed || start > end || waitedMs < context.limits.stalledMs / 2) throw error
-        const rest = await readNeedle(context, { shard, name, etag, versionMin: version, range: { start, end } })
+        const rest = await readNeedle(context, {
+          shard,
+          name,
+          etag,
+          versionMin: version,
+          range: { start, end },
+        })
         if (rest === undefined) throw error
         body = rest.body
       }

@@ -104,7 +104,8 @@ async function wholeOf(
 ): Promise<OpenPhoto> {
   const photo = photoOf(photoName, wanted.shard.id, read.blob)
   const pointer = pointerIn(read.blob)
-  if (pointer === undefined) return { photo, range: undefined, body: resumableBody(scope.context, wanted, read) }
+  if (pointer === undefined)
+    return { photo, range: undefined, body: resumableBody(scope.context, wanted, read) }
   read.body.resume()
   return {
     photo,
