@@ -113,11 +113,7 @@ async function hashing(
   }
   // The bucket stores this in parts, and asks for the checksum when it completes them.
   if (sizeBytes > core.limits.blobBytesMax) return { body: chunks(), checksum }
-<<<<<<< Updated upstream
-  const receive = async (_: unknown, needsMd5?: boolean) => {
-=======
   const receive: PutRequest['receive'] = async (_, needsMd5) => {
->>>>>>> Stashed changes
     const received = await core.receiver.receiveFrom(chunks(), sizeBytes, needsMd5)
     return { ...received, attributes: { ...received.attributes, checksum: checksum() } }
   }
