@@ -17,6 +17,8 @@ import { startBase } from './daemons.mjs'
 /** @import { ClusterContext, MeasureCluster, Scope } from '../types.js' */
 
 const repeatedCount = 500
+/** Until then, a request costs several times as much. */
+const warmUpRequests = 12_000
 /** The share of the other objects that are read with many connections. */
 const concurrentShare = 0.75
 /** More than any contender reaches, because each name is uploaded only once. */
@@ -112,7 +114,8 @@ async function measureRound(context, { server, bodies, round }) {
   const repeated = { first: 0, count: repeatedCount }
   const count = Math.floor((blobs - repeatedCount) * concurrentShare)
   const rest = { first: repeatedCount + count, count: blobs - repeatedCount - count }
-  await runWrk(server.port, getLoad(many, 'random', repeated))
+  for (let left = warmUpRequests; left > 0; )
+    left -= Math.max(100, (await runWrk(server.port, getLoad(many, 'random', repeated))).requests)
   const gets = {
     again: await measure(getLoad(many, 'random', repeated)),
     againSerial: await measure(getLoad(1, 'random', repeated)),
