@@ -19,3 +19,10 @@ for (const [name, Command] of Object.entries(sdk)) {
   const { $metadata, message } = await s3.send(new Command(sent)).catch((error) => error)
   console.log(`status of ${operation}: ${$metadata?.httpStatusCode ?? message}`)
 }
+
+// Browsers send this one, so the SDK has no command for it.
+const form = new FormData()
+form.set('key', 'a')
+form.set('file', new Blob(['a']))
+const { status } = await fetch(`${config.endpoint}/${input.Bucket}`, { method: 'POST', body: form })
+console.log(`status of PostObject: ${status}`)
