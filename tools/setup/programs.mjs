@@ -20,7 +20,10 @@ const jars = ['/usr/share/java/zookeeper.jar', '/usr/share/java/slf4j-nop.jar']
 const compilers = ['g++', 'make', 'python3']
 const colourProfile = '/usr/share/color/icc/ghostscript/a98.icc'
 const railsGems = ['activestorage', 'aws-sdk-s3', 'railties', 'sqlite3', 'webrick']
+/** Another Python on PATH would not see Debian's packages. */
+export const python = existsSync('/usr/bin/python3') ? '/usr/bin/python3' : 'python3'
 export const s3ClientsFolder = join(workspaceRoot, 'tools', 's3-clients')
+export const pythonPackages = join(s3ClientsFolder, 'site-packages')
 
 /** By the names that test files use as tags. @type {Readonly<Record<string, Program>>} */
 export const catalogue = {
@@ -72,6 +75,21 @@ export const catalogue = {
       ).status === 0,
     debian: () => railsGems.map((gem) => `ruby-${gem}`),
     elsewhere: `Ruby with the gems ${railsGems.join(', ')}`,
+  },
+  boto3: {
+    isThere: () => hasPythonModules('boto3', 'requests'),
+    debian: () => ['python3-boto3', 'python3-requests'],
+    elsewhere: `boto3 and requests for ${python}`,
+  },
+  // Debian 12's package of django-storages lacks the S3 backend.
+  django: {
+    isThere: () => hasPythonModules('django') && existsSync(join(pythonPackages, 'storages')),
+    debian: () => [
+      ...(hasPythonModules('django') ? [] : ['python3-django']),
+      ...(spawnSync('python3', ['-m', 'pip', '--version']).status === 0 ? [] : ['python3-pip']),
+    ],
+    setup: ['python3', '-m', 'pip', 'install', '--no-deps', '--target', pythonPackages, 'django-storages==1.14.6'],
+    elsewhere: `Django for ${python}, and pip`,
   },
   // These npm packages are not in the workspace, so that `npm start` does not fetch them.
   's3-clients': {
@@ -176,6 +194,12 @@ function findWayToRoot() {
 function canLoadZooKeeperClient() {
   const cwd = join(workspaceRoot, 'packages', 'cluster-model')
   return spawnSync(process.execPath, ['--eval', "require('zookeeper')"], { cwd }).status === 0
+}
+
+/** Finds them without the time that importing takes. @param {readonly string[]} modules */
+function hasPythonModules(...modules) {
+  const script = 'import sys, importlib.util as util; sys.exit(not all(map(util.find_spec, sys.argv[1:])))'
+  return spawnSync(python, ['-c', script, ...modules]).status === 0
 }
 
 /** @param {string} command */
