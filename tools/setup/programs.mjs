@@ -88,7 +88,16 @@ export const catalogue = {
       ...(hasPythonModules('django') ? [] : ['python3-django']),
       ...(spawnSync('python3', ['-m', 'pip', '--version']).status === 0 ? [] : ['python3-pip']),
     ],
-    setup: ['python3', '-m', 'pip', 'install', '--no-deps', '--target', pythonPackages, 'django-storages==1.14.6'],
+    setup: [
+      'python3',
+      '-m',
+      'pip',
+      'install',
+      '--no-deps',
+      '--target',
+      pythonPackages,
+      'django-storages==1.14.6',
+    ],
     elsewhere: `Django for ${python}, and pip`,
   },
   // These npm packages are not in the workspace, so that `npm start` does not fetch them.
