@@ -593,15 +593,9 @@ importers:
       '@backpack/test-cluster':
         specifier: workspace:*
         version: link:../../test-cluster
-      '@types/aws4':
-        specifier: ^1.11.6
-        version: 1.11.6
       '@types/node':
         specifier: ^20.19.0
         version: 20.19.43
-      aws4:
-        specifier: ^1.13.2
-        version: 1.13.2
       fast-check:
         specifier: ^4.10.0
         version: 4.10.2

@@ -1,19 +1,20 @@
 // Copies one blob. If it is already stored, it is left alone. If it is small, it is read only once.
 import { createHash } from 'node:crypto'
 import { crc32, versionOfTime } from '@backpack/protocol'
-import { lacksMetadata, type PhotoMetadata } from './photo-metadata.js'
-import { smallBytesMax, type SourceItem } from './sources/source.js'
+import { type Comparison, compareMetadata, metadataFor } from './compare-metadata.js'
+import { md5In } from './photo-metadata.js'
+import { smallBytesMax, type SourceItem, StaleItem } from './sources/source.js'
 import { type BlobTarget, type CopiedBlob, deletedMeanwhile, type TargetBlob } from './targets/target.js'
 import { hasCode, TransferError } from './transfer-error.js'
 
-/** These types carry no information about a photo, so the target's type may be more accurate. */
-const vagueType = /^[^/]*$|\/(?:\*|octet-stream|x-www-form-urlencoded)/i
+/** The tags and the ETag of an item can each turn out to be wrong once. */
+const loadsMax = 3
 
-interface CopyBlobOptions {
+interface CopyBlobOptions extends Pick<Comparison, 'overrides'> {
   readonly target: BlobTarget
   readonly keep: boolean
-  /** Metadata for every blob. It takes precedence over that of the source. */
-  readonly overrides: PhotoMetadata
+  /** Takes no shortcut that could leave a difference for the verification to find. */
+  readonly verify: boolean
   readonly signal: AbortSignal
 }
 
@@ -21,60 +22,83 @@ interface CopyBlobOptions {
 export async function copyBlob(found: SourceItem, options: CopyBlobOptions): Promise<CopiedBlob> {
   const { target, keep, signal } = options
   target.checkName?.(found.name)
-  const present = await target.head(found.name)
-  if (found.load === undefined) return storeBlob(found, present, options)
+  const present = await target.head(found.name, found)
+  const comparison = { ...options, isFromService: found.load !== undefined }
+  if (found.load === undefined) return storeBlob(found, present, comparison)
+  const mayHaveTags = options.verify || Object.keys(present?.attributes?.tags ?? {}).length > 0
   if (present !== undefined) {
     const { checksum, shardId, sizeBytes } = present
-    if (await isAsListed(found, present, options)) return { outcome: 'present', checksum, shardId }
     if (keep && sizeBytes !== found.sizeBytes) return { outcome: 'kept', checksum: undefined, shardId }
+    // This saves the download when a run is repeated. A listing shows no metadata, and tags change without the date.
+    if (sizeBytes === found.sizeBytes) {
+      const item = await found.load(signal, { isHeadOnly: true, mayHaveTags })
+      if (item === undefined) return deletedMeanwhile
+      const isRight = keep || compareMetadata(item, present, comparison) === undefined
+      if (isRight && (await hasSameBytes(item, present, options)))
+        return { outcome: 'present', checksum, shardId }
+    }
   }
-  const item = await found.load(signal)
-  if (item === undefined) return deletedMeanwhile
-  return {
-    ...(await storeBlob(item, present, { ...options, isFromService: true })),
+  const copied = await withLoaded(found, signal, async (item) => ({
+    ...(await storeBlob(item, present, comparison)),
     sizeBytes: item.sizeBytes,
+  }))
+  return copied ?? deletedMeanwhile
+}
+
+/** Calls `use` with the complete item, and again if that turns out to be stale. Undefined if the blob is gone. */
+export async function withLoaded<Result>(
+  found: SourceItem,
+  signal: AbortSignal,
+  use: (item: SourceItem) => Promise<Result>,
+): Promise<Result | undefined> {
+  for (let loads = 1; ; loads++) {
+    try {
+      const item = found.load === undefined ? found : await found.load(signal)
+      return item && (await use(item))
+    } catch (error) {
+      if (!(error instanceof StaleItem) || loads === loadsMax) throw error
+    }
   }
 }
 
-/** Saves the download when a run is repeated. A blob that was written again since may have other headers. */
-async function isAsListed(
+/** False if it takes a download to know. */
+async function hasSameBytes(
   item: SourceItem,
   present: TargetBlob,
-  { target, overrides, signal }: CopyBlobOptions,
+  { target, verify, signal }: CopyBlobOptions,
 ): Promise<boolean> {
-  const isLater = (present.modifiedAtMs ?? 0) >= (item.modifiedAtMs ?? Infinity)
-  if (!isLater || present.sizeBytes !== item.sizeBytes || lacksMetadata(present, overrides)) return false
-  if (item.md5 === undefined) return item.checksum === present.checksum
+  if (item.sizeBytes !== present.sizeBytes) return false
+  if (item.checksum !== undefined) return item.checksum === present.checksum
+  const { etag, modifiedAtMs } = item.attributes ?? {}
+  const stored = present.attributes ?? {}
+  const wanted = item.md5 ?? md5In(etag)
+  if (wanted === undefined)
+    return !verify && etag !== undefined && etag === stored.etag && modifiedAtMs === stored.modifiedAtMs
+  if (md5In(stored.etag) !== undefined) return stored.etag === wanted
   const md5 = createHash('md5')
   for await (const bytes of target.read(item.name)) {
     signal.throwIfAborted()
     md5.update(bytes)
   }
-  return md5.digest('hex') === item.md5
+  return md5.digest('hex') === wanted
 }
 
 async function storeBlob(
   item: SourceItem,
   present: TargetBlob | undefined,
-  { target, keep, overrides, signal, isFromService = false }: CopyBlobOptions & { isFromService?: boolean },
+  options: CopyBlobOptions & Comparison,
 ): Promise<CopiedBlob> {
+  const { target, keep, signal } = options
   const small = item.sizeBytes <= smallBytesMax ? await readWhole(item) : undefined
   const shardId = present?.shardId
-  let metadata = { contentType: item.contentType, ...metadataOf(item, overrides) }
+  let metadata = metadataFor(item, options)
   if (present?.sizeBytes === item.sizeBytes) {
     const checksum =
       small === undefined ? (item.checksum ?? (await checksumOf(item.open(), signal))) : crc32(small)
     if (checksum === present.checksum) {
-      // A store or bucket would have reported an expiry and a type. A plain file cannot.
-      const isExpiryRemoved =
-        isFromService && metadata.expiry === undefined && present.expiresAtMs !== undefined
-      const isRetyped =
-        isFromService &&
-        !vagueType.test(metadata.contentType ?? '') &&
-        metadata.contentType !== present.contentType
-      if (keep || !(isExpiryRemoved || isRetyped || lacksMetadata(present, metadata)))
-        return { outcome: 'present', checksum, shardId }
-      if (!isExpiryRemoved) metadata = mergeMetadata(present, metadata)
+      const repair = keep ? undefined : compareMetadata(item, present, options)
+      if (repair === undefined) return { outcome: 'present', checksum, shardId }
+      metadata = repair.metadata
     }
   }
   if (present !== undefined && keep) return { outcome: 'kept', checksum: undefined, shardId }
@@ -103,33 +127,13 @@ async function storeBlob(
     const stored = await (present === undefined ? putWithItsTime(item, put) : put(undefined))
     if (stored.checksum !== checksum)
       throw new TransferError('BLOB_DAMAGED', 'The stored blob does not have the checksum of its source')
-    return { outcome: 'imported', checksum, shardId: stored.shardId, reason: item.note }
+    const reason = [item.note, metadata.note, stored.note].filter(Boolean).join('; ') || undefined
+    return { outcome: 'imported', checksum, shardId: stored.shardId, reason }
   } catch (error) {
     if (keep && hasCode(error, 'PRECONDITION_FAILED')) {
       return { outcome: 'kept', checksum: undefined }
     }
     throw error
-  }
-}
-
-type TypedMetadata = PhotoMetadata & Pick<SourceItem, 'contentType'>
-
-function metadataOf(
-  { headers, expiresAtMs }: Pick<SourceItem, 'headers' | 'expiresAtMs'>,
-  given: PhotoMetadata,
-): PhotoMetadata {
-  const expiry = expiresAtMs === undefined ? undefined : { atMs: expiresAtMs }
-  return { headers: { ...headers, ...given.headers }, expiry: given.expiry ?? expiry }
-}
-
-/** The same photo is stored again to add metadata. Its existing metadata is retained, and its expiry is not extended. */
-function mergeMetadata(present: TargetBlob, metadata: TypedMetadata): TypedMetadata {
-  const { headers, expiry } = metadataOf(present, metadata)
-  const wouldExtendExpiry = present.expiresAtMs !== undefined && expiry !== undefined && 'afterMs' in expiry
-  return {
-    contentType: metadata.contentType ?? present.contentType,
-    headers,
-    expiry: wouldExtendExpiry ? { atMs: present.expiresAtMs } : expiry,
   }
 }
 

@@ -3,7 +3,8 @@
 import assert from 'node:assert/strict'
 import { CliError } from '@backpack/command-line'
 import { setMaxListeners } from 'node:events'
-import { copyBlob, verifyBlob } from './copy-blob.js'
+import { type Comparison, compareMetadata } from './compare-metadata.js'
+import { copyBlob, verifyBlob, withLoaded } from './copy-blob.js'
 import { noMetadata, type PhotoMetadata } from './photo-metadata.js'
 import type { Source, SourceItem, SourceRejection } from './sources/source.js'
 import type { BlobTarget, CopiedBlob, ItemTarget } from './targets/target.js'
@@ -62,7 +63,7 @@ export interface CopyOptions {
   readonly keep?: boolean
   /** Metadata for every blob. It takes precedence over that of the source. */
   readonly overrides?: PhotoMetadata
-  /** After the copy, reads every blob back and compares it with its source. The target must have read(). */
+  /** After the copy, reads every blob back and compares its bytes and metadata with its source. The target must have read(). */
   readonly verify?: boolean
   readonly signal: AbortSignal
   readonly onResult: (result: CopyResult) => void
@@ -74,6 +75,7 @@ export interface CopyOptions {
   readonly onVerified?: (result: CopyResult) => void
 }
 
+type VerifiedTarget = BlobTarget | Pick<ItemTarget, 'read' | 'hasMetadata'>
 type Findings<Item extends SourceItem> = Pick<Source<Item>, 'unit' | 'findings'>
 
 /**
@@ -108,7 +110,7 @@ export async function copy<Item extends SourceItem>(
       try {
         const copied = await ('take' in target
           ? target.take(item, signal)
-          : copyBlob(item, { target, keep, overrides, signal }))
+          : copyBlob(item, { target, keep, overrides, verify: options.verify === true, signal }))
         const unverified = item.isUnverified?.() === true && { isUnverified: true }
         record({ origin, name, sizeBytes, ...copied, ...unverified, reason: copied.reason })
       } catch (error) {
@@ -130,7 +132,7 @@ export async function copy<Item extends SourceItem>(
 /** Leaves out what has failed, which was reported already. */
 async function verify(
   source: Findings<SourceItem>,
-  target: Pick<ItemTarget, 'read'>,
+  target: VerifiedTarget,
   options: CopyOptions & { failed: ReadonlySet<string> },
 ): Promise<{ verified: number; mismatched: number }> {
   const read = target.read?.bind(target)
@@ -144,14 +146,29 @@ async function verify(
     async item(item, signal) {
       if (options.failed.has(item.origin) || hasExpired(item, options)) return
       const { origin, name, sizeBytes } = item
-      let reason = 'read back, it differs from its source'
+      const { overrides = noMetadata } = options
+      const isFromService = item.load !== undefined
+      let reason: string
       try {
-        const checksum = await verifyBlob(item, read(name))
-        if (checksum !== undefined) {
+        const found = await withLoaded(item, signal, async (loaded) => {
+          const checksum = await verifyBlob(loaded, read(name))
+          if (checksum === undefined) return 'read back, it differs from its source'
+          const differs = await differenceIn(target, loaded, { overrides, isFromService })
+          return differs === undefined ? checksum : `read back, it differs from its source in: ${differs}`
+        })
+        if (typeof found === 'number') {
           verified++
-          options.onVerified?.({ origin, name, sizeBytes, checksum, outcome: 'present', reason: undefined })
+          options.onVerified?.({
+            origin,
+            name,
+            sizeBytes,
+            checksum: found,
+            outcome: 'present',
+            reason: undefined,
+          })
           return
         }
+        reason = found ?? 'it was deleted at the source meanwhile'
       } catch (error) {
         if (signal.aborted) return
         if (isFatal(error)) throw error
@@ -162,6 +179,24 @@ async function verify(
     },
   })
   return { verified, mismatched }
+}
+
+/** Names the metadata of the item that the target lacks or has differently. */
+async function differenceIn(
+  target: VerifiedTarget,
+  item: SourceItem,
+  comparison: Omit<Comparison, 'target'>,
+): Promise<string | undefined> {
+  if (!('head' in target)) return (await target.hasMetadata?.(item)) === false ? 'metadata' : undefined
+  const { overrides, isFromService } = comparison
+  const hasOverrides = overrides.expiry !== undefined || Object.keys(overrides.headers).length > 0
+  const isPlainFile =
+    !isFromService && (item.headers ?? item.expiresAtMs ?? item.attributes?.tags) === undefined
+  if (isPlainFile && !hasOverrides) return undefined
+  const present = await target.head(item.name, item)
+  return present === undefined
+    ? 'metadata'
+    : compareMetadata(item, present, { ...comparison, target })?.differs
 }
 
 /** Calls `visit` for every finding, for several items at a time. The first error ends everything. */

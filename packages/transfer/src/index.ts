@@ -11,6 +11,7 @@ export {
 } from './cli/import-advice.js'
 export { metadataOptions, treeOptions } from './cli/import-options.js'
 export { metadataArguments, metadataOf, nameEncodingArgument } from './cli/metadata-arguments.js'
+export { Backoff } from './client/backoff.js'
 export {
   blobAddress,
   type BlobAddress,
@@ -33,22 +34,26 @@ export {
   hasDropped,
   headersOf,
   noMetadata,
+  type ObjectMetadata,
   type PhotoInfo,
   type PhotoMetadata,
 } from './photo-metadata.js'
+export { S3Photos } from './s3/s3-photos.js'
+export { S3Target } from './s3/s3-target.js'
+export type { S3Address } from './s3/sign-request.js'
 export { DirectorySource } from './sources/directory-source.js'
+export { ListedSource } from './sources/listed-source.js'
 export {
   type FoundPhoto,
-  ListedSource,
+  type GetOptions,
   type ListingEntry,
   type PhotoProperties,
   type PhotoService,
   readFrom,
-} from './sources/listed-source.js'
+} from './sources/photo-service.js'
 export { showBytes } from './sources/name-encoding.js'
 export { NdjsonSource } from './sources/ndjson-source.js'
 export { readSteadyFile } from './sources/read-steady-file.js'
-export { type S3Address, S3Photos } from './sources/s3-photos.js'
 export {
   type Finding,
   rejectionOf,
@@ -60,8 +65,8 @@ export { StorePhotos } from './sources/store-photos.js'
 export { DirectoryTarget, type DirectoryTargetOptions } from './targets/directory-target.js'
 export { HttpTarget } from './targets/http-target.js'
 export { FileOutput, NdjsonTarget, StreamOutput } from './targets/ndjson-target.js'
-export { S3Target } from './targets/s3-target.js'
 export type {
+  AdaptedMetadata,
   BlobTarget,
   CopiedBlob,
   ItemTarget,

@@ -5,7 +5,19 @@ import {
   expireAfterHeader,
   expiresAtHeader,
   headersToStore,
+  type Tags,
 } from '@backpack/protocol'
+
+/** What S3 clients see of an object besides its headers. An undefined field is unknown to the source. */
+export interface ObjectAttributes {
+  /** Without quotes. */
+  readonly etag?: string | undefined
+  readonly modifiedAtMs?: number | undefined
+  readonly checksum?:
+    | { readonly algorithm: string; readonly type: 'FULL_OBJECT' | 'COMPOSITE'; readonly value: string }
+    | undefined
+  readonly tags?: Tags | undefined
+}
 
 /** A photo as a store or a bucket returns it. */
 export interface PhotoInfo {
@@ -18,6 +30,7 @@ export interface PhotoInfo {
   readonly modifiedAtMs: number
   readonly headers?: BlobHeaders | undefined
   readonly expiresAtMs?: number | undefined
+  readonly attributes?: ObjectAttributes | undefined
 }
 
 /** `afterMs` counts from the moment at which the store accepts the photo. */
@@ -26,6 +39,17 @@ type PhotoExpiry = { readonly atMs: number } | { readonly afterMs: number }
 export interface PhotoMetadata {
   readonly headers: BlobHeaders
   readonly expiry: PhotoExpiry | undefined
+}
+
+/** Everything that a target stores besides the bytes. */
+export interface ObjectMetadata extends PhotoMetadata {
+  readonly contentType: string | undefined
+  readonly attributes?: ObjectAttributes | undefined
+}
+
+/** Undefined unless the ETag has the form of an MD5. Those of stores and of multipart uploads have a hyphen. */
+export function md5In(etag: string | undefined): string | undefined {
+  return /^(?:W\/)?"?([0-9a-f]{32})"?$/i.exec(etag ?? '')?.[1]?.toLowerCase()
 }
 
 export const noMetadata: PhotoMetadata = { headers: {}, expiry: undefined }

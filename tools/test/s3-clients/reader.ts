@@ -32,8 +32,8 @@ export class Reader {
     this.#page = page
   }
 
-  /** Follows the first section of the page, if it has sections. */
-  static async start(page = clientsPage): Promise<Reader> {
+  /** Follows the first section of the page, if it has sections. The reader already has `files`. */
+  static async start(page = clientsPage, files: Readonly<Record<string, string>> = {}): Promise<Reader> {
     const reader = new Reader(page)
     const { home, here } = reader
     fs.symlinkSync(join(s3ClientsFolder, 'node_modules'), join(home, 'node_modules'))
@@ -42,6 +42,7 @@ export class Reader {
     for (const name of ['cat.jpg', 'pets/Kätzchen + 100% & co.jpg'])
       reader.write(`pictures/${name}`, randomBytes(20_000))
     reader.write('pictures/empty', '')
+    for (const [name, contents] of Object.entries(files)) reader.write(name, contents)
     const [heading] = readPage(page).keys()
     if (heading !== undefined) await reader.follow(heading)
     // Trials inspect the bucket with s3.mjs of the clients' page.

@@ -2,7 +2,7 @@
 import { closeAll, type Closer } from '@backpack/cluster-model'
 import { pathArgument, readRedisAccess, redisAccessArguments } from '@backpack/command-line'
 import type * as z from 'zod'
-import { type Core, openCore, resolveOptions } from '../core/index.js'
+import { type CoordinatorOptions, type Core, openCore, resolveOptions } from '../core/index.js'
 import { clusterSecretOf, clusterShape, withCluster } from './cluster-options.js'
 
 /** To be spread into the schema of the command. */
@@ -18,6 +18,7 @@ const limits = { connectMs: 10_000, probeAnswerMs: 20_000, statsAnswerMs: 10_000
 export async function withCore<Result>(
   args: z.output<z.ZodObject<typeof coreShape>>,
   work: (core: Core) => Promise<Result>,
+  options: Pick<CoordinatorOptions, 'spoolDirectory' | 'limits'> = {},
 ): Promise<Result> {
   const clusterSecret = (await clusterSecretOf(args))?.revealAll()
   const access = await readRedisAccess(args)
@@ -25,9 +26,14 @@ export async function withCore<Result>(
   return withCluster(args, async (tree) => {
     const closers: Closer[] = []
     try {
-      return await work(
-        await openCore(resolveOptions({ cluster: tree, redis, clusterSecret, limits }), closers),
-      )
+      const given = {
+        ...options,
+        cluster: tree,
+        redis,
+        clusterSecret,
+        limits: { ...limits, ...options.limits },
+      }
+      return await work(await openCore(resolveOptions(given), closers))
     } finally {
       await closeAll(closers)
     }

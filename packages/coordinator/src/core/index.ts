@@ -43,6 +43,7 @@ export {
 } from './object-attributes.js'
 export type { CompletedChecksums, PartsToComplete } from './bucket/objects/bucket.js'
 export type { PhotoLayout } from './bucket/objects/read-photo.js'
+export { isReservedHeader } from './bucket/objects/photo-of.js'
 export type { OrphanedUpload } from './bucket/multipart/orphaned-uploads.js'
 export type { UploadedImage, UploadWatcher } from './core-context.js'
 export type { DeleteReceipt } from './delete/handle-delete.js'

@@ -24,7 +24,7 @@ export function meaningOf(error: unknown): ErrorMeaning {
 }
 
 const notOfRequest: ReadonlySet<unknown> = new Set(['VERSION_INVALID', 'CHECKSUM_MISMATCH'])
-const requestFaults: ReadonlySet<unknown> = new Set([400, 413, 414])
+const requestFaults: ReadonlySet<unknown> = new Set([400, 413, 414, 415])
 
 /**
  * Whether a store refused a request that other stores would refuse too. A version too far ahead is a problem of clocks, and

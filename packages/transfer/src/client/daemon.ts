@@ -86,16 +86,13 @@ export class Daemon implements AsyncDisposable {
   }
 
   /** Retries a few times while the server is busy or if a connection breaks. Returns the last response, or throws the system error. */
-  async requestWithRetries(
-    request: DaemonRequest,
-    busyStatuses: readonly number[] = [503],
-  ): Promise<NodeResponse> {
+  async requestWithRetries(request: DaemonRequest): Promise<NodeResponse> {
     for (let attempt = 1; ; attempt++) {
       const last = attempt === attemptsMax || request.signal?.aborted === true
       let waitMs = 0
       try {
         const response = await this.request(request)
-        if (!busyStatuses.includes(response.status) || last) return response
+        if (response.status !== 503 || last) return response
         waitMs = Math.min(retryAfterMs(response.headers) ?? 1_000, retryAfterMsMax)
         await readText(response.body, errorBodyBytesMax)
       } catch (thrown) {

@@ -1,9 +1,10 @@
 // A photo as a line of JSON. In the list beside exported files, a photo has a line if its name is not the path, if its
-// content type is not the one implied by its name, or if it has headers or an expiry. Pure.
+// content type is not the one implied by its name, or if it has headers, an expiry or attributes. Pure.
 import { parseJson } from '@backpack/system'
+import { isDeepStrictEqual } from 'node:util'
 import * as z from 'zod'
 import { guessContentType, formatChecksum, formatVersion } from '@backpack/protocol'
-import type { PhotoInfo } from '../photo-metadata.js'
+import { md5In, type ObjectAttributes, type PhotoInfo } from '../photo-metadata.js'
 import { escapedSegments } from './export-path.js'
 
 /** File systems store file times with a granularity of up to two seconds. */
@@ -22,6 +23,8 @@ interface PhotoJson {
   /** By lower-case name. Each character of a value is one byte, as in HTTP. */
   readonly headers?: Readonly<Record<string, string>>
   readonly expiresAt?: string
+  /** Only from a bucket. */
+  readonly attributes?: ObjectAttributes
 }
 
 export function photoJsonOf(info: PhotoInfo): PhotoJson {
@@ -35,10 +38,20 @@ export function photoJsonOf(info: PhotoInfo): PhotoJson {
     modifiedAt: new Date(modifiedAtMs).toISOString(),
     ...(headers !== undefined && { headers }),
     ...(expiresAtMs !== undefined && { expiresAt: new Date(expiresAtMs).toISOString() }),
+    ...(info.attributes !== undefined && { attributes: info.attributes }),
   }
 }
 
 const timeSchema = z.string().transform((text) => Date.parse(text))
+
+const attributesSchema = z.object({
+  etag: z.string().optional(),
+  modifiedAtMs: z.int().optional(),
+  checksum: z
+    .object({ algorithm: z.string(), type: z.enum(['FULL_OBJECT', 'COMPOSITE']), value: z.string() })
+    .optional(),
+  tags: z.record(z.string(), z.string()).optional(),
+})
 
 /** Exports written by 1.0.0 have no headers and no expiry. */
 export const photoJsonSchema = z
@@ -50,9 +63,19 @@ export const photoJsonSchema = z
     modifiedAt: timeSchema,
     headers: z.record(z.string(), z.string()).optional(),
     expiresAt: timeSchema.refine((ms) => !Number.isNaN(ms)).optional(),
+    attributes: attributesSchema.optional(),
   })
   .transform(
-    ({ name, sizeBytes, contentType, checksum, modifiedAt, headers, expiresAt }): ExportedInfo => ({
+    ({
+      name,
+      sizeBytes,
+      contentType,
+      checksum,
+      modifiedAt,
+      headers,
+      expiresAt,
+      attributes,
+    }): ExportedInfo => ({
       name,
       sizeBytes,
       contentType: contentType ?? undefined,
@@ -60,13 +83,21 @@ export const photoJsonSchema = z
       modifiedAtMs: modifiedAt,
       headers,
       expiresAtMs: expiresAt,
+      ...(attributes !== undefined && { attributes }),
     }),
   )
 
 /** What an export records about a photo, in the store's representation. */
 export type ExportedInfo = Pick<
   PhotoInfo,
-  'name' | 'sizeBytes' | 'contentType' | 'checksum' | 'modifiedAtMs' | 'headers' | 'expiresAtMs'
+  | 'name'
+  | 'sizeBytes'
+  | 'contentType'
+  | 'checksum'
+  | 'modifiedAtMs'
+  | 'headers'
+  | 'expiresAtMs'
+  | 'attributes'
 >
 
 export interface ListedPhoto {
@@ -78,9 +109,26 @@ export interface ListedPhoto {
 }
 
 /** Whether a photo has metadata that its file, under its own name, cannot hold. */
-export function needsLine({ name, contentType, headers, expiresAtMs }: ExportedInfo): boolean {
+export function needsLine({ name, contentType, headers, expiresAtMs, ...info }: ExportedInfo): boolean {
   const hasExplicitType = contentType !== undefined && contentType !== guessContentType(name)
-  return hasExplicitType || headers !== undefined || expiresAtMs !== undefined
+  const { etag, modifiedAtMs = info.modifiedAtMs, checksum, tags = {} } = info.attributes ?? {}
+  // An import computes the MD5 again, and takes the date from the file.
+  const hasAttributes =
+    (etag !== undefined && md5In(etag) === undefined) ||
+    modifiedAtMs !== info.modifiedAtMs ||
+    checksum !== undefined ||
+    Object.keys(tags).length > 0
+  return hasExplicitType || headers !== undefined || expiresAtMs !== undefined || hasAttributes
+}
+
+/** Whether a line, or the lack of one, gives an import the metadata of this photo. */
+export function recordsMetadata(listed: ExportedInfo | undefined, photo: ExportedInfo): boolean {
+  if (listed === undefined) return !needsLine(photo)
+  // As JSON, so that undefined fields do not count.
+  const [one, other] = [listed, photo].map(({ contentType, headers, expiresAtMs, attributes }) =>
+    parseJson(JSON.stringify({ contentType, headers, expiresAtMs, attributes })),
+  )
+  return isDeepStrictEqual(one, other)
 }
 
 /** `escaped` says why the name is not the path. */

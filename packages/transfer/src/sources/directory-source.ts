@@ -16,6 +16,8 @@ import { type Finding, rejectionOf, type Source, type SourceItem } from './sourc
 const readFlags = constants.O_RDONLY | constants.O_NOFOLLOW
 /** With sequential stat calls, files would be found more slowly than they are stored. */
 const concurrentStatsMax = 64
+/** Node sets times through a floating-point number. */
+const roundingMs = 0.002
 const throttle = new DiskThrottle()
 const separator = Buffer.from('/')
 const listPathBytes = Buffer.from(listPath)
@@ -117,13 +119,16 @@ export class DirectorySource implements Source {
       sizeBytes,
       contentType: guessContentType(name),
       modifiedAtMs,
+      // Rounded up, because `aws s3 sync` uploads a file that is newer than its object.
+      attributes: { modifiedAtMs: Math.ceil(stats.mtimeMs - roundingMs) },
       open,
     }
     try {
       if (listed?.info === undefined) return item
       const checksum = async () => Number.parseInt(await checksumOfBytes(open()), 16)
       const metadata = await metadataNow(listed.info, { sizeBytes, modifiedAtMs, checksum })
-      return { ...item, ...metadata, contentType: metadata.contentType ?? item.contentType }
+      const attributes = { ...item.attributes, ...metadata.attributes }
+      return { ...item, ...metadata, attributes, contentType: metadata.contentType ?? item.contentType }
     } catch (error) {
       return rejectionOf(origin, (error as Error).message)
     }
@@ -194,14 +199,22 @@ function identityOf({ dev, ino }: Stats): string {
 
 /**
  * Which metadata in the list of an export still applies to a file. People copy and edit such files before they import them.
- * An edited file is still the same photo, so all its metadata applies, except that it is unknown whether its bytes are still encoded.
+ * An edited file is still the same photo, so its metadata applies, except for what describes the bytes.
  */
 async function metadataNow(info: ExportedInfo, file: FileNow): Promise<Partial<SourceItem>> {
   const { contentType, headers = {}, expiresAtMs } = info
+  const attributes = info.attributes && (await attributesNow(info, file))
+  const metadata = { contentType, headers, expiresAtMs, attributes }
   const { 'content-encoding': encoding, ...others } = headers
-  if (encoding === undefined || (await isUnchanged(info, file))) return { contentType, headers, expiresAtMs }
+  if (encoding === undefined || (await isUnchanged(info, file))) return metadata
   const note = `it was changed since the export, and is stored without its Content-Encoding: ${encoding}`
-  return { contentType, headers: others, expiresAtMs, note }
+  return { ...metadata, headers: others, note }
+}
+
+/** The file's time proves too little here: with a wrong ETag or checksum, clients would reject the object. */
+async function attributesNow(info: ExportedInfo, file: FileNow): Promise<SourceItem['attributes']> {
+  const isSame = file.sizeBytes === info.sizeBytes && (await file.checksum()) === info.checksum
+  return isSame ? info.attributes : { tags: info.attributes?.tags }
 }
 
 async function isUnchanged(info: ExportedInfo, file: FileNow): Promise<boolean> {

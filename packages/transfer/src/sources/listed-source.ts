@@ -1,34 +1,27 @@
 // A source that lists its photos and returns them one by one: a bucket, a store, a service that speaks S3.
 import { createHash } from 'node:crypto'
-import type { Readable } from 'node:stream'
-import { crc32, parseEtag, parseHttpDate } from '@backpack/protocol'
-import type { NodeResponse } from '@backpack/store-client'
+import { md5In, type ObjectAttributes } from '../photo-metadata.js'
 import { TransferError } from '../transfer-error.js'
-import { type Finding, smallBytesMax, type Source, type SourceItem, type SourceRejection } from './source.js'
+import {
+  bareEtag,
+  changedMeanwhile,
+  checked,
+  type FoundPhoto,
+  type ListingEntry,
+  type PhotoProperties,
+  type PhotoService,
+} from './photo-service.js'
+import {
+  type Finding,
+  type LoadOptions,
+  smallBytesMax,
+  type Source,
+  type SourceItem,
+  StaleItem,
+} from './source.js'
 
 /** How many objects are downloaded to learn whether ETags are MD5s, and how many of them must differ to conclude that they are not. */
 const etagSample = { listedMax: 1_000, objectsMax: 8, mismatchesMin: 3 }
-
-export interface ListingEntry
-  extends Pick<SourceItem, 'name' | 'sizeBytes' | 'modifiedAtMs' | 'checksum' | 'md5' | 'version'> {
-  readonly etag: string | undefined
-  /** The ETag is known not to be an MD5, whatever its form. */
-  readonly hasOpaqueEtag?: boolean
-}
-
-export type PhotoProperties = ListingEntry & Pick<SourceItem, 'contentType' | 'headers' | 'expiresAtMs'>
-
-export interface FoundPhoto {
-  readonly properties: PhotoProperties
-  readonly body: Readable
-}
-
-export interface PhotoService {
-  list(prefix: string, signal: AbortSignal): AsyncIterable<ListingEntry | SourceRejection>
-  /** Undefined if there is no such photo. With HEAD, the body is empty and need not be read. */
-  get(name: string, signal?: AbortSignal, method?: 'GET' | 'HEAD'): Promise<FoundPhoto | undefined>
-  close(): Promise<void>
-}
 
 interface ListedSourceOptions {
   /** Only the names that begin with this. */
@@ -44,18 +37,25 @@ interface ListedSourceOptions {
 interface Download {
   readonly listed: ListingEntry
   isUnverified: boolean
+  /** Its ETag looks like an MD5, but is not that of its bytes. */
+  hasFalseMd5: boolean
+  /** Some services count the tags only in the response to a GET. */
+  mayHaveTags: boolean
 }
 
 export class ListedSource implements Source {
   readonly unit = 'bytes'
   readonly #service: PhotoService
   readonly #options: ListedSourceOptions
-  #areEtagsOpaque: Promise<boolean> | undefined
+  #sample: Promise<boolean> | undefined
+  #areEtagsOpaque: boolean
+  #headCountsTags = false
 
   /** Takes ownership of the service: close() closes it. */
   constructor(service: PhotoService, options: ListedSourceOptions) {
     this.#service = service
     this.#options = options
+    this.#areEtagsOpaque = options.ignoreEtags === true
   }
 
   async measure(signal: AbortSignal): Promise<number> {
@@ -73,11 +73,11 @@ export class ListedSource implements Source {
       for await (const listed of this.#service.list(prefix, signal)) {
         if ('kind' in listed) yield listed
         else if (rename(listed.name) !== '' || listed.sizeBytes > 0) {
-          const download = { listed, isUnverified: false }
+          const download = { listed, isUnverified: false, hasFalseMd5: false, mayHaveTags: false }
           const item = this.#itemOf({ ...listed, contentType: undefined }, download, signal)
           yield {
             ...item,
-            load: (stop) => this.#load(download, stop),
+            load: (stop, options = {}) => this.#load(download, stop, options),
             isUnverified: () => download.isUnverified,
           }
         }
@@ -91,20 +91,30 @@ export class ListedSource implements Source {
     return this.#service.close()
   }
 
-  /** A small photo costs one request. */
-  async #load(download: Download, signal: AbortSignal): Promise<SourceItem | undefined> {
-    const { name, sizeBytes } = download.listed
-    const isLarge = sizeBytes > smallBytesMax
-    const found = await this.#service.get(name, signal, isLarge ? 'HEAD' : 'GET')
-    if (found === undefined) return this.#requireGone(name, signal)
-    const item = this.#itemOf(found.properties, download, signal)
-    if (isLarge) return item
-    if (item.sizeBytes > smallBytesMax) {
-      found.body.destroy()
-      return item
+  /** A small photo without tags costs one request. */
+  async #load(
+    download: Download,
+    signal: AbortSignal,
+    options: LoadOptions,
+  ): Promise<SourceItem | undefined> {
+    const { listed } = download
+    const method = options.isHeadOnly === true || listed.sizeBytes > smallBytesMax ? 'HEAD' : 'GET'
+    const found = await this.#get(download, signal, method)
+    if (found === undefined) return this.#requireGone(listed, signal)
+    const { properties } = found
+    download.isUnverified = properties.checksum === undefined && expectedMd5(properties, listed) === undefined
+    this.#headCountsTags ||= method === 'HEAD' && properties.hasTags === true
+    const isUnsure = method === 'HEAD' && !this.#headCountsTags && options.mayHaveTags === true
+    download.mayHaveTags ||= properties.hasTags === true || isUnsure
+    let chunks: Buffer[] | undefined
+    if (method === 'GET' && properties.sizeBytes > smallBytesMax) found.body.destroy()
+    else if (method === 'GET') {
+      chunks = []
+      for await (const chunk of this.#checked(found, download, signal)) chunks.push(chunk)
     }
-    const chunks: Buffer[] = []
-    for await (const chunk of this.#checked(found, download, signal)) chunks.push(chunk)
+    const described = { ...properties, ...(await this.#attributesOf(properties, download, signal)) }
+    const item = this.#itemOf(described, download, signal)
+    if (chunks === undefined) return item
     return {
       ...item,
       async *open() {
@@ -113,15 +123,49 @@ export class ListedSource implements Source {
     }
   }
 
-  /** A proxy that normalizes paths returns 404 for names such as `a//b`. */
-  async #requireGone(name: string, signal: AbortSignal): Promise<undefined> {
-    for await (const listed of this.#service.list(name, signal)) {
-      if ('kind' in listed || listed.name !== name) break
-      throw new TransferError(
-        'READ_FAILED',
-        'It is listed, but not found under its name; does a proxy change the path?',
-      )
-    }
+  /** Fills in from the listing what the response lacks. */
+  async #get({ listed }: Download, signal: AbortSignal, method: 'GET' | 'HEAD') {
+    const found = await this.#service.get(listed.name, { signal, method, listed })
+    if (found === undefined || !Number.isNaN(found.properties.sizeBytes)) return found
+    return { ...found, properties: { ...found.properties, sizeBytes: listed.sizeBytes } }
+  }
+
+  /** A bucket has its attributes at hand, and a store has only a date. */
+  async #attributesOf(
+    properties: PhotoProperties,
+    download: Download,
+    signal: AbortSignal,
+  ): Promise<{ attributes: ObjectAttributes; note?: string | undefined }> {
+    const { listed, hasFalseMd5, mayHaveTags } = download
+    if (properties.attributes !== undefined) return { attributes: properties.attributes }
+    const modifiedAtMs = preciseTime(properties.modifiedAtMs, listed.modifiedAtMs)
+    if (this.#service.tags === undefined) return { attributes: { modifiedAtMs } }
+    const given = bareEtag(properties.etag ?? listed.etag)
+    // Clients would report an ETag that only looks like an MD5 as corruption. A true one is checked before the photo is stored.
+    const isFalse = hasFalseMd5 || this.#areEtagsOpaque || properties.hasOpaqueEtag === true
+    const etag = md5In(given) === undefined ? given : isFalse ? undefined : md5In(given)
+    const tags = mayHaveTags ? await this.#service.tags(listed.name, signal) : {}
+    const isHidden = tags === undefined && properties.hasTags === true
+    const note = isHidden
+      ? 'the source does not let this key read its tags, so they were not copied'
+      : undefined
+    return { attributes: { etag, modifiedAtMs, tags }, note }
+  }
+
+  /** A proxy that normalizes paths returns 404 for names such as `a//b`, and a service may only claim to encode its listing. */
+  async #requireGone({ name, listedAs }: ListingEntry, signal: AbortSignal): Promise<undefined> {
+    const unreachable = (how: string, why: string) =>
+      new TransferError('READ_FAILED', `It is listed${how}, but not found under its name; ${why}`)
+    if (await this.#isListed(name, name, signal)) throw unreachable('', 'does a proxy change the path?')
+    if (listedAs === name || (listedAs !== undefined && (await this.#isListed(listedAs, name, signal))))
+      throw unreachable(` as ${listedAs}`, 'the service does not list it as URL-encoded UTF-8')
+    return undefined
+  }
+
+  async #isListed(prefix: string, name: string, signal: AbortSignal): Promise<boolean> {
+    for await (const listed of this.#service.list(prefix, signal))
+      return 'name' in listed && listed.name === name
+    return false
   }
 
   #itemOf(properties: PhotoProperties, download: Download, signal: AbortSignal): SourceItem {
@@ -135,38 +179,50 @@ export class ListedSource implements Source {
     }
   }
 
+  /** Throws StaleItem if the download shows that the attributes are wrong. */
   async *#read(
-    { name, etag }: ListingEntry,
+    { etag, attributes }: ListingEntry,
     download: Download,
     signal: AbortSignal,
   ): AsyncGenerator<Buffer, void, undefined> {
-    const found = await this.#service.get(name, signal)
+    const found = await this.#get(download, signal, 'GET')
     if (found === undefined || found.properties.etag !== etag) {
       found?.body.destroy()
-      throw new TransferError(
-        'READ_FAILED',
-        'It was replaced or deleted while it was read; run the command again',
-      )
+      throw changedMeanwhile()
     }
-    yield* this.#checked(found, download, signal)
+    if (found.properties.hasTags === true && !download.mayHaveTags) {
+      found.body.destroy()
+      download.mayHaveTags = true
+      throw new StaleItem()
+    }
+    yield* this.#checked(found, download, signal, () => {
+      if (md5In(attributes?.etag) !== undefined) throw new StaleItem()
+    })
   }
 
-  /** Compares the MD5 if the source has no CRC-32. */
-  #checked(found: FoundPhoto, download: Download, signal: AbortSignal): AsyncIterable<Buffer> {
-    if (found.properties.checksum !== undefined) return checked(found, signal)
+  /** Compares the MD5, if there is one. A mismatch is an error unless a CRC-32 has matched, or the ETags of the service are opaque. */
+  #checked(
+    found: FoundPhoto,
+    download: Download,
+    signal: AbortSignal,
+    onFalseMd5?: () => void,
+  ): AsyncIterable<Buffer> {
     const expected = expectedMd5(found.properties, download.listed)
-    if (expected === undefined) {
-      download.isUnverified = true
-      return checked(found, signal)
-    }
+    if (expected === undefined) return checked(found, signal)
     return checked(found, signal, async (md5) => {
       if (md5 === expected) return
-      download.isUnverified = true
-      if (this.#options.ignoreEtags === true || (await (this.#areEtagsOpaque ??= this.#sampleEtags()))) return
-      throw new TransferError(
-        'CHECKSUM_MISMATCH',
-        'Its bytes do not match the MD5 in its ETag, so it is damaged at the source or in transit; if the ETags of this service are not MD5s, use --ignore-etags',
-      )
+      if (found.properties.checksum === undefined) {
+        download.isUnverified = true
+        if (!this.#areEtagsOpaque) this.#areEtagsOpaque = await (this.#sample ??= this.#sampleEtags())
+        if (!this.#areEtagsOpaque) {
+          throw new TransferError(
+            'CHECKSUM_MISMATCH',
+            'Its bytes do not match the MD5 in its ETag, so it is damaged at the source or in transit; if the ETags of this service are not MD5s, use --ignore-etags',
+          )
+        }
+      }
+      download.hasFalseMd5 = true
+      onFalseMd5?.()
     })
   }
 
@@ -193,7 +249,7 @@ export class ListedSource implements Source {
   /** Undefined if the object is gone, or is not expected to match. */
   async #matchesMd5(listed: ListingEntry): Promise<boolean | undefined> {
     const { signal } = this.#options
-    const found = await this.#service.get(listed.name, signal)
+    const found = await this.#service.get(listed.name, { signal, listed })
     if (found === undefined) return undefined
     const md5 = createHash('md5')
     for await (const chunk of checked(found, signal)) md5.update(chunk)
@@ -208,58 +264,8 @@ function expectedMd5(response: ListingEntry, listed: ListingEntry): string | und
   return response.etag === undefined ? listed.md5 : response.md5
 }
 
-/** For a service that is the target, to read a photo back. */
-export async function* readFrom(
-  service: PhotoService,
-  name: string,
-): AsyncGenerator<Buffer, void, undefined> {
-  const found = await service.get(name)
-  if (found === undefined) throw new TransferError('READ_FAILED', 'There is no photo of this name')
-  yield* checked(found)
-}
-
-/** Holds the last chunk back until all is known to be right, so that no target gets the whole of a damaged photo. */
-async function* checked(
-  { properties, body }: FoundPhoto,
-  signal?: AbortSignal,
-  checkMd5?: (hex: string) => Promise<void>,
-): AsyncGenerator<Buffer, void, undefined> {
-  const md5 = checkMd5 && createHash('md5')
-  let [checksum, sizeBytes] = [0, 0]
-  let last: Buffer | undefined
-  for await (const chunk of body as AsyncIterable<Buffer>) {
-    signal?.throwIfAborted()
-    if (last !== undefined) yield last
-    last = chunk
-    checksum = crc32(chunk, checksum)
-    md5?.update(chunk)
-    sizeBytes += chunk.length
-  }
-  if (sizeBytes !== properties.sizeBytes || checksum !== (properties.checksum ?? checksum)) {
-    throw new TransferError(
-      'CHECKSUM_MISMATCH',
-      'Its data does not match the size and checksum that the source reported',
-    )
-  }
-  if (md5 !== undefined) await checkMd5?.(md5.digest('hex'))
-  if (last !== undefined) yield last
-}
-
-/** Reads a photo's properties from response headers, as far as stores and S3 report them in the same way. */
-export function propertiesOfResponse(name: string, { headers }: NodeResponse): PhotoProperties {
-  const etag = headers['etag']?.toString()
-  return {
-    name,
-    etag,
-    sizeBytes: Number(headers['content-length']),
-    checksum: checksumIn(etag),
-    contentType: headers['content-type']?.toString(),
-    modifiedAtMs: parseHttpDate(String(headers['last-modified'])),
-  }
-}
-
-/** Undefined if the ETag is not from Backpack. */
-export function checksumIn(etag: string | undefined): number | undefined {
-  const tag = parseEtag(etag)
-  return tag && Number.parseInt(tag.checksum, 16)
+/** A header has whole seconds. A listing may have milliseconds, and rclone compares those. */
+function preciseTime(headerMs: number | undefined, listedMs: number | undefined): number | undefined {
+  if (headerMs === undefined || listedMs === undefined) return headerMs ?? listedMs
+  return Math.abs(headerMs - listedMs) < 1000 ? listedMs : headerMs
 }

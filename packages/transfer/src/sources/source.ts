@@ -1,5 +1,6 @@
 // The interface to the source of a copy: a directory tree, a file of an export, a store, a bucket.
 import type { BlobHeaders } from '@backpack/protocol'
+import type { ObjectAttributes } from '../photo-metadata.js'
 
 /** A blob up to this size is read once, into memory. */
 export const smallBytesMax = 1024 * 1024
@@ -16,6 +17,7 @@ export interface SourceItem {
   /** Stored headers, by lower-case name. */
   readonly headers?: BlobHeaders | undefined
   readonly expiresAtMs?: number | undefined
+  readonly attributes?: ObjectAttributes | undefined
   /** What the user should know about the blob once it is imported. */
   readonly note?: string | undefined
   /** CRC-32, if the source provides it without being read. */
@@ -30,9 +32,21 @@ export interface SourceItem {
   /** Whether the bytes were downloaded without a checksum of the source to compare them with. */
   isUnverified?(): boolean
   /** For an item from a listing, which has no type, headers or expiry: requests the complete item. Undefined if it is gone. */
-  load?(signal: AbortSignal): Promise<SourceItem | undefined>
+  load?(signal: AbortSignal, options?: LoadOptions): Promise<SourceItem | undefined>
   /** Yields all bytes in chunks. It may be called again. */
   open(): AsyncIterable<Buffer>
+}
+
+export interface LoadOptions {
+  /** The bytes are probably not needed. */
+  readonly isHeadOnly?: boolean
+  /** Asks for the tags, even if the response to a HEAD does not count any. */
+  readonly mayHaveTags?: boolean
+}
+
+/** Reading a loaded item has shown that its attributes are wrong. Loading it again corrects them. */
+export class StaleItem extends Error {
+  override readonly message = 'Its metadata changed while it was read; run the command again'
 }
 
 export interface SourceRejection {

@@ -7,10 +7,11 @@ import { Daemon, type DaemonOptions, errorBodyBytesMax } from '../client/daemon.
 import { statusError } from '../transfer-error.js'
 import {
   type FoundPhoto,
+  type GetOptions,
   type ListingEntry,
   type PhotoService,
   propertiesOfResponse,
-} from './listed-source.js'
+} from './photo-service.js'
 import { rejectionOf, type SourceRejection } from './source.js'
 
 const pageNames = 1_000
@@ -59,11 +60,7 @@ export class StorePhotos implements PhotoService {
     return this.#daemon.close()
   }
 
-  async get(
-    name: string,
-    signal?: AbortSignal,
-    method: 'GET' | 'HEAD' = 'GET',
-  ): Promise<FoundPhoto | undefined> {
+  async get(name: string, { method = 'GET', signal }: GetOptions = {}): Promise<FoundPhoto | undefined> {
     const response = await this.#daemon.requestWithRetries({ method, target: pathOfName(name), signal })
     const { status, headers, body } = response
     if (status === 200) {

@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import fs from 'node:fs/promises'
 import { ExportList, listPath } from '../export-format/export-list.js'
 import { escapedSegments, exportPathOf } from '../export-format/export-path.js'
-import { listLine, needsLine, timeStepMs } from '../export-format/listed-photo.js'
+import { listLine, needsLine, recordsMetadata, timeStepMs } from '../export-format/listed-photo.js'
 import { ownFolder, partPrefix, replacedFolder } from '../export-format/own-folder.js'
 import { TargetDisk, type TargetFiles } from '../export-format/target-disk.js'
 import type { PhotoInfo } from '../photo-metadata.js'
@@ -117,7 +117,11 @@ export class DirectoryTarget implements ItemTarget {
   /** The blob is complete when this resolves. An item from a listing is not downloaded if an earlier export has written it. */
   async take(found: SourceItem, signal: AbortSignal): Promise<CopiedBlob> {
     const isListed = found.load !== undefined
-    if (isListed && (await this.#has(infoOf(found)))) return { outcome: 'present', checksum: found.checksum }
+    if (isListed && (await this.#has(infoOf(found)))) {
+      const head = await found.load?.(signal, { isHeadOnly: true })
+      if (head !== undefined && (await this.hasMetadata(head)))
+        return { outcome: 'present', checksum: found.checksum }
+    }
     const item = isListed ? await found.load?.(signal) : found
     if (item === undefined) return deletedMeanwhile
     const info = infoOf(item)
@@ -129,6 +133,16 @@ export class DirectoryTarget implements ItemTarget {
     const isSame =
       isListed && (await checksumOfFile(await this.#pathOf(item.name))) === formatChecksum(checksum)
     return { outcome: isSame ? 'present' : 'kept', checksum, sizeBytes }
+  }
+
+  async hasMetadata(item: SourceItem): Promise<boolean> {
+    const path = await this.#pathOf(item.name)
+    const escaped = escapedSegments(item.name)
+    // Adding a line may reopen the list.
+    const listed = await this.#queue.run(() =>
+      this.#list.find(path === join(this.#target, ...escaped) ? escaped.join('/') : item.name),
+    )
+    return recordsMetadata(listed?.info, infoOf(item))
   }
 
   async *read(name: string): AsyncIterable<Buffer> {
@@ -153,7 +167,7 @@ export class DirectoryTarget implements ItemTarget {
     return undefined
   }
 
-  /** Whether an earlier export has written this very blob, with its line in the list. Reads the file. */
+  /** Whether an earlier export has written this very blob. Reads the file. */
   async #has(blob: PhotoInfo): Promise<boolean> {
     const file = await this.#fileOf(blob.name)
     if (file === undefined || Number(file.stats.size) !== blob.sizeBytes) return false

@@ -25,7 +25,7 @@ import {
 import { blobAddress } from '../client/blob-address.js'
 import { Daemon, type DaemonRequest, errorBodyBytesMax, systemErrorOf } from '../client/daemon.js'
 import { droppedText, hasDropped, headersOf } from '../photo-metadata.js'
-import { checksumIn } from '../sources/listed-source.js'
+import { checksumIn } from '../sources/photo-service.js'
 import { statusError, TransferError, uselessTarget } from '../transfer-error.js'
 import type { BlobTarget, StoredBlob, TargetBlob, TargetPut } from './target.js'
 

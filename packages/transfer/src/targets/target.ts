@@ -1,18 +1,21 @@
 // The interface to the target of a copy: a store, a bucket, a directory tree, a file.
-import type { PhotoInfo, PhotoMetadata } from '../photo-metadata.js'
+import type { ObjectMetadata, PhotoInfo } from '../photo-metadata.js'
 import type { SourceItem } from '../sources/source.js'
 
 export interface StoredBlob {
   /** CRC-32 of the data, as the target has computed it. */
   readonly checksum: number
   readonly shardId?: string
+  /** What the user should know. */
+  readonly note?: string
 }
+
+/** `note` says what was left out. */
+export type AdaptedMetadata = ObjectMetadata & { readonly note?: string | undefined }
 
 export interface TargetBlob
   extends StoredBlob,
-    Pick<PhotoInfo, 'sizeBytes' | 'contentType' | 'headers' | 'expiresAtMs'> {
-  readonly modifiedAtMs?: number
-}
+    Pick<PhotoInfo, 'sizeBytes' | 'contentType' | 'headers' | 'expiresAtMs' | 'attributes'> {}
 
 export interface CopiedBlob {
   /** 'kept': another blob has this name, and `keep` was set. */
@@ -32,10 +35,9 @@ export const deletedMeanwhile: CopiedBlob = {
   reason: 'it was deleted meanwhile',
 }
 
-export interface TargetPut extends PhotoMetadata {
+export interface TargetPut extends ObjectMetadata {
   readonly name: string
   readonly sizeBytes: number
-  readonly contentType: string | undefined
   /** VERSION_CONFLICT if a newer blob has the name, or had it until it was deleted. Undefined: a version newer than all others. */
   readonly version: bigint | undefined
   /** Rejects with PRECONDITION_FAILED if there is already a blob with this name. */
@@ -51,8 +53,10 @@ export interface BlobTarget {
   readonly smallInFlightMax?: number
   /** Throws if nothing can be stored under this name. */
   checkName?(name: string): void
-  /** Returns what is stored under a name. Returns undefined if there is nothing or if it was deleted. */
-  head(name: string): Promise<TargetBlob | undefined>
+  /** Returns the part of the metadata that this target can store. Default: all but the attributes. */
+  adapt?(metadata: ObjectMetadata): AdaptedMetadata
+  /** Returns what is stored under a name, for a comparison with `item`. Returns undefined if there is nothing or if it was deleted. */
+  head(name: string, item: SourceItem): Promise<TargetBlob | undefined>
   put(put: TargetPut): Promise<StoredBlob>
   /** Yields the bytes of a blob. Throws READ_FAILED if there is none. */
   read(name: string): AsyncIterable<Buffer>
@@ -63,4 +67,6 @@ export interface BlobTarget {
 export interface ItemTarget<Item = SourceItem>
   extends Partial<Pick<BlobTarget, 'smallInFlightMax' | 'read'>> {
   take(item: Item, signal: AbortSignal): Promise<CopiedBlob>
+  /** Whether the target has recorded the metadata of the item. */
+  hasMetadata?(item: SourceItem): Promise<boolean>
 }

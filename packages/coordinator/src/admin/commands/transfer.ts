@@ -22,7 +22,7 @@ const transferOptions = {
   verify: {
     type: 'boolean',
     default: false,
-    describe: 'After copying, read every photo back and compare it with the source',
+    describe: 'After copying, read every photo back and compare its bytes, metadata and tags with the source',
   },
   map: {
     type: 'string',
@@ -36,7 +36,7 @@ const transferOptions = {
   wait: {
     type: 'string',
     default: '1m',
-    describe: 'How long to wait for unreachable stores of the cluster before failing',
+    describe: 'How long to retry while a store of the cluster or the S3 service is busy or unreachable',
   },
   's3-endpoint': {
     type: 'string',
@@ -54,7 +54,7 @@ const transferOptions = {
 } as const
 
 const epilogue = [
-  'You can interrupt the command and run it again: it skips photos that already exist with the same size and checksum. It never deletes anything.',
+  'You can interrupt the command and run it again: it skips photos that already exist with the same bytes and metadata. It never deletes anything.',
   'Credentials for s3:// are read from AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_SESSION_TOKEN.',
   'Exit code 1: some photos failed and the rest were copied, or the command stopped with an error.',
 ].join('\n\n')
@@ -107,6 +107,6 @@ export const exportCommand: Command = {
     ['$0 export photos ./backup --prefix 2026/ --verify', 'Export one folder and verify it'],
     ['$0 export photos s3://new --s3-endpoint http://minio:9000', 'Migrate to another S3 service'],
   ],
-  epilogue: `In an exported directory, ${ownFolder}/${listName} records headers, expiry times and the names that are not valid paths. Keep it with the files, so that an import can restore them.\n\n${epilogue}`,
+  epilogue: `In an exported directory, ${ownFolder}/${listName} records headers, tags, expiry times and the names that are not valid paths. Keep it with the files, so that an import can restore them.\n\n${epilogue}`,
   load: async () => (await import('../run/export.js')).runExport,
 }

@@ -53,7 +53,7 @@ async function openTarget(
     const replace = args.keep ? 'keep' : args.replace ? 'all' : 'older'
     return DirectoryTarget.open(side.path, { replace, smallInFlightMax: connectionsMax })
   }
-  const photos = new S3Photos(side.address, { connectionsMax })
+  const photos = new S3Photos(side.address, { connectionsMax, waitMs: args.wait, signal })
   try {
     // The response to a HEAD would not show what is wrong with the bucket or the key.
     await photos.page({ prefix: side.folder, 'max-keys': '1' }, signal)

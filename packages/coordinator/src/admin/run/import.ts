@@ -60,7 +60,7 @@ async function openSource(side: OtherSide, args: ImportArguments, signal: AbortS
   const connectionsMax = connectionsFor(args)
   const service =
     side.kind === 's3'
-      ? new S3Photos(side.address, { connectionsMax })
+      ? new S3Photos(side.address, { connectionsMax, waitMs: args.wait, signal })
       : new StorePhotos(side.url, { connectionsMax, secret: side.secret })
   const rename = (name: string) => prefix + name.slice(side.folder.length)
   return new ListedSource(service, { prefix: side.folder, rename, ignoreEtags, signal })

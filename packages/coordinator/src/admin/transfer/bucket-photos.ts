@@ -1,11 +1,15 @@
 // A bucket of the cluster, as the source of an export and as the target of an import.
-import { CliError } from '@backpack/command-line'
+import { CliError, showName } from '@backpack/command-line'
 import { codeOf, detailOf, messageOf } from '@backpack/protocol'
 import {
+  type AdaptedMetadata,
+  Backoff,
   type BlobTarget,
   expiresAtMsOf,
   type FoundPhoto,
+  type GetOptions,
   type ListingEntry,
+  type ObjectMetadata,
   type PhotoProperties,
   type PhotoService,
   readFrom,
@@ -14,8 +18,8 @@ import {
   type TargetPut,
 } from '@backpack/transfer'
 import { Readable } from 'node:stream'
-import { setTimeout as delay } from 'node:timers/promises'
-import type { Bucket, ListedPhoto } from '../../core/index.js'
+import { type CoreBucket, type ListedPhoto, s3ModifiedAtMs } from '../../core/index.js'
+import { storableMetadata } from './storable-metadata.js'
 
 type Codes = ReadonlySet<string | undefined>
 
@@ -36,8 +40,6 @@ const permanent: Codes = new Set([
   'SHARD_FULL',
   'SPOOL_FAILED',
 ])
-const pauseMsMin = 100
-const pauseMsMax = 2_000
 
 interface BucketPhotosOptions {
   readonly smallInFlightMax: number
@@ -48,10 +50,10 @@ interface BucketPhotosOptions {
 
 export class BucketPhotos implements PhotoService, BlobTarget {
   readonly smallInFlightMax: number
-  readonly #bucket: Bucket
+  readonly #bucket: CoreBucket
   readonly #options: BucketPhotosOptions
 
-  constructor(bucket: Bucket, options: BucketPhotosOptions) {
+  constructor(bucket: CoreBucket, options: BucketPhotosOptions) {
     this.smallInFlightMax = options.smallInFlightMax
     this.#bucket = bucket
     this.#options = options
@@ -60,31 +62,40 @@ export class BucketPhotos implements PhotoService, BlobTarget {
   async *list(prefix: string, signal: AbortSignal): AsyncGenerator<ListingEntry, void, undefined> {
     let after: string | undefined
     do {
-      const page = await this.#withRetries(() => this.#bucket.list({ prefix, after }), signal)
+      const page = await this.#withRetries(() => this.#bucket.list({ prefix, after }), { signal })
       yield* page.photos.map(propertiesOf)
       after = page.next
     } while (after !== undefined)
   }
 
-  async head(name: string, signal?: AbortSignal): Promise<(PhotoProperties & TargetBlob) | undefined> {
-    const photo = await this.#withRetries(() => this.#bucket.head(name), signal)
-    return photo && propertiesOf(photo)
+  adapt(metadata: ObjectMetadata): AdaptedMetadata {
+    const { name, namespace } = this.#bucket.model()
+    // 1.1.0 can serve such a bucket, and would show the date of every imported file as metadata.
+    const isDateOnly = (metadata.attributes?.etag ?? metadata.attributes?.tags) === undefined
+    const attributes = namespace === name && isDateOnly ? undefined : metadata.attributes
+    return storableMetadata({ ...metadata, attributes }, Date.now())
   }
 
-  async get(name: string, signal?: AbortSignal, method = 'GET'): Promise<FoundPhoto | undefined> {
+  head(name: string): Promise<TargetBlob | undefined> {
+    return this.#head(name, undefined)
+  }
+
+  async get(name: string, { method, signal }: GetOptions = {}): Promise<FoundPhoto | undefined> {
     if (method === 'HEAD') {
-      const properties = await this.head(name, signal)
+      const properties = await this.#head(name, signal)
       return properties && { properties, body: Readable.from([]) }
     }
-    const found = await this.#withRetries(() => this.#bucket.get(name), signal)
+    const found = await this.#withRetries(() => this.#bucket.open(name), { name, signal })
     return found && { properties: propertiesOf(found.photo), body: found.body }
   }
 
   async put(put: TargetPut): Promise<StoredBlob> {
-    const { name, sizeBytes, contentType, headers, onlyNew, signal, open } = put
-    const expiresAtMs = expiresAtMsOf(put)
-    const options = { sizeBytes, contentType, headers, expiresAtMs, ifNoneMatch: onlyNew ? '*' : undefined }
-    return propertiesOf(await this.#withRetries(() => this.#bucket.put(name, open(), options), signal))
+    const { name, sizeBytes, contentType, headers, attributes, onlyNew, signal, open } = put
+    const [expiresAtMs, ifNoneMatch] = [expiresAtMsOf(put), onlyNew ? '*' : undefined]
+    const options = { sizeBytes, contentType, headers, attributes, expiresAtMs, ifNoneMatch }
+    return propertiesOf(
+      await this.#withRetries(() => this.#bucket.put(name, open(), options), { name, signal }),
+    )
   }
 
   read(name: string): AsyncIterable<Buffer> {
@@ -95,10 +106,21 @@ export class BucketPhotos implements PhotoService, BlobTarget {
     return Promise.resolve()
   }
 
+  async #head(
+    name: string,
+    signal: AbortSignal | undefined,
+  ): Promise<(PhotoProperties & TargetBlob) | undefined> {
+    const photo = await this.#withRetries(() => this.#bucket.head(name), { name, signal })
+    return photo && propertiesOf(photo)
+  }
+
   /** Throws CliError if the command cannot continue. */
-  async #withRetries<Result>(call: () => Promise<Result>, signal = this.#options.signal): Promise<Result> {
-    let untilMs: number | undefined
-    for (let pauseMs = pauseMsMin; ; pauseMs = Math.min(2 * pauseMs, pauseMsMax)) {
+  async #withRetries<Result>(
+    call: () => Promise<Result>,
+    { name, signal = this.#options.signal }: { name?: string; signal: AbortSignal | undefined },
+  ): Promise<Result> {
+    const backoff = new Backoff(this.#options.waitMs, signal)
+    for (;;) {
       try {
         return await call()
       } catch (error) {
@@ -110,16 +132,15 @@ export class BucketPhotos implements PhotoService, BlobTarget {
         // This error affects only one photo.
         if (detailOf(error, 'damaged') === true) throw error
         if (!transient.has(code) && !permanent.has(code)) throw error
-        untilMs ??= performance.now() + this.#options.waitMs
-        if (permanent.has(code) || performance.now() >= untilMs) {
+        if (permanent.has(code) || !(await backoff.pause())) {
           const advice =
             code === 'SPOOL_FAILED'
               ? 'Choose another directory with --spool.'
               : 'See what is wrong: backpack-cluster status'
-          throw new CliError(`${messageOf(error)} (${code})`, { advice, cause: error })
+          const subject = name === undefined ? '' : `${showName(name)}: `
+          throw new CliError(`${subject}${messageOf(error)} (${code})`, { advice, cause: error })
         }
       }
-      await delay(pauseMs, undefined, { signal })
     }
   }
 }
@@ -129,5 +150,10 @@ function isUnsigned(error: unknown): boolean {
 }
 
 function propertiesOf<Photo extends ListedPhoto>({ checksum, version, ...photo }: Photo) {
-  return { ...photo, checksum: Number.parseInt(checksum, 16), version: BigInt(`0x${version}`) }
+  const attributes = {
+    ...photo.attributes,
+    modifiedAtMs: s3ModifiedAtMs(photo),
+    tags: photo.attributes?.tags ?? {},
+  }
+  return { ...photo, attributes, checksum: Number.parseInt(checksum, 16), version: BigInt(`0x${version}`) }
 }

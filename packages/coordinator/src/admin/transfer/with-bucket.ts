@@ -5,29 +5,21 @@ import {
   CliError,
   durationArgument,
   pathArgument,
-  readRedisAccess,
-  redisAccessArguments,
   showName,
   wholeNumberArgument,
 } from '@backpack/command-line'
 import { setMaxListeners } from 'node:events'
 import * as z from 'zod'
-import { Coordinator } from '../../coordinator.js'
-import { clusterSecretOf, clusterShape, withCluster } from '../cluster-options.js'
+import type { Core } from '../../core/index.js'
+import { coreShape, withCore } from '../with-core.js'
 import { BucketPhotos } from './bucket-photos.js'
 import { otherSideShape } from './other-side.js'
 
 /** Small photos go to the stores in batches, so more of them must be in flight. */
 const smallFactor = 16
 const smallInFlightMax = 256
-/** Nobody waits for a single photo, and the command itself keeps the stores busy. A slow store times out later than in a daemon. */
-const limits = {
-  connectMs: 10_000,
-  probeAnswerMs: 20_000,
-  statsAnswerMs: 10_000,
-  furtherCopiesMs: 20_000,
-  readSilenceMsMax: 20_000,
-}
+/** Nobody waits for a single photo, and the command itself keeps the stores busy. */
+const limits = { furtherCopiesMs: 20_000 }
 
 export const transferShape = {
   bucket: z
@@ -40,12 +32,10 @@ export const transferShape = {
   parallel: wholeNumberArgument({ min: 1, max: smallInFlightMax }),
   wait: durationArgument,
   spool: pathArgument.optional(),
-  clusterSecretFile: pathArgument.optional(),
   json: z.boolean(),
   quiet: z.boolean(),
   ...otherSideShape,
-  ...redisAccessArguments,
-  ...clusterShape,
+  ...coreShape,
 }
 
 type TransferArguments = z.output<z.ZodObject<typeof transferShape>>
@@ -62,26 +52,18 @@ export async function withBucket<Result>(
 ): Promise<Result> {
   // Every photo in flight may listen to it.
   setMaxListeners(0, signal)
-  const secret = await clusterSecretOf(args)
-  const redis = await readRedisAccess(args)
-  return withCluster(args, async (tree) => {
-    if (!(await readCluster(tree)).buckets.has(args.bucket)) {
+  const withPhotos = async (core: Core) => {
+    if (!(await readCluster(core.tree)).buckets.has(args.bucket)) {
       throw new CliError(`There is no bucket ${showName(args.bucket)}.`, {
         advice: 'Create one with: backpack-cluster bucket add <name>',
       })
     }
-    await using coordinator = await Coordinator.open({
-      cluster: tree,
-      redis: { ...redis, password: redis.password?.reveal() },
-      clusterSecret: secret?.revealAll(),
-      spoolDirectory: args.spool,
-      limits,
-    })
     const options = {
       smallInFlightMax: Math.min(smallFactor * args.parallel, smallInFlightMax),
       waitMs: args.wait,
       signal,
     }
-    return await work(new BucketPhotos(coordinator.bucket(args.bucket), options))
-  })
+    return work(new BucketPhotos(core.bucket(args.bucket), options))
+  }
+  return withCore(args, withPhotos, { spoolDirectory: args.spool, limits })
 }

@@ -26,13 +26,14 @@ const awsVariables = [
 /** The user who runs the tests may have an account. */
 const noAccount = Object.fromEntries(awsVariables.map((name) => [`AWS_${name}`, '']))
 
-export async function movingCluster(plan: ClusterPlan = {}) {
+/** Unless `areNew` is set, the buckets are like those of 1.1.0. */
+export async function movingCluster(plan: ClusterPlan = {}, { areNew = false } = {}) {
   const cluster = await smallCluster({
     limits: { probeAnswerMs: 60_000, probeFailedEveryMs: 500, nameIndexMs: 60_000 },
     ...plan,
   })
   const { tree, coordinator, treeFile } = cluster
-  for (const name of ['photos', 'copy']) await addBucket(tree, { name, namespace: name })
+  for (const name of ['photos', 'copy']) await addBucket(tree, areNew ? { name } : { name, namespace: name })
   await until(() => coordinator.snapshot.buckets.size === 2, 'the buckets are known')
   const env: Record<string, string> = { ...noAccount, BACKPACK_FILE: treeFile }
   const run = (...args: string[]) => backpackCluster(args, { env })

@@ -3,9 +3,9 @@ import { Secret } from '@backpack/protocol'
 import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
 import { until } from '@backpack/test-cluster/until'
 import { hash } from 'node:crypto'
-import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
-import { buffer } from 'node:stream/consumers'
+import { createServer } from 'node:http'
 import { expect, test } from 'vitest'
+import { intact, opaque, type S3Object, serviceWith } from './mock-s3.js'
 import { contentsOf, movingCluster, putOddPhotos } from './moving-cluster.js'
 
 test('photos are exported to a folder of an S3 bucket and imported again', async () => {
@@ -17,7 +17,10 @@ test('photos are exported to a folder of an S3 bucket and imported again', async
   })
   await until(() => coordinator.snapshot.buckets.has('far'), 'the bucket is known')
   const { url } = await coordinator.listenS3({ host: '127.0.0.1', port: 0 })
-  const count = await putOddPhotos(photos)
+  const count = (await putOddPhotos(photos)) + 1
+  const screenshot = Buffer.from('9.41\u202fAM  à').toString('latin1')
+  const headers = { 'content-disposition': 'inline; filename=caf\xe9', 'x-amz-meta-file': screenshot }
+  await photos.put('bytes in headers', Buffer.from('a'), { headers })
   Object.assign(env, {
     AWS_ENDPOINT_URL: url,
     AWS_REGION: 'us-east-1',
@@ -41,9 +44,10 @@ test('photos are exported to a folder of an S3 bucket and imported again', async
   for (const args of [out, back]) expect((await move(...args)).counts).toMatchObject({ present: count })
 })
 
-/** A service with MD5s as ETags and one object per page. `fetched` are the requested objects. */
+/** A service with MD5s as ETags and one object per page. `fetched` are the downloaded objects. */
 async function otherService(keys: readonly string[]) {
   const fetched: string[] = []
+  let busyResponses = 1
   const page = (at: number, key = keys[at] ?? '') =>
     `<ListBucketResult><EncodingType>url</EncodingType><IsTruncated>${at + 1 < keys.length}</IsTruncated>
     <NextContinuationToken>${at + 1}</NextContinuationToken><Contents><Key>${key.replaceAll(' ', '+')}</Key><Size>${key.length}</Size>
@@ -53,10 +57,10 @@ async function otherService(keys: readonly string[]) {
     if (searchParams.get('prefix') === 'hidden') return void response.end(page(keys.indexOf('hidden')))
     if (pathname === '/old') return void response.end(page(Number(searchParams.get('continuation-token'))))
     const key = decodeURIComponent(pathname.slice('/old/'.length))
-    if (key === 'busy' && !fetched.includes(key)) response.setHeader('retry-after', '0').statusCode = 500
+    if (key === 'busy' && busyResponses-- > 0) response.setHeader('retry-after', '0').statusCode = 500
     if (key === 'gone' || key === 'hidden') response.statusCode = 404
     if (key === 'damaged') response.setHeader('x-amz-checksum-crc32', 'AAAAAQ==')
-    fetched.push(key)
+    if (request.method === 'GET') fetched.push(key)
     response
       .setHeader('etag', `"${hash('md5', key)}"`)
       .setHeader('content-type', 'binary/octet-stream')
@@ -84,48 +88,9 @@ test('an object that is listed and cannot be found is a failure', async () => {
   expect([code, stderr]).toEqual([1, expect.stringContaining('failed: hidden')])
 })
 
-interface S3Object {
-  body: Buffer
-  readonly etag: string
-  readonly headers?: Readonly<Record<string, string>>
-  /** The ETag is only in the listing. */
-  readonly hidesEtag?: boolean
-  /** The object after its first download. */
-  readonly laterBody?: Buffer
-}
-
-const intact = (body: Buffer): S3Object => ({ body, etag: hash('md5', body) })
 const flip = (body: Buffer) => Buffer.concat([Buffer.of(body.readUInt8() ^ 1), body.subarray(1)])
 const flipped = (body: Buffer): S3Object => ({ ...intact(body), body: flip(body) })
-const opaque = (body: Buffer): S3Object => ({ body, etag: hash('sha1', body).slice(0, 32) })
 const cat = Buffer.from('a cat')
-
-/** A service that stores no CRC-32 and verifies no upload. `store` makes the object of an upload. */
-async function serviceWith(objects: Record<string, S3Object>, store = intact) {
-  const downloads: string[] = []
-  const respond = async (request: IncomingMessage, response: ServerResponse) => {
-    const key = new URL(request.url ?? '', 'http://127.0.0.1').pathname.slice('/old/'.length)
-    if (key === '') {
-      const entries = Object.entries(objects).map(
-        ([name, { body, etag }]) =>
-          `<Contents><Key>${name}</Key><Size>${body.length}</Size><ETag>"${etag}"</ETag>
-          <LastModified>2020-01-01T00:00:00.000Z</LastModified></Contents>`,
-      )
-      return void response.end(`<ListBucketResult>${entries.join('')}</ListBucketResult>`)
-    }
-    if (request.method === 'PUT') objects[key] = store(await buffer(request))
-    const object = objects[key]
-    if (object === undefined) return void response.writeHead(404).end()
-    const body = request.method === 'PUT' ? '' : object.body
-    if (!object.hidesEtag) response.setHeader('etag', `"${object.etag}"`)
-    response.writeHead(200, { ...object.headers, 'content-length': body.length }).end(body)
-    if (request.method !== 'GET') return
-    downloads.push(key)
-    object.body = object.laterBody ?? object.body
-  }
-  const server = createServer((request, response) => void respond(request, response))
-  return { downloads, args: ['--s3-endpoint', `http://127.0.0.1:${await listenOnFreePort(server)}`] }
-}
 
 test('an object that differs from its MD5 fails, and is imported once the source is repaired', async () => {
   const { run, photos } = await movingCluster()
@@ -192,7 +157,7 @@ test.each([
 ])('an export compares the upload with what a service has that %s', async (_, store, expected) => {
   const { run, photos } = await movingCluster()
   await photos.put('cat', cat)
-  const { args, downloads } = await serviceWith({}, store)
+  const { args, downloads } = await serviceWith({}, { store })
   const { code } = await run('export', 'photos', 's3://old', ...args)
   expect({ code, downloads }).toEqual(expected)
 })

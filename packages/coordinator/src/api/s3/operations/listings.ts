@@ -1,11 +1,5 @@
 // ListObjects in both versions, ListObjectVersions and ListMultipartUploads. They differ mostly in how they name the continuation marker.
-import {
-  type ListedPhoto,
-  type PageOptions,
-  type PhotoPage,
-  s3EtagOf,
-  s3ModifiedAtMs,
-} from '../../../core/index.js'
+import { type ListedPhoto, type PageOptions, type PhotoPage, s3EtagOf } from '../../../core/index.js'
 import { ApiError } from '../../common/api-error.js'
 import type { ApiResponse } from '../../common/messages.js'
 import { encodePath, type Target, wholeNumberIn } from '../../common/target.js'
@@ -72,9 +66,12 @@ class Listing {
   }
 
   photoFields(photo: ListedPhoto): string {
+    const importedAtMs = photo.attributes?.modifiedAtMs
     return fields({
       Key: this.encode(photo.name),
-      LastModified: xmlTime(s3ModifiedAtMs(photo)),
+      // An imported date keeps its milliseconds, because rclone compares them with those of the source.
+      LastModified:
+        importedAtMs === undefined ? xmlTime(photo.modifiedAtMs) : new Date(importedAtMs).toISOString(),
       ETag: s3EtagOf(photo),
       Size: photo.sizeBytes,
       StorageClass: 'STANDARD',

@@ -1,0 +1,225 @@
+// A bucket of a service that speaks S3. Requests name the bucket in their path. Transient failures are retried with backoff.
+import { detailOf, percentEncode, type Tags } from '@backpack/protocol'
+import { type NodeResponse, readText } from '@backpack/store-client'
+import { Readable } from 'node:stream'
+import { Backoff } from '../client/backoff.js'
+import { Daemon, type DaemonRequest, errorBodyBytesMax, systemErrorOf } from '../client/daemon.js'
+import {
+  bareEtag,
+  changedMeanwhile,
+  type FoundPhoto,
+  type GetOptions,
+  type ListingEntry,
+  type PhotoService,
+} from '../sources/photo-service.js'
+import type { SourceRejection } from '../sources/source.js'
+import { connectionErrors, hasCode, TransferError } from '../transfer-error.js'
+import { noListing, propertiesOfObject, readS3Page, readTags, s3Error, type S3Page } from './s3-responses.js'
+import { type S3Address, signRequest, withPlainSpaces } from './sign-request.js'
+
+const pageBytesMax = 16 * 1024 * 1024
+/** These may concern a single object, unlike an endpoint that cannot be connected to. */
+const brokenExchange = new Set(['ECONNRESET', 'EPIPE', 'ETIMEDOUT'])
+/** The statuses of a service that has no tagging, or does not show tags to this key. */
+const noTagsStatuses: readonly unknown[] = [400, 403, 404, 405, 501]
+
+type Headers = Readonly<Record<string, string>>
+
+interface S3PhotosOptions {
+  readonly connectionsMax: number
+  /** How long a request is retried. */
+  readonly waitMs: number
+  /** Ends the requests that have no signal of their own. */
+  readonly signal: AbortSignal
+}
+
+export class S3Photos implements PhotoService {
+  readonly #address: S3Address
+  readonly #options: S3PhotosOptions
+  readonly #daemon: Daemon
+  /** Until then, a failure to connect is most likely a wrong endpoint. */
+  #hasResponded = false
+
+  constructor(address: S3Address, options: S3PhotosOptions) {
+    const { connectionsMax } = options
+    this.#address = address
+    this.#options = options
+    this.#daemon = new Daemon(address.endpoint, { connectionsMax, secret: undefined, isForeign: true })
+  }
+
+  async *list(
+    prefix: string,
+    signal: AbortSignal,
+  ): AsyncGenerator<ListingEntry | SourceRejection, void, undefined> {
+    let token: string | undefined
+    do {
+      const page = await this.page(
+        token === undefined ? { prefix } : { prefix, 'continuation-token': token },
+        signal,
+      )
+      yield* page.objects
+      if (token !== undefined && page.next === token) throw noListing()
+      token = page.next
+    } while (token !== undefined)
+  }
+
+  page(query: Readonly<Record<string, string>>, signal: AbortSignal): Promise<S3Page> {
+    const given = Object.entries(query).map(([name, value]) => `&${name}=${percentEncode(value)}`)
+    const target = `?list-type=2&encoding-type=url${given.join('')}`
+    return this.#retried(signal, async () => {
+      const { body } = await this.#send({ method: 'GET', target, signal })
+      return readS3Page(await readText(body, pageBytesMax))
+    })
+  }
+
+  /** Returns the checksums in the response. */
+  async put(
+    name: string,
+    request: Omit<DaemonRequest, 'method' | 'target'>,
+  ): Promise<Pick<ListingEntry, 'checksum' | 'md5'>> {
+    const send = (signedAs?: Headers) =>
+      this.#retried(request.signal, async () => {
+        const response = await this.#send({ ...request, method: 'PUT', target: pathOf(name) }, signedAs)
+        await readText(response.body, errorBodyBytesMax)
+        return propertiesOfObject(name, response)
+      })
+    try {
+      return await send()
+    } catch (error) {
+      const signedAs = withPlainSpaces(request.headers ?? {})
+      if (signedAs === undefined || !hasCode(error, 'SignatureDoesNotMatch')) throw error
+      return send(signedAs)
+    }
+  }
+
+  async get(name: string, options: GetOptions = {}): Promise<FoundPhoto | undefined> {
+    const { method = 'GET', signal = this.#options.signal, listed } = options
+    const request = { method, target: pathOf(name), signal, headers: { 'x-amz-checksum-mode': 'ENABLED' } }
+    const ask = () => this.#retried(signal, () => this.#send(request))
+    try {
+      let response = await ask()
+      // Google Cloud Storage unpacks a gzip-encoded object unless the client accepts gzip. The first request does not, because a
+      // proxy would then compress other objects.
+      if (mayBeUnpacked(response, listed)) {
+        response.body.on('error', () => undefined).destroy()
+        Object.assign(request.headers, { 'accept-encoding': 'gzip' })
+        response = await ask()
+      }
+      const properties = propertiesOfObject(name, response)
+      if (method === 'HEAD') return { properties, body: response.body.resume() }
+      const { body } = response
+      const resumed = Readable.from(this.#resumed(request, response), { objectMode: false })
+      // A generator that is destroyed before its first read does not run, and would leave the connection open.
+      body.on('error', () => undefined)
+      return { properties, body: resumed.once('close', () => body.destroy()) }
+    } catch (error) {
+      if (detailOf(error, 'status') === 404) return undefined
+      throw error
+    }
+  }
+
+  async tags(name: string, signal = this.#options.signal): Promise<Tags | undefined> {
+    try {
+      return await this.#retried(signal, async () => {
+        const { body } = await this.#send({ method: 'GET', target: `${pathOf(name)}?tagging=`, signal })
+        return readTags(await readText(body, errorBodyBytesMax))
+      })
+    } catch (error) {
+      if (noTagsStatuses.includes(detailOf(error, 'status'))) return undefined
+      throw error
+    }
+  }
+
+  close(): Promise<void> {
+    return this.#daemon.close()
+  }
+
+  /** Yields the body, and requests the rest of the same object whenever the response breaks off. */
+  async *#resumed(request: DaemonRequest, first: NodeResponse): AsyncGenerator<Buffer, void, undefined> {
+    const { waitMs } = this.#options
+    let backoff = new Backoff(waitMs, request.signal)
+    let doneBytes = 0
+    for (let response: NodeResponse | undefined = first; ; response = undefined) {
+      try {
+        const range = doneBytes > 0 && { range: `bytes=${doneBytes}-` }
+        response ??= await this.#send({ ...request, headers: { ...request.headers, ...range } })
+        // A service may ignore the range.
+        let atBytes = Number(/^bytes (\d+)-/.exec(String(response.headers['content-range']))?.[1] ?? 0)
+        if (atBytes > doneBytes || !isSameObject(response, first)) {
+          response.body.on('error', () => undefined).destroy()
+          throw changedMeanwhile()
+        }
+        for await (const chunk of response.body as AsyncIterable<Buffer>) {
+          const fresh = chunk.subarray(Math.max(0, doneBytes - atBytes))
+          atBytes += chunk.length
+          if (fresh.length === 0) continue
+          doneBytes = atBytes
+          backoff = new Backoff(waitMs, request.signal)
+          yield fresh
+        }
+        return
+      } catch (error) {
+        // The response broke off after its last byte. The caller checks the size.
+        if (detailOf(error, 'status') === 416) return
+        await this.#pauseAfter(error, backoff)
+      }
+    }
+  }
+
+  async #retried<Result>(signal: AbortSignal | undefined, attempt: () => Promise<Result>): Promise<Result> {
+    const backoff = new Backoff(this.#options.waitMs, signal ?? this.#options.signal)
+    for (;;) {
+      try {
+        return await attempt()
+      } catch (error) {
+        await this.#pauseAfter(error, backoff)
+      }
+    }
+  }
+
+  /** Throws unless another attempt is due. Only an endpoint that cannot be reached gives a system error, which ends the run. */
+  async #pauseAfter(thrown: unknown, backoff: Backoff): Promise<void> {
+    const error = systemErrorOf(thrown) as NodeJS.ErrnoException
+    const { code = '' } = error
+    const isBroken = brokenExchange.has(code) || code === 'UND_ERR_RES_CONTENT_LENGTH_MISMATCH'
+    const isTransient =
+      detailOf(error, 'isTransient') === true ||
+      (isBroken && code !== 'ETIMEDOUT') ||
+      (this.#hasResponded && connectionErrors.has(code))
+    if (isTransient && (await backoff.pause(detailOf(error, 'retryAfterMs') as number | undefined))) return
+    if (!isBroken || !this.#hasResponded) throw error
+    throw new TransferError(
+      'READ_FAILED',
+      `The connection to the S3 service keeps breaking: ${error.message}`,
+    )
+  }
+
+  /** The target is what follows the bucket. Throws unless the response is a success. */
+  async #send(request: DaemonRequest, signedAs = request.headers ?? {}): Promise<NodeResponse> {
+    const { endpoint, bucket } = this.#address
+    const target = `${endpoint.pathname.replace(/\/$/, '')}/${bucket}${request.target}`
+    const signature = signRequest(this.#address, { method: request.method, target, headers: signedAs })
+    const headers = { ...request.headers, ...signature }
+    const response = await this.#daemon.request({ ...request, target, headers })
+    this.#hasResponded = true
+    if (response.status === 200 || (response.status === 206 && 'range' in headers)) return response
+    throw await s3Error(response, await readText(response.body, errorBodyBytesMax))
+  }
+}
+
+/** Whether the response lacks a length, or has another one than the listing gives for the same object. */
+function mayBeUnpacked({ headers }: NodeResponse, listed: ListingEntry | undefined): boolean {
+  const { 'content-length': length, etag } = headers
+  if (length === undefined) return true
+  if (listed === undefined || Number(length) === listed.sizeBytes) return false
+  return etag === undefined || bareEtag(String(etag)) === bareEtag(listed.etag)
+}
+
+function isSameObject(one: NodeResponse, other: NodeResponse): boolean {
+  const name = other.headers['etag'] === undefined ? 'last-modified' : 'etag'
+  return one.headers[name] === other.headers[name]
+}
+
+function pathOf(name: string): string {
+  return `/${percentEncode(name).replaceAll('%2F', '/')}`
+}

@@ -1,0 +1,146 @@
+// Reads what an S3 service responds: listings, the headers of objects, tags and errors. Pure.
+import {
+  childrenOf,
+  childText,
+  isStoredHeader,
+  parseXmlDocument,
+  retryAfterMs,
+  type Tags,
+  type XmlElement,
+} from '@backpack/protocol'
+import type { NodeResponse } from '@backpack/store-client'
+import { md5In } from '../photo-metadata.js'
+import {
+  checksumIn,
+  type ListingEntry,
+  type PhotoProperties,
+  propertiesOfResponse,
+} from '../sources/photo-service.js'
+import { rejectionOf, type SourceRejection } from '../sources/source.js'
+import { TransferError } from '../transfer-error.js'
+
+/** The type that S3 reports for an object that was stored without one. The name is more informative. */
+const noType = 'binary/octet-stream'
+const busyStatuses = new Set([408, 429, 500, 502, 503, 504])
+const busyCodes = new Set(['RequestTimeout', 'SlowDown'])
+
+export interface S3Page {
+  readonly objects: readonly (ListingEntry | SourceRejection)[]
+  /** The token for the next page. */
+  readonly next: string | undefined
+}
+
+/** Throws READ_FAILED for anything but a whole page, because what is missing in it would be left out silently. */
+export async function readS3Page(text: string): Promise<S3Page> {
+  // Without Content-Length, a response that broke off looks complete.
+  const isBroken = /^\s*(?:<\?xml[^>]*>\s*)?$|<ListBucketResult/.test(text.slice(0, 200))
+  const xml = await parseXmlDocument(Buffer.from(text), 'ListBucketResult', () => noListing(isBroken))
+  const isEncoded = textOf(xml, 'EncodingType') === 'url'
+  return {
+    objects: childrenOf(xml, 'Contents').map((entry) => entryOf(entry, isEncoded)),
+    next: textOf(xml, 'IsTruncated') === 'true' ? required(xml, 'NextContinuationToken') : undefined,
+  }
+}
+
+function entryOf(entry: XmlElement, isEncoded: boolean): ListingEntry | SourceRejection {
+  const key = required(entry, 'Key')
+  const decoded = isEncoded ? decodeKey(key) : key
+  const name = decoded ?? key
+  const size = textOf(entry, 'Size')?.trim() ?? ''
+  if (!/^\d+$/.test(size)) return rejectionOf(name, 'the listing does not give its size')
+  const etag = textOf(entry, 'ETag')?.replace(/^[^"]+$/, '"$&"')
+  const modifiedAtMs = Date.parse(textOf(entry, 'LastModified') ?? '')
+  return {
+    name,
+    listedAs: decoded === key ? undefined : key,
+    sizeBytes: Number(size),
+    modifiedAtMs: Number.isNaN(modifiedAtMs) ? undefined : modifiedAtMs,
+    etag,
+    checksum: checksumIn(etag),
+    md5: md5In(etag),
+  }
+}
+
+/** Undefined if the service has not encoded the key although it says so, or if the key is not UTF-8. */
+function decodeKey(key: string): string | undefined {
+  try {
+    return decodeURIComponent(key.replaceAll('+', ' '))
+  } catch {
+    return undefined
+  }
+}
+
+export function propertiesOfObject(name: string, response: NodeResponse): PhotoProperties {
+  const properties = propertiesOfResponse(name, response)
+  const stored = Object.entries(response.headers).filter(([header]) => isStoredHeader(header))
+  const headers = Object.fromEntries(stored.map(([header, value]) => [header, String(value)]))
+  // Some services store this encoding of the upload, although the bytes are no longer chunk-encoded.
+  if (headers['content-encoding'])
+    headers['content-encoding'] = headers['content-encoding'].replace('aws-chunked', '')
+  // The checksum of a multipart upload has the number of parts as a suffix.
+  const reported = /^[\w+/]{6}==$/.exec(String(response.headers['x-amz-checksum-crc32']))?.[0]
+  const isWhole = reported !== undefined && response.headers['x-amz-checksum-type'] !== 'COMPOSITE'
+  const checksum = isWhole ? Buffer.from(reported, 'base64').readUInt32BE() : properties.checksum
+  return {
+    ...properties,
+    headers,
+    checksum,
+    md5: md5In(properties.etag),
+    hasOpaqueEtag: hasOpaqueEtag(response),
+    hasTags: Number(response.headers['x-amz-tagging-count']) > 0,
+    contentType: properties.contentType === noType ? undefined : properties.contentType,
+  }
+}
+
+/** Of the kinds of encryption, only SSE-S3 leaves the MD5 as the ETag. A listing does not show the kind. */
+function hasOpaqueEtag({ headers }: NodeResponse): boolean {
+  return (
+    (headers['x-amz-server-side-encryption'] ?? 'AES256') !== 'AES256' ||
+    headers['x-amz-server-side-encryption-customer-algorithm'] !== undefined
+  )
+}
+
+/** Undefined if the text is not a tag set. A service that does not know `?tagging` may respond with the object. */
+export async function readTags(text: string): Promise<Tags | undefined> {
+  try {
+    const xml = await parseXmlDocument(Buffer.from(text), 'Tagging', () => noListing())
+    const tags = childrenOf(xml, 'TagSet').flatMap((set) => childrenOf(set, 'Tag'))
+    return Object.fromEntries(tags.map((tag) => [required(tag, 'Key'), textOf(tag, 'Value') ?? '']))
+  } catch {
+    return undefined
+  }
+}
+
+/** `details` has `status`, `isTransient` and `retryAfterMs`. */
+export async function s3Error({ status, headers }: NodeResponse, text: string): Promise<TransferError> {
+  const xml = await parseXmlDocument(Buffer.from(text), 'Error', () => noListing()).catch(() => undefined)
+  const field = (name: string) => xml && childrenOf(xml, name)[0]?.text
+  const code = status === 412 ? 'PRECONDITION_FAILED' : (field('Code') ?? 'REQUEST_REFUSED')
+  // Redirects are not followed, so that requests and photos go only to the address that the user gave.
+  const location = status < 400 ? (headers['location'] ?? field('Endpoint')) : undefined
+  const redirect = location === undefined ? '' : `; it redirects to ${String(location)}`
+  return new TransferError(
+    code,
+    `${field('Message') ?? 'The S3 service refuses'} [HTTP ${status}]${redirect}`,
+    {
+      status,
+      isTransient: busyStatuses.has(status) || busyCodes.has(code),
+      retryAfterMs: retryAfterMs(headers),
+    },
+  )
+}
+
+function textOf(xml: XmlElement, element: string): string | undefined {
+  return childText(xml, element, () => noListing())
+}
+
+function required(xml: XmlElement, element: string): string {
+  const text = textOf(xml, element)
+  if (text === undefined) throw noListing()
+  return text
+}
+
+export function noListing(isTransient = false): TransferError {
+  const message = 'The response of the endpoint is not an S3 listing (ListObjectsV2)'
+  return new TransferError('READ_FAILED', message, { isTransient })
+}

@@ -1,0 +1,65 @@
+// docs/guides/minio.md, with a real MinIO.
+// @module-tag minio
+// @module-tag rclone
+// @module-tag s3-clients
+import { freePort } from '@backpack/test-cluster/servers/free-port'
+import { expect, test } from 'vitest'
+import { findProgram } from '../../setup/commands.mjs'
+import { Reader } from './reader.js'
+
+const secret = 'the-secret-of-app'
+
+async function startMinio(reader: Reader): Promise<string> {
+  const address = `127.0.0.1:${await freePort()}`
+  const settings = 'MINIO_BROWSER=off MINIO_UPDATE=off MINIO_CALLHOME_ENABLE=off'
+  const key = `MINIO_ROOT_USER=app MINIO_ROOT_PASSWORD=${secret}`
+  const minio = reader.launch(
+    `env ${settings} ${key} '${findProgram('minio')}' server --address ${address} ./minio`,
+  )
+  const isReady = () =>
+    fetch(`http://${address}/minio/health/cluster`).then(
+      ({ ok }) => ok,
+      () => false,
+    )
+  await minio.serves('MinIO', isReady)
+  reader.here.set('minio:9000', address)
+  return `http://${address}`
+}
+
+test('a bucket moves from MinIO with all its metadata, and rclone finds nothing to copy', async () => {
+  const reader = await Reader.start('guides/minio.md', { 'app.secret': secret })
+  const [minio, backpack] = [await startMinio(reader), 'http://127.0.0.1:12002']
+  const key = `AWS_ACCESS_KEY_ID=app AWS_SECRET_ACCESS_KEY=${secret}`
+  const trial = (args: string) => reader.type(`${key} node trials/move.mjs ${args}`)
+  const describe = async (endpoint: string) => JSON.parse(await trial(`describe ${endpoint}`)) as object
+  await trial(`fill ${minio}`)
+  expect(await reader.follow('Importing')).toMatch(/^Imported 10 photos .*\nRead back 10 photos: 0 differ/)
+  await reader.follow('Public folders and lifecycle rules')
+  const status = (key: string) =>
+    fetch(`http://${reader.here.get('127.0.0.1:12002')}/photos/${key}`, { method: 'HEAD' })
+  expect([await status('public/a.jpg'), await status('cat.jpg')]).toMatchObject([
+    { status: 200 },
+    { status: 403 },
+  ])
+  await trial(`change ${minio}`)
+
+  reader.here.set('rclone sync', '2>&1 rclone --retries 1 -v sync').set('rclone check', '2>&1 rclone check')
+  const printed = await reader.follow('Switching over')
+  expect(printed).toMatch(/^Imported 2 photos .*, 8 already present/)
+  expect(printed.match(/\S+: (?:Copied|Deleted|Updated)/g)).toEqual(['old.jpg: Deleted'])
+  for (const result of [': 0 differences found', ': 1 hashes could not be checked', ': 10 matching files'])
+    expect(printed).toContain(result)
+  const objects = await describe(minio)
+  expect(objects).toMatchObject({
+    'film.mp4': { ETag: expect.stringMatching(/-2"$/) as string, tags: { kind: 'film' } },
+  })
+  expect(await describe(backpack)).toEqual(objects)
+
+  // The way back, with a header whose white space MinIO and Backpack sign differently.
+  const header = "--header 'x-amz-meta-file: 9.41\u202fAM'"
+  await reader.type(`npx backpack-cluster import pictures photos --prefix shots/ ${header}`)
+  const exported = await reader.type(
+    `npx backpack-cluster export photos s3://back --s3-endpoint ${minio} --verify`,
+  )
+  expect(exported).toContain('Read back 13 photos: 0 differ')
+})
