@@ -1,4 +1,5 @@
 // The table "Operations" of docs/reference/s3.md, compared with the AWS SDK and with the server.
+// @module-tag openssl
 // @module-tag s3-clients
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'

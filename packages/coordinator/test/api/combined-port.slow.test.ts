@@ -100,6 +100,7 @@ describe('without TLS', () => {
       expect(await widthAt('/public/cat.jpg?w=40', { port, headers })).toBe('404')
       expect(await widthAt('/-/live', { ...anybody, headers })).toMatch(/^403/)
     }
+    await ask('DELETE /photos/open/cat.jpg')
   })
 
   test('all other requests are S3', async () => {
