@@ -85,9 +85,38 @@ export interface PublicAccess {
   readonly location: boolean
 }
 
+export interface Tag {
+  readonly key: string
+  readonly value: string
+}
+
+/** An object matches if it meets every condition. A bucket has no noncurrent versions or delete markers, so those actions find nothing. */
+export interface LifecycleRule {
+  readonly id: string
+  readonly enabled: boolean
+  /** How the client wrote the conditions, if not directly in the filter. Clients compare that with what they read. */
+  readonly filterForm?: 'And' | 'Prefix' | undefined
+  readonly prefix?: string | undefined
+  readonly tags?: readonly Tag[] | undefined
+  /** Both bounds are exclusive. */
+  readonly sizeAboveBytes?: number | undefined
+  readonly sizeBelowBytes?: number | undefined
+  readonly expireAfterDays?: number | undefined
+  /** In ms since 1970. From then on, objects of any age expire. */
+  readonly expireAtMs?: number | undefined
+  readonly abortAfterDays?: number | undefined
+  readonly noncurrentDays?: number | undefined
+  readonly noncurrentVersionsKept?: number | undefined
+  readonly expiresDeleteMarkers?: boolean | undefined
+}
+
 /** What the manager of a bucket can set. schema/bucket-settings.ts has the limits. */
 export interface BucketSettings {
   readonly cors: readonly CorsRule[]
+  readonly tags?: readonly Tag[] | undefined
+  readonly lifecycle?: readonly LifecycleRule[] | undefined
+  /** Set before the first object gets tags, in a bucket that 1.1.0 could still serve. */
+  readonly hasObjectTags?: true | undefined
   /** The ETags that new objects have in S3 and the image server. Default: those of the stores, which are opaque. */
   readonly etags?: 'md5' | undefined
   readonly publicAccess?: PublicAccess | undefined

@@ -1,4 +1,4 @@
-export { adoptModelVersion } from './model-version.js'
+export { adoptModelVersion, readModelVersion } from './model-version.js'
 export { setStoreUuid } from './store-uuid.js'
 export { type EpochProblem, judgeEpochs, lineageReportSchema } from './judge-epochs.js'
 export { claimIncomplete, markIncomplete, readIncomplete } from './incomplete-shards.js'
@@ -21,6 +21,7 @@ export {
   type ClusterSnapshot,
   type CorsRule,
   type DaemonEntry,
+  type LifecycleRule,
   isOneProcess,
   type NamedBucket,
   type QueueAddresses,
@@ -60,7 +61,7 @@ export {
   revokeKey,
 } from './edit/edit-buckets.js'
 export type { EditOptions, EditReport } from './edit/apply-edit.js'
-export { settingsOf } from './schema/bucket-settings.js'
+export { lifecycleLimits, settingsOf } from './schema/bucket-settings.js'
 export { generateToken } from './edit/plans/access-lists.js'
 export { whyReserved } from './edit/plans/buckets.js'
 export { adoptLocalStores, type LocalStore, setLocalStores } from './edit/edit-local-stores.js'

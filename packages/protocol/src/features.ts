@@ -4,6 +4,8 @@
 export const supportedFeatures = [
   'bucket-namespaces',
   'bucket-closing',
+  'bucket-lifecycle',
+  'object-tags',
   'md5-etags',
   'trailing-metadata',
   'public-access',

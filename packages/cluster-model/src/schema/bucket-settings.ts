@@ -1,4 +1,5 @@
 // The settings of a bucket, with their limits. Each is a field of the bucket's entry in the tree, and of NamedBucket.
+import { bucketTagsMax, faultOfTags, objectTagsMax } from '@backpack/protocol'
 import * as z from 'zod'
 import type { BucketSettings } from '../cluster-snapshot.js'
 
@@ -34,9 +35,57 @@ export const publicAccessSchema = z.object({
   location: z.boolean(),
 })
 
+export const lifecycleLimits = {
+  rulesMax: 1_000,
+  idLengthMax: 255,
+  prefixBytesMax: 1_024,
+  daysMax: 1_000_000,
+}
+
+function tagsSchema(countMax: number) {
+  return z
+    .array(z.object({ key: z.string(), value: z.string() }))
+    .min(1)
+    .superRefine((tags, context) => {
+      const fault = faultOfTags(
+        tags.map(({ key, value }) => [key, value]),
+        countMax,
+      )
+      if (fault !== undefined) context.addIssue(fault)
+    })
+}
+
+const days = z.int().min(1).max(lifecycleLimits.daysMax).optional()
+const amount = z.int().min(0).optional()
+
+const lifecycleSchema = z
+  .array(
+    // Strict, because a rule without one of its conditions would delete too much.
+    z.strictObject({
+      id: z.string().min(1).max(lifecycleLimits.idLengthMax),
+      enabled: z.boolean(),
+      filterForm: z.enum(['And', 'Prefix']).optional(),
+      prefix: z.string().max(lifecycleLimits.prefixBytesMax).optional(),
+      tags: tagsSchema(objectTagsMax).optional(),
+      sizeAboveBytes: amount,
+      sizeBelowBytes: amount,
+      expireAfterDays: days,
+      expireAtMs: z.int().min(0).max(Date.UTC(10_000, 0)).optional(),
+      abortAfterDays: days,
+      noncurrentDays: days,
+      noncurrentVersionsKept: amount,
+      expiresDeleteMarkers: z.boolean().optional(),
+    }),
+  )
+  .min(1)
+  .max(lifecycleLimits.rulesMax)
+
 /** All but `cors` are optional: earlier versions do not write them. */
 export const bucketSettingsShape = {
   cors: corsRulesSchema,
+  tags: tagsSchema(bucketTagsMax).optional(),
+  lifecycle: lifecycleSchema.optional(),
+  hasObjectTags: z.literal(true).optional(),
   etags: z.literal('md5').optional(),
   publicAccess: publicAccessSchema.optional(),
 } satisfies Record<keyof BucketSettings, z.ZodType>

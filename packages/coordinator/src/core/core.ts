@@ -3,9 +3,11 @@
 import type { ClusterSnapshot, ClusterTree, NamedBucket, ServerNode, Shard } from '@backpack/cluster-model'
 import { type NodeBlob, queryStoreFeatures, type ReadEnd, type StoredVariant } from '@backpack/store-client'
 import type { Departures, Requester } from '@backpack/http-server'
+import type { Tags } from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
 import type {
   Bucket,
+  ListedPhoto,
   PhotoOptions,
   UploadAddress,
   BodyOptions,
@@ -15,6 +17,7 @@ import type {
   PhotoRange,
   WriteConditions,
 } from './bucket/objects/bucket.js'
+import { abortRuleOf, type Expiration, expirationOf } from './bucket/lifecycle/expiration.js'
 import { type BucketRemoval, removeIfEmpty } from './bucket/remove-bucket.js'
 import { type BucketBody, deletePhoto, metadataOfPhoto, putPhoto } from './bucket/objects/write-photo.js'
 import type { UploadWatcher, CoreContext } from './core-context.js'
@@ -44,6 +47,7 @@ import { listPhotos } from './bucket/objects/list-names.js'
 import { findOrphans, type OrphanedUpload, removeOrphan } from './bucket/multipart/orphaned-uploads.js'
 import { putInParts } from './bucket/multipart/put-in-parts.js'
 import { getPhoto, headPhoto, layoutOfPhoto, type PhotoLayout } from './bucket/objects/read-photo.js'
+import { allowTags, retagPhoto } from './bucket/objects/retag-photo.js'
 import { deletedVersionsOf, undeletePhoto } from './bucket/undelete-photo.js'
 import { completeUpload, listParts, putPart } from './bucket/multipart/upload-parts.js'
 import {
@@ -109,6 +113,12 @@ export interface CoreBucket extends Omit<Bucket<BucketBody, InternalOptions>, 'g
   /** See layoutOfPhoto(). */
   layout(name: string): Promise<PhotoLayout | undefined>
   deletedVersions(name: string): Promise<DeletedVersionsReport>
+  /** Replaces the tags of a photo, and keeps its date, expiry and ETag for S3. Returns whether there is such a photo. Throws like a conditional put(). */
+  setTags(name: string, tags: Tags | undefined, options?: Pick<BodyOptions, 'client'>): Promise<boolean>
+  /** When lifecycle rules will expire the photo. Sends no request. */
+  expirationOf(photo: ListedPhoto): Expiration | undefined
+  /** The id of the lifecycle rule that aborts uploads of this name. Sends no request. */
+  abortRuleOf(name: string): string | undefined
   /** The options with which a multipart upload was begun. Throws UPLOAD_UNKNOWN. */
   uploadOptions(upload: UploadAddress): Promise<PhotoOptions & InternalOptions>
   /** See findOrphans(). */
@@ -249,7 +259,7 @@ class BucketPhotos implements CoreBucket {
   get uploads(): PartUploads<BucketBody, InternalOptions> {
     const scope = this.#scope
     return {
-      begin: (name, options = {}) => whileOpen(scope, () => beginUpload(scope, name, options)),
+      begin: (name, options = {}) => this.#create(options, () => beginUpload(scope, name, options)),
       putPart: (part, body, options) => whileOpen(scope, () => putPart(scope, part, { ...options, body })),
       parts: (upload, options) => listParts(scope, upload, options),
       complete: (upload, wanted, options) =>
@@ -272,7 +282,16 @@ class BucketPhotos implements CoreBucket {
     body: BucketBody,
     options: PhotoOptions & BodyOptions & WriteConditions & InternalOptions = {},
   ) {
-    return whileOpen(this.#scope, () => this.#put(name, body, options))
+    return this.#create(options, () => this.#put(name, body, options))
+  }
+
+  #create<Result>({ attributes }: InternalOptions, write: () => Promise<Result>): Promise<Result> {
+    const scope = this.#scope
+    return whileOpen(scope, attributes?.tags === undefined ? write : () => allowTags(scope).then(write))
+  }
+
+  setTags(name: string, tags: Tags | undefined, { client }: Pick<BodyOptions, 'client'> = {}) {
+    return whileOpen(this.#scope, () => retagPhoto(this.#scope, { name, tags, client }))
   }
 
   #put(
@@ -317,6 +336,18 @@ class BucketPhotos implements CoreBucket {
 
   list(options: PageOptions = {}) {
     return listPhotos(this.#scope, options)
+  }
+
+  expirationOf(photo: ListedPhoto) {
+    return expirationOf(this.#lifecycle, photo)
+  }
+
+  abortRuleOf(name: string) {
+    return abortRuleOf(this.#lifecycle, name)?.id
+  }
+
+  get #lifecycle() {
+    return this.#scope.context.watch.snapshot.buckets.get(this.name)?.lifecycle ?? []
   }
 
   async uploadOptions(upload: UploadAddress) {

@@ -6,6 +6,7 @@ import { Jobs } from '@backpack/system'
 import { hostname } from 'node:os'
 import { AlarmWatch } from './alarms/alarm-watch.js'
 import { BucketReopener } from './bucket/objects/closed-buckets.js'
+import { LifecycleJob } from './bucket/lifecycle/lifecycle-job.js'
 import { PartsMaintenance } from './bucket/multipart/parts-maintenance.js'
 import { IntentCleanup } from './bucket/objects/write-intents.js'
 import { ClusterClock } from './clock/cluster-clock.js'
@@ -153,6 +154,7 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
   const reopener = new BucketReopener(context)
   const maintenance = new PartsMaintenance(context, () => sizes.held)
   const intents = new IntentCleanup(context, () => sizes.held)
+  const lifecycle = new LifecycleJob(context, () => sizes.held)
   closers.push(
     () => nodes.close(),
     () => reads.close(),
@@ -165,6 +167,7 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
     () => orphans.close(),
     () => readRepair.close(),
     () => maintenance.close(),
+    () => lifecycle.close(),
     () => intents.close(),
     () => bucketChecks.close(),
   )

@@ -187,10 +187,10 @@ test('an unimplemented operation is reported as such, and leaves the object unch
   await ask('PUT /photos/a', { body })
   for (const line of [
     'PUT /photos/a?retention',
-    'DELETE /photos/a?tagging',
+    'DELETE /photos/a?legal-hold',
     'PUT /photos/a?novelty',
     'DELETE /photos?website',
-    'GET /photos?lifecycle',
+    'GET /photos?replication',
   ])
     expect(await outcome(line), line).toBe('501 NotImplemented')
   for (const line of ['DELETE /photos/a?versionId=7', 'PUT /photos/a?partNumber=1'])

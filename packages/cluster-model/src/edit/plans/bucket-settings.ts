@@ -35,6 +35,15 @@ const rules: Readonly<Record<keyof PlainSettings, SettingRule>> = {
       `New objects of bucket ${name} get ${etags === 'md5' ? 'MD5' : 'opaque'} ETags; stored objects keep theirs`,
     gate: { feature: 'md5-etags', action: 'Switching to MD5 ETags' },
   },
+  tags: { describe: (name, { tags = [] }) => `Bucket ${name} has ${tags.length} tags` },
+  lifecycle: {
+    describe: (name, { lifecycle = [] }) => `Bucket ${name} has ${lifecycle.length} lifecycle rules`,
+    gate: { feature: 'bucket-lifecycle', action: 'A lifecycle rule' },
+  },
+  hasObjectTags: {
+    describe: (name) => `The objects of bucket ${name} can have tags`,
+    gate: { feature: 'object-tags', action: 'Tagging an object' },
+  },
 }
 
 const settingsSchema = z.object(bucketSettingsShape).omit({ publicAccess: true })

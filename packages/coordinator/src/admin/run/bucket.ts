@@ -35,6 +35,7 @@ import {
   keysOf,
   unsignedUsersOf,
 } from '../describe-access.js'
+import { renderLifecycle } from '../render-lifecycle.js'
 import { placeOfFault, repeatedKeys } from '../json-problems.js'
 import { nameOfInput, readInput } from '../read-input.js'
 import { editShape, runEdits } from '../run-edit.js'
@@ -86,7 +87,8 @@ export async function runBucketShow(given: unknown): Promise<number | void> {
       ...(named.length > 0 && { named: named.map(describeNamed) }),
     })
   for (const problem of snapshot.problems) printNote(`Warning: ${showName(problem)}.`)
-  for (const line of [...renderNamed(named), ...renderBuckets(shards, snapshot)]) printLine(line)
+  for (const line of [...renderNamed(named), ...renderLifecycle(named), ...renderBuckets(shards, snapshot)])
+    printLine(line)
 }
 
 function shardsOf({ shards, buckets }: ClusterSnapshot, ids: readonly string[]): Shard[] {

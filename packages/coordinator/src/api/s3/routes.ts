@@ -17,11 +17,20 @@ import { copyObject, copySourceHeader, uploadPartCopy } from './operations/copy-
 import { deleteObject, deleteObjects } from './operations/delete-objects.js'
 import { getBucketLocation, getBucketVersioning, headBucket } from './operations/fixed-responses.js'
 import { getObject } from './operations/get-object.js'
+import { deleteBucketLifecycle, getBucketLifecycle, putBucketLifecycle } from './operations/lifecycle.js'
 import { listMultipartUploads, listObjects, listObjectVersions } from './operations/listings.js'
 import { abortMultipartUpload, createMultipartUpload, listParts, uploadPart } from './operations/multipart.js'
 import { getObjectAttributes } from './operations/object-attributes.js'
 import { postObject } from './operations/post-object.js'
 import { putObject } from './operations/put-object.js'
+import {
+  deleteBucketTagging,
+  deleteObjectTagging,
+  getBucketTagging,
+  getObjectTagging,
+  putBucketTagging,
+  putObjectTagging,
+} from './operations/tagging.js'
 import {
   deleteBucketPolicy,
   getAcl,
@@ -61,6 +70,12 @@ const ofBucket = routes({
   DELETE: [deleteBucket, 'manage'],
   'DELETE policy': [deleteBucketPolicy, 'manage'],
   'DELETE cors': [deleteBucketCors, 'manage'],
+  'GET lifecycle': [getBucketLifecycle, 'list'],
+  'PUT lifecycle': [putBucketLifecycle, 'manage', 'document'],
+  'DELETE lifecycle': [deleteBucketLifecycle, 'manage'],
+  'GET tagging': [getBucketTagging, 'list'],
+  'PUT tagging': [putBucketTagging, 'manage', 'document'],
+  'DELETE tagging': [deleteBucketTagging, 'manage'],
 })
 
 const ofObject = routes({
@@ -76,6 +91,9 @@ const ofObject = routes({
   'POST uploadId': [completeMultipartUpload, 'write', 'document'],
   DELETE: [deleteObject, 'write'],
   'DELETE uploadId': [abortMultipartUpload, 'write'],
+  'GET tagging': [getObjectTagging, 'list'],
+  'PUT tagging': [putObjectTagging, 'write', 'document'],
+  'DELETE tagging': [deleteObjectTagging, 'write'],
 })
 
 const words = (text: string): ReadonlySet<string> => new Set(text.split(/\s+/))

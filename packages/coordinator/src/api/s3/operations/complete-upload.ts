@@ -11,6 +11,7 @@ import { keptAlive } from '../keep-alive.js'
 import { malformedXml, textOf, fields, xmlResponse } from '../xml.js'
 import { writeConditionsOf } from './conditions.js'
 import { partsMax, uploadAddressOf } from './multipart.js'
+import { addExpiration } from './lifecycle.js'
 import { statedExpiryOf } from './put-object.js'
 import { checkUpload, type ListedPart } from './upload-checksum.js'
 
@@ -60,7 +61,9 @@ async function complete(call: Call, parts: readonly NamedPart[]): Promise<ApiRes
     ...Object.fromEntries(checksums.flatMap((each) => Object.entries(checksumFields(each)))),
     ChecksumType: checksums[0]?.type,
   }
-  return xmlResponse('CompleteMultipartUploadResult', fields(result))
+  const response = xmlResponse('CompleteMultipartUploadResult', fields(result))
+  addExpiration(response.headers, call, photo)
+  return response
 }
 
 function readParts(document: XmlElement): NamedPart[] {

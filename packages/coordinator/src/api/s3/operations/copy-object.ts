@@ -14,10 +14,13 @@ import { parseTarget, type Target } from '../../common/target.js'
 import { algorithmHeader, checksumFields, checksumOf, fullChecksum, kindOf } from '../body/checksums.js'
 import { bucketOf, type Call } from '../call.js'
 import { keptAlive } from '../keep-alive.js'
+import { taggingHeader, tagsInHeader } from '../tags.js'
 import { fields, xmlResponse, xmlTime } from '../xml.js'
 import { checkVersionId, conditionFailed, isUnchanged, writeConditionsOf } from './conditions.js'
+import { addExpiration } from './lifecycle.js'
 import { partAddressOf, preparePart } from './multipart.js'
 import { photoOptionsOf, statedExpiryOf } from './put-object.js'
+import { maySeeTags } from './tagging.js'
 
 export const copySourceHeader = 'x-amz-copy-source'
 /** As in S3. Clients copy larger objects in parts. */
@@ -29,9 +32,9 @@ export async function copyObject(call: Call): Promise<ApiResponse> {
   const { headers, client } = call.request
   const { bucket, key } = call.target
   const source = sourceOf(call)
-  const directive = headers.get('x-amz-metadata-directive') ?? 'COPY'
-  if (directive !== 'COPY' && directive !== 'REPLACE')
-    throw new ApiError('InvalidArgument', 'x-amz-metadata-directive must be COPY or REPLACE')
+  const directive = directiveIn(call, 'x-amz-metadata-directive')
+  const copiesTags = directiveIn(call, 'x-amz-tagging-directive') === 'COPY'
+  const givenTags = copiesTags ? undefined : tagsInHeader(headers.get(taggingHeader))
   const isOntoItself = source.bucket === bucket && source.key === key
   const stated = statedExpiryOf(headers)
   const requested = headers.get(algorithmHeader)?.toUpperCase()
@@ -53,9 +56,10 @@ export async function copyObject(call: Call): Promise<ApiResponse> {
     // A copy has no parts, so a composite checksum is computed anew, over all bytes.
     const isKept = algorithm === own.algorithm && own.type === 'FULL_OBJECT'
     const copy = await hashing(call, { body, sizeBytes }, isKept ? undefined : algorithm)
+    const tags = copiesTags && maySeeTags(call, source.bucket) ? photo.attributes?.tags : givenTags
     return bucketOf(call).put(key, copy.body, {
       ...metadata,
-      attributes: { checksum: isKept ? photo.attributes?.checksum : undefined },
+      attributes: { checksum: isKept ? photo.attributes?.checksum : undefined, tags },
       checksumsOf: async () => ({ whole: copy.checksum() }),
       expiresAtMs,
       ...writeConditionsOf(headers),
@@ -65,9 +69,15 @@ export async function copyObject(call: Call): Promise<ApiResponse> {
   })
   return keptAlive(
     call,
-    result.then((copy) =>
-      xmlResponse('CopyObjectResult', resultOf(copy), fields({ ChecksumType: 'FULL_OBJECT' })),
-    ),
+    result.then((copy) => {
+      const response = xmlResponse(
+        'CopyObjectResult',
+        resultOf(copy),
+        fields({ ChecksumType: 'FULL_OBJECT' }),
+      )
+      addExpiration(response.headers, call, copy)
+      return response
+    }),
   )
 }
 
@@ -128,11 +138,11 @@ function resultOf(copy: Copy): string {
   })
 }
 
-async function copyFrom(
+async function copyFrom<Stored extends Copy>(
   { core, request, signature }: Call,
   { source, range }: { readonly source: Target; readonly range: OpenPhoto['range'] },
-  store: (open: OpenPhoto) => Promise<Copy>,
-): Promise<Copy> {
+  store: (open: OpenPhoto) => Promise<Stored>,
+): Promise<Stored> {
   const { cors } = checkRight(core.snapshot(), signature, source.bucket, 'getObject', source.key)
   // A page must not get at another bucket by copying from it.
   refuseForeignPage(cors, request, 'GET')
@@ -146,6 +156,12 @@ async function copyFrom(
   } finally {
     open.body.destroy()
   }
+}
+
+function directiveIn({ request }: Call, name: string): 'COPY' | 'REPLACE' {
+  const directive = request.headers.get(name) ?? 'COPY'
+  if (directive === 'COPY' || directive === 'REPLACE') return directive
+  throw new ApiError('InvalidArgument', `${name} must be COPY or REPLACE`)
 }
 
 function sourceOf({ request }: Call): Target {

@@ -28,6 +28,8 @@ import { wholeNumberIn } from '../../common/target.js'
 import { checksumOf, headerOf, typeHeader } from '../body/checksums.js'
 import { bucketOf, type Call, allowedBucket } from '../call.js'
 import { hasReadConditions, isUnchanged } from './conditions.js'
+import { addExpiration } from './lifecycle.js'
+import { maySeeTags } from './tagging.js'
 
 /** How many times the conditions are checked again because the object was replaced meanwhile. */
 const attemptsMax = 4
@@ -170,6 +172,10 @@ function objectHeaders(call: Call, photo: Photo, overrides: ResponseHeaders | un
   }
   for (const name in photo.headers) headers[spellings.get(name) ?? name] = photo.headers[name] ?? ''
   addCaching(headers, call, photo)
+  addExpiration(headers, call, photo)
+  const tags = photo.attributes?.tags
+  if (tags !== undefined && maySeeTags(call))
+    headers['x-amz-tagging-count'] = String(Object.keys(tags).length)
   if (overrides !== undefined) Object.assign(headers, overrides)
   const policy = documentPolicyFor(headers['Content-Type'] ?? '')
   if (policy !== undefined) headers[documentPolicyHeader] = policy

@@ -6,8 +6,10 @@ import { wholeNumberIn } from '../../common/target.js'
 import { algorithmHeader, checksumOf, headerOf, typeHeader } from '../body/checksums.js'
 import { uploadOf } from '../body/payload.js'
 import { bucketOf, type Call } from '../call.js'
+import { taggingHeader, tagsInHeader } from '../tags.js'
 import { element, fields, xmlResponse, xmlTime } from '../xml.js'
 import { owner, ownerFields } from './fixed-responses.js'
+import { addAbortDate } from './lifecycle.js'
 import { pageSizeIn } from './listings.js'
 import { photoOptionsOf, statedExpiryOf } from './put-object.js'
 import { checksumOfPart, plannedChecksumOf } from './upload-checksum.js'
@@ -44,7 +46,8 @@ export async function createMultipartUpload(call: Call): Promise<ApiResponse> {
   const { bucket, key } = call.target
   const { headers } = call.request
   const checksum = plannedChecksumOf(headers)
-  const options = { ...photoOptionsOf(headers), attributes: { checksum } }
+  const tags = tagsInHeader(headers.get(taggingHeader))
+  const options = { ...photoOptionsOf(headers), attributes: { checksum, tags } }
   const { uploadId } = await bucketOf(call).uploads.begin(key, options)
   const response = xmlResponse(
     'InitiateMultipartUploadResult',
@@ -54,7 +57,7 @@ export async function createMultipartUpload(call: Call): Promise<ApiResponse> {
   const algorithm = checksum?.algorithm ?? headers.get(algorithmHeader) ?? ''
   if (/^\w+$/.test(algorithm)) response.headers[algorithmHeader] = algorithm
   if (checksum !== undefined) response.headers[typeHeader] = checksum.type
-  return response
+  return addAbortDate(response, call, { name: key, uploadId })
 }
 
 export async function uploadPart(call: Call): Promise<ApiResponse> {
@@ -101,7 +104,12 @@ export async function listParts(call: Call): Promise<ApiResponse> {
       }),
     ),
   )
-  return xmlResponse('ListPartsResult', fields(head), element('Initiator', ownerFields), owner, ...entries)
+  const initiator = element('Initiator', ownerFields)
+  return addAbortDate(
+    xmlResponse('ListPartsResult', fields(head), initiator, owner, ...entries),
+    call,
+    upload,
+  )
 }
 
 export async function abortMultipartUpload(call: Call): Promise<ApiResponse> {

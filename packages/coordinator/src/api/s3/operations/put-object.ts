@@ -5,7 +5,9 @@ import type { RequestHeaders, ApiResponse } from '../../common/messages.js'
 import { typeHeader } from '../body/checksums.js'
 import { uploadOf } from '../body/payload.js'
 import { bucketOf, type Call } from '../call.js'
+import { taggingHeader, tagsInHeader } from '../tags.js'
 import { writeConditionsOf } from './conditions.js'
+import { addExpiration } from './lifecycle.js'
 
 const expireAfter = 'x-backpack-expire-after'
 const expiresAt = 'x-backpack-expires-at'
@@ -14,6 +16,7 @@ export async function putObject(call: Call): Promise<ApiResponse> {
   const { request, target } = call
   const { contentType, headers, expiresAtMs } = photoOptionsOf(request.headers)
   const { ifMatch, ifNoneMatch, comparesS3Etag } = writeConditionsOf(request.headers)
+  const tags = tagsInHeader(request.headers.get(taggingHeader))
   const { payload, receive } = uploadOf(call)
   const { sizeBytes, verified } = payload
   // Field by field: V8 makes slow objects of spreads.
@@ -24,6 +27,7 @@ export async function putObject(call: Call): Promise<ApiResponse> {
     ifMatch,
     ifNoneMatch,
     comparesS3Etag,
+    attributes: tags && { tags },
     sizeBytes,
     client: request.client,
   }
@@ -32,7 +36,11 @@ export async function putObject(call: Call): Promise<ApiResponse> {
   if (payload.hasChecksum) verified[typeHeader] = 'FULL_OBJECT'
   return {
     status: 200,
-    headers: Object.assign({ ETag: s3EtagOf(photo) }, verified, image && headersOfFacts(image)),
+    headers: Object.assign(
+      addExpiration({ ETag: s3EtagOf(photo) }, call, photo),
+      verified,
+      image && headersOfFacts(image),
+    ),
   }
 }
 

@@ -1,0 +1,61 @@
+// Deletes one object that lifecycle rules have expired. Like every background deletion, it needs positive evidence.
+import { type LifecycleRule, readModelVersion } from '@backpack/cluster-model'
+import { ClusterError, codeOf } from '@backpack/protocol'
+import { isDeepStrictEqual } from 'node:util'
+import { requireReliableCluster } from '../multipart/judge-upload.js'
+import { bucketOf, type BucketWriteScope, requireEveryNode, storedNameOf } from '../objects/bucket-scope.js'
+import { findName, liveIn } from '../objects/find-name.js'
+import { photoOf } from '../objects/photo-of.js'
+import { deletePhoto } from '../objects/write-photo.js'
+import { expirationOf } from './expiration.js'
+
+/**
+ * Returns whether it has deleted the object. Throws MODEL_OUTDATED unless `rules` are those in the tree, NODES_AWAY while a node is
+ * unreachable, and like requireSafeToExpire() and a conditional delete.
+ */
+export async function expireObject(
+  scope: BucketWriteScope,
+  name: string,
+  rules: readonly LifecycleRule[],
+): Promise<boolean> {
+  const finding = await findName(scope, storedNameOf(scope, name))
+  requireEveryNode(finding)
+  const live = liveIn(finding)
+  const photo = live && photoOf(name, live.shard.id, live.blob)
+  const expiration = photo && expirationOf(rules, photo)
+  if (photo === undefined || expiration === undefined || expiration.atMs > passedMs(scope)) return false
+  // A delete consults its requester last of all before it is sent.
+  const hasLeft = async () => {
+    await requireSafeToExpire(scope)
+    await requireCurrentRules(scope, rules)
+    return expiration.atMs > passedMs(scope)
+  }
+  try {
+    // This ETag contains the version, which new tags change too.
+    return await deletePhoto(scope, name, { ifMatch: photo.etag }, { hasLeft })
+  } catch (error) {
+    if (codeOf(error) === 'PRECONDITION_FAILED') return false
+    throw error
+  }
+}
+
+/** A time that has passed by both this machine's clock and the cluster's. */
+export function passedMs({ context }: Pick<BucketWriteScope, 'context'>): number {
+  return Math.min(Date.now(), context.clock.nowMs())
+}
+
+/** Throws NODES_AWAY while a shard of the bucket is incomplete, and like requireReliableCluster(). */
+export async function requireSafeToExpire(scope: BucketWriteScope): Promise<void> {
+  await requireReliableCluster(scope)
+  const incomplete = bucketOf(scope).shards.find(({ id }) => scope.context.incompleteShards.has(id))
+  if (incomplete !== undefined)
+    throw new ClusterError('NODES_AWAY', `Shard ${incomplete.id} is incomplete until it has been repaired`)
+}
+
+/** The delete has just written its intent, so this read of the tree is up to date. */
+async function requireCurrentRules(scope: BucketWriteScope, rules: readonly LifecycleRule[]): Promise<void> {
+  const { tree, model } = scope.context
+  const isCurrent = (await readModelVersion(tree)) === model.current && !model.isBehind
+  if (!isCurrent || !isDeepStrictEqual(bucketOf(scope).lifecycle, rules))
+    throw new ClusterError('MODEL_OUTDATED', 'The bucket has changed since its objects were examined')
+}

@@ -1,0 +1,147 @@
+// Changes the tags of an object, which are in the headers of its needle. The needle is written again with a version just above
+// its own. So its date and age stay, and every upload or delete outranks it, even on nodes that have not seen that one yet.
+// See docs/design/formats/buckets.md.
+import { setBucketSettings } from '@backpack/cluster-model'
+import {
+  attributeHeaders,
+  type ClusterError,
+  codeOf,
+  formatVersion,
+  msOfVersion,
+  sortedTags,
+  type Tags,
+} from '@backpack/protocol'
+import { queryStoreFeatures } from '@backpack/store-client'
+import { isDeepStrictEqual } from 'node:util'
+import { s3EtagOf } from '../../object-attributes.js'
+import { readNeedle } from '../../read/read-replicas.js'
+import { WriteDeadline } from '../../write-deadline.js'
+import { writeConflict } from '../../write-guard.js'
+import { bucketOf, type BucketWriteScope, storedNameOf } from './bucket-scope.js'
+import { ConditionalWrite } from './conditional-write.js'
+import { type Finding, findName, liveIn, type LiveNeedle, versionIn } from './find-name.js'
+import { photoOf, pointerIn } from './photo-of.js'
+import { dropOlder, lockName, writeNeedle } from './write-photo.js'
+
+interface Retagging {
+  readonly name: string
+  readonly tags: Tags | undefined
+  readonly client: string | undefined
+}
+
+/** How often the tags are applied while uploads keep replacing the object. */
+const triesMax = 5
+
+/** See CoreBucket.setTags(). */
+export async function retagPhoto(scope: BucketWriteScope, retagging: Retagging): Promise<boolean> {
+  const name = storedNameOf(scope, retagging.name)
+  for (let tries = 1; ; tries++) {
+    const first = await findName(scope, name, 'condition')
+    if (liveIn(first) === undefined) return false
+    if (isDone(first, retagging.tags)) return true
+    await allowTags(scope)
+    const lock = await lockName(scope, name)
+    let seen: LiveNeedle | undefined
+    const check = (finding: Finding) => {
+      const latest = liveIn(finding)
+      if (latest === undefined || (seen ?? latest).version !== latest.version) throw changed()
+      seen = latest
+    }
+    const guard = new ConditionalWrite(scope, { name, check, chooseVersion: successorOf })
+    try {
+      if (!isDone(await guard.begin(lock), retagging.tags))
+        await rewrite(scope, retagging, { live: seen as LiveNeedle, guard })
+      return true
+    } catch (error) {
+      // Stores refuse an expiry that has passed.
+      const hasExpired = (seen?.blob.expiresAtMs ?? Number.POSITIVE_INFINITY) <= Date.now()
+      if (tries === triesMax || (codeOf(error) !== 'COORDINATOR_BUSY' && !hasExpired)) throw error
+    } finally {
+      await guard.release()
+    }
+  }
+}
+
+/**
+ * Call it before an object gets tags. To 1.1.0 they are metadata, which it shows to everybody. A bucket with a namespace of its own
+ * is closed to that release already. Throws EDIT_REFUSED and TREE_AWAY.
+ */
+export async function allowTags(scope: BucketWriteScope): Promise<void> {
+  const { name, namespace, hasObjectTags } = bucketOf(scope)
+  if (namespace !== name || hasObjectTags === true) return
+  const { tree, nodes, watch, isUp } = scope.context
+  const storeFeatures = await queryStoreFeatures(nodes, [...watch.snapshot.servers.values()].filter(isUp))
+  await setBucketSettings(tree, { name, settings: { hasObjectTags: true }, storeFeatures })
+}
+
+async function rewrite(
+  scope: BucketWriteScope,
+  { name: photoName, tags, client }: Retagging,
+  { live, guard }: { readonly live: LiveNeedle; readonly guard: ConditionalWrite },
+): Promise<void> {
+  const { context } = scope
+  const { shard, version, blob } = live
+  const name = storedNameOf(scope, photoName)
+  const { [attributeHeaders.tags]: _earlier, ...headers } = blob.headers ?? {}
+  const receive = async () => {
+    const read = await readNeedle(context, { shard, name, versionMin: version })
+    try {
+      if (read?.blob.etag !== blob.etag) throw changed()
+      return await context.receiver.receiveFrom(read.body, blob.sizeBytes)
+    } finally {
+      read?.body.destroy()
+    }
+  }
+  const receipt = await writeNeedle(scope, {
+    name,
+    body: receive,
+    contentType: blob.contentType,
+    metadata: { headers, expiresAtMs: blob.expiresAtMs },
+    // An ETag that was derived from the version is pinned.
+    attributes: { etag: s3EtagOf(photoOf(photoName, shard.id, blob)).slice(1, -1), tags },
+    sizeBytes: blob.sizeBytes,
+    client,
+    predecessor: { shardId: shard.id, version },
+    isRewrite: true,
+    guard,
+    deadline: new WriteDeadline(context.limits, scope.requester),
+  })
+  try {
+    await guard.confirm()
+  } finally {
+    // Its own shard is full, read-only or failing.
+    if (receipt.shardId !== shard.id) await dropOlder(scope, name, receipt)
+  }
+  context.places.note(name, receipt.shardId, receipt.version)
+  // No part is released: the check finds them in use, and records the new version in a marker.
+  const uploadId = pointerIn(blob)?.uploadId
+  if (uploadId !== undefined) context.releaseParts({ bucket: scope.bucketName, name: photoName, uploadId })
+}
+
+/**
+ * The step keeps the lowest bit, which marks conditional writes. Earlier taggings may still be in flight, and no two get the same
+ * version. Intents of later milliseconds are uploads and deletes, which must stay ahead.
+ */
+function successorOf(seen: string, intended: readonly string[]): string {
+  let next = BigInt(`0x${seen}`) + 2n
+  const isTaken = (version: string) =>
+    intended.some(
+      (other) => other === version || (other > version && msOfVersion(other) === msOfVersion(seen)),
+    )
+  while (isTaken(formatVersion(next))) next += 2n
+  return formatVersion(next)
+}
+
+/** Whether the object has these tags on every node of its shard that has responded. */
+function isDone(finding: Finding, tags: Tags | undefined): boolean {
+  const live = liveIn(finding)
+  return (
+    live !== undefined &&
+    isDeepStrictEqual(sortedTags(photoOf('', live.shard.id, live.blob).attributes?.tags), sortedTags(tags)) &&
+    finding.responses.every(({ shard, result }) => shard !== live.shard || versionIn(result) === live.version)
+  )
+}
+
+function changed(): ClusterError {
+  return writeConflict({ mayBeStored: false })
+}
