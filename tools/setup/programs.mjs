@@ -100,6 +100,11 @@ export const catalogue = {
     ],
     elsewhere: `Django for ${python}, and pip`,
   },
+  'aws-cli': {
+    isThere: () => findAwsCli() !== undefined,
+    debian: () => ['awscli'],
+    elsewhere: 'the AWS CLI 2',
+  },
   // These npm packages are not in the workspace, so that `npm start` does not fetch them.
   's3-clients': {
     isThere: () =>
@@ -128,6 +133,11 @@ function fromCondaForge(command, name) {
     setup: ['micromamba', 'create', ...options, '--prefix', condaPrefixOf(command), name],
     elsewhere: `${command} on PATH, or micromamba on PATH to install conda-forge's ${name}`,
   }
+}
+
+/** Debian's comes first, because version managers of Python often put version 1 on PATH. */
+export function findAwsCli() {
+  return existsSync('/usr/bin/aws') ? '/usr/bin/aws' : findProgram('aws')
 }
 
 /** @param {readonly string[]} names */
