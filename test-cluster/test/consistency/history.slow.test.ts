@@ -39,7 +39,7 @@ test('every key of a bucket is linearizable under faults, and listings equal rea
   expect(total.exemptOperations).toBeLessThan(total.steps / 3)
 })
 
-/** Outside the temporary directory of the tests, which is removed. Returns the path. */
+/** Outside the temporary directory of the tests, which is removed. JSON has null for an infinite `toMs`. Returns the path. */
 function saveReport(seed: number, report: RunReport): string {
   const folder = join(workspaceFolder(), '.cache/histories')
   const path = join(folder, `${seed}-${Date.now()}`)

@@ -115,6 +115,12 @@ describe('a history with faults', () => {
       [down(1)],
     ],
     [
+      'a read behind a delete that reached a node during its fault',
+      [put(0, 1, 'a'), put(2, 3, null), get(5, 6, 'a')],
+      [on(2, 'a', 1), on(1, null, 3)],
+      [down(1, { startMs: 1.5 })],
+    ],
+    [
       'a read behind another read',
       [put(0, 1, 'a'), put(1, 2, 'b', lost), get(2, 3, 'b'), get(5, 6, 'a')],
       replicas,

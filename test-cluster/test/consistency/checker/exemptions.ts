@@ -64,7 +64,9 @@ function impliedVersion(operation: Operation, { replicas, faults }: History): st
   for (const { node, version, value, fromMs, toMs } of replicas) {
     if (fromMs > endMs || toMs < startMs || (isAbsent && value !== null) || version <= (newest ?? ''))
       continue
-    if (!throughout.some(({ nodes }) => nodes?.includes(node))) newest = version
+    // A coordinator that has not read a restored configuration yet still writes to the shards that it lacks.
+    const isOwn = writes === null && fromMs > startMs && hasWritten(operation, replicas)
+    if (isOwn || !throughout.some(({ nodes }) => nodes?.includes(node))) newest = version
   }
   return newest
 }
