@@ -13,12 +13,11 @@ import type { ResponseHeaders, ApiResponse, ApiRequest } from '../../common/mess
 import { ApiError, apiStatuses } from '../../common/api-error.js'
 import { parseTarget, subdomainOf, type Target } from '../../common/target.js'
 import type { ImageContext } from '../open-images.js'
-import { accepts, type Variant, parseVariant } from '../variant.js'
+import { accepts, type Variant } from '../variant.js'
 import { checkReader, type ImageRequest } from './check-reader.js'
 import { type ResponseContext, originalResponse, variantResponse } from './image-responses.js'
 import type { Core } from '../../../core/index.js'
-import { createHash, timingSafeEqual } from 'node:crypto'
-import type { ImageConfig } from '../config.js'
+import { requestedVariant } from './requested-variant.js'
 
 /** The original may be replaced while its variant is being generated. */
 const triesMax = 3
@@ -135,55 +134,4 @@ export function imageErrorResponse(thrown: unknown, request: ApiRequest): ApiRes
   if (status === 405) headers['allow'] = 'GET, HEAD, OPTIONS'
   if (status === 416) headers['content-range'] = `bytes */${Number(detailOf(thrown, 'sizeBytes'))}`
   return { status, headers, body: Buffer.from(JSON.stringify({ error, code })) }
-}
-
-/**
- * Decides whether the site allows the variant that an address requests. Undefined for the original. `target` is as it was sent.
- * Throws SIZE_INVALID and SIZE_REFUSED.
- */
-function requestedVariant(
-  config: ImageConfig,
-  target: string,
-  query: ReadonlyMap<string, string>,
-): Variant | undefined {
-  const { sizes, widths } = config
-  const name = query.get('size')
-  const variant = parseVariant(query)
-  if (name !== undefined) {
-    const named = sizes.get(name)
-    if (named !== undefined && variant === undefined) return named
-    throw new ClusterError(
-      'SIZE_INVALID',
-      `size cannot be combined with other parameters, and must be one of: ${listOf([...sizes.keys()])}`,
-    )
-  }
-  if (variant === undefined || widths === undefined || isSigned(config, target)) return variant
-  // Each additional parameter would multiply the number of variants that an anonymous client can generate.
-  if (widths.includes(variant.width ?? 0) && variant.height === undefined && variant.quality === undefined)
-    return variant
-  const allowed = `named sizes (${listOf([...sizes.keys()])}), and widths without h and q (${listOf(widths)})`
-  throw new ClusterError('SIZE_REFUSED', `Without a valid signature, you can request only ${allowed}`)
-}
-
-/**
- * Compatible with imgix, whose libraries build such URLs: the last parameter is `s`, the MD5 of the token and everything before the
- * parameter. A length extension attack needs zero bytes, which no target contains.
- */
-function isSigned({ token }: ImageConfig, target: string): boolean {
-  const match = /&s=([0-9a-f]{32})$/.exec(target)
-  if (token === undefined || match === null) return false
-  return token
-    .revealAll()
-    .split('\n')
-    .some((secret) => {
-      const expected = createHash('md5')
-        .update(secret)
-        .update(target.slice(0, match.index), 'latin1')
-        .digest()
-      return timingSafeEqual(expected, Buffer.from(match[1] as string, 'hex'))
-    })
-}
-
-function listOf(words: readonly (string | number)[]): string {
-  return words.join(', ') || 'none'
 }
