@@ -1,17 +1,8 @@
 // Plans the output from the header of an original, before anything is decoded. Pure.
 import { ClusterError } from '@backpack/protocol'
 import { enlarges, type Format, type Variant } from '../variant.js'
+import type { Header } from './decode/source.js'
 import type { ImageLimits } from '../../../core/index.js'
-
-export interface Header {
-  /** As sharp calls it. */
-  readonly format: string
-  /** Of one frame, upright. */
-  readonly width: number
-  readonly height: number
-  readonly frames: number
-  readonly hasAlpha: boolean
-}
 
 export interface PicturePlan {
   readonly width: number
@@ -47,7 +38,7 @@ export function planPicture(header: Header, variant: Variant, limits: ImageLimit
   if (format === 'avif' && variant.negotiates && mayAnimate) format = 'webp'
   format ??= mayAnimate
     ? 'gif'
-    : header.hasAlpha || header.format === 'png' || header.format === 'gif'
+    : header.hasAlpha || header.type === 'image/png' || header.type === 'image/gif'
       ? 'png'
       : 'jpeg'
   return { width, height, fit, format, animated: mayAnimate && (format === 'gif' || format === 'webp') }
@@ -58,7 +49,7 @@ function boxOf(
   { width, height, fit }: Variant,
 ): Pick<PicturePlan, 'width' | 'height' | 'fit'> {
   // A vector image is sharp at any size.
-  const scaleMax = enlarges(fit) || header.format === 'svg' ? Number.POSITIVE_INFINITY : 1
+  const scaleMax = enlarges(fit) || header.type === 'image/svg+xml' ? Number.POSITIVE_INFINITY : 1
   if (width === undefined && height === undefined) return { ...scaled(header, 1), fit: 'fill' }
   if (width === undefined || height === undefined || fit === 'max' || fit === 'clip') {
     const across = (width ?? Number.POSITIVE_INFINITY) / header.width

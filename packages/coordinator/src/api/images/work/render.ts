@@ -1,43 +1,31 @@
 // Renders a variant of an original, or extracts its ImageFacts. Only the child processes import this file, and with it sharp.
-import { ClusterError } from '@backpack/protocol'
-import sharp, { type Metadata, type Sharp } from 'sharp'
+import sharp, { type Sharp } from 'sharp'
 import { rgbaToThumbHash } from 'thumbhash'
 import { parseVariantText } from '../variant.js'
 import { copyrightIn } from './copyright.js'
-import type { Job, Picture } from './worker.js'
-import { type Header, type PicturePlan, planPicture } from './plan-picture.js'
-import type { ImageFacts } from '../../../core/index.js'
-
-// A system-wide libvips may have many more loaders, some of which start other programs.
-const loaders = ['Jpeg', 'Png', 'Nsgif', 'Webp', 'Heif', 'Svg', 'Tiff']
-sharp.block({ operation: ['VipsForeignLoad'] })
-sharp.unblock({ operation: loaders.map((name) => `VipsForeignLoad${name}Buffer`) })
-sharp.cache(false)
-sharp.concurrency(1)
+import { openSource } from './decode/open-source.js'
+import type { Source } from './decode/source.js'
+import type { Job, JobOutput } from './worker.js'
+import { type PicturePlan, planPicture } from './plan-picture.js'
 
 /** The largest input for a thumbhash. */
 const thumbhashVariant = parseVariantText('w=100&h=100&fm=png')
 const transparent = { r: 255, g: 255, b: 255, alpha: 0 }
 
 /** Throws IMAGE_TOO_LARGE, IMAGE_UNSUPPORTED and the errors of sharp. */
-export async function render({ original, size, limits }: Job): Promise<Picture | ImageFacts> {
-  const metadata = await sharp(original, { limitInputPixels: false, failOn: 'none' }).metadata()
-  const header = headerOf(metadata)
+export async function render({ original, size, limits }: Job): Promise<JobOutput> {
+  const source = await openSource(original, limits)
+  const { header, metadata } = source
+  if (size === 'header') return header
   const plan = planPicture(header, size ?? thumbhashVariant, limits)
   const { width, height, fit, animated } = plan
-  // Browsers display many photos that cause decoder warnings.
-  const image = sharp(original, {
-    animated,
-    autoOrient: true,
-    failOn: 'truncated',
-    limitInputPixels: limits.originalPixelsMax,
-  }).resize({ width, height, fit, background: plan.format === 'jpeg' ? 'white' : transparent })
-  // Without this, sharp leaves 16-bit images that have a profile in Display P3.
-  if (metadata.hasProfile && metadata.space === 'rgb16') image.withIccProfile('srgb', { attach: false })
+  const scale = Math.max(width / header.width, height / header.height)
+  const image = await source.decode({ animated, scale })
+  image.resize({ width, height, fit, background: plan.format === 'jpeg' ? 'white' : transparent })
   if (size === undefined) {
     const pixels = await image.toColourspace('srgb').ensureAlpha().raw().toBuffer()
     const thumbhash = Buffer.from(rgbaToThumbHash(width, height, pixels)).toString('base64')
-    return { width: header.width, height: header.height, type: typeOf(metadata), thumbhash }
+    return { width: header.width, height: header.height, type: header.type, thumbhash }
   }
   if (plan.format === 'jpeg') image.flatten({ background: 'white' })
   // Without a notice, sharp writes no metadata at all. It writes none into a GIF in any case.
@@ -46,23 +34,15 @@ export async function render({ original, size, limits }: Job): Promise<Picture |
   return { contentType: `image/${plan.format}`, data: await encode(output, plan, size.quality).toBuffer() }
 }
 
-function headerOf({ format, compression, autoOrient, pages = 1, hasAlpha }: Metadata): Header {
-  if (compression === 'hevc' && sharp.format.heif.input.fileSuffix?.includes('.heic') !== true)
-    throw new ClusterError('IMAGE_UNSUPPORTED', 'This is HEIC, which the installed sharp cannot read')
-  // The pages of other formats are not frames.
-  return { format, ...autoOrient, frames: format === 'gif' || format === 'webp' ? pages : 1, hasAlpha }
-}
-
-function typeOf({ format, compression }: Metadata): string {
-  if (format === 'heif') return compression === 'av1' ? 'image/avif' : 'image/heic'
-  return format === 'svg' ? 'image/svg+xml' : `image/${format}`
-}
-
 /**
  * Returns an image that has only the pixels and the timing of `image`. withExif() edits the EXIF block of its input and leaves the
  * thumbnail in it, so the encoder must never see the original.
  */
-async function pixelsOnly(image: Sharp, plan: PicturePlan, { delay, loop }: Metadata): Promise<Sharp> {
+async function pixelsOnly(
+  image: Sharp,
+  plan: PicturePlan,
+  { delay, loop }: Source['metadata'],
+): Promise<Sharp> {
   const { data, info } = await image.raw().toBuffer({ resolveWithObject: true })
   const { width, height, channels } = info
   const { animated } = plan

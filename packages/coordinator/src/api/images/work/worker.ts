@@ -4,6 +4,7 @@ import { findBuiltFile, forkWorker } from '@backpack/system'
 import type { ChildProcess } from 'node:child_process'
 import type { ImageFacts, ImageLimits } from '../../../core/index.js'
 import type { Variant } from '../variant.js'
+import type { Header } from './decode/source.js'
 
 /** Memory that a decoder has freed often stays with its process. */
 const jobsMax = 500
@@ -16,13 +17,15 @@ export interface Picture {
 /** The message from the daemon to a child process, which responds with a JobResult. */
 export interface Job {
   readonly original: Buffer
-  /** Undefined requests the ImageFacts instead of a variant. */
-  readonly size: Variant | undefined
+  /** Undefined requests the ImageFacts instead of a variant. 'header' requests the Header, which decodes nothing and ignores the pixel limits. */
+  readonly size: Variant | 'header' | undefined
   readonly limits: ImageLimits
 }
 
+export type JobOutput = Picture | ImageFacts | Header
+
 export type JobResult =
-  | { readonly result: Picture | ImageFacts }
+  | { readonly result: JobOutput }
   | { readonly code: ClusterErrorCode; readonly message: string; readonly isSpent?: true }
 
 export class Worker {
@@ -32,7 +35,7 @@ export class Worker {
   #onEnd: ((outcome: JobResult) => void) | undefined
 
   /** One job at a time. Throws IMAGE_UNSUPPORTED, IMAGE_TOO_LARGE, IMAGE_FAILED and NOT_CONFIGURED. */
-  async run(job: Job): Promise<Picture | ImageFacts> {
+  async run(job: Job): Promise<JobOutput> {
     const { workMs, idleMs } = job.limits
     const child = (this.#child ??= this.#start())
     clearTimeout(this.#timer)

@@ -1,0 +1,32 @@
+// What the two stages of a job share. A decoder turns bytes into a Source, and render.ts turns a Source into a variant.
+import type { Metadata, Sharp } from 'sharp'
+import type { ImageLimits } from '../../../../core/index.js'
+
+export interface Header {
+  /** The true media type. */
+  readonly type: string
+  /** Of one frame, upright. */
+  readonly width: number
+  readonly height: number
+  readonly frames: number
+  readonly hasAlpha: boolean
+}
+
+export interface DecodeRequest {
+  /** All frames instead of the first. */
+  readonly animated: boolean
+  /** The factor by which the image will be resized. A vector image is drawn at that scale; other decoders ignore it. */
+  readonly scale: number
+}
+
+/** An original of which only the header has been read. */
+export interface Source {
+  readonly header: Header
+  /** The blocks that may hold a copyright notice, and the timing of an animation. */
+  readonly metadata: Pick<Metadata, 'exif' | 'xmp' | 'iptc' | 'delay' | 'loop'>
+  /** Returns a pipeline whose output is upright and in sRGB. The caller has checked the header against the pixel limits. */
+  decode(request: DecodeRequest): Promise<Sharp>
+}
+
+/** Reads the header without decoding pixels. Throws IMAGE_UNSUPPORTED, or any error without a code for a damaged file. */
+export type Decoder = (original: Buffer, limits: ImageLimits) => Promise<Source>
