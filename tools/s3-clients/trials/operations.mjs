@@ -14,7 +14,8 @@ const input = { Bucket: 'no_bucket', Key: 'a', Id: 'a', UploadId: 'a', PartNumbe
 
 for (const [name, Command] of Object.entries(sdk)) {
   const [, operation] = /^([A-Z]\w+)Command$/.exec(name) ?? []
-  if (operation === undefined) continue
+  // That one is signed for another service, S3 Object Lambda.
+  if (operation === undefined || operation === 'WriteGetObjectResponse') continue
   const sent = { ...input, PartNumber: operation.startsWith('UploadPart') ? 1 : undefined }
   const { $metadata, message } = await s3.send(new Command(sent)).catch((error) => error)
   console.log(`status of ${operation}: ${$metadata?.httpStatusCode ?? message}`)

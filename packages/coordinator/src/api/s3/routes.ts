@@ -159,10 +159,9 @@ export function routeOf(method: string, { bucket, key, query }: Target): Route {
     const countsIfBare = isRead ? bareSubresources.has(word) : !/^(?:x-|partNumber$|versionId$)/i.test(word)
     if (subresources.has(word) || (value === '' && countsIfBare)) name += ` ${word}`
   }
-  // Without this, they would be taken for ListBuckets and PostObject.
+  // Without this, it would be taken for ListBuckets.
   if (bucket === '' && query.get('x-id') === 'ListDirectoryBuckets')
     throw notImplemented('ListDirectoryBuckets')
-  if (bucket === 'WriteGetObjectResponse' && method === 'POST') throw notImplemented(bucket)
   if (!isRead && query.has('partNumber') && !query.has('uploadId'))
     throw new ApiError('InvalidArgument', 'A partNumber needs an uploadId')
   const route = (bucket === '' ? ofService : key === '' ? ofBucket : ofObject).get(name)
