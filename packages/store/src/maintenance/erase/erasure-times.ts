@@ -40,6 +40,7 @@ export function erasureTimes({
 interface ReplacedNeedle {
   readonly version: bigint
   readonly expirySeconds: number
+  readonly dataChecksum?: number
 }
 
 /**
@@ -47,13 +48,15 @@ interface ReplacedNeedle {
  * counts as now.
  */
 export function deletedAtMs(
-  { version, expirySeconds }: ReplacedNeedle,
-  present: { readonly version: bigint },
+  { version, expirySeconds, dataChecksum }: ReplacedNeedle,
+  present: { readonly version: bigint; readonly tombstone?: boolean; readonly dataChecksum?: number },
   nowMs = Date.now(),
 ): number {
   const expiredAtMs = expirySeconds === 0 ? Number.POSITIVE_INFINITY : expirySeconds * 1000
-  // The tombstone of an expired blob has the blob's version, and a blob with new tags its millisecond. Neither tells when it was written.
   const presentMs = versionMs(present.version)
-  const replacedAtMs = presentMs === versionMs(version) ? Number.POSITIVE_INFINITY : presentMs
+  // The tombstone of an expired blob has the blob's version, and a blob with new tags its millisecond. Neither tells when it was written.
+  const isRetagged =
+    present.tombstone !== true && presentMs === versionMs(version) && present.dataChecksum === dataChecksum
+  const replacedAtMs = isRetagged || present.version === version ? Number.POSITIVE_INFINITY : presentMs
   return Math.min(expiredAtMs, replacedAtMs, nowMs)
 }
