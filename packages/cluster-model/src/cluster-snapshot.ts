@@ -85,6 +85,18 @@ export interface PublicAccess {
   readonly location: boolean
 }
 
+/** The image variants that anybody may get from a bucket whose originals are private. Empty lists allow nothing. */
+export interface PublicVariants {
+  /** Query strings such as `w=200&h=200&fit=crop`, and names from `sizes` in the image configuration. */
+  readonly variants: readonly string[]
+  /** Like the next two, as in the image configuration. */
+  readonly widths: readonly number[]
+  readonly qualities: readonly number[]
+  readonly ratios: readonly string[]
+  /** If there are any, only keys that begin with one of them have public variants. */
+  readonly prefixes: readonly string[]
+}
+
 export interface Tag {
   readonly key: string
   readonly value: string
@@ -120,6 +132,8 @@ export interface BucketSettings {
   /** The ETags that new objects have in S3 and the image server. Default: those of the stores, which are opaque. */
   readonly etags?: 'md5' | undefined
   readonly publicAccess?: PublicAccess | undefined
+  /** While it is set, no original is public, and a signature that covers a variant opens only that variant. */
+  readonly publicVariants?: PublicVariants | undefined
 }
 
 /** Shards with one namespace and one access list. The lists of these shards do not apply to its photos. */

@@ -18,6 +18,7 @@ export {
   aclFlags,
   bucketOfName,
   type BucketSettings,
+  type PublicVariants,
   type ClusterSnapshot,
   type CorsRule,
   type DaemonEntry,
@@ -61,6 +62,7 @@ export {
   revokeKey,
 } from './edit/edit-buckets.js'
 export type { EditOptions, EditReport } from './edit/apply-edit.js'
+export { describePublicVariants, noPublicVariants } from './private-originals.js'
 export { lifecycleLimits, settingsOf } from './schema/bucket-settings.js'
 export { generateToken } from './edit/plans/access-lists.js'
 export { whyReserved } from './edit/plans/buckets.js'

@@ -9,6 +9,7 @@ export const supportedFeatures = [
   'md5-etags',
   'trailing-metadata',
   'public-access',
+  'public-variants',
 ] as const
 
 export type Feature = (typeof supportedFeatures)[number]

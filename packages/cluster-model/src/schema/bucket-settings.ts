@@ -35,6 +35,15 @@ export const publicAccessSchema = z.object({
   location: z.boolean(),
 })
 
+// Strict, because a list without one of its restrictions would publish too much.
+const publicVariantsSchema = z.strictObject({
+  variants: words,
+  widths: z.array(z.int().min(1)).max(100),
+  qualities: z.array(z.int().min(1).max(100)).max(100),
+  ratios: words,
+  prefixes: z.array(z.string().min(1).max(1024)).max(100),
+})
+
 export const lifecycleLimits = {
   rulesMax: 1_000,
   idLengthMax: 255,
@@ -88,6 +97,7 @@ export const bucketSettingsShape = {
   hasObjectTags: z.literal(true).optional(),
   etags: z.literal('md5').optional(),
   publicAccess: publicAccessSchema.optional(),
+  publicVariants: publicVariantsSchema.optional(),
 } satisfies Record<keyof BucketSettings, z.ZodType>
 
 /** The fields of a bucket, or of its entry, that are settings and have a value. */

@@ -1,4 +1,5 @@
 // Builds the frozen snapshot that callers see from the content of the tree, and compares snapshots. Pure.
+import { exposuresOf, withoutExposures } from '../private-originals.js'
 import { settingsOf } from '../schema/bucket-settings.js'
 import {
   type AclEntry,
@@ -73,7 +74,10 @@ export function buildSnapshot(content: ModelContent): ClusterSnapshot {
     servers,
     shards,
     buckets: new Map(
-      [...(content.buckets ?? [])].map(([name, entry]) => [name, bucketOf(name, entry, shards)]),
+      [...(content.buckets ?? [])].map(([name, entry]) => [
+        name,
+        bucketOf(name, withoutExposures(entry), shards),
+      ]),
     ),
     modelVersion: content.modelVersion,
     queue: content.queue === undefined ? undefined : freezeQueue(content.queue),
@@ -119,7 +123,7 @@ function bucketOf(name: string, entry: BucketEntry, shards: ReadonlyMap<string, 
     closingId: entry.closingId,
     shards: Object.freeze(entry.shards.flatMap(({ id }) => shards.get(id) ?? [])),
     writableAtMs: new Map(entry.shards.map(({ id, writableAtMs = 0 }) => [id, writableAtMs])),
-    access: accessOf({ acl: entry.acl }),
+    access: accessOf({ acl: entry.acl }, entry.publicVariants === undefined ? 'open' : 'closed'),
     ...settingsOf(entry),
     createdAtMs: entry.createdAtMs,
   })
@@ -161,6 +165,10 @@ export function findContradictions({
     const other = ownerOf.get(namespace)
     if (other !== undefined) problems.push(`Buckets ${other} and ${name} have the same namespace`)
     ownerOf.set(namespace, name)
+    for (const { cause, remedy } of exposuresOf(name, bucket))
+      problems.push(
+        `Bucket ${name} has public variants, so it ignores that anybody may read the originals ${cause}. Run: ${remedy}`,
+      )
     for (const { id } of bucket.shards)
       if (!shards.has(id)) problems.push(`Bucket ${name} names shard ${id}, which is unknown`)
   }

@@ -3,7 +3,13 @@ import { createHash, randomBytes } from 'node:crypto'
 import { Secret } from '@backpack/protocol'
 import { requiresKeys } from '../../watch/build-snapshot.js'
 import { aclFlags, reservedUser } from '../../cluster-snapshot.js'
-import { revokedKeysMax, type ShardAclEntry, type BucketEntry } from '../../schema/acl-schemas.js'
+import { exposuresOf } from '../../private-originals.js'
+import {
+  revokedKeysMax,
+  type ShardAclEntry,
+  type BucketEntry,
+  type BucketsMap,
+} from '../../schema/acl-schemas.js'
 import { bucketsMapCodec, shardAclCodec } from '../../znode-codec.js'
 import { treePaths } from '../../znode-paths.js'
 import type { BucketModel, ClusterModel, PresentAcl } from '../read-model.js'
@@ -46,6 +52,23 @@ export function initialUsersOf(model: ClusterModel): AccessList {
 
 export function refuseReservedUser(user: string): void {
   if (user === reservedUser) refuse(`The user ${reservedUser} is reserved for the admin command`)
+}
+
+/** Every edit of the buckets passes here. Refuses one that lets a bucket have both public variants and public originals. */
+export function refuseExposure(present: BucketsMap | undefined, wanted: BucketsMap): void {
+  for (const [name, entry] of wanted) {
+    const before = present?.get(name)
+    // What is there already must not block the edits that remove it.
+    const known = before === undefined ? [] : exposuresOf(name, before).map(({ cause }) => cause)
+    const added = exposuresOf(name, entry).find(({ cause }) => !known.includes(cause))
+    if (added === undefined) continue
+    refuse(
+      before?.publicVariants === undefined
+        ? `Anybody can read the originals of bucket ${name} ${added.cause}. First run: ${added.remedy}`
+        : `Bucket ${name} keeps its originals private, so it cannot have a public policy, ACL or prefix, the user * or --public-read. ` +
+            `To publish the originals with their metadata, first run: backpack-cluster bucket variants ${name} --off`,
+    )
+  }
 }
 
 /** A mutable copy of the lists. A shard list that cannot be parsed is left out: it admits nobody, and is never overwritten. */
@@ -141,6 +164,7 @@ export class AccessLists {
     const { adminAcl, acls, buckets } = this.#model
     const before = typeof adminAcl === 'object' ? adminAcl : { acl: [] }
     const revoking = { ...before, revoked_keys: this.admin.revoked_keys }
+    refuseExposure(buckets, this.buckets)
     const data = bucketsMapCodec.encode(this.buckets)
     return [
       ...writeAcl(treePaths.adminAcl, before, revoking),

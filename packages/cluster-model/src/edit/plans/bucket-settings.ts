@@ -3,6 +3,7 @@ import type { Feature } from '@backpack/protocol'
 import { problemsOf } from '@backpack/system'
 import * as z from 'zod'
 import type { BucketSettings } from '../../cluster-snapshot.js'
+import { describePublicVariants } from '../../private-originals.js'
 import type { BucketEntry } from '../../schema/acl-schemas.js'
 import { bucketSettingsShape } from '../../schema/bucket-settings.js'
 import { type GatedRequest, requireFeature } from '../feature-gate.js'
@@ -39,6 +40,17 @@ const rules: Readonly<Record<keyof PlainSettings, SettingRule>> = {
   lifecycle: {
     describe: (name, { lifecycle = [] }) => `Bucket ${name} has ${lifecycle.length} lifecycle rules`,
     gate: { feature: 'bucket-lifecycle', action: 'A lifecycle rule' },
+  },
+  publicVariants: {
+    describe: (name, { publicVariants }) => {
+      if (publicVariants === undefined)
+        return `In bucket ${name}, variants have the access of their originals`
+      const listed = describePublicVariants(publicVariants)
+      const variants =
+        listed === undefined ? 'no variant is public' : `anybody may get these variants: ${listed}`
+      return `In bucket ${name}, the originals are private, and ${variants}`
+    },
+    gate: { feature: 'public-variants', action: 'Separating variants from their originals' },
   },
   hasObjectTags: {
     describe: (name) => `The objects of bucket ${name} can have tags`,

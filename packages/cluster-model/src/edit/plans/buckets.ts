@@ -3,10 +3,11 @@ import { bucketNameRule, isBucketName, isNamespace, newNamespace, unsupportedAmo
 import { problemsOf } from '@backpack/system'
 import { type AnonymousAccess, noAnonymousAccess } from '../../anonymous-access.js'
 import { describeFlags, type AclEntry, aclFlags } from '../../cluster-snapshot.js'
+import { describePublicVariants, noPublicVariants } from '../../private-originals.js'
 import { aclEntryShape, type BucketEntry, type BucketsMap } from '../../schema/acl-schemas.js'
 import { bucketsMapCodec } from '../../znode-codec.js'
 import { treePaths } from '../../znode-paths.js'
-import { initialUsersOf, refuseReservedUser, reservedEntryOf } from './access-lists.js'
+import { initialUsersOf, refuseExposure, refuseReservedUser, reservedEntryOf } from './access-lists.js'
 import { type GatedRequest, requireFeature } from '../feature-gate.js'
 import { type ClusterModel, requireInitialised } from '../read-model.js'
 import { type EditPlan, listIds, type PlannedWrite, refuse } from './edit-plan.js'
@@ -155,7 +156,10 @@ export function planDenyUser(
   const acl = entry.acl.filter((each) => each.user !== user)
   const shown = JSON.stringify(user)
   const endsPublicAccess = user === '*' && entry.publicAccess !== undefined
-  if (acl.length === entry.acl.length && !endsPublicAccess) refuse(`Bucket ${name} has no user ${shown}`)
+  const endsVariants =
+    user === '*' && describePublicVariants(entry.publicVariants ?? noPublicVariants) !== undefined
+  if (acl.length === entry.acl.length && !endsPublicAccess && !endsVariants)
+    refuse(`Bucket ${name} has no user ${shown}`)
   if (acl.length === 0 && entry.acl.length > 0) {
     acl.push(
       reservedEntryOf(model) ??
@@ -163,7 +167,9 @@ export function planDenyUser(
     )
   }
   const done = [`Removed user ${shown} from bucket ${name}`]
-  const denied = { ...entry, acl }
+  if (endsVariants) done.push(`No variant of bucket ${name} is public any more`)
+  // The setting stays, because signed links to variants depend on it.
+  const denied = { ...entry, acl, ...(endsVariants && { publicVariants: noPublicVariants }) }
   const changed = endsPublicAccess ? withAnonymousAccess(model, denied, noAnonymousAccess) : denied
   return { writes: writeBuckets(model, [[name, changed]]), done, warnings: warnIfOpen(name, changed) }
 }
@@ -229,6 +235,7 @@ export function writeBuckets(
     if (entry === undefined) wanted.delete(name)
     else wanted.set(name, entry)
   }
+  refuseExposure(present, wanted)
   const data = bucketsMapCodec.encode(wanted)
   const before = bucketsMapCodec.encode(present)
   const exceedsLimits =

@@ -1,0 +1,59 @@
+// The rule of a bucket with `publicVariants`: nothing else in its entry lets anybody read without a key. Pure.
+import { aclFlags, type PublicVariants } from './cluster-snapshot.js'
+import type { BucketEntry } from './schema/acl-schemas.js'
+
+/** The originals are private, and only signed links open a variant. */
+export const noPublicVariants: PublicVariants = Object.freeze({
+  variants: [],
+  widths: [],
+  qualities: [],
+  ratios: [],
+  prefixes: [],
+})
+
+export interface Exposure {
+  /** Completes the sentence "anybody can read the originals …". */
+  readonly cause: string
+  /** The command that ends it. */
+  readonly remedy: string
+}
+
+/** The ways in which the entry contradicts its `publicVariants`. Empty if it has none. */
+export function exposuresOf(name: string, { acl, publicAccess, publicVariants }: BucketEntry): Exposure[] {
+  if (publicVariants === undefined) return []
+  if (acl.length === 0)
+    return [{ cause: 'because it has no key', remedy: `backpack-cluster key create NAME --bucket ${name}` }]
+  const deny = (user: string) => `backpack-cluster bucket deny ${name} '${user}'`
+  return [
+    ...acl
+      .filter(({ flags }) => (flags & aclFlags.unsigned) !== 0)
+      .map(({ user }) => ({ cause: `as the user ${user}`, remedy: deny(user) })),
+    ...(publicAccess?.objects ?? []).map((pattern) => ({
+      cause: `that match ${JSON.stringify(pattern)}`,
+      remedy: deny('*'),
+    })),
+  ]
+}
+
+/** The entry as daemons apply it. No edit of this version writes a contradiction, but an earlier version or a text editor can. */
+export function withoutExposures(entry: BucketEntry): BucketEntry {
+  const { acl, publicAccess, publicVariants } = entry
+  if (publicVariants === undefined) return entry
+  return {
+    ...entry,
+    acl: acl.map((each) => ({ ...each, flags: each.flags & ~aclFlags.unsigned })),
+    publicAccess: publicAccess && { ...publicAccess, objects: [] },
+  }
+}
+
+/** Such as `thumb, widths 400 800 of avatars/*`. Undefined if no variant is public. */
+export function describePublicVariants(allowed: PublicVariants): string | undefined {
+  const lists = (['widths', 'qualities', 'ratios'] as const).flatMap((field) =>
+    allowed[field].length === 0 ? [] : `${field} ${allowed[field].join(' ')}`,
+  )
+  const text = [...allowed.variants, ...lists].join(', ')
+  if (text === '') return undefined
+  return allowed.prefixes.length === 0
+    ? text
+    : `${text} of ${allowed.prefixes.map((each) => `${each}*`).join(' ')}`
+}
