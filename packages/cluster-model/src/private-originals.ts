@@ -3,13 +3,13 @@ import { aclFlags, type PublicVariants } from './cluster-snapshot.js'
 import type { BucketEntry } from './schema/acl-schemas.js'
 
 /** The originals are private, and only signed links open a variant. */
-export const noPublicVariants: PublicVariants = Object.freeze({
+export const noPublicVariants = Object.freeze({
   variants: [],
   widths: [],
   qualities: [],
   ratios: [],
   prefixes: [],
-})
+}) satisfies PublicVariants
 
 export interface Exposure {
   /** Completes the sentence "anybody can read the originals …". */
