@@ -89,7 +89,7 @@ test('the limit applies to everything but the file', async () => {
 
 const expiration = '2030-01-01T00:00:00Z'
 const policyOf = (conditions: unknown) => parsePolicy(base64Of({ expiration, conditions }))
-const invalidPolicy = expect.objectContaining({ apiCode: 'InvalidPolicyDocument' })
+const invalidPolicy: unknown = expect.objectContaining({ apiCode: 'InvalidPolicyDocument' })
 
 test('a policy allows the fields that it describes, and no changed or further one', () => {
   const text = fc.oneof(fc.string({ unit: 'grapheme' }), fc.constantFrom('\\$', '\\v', ',]', '\\"', '", }'))

@@ -16,7 +16,7 @@ const read = async (rules: string) => readLifecycle(await parseXml(Buffer.from(d
 const codeOf = (rules: string) =>
   read(rules).then(
     () => 'accepted',
-    (error: unknown) => (error instanceof ApiError ? error.apiCode : Promise.reject(error)),
+    (error: unknown) => (error instanceof ApiError ? error.apiCode : Promise.reject(error as Error)),
   )
 const days = (count: number | string) => `<Expiration><Days>${count}</Days></Expiration>`
 const date = (text: string) => `<Expiration><Date>${text}</Date></Expiration>`

@@ -64,7 +64,7 @@ test.each([4, 2] as const)(
       'content-type': 'image/webp',
       'cache-control': 'max-age=5',
       'x-amz-meta-name': Buffer.from('$& ä,cat').toString('latin1'),
-      'x-backpack-expires-at': expect.any(String),
+      'x-backpack-expires-at': expect.any(String) as unknown,
     })
   },
 )

@@ -156,6 +156,7 @@ test('a bucket of 1.1.0 gets tags and lifecycle rules only when every daemon sup
   expect(await outcome('GET /earlier/b')).toBe('404 NoSuchKey')
   await tree.remove(reader)
   for (const response of await send()) expect(response.outcome).toBe('200')
-  const { earlier } = JSON.parse(String((await tree.get(treePaths.bucketsMap))?.data))
-  expect(earlier.requires).toEqual(['object-tags', 'bucket-lifecycle'])
+  expect(JSON.parse(String((await tree.get(treePaths.bucketsMap))?.data))).toMatchObject({
+    earlier: { requires: ['object-tags', 'bucket-lifecycle'] },
+  })
 })

@@ -88,8 +88,8 @@ export const mutants: readonly Mutant[] = [
     edits: [
       {
         file: 'store/src/store-writers.ts',
-        text: "name: 'moved', durability: 'sync'",
-        replacement: "name: 'moved', durability: 'os'",
+        text: "name: 'moved',\n      durability: 'sync'",
+        replacement: "name: 'moved',\n      durability: 'os'",
       },
       {
         file: 'store/src/maintenance/compact/volume-remover.ts',

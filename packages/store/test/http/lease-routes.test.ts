@@ -44,9 +44,9 @@ const versionAt = (ms: number) => BigInt(ms) << 16n
 test('stores have the same sums if and only if they have the same versions', async () => {
   const [one, other] = [await runDaemon(), await runDaemon()]
   const nowMs = Date.now()
-  const write = ({ store }: typeof one, key: string, step: number, isDelete = false) => {
+  const write = async ({ store }: typeof one, key: string, step: number, isDelete = false) => {
     const [name, options] = [`-/b/photos/${key}`, { version: versionAt(nowMs + step) }]
-    return isDelete ? store.delete(name, options) : store.put(name, Buffer.from(key), options)
+    await (isDelete ? store.delete(name, options) : store.put(name, Buffer.from(key), options))
   }
   const differences = async () => {
     const [{ sums = [] }, { sums: others = [] }] = [

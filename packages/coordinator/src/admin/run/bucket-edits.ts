@@ -162,7 +162,7 @@ export async function runBucketEtags(given: unknown, signal: AbortSignal): Promi
     async (tree, options) => {
       await using client = new HttpNodeClient({ clusterSecret })
       const storeFeatures = await queryStoreFeatures(client, (await readCluster(tree)).servers.values())
-      return setBucketSettings(tree, { name, settings, storeFeatures }, options)
+      return await setBucketSettings(tree, { name, settings, storeFeatures }, options)
     },
   ])
 }

@@ -132,7 +132,9 @@ function jsonIn(base64: string): unknown {
 /** `{"acl": "private"}` is short for `["eq", "$acl", "private"]`. */
 function conditionsIn(given: unknown): Condition[] {
   const isShort = typeof given === 'object' && given !== null && !Array.isArray(given)
-  const matches = isShort ? Object.entries(given).map(([name, value]) => ['eq', `$${name}`, value]) : [given]
+  const matches = isShort
+    ? Object.entries(given as Record<string, unknown>).map(([name, value]) => ['eq', `$${name}`, value])
+    : [given]
   const parsed = z.array(matchSchema).min(1).safeParse(matches).data
   if (parsed === undefined)
     throw invalidPolicy(

@@ -2,14 +2,14 @@
 // client steadily reads some kilobytes per second. The rest is then requested as a range, which the store verifies, too.
 import { Readable } from 'node:stream'
 import type { CoreContext } from '../core-context.js'
-import { type OpenBlob, readNeedle, type WantedNeedle } from './read-replicas.js'
+import { type OpenBlob, type ReadContext, readNeedle, type WantedNeedle } from './read-replicas.js'
 
 /** Up to this size a needle fits into the buffers, and has no checksums for ranges. */
 const bufferedBytesMax = 1024 * 1024
 
 /** The body of `read`, for a reader of any speed. Other failures still end it with an error. */
 export function resumableBody(
-  context: CoreContext,
+  context: ReadContext & Pick<CoreContext, 'limits'>,
   { shard, name, range }: WantedNeedle,
   read: OpenBlob,
 ): Readable {

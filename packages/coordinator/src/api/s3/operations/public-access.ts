@@ -99,7 +99,7 @@ async function receivePolicy(call: Call): Promise<string> {
   const received = await receive(() => undefined)
   try {
     const { body } = received
-    const bytes = Buffer.isBuffer(body) ? body : await buffer(await body())
+    const bytes = Buffer.isBuffer(body) ? body : await buffer(body())
     if (!isUtf8(bytes)) throw new ApiError('MalformedPolicy', 'The policy is not valid UTF-8')
     return bytes.toString()
   } finally {
