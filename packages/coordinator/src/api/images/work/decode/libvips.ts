@@ -1,6 +1,15 @@
 // Decodes the formats that sharp reads by itself.
 import { ClusterError } from '@backpack/protocol'
-import sharp, { type Metadata } from 'sharp'
+import sharp, { type Metadata, type Sharp } from 'sharp'
+import { type ColourSpace, hdrSpaceOfProfile, unlessSrgb } from '../colour/colour-space.js'
+import { heifColourSpace } from '../colour/heif-colour.js'
+import { pngColourSpace } from '../colour/png-colour.js'
+import { toSrgb } from './to-srgb.js'
+import { firstFrameOfAvif, withoutTracks } from '../containers/avif-sequence.js'
+import { orientFrames } from './orient-frames.js'
+import { fromPixels, reduce } from './pixels.js'
+import { type CompletedGif, completeGif } from '../containers/truncated-gif.js'
+import { completeJpeg, missingShareOfJpeg } from '../containers/truncated-jpeg.js'
 import type { Header, Source } from './source.js'
 import type { ImageLimits } from '../../../../core/index.js'
 
@@ -11,24 +20,79 @@ sharp.unblock({ operation: loaders.map((name) => `VipsForeignLoad${name}Buffer`)
 sharp.cache(false)
 sharp.concurrency(1)
 
+/** A file that ends early is displayed as far as it goes, unless more than this share of the picture is missing. */
+const missingShareMax = 0.5
+
 export async function openWithLibvips(original: Buffer, limits: ImageLimits): Promise<Source> {
-  const metadata = await sharp(original, { limitInputPixels: false, failOn: 'none' }).metadata()
+  const [still, jpeg, gif] = [firstFrameOfAvif(original), completeJpeg(original), completeGif(original)]
+  if (gif !== undefined) refuseIfMostlyMissing('GIF', gif.missingShare)
+  const file = still ?? jpeg ?? gif?.data ?? original
+  const metadata = await metadataOf(file)
+  const header = { ...headerOf(metadata), ...(gif && { frames: gif.frames }) }
   return {
-    header: headerOf(metadata),
-    metadata,
-    async decode({ animated }) {
-      // Browsers display many photos that cause decoder warnings.
-      const image = sharp(original, {
+    header,
+    metadata:
+      still === undefined ? metadata : await metadataOf(withoutTracks(original)).catch(() => metadata),
+    async decode(request) {
+      if (jpeg !== undefined) refuseIfMostlyMissing('JPEG', await missingShareOfJpeg(jpeg, metadata))
+      const { animated } = request
+      const stated = animated ? undefined : colourSpaceOf(file, metadata)
+      const turnsFrames = animated && (metadata.orientation ?? 1) > 1
+      const image = sharp(file, {
         animated,
-        autoOrient: true,
-        failOn: 'truncated',
+        autoOrient: !turnsFrames,
+        // Browsers display many photos that cause decoder warnings.
+        failOn: (jpeg ?? gif) ? 'none' : 'truncated',
+        ignoreIcc: stated !== undefined,
         limitInputPixels: limits.originalPixelsMax,
       })
+      if (gif?.gaps !== undefined) return fillGaps(image, gif.gaps)
+      if (turnsFrames) return orientFrames(image, metadata, request)
+      const space = unlessSrgb(stated)
+      if (space !== undefined) return toSrgb(image, space, header, request)
+      if (stated !== undefined || !metadata.hasProfile) return image
+      if (metadata.space === 'grey16') return applyGreyProfile(reduce(image, header, request))
       // Without this, sharp leaves 16-bit images that have a profile in Display P3.
-      if (metadata.hasProfile && metadata.space === 'rgb16') image.withIccProfile('srgb', { attach: false })
-      return image
+      return metadata.space === 'rgb16' ? image.withIccProfile('srgb', { attach: false }) : image
     },
   }
+}
+
+function metadataOf(file: Buffer): Promise<Metadata> {
+  return sharp(file, { limitInputPixels: false, failOn: 'none' }).metadata()
+}
+
+function refuseIfMostlyMissing(name: string, missingShare: number): void {
+  if (missingShare <= missingShareMax) return
+  throw new ClusterError(
+    'IMAGE_UNSUPPORTED',
+    `This ${name} file is truncated: about ${Math.round(100 * missingShare)} % of the picture is missing. Upload it again`,
+  )
+}
+
+/** Undefined if libvips gets the colours right. */
+function colourSpaceOf(file: Buffer, { format, icc }: Metadata): ColourSpace | undefined {
+  if (format === 'png') return pngColourSpace(file, icc)
+  return format === 'heif' ? heifColourSpace(file) : hdrSpaceOfProfile(icc)
+}
+
+/** Repeats the row above each missing one, as browsers do. */
+async function fillGaps(image: Sharp, { start, end }: NonNullable<CompletedGif['gaps']>): Promise<Sharp> {
+  const { data, info } = await image.raw().toBuffer({ resolveWithObject: true })
+  const rowBytes = info.width * info.channels
+  for (let row = start; row < Math.min(end, info.height); row += 2)
+    data.copyWithin(row * rowBytes, (row - 1) * rowBytes, row * rowBytes)
+  return fromPixels(data, info)
+}
+
+/** sharp skips the profile of a 16-bit grey input, but applies it to an output that is still grey. */
+async function applyGreyProfile(image: Sharp): Promise<Sharp> {
+  const { data, info } = await image
+    .toColourspace('grey16')
+    .withIccProfile('srgb', { attach: false })
+    .raw({ depth: 'ushort' })
+    .toBuffer({ resolveWithObject: true })
+  return fromPixels(new Uint16Array(data.buffer, data.byteOffset, data.length / 2), info)
 }
 
 function headerOf(metadata: Metadata): Header {

@@ -15,7 +15,7 @@ export interface Header {
 export interface DecodeRequest {
   /** All frames instead of the first. */
   readonly animated: boolean
-  /** The factor by which the image will be resized. A vector image is drawn at that scale; other decoders ignore it. */
+  /** The factor by which the image will be resized. A vector image is drawn at that scale; other decoders may return anything between that and the full size. */
   readonly scale: number
 }
 

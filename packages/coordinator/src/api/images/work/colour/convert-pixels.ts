@@ -1,0 +1,103 @@
+// Converts pixels to 8-bit sRGB, as Chromium does for a screen without HDR. Pure.
+import { bt709, bt2020, type ColourSpace, conversionMatrix, type Transfer } from './colour-space.js'
+
+/** Linear light is relative to the reference white of ITU-R BT.2408. */
+const whiteNits = 203
+/** HLG's nominal peak, and what browsers assume of PQ. */
+const defaultPeakNits = 1_000
+/** The tables have 14 bits, which is enough for an 8-bit result. */
+const tableMax = 2 ** 14 - 1
+const gainSteps = 1_024
+
+/** Takes RGB or RGBA samples, and writes as many 8-bit samples. */
+export type PixelConverter = (from: Uint8Array | Uint16Array, to: Uint8Array, channels: number) => void
+
+export function pixelConverter(space: ColourSpace, sampleBits: 8 | 16): PixelConverter {
+  const { primaries, transfer, isLimitedRange, peakNits } = space
+  const isHdr = transfer === 'pq' || transfer === 'hlg'
+  const [indexMax, shift] = sampleBits === 8 ? [255, 0] : [tableMax, 2]
+  const linear = new Float32Array(indexMax + 1).map((_, index) => {
+    const value = isLimitedRange ? ((index / indexMax) * 255 - 16) / 219 : index / indexMax
+    return toLinear(transfer, Math.min(1, Math.max(0, value)))
+  })
+  const encoded = new Uint8Array(tableMax + 1).map((_, index) =>
+    Math.round(255 * toSrgbCurve(index / tableMax)),
+  )
+  const encode = (light: number) =>
+    light >= 1 ? 255 : light > 0 ? (encoded[(light * tableMax + 0.5) | 0] ?? 0) : 0
+  const [[rr, rg, rb], [gr, gg, gb], [br, bg, bb]] = conversionMatrix({ from: primaries, to: bt709 })
+  const gainOf = isHdr ? hdrGain(space, peakNits || defaultPeakNits) : undefined
+  return (from, to, channels) => {
+    for (let at = 0; at < from.length; at += channels) {
+      const r = linear[(from[at] ?? 0) >> shift] ?? 0
+      const g = linear[(from[at + 1] ?? 0) >> shift] ?? 0
+      const b = linear[(from[at + 2] ?? 0) >> shift] ?? 0
+      const gain = gainOf === undefined ? 1 : gainOf(r, g, b)
+      to[at] = encode(gain * (rr * r + rg * g + rb * b))
+      to[at + 1] = encode(gain * (gr * r + gg * g + gb * b))
+      to[at + 2] = encode(gain * (br * r + bg * g + bb * b))
+      if (channels === 4) to[at + 3] = (from[at + 3] ?? 0) >> (sampleBits - 8)
+    }
+  }
+}
+
+/** PQ and HLG are defined in ITU-R BT.2100. HLG yields scene light from 0 to 1. */
+function toLinear(transfer: Transfer, value: number): number {
+  switch (transfer) {
+    case 'srgb':
+      return value <= 0.04045 ? value / 12.92 : ((value + 0.055) / 1.055) ** 2.4
+    case 'smpte240':
+      return value < 0.0913 ? value / 4 : ((value + 0.1115) / 1.1115) ** (1 / 0.45)
+    case 'smpte428':
+      return (value ** 2.6 * 52.37) / 48
+    case 'pq': {
+      const root = value ** (32 / 2523)
+      const share = (Math.max(0, root - 107 / 128) / (2413 / 128 - (2392 / 128) * root)) ** (8192 / 1305)
+      return (share * 10_000) / whiteNits
+    }
+    case 'hlg':
+      return value <= 0.5 ? value ** 2 / 3 : (Math.exp((value - 0.55991073) / 0.17883277) + 0.28466892) / 12
+    default:
+      return value ** transfer
+  }
+}
+
+function toSrgbCurve(light: number): number {
+  return light <= 0.0031308 ? 12.92 * light : 1.055 * light ** (1 / 2.4) - 0.055
+}
+
+/** Returns the factor for a pixel's linear light. It follows the brightest channel in BT.2020, so that hues stay. */
+function hdrGain({ primaries, transfer }: ColourSpace, peakNits: number) {
+  const [[rr, rg, rb], [gr, gg, gb], [br, bg, bb]] = conversionMatrix({ from: primaries, to: bt2020 })
+  const peak = Math.min(64, Math.max(1, peakNits / whiteNits))
+  const gains = new Float32Array(gainSteps + 1).map((_, step) => {
+    const light = 1 + ((peak - 1) * step) / gainSteps
+    return toneCurve(light, peak) / light
+  })
+  return (r: number, g: number, b: number): number => {
+    const red = rr * r + rg * g + rb * b
+    const green = gr * r + gg * g + gb * b
+    const blue = br * r + bg * g + bb * b
+    // From scene light to display light, with HLG's system gamma of 1.2.
+    const boost =
+      transfer === 'hlg'
+        ? (defaultPeakNits / whiteNits) * Math.max(0, 0.2627 * red + 0.678 * green + 0.0593 * blue) ** 0.2
+        : 1
+    const light = boost * Math.max(red, green, blue)
+    if (peak === 1) return boost
+    if (light >= peak) return boost / light
+    return boost * (gains[light <= 1 ? 0 : Math.round(((light - 1) / (peak - 1)) * gainSteps)] ?? 0)
+  }
+}
+
+/**
+ * The reference white tone mapping of SMPTE ST 2094-50, for light from 1 to `peak`. White is dimmed by up to a half, and a quadratic
+ * Bézier curve fits the highlights into the room above it.
+ */
+function toneCurve(light: number, peak: number): number {
+  const white = 1 - 0.5 * Math.min(1, Math.log(peak) / Math.log(defaultPeakNits / whiteNits))
+  const [controlX, controlY] = [0.35 + 0.65 / white, 0.35 * white + 0.65]
+  const [square, slope] = [1 - 2 * controlX + peak, 2 * (controlX - 1)]
+  const t = light === 1 ? 0 : (2 * (light - 1)) / (slope + Math.sqrt(slope ** 2 + 4 * square * (light - 1)))
+  return (1 - t) ** 2 * white + 2 * t * (1 - t) * controlY + t ** 2
+}

@@ -1,0 +1,119 @@
+// Reads the boxes of AVIF and HEIC files (ISO/IEC 14496-12 and 23008-12). Pure. Damage ends a list early and never throws.
+
+export interface Box {
+  readonly type: string
+  /** A view of the input, without the size and the type. */
+  readonly body: Buffer
+  /** The offset of the box within its parent's body. */
+  readonly start: number
+}
+
+const boxesMax = 4_096
+/** The bytes that precede the children of a box. */
+const preambleBytes: ReadonlyMap<string, number> = new Map([
+  ['meta', 4],
+  ['iref', 4],
+  ['stsd', 8],
+  ['av01', 78],
+])
+const nothing = Buffer.alloc(0)
+
+/** A box that claims more bytes than there are gets the rest. */
+export function boxesIn(bytes: Buffer): Box[] {
+  const boxes: Box[] = []
+  for (let start = 0; start + 8 <= bytes.length && boxes.length < boxesMax; ) {
+    const shortSize = bytes.readUInt32BE(start)
+    const headerBytes = shortSize === 1 ? 16 : 8
+    const size = shortSize === 1 ? uintAt(bytes, start + 8, 8) : shortSize || bytes.length - start
+    if (size < headerBytes) break
+    const type = bytes.toString('latin1', start + 4, start + 8)
+    boxes.push({ type, body: bytes.subarray(start + headerBytes, start + size), start })
+    start += size
+  }
+  return boxes
+}
+
+/** Follows the first box of each type, and returns the body of the last, or of a container its children. Empty if there is none. */
+export function findBox(bytes: Buffer, ...path: string[]): Buffer {
+  return path.reduce(
+    (parent, type) =>
+      boxesIn(parent)
+        .find((box) => box.type === type)
+        ?.body.subarray(preambleBytes.get(type) ?? 0) ?? nothing,
+    bytes,
+  )
+}
+
+/** A big-endian number of up to 8 bytes. Zero if it is out of bounds. */
+export function uintAt(bytes: Buffer, offset: number, sizeBytes: number): number {
+  if (offset + sizeBytes > bytes.length) return 0
+  return bytes.subarray(offset, offset + sizeBytes).reduce((sum, byte) => sum * 256 + byte, 0)
+}
+
+/** The properties of the primary image, followed by those of its first tile if it is a grid. */
+export function primaryProperties(file: Buffer): Box[] {
+  const meta = findBox(file, 'meta')
+  const properties = boxesIn(findBox(meta, 'iprp', 'ipco'))
+  const ipma = findBox(meta, 'iprp', 'ipma')
+  return primaryItems(meta).flatMap((item) =>
+    propertyNumbers(ipma, item).flatMap((number) => properties[number - 1] ?? []),
+  )
+}
+
+/** The first extent of the primary image's coded data, or of its first tile's. */
+export function primaryData(file: Buffer): Buffer {
+  const meta = findBox(file, 'meta')
+  const item = primaryItems(meta).at(-1)
+  const iloc = findBox(meta, 'iloc')
+  const [version = 0, , , , sizes = 0, moreSizes = 0] = iloc
+  const idBytes = version < 2 ? 2 : 4
+  const [offsetBytes, lengthBytes, indexBytes] = [sizes >> 4, sizes & 15, version === 0 ? 0 : moreSizes & 15]
+  let at = 6 + idBytes
+  const next = (sizeBytes: number) => {
+    at += sizeBytes
+    return uintAt(iloc, at - sizeBytes, sizeBytes)
+  }
+  while (at < iloc.length) {
+    const id = next(idBytes)
+    const isInline = version > 0 && (next(2) & 15) === 1
+    at += 2
+    const base = next(moreSizes >> 4)
+    const extents = next(2)
+    if (id === item) {
+      at += indexBytes
+      const data = (isInline ? findBox(meta, 'idat') : file).subarray(base + next(offsetBytes))
+      return data.subarray(0, next(lengthBytes) || data.length)
+    }
+    at += extents * (indexBytes + offsetBytes + lengthBytes)
+  }
+  return nothing
+}
+
+function primaryItems(meta: Buffer): number[] {
+  const pitm = findBox(meta, 'pitm')
+  if (pitm.length === 0) return []
+  const primary = uintAt(pitm, 4, pitm[0] === 0 ? 2 : 4)
+  const idBytes = boxesIn(meta).find(({ type }) => type === 'iref')?.body[0] === 0 ? 2 : 4
+  const tiles = boxesIn(findBox(meta, 'iref')).find(
+    ({ type, body }) => type === 'dimg' && uintAt(body, 0, idBytes) === primary,
+  )
+  return tiles === undefined ? [primary] : [primary, uintAt(tiles.body, idBytes + 2, idBytes)]
+}
+
+/** Counted from 1. */
+function propertyNumbers(ipma: Buffer, item: number): number[] {
+  const idBytes = ipma[0] === 0 ? 2 : 4
+  // The top bit of a number marks the property as essential.
+  const [numberBytes, mask] = uintAt(ipma, 3, 1) & 1 ? [2, 0x7fff] : [1, 0x7f]
+  for (let at = 8; at < ipma.length; ) {
+    const length = uintAt(ipma, at + idBytes, 1)
+    const first = at + idBytes + 1
+    if (uintAt(ipma, at, idBytes) === item)
+      return Array.from(
+        { length },
+        (_, index) => uintAt(ipma, first + index * numberBytes, numberBytes) & mask,
+      )
+    at = first + length * numberBytes
+  }
+  return []
+}
