@@ -16,6 +16,8 @@ export interface LinkRequest {
   readonly method: string
   /** The path at the gateway, not encoded: `/get/1/holidays/a b.jpg`. */
   readonly path: string
+  /** Further parameters that the signature covers, such as those of an image variant: `{ w: '400' }`. Default: none. */
+  readonly query?: Readonly<Record<string, string>> | undefined
   /** The user's name in the shard's ACL. */
   readonly user: string
   /** Whole seconds since 1970. After this time the link is refused. */
@@ -27,22 +29,32 @@ export interface LinkRequest {
 /**
  * Returns the request target, percent-encoded: `/get/1/hi.txt?expires=…&user=…&signature=…`. It does not contain the token.
  * Throws NAME_INVALID, NAME_RESERVED or NAME_TOO_LONG if the path would be changed in transit or cannot lead to a blob, and
- * TypeError for an invalid method or expiry time.
+ * TypeError for an invalid method, query or expiry time.
  */
-export function signLink({ method, path, user, expiresAtSeconds, token }: LinkRequest): string {
+export function signLink({
+  method,
+  path,
+  query: given = {},
+  user,
+  expiresAtSeconds,
+  token,
+}: LinkRequest): string {
   if (!methods.has(method)) throw new TypeError('method: must be GET, HEAD, PUT or POST')
   if (!Number.isInteger(expiresAtSeconds) || expiresAtSeconds < 0 || expiresAtSeconds > expiresAtSecondsMax) {
     throw new TypeError(`expiresAtSeconds: must be a whole number, 0 to ${expiresAtSecondsMax}`)
   }
+  if (['expires', 'user', 'signature'].some((name) => Object.hasOwn(given, name)))
+    throw new TypeError('query: must not have expires, user or signature')
   checkPath(path)
   const parameters: [string, string][] = [
+    ...Object.entries(given),
     ['expires', String(expiresAtSeconds)],
     ['user', user],
   ]
   const key = new Secret(typeof token === 'string' ? token : token.reveal())
   const signature = signText(key, signedText({ method, path, query: parameters }))
   const query = [...parameters, ['signature', signature] as const].map(([name, value]) => {
-    return `${name}=${encodeURIComponent(value)}`
+    return `${encodeURIComponent(name)}=${encodeURIComponent(value)}`
   })
   return `${pathOfName(path.slice(1))}?${query.join('&')}`
 }

@@ -1,5 +1,5 @@
 // `backpack start`: its arguments, its environment and what it prints.
-import { anonymousAccessOf } from '@backpack/cluster-model'
+import { anonymousAccessOf, describePublicVariants } from '@backpack/cluster-model'
 import {
   exitCodes,
   imageArguments,
@@ -163,6 +163,10 @@ function announce(
     return objects.includes('*') ? each.name : objects.map((pattern) => `${each.name}/${pattern}`)
   })
   if (readable.length > 0) printNote(`Readable without a key: ${readable.join(', ')}`)
+  for (const { name, publicVariants } of snapshot.buckets.values()) {
+    const listed = publicVariants && describePublicVariants(publicVariants)
+    if (listed !== undefined) printNote(`Public variants of ${name}, whose originals are private: ${listed}`)
+  }
   if (!snapshot.requiresKeys)
     printNote(
       'No key is set, so the server is open to every program on this machine. BACKPACK_ACCESS_KEY and BACKPACK_SECRET_KEY set one.',

@@ -140,6 +140,46 @@ const etagsCommand: Command = {
   load: async () => (await edits()).runBucketEtags,
 }
 
+const variantsCommand: Command = {
+  usage: 'variants <name> [variants..]',
+  describe: 'Publish image variants of a bucket, and keep its originals private',
+  positionals: {
+    name,
+    variants: {
+      type: 'string',
+      array: true,
+      describe:
+        'Variants that anybody may get: query strings, or names from `sizes` in the image configuration',
+    },
+  },
+  options: {
+    widths: { type: 'string', describe: 'Comma-separated widths that anybody may get, in any format' },
+    qualities: { type: 'string', describe: 'Comma-separated values of q that are allowed with these widths' },
+    ratios: { type: 'string', describe: 'Comma-separated values of ar that are allowed with these widths' },
+    prefix: {
+      type: 'string',
+      describe: 'Publish only variants of the keys that begin with this prefix; can be repeated',
+    },
+    'signed-only': {
+      type: 'boolean',
+      default: false,
+      describe: 'Publish no variant, but let a signed link open exactly one',
+    },
+    off: { type: 'boolean', default: false, describe: 'Give variants the access of their originals again' },
+    ...clusterSecretOption,
+    ...editOptions,
+  },
+  examples: [
+    ['$0 bucket variants photos --widths 400,800 --qualities 75', 'Publish two widths'],
+    [
+      "$0 bucket variants photos 'w=200&h=200&fit=crop' 'fm=jpg&q=90'",
+      'Publish a thumbnail, and a full-size download without metadata',
+    ],
+  ],
+  epilogue: 'Each run replaces the previous lists. The bucket needs a key, and must have no public objects.',
+  load: async () => (await import('../run/bucket-variants.js')).runBucketVariants,
+}
+
 const orphansCommand: Command = {
   usage: 'orphans <name>',
   describe: 'List or delete the parts of multipart uploads that no object is found to use',
@@ -219,6 +259,7 @@ export const bucketCommands: CommandGroup = {
     denyCommand,
     corsCommand,
     etagsCommand,
+    variantsCommand,
     orphansCommand,
     importCommand,
     showCommand,

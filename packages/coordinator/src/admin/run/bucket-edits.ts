@@ -66,10 +66,11 @@ const prefix = z
     /^[^*?/][^*?]*$/,
     'must be the beginning of a key, such as public/, without * or ? or a leading slash',
   )
+export const prefixesArgument = z.preprocess((given) => [given ?? []].flat(), z.array(prefix))
 const userSchema = bucketSchema
   .extend({
     user: z.string(),
-    prefix: z.preprocess((given) => [given ?? []].flat(), z.array(prefix)),
+    prefix: prefixesArgument,
   })
   .refine(({ user, prefix }) => user === anybody || prefix.length === 0, {
     path: ['prefix'],

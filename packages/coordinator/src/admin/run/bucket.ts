@@ -3,6 +3,7 @@ import { parseJson } from '@backpack/system'
 import {
   type ClusterSnapshot,
   describePublicAccess,
+  describePublicVariants,
   formatSize,
   importBuckets,
   type NamedBucket,
@@ -114,9 +115,11 @@ function describeNamed(bucket: NamedBucket) {
 }
 
 function renderNamed(buckets: readonly NamedBucket[]): string[] {
-  const rows = buckets.flatMap(({ name, shards, access, cors, publicAccess }) => {
+  const rows = buckets.flatMap(({ name, shards, access, cors, publicAccess, publicVariants }) => {
     const origins = cors.flatMap((rule) => rule.origins).join(' ') || 'none'
     const grants = publicAccess === undefined ? [] : describePublicAccess(publicAccess)
+    if (publicVariants !== undefined)
+      grants.push(`get only variants: ${describePublicVariants(publicVariants) ?? 'by signed link'}`)
     return [
       ...rowsOf([name, shards.map(({ id }) => id).join(','), origins], access),
       ...grants.map((grant) => ['', '', '', '*', grant, '']),
@@ -226,10 +229,13 @@ export async function runBucketNamespaces(given: unknown): Promise<number> {
 function exposureOf({
   access,
   publicAccess,
+  publicVariants,
 }: NamedBucket): 'open' | 'public-read' | 'partly-public' | 'private' {
   if (access === 'open' || unsignedUsersOf(access, 'write').length > 0) return 'open'
   if (unsignedUsersOf(access, 'unsigned').length > 0 || publicAccess?.objects.includes('*') === true)
     return 'public-read'
+  if (publicVariants !== undefined && describePublicVariants(publicVariants) !== undefined)
+    return 'partly-public'
   return publicAccess !== undefined && describePublicAccess(publicAccess).length > 0
     ? 'partly-public'
     : 'private'

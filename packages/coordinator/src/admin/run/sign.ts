@@ -15,11 +15,12 @@ import {
   urlArgument,
   usageError,
 } from '@backpack/command-line'
-import { signLink } from '../../client/sign-link.js'
-import type { Secret } from '@backpack/protocol'
+import { type LinkRequest, signLink } from '../../client/sign-link.js'
+import { bucketNameRule, isBucketName, type Secret } from '@backpack/protocol'
 import * as z from 'zod'
 import { type ClusterArguments, clusterShape, withCluster } from '../cluster-options.js'
 import { readToken } from '../read-input.js'
+import { variantArgument } from '../variant-argument.js'
 
 const secondsOf: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3600, d: 86_400 }
 const expiresDaysMax = 3650
@@ -39,6 +40,8 @@ const schema = z.object({
     .optional(),
   upload: z.boolean(),
   shard: idTextSchema.optional(),
+  bucket: z.string().refine(isBucketName, `must have ${bucketNameRule}`).optional(),
+  variant: variantArgument.optional(),
   name: z.string('is missing').min(1, 'must not be empty'),
   user: z.string('is missing').min(1, 'must not be empty'),
   expires: expiresArgument,
@@ -52,17 +55,40 @@ type SignArguments = z.output<typeof schema>
 
 export async function runSign(given: unknown): Promise<number | void> {
   const args = parseArguments(schema, given)
-  const { method, path } = targetOf(args)
+  const { method, path, query } = variantTargetOf(args) ?? targetOf(args)
   const token = await tokenFor(args, { writes: method !== 'GET' })
   const expiresAtSeconds = Math.floor(Date.now() / 1000) + args.expires
-  const target = signLink({ method, path, user: args.user, expiresAtSeconds, token })
+  const target = signLink({ method, path, query, user: args.user, expiresAtSeconds, token })
   const link = `${baseOf(args.base)}${target}`
   if (args.json) printJson({ method, link, expiresAt: new Date(expiresAtSeconds * 1000).toISOString() })
   else printLine(link)
 }
 
+type LinkTarget = Pick<LinkRequest, 'method' | 'path' | 'query'>
+
+/** Undefined if the link is not for a variant. */
+function variantTargetOf({
+  bucket,
+  variant,
+  name,
+  shard,
+  upload,
+  method,
+}: SignArguments): LinkTarget | undefined {
+  if (bucket === undefined && variant === undefined) return undefined
+  if (bucket === undefined) throw usageError('bucket: is required for a variant')
+  if (variant === undefined)
+    throw usageError('variant: is required for a bucket; for an original, presign an S3 URL')
+  if (shard !== undefined || upload || method === 'PUT' || method === 'POST')
+    throw usageError('variant: cannot be combined with a shard or an upload')
+  const parameters = variant.includes('=') ? [...new URLSearchParams(variant)] : [['size', variant] as const]
+  const query = Object.fromEntries(parameters)
+  if (Object.keys(query).length < parameters.length) throw usageError('variant: must not repeat a parameter')
+  return { method: 'GET', path: `/${bucket}/${name}`, query }
+}
+
 /** The method and path that the link allows. A link for HEAD is signed as one for GET. */
-function targetOf({ method, upload, shard, name }: SignArguments): { method: string; path: string } {
+function targetOf({ method, upload, shard, name }: SignArguments): LinkTarget {
   const given = method ?? (upload ? 'PUT' : 'GET')
   const writes = given === 'PUT' || given === 'POST'
   if (upload && !writes) throw usageError(`method: an upload needs PUT or POST, not ${given}`)
@@ -86,9 +112,25 @@ async function tokenFor(args: SignArguments, right: { readonly writes: boolean }
   if (args.tokenFile !== undefined) return readToken(args.tokenFile)
   const cluster: ClusterArguments = args
   const snapshot = await withCluster(cluster, readCluster)
+  if (args.bucket !== undefined) return tokenOfBucket(snapshot, args.bucket, args.user)
   return args.shard === undefined
     ? tokenOfAll(snapshot, args.user)
     : tokenOf(shardOf(snapshot, args.shard), args.user, right)
+}
+
+/** Throws CliError if the link would be refused, or could open the original. */
+function tokenOfBucket({ buckets }: ClusterSnapshot, name: string, user: string): Secret {
+  const bucket = buckets.get(name)
+  if (bucket === undefined)
+    throw new CliError(`There is no bucket ${name}; there are ${[...buckets.keys()].join(',') || '(none)'}.`)
+  if (bucket.publicVariants === undefined) {
+    throw new CliError(`In bucket ${name}, a link to a variant can also open the original.`, {
+      advice: `First run: backpack-cluster bucket variants ${name} --signed-only`,
+    })
+  }
+  const entry = typeof bucket.access === 'string' ? undefined : bucket.access.users.get(user)
+  if (entry === undefined) throw new CliError(`Bucket ${name} has no key ${showName(user)}.`)
+  return entry.token
 }
 
 function shardOf({ shards }: ClusterSnapshot, id: string): Shard {

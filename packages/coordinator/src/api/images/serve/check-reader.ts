@@ -1,6 +1,7 @@
 // Resolves an address to a photo, and checks that the sender may read it. Access to an original includes its variants, so a signed
-// link stays valid when variant parameters are added. They may also be covered by the signature.
-import type { ShardAccess } from '@backpack/cluster-model'
+// link stays valid when variant parameters are added. They may also be covered by the signature. In a bucket with
+// `publicVariants`, such a signature, like no signature, gives at most a VariantReading.
+import type { PublicVariants, ShardAccess } from '@backpack/cluster-model'
 import { checkAccess, isPersonal, mayAccess } from '../../auth/check-access.js'
 import { readCredentials } from '../../auth/read-credentials.js'
 import { checkName, ClusterError } from '@backpack/protocol'
@@ -12,7 +13,9 @@ import { isPublic, may } from '../../auth/bucket-rights.js'
 import type { ApiRequest } from '../../common/messages.js'
 import { bucketOfHost, type Target } from '../../common/target.js'
 import type { Core, OriginalAddress } from '../../../core/index.js'
+import type { ImageConfig } from '../config.js'
 import { variantParameters } from '../variant.js'
+import { isSigned } from './requested-variant.js'
 
 export interface ImageRequest extends ApiRequest {
   readonly raw: IncomingMessage
@@ -20,10 +23,32 @@ export interface ImageRequest extends ApiRequest {
   readonly s3Target?: Target | undefined
 }
 
-export interface Reading extends OriginalAddress {
+interface Address extends OriginalAddress {
+  /** What anybody may get of this photo. Undefined if that is nothing, or if its variants have the access of the original. */
+  readonly publicVariants?: PublicVariants | undefined
+}
+
+interface Permission extends Address {
   /** Whether other clients may get a different response. */
   readonly isPersonal: boolean
 }
+
+/** The right to the original and its variants. No response has bytes or metadata of the original without it. */
+export interface ObjectReading extends Permission {
+  readonly right: 'object'
+}
+
+/** The right to the one variant that a signature covers, or to the public ones. */
+export interface VariantReading extends Permission {
+  readonly right: 'signed variant' | 'public variants'
+}
+
+export type Reading = ObjectReading | VariantReading
+
+type Query = Target['parameters']
+
+/** The parameters of a gateway link for an original. */
+const linkParameters: ReadonlySet<string> = new Set(['user', 'expires', 'signature', 'v'])
 
 /** `x-amz-` covers the signature itself and the headers that SDKs move into a link. */
 const getObjectPrefix = /^(?:x-amz-|response-)/i
@@ -35,48 +60,90 @@ const getObjectValues: ReadonlyMap<string, readonly string[]> = new Map([
 ])
 
 /** Throws ACCESS_DENIED, BUCKET_UNKNOWN, BLOB_MISSING, name validation errors, and the errors for a malformed S3 signature. */
-export function checkReader(core: Core, request: ImageRequest, target: Target): Reading {
-  const { access, name, shardId } = addressOf(core, request, target)
+export function checkReader(core: Core, config: ImageConfig, request: ImageRequest, target: Target): Reading {
+  const { access, hasPrivateOriginals, ...address } = addressOf(core, request, target)
   const bare = target.parameters.filter(([each]) => !isVariantParameter(each))
   const asSent = target.parameters.filter(([each]) => each !== 's')
-  const signable = [asSent, bare]
-  const signatures = shardId === undefined ? s3SignaturesOf(request, target, { asSent, bare }) : []
+  const hasVariant = bare.length < asSent.length
+  const signatureOver = address.shardId === undefined ? s3SignatureOf(request, target, asSent) : undefined
   // If the host names a bucket, S3 takes the whole path for a key in that bucket, and the image port does not.
   const isSameObject =
     request.s3Target !== undefined || bucketOfHost(core, request.headers.get('host')) === undefined
-  if (isSameObject && isGetObject(target) && signatures.some((each) => may(access, each, 'read')))
-    return { name, isPersonal: true }
-  const requesterOf = (query: Target['parameters']) => {
+  const isS3Signed = (query: Query) => {
+    const signature = isSameObject && isGetObject(target) ? signatureOver?.(query) : undefined
+    return signature !== undefined && may(access, signature, 'read')
+  }
+  const requesterOf = (query: Query) => {
     const credentials = readCredentials(request.raw, {
       path: request.s3Target === undefined ? target.path : `/${target.bucket}/${target.key}`,
       query: query.length === 0 ? undefined : query,
     })
     return { credentials, right: 'read' } as const
   }
-  const requester = requesterOf(bare)
-  if (!signable.some((query) => mayAccess(access, requesterOf(query)))) checkAccess(access, requester)
-  // At a gateway, `offset` limits a link to a part of the photo.
-  if (target.query.has('offset') && !mayAccess(access, requesterOf([])))
-    throw new ClusterError('ACCESS_DENIED', 'A link with an offset is valid only at a gateway')
-  return { name, shardId, isPersonal: isPersonal(requester.credentials) }
+  const isAllowed = (query: Query) => mayAccess(access, requesterOf(query))
+
+  function readObject(): ObjectReading {
+    if (isS3Signed(asSent) || isS3Signed(bare)) return { ...address, right: 'object', isPersonal: true }
+    const requester = requesterOf(bare)
+    if (!isAllowed(asSent)) checkAccess(access, requester)
+    // At a gateway, `offset` limits a link to a part of the photo.
+    if (target.query.has('offset') && !isAllowed([]))
+      throw new ClusterError('ACCESS_DENIED', 'A link with an offset is valid only at a gateway')
+    return { ...address, right: 'object', isPersonal: isPersonal(requester.credentials) }
+  }
+
+  function readPrivately(): Reading {
+    // Version 2 signs no variant parameter. If it worked, its author would take a link to the original for one to the variant.
+    const isV2Variant = hasVariant && isLinkV2(target)
+    const isLinkToOriginal = bare.every(([name]) => linkParameters.has(name)) && isAllowed(bare)
+    if (isLinkToOriginal || (!isV2Variant && isS3Signed(bare)))
+      return { ...address, right: 'object', isPersonal: true }
+    // A signature does not fix the order of repeated parameters, which decides the variant.
+    const isExact =
+      !isV2Variant && target.query.size === target.parameters.length && !target.query.has('offset')
+    if (isExact && (isS3Signed(asSent) || isAllowed(asSent)))
+      return { ...address, right: 'signed variant', isPersonal: true }
+    const requester = requesterOf(bare)
+    // Refuses a request whose `expires` has passed.
+    checkAccess('open', requester)
+    const permission = { ...address, isPersonal: isPersonal(requester.credentials) }
+    // All buckets share the token, so it must cover the name of the bucket.
+    const isBucketInHost = target.path !== `/${target.bucket}/${target.key}`
+    if (isSigned(config, isBucketInHost ? `/${target.bucket}${request.target}` : request.target))
+      return { ...permission, right: 'signed variant' }
+    if (address.publicVariants !== undefined) return { ...permission, right: 'public variants' }
+    throw new ClusterError(
+      'ACCESS_DENIED',
+      isV2Variant
+        ? 'Signature Version 2 cannot cover a variant: sign the link with Version 4'
+        : 'Access denied: the user lacks permission, or the signature is wrong',
+    )
+  }
+
+  return hasPrivateOriginals ? readPrivately() : readObject()
 }
 
-/** One for each query that may have been signed: with the variant parameters, and without them. */
-function s3SignaturesOf(
+/** Returns the signature on the assumption that it covers a given query. Undefined if the request has none. */
+function s3SignatureOf(
   request: ImageRequest,
   target: Target,
-  { asSent, bare }: Record<'asSent' | 'bare', Target['parameters']>,
-): Signature[] {
+  asSent: Query,
+): ((query: Query) => Signature | undefined) | undefined {
   const nowMs = Date.now()
-  // Version 2 signs no variant parameter. isGetObject() excludes the subresources.
-  if (isLinkV2(target)) return [readLinkV2(request, target, { nowMs, isSubresource: () => false })]
-  const isSigned =
+  if (isLinkV2(target)) {
+    // Version 2 signs no variant parameter. isGetObject() excludes the subresources.
+    const signature = readLinkV2(request, target, { nowMs, isSubresource: () => false })
+    return () => signature
+  }
+  const hasSignature =
     target.query.has('X-Amz-Signature') || request.headers.get('authorization')?.startsWith('AWS4') === true
-  const claim = isSigned ? readClaim(request.headers, target, nowMs) : undefined
-  if (claim === undefined) return []
+  const claim = hasSignature ? readClaim(request.headers, target, nowMs) : undefined
+  if (claim === undefined) return undefined
   // A variant shows the whole photo, so none can be added to a signature for a range.
-  const candidates = claim.signedHeaders.includes('range') ? [asSent] : [asSent, bare]
-  return candidates.map((parameters) => new SignatureV4(claim, request, { ...target, parameters }))
+  return (parameters) =>
+    claim.signedHeaders.includes('range') && parameters.length < asSent.length
+      ? undefined
+      : new SignatureV4(claim, request, { ...target, parameters })
 }
 
 /** `/<bucket>/<name>` as in S3, `/<shard>:<name>` as at a coordinator, or `/get/<shard>/<name>` as at a gateway. */
@@ -84,7 +151,7 @@ function addressOf(
   core: Core,
   { s3Target }: ImageRequest,
   { path, bucket, key }: Target,
-): OriginalAddress & { access: ShardAccess } {
+): Address & { access: ShardAccess; hasPrivateOriginals: boolean } {
   const isBucket = s3Target !== undefined || core.snapshot().buckets.has(bucket)
   const [, shardId, name = ''] = isBucket
     ? []
@@ -94,13 +161,24 @@ function addressOf(
       throw new ClusterError('BLOB_MISSING', 'The address of a photo is /<bucket>/<name> or /<shard>:<name>')
     const photos = core.bucket(bucket)
     const model = photos.model()
-    return { access: isPublic(model, 'getObject', key) ? 'open' : model.access, name: photos.storedName(key) }
+    return {
+      access: isPublic(model, 'getObject', key) ? 'open' : model.access,
+      name: photos.storedName(key),
+      hasPrivateOriginals: model.publicVariants !== undefined,
+      publicVariants: publicVariantsOf(model.publicVariants, key),
+    }
   }
   checkName(name)
   const shard = core.shard(shardId).model()
   if (shard === undefined)
     throw new ClusterError('BLOB_MISSING', `There is no shard ${JSON.stringify(shardId)}`)
-  return { access: shard.access, name, shardId }
+  return { access: shard.access, name, shardId, hasPrivateOriginals: false }
+}
+
+function publicVariantsOf(allowed: PublicVariants | undefined, key: string): PublicVariants | undefined {
+  if (allowed === undefined || allowed.variants.length + allowed.widths.length === 0) return undefined
+  const { prefixes } = allowed
+  return prefixes.length === 0 || prefixes.some((prefix) => key.startsWith(prefix)) ? allowed : undefined
 }
 
 /** Whether a parameter selects a variant, and can therefore be added to a signed link. */

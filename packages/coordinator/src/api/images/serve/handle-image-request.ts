@@ -8,6 +8,7 @@ import {
   uncached,
 } from '@backpack/protocol'
 import { logFailure } from '@backpack/system'
+import assert from 'node:assert'
 import { addCorsHeaders, preflightResponse } from '../../auth/cors.js'
 import type { ResponseHeaders, ApiResponse, ApiRequest } from '../../common/messages.js'
 import { ApiError, apiStatuses } from '../../common/api-error.js'
@@ -17,7 +18,7 @@ import { accepts, type Variant } from '../variant.js'
 import { checkReader, type ImageRequest } from './check-reader.js'
 import { type ResponseContext, originalResponse, variantResponse } from './image-responses.js'
 import type { Core } from '../../../core/index.js'
-import { requestedVariant } from './requested-variant.js'
+import { permittedVariant, withoutDecoderMessage } from './public-variants.js'
 
 /** The original may be replaced while its variant is being generated. */
 const triesMax = 3
@@ -65,21 +66,19 @@ async function read(
   images: ImageContext,
   { request, target }: { request: ImageRequest; target: Target },
 ): Promise<ApiResponse> {
-  const reading = checkReader(core, request, target)
-  const variant = requestedVariant(images.config, request.target, target.query)
+  const reading = checkReader(core, images.config, request, target)
+  const variant = permittedVariant(images.config, reading, { sent: request.target, target })
   for (let tries = 0; tries < triesMax; tries++) {
     const original = await core.variants.findOriginal(reading)
     const responseContext = {
       request,
       original,
-      isPersonal: reading.isPersonal,
+      reading,
       version: target.query.get('v'),
     }
     const isStillThere = async () =>
       (await core.variants.findOriginal(reading)).photo.etag === original.photo.etag
-    const response = await (variant === undefined
-      ? originalResponse(responseContext)
-      : serveVariant(images, responseContext, { size: variant, isStillThere }))
+    const response = await serve(images, responseContext, variant && { size: variant, isStillThere })
     if (response !== undefined) return response
   }
   throw new ClusterError(
@@ -88,11 +87,38 @@ async function read(
   )
 }
 
-/** Undefined if the original was replaced meanwhile. */
+interface VariantRequest {
+  readonly size: Variant
+  readonly isStillThere: () => Promise<boolean>
+}
+
+/** The one place that chooses between a variant and the original. Undefined if the original was replaced meanwhile. */
+async function serve(
+  images: ImageContext,
+  { reading, ...rest }: ResponseContext,
+  wanted: VariantRequest | undefined,
+): Promise<ApiResponse | undefined> {
+  if (reading.right !== 'object') {
+    assert(wanted !== undefined)
+    return serveVariant(images, { ...rest, reading }, wanted).catch((error: unknown) => {
+      throw withoutDecoderMessage(error)
+    })
+  }
+  const responseContext = { ...rest, reading }
+  if (wanted === undefined) return originalResponse(responseContext)
+  try {
+    return await serveVariant(images, responseContext, wanted)
+  } catch (error) {
+    if (codeOf(error) !== 'IMAGE_UNSUPPORTED' || images.config.unresizable === 'refuse') throw error
+    return originalResponse(responseContext)
+  }
+}
+
+/** Responds only with an image that a worker has encoded. Undefined if the original was replaced meanwhile. */
 async function serveVariant(
-  { config, maker }: ImageContext,
+  { maker }: ImageContext,
   responseContext: ResponseContext,
-  { size: variant, isStillThere }: { size: Variant; isStillThere: () => Promise<boolean> },
+  { size: variant, isStillThere }: VariantRequest,
 ): Promise<ApiResponse | undefined> {
   const { original, request } = responseContext
   const { negotiates } = variant
@@ -102,17 +128,12 @@ async function serveVariant(
   const best = acceptsWebp && accepts(accept, 'avif') ? ({ ...variant, format: 'avif' } as const) : undefined
   const stored = best && (await maker.find(original, best))
   if (stored !== undefined) return variantResponse(responseContext, stored, { negotiates, isInterim: false })
-  try {
-    const picture = await maker.get(original, acceptsWebp ? { ...variant, format: 'webp' } : variant)
-    if (picture === undefined || (picture.isNew && !(await isStillThere()))) return undefined
-    return variantResponse(responseContext, picture, {
-      negotiates,
-      isInterim: best !== undefined && maker.makeLater(original, best),
-    })
-  } catch (error) {
-    if (codeOf(error) !== 'IMAGE_UNSUPPORTED' || config.unresizable === 'refuse') throw error
-    return originalResponse(responseContext)
-  }
+  const picture = await maker.get(original, acceptsWebp ? { ...variant, format: 'webp' } : variant)
+  if (picture === undefined || (picture.isNew && !(await isStillThere()))) return undefined
+  return variantResponse(responseContext, picture, {
+    negotiates,
+    isInterim: best !== undefined && maker.makeLater(original, best),
+  })
 }
 
 export function imageErrorResponse(thrown: unknown, request: ApiRequest): ApiResponse {

@@ -19,15 +19,16 @@ import {
 import { addCacheHeaders } from '@backpack/store-client'
 import type { ResponseHeaders, ApiResponse, ApiRequest } from '../../common/messages.js'
 import { type VariantPicture, mayHaveExif } from '../variant-maker.js'
+import type { ObjectReading, Reading } from './check-reader.js'
 import { type Photo, type Original, s3EtagOf, s3ModifiedAtMs } from '../../../core/index.js'
 
 /** How long an image may be cached while its AVIF variant is being generated. */
 const interimSeconds = 60
 
-export interface ResponseContext {
+export interface ResponseContext<Right extends Reading = Reading> {
   readonly request: ApiRequest
   readonly original: Original
-  readonly isPersonal: boolean
+  readonly reading: Right
   /** The `v` of the query. */
   readonly version: string | undefined
 }
@@ -60,8 +61,10 @@ export function variantResponse(
   return { status: 200, headers, body: data }
 }
 
-/** Undefined if it was replaced or deleted meanwhile. */
-export async function originalResponse(responseContext: ResponseContext): Promise<ApiResponse | undefined> {
+/** The only response with bytes or headers of the original, so it takes the right to them. Undefined if it was replaced or deleted meanwhile. */
+export async function originalResponse(
+  responseContext: ResponseContext<ObjectReading>,
+): Promise<ApiResponse | undefined> {
   const { request, original } = responseContext
   const { photo } = original
   const validators = { etag: s3EtagOf(photo), modifiedAtMs: s3ModifiedAtMs(photo) }
@@ -99,7 +102,7 @@ function isUnchanged(conditions: ReadConditions, validators: Validators): boolea
 
 /** A variant may be cached as long as its original. */
 function commonHeaders(
-  { original: { photo, shard }, isPersonal, version }: ResponseContext,
+  { original: { photo, shard }, reading: { isPersonal }, version }: ResponseContext,
   etag: Photo['etag'],
 ): ResponseHeaders {
   const { expiresAtMs, headers: { 'cache-control': own, expires: ownExpires } = {} } = photo

@@ -22,6 +22,7 @@ import {
   s3ModifiedAtMs,
 } from '../../../core/index.js'
 import { verifiedIn } from '../../auth/bucket-rights.js'
+import { linkParametersV2 } from '../../auth/sigv2.js'
 import { noSuchKey, ApiError } from '../../common/api-error.js'
 import { type ResponseHeaders, type ApiResponse, asHeaderValue } from '../../common/messages.js'
 import { wholeNumberIn } from '../../common/target.js'
@@ -45,9 +46,13 @@ const standard = [
 const spellings = new Map(standard.map((name) => [name.toLowerCase(), name]))
 const overriding = new Map(standard.map((name) => [`response-${name.toLowerCase()}`, name]))
 
+/** The parameters of GetObject, and `v`, which only changes how long a response is cached. */
+const knownParameter = /^(?:x-amz-.*|response-.*|x-id|versionId|partNumber|v)$/is
+
 export async function getObject(call: Call): Promise<ApiResponse> {
   const { method, headers } = call.request
   const { key } = call.target
+  refuseVariantLink(call)
   const overrides = overridesOf(call)
   const requested = parseRange(headers.get('range'))
   const bucket = bucketOf(call)
@@ -69,6 +74,22 @@ export async function getObject(call: Call): Promise<ApiResponse> {
     open.body.destroy()
   }
   throw overwritten()
+}
+
+/**
+ * S3 ignores unknown parameters, so a link that was signed for an image variant would open the original. This is an allow-list, so
+ * that it also covers misspelt and future parameters.
+ */
+function refuseVariantLink(call: Call): void {
+  if (call.signature?.claim.isLink !== true) return
+  const [unknown] =
+    call.target.parameters.find(([name]) => !knownParameter.test(name) && !linkParametersV2.has(name)) ?? []
+  if (unknown === undefined || allowedBucket(call).publicVariants === undefined) return
+  throw new ApiError(
+    'AccessDenied',
+    `In this bucket, a link with the parameter ${JSON.stringify(unknown)} does not open the original. ` +
+      'Variants are served by the combined port and by image servers',
+  )
 }
 
 /** Parts are numbered by their position. An object that was not uploaded in parts has one. */

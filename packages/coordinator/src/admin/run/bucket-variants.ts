@@ -1,0 +1,91 @@
+// `bucket variants`: publishes image variants of a bucket, and keeps its originals private.
+import { readCluster, setBucketSettings } from '@backpack/cluster-model'
+import { parseArguments, pathArgument, usageError } from '@backpack/command-line'
+import { HttpNodeClient, queryStoreFeatures } from '@backpack/store-client'
+import * as z from 'zod'
+import { parseVariantText, sideMax } from '../../api/images/variant.js'
+import { clusterSecretOf } from '../cluster-options.js'
+import { examineSecret } from '../doctor/examine-secret.js'
+import { editShape, runEdits } from '../run-edit.js'
+import { variantArgument } from '../variant-argument.js'
+import { prefixesArgument } from './bucket-edits.js'
+
+/** Comma-separated, and the option can be repeated. */
+function listOf<Entry>(entry: z.ZodType<Entry, string>) {
+  const split = (given: unknown) =>
+    [given ?? []].flat().flatMap((text) => String(text as string).split(/\s*,\s*/))
+  return z.preprocess(split, z.array(entry))
+}
+
+function wholeNumbersUpTo(max: number) {
+  const message = `must be whole numbers from 1 to ${max}, separated by commas`
+  return listOf(
+    z.string().regex(/^\d+$/, message).transform(Number).pipe(z.int().min(1, message).max(max, message)),
+  )
+}
+
+const ratio = z.string().refine((text) => {
+  try {
+    return /^[\d.:]+$/.test(text) && Boolean(parseVariantText(`w=100&fit=crop&ar=${text}`))
+  } catch {
+    return false
+  }
+}, 'must be aspect ratios such as 16:9, separated by commas')
+
+const schema = z.object({
+  name: z.string(),
+  variants: z.array(variantArgument).default([]),
+  widths: wholeNumbersUpTo(sideMax),
+  qualities: wholeNumbersUpTo(100),
+  ratios: listOf(ratio),
+  prefix: prefixesArgument,
+  signedOnly: z.boolean(),
+  off: z.boolean(),
+  clusterSecretFile: pathArgument.optional(),
+  ...editShape,
+})
+
+export async function runBucketVariants(given: unknown, signal: AbortSignal): Promise<void> {
+  const { name, variants, widths, qualities, ratios, prefix, signedOnly, off, ...args } = parseArguments(
+    schema,
+    given,
+  )
+  const isListing = variants.length + widths.length > 0
+  if ([isListing, signedOnly, off].filter(Boolean).length !== 1)
+    throw usageError('variants: list some or give --widths; otherwise use either --signed-only or --off')
+  if (widths.length === 0 && qualities.length + ratios.length > 0)
+    throw usageError('widths: is required, because qualities and ratios apply only to the listed widths')
+  if (!isListing && prefix.length > 0) throw usageError('prefix: applies only to listed variants and widths')
+  const publicVariants = off ? undefined : { variants, widths, qualities, ratios, prefixes: prefix }
+  const clusterSecret = await clusterSecretOf(args)
+  return runEdits(args, signal, [
+    async (tree, options) => {
+      const { servers, buckets } = await readCluster(tree)
+      await using client = new HttpNodeClient({ clusterSecret })
+      const [storeFeatures, secret] = await Promise.all([
+        queryStoreFeatures(client, servers.values()),
+        examineSecret([...servers.values()], undefined),
+      ])
+      const report = await setBucketSettings(
+        tree,
+        { name, settings: { publicVariants }, storeFeatures },
+        options,
+      )
+      const warnings = [...report.warnings]
+      if (off && buckets.get(name)?.publicVariants !== undefined)
+        warnings.push(
+          'Signed links to variants can now open their originals, until they expire or their key is revoked',
+        )
+      if (!off && secret.state !== 'ok')
+        warnings.push(
+          'A store has no cluster secret, so anybody who can reach its port can read the originals',
+        )
+      const names = variants.filter((text) => !text.includes('='))
+      if (names.length > 0)
+        warnings.push(
+          `A name has no effect unless the image configuration lists it under sizes: ${names.join(', ')}`,
+        )
+      return { ...report, warnings }
+    },
+  ])
+}

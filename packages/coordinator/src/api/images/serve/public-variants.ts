@@ -1,0 +1,67 @@
+// Decides which variant a reader may get. For strangers, the lists of a bucket replace those of the image configuration. Pure.
+import { noPublicVariants, type PublicVariants } from '@backpack/cluster-model'
+import { ClusterError, codeOf } from '@backpack/protocol'
+import type { ImageConfig } from '../config.js'
+import { keyOf, parseVariantText, type Variant } from '../variant.js'
+import type { Target } from '../../common/target.js'
+import type { Reading } from './check-reader.js'
+import { isListed, parseRequest, requestedVariant } from './requested-variant.js'
+
+/** Undefined for the original, which takes an ObjectReading. Throws ACCESS_DENIED, SIZE_INVALID and SIZE_REFUSED. */
+export function permittedVariant(
+  config: ImageConfig,
+  { right, publicVariants }: Reading,
+  { sent, target }: { readonly sent: string; readonly target: Target },
+): Variant | undefined {
+  if (right === 'object' && publicVariants === undefined) return requestedVariant(config, sent, target.query)
+  const variant = parseRequest(config, target.query)
+  if (variant && publicVariants && isPublicVariant(config, publicVariants, variant)) return variant
+  if (right === 'object') return requestedVariant(config, sent, target.query)
+  if (variant === undefined)
+    throw new ClusterError('ACCESS_DENIED', 'The original is private: request a variant')
+  if (right === 'signed variant') return variant
+  throw variantNotPublic(publicVariants ?? noPublicVariants)
+}
+
+function isPublicVariant({ sizes }: ImageConfig, allowed: PublicVariants, variant: Variant): boolean {
+  return (
+    isListed(allowed, variant) ||
+    allowed.variants.some((text) => {
+      const listed = text.includes('=') ? parseIfValid(text) : sizes.get(text)
+      return listed !== undefined && covers(listed, variant)
+    })
+  )
+}
+
+function variantNotPublic({ variants, widths, qualities, ratios }: PublicVariants): ClusterError {
+  const lists = Object.entries({ w: widths, q: qualities, ar: ratios }).flatMap(([name, values]) =>
+    values.length === 0 ? [] : `${name}=${values.join('|')}`,
+  )
+  const named = variants.map((text) => (text.includes('=') ? text : `size=${text}`))
+  const allowed = [...named, ...(widths.length === 0 ? [] : [lists.join(' with ')])].join(', ')
+  return new ClusterError('SIZE_REFUSED', `Without a valid signature, you can request only ${allowed}`)
+}
+
+/** The message of a decoder can quote the original, so a reader who may not see that gets none. */
+export function withoutDecoderMessage(error: unknown): unknown {
+  const code = codeOf(error)
+  if (code === 'IMAGE_UNSUPPORTED')
+    return new ClusterError(code, 'This file cannot be converted, and its original is private')
+  return error
+}
+
+/** An entry without a format allows every format, as a width does. */
+function covers(listed: Variant, variant: Variant): boolean {
+  const { format, negotiates } = listed
+  return keyOf(listed) === keyOf(format === undefined ? { ...variant, format, negotiates } : variant)
+}
+
+/** A later version may have written an entry that this one cannot read. It allows nothing. */
+function parseIfValid(text: string): Variant | undefined {
+  try {
+    return parseVariantText(text)
+  } catch (error) {
+    if (codeOf(error) === 'SIZE_INVALID') return undefined
+    throw error
+  }
+}
