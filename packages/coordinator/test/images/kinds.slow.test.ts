@@ -66,9 +66,6 @@ test('all kinds look as they do with ImageMagick, and Chromium shows them', {
     }
   }
   console.log(`${Object.keys(kinds).length} kinds, the largest difference is ${worst.toFixed(1)} of 255`)
-  await shell('convert photo.png -resize 128x128! phone.heic')
-  await photos.put('phone.heic', readFileSync(join(cwd, 'phone.heic')))
-  expect(String((await get('/photos/phone.heic?w=10')).body)).toMatch(/HEIC.*IMAGE_UNSUPPORTED/)
 
   const figures = Object.keys(kinds).map(
     (name) => `<figure><img alt="${name}" src="${name}?w=${width}&q=95"><br>${name}</figure>`,

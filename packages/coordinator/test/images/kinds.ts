@@ -79,6 +79,7 @@ export const kinds: Readonly<Record<string, string>> = {
   'adobe-rgb.webp': photo(inProfile('a98')),
   'animated.webp': frames(),
   'plain.avif': photo('-resize 240x'),
+  'phone.heic': photo('-resize 240x'),
   'plain.tif': photo('-compress LZW'),
   'turned.tif': photo('-orient RightTop'),
   '16-bit-prophoto.tif': photo(`-depth 16 ${inProfile('rommrgb')}`),

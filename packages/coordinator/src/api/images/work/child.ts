@@ -1,28 +1,27 @@
 // A child process that handles one image at a time. An image that breaks a decoder cannot affect the daemon.
 import { ClusterError, codeOf, storedVariantBytesMax, messageOf } from '@backpack/protocol'
+import { startMemoryWatch } from './memory-watch.js'
 import type { Job, JobResult } from './worker.js'
 
-const checkEveryMs = 10
+const memoryWatch = startMemoryWatch()
 
-const send = (outcome: JobResult) => process.send?.(outcome)
-
-process.on('message', (job: Job) => void work(job).then(send))
+process.on('message', (job: Job) => void workWithinLimit(job).then((outcome) => process.send?.(outcome)))
 // exit() would wait for the decoder.
 process.on('disconnect', () => process.kill(process.pid, 'SIGKILL'))
 // Ctrl-C and systemd signal all processes, but the daemon still serves its requests.
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => undefined)
 
-async function work(job: Job): Promise<JobResult> {
+async function workWithinLimit(job: Job): Promise<JobResult> {
   const { memoryBytesMax } = job.limits
-  // sharp works in other threads, so this one is free to monitor memory.
-  const watch = setInterval(() => {
-    if (process.memoryUsage.rss() <= memoryBytesMax) return
-    send({
-      code: 'IMAGE_TOO_LARGE',
-      message: `The image needs more than ${memoryBytesMax} bytes of memory`,
-      isSpent: true,
-    })
-  }, checkEveryMs)
+  const setMemoryLimit = await memoryWatch
+  setMemoryLimit(memoryBytesMax)
+  const outcome = await work(job)
+  setMemoryLimit(0)
+  // The memory of WebAssembly never shrinks.
+  return process.memoryUsage.rss() > memoryBytesMax / 2 ? { ...outcome, hasGrown: true } : outcome
+}
+
+async function work(job: Job): Promise<JobResult> {
   try {
     const { render } = await import('./render.js').catch((error: unknown) => {
       throw new ClusterError(
@@ -39,10 +38,8 @@ async function work(job: Job): Promise<JobResult> {
   } catch (error) {
     const code = codeOf(error)
     if (code !== undefined) return { code, message: messageOf(error) }
-    const message = `This is not a complete JPEG, PNG, GIF, WebP, AVIF, TIFF or SVG (${firstLineOf(error)})`
+    const message = `This is not a complete JPEG, PNG, GIF, WebP, AVIF, HEIC, JPEG XL, TIFF, BMP, ICO, SVG or raw file (${firstLineOf(error)})`
     return { code: 'IMAGE_UNSUPPORTED', message }
-  } finally {
-    clearInterval(watch)
   }
 }
 

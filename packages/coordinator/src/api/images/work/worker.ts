@@ -5,6 +5,7 @@ import type { ChildProcess } from 'node:child_process'
 import type { ImageFacts, ImageLimits } from '../../../core/index.js'
 import type { Variant } from '../variant.js'
 import type { Header } from './decode/source.js'
+import { memorySignal } from './memory-watch.js'
 
 /** Memory that a decoder has freed often stays with its process. */
 const jobsMax = 500
@@ -24,33 +25,37 @@ export interface Job {
 
 export type JobOutput = Picture | ImageFacts | Header
 
-export type JobResult =
+export type JobResult = (
   | { readonly result: JobOutput }
-  | { readonly code: ClusterErrorCode; readonly message: string; readonly isSpent?: true }
+  | { readonly code: ClusterErrorCode; readonly message: string }
+) & {
+  /** The process holds so much memory that it should get no further job. */
+  readonly hasGrown?: true
+}
 
 export class Worker {
   #child: ChildProcess | undefined
   #jobs = 0
   #timer: NodeJS.Timeout | undefined
-  #onEnd: ((outcome: JobResult) => void) | undefined
+  #onEnd: ((outcome: JobResult | 'out of memory') => void) | undefined
 
   /** One job at a time. Throws IMAGE_UNSUPPORTED, IMAGE_TOO_LARGE, IMAGE_FAILED and NOT_CONFIGURED. */
   async run(job: Job): Promise<JobOutput> {
-    const { workMs, idleMs } = job.limits
+    const { workMs, idleMs, memoryBytesMax } = job.limits
     const child = (this.#child ??= this.#start())
     clearTimeout(this.#timer)
     this.#timer = setTimeout(() => this.stop(`it took longer than ${workMs} ms`), workMs)
-    const outcome = await new Promise<JobResult>((resolve) => {
+    const outcome = await new Promise<JobResult | 'out of memory'>((resolve) => {
       this.#onEnd = resolve
       if (child.connected) child.send(job)
     })
     clearTimeout(this.#timer)
-    if ('isSpent' in outcome && this.#jobs > 0 && this.#child === child) {
-      // The memory may be left over from earlier images.
-      this.stop()
-      return this.run(job)
+    if (outcome === 'out of memory') {
+      // The memory may have been left over from earlier images.
+      if (this.#jobs > 0) return this.run(job)
+      throw new ClusterError('IMAGE_TOO_LARGE', `The image needs more than ${memoryBytesMax} bytes of memory`)
     }
-    if ('isSpent' in outcome || ++this.#jobs >= jobsMax) this.stop()
+    if (outcome.hasGrown || ++this.#jobs >= jobsMax) this.stop()
     else this.#timer = setTimeout(() => this.stop(), idleMs).unref()
     if ('result' in outcome) return outcome.result
     throw new ClusterError(outcome.code, outcome.message)
@@ -75,7 +80,11 @@ export class Worker {
     const isCurrent = () => this.#child === child
     child.on('message', (outcome: JobResult) => isCurrent() && this.#onEnd?.(outcome))
     child.on('error', ({ message }) => isCurrent() && this.stop(message))
-    child.on('exit', (code, signal) => isCurrent() && this.stop(`its process exited with ${signal ?? code}`))
+    child.on('exit', (code, signal) => {
+      if (!isCurrent()) return
+      if (signal === memorySignal) this.#onEnd?.('out of memory')
+      this.stop(`its process exited with ${signal ?? code}`)
+    })
     this.#jobs = 0
     return child
   }

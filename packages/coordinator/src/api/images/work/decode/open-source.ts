@@ -1,17 +1,53 @@
 // Chooses the decoder for an original by its bytes. A decoder is loaded when it is first needed.
-import { sniff } from '../../sniff.js'
+import { ClusterError } from '@backpack/protocol'
+import { rawTypes, sniff } from '../../sniff.js'
 import { openWithLibvips } from './libvips.js'
 import type { Decoder, Source } from './source.js'
 import type { ImageLimits } from '../../../../core/index.js'
 
-/** By media type, as sniff() returns it. All other files go to libvips. */
+const libvips = async () => openWithLibvips
+const heic = async () => (await import('./heic.js')).openHeic
+
+/** By media type, as sniff() returns it. */
 const decoders: Readonly<Record<string, () => Promise<Decoder>>> = {
-  'image/jpeg': async () => openWithLibvips,
+  'image/jpeg': libvips,
+  'image/png': libvips,
+  'image/gif': libvips,
+  'image/webp': libvips,
+  'image/avif': libvips,
+  'image/tiff': libvips,
+  'image/svg+xml': libvips,
+  'image/heic': heic,
+  'image/heif': heic,
+  'image/jxl': async () => (await import('./jxl.js')).openJxl,
+  'image/bmp': async () => (await import('./bmp.js')).openBmp,
+  'image/x-icon': async () => (await import('./bmp.js')).openIco,
+  ...Object.fromEntries(
+    rawTypes.map((type) => [type, async () => (await import('./raw.js')).rawDecoder(type)]),
+  ),
 }
+
+/** What people call the files that they most often mistake for images. */
+const names: readonly (readonly [RegExp, string])[] = [
+  [/^video\/|^application\/mxf$/, 'a video'],
+  [/^audio\//, 'an audio file'],
+  [/\/pdf$/, 'a PDF document'],
+  [/photoshop$/, 'a Photoshop document'],
+  [/^image\/(?:jp2|jpx|jpm|j2c)$/, 'a JPEG 2000 image'],
+]
 
 /** Throws what a Decoder throws. */
 export async function openSource(original: Buffer, limits: ImageLimits): Promise<Source> {
   const type = await sniff(original)
-  const open = (await decoders[type ?? '']?.()) ?? openWithLibvips
-  return open(original, limits)
+  const load = decoders[type ?? '']
+  if (load !== undefined) return (await load())(original, limits)
+  // libvips recognises a few files that sniff() does not.
+  return openWithLibvips(original, limits).catch((error: unknown) => {
+    if (type === undefined) throw error
+    const [, name = 'a file'] = names.find(([pattern]) => pattern.test(type)) ?? []
+    throw new ClusterError(
+      'IMAGE_UNSUPPORTED',
+      `This is ${name} (${type}), which cannot be resized: upload a JPEG or PNG of it`,
+    )
+  })
 }
