@@ -97,6 +97,15 @@ export interface PublicVariants {
   readonly prefixes: readonly string[]
 }
 
+/** The only files that a bucket accepts, judged by their bytes. */
+export interface AcceptedImages {
+  /** Media types, such as `image/jpeg`. */
+  readonly types: readonly string[]
+  readonly bytesMax: number
+  /** Of all frames together. */
+  readonly pixelsMax: number
+}
+
 export interface Tag {
   readonly key: string
   readonly value: string
@@ -131,6 +140,8 @@ export interface BucketSettings {
   readonly hasObjectTags?: true | undefined
   /** The ETags that new objects have in S3 and the image server. Default: those of the stores, which are opaque. */
   readonly etags?: 'md5' | undefined
+  /** Default: any file. Objects that are stored already are not affected. */
+  readonly acceptedImages?: AcceptedImages | undefined
   readonly publicAccess?: PublicAccess | undefined
   /** While it is set, no original is public, and a signature that covers a variant opens only that variant. */
   readonly publicVariants?: PublicVariants | undefined

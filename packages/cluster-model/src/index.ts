@@ -14,6 +14,7 @@ export { confirmEdits } from './watch/confirm-edits.js'
 export {
   describeAdminFlags,
   describeFlags,
+  type AcceptedImages,
   type AclEntry,
   aclFlags,
   bucketOfName,
@@ -63,7 +64,7 @@ export {
 } from './edit/edit-buckets.js'
 export type { EditOptions, EditReport } from './edit/apply-edit.js'
 export { describePublicVariants, noPublicVariants } from './private-originals.js'
-export { lifecycleLimits, settingsOf } from './schema/bucket-settings.js'
+export { acceptedImageLimits, lifecycleLimits, settingsOf } from './schema/bucket-settings.js'
 export { generateToken } from './edit/plans/access-lists.js'
 export { whyReserved } from './edit/plans/buckets.js'
 export { adoptLocalStores, type LocalStore, setLocalStores } from './edit/edit-local-stores.js'

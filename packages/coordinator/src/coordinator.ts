@@ -12,6 +12,7 @@ import type { NodeBlob } from '@backpack/store-client'
 import type { CombinedListening, CombinedOptions, Listening, ListenOptions } from './api/common/open-port.js'
 import { type GatewaySettings, withSettings } from './api/gateway/gateway-settings.js'
 import type { GatewayListening } from './api/gateway/start-gateway.js'
+import { inspectOnDemand } from './api/images/inspect-on-demand.js'
 import type { ImageContext } from './api/images/open-images.js'
 import {
   type AlarmNews,
@@ -87,6 +88,7 @@ export class Coordinator implements AsyncDisposable {
       const signs = resolved.clusterSecret !== undefined
       const coordinator = new Coordinator(core, { gateway, closers, signs })
       if (resolved.images !== undefined) await coordinator.#openImages(resolved.images)
+      inspectOnDemand(core, () => coordinator.#openImages({}))
       return coordinator
     } catch (error) {
       await closeAll(closers)

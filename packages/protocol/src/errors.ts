@@ -94,7 +94,7 @@ export const clusterErrorCatalogue = {
   LENGTH_MISMATCH: { status: 400 },
   /** The body does not match the checksum that was sent or signed. Nothing was stored. Remedy: Retry the upload. */
   CHECKSUM_MISMATCH: { status: 400 },
-  /** The file is larger than 1 GiB. Remedy: Split the file. */
+  /** The file is larger than 1 GiB, or than its bucket accepts. Remedy: Split or reduce the file. */
   BLOB_TOO_LARGE: { status: 413 },
   /**
    * The upload stalled or fell below the minimum rate. Nothing was stored. See docs/reference/limits.md#connections.
@@ -164,9 +164,9 @@ export const clusterErrorCatalogue = {
   SIZE_INVALID: { status: 400 },
   /** The image configuration does not allow this variant. Remedy: Choose a variant that the message lists, or sign the URL. */
   SIZE_REFUSED: { status: 403 },
-  /** The file is not in a supported image format. Remedy: Request the original. */
+  /** The file is not in a supported image format, or not one that its bucket accepts. Remedy: Request the original, or convert it. */
   IMAGE_UNSUPPORTED: { status: 415 },
-  /** The original or the variant exceeds an image limit. Remedy: Request a smaller variant, or raise the limit. */
+  /** An original, variant or upload exceeds an image limit. Remedy: Use a smaller one, or raise the limit. */
   IMAGE_TOO_LARGE: { status: 422 },
   /** The image worker process timed out or exited. Remedy: Retry. */
   IMAGE_FAILED: { status: 503, retryAfterSeconds: 5 },

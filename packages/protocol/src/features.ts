@@ -10,6 +10,7 @@ export const supportedFeatures = [
   'trailing-metadata',
   'public-access',
   'public-variants',
+  'accepted-images',
 ] as const
 
 export type Feature = (typeof supportedFeatures)[number]

@@ -89,6 +89,18 @@ const lifecycleSchema = z
   .min(1)
   .max(lifecycleLimits.rulesMax)
 
+/** A coordinator holds an image in memory while it is inspected. */
+export const acceptedImageLimits = { bytesMax: 256 * 1024 ** 2, pixelsMax: 10_000_000_000 }
+
+const acceptedImagesSchema = z.object({
+  types: z
+    .array(z.string().regex(/^image\/[a-z0-9.+-]{1,64}$/, 'must be a media type such as image/jpeg'))
+    .min(1)
+    .max(100),
+  bytesMax: z.int().min(1).max(acceptedImageLimits.bytesMax),
+  pixelsMax: z.int().min(1).max(acceptedImageLimits.pixelsMax),
+})
+
 /** All but `cors` are optional: earlier versions do not write them. */
 export const bucketSettingsShape = {
   cors: corsRulesSchema,
@@ -96,6 +108,7 @@ export const bucketSettingsShape = {
   lifecycle: lifecycleSchema.optional(),
   hasObjectTags: z.literal(true).optional(),
   etags: z.literal('md5').optional(),
+  acceptedImages: acceptedImagesSchema.optional(),
   publicAccess: publicAccessSchema.optional(),
   publicVariants: publicVariantsSchema.optional(),
 } satisfies Record<keyof BucketSettings, z.ZodType>

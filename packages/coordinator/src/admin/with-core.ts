@@ -2,6 +2,8 @@
 import { closeAll, type Closer } from '@backpack/cluster-model'
 import { pathArgument, readRedisAccess, redisAccessArguments } from '@backpack/command-line'
 import type * as z from 'zod'
+import { inspectOnDemand } from '../api/images/inspect-on-demand.js'
+import type { ImageContext } from '../api/images/open-images.js'
 import { type CoordinatorOptions, type Core, openCore, resolveOptions } from '../core/index.js'
 import { clusterSecretOf, clusterShape, withCluster } from './cluster-options.js'
 
@@ -33,7 +35,12 @@ export async function withCore<Result>(
         clusterSecret,
         limits: { ...limits, ...options.limits },
       }
-      return await work(await openCore(resolveOptions(given), closers))
+      const core = await openCore(resolveOptions(given), closers)
+      let images: Promise<ImageContext> | undefined
+      const openImages = async () =>
+        (await import('../api/images/open-images.js')).openImages(core, {}, closers)
+      inspectOnDemand(core, () => (images ??= openImages()))
+      return await work(core)
     } finally {
       await closeAll(closers)
     }

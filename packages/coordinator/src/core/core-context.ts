@@ -1,5 +1,5 @@
 // The components of the core. open-core.ts creates them, and each module picks those that it uses, as in ReadContext.
-import type { ClusterTree, ClusterWatch, ServerNode } from '@backpack/cluster-model'
+import type { AcceptedImages, ClusterTree, ClusterWatch, ServerNode } from '@backpack/cluster-model'
 import type { Departures } from '@backpack/http-server'
 import type { NodeClient, StoreRequests } from '@backpack/store-client'
 import type { Readable } from 'node:stream'
@@ -44,7 +44,20 @@ export interface UploadedImage {
   readonly sizeBytes: number
   readonly contentType: string | undefined
   readonly metadata: BlobMetadata | undefined
+  /** If it was measured when its bucket admitted it. */
+  readonly image?: ImageFacts | undefined
 }
+
+export interface UploadToInspect extends Pick<UploadedImage, 'body' | 'sizeBytes'> {
+  readonly bucketName: string
+  readonly accepted: AcceptedImages
+}
+
+/**
+ * Resolves only for an image of an accepted type and within the limit of pixels. Otherwise it throws IMAGE_UNSUPPORTED or
+ * IMAGE_TOO_LARGE, or, if it cannot tell, COORDINATOR_BUSY, IMAGE_FAILED or NOT_CONFIGURED.
+ */
+export type ImageInspector = (upload: UploadToInspect) => Promise<ImageFacts>
 
 export interface UploadWatcher {
   /** The returned metadata includes the image facts. Undefined if it is no picture, or was not measured. Never rejects. */
@@ -54,8 +67,8 @@ export interface UploadWatcher {
 }
 
 export interface CoreContext {
-  /** There is a watcher if the options require processing of uploaded images. */
-  readonly images: { watcher?: UploadWatcher }
+  /** There is a watcher if the options require processing of uploaded images. Without an inspector, no image is admitted. */
+  readonly images: { watcher?: UploadWatcher; inspector?: ImageInspector }
   readonly tree: ClusterTree
   readonly watch: ClusterWatch
   readonly model: ModelVersion

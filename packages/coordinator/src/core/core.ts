@@ -20,7 +20,7 @@ import type {
 import { abortRuleOf, type Expiration, expirationOf } from './bucket/lifecycle/expiration.js'
 import { type BucketRemoval, removeIfEmpty } from './bucket/remove-bucket.js'
 import { type BucketBody, deletePhoto, metadataOfPhoto, putPhoto } from './bucket/objects/write-photo.js'
-import type { UploadWatcher, CoreContext } from './core-context.js'
+import type { CoreContext, ImageInspector, UploadWatcher } from './core-context.js'
 import { handleDelete, type DeleteReceipt } from './delete/handle-delete.js'
 import type { CoordinatorLimits } from './limits.js'
 import {
@@ -162,6 +162,8 @@ export interface Variants {
   readonly store: (original: Original, key: string, variant: StoredVariant) => Promise<boolean>
   /** The watcher gets every upload of a photo from now on. */
   readonly watchUploads: (watcher: UploadWatcher) => void
+  /** The inspector gets the uploads to buckets that accept only images. */
+  readonly inspectUploads: (inspector: ImageInspector) => void
 }
 
 export type BodyReceiver = Pick<
@@ -191,6 +193,9 @@ export function coreOf(context: CoreContext, s3Domains: readonly string[]): Core
       store: (original, key, variant) => storeVariant(context, { original, key }, variant),
       watchUploads: (watcher) => {
         context.images.watcher = watcher
+      },
+      inspectUploads: (inspector) => {
+        context.images.inspector = inspector
       },
     },
     receiver,

@@ -71,6 +71,24 @@ test('a bucket is created, grows, gets users and origins, and is in a copy of th
   )
 })
 
+test('a bucket is restricted to images, and the restriction is shown, saved and removed', async () => {
+  await run('add photos')
+  const { stdout } = await run('accept photos JPG,png image/svg+xml jpeg --max-size 2mb')
+  expect(stdout).toContain('accepts only image/jpeg, image/png, image/svg+xml')
+  expect((await run('show photos')).stdout).toMatch(/photos +image\/jpeg, image\/png, image\/svg\+xml +2/)
+  const file = join(temporaryDirectory(), 'model.json')
+  await cluster.edit((tree) => saveModel(tree, file))
+  await using tree = await FileTree.open({ path: join(temporaryDirectory(), 'tree.json') })
+  await restoreModel(tree, file)
+  expect((await readCluster(tree)).buckets.get('photos')?.acceptedImages).toEqual({
+    types: ['image/jpeg', 'image/png', 'image/svg+xml'],
+    bytesMax: 2 * 1024 ** 2,
+    pixelsMax: 210_000_000,
+  })
+  expect((await run('accept photos --anything')).stdout).toContain('accepts any file')
+  expect((await run('show photos --json')).stdout).not.toContain('acceptedImages')
+})
+
 test('public prefixes are added, shown and removed', async () => {
   const listed = async () => JSON.parse((await run('list --json')).stdout) as unknown
   await run('add photos')
@@ -107,6 +125,10 @@ test('mistakes are refused with their reason', async () => {
     'add My_Photos': 'lowercase letters',
     'grow photos 9': 'no shard "9"',
     'etags fotos md5': 'there are photos',
+    'accept photos': 'list at least one',
+    'accept photos pdf': 'not one of jpeg',
+    'accept photos jpeg --max-size 1gb': 'from 1 byte to',
+    'accept photos jpeg --anything': 'cannot be combined',
     'grow fotos 2': 'there are photos',
     'allow photos writer': 'openssl rand',
     'cors photos example.com': 'https://example.com',

@@ -6,6 +6,7 @@ import type { BucketSettings } from '../../cluster-snapshot.js'
 import { describePublicVariants } from '../../private-originals.js'
 import type { BucketEntry } from '../../schema/acl-schemas.js'
 import { bucketSettingsShape } from '../../schema/bucket-settings.js'
+import { formatSize } from '../../schema/format-size.js'
 import { type GatedRequest, requireFeature } from '../feature-gate.js'
 import type { ClusterModel } from '../read-model.js'
 import { type GrowingRequest, requireBucket, writeBuckets } from './buckets.js'
@@ -51,6 +52,14 @@ const rules: Readonly<Record<keyof PlainSettings, SettingRule>> = {
       return `In bucket ${name}, the originals are private, and ${variants}`
     },
     gate: { feature: 'public-variants', action: 'Separating variants from their originals' },
+  },
+  acceptedImages: {
+    describe: (name, { acceptedImages: accepted }) =>
+      accepted === undefined
+        ? `Bucket ${name} accepts any file`
+        : `Bucket ${name} accepts only ${accepted.types.join(', ')}, up to ${formatSize(accepted.bytesMax)} and ` +
+          `${accepted.pixelsMax} pixels; stored objects are not checked`,
+    gate: { feature: 'accepted-images', action: 'Accepting only images' },
   },
   hasObjectTags: {
     describe: (name) => `The objects of bucket ${name} can have tags`,

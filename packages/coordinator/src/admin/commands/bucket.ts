@@ -180,6 +180,35 @@ const variantsCommand: Command = {
   load: async () => (await import('../run/bucket-variants.js')).runBucketVariants,
 }
 
+const acceptCommand: Command = {
+  usage: 'accept <name> [types..]',
+  describe: 'Make a bucket accept only images, judged by their bytes; replaces the current types and limits',
+  positionals: {
+    name,
+    types: {
+      type: 'string',
+      array: true,
+      describe: 'Any of jpeg, png, gif, webp, avif, heic, tiff, bmp, jxl, ico and svg',
+    },
+  },
+  options: {
+    'max-size': { type: 'string', describe: 'The largest file, up to 256mb; default: 64mb' },
+    'max-pixels': { type: 'string', describe: 'The most pixels of all frames together; default: 210000000' },
+    anything: { type: 'boolean', default: false, describe: 'Accept any file again' },
+    ...clusterSecretOption,
+    ...editOptions,
+  },
+  examples: [
+    [
+      '$0 bucket accept photos jpeg png heic --max-size 20mb',
+      'Refuse other files, and store each image with its true content type',
+    ],
+    ['$0 bucket accept avatars jpeg --max-pixels 4000000', 'Also refuse images of more than 4 megapixels'],
+    ['$0 bucket accept photos --anything', 'Remove the restriction'],
+  ],
+  load: async () => (await import('../run/bucket-accept.js')).runBucketAccept,
+}
+
 const orphansCommand: Command = {
   usage: 'orphans <name>',
   describe: 'List or delete the parts of multipart uploads that no object is found to use',
@@ -260,6 +289,7 @@ export const bucketCommands: CommandGroup = {
     corsCommand,
     etagsCommand,
     variantsCommand,
+    acceptCommand,
     orphansCommand,
     importCommand,
     showCommand,

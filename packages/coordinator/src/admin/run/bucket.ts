@@ -88,7 +88,12 @@ export async function runBucketShow(given: unknown): Promise<number | void> {
       ...(named.length > 0 && { named: named.map(describeNamed) }),
     })
   for (const problem of snapshot.problems) printNote(`Warning: ${showName(problem)}.`)
-  for (const line of [...renderNamed(named), ...renderLifecycle(named), ...renderBuckets(shards, snapshot)])
+  for (const line of [
+    ...renderNamed(named),
+    ...renderAccepted(named),
+    ...renderLifecycle(named),
+    ...renderBuckets(shards, snapshot),
+  ])
     printLine(line)
 }
 
@@ -128,6 +133,17 @@ function renderNamed(buckets: readonly NamedBucket[]): string[] {
   return rows.length === 0
     ? []
     : [...formatTable(['bucket', 'shards', 'origins', 'user', 'may', 'token'], rows), '']
+}
+
+function renderAccepted(buckets: readonly NamedBucket[]): string[] {
+  const rows = buckets.flatMap(({ name, acceptedImages: accepted }) =>
+    accepted === undefined
+      ? []
+      : [[name, accepted.types.join(', '), formatSize(accepted.bytesMax), formatCount(accepted.pixelsMax)]],
+  )
+  return rows.length === 0
+    ? []
+    : [...formatTable(['bucket', 'accepts only', '>max size', '>max pixels'], rows), '']
 }
 
 /** A row for each user. The first one also has the cells of the bucket. */

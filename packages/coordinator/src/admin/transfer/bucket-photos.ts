@@ -35,6 +35,7 @@ const transient: Codes = new Set([
 /** The next photo would fail, too. */
 const permanent: Codes = new Set([
   'BUCKET_UNKNOWN',
+  'NOT_CONFIGURED',
   'NO_WRITABLE_SHARD',
   'OUT_OF_SPACE',
   'SHARD_FULL',
@@ -69,11 +70,13 @@ export class BucketPhotos implements PhotoService, BlobTarget {
   }
 
   adapt(metadata: ObjectMetadata): AdaptedMetadata {
-    const { name, namespace } = this.#bucket.model()
+    const { name, namespace, acceptedImages } = this.#bucket.model()
     // 1.1.0 can serve such a bucket, and would show the date of every imported file as metadata.
     const isDateOnly = (metadata.attributes?.etag ?? metadata.attributes?.tags) === undefined
     const attributes = namespace === name && isDateOnly ? undefined : metadata.attributes
-    return storableMetadata({ ...metadata, attributes }, Date.now())
+    // The bucket finds the type itself. Another one at the source is no reason to store an image again.
+    const contentType = acceptedImages === undefined ? metadata.contentType : undefined
+    return storableMetadata({ ...metadata, contentType, attributes }, Date.now())
   }
 
   head(name: string): Promise<TargetBlob | undefined> {

@@ -50,10 +50,12 @@ function watchUploads(core: Core, { config, pool, maker }: ImageContext): Upload
       const { body, sizeBytes, metadata } = upload
       if (!describe || !mayBePicture(upload)) return undefined
       try {
-        const image = (await pool.run({ isUrgent: true }, async (worker) => {
-          const original = Buffer.isBuffer(body) ? body : await readBytes(await body(), sizeBytes)
-          return worker.run({ original, size: undefined, limits })
-        })) as ImageFacts
+        const image =
+          upload.image ??
+          ((await pool.run({ isUrgent: true }, async (worker) => {
+            const original = Buffer.isBuffer(body) ? body : await readBytes(await body(), sizeBytes)
+            return worker.run({ original, size: undefined, limits })
+          })) as ImageFacts)
         return { image, metadata: withFacts(metadata, image) }
       } catch (err) {
         core.log.info({ err }, 'the dimensions of an upload were not measured')

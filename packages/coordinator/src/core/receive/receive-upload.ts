@@ -8,6 +8,7 @@ import { createHash, hash } from 'node:crypto'
 import type { IncomingMessage } from 'node:http'
 import { setImmediate } from 'node:timers/promises'
 import type { BodyAttributes } from '../object-attributes.js'
+import type { ImageFacts } from '../image-options.js'
 import type { CoordinatorLimits } from '../limits.js'
 import { isForm, openForm } from './form-file.js'
 import { SpoolFile } from './spool-file.js'
@@ -20,8 +21,10 @@ export interface ReceivedBody {
   readonly checksum: string
   /** In hex, if it was computed while the body arrived. */
   readonly md5?: string | undefined
-  /** The type of a file that came in a form. */
+  /** The type of a file that came in a form, or the true type of an admitted image. */
   readonly contentType?: string | undefined
+  /** Only of an admitted image. */
+  readonly image?: ImageFacts | undefined
   /** For an object or a part. A `receive` function adds them. */
   readonly attributes?: BodyAttributes | undefined
   release(): void
@@ -50,6 +53,8 @@ export interface UploadSender extends BodySender {
   readonly onArriving?: ((arriving: ArrivingBody) => void) | undefined
   /** Whether receiveParts() computes `md5`. Default: no. */
   readonly needsMd5?: boolean | undefined
+  /** receiveParts() calls it with the number of bytes so far. It throws to end the upload. */
+  readonly checkSize?: ((sizeBytes: number) => void) | undefined
   /** Default: no. The plain API responds with 411, as in 2013. */
   readonly mayBeEmpty?: boolean | undefined
 }
@@ -132,10 +137,11 @@ export class UploadReceiver {
     source: Uint8Array | AsyncIterable<Uint8Array>,
     sizeBytes: number | undefined,
     needsMd5 = false,
+    checkSize?: UploadSender['checkSize'],
   ): Promise<ReceivedBody> {
     if (!(source instanceof Uint8Array)) {
       this.checkSize(sizeBytes)
-      return this.receiveParts(source, sizeBytes, { client: '', mayBeEmpty: true, needsMd5 })
+      return this.receiveParts(source, sizeBytes, { client: '', mayBeEmpty: true, needsMd5, checkSize })
     }
     this.checkSize(source.byteLength)
     if (sizeBytes !== undefined && sizeBytes !== source.byteLength)
@@ -199,7 +205,7 @@ export class UploadReceiver {
   async receiveParts(
     source: AsyncIterable<Uint8Array>,
     sizeBytes: number | undefined,
-    { client, mayBeEmpty, onArriving, needsMd5 }: Omit<UploadSender, 'silenceMs'>,
+    { client, mayBeEmpty, onArriving, needsMd5, checkSize }: Omit<UploadSender, 'silenceMs'>,
   ): Promise<ReceivedBody> {
     const { memoryBodyBytesMax, blobBytesMax } = this.#limits
     const mayHold = (sizeBytes ?? 0) <= memoryBodyBytesMax && this.#takeMemory(client, memoryBodyBytesMax)
@@ -218,6 +224,7 @@ export class UploadReceiver {
       for await (const chunk of source) {
         receivedBytes += chunk.byteLength
         if (receivedBytes > blobBytesMax) throw this.#tooLarge()
+        checkSize?.(receivedBytes)
         sum = crc32(chunk, sum)
         md5?.update(chunk)
         if (spool === undefined && receivedBytes <= chargedBytes) {

@@ -60,8 +60,12 @@ export interface PutRequest {
   readonly requester?: Requester | undefined
   /** For a caller whose `receive` waits for more than the body, and so starts the deadline itself. It replaces `requester`. */
   readonly deadline?: WriteDeadline | undefined
-  /** Called once, after the upload was admitted. It should pass both arguments on to the receiver. */
-  readonly receive: (onArriving: UploadSender['onArriving'], needsMd5?: boolean) => Promise<ReceivedBody>
+  /** Called once, after the upload was admitted. It should pass its arguments on to the receiver. */
+  readonly receive: (
+    onArriving: UploadSender['onArriving'],
+    needsMd5?: boolean,
+    checkSize?: UploadSender['checkSize'],
+  ) => Promise<ReceivedBody>
   /** The size that the client announced, before the body arrives. */
   readonly announcedBytes?: number | undefined
   readonly contentType: string | undefined
@@ -133,12 +137,16 @@ export async function handlePut(context: UploadContext, request: PutRequest): Pr
     const watcher = request.isInternal === true ? undefined : context.images.watcher
     // The facts of a picture go into its headers, and need the whole body.
     received = await request.receive(watcher === undefined ? onArriving : undefined)
-    const { body, sizeBytes, contentType = request.contentType } = received
+    const { body, sizeBytes, image, contentType = request.contentType } = received
     deadline.start(sizeBytes)
     const given = metadataOf(request, received)
-    const described = watcher && (await watcher.describe({ body, sizeBytes, contentType, metadata: given }))
+    const described =
+      watcher && (await watcher.describe({ body, sizeBytes, contentType, metadata: given, image }))
     const metadata = described?.metadata ?? given
-    if (early.upload?.hasRoomFor(metadata) === false) {
+    if (
+      early.upload !== undefined &&
+      (contentType !== request.contentType || !early.upload.hasRoomFor(metadata))
+    ) {
       early.upload.end()
       early.upload = undefined
     }

@@ -69,8 +69,8 @@ export function uploadOf(
     throw new ApiError('MissingContentLength', 'An upload needs a Content-Length')
   const payload = payloadOf(call, { bytesMax: Number.POSITIVE_INFINITY, algorithm })
   call.core.receiver.checkSize(payload.sizeBytes)
-  const receive: PutRequest['receive'] = async (onArriving, needsMd5) => {
-    const received = await payload.receive(call.core.receiver, onArriving, needsMd5)
+  const receive: PutRequest['receive'] = async (onArriving, needsMd5, checkSize) => {
+    const received = await payload.receive(call.core.receiver, onArriving, needsMd5, checkSize)
     try {
       // The user may have lost the permission while the body was arriving.
       allowedBucket(call)
@@ -161,6 +161,7 @@ class Payload {
     receiver: BodyReceiver,
     onArriving?: UploadSender['onArriving'],
     needsMd5 = false,
+    checkSize?: UploadSender['checkSize'],
   ): Promise<ReceivedBody> {
     const kept = this.#algorithm === 'CRC32' ? undefined : this.#algorithm
     for (const algorithm of [...this.#checks.map((check) => check.algorithm), kept ?? 'CRC32']) {
@@ -177,6 +178,7 @@ class Payload {
             onArriving: kept === undefined ? onArriving : withPlaceholder(onArriving, kept),
             needsMd5: needsMd5 && !this.#digesters.has('MD5'),
             mayBeEmpty: true,
+            checkSize,
           })
         : this.#whole(await holding)
     try {

@@ -1,7 +1,8 @@
 // Receives the parts of an upload, and makes a photo of them without copying any data.
 import { formatChecksum, ClusterError, codeOf, combineChecksums } from '@backpack/protocol'
 import { hash, randomBytes } from 'node:crypto'
-import { folderOfUpload, type BucketWriteScope, storedNameOf } from '../objects/bucket-scope.js'
+import { admitImage, checkAnnounced } from '../objects/admit-image.js'
+import { bucketOf, folderOfUpload, type BucketWriteScope, storedNameOf } from '../objects/bucket-scope.js'
 import type {
   CompletedChecksums,
   CompleteOptions,
@@ -18,6 +19,7 @@ import {
   withQuotes,
   metadataOfPhoto,
   putPhoto,
+  receiverOf,
   requireUncontested,
   type NeedleToWrite,
   writeNeedle,
@@ -25,7 +27,7 @@ import {
 import { findName, liveIn } from '../objects/find-name.js'
 import { walkNames } from '../objects/list-names.js'
 import type { NameQuery } from '../objects/node-pages.js'
-import { listPrefix, type PartList, readPartList, readParts } from '../objects/part-list.js'
+import { listPrefix, type PartList, placeParts, readPartList, readPlacedParts } from '../objects/part-list.js'
 import { mergeAttributes, multipartEtagOf, type ObjectChecksum, s3EtagOf } from '../../object-attributes.js'
 import { listedPhotoOf, pointerHeader, pointerIn, withoutReserved } from '../objects/photo-of.js'
 import { withChecksums } from './part-checksums.js'
@@ -63,7 +65,7 @@ export async function putPart(
   const name = folderOfUpload(scope, upload.uploadId) + id
   const receipt = await writeNeedle(scope, {
     name,
-    body,
+    body: await withinAcceptedSize(scope, { ...upload, number }, { body, sizeBytes }),
     attributes,
     getsEtag,
     sizeBytes,
@@ -71,6 +73,26 @@ export async function putPart(
     preferredShardId,
   })
   return uploadedPartOf({ ...listedPhotoOf(id, receipt.shardId, receipt), number })
+}
+
+/**
+ * Refuses a part that would take its upload beyond the size of an accepted image, with BLOB_TOO_LARGE. Parts that arrive concurrently do
+ * not see each other, so the completion checks the size again.
+ */
+async function withinAcceptedSize(
+  scope: BucketWriteScope,
+  { number, ...upload }: UploadAddress & { readonly number: number },
+  part: Pick<NeedleToWrite, 'body' | 'sizeBytes'>,
+): Promise<NeedleToWrite['body']> {
+  if (bucketOf(scope).acceptedImages === undefined) return part.body
+  // Of the parts with one number, the client may still choose the smallest.
+  const others = new Map<number, number>()
+  for await (const { number: other, sizeBytes } of storedParts(scope, upload, { needs: 'nobody' }))
+    if (other !== number) others.set(other, Math.min(sizeBytes, others.get(other) ?? sizeBytes))
+  const otherBytes = [...others.values()].reduce((sum, sizeBytes) => sum + sizeBytes, 0)
+  const checkSize = (sizeBytes: number) => checkAnnounced(scope, { sizeBytes: otherBytes + sizeBytes })
+  checkSize(part.body instanceof Uint8Array ? part.body.length : (part.sizeBytes ?? 0))
+  return (onArriving, needsMd5) => receiverOf(scope, part)(onArriving, needsMd5, checkSize)
 }
 
 /** See PartUploads.parts(). */
@@ -135,6 +157,11 @@ export async function completeUpload(
       checksum: checksums.ofParts?.values[at],
     })),
   }
+  const { sizeBytes } = whole
+  const body = () =>
+    readPlacedParts(scope, { uploadId, parts: placeParts(list) }, { start: 0, end: sizeBytes - 1 })
+  const admission = await admitImage(scope, { body, sizeBytes, headers: begunOptions.headers })
+  const contentType = admission?.image.type ?? begunOptions.contentType
   const listBytes = Buffer.from(JSON.stringify(list))
   const listId = hash('sha256', listBytes).slice(0, 32)
   const { shardId: preferredShardId } = await writeNeedle(scope, {
@@ -143,18 +170,17 @@ export async function completeUpload(
     preferredShardId: shardOfParts(parts),
   })
   const pointer = { uploadId, listId, ...whole }
-  const { sizeBytes } = whole
   const givenMetadata = {
     headers: { ...withoutReserved(begunOptions.headers), ...pointerHeader(pointer) },
     expiresAtMs,
   }
   const { watcher } = scope.context.images
-  const body = () => readParts(scope, pointer, { start: 0, end: sizeBytes - 1 })
   const described = await watcher?.describe({
     body,
     sizeBytes,
-    contentType: begunOptions.contentType,
+    contentType,
     metadata: givenMetadata,
+    image: admission?.image,
   })
   await recordIntentToComplete(scope, uploadId, await requireOpen(scope, upload))
   // An abort or expiry either shows here, or comes after the intent and leaves the parts alone.
@@ -168,7 +194,7 @@ export async function completeUpload(
   }
   const photo = await putPhoto(
     scope,
-    { name, body: nothing, contentType: begunOptions.contentType, metadata, attributes, preferredShardId },
+    { name, body: nothing, contentType, metadata, attributes, preferredShardId, admission },
     options,
   )
   await markCompleted(scope, upload, { shardId: photo.shardId, version: photo.version, expiresAtMs })

@@ -8,6 +8,7 @@ import {
   versionOfTime,
 } from '@backpack/protocol'
 import { randomBytes } from 'node:crypto'
+import { checkAnnounced } from '../objects/admit-image.js'
 import { prefixOf, type BucketWriteScope, storedNameOf } from '../objects/bucket-scope.js'
 import type {
   InternalOptions,
@@ -58,6 +59,7 @@ export async function beginUpload(
   const upload = { name, uploadId: formatVersion(versionOfTime(nowMs)) + randomBytes(8).toString('hex') }
   const { contentType, attributes } = options
   const metadata = metadataOfPhoto(options)
+  checkAnnounced(scope, { sizeBytes, headers: metadata?.headers })
   const storedOptions = { contentType, ...metadata, attributes }
   // Metadata that the photo cannot store is rejected now, not after all parts have arrived.
   headersToStore({

@@ -119,7 +119,10 @@ export interface PhotoPage {
  */
 export interface Bucket<Body = PhotoBody, Extra = unknown> {
   readonly name: string
-  /** Replaces the photo of this name, wherever it is. Has the guarantees and errors of Coordinator.put(). */
+  /**
+   * Replaces the photo of this name, wherever it is. Has the guarantees and errors of Coordinator.put(). A bucket that accepts
+   * only images also throws IMAGE_UNSUPPORTED, IMAGE_TOO_LARGE, IMAGE_FAILED and NOT_CONFIGURED, here and in `uploads`.
+   */
   put(
     name: string,
     body: Body,

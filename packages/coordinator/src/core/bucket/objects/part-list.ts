@@ -54,10 +54,22 @@ export async function readPartList(
 export async function readParts(
   scope: BucketScope,
   pointer: PartsPointer,
+  range: NonNullable<OpenPhoto['range']>,
+): Promise<Readable> {
+  return readPlacedParts(
+    scope,
+    { uploadId: pointer.uploadId, parts: await placedParts(scope, pointer) },
+    range,
+  )
+}
+
+/** Like readParts(), for a list that need not be stored. */
+export async function readPlacedParts(
+  scope: BucketScope,
+  { uploadId, parts }: { readonly uploadId: string; readonly parts: readonly PlacedPart[] },
   { start, end }: NonNullable<OpenPhoto['range']>,
 ): Promise<Readable> {
-  const folder = folderOfUpload(scope, pointer.uploadId)
-  const parts = await placedParts(scope, pointer)
+  const folder = folderOfUpload(scope, uploadId)
   async function* bodies() {
     for (let at = indexOfByte(parts, start); at < parts.length; at++) {
       const { id, shardId, offset, sizeBytes } = parts[at] as PlacedPart
@@ -90,15 +102,19 @@ export async function placedParts(scope: BucketScope, pointer: PartsPointer): Pr
   const name = folderOfUpload(scope, pointer.uploadId) + listPrefix + pointer.listId
   const cached = scope.context.partLists.get(name)
   if (cached !== undefined) return cached
+  const placed = placeParts(await readPartList(scope, pointer))
+  scope.context.partLists.set(name, placed)
+  return placed
+}
+
+export function placeParts({ parts, checksumAlgorithm: algorithm }: PartList): PlacedPart[] {
   const placed: PlacedPart[] = []
   let offset = 0
-  const { parts, checksumAlgorithm: algorithm } = await readPartList(scope, pointer)
   for (const { id, shardId, sizeBytes, checksum: value } of parts) {
     const checksum = algorithm === undefined || value === undefined ? undefined : { algorithm, value }
     placed.push({ id, shardId, offset, sizeBytes, checksum })
     offset += sizeBytes
   }
-  scope.context.partLists.set(name, placed)
   return placed
 }
 

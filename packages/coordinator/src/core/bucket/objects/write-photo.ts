@@ -10,6 +10,7 @@ import {
   versionBefore,
 } from '@backpack/protocol'
 import type { Predecessor } from '../../placement/choose-shard.js'
+import { type Admission, admitting, checkAnnounced, requireAdmitted } from './admit-image.js'
 import { announceShards, hasUnannouncedShard, isWritable } from './announce-model.js'
 import { bucketOf, type BucketWriteScope, storedNameOf, requireEveryShard } from './bucket-scope.js'
 import type {
@@ -67,16 +68,28 @@ export function metadataOfPhoto(options: PhotoOptions): BlobMetadata | undefined
   return metadata
 }
 
+interface PhotoToWrite extends Omit<NeedleToWrite, 'predecessor' | 'guard' | 'review'> {
+  /** For a multipart photo, whose bytes are not in `body`. */
+  readonly admission?: Admission | undefined
+}
+
 /** See Bucket.put(). */
 export async function putPhoto(
   scope: BucketWriteScope,
-  photo: Omit<NeedleToWrite, 'predecessor' | 'guard' | 'review'>,
+  photo: PhotoToWrite,
   conditions: WriteConditions & InternalOptions,
 ): Promise<ListedPhoto> {
   const { contentType, metadata, attributes, sizeBytes, client } = photo
   const name = storedNameOf(scope, photo.name)
+  const isMultipart = metadata !== undefined && pointerIn(metadata) !== undefined
   const predecessor: Predecessor = { shardId: undefined, version: undefined }
   let before = await findName(scope, name, hasConditions(conditions) ? 'condition' : 'write')
+  // The lookup has made the coordinator catch up with the settings of the bucket.
+  checkAnnounced(scope, { sizeBytes, headers: metadata?.headers })
+  if (isMultipart) requireAdmitted(scope, photo.admission)
+  const receive = isMultipart
+    ? receiverOf(scope, photo)
+    : admitting(scope, receiverOf(scope, photo), metadata?.headers)
   const check = (finding: Finding) => {
     if (guard !== undefined) checkConditions(finding, conditions)
     before = finding
@@ -91,7 +104,7 @@ export async function putPhoto(
   const deadline = new WriteDeadline(scope.context.limits, scope.requester)
   // The lock is taken when the body has arrived, so that a slow client blocks no other writer.
   const receiveAndLock: PutRequest['receive'] = async (_, needsMd5) => {
-    const received = await receiverOf(scope, photo)(undefined, needsMd5)
+    const received = await receive(undefined, needsMd5)
     deadline.start(received.sizeBytes)
     try {
       await guard?.begin(await lockName(scope, name))
@@ -102,14 +115,14 @@ export async function putPhoto(
     }
   }
   try {
-    const body = guard === undefined ? photo.body : receiveAndLock
+    const body = guard === undefined ? receive : receiveAndLock
     const receipt = await writeNeedle(scope, {
       name,
       body,
       contentType,
       metadata,
       attributes,
-      getsEtag: metadata === undefined || pointerIn(metadata) === undefined,
+      getsEtag: !isMultipart,
       sizeBytes,
       client,
       predecessor,
@@ -261,7 +274,7 @@ export function receiverOf(
 ): PutRequest['receive'] {
   return typeof body === 'function'
     ? body
-    : (_, needsMd5) => context.receiver.receiveFrom(body, sizeBytes, needsMd5)
+    : (_, needsMd5, checkSize) => context.receiver.receiveFrom(body, sizeBytes, needsMd5, checkSize)
 }
 
 /** Writes one name in a bucket, be it that of a photo, an upload or a part. Like handlePut(); `headers` include the attributes. */
