@@ -35,6 +35,12 @@ export interface ImageOptions {
    * The widths that clients can request, besides named and signed variants. Default: any dimensions, or none with `tokenFile`.
    */
   readonly widths?: readonly number[] | undefined
+  /** The values of `q` that clients can request with `widths`. Default: none. */
+  readonly qualities?: readonly number[] | undefined
+  /** The proportions, such as `16:9`, that clients can request with `widths`, by `h` or `ar`. Default: none. */
+  readonly aspectRatios?: readonly (string | number)[] | undefined
+  /** Whether an imgix parameter that is not implemented fails with 400. Default: true for `backpack start`, otherwise false. */
+  readonly strict?: boolean | undefined
   /** A file with the token for signed URLs, which can request any variant. */
   readonly tokenFile?: string | undefined
   /** The response for a file that cannot be resized: 415, or the original. Default: `refuse`. */

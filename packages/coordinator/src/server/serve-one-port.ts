@@ -35,7 +35,7 @@ export async function serveOnePort(options: OnePortOptions): Promise<OnePortServ
     const { coordinator } = server
     // The key of the options may have been revoked.
     if (isReachable(host)) refuseOpenServer(host, coordinator.snapshot)
-    const combined = await coordinator.listenCombined({ host, port, ...(tls && { tls }) })
+    const combined = await coordinator.listenCombined({ host, port, strictImages: true, ...(tls && { tls }) })
     const plain =
       plainPort === undefined
         ? undefined

@@ -8,7 +8,8 @@ import { join } from 'node:path'
 import { transformUrl } from 'unpic'
 import { expect, test } from 'vitest'
 import { readImageConfig } from '../../src/api/images/config.js'
-import { keyOf, parseVariant, variantParameters } from '../../src/api/images/variant.js'
+import { implementedNames } from '../../src/api/images/parameters.js'
+import { keyOf, parseQuery } from '../../src/api/images/variant.js'
 import { copyrightIn } from '../../src/api/images/work/copyright.js'
 import { jpegOf, shown, smallImages, takesWebp } from './small-images.js'
 
@@ -33,7 +34,7 @@ test('the parameters mean what they mean at imgix', async () => {
     'size=thumb': 'jpeg 20x20',
     'size=huge': '400 SIZE_INVALID',
     'w=0': '400 SIZE_INVALID',
-    'w=5000&dpr=2': '400 SIZE_INVALID',
+    'w=5000&h=10&dpr=2&fit=scale': 'jpeg 8192x16',
     'w=10&fm=bmp': '400 SIZE_INVALID',
     'w=8000&h=8000&fit=crop': '422 IMAGE_TOO_LARGE',
   }
@@ -135,16 +136,16 @@ test('any query is rejected, or gives a key that stores accept', () => {
     fc.nat(120).map(String),
     fc.constantFrom('crop', 'avif', 'format', '0.1'),
   )
-  const queries = fc.array(fc.tuple(fc.constantFrom(...variantParameters), value), { maxLength: 3 })
+  const queries = fc.array(fc.tuple(fc.constantFrom(...implementedNames), value), { maxLength: 3 })
   const keyOrCode = (pairs: [string, string][]) => {
     try {
-      const size = parseVariant(new Map(pairs))
+      const size = parseQuery(pairs).variant
       return size === undefined ? 'original' : keyOf(size)
     } catch (error) {
       return (error as { code: string }).code
     }
   }
-  const pattern = /^(?:original|SIZE_INVALID|1-\d{1,4}x\d{1,4}-[a-z]+-\d{1,3}\.[a-z]+)$/
+  const pattern = /^(?:original|SIZE_INVALID|1-\d{1,4}x\d{1,4}-[a-z]+-\d{1,3}(?:-[\da-f]{24})?\.[a-z]+)$/
   fc.assert(
     fc.property(queries, (pairs) => pattern.test(keyOrCode(pairs))),
     { numRuns: 2_000, seed: 1 },

@@ -14,7 +14,7 @@ import { type CombinedListening, type CombinedOptions, openPort } from '../commo
 import { sendCode, sendJson, sendThrown, sendWrongMethod } from '../common/responses.js'
 import { serveHttp } from '../common/serve-http.js'
 import { bucketOfHost, parseTarget, subdomainOf, type Target } from '../common/target.js'
-import { type ImageContext, type ImageService, openImageService, variantParameters } from '../images/index.js'
+import { type ImageContext, type ImageService, isImageParameter, openImageService } from '../images/index.js'
 import { endpointOf, handleS3Request, isObjectRead, xmlForm } from '../s3/index.js'
 import type { StatusRoutes } from '../status/status-routes.js'
 
@@ -34,7 +34,7 @@ const statusPaths: ReadonlySet<string> = new Set(['/-/live', '/-/ready', '/-/met
 export async function startCombined(
   core: Core,
   openImages: () => Promise<ImageContext>,
-  { host, port, tls, fastLane = true }: CombinedOptions,
+  { host, port, tls, fastLane = true, strictImages = false }: CombinedOptions,
 ): Promise<CombinedListening> {
   const { log } = core
   const { s3Endpoints } = core.served
@@ -43,7 +43,8 @@ export async function startCombined(
   let status: Promise<StatusRoutes> | undefined
   let endpoint = ''
 
-  const imageService = () => (images ??= openImages().then((opened) => openImageService(core, opened)))
+  const imageService = () =>
+    (images ??= openImages().then((opened) => openImageService(core, opened, { strict: strictImages })))
   const moreMetrics = async () =>
     `\n${(await (await imageService()).renderMetrics({ withProcess: false })).text}`
 
@@ -117,7 +118,7 @@ function apiOf(core: Core, { method, target, host }: RequestLine): Api {
   if ((method !== 'GET' && method !== 'HEAD') || !target.includes('?')) return 's3'
   try {
     const parsed = parseTarget(target, bucketOfHost(core, host))
-    const isResized = parsed.parameters.some(([name]) => variantParameters.has(name) || name === 'size')
+    const isResized = parsed.parameters.some(([name]) => isImageParameter(name) || name === 'size')
     // Only the S3 API can report that there is no such version.
     const isCurrent = ['', 'null'].includes(parsed.query.get('versionId') ?? '')
     return isResized &&

@@ -23,6 +23,8 @@ export interface Listening {
 export interface CombinedOptions extends ListenOptions {
   /** Serves HTTPS with these PEM files, and reloads them when they change. */
   readonly tls?: { readonly certFile: string; readonly keyFile: string } | undefined
+  /** The default of the image option `strict` on this port. Default: false. */
+  readonly strictImages?: boolean | undefined
 }
 
 export interface CombinedListening extends Listening {

@@ -6,6 +6,7 @@ import { parseDuration, parseSize, nearestName, readSecret, withUnit } from '@ba
 import { availableParallelism } from 'node:os'
 import { dirname, resolve } from 'node:path'
 import * as z from 'zod'
+import { readRatio } from './parameters.js'
 import { parseVariantText, sideMax, type Variant } from './variant.js'
 import { type ImageLimits, imageLimits, type ImageOptions } from '../../core/index.js'
 
@@ -13,6 +14,11 @@ export interface ImageConfig {
   readonly sizes: ReadonlyMap<string, Variant>
   /** Undefined: any variant is allowed. */
   readonly widths: readonly number[] | undefined
+  readonly qualities: readonly number[]
+  /** Such as `16:9`. */
+  readonly ratios: readonly string[]
+  /** Undefined: the listener decides. */
+  readonly strict: boolean | undefined
   readonly token: Secret | undefined
   readonly unresizable: 'refuse' | 'original'
   readonly presets: readonly Variant[]
@@ -66,6 +72,8 @@ const nameSchema = z
     'the name must be 1 to 32 letters, digits, hyphens or underscores, such as thumb-2x',
   )
 const variantSchema = z.string('must be a query string such as w=200&h=200&fit=crop')
+const qualityMessage = 'must be a whole number from 1 to 100'
+const ratioSchema = z.union([z.string(), z.number()], 'must be a ratio such as 16:9').transform(String)
 const pathMessage = 'must be the path of a file'
 
 const schema = z.strictObject(
@@ -79,6 +87,11 @@ const schema = z.strictObject(
         'must be a list such as [400, 800]',
       )
       .optional(),
+    qualities: z
+      .array(positiveInteger(qualityMessage).max(100, qualityMessage), 'must be a list such as [75]')
+      .optional(),
+    aspectRatios: z.array(ratioSchema, 'must be a list such as ["1:1", "16:9"]').optional(),
+    strict: z.boolean('must be true or false').optional(),
     tokenFile: z.string(pathMessage).min(1, pathMessage).optional(),
     unresizable: z.enum(['refuse', 'original'], 'must be refuse or original').optional(),
     presets: z
@@ -105,6 +118,7 @@ export async function readImageConfig({ configFile, ...rest }: ImageOptions): Pr
   const locate = (problem: string) =>
     file !== undefined && isInFile(problem) ? file.locate(problem) : problem
   const { sizes, presets, problems } = parseVariants(options)
+  problems.push(...allowListProblems(options))
   const token = await readSecret({ file: options.tokenFile, environment: undefined, noun: 'token' }).catch(
     (error: unknown) => void problems.push(`tokenFile: ${messageOf(error)}`),
   )
@@ -121,7 +135,8 @@ export async function readImageConfig({ configFile, ...rest }: ImageOptions): Pr
       : [],
   )
   const warnings = [...(file?.warnings ?? []), ...tooWide.map(locate)]
-  return { sizes, widths, token, unresizable, presets, describe, limits, warnings }
+  const { qualities = [], aspectRatios: ratios = [], strict } = options
+  return { sizes, widths, qualities, ratios, strict, token, unresizable, presets, describe, limits, warnings }
 }
 
 async function readSettings(file: string) {
@@ -163,6 +178,21 @@ function parseVariants({ sizes: named = {}, presets: listed = [] }: Settings) {
     return []
   })
   return { sizes, presets, problems }
+}
+
+function allowListProblems(settings: Settings): string[] {
+  // Without widths they would restrict nothing.
+  const problems = (['qualities', 'aspectRatios'] as const)
+    .filter((key) => settings[key] !== undefined && settings.widths === undefined)
+    .map((key) => `${key}: needs widths, such as "widths: [400, 800]"`)
+  for (const [index, text] of (settings.aspectRatios ?? []).entries()) {
+    try {
+      readRatio(text, `aspectRatios.${index}:`)
+    } catch (error) {
+      problems.push(messageOf(error))
+    }
+  }
+  return problems
 }
 
 function definedOf(settings: object): object {

@@ -4,9 +4,17 @@ import type { ImageService } from './serve/image-service.js'
 import type { Core } from '../../core/index.js'
 
 export type { ImageContext, ImageService }
-export { variantParameters } from './variant.js'
+export { isImageParameter } from './parameters.js'
 
-export async function openImageService(core: Core, images: ImageContext): Promise<ImageService> {
+/** `strict` applies unless the configuration has that key. */
+export async function openImageService(
+  core: Core,
+  images: ImageContext,
+  { strict }: { readonly strict: boolean },
+): Promise<ImageService> {
   const { ImageService } = await import('./serve/image-service.js')
-  return new ImageService(core, images)
+  return new ImageService(core, {
+    ...images,
+    config: { ...images.config, strict: images.config.strict ?? strict },
+  })
 }

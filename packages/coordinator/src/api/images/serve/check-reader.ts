@@ -14,7 +14,7 @@ import type { ApiRequest } from '../../common/messages.js'
 import { bucketOfHost, type Target } from '../../common/target.js'
 import type { Core, OriginalAddress } from '../../../core/index.js'
 import type { ImageConfig } from '../config.js'
-import { variantParameters } from '../variant.js'
+import { isImageParameter } from '../parameters.js'
 import { isSigned } from './requested-variant.js'
 
 export interface ImageRequest extends ApiRequest {
@@ -183,7 +183,7 @@ function publicVariantsOf(allowed: PublicVariants | undefined, key: string): Pub
 
 /** Whether a parameter selects a variant, and can therefore be added to a signed link. */
 function isVariantParameter(name: string): boolean {
-  return variantParameters.has(name) || name === 'size' || name === 's'
+  return isImageParameter(name) || name === 'size' || name === 's' || name === 'ixlib'
 }
 
 /**

@@ -19,6 +19,7 @@ import { checkReader, type ImageRequest } from './check-reader.js'
 import { type ResponseContext, originalResponse, variantResponse } from './image-responses.js'
 import type { Core } from '../../../core/index.js'
 import { permittedVariant, withoutDecoderMessage } from './public-variants.js'
+import { ignoredHeader } from './requested-variant.js'
 
 /** The original may be replaced while its variant is being generated. */
 const triesMax = 3
@@ -79,7 +80,8 @@ async function read(
     const isStillThere = async () =>
       (await core.variants.findOriginal(reading)).photo.etag === original.photo.etag
     const response = await serve(images, responseContext, variant && { size: variant, isStillThere })
-    if (response !== undefined) return response
+    if (response !== undefined)
+      return { ...response, headers: { ...response.headers, ...ignoredHeader(target.parameters) } }
   }
   throw new ClusterError(
     'COORDINATOR_BUSY',

@@ -13,10 +13,11 @@ export function permittedVariant(
   { right, publicVariants }: Reading,
   { sent, target }: { readonly sent: string; readonly target: Target },
 ): Variant | undefined {
-  if (right === 'object' && publicVariants === undefined) return requestedVariant(config, sent, target.query)
-  const variant = parseRequest(config, target.query)
+  if (right === 'object' && publicVariants === undefined)
+    return requestedVariant(config, sent, target.parameters)
+  const variant = parseRequest(config, target.parameters)
   if (variant && publicVariants && isPublicVariant(config, publicVariants, variant)) return variant
-  if (right === 'object') return requestedVariant(config, sent, target.query)
+  if (right === 'object') return requestedVariant(config, sent, target.parameters)
   if (variant === undefined)
     throw new ClusterError('ACCESS_DENIED', 'The original is private: request a variant')
   if (right === 'signed variant') return variant

@@ -1,46 +1,73 @@
+// Decides which variant a request is for, and whether the site allows it. Pure.
 import { ClusterError } from '@backpack/protocol'
 import { createHash, timingSafeEqual } from 'node:crypto'
 import type { ImageConfig } from '../config.js'
-import { parseVariant, type Variant } from '../variant.js'
+import { type QueryPairs, readRatio } from '../parameters.js'
+import { parseQuery, type Variant } from '../variant.js'
 
-/**
- * Decides whether the site allows the variant that an address requests. Undefined for the original. `target` is as it was sent.
- * Throws SIZE_INVALID and SIZE_REFUSED.
- */
+export interface AllowList {
+  readonly widths: readonly number[]
+  readonly qualities: readonly number[]
+  /** Such as `16:9`. */
+  readonly ratios: readonly string[]
+}
+
+/** Libraries round a height, and then derive the heights for other widths from the rounded one. */
+const heightErrorMax = 1.5
+const ignoredNamesMax = 20
+
+/** Undefined for the original. `target` is as it was sent. Throws SIZE_INVALID and SIZE_REFUSED. */
 export function requestedVariant(
   config: ImageConfig,
   target: string,
-  query: ReadonlyMap<string, string>,
+  query: QueryPairs,
 ): Variant | undefined {
-  const { sizes, widths } = config
+  const { sizes, widths, qualities, ratios } = config
   const variant = parseRequest(config, query)
-  if (variant === undefined || widths === undefined || query.has('size')) return variant
-  if (isListed({ widths }, variant) || isSigned(config, target)) return variant
-  const allowed = `named sizes (${listOf([...sizes.keys()])}), and widths without h and q (${listOf(widths)})`
-  throw new ClusterError('SIZE_REFUSED', `Without a valid signature, you can request only ${allowed}`)
+  if (variant === undefined || widths === undefined || [...sizes.values()].includes(variant)) return variant
+  if (isListed({ widths, qualities, ratios }, variant) || isSigned(config, target)) return variant
+  throw new ClusterError(
+    'SIZE_REFUSED',
+    `Without a valid signature, you can request only named sizes (${listOf([...sizes.keys()])}), and widths (${listOf(widths)}) ` +
+      `with qualities (${listOf(qualities)}) and aspect ratios (${listOf(ratios)})`,
+  )
 }
 
-/** Applies no allow-list. Undefined for the original. Throws SIZE_INVALID. */
-export function parseRequest(
-  { sizes }: ImageConfig,
-  query: ReadonlyMap<string, string>,
-): Variant | undefined {
-  const name = query.get('size')
-  const variant = parseVariant(query)
-  if (name !== undefined) {
-    const named = sizes.get(name)
-    if (named !== undefined && variant === undefined) return named
+/** The variant that a query names or describes, whether it is allowed or not. Undefined for the original. Throws SIZE_INVALID. */
+export function parseRequest({ sizes, strict }: ImageConfig, query: QueryPairs): Variant | undefined {
+  const { variant, isUnspecific, unsupported } = parseQuery(query)
+  if (strict === true && unsupported.length > 0)
     throw new ClusterError(
       'SIZE_INVALID',
-      `size cannot be combined with other parameters, and must be one of: ${listOf([...sizes.keys()])}`,
+      `Backpack does not implement ${listOf(unsupported.slice(0, ignoredNamesMax))}: change the URL, or set "strict: false" in the image configuration`,
     )
-  }
-  return variant
+  const [, name] = [...query].find(([each]) => each === 'size') ?? []
+  if (name === undefined) return variant
+  const named = sizes.get(name)
+  if (named !== undefined && isUnspecific) return named
+  throw new ClusterError(
+    'SIZE_INVALID',
+    `size cannot be combined with other parameters, and must be one of: ${listOf([...sizes.keys()])}`,
+  )
 }
 
-/** Each additional parameter would multiply the number of variants that an anonymous client can generate. */
-export function isListed({ widths }: { readonly widths: readonly number[] }, variant: Variant): boolean {
-  return widths.includes(variant.width ?? 0) && variant.height === undefined && variant.quality === undefined
+/** Admits no edits: each would multiply the number of variants that an anonymous client can generate. */
+export function isListed({ widths, qualities, ratios }: AllowList, variant: Variant): boolean {
+  const { width = 0, height, quality, edits } = variant
+  return (
+    edits === undefined &&
+    widths.includes(width) &&
+    (quality === undefined || qualities.includes(quality)) &&
+    (height === undefined ||
+      ratios.some((ratio) => Math.abs(height - width / readRatio(ratio, 'ratio')) < heightErrorMax))
+  )
+}
+
+/** The header that names what a valid query asks for in vain, if there is any such thing. */
+export function ignoredHeader(query: QueryPairs): Record<string, string> {
+  const { unsupported, inactive } = parseQuery(query)
+  const names = [...unsupported, ...inactive].slice(0, ignoredNamesMax)
+  return names.length === 0 ? {} : { 'x-backpack-ignored': names.join(', ') }
 }
 
 /**

@@ -5,6 +5,7 @@ import { parseVariantText } from '../variant.js'
 import { copyrightIn } from './copyright.js'
 import { openSource } from './decode/open-source.js'
 import type { Source } from './decode/source.js'
+import { editFrames } from './edit-frames.js'
 import type { Job, JobOutput } from './worker.js'
 import { type PicturePlan, planPicture } from './plan-picture.js'
 
@@ -18,10 +19,8 @@ export async function render({ original, size, limits }: Job): Promise<JobOutput
   const { header, metadata } = source
   if (size === 'header') return header
   const plan = planPicture(header, size ?? thumbhashVariant, limits)
-  const { width, height, fit, animated } = plan
-  const scale = Math.max(width / header.width, height / header.height)
-  const image = await source.decode({ animated, scale })
-  image.resize({ width, height, fit, background: plan.format === 'jpeg' ? 'white' : transparent })
+  const { width, height, editing } = plan
+  const image = await (editing === undefined ? resize(source, plan) : editFrames(source, editing, plan))
   if (size === undefined) {
     const pixels = await image.toColourspace('srgb').ensureAlpha().raw().toBuffer()
     const thumbhash = Buffer.from(rgbaToThumbHash(width, height, pixels)).toString('base64')
@@ -32,6 +31,12 @@ export async function render({ original, size, limits }: Job): Promise<JobOutput
   const notice = plan.format === 'gif' ? undefined : copyrightIn(metadata)
   const output = notice === undefined ? image : withCopyright(await pixelsOnly(image, plan, metadata), notice)
   return { contentType: `image/${plan.format}`, data: await encode(output, plan, size.quality).toBuffer() }
+}
+
+async function resize(source: Source, { width, height, fit, format, animated }: PicturePlan): Promise<Sharp> {
+  const scale = Math.max(width / source.header.width, height / source.header.height)
+  const image = await source.decode({ animated, scale })
+  return image.resize({ width, height, fit, background: format === 'jpeg' ? 'white' : transparent })
 }
 
 /**
