@@ -26,3 +26,17 @@ test('the generated tiers cache each format of a variant separately', async () =
     }
   }
 })
+
+test('the cache does not serve an object of one virtual-hosted bucket for another', async () => {
+  const { photos, images } = await smallImages({}, { options: { s3Domains: ['s3.test'] } })
+  await photos.put('cat.jpg', await jpegOf(40, 20))
+  await photos.put('photos/cat.jpg', await jpegOf(10, 10))
+  const cache = await startTier({ tier: 'cache', images: [{ host: '127.0.0.1', port: images.port }] })
+  const { port } = await startTier({ tier: 'frontend', caches: [cache.address] })
+  const at = (Host: string) => shown(send(port, 'GET', '/photos/cat.jpg', { headers: { Host } }))
+  expect([await at('photos.s3.test'), await at('s3.test'), await at('other.s3.test')]).toEqual([
+    'jpeg 10x10',
+    'jpeg 40x20',
+    '404 BUCKET_UNKNOWN',
+  ])
+})

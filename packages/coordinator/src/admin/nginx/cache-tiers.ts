@@ -86,8 +86,9 @@ export function cacheTier(options: NginxOptions): TierText {
         `keys_zone=backpack:${keysBytes(cacheSizeBytes)} max_size=${cacheSizeBytes} inactive=${inactiveDays}d;`,
       ].join(' '),
       'proxy_cache backpack;',
+      // With --s3-domain, an image server takes the bucket from the host name.
       ofImages
-        ? 'proxy_cache_key "$request_uri $backpack_accept $http_origin";'
+        ? 'proxy_cache_key "$host$request_uri $backpack_accept $http_origin";'
         : `proxy_cache_key ${target};`,
       ...block(
         'map $upstream_http_cache_control $backpack_uncached',
