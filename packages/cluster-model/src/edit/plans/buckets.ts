@@ -11,7 +11,12 @@ import { initialUsersOf, refuseExposure, refuseReservedUser, reservedEntryOf } f
 import { type GatedRequest, requireFeature } from '../feature-gate.js'
 import { type ClusterModel, requireInitialised } from '../read-model.js'
 import { type EditPlan, listIds, type PlannedWrite, refuse } from './edit-plan.js'
-import { accessOfEntry, describeAnonymousAccess, withAnonymousAccess } from './public-access.js'
+import {
+  accessOfEntry,
+  describeAnonymousAccess,
+  describeClosing,
+  withAnonymousAccess,
+} from './public-access.js'
 import * as z from 'zod'
 
 const bucketsMax = 1_000
@@ -136,8 +141,7 @@ export function planAllowUser(model: ClusterModel, { name, ...given }: BucketReq
   refuseReservedUser(user)
   const users = new Map(entry.acl.map((each) => [each.user, each])).set(user, checkedUser(given))
   const warnings = []
-  if (entry.acl.length === 0)
-    warnings.push(`Bucket ${name} was open to everybody: now only its users have access`)
+  if (entry.acl.length === 0) warnings.push(describeClosing(name, entry))
   if ((flags & aclFlags.unsigned) !== 0 && (flags & aclFlags.write) !== 0)
     warnings.push(`Everybody can write to bucket ${name} without a signature`)
   return {

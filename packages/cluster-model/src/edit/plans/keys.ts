@@ -6,6 +6,7 @@ import { AccessLists, refuseReservedUser, withEntry } from './access-lists.js'
 import { type BucketModel, requireInitialised } from '../read-model.js'
 import { type EditPlan, refuse } from './edit-plan.js'
 import { requireBucket } from './buckets.js'
+import { describeClosing } from './public-access.js'
 
 export interface CreateKeyRequest {
   readonly accessKey: string
@@ -31,8 +32,8 @@ export function planCreateKey(model: BucketModel, request: CreateKeyRequest): Ed
   }
   const flags = readOnly ? 0 : aclFlags.write
   for (const name of new Set(request.buckets)) {
-    if (requireBucket(model, name).acl.length === 0)
-      warnings.push(`Bucket ${name} was open to everybody: now only its users have access`)
+    const entry = requireBucket(model, name)
+    if (entry.acl.length === 0) warnings.push(describeClosing(name, entry))
     lists.allow(name, { user, token, flags })
     done.push(`Bucket ${name}: ${describeFlags(flags)}`)
   }

@@ -9,6 +9,7 @@ import { type BucketModel, requireInitialised } from '../read-model.js'
 import { type EditPlan, refuse } from './edit-plan.js'
 import { checkKey, warnOfOpenBuckets } from './keys.js'
 import { newBucket } from './buckets.js'
+import { describeClosing } from './public-access.js'
 
 export interface ProvisionRequest extends GatedRequest {
   readonly key?: { readonly accessKey: string; readonly secretKey: Secret } | undefined
@@ -94,10 +95,10 @@ function provisionKey(draft: Draft, key: Key, bucket: string | undefined): void 
 function addAdmin({ lists, done }: Draft, key: Key): void {
   lists.admin = { ...lists.admin, acl: withEntry(lists.admin.acl, { ...key, flags: aclFlags.admin }) }
   done.push(`Created the admin key ${key.user}`)
-  for (const [name, { acl }] of lists.buckets) {
-    if (acl.length > 0) continue
+  for (const [name, entry] of lists.buckets) {
+    if (entry.acl.length > 0) continue
     lists.allow(name, { ...key, flags: aclFlags.write })
-    done.push(`Bucket ${name} was open to everybody: now it needs a key`)
+    done.push(describeClosing(name, entry))
   }
 }
 

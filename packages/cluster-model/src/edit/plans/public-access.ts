@@ -5,6 +5,7 @@ import {
   type AnonymousAccess,
   describePublicAccess,
   joinAccess,
+  noAnonymousAccess,
   sortedPatterns,
 } from '../../anonymous-access.js'
 import { aclFlags, reservedUser } from '../../cluster-snapshot.js'
@@ -72,4 +73,14 @@ export function describeAnonymousAccess(name: string, entry: BucketEntry): strin
   const rights = access.writes ? ['read, list and write everything'] : describePublicAccess(access)
   if (rights.length === 0) return `Bucket ${name} grants no anonymous access`
   return `In bucket ${name}, anybody may ${rights.join(' and ')}`
+}
+
+/** For an open bucket that gets its first user. What a policy or an ACL has granted meanwhile takes effect then. */
+export function describeClosing(name: string, { publicAccess = noAnonymousAccess }: BucketEntry): string {
+  const rights = describePublicAccess(publicAccess).join(' and ')
+  const rest =
+    rights === ''
+      ? 'only its users have access'
+      : `only its users may write, but anybody may still ${rights}. "bucket deny ${name} '*'" ends that`
+  return `Bucket ${name} was open to everybody: now ${rest}`
 }

@@ -1,8 +1,8 @@
 // Bucket policies and ACLs, and what they let anybody do.
-import { allowUser, denyUser, treePaths } from '@backpack/cluster-model'
-import { Secret } from '@backpack/protocol'
+import { addBucket, allowUser, createKey, denyUser, treePaths } from '@backpack/cluster-model'
+import { Secret, supportedFeatures } from '@backpack/protocol'
 import { until } from '@backpack/test-cluster/until'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { sharedFixture } from '../../helpers/shared-fixture.js'
 import { anonymous, type Sent, smallS3 } from '../small-s3.js'
 import { allow, arn, downloadPolicy, policyOf } from './policies.js'
@@ -130,6 +130,57 @@ test('canned ACLs open and close the whole bucket, and leave public prefixes alo
   expect(await allowed()).toBe(1)
   await outcome('PUT /photos?acl', { headers: { 'x-amz-grant-read': `uri="${allUsers}"` } })
   expect(await allowed()).toBe(3)
+})
+
+test.each([{}, { Condition: { StringEquals: { 's3:prefix': ['', 'public/'] } } }])(
+  'writing back the ACL of a bucket that anybody may list opens no object: %j',
+  async (condition) => {
+    const { ask, outcome, anybody } = await withPolicy(
+      policyOf(allow('s3:ListBucket', arn, condition), allow('s3:GetObject', `${arn}/public/*`)),
+    )
+    expect(await outcome('PUT /photos?acl', { body: (await ask('GET /photos?acl')).text })).toBe('200')
+    expect([await anybody('GET /photos/public/a'), await anybody('GET /photos/secret')]).toEqual([
+      '200',
+      denied,
+    ])
+  },
+)
+
+test('while a daemon lacks the feature, public access can be withdrawn but not granted', async () => {
+  const { ask, outcome, anybody, tree } = await withPolicy(downloadPolicy('public/'))
+  const requirements = async () =>
+    (JSON.parse(String((await tree.get(treePaths.bucketsMap))?.data)) as { photos: { requires: string[] } })
+      .photos.requires
+  expect(await requirements()).toContain('public-access')
+  const path = `${treePaths.modelReaders}/old`
+  const features = supportedFeatures.filter((feature) => feature !== 'public-access')
+  await tree.create(path, Buffer.from(JSON.stringify({ hostname: 'two', pid: 8, features })))
+  onTestFinished(async () => void (await tree.remove(path)))
+  expect(await outcome('PUT /photos?policy', { body: downloadPolicy('public/a') })).toBe('204')
+  expect(await outcome('DELETE /photos?policy')).toBe('204')
+  expect(await requirements()).not.toContain('public-access')
+  for (const refused of [
+    await ask('PUT /photos?policy', { body: downloadPolicy('public/') }),
+    await ask('PUT /photos?acl', acl('public-read')),
+    await ask('PUT /gated', acl('public-read')),
+  ])
+    expect(refused.text).toContain('public-access in every daemon. First upgrade process 8 on two')
+  expect([await anybody('GET /photos/public/a'), await outcome('HEAD /gated')]).toEqual([denied, '404'])
+})
+
+test('the first user of an open bucket is told what stays public', async () => {
+  const { outcome, tree, coordinator } = await withPolicy()
+  const token = new Secret('the token of a first user')
+  const edits = {
+    allowed: (name: string) => allowUser(tree, { name, user: 'alma', token, flags: 2 }),
+    keyed: (name: string) => createKey(tree, { accessKey: 'kira', secretKey: token, buckets: [name] }),
+  }
+  for (const [name, edit] of Object.entries(edits)) {
+    await addBucket(tree, { name })
+    await until(() => coordinator.snapshot.buckets.has(name), 'the bucket is known')
+    expect(await outcome(`PUT /${name}?acl`, acl('public-read-write'))).toBe('200')
+    expect((await edit(name)).warnings.join()).toContain('anybody may still read "*" and list "*"')
+  }
 })
 
 test('CreateBucket applies its ACL, or creates nothing', async () => {

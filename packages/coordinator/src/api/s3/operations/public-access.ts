@@ -1,8 +1,13 @@
 // The operations on bucket policies and ACLs. Neither is stored: both are views of what anybody may do in the bucket.
-import { anonymousAccessOf, type NamedBucket, noAnonymousAccess } from '@backpack/cluster-model'
+import {
+  anonymousAccessOf,
+  matchesPattern,
+  type NamedBucket,
+  noAnonymousAccess,
+} from '@backpack/cluster-model'
 import { isUtf8 } from 'node:buffer'
 import { buffer } from 'node:stream/consumers'
-import { isPublic, may } from '../../auth/bucket-rights.js'
+import { may } from '../../auth/bucket-rights.js'
 import { ApiError, noSuchKey } from '../../common/api-error.js'
 import type { ApiResponse } from '../../common/messages.js'
 import { documentOf, uploadOf } from '../body/payload.js'
@@ -86,8 +91,11 @@ export async function putObjectAcl(call: Call): Promise<ApiResponse> {
 /** Of the bucket if `key` is empty. */
 function presentAcl(bucket: NamedBucket, key: string): CannedAcl {
   if (may(bucket.access, undefined, 'write')) return 'public-read-write'
-  const right = key === '' ? 'listObjects' : 'getObject'
-  return may(bucket.access, undefined, right) || isPublic(bucket, right, key) ? 'public-read' : 'private'
+  const { objects, listings } = anonymousAccessOf(bucket)
+  // Tools write back the ACL that they have read, so that of a bucket must not say more than is granted.
+  const isReadable =
+    key === '' ? objects.includes('*') && listings.includes('*') : matchesPattern(objects, key)
+  return isReadable ? 'public-read' : 'private'
 }
 
 async function receivePolicy(call: Call): Promise<string> {
