@@ -116,6 +116,13 @@ test.each<[string, string, Part[], Sent?, string?]>([
   ['two keys', invalid, [['key', 'other'], ...valid()]],
   ['its key after the file', invalid, [...without('key', valid()), ['key', key]]],
   ['a long key', '400 KeyTooLongError', valid({ key: 'a'.repeat(1025) })],
+  [
+    'half a character in its key',
+    invalid,
+    [['key', Buffer.from('\ud800', 'utf16le')], cat],
+    { tamper: replacing('"key"', '"key"\r\nContent-Type: text/plain; charset=utf-16le') },
+    '/inbox',
+  ],
   ['a field outside the policy', denied, [['x-backpack-expire-after', '1s'], ...valid()]],
   ['a header in place of a field', invalid, valid(), { headers: { 'x-backpack-expire-after': '1s' } }],
   ['a missing field', denied, valid({}, [['starts-with', '$x-amz-meta-a', 'b']])],

@@ -88,6 +88,8 @@ function fieldsOf({ fields: given, name: fileName = '' }: FormFile, bucket: stri
 async function uploadOfForm(call: Call, fields: FormFields, bytes: AsyncIterable<Buffer>): Promise<Call> {
   const { core, request, target } = call
   const key = requiredField(fields, 'key')
+  // A part can declare UTF-16.
+  if (!key.isWellFormed()) throw invalidField('key', 'must be well-formed Unicode')
   const signature = signatureOfForm(fields)
   const path = `${target.path.replace(/\/$/, '')}/${key}`
   const upload: Call = {
