@@ -52,7 +52,14 @@ const faults: Record<string, [string, Sent]> = {
   'old link': ['403 AccessDenied', { expiresIn: 60, atMs: Date.now() - 61_000 }],
   'early link': ['403 AccessDenied', { expiresIn: 60, atMs: Date.now() + hourMs }],
   'longer link': ['403 SignatureDoesNotMatch', { expiresIn: 60, ...inTarget('Expires=60', 'Expires=600') }],
-  'endless link': ['403 AccessDenied', { expiresIn: 60, ...inTarget('Expires=60', 'Expires=604801') }],
+  'endless link': [
+    '400 AuthorizationQueryParametersError',
+    { expiresIn: 60, ...inTarget('Expires=60', 'Expires=604801') },
+  ],
+  'negative link': [
+    '400 AuthorizationQueryParametersError',
+    { expiresIn: 60, ...inTarget('Expires=60', 'Expires=-7') },
+  ],
   'link made a copy': [
     '403 AccessDenied',
     { expiresIn: 60, ...adding('x-amz-copy-source', 'photos/secret') },
