@@ -3,10 +3,10 @@ import { childrenOf, quoteEtag, type XmlElement } from '@backpack/protocol'
 import { type ObjectChecksum, type PartsToComplete, s3EtagOf } from '../../../core/index.js'
 import { ApiError } from '../../common/api-error.js'
 import type { RequestHeaders, ApiResponse } from '../../common/messages.js'
-import { encodePath, wholeNumberIn } from '../../common/target.js'
+import { wholeNumberIn } from '../../common/target.js'
 import { algorithms, checksumFields, checksumOf } from '../body/checksums.js'
 import { documentOf } from '../body/payload.js'
-import { bucketOf, type Call } from '../call.js'
+import { bucketOf, type Call, urlOf } from '../call.js'
 import { keptAlive } from '../keep-alive.js'
 import { malformedXml, textOf, fields, xmlResponse } from '../xml.js'
 import { writeConditionsOf } from './conditions.js'
@@ -30,7 +30,7 @@ export async function completeMultipartUpload(call: Call): Promise<ApiResponse> 
 
 async function complete(call: Call, parts: readonly NamedPart[]): Promise<ApiResponse> {
   const { headers } = call.request
-  const { bucket, key, path } = call.target
+  const { bucket, key } = call.target
   let confirmed: readonly ObjectChecksum[] = []
   const checksumsOf = async (upload: PartsToComplete) => {
     checkSize(
@@ -48,13 +48,11 @@ async function complete(call: Call, parts: readonly NamedPart[]): Promise<ApiRes
     expiresAtMs: statedExpiryOf(headers),
   }
   const photo = await bucketOf(call).uploads.complete(uploadAddressOf(call), parts, options)
-  // Libraries store this as the address of the photo. Only its sender gets it, so the headers can be trusted.
-  const scheme = headers.get('x-forwarded-proto') === 'https' ? 'https' : 'http'
   const checksum = checksumOf(photo)
   // A checksum that the client has declared is confirmed even if another one is stored.
   const checksums = confirmed.length === 0 ? [checksum] : confirmed
   const result = {
-    Location: `${scheme}://${headers.get('host') ?? ''}${encodePath(path)}`,
+    Location: urlOf(call),
     Bucket: bucket,
     Key: key,
     ETag: s3EtagOf(photo),
