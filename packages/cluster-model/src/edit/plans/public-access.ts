@@ -76,8 +76,8 @@ export function describeAnonymousAccess(name: string, entry: BucketEntry): strin
 }
 
 /** For an open bucket that gets its first user. What a policy or an ACL has granted meanwhile takes effect then. */
-export function describeClosing(name: string, { publicAccess = noAnonymousAccess }: BucketEntry): string {
-  const rights = describePublicAccess(publicAccess).join(' and ')
+export function describeClosing(name: string, { publicAccess }: BucketEntry): string {
+  const rights = describePublicAccess(publicAccess ?? noAnonymousAccess).join(' and ')
   const rest =
     rights === ''
       ? 'only its users have access'
