@@ -83,12 +83,21 @@ test('an S3 signature grants access only to the same object as at the S3 port', 
   const ofGetObject = [
     'x-id=GetObject&x-amz-checksum-mode=ENABLED',
     'response-content-disposition=attachment&response-content-type=image/jpeg',
-    'versionId=null&partNumber=1',
+    'versionId=null',
     'v=1',
   ]
   for (const query of ofGetObject) expect.soft(await results(query), query).toEqual([200, 200, 200, 200])
   expect.soft(await results('h=10')).toEqual([200, 403, 200, 403])
-  const ofOthers = ['uploadId=1', 'acl', 'tagging', 'attributes', 'future', 'versionId=7', 'partNumber=2']
+  const ofOthers = [
+    'uploadId=1',
+    'acl',
+    'tagging',
+    'attributes',
+    'future',
+    'versionId=7',
+    'partNumber=1',
+    'partNumber=2',
+  ]
   for (const query of ofOthers) expect.soft(await results(query), query).toEqual([403, 403, 403, 403])
   expect.soft(await results('', { range: 'bytes=0-9' })).toEqual([206, 403, 206, 403])
   // At the S3 port this is the key `photos/a` in the bucket `other`.

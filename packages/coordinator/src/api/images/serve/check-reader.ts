@@ -56,7 +56,6 @@ const getObjectPrefix = /^(?:x-amz-|response-)/i
 const getObjectValues: ReadonlyMap<string, readonly string[]> = new Map([
   ['x-id', ['GetObject', 'HeadObject']],
   ['versionId', ['null', '']],
-  ['partNumber', ['1']],
 ])
 
 /** Throws ACCESS_DENIED, BUCKET_UNKNOWN, BLOB_MISSING, name validation errors, and the errors for a malformed S3 signature. */
