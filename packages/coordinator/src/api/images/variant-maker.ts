@@ -54,7 +54,9 @@ export class VariantMaker {
 
   /** Undefined if no reachable node has it in a form that may be served. */
   async find(original: Original, variant: Variant): Promise<VariantPicture | undefined> {
-    const picture = await this.#core.variants.read(original, keyOf(variant), fromStoredVariant)
+    const picture = await this.#core.variants.read(original, keyOf(variant), (stored) =>
+      fromStoredVariant(stored, original),
+    )
     if (picture === undefined) return undefined
     this.counts.found++
     return { contentType: picture.contentType, data: picture.data, isNew: false }
@@ -107,7 +109,11 @@ export class VariantMaker {
     try {
       const picture = await this.#make(original, variant, priority)
       if (picture === undefined) return undefined
-      const isStored = await this.#core.variants.store(original, keyOf(variant), toStoredVariant(picture))
+      const isStored = await this.#core.variants.store(
+        original,
+        keyOf(variant),
+        toStoredVariant(picture, original),
+      )
       this.counts.made++
       if (!isStored) this.#recordFailure(idOf(original, variant), undefined)
       return { ...picture, isNew: true }
@@ -155,19 +161,28 @@ export function mayHaveExif({ contentType, data }: Picture): boolean {
   return name !== undefined && data.includes(name)
 }
 
+/** Whether version 1.1.0 may have rendered it wrongly: the colours of AVIF, the preview of a raw file, the text of an SVG. */
+function mayHaveWrongVariants({ photo }: Original): boolean {
+  return /\b(?:avif|svg|tiff?|dng|nef|arw|cr2|pef|srw)(?:$|[+;\n])/i.test(
+    `${photo.contentType}\n${photo.name}`,
+  )
+}
+
 /** Returns a newly rendered variant in the form in which it is stored. */
-export function toStoredVariant(picture: Picture): Picture {
-  return mayHaveExif(picture) ? { ...picture, contentType: picture.contentType + metadataMark } : picture
+export function toStoredVariant(picture: Picture, original: Original): Picture {
+  return mayHaveExif(picture) || mayHaveWrongVariants(original)
+    ? { ...picture, contentType: picture.contentType + metadataMark }
+    : picture
 }
 
 /**
  * Decides which stored variants may be served. Version 1.1.0 copied the EXIF thumbnail of the original into a variant, so one
- * with EXIF is served only if its stored content type marks it as built from the allow-list. See docs/design/formats/variants.md. Returns
- * undefined if the variant must be regenerated.
+ * with EXIF is served only if its stored content type marks it as built from the allow-list. The same mark is required of
+ * originals that it rendered wrongly. See docs/design/formats/variants.md. Returns undefined if the variant must be regenerated.
  */
-export function fromStoredVariant(stored: Picture): Picture | undefined {
+export function fromStoredVariant(stored: Picture, original: Original): Picture | undefined {
   const { contentType, data } = stored
   if (contentType.endsWith(metadataMark))
     return { contentType: contentType.slice(0, -metadataMark.length), data }
-  return mayHaveExif(stored) ? undefined : stored
+  return mayHaveExif(stored) || mayHaveWrongVariants(original) ? undefined : stored
 }

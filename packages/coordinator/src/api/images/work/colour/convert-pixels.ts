@@ -7,7 +7,6 @@ const whiteNits = 203
 const defaultPeakNits = 1_000
 /** The tables have 14 bits, which is enough for an 8-bit result. */
 const tableMax = 2 ** 14 - 1
-const gainSteps = 1_024
 
 /** Takes RGB or RGBA samples, and writes as many 8-bit samples. */
 export type PixelConverter = (from: Uint8Array | Uint16Array, to: Uint8Array, channels: number) => void
@@ -70,10 +69,7 @@ function toSrgbCurve(light: number): number {
 function hdrGain({ primaries, transfer }: ColourSpace, peakNits: number) {
   const [[rr, rg, rb], [gr, gg, gb], [br, bg, bb]] = conversionMatrix({ from: primaries, to: bt2020 })
   const peak = Math.min(64, Math.max(1, peakNits / whiteNits))
-  const gains = new Float32Array(gainSteps + 1).map((_, step) => {
-    const light = 1 + ((peak - 1) * step) / gainSteps
-    return toneCurve(light, peak) / light
-  })
+  const toneGain = toneMapping(peak)
   return (r: number, g: number, b: number): number => {
     const red = rr * r + rg * g + rb * b
     const green = gr * r + gg * g + gb * b
@@ -83,21 +79,23 @@ function hdrGain({ primaries, transfer }: ColourSpace, peakNits: number) {
       transfer === 'hlg'
         ? (defaultPeakNits / whiteNits) * Math.max(0, 0.2627 * red + 0.678 * green + 0.0593 * blue) ** 0.2
         : 1
-    const light = boost * Math.max(red, green, blue)
-    if (peak === 1) return boost
-    if (light >= peak) return boost / light
-    return boost * (gains[light <= 1 ? 0 : Math.round(((light - 1) / (peak - 1)) * gainSteps)] ?? 0)
+    return boost * toneGain(boost * Math.max(red, green, blue))
   }
 }
 
 /**
- * The reference white tone mapping of SMPTE ST 2094-50, for light from 1 to `peak`. White is dimmed by up to a half, and a quadratic
- * Bézier curve fits the highlights into the room above it.
+ * The reference white tone mapping of SMPTE ST 2094-50, as a factor. White is dimmed by up to a half, and a quadratic Bézier curve fits
+ * the light between white and `peak` into the room above it.
  */
-function toneCurve(light: number, peak: number): number {
+function toneMapping(peak: number): (light: number) => number {
+  if (peak === 1) return () => 1
   const white = 1 - 0.5 * Math.min(1, Math.log(peak) / Math.log(defaultPeakNits / whiteNits))
   const [controlX, controlY] = [0.35 + 0.65 / white, 0.35 * white + 0.65]
   const [square, slope] = [1 - 2 * controlX + peak, 2 * (controlX - 1)]
-  const t = light === 1 ? 0 : (2 * (light - 1)) / (slope + Math.sqrt(slope ** 2 + 4 * square * (light - 1)))
-  return (1 - t) ** 2 * white + 2 * t * (1 - t) * controlY + t ** 2
+  return (light) => {
+    if (light <= 1) return white
+    if (light >= peak) return 1 / light
+    const t = (2 * (light - 1)) / (slope + Math.sqrt(slope * slope + 4 * square * (light - 1)))
+    return ((1 - t) * ((1 - t) * white + 2 * t * controlY) + t * t) / light
+  }
 }
