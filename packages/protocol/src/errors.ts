@@ -160,7 +160,7 @@ export const clusterErrorCatalogue = {
   /** A part other than the last is too small. Remedy: Send larger parts. */
   PART_TOO_SMALL: { status: 400 },
   // images
-  /** An image parameter is malformed, or the named variant does not exist. Remedy: Correct the query. */
+  /** An image parameter is malformed or not implemented, or the named variant does not exist. Remedy: Correct the query. */
   SIZE_INVALID: { status: 400 },
   /** The image configuration does not allow this variant. Remedy: Choose a variant that the message lists, or sign the URL. */
   SIZE_REFUSED: { status: 403 },

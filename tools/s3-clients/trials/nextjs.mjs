@@ -4,6 +4,7 @@ import { getSignedUrl } from '@aws-sdk/s3-request-presigner'
 import { getImageProps } from 'next/image.js'
 import assert from 'node:assert/strict'
 import { POST } from '../app/api/uploads/route.js'
+import { bannerOf } from '../app/banner.js'
 import { upload } from '../app/upload.js'
 import config from '../next.config.mjs'
 import { s3 } from '../s3.mjs'
@@ -28,4 +29,5 @@ for (const src of [publicUrl, await getSignedUrl(s3, new GetObjectCommand({ Buck
   const [single, double] = props.srcSet.split(', ').map((candidate) => candidate.split(' ')[0])
   await assertWidth(single, 128)
   await assertWidth(double, 256)
+  await assertWidth(bannerOf(src), 300)
 }

@@ -21,6 +21,8 @@ test('backpack start serves the thumbnails of the guide to images', async () => 
 
 test.each(['nextjs', 'express'])('the guide %s uploads a photo and displays its thumbnail', async (name) => {
   const reader = await Reader.start(`guides/${name}.md`)
+  mkdirSync(join(reader.home, 'app/node_modules'), { recursive: true })
+  symlinkSync(workspaceRoot, join(reader.home, 'app/node_modules/backpack'))
   expect(await reader.type(`${node} trials/run.mjs ${name}`)).toContain(`passed: ${name}`)
 })
 

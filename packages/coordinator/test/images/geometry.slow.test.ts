@@ -1,6 +1,7 @@
 // Crops, rotations and the other edits, made by the image server and by ImageMagick.
 // @module-tag imagemagick
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
+import * as fc from 'fast-check'
 import { execFile } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -8,6 +9,9 @@ import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import sharp, { type Sharp } from 'sharp'
 import { expect, test } from 'vitest'
+import { parseVariantText } from '../../src/api/images/variant.js'
+import { planGeometry } from '../../src/api/images/work/plan-geometry.js'
+import { imageLimits } from '../../src/core/image-options.js'
 import { shown, smallImages } from './small-images.js'
 
 /** 1,200 × 1,600. */
@@ -31,8 +35,7 @@ const commands = {
   'w=200&rot=90&rot-type=pivot&flip=h': '-resize 150x -flop -rotate -90',
   'w=150&rot=90': '-resize 200x -rotate -90 +repage -gravity center -extent 150x200',
   'w=150&rot=20': '-resize 150x -distort SRT 1.3957,-20',
-  'w=100&h=50&rot=20&fit=crop&crop=top':
-    '-resize 300x -distort SRT 1.3957,-20 -crop 300x150+0+0 -resize 100x',
+  'w=200&h=100&rot=20&fit=crop&crop=top': '-resize 200x -distort SRT 1.3957,-20 -crop 200x100+0+0',
   'w=230&rot=30&rot-type=pivot&bg=red':
     '-resize 150x -background red -rotate -30 +repage -gravity center -extent 230x248',
   'w=150&blur=30': '-resize 150x -blur 0x3',
@@ -137,4 +140,38 @@ test('a part of a vector image is drawn sharply, and extreme edits stay within t
     'w=2000&fit=clip&blur=10': '422 IMAGE_TOO_LARGE',
   }))
     expect.soft(await shown(get(`/photos/face.jpg?${query}`)), query).toBe(result)
+})
+
+test('any combination of edits gives an image of the planned size', async () => {
+  const { photos, get } = await smallImages()
+  const sizes = { 'wide.png': [61, 7], 'tall.jpg': [30, 97], 'dot.png': [1, 1] } as const
+  const small = (name: keyof typeof sizes) => sharp(face).resize(...sizes[name])
+  await photos.put(
+    'wide.png',
+    await small('wide.png').ensureAlpha(0.5).toColourspace('rgb16').png().toBuffer(),
+  )
+  await photos.put('tall.jpg', await small('tall.jpg').toColourspace('b-w').jpeg().toBuffer())
+  await photos.put('dot.png', await small('dot.png').png().toBuffer())
+  const side = fc.constantFrom('1', '2', '0.3', '13', '150')
+  const parameters = fc.record(
+    {
+      ...{ w: side, h: side, 'max-h': fc.constantFrom('1', '20'), ar: fc.constantFrom('16:9', '1:30') },
+      fit: fc.constantFrom('crop', 'min', 'clip', 'fill', 'fillmax', 'clamp', 'scale', 'facearea'),
+      crop: fc.constantFrom('bottom,right', 'entropy', 'focalpoint'),
+      'fp-z': fc.constantFrom('1.5', '100'),
+      rect: fc.constantFrom('0,0,1,1', 'center,bottom,0.5,5'),
+      rot: fc.constantFrom('0.01', '45', '90', '-100'),
+      'rot-type': fc.constant('pivot'),
+      ...{ flip: fc.constant('hv'), bg: fc.constantFrom('8f00', 'red'), blur: fc.constantFrom('1', '500') },
+    },
+    { requiredKeys: [] },
+  )
+  const names = fc.constantFrom(...(Object.keys(sizes) as (keyof typeof sizes)[]))
+  const property = fc.asyncProperty(names, parameters, async (name, given) => {
+    const query = new URLSearchParams({ ...given, fm: 'png' }).toString()
+    const header = { type: '', width: sizes[name][0], height: sizes[name][1], frames: 1, hasAlpha: false }
+    const { width, height } = planGeometry(header, parseVariantText(query), imageLimits.madePixelsMax)
+    expect(await shown(get(`/photos/${name}?${query}`))).toBe(`png ${width}x${height}`)
+  })
+  await fc.assert(property, { numRuns: 40, seed: 1 })
 })

@@ -25,6 +25,20 @@ test('without options it lists at once, and stores, resizes and deletes a photo'
   expect(await keys(bucket)).toEqual([])
 })
 
+test('it rejects an image parameter that is not implemented, unless it is told to name it only', async () => {
+  const outcomes = []
+  for (const images of [undefined, { strict: false }]) {
+    const { bucket, status, request } = await started({ images })
+    await status('PUT', `/${bucket}/cat.jpg`, await jpegOf(80, 60))
+    const response = await request('GET', `/${bucket}/cat.jpg?px=10`)
+    outcomes.push([response.status, response.headers.get('x-backpack-ignored')])
+  }
+  expect(outcomes).toEqual([
+    [400, null],
+    [200, 'px'],
+  ])
+})
+
 test.each([
   ['closes it', 'await backpack[Symbol.asyncDispose](); await backpack.close()'],
   ['exits without closing it', 'process.exit(0)'],

@@ -65,6 +65,7 @@ export type ParameterName = keyof typeof parameters
 export type Values = { [Name in ParameterName]?: ReturnType<(typeof parameters)[Name]['read']> }
 
 const table = Object.entries<Parameter<unknown>>(parameters)
+export const parameterNames = Object.keys(parameters) as readonly ParameterName[]
 /** The names of the implemented parameters, with their aliases. */
 export const implementedNames: readonly string[] = table.flatMap(([name, { aliases = [] }]) => [
   name,
