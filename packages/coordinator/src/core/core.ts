@@ -292,7 +292,8 @@ class BucketPhotos implements CoreBucket {
 
   #create<Result>({ attributes }: InternalOptions, write: () => Promise<Result>): Promise<Result> {
     const scope = this.#scope
-    return whileOpen(scope, attributes?.tags === undefined ? write : () => allowTags(scope).then(write))
+    const isGated = (attributes?.tags ?? attributes?.etag ?? attributes?.modifiedAtMs) !== undefined
+    return whileOpen(scope, isGated ? () => allowTags(scope).then(write) : write)
   }
 
   setTags(name: string, tags: Tags | undefined, { client }: Pick<BodyOptions, 'client'> = {}) {

@@ -1,7 +1,16 @@
 // Tagging rewrites a needle. It must never revive or overwrite an object, nor cost it its parts or its earlier versions.
-import { setShardWritable } from '@backpack/cluster-model'
+import {
+  closeAll,
+  type Closer,
+  makeFolder,
+  setBucketSettings,
+  setShardWritable,
+  treePaths,
+} from '@backpack/cluster-model'
 import { until } from '@backpack/test-cluster/until'
-import { expect, test } from 'vitest'
+import { hash } from 'node:crypto'
+import { expect, onTestFinished, test } from 'vitest'
+import { openCore, resolveOptions } from '../../src/core/index.js'
 import { heldCluster } from './held-cluster.js'
 
 const tagging = (value: string) =>
@@ -72,4 +81,60 @@ test('a multipart object in a read-only shard is tagged in another, and keeps it
   const isMarked = async () => (await stores.get(shardId === '1' ? 'b' : 'a')?.read(marker)) !== undefined
   await until(isMarked, 'cleanup has checked the parts')
   expect(await ask('GET film')).toEqual(before)
+})
+
+test('removing tags is not acknowledged while only an unreachable node has them', async () => {
+  const { open, unreachable } = await heldCluster({ 1: ['a', 'b'] })
+  const first = await open()
+  await first.ask('PUT cat', {}, 'cat')
+  unreachable.add('b')
+  expect(await first.status('PUT cat?tagging', {}, tagging('expire'))).toBe(200)
+  unreachable.clear()
+  unreachable.add('a')
+  expect(await (await open()).status('DELETE cat?tagging')).toBe(503)
+})
+
+test('removing tags outranks a tagging that is still in flight', async () => {
+  const { open, hold, expireLocks } = await heldCluster({ 1: ['a', 'b'] })
+  const [paused, other] = [await open(), await open()]
+  await other.ask('PUT cat', {}, 'cat')
+  const versionNow = async () => (await other.coordinator.bucket('photos').head('cat'))?.version ?? ''
+  const before = await versionNow()
+  const held = hold('a', 'b')
+  const late = paused.status('PUT cat?tagging', {}, tagging('expire'))
+  const release = await held
+  await expireLocks()
+  expect(await other.status('DELETE cat?tagging')).toBe(204)
+  // The late write has the version before plus 2.
+  expect(BigInt(`0x${await versionNow()}`) - BigInt(`0x${before}`)).toBe(4n)
+  release('lose')
+  await late
+})
+
+test('undelete restores the MD5 ETag and the tags', async () => {
+  const { open, tree } = await heldCluster({ 1: ['a', 'b'] })
+  const { ask, coordinator } = await open()
+  await setBucketSettings(tree, { name: 'photos', settings: { etags: 'md5' } })
+  await until(() => coordinator.snapshot.buckets.get('photos')?.etags === 'md5', 'the change is known')
+  await ask('PUT cat', {}, 'cat')
+  await ask('PUT cat?tagging', {}, tagging('v'))
+  await ask('DELETE cat')
+  await coordinator.bucket('photos').undelete('cat')
+  expect(await ask('GET cat')).toEqual({ status: 200, etag: `"${hash('md5', 'cat')}"`, text: 'cat' })
+  expect((await ask('GET cat?tagging')).text).toContain('<Value>v<')
+})
+
+test('a bucket of 1.1.0 gets imported ETags and dates only when every daemon supports them', async () => {
+  const { tree, cluster } = await heldCluster({ 1: ['a'] })
+  const closers: Closer[] = []
+  onTestFinished(() => closeAll(closers))
+  const core = await openCore(resolveOptions({ cluster: tree, queue: cluster.queue }), closers)
+  const put = (attributes: object) => core.bucket('photos').put('cat', Buffer.from('cat'), { attributes })
+  const reader = `${treePaths.modelReaders}/old`
+  await makeFolder(tree, treePaths.modelReaders)
+  await tree.create(reader, Buffer.from('{"hostname":"two","pid":8,"features":[]}'), { ephemeral: true })
+  for (const attributes of [{ etag: 'imported' }, { modifiedAtMs: 1 }])
+    await expect(put(attributes)).rejects.toMatchObject({ code: 'EDIT_REFUSED' })
+  await tree.remove(reader)
+  expect((await put({ etag: 'imported' })).attributes).toEqual({ etag: 'imported' })
 })

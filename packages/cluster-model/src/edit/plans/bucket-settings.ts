@@ -63,7 +63,7 @@ const rules: Readonly<Record<keyof PlainSettings, SettingRule>> = {
   },
   hasObjectTags: {
     describe: (name) => `The objects of bucket ${name} can have tags`,
-    gate: { feature: 'object-tags', action: 'Tagging an object' },
+    gate: { feature: 'object-tags', action: 'Tagging an object, or importing its ETag,' },
   },
 }
 

@@ -29,12 +29,14 @@ const transient: Codes = new Set([
   'NODES_AWAY',
   'NO_NODE_TOOK_IT',
   'QUEUE_AWAY',
+  'TREE_AWAY',
   'COORDINATOR_BUSY',
   'NOTHING_FITS',
 ])
 /** The next photo would fail, too. */
 const permanent: Codes = new Set([
   'BUCKET_UNKNOWN',
+  'EDIT_REFUSED',
   'NOT_CONFIGURED',
   'NO_WRITABLE_SHARD',
   'OUT_OF_SPACE',

@@ -36,10 +36,7 @@ const triesMax = 5
 export async function retagPhoto(scope: BucketWriteScope, retagging: Retagging): Promise<boolean> {
   const name = storedNameOf(scope, retagging.name)
   for (let tries = 1; ; tries++) {
-    const first = await findName(scope, name, 'condition')
-    if (liveIn(first) === undefined) return false
-    if (isDone(first, retagging.tags)) return true
-    await allowTags(scope)
+    if (liveIn(await findName(scope, name, 'condition')) === undefined) return false
     const lock = await lockName(scope, name)
     let seen: LiveNeedle | undefined
     const check = (finding: Finding) => {
@@ -49,8 +46,10 @@ export async function retagPhoto(scope: BucketWriteScope, retagging: Retagging):
     }
     const guard = new ConditionalWrite(scope, { name, check, chooseVersion: successorOf })
     try {
-      if (!isDone(await guard.begin(lock), retagging.tags))
-        await rewrite(scope, retagging, { live: seen as LiveNeedle, guard })
+      // Only the intents show that no other tags are on an unreachable node, or still in flight.
+      if (isDone(await guard.begin(lock), retagging.tags) && guard.contestedShardId === undefined) return true
+      await allowTags(scope)
+      await rewrite(scope, retagging, { live: seen as LiveNeedle, guard })
       return true
     } catch (error) {
       // Stores refuse an expiry that has passed.
@@ -63,8 +62,8 @@ export async function retagPhoto(scope: BucketWriteScope, retagging: Retagging):
 }
 
 /**
- * Call it before an object gets tags. To 1.1.0 they are metadata, which it shows to everybody. A bucket with a namespace of its own
- * is closed to that release already. Throws EDIT_REFUSED and TREE_AWAY.
+ * Call it before an object gets tags, or an imported ETag or date. To 1.1.0 they are metadata, which it shows to everybody. A bucket
+ * with a namespace of its own is closed to that release already. Throws EDIT_REFUSED and TREE_AWAY.
  */
 export async function allowTags(scope: BucketWriteScope): Promise<void> {
   const { name, namespace, hasObjectTags } = bucketOf(scope)
