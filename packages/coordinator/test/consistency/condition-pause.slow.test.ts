@@ -1,5 +1,8 @@
 // Conditional writes whose coordinator is paused between the check and the write, for longer than its lock lasts.
 import { takeLock, treePaths } from '@backpack/cluster-model'
+import { ClusterError } from '@backpack/protocol'
+import { dueTasks } from '@backpack/test-cluster/small-cluster'
+import { until } from '@backpack/test-cluster/until'
 import { hash } from 'node:crypto'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { heldCluster } from './held-cluster.js'
@@ -201,3 +204,35 @@ test('the number of write intents is bounded', async () => {
   for (let at = 0; at < 20; at++) expect(await writer.status(`PUT ${at}`, create, 'x')).toBe(200)
   expect((await intentsIn(held)).length).toBeLessThanOrEqual(16)
 })
+
+test('a repeated completion queues the copy that the interrupted one has not made', async () => {
+  const { open, hold, stores, cluster } = await heldCluster({ 1: ['11', '12'] })
+  const [paused, other] = [await open({ limits: { furtherCopiesMs: 600_000 } }), await open()]
+  const { uploads } = paused.coordinator.bucket('photos')
+  const upload = await uploads.begin('a')
+  const parts = [await uploads.putPart({ ...upload, number: 1 }, Buffer.from('part'))]
+  const holding = hold('12')
+  const interrupted = uploads.complete(upload, parts)
+  const release = await holding
+  await until(async () => (await stores.get('11')?.read('-/b/photos/a')) !== undefined, 'one node has it')
+  const { version } = await other.coordinator.bucket('photos').uploads.complete(upload, parts)
+  const tasks = (await dueTasks(cluster.queue)).map(({ task }) => task)
+  release()
+  await interrupted
+  expect(tasks).toContainEqual(expect.objectContaining({ op: 'copy', version, from: ['11'], to: '12' }))
+})
+
+test.each([treePaths.nameLocks, treePaths.writeIntents])(
+  'a conditional write gets 503 if ZooKeeper loses its data before it creates %s',
+  async (folder) => {
+    const { open, tree } = await heldCluster({ 1: ['11'] })
+    const { status } = await open()
+    const createNode = tree.create.bind(tree)
+    vi.spyOn(tree, 'create').mockImplementation((path, ...rest) =>
+      path.startsWith(folder)
+        ? Promise.reject(new ClusterError('NODE_MISSING', 'There is no root'))
+        : createNode(path, ...rest),
+    )
+    expect([await status('PUT a', create, 'a'), await status('HEAD a')]).toEqual([503, 404])
+  },
+)

@@ -31,6 +31,7 @@ import { listPrefix, type PartList, placeParts, readPartList, readPlacedParts } 
 import { mergeAttributes, multipartEtagOf, type ObjectChecksum, s3EtagOf } from '../../object-attributes.js'
 import { listedPhotoOf, pointerHeader, pointerIn, withoutReserved } from '../objects/photo-of.js'
 import { withChecksums } from './part-checksums.js'
+import { secureCompletion } from './secure-completion.js'
 import { markCompleted, recordIntentToComplete } from './upload-markers.js'
 import { shardForParts, shardOfParts } from './upload-shard.js'
 import { closeUpload, readUploadOptions, requireOpen, uploadUnknown } from './upload-records.js'
@@ -133,8 +134,10 @@ export async function completeUpload(
   })
   if (before !== undefined) {
     // An upload is closed only after its completion has succeeded.
-    if (begunOptions !== undefined && hasConditions(options)) await requireUncontested(scope, before)
-    if (begunOptions !== undefined) await closeIfOpen(scope, upload)
+    if (begunOptions === undefined) return before
+    if (hasConditions(options)) await requireUncontested(scope, before)
+    await secureCompletion(scope, before)
+    await closeIfOpen(scope, upload)
     return before
   }
   if (begunOptions === undefined) throw uploadUnknown()

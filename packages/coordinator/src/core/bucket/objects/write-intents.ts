@@ -1,7 +1,7 @@
 // Two replicas have no majority, so the tree is the witness of conditional writes. Before a write is sent, its version and shard are
 // recorded there. The record stays until every node of the shard has the write. See docs/design/formats/buckets.md.
 import { makeFolder, treePaths } from '@backpack/cluster-model'
-import { codeOf } from '@backpack/protocol'
+import { ClusterError, codeOf } from '@backpack/protocol'
 import type { PeriodicJob } from '@backpack/system'
 import * as z from 'zod'
 import type { CoreContext } from '../../core-context.js'
@@ -39,12 +39,15 @@ export class NameIntents {
   async add({ version, expected, shardId }: Omit<WriteIntent, 'path'>): Promise<WriteIntent> {
     const { tree, limits } = this.#scope.context
     const path = `${this.#prefix}${version}.${expected}.${shardId}`
-    await tree.create(path, this.#data).catch(async (error: unknown) => {
-      if (codeOf(error) !== 'NODE_MISSING') throw error
-      await makeFolder(tree, treePaths.writeIntents)
-      await makeFolder(tree, this.#folder)
-      await tree.create(path, this.#data)
-    })
+    await tree
+      .create(path, this.#data)
+      .catch(async (error: unknown) => {
+        if (codeOf(error) !== 'NODE_MISSING') throw error
+        await makeFolder(tree, treePaths.writeIntents)
+        await makeFolder(tree, this.#folder)
+        await tree.create(path, this.#data)
+      })
+      .catch(throwIfRootLost)
     const excess = this.#inFolder.length + 1 - Math.ceil(limits.intentsMax / folderCount)
     const dispensable = this.#inFolder.filter(
       (each) => !each.path.startsWith(this.#prefix) || each.version < expected,
@@ -71,6 +74,14 @@ export class NameIntents {
       intents.map(({ path }) => this.#scope.context.tree.remove(path, 1).catch(ignoreUnconfirmed)),
     )
   }
+}
+
+/** For a write that creates its parents. It lacks one only if the root of the tree is gone, which is no fault of the client. */
+export function throwIfRootLost(cause: unknown): never {
+  if (codeOf(cause) !== 'NODE_MISSING') throw cause
+  throw new ClusterError('TREE_AWAY', 'ZooKeeper has lost the cluster configuration: try again later', {
+    cause,
+  })
 }
 
 /** The versions on the nodes of the intent's shard. Undefined unless all of them have responded. */

@@ -32,7 +32,7 @@ import { handlePut, type PutReceipt, type PutRequest } from '../../upload/handle
 import { noChecksum, withMd5 } from '../../receive/receive-upload.js'
 import { type Requester, WriteDeadline } from '../../write-deadline.js'
 import { findElsewhere, UnconditionalWrite } from './unconditional-write.js'
-import { NameIntents } from './write-intents.js'
+import { NameIntents, throwIfRootLost } from './write-intents.js'
 import { type WriteGuard, writeConflict, type WritePlan, type WriteReview } from '../../write-guard.js'
 
 export type BucketBody = PhotoBody | PutRequest['receive']
@@ -213,7 +213,11 @@ export async function lockName(
   name: string,
 ): Promise<TreeLock> {
   const path = `${treePaths.nameLocks}/${hash('sha256', name)}`
-  const lock = await takeLock(tree, { path, data: Buffer.from(randomUUID()), waitMs: limits.nameLockMs })
+  const lock = await takeLock(tree, {
+    path,
+    data: Buffer.from(randomUUID()),
+    waitMs: limits.nameLockMs,
+  }).catch(throwIfRootLost)
   if (lock !== undefined) return lock
   throw new ClusterError('COORDINATOR_BUSY', 'Concurrent writes to this name conflict: try again')
 }

@@ -1,0 +1,28 @@
+// A completion can be interrupted after one node has stored the photo. Its repetition finds the photo, and must do what is left.
+import type { Task } from '@backpack/cluster-model'
+import { ClusterError, pathOfName } from '@backpack/protocol'
+import { type BucketWriteScope, storedNameOf } from '../objects/bucket-scope.js'
+import type { ListedPhoto } from '../objects/bucket.js'
+import { findName, versionIn } from '../objects/find-name.js'
+import { dropOlder } from '../objects/write-photo.js'
+
+/** Resolves when every node of its shard has the photo or a task, and likewise other shards a tombstone. Throws NODES_AWAY and QUEUE_AWAY. */
+export async function secureCompletion(scope: BucketWriteScope, photo: ListedPhoto): Promise<void> {
+  const { shardId, version } = photo
+  const name = storedNameOf(scope, photo.name)
+  const { responses, cause } = await findName(scope, name, 'write')
+  const holders = responses.filter(
+    ({ shard, result }) => shard.id === shardId && versionIn(result) >= version,
+  )
+  if (holders[0] === undefined)
+    throw new ClusterError('NODES_AWAY', 'The nodes that have the photo are unreachable', { cause })
+  const from = holders.map(({ node }) => node.id)
+  const tasks = holders[0].shard.nodes
+    .filter(({ id }) => !from.includes(id))
+    .map(({ id }): Task => ({ op: 'copy', shard: shardId, path: pathOfName(name), version, from, to: id }))
+  if (tasks.length > 0 && !(await scope.context.queue.push(tasks))) {
+    const message = 'No queue server takes tasks and not every node has the photo'
+    throw new ClusterError('QUEUE_AWAY', message, { copies: from.length })
+  }
+  await dropOlder(scope, name, photo)
+}
