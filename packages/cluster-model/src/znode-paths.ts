@@ -14,6 +14,8 @@ export const treePaths = {
   nameLocks: '/name-locks',
   /** Its 16 children hold one znode for each conditional write that some nodes may lack. */
   writeIntents: '/write-intents',
+  /** How far the unfinished passes of lifecycle rules have come. */
+  lifecycleProgress: '/lifecycle-progress',
   /** Added to the version of /buckets-map to make the model version. */
   modelOffset: '/model-offset',
   /** Who may administer. */

@@ -1,5 +1,5 @@
 // The job that applies lifecycle rules, and what keeps it from deleting too much.
-import { type LifecycleRule, setBucketSettings } from '@backpack/cluster-model'
+import { type ClusterTree, type LifecycleRule, setBucketSettings } from '@backpack/cluster-model'
 import { until } from '@backpack/test-cluster/until'
 import { expect, test } from 'vitest'
 import type { CoordinatorLimits } from '../../src/core/limits.js'
@@ -127,4 +127,34 @@ test('nothing expires while the clocks do not agree, or a shard is incomplete', 
     await runs()
     expect(await status('HEAD a')).toBe(200)
   }
+})
+
+const progressIn = async (tree: ClusterTree) =>
+  (JSON.parse(String((await tree.get('/lifecycle-progress'))?.data ?? '{}')) as { passes?: unknown[] }).passes
+
+test('the tree has the position of a pass until it ends', async () => {
+  const { ask, hold, setRules, tree } = await start()
+  await ask('PUT b/1', {}, 'old')
+  const held = hold('a', 'b')
+  await setRules(['a/', 'b/'].map((prefix) => ({ ...everything, id: prefix, prefix })))
+  const release = await held
+  expect(await progressIn(tree)).toEqual([{ namespace: 'photos', prefix: 'b/', after: '' }])
+  release()
+  await until(async () => (await progressIn(tree))?.length === 0, 'the pass has ended')
+})
+
+test('a new leader continues at that position, and then examines the names before it', async () => {
+  const { ask, status, hold, setRules, tree, untilGone } = await start()
+  for (const key of ['a', 'b']) await ask(`PUT ${key}`, {}, key)
+  const passes = [{ namespace: 'photos', prefix: '', after: '-/b/photos/a' }]
+  await tree.create('/lifecycle-progress', Buffer.from(JSON.stringify({ format: 1, passes })))
+  const first = hold('a', 'b')
+  await setRules([everything])
+  const releaseFirst = await first
+  const second = hold('a', 'b')
+  releaseFirst()
+  const releaseSecond = await second
+  expect([await status('HEAD a'), await status('HEAD b')]).toEqual([200, 404])
+  releaseSecond()
+  await untilGone('a')
 })

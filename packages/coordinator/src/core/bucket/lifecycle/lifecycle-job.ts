@@ -11,6 +11,7 @@ import { listNames } from '../objects/list-names.js'
 import { listedPhotoOf } from '../objects/photo-of.js'
 import { mayHaveExpired, midnightAfter, prefixesToExamine } from './expiration.js'
 import { expireObject, passedMs, requireSafeToExpire } from './expire-object.js'
+import { SavedProgress } from './saved-progress.js'
 
 type LifecycleContext = BucketWriteContext & Pick<CoreContext, 'jobs'>
 
@@ -20,7 +21,7 @@ const restFactor = 100
 
 interface Pass {
   readonly rules: readonly LifecycleRule[]
-  /** In ms since 1970. */
+  /** In ms since 1970. 0 if an earlier leader began it, perhaps with other rules: then the next pass follows at once. */
   readonly startedAtMs: number
   /** Those that are left. */
   readonly prefixes: string[]
@@ -42,6 +43,8 @@ export class LifecycleJob {
   readonly #passes = new Map<string, Pass>()
   /** By the namespace of a bucket. The job is failing until all of them have recovered. */
   readonly #failures = new Map<string, { readonly bucket: string; readonly error: unknown }>()
+  /** Undefined unless this coordinator leads, and some bucket has rules. */
+  #progress: SavedProgress | undefined
   #hasMore = false
 
   constructor(context: LifecycleContext, leads: () => boolean) {
@@ -79,6 +82,9 @@ export class LifecycleJob {
     const wasFailing = this.#failures.size > 0
     for (const map of [this.#passes, this.#failures])
       for (const namespace of map.keys()) if (!namespaces.has(namespace)) map.delete(namespace)
+    this.#hasMore = false
+    if (buckets.length === 0) this.#progress = undefined
+    else this.#progress ??= await SavedProgress.load(this.#context.tree)
     let hasWorked = false
     for (const bucket of buckets) {
       if (this.#job.signal.aborted) break
@@ -88,8 +94,16 @@ export class LifecycleJob {
       await this.#takeTurn(bucket, pass)
     }
     this.#hasMore = hasWorked
+    if (hasWorked && this.#leads() && !this.#job.signal.aborted) await this.#saveProgress()
     for (const { bucket, error } of this.#failures.values()) this.#job.noteFailure(error, { bucket })
     return hasWorked || wasFailing ? undefined : 'skipped'
+  }
+
+  async #saveProgress(): Promise<void> {
+    const unfinished = [...this.#passes].flatMap(([namespace, { prefixes, after }]) =>
+      prefixes[0] === undefined ? [] : { namespace, prefix: prefixes[0], after },
+    )
+    await this.#progress?.save(unfinished, this.#context.limits.lifecycleEveryMs)
   }
 
   /** Begins a new one if the rules have changed, or if the last one has ended and the next is due. */
@@ -102,6 +116,11 @@ export class LifecycleJob {
     }
     const prefixes = prefixesToExamine(rules, nowMs)
     const pass = { rules, startedAtMs: nowMs, prefixes, after: '', expired: 0, busyMs: 0, dueAtMs: 0 }
+    const left = this.#progress?.take(namespace)
+    if (left !== undefined && prefixes.includes(left.prefix)) {
+      prefixes.splice(0, prefixes.indexOf(left.prefix))
+      Object.assign(pass, { startedAtMs: 0, after: left.after })
+    }
     this.#passes.set(namespace, pass)
     this.#failures.delete(namespace)
     return pass
