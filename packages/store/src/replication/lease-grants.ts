@@ -8,7 +8,9 @@ import { hyphen, type SumsContext, VersionSums } from './version-sums.js'
 
 const changesMax = 8_192
 const dayMs = 86_400_000
-const scanEveryMsMin = 60_000
+const restMsMin = 60_000
+/** A scan of a large store takes minutes, and compaction or many writes can end every one of them. */
+const restFactor = 20
 
 export interface LeaseGrantsContext extends SumsContext {
   readonly clock: { readonly passedMs: number }
@@ -79,13 +81,13 @@ export class LeaseGrants {
     if (this.#sums?.fromMs === fromMs && this.#damagesNoted === volumes.damaged.notedCount) return
     this.#sums = undefined
     if (performance.now() < this.#nextScanAtMs) return
-    this.#nextScanAtMs = performance.now() + scanEveryMsMin
     this.#damagesNoted = volumes.damaged.notedCount
     this.#sums = new VersionSums(fromMs)
     this.#scan = this.#complete(this.#sums)
   }
 
   async #complete(sums: VersionSums): Promise<void> {
+    const startedAtMs = performance.now()
     try {
       await sums.scan(this.#context)
       // The next grant of each coordinator has all sums.
@@ -94,6 +96,9 @@ export class LeaseGrants {
       this.#sums = undefined
       this.#context.log.info({ err }, 'the version sums were not computed, so first reads query this store')
     }
+    const nowMs = performance.now()
+    const restMs = Math.max(restMsMin, restFactor * (nowMs - startedAtMs))
+    this.#nextScanAtMs = Math.max(this.#nextScanAtMs, nowMs + restMs)
     this.#scan = undefined
   }
 

@@ -1,6 +1,7 @@
 import { crc32, type LeaseGrant, leaseGroupCount } from '@backpack/protocol'
-import { expect, test, vi } from 'vitest'
-import { runDaemon } from '../helpers/daemon.js'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { LeaseGrants, type LeaseGrantsContext } from '../../src/replication/lease-grants.js'
+import { runDaemon, silentLog } from '../helpers/daemon.js'
 
 async function grant(url: string, after?: number): Promise<LeaseGrant> {
   const query = after === undefined ? '' : `?after=${after}`
@@ -79,4 +80,25 @@ test('stores have the same sums if and only if they have the same versions', asy
     const { changed: [checksum = 0] = [], sums } = await grant(one.url, cursor)
     expect(sums).toEqual([(await grant(other.url)).sums?.[checksum % leaseGroupCount]])
   }
+})
+
+test('a long scan is followed by a longer rest', async () => {
+  let nowMs = 0
+  const spy = vi.spyOn(performance, 'now').mockImplementation(() => nowMs)
+  onTestFinished(() => spy.mockRestore())
+  let scans = 0
+  const all = () => {
+    scans++
+    nowMs += 100_000
+    throw new Error('The scan was abandoned')
+  }
+  const context = { keyMap: {}, volumes: { all, damaged: {} }, clock: { passedMs: 0 }, log: silentLog }
+  const leases = new LeaseGrants(context as unknown as LeaseGrantsContext)
+  const scansAfter = async (waitMs: number) => {
+    nowMs += waitMs
+    leases.grant(undefined)
+    await new Promise(setImmediate)
+    return scans
+  }
+  expect([await scansAfter(0), await scansAfter(1_900_000), await scansAfter(100_000)]).toEqual([1, 1, 2])
 })
