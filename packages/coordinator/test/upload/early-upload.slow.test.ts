@@ -254,3 +254,22 @@ test('an object with an MD5 ETag is streamed too, except to a store that takes n
     expect(info.headers?.['x-amz-meta-backpack-etag']).toBe(`${info.etag.slice(-9, -1)} ${hash('md5', body)}`)
   }
 })
+
+test('trailing metadata is streamed with a cluster secret, too', async () => {
+  const clusterSecret = 'the secret of this cluster'
+  const watched = await watchedStore('11', { clusterSecret })
+  const { ask, s3, coordinator } = await smallS3({
+    otherNodes: { 11: watched.url },
+    options: { clusterSecret },
+    buckets: { photos: {} },
+  })
+  await until(() => coordinator.snapshot.servers.get('11')?.storeUuid !== undefined, 'the store is known')
+  await ask('PUT /photos/first', { body: 'first', user: undefined })
+  const upload = beginUpload(s3.port, '/photos/a')
+  await watched.untilHalf()
+  const etag = `"${hash('md5', body)}"`
+  expect((await endOf(upload)).headers.etag).toBe(etag)
+  expect(watched.seen.receivedBytes).toBeLessThan(1.2 * body.length)
+  const read = await ask('GET /photos/a', { user: undefined })
+  expect([read.headers['etag'], read.body.equals(body)]).toEqual([etag, true])
+})
