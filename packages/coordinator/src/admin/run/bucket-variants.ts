@@ -3,6 +3,7 @@ import { readCluster, setBucketSettings } from '@backpack/cluster-model'
 import { parseArguments, pathArgument, usageError } from '@backpack/command-line'
 import { HttpNodeClient, queryStoreFeatures } from '@backpack/store-client'
 import * as z from 'zod'
+import { readRatio } from '../../api/images/parameters.js'
 import { parseVariantText, sideMax } from '../../api/images/variant.js'
 import { clusterSecretOf } from '../cluster-options.js'
 import { examineSecret } from '../doctor/examine-secret.js'
@@ -26,7 +27,7 @@ function wholeNumbersUpTo(max: number) {
 
 const ratio = z.string().refine((text) => {
   try {
-    return /^[\d.:]+$/.test(text) && Boolean(parseVariantText(`w=100&fit=crop&ar=${text}`))
+    return readRatio(text, 'ratios') > 0
   } catch {
     return false
   }
@@ -80,6 +81,8 @@ export async function runBucketVariants(given: unknown, signal: AbortSignal): Pr
         warnings.push(
           'A store has no cluster secret, so anybody who can reach its port can read the originals',
         )
+      for (const text of variants.filter(isFullSize))
+        warnings.push(`${text} has no width or height, so it publishes the photos at their full size`)
       const names = variants.filter((text) => !text.includes('='))
       if (names.length > 0)
         warnings.push(
@@ -88,4 +91,18 @@ export async function runBucketVariants(given: unknown, signal: AbortSignal): Pr
       return { ...report, warnings }
     },
   ])
+}
+
+function isFullSize(text: string): boolean {
+  if (!text.includes('=')) return false
+  const { width, height, edits } = parseVariantText(text)
+  return (
+    (width ??
+      height ??
+      edits?.widthMax ??
+      edits?.heightMax ??
+      edits?.widthFraction ??
+      edits?.heightFraction ??
+      edits?.rect) === undefined
+  )
 }

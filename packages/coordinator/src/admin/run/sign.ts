@@ -81,7 +81,9 @@ function variantTargetOf({
     throw usageError('variant: is required for a bucket; for an original, presign an S3 URL')
   if (shard !== undefined || upload || method === 'PUT' || method === 'POST')
     throw usageError('variant: cannot be combined with a shard or an upload')
-  const parameters = variant.includes('=') ? [...new URLSearchParams(variant)] : [['size', variant] as const]
+  const parameters = variant.includes('=')
+    ? [...new URLSearchParams(variant)].filter(([, value]) => value !== '')
+    : [['size', variant] as const]
   const query = Object.fromEntries(parameters)
   if (Object.keys(query).length < parameters.length) throw usageError('variant: must not repeat a parameter')
   return { method: 'GET', path: `/${bucket}/${name}`, query }

@@ -100,7 +100,9 @@ export function checkReader(core: Core, config: ImageConfig, request: ImageReque
     // A signature does not fix the order of repeated parameters, which decides the variant.
     const isExact =
       !isV2Variant && target.query.size === target.parameters.length && !target.query.has('offset')
-    if (isExact && (isS3Signed(asSent) || isAllowed(asSent)))
+    // That of a gateway link also leaves out empty parameters.
+    const isFilled = asSent.every(([, value]) => value !== '')
+    if (isExact && (isS3Signed(asSent) || (isFilled && isAllowed(asSent))))
       return { ...address, right: 'signed variant', isPersonal: true }
     const requester = requesterOf(bare)
     // Refuses a request whose `expires` has passed.
