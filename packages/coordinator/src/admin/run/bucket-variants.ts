@@ -14,7 +14,7 @@ import { prefixesArgument } from './bucket-edits.js'
 /** Comma-separated, and the option can be repeated. */
 function listOf<Entry>(entry: z.ZodType<Entry, string>) {
   const split = (given: unknown) =>
-    [given ?? []].flat().flatMap((text) => String(text as string).split(/\s*,\s*/))
+    [given ?? []].flat().flatMap((text) => String(text as string).split(/, ?/))
   return z.preprocess(split, z.array(entry))
 }
 
