@@ -1,4 +1,5 @@
 import fc from 'fast-check'
+import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { declaredFrames } from '../../src/api/images/declared-frames.js'
 
@@ -23,6 +24,12 @@ test('the frames of an APNG are found after any chunks, but not within one or af
       expect([count(control, data), count(data, control)]).toEqual([frames, 1])
     }),
   )
+})
+
+test('the frames of an AVIF are those of its tracks', () => {
+  const count = (name: string) =>
+    declaredFrames(readFileSync(new URL(`../fixtures/pictures/${name}.avif`, import.meta.url)), 'image/avif')
+  expect([count('animated'), count('wide-gamut')]).toEqual([3, 1])
 })
 
 test('any bytes have at least one frame', () => {

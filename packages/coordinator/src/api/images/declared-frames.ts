@@ -1,4 +1,5 @@
 // Counts the frames of the animations that browsers play, but of which the workers decode only the first. Pure.
+import { boxesIn, findBox, uintAt } from './work/containers/iso-boxes.js'
 
 const pngSignatureBytes = 8
 /** The length, the type and the CRC. */
@@ -6,7 +7,15 @@ const chunkFrameBytes = 12
 
 /** 1 for a still image, and for a format whose decoder counts the frames. Never throws. */
 export function declaredFrames(file: Buffer, type: string): number {
-  return Math.max(1, type === 'image/png' ? framesOfPng(file) : 1)
+  if (type === 'image/png') return Math.max(1, framesOfPng(file))
+  return type === 'image/avif' ? Math.max(1, ...framesOfTracks(file)) : 1
+}
+
+/** Each frame is a sample. */
+function framesOfTracks(file: Buffer): number[] {
+  return boxesIn(findBox(file, 'moov'))
+    .filter(({ type }) => type === 'trak')
+    .map(({ body }) => uintAt(findBox(body, 'mdia', 'minf', 'stbl', 'stsz'), 8, 4))
 }
 
 /** An APNG states the number in the chunk `acTL`, before its image data. */

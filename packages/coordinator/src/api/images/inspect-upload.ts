@@ -19,8 +19,10 @@ export function inspectUpload({ config, pool }: ImageContext, upload: UploadToIn
   }
   return pool.run({ isUrgent: true }, async (worker) => {
     const original = Buffer.isBuffer(body) ? body : await readBytes(await body(), sizeBytes)
-    // No decoder sees a type that is not listed.
-    checkType(upload, await sniff(original.subarray(0, sniffBytes)))
+    // Other files are refused before a decoder sees them.
+    const apparentType = await sniff(original.subarray(0, sniffBytes))
+    // A HEIF file may name its codec only in the header.
+    checkType(upload, apparentType === 'image/heif' ? 'image/heic' : apparentType)
     const run = (size: 'header' | undefined) =>
       worker.run({ original, size, limits }).catch((error: unknown) => {
         throw explained(error, bucketName)

@@ -1,7 +1,9 @@
+import { setBucketSettings } from '@backpack/cluster-model'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import fs from 'node:fs'
 import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
+import { jpegOf } from '../../images/small-images.js'
 import { contentsOf, makeTree, movingCluster, putOddPhotos } from './moving-cluster.js'
 
 test('a tree is imported with all copies, and the map says where each file is', async () => {
@@ -186,4 +188,16 @@ test('a photo that has lost a part is reported, and the others are exported', as
   const { code, stdout, stderr } = await run('export', 'photos', temporaryDirectory(), '--wait', '20s')
   expect(stderr).toContain('failed: a.mp4')
   expect([code, stdout]).toEqual([1, expect.stringContaining('1 photo (5 B), 1 failed')])
+})
+
+test('a bucket that accepts only images gets those with their true type, and the other files are reported', async () => {
+  const { run, photos, tree } = await movingCluster({ nodesPerShard: [1] })
+  const acceptedImages = { types: ['image/jpeg'], bytesMax: 10_000, pixelsMax: 10_000 }
+  await setBucketSettings(tree, { name: 'photos', settings: { acceptedImages } })
+  const root = makeTree({ 'cat.png': await jpegOf(8, 8), 'page.jpg': '<html>' })
+  const { code, stdout, stderr } = await run('import', root, 'photos', '--verify')
+  expect(code).not.toBe(0)
+  expect(stdout + stderr).toMatch(/page.jpg.*accepts only image\/jpeg/)
+  expect((await photos.head('cat.png'))?.contentType).toBe('image/jpeg')
+  expect(await photos.head('page.jpg')).toBeUndefined()
 })
