@@ -13,6 +13,8 @@ import type { UserProject } from './user-project.js'
 /** A JPEG of 900 × 346 pixels. */
 export const photo = join(workspaceRoot, 'packages/store/test/fixtures/images/animals/clown_loach_01.jpg')
 
+const pictures = join(workspaceRoot, 'packages/coordinator/test/fixtures/pictures/')
+
 const key = { accessKeyId: 'app', secretAccessKey: 'the-secret-of-this-test' }
 
 const imports = `
@@ -32,14 +34,20 @@ const link = await getSignedUrl(s3, new GetObjectCommand(object))
 const isEqual = photo.equals(Buffer.from(await (await fetch(link)).arrayBuffer()))
 const png = Buffer.from(await (await fetch(link + '&w=450&fm=png')).arrayBuffer())
 const unsigned = (await fetch(link.split('?')[0] + '?w=450')).status
+const decoded = []
+for (const name of ['phone.heic', 'photo.jxl', 'paint.bmp']) {
+  await s3.send(new PutObjectCommand({ ...object, Body: await readFile(${JSON.stringify(pictures)} + name) }))
+  decoded.push((await fetch(link + '&w=10')).status)
+}
 await s3.send(new DeleteObjectCommand(object))
 const deleted = { listed: await list(), resized: (await fetch(link + '&w=450&fm=png')).status }
-console.log(JSON.stringify({ listed, isEqual, pixels: [png.readUInt32BE(16), png.readUInt32BE(20)], unsigned, deleted }))`
+console.log(JSON.stringify({ listed, isEqual, pixels: [png.readUInt32BE(16), png.readUInt32BE(20)], unsigned, decoded, deleted }))`
 
 const expected = {
   listed: ['fish/clown loach.jpg'],
   isEqual: true,
   pixels: [450, 173],
+  decoded: [200, 200, 200],
   deleted: { listed: [], resized: 404 },
 }
 

@@ -7,34 +7,15 @@ import { execFileSync } from 'node:child_process'
 import sharp from 'sharp'
 import { expect, test } from 'vitest'
 import { avifIn, picture, pngWith, proPhotoChrm, withoutNclx, words } from './altered-pictures.js'
+import { convert, difference, drawnBy } from './independent-renderers.js'
 import { profiles } from './kinds.js'
 import { jpegOf, shown, smallImages } from './small-images.js'
 
 /** The mean difference of all values, out of 255. */
 const differenceMax = 2.5
 
-function convert(input: Buffer, options: string): Buffer {
-  return execFileSync('convert', ['-', ...options.split(' ')], {
-    input,
-    env: { PATH: `/usr/bin:${process.env['PATH']}` },
-  })
-}
-
 function cut(file: Buffer, share: number): Buffer {
   return file.subarray(0, Math.round(file.length * share))
-}
-
-async function difference(...images: [Buffer, Buffer]): Promise<number> {
-  const [a, b] = await Promise.all(
-    images.map((image) =>
-      sharp(image, { animated: true })
-        .flatten({ background: '#f0f' })
-        .resize(60, 40, { fit: 'fill' })
-        .raw()
-        .toBuffer(),
-    ),
-  )
-  return a!.reduce((sum, value, at) => sum + Math.abs(value - (b![at] ?? 0)), 0) / a!.length
 }
 
 test('variants look as their originals do in Chromium', async () => {
@@ -66,17 +47,10 @@ test('variants look as their originals do in Chromium', async () => {
   const page = await browser.newPage()
   for (const [name, original] of Object.entries(originals)) {
     await photos.put(name, original)
-    const drawn = await page.evaluate<string>(`(async () => {
-      const image = Object.assign(new Image(), { src: 'data:image/png;base64,${original.toString('base64')}' })
-      await new Promise((resolve) => { image.onload = image.onerror = resolve })
-      const canvas = Object.assign(document.createElement('canvas'), { width: image.width, height: image.height })
-      canvas.getContext('2d').drawImage(image, 0, 0)
-      return canvas.toDataURL().split(',')[1]
-    })()`)
     const response = await get(`/photos/${name}?w=240&fm=png`)
     expect(await shown(response), name).toBe('png 240x160')
     expect
-      .soft(await difference(response.body, Buffer.from(drawn, 'base64')), name)
+      .soft(await difference(response.body, await drawnBy(page, original)), name)
       .toBeLessThan(differenceMax)
   }
 })
