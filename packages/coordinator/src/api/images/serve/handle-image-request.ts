@@ -20,6 +20,7 @@ import { type ResponseContext, originalResponse, variantResponse } from './image
 import type { Core } from '../../../core/index.js'
 import { permittedVariant, withoutDecoderMessage } from './public-variants.js'
 import { ignoredHeader } from './requested-variant.js'
+import { svgFallbackHeaders } from './svg-fallback.js'
 
 /** The original may be replaced while its variant is being generated. */
 const triesMax = 3
@@ -111,8 +112,10 @@ async function serve(
   try {
     return await serveVariant(images, responseContext, wanted)
   } catch (error) {
-    if (codeOf(error) !== 'IMAGE_UNSUPPORTED' || images.config.unresizable === 'refuse') throw error
-    return originalResponse(responseContext)
+    const svgHeaders = svgFallbackHeaders(error, wanted.size, rest.request.headers.get('accept'))
+    const mayFallBack = svgHeaders !== undefined || images.config.unresizable === 'original'
+    if (codeOf(error) !== 'IMAGE_UNSUPPORTED' || !mayFallBack) throw error
+    return originalResponse(responseContext, svgHeaders)
   }
 }
 

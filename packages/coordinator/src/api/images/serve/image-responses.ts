@@ -64,6 +64,7 @@ export function variantResponse(
 /** The only response with bytes or headers of the original, so it takes the right to them. Undefined if it was replaced or deleted meanwhile. */
 export async function originalResponse(
   responseContext: ResponseContext<ObjectReading>,
+  overrides: ResponseHeaders = {},
 ): Promise<ApiResponse | undefined> {
   const { request, original } = responseContext
   const { photo } = original
@@ -75,6 +76,7 @@ export async function originalResponse(
     ...common,
     'content-type': photo.contentType,
     'accept-ranges': 'bytes',
+    ...overrides,
   }
   const policy = documentPolicyFor(photo.contentType)
   if (policy !== undefined) headers[documentPolicyHeader] = policy

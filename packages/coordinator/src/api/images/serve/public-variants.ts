@@ -1,6 +1,6 @@
 // Decides which variant a reader may get. For strangers, the lists of a bucket replace those of the image configuration. Pure.
 import { noPublicVariants, type PublicVariants } from '@backpack/cluster-model'
-import { ClusterError, codeOf } from '@backpack/protocol'
+import { ClusterError, codeOf, detailOf } from '@backpack/protocol'
 import type { ImageConfig } from '../config.js'
 import { keyOf, parseVariantText, type Variant } from '../variant.js'
 import type { Target } from '../../common/target.js'
@@ -46,7 +46,8 @@ function variantNotPublic({ variants, widths, qualities, ratios }: PublicVariant
 /** The message of a decoder can quote the original, so a reader who may not see that gets none. */
 export function withoutDecoderMessage(error: unknown): unknown {
   const code = codeOf(error)
-  if (code === 'IMAGE_UNSUPPORTED')
+  // The refusal of an SVG names a feature from a fixed list.
+  if (code === 'IMAGE_UNSUPPORTED' && detailOf(error, 'svgEncoding') === undefined)
     return new ClusterError(code, 'This file cannot be converted, and its original is private')
   return error
 }

@@ -37,7 +37,8 @@ async function work(job: Job): Promise<JobResult> {
     }
   } catch (error) {
     const code = codeOf(error)
-    if (code !== undefined) return { code, message: messageOf(error) }
+    if (code !== undefined)
+      return { code, message: messageOf(error), details: (error as ClusterError).details }
     const message = `This is not a complete JPEG, PNG, GIF, WebP, AVIF, HEIC, JPEG XL, TIFF, BMP, ICO, SVG or raw file (${firstLineOf(error)})`
     return { code: 'IMAGE_UNSUPPORTED', message }
   }

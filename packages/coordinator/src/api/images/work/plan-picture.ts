@@ -20,7 +20,9 @@ export function planPicture(header: Header, variant: Variant, limits: ImageLimit
   const geometry = planGeometry(header, variant, limits.madePixelsMax)
   const { width, height, editing } = geometry
   const [pixels, outputPixels] = [header.width * header.height, width * height]
-  if (pixels > limits.originalPixelsMax) throw tooLarge('The original has', header, limits.originalPixelsMax)
+  // A vector image is drawn at the size of the output.
+  if (pixels > limits.originalPixelsMax && header.type !== 'image/svg+xml')
+    throw tooLarge('The original has', header, limits.originalPixelsMax)
   const side = Math.max(width, height)
   const isModern = variant.format === 'webp' || variant.format === 'avif'
   if (outputPixels > limits.madePixelsMax)

@@ -6,6 +6,7 @@ import { copyrightIn } from './copyright.js'
 import { openSource } from './decode/open-source.js'
 import type { Source } from './decode/source.js'
 import { editFrames } from './edit-frames.js'
+import { recompress } from './recompress.js'
 import type { Job, JobOutput } from './worker.js'
 import { type PicturePlan, planPicture } from './plan-picture.js'
 
@@ -15,12 +16,15 @@ const transparent = { r: 255, g: 255, b: 255, alpha: 0 }
 
 /** Throws IMAGE_TOO_LARGE, IMAGE_UNSUPPORTED and the errors of sharp. */
 export async function render({ original, size, limits }: Job): Promise<JobOutput> {
+  const startedAtMs = performance.now()
   const source = await openSource(original, limits)
   const { header, metadata } = source
   if (size === 'header') return header
   const plan = planPicture(header, size ?? thumbhashVariant, limits)
   const { width, height, editing } = plan
-  const image = await (editing === undefined ? resize(source, plan) : editFrames(source, editing, plan))
+  const image = await (editing === undefined
+    ? resize(source, plan, size === undefined)
+    : editFrames(source, editing, plan))
   if (size === undefined) {
     const pixels = await image.toColourspace('srgb').ensureAlpha().raw().toBuffer()
     const thumbhash = Buffer.from(rgbaToThumbHash(width, height, pixels)).toString('base64')
@@ -29,13 +33,23 @@ export async function render({ original, size, limits }: Job): Promise<JobOutput
   if (plan.format === 'jpeg') image.flatten({ background: 'white' })
   // Without a notice, sharp writes no metadata at all. It writes none into a GIF in any case.
   const notice = plan.format === 'gif' ? undefined : copyrightIn(metadata)
-  const output = notice === undefined ? image : withCopyright(await pixelsOnly(image, plan, metadata), notice)
-  return { contentType: `image/${plan.format}`, data: await encode(output, plan, size.quality).toBuffer() }
+  const pixels = () => pixelsOnly(image, plan, metadata)
+  const withMetadata = (output: Sharp) => (notice === undefined ? output : withCopyright(output, notice))
+  const output = notice === undefined ? image : withMetadata(await pixels())
+  const data = await encode(output, plan, size.quality).toBuffer()
+  return recompress(
+    { contentType: `image/${plan.format}`, data },
+    { job: { original, size, limits }, source, plan, startedAtMs, pixels, withMetadata },
+  )
 }
 
-async function resize(source: Source, { width, height, fit, format, animated }: PicturePlan): Promise<Sharp> {
+async function resize(
+  source: Source,
+  { width, height, fit, format, animated }: PicturePlan,
+  isPlaceholder: boolean,
+): Promise<Sharp> {
   const scale = Math.max(width / source.header.width, height / source.header.height)
-  const image = await source.decode({ animated, scale })
+  const image = await source.decode({ animated, scale, isPlaceholder })
   return image.resize({ width, height, fit, background: format === 'jpeg' ? 'white' : transparent })
 }
 

@@ -27,7 +27,7 @@ export type JobOutput = Picture | ImageFacts | Header
 
 export type JobResult = (
   | { readonly result: JobOutput }
-  | { readonly code: ClusterErrorCode; readonly message: string }
+  | { readonly code: ClusterErrorCode; readonly message: string; readonly details?: ClusterError['details'] }
 ) & {
   /** The process holds so much memory that it should get no further job. */
   readonly hasGrown?: true
@@ -58,7 +58,7 @@ export class Worker {
     if (outcome.hasGrown || ++this.#jobs >= jobsMax) this.stop()
     else this.#timer = setTimeout(() => this.stop(), idleMs).unref()
     if ('result' in outcome) return outcome.result
-    throw new ClusterError(outcome.code, outcome.message)
+    throw new ClusterError(outcome.code, outcome.message, outcome.details)
   }
 
   /** Fails the running job. Idempotent. */

@@ -6,6 +6,7 @@ import type { Decoder, Source } from './source.js'
 import type { ImageLimits } from '../../../../core/index.js'
 
 const libvips = async () => openWithLibvips
+const svg = async () => (await import('./svg/open-svg.js')).openSvg
 const heic = async () => (await import('./heic.js')).openHeic
 
 /** By media type, as sniff() returns it. */
@@ -16,7 +17,7 @@ const decoders: Readonly<Record<string, () => Promise<Decoder>>> = {
   'image/webp': libvips,
   'image/avif': libvips,
   'image/tiff': libvips,
-  'image/svg+xml': libvips,
+  'image/svg+xml': svg,
   'image/heic': heic,
   'image/heif': heic,
   'image/jxl': async () => (await import('./jxl.js')).openJxl,
@@ -38,6 +39,7 @@ const names: readonly (readonly [RegExp, string])[] = [
 
 /** Throws what a Decoder throws. */
 export async function openSource(original: Buffer, limits: ImageLimits): Promise<Source> {
+  if (mayBeSvg(original)) return (await svg())(original, limits)
   const type = await sniff(original)
   const load = decoders[type ?? '']
   if (load !== undefined) return (await load())(original, limits)
@@ -50,4 +52,10 @@ export async function openSource(original: Buffer, limits: ImageLimits): Promise
       `This is ${name} (${type}), which cannot be resized: upload a JPEG or PNG of it`,
     )
   })
+}
+
+/** Markup in UTF-8 or UTF-16, or gzip. libvips would draw any of these as SVG, without our checks. */
+function mayBeSvg(original: Buffer): boolean {
+  const start = original.toString('latin1', 0, 1_024)
+  return start.startsWith('\x1f\x8b') || /^(?:\xef\xbb\xbf|\xff\xfe|\xfe\xff)?(?:\0?\s)*\0?</.test(start)
 }

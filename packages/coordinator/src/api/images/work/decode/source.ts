@@ -17,13 +17,15 @@ export interface DecodeRequest {
   readonly animated: boolean
   /** The factor by which the image will be resized. A vector image is drawn at that scale; other decoders may return anything between that and the full size. */
   readonly scale: number
+  /** The pixels are only for a ThumbHash. An SVG that cannot be drawn is then transparent, so that its upload is still measured. */
+  readonly isPlaceholder?: boolean
 }
 
 /** An original of which only the header has been read. */
 export interface Source {
   readonly header: Header
-  /** The blocks that may hold a copyright notice, and the timing of an animation. */
-  readonly metadata: Pick<Metadata, 'exif' | 'xmp' | 'iptc' | 'delay' | 'loop'>
+  /** The blocks that may hold a copyright notice, the timing of an animation, and the bit depth. */
+  readonly metadata: Pick<Metadata, 'exif' | 'xmp' | 'iptc' | 'delay' | 'loop' | 'bitsPerSample'>
   /** Returns a pipeline whose output is upright and in sRGB. The caller has checked the header against the pixel limits. */
   decode(request: DecodeRequest): Promise<Sharp>
 }
