@@ -110,7 +110,7 @@ export function readParameters(query: QueryPairs): ReadParameters {
       if (!isNeutral && (isUnsupported(name) || ambiguousNames.has(name))) unsupported.add(name)
     }
   }
-  return { values: values as Values, unsupported: [...unsupported] }
+  return { values, unsupported: [...unsupported] }
 }
 
 /** Whether a parameter requests a variant, even if it is not implemented. S3 has none of these names. */
