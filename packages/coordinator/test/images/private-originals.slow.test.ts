@@ -20,6 +20,7 @@ import { jpegOf, shown, takesAvif } from './small-images.js'
 
 const user = 'wendy'
 const imageToken = 'the token of this site'
+const takesSvg = { accept: 'image/webp,image/svg+xml,image/*,*/*;q=0.8' }
 const host = 'backpack.test'
 /** In the metadata of the SVG files and of every object. */
 const place = 'Hidden-Valley'
@@ -159,7 +160,7 @@ test('a stranger gets only the listed variants, and no position, from any listen
       if (!mayServe) continue
       for (const target of others) inspect(await get(`${target}?w=40`, port), `${listener} ${target}`)
       inspect(await get(`/${name}`, port, { host: 'photos.s3.test' }), `${listener} host of ${name}`)
-      for (const headers of [takesAvif, { range: 'bytes=0-999' }])
+      for (const headers of [takesAvif, takesSvg, { range: 'bytes=0-999' }])
         inspect(await get(`/photos/${name}?w=40`, port, headers), `${listener} ${name}`, true)
       inspect(await send(port, 'HEAD', `/photos/${name}?w=40`), `HEAD ${name}`, true)
       inspect(await send(port, 'HEAD', `/photos/${name}`), `HEAD ${name}`)
@@ -246,7 +247,7 @@ test('a signed link opens exactly one variant', async () => {
         expect((await get(await sign('/photos/gps.jpg', query), port)).body, query).not.toEqual(
           originals.get('gps.jpg'),
         )
-    const { headers } = await get(await sign('/photos/html.svg', 'w=30'))
+    const { headers } = await get(await sign('/photos/html.svg', 'w=30'), ports.combined, takesSvg)
     expect(headers['content-type'], kind).not.toContain('svg')
   }
   expect(await shown(get(withToken('/photos/cat.jpg?w=30&expires=1')))).toBe('403 ACCESS_DENIED')
