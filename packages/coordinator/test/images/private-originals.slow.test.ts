@@ -264,7 +264,10 @@ test('a signed link opens exactly one variant', async () => {
   const command = `sign --bucket photos --name cat.jpg --variant thumb --user ${user} --expires 30d`
   expect(await shown(get(await run(command)))).toBe('jpeg 20x20')
   await run('bucket variants photos --off')
-  expect(await attempt(command)).toMatchObject({ code: 1, stderr: expect.stringContaining('--signed-only') })
+  expect(await attempt(command)).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('--signed-only') as unknown,
+  })
   for (const words of ['', ' 400', ' w=4&hh=3', ' --widths 0', ' --qualities 75 thumb', ' thumb --off'])
     expect((await attempt(`bucket variants photos${words}`)).code, words).toBe(2)
 })

@@ -1,5 +1,5 @@
 // The command that restricts a bucket to images.
-import { acceptedImageLimits, formatSize, readCluster, setBucketSettings } from '@backpack/cluster-model'
+import { acceptedImageLimits, formatSize } from '@backpack/cluster-model'
 import {
   parseArguments,
   pathArgument,
@@ -7,11 +7,11 @@ import {
   usageError,
   wholeNumberArgument,
 } from '@backpack/command-line'
-import { HttpNodeClient, queryStoreFeatures } from '@backpack/store-client'
 import * as z from 'zod'
 import { imageLimits } from '../../core/index.js'
 import { clusterSecretOf } from '../cluster-options.js'
 import { editShape, runEdits } from '../run-edit.js'
+import { gatedSettingsEdit } from './bucket-edits.js'
 
 /** The formats that the image workers decode. */
 const mediaTypes: ReadonlyMap<string, string> = new Map([
@@ -58,13 +58,7 @@ export async function runBucketAccept(given: unknown, signal: AbortSignal): Prom
   }
   const settings = { acceptedImages: anything ? undefined : accepted }
   const clusterSecret = await clusterSecretOf(args)
-  return runEdits(args, signal, [
-    async (tree, options) => {
-      await using client = new HttpNodeClient({ clusterSecret })
-      const storeFeatures = await queryStoreFeatures(client, (await readCluster(tree)).servers.values())
-      return setBucketSettings(tree, { name, settings, storeFeatures }, options)
-    },
-  ])
+  return runEdits(args, signal, [gatedSettingsEdit({ name, settings }, clusterSecret)])
 }
 
 function mediaTypeOf(text: string): string {

@@ -159,11 +159,17 @@ export async function runBucketEtags(given: unknown, signal: AbortSignal): Promi
   const { name, form, ...args } = parseArguments(etagsSchema, given)
   const clusterSecret = await clusterSecretOf(args)
   const settings = { etags: form === 'md5' ? form : undefined }
-  return runEdits(args, signal, [
-    async (tree, options) => {
-      await using client = new HttpNodeClient({ clusterSecret })
-      const storeFeatures = await queryStoreFeatures(client, (await readCluster(tree)).servers.values())
-      return await setBucketSettings(tree, { name, settings, storeFeatures }, options)
-    },
-  ])
+  return runEdits(args, signal, [gatedSettingsEdit({ name, settings }, clusterSecret)])
+}
+
+/** For settings that the feature gate guards: it queries the features of the stores first. */
+export function gatedSettingsEdit(
+  request: Parameters<typeof setBucketSettings>[1],
+  clusterSecret: Secret | undefined,
+): Parameters<typeof runEdits>[2][number] {
+  return async (tree, options) => {
+    await using client = new HttpNodeClient({ clusterSecret })
+    const storeFeatures = await queryStoreFeatures(client, (await readCluster(tree)).servers.values())
+    return await setBucketSettings(tree, { ...request, storeFeatures }, options)
+  }
 }

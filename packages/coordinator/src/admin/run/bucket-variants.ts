@@ -1,7 +1,6 @@
 // `bucket variants`: publishes image variants of a bucket, and keeps its originals private.
-import { readCluster, setBucketSettings } from '@backpack/cluster-model'
+import { readCluster } from '@backpack/cluster-model'
 import { parseArguments, pathArgument, usageError } from '@backpack/command-line'
-import { HttpNodeClient, queryStoreFeatures } from '@backpack/store-client'
 import * as z from 'zod'
 import { readRatio } from '../../api/images/parameters.js'
 import { parseVariantText, sideMax } from '../../api/images/variant.js'
@@ -9,7 +8,7 @@ import { clusterSecretOf } from '../cluster-options.js'
 import { examineSecret } from '../doctor/examine-secret.js'
 import { editShape, runEdits } from '../run-edit.js'
 import { variantArgument } from '../variant-argument.js'
-import { prefixesArgument } from './bucket-edits.js'
+import { gatedSettingsEdit, prefixesArgument } from './bucket-edits.js'
 
 /** Comma-separated, and the option can be repeated. */
 function listOf<Entry>(entry: z.ZodType<Entry, string>) {
@@ -62,16 +61,9 @@ export async function runBucketVariants(given: unknown, signal: AbortSignal): Pr
   return runEdits(args, signal, [
     async (tree, options) => {
       const { servers, buckets } = await readCluster(tree)
-      await using client = new HttpNodeClient({ clusterSecret })
-      const [storeFeatures, secret] = await Promise.all([
-        queryStoreFeatures(client, servers.values()),
-        examineSecret([...servers.values()], undefined),
-      ])
-      const report = await setBucketSettings(
-        tree,
-        { name, settings: { publicVariants }, storeFeatures },
-        options,
-      )
+      const secret = await examineSecret([...servers.values()], undefined)
+      const edit = gatedSettingsEdit({ name, settings: { publicVariants } }, clusterSecret)
+      const report = await edit(tree, options)
       const warnings = [...report.warnings]
       if (off && buckets.get(name)?.publicVariants !== undefined)
         warnings.push(

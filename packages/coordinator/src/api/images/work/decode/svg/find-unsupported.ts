@@ -71,7 +71,9 @@ function inImage(url: string, nesting: number): string | undefined {
   if (!/^data:/i.test(url)) return undefined
   const comma = url.indexOf(',')
   const [label, data] = [url.slice(5, Math.max(5, comma)).toLowerCase(), url.slice(comma + 1)]
-  const unescaped = data.replace(/%([\da-f]{2})/gi, (_, hex) => String.fromCharCode(Number.parseInt(hex, 16)))
+  const unescaped = data.replace(/%([\da-f]{2})/gi, (_, hex: string) =>
+    String.fromCharCode(Number.parseInt(hex, 16)),
+  )
   const bytes = Buffer.from(unescaped, label.endsWith('base64') ? 'base64' : 'latin1')
   if (bytes.length === 0) return undefined
   if (label.startsWith('image/svg+xml'))
