@@ -179,7 +179,7 @@ async function samplesOf(image: Sharp, { width, height }: PicturePlan): Promise<
 function compare(width: number, wantedFrames: readonly Buffer[], foundFrames: readonly Buffer[]): Fidelity {
   let [sum, count, worst] = [0, 0, 0]
   for (const [index, wanted] of wantedFrames.entries()) {
-    const found = foundFrames[index] ?? foundFrames[0]
+    const found = foundFrames[Math.min(index, foundFrames.length - 1)] as Buffer
     const blocks = new Float64Array(Math.ceil(width / blockSide))
     for (let at = 0, y = 0; at < wanted.length; y++) {
       if (y % blockSide === 0) blocks.fill(0)
