@@ -123,6 +123,7 @@ test('a stranger gets only the listed variants, and no position, from any listen
     'h=20&w=20&fit=crop&fm=png': 'png 20x20',
     'q=90&fm=jpg': 'jpeg 200x100',
     'q=90&fm=png': '403 SIZE_REFUSED',
+    'q=90&fm=jpg&auto=format': '403 SIZE_REFUSED',
     'size=large': '403 SIZE_REFUSED',
     'w=41': '403 SIZE_REFUSED',
     'w=40&q=76': '403 SIZE_REFUSED',

@@ -55,7 +55,9 @@ export function withoutDecoderMessage(error: unknown): unknown {
 /** An entry without a format allows every format, as a width does. */
 function covers(listed: Variant, variant: Variant): boolean {
   const { format, negotiates } = listed
-  return keyOf(listed) === keyOf(format === undefined ? { ...variant, format, negotiates } : variant)
+  if (format === undefined) return keyOf(listed) === keyOf({ ...variant, format, negotiates })
+  // The key does not show `auto=format`, which would add WebP and AVIF.
+  return keyOf(listed) === keyOf(variant) && (negotiates || !variant.negotiates)
 }
 
 /** A later version may have written an entry that this one cannot read. It allows nothing. */
