@@ -123,6 +123,14 @@ test.each([
   expect(outcomeOf(await readImageConfig({ strict: true }), `/a?w=9&${query}`)).toBe(outcome)
 })
 
+test('what a named size overrides or does not implement is named too', () => {
+  const namesFor = (query: string) =>
+    ignoredHeader(new URLSearchParams(`size=thumb&${query}`))['x-backpack-ignored']
+  expect(namesFor('dpr=2&fit=crop&crop=top')).toBe('dpr, fit, crop')
+  expect(namesFor('con=20')).toBe('con')
+  expect(namesFor('auto=compress&v=1')).toBeUndefined()
+})
+
 test('the allow-list of the guide admits what next/image and unpic request, and no edits', async () => {
   const config = await configOf(
     /```yaml\n(# images.yaml[^]*?)```/.exec(pageOf('guides/images.md'))?.[1] ?? '',

@@ -118,7 +118,7 @@ function apiOf(core: Core, { method, target, host }: RequestLine): Api {
   if ((method !== 'GET' && method !== 'HEAD') || !target.includes('?')) return 's3'
   try {
     const parsed = parseTarget(target, bucketOfHost(core, host))
-    const isResized = parsed.parameters.some(([name]) => isImageParameter(name) || name === 'size')
+    const isResized = parsed.parameters.some(([name]) => isImageParameter(name))
     // Only the S3 API can report that there is no such version.
     const isCurrent = ['', 'null'].includes(parsed.query.get('versionId') ?? '')
     return isResized &&

@@ -115,7 +115,7 @@ export function readParameters(query: QueryPairs): ReadParameters {
 
 /** Whether a parameter requests a variant, even if it is not implemented. S3 has none of these names. */
 export function isImageParameter(name: string): boolean {
-  return implementedNames.includes(name) || isUnsupported(name)
+  return name === 'size' || implementedNames.includes(name) || isUnsupported(name)
 }
 
 /** Includes implemented names in the wrong case, and with the suffix that announces a value in Base64. */

@@ -184,7 +184,7 @@ function publicVariantsOf(allowed: PublicVariants | undefined, key: string): Pub
 
 /** Whether a parameter selects a variant, and can therefore be added to a signed link. */
 function isVariantParameter(name: string): boolean {
-  return isImageParameter(name) || name === 'size' || name === 's' || name === 'ixlib'
+  return isImageParameter(name) || name === 's' || name === 'ixlib'
 }
 
 /**

@@ -2,7 +2,7 @@
 import { ClusterError } from '@backpack/protocol'
 import { createHash, timingSafeEqual } from 'node:crypto'
 import type { ImageConfig } from '../config.js'
-import { type QueryPairs, readRatio } from '../parameters.js'
+import { type QueryPairs, readParameters, readRatio } from '../parameters.js'
 import { parseQuery, type Variant } from '../variant.js'
 
 export interface AllowList {
@@ -66,7 +66,12 @@ export function isListed({ widths, qualities, ratios }: AllowList, variant: Vari
 /** The header that names what a valid query asks for in vain, if there is any such thing. */
 export function ignoredHeader(query: QueryPairs): Record<string, string> {
   const { unsupported, inactive } = parseQuery(query)
-  const names = [...unsupported, ...inactive].slice(0, ignoredNamesMax)
+  const isNamed = [...query].some(([name]) => name === 'size')
+  // A named size replaces the others, and `auto=compress` never has an effect.
+  const unused = isNamed
+    ? Object.keys(readParameters(query).values).filter((name) => name !== 'auto')
+    : inactive
+  const names = [...unsupported, ...unused].slice(0, ignoredNamesMax)
   return names.length === 0 ? {} : { 'x-backpack-ignored': names.join(', ') }
 }
 
