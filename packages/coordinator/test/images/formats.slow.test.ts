@@ -100,7 +100,8 @@ test('uploads are measured, and what cannot be read is refused by name', async (
     'a video (video/quicktime)': picture('film.mov'),
     'a PDF document': Buffer.from('%PDF-1.4'),
     'a Photoshop document': convert(picture('paint.bmp'), 'psd:-'),
-    'not a complete': picture('phone.heic').subarray(0, 2_000),
+    'This image/heic file is incomplete': picture('phone.heic').subarray(0, 2_000),
+    'This is not a JPEG': Buffer.from('some text'),
     'its first frame is incomplete': picture('photo.jxl').subarray(0, 2_000),
   }
   for (const [reason, file] of Object.entries(refused)) {

@@ -1,5 +1,6 @@
 // A child process that handles one image at a time. An image that breaks a decoder cannot affect the daemon.
 import { ClusterError, codeOf, storedVariantBytesMax, messageOf } from '@backpack/protocol'
+import { sniff } from '../sniff.js'
 import { startMemoryWatch } from './memory-watch.js'
 import type { Job, JobResult } from './worker.js'
 
@@ -39,8 +40,11 @@ async function work(job: Job): Promise<JobResult> {
     const code = codeOf(error)
     if (code !== undefined)
       return { code, message: messageOf(error), details: (error as ClusterError).details }
-    const message = `This is not a complete JPEG, PNG, GIF, WebP, AVIF, HEIC, JPEG XL, TIFF, BMP, ICO, SVG or raw file (${firstLineOf(error)})`
-    return { code: 'IMAGE_UNSUPPORTED', message }
+    const type = await sniff(job.original)
+    const problem = type?.startsWith('image/')
+      ? `This ${type} file is incomplete or damaged, or uses a feature that cannot be read`
+      : 'This is not a JPEG, PNG, GIF, WebP, AVIF, HEIC, JPEG XL, TIFF, BMP, ICO, SVG or raw file'
+    return { code: 'IMAGE_UNSUPPORTED', message: `${problem} (${firstLineOf(error)})` }
   }
 }
 
