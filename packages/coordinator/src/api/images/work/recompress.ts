@@ -2,6 +2,7 @@
 // quality spends bytes on the artefacts of a heavily compressed photo. The result is always made from pixels, so it has no metadata.
 import sharp, { type Sharp } from 'sharp'
 import type { Format, Variant } from '../variant.js'
+import { fromPixels } from './decode/pixels.js'
 import type { Source } from './decode/source.js'
 import type { PicturePlan } from './plan-picture.js'
 import type { Job, Picture } from './worker.js'
@@ -111,17 +112,10 @@ function methodsFor({ job: { size }, source: { header, metadata }, plan }: Recom
     const { data, info } = await sharp(await quantised.toBuffer(), { limitInputPixels: false })
       .raw()
       .toBuffer({ resolveWithObject: true })
-    const { animated } = plan
-    const raw = {
-      width: info.width,
-      height: info.height,
-      channels: info.channels,
-      ...(animated && { pageHeight: plan.height }),
-    }
-    return sharp(data, { raw, animated, limitInputPixels: false }).webp({
+    return fromPixels(data, info, info.height / plan.height).webp({
       lossless: true,
       effort: 2,
-      ...(animated && { delay: metadata.delay, loop: metadata.loop }),
+      ...(plan.animated && { delay: metadata.delay, loop: metadata.loop }),
     })
   }
   const png: Method = { format: 'png', isPalette: true, steps: palettes }

@@ -1,9 +1,10 @@
 // Renders a variant of an original, or extracts its ImageFacts. Only the child processes import this file, and with it sharp.
-import sharp, { type Sharp } from 'sharp'
+import type { Sharp } from 'sharp'
 import { rgbaToThumbHash } from 'thumbhash'
 import { parseVariantText } from '../variant.js'
 import { copyrightIn } from './copyright.js'
 import { openSource } from './decode/open-source.js'
+import { fromPixels } from './decode/pixels.js'
 import type { Source } from './decode/source.js'
 import { editFrames } from './edit-frames.js'
 import { recompress } from './recompress.js'
@@ -63,11 +64,8 @@ async function pixelsOnly(
   { delay, loop }: Source['metadata'],
 ): Promise<Sharp> {
   const { data, info } = await image.raw().toBuffer({ resolveWithObject: true })
-  const { width, height, channels } = info
-  const { animated } = plan
-  const raw = { width, height, channels, ...(animated && { pageHeight: plan.height }) }
-  const pixels = sharp(data, { raw, animated, limitInputPixels: false })
-  return animated ? pixels.webp({ delay, loop }) : pixels
+  const pixels = fromPixels(data, info, info.height / plan.height)
+  return plan.animated ? pixels.webp({ delay, loop }) : pixels
 }
 
 function withCopyright(image: Sharp, notice: string): Sharp {
