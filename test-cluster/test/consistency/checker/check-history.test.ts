@@ -157,6 +157,16 @@ describe('a history with faults', () => {
     })
   })
 
+  test('the tombstone of a move reveals the moved object, even if its client has given up', () => {
+    const operations = [put(0, 1, 'a'), put(2, 3, 'c', lost), get(5, 6, null), get(8, 9, 'c')]
+    const replicas = [on(1, 'a', 1), on(2, 'c', 3), on(1, null, 3, { version: 'b' })]
+    expect(checkHistory({ operations, replicas, faults: [down(2)] })).toMatchObject({
+      violations: [],
+      exemptOperations: 1,
+    })
+    expect(checkHistory({ operations, replicas, faults: [] }).violations).toHaveLength(1)
+  })
+
   test('shows the faults around a violation', () => {
     expect(checkHistory({ operations, replicas, faults: [down(2)] }).violations[0]).toContain(
       'store 2 is down',

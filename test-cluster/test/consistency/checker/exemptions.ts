@@ -68,7 +68,16 @@ function impliedVersion(operation: Operation, { replicas, faults }: History): st
     const isOwn = writes === null && fromMs > startMs && hasWritten(operation, replicas)
     if (isOwn || !throughout.some(({ nodes }) => nodes?.includes(node))) newest = version
   }
-  return newest
+  // An object that moves to another shard leaves a tombstone just below its version. Whoever sees only that has missed the object.
+  const moved = replicas.find(
+    ({ version, value, fromMs }) =>
+      isAbsent && value !== null && fromMs <= endMs && versionBefore(version) === newest,
+  )
+  return moved?.version ?? newest
+}
+
+function versionBefore(version: string): string {
+  return (BigInt(`0x${version}`) - 1n).toString(16).padStart(version.length, '0')
 }
 
 function faultsDuring({ startMs, endMs, coordinator }: Operation, faults: readonly Fault[]): Fault[] {
