@@ -1,6 +1,6 @@
 // A small JSON file in the data directory, in which a store persists state across restarts. None of them is needed to find a blob.
 import type { DaemonLog } from '@backpack/system'
-import { readFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { DiskFiles } from './disk-files.js'
 import { replaceFile } from './replace-file.js'
@@ -21,11 +21,13 @@ export class StateFile<State> {
   readonly path: string
   readonly #context: StateFileContext
   readonly #schema: StateSchema<State>
+  readonly #hadVolumes: boolean
 
   constructor(context: StateFileContext, name: string, schema: StateSchema<State>) {
     this.#context = context
     this.#schema = schema
     this.path = join(context.path, name)
+    this.#hadVolumes = hasVolumes(context.path)
   }
 
   /** Returns undefined if the file is missing. An unusable file does the same, and logs a warning. */
@@ -42,6 +44,8 @@ export class StateFile<State> {
   /** When it resolves, the state is durable. Throws the errors of the disk. */
   async write(state: State): Promise<void> {
     const { files, path } = this.#context
+    // The mount point of a lost disk must stay empty for its replacement.
+    if (this.#hadVolumes && !hasVolumes(path)) throw new Error(`${path} is no longer mounted`)
     await replaceFile(files, { directory: path, path: this.path, text: `${JSON.stringify(state)}\n` })
   }
 
@@ -59,4 +63,8 @@ export class StateFile<State> {
   async remove(): Promise<void> {
     await this.#context.files.remove(this.path)
   }
+}
+
+function hasVolumes(directory: string): boolean {
+  return existsSync(join(directory, 'volumes'))
 }
