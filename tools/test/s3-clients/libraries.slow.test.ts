@@ -45,6 +45,6 @@ test('Chromium uploads to a presigned link, once its origin is allowed', async (
     )
   await expect(send()).rejects.toThrow('Failed to fetch')
   await reader.allowOrigin(origin)
-  await expect.poll(send).toMatch(/^"\w+-\w+"$/)
+  await expect.poll(send).toMatch(/^"[\da-f]{32}"$/)
   await reader.type("npx backpack-cluster export photos out && cmp pictures/cat.jpg 'out/my cat.jpg'")
 })
