@@ -11,7 +11,7 @@ import { createServer, type IncomingMessage, request as httpRequest } from 'node
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { until } from '@backpack/test-cluster/until'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
-import { coordinatorLimits, type CoordinatorLimits } from '../../src/core/limits.js'
+import { type CoordinatorLimits, resolveLimits } from '../../src/core/limits.js'
 import { bodyErrors, type ReceivedBody, UploadReceiver } from '../../src/core/receive/receive-upload.js'
 
 const mebibyte = 1024 * 1024
@@ -32,7 +32,7 @@ async function rig(
   changed: Partial<CoordinatorLimits> = {},
   diskBytes = Number.POSITIVE_INFINITY,
 ): Promise<Rig> {
-  const limits = { ...coordinatorLimits, checkEveryMs: 10, ...changed }
+  const limits = resolveLimits({ checkEveryMs: 10, ...changed })
   const spoolDirectory = temporaryDirectory()
   const bodies = new BodyReader(limits, bodyErrors)
   const receiver = new UploadReceiver({
