@@ -104,7 +104,7 @@ test('a parameter alone requests a variant, and a malformed one is rejected', as
   const config = await readImageConfig({})
   for (const [outcome, queries] of Object.entries({
     variant: 'blur=200 rect=0,0,9,9 max-w=400 auto=compress ar=1:1 px=10 W=400 txt64=YQ',
-    original: 't=1700000000 page=2 ixlib=js-3 w=',
+    original: 't=1700000000 page=2 ixlib=js-3 w= fit=crop dpr=2',
     SIZE_INVALID:
       'rect=1,2,3 rect=0,0,0,1 rect=-1,0,1,1 ar=1:0 bg=constructor blur=-1 flip=x fp-z=101 crop=up',
   }))

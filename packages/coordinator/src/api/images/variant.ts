@@ -81,7 +81,9 @@ const editsHashLength = 24
 export function parseQuery(query: QueryPairs): ParsedQuery {
   const { values, unsupported } = readParameters(query)
   const inactive = inactiveIn(values)
-  const isOriginal = Object.keys(values).length === 0 && unsupported.length === 0
+  // Without a dimension, these two ask for nothing.
+  const isOriginal =
+    Object.keys(values).every((name) => name === 'fit' || name === 'dpr') && unsupported.length === 0
   for (const name of inactive) delete values[name]
   const { fm, q } = values
   const isAuto = fm === 'auto' || values.auto?.includes('format') === true
