@@ -135,9 +135,11 @@ function fromCondaForge(command, name) {
   }
 }
 
-/** Debian's comes first, because version managers of Python often put version 1 on PATH. */
+/** Version 2. Version managers of Python often put version 1 on PATH, ahead of Debian's. */
 export function findAwsCli() {
-  return existsSync('/usr/bin/aws') ? '/usr/bin/aws' : findProgram('aws')
+  return ['/usr/bin/aws', findProgram('aws')].find(
+    (path) => path !== undefined && String(spawnSync(path, ['--version']).stdout).startsWith('aws-cli/2'),
+  )
 }
 
 /** @param {readonly string[]} names */
