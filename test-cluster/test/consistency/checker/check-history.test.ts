@@ -121,6 +121,18 @@ describe('a history with faults', () => {
       [down(1, { startMs: 1.5 })],
     ],
     [
+      'a read while a reachable node is still syncing a newer write',
+      [...operations, put(4, 7, 'c')],
+      [...replicas, on(2, 'c', 4.5)],
+      [down(1)],
+    ],
+    [
+      'a read while a reachable node is still syncing its copy',
+      operations,
+      [...replicas, on(2, 'b', 4)],
+      [down(1)],
+    ],
+    [
       'a read behind another read',
       [put(0, 1, 'a'), put(1, 2, 'b', lost), get(2, 3, 'b'), get(5, 6, 'a')],
       replicas,
@@ -135,7 +147,13 @@ describe('a history with faults', () => {
     ['another node is down', operations, replicas, [down(2)]],
     ['the holder is back', operations, replicas, [down(1, { endMs: 4.5 })]],
     ['the holder is cut off from another coordinator', operations, replicas, [down(1, { coordinator: 2 })]],
-    ['a reachable node has a copy', operations, [...replicas, on(2, 'b', 4)], [down(1)]],
+    ['a reachable node took part in the write', operations, [...replicas, on(2, 'b', 3)], [down(1)]],
+    [
+      'a reachable node got a copy long ago',
+      [...writes, get(2_000, 2_001, 'a')],
+      [...replicas, on(2, 'b', 4)],
+      [down(1, { endMs: 3_000 })],
+    ],
     ['no node ever stored the write', operations, [on(1, 'a', 1)], [down(1)]],
     [
       'a write of that period is lost',

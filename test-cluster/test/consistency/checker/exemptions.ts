@@ -10,10 +10,18 @@ interface Acknowledgement {
   readonly replacedAtMs: number
 }
 
+/** A needle is in its file before it is synced, and a store serves it only afterwards. */
+const syncMs = 1_000
+
 /** Takes the history of one key. Returns the exempt operations, each with the version that was out of its reach. */
 export function findExempt(history: History): Map<Operation, string> {
   const { operations, replicas, faults } = history
   const acknowledgements = acknowledgementsIn(history)
+  const acknowledgedAtMs = new Map(acknowledgements.map(({ version, atMs }) => [version, atMs]))
+  const servedFromMs = ({ version, fromMs }: Replica): number => {
+    const atMs = acknowledgedAtMs.get(version) ?? Infinity
+    return Math.min(atMs >= fromMs ? atMs : Infinity, fromMs + syncMs)
+  }
   const exempt = new Map<Operation, string>()
   for (const operation of operations) {
     const { startMs, expects, writes } = operation
@@ -27,7 +35,7 @@ export function findExempt(history: History): Map<Operation, string> {
       return !replicas.some(
         (replica) =>
           replica.version >= version &&
-          replica.fromMs <= Math.max(startMs, atMs) &&
+          servedFromMs(replica) <= Math.max(startMs, atMs) &&
           replica.toMs >= endMs &&
           !during.some(({ nodes }) => nodes?.includes(replica.node)),
       )
