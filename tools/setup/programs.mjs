@@ -114,6 +114,8 @@ export const catalogue = {
     elsewhere: 'npm ci --prefix tools/s3-clients',
   },
   minio: fromCondaForge('minio', 'minio-server'),
+  seaweedfs: fromCondaForge('weed', 'seaweedfs'),
+  garage: fromCondaForge('garage', 'garage'),
   ...Object.fromEntries(
     ['chromium', 'curl', 'openssl', 'rclone', 'restic', 'rsync', 's3cmd', 'vmtouch', 'wget', 'wrk'].map(
       (name) => [name, { commands: [name] }],

@@ -7,7 +7,6 @@ import { loadOptions } from './options.mjs'
 import { measureRefill } from './refill.mjs'
 import { measureRest } from './rest.mjs'
 import { measureGets, measureLarge, measurePuts } from './rows.mjs'
-import { measureS3 } from './s3.mjs'
 
 const footnote = `ours: through the coordinator; medians over the runs; ratio: median of the ratios of each round (A B C A B C …).
 CPU is user and system time by /proc, divided by photos. That of a cluster is of all its daemons, also ZooKeeper and Redis.`
@@ -19,7 +18,6 @@ const rows = {
   refill: measureRefill,
   rest: measureRest,
   buckets: measureBuckets,
-  s3: measureS3,
 }
 const only = Object.keys(rows).join(',')
 const ownUsage = `

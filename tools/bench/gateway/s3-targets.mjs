@@ -26,7 +26,7 @@ export function s3LinesOf(port, pool) {
     // wrk-targets.lua begins with the second body.
     headerPut: (number, line) =>
       withHeaders(host, `PUT ${pathOf(number)}?x-id=PutObject`, required(sums[(line + 1) % sums.length])),
-    linkPut: (number) => linkTo(host, pathOf(number)),
+    linkPut: (number) => presign({ port, method: 'PUT', path: pathOf(number) }),
   })
 }
 
@@ -56,11 +56,15 @@ function withHeaders(host, line, own) {
   ].join('\t')
 }
 
-/** @param {string} host @param {string} path */
-function linkTo(host, path) {
+/**
+ * A target that is good for an hour. The names of `query` are in order, and in lower case.
+ * @param {{ port: number, method: string, path: string, query?: Record<string, string> }} request
+ */
+export function presign({ port, method, path, query: own = {} }) {
   const { time, credential, sign } = signer()
-  const query = `X-Amz-Algorithm=${algorithm}&X-Amz-Credential=${encodeURIComponent(credential)}&X-Amz-Date=${time}&X-Amz-Expires=3600&X-Amz-SignedHeaders=host`
-  return `${path}?${query}&X-Amz-Signature=${sign(['PUT', path, query, `host:${host}`, '', 'host', 'UNSIGNED-PAYLOAD'])}`
+  const rest = Object.entries(own).map(([name, value]) => `&${name}=${encodeURIComponent(value)}`)
+  const query = `X-Amz-Algorithm=${algorithm}&X-Amz-Credential=${encodeURIComponent(credential)}&X-Amz-Date=${time}&X-Amz-Expires=3600&X-Amz-SignedHeaders=host${rest.join('')}`
+  return `${path}?${query}&X-Amz-Signature=${sign([method, path, query, `host:127.0.0.1:${port}`, '', 'host', 'UNSIGNED-PAYLOAD'])}`
 }
 
 /** @type {Map<string, Buffer>} */

@@ -11,9 +11,9 @@ export const guardedShard = 'b2'
 export const bucket = 'photos'
 const shards = { [openShard]: [1, 2], [guardedShard]: [3, 4] }
 
-/** May read and write the guarded shard with signed requests. */
-export const user = 'bench'
-export const token = 'the token of the benchmark'
+/** May read and write the guarded shard with signed requests. The key has the form that Garage requires. */
+export const user = `GK${'0'.repeat(24)}`
+export const token = '0123456789abcdef'.repeat(4)
 const mayWrite = 2
 
 /** @param {Session} session @param {Scope} scope */

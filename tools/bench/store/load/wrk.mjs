@@ -7,7 +7,7 @@ const settleMs = 30_000
 
 /**
  * @typedef {object} Load
- * @property {'wrk-get.lua' | 'wrk-put.lua' | 'wrk-targets.lua'} script
+ * @property {'wrk-get.lua' | 'wrk-put.lua' | 'wrk-targets.lua' | 'wrk-checked.lua'} script
  * @property {number} connections
  * @property {number} seconds
  * @property {string | undefined} [prefix] stands before each name
@@ -25,12 +25,14 @@ export async function runWrk(port, { script, connections, seconds, prefix = '', 
   if (match === undefined) throw new Error(`wrk printed no result:\n${output}`)
   /** @type {Record<'requests' | 'durationUs' | 'bytes' | 'p50Us' | 'p99Us' | 'wraps', number> & Record<string, number>} */
   const { requests, durationUs, bytes, p50Us, p99Us, wraps, ...errors } = JSON.parse(match)
-  return { requests, seconds: durationUs / 1e6, bytes, p50Us, p99Us, wraps, errors }
+  const firstWrong = /^WRONG (.*)$/m.exec(output)?.[1]
+  return { requests, seconds: durationUs / 1e6, bytes, p50Us, p99Us, wraps, errors, firstWrong }
 }
 
 /** The reason why a wrk run is void, or undefined. @param {Awaited<ReturnType<typeof runWrk>>} result */
 export function wrkFaultReason(result, bytesPerAnswerMin = 0) {
   const faults = Object.entries(result.errors).filter(([, count]) => count > 0)
+  if (result.firstWrong !== undefined) return `a wrong response: ${result.firstWrong}`
   if (faults.length > 0)
     return `wrk saw ${faults.map(([kind, count]) => `${count} ${kind} errors`).join(', ')}`
   if (result.requests === 0) return 'no request was answered'

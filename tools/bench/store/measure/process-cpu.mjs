@@ -1,6 +1,7 @@
 // Reads CPU time and device reads of processes and their descendants from /proc.
 import { readdirSync, readFileSync } from 'node:fs'
 import { execFileSync } from 'node:child_process'
+import { basename } from 'node:path'
 import { required, sum } from '../../lists.mjs'
 
 const descendantsMax = 1000
@@ -19,6 +20,25 @@ export function readCpu(rootPids) {
     mainTicks += statTicks(`/proc/${pid}/task/${pid}/stat`)
   }
   return { totalUs: totalTicks * usPerTick, mainThreadUs: mainTicks * usPerTick }
+}
+
+/** The CPU time of these process trees in µs, by program. @param {number[]} rootPids */
+export function readCpuByProgram(rootPids) {
+  /** @type {Record<string, number>} */
+  const programs = {}
+  for (const pid of processTree(rootPids)) {
+    const program = programOf(pid)
+    programs[program] = (programs[program] ?? 0) + statTicks(`/proc/${pid}/stat`) * usPerTick
+  }
+  return programs
+}
+
+/** A short name, such as `backpack serve` or `java`. @param {number} pid */
+export function programOf(pid) {
+  const words = readFileSync(`/proc/${pid}/cmdline`, 'utf8').split(/[\0 ]/)
+  const program = basename(words.find((word) => /\.[cm]?js$/.test(word)) ?? words[0] ?? '')
+  const command = words.find((word) => /^(serve|start|master|volume|filer)$/.test(word))
+  return [program.replace(/\.[cm]?js$/, ''), command].filter(Boolean).join(' ')
 }
 
 /** The bytes that these process trees have read from a device, with read-ahead. @param {number[]} rootPids */

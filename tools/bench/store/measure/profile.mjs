@@ -1,12 +1,12 @@
 // With --profile, says for each measured run where the CPU time of each process went: in the kernel, in Node and in JavaScript.
 import { execFileSync, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { SetupError } from '../../../setup/setup-error.mjs'
-import { processTree } from './process-cpu.mjs'
+import { processTree, programOf } from './process-cpu.mjs'
 
 const functionsShown = 14
 /** A process with less of all samples is left out. */
@@ -58,7 +58,9 @@ export async function startProfile(pids) {
       for (const [pid, count] of ranked(samples, 'pid')) {
         if (count < shareMin * samples.length) break
         const own = samples.filter((sample) => sample.pid === pid)
-        process.stderr.write(`  ${programOf(pid)}, ${percent(count, samples)} of all: ${describe(own)}\n`)
+        process.stderr.write(
+          `  ${programOf(Number(pid))}, ${percent(count, samples)} of all: ${describe(own)}\n`,
+        )
       }
     } finally {
       rmSync(folder, { recursive: true })
@@ -97,10 +99,4 @@ function ranked(samples, field) {
 /** @param {number} count @param {Sample[]} samples */
 function percent(count, samples) {
   return `${((100 * count) / samples.length).toFixed(1)} %`
-}
-
-/** @param {string} pid */
-function programOf(pid) {
-  const words = readFileSync(`/proc/${pid}/cmdline`, 'utf8').split('\0')
-  return words.find((word) => /\.[cm]js$/.test(word)) ?? words[0]
 }

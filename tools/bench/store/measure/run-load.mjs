@@ -15,7 +15,7 @@ const settleMs = 1_200
 /**
  * @typedef {object} Hooks
  * @property {number} [bytesPerAnswerMin]
- * @property {number} [settleMs] replaces the usual wait before the CPU is read
+ * @property {() => Promise<unknown>} [settle] replaces the usual wait before the CPU is read
  * @property {'locked' | 'cached'} [hot] makes a run void that was not served from memory
  * @property {() => Promise<(string | number)[] | void>} [prepare] may return the arguments of the script
  * @property {(requests: number) => Promise<unknown>} [finish] waits for work that follows the responses; its time counts
@@ -57,7 +57,7 @@ export async function measureCpu({ pids }, load) {
 async function measureOnce(
   folder,
   server,
-  { bytesPerAnswerMin, hot, finish, settleMs: waitMs = settleMs, ...load },
+  { bytesPerAnswerMin, hot, finish, settle = () => delay(settleMs), ...load },
 ) {
   const endProfile = await startProfile(server.pids)
   const cacheBefore = readPageCache()
@@ -74,7 +74,7 @@ async function measureOnce(
   const diskAfter = readDiskStats(folder)
   const cacheAfter = readPageCache()
   const ownBytes = readDeviceBytes(server.pids) - ownBytesBefore
-  await delay(waitMs)
+  await settle()
   const cpu = readCpu(server.pids)
   await endProfile()
   const totalUs = cpu.totalUs - before.cpu.totalUs

@@ -1,0 +1,37 @@
+// Backpack as a contender, with its defaults: every copy is synced before the response, and ETags are MD5 sums.
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { startBase } from '../cluster/daemons.mjs'
+import { bucket, token, user } from '../gateway/system.mjs'
+import { range } from '../lists.mjs'
+import { startBackpack } from '../store/servers/backpack.mjs'
+import { freePort, startServer, untilListening } from '../store/servers/child.mjs'
+/** @import { Start } from './contenders.mjs' */
+
+/** A cluster whose shards have two stores each. @param {number} shardCount @returns {Start} */
+export const startCluster =
+  (shardCount) =>
+  async ({ work, checkout }, scope) => {
+    const shards = Object.fromEntries(range(shardCount, 1).map((id) => [id, [2 * id - 1, 2 * id]]))
+    const base = await startBase({ work, checkout, shards }, scope)
+    const tokenPath = join(work, 'token')
+    writeFileSync(tokenPath, token, { mode: 0o600 })
+    await base.administer('bucket', 'add', bucket)
+    await base.administer('bucket', 'allow', bucket, user, '--write', '--token-file', tokenPath)
+    const port = await freePort()
+    const coordinator = await base.startCoordinator('--s3', `127.0.0.1:${port}`)
+    return { port, pids: [...coordinator.pids, ...base.pids] }
+  }
+
+/** `backpack start` with one copy. @type {Start} */
+export async function startOneProcess({ work, checkout }, scope) {
+  const port = await freePort()
+  const args = [join(checkout, 'packages/store/bin/backpack.cjs'), 'start', work, '--port', String(port)]
+  const env = { BACKPACK_ACCESS_KEY: user, BACKPACK_SECRET_KEY: token, BACKPACK_BUCKET: bucket }
+  const child = startServer(process.execPath, args, { env })
+  return scope.use(untilListening(child, { port, label: 'backpack start' }))
+}
+
+/** One store with its own API, which has no signatures, MD5 sums or listings. @type {Start} */
+export const startBareStore = ({ work, checkout }, scope) =>
+  scope.use(startBackpack({ data: work, root: checkout }))

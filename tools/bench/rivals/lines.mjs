@@ -1,0 +1,42 @@
+// The lines of the table for one row.
+import { required } from '../lists.mjs'
+import { medianOf } from '../store/measure/interleave.mjs'
+import { compare, cpu, single, speed } from '../store/report/row.mjs'
+import { earlierKey, kinds } from './contenders.mjs'
+/** @import { Line, Runs } from '../types.js' */
+
+const goals = { rival: 1.25, bare: { most: 2 } }
+
+/** @param {string} key @param {import('./rows.mjs').Row} row @param {Record<string, Runs<'perSecond' | 'cpuUs'>>} all */
+export function linesOf(key, row, all) {
+  const measured = Object.entries(kinds).flatMap(([name, kind]) => {
+    const runs = all[name]
+    return runs === undefined ? [] : [{ ...kind, name, runs }]
+  })
+  const rivals = measured.filter(({ role }) => role === 'rival')
+  const [better] = rivals.sort((a, b) => medianOf(b.runs, 'perSecond') - medianOf(a.runs, 'perSecond'))
+  return measured.flatMap(({ name, label, role, runs: ours }) => {
+    const heading = { key, work: `${row.work}: ${label}` }
+    const notes = [`${Math.round(medianOf(ours, 'cpuUs'))} ${cpu.unit}`]
+    /** @type {Line[]} */
+    const lines = []
+    if (role === 'ours' && better !== undefined) {
+      // With one copy against two, the ratio is no goal.
+      const goal =
+        required(kinds[name]).copies === better.copies ? { least: row.least ?? goals.rival } : undefined
+      lines.push(compare({ ...heading, ...speed, goal }, { ours, theirs: better.runs }, better.label, notes))
+    } else
+      lines.push(
+        Object.assign(single({ ...heading, ...speed }, medianOf(ours, 'perSecond'), notes), {
+          runs: { ours },
+        }),
+      )
+    const { store, [earlierKey(name)]: earlier } = all
+    if (name === 'start' && store !== undefined)
+      lines.push(compare({ ...heading, ...cpu, goal: goals.bare }, { ours, theirs: store }, 'a bare store'))
+    if (earlier !== undefined)
+      for (const figure of [speed, cpu])
+        lines.push(compare({ ...heading, ...figure }, { ours, theirs: earlier }, 'the other checkout'))
+    return lines
+  })
+}

@@ -1,0 +1,47 @@
+// The requests. Every contender gets the same names, in one flat folder for each kind of object.
+import { hash } from 'node:crypto'
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { presign } from '../gateway/s3-targets.mjs'
+import { bucket } from '../gateway/system.mjs'
+import { range } from '../lists.mjs'
+/** @import { Contender } from './contenders.mjs' */
+
+export const pageKeys = 1_000
+/** How long the last requests of a run may take. */
+const drainSeconds = 20
+
+/**
+ * Objects of one size, with the numbers first … first + count − 1.
+ * @typedef {{ folder: string, bytes: number, first?: number, count: number }} Objects
+ * @typedef {{ mode: 'put' | 'get' | 'list', connections: number, seconds: number, requestsMax?: number, seed?: number }} Plan
+ */
+
+/**
+ * A load for wrk. It ends after `seconds`, after `requestsMax`, or when every object is uploaded.
+ * @param {string} work @param {Contender} contender @param {Objects} objects @param {Plan} plan
+ */
+export function loadOf(work, { port, role }, { folder, bytes, first = 0, count }, plan) {
+  const { mode, connections, seconds, requestsMax = mode === 'put' ? count : 1e9, seed = first } = plan
+  // Names are in no order, so that neighbours in a listing were not uploaded together.
+  const names = range(count, first).map((number) => `${folder}/${hash('md5', `${number}`).slice(0, 16)}.jpg`)
+  const method = mode === 'put' ? 'PUT' : 'GET'
+  /** @param {string} name */
+  const objectTarget = (name) =>
+    role === 'bare' ? `/${name}` : presign({ port, method, path: `/${bucket}/${name}` })
+  /** @param {string} name */
+  const pageTarget = (name) => {
+    const query = { 'list-type': '2', 'max-keys': `${pageKeys}`, prefix: `${folder}/`, 'start-after': name }
+    return presign({ port, method, path: `/${bucket}`, query })
+  }
+  const targets = mode === 'list' ? names.sort().slice(0, -pageKeys).map(pageTarget) : names.map(objectTarget)
+  const path = join(work, 'targets')
+  writeFileSync(path, `${targets.join('\n')}\n`)
+  const args = [path, mode, seed, requestsMax, seconds, bytes, pageKeys]
+  return /** @type {const} */ ({
+    script: 'wrk-checked.lua',
+    connections,
+    seconds: seconds + drainSeconds,
+    args,
+  })
+}

@@ -1,0 +1,88 @@
+// `npm run bench:rivals`: compares Backpack with SeaweedFS and Garage through S3, with presigned links.
+import { setTimeout as delay } from 'node:timers/promises'
+import { required } from '../lists.mjs'
+import { rowOptions, runBench, wholeNumber } from '../run-bench.mjs'
+import { withScope } from '../scope.mjs'
+import { readCpu } from '../store/measure/process-cpu.mjs'
+import { kinds, startContenders } from './contenders.mjs'
+import { linesOf } from './lines.mjs'
+import { pageKeys } from './loads.mjs'
+import { rowMeter, rows, stageOf, takesPart } from './rows.mjs'
+/** @import { Contender } from './contenders.mjs' */
+
+const idleMs = 2_000
+const flags = {
+  only: Object.keys(rows).join(','),
+  contenders: Object.keys(kinds).join(','),
+  earlier: undefined,
+  runs: '3',
+  seconds: '2',
+  names: '20000',
+}
+
+const usage = `Usage: npm run bench:rivals -- [options]
+SeaweedFS (weed) and Garage come from PATH, or else micromamba installs them from conda-forge.
+  --only ROWS       some rows only (all: ${flags.only})
+  --contenders LIST some contenders only (all: ${flags.contenders}): clusters of
+                    one and of three shards, the rivals, backpack start, and a bare store
+  --earlier DIR     also run the Backpack of this checkout, which must be built
+  --runs N          rounds; a figure is the median over them (${flags.runs})
+  --seconds N       length of one run; uploads also end after a fixed number (${flags.seconds})
+  --names N         objects in the listed folder (${flags.names})`
+
+const footnote = `The clusters and the rivals keep two copies, backpack start and the bare store one. Only Backpack syncs them.
+Medians over the runs; ratio: median of the ratios of each round (A B C A B C …) to the rival with the higher median.
+CPU is user and system time of all daemons by /proc, until they are quiet again, divided by requests.`
+
+await runBench({
+  usage,
+  footnote,
+  flags,
+  parse(values) {
+    const contenders = String(values['contenders']).split(',')
+    const unknown = contenders.filter((key) => !Object.hasOwn(kinds, key))
+    if (unknown.length > 0)
+      throw new TypeError(`--contenders: no ${unknown.join(', ')}; contenders are ${flags.contenders}`)
+    return {
+      ...rowOptions(values, rows),
+      contenders,
+      runs: wholeNumber(values, 'runs', 1, 40),
+      seconds: wholeNumber(values, 'seconds', 1, 60),
+      names: wholeNumber(values, 'names', 2 * pageKeys, 200_000),
+    }
+  },
+  programs: ({ contenders }) => ['wrk', ...contenders.flatMap((key) => required(kinds[key]).programs)],
+  async measure(context) {
+    const chosen = context.only.map((key) => {
+      const row = required(rows[key])
+      return { key, row: row.mode === 'list' ? { ...row, count: context.names } : row }
+    })
+    /** @type {import('../types.js').Line[]} */
+    const lines = []
+    for (const stage of new Set(chosen.map(({ row }) => stageOf(row)))) {
+      const own = chosen.filter(({ row }) => stageOf(row) === stage)
+      const needed = Object.entries(kinds).filter(
+        ([key, kind]) => context.contenders.includes(key) && own.some(({ row }) => takesPart(kind, row)),
+      )
+      await withScope(async (scope) => {
+        context.say(`\n• Starting ${needed.map(([, { label }]) => label).join(', ')}`)
+        const contenders = await startContenders(context, needed, scope)
+        const measure = rowMeter(context, contenders)
+        for (const { key, row } of own) lines.push(...linesOf(key, row, await measure(row)))
+        if (needed.length > 1)
+          context.say(`  idle, of a core: ${await idleShares(Object.values(contenders))}`)
+      })
+    }
+    return { lines: context.only.flatMap((key) => lines.filter((line) => line.key === key)) }
+  },
+})
+
+/** What the contenders take from the one that is measured. @param {Contender[]} contenders */
+async function idleShares(contenders) {
+  const shares = contenders.map(async ({ label, pids }) => {
+    const beforeUs = readCpu(pids).totalUs
+    await delay(idleMs)
+    return `${label} ${((readCpu(pids).totalUs - beforeUs) / idleMs / 10).toFixed(1)} %`
+  })
+  return (await Promise.all(shares)).join(', ')
+}

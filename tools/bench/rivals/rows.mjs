@@ -1,0 +1,153 @@
+// The rows, and how one is measured: fill, warm up, then the contenders in turns.
+import { setTimeout as delay } from 'node:timers/promises'
+import { blobBytes } from '../store/blobs.mjs'
+import { runWrk, wrkFaultReason } from '../store/load/wrk.mjs'
+import { interleave } from '../store/measure/interleave.mjs'
+import { syncDisks } from '../store/measure/memory.mjs'
+import { readCpu, readCpuByProgram } from '../store/measure/process-cpu.mjs'
+import { measureLoad } from '../store/measure/run-load.mjs'
+import { loadOf } from './loads.mjs'
+/** @import { Contender } from './contenders.mjs' */
+/** @import { Objects, Plan } from './loads.mjs' */
+
+/**
+ * `count` objects are read, or at most so many are uploaded in a run. `warmUp` requests come first, for Node's compiler.
+ * @typedef {Objects & Pick<Plan, 'mode' | 'connections'> & { work: string, warmUp: number, least?: number }} Row
+ * @typedef {import('../types.js').Session & { runs: number, seconds: number, names: number }} Context
+ */
+
+const largeBytes = 2 * 2 ** 20
+const put = /** @type {const} */ ({ mode: 'put', folder: 'new', bytes: blobBytes, warmUp: 6_000 })
+const get = /** @type {const} */ ({
+  mode: 'get',
+  folder: 'small',
+  bytes: blobBytes,
+  count: 4_000,
+  warmUp: 12_000,
+})
+const large = { folder: 'large', bytes: largeBytes, connections: 8 }
+
+/** @type {Record<string, Row>} */
+export const rows = {
+  put: { ...put, work: 'PUT 20 KB, 32 at once', connections: 32, count: 5_000 },
+  'put-serial': { ...put, work: 'PUT 20 KB, one by one', connections: 1, count: 2_000 },
+  get: { ...get, work: 'GET 20 KB, 32 at once', connections: 32 },
+  'get-serial': { ...get, work: 'GET 20 KB, one by one', connections: 1 },
+  'large-put': { ...large, work: 'PUT 2 MB, 8 at once', mode: 'put', count: 100, warmUp: 100, least: 1 },
+  'large-get': { ...large, work: 'GET 2 MB, 8 at once', mode: 'get', count: 100, warmUp: 400 },
+  list: {
+    work: 'a page of 1,000 names, 8 at once',
+    mode: 'list',
+    folder: 'names',
+    bytes: 64,
+    connections: 8,
+    count: 20_000,
+    warmUp: 150,
+  },
+}
+
+/** Rows with the same value share their servers. Uploads are removed with them, which bounds the disk space. @param {Row} row */
+export const stageOf = (row) => (row.mode === 'put' ? row.folder : 'reads')
+
+/** The rivals are compiled ahead of time, and only need their caches and connections. */
+const warmUpSecondsMax = { ours: 15, bare: 15, rival: 1 }
+const fillSecondsMax = 300
+const quiet = { windowMs: 100, cpuUsMax: 10_000, windowsMax: 50 }
+
+/** Returns a function that measures a row on these servers. @param {Context} context @param {Record<string, Contender>} all */
+export function rowMeter(context, all) {
+  const { work, say, runs, seconds } = context
+  /** @type {Set<string>} */
+  const prepared = new Set()
+  /** @type {Map<Contender, number>} */
+  const uploads = new Map()
+
+  /** Uploads get new names. @param {Contender} contender @param {Objects} objects @param {Plan} plan */
+  function nextLoad(contender, objects, plan) {
+    if (plan.mode !== 'put') return loadOf(work, contender, objects, plan)
+    const first = uploads.get(contender) ?? 0
+    uploads.set(contender, first + objects.count)
+    return loadOf(work, contender, { ...objects, first }, plan)
+  }
+
+  /** @param {Contender} contender @param {Row} row */
+  async function fillAndWarmUp(contender, row) {
+    const connections = row.bytes === largeBytes || row.mode === 'list' ? 8 : 32
+    if (row.mode !== 'put') {
+      const plan = { connections: row.bytes === largeBytes ? 8 : 32, seconds: fillSecondsMax }
+      const filled = await run(contender, loadOf(work, contender, row, { ...plan, mode: 'put' }))
+      if (filled < row.count)
+        throw new Error(`${contender.label} took only ${filled} of ${row.count} objects`)
+    }
+    const plan = {
+      mode: row.mode,
+      connections,
+      seconds: warmUpSecondsMax[contender.role],
+      requestsMax: row.warmUp,
+    }
+    await run(contender, nextLoad(contender, row.mode === 'put' ? { ...row, count: row.warmUp } : row, plan))
+    await untilQuiet(contender)
+  }
+
+  /** @param {Contender} contender @param {Row} row @param {number} round */
+  async function measureRun(contender, row, round) {
+    const { mode, connections } = row
+    const plan = { mode, connections, seconds, ...(mode !== 'put' && { seed: round + 1 }) }
+    /** @type {Record<string, number>} */
+    let before = {}
+    const prepare = async () => {
+      const { args } = nextLoad(contender, row, plan)
+      // What a rival has left unsynced would slow the syncs of the next contender.
+      if (mode === 'put') syncDisks()
+      before = readCpuByProgram(contender.pids)
+      return [...args]
+    }
+    const { args, ...load } = loadOf(work, contender, { ...row, count: 0 }, plan)
+    const measured = await measureLoad(context, contender, {
+      ...load,
+      prepare,
+      settle: () => untilQuiet(contender),
+    })
+    const programs = Object.entries(readCpuByProgram(contender.pids))
+      .map(([name, us]) => ({ name, cpuUs: Math.round((us - (before[name] ?? 0)) / measured.requests) }))
+      .filter(({ cpuUs }) => cpuUs >= measured.cpuUs / 100)
+    const shares = programs.map(({ name, cpuUs }) => `${name} ${cpuUs}`).join(', ')
+    say(
+      `  ${contender.label}: ${Math.round(measured.perSecond)}/s, ${Math.round(measured.cpuUs)} µs (${shares})`,
+    )
+    return { ...measured, programs }
+  }
+
+  return async (/** @type {Row} */ row) => {
+    say(`\n• ${row.work}`)
+    const entries = Object.entries(all).filter(([, contender]) => takesPart(contender, row))
+    if (!prepared.has(row.folder)) {
+      for (const [, contender] of entries) await fillAndWarmUp(contender, row)
+      syncDisks()
+    }
+    prepared.add(row.folder)
+    return interleave(Object.fromEntries(entries), { runs }, (contender, round) =>
+      measureRun(contender, row, round),
+    )
+  }
+}
+
+/** @param {Pick<Contender, 'role'>} contender @param {Row} row */
+export const takesPart = ({ role }, row) => role !== 'bare' || row.bytes === blobBytes
+
+/** Returns the number of requests. @param {Contender} contender @param {ReturnType<typeof loadOf>} load */
+async function run({ port, label }, load) {
+  const result = await runWrk(port, { ...load, args: [...load.args] })
+  const fault = wrkFaultReason(result)
+  if (fault !== undefined) throw new Error(`${label}: ${fault}`)
+  return result.requests
+}
+
+/** Waits for the work that follows the responses, such as copies and indexes. @param {Contender} contender */
+async function untilQuiet({ pids }) {
+  for (let window = 0; window < quiet.windowsMax; window++) {
+    const beforeUs = readCpu(pids).totalUs
+    await delay(quiet.windowMs)
+    if (readCpu(pids).totalUs - beforeUs <= quiet.cpuUsMax) return
+  }
+}
