@@ -6,7 +6,7 @@ const beyondAscii = /[^\0-\x7f]/
 const hexPattern = /^[0-9a-fA-F]+$/
 const controlCharacter = /[\u0000-\u001f\u007f]/
 const secondsPattern = /^\d{1,12}$/
-const expiresHeader = 'x-ell-expires'
+export const expiresHeader = 'x-ell-expires'
 
 export interface RequestTarget {
   /** Percent-decoded once, with its leading slash. */

@@ -8,7 +8,7 @@ import type { Core } from '../../core/index.js'
 import { isHealthCheck, requireAdminKey } from '../auth/admin-key.js'
 import { foreignHostAdvice, isForeignHost } from '../auth/foreign-host.js'
 import { ApiError } from '../common/api-error.js'
-import { ApiHandler, fastPathWith, type RequestHead } from '../common/fast-path.js'
+import { type Api, ApiHandler, fastPathWith, type RequestHead } from '../common/fast-path.js'
 import type { ApiRequest } from '../common/messages.js'
 import { type CombinedListening, type CombinedOptions, openPort } from '../common/open-port.js'
 import { sendCode, sendJson, sendThrown, sendWrongMethod } from '../common/responses.js'
@@ -25,7 +25,7 @@ interface RequestLine {
 }
 
 /** A `Target` stands for a resized image. */
-type Api = 's3' | 'status' | Target
+type Route = 's3' | 'status' | Target
 
 /** None of them changes anything, because the port shares its origin with uploaded files. */
 const statusPaths: ReadonlySet<string> = new Set(['/-/live', '/-/ready', '/-/metrics', '/-/ui', '/-/cluster'])
@@ -40,11 +40,14 @@ export async function startCombined(
   const { s3Endpoints } = core.served
   const respond = (request: ApiRequest) => handleS3Request(core, request)
   let images: Promise<ImageService> | undefined
+  let openedImages: ImageService | undefined
   let status: Promise<StatusRoutes> | undefined
   let endpoint = ''
 
   const imageService = () =>
-    (images ??= openImages().then((opened) => openImageService(core, opened, { strict: strictImages })))
+    (images ??= openImages().then(
+      async (opened) => (openedImages = await openImageService(core, opened, { strict: strictImages })),
+    ))
   const moreMetrics = async () =>
     `\n${(await (await imageService()).renderMetrics({ withProcess: false })).text}`
 
@@ -82,9 +85,15 @@ export async function startCombined(
     return (await imageService()).serve(response, api)
   }
 
-  function accepts({ method, target, headers }: RequestHead): boolean {
+  const s3 = { respond }
+  function route({ method, target, headers }: RequestHead): Api | undefined {
     const line = { method, target, host: headers.get('host') }
-    return apiOf(core, line) === 's3' && !isRebindable(core, line)
+    const api = apiOf(core, line)
+    if (api === 'status' || isRebindable(core, line)) return undefined
+    if (api === 's3') return s3
+    // Until the service has opened, node:http takes the requests, and reports a failure to open it.
+    const service = openedImages
+    return service && { respond: (request) => service.respond(request, api) }
   }
 
   const listening = await openPort(core, handler, {
@@ -93,9 +102,7 @@ export async function startCombined(
     tls: tls && { files: () => tls, watchesFiles: true },
     rules: { ...xmlForm, judgesWrites: (request) => apiOf(core, lineOf(request)) === 's3' },
     fastPath:
-      fastLane && !tls
-        ? fastPathWith(core, (fastPath) => new ApiHandler(fastPath, { respond, accepts }))
-        : undefined,
+      fastLane && !tls ? fastPathWith(core, (fastPath) => new ApiHandler(fastPath, route)) : undefined,
     onDrain: () => s3Endpoints.delete(endpoint),
     onClosed: async () => (await status)?.close(),
   })
@@ -112,7 +119,7 @@ function lineOf({ method = '', url = '', headers }: IncomingMessage): RequestLin
 }
 
 /** Decides which API a request is for. */
-function apiOf(core: Core, { method, target, host }: RequestLine): Api {
+function apiOf(core: Core, { method, target, host }: RequestLine): Route {
   // No bucket can have the name `-`, but a key can begin with it.
   if (target.startsWith('/-/') && bucketOfHost(core, host) === undefined) return 'status'
   if ((method !== 'GET' && method !== 'HEAD') || !target.includes('?')) return 's3'

@@ -28,11 +28,13 @@ export interface FastPathHandler {
 export interface Api {
   /** Never rejects. */
   readonly respond: (request: ApiRequest) => Promise<ApiResponse>
-  /** False leaves a request to node:http. Default: the API takes every request. */
-  readonly accepts?: (head: RequestHead) => boolean
 }
 
+/** Chooses the API for a request. Undefined leaves it to node:http. */
+export type ApiRouter = (head: RequestHead) => Api | undefined
+
 export type RequestHead = Pick<ApiRequest, 'method' | 'target' | 'headers'>
+type RoutedHead = RequestHead & { readonly api: Api }
 type HandlerFactory = (fastPath: FastPath) => FastPathHandler
 
 /** For a body that ApiHandler receives. A slower one goes to node:http, where it holds memory only if its sender may write. */
@@ -108,13 +110,17 @@ export class FastPath {
   }
 
   /** Writes head and body in one piece. */
-  send(connection: FastPathConnection, { status, headers }: ApiResponse, body?: Buffer | WholeBody): void {
+  send(
+    connection: FastPathConnection,
+    { status, headers, onSent }: ApiResponse,
+    body?: Buffer | WholeBody,
+  ): void {
     const head = this.head(status, headers, this.connections.isDraining)
     const bytes = this.#memory.take(head.length + (body?.length ?? 0))
     bytes.write(head, 'latin1')
     if (body instanceof WholeBody) body.moveTo(bytes, head.length)
     else body?.copy(bytes, head.length)
-    this.connections.write(connection, bytes)
+    this.connections.write(connection, bytes, onSent)
     if (connection.socket.writableLength === 0) this.#memory.giveBack(bytes)
   }
 
@@ -156,13 +162,13 @@ export class FastPath {
  */
 export class ApiHandler implements FastPathHandler {
   readonly #fastPath: FastPath
-  readonly #api: Api
+  readonly #route: ApiRouter
   readonly #head: FastPathHead<{ readonly headers: RequestHeaders; readonly bodyBytes: number }>
 
-  constructor(fastPath: FastPath, api: Api) {
+  constructor(fastPath: FastPath, route: ApiRouter) {
     const { headerBytesMax, headersCountMax } = fastPath.core.limits
     this.#fastPath = fastPath
-    this.#api = api
+    this.#route = route
     this.#head = new FastPathHead({
       headBytesMax: Math.min(headerBytesMax, headBytesMax),
       isAsciiOnly: true,
@@ -176,8 +182,10 @@ export class ApiHandler implements FastPathHandler {
     if (connection.reading.readInto === undefined || !parser.readRequestLine(bytes)) return false
     const parsed = parser.readHeaders(bytes)
     if (parsed === undefined || parsed.bodyBytes > limits.memoryBodyBytesMax) return false
-    const head = { method: parser.method, target: parser.targetText(bytes), headers: parsed.headers }
-    if (this.#api.accepts?.(head) === false) return false
+    const [method, target, headers] = [parser.method, parser.targetText(bytes), parsed.headers]
+    const api = this.#route({ method, target, headers })
+    if (api === undefined) return false
+    const head = { method, target, headers, api }
     if (parsed.bodyBytes === 0) {
       this.#schedule(connection, head, nothing)
       return true
@@ -198,7 +206,7 @@ export class ApiHandler implements FastPathHandler {
   async #scheduleWhenWhole(
     connection: FastPathConnection,
     body: FastPathBody,
-    head: RequestHead,
+    head: RoutedHead,
     held: HeldBytes,
   ): Promise<void> {
     await body.whole.catch(held.release)
@@ -209,18 +217,27 @@ export class ApiHandler implements FastPathHandler {
     else this.#fastPath.connections.finish(connection, body.received)
   }
 
-  #schedule(connection: FastPathConnection, { method, target, headers }: RequestHead, held: HeldBytes): void {
+  #schedule(
+    connection: FastPathConnection,
+    { method, target, headers, api }: RoutedHead,
+    held: HeldBytes,
+  ): void {
     const client = clientOfAddress(connection.socket.remoteAddress)
     const body = { hold: () => Promise.resolve(held), parts: () => Readable.from([held.bytes]) }
     const isRead = method === 'GET' || method === 'HEAD'
     const requester = isRead ? undefined : this.#fastPath.core.departures.ofSocket(connection.socket)
     const request = { method, target, headers, client, body, requester }
-    this.#fastPath.schedule(connection, () => void this.#serve(connection, request, held))
+    this.#fastPath.schedule(connection, () => void this.#serve(connection, api, request, held))
   }
 
-  async #serve(connection: FastPathConnection, request: ApiRequest, held: HeldBytes): Promise<void> {
+  async #serve(
+    connection: FastPathConnection,
+    api: Api,
+    request: ApiRequest,
+    held: HeldBytes,
+  ): Promise<void> {
     const fastPath = this.#fastPath
-    const response = await this.#api.respond(request)
+    const response = await api.respond(request)
     held.release()
     const { socket } = connection
     const { body } = response
@@ -228,6 +245,7 @@ export class ApiHandler implements FastPathHandler {
       if (body instanceof Readable && !(body instanceof WholeBody))
         await this.#stream(connection, response, body)
       else if (!socket.destroyed) fastPath.send(connection, response, body)
+      else response.onSent?.()
     } catch (error) {
       if (!socket.destroyed) logBrokenResponse(fastPath.core, request, error)
       socket.destroy()

@@ -38,6 +38,8 @@ export interface ApiResponse {
   readonly body?: Buffer | Readable | undefined
   /** The size of a stream, or of the body that a HEAD omits. A stream without Content-Length is sent in chunks. */
   readonly sizeBytes?: number | undefined
+  /** Called once for a body that is a Buffer, when it no longer waits for the client. */
+  readonly onSent?: (() => void) | undefined
 }
 
 /** Converts query text to a header value: one character for each byte of its UTF-8. */

@@ -25,7 +25,9 @@ export async function serveHttp(
     body: bodyOf(core, response, client),
     requester: method === 'GET' || method === 'HEAD' ? undefined : core.departures.ofRequest(request),
   })
-  const { status, headers } = result
+  const { status, headers, onSent } = result
+  if (response.destroyed) onSent?.()
+  else if (onSent !== undefined) response.once('close', onSent)
   const body = result.body instanceof WholeBody ? result.body.copyOut() : result.body
   const stream = body instanceof Readable ? body : undefined
   const fail = (error: unknown) => {

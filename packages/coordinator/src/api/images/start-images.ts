@@ -2,6 +2,7 @@
 import { type ListenHandler } from '@backpack/http-server'
 import { uncached } from '@backpack/protocol'
 import type { ServerResponse } from 'node:http'
+import { type Api, ApiHandler, type ApiRouter, fastPathWith } from '../common/fast-path.js'
 import { sendJson } from '../common/responses.js'
 import { type Listening, type ListenOptions, openPort } from '../common/open-port.js'
 import { subdomainOf } from '../common/target.js'
@@ -14,7 +15,7 @@ import type { Core } from '../../core/index.js'
 export function startImages(
   core: Core,
   images: ImageContext,
-  { host, port }: ListenOptions,
+  { host, port, fastLane = true }: ListenOptions,
 ): Promise<Listening> {
   const service = new ImageService(core, images)
   const headers = { 'cache-control': uncached }
@@ -36,5 +37,9 @@ export function startImages(
     else return service.serve(response)
     service.responses.add(method, response.statusCode)
   }
-  return openPort(core, handler, { host, port })
+  const api: Api = { respond: (request) => service.respond(request) }
+  const route: ApiRouter = ({ method, target }) =>
+    (method === 'GET' || method === 'HEAD') && !target.startsWith('/-/') ? api : undefined
+  const fastPath = fastLane ? fastPathWith(core, (path) => new ApiHandler(path, route)) : undefined
+  return openPort(core, handler, { host, port, fastPath })
 }

@@ -31,13 +31,14 @@ export async function startS3(
   { host, port, fastLane = true }: ListenOptions,
 ): Promise<Listening> {
   const respond: Api['respond'] = (request) => handleS3Request(core, request)
+  const api = { respond }
   const handler: ListenHandler = (_request, response) => serveHttp(core, response, respond)
   let endpoint = ''
   const listening = await openPort(core, handler, {
     host,
     port,
     rules: xmlForm,
-    fastPath: fastLane ? fastPathWith(core, (fastPath) => new ApiHandler(fastPath, { respond })) : undefined,
+    fastPath: fastLane ? fastPathWith(core, (fastPath) => new ApiHandler(fastPath, () => api)) : undefined,
     onDrain: () => core.served.s3Endpoints.delete(endpoint),
   })
   endpoint = endpointOf(host, listening)

@@ -3,9 +3,8 @@
 // `publicVariants`, such a signature, like no signature, gives at most a VariantReading.
 import type { PublicVariants, ShardAccess } from '@backpack/cluster-model'
 import { checkAccess, isPersonal, mayAccess } from '../../auth/check-access.js'
-import { readCredentials } from '../../auth/read-credentials.js'
+import { expiresHeader, readCredentials } from '../../auth/read-credentials.js'
 import { checkName, ClusterError } from '@backpack/protocol'
-import type { IncomingMessage } from 'node:http'
 import type { Signature } from '../../auth/signature.js'
 import { isLinkV2, linkParametersV2, readLinkV2 } from '../../auth/sigv2.js'
 import { readClaim, SignatureV4 } from '../../auth/sigv4.js'
@@ -17,8 +16,11 @@ import type { ImageConfig } from '../config.js'
 import { isImageParameter } from '../parameters.js'
 import { isSigned } from './requested-variant.js'
 
+type SentHead = Parameters<typeof readCredentials>[0]
+
 export interface ImageRequest extends ApiRequest {
-  readonly raw: IncomingMessage
+  /** Undefined on the fast path, where no header is repeated. */
+  readonly raw?: SentHead | undefined
   /** On the combined port, and on the host name of a bucket: the target as S3 reads it. It always names an object of a bucket. */
   readonly s3Target?: Target | undefined
 }
@@ -73,7 +75,7 @@ export function checkReader(core: Core, config: ImageConfig, request: ImageReque
     return signature !== undefined && may(access, signature, 'read')
   }
   const requesterOf = (query: Query) => {
-    const credentials = readCredentials(request.raw, {
+    const credentials = readCredentials(request.raw ?? headOf(request), {
       path: request.s3Target === undefined ? target.path : `/${target.bucket}/${target.key}`,
       query: query.length === 0 ? undefined : query,
     })
@@ -122,6 +124,13 @@ export function checkReader(core: Core, config: ImageConfig, request: ImageReque
   }
 
   return hasPrivateOriginals ? readPrivately() : readObject()
+}
+
+function headOf({ method, headers }: ApiRequest): SentHead {
+  const rawHeaders: string[] = []
+  for (const [name, value] of headers) rawHeaders.push(name, value)
+  const [authorization, expiry] = [headers.get('authorization'), headers.get(expiresHeader)]
+  return { method, headers: { authorization, [expiresHeader]: expiry }, rawHeaders }
 }
 
 /** Returns the signature on the assumption that it covers a given query. Undefined if the request has none. */

@@ -59,7 +59,7 @@ export async function handleImageRequest(
   headers['x-content-type-options'] = 'nosniff'
   addCorsHeaders(headers, rulesOf(), request)
   if (status !== 304)
-    headers['content-length'] = String(sizeBytes ?? (Buffer.isBuffer(body) ? body.length : 0))
+    headers['Content-Length'] = String(sizeBytes ?? (Buffer.isBuffer(body) ? body.length : 0))
   return method === 'HEAD' ? { status, headers } : response
 }
 
@@ -159,5 +159,7 @@ export function imageErrorResponse(thrown: unknown, request: ApiRequest): ApiRes
   }
   if (status === 405) headers['allow'] = 'GET, HEAD, OPTIONS'
   if (status === 416) headers['content-range'] = `bytes */${Number(detailOf(thrown, 'sizeBytes'))}`
-  return { status, headers, body: Buffer.from(JSON.stringify({ error, code })) }
+  const body = Buffer.from(JSON.stringify({ error, code }))
+  headers['Content-Length'] = String(body.length)
+  return { status, headers, body }
 }

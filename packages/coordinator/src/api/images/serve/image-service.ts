@@ -3,7 +3,7 @@ import { ResponseCounts, FairShares } from '@backpack/http-server'
 import { ClusterError } from '@backpack/protocol'
 import type { ServerResponse } from 'node:http'
 import { serveHttp } from '../../common/serve-http.js'
-import type { ApiResponse } from '../../common/messages.js'
+import type { ApiRequest, ApiResponse } from '../../common/messages.js'
 import type { Target } from '../../common/target.js'
 import type { ImageContext } from '../open-images.js'
 import { handleImageRequest, imageErrorResponse } from './handle-image-request.js'
@@ -27,11 +27,18 @@ export class ImageService {
     this.#memory = new FairShares({ max: responseBytesMax, spareRatio: core.limits.spareRatio })
   }
 
-  /** `s3Target` is given if the address must mean what it means in S3. */
-  async serve(response: ServerResponse, s3Target?: Target): Promise<void> {
-    const raw = response.req
-    await serveHttp(this.#core, response, (sent) => this.#respond({ ...sent, raw, s3Target }, response))
-    this.responses.add(raw.method ?? '', response.statusCode)
+  /** Like respond(), through node:http. */
+  serve(response: ServerResponse, s3Target?: Target): Promise<void> {
+    return serveHttp(this.#core, response, (sent) => this.respond(sent, s3Target, response.req))
+  }
+
+  /** `s3Target` is given if the address must mean what it means in S3. Never rejects. */
+  async respond(sent: ApiRequest, s3Target?: Target, raw?: ImageRequest['raw']): Promise<ApiResponse> {
+    const { method, target, headers, client, body } = sent
+    const request = { method, target, headers, client, body, raw, s3Target }
+    const response = this.#withinMemory(request, await handleImageRequest(this.#core, this.#images, request))
+    this.responses.add(method, response.status)
+    return response
   }
 
   /** In the text format of Prometheus. The first call decides whether the metrics of the process are included. */
@@ -40,17 +47,15 @@ export class ImageService {
     return (await this.#metrics).render(this.#images, this.responses)
   }
 
-  async #respond(request: ImageRequest, response: ServerResponse): Promise<ApiResponse> {
+  #withinMemory(request: ImageRequest, result: ApiResponse): ApiResponse {
     const { client } = request
-    const result = await handleImageRequest(this.#core, this.#images, request)
     const bytes = Buffer.isBuffer(result.body) ? result.body.length : 0
-    if (bytes <= this.#core.limits.answerBufferBytesMax || response.destroyed) return result
+    if (bytes <= this.#core.limits.answerBufferBytesMax) return result
     if (!this.#memory.take(client, bytes))
       return imageErrorResponse(
         new ClusterError('COORDINATOR_BUSY', 'Too many images are waiting to be sent to clients: try again'),
         request,
       )
-    response.once('close', () => this.#memory.give(client, bytes))
-    return result
+    return { ...result, onSent: () => this.#memory.give(client, bytes) }
   }
 }
