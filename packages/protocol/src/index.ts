@@ -3,6 +3,7 @@ export {
   batchBytesMax,
   batchHeadTarget,
   batchReadTarget,
+  withVariantStatus,
   type BatchRecord,
   batchRecordBytes,
   batchRecordsMax,

@@ -122,8 +122,8 @@ export class HttpNodeClient implements NodeClient {
     return { outcome: 'found', blob: blobOf(node, response) }
   }
 
-  lookUp(node: StoreNode, name: string): Promise<HeadResult> {
-    return this.#lookups.lookUp(node, name)
+  lookUp(node: StoreNode, name: string, variantKey?: string): Promise<HeadResult> {
+    return this.#lookups.lookUp(node, name, variantKey)
   }
 
   /** The stream fails with NODE_AWAY when it is read and the node sends nothing for `idleMs`. */

@@ -31,6 +31,7 @@ export {
   type NodeVersions,
   type PutNodeResult,
   type ResendableBody,
+  type StoredVariant,
   type StoreNode,
   type WriteFence,
 } from './node-client.js'
@@ -62,5 +63,5 @@ export {
   writeModelCopy,
 } from './operations/model-copy.js'
 export { BatchSupport, needsUpgrade } from './operations/store-features.js'
-export { type StoredVariant, StoredVariants } from './operations/stored-variants.js'
+export { StoredVariants } from './operations/stored-variants.js'
 export { queryNamespaces, queryStoreFeatures, type StoredNamespaces } from './operations/survey-stores.js'

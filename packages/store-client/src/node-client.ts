@@ -34,6 +34,21 @@ export interface NodeBlob {
   readonly expiresAtMs?: number | undefined
   /** The checksum of the headers and the expiry, as eight hex digits. Undefined if the blob has neither. */
   readonly detailsChecksum?: string | undefined
+  /** Only from a lookup that asked for a variant, and only if the node has decided about it. */
+  readonly variant?: VariantLookup | undefined
+}
+
+export interface StoredVariant {
+  readonly contentType: string
+  readonly data: Buffer
+  /** The CRC-32 of the data, if it is known. */
+  readonly checksum?: number | undefined
+}
+
+export interface VariantLookup {
+  readonly nodeId: string
+  /** Verified. Undefined if the node does not have it. */
+  readonly stored: StoredVariant | undefined
 }
 
 /** What a node reports for a blob that it does not serve. */
@@ -144,8 +159,11 @@ export type ResendableBody = Buffer | (() => Readable)
  */
 export interface NodeClient extends AsyncDisposable {
   head(node: StoreNode, path: string, signal?: AbortSignal): Promise<HeadResult>
-  /** Like head(), but by name, and batched with concurrent lookups. The blob has no date and no metadata checksum. */
-  lookUp(node: StoreNode, name: string): Promise<HeadResult>
+  /**
+   * Like head(), but by name, and batched with concurrent lookups. The blob has no date and no metadata checksum. `variantKey` also
+   * asks for that variant of it.
+   */
+  lookUp(node: StoreNode, name: string, variantKey?: string): Promise<HeadResult>
   get(node: StoreNode, path: string, signal?: AbortSignal): Promise<GetResult>
   put(node: StoreNode, path: string, body: ResendableBody, options: PutNodeOptions): Promise<PutNodeResult>
   /** Whether the node can store metadata. Version 1.0.0 drops it. True if the node refuses the query. Throws NODE_AWAY. */

@@ -194,10 +194,12 @@ export class Store implements AsyncDisposable {
     this.#state.requireReadable()
     const nameBytes = encodeName(name)
     const hot = this.hotReader
-    const found = hot?.find(nameBytes, { withData }) ?? (await this.#finder.find(nameBytes, { withData }))
+    const recent = hot?.find(nameBytes, { withData })
+    const found = recent ?? (await this.#finder.find(nameBytes, { withData }))
     if (found === undefined) return undefined
     const info = infoOfNeedle(name, found.needle, found.entry)
     if (found.needle.dataVerified) hot?.noteRead(nameBytes, found.entry)
+    else if (recent === undefined) hot?.notePlace(found.volume.file, found.entry, found.needle.bytes.length)
     const onDamage = (entry: NeedleLocation) => this.#finder.noteDamage(entry)
     const find = () => this.#finder.find(nameBytes, { withData: false })
     return new BlobHandle(info, found, { memory: this.downloads, hot, onDamage, find })

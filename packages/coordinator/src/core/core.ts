@@ -150,8 +150,8 @@ export interface Replicas {
 
 /** Image variants are stored on the nodes of their original, under a key that the adapter chooses. */
 export interface Variants {
-  /** Throws BLOB_MISSING (details.deleted) and NODES_AWAY. */
-  readonly findOriginal: (address: OriginalAddress) => Promise<Original>
+  /** With `variantKey`, the same request fetches that variant for read(). Throws BLOB_MISSING (details.deleted) and NODES_AWAY. */
+  readonly findOriginal: (address: OriginalAddress, variantKey?: string) => Promise<Original>
   /** The first stored variant for which `accept` returns a value. Undefined if no reachable node has one. */
   readonly read: <Accepted>(
     original: Original,
@@ -188,7 +188,7 @@ export function coreOf(context: CoreContext, s3Domains: readonly string[]): Core
         ),
     },
     variants: {
-      findOriginal: (address) => findOriginal(context, address),
+      findOriginal: (address, variantKey) => findOriginal(context, address, variantKey),
       read: (original, key, accept) => readVariant(context, { original, key }, accept),
       store: (original, key, variant) => storeVariant(context, { original, key }, variant),
       watchUploads: (watcher) => {

@@ -1,8 +1,8 @@
 // Finds the original of an image variant, and reads and stores its variants on the nodes of its shard. A variant can be
 // regenerated, so no node is required to have it or to store it.
-import { bucketOfName, type Shard } from '@backpack/cluster-model'
+import { bucketOfName, type ServerNode, type Shard } from '@backpack/cluster-model'
 import { namespaceInName, ClusterError } from '@backpack/protocol'
-import { type StoredVariant, StoredVariants } from '@backpack/store-client'
+import { type NodeBlob, type StoredVariant, StoredVariants } from '@backpack/store-client'
 import { orderNodes } from './nodes/node-order.js'
 import { tryNode } from './nodes/node-health.js'
 import type { Readable } from 'node:stream'
@@ -25,6 +25,8 @@ export interface Original {
   readonly shard: Shard
   /** Carries the name used on the stores. */
   readonly photo: Photo
+  /** What a node has said about a variant while the original was looked up. */
+  readonly prefetched?: { readonly key: string; readonly variant: NodeBlob['variant'] } | undefined
   /** Undefined if the photo was replaced or deleted meanwhile. */
   open(range?: OpenPhoto['range']): Promise<Readable | undefined>
 }
@@ -38,6 +40,7 @@ interface VariantAddress {
 export async function findOriginal(
   context: BucketReadContext,
   { name, shardId = '' }: OriginalAddress,
+  variantKey?: string,
 ): Promise<Original> {
   const bucket = bucketOfName(context.watch.snapshot, name)
   if (bucket === undefined && namespaceInName(name) !== undefined)
@@ -45,7 +48,7 @@ export async function findOriginal(
   const scope = bucket && { context, bucketName: bucket.name, namespace: bucket.namespace }
   const named = scope === undefined ? context.watch.snapshot.shards.get(shardId) : undefined
   const finding = named && (await findIn(context, [named], name))
-  const live = scope === undefined ? finding && liveIn(finding) : await findLive(scope, name)
+  const live = scope === undefined ? finding && liveIn(finding) : await findLive(scope, name, variantKey)
   if (live === undefined)
     throw new ClusterError('BLOB_MISSING', 'There is no photo of this name', {
       deleted: finding?.newest !== undefined,
@@ -54,13 +57,12 @@ export async function findOriginal(
   // Outside of buckets, the reserved headers are untrusted text.
   const pointer = scope && pointerIn(blob)
   const { etag, sizeBytes } = blob
-  const photo = {
-    ...photoOf(name, shard.id, blob),
-    ...(scope === undefined && { etag, sizeBytes, attributes: undefined }),
-  }
+  const stated = photoOf(name, shard.id, blob)
+  const photo = scope === undefined ? { ...stated, etag, sizeBytes, attributes: undefined } : stated
   return {
     shard,
     photo,
+    prefetched: variantKey === undefined ? undefined : { key: variantKey, variant: blob.variant },
     open: async (range) =>
       scope !== undefined && pointer !== undefined
         ? readParts(scope, pointer, range ?? { start: 0, end: photo.sizeBytes - 1 })
@@ -71,18 +73,33 @@ export async function findOriginal(
 /** See Variants.read(). */
 export async function readVariant<Accepted>(
   context: ReadContext,
-  { original: { shard, photo }, key }: VariantAddress,
+  { original: { shard, photo, prefetched }, key }: VariantAddress,
   accept: (stored: StoredVariant) => Accepted | undefined,
 ): Promise<Accepted | undefined> {
-  const { reads, isUp } = context
-  const variants = new StoredVariants(reads)
-  const address = { name: photo.name, version: photo.version, key }
+  const { isUp } = context
+  const known = prefetched?.key === key ? prefetched.variant : undefined
+  const first = known?.stored && accept(known.stored)
+  if (first !== undefined) return first
   for (const node of orderNodes(shard.nodes, photo.name, isUp).filter(isUp)) {
-    const stored = await tryNode(context, node, () => variants.get(node, address))
+    if (node.id === known?.nodeId) continue
+    const stored = await tryNode(context, node, () => readVariantAt(context, node, photo, key))
     const accepted = stored && accept(stored)
     if (accepted !== undefined) return accepted
   }
   return undefined
+}
+
+async function readVariantAt(
+  { nodes, reads }: ReadContext,
+  node: ServerNode,
+  { name, version }: Photo,
+  key: string,
+): Promise<StoredVariant | undefined> {
+  const result = await nodes.lookUp(node, name, key)
+  if (result.outcome !== 'found' || result.blob.version !== version) return undefined
+  const { variant } = result.blob
+  // A large variant needs a request of its own, and so does a store before 1.2.0.
+  return variant === undefined ? new StoredVariants(reads).get(node, { name, version, key }) : variant.stored
 }
 
 /** See Variants.store(). */

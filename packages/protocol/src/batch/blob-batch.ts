@@ -13,6 +13,8 @@ export const batchRecordsMax = 1_000
 export const batchBlobBytesMax = 1024 * 1024
 /** The status of a photo in a request that stores it only if there is none of its name. */
 export const onlyNewStatus = 412
+/** The status of a lookup's result whose data is a variant of the photo. */
+export const withVariantStatus = 203
 
 const magic = 0x5441_4250 // "PBAT"
 const formatVersion = 1

@@ -5,6 +5,7 @@ import {
   headersInLines,
   pathOfName,
   type ReceivedRecord,
+  withVariantStatus,
 } from '@backpack/protocol'
 import { BatchedRequests, type FencedRecord } from './batched-requests.js'
 import { errorIn } from '../node-responses.js'
@@ -12,6 +13,13 @@ import type { HeadResult, NodeClient, StoreNode } from '../node-client.js'
 import { requestBatched } from './send-batch.js'
 import type { StoreFences } from '../dispatch/store-fences.js'
 import type { StoreRequests } from '../dispatch/store-requests.js'
+
+interface BlobFacts {
+  readonly sizeBytes: number
+  readonly checksum: string
+  /** Null if the node does not have the variant. */
+  readonly variantType?: string | null
+}
 
 const missing: HeadResult = { outcome: 'missing' }
 /** Every store that supports buckets accepts batches. */
@@ -29,8 +37,13 @@ export class NameLookups {
     this.#client = client
   }
 
-  lookUp(node: StoreNode, name: string): Promise<HeadResult> {
-    const record = { name, checksum: 0, fence: this.#fences.ofRead(node, `/${name}`) }
+  lookUp(node: StoreNode, name: string, variantKey = ''): Promise<HeadResult> {
+    const record = {
+      name,
+      contentType: variantKey,
+      checksum: 0,
+      fence: this.#fences.ofRead(node, `/${name}`),
+    }
     const alone = () => this.#lookUpAlone(node, record)
     return this.#batched.request(node, { recordOf: () => record, alone, signal: undefined })
   }
@@ -55,8 +68,13 @@ function resultOf(node: StoreNode, record: ReceivedRecord): HeadResult | Error {
   if (status === 404) return missing
   const version = formatVersion(record.version)
   if (status === 410) return { outcome: 'deleted', version }
-  if (status !== 200) return errorIn(node, status, data.toString('utf8'))
-  const { sizeBytes, checksum } = JSON.parse(data.toString('utf8')) as { sizeBytes: number; checksum: string }
+  if (status !== 200 && status !== withVariantStatus) return errorIn(node, status, data.toString('utf8'))
+  const facts = status === 200 ? data.toString('utf8') : record.name
+  const { sizeBytes, checksum, variantType } = JSON.parse(facts) as BlobFacts
+  const stored =
+    typeof variantType === 'string'
+      ? { contentType: variantType, data, checksum: record.checksum }
+      : undefined
   const blob = {
     version,
     etag: `"${version}-${checksum}"`,
@@ -65,6 +83,7 @@ function resultOf(node: StoreNode, record: ReceivedRecord): HeadResult | Error {
     lastModified: undefined,
     headers: headersInLines(record.metadata),
     expiresAtMs: expirySeconds === 0 ? undefined : expirySeconds * 1000,
+    variant: variantType === undefined ? undefined : { nodeId: node.id, stored },
   }
   return { outcome: 'found', blob }
 }

@@ -44,14 +44,19 @@ export async function requestBatched(
   const heads = encodeBatch(records, batchBuffers)
   const response = await requestBatch(requests, { node, target, heads, fence: strictestOf(records) })
   if (response === undefined) return undefined
-  // The response is short, and the records keep references into it.
-  const batch = readBatch(Buffer.from(response.body))
-  response.release()
-  if (typeof batch === 'string' || !batch.records.every(isIntact)) throw damaged(node)
+  const batch = readBatch(response.body)
   const results: ReceivedRecord[] = []
-  for (const record of batch.records) results[record.place] = record
+  if (typeof batch !== 'string' && batch.records.every(isIntact))
+    for (const record of batch.records) results[record.place] = withOwnBytes(record)
+  response.release()
   if (records.some((_, place) => results[place] === undefined)) throw damaged(node)
   return results
+}
+
+/** The memory of a response is reused, and a slow client of one variant must not hold that of the others. */
+function withOwnBytes(record: ReceivedRecord): ReceivedRecord {
+  const { data, metadata } = record
+  return Object.assign(record, { data: Buffer.from(data), metadata: Buffer.from(metadata) })
 }
 
 interface BatchRequest {

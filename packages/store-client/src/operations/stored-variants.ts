@@ -1,7 +1,7 @@
 // Stores the variants of a photo on a node that has the original, and fetches them again. A node may drop a variant at any time.
 import { crc32, formatChecksum, storedVariantBytesMax, pathOfName, variantsTarget } from '@backpack/protocol'
 import { blobOf, checksumOfEtag, drain, readBytes, errorResponseOf } from '../node-responses.js'
-import type { NodeResponse, StoreNode } from '../node-client.js'
+import type { NodeResponse, StoredVariant, StoreNode } from '../node-client.js'
 import { SentBody } from '../dispatch/sent-body.js'
 import type { StoreRequests } from '../dispatch/store-requests.js'
 
@@ -12,11 +12,6 @@ export interface VariantAddress {
   readonly version: string
   /** Distinguishes the variants of one photo. See variantKeyPattern. */
   readonly key: string
-}
-
-export interface StoredVariant {
-  readonly contentType: string
-  readonly data: Buffer
 }
 
 /** Error codes that only mean that the variant is not stored. Version 1.0.0 responds with NAME_RESERVED. */

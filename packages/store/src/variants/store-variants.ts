@@ -4,7 +4,7 @@ import { storedVariantBytesMax, variantKeyPattern } from '@backpack/protocol'
 import { existsSync } from 'node:fs'
 import type { BlobFinder, FoundNeedle } from '../engine/blob/blob-finder.js'
 import { BlobHandle } from '../engine/blob/blob-handle.js'
-import { toBlobInfo } from '../engine/blob/blob-info.js'
+import { type BlobInfo, toBlobInfo } from '../engine/blob/blob-info.js'
 import type { DownloadMemory } from '../engine/blob/download-memory.js'
 import type { HotReader } from '../engine/blob/hot-reader.js'
 import type { BodyReceiver, BodySource } from '../engine/blob/incoming/body-receiver.js'
@@ -17,12 +17,12 @@ import { variantsDirectory } from '../engine/recovery/open-directory.js'
 import type { StoreState } from '../store-state.js'
 import { encodeName } from '../engine/volume/blob-name.js'
 import { detailsChecksum, metadataIn, headerVersion, needleKinds } from '../engine/volume/needle-format.js'
-import { contentTypeOf, readNeedle } from '../engine/volume/needle-reader.js'
+import { contentTypeOf, isReadWhole, readNeedle } from '../engine/volume/needle-reader.js'
 import { isLiveIn, isUnreadable, markOf } from './originals.js'
 import { variantLimits, VariantRing } from './variant-ring.js'
 import { variantMetadata, whileOpen } from './variant-needles.js'
 import { VariantSweeper } from './variant-sweeper.js'
-import type { PutSizeOptions, VariantAddress, Sizes, SizesStats } from './variants.js'
+import type { PutSizeOptions, VariantAddress, VariantData, Sizes, SizesStats } from './variants.js'
 
 export interface VariantsContext extends StoreContext {
   readonly finder: BlobFinder
@@ -32,6 +32,13 @@ export interface VariantsContext extends StoreContext {
     readonly downloads: DownloadMemory
     readonly hotReader: HotReader | undefined
   }
+}
+
+interface WantedVariant {
+  readonly name: Buffer
+  readonly version: bigint
+  readonly metadata: Buffer
+  readonly expirySeconds: number
 }
 
 export class StoreVariants implements Sizes {
@@ -56,6 +63,32 @@ export class StoreVariants implements Sizes {
     const variant = await this.#open(address, checkedName(address))
     this.#counts[variant === undefined ? 'misses' : 'hits']++
     return variant
+  }
+
+  async read(
+    { name, version, checksum, expiresAtMs = 0 }: BlobInfo,
+    key: string,
+    reserve: (bytes: number) => boolean,
+  ): Promise<VariantData | 'later' | undefined> {
+    const ring = this.#ring
+    // Lookups of photos share the batch, and must not wait for the variants to load.
+    if (ring?.isLoaded === false) return 'later'
+    const metadata = variantMetadata(key, checksum)
+    const wanted = {
+      name: checkedName({ name, version, key }),
+      version,
+      expirySeconds: expiresAtMs / 1000,
+      metadata,
+    }
+    const place = this.#placeOf(wanted)
+    const lengthBytes = place?.entry.lengthBytes ?? 0
+    if (!isReadWhole(lengthBytes) || !reserve(lengthBytes)) return 'later'
+    const needle = (await this.#readAt(place, wanted, true))?.needle
+    this.#counts[needle === undefined ? 'misses' : 'hits']++
+    if (needle === undefined) return undefined
+    const { prefixBytes, dataLength, dataChecksum } = needle.header
+    const data = needle.bytes.subarray(prefixBytes, prefixBytes + dataLength)
+    return { contentType: contentTypeOf(needle), data, checksum: dataChecksum }
   }
 
   /**
@@ -169,7 +202,7 @@ export class StoreVariants implements Sizes {
     if (original === undefined) return undefined
     const { dataChecksum, expirySeconds } = original.needle.header
     const wanted = { name, version, expirySeconds, metadata: variantMetadata(key, dataChecksum) }
-    const found = await this.#find(ring, wanted, true)
+    const found = await this.#readAt(this.#placeOf(wanted), wanted, true)
     if (found === undefined) return undefined
     const { needle, entry: location } = found
     const contentType = contentTypeOf(needle)
@@ -178,7 +211,7 @@ export class StoreVariants implements Sizes {
       memory: this.#context.store.downloads,
       hot: undefined,
       onDamage: () => this.#counts.damagedReads++,
-      find: () => this.#find(ring, wanted, false),
+      find: () => this.#readAt(this.#placeOf(wanted), wanted, false),
     })
     try {
       // Damage in a later chunk would otherwise show only when half of the response has been sent.
@@ -190,28 +223,29 @@ export class StoreVariants implements Sizes {
     }
   }
 
-  async #find(
-    ring: VariantRing,
-    {
-      name,
-      version,
-      metadata,
-      expirySeconds,
-    }: { name: Buffer; version: bigint; metadata: Buffer; expirySeconds: number },
+  #placeOf({ name, version, metadata, expirySeconds }: WantedVariant): ReturnType<VariantRing['find']> {
+    return this.#ring?.find({ name, version, detailsChecksum: detailsChecksum(metadata, expirySeconds) })
+  }
+
+  async #readAt(
+    place: ReturnType<VariantRing['find']>,
+    { name, version, metadata }: WantedVariant,
     withData: boolean,
   ): Promise<FoundNeedle | undefined> {
-    const place = ring.find({ name, version, detailsChecksum: detailsChecksum(metadata, expirySeconds) })
     if (place === undefined) return undefined
     const { file } = place.volume
     const read = () => readNeedle(file, place.entry, { name, withData })
-    const needle = await whileOpen(file, read).catch(() => 'unreadable' as const)
+    const { hotReader } = this.#context.store
+    const recent = hotReader?.readAt(file, place.entry, name)
+    const needle = recent ?? (await whileOpen(file, read).catch(() => 'unreadable' as const))
     if (typeof needle === 'string') {
       if (needle !== 'name') this.#counts.damagedReads++
       return undefined
     }
     const { bytes, header } = needle
+    if (recent === undefined && needle.dataVerified) hotReader?.notePlace(file, place.entry, bytes.length)
     const isWanted = headerVersion(header) === version && metadata.equals(metadataIn(bytes, 0, header))
-    return isWanted ? { ...place, needle } : undefined
+    return isWanted ? { volume: place.volume, entry: place.entry, needle } : undefined
   }
 }
 

@@ -45,6 +45,7 @@ export function twinOf(volumeId: number): number {
 export class VariantRing {
   /** Resolves when the volumes of earlier runs are known. It never rejects. */
   readonly loaded: Promise<void>
+  isLoaded = false
   /** The number of variants that were evicted to make room. */
   dropped = 0
   readonly #context: RingContext
@@ -60,7 +61,9 @@ export class VariantRing {
     const { path, log } = context.options
     this.#context = context
     this.#directory = variantsDirectory(path)
-    this.loaded = this.#load().catch((err: unknown) => log.warn({ err }, 'cached variants cannot be read'))
+    this.loaded = this.#load()
+      .catch((err: unknown) => log.warn({ err }, 'cached variants cannot be read'))
+      .finally(() => (this.isLoaded = true))
     void this.#queue.run(() => this.loaded)
   }
 

@@ -1,5 +1,6 @@
 // The public interface of a store's variants. store-variants.ts has the implementation and the errors.
 import type { BlobHandle } from '../engine/blob/blob-handle.js'
+import type { BlobInfo } from '../engine/blob/blob-info.js'
 import type { BodySource } from '../engine/blob/incoming/body-receiver.js'
 import type { PutOptions } from '../engine/blob/put-rules.js'
 import type { CompactOptions } from '../maintenance/compact/compactor.js'
@@ -29,8 +30,24 @@ export interface SizesStats {
   readonly damagedReads: number
 }
 
+/** Verified. */
+export interface VariantData {
+  readonly contentType: string
+  readonly data: Buffer
+  readonly checksum: number
+}
+
 export interface Sizes {
   open(address: VariantAddress): Promise<BlobHandle | undefined>
+  /**
+   * Like open(), for a live original that the caller has just found. `reserve` gets the bytes to be read. Returns 'later' if
+   * it declines, or if the variant is large or not loaded yet: then use open().
+   */
+  read(
+    original: BlobInfo,
+    key: string,
+    reserve: (bytes: number) => boolean,
+  ): Promise<VariantData | 'later' | undefined>
   put(address: VariantAddress, source: BodySource, options?: PutSizeOptions): Promise<boolean>
   /** Of the disk, as photos can use it. */
   space(): Promise<{ freeBytes: number; totalBytes: number }>

@@ -71,6 +71,12 @@ export const implementedNames: readonly string[] = table.flatMap(([name, { alias
   name,
   ...aliases,
 ])
+const implemented: ReadonlySet<string> = new Set(implementedNames)
+const entries = table.map(([name, parameter]) => ({
+  name,
+  parameter,
+  names: [name, ...(parameter.aliases ?? [])],
+}))
 
 /** The parameters of imgix that change the picture and are not implemented. Each can be followed by a suffix, as in `txt-size`. */
 const unsupportedNames = wordsOf(`
@@ -93,12 +99,15 @@ export interface ReadParameters {
 /** An empty value counts as absent, and the first of several values applies. Throws SIZE_INVALID. */
 export function readParameters(query: QueryPairs): ReadParameters {
   const given = [...query].filter(([, text]) => text !== '')
+  const givenNames = new Set(given.map(([name]) => name))
   const values: Record<string, unknown> = {}
   const unsupported = new Set<string>()
-  for (const [name, { read, aliases = [], unsupported: lacking = [], isList = false }] of table) {
-    const texts = [name, ...aliases].flatMap((each) =>
-      given.filter(([other]) => other === each).map(([, text]) => text),
-    )
+  for (const { name, parameter, names } of entries) {
+    const texts: string[] = []
+    for (const each of names)
+      if (givenNames.has(each)) for (const [other, text] of given) if (other === each) texts.push(text)
+    if (texts.length === 0) continue
+    const { read, unsupported: lacking = [], isList = false } = parameter
     const words = isList ? texts.flatMap((text) => text.split(/[, ]+/)).filter(Boolean) : texts.slice(0, 1)
     for (const word of words) if (lacking.includes(word)) unsupported.add(`${name}=${word}`)
     const rest = words.filter((word) => !lacking.includes(word))
@@ -115,14 +124,15 @@ export function readParameters(query: QueryPairs): ReadParameters {
 
 /** Whether a parameter requests a variant, even if it is not implemented. S3 has none of these names. */
 export function isImageParameter(name: string): boolean {
-  return name === 'size' || implementedNames.includes(name) || isUnsupported(name)
+  return name === 'size' || implemented.has(name) || isUnsupported(name)
 }
 
 /** Includes implemented names in the wrong case, and with the suffix that announces a value in Base64. */
 function isUnsupported(name: string): boolean {
-  if (implementedNames.includes(name) || !/^[a-z][a-z\d-]{0,39}$/i.test(name)) return false
+  // The parameters of a signature are by far the most common others.
+  if (implemented.has(name) || name.startsWith('X-Amz-') || !/^[a-z][a-z\d-]{0,39}$/i.test(name)) return false
   const plain = name.toLowerCase().replace(/64$/, '')
-  if (implementedNames.includes(plain)) return true
+  if (implemented.has(plain)) return true
   if (unsupportedNames.has(plain)) return !prefixes.has(plain)
   return [...plain.matchAll(/-/g)].some(({ index }) => unsupportedNames.has(plain.slice(0, index)))
 }

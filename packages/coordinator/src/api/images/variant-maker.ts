@@ -1,7 +1,7 @@
 // Provides a variant of a photo. It is read from a node of the photo's shard, or else generated once for all concurrent requests and
 // stored on those nodes.
 import { ClusterError, codeOf } from '@backpack/protocol'
-import { readBytes } from '@backpack/store-client'
+import { readBytes, type StoredVariant } from '@backpack/store-client'
 import { keyOf, type Variant } from './variant.js'
 import type { Picture } from './work/worker.js'
 import type { Priority, WorkerPool } from './work/worker-pool.js'
@@ -19,6 +19,8 @@ const failuresMax = 10_000
 export interface VariantPicture extends Picture {
   /** Whether it had to be generated. */
   readonly isNew: boolean
+  /** The CRC-32 of the data, if it is known. */
+  readonly checksum?: number | undefined
 }
 
 interface Failure {
@@ -59,7 +61,7 @@ export class VariantMaker {
     )
     if (picture === undefined) return undefined
     this.counts.found++
-    return { contentType: picture.contentType, data: picture.data, isNew: false }
+    return { contentType: picture.contentType, data: picture.data, checksum: picture.checksum, isNew: false }
   }
 
   /** Undefined if the original has gone meanwhile. Throws NODES_AWAY and the errors of WorkerPool.run() and Worker.run(). */
@@ -180,9 +182,9 @@ export function toStoredVariant(picture: Picture, original: Original): Picture {
  * with EXIF is served only if its stored content type marks it as built from the allow-list. The same mark is required of
  * originals that it rendered wrongly. See docs/design/formats/variants.md. Returns undefined if the variant must be regenerated.
  */
-export function fromStoredVariant(stored: Picture, original: Original): Picture | undefined {
-  const { contentType, data } = stored
+export function fromStoredVariant(stored: StoredVariant, original: Original): StoredVariant | undefined {
+  const { contentType, data, checksum } = stored
   if (contentType.endsWith(metadataMark))
-    return { contentType: contentType.slice(0, -metadataMark.length), data }
+    return { contentType: contentType.slice(0, -metadataMark.length), data, checksum }
   return mayHaveExif(stored) || mayHaveWrongVariants(original) ? undefined : stored
 }

@@ -88,13 +88,21 @@ export function parseQuery(query: QueryPairs): ParsedQuery {
   const { fm, q } = values
   const isAuto = fm === 'auto' || values.auto?.includes('format') === true
   const format = fm === 'auto' ? undefined : fm
-  const { width, height, fit, ...sizeEdits } = sizeOf(values)
+  const { width, height, fit, widthFraction, heightFraction, aspectRatio, widthMax, heightMax } =
+    sizeOf(values)
+  const { flip, rotation } = turnOf(values)
   const isBox = width !== undefined && height !== undefined
-  const isOpen = Object.values(sizeEdits).some((value) => value !== undefined)
+  const isOpen = (widthFraction ?? heightFraction ?? aspectRatio ?? widthMax ?? heightMax) !== undefined
+  // The key depends on the order of these fields.
   const all: Edits = {
     rect: values.rect?.join() === '0,0,full,full' ? undefined : values.rect,
-    ...turnOf(values),
-    ...sizeEdits,
+    flip,
+    rotation,
+    widthFraction,
+    heightFraction,
+    aspectRatio,
+    widthMax,
+    heightMax,
     focus: focusOf(values, { canCrop: crops(fit) && (isBox || isOpen) }),
     padding: fit === 'fill' || fit === 'fillmax' ? visible(values['fill-color']) : undefined,
     background: visible(values.bg),

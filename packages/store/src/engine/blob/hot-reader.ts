@@ -7,9 +7,16 @@ import type { DiskFile } from '../disk/disk-files.js'
 import { freeMemoryBytes } from '../disk/free-memory.js'
 import { scheduleLargeRead } from '../disk/long-reads.js'
 import { readFully } from '../disk/whole-io.js'
-import { dataMatches, isNameOf, isReadWhole, prefixGuessBytes } from '../volume/needle-reader.js'
+import {
+  dataMatches,
+  isNameOf,
+  isReadWhole,
+  type NeedleRead,
+  prefixGuessBytes,
+} from '../volume/needle-reader.js'
 import type { FoundNeedle } from './blob-finder.js'
 import { HotChunks, isPlain } from './hot-chunks.js'
+import type { VolumeFile } from '../volume/volume-file.js'
 import type { VolumeSet } from '../volume/volume-set.js'
 import type { NeedleLocation } from '../volume/needle-location.js'
 
@@ -21,12 +28,17 @@ const slowReadMs = 0.2
 /** This many slow reads out of `slowWindow` mean that the page cache has dropped blobs that we call recent. */
 const slowReadsMax = 8
 const slowWindow = 256
+/** They take about 2 MB. */
+const recentPlacesMax = 100_000
 
 export class HotReader {
   /** For blobs that are too large for read(). */
   readonly chunks: HotChunks
   readonly #table: TableKeyMap
   readonly #volumes: VolumeSet
+  /** Offsets that were read recently, and that the key map cannot mark: of variants, and of blobs without their data. */
+  #recentPlaces = new WeakMap<VolumeFile, Set<number>>()
+  #recentPlaceCount = 0
   #bytesSinceForgotten = 0
   #forgetAfterBytes = freeMemoryBytes() / 2
   #slowReads = 0
@@ -104,17 +116,48 @@ export class HotReader {
    */
   find(name: Buffer, { withData }: { withData: boolean }): FoundNeedle | undefined {
     const entry = this.#table.find(name)
-    if (entry === undefined || !entry.recent || entry.tombstone) return undefined
+    if (entry === undefined || entry.tombstone) return undefined
     if (withData && isReadWhole(entry.lengthBytes)) return undefined
-    const { volumeId, offsetBytes } = entry
-    const volume = this.#volumes.get(volumeId)
-    if (volume === undefined || offsetBytes >= volume.file.committedBytes) return undefined
-    const buffer = Buffer.allocUnsafe(Math.min(entry.lengthBytes, prefixGuessBytes))
-    const bytes = buffer.subarray(0, this.#readSync(volume.file.file, buffer, offsetBytes))
-    const header = readNeedleHeader(bytes, 0, { seed: volume.file.seed, offsetBytes })
+    const volume = this.#volumes.get(entry.volumeId)
+    if (volume === undefined || !(entry.recent || this.#isRecentPlace(volume.file, entry))) return undefined
+    const needle = this.#readStart(volume.file, entry, name, Math.min(entry.lengthBytes, prefixGuessBytes))
+    if (needle === undefined) return undefined
+    const { lengthBytes } = needle.header
+    return { entry: { ...entry, lengthBytes }, volume, needle, recent: entry.recent === true }
+  }
+
+  /** Reads and verifies a needle that notePlace() got with all its bytes. Returns undefined in the same cases as read(). */
+  readAt(volume: VolumeFile, entry: NeedleLocation, name: Buffer): NeedleRead | undefined {
+    if (entry.lengthBytes > hotNeedleBytesMax || !this.#isRecentPlace(volume, entry)) return undefined
+    const needle = this.#readStart(volume, entry, name, entry.lengthBytes)
+    if (needle === undefined || !dataMatches(needle.bytes, 0, needle.header)) return undefined
+    return { header: needle.header, bytes: needle.bytes, dataVerified: true }
+  }
+
+  #readStart(
+    volume: VolumeFile,
+    { offsetBytes }: NeedleLocation,
+    name: Buffer,
+    lengthBytes: number,
+  ): NeedleRead | undefined {
+    if (offsetBytes >= volume.committedBytes) return undefined
+    const buffer = Buffer.allocUnsafe(lengthBytes)
+    const bytes = buffer.subarray(0, this.#readSync(volume.file, buffer, offsetBytes))
+    const header = readNeedleHeader(bytes, 0, { seed: volume.seed, offsetBytes })
     if (typeof header === 'string' || !isNameOf(bytes, 0, header, name)) return undefined
-    const needle = { header, bytes, dataVerified: header.dataLength === 0 }
-    return { entry: { ...entry, lengthBytes: header.lengthBytes }, volume, needle, recent: true }
+    return { header, bytes, dataVerified: header.dataLength === 0 }
+  }
+
+  /** Like noteRead(), for a variant or for the prefix of a blob. */
+  notePlace(volume: VolumeFile, { offsetBytes }: NeedleLocation, readBytes: number): void {
+    this.#countRead(readBytes)
+    if (++this.#recentPlaceCount > recentPlacesMax) this.#forgetPlaces()
+    const offsets = this.#recentPlaces.get(volume) ?? new Set()
+    this.#recentPlaces.set(volume, offsets.add(offsetBytes))
+  }
+
+  #isRecentPlace(volume: VolumeFile, { offsetBytes }: NeedleLocation): boolean {
+    return this.#recentPlaces.get(volume)?.has(offsetBytes) === true
   }
 
   /**
@@ -151,9 +194,13 @@ export class HotReader {
   /** Notes that the needle at `entry` was just read through the thread pool, so its bytes are in the page cache now. */
   noteRead(name: Buffer, entry: NeedleLocation): void {
     if (entry.lengthBytes > recentBytesMax) return
-    this.#bytesSinceForgotten += entry.lengthBytes
-    if (this.#bytesSinceForgotten > this.#forgetAfterBytes) this.#forget()
+    this.#countRead(entry.lengthBytes)
     this.#table.markRecent(name, 0, name.length, entry)
+  }
+
+  #countRead(bytes: number): void {
+    this.#bytesSinceForgotten += bytes
+    if (this.#bytesSinceForgotten > this.#forgetAfterBytes) this.#forget()
   }
 
   #noteSpeed(tookMs: number): void {
@@ -172,7 +219,13 @@ export class HotReader {
     return grew
   }
 
+  #forgetPlaces(): void {
+    this.#recentPlaces = new WeakMap()
+    this.#recentPlaceCount = 0
+  }
+
   #forget(): void {
+    this.#forgetPlaces()
     this.#table.forgetRecent()
     this.#bytesSinceForgotten = 0
     this.#forgetAfterBytes = freeMemoryBytes() / 2

@@ -225,14 +225,10 @@ export class BatchFastPath {
       return { chunks: [body], sizeBytes: body.length }
     }
     this.#context.access.requireReader()
-    if (target === batchHeadTarget) {
-      const body = await headBatch(this.#context, records)
-      done()
-      return { chunks: [body], sizeBytes: body.length }
-    }
-    const { release: onTaken, ...body } = await readBatch(this.#context, records, this.#buffers)
+    const read = target === batchHeadTarget ? headBatch : readBatch
+    const body = await read(this.#context, records, this.#buffers)
     done()
-    return { ...body, onTaken }
+    return { chunks: body.chunks, sizeBytes: body.sizeBytes, onTaken: body.release }
   }
 
   #send(

@@ -41,38 +41,28 @@ export function registerBatchRoute(app: FastifyInstance, { store, bodies, log, a
     }
   })
 
-  app.post(batchHeadTarget, async (request, reply) => {
-    access.requireReader()
-    const sizeBytes = announcedBatchBytes(request)
-    const client = clientOfAddress(request.raw.socket.remoteAddress)
-    const release = await store.batches.writes.hold(sizeBytes, client)
-    try {
-      const names = await receiveBatch({ request, reply, bodies }, sizeBytes)
-      reply.header('Content-Type', 'application/octet-stream')
-      return await reply.send(await headBatch({ store, log }, names))
-    } finally {
-      release()
-    }
-  })
-
   const buffers = new ReusedBuffers()
-  app.post(batchReadTarget, async (request, reply) => {
-    access.requireReader()
-    const sizeBytes = announcedBatchBytes(request)
-    const releaseNames = await store.batches.writes.hold(
-      sizeBytes,
-      clientOfAddress(request.raw.socket.remoteAddress),
-    )
-    try {
-      const names = await receiveBatch({ request, reply, bodies }, sizeBytes)
-      const { chunks, release } = await readBatch({ store, log }, names, buffers)
-      // The client may have gone meanwhile.
-      if (reply.raw.closed) release()
-      else reply.raw.once('close', release)
-      reply.header('Content-Type', 'application/octet-stream')
-      return await reply.send(chunks.length === 1 ? chunks[0] : Buffer.concat(chunks))
-    } finally {
-      releaseNames()
-    }
-  })
+  for (const [target, read] of [
+    [batchHeadTarget, headBatch],
+    [batchReadTarget, readBatch],
+  ] as const)
+    app.post(target, async (request, reply) => {
+      access.requireReader()
+      const sizeBytes = announcedBatchBytes(request)
+      const releaseNames = await store.batches.writes.hold(
+        sizeBytes,
+        clientOfAddress(request.raw.socket.remoteAddress),
+      )
+      try {
+        const names = await receiveBatch({ request, reply, bodies }, sizeBytes)
+        const { chunks, release } = await read({ store, log }, names, buffers)
+        // The client may have gone meanwhile.
+        if (reply.raw.closed) release()
+        else reply.raw.once('close', release)
+        reply.header('Content-Type', 'application/octet-stream')
+        return await reply.send(chunks.length === 1 ? chunks[0] : Buffer.concat(chunks))
+      } finally {
+        releaseNames()
+      }
+    })
 }

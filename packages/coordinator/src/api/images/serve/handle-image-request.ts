@@ -14,7 +14,7 @@ import type { ResponseHeaders, ApiResponse, ApiRequest } from '../../common/mess
 import { ApiError, apiStatuses } from '../../common/api-error.js'
 import { parseTarget, subdomainOf, type Target } from '../../common/target.js'
 import type { ImageContext } from '../open-images.js'
-import { accepts, type Variant } from '../variant.js'
+import { accepts, keyOf, type Variant } from '../variant.js'
 import { checkReader, type ImageRequest } from './check-reader.js'
 import { type ResponseContext, originalResponse, variantResponse } from './image-responses.js'
 import type { Core } from '../../../core/index.js'
@@ -70,8 +70,10 @@ async function read(
 ): Promise<ApiResponse> {
   const reading = checkReader(core, images.config, request, target)
   const variant = permittedVariant(images.config, reading, { sent: request.target, target })
+  const choice = variant && negotiate(variant, request.headers.get('accept'))
+  const firstKey = choice && keyOf(choice.best ?? choice.usual)
   for (let tries = 0; tries < triesMax; tries++) {
-    const original = await core.variants.findOriginal(reading)
+    const original = await core.variants.findOriginal(reading, firstKey)
     const responseContext = {
       request,
       original,
@@ -80,9 +82,10 @@ async function read(
     }
     const isStillThere = async () =>
       (await core.variants.findOriginal(reading)).photo.etag === original.photo.etag
-    const response = await serve(images, responseContext, variant && { size: variant, isStillThere })
-    if (response !== undefined)
-      return { ...response, headers: { ...response.headers, ...ignoredHeader(target.parameters) } }
+    const response = await serve(images, responseContext, choice && { choice, isStillThere })
+    if (response === undefined) continue
+    Object.assign(response.headers, ignoredHeader(target.parameters))
+    return response
   }
   throw new ClusterError(
     'COORDINATOR_BUSY',
@@ -90,29 +93,44 @@ async function read(
   )
 }
 
+interface FormatChoice {
+  readonly requested: Variant
+  /** Is generated if `best` is not stored. */
+  readonly usual: Variant
+  readonly best: Variant | undefined
+}
+
+function negotiate(requested: Variant, accept: string | undefined): FormatChoice {
+  if (!requested.negotiates || !accepts(accept, 'webp'))
+    return { requested, usual: requested, best: undefined }
+  // AVIF takes several times as long to encode, so no request waits for it. For an animation, the best format is WebP.
+  const best = accepts(accept, 'avif') ? ({ ...requested, format: 'avif' } as const) : undefined
+  return { requested, usual: { ...requested, format: 'webp' }, best }
+}
+
 interface VariantRequest {
-  readonly size: Variant
+  readonly choice: FormatChoice
   readonly isStillThere: () => Promise<boolean>
 }
 
 /** The one place that chooses between a variant and the original. Undefined if the original was replaced meanwhile. */
 async function serve(
   images: ImageContext,
-  { reading, ...rest }: ResponseContext,
+  { request, original, reading, version }: ResponseContext,
   wanted: VariantRequest | undefined,
 ): Promise<ApiResponse | undefined> {
   if (reading.right !== 'object') {
     assert(wanted !== undefined)
-    return serveVariant(images, { ...rest, reading }, wanted).catch((error: unknown) => {
+    return serveVariant(images, { request, original, reading, version }, wanted).catch((error: unknown) => {
       throw withoutDecoderMessage(error)
     })
   }
-  const responseContext = { ...rest, reading }
+  const responseContext = { request, original, reading, version }
   if (wanted === undefined) return originalResponse(responseContext)
   try {
     return await serveVariant(images, responseContext, wanted)
   } catch (error) {
-    const svgHeaders = svgFallbackHeaders(error, wanted.size, rest.request.headers.get('accept'))
+    const svgHeaders = svgFallbackHeaders(error, wanted.choice.requested, request.headers.get('accept'))
     const mayFallBack = svgHeaders !== undefined || images.config.unresizable === 'original'
     if (codeOf(error) !== 'IMAGE_UNSUPPORTED' || !mayFallBack) throw error
     return originalResponse(responseContext, svgHeaders)
@@ -123,17 +141,13 @@ async function serve(
 async function serveVariant(
   { maker }: ImageContext,
   responseContext: ResponseContext,
-  { size: variant, isStillThere }: VariantRequest,
+  { choice: { usual, best }, isStillThere }: VariantRequest,
 ): Promise<ApiResponse | undefined> {
-  const { original, request } = responseContext
-  const { negotiates } = variant
-  const accept = request.headers.get('accept')
-  const acceptsWebp = negotiates && accepts(accept, 'webp')
-  // AVIF takes several times as long to encode, so no request waits for it. For an animation, the best format is WebP.
-  const best = acceptsWebp && accepts(accept, 'avif') ? ({ ...variant, format: 'avif' } as const) : undefined
+  const { original } = responseContext
+  const { negotiates } = usual
   const stored = best && (await maker.find(original, best))
   if (stored !== undefined) return variantResponse(responseContext, stored, { negotiates, isInterim: false })
-  const picture = await maker.get(original, acceptsWebp ? { ...variant, format: 'webp' } : variant)
+  const picture = await maker.get(original, usual)
   if (picture === undefined || (picture.isNew && !(await isStillThere()))) return undefined
   return variantResponse(responseContext, picture, {
     negotiates,

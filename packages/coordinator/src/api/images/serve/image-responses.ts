@@ -38,9 +38,9 @@ export function variantResponse(
   picture: VariantPicture,
   { negotiates, isInterim }: { readonly negotiates: boolean; readonly isInterim: boolean },
 ): ApiResponse {
-  const { contentType, data, isNew } = picture
+  const { contentType, data, isNew, checksum = crc32(data) } = picture
   const { photo } = responseContext.original
-  const etag = `"${photo.version}-${formatChecksum(crc32(data))}"`
+  const etag = `"${photo.version}-${formatChecksum(checksum)}"`
   const headers = commonHeaders(responseContext, etag)
   if (negotiates) headers['Vary'] = 'Accept'
   if (isInterim) {
@@ -114,7 +114,7 @@ function commonHeaders(
     'last-modified': new Date(s3ModifiedAtMs(photo)).toUTCString(),
     'x-backpack-version': photo.version,
   }
-  if (isPersonal) return { ...headers, etag, 'cache-control': uncached }
+  if (isPersonal) return Object.assign(headers, { etag, 'cache-control': uncached })
   if (ownExpires !== undefined) headers['expires'] = ownExpires
   if (expiresAtMs !== undefined) headers['x-backpack-expires-at'] = new Date(expiresAtMs).toUTCString()
   const lifetime = { version, maxAgeSeconds: shard.maxAgeSeconds }

@@ -42,8 +42,9 @@ export function lookUp(
   { health, nodes }: BucketReadContext,
   node: ServerNode,
   name: string,
+  variantKey?: string,
 ): Promise<HeadResult> {
-  return queryNode(health, node, () => nodes.lookUp(node, name))
+  return queryNode(health, node, () => nodes.lookUp(node, name, variantKey))
 }
 
 /** Queries these shards once. */

@@ -59,10 +59,14 @@ export async function getPhoto(
   )
 }
 
-/** Takes the stored name. Throws NODES_AWAY. */
-export async function findLive(scope: BucketScope, name: string): Promise<LiveNeedle | undefined> {
+/** Takes the stored name. With `variantKey`, the blob usually has that variant too. Throws NODES_AWAY. */
+export async function findLive(
+  scope: BucketScope,
+  name: string,
+  variantKey?: string,
+): Promise<LiveNeedle | undefined> {
   const checked = await readChecked(scope, name, async (_, node) => {
-    const result = await lookUp(scope.context, node, name)
+    const result = await lookUp(scope.context, node, name, variantKey)
     return result.outcome === 'found' ? result : undefined
   })
   if (checked === undefined) return lookUpLive(scope, name)
