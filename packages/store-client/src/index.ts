@@ -1,4 +1,4 @@
-export { recordOf, BatchedRequests } from './batches/batched-requests.js'
+export { batchedBytesMax, recordOf, BatchedRequests } from './batches/batched-requests.js'
 export { type FetchedPhotos, type PhotoBatches } from './batches/photo-batches.js'
 export { requestBatched } from './batches/send-batch.js'
 export type { StoreRequest } from './dispatch/exchange.js'
@@ -7,6 +7,7 @@ export { exactBody, SentBody } from './dispatch/sent-body.js'
 export { deadlineExceeded, StoreFences } from './dispatch/store-fences.js'
 export { identifyStore } from './dispatch/store-identities.js'
 export { StoreRequests } from './dispatch/store-requests.js'
+export { type ChunkSink, forwardBody, StreamedBody } from './dispatch/streamed-body.js'
 export { addCacheHeaders } from './forward/cache-headers.js'
 export {
   type ResponseShape,
@@ -18,7 +19,7 @@ export {
   unwantedResponse,
 } from './forward/forward-read.js'
 export { KnownHeads } from './forward/known-heads.js'
-export type { RawClient } from './forward/read-outputs.js'
+export { type RawClient, sinkOf } from './forward/read-outputs.js'
 export { HttpNodeClient } from './http-node-client.js'
 export {
   type DeleteNodeResult,

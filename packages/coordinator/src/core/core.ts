@@ -168,7 +168,7 @@ export interface Variants {
 
 export type BodyReceiver = Pick<
   UploadReceiver,
-  'bodies' | 'checkSize' | 'receiveFrom' | 'receiveParts' | 'receiveRequest' | 'tryHold'
+  'bodies' | 'buffers' | 'checkSize' | 'receiveFrom' | 'receiveParts' | 'receiveRequest' | 'tryHold'
 >
 
 export function coreOf(context: CoreContext, s3Domains: readonly string[]): Core {

@@ -7,7 +7,7 @@ export const coordinatorLimits = {
   blobBytesMax: 1024 * mebibyte,
   /** A body up to this size is held in memory, a larger one in a spool file. */
   memoryBodyBytesMax: mebibyte,
-  /** So is a plain upload up to this size, while memory is plenty. If it takes longer than this, it moves to a spool file. */
+  /** So is an upload up to this size, while memory is plenty. If it takes longer than this, it moves to a spool file. */
   quickBodyBytesMax: 16 * mebibyte,
   quickBodyMs: 500,
   /** The limit for all bodies in memory together. Beyond this, small ones go to spool files, too. */

@@ -9,6 +9,7 @@ import {
   type ResponseHandler,
   type ResponseHead,
 } from '../transports/transport.js'
+import { StreamedBody } from './streamed-body.js'
 
 const readAheadBytes = 64 * 1024
 /** A larger body is passed on as it arrives. A stream buffers about as much anyway. */
@@ -16,6 +17,7 @@ const wholeBodyBytesMax = 128 * 1024
 const bodyBuffers = new ReusedBuffers({ freeBytesMax: 2 * 1024 * 1024, freeMax: 16 })
 export const batchBuffers = new ReusedBuffers()
 const noHeaders = {}
+const noop = (): void => undefined
 const nothing = Buffer.alloc(0)
 
 export interface WholeResponse {
@@ -36,7 +38,8 @@ export class StreamHandler implements ResponseHandler {
   readonly #settle: Settle<NodeResponse>
   readonly #buffersSmall: boolean
   #whole: NodeResponse | undefined
-  #stream: Readable | undefined
+  #stream: StreamedBody | undefined
+  #resume = noop
   #hasEnded = false
 
   constructor(settle: Settle<NodeResponse>, buffersSmall = false) {
@@ -50,22 +53,20 @@ export class StreamHandler implements ResponseHandler {
       this.#whole = { status, headers, body: new WholeBody(bytes) }
       return bytes
     }
-    const body = new Readable({
+    const body = new StreamedBody({
       highWaterMark: this.#buffersSmall ? wholeBodyBytesMax : readAheadBytes,
-      read: () => controller.resume(),
-      destroy: (error, done) => {
+      onClose: (error) => {
         if (!this.#hasEnded) controller.abort(error ?? new Error('The response was not read to its end'))
-        done(error)
       },
     })
-    // A reader gets the error anyway. Without this listener, an error without a reader would end the process.
-    this.#stream = body.on('error', () => undefined)
+    this.#stream = body
+    this.#resume = () => controller.resume()
     this.#settle.resolve({ status, headers, body })
     return undefined
   }
 
-  onData(chunk: ResponseChunk): boolean {
-    return this.#stream?.push(ownBytesOf(chunk)) ?? true
+  onData({ memory, start, end, isReused }: ResponseChunk): boolean {
+    return this.#stream?.add(memory.subarray(start, end), this.#resume, isReused) ?? true
   }
 
   onEnd(): void {

@@ -12,6 +12,8 @@ import {
   type ResponseChunk,
   type ResponseHead,
 } from '../transports/transport.js'
+import type { ChunkSink } from '../dispatch/streamed-body.js'
+import { yieldsAfter } from './fair-scheduling.js'
 import { addCacheHeaders, type SetHeaders } from './cache-headers.js'
 import type { KnownHeads } from './known-heads.js'
 
@@ -40,6 +42,21 @@ export interface RawClient {
   write(bytes: Buffer, onFlushed: () => void): boolean
   /** Aborts the response: the rest of it will not arrive. */
   breakOff(): void
+}
+
+/** For forwardBody(). A chunk is taken when the kernel has it. `onGone` must destroy the body. */
+export function sinkOf(client: Pick<RawClient, 'isGone' | 'write'>, onGone: () => void): ChunkSink {
+  return (bytes, resume) => {
+    const goOn = () => {
+      if (client.isGone()) onGone()
+      resume()
+    }
+    const isFlushed: boolean = client.write(bytes, () => {
+      if (!isFlushed) goOn()
+      else if (client.isGone()) onGone()
+    })
+    return isFlushed && !yieldsAfter(bytes.length, goOn)
+  }
 }
 
 export class HttpOutput implements ReadOutput {

@@ -10,6 +10,13 @@ const readBytes = 64 * 1024
 /** Per read of a body that has its own buffer. More would keep the other connections waiting. */
 const ownReadBytes = 512 * 1024
 
+/** Per read of a large body that is passed on in chunks. The kernel's work for a read and a write hardly depends on their size. */
+const lentReadBytes = 256 * 1024
+/** Slow clients may hold all of these buffers. Further responses then use that of their connection. */
+const lentMax = 64
+const freeToLend: Buffer[] = []
+let lentCount = 0
+
 export class SocketRequest implements RequestController {
   readonly head: string
   readonly isHead: boolean
@@ -62,6 +69,8 @@ export class SocketConnection {
   #missingBytes: number | undefined
   /** The handler's buffer for the body. */
   #body: Buffer | undefined
+  /** Replaces `#memory` for the rest of a large body. */
+  #lent: Buffer | undefined
   #closes = false
   /** The read buffer is still in use. */
   #isHeld = false
@@ -144,14 +153,26 @@ export class SocketConnection {
     if (request !== undefined) request.connection = undefined
     this.#request = undefined
     this.#body = undefined
+    if (this.#lent !== undefined) lentCount--
+    this.#lent = undefined
     return request
   }
 
   #nextMemory(): Buffer {
     const body = this.#body
-    if (body === undefined) return this.#memory.subarray(headRoomBytes)
+    if (body === undefined) return (this.#lend() ?? this.#memory).subarray(headRoomBytes)
     const at = body.length - (this.#missingBytes ?? 0)
     return body.subarray(at, at + ownReadBytes)
+  }
+
+  #lend(): Buffer | undefined {
+    const missingBytes = this.#request === undefined ? 0 : (this.#missingBytes ?? 0)
+    if (this.#lent === undefined && missingBytes > readBytes && lentCount < lentMax) {
+      lentCount++
+      this.#lent = freeToLend.pop() ?? Buffer.allocUnsafeSlow(headRoomBytes + lentReadBytes)
+    }
+    // What follows the body must not be read into a buffer that another connection has by then.
+    return missingBytes > 0 ? this.#lent : undefined
   }
 
   /** Returns false if nothing more may be read now. */
@@ -179,7 +200,7 @@ export class SocketConnection {
     const isFree =
       end === start ||
       this.#body !== undefined ||
-      request.handler.onData({ memory: this.#memory, start, end, isReused: true })
+      request.handler.onData({ memory: this.#lent ?? this.#memory, start, end, isReused: true })
     // The handler may have aborted the request.
     if (this.#request !== request) return false
     this.#isHeld = !isFree
@@ -223,6 +244,8 @@ export class SocketConnection {
   }
 
   #end(): void {
+    // Only now is it certain that the handler is done with it. After a failure, a client's socket may still have to write it.
+    if (this.#lent !== undefined) freeToLend.push(this.#lent)
     const request = this.#detach()
     this.#isProven = true
     this.sinceMs = performance.now()

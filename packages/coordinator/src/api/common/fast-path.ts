@@ -12,7 +12,7 @@ import {
 } from '@backpack/http-server'
 import { ClusterError } from '@backpack/protocol'
 import { ReusedBuffers } from '@backpack/system'
-import { type RawClient, WholeBody } from '@backpack/store-client'
+import { forwardBody, type RawClient, sinkOf, WholeBody } from '@backpack/store-client'
 import { type Server, STATUS_CODES } from 'node:http'
 import { Readable } from 'node:stream'
 import { type Core, UploadMoved } from '../../core/index.js'
@@ -181,7 +181,8 @@ export class ApiHandler implements FastPathHandler {
     const parser = this.#head
     if (connection.reading.readInto === undefined || !parser.readRequestLine(bytes)) return false
     const parsed = parser.readHeaders(bytes)
-    if (parsed === undefined || parsed.bodyBytes > limits.memoryBodyBytesMax) return false
+    if (parsed === undefined) return false
+    if (parsed.bodyBytes > limits.memoryBodyBytesMax && parser.method !== 'PUT') return false
     const [method, target, headers] = [parser.method, parser.targetText(bytes), parsed.headers]
     const api = this.#route({ method, target, headers })
     if (api === undefined) return false
@@ -192,7 +193,9 @@ export class ApiHandler implements FastPathHandler {
     }
     const release = receiver.tryHold(clientOfAddress(connection.socket.remoteAddress), parsed.bodyBytes)
     if (release === undefined) return false
-    const request = Buffer.allocUnsafeSlow(parser.bodyStart + parsed.bodyBytes)
+    const wholeBytes = parser.bodyStart + parsed.bodyBytes
+    const request =
+      parser.method === 'PUT' ? receiver.buffers.take(wholeBytes) : Buffer.allocUnsafeSlow(wholeBytes)
     request.set(bytes)
     const held = { bytes: request.subarray(parser.bodyStart), release }
     if (parser.missingBytes === 0) this.#schedule(connection, head, held)
@@ -239,6 +242,7 @@ export class ApiHandler implements FastPathHandler {
     const fastPath = this.#fastPath
     const response = await api.respond(request)
     held.release()
+    if (response.status === 200) fastPath.core.receiver.buffers.giveBack(held.bytes)
     const { socket } = connection
     const { body } = response
     try {
@@ -258,10 +262,11 @@ export class ApiHandler implements FastPathHandler {
     const isChunked = response.headers['Content-Length'] === undefined
     if (isChunked) response.headers['Transfer-Encoding'] = 'chunked'
     this.#fastPath.send(connection, response)
-    for await (const chunk of isChunked ? framed(body) : body) {
-      if (client.isGone()) return
-      await new Promise<void>((resolve) => client.write(chunk as Buffer, resolve))
-    }
+    const sent = isChunked ? Readable.from(framed(body), { objectMode: false }) : body
+    await forwardBody(
+      sent,
+      sinkOf(client, () => sent.destroy()),
+    )
   }
 }
 

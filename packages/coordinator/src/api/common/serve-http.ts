@@ -1,7 +1,7 @@
 // Carries a request and its response through node:http.
 import { clientOfAddress, endUnread, expectsContinue } from '@backpack/http-server'
 import { announcedBytes } from '@backpack/protocol'
-import { WholeBody } from '@backpack/store-client'
+import { forwardBody, sinkOf, WholeBody } from '@backpack/store-client'
 import { logFailure } from '@backpack/system'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { Readable } from 'node:stream'
@@ -35,7 +35,8 @@ export async function serveHttp(
     response.destroy()
   }
   if (stream !== undefined) {
-    stream.on('error', fail)
+    // forwardBody() reports the error.
+    stream.on('error', () => undefined)
     if (response.destroyed) stream.destroy()
     else response.once('close', () => stream.destroy())
   }
@@ -43,11 +44,23 @@ export async function serveHttp(
     endUnread(request, response)
     response.writeHead(status, headers)
     if (stream === undefined) response.end(body)
-    else if (stream.destroyed) fail(stream.errored)
-    else stream.pipe(response)
+    else void sendStream(stream, response).catch(fail)
   } catch (error) {
     fail(error)
   }
+}
+
+async function sendStream(stream: Readable, response: ServerResponse): Promise<void> {
+  const write = (bytes: Buffer, onFlushed: () => void) => {
+    response.write(bytes, onFlushed)
+    // node:http keeps every chunk at least until the next tick.
+    return false
+  }
+  await forwardBody(
+    stream,
+    sinkOf({ write, isGone: () => response.destroyed }, () => stream.destroy()),
+  )
+  response.end()
 }
 
 export function logBrokenResponse(

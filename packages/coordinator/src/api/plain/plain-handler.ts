@@ -11,7 +11,6 @@ import {
   type Requester,
 } from '@backpack/http-server'
 import { formatChecksum, checkName, copiesWanted, crc32, pathOfName, reasonFields } from '@backpack/protocol'
-import { ReusedBuffers } from '@backpack/system'
 import { KnownHeads, forwardRawRead } from '@backpack/store-client'
 import { asIn2013, type ReceivedBody } from '../../core/index.js'
 import { type FastPath, type FastPathHandler, ReadingClient } from '../common/fast-path.js'
@@ -39,7 +38,6 @@ interface Upload extends UploadHeaders {
   /** The request, or a buffer for it if its body is still arriving. */
   readonly request: Buffer
   readonly bodyStart: number
-  readonly isLarge: boolean
   /** Undefined if the whole request arrived at once. */
   readonly arriving: FastPathBody | undefined
   /** Frees the memory. */
@@ -72,8 +70,6 @@ export class PlainHandler implements FastPathHandler {
   readonly #fastPath: FastPath
   readonly #request = new FastPathRequest(uploadHeaders)
   readonly #heads = new KnownHeads(() => this.#fastPath.date())
-  /** For large bodies. A small one may still wait in a batch for a straggler after its response. */
-  readonly #buffers = new ReusedBuffers({ freeMax: 16 })
   #seen: ClusterSnapshot | undefined
   #allOpen = false
 
@@ -141,8 +137,7 @@ export class PlainHandler implements FastPathHandler {
     const release = receiver.tryHold(client, bodyBytes)
     if (release === undefined) return false
     const isLarge = bodyBytes > limits.memoryBodyBytesMax
-    const wholeBytes = bodyStart + bodyBytes
-    const whole = isLarge ? this.#buffers.take(wholeBytes) : Buffer.allocUnsafeSlow(wholeBytes)
+    const whole = receiver.buffers.take(bodyStart + bodyBytes)
     whole.set(bytes)
     const untilMs = isLarge ? Date.now() + limits.quickBodyMs : Number.POSITIVE_INFINITY
     // Field by field, here and below: V8 makes slow objects of spreads.
@@ -151,7 +146,6 @@ export class PlainHandler implements FastPathHandler {
       client,
       requester: departures.ofSocket(connection.socket),
       bodyStart,
-      isLarge,
       release,
       copies: own.copies,
       shardId: own.shardId,
@@ -193,8 +187,7 @@ export class PlainHandler implements FastPathHandler {
         mayUse: isOpen,
       })
       response = responseOf(receipt)
-      // Each node has received all of it, or its connection is closed.
-      if (upload.isLarge) this.#buffers.giveBack(upload.request)
+      core.receiver.buffers.giveBack(upload.request)
     } catch (thrown) {
       // The connection may have closed, or gone to node:http.
       if (connection.body !== arriving || socket.destroyed) return

@@ -1,6 +1,7 @@
 // A store closes a connection on which nothing moves for a minute. Because the kernel buffers megabytes, that also happens while a
 // client steadily reads some kilobytes per second. The rest is then requested as a range, which the store verifies, too.
-import { Readable } from 'node:stream'
+import { type ChunkSink, forwardBody, StreamedBody } from '@backpack/store-client'
+import type { Readable } from 'node:stream'
 import type { CoreContext } from '../core-context.js'
 import { type OpenBlob, type ReadContext, readNeedle, type WantedNeedle } from './read-replicas.js'
 
@@ -16,35 +17,68 @@ export function resumableBody(
   const { etag, version, sizeBytes } = read.blob
   const end = range?.end ?? sizeBytes - 1
   let start = range?.start ?? 0
-  let { body } = read
-  if (end - start < bufferedBytesMax) return body
-  async function* chunks() {
-    while (start <= end) {
-      let waitedMs = 0
-      try {
-        for await (const chunk of body as AsyncIterable<Buffer>) {
-          start += chunk.length
-          const sinceMs = performance.now()
-          yield chunk
-          waitedMs += performance.now() - sinceMs
-        }
-        return
-      } catch (error) {
-        if (resumable.destroyed || start > end || waitedMs < context.limits.stalledMs / 2) throw error
-        const rest = await readNeedle(context, {
-          shard,
-          name,
-          etag,
-          versionMin: version,
-          range: { start, end },
-        })
-        if (rest === undefined) throw error
-        body = rest.body
-      }
+  if (end - start < bufferedBytesMax) return read.body
+  return joinedBody(read.body, async ({ error, passedBytes, waitedMs }) => {
+    if (error === undefined) return undefined
+    start += passedBytes
+    if (start > end || waitedMs < context.limits.stalledMs / 2) throw error
+    const rest = await readNeedle(context, { shard, name, etag, versionMin: version, range: { start, end } })
+    if (rest === undefined) throw error
+    return rest.body
+  })
+}
+
+export interface BodyEnd {
+  /** Undefined if the body was complete. */
+  readonly error: Error | undefined
+  readonly passedBytes: number
+  /** How long its chunks have waited for the reader. */
+  readonly waitedMs: number
+}
+
+/** One stream of several bodies. `next` is called after each, and returns the one that follows, if any. Its error fails the stream. */
+export function joinedBody(first: Readable, next: (end: BodyEnd) => Promise<Readable | undefined>): Readable {
+  let body: Readable | undefined = first
+  const passAll = async () => {
+    while (body !== undefined) {
+      if (joined.destroyed) body.destroy()
+      const end = await passOn(body, joined)
+      body = joined.destroyed ? undefined : await next(end)
     }
+    joined.push(null)
   }
+  const joined: StreamedBody = new StreamedBody({
+    highWaterMark: 64 * 1024,
+    onStart: () => void passAll().catch((error: Error) => joined.destroy(error)),
+    onClose: () => body?.destroy(),
+  })
   // Until the stream is read, it has no other error listener. The reader gets the error then.
-  body.on('error', () => undefined)
-  const resumable: Readable = Readable.from(chunks(), { objectMode: false })
-  return resumable.once('close', () => body.destroy())
+  first.on('error', () => undefined)
+  return joined
+}
+
+/** Resolves when the reader has taken what `body` had, even if that has failed. */
+async function passOn(body: Readable, joined: StreamedBody): Promise<BodyEnd> {
+  let passedBytes = 0
+  let waitedMs = 0
+  let taken: Promise<void> | undefined
+  const sink: ChunkSink = (bytes, resume, isReused) => {
+    const sinceMs = performance.now()
+    let onTaken: (() => void) | undefined
+    const onResume = () => {
+      waitedMs += performance.now() - sinceMs
+      onTaken?.()
+      resume()
+    }
+    passedBytes += bytes.length
+    if (joined.add(bytes, onResume, isReused)) return true
+    taken = new Promise((resolve) => (onTaken = resolve))
+    return false
+  }
+  const error = await forwardBody(body, sink).then(
+    () => undefined,
+    (cause: Error) => cause,
+  )
+  await taken
+  return { error, passedBytes, waitedMs }
 }

@@ -1,5 +1,5 @@
 // Receives a whole body before any store sees it, so that it can be sent again if a node fails. Small bodies are held in
-// memory as one Buffer. Larger ones go to a spool file, and so do all while memory is short.
+// memory as one Buffer, and so are medium ones that arrive quickly. Others go to a spool file, and so do all while memory is short.
 import type { ResendableBody } from '@backpack/store-client'
 import { type BodyErrors, type BodyReader, type BodySender, FairShares } from '@backpack/http-server'
 import { formatChecksum, ClusterError, crc32 } from '@backpack/protocol'
@@ -12,6 +12,7 @@ import type { ImageFacts } from '../image-options.js'
 import type { CoordinatorLimits } from '../limits.js'
 import { isForm, openForm } from './form-file.js'
 import { SpoolFile } from './spool-file.js'
+import { UploadBuffers } from './upload-buffers.js'
 
 /** release() frees its memory or its file, and never throws. */
 export interface ReceivedBody {
@@ -67,7 +68,18 @@ export interface ReceiverContext {
   readonly bodies: BodyReader
 }
 
+/** Holds a body, or its beginning. */
+interface BodyMemory {
+  /** False if the chunk does not fit. */
+  tryAdd(chunk: Uint8Array): boolean
+  /** Call it once. */
+  bytes(): Buffer
+  /** Call it once. The bytes may be overwritten afterwards. */
+  release(): void
+}
+
 export class UploadReceiver {
+  readonly buffers = new UploadBuffers()
   readonly #limits: CoordinatorLimits
   readonly #spoolDirectory: string
   readonly #bodies: BodyReader
@@ -207,19 +219,44 @@ export class UploadReceiver {
     sizeBytes: number | undefined,
     { client, mayBeEmpty, onArriving, needsMd5, checkSize }: Omit<UploadSender, 'silenceMs'>,
   ): Promise<ReceivedBody> {
-    const { memoryBodyBytesMax, blobBytesMax } = this.#limits
-    const mayHold = (sizeBytes ?? 0) <= memoryBodyBytesMax && this.#takeMemory(client, memoryBodyBytesMax)
-    const chargedBytes = mayHold ? memoryBodyBytesMax : 0
-    let held: Uint8Array[] = []
+    const { memoryBodyBytesMax, blobBytesMax, quickBodyMs } = this.#limits
+    const isLarge = sizeBytes !== undefined && sizeBytes > memoryBodyBytesMax
+    let memory = isLarge ? this.#memoryOfLarge(client, sizeBytes) : this.#memoryOfSmall(client)
     let receivedBytes = 0
     let sum = 0
     const md5 = needsMd5 === true ? createHash('md5') : undefined
     let spool: SpoolFile | undefined
-    const isSentEarly =
-      onArriving !== undefined &&
-      (sizeBytes ?? 0) > memoryBodyBytesMax &&
-      this.#arriving < this.#limits.sentEarlyMax
-    if (isSentEarly) this.#arriving++
+    let isSentEarly = false
+    const release = () => {
+      memory?.release()
+      this.#releaserOf(client, 0, spool)()
+      memory = spool = undefined
+    }
+    const moveToSpool = async () => {
+      await this.checkSpace(sizeBytes ?? 0)
+      const file = (spool = new SpoolFile(this.#spoolDirectory, this.#spoolSpace))
+      this.#spoolFiles++
+      isSentEarly = onArriving !== undefined && isLarge && this.#arriving < this.#limits.sentEarlyMax
+      if (isSentEarly) {
+        this.#arriving++
+        onArriving?.(arrivingIn(file, sizeBytes ?? 0))
+      }
+      if (memory === undefined) return
+      await file.append(memory.bytes())
+      memory.release()
+      memory = undefined
+    }
+    let moving: Promise<void> | undefined
+    let timer: NodeJS.Timeout | undefined
+    const onSlow = () => {
+      // Nothing is sent to a store before the first bytes have arrived.
+      if (receivedBytes > 0) (moving ??= moveToSpool()).catch(() => undefined)
+      else {
+        memory?.release()
+        memory = undefined
+      }
+    }
+    if (isLarge && memory !== undefined) timer = setTimeout(onSlow, quickBodyMs)
     try {
       for await (const chunk of source) {
         receivedBytes += chunk.byteLength
@@ -227,31 +264,62 @@ export class UploadReceiver {
         checkSize?.(receivedBytes)
         sum = crc32(chunk, sum)
         md5?.update(chunk)
-        if (spool === undefined && receivedBytes <= chargedBytes) {
-          held.push(chunk)
-          continue
-        }
-        if (spool === undefined) {
-          await this.checkSpace(sizeBytes ?? 0)
-          spool = new SpoolFile(this.#spoolDirectory, this.#spoolSpace)
-          this.#spoolFiles++
-          if (isSentEarly) onArriving(arrivingIn(spool, sizeBytes ?? 0))
-        }
-        for (const bytes of [...held, chunk]) await spool.append(bytes)
-        held = []
+        if (moving === undefined && memory?.tryAdd(chunk) === true) continue
+        await (moving ??= moveToSpool())
+        await spool?.append(chunk)
       }
+      clearTimeout(timer)
+      await moving
       if (receivedBytes === 0 && mayBeEmpty !== true) throw emptyBodyError()
       if (sizeBytes !== undefined && sizeBytes !== receivedBytes) throw mismatch(sizeBytes, receivedBytes)
     } catch (error) {
-      this.#releaserOf(client, chargedBytes, spool)()
+      clearTimeout(timer)
+      await moving?.catch(() => undefined)
+      release()
       throw error
     } finally {
       if (isSentEarly) this.#arriving--
     }
     const whole = spool
-    const body = whole === undefined ? Buffer.concat(held) : () => whole.read()
-    const release = this.#releaserOf(client, chargedBytes, spool)
+    const body = whole === undefined ? (memory?.bytes() ?? Buffer.alloc(0)) : () => whole.read()
     return { sizeBytes: receivedBytes, body, checksum: formatChecksum(sum), md5: md5?.digest('hex'), release }
+  }
+
+  /** For a body that is small, or of unknown size. */
+  #memoryOfSmall(client: string): BodyMemory | undefined {
+    const { memoryBodyBytesMax } = this.#limits
+    if (!this.#takeMemory(client, memoryBodyBytesMax)) return undefined
+    const chunks: Uint8Array[] = []
+    let heldBytes = 0
+    return {
+      tryAdd(chunk) {
+        heldBytes += chunk.byteLength
+        if (heldBytes <= memoryBodyBytesMax) chunks.push(chunk)
+        return heldBytes <= memoryBodyBytesMax
+      },
+      bytes: () => Buffer.concat(chunks.splice(0)),
+      release: this.#releaserOf(client, memoryBodyBytesMax, undefined),
+    }
+  }
+
+  #memoryOfLarge(client: string, sizeBytes: number): BodyMemory | undefined {
+    const release = this.tryHold(client, sizeBytes)
+    if (release === undefined) return undefined
+    const buffer = this.buffers.take(sizeBytes)
+    let heldBytes = 0
+    return {
+      tryAdd(chunk) {
+        if (heldBytes + chunk.byteLength > sizeBytes) return false
+        buffer.set(chunk, heldBytes)
+        heldBytes += chunk.byteLength
+        return true
+      },
+      bytes: () => buffer.subarray(0, heldBytes),
+      release: () => {
+        release()
+        this.buffers.giveBack(buffer)
+      },
+    }
   }
 
   #releaserOf(client: string, chargedBytes: number, spool: SpoolFile | undefined): () => void {
@@ -286,7 +354,8 @@ export async function withMd5(received: ReceivedBody): Promise<ReceivedBody> {
   return { ...received, md5: md5.digest('hex') }
 }
 
-async function* slicesOf(bytes: Buffer): AsyncGenerator<Buffer, void, undefined> {
+/** Other requests are served between the slices. */
+export async function* slicesOf(bytes: Buffer): AsyncGenerator<Buffer, void, undefined> {
   for (let at = 0; at < bytes.length; at += hashedAtOnceBytes) {
     if (at > 0) await setImmediate()
     yield bytes.subarray(at, at + hashedAtOnceBytes)

@@ -28,7 +28,7 @@ export async function readBody(
   const received = await context.core.receiver.receiveRequest(request, sizeBytes, senderOf(context, request))
   try {
     const { body } = received
-    return Buffer.isBuffer(body) ? body : await buffer(body())
+    return Buffer.isBuffer(body) ? Buffer.from(body) : await buffer(body())
   } finally {
     received.release()
   }

@@ -1,10 +1,12 @@
 // The body of a request, without its framing, verified against everything that the headers and trailers declare.
 import { crc32, formatChecksum, type XmlElement } from '@backpack/protocol'
+import { batchedBytesMax } from '@backpack/store-client'
 import { buffer } from 'node:stream/consumers'
 import {
   type BodyReceiver,
   type PutRequest,
   type ReceivedBody,
+  slicesOf,
   type UploadSender,
 } from '../../../core/index.js'
 import { verifiedAnywhere, verifiedIn } from '../../auth/bucket-rights.js'
@@ -180,7 +182,7 @@ class Payload {
             mayBeEmpty: true,
             checkSize,
           })
-        : this.#whole(await holding)
+        : await this.#whole(await holding)
     try {
       const digests = new Map<string, Buffer>()
       for (const [algorithm, digester] of this.#digesters) digests.set(algorithm, digester.digest())
@@ -198,15 +200,27 @@ class Payload {
     }
   }
 
-  #whole({ bytes, release }: HeldBytes): ReceivedBody {
+  async #whole({ bytes, release }: HeldBytes): Promise<ReceivedBody> {
     try {
-      const body = this.#dataIn(bytes)
+      const body = bytes.length > batchedBytesMax ? await this.#dataInLarge(bytes) : this.#dataIn(bytes)
       this.#end()
       return { sizeBytes: body.length, body, checksum: formatChecksum(crc32(body)), release }
     } catch (error) {
       release()
       throw error
     }
+  }
+
+  /** Removes the framing in place. */
+  async #dataInLarge(bytes: Buffer): Promise<Buffer> {
+    if (this.#decoder === undefined && this.#digesters.size === 0) return this.#dataIn(bytes)
+    let end = 0
+    for await (const slice of slicesOf(bytes)) {
+      const data = this.#dataIn(slice)
+      end += data === slice ? data.length : data.copy(bytes, end)
+    }
+    // A batch may still hold a small body when `bytes` are reused.
+    return end > batchedBytesMax ? bytes.subarray(0, end) : Buffer.from(bytes.subarray(0, end))
   }
 
   async *#chunks(): AsyncGenerator<Buffer> {

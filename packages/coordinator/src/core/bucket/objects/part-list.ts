@@ -9,7 +9,7 @@ import { findName, liveIn } from './find-name.js'
 import type { PlacedPart } from '../../nodes/bucket-caches.js'
 import { type PartsPointer } from './photo-of.js'
 import { readNeedle } from '../../read/read-replicas.js'
-import { resumableBody } from '../../read/resumable-body.js'
+import { joinedBody, resumableBody } from '../../read/resumable-body.js'
 
 export const listPrefix = 'list.'
 
@@ -88,13 +88,11 @@ export async function readPlacedParts(
   }
   const rest = bodies()
   const { value: first } = await rest.next()
-  // Until the stream is read, it has no other error listener. The reader gets the error then.
-  first?.on('error', () => undefined)
-  async function* chunks() {
-    if (first !== undefined) yield* first as AsyncIterable<Buffer>
-    for await (const body of rest) yield* body as AsyncIterable<Buffer>
-  }
-  return Readable.from(chunks(), { objectMode: false }).once('close', () => first?.destroy())
+  if (first === undefined) return Readable.from([], { objectMode: false })
+  return joinedBody(first, async ({ error }) => {
+    if (error !== undefined) throw error
+    return (await rest.next()).value
+  })
 }
 
 /** Throws like readPartList(). */
