@@ -116,6 +116,14 @@ export {
 } from './headers/fence.js'
 export { type HostAndPort, isReachable, showAddress, showHost, urlOf } from './names/hosts.js'
 export {
+  entryOffsets,
+  numberInEntry,
+  type PackedHead,
+  type PackedPage,
+  unknownAttributes,
+  versionInEntry,
+} from './names/packed-page.js'
+export {
   type LeaseGrant,
   bucketDigestLength,
   type BucketDigests,

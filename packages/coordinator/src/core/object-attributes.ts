@@ -23,6 +23,8 @@ export interface ObjectAttributes {
 /** The attributes that are known only when a body has ended. */
 export type BodyAttributes = Pick<ObjectAttributes, 'etag' | 'checksum'>
 
+type Found = { -readonly [Name in keyof ObjectAttributes]: ObjectAttributes[Name] }
+
 interface WithAttributes {
   readonly attributes?: ObjectAttributes | undefined
 }
@@ -86,16 +88,12 @@ export function headersOfAttributes(
 /** Ignores malformed values, and those of bytes with another CRC-32. Undefined if no attribute is left. */
 export function attributesIn(headers: BlobHeaders | undefined, crc: string): ObjectAttributes | undefined {
   if (headers === undefined) return undefined
-  let found: { -readonly [Name in keyof ObjectAttributes]: ObjectAttributes[Name] } | undefined
-  const read = (name: string, pattern: RegExp) => {
-    const text = headers[name]
-    return text?.startsWith(`${crc} `) === true ? pattern.exec(text.slice(crc.length + 1)) : null
-  }
-  const etag = read(attributeHeaders.etag, etagPattern)
-  if (etag !== null) found = { etag: etag[0] }
-  const time = read(attributeHeaders.modifiedAtMs, timePattern)
-  if (time !== null) (found ??= {}).modifiedAtMs = Number(time[0])
-  const checksum = read(attributeHeaders.checksum, checksumPattern)
+  let found: Found | undefined = listedAttributes(
+    headers[attributeHeaders.etag],
+    headers[attributeHeaders.modifiedAtMs],
+    crc,
+  )
+  const checksum = checksumPattern.exec(valueFor(crc, headers[attributeHeaders.checksum]))
   if (checksum !== null) {
     const [, algorithm = '', type, value = ''] = checksum
     ;(found ??= {}).checksum = { algorithm, type: type as ObjectChecksum['type'], value }
@@ -103,6 +101,23 @@ export function attributesIn(headers: BlobHeaders | undefined, crc: string): Obj
   const tags = parseTags(headers[attributeHeaders.tags])
   if (tags !== undefined) (found ??= {}).tags = tags
   return found
+}
+
+/** Like attributesIn(), from the values of the two headers that listings show. */
+export function listedAttributes(
+  etagText: string | undefined,
+  timeText: string | undefined,
+  crc: string,
+): ObjectAttributes | undefined {
+  const [etag, time] = [valueFor(crc, etagText), valueFor(crc, timeText)]
+  let found: Found | undefined = etagPattern.test(etag) ? { etag } : undefined
+  if (time !== '' && timePattern.test(time)) (found ??= {}).modifiedAtMs = Number(time)
+  return found
+}
+
+/** Empty unless the value is about bytes with this CRC-32. */
+function valueFor(crc: string, text = ''): string {
+  return text[crc.length] === ' ' && text.startsWith(crc) ? text.slice(crc.length + 1) : ''
 }
 
 /** Where both have an attribute, `later` wins. */

@@ -2,7 +2,7 @@
 // one batch at a time, so nothing else changes the index during a batch.
 import { hasExpired } from '../engine/volume/blob-metadata.js'
 import { keySpaces } from './name-entry.js'
-import { type ExpiredRun, type PageQuery, readPage } from './name-page.js'
+import { type ExpiredRun, type NamePage, type PageQuery, readPage } from './name-page.js'
 import type { NameTable } from './name-table.js'
 
 const batchNames = { sweep: 2_000, restore: 20_000 }
@@ -31,14 +31,14 @@ export class ExpirySweeper {
   }
 
   /** Like readPage(). If `maySweep`, the expired names that it skips are swept later, unless a sweep is in progress. */
-  async readPage(query: PageQuery, { maySweep }: { maySweep: boolean }): Promise<string> {
+  async readPage(query: PageQuery, { maySweep }: { maySweep: boolean }): Promise<NamePage> {
     const runs: ExpiredRun[] = []
-    const page = readPage(this.#table.database, query, (run) => runs.push(run))
+    const page = readPage(this.#table, query, (run) => runs.push(run))
     this.#pages.add(page)
-    const lines = await page.finally(() => this.#pages.delete(page))
+    const result = await page.finally(() => this.#pages.delete(page))
     if (maySweep && runs.length > 0 && !this.hasWork && !this.#isCompacting)
       this.#sweeping = this.#sweep(runs)
-    return lines
+    return result
   }
 
   /** Does one batch of work. Throws the errors of LevelDB, and NameIndexDamaged. */

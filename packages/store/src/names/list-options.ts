@@ -5,6 +5,7 @@ import * as z from 'zod'
 import type { BlobInfo } from '../engine/blob/blob-info.js'
 import { StoreError } from '../errors.js'
 import type { PageQuery } from './name-page.js'
+import type { PageText } from './page-text.js'
 
 const textMax = storedNameBytesMax
 const limitMax = 10_000
@@ -38,15 +39,20 @@ export interface NameLists {
   list(options: ListOptions): Promise<ListEntry[]>
   /** The same as lines of JSON. */
   lines(options: ListOptions): Promise<string>
+  /** The same as the JSON of a PackedPage. */
+  packed(query: PageQuery): Promise<PageText>
+  /** Begins to build the index, as the first listing does. */
+  prepare(): void
 }
 
+export const defaultPageLimit = 1_000
 export const pageLimit = z.int().min(1).max(limitMax)
 
 export const listShape = {
   prefix: z.string().max(textMax).default(''),
   delimiter: z.string().min(1).max(textMax).optional(),
   after: z.string().max(textMax).default(''),
-  limit: pageLimit.default(1_000),
+  limit: pageLimit.default(defaultPageLimit),
 }
 
 const listSchema = z.strictObject(listShape)

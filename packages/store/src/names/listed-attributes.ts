@@ -1,6 +1,6 @@
 // The attributes of objects and parts that listings show: the ETag for S3, and an imported date. Index logs have no metadata, so they
 // are read from the needle, once, when its record is indexed. The values are kept as they are: coordinators interpret them.
-import { attributeHeaders, headersInLines } from '@backpack/protocol'
+import { attributeHeaders, headersInLines, unknownAttributes } from '@backpack/protocol'
 import type { DiskFile } from '../engine/disk/disk-files.js'
 import { readAt } from '../engine/disk/whole-io.js'
 import type { IndexRecord } from '../engine/volume/index-format.js'
@@ -11,8 +11,6 @@ import {
   needleHeaderBytes,
 } from '../engine/volume/needle-format.js'
 
-/** In an entry whose needle could not be read. */
-const unknown = '?'
 const valueLengthMax = 128
 /** No line of an attribute is shorter. */
 const lineBytesMin = attributeHeaders.etag.length
@@ -46,12 +44,12 @@ export async function readAttributes(volume: DiskFile, record: IndexRecord): Pro
       .join('\n')
       .replace(/^\n$/, '')
   }
-  return unknown
+  return unknownAttributes
 }
 
 /** The field of a line of a listing, with its comma. A line lacks it if the attributes are unknown, as in earlier versions. */
 export function attributesField(name: string, attributes: string): string {
-  if (attributes === unknown || !withAttributes.test(name)) return ''
+  if (attributes === unknownAttributes || !withAttributes.test(name)) return ''
   const [etag, modified] = attributes.split('\n')
   return `,"attributes":${JSON.stringify({ etag: etag || undefined, modified: modified || undefined })}`
 }

@@ -1,12 +1,14 @@
 // The keys and values of the name index. No I/O here; docs/design/formats/names.md describes them.
+import { entryOffsets, numberInEntry, versionInEntry } from '@backpack/protocol'
 import { crc32 } from 'node:zlib'
 import type { NeedleRank } from '../engine/volume/blob-version.js'
 import { type IndexRecord, needsNewerRelease } from '../engine/volume/index-format.js'
 
 /** If this number changes, every store rebuilds its index. */
-export const namesFormat = 3
-const entryBytes = 24
+export const namesFormat = 4
 const checksumBytes = 4
+const checksumDigits = 2 * checksumBytes
+const hexDigits = Buffer.from('0123456789abcdef')
 
 /** The first byte of a key says what the entry is. */
 export const keySpaces = {
@@ -45,54 +47,49 @@ export function keyOf(space: number, name: Buffer): Buffer {
   return key
 }
 
+/** Entries are text, because LevelDB returns a string in half the time of a buffer, and listings pass it on as it is. */
 export function encodeEntry(key: Buffer, entry: NameEntry): Buffer {
-  const end = entryBytes + entry.attributes.length
-  const bytes = Buffer.allocUnsafe(end + checksumBytes)
-  bytes.writeBigUInt64BE(entry.version, 0)
-  bytes.writeUInt32BE(entry.dataChecksum, 8)
-  bytes.writeUInt32BE(entry.detailsChecksum, 12)
-  bytes.writeUInt32BE(isListed(entry) ? entry.dataLength : entry.volumeId, 16)
-  bytes.writeUInt32BE(isListed(entry) ? entry.expirySeconds : Number(entry.tombstone), 20)
-  if (end > entryBytes) bytes.write(entry.attributes, entryBytes, 'latin1')
-  bytes.writeUInt32BE(checksumOf(key, bytes.subarray(0, end)), end)
+  const { version, attributes } = entry
+  const end = entryOffsets.attributes + (attributes === '' ? 0 : Buffer.byteLength(attributes))
+  const bytes = Buffer.allocUnsafe(end + checksumDigits)
+  writeHex(bytes, Number(version >> 32n), 0)
+  writeHex(bytes, Number(version & 0xffff_ffffn), 8)
+  writeHex(bytes, entry.dataChecksum, entryOffsets.checksum)
+  writeHex(bytes, entry.detailsChecksum, entryOffsets.details)
+  writeHex(bytes, isListed(entry) ? entry.dataLength : entry.volumeId, entryOffsets.size)
+  writeHex(bytes, isListed(entry) ? entry.expirySeconds : Number(entry.tombstone), entryOffsets.expiry)
+  if (attributes !== '') bytes.write(attributes, entryOffsets.attributes)
+  writeHex(bytes, checksumOf(key, bytes.subarray(0, end)), end)
   return bytes
+}
+
+function writeHex(bytes: Buffer, value: number, offset: number): void {
+  for (let at = 0; at < 8; at++) bytes[offset + at] = hexDigits[(value >>> (28 - 4 * at)) & 15] as number
 }
 
 /** Throws NameIndexDamaged. */
 export function decodeEntry(key: Buffer, bytes: Buffer): NameEntry {
-  requireSound(key, bytes)
+  const text = verifiedEntry(key, bytes.toString())
   const isPhoto = key[0] !== keySpaces.hidden
-  const [first, second] = [bytes.readUInt32BE(16), bytes.readUInt32BE(20)]
+  const [first, second] = [numberInEntry(text, entryOffsets.size), numberInEntry(text, entryOffsets.expiry)]
   return {
-    version: bytes.readBigUInt64BE(0),
+    version: BigInt(`0x${versionInEntry(text)}`),
     tombstone: !isPhoto && second === 1,
-    dataChecksum: bytes.readUInt32BE(8),
-    detailsChecksum: bytes.readUInt32BE(12),
+    dataChecksum: numberInEntry(text, entryOffsets.checksum),
+    detailsChecksum: numberInEntry(text, entryOffsets.details),
     dataLength: isPhoto ? first : 0,
     expirySeconds: isPhoto ? second : 0,
     volumeId: isPhoto ? 0 : first,
-    attributes: attributesIn(bytes),
+    attributes: text.slice(entryOffsets.attributes),
   }
 }
 
-/** Like decodeEntry(), as a listing needs it: without bigints it takes half the time. */
-export function listedFields(key: string, bytes: Buffer) {
-  requireSound(key, bytes)
-  const hex = bytes.toString('hex', 0, 12)
-  return {
-    versionHex: hex.slice(0, 16),
-    checksumHex: hex.slice(16),
-    versionMs: bytes.readUIntBE(0, 6),
-    dataChecksum: bytes.readUInt32BE(8),
-    dataLength: bytes.readUInt32BE(16),
-    expirySeconds: bytes.readUInt32BE(20),
-    attributes: attributesIn(bytes),
-  }
-}
-
-function attributesIn(bytes: Buffer): string {
-  const end = bytes.length - checksumBytes
-  return end === entryBytes ? '' : bytes.toString('latin1', entryBytes, end)
+/** Returns the value without its checksum. Throws NameIndexDamaged. */
+export function verifiedEntry(key: Buffer | string, value: string): string {
+  const entry = value.slice(0, -checksumDigits)
+  const checksum = typeof key === 'string' ? crc32(key + entry) : crc32(entry, crc32(key))
+  if (checksum !== numberInEntry(value, entry.length)) throw new NameIndexDamaged('The name index is damaged')
+  return entry
 }
 
 export function encodeJson(key: Buffer, value: object): Buffer {
@@ -113,13 +110,13 @@ export class NameIndexDamaged extends Error {
   override readonly name = 'NameIndexDamaged'
 }
 
-function requireSound(key: Buffer | string, bytes: Buffer): void {
+function requireSound(key: Buffer, bytes: Buffer): void {
   const end = bytes.length - checksumBytes
   if (end < 0 || checksumOf(key, bytes.subarray(0, end)) !== bytes.readUInt32BE(end))
     throw new NameIndexDamaged('The name index is damaged')
 }
 
-function checksumOf(key: Buffer | string, value: Buffer): number {
+function checksumOf(key: Buffer, value: Buffer): number {
   return crc32(value, crc32(key))
 }
 

@@ -15,7 +15,9 @@ import { type ListEntry, type ListOptions, type NameLists, pageQueryOf, parseLin
 import type { FollowedVolume } from './log-follower.js'
 import { disown, identityPath, namesDirectory } from './name-folder.js'
 import type { NamesStatus } from './name-keeper.js'
+import type { PageQuery } from './name-page.js'
 import { NamesWorker } from './names-worker.js'
+import type { PageFormat, PageText } from './page-text.js'
 
 /** This many listings may wait. */
 const listingsMax = 64
@@ -51,6 +53,7 @@ export class NameIndex implements NameLists {
   /** On the clock of performance.now(). */
   #releasedAtMs = Number.NEGATIVE_INFINITY
   #endedAtMs = Number.NEGATIVE_INFINITY
+  #reportedIsShort = false
   #hasUpdates = false
   #notifying: Promise<void> | undefined
   #removing: Promise<void> = Promise.resolve()
@@ -71,7 +74,18 @@ export class NameIndex implements NameLists {
   }
 
   async lines(options: ListOptions): Promise<string> {
-    const query = pageQueryOf(options)
+    return (await this.#read(pageQueryOf(options), 'lines')).text
+  }
+
+  packed(query: PageQuery): Promise<PageText> {
+    return this.#read(query, 'packed')
+  }
+
+  prepare(): void {
+    void this.#start()
+  }
+
+  async #read(query: PageQuery, format: PageFormat): Promise<PageText> {
     if (this.#closed) throw new StoreError('STORE_CLOSED', 'The store is closed')
     await this.#start()
     const worker = this.#worker
@@ -81,12 +95,12 @@ export class NameIndex implements NameLists {
       for (let tries = 0; tries < listingTriesMax; tries++) {
         const startedAtMs = performance.now()
         await flushIndexLogs(this.#context)
-        void this.#follow()
-        const { lines } = await worker.request({ kind: 'list', query })
-        if (lines === undefined) break
+        if (this.#hasNews) void this.#follow()
+        const { page } = await worker.request({ kind: 'list', query, format })
+        if (page === undefined) break
         // A needle that was erased or moved meanwhile no longer shadows older ones, and the index may not have its successor yet.
         if (this.#releasedAtMs >= startedAtMs) continue
-        if (this.#context.volumes.all().every(({ index }) => index.rewrittenAtMs < startedAtMs)) return lines
+        if (this.#context.volumes.all().every(({ index }) => index.rewrittenAtMs < startedAtMs)) return page
       }
     } catch (cause) {
       throw this.#unavailableError(cause)
@@ -212,6 +226,12 @@ export class NameIndex implements NameLists {
     )
   }
 
+  get #hasNews(): boolean {
+    const { volumes, space } = this.#context
+    if (this.#reportedIsShort !== space.availableBytes <= 0) return true
+    return volumes.all().some(({ id, index }) => (this.#reportedLogBytes.get(id) ?? 0) < index.sizeBytes)
+  }
+
   /** Tells the worker which index logs have grown. Never rejects. */
   async #follow(): Promise<NamesStatus> {
     const worker = this.#worker
@@ -227,6 +247,7 @@ export class NameIndex implements NameLists {
       grown.push({ id, identity, logBytes, endBytes: file.committedBytes })
     }
     const isShort = this.#context.space.availableBytes <= 0
+    this.#reportedIsShort = isShort
     const response = worker.request({ kind: 'follow', volumes: grown, isShort })
     return response.then(({ status }) => status).catch(() => worker.status)
   }

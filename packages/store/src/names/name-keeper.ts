@@ -3,7 +3,7 @@ import type { ClassicLevel } from 'classic-level'
 import { ExpirySweeper } from './expiry-sweeper.js'
 import { type FollowedVolume, LogFollower } from './log-follower.js'
 import { disown, isDamage, type NameFolder, type OpenNames, openNames } from './name-folder.js'
-import type { PageQuery } from './name-page.js'
+import type { NamePage, PageQuery } from './name-page.js'
 
 /** A listing waits for at most this much of the index logs, which takes about a second. When more is missing, it is refused. */
 const waitedBytesMax = 8 * 1024 * 1024
@@ -82,19 +82,19 @@ export class NameKeeper {
   }
 
   /**
-   * Returns lines of JSON with everything that the index logs had when it was called. Returns undefined if that would take long; see
+   * Returns a page with everything that the index logs had when it was called. Returns undefined if that would take long; see
    * `status`. Throws the errors of LevelDB.
    */
-  async list(query: PageQuery): Promise<string | undefined> {
+  async list(query: PageQuery): Promise<NamePage | undefined> {
     await this.#reach([])
     if (this.status.state !== 'ready') return undefined
     await this.#reach([...this.#volumes.keys()])
     const sweeper = this.#open?.sweeper
     if (sweeper === undefined || sweeper.mustRestore || this.#startsAgain) return undefined
     try {
-      const lines = await sweeper.readPage(query, { maySweep: !this.#isShort })
+      const page = await sweeper.readPage(query, { maySweep: !this.#isShort })
       if (sweeper.hasWork) this.#call()
-      return lines
+      return page
     } catch (error) {
       if (isDamage(error)) {
         this.#noteDamage(error)

@@ -1,9 +1,9 @@
-// Reads one page of the name index as lines of JSON. With a delimiter, names that continue after it are grouped into one line, like
-// the files of a folder. Names are strings here, since that takes half the time. LevelDB compares their UTF-8.
+// Reads one page of the name index. With a delimiter, names that continue after it are grouped into one, like the files of a folder.
+// Names are strings here, since that takes half the time. LevelDB compares their UTF-8.
+import { entryOffsets, numberInEntry, type PackedPage, versionInEntry } from '@backpack/protocol'
 import { hasExpired } from '../engine/volume/blob-metadata.js'
-import { attributesField } from './listed-attributes.js'
-import { keySpaces, listedFields } from './name-entry.js'
-import type { NameDatabase } from './name-table.js'
+import { keySpaces, verifiedEntry } from './name-entry.js'
+import type { NameDatabase, NameTable } from './name-table.js'
 
 export interface PageQuery {
   /** Only names that begin with this. */
@@ -12,6 +12,14 @@ export interface PageQuery {
   /** The last name or folder of the previous page. */
   readonly after: string
   readonly limit: number
+  /** Whether the page has `hidden`. */
+  readonly withHidden?: boolean | undefined
+}
+
+export interface NamePage {
+  readonly page: PackedPage
+  /** See PackedHead. */
+  readonly unchangedMs: number
 }
 
 /** Consecutive expired names: the keys of the first and the last one, and how many they are. */
@@ -21,9 +29,28 @@ export interface ExpiredRun {
   readonly names: number
 }
 
-const space = String.fromCharCode(keySpaces.listed)
+interface Source {
+  readonly database: NameDatabase
+  readonly snapshot: ReturnType<NameDatabase['snapshot']>
+  readonly query: PageQuery
+}
+
+/** Names. `to` is excluded, and undefined for the end of the index. */
+interface NameRange {
+  readonly from: string
+  readonly to: string | undefined
+}
+
+interface Visitor {
+  /** How many entries to read next. 0 ends the scan. */
+  wanted(): number
+  /** Returns true to skip the rest of the folder. */
+  visit(key: string, entry: string, folder: string | undefined): boolean
+}
+
 const batchBytesMax = 1024 * 1024
-const batchNamesMax = 1_000
+const batchNamesMax = 2_000
+const expiredBatchNamesMax = 1_000
 /** After a folder it is cheaper to read some names too many than to seek to the next one. */
 const batchNamesInFolders = 32
 /** A shorter run of expired names is cheaper to skip than to remove. */
@@ -31,58 +58,135 @@ const runNamesMin = 32
 
 /** Throws the errors of LevelDB, and NameIndexDamaged. */
 export async function readPage(
-  database: NameDatabase,
+  table: NameTable,
   query: PageQuery,
   onExpired?: (run: ExpiredRun) => void,
-): Promise<string> {
-  const { limit, prefix, delimiter } = query
-  const batchNames = delimiter === undefined ? batchNamesMax : batchNamesInFolders
-  let [lines, count] = ['', 0]
-  let folder: string | undefined
-  let [first, last, expired] = ['', '', 0]
+): Promise<NamePage> {
+  const { database } = table
+  // A name that is deleted or uploaded again meanwhile must be either listed or hidden.
+  const source = { database, snapshot: database.snapshot(), query }
+  try {
+    const range = rangeOf(query)
+    const hidden = new HiddenNames(query)
+    const { names, entries, expiredToSeconds } = await readListed(source, range, hidden, onExpired)
+    const covered = names.length < query.limit ? range : { ...range, to: endOf(query, names, entries) }
+    if (hidden.wanted() > 0) await scan(source, keySpaces.hidden, covered, hidden)
+    if (hidden.wanted() > 0 && table.expiredToSeconds !== 0)
+      await scan(source, keySpaces.expired, covered, hidden)
+    const unchangedMs = Math.min(
+      table.recentDeletes.msSinceLast(covered),
+      Date.now() - 1000 * Math.max(expiredToSeconds, table.expiredToSeconds),
+    )
+    return { page: { names, entries, hidden: hidden.all }, unchangedMs: Math.max(0, Math.floor(unchangedMs)) }
+  } finally {
+    await source.snapshot.close()
+  }
+}
+
+async function readListed(
+  source: Source,
+  range: NameRange,
+  hidden: HiddenNames,
+  onExpired: ((run: ExpiredRun) => void) | undefined,
+) {
+  const { limit, prefix } = source.query
+  const names: string[] = []
+  const entries: string[] = []
+  let [first, last, expired, expiredToSeconds] = ['', '', 0, 0]
   const endRun = () => {
     if (expired >= runNamesMin)
       onExpired?.({ first: Buffer.from(first), last: Buffer.from(last), names: expired })
     expired = 0
   }
-  const options = { keyEncoding: 'utf8', highWaterMarkBytes: batchBytesMax } as const
-  const iterator = database.iterator<string, Buffer>({ ...rangeOf(query), ...options })
-  try {
-    while (count < limit) {
-      // The batch size doubles while names are expired.
-      const wanted = Math.max(Math.min(batchNames, limit - count), Math.min(batchNamesMax, expired))
-      const entries = await iterator.nextv(wanted)
-      if (entries.length === 0) break
-      for (const [key, value] of entries) {
-        const name = key.slice(1)
-        if (folder !== undefined && name.startsWith(folder)) continue
-        const fields = listedFields(key, value)
-        if (hasExpired(fields.expirySeconds)) {
-          if (expired++ === 0) first = key
-          last = key
-          continue
-        }
-        endRun()
-        folder = folderOf(name, prefix, delimiter)
-        lines += folder === undefined ? photoLine(name, fields) : `{"prefix":${JSON.stringify(folder)}}\n`
-        if (++count === limit) break
+  await scan(source, keySpaces.listed, range, {
+    // The batch size doubles while names are expired.
+    wanted: () =>
+      names.length === limit ? 0 : Math.max(limit - names.length, Math.min(expiredBatchNamesMax, expired)),
+    visit(key, entry, folder) {
+      const expirySeconds = numberInEntry(entry, entryOffsets.expiry)
+      if (hasExpired(expirySeconds)) {
+        if (expired++ === 0) first = key
+        last = key
+        expiredToSeconds = Math.max(expiredToSeconds, expirySeconds)
+        if (folder === undefined) hidden.visit(key, entry, folder)
+        return false
       }
-      if (folder === undefined || entries.at(-1)?.[0].startsWith(folder, 1) !== true) continue
-      const next = behind(folder)
+      endRun()
+      names.push(folder === undefined ? key.slice(1 + prefix.length) : folder.slice(prefix.length))
+      entries.push(folder === undefined ? entry : '')
+      return true
+    },
+  })
+  endRun()
+  return { names, entries, expiredToSeconds }
+}
+
+/** Collects `hidden`, and gives up when a lookup of each listed name would be cheaper. */
+class HiddenNames implements Visitor {
+  readonly #prefixLength: number
+  readonly #names: [string, string][] = []
+  #left: number
+
+  constructor({ prefix, limit, withHidden }: PageQuery) {
+    this.#prefixLength = prefix.length
+    this.#left = withHidden === true ? 8 * limit + 64 : 0
+  }
+
+  get all(): PackedPage['hidden'] {
+    return this.#left > 0 ? this.#names : undefined
+  }
+
+  wanted(): number {
+    return Math.max(0, this.#left)
+  }
+
+  visit(key: string, entry: string, folder: string | undefined): boolean {
+    this.#left -= folder === undefined ? 1 : batchNamesInFolders
+    if (folder === undefined && this.#left > 0)
+      this.#names.push([key.slice(1 + this.#prefixLength), versionInEntry(entry)])
+    return true
+  }
+}
+
+async function scan(
+  { database, snapshot, query: { prefix, delimiter } }: Source,
+  keySpace: number,
+  { from, to }: NameRange,
+  visitor: Visitor,
+): Promise<void> {
+  const [space, nextSpace] = [String.fromCharCode(keySpace), String.fromCharCode(keySpace + 1)]
+  const iterator = database.iterator<string, string>({
+    gte: space + from,
+    lt: to === undefined ? nextSpace : space + to,
+    keyEncoding: 'utf8',
+    valueEncoding: 'utf8',
+    highWaterMarkBytes: batchBytesMax,
+    snapshot,
+  })
+  let batchNames = delimiter === undefined ? batchNamesMax : batchNamesInFolders
+  let skipped: string | undefined
+  try {
+    while (visitor.wanted() > 0) {
+      const batch = await iterator.nextv(Math.min(batchNames, visitor.wanted()))
+      if (batch.length === 0) return
+      for (const [key, value] of batch) {
+        if (skipped !== undefined && key.startsWith(skipped, 1)) continue
+        const folder = delimiter === undefined ? undefined : folderOf(key.slice(1), prefix, delimiter)
+        skipped = visitor.visit(key, verifiedEntry(key, value), folder) ? folder : undefined
+        if (visitor.wanted() === 0) break
+      }
+      batchNames = skipped === undefined ? Math.min(batchNamesMax, 4 * batchNames) : batchNamesInFolders
+      if (skipped === undefined) continue
+      const next = behind(skipped)
       if (next === undefined) break
       iterator.seek(space + next)
     }
-    endRun()
-    // LevelDB skips a block that it cannot read, and classic-level reports that only when the iterator reaches its end. After an empty
-    // page it has, and this seek would abort the process if the database is empty.
-    if (count > 0) {
-      iterator.seek(String.fromCharCode(keySpaces.listed + 1))
-      await iterator.nextv(1)
-    }
+    // LevelDB skips a block that it cannot read, and classic-level reports that only when the iterator reaches its end.
+    iterator.seek(nextSpace)
+    await iterator.nextv(1)
   } finally {
     await iterator.close()
   }
-  return lines
 }
 
 function folderOf(name: string, prefix: string, delimiter: string | undefined): string | undefined {
@@ -90,14 +194,22 @@ function folderOf(name: string, prefix: string, delimiter: string | undefined): 
   return delimiter === undefined || at === -1 ? undefined : name.slice(0, at + delimiter.length)
 }
 
-function rangeOf({ prefix, delimiter, after }: PageQuery) {
-  const end = behind(prefix)
-  const lt = end === undefined ? String.fromCharCode(keySpaces.listed + 1) : space + end
-  if (Buffer.compare(Buffer.from(after), Buffer.from(prefix)) < 0) return { gte: space + prefix, lt }
+function rangeOf({ prefix, delimiter, after }: PageQuery): NameRange {
+  const to = behind(prefix)
+  if (Buffer.compare(Buffer.from(after), Buffer.from(prefix)) < 0) return { from: prefix, to }
   // It was the line of a folder, so the page continues after everything in that folder.
   const isFolder = after.startsWith(prefix) && folderOf(after, prefix, delimiter) === after
-  const next = isFolder ? behind(after) : undefined
-  return next === undefined ? { gt: space + after, lt } : { gte: space + next, lt }
+  return { from: (isFolder ? behind(after) : undefined) ?? `${after}\0`, to }
+}
+
+/** The first name after a full page. */
+function endOf(
+  { prefix }: PageQuery,
+  names: readonly string[],
+  entries: readonly string[],
+): string | undefined {
+  const last = prefix + (names.at(-1) as string)
+  return entries.at(-1) === '' ? behind(last) : `${last}\0`
 }
 
 /** The first string, in UTF-8 order, after all that begin with this one. Undefined if there is none. */
@@ -110,13 +222,4 @@ export function behind(text: string): string | undefined {
       return characters.join('') + String.fromCodePoint(code === 0xd7ff ? 0xe000 : code + 1)
   }
   return undefined
-}
-
-/** In the form of a BlobInfo. */
-function photoLine(name: string, fields: ReturnType<typeof listedFields>): string {
-  const { versionHex, checksumHex, versionMs, dataChecksum, dataLength, expirySeconds } = fields
-  const expiry = expirySeconds === 0 ? '' : `,"expiresAtMs":${expirySeconds * 1000}`
-  const about = `"sizeBytes":${dataLength},"version":"${versionHex}","checksum":${dataChecksum}`
-  const etag = `"etag":"\\"${versionHex}-${checksumHex}\\""`
-  return `{"name":${JSON.stringify(name)},${about},${etag},"modifiedAtMs":${versionMs}${expiry}${attributesField(name, fields.attributes)}}\n`
 }

@@ -17,6 +17,7 @@ import {
   type NameEntry,
   NameIndexDamaged,
 } from './name-entry.js'
+import { RecentDeletes } from './recent-deletes.js'
 
 export type NameDatabase = ClassicLevel<Buffer, Buffer>
 
@@ -59,6 +60,7 @@ const stateKey = Buffer.of(keySpaces.state)
 export class NameTable {
   readonly database: NameDatabase
   readonly marks = new Map<number, Mark>()
+  readonly recentDeletes = new RecentDeletes()
   #versionMax = 0n
   #volumeIdMax = 0
   #expiredToSeconds = 0
@@ -138,6 +140,7 @@ export class NameTable {
       if (version > versionMax) versionMax = version
       if (present !== undefined && !replaces(entry, present)) continue
       const revives = present !== undefined && isListed(entry) && !isListed(present)
+      if (!isListed(entry) || hasExpired(entry.expirySeconds)) this.recentDeletes.note(text)
       changed.set(text, { record, entry, revives })
     }
     const unread = read === undefined ? [] : await addAttributes([...changed.values()], read)

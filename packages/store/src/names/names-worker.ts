@@ -5,6 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import type { NamesStatus } from './name-keeper.js'
 import type { FollowedVolume } from './log-follower.js'
 import type { PageQuery } from './name-page.js'
+import type { PageFormat, PageText } from './page-text.js'
 
 const closeMsMax = 10_000
 /** A worker that takes longer is stuck, and is killed. */
@@ -28,7 +29,7 @@ export interface WorkerOrders {
 
 export type NamesRequest =
   | { readonly kind: 'follow'; readonly volumes: readonly FollowedVolume[]; readonly isShort: boolean }
-  | { readonly kind: 'list'; readonly query: PageQuery }
+  | { readonly kind: 'list'; readonly query: PageQuery; readonly format: PageFormat }
   | { readonly kind: 'release'; readonly volumeId: number }
   | { readonly kind: 'startAgain'; readonly volumeId: number }
   | { readonly kind: 'close' }
@@ -36,8 +37,8 @@ export type NamesRequest =
 export interface NamesResponse {
   /** Of the request. */
   readonly id: number
-  /** Lines of JSON, if it was a listing that succeeded. */
-  readonly lines?: string | undefined
+  /** If it was a listing that succeeded. */
+  readonly page?: PageText | undefined
   readonly error?: string | undefined
   readonly status: NamesStatus
 }

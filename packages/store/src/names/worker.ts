@@ -3,6 +3,7 @@
 import { messageOf } from '@backpack/protocol'
 import type { NamesResponse, NamesNote, NamesRequest, WorkerOrders } from './names-worker.js'
 import { NameKeeper } from './name-keeper.js'
+import { type PageText, textOfPage } from './page-text.js'
 
 const orders = JSON.parse(process.argv[2] as string) as WorkerOrders
 /** Without waiting for LevelDB, whose lock the next store needs. */
@@ -18,22 +19,24 @@ async function start(): Promise<void> {
   const onFailure = (reason: string) => send({ reason, missing: false })
   const keeper = new NameKeeper({ ...orders, Level: ClassicLevel, onFailure })
   process.on('message', (message: NamesRequest & { readonly id: number }) => {
-    const respond = (about: Pick<NamesResponse, 'lines' | 'error'>) =>
+    const respond = (about: Pick<NamesResponse, 'page' | 'error'>) =>
       send({ ...about, id: message.id, status: keeper.status })
     handle(keeper, message).then(
-      (lines) => respond({ lines }),
+      (page) => respond({ page }),
       (error: unknown) => respond({ error: messageOf(error) }),
     )
   })
 }
 
-async function handle(keeper: NameKeeper, request: NamesRequest): Promise<string | undefined> {
+async function handle(keeper: NameKeeper, request: NamesRequest): Promise<PageText | undefined> {
   switch (request.kind) {
     case 'follow':
       keeper.follow(request.volumes, request)
       return undefined
-    case 'list':
-      return keeper.list(request.query)
+    case 'list': {
+      const page = await keeper.list(request.query)
+      return page && textOfPage(page, request.query.prefix, request.format)
+    }
     case 'release':
       await keeper.release(request.volumeId)
       return undefined

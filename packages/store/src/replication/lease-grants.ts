@@ -22,11 +22,11 @@ export class LeaseGrants {
   /** The oldest valid cursor. Random, so that a cursor from before a restart is out of range. */
   #first = randomInt(2 ** 48 - 1)
   #next = this.#first
-  /** A ring of checksums of names. Undefined until the first grant. */
+  /** A ring of checksums of names. Undefined until the first grant or sum. */
   #changes: Uint32Array | undefined
   /** On the clock of performance.now(). A lease from before a restart may still be valid. */
   #grantedAtMs = performance.now()
-  /** Undefined until the first grant, and with a key map in Redis. */
+  /** Undefined until the first grant or sum, and with a key map in Redis. */
   #sums: VersionSums | undefined
   /** The count of damaged needles when the sums were begun. A write may not find out which version such a needle had. */
   #damagesNoted = 0
@@ -55,6 +55,13 @@ export class LeaseGrants {
       (_, at) => ring[(after + at) % changesMax] as number,
     )
     return { cursor, changed, sums: sums && changed.map((checksum) => sums.of(checksum)) }
+  }
+
+  /** The sum of all groups. Undefined where a grant would have no sums. It grants no lease. */
+  totalSum(): number | undefined {
+    this.#changes ??= new Uint32Array(changesMax)
+    this.#refreshSums()
+    return this.#scan === undefined ? this.#sums?.total : undefined
   }
 
   /** For the writer of compaction. A scan could miss a needle that moves, or count it twice. */

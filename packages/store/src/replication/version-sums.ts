@@ -36,6 +36,7 @@ export class VersionSums {
    */
   #wasCurrent: Map<string, boolean> | undefined = new Map()
   #isAbandoned = false
+  #total = 0
 
   constructor(fromMs: number) {
     this.fromMs = fromMs
@@ -43,6 +44,11 @@ export class VersionSums {
 
   all(): number[] {
     return Array.from(this.#sums)
+  }
+
+  /** Of all groups. */
+  get total(): number {
+    return this.#total
   }
 
   /** Takes the CRC-32 of a name. */
@@ -98,7 +104,9 @@ export class VersionSums {
     const isMortal = tombstone || expirySeconds !== 0
     if (isMortal && Math.max(versionMs(version), expirySeconds * 1000) < this.fromMs) return
     const group = checksum % leaseGroupCount
-    this.#sums[group] = ((this.#sums[group] as number) + sign * hashOf(checksum, version) + modulus) % modulus
+    const change = sign * hashOf(checksum, version) + modulus
+    this.#sums[group] = ((this.#sums[group] as number) + change) % modulus
+    this.#total = (this.#total + change) % modulus
   }
 }
 

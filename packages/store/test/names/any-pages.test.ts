@@ -6,6 +6,7 @@ import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { parseLines } from '../../src/names/list-options.js'
 import { type PageQuery, readPage } from '../../src/names/name-page.js'
 import { NameTable } from '../../src/names/name-table.js'
+import { textOfPage } from '../../src/names/page-text.js'
 import { compareRank } from '../../src/engine/volume/blob-version.js'
 import { encodeRecord, type IndexRecord } from '../../src/engine/volume/index-format.js'
 import { indexRecord } from '../helpers/needles.js'
@@ -25,6 +26,9 @@ const query = fc.record({
   delimiter: fc.option(fc.constantFrom('/', '//', 'a/', '\u{1f408}'), { nil: undefined }),
   limit: fc.integer({ min: 1, max: 7 }),
 })
+
+/** Stands for the hidden names of a page that has too many. */
+const unknown = '?'
 
 type Needle = typeof needle extends fc.Arbitrary<infer Value> ? Value : never
 
@@ -90,22 +94,35 @@ test('any pages of any needles match a sorted array', async () => {
     fc.array(query, { minLength: 5, maxLength: 10 }),
     async (needles, blocks, queries) => {
       const records = needles.map(recordOf)
-      const { database } = await filledTable(records, blocks)
+      const table = await filledTable(records, blocks)
       try {
         const names = liveNames(records)
         for (const { limit, ...about } of queries) {
           const found: string[] = []
+          const hidden: string[] = []
           for (let after = ''; ; ) {
-            const page = parseLines(await readPage(database, { ...about, after, limit }))
+            const read = await readPage(table, { ...about, after, limit, withHidden: true })
+            const page = parseLines(textOfPage(read, about.prefix, 'lines').text)
+            hidden.push(...(read.page.hidden ?? [[unknown]]).map(([name]) => about.prefix + name))
             found.push(...page.map((entry) => ('prefix' in entry ? `folder ${entry.prefix}` : entry.name)))
             const last = page.at(-1)
             if (last === undefined || page.length < limit) break
             after = 'prefix' in last ? last.prefix : last.name
           }
           expect(found).toEqual(linesOf(names, about))
+          if (hidden.includes(about.prefix + unknown)) continue
+          const gone = records
+            .filter(({ kind }) => kind !== 1)
+            .map(({ name }) => String(name))
+            .filter((name) => !names.includes(name))
+          expect(hidden.sort()).toEqual(
+            linesOf(gone, about)
+              .filter((line) => !line.startsWith('folder '))
+              .sort(),
+          )
         }
       } finally {
-        await database.close()
+        await table.database.close()
       }
     },
   )

@@ -20,7 +20,7 @@ test('a store rebuilds the golden index of format 2 with attributes, and adds th
   cpSync(new URL('../fixtures/store-of-name-index-2', import.meta.url), path, { recursive: true })
   const store = await openStore({ path })
   expect(await attributesIn(store)).toEqual([{ etag }, undefined])
-  expect(readFileSync(join(path, 'names/index.json'), 'utf8')).toContain('"format":3')
+  expect(readFileSync(join(path, 'names/index.json'), 'utf8')).toContain('"format":4')
   const modified = '3610a686 1767323046123'
   const headers = { 'x-amz-meta-backpack-etag': etag, 'x-amz-meta-backpack-modified': modified }
   // Every length of padding, and data that looks like the end of a header line.

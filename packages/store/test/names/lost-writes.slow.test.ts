@@ -236,7 +236,7 @@ test('a store rebuilds an index of format 1, which cannot show that it has lost 
   const identity = join(path, 'index.json')
   writeFileSync(identity, readFileSync(identity, 'utf8').replace(/"format":\d+/, '"format":1'))
   expect(await namesIn(await openStore({ path: storePath }))).toEqual(names)
-  expect(JSON.parse(readFileSync(identity, 'utf8'))).toMatchObject({ format: 3 })
+  expect(JSON.parse(readFileSync(identity, 'utf8'))).toMatchObject({ format: 4 })
 })
 
 test('a store with the golden name index of format 1 lists all its names', async () => {

@@ -3,7 +3,7 @@ import { ClassicLevel } from 'classic-level'
 import { readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
-import { type ListOptions, pageQueryOf, parseLines } from '../../src/names/list-options.js'
+import { type ListOptions, pageQueryOf } from '../../src/names/list-options.js'
 import { NameKeeper } from '../../src/names/name-keeper.js'
 import { volumeFileName } from '../../src/engine/volume/volume-file.js'
 
@@ -22,9 +22,8 @@ export function openKeeper(storePath: string, path: string) {
   keeper.follow(volumes, { isShort: false })
   /** Undefined if the listing is refused. */
   const list = async (options: ListOptions = {}) => {
-    const lines = await keeper.list(pageQueryOf(options))
-    if (lines === undefined) return undefined
-    return parseLines(lines).map((entry) => ('prefix' in entry ? entry.prefix : entry.name))
+    const query = pageQueryOf(options)
+    return (await keeper.list(query))?.page.names.map((name) => query.prefix + name)
   }
   return { keeper, list, failures }
 }

@@ -9,18 +9,23 @@ export const xmlType = 'application/xml'
 const entities: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;' }
 /** A parser would change line ends. XML 1.0 has no way to write the other control characters; S3 writes them like this, too. */
 const special = /[&<>"\u0000-\u001f\u0085\u2028\ufffe\uffff]/g
+const anySpecial = new RegExp(special.source)
+const dayMs = 86_400_000
+const twoDigits = Array.from({ length: 60 }, (_, number) => String(number).padStart(2, '0'))
+/** The day that was formatted last. Date takes ten times as long as the rest, and the objects of a listing tend to share days. */
+const lastDay = { number: Number.NaN, text: '' }
+
+export function xmlText(text: string): string {
+  if (!anySpecial.test(text)) return text
+  return text.replace(special, (mark) => entities[mark] ?? `&#x${mark.charCodeAt(0).toString(16)};`)
+}
 
 /** An element of text for each field that is not undefined. */
 export function fields(values: Readonly<Record<string, string | number | boolean | undefined>>): string {
   let xml = ''
   for (const name in values) {
     const value = values[name]
-    if (value === undefined) continue
-    const text = String(value).replace(
-      special,
-      (mark) => entities[mark] ?? `&#x${mark.charCodeAt(0).toString(16)};`,
-    )
-    xml += `<${name}>${text}</${name}>`
+    if (value !== undefined) xml += `<${name}>${xmlText(String(value))}</${name}>`
   }
   return xml
 }
@@ -42,7 +47,14 @@ export function errorDocument(values: Readonly<Record<string, string>>): string 
 
 /** In whole seconds, like Last-Modified: clients compare the two. */
 export function xmlTime(timeMs: number): string {
-  return new Date(Math.floor(timeMs / 1000) * 1000).toISOString()
+  const day = Math.floor(timeMs / dayMs)
+  if (day !== lastDay.number) {
+    lastDay.text = new Date(day * dayMs).toISOString().slice(0, -'00:00:00.000Z'.length)
+    lastDay.number = day
+  }
+  const seconds = Math.floor((timeMs - day * dayMs) / 1000)
+  const minutes = Math.floor(seconds / 60)
+  return `${lastDay.text}${twoDigits[Math.floor(minutes / 60)]}:${twoDigits[minutes % 60]}:${twoDigits[seconds % 60]}.000Z`
 }
 
 export function malformedXml(why: string): ApiError {

@@ -1,10 +1,10 @@
 // ListObjects in both versions, ListObjectVersions and ListMultipartUploads. They differ mostly in how they name the continuation marker.
-import { type ListedPhoto, type PageOptions, type PhotoPage, s3EtagOf } from '../../../core/index.js'
+import type { ListedPhoto, PageOptions, PhotoPage } from '../../../core/index.js'
 import { ApiError } from '../../common/api-error.js'
 import type { ApiResponse } from '../../common/messages.js'
 import { encodePath, type Target, wholeNumberIn } from '../../common/target.js'
 import { bucketOf, type Call } from '../call.js'
-import { element, fields, xmlResponse, xmlTime } from '../xml.js'
+import { element, fields, xmlResponse, xmlText, xmlTime } from '../xml.js'
 import { owner, ownerFields } from './fixed-responses.js'
 
 const entriesMax = 1_000
@@ -65,24 +65,28 @@ class Listing {
     return name === undefined || this.#encoding === undefined ? name : encodePath(name)
   }
 
-  photoFields(photo: ListedPhoto): string {
-    const importedAtMs = photo.attributes?.modifiedAtMs
-    return fields({
-      Key: this.encode(photo.name),
+  /** An element for each photo, which ends with the XML in `more`. Written out, because `fields` would double the cost of a listing. */
+  entries(elementName: string, photos: readonly ListedPhoto[], more: string): string {
+    const [start, end] = [
+      `<${elementName}><Key>`,
+      `</Size><StorageClass>STANDARD</StorageClass>${more}</${elementName}>`,
+    ]
+    let xml = ''
+    for (const photo of photos) {
+      const key = xmlText(this.encode(photo.name) as string)
+      const importedAtMs = photo.attributes?.modifiedAtMs
       // An imported date keeps its milliseconds, because rclone compares them with those of the source.
-      LastModified:
-        importedAtMs === undefined ? xmlTime(photo.modifiedAtMs) : new Date(importedAtMs).toISOString(),
-      ETag: s3EtagOf(photo),
-      Size: photo.sizeBytes,
-      StorageClass: 'STANDARD',
-    })
+      const time =
+        importedAtMs === undefined ? xmlTime(photo.modifiedAtMs) : new Date(importedAtMs).toISOString()
+      // As in s3EtagOf(). No ETag has a character that needs escaping.
+      const etag = photo.attributes?.etag ?? photo.etag.slice(1, -1)
+      xml += `${start}${key}</Key><LastModified>${time}</LastModified><ETag>&quot;${etag}&quot;</ETag><Size>${photo.sizeBytes}${end}`
+    }
+    return xml
   }
 
   /** Wraps the entries in the elements common to all listings. */
-  wrap(
-    entries: readonly string[],
-    page: { readonly prefixes: readonly string[]; readonly next: unknown },
-  ): string {
+  wrap(entries: string, page: { readonly prefixes: readonly string[]; readonly next: unknown }): string {
     const head = fields({
       Prefix: this.encode(this.#prefix),
       Delimiter: this.encode(this.#delimiter),
@@ -92,7 +96,7 @@ class Listing {
     const folders = page.prefixes.map((prefix) =>
       element('CommonPrefixes', fields({ Prefix: this.encode(prefix) })),
     )
-    return head + entries.join('') + folders.join('')
+    return head + entries + folders.join('')
   }
 }
 
@@ -113,7 +117,7 @@ export async function listObjects(call: Call): Promise<ApiResponse> {
   const listing = new Listing(call, 'max-keys')
   const marker = query.get('marker') ?? ''
   const page = await listing.photosAfter(marker)
-  const entries = page.photos.map((photo) => element('Contents', listing.photoFields(photo), owner))
+  const entries = listing.entries('Contents', page.photos, owner)
   const head = {
     Name: bucket,
     Marker: listing.encode(marker),
@@ -130,7 +134,7 @@ async function listObjectsV2(call: Call): Promise<ApiResponse> {
   const startAfter = query.get('start-after')
   const page = await listing.photosAfter(token ? nameOfToken(token) : startAfter)
   const shownOwner = query.get('fetch-owner') === 'true' ? owner : ''
-  const entries = page.photos.map((photo) => element('Contents', listing.photoFields(photo), shownOwner))
+  const entries = listing.entries('Contents', page.photos, shownOwner)
   const head = {
     Name: bucket,
     StartAfter: listing.encode(startAfter),
@@ -160,7 +164,7 @@ export async function listObjectVersions(call: Call): Promise<ApiResponse> {
   const marker = query.get('key-marker') ?? ''
   const page = await listing.photosAfter(marker)
   const version = fields({ VersionId: 'null', IsLatest: true })
-  const entries = page.photos.map((photo) => element('Version', listing.photoFields(photo), version, owner))
+  const entries = listing.entries('Version', page.photos, version + owner)
   const head = {
     Name: bucket,
     KeyMarker: listing.encode(marker),
@@ -197,5 +201,5 @@ export async function listMultipartUploads(call: Call): Promise<ApiResponse> {
     NextUploadIdMarker: page.next?.afterUploadId ?? '',
     MaxUploads: listing.limit,
   }
-  return xmlResponse('ListMultipartUploadsResult', fields(head), listing.wrap(entries, page))
+  return xmlResponse('ListMultipartUploadsResult', fields(head), listing.wrap(entries.join(''), page))
 }

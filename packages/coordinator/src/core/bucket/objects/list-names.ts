@@ -1,19 +1,26 @@
-// Lists the names of a bucket in order. Nodes list no tombstones, so those that omit a name are queried for a newer version.
-import type { ServerNode } from '@backpack/cluster-model'
-import { ClusterError, codeOf } from '@backpack/protocol'
+// Lists the names of a bucket in order. A name on which the pages of the nodes do not agree is looked up.
+import type { ServerNode, Shard } from '@backpack/cluster-model'
+import { ClusterError, codeOf, entryOffsets, numberInEntry, versionInEntry } from '@backpack/protocol'
 import { parseOptions } from '@backpack/system'
 import * as z from 'zod'
 import { prefixOf, bucketOf, type BucketScope } from './bucket-scope.js'
-import type { PageOptions, PhotoPage } from './bucket.js'
+import type { ListedPhoto, PageOptions, PhotoPage } from './bucket.js'
 import { findName, liveIn, lookUp, versionIn } from './find-name.js'
-import {
-  type MergedLine,
-  type MergedPage,
-  type NameLine,
-  type NameQuery,
-  readMergedPage,
-} from './node-pages.js'
-import { listedPhotoOf } from './photo-of.js'
+import { hasAttributes, type MergedLine, type MergedPage, readMergedPage } from './merge-pages.js'
+import type { NameQuery } from './node-pages.js'
+import { type BlobFacts, blobOfEntry, listedPhotoOf, listedPhotoOfEntry } from './photo-of.js'
+
+export interface NameLine {
+  readonly name: string
+  readonly shard: Shard
+  /** Undefined for a folder. */
+  readonly blob: BlobFacts | undefined
+}
+
+/** A line that was looked up has `blob`, which then counts instead of `entry`. */
+interface VerifiedLine extends MergedLine {
+  readonly blob?: BlobFacts
+}
 
 const pageLinesMax = 1_000
 /** The maximum number of lookups in flight for one listing. */
@@ -44,35 +51,50 @@ export async function listPhotos(scope: BucketScope, options: PageOptions): Prom
   const { prefix, delimiter, after, limit } = parsePageOptions(options)
   const namespace = prefixOf(scope, 'photo')
   const query = { prefix: namespace + prefix, delimiter, after: namespace + after }
-  const lines = await listNames(scope, query, limit + 1)
-  const shown = lines.slice(0, limit)
-  const nameOf = ({ name }: NameLine) => name.slice(namespace.length)
+  const lines = await listLines(scope, query, limit + 1)
+  const photos: ListedPhoto[] = []
+  const prefixes: string[] = []
+  for (const { name, entry, source, blob } of lines.slice(0, limit)) {
+    if (entry === '') prefixes.push(prefix + name)
+    else if (blob === undefined) photos.push(listedPhotoOfEntry(prefix + name, source.shard.id, entry))
+    else photos.push(listedPhotoOf(prefix + name, source.shard.id, blob))
+  }
   return {
-    photos: shown.flatMap((line) =>
-      line.blob === undefined ? [] : listedPhotoOf(nameOf(line), line.shard.id, line.blob),
-    ),
-    prefixes: shown.filter(({ blob }) => blob === undefined).map(nameOf),
-    next: lines.length > limit ? nameOf(shown.at(-1) as NameLine) : undefined,
+    photos,
+    prefixes,
+    next: lines.length > limit ? prefix + (lines[limit - 1] as VerifiedLine).name : undefined,
   }
 }
 
 /** Returns fewer than `count` only at the end. Throws like readMergedPage(). */
 export async function listNames(scope: BucketScope, query: NameQuery, count: number): Promise<NameLine[]> {
+  return (await listLines(scope, query, count)).map(({ name, entry, source, blob }) => ({
+    name: query.prefix + name,
+    shard: source.shard,
+    blob: blob ?? (entry === '' ? undefined : blobOfEntry(entry)),
+  }))
+}
+
+async function listLines(scope: BucketScope, query: NameQuery, count: number): Promise<VerifiedLine[]> {
   const shardCount = bucketOf(scope).shards.length
-  const found: NameLine[] = []
+  const found: VerifiedLine[] = []
   let { after } = query
   // At first a little more than the share of a shard. Names written at the same time may all be in one shard, so it grows.
-  for (let share = Math.ceil((1.25 * count) / shardCount) + 16; ; share *= 2) {
+  for (let share = Math.ceil((1.1 * count) / shardCount) + 16; ; share *= 2) {
     const limit = Math.min(share, count - found.length + 16, 2 * pageLinesMax)
     const page = await readMergedPage(scope, { ...query, after }, limit)
-    const waiting = [...page.lines]
-    while (waiting.length > 0 && found.length < count) {
-      const some = waiting.splice(0, Math.min(count - found.length, Math.ceil(lookupsMax / shardCount)))
-      const lines = await Promise.all(some.map((line) => verify(scope, line, page)))
-      found.push(...lines.filter((line) => line !== undefined))
+    const verify = verifierOf(scope, query.prefix, page)
+    for (let at = 0; at < page.lines.length && found.length < count; ) {
+      const end = at + Math.min(count - found.length, Math.ceil(lookupsMax / shardCount))
+      const results = page.lines.slice(at, end).map(verify)
+      const lines = results.some((result) => result instanceof Promise)
+        ? await Promise.all(results)
+        : (results as VerifiedLine[])
+      for (const line of lines) if (line !== undefined) found.push(line)
+      at = end
     }
     if (found.length === count || page.next === undefined) return found
-    after = page.next
+    after = query.prefix + page.next
   }
 }
 
@@ -90,43 +112,47 @@ export async function* walkNames(
   }
 }
 
-/** Undefined if it is gone. */
-async function verify(
+/** The function returns undefined if the name is gone, and a promise only if it has to query the nodes. */
+function verifierOf(
   scope: BucketScope,
-  line: MergedLine,
-  { nodes }: MergedPage,
-): Promise<NameLine | undefined> {
-  const { name, shard, blob, nodeIds } = line
-  const siblings = nodes.get(shard.id)?.filter(({ id }) => !nodeIds.has(id)) ?? []
-  if (blob === undefined) {
-    const isCertain = siblings.length === 0 && !scope.context.incompleteShards.has(shard.id)
-    const isThere = isCertain || (await listNames(scope, { prefix: name }, 1)).length > 0
-    return isThere ? line : undefined
+  prefix: string,
+  { hidden, unreported }: MergedPage,
+): (line: MergedLine) => VerifiedLine | Promise<VerifiedLine | undefined> {
+  // Other buckets may be on stores of 1.1.0, where a lookup of every name would slow all listings down.
+  const needsAttributes = bucketOf(scope).etags === 'md5' && !prefix.startsWith(prefixOf(scope, 'upload'))
+  const find = async ({ name, entry }: MergedLine): Promise<VerifiedLine | undefined> => {
+    const live = liveIn(await findName(scope, prefix + name))
+    return live && { name, entry, source: { shard: live.shard, dissenters: [] }, blob: live.blob }
   }
-  // An empty needle may stand for a multipart photo. Only its headers tell.
-  const isComplete = blob.sizeBytes > 0 && (line.hasAttributes || !needsAttributes(scope, name))
-  if (siblings.length === 0 && isComplete) {
-    const lookups: Promise<boolean>[] = []
-    for (const [id, [node]] of nodes)
-      if (id !== shard.id && node !== undefined) lookups.push(mayHaveNewer(scope, node, line))
-    if (!(await Promise.all(lookups)).includes(true)) return line
+  return (line) => {
+    const { name, entry, source } = line
+    if (entry === '') {
+      if (source.dissenters.length === 0 && !scope.context.incompleteShards.has(source.shard.id)) return line
+      return listLines(scope, { prefix: prefix + name }, 1).then(({ length }) =>
+        length > 0 ? line : undefined,
+      )
+    }
+    // An empty needle may stand for a multipart photo. Only its headers tell.
+    const isComplete =
+      numberInEntry(entry, entryOffsets.size) > 0 && (!needsAttributes || hasAttributes(entry))
+    const isShadowed = hidden.size > 0 && (hidden.get(name) ?? '') >= versionInEntry(entry)
+    if (source.dissenters.length > 0 || !isComplete || isShadowed) return find(line)
+    if (unreported.every(({ shard }) => shard.id === source.shard.id)) return line
+    const lookups = unreported
+      .filter(({ shard }) => shard.id !== source.shard.id)
+      .map(({ node }) => mayHaveNewer(scope, node, prefix + name, versionInEntry(entry)))
+    return Promise.all(lookups).then((results) => (results.includes(true) ? find(line) : line))
   }
-  const live = liveIn(await findName(scope, name))
-  return live && { name, shard: live.shard, blob: live.blob }
-}
-
-/** Other buckets may be on stores of 1.1.0, where a lookup of every name would slow all listings down. */
-function needsAttributes(scope: BucketScope, name: string): boolean {
-  return bucketOf(scope).etags === 'md5' && !name.startsWith(prefixOf(scope, 'upload'))
 }
 
 function mayHaveNewer(
   { context }: BucketScope,
   node: ServerNode,
-  { name, blob }: NameLine,
+  name: string,
+  version: string,
 ): Promise<boolean> {
   return lookUp(context, node, name).then(
-    (result) => versionIn(result) >= (blob?.version ?? ''),
+    (result) => versionIn(result) >= version,
     (error: unknown) => {
       if (codeOf(error) === undefined) throw error
       return true

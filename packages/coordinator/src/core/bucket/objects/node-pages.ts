@@ -1,18 +1,23 @@
-// Requests a page of names from all nodes of a bucket, and merges the pages over the range that all of them cover.
+// Requests a page of names from the nodes of a bucket. docs/design/formats/names.md describes the requests.
 import type { ServerNode, Shard } from '@backpack/cluster-model'
-import { attributeHeaders, ClusterError, detailOf } from '@backpack/protocol'
-import { text } from 'node:stream/consumers'
+import {
+  ClusterError,
+  detailOf,
+  entryOffsets,
+  type PackedHead,
+  type PackedPage,
+  unknownAttributes,
+} from '@backpack/protocol'
+import type { NodeClient } from '@backpack/store-client'
 import { setTimeout } from 'node:timers/promises'
 import {
   queryShards,
-  bucketOf,
   type BucketScope,
   type NodeResponse,
   requireEveryShard,
   requireEveryNode,
   withShards,
 } from './bucket-scope.js'
-import type { BlobFacts } from './photo-of.js'
 
 export interface NameQuery {
   /** With the namespace, like `after`. */
@@ -23,88 +28,35 @@ export interface NameQuery {
   readonly needs?: 'nobody' | 'every shard' | 'every node' | undefined
 }
 
-export interface NameLine {
-  readonly name: string
-  readonly shard: Shard
-  /** Undefined for a folder. */
-  readonly blob: BlobFacts | undefined
+export interface NodePage extends PackedHead {
+  /** The JSON of a PackedPage. */
+  readonly text: string
 }
 
-export interface MergedLine extends NameLine {
-  /** The ids of the nodes that have listed this version. */
-  readonly nodeIds: Set<string>
-  /** Whether `blob` has the headers of the attributes that listings show. Stores of 1.1.0 do not list them. */
-  readonly hasAttributes: boolean
-}
-
-export interface MergedPage {
-  /** In order, and each name once, with its highest version. */
-  readonly lines: readonly MergedLine[]
-  /** The nodes that have responded, by shard id. */
-  readonly nodes: ReadonlyMap<string, readonly ServerNode[]>
-  /** Undefined if no node has more. */
-  readonly next: string | undefined
-}
-
-interface ListedNeedle extends Omit<BlobFacts, 'headers'> {
-  readonly name: string
-  /** The values of two headers. */
-  readonly attributes?: { readonly etag?: string; readonly modified?: string }
-}
+/** A line of a store of 1.1.0. */
+type NameJson =
+  | { readonly prefix: string }
+  | { readonly name: string; readonly version: string; readonly etag: string; readonly sizeBytes: number }
 
 const retryDelayMs = 200
 const silentMs = 1_000
+/** For a shorter page, the second round trip costs more than the page. */
+const comparedNamesMin = 64
 
 /** `limit` is for each node. Throws NODES_AWAY and NOT_CONFIGURED. */
-export async function readMergedPage(
+export async function queryPages(
   scope: BucketScope,
   query: NameQuery,
   limit: number,
-): Promise<MergedPage> {
-  await scope.context.rechecks.run(bucketOf(scope).shards, query.prefix)
-  const first = await queryPages(scope, query, limit)
-  // A photo that moves to another shard can be in none of the pages of one moment. But then it is in those of the next.
-  const second = bucketOf(scope).shards.length === 1 ? [] : await queryPages(scope, query, limit)
-  const texts = new Map(first.map(({ node, result }) => [node.id, result]))
-  const byName = new Map<string, MergedLine>()
-  let next: string | undefined
-  for (const { shard, node, result } of [
-    ...first,
-    ...second.filter((page) => texts.get(page.node.id) !== page.result),
-  ]) {
-    const lines = result.split('\n').slice(0, -1).map(parseLine)
-    const last = lines[limit - 1]?.name
-    if (last !== undefined && (next === undefined || compareNames(last, next) < 0)) next = last
-    for (const { name, blob, hasAttributes } of lines) {
-      const known = byName.get(name)
-      if (known === undefined || (blob?.version ?? '') > (known.blob?.version ?? ''))
-        byName.set(name, { name, shard, blob, hasAttributes, nodeIds: new Set([node.id]) })
-      else if (blob?.version === known.blob?.version) {
-        known.nodeIds.add(node.id)
-        if (hasAttributes && !known.hasAttributes) byName.set(name, { ...known, blob, hasAttributes })
-      }
-    }
-  }
-  const nodes = new Map<string, ServerNode[]>()
-  for (const { shard, node } of first) nodes.set(shard.id, [...(nodes.get(shard.id) ?? []), node])
-  const lines = [...byName.values()].filter(({ name }) => next === undefined || compareNames(name, next) <= 0)
-  return { lines: lines.sort((one, other) => compareNames(one.name, other.name)), nodes, next }
-}
-
-async function queryPages(
-  scope: BucketScope,
-  { prefix, delimiter, after = '', needs = 'every shard' }: NameQuery,
-  limit: number,
-): Promise<readonly NodeResponse<string>[]> {
-  const { nodes, limits } = scope.context
-  const query = new URLSearchParams({ prefix, after, limit: String(limit), ...(delimiter && { delimiter }) })
-  const request = async (node: ServerNode) =>
-    text(await nodes.getStream(node, `/-/names?${query.toString()}`))
-  const deadlineMs = performance.now() + limits.nameIndexMs
+): Promise<readonly NodeResponse<NodePage>[]> {
+  const { needs = 'every shard' } = query
+  const deadlineMs = performance.now() + scope.context.limits.nameIndexMs
   let wasSilent = false
   while (true) {
     const queriedAtMs = performance.now()
-    const round = await withShards(scope, (shards) => queryShards(scope.context, shards, request))
+    const round = await withShards(scope, (shards) =>
+      queryShards(scope.context, shards, pageReader(scope.context.nodes, shards, query, limit)),
+    )
     const { cause, unreachable, responses } = round
     const code = unreachable.length === 0 ? undefined : detailOf(cause, 'code')
     if (code === 'NAME_INDEX_OFF') {
@@ -124,20 +76,68 @@ async function queryPages(
   }
 }
 
-function parseLine(line: string): Pick<MergedLine, 'name' | 'blob' | 'hasAttributes'> {
-  const entry = JSON.parse(line) as { prefix: string } | ListedNeedle
-  if ('prefix' in entry) return { name: entry.prefix, blob: undefined, hasAttributes: false }
-  const { name, version, etag, sizeBytes, attributes } = entry
-  const headers = attributes && {
-    [attributeHeaders.etag]: attributes.etag ?? '',
-    [attributeHeaders.modifiedAtMs]: attributes.modified ?? '',
+/**
+ * One node of each shard sends its page, and its version sum from before that. Another node that has the same sum afterwards has no
+ * write that the page lacks, so it sends none. Callers that need every node go on to delete something, and rely on no single index.
+ */
+function pageReader(
+  client: NodeClient,
+  shards: readonly Shard[],
+  { prefix, delimiter, after = '', needs }: NameQuery,
+  limit: number,
+): (node: ServerNode) => Promise<NodePage> {
+  const query = new URLSearchParams({ prefix, after, limit: String(limit), ...(delimiter && { delimiter }) })
+  const linesTarget = `/-/names?${query.toString()}`
+  const packedTarget = `${linesTarget}&format=packed${shards.length > 1 ? '&hidden=1' : ''}`
+  const read = async (node: ServerNode, sum = ''): Promise<NodePage> => {
+    try {
+      const bytes = await readBytes(client, node, packedTarget + sum)
+      const end = bytes.indexOf('\n') + 1
+      return {
+        ...(JSON.parse(bytes.toString('utf8', 0, end)) as PackedHead),
+        text: bytes.toString('utf8', end),
+      }
+    } catch (error) {
+      // Stores of 1.1.0 refuse the parameters that they do not know.
+      if (detailOf(error, 'code') !== 'INVALID_OPTIONS') throw error
+      return { text: packLines(String(await readBytes(client, node, linesTarget)), prefix) }
+    }
   }
-  return { name, blob: { version, etag, sizeBytes, headers }, hasAttributes: headers !== undefined }
+  const firstPages = new Map<Shard, Promise<NodePage>>()
+  return async (node) => {
+    const shard = shards.find(({ nodes }) => nodes.includes(node)) as Shard
+    if (shard.nodes.length === 1 || limit < comparedNamesMin || needs === 'every node') return read(node)
+    const firstPage = firstPages.get(shard)
+    if (firstPage === undefined) {
+      const page = read(node, '&sum=')
+      firstPages.set(shard, page)
+      return page
+    }
+    const first = await firstPage.catch(() => undefined)
+    const page = await read(node, `&sum=${first?.sum ?? ''}`)
+    return page.text === '' && first !== undefined ? first : page
+  }
 }
 
-/** By their UTF-8 bytes, which is by code points. `<` would put an emoji before U+FFFF. */
-function compareNames(one: string, other: string): number {
-  let at = 0
-  while (at < one.length && one.charCodeAt(at) === other.charCodeAt(at)) at++
-  return (one.codePointAt(at) ?? -1) - (other.codePointAt(at) ?? -1)
+async function readBytes(client: NodeClient, node: ServerNode, target: string): Promise<Buffer> {
+  const chunks: Buffer[] = []
+  for await (const chunk of await client.getStream(node, target)) chunks.push(chunk as Buffer)
+  return chunks.length === 1 ? (chunks[0] as Buffer) : Buffer.concat(chunks)
+}
+
+function packLines(text: string, prefix: string): string {
+  const lines = text
+    .split('\n')
+    .slice(0, -1)
+    .map((line) => JSON.parse(line) as NameJson)
+  const names = lines.map((line) => ('prefix' in line ? line.prefix : line.name).slice(prefix.length))
+  const entries = lines.map((line) => {
+    if ('prefix' in line) return ''
+    const start = (line.version + line.etag.slice(-9, -1)).padEnd(entryOffsets.size, '0')
+    return (
+      (start + line.sizeBytes.toString(16).padStart(8, '0')).padEnd(entryOffsets.attributes, '0') +
+      unknownAttributes
+    )
+  })
+  return JSON.stringify({ names, entries } satisfies PackedPage)
 }

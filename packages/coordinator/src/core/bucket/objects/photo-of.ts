@@ -1,7 +1,11 @@
 // What a needle says about its photo. The needle of a multipart photo is empty, and has a header that points to the part list.
 // docs/design/formats/buckets.md describes both. Pure.
 import {
+  attributeHeaders,
   type BlobHeaders,
+  entryOffsets,
+  numberInEntry,
+  versionInEntry,
   type BlobMetadata,
   headersToStore,
   isAttributeHeader,
@@ -9,7 +13,12 @@ import {
 } from '@backpack/protocol'
 import type { NodeBlob } from '@backpack/store-client'
 import type { ListedPhoto, Photo } from './bucket.js'
-import { attributesIn, headersOfAttributes, type ObjectAttributes } from '../../object-attributes.js'
+import {
+  attributesIn,
+  headersOfAttributes,
+  listedAttributes,
+  type ObjectAttributes,
+} from '../../object-attributes.js'
 
 /** It has a name that stores persist and copy like any other. Clients can neither set nor see it. */
 export const partsHeader = 'x-amz-meta-backpack-parts'
@@ -43,6 +52,37 @@ export function listedPhotoOf(name: string, shardId: string, blob: BlobFacts): L
   const etag = pointer === undefined ? blob.etag : `"${version}-${checksum}"`
   const attributes = attributesIn(blob.headers, checksum)
   return { name, sizeBytes, etag, version, checksum, modifiedAtMs: msOfVersion(version), shardId, attributes }
+}
+
+/** Takes an entry of a PackedPage. */
+export function blobOfEntry(entry: string): BlobFacts {
+  const { version, etag, sizeBytes } = listedPhotoOfEntry('', '', entry)
+  const [s3Etag = '', modified = ''] = entry.slice(entryOffsets.attributes).split('\n')
+  const headers = { [attributeHeaders.etag]: s3Etag, [attributeHeaders.modifiedAtMs]: modified }
+  return { version, etag, sizeBytes, headers }
+}
+
+/** Like listedPhotoOf(), for an entry of a PackedPage that is not of a multipart photo. */
+export function listedPhotoOfEntry(name: string, shardId: string, entry: string): ListedPhoto {
+  const version = versionInEntry(entry)
+  const checksum = entry.slice(entryOffsets.checksum, entryOffsets.details)
+  const sizeBytes = numberInEntry(entry, entryOffsets.size)
+  const modifiedAtMs = numberInEntry(entry, 0) * 2 ** 16 + (numberInEntry(entry, 8) >>> 16)
+  const lineEnd = entry.indexOf('\n', entryOffsets.attributes)
+  const attributes =
+    lineEnd < 0
+      ? undefined
+      : listedAttributes(entry.slice(entryOffsets.attributes, lineEnd), entry.slice(lineEnd + 1), checksum)
+  return {
+    name,
+    sizeBytes,
+    etag: `"${version}-${checksum}"`,
+    version,
+    checksum,
+    modifiedAtMs,
+    shardId,
+    attributes,
+  }
 }
 
 export function photoOf(name: string, shardId: string, blob: NodeBlob): Photo {

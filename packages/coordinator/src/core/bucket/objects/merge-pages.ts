@@ -1,0 +1,138 @@
+// Merges the pages of the nodes of a bucket over the range that all of them cover.
+import type { ServerNode, Shard } from '@backpack/cluster-model'
+import { entryOffsets, type PackedPage, unknownAttributes, versionInEntry } from '@backpack/protocol'
+import { bucketOf, type BucketScope, type NodeResponse } from './bucket-scope.js'
+import { type NameQuery, type NodePage, queryPages } from './node-pages.js'
+
+export interface MergedLine {
+  /** Without the prefix of the query. */
+  readonly name: string
+  /** See PackedPage. */
+  readonly entry: string
+  readonly source: LineSource
+}
+
+interface LineSource {
+  readonly shard: Shard
+  /** The nodes of the shard that have responded, but have not listed this version. */
+  readonly dissenters: readonly ServerNode[]
+}
+
+export interface MergedPage {
+  /** In order, and each name once, with its highest version. */
+  readonly lines: readonly MergedLine[]
+  /** The highest version of each name that a node has reported as deleted or expired. */
+  readonly hidden: ReadonlyMap<string, string>
+  /** One node of each shard that has not reported such names. */
+  readonly unreported: readonly Pick<NodeResponse<unknown>, 'shard' | 'node'>[]
+  /** Without the prefix. Undefined if no node has more. */
+  readonly next: string | undefined
+}
+
+/** Monotonic clocks run at slightly different rates. */
+const clockRateMargin = 1.01
+const surrogate = /[\ud800-\udfff]/
+
+/** `limit` is for each node. Throws NODES_AWAY and NOT_CONFIGURED. */
+export async function readMergedPage(
+  scope: BucketScope,
+  query: NameQuery,
+  limit: number,
+): Promise<MergedPage> {
+  await scope.context.rechecks.run(bucketOf(scope).shards, query.prefix)
+  const [startedAtMs, startedAtWallMs] = [performance.now(), Date.now()]
+  const first = await queryPages(scope, query, limit)
+  // The monotonic clock can stand still while the machine is suspended.
+  const tookMs = clockRateMargin * Math.max(performance.now() - startedAtMs, Date.now() - startedAtWallMs)
+  // A photo that moves is written to one shard and then deleted in another. If that delete came before the requests were sent, the
+  // first shard has listed the photo. Otherwise it can be in none of the pages of one moment, but then it is in those of the next.
+  const mayHaveMoved =
+    bucketOf(scope).shards.length > 1 && first.some(({ result }) => (result.unchangedMs ?? 0) <= tookMs)
+  return mergePages(first, mayHaveMoved ? await queryPages(scope, query, limit) : [], limit)
+}
+
+function mergePages(
+  first: readonly NodeResponse<NodePage>[],
+  second: readonly NodeResponse<NodePage>[],
+  limit: number,
+): MergedPage {
+  const distinct = distinctPages([...first, ...second])
+  const compare = distinct.some(({ text }) => surrogate.test(text)) ? compareCodePoints : compareCodeUnits
+  const pages = distinct.map((each) => ({ ...each, page: JSON.parse(each.text) as PackedPage }))
+  const [next] = pages.flatMap(({ page }) => page.names[limit - 1] ?? []).sort(compare)
+  const hidden = new Map<string, string>()
+  const unreported = new Map<Shard, ServerNode>()
+  const lines: MergedLine[] = []
+  for (const { shard, nodes, page } of pages) {
+    const responders = first.filter((each) => each.shard.id === shard.id).map(({ node }) => node)
+    const dissenters = responders.filter(({ id }) => !nodes.some((node) => node.id === id))
+    const source = { shard, dissenters }
+    const end =
+      next === undefined
+        ? page.names.length
+        : page.names.findLastIndex((name) => compare(name, next) <= 0) + 1
+    for (let at = 0; at < end; at++)
+      lines.push({ name: page.names[at] as string, entry: page.entries[at] as string, source })
+    if (page.hidden === undefined) unreported.set(shard, nodes[0] as ServerNode)
+    for (const [name, version] of page.hidden ?? [])
+      if (version > (hidden.get(name) ?? '')) hidden.set(name, version)
+  }
+  return {
+    lines:
+      pages.length === 1 ? lines : newestOfEach(lines.sort((one, other) => compare(one.name, other.name))),
+    hidden,
+    unreported: [...unreported].map(([shard, node]) => ({ shard, node })),
+    next,
+  }
+}
+
+/** Replicas usually send the same text, which is then parsed once. */
+function distinctPages(responses: readonly NodeResponse<NodePage>[]) {
+  const pages: { shard: Shard; text: string; nodes: ServerNode[] }[] = []
+  for (const { shard, node, result } of responses) {
+    const same = pages.find((page) => page.shard.id === shard.id && page.text === result.text)
+    if (same === undefined) pages.push({ shard, text: result.text, nodes: [node] })
+    else same.nodes.push(node)
+  }
+  return pages
+}
+
+function newestOfEach(sorted: readonly MergedLine[]): MergedLine[] {
+  const lines: MergedLine[] = []
+  for (const line of sorted) {
+    const known = lines.at(-1)
+    if (known?.name === line.name) lines[lines.length - 1] = newerOf(known, line)
+    else lines.push(line)
+  }
+  return lines
+}
+
+function newerOf(one: MergedLine, other: MergedLine): MergedLine {
+  const [version, otherVersion] = [versionInEntry(one.entry), versionInEntry(other.entry)]
+  if (version !== otherVersion) return version > otherVersion ? one : other
+  const { shard, dissenters } = one.source
+  if (shard.id !== other.source.shard.id) return one
+  return {
+    name: one.name,
+    entry: hasAttributes(one.entry) ? one.entry : other.entry,
+    source: { shard, dissenters: dissenters.filter((node) => other.source.dissenters.includes(node)) },
+  }
+}
+
+/** Whether the entry has the attributes that listings show. Stores of 1.1.0 do not list them. */
+export function hasAttributes(entry: string): boolean {
+  return entry.length !== entryOffsets.attributes + 1 || !entry.endsWith(unknownAttributes)
+}
+
+/** The order of UTF-8 bytes. `<` would put an emoji before U+FFFF. */
+function compareCodePoints(one: string, other: string): number {
+  let at = 0
+  while (at < one.length && one.charCodeAt(at) === other.charCodeAt(at)) at++
+  return (one.codePointAt(at) ?? -1) - (other.codePointAt(at) ?? -1)
+}
+
+/** The same order for names without surrogates, and faster. */
+function compareCodeUnits(one: string, other: string): number {
+  if (one < other) return -1
+  return one === other ? 0 : 1
+}
