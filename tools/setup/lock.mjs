@@ -6,7 +6,7 @@ import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { mustRun, workspaceRoot } from './commands.mjs'
-import { s3ClientsFolder } from './programs.mjs'
+import { ipxFolder, s3ClientsFolder } from './programs.mjs'
 import { deriveRootPackage } from './root-package.mjs'
 import { listPackages, readManifest } from './workspace.mjs'
 
@@ -18,7 +18,7 @@ for (const { folder } of listPackages().filter(({ published }) => published)) {
 }
 const pnpm = ['tools/bootstrap.mjs', 'pnpm', 'install', '--lockfile-only', '--no-frozen-lockfile']
 await mustRun('pnpm install', process.execPath, pnpm)
-for (const folder of [workspaceRoot, s3ClientsFolder]) {
+for (const folder of [workspaceRoot, s3ClientsFolder, ipxFolder]) {
   // In a copy, because npm would take the links that pnpm has made in node_modules for dependencies.
   const copy = mkdtempSync(join(tmpdir(), 'backpack-lock-'))
   for (const name of ['package.json', 'package-lock.json', '.npmrc']) {

@@ -2,7 +2,7 @@
 
 import { spawnSync } from 'node:child_process'
 import { existsSync, statSync } from 'node:fs'
-import { join } from 'node:path'
+import { join, relative } from 'node:path'
 import { condaPrefixOf, findProgram, run, workspaceRoot } from './commands.mjs'
 import { step } from './console.mjs'
 import { SetupError } from './setup-error.mjs'
@@ -23,6 +23,7 @@ const railsGems = ['activestorage', 'aws-sdk-s3', 'railties', 'sqlite3', 'webric
 /** Another Python on PATH would not see Debian's packages. */
 export const python = existsSync('/usr/bin/python3') ? '/usr/bin/python3' : 'python3'
 export const s3ClientsFolder = join(workspaceRoot, 'tools', 's3-clients')
+export const ipxFolder = join(workspaceRoot, 'tools', 'bench', 'images', 'ipx')
 export const pythonPackages = join(s3ClientsFolder, 'site-packages')
 
 /** By the names that test files use as tags. @type {Readonly<Record<string, Program>>} */
@@ -105,14 +106,8 @@ export const catalogue = {
     debian: () => ['awscli'],
     elsewhere: 'the AWS CLI 2',
   },
-  // These npm packages are not in the workspace, so that `npm start` does not fetch them.
-  's3-clients': {
-    isThere: () =>
-      changedAtMs(join(s3ClientsFolder, 'node_modules/.package-lock.json')) >=
-      changedAtMs(join(s3ClientsFolder, 'package-lock.json')),
-    setup: ['npm', 'ci', '--prefix', s3ClientsFolder, '--ignore-scripts', '--no-audit', '--no-fund'],
-    elsewhere: 'npm ci --prefix tools/s3-clients',
-  },
+  's3-clients': fromNpm(s3ClientsFolder),
+  ipx: fromNpm(ipxFolder),
   minio: fromCondaForge('minio', 'minio-server'),
   seaweedfs: fromCondaForge('weed', 'seaweedfs'),
   garage: fromCondaForge('garage', 'garage'),
@@ -121,6 +116,17 @@ export const catalogue = {
       (name) => [name, { commands: [name] }],
     ),
   ),
+}
+
+/** Packages that are not in the workspace, so that `npm start` does not fetch them. @param {string} folder @returns {Program} */
+function fromNpm(folder) {
+  return {
+    isThere: () =>
+      changedAtMs(join(folder, 'node_modules/.package-lock.json')) >=
+      changedAtMs(join(folder, 'package-lock.json')),
+    setup: ['npm', 'ci', '--prefix', folder, '--ignore-scripts', '--no-audit', '--no-fund'],
+    elsewhere: `npm ci --prefix ${relative(workspaceRoot, folder)}`,
+  }
 }
 
 /**

@@ -53,10 +53,14 @@ export async function startBase(settings, scope) {
   }
 
   /** @param {string[]} options follow the four arguments of 2013 */
-  async function startCoordinator(...options) {
+  const startCoordinator = (...options) => startListener('coordinator', options)
+  const startImages = () => startListener('images', [])
+
+  /** @param {string} label of the command @param {string[]} options */
+  async function startListener(label, options) {
     const port = await freePort()
-    const args = [binOf('coordinator'), connectString, root, '127.0.0.1', String(port), ...options]
-    return scope.use(untilListening(startServer(process.execPath, args), { port, label: 'coordinator' }))
+    const args = [binOf(label), connectString, root, '127.0.0.1', String(port), ...options]
+    return scope.use(untilListening(startServer(process.execPath, args), { port, label }))
   }
 
   /** Returns its pid. @param {string[]} options */
@@ -75,7 +79,7 @@ export async function startBase(settings, scope) {
   const pids = [...zookeeper.ids.map((id) => zookeeper.pidOf(id)), ...redises.map(({ pid }) => pid)]
   if (withReplicator) pids.push(await startReplicator())
   pids.push(...stores.flatMap((store) => store.pids))
-  return { stores, pids, administer, startCoordinator, startReplicator }
+  return { stores, pids, administer, startCoordinator, startImages, startReplicator }
 }
 
 /** Waits until all copies are made. @param {number} port of a coordinator */

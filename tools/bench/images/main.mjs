@@ -1,123 +1,182 @@
-// `npm run bench:images`: sizes of 12-megapixel photos from the image server, and from nginx's image_filter.
+// `npm run bench:images`: first variants of a 12-megapixel photo against ipx and nginx's image_filter, and stored variants against
+// objects with the same bytes.
 import { writeFileSync } from 'node:fs'
-import { createRequire } from 'node:module'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
-import { workspaceRoot } from '../../setup/commands.mjs'
-import { loadOptions } from '../cluster/options.mjs'
+import { presign } from '../gateway/s3-targets.mjs'
+import { bucket } from '../gateway/system.mjs'
 import { inParallel, range } from '../lists.mjs'
-import { runBench } from '../run-bench.mjs'
+import { rowOptions, runBench, wholeNumber } from '../run-bench.mjs'
 import { interleave } from '../store/measure/interleave.mjs'
 import { readCpu } from '../store/measure/process-cpu.mjs'
-import { compare, speed } from '../store/report/row.mjs'
-import { freePort, startServer, waitUntilReady } from '../store/servers/child.mjs'
-import { NginxProcess } from '../test-cluster.mjs'
-/** @import { Scope, Session } from '../types.js' */
+import { startProfile } from '../store/measure/profile.mjs'
+import { measureLoad } from '../store/measure/run-load.mjs'
+import { compare, cpu, speed } from '../store/report/row.mjs'
+import { fetchBytes, jpegQuality, sharp, startSystem, upload } from './system.mjs'
+/** @import { Line, Session } from '../types.js' */
+/** @import { Ours, Peer } from './system.mjs' */
 
-/** @type {typeof import('../../../packages/coordinator/node_modules/sharp/dist/index.mjs').default} */
-const sharp = createRequire(join(workspaceRoot, 'packages/coordinator/package.json'))('sharp')
+/** @typedef {Session & { system: Awaited<ReturnType<typeof startSystem>>, runs: number, seconds: number }} Context */
+
 const atOnce = availableParallelism()
-const photosPerRun = 3 * atOnce
-const repeats = 100
+const photosPerRun = 8
+const storedPhotos = 8
+const connections = 32
+/** The default of Backpack. */
+const webpQuality = 78
 
-const footnote = `ours: all of \`npm start\`, which is two stores and the image server with its child processes. theirs: nginx reads a file,
-makes a JPEG of the same width and height, and keeps nothing. Medians over the runs, after one for warming; CPU by /proc.`
-
-/** With grain, so that it has as many bytes as one from a phone. */
-function makePhoto() {
-  const size = { width: 4_000, height: 3_000 }
-  const noise = /** @type {const} */ ({ type: 'gaussian', mean: 128, sigma: 14 })
-  return sharp(join(workspaceRoot, 'packages/store/test/fixtures/images/animals/clown_loach_01.jpg'))
-    .resize(size)
-    .linear(0.6, 40)
-    .composite([
-      { input: { create: { ...size, channels: 3, background: 'black', noise } }, blend: 'overlay' },
-    ])
-    .jpeg({ quality: 90 })
-    .toBuffer()
+/** @type {Record<string, (context: Context) => Promise<Line[]>>} */
+const rows = {
+  first: (context) => measureFirst(context, { key: 'first', width: 400, format: 'webp' }),
+  large: (context) => measureFirst(context, { key: 'large', width: 1_600, format: 'webp' }),
+  jpeg: (context) => measureFirst(context, { key: 'jpeg', width: 400, format: 'jpeg' }),
+  stored: (context) => measureStored(context, 'public'),
+  signed: (context) => measureStored(context, 'signed'),
 }
 
-/** @param {Session} session @param {Scope} scope */
-async function startSystem({ work, say }, scope) {
-  const photo = await makePhoto()
-  say(`• The photo has ${photo.length} bytes`)
-  writeFileSync(join(work, 'photo.jpg'), photo)
-  const [port, imagesPort] = [await freePort(), await freePort()]
-  const ports = `--port ${port} --images-port ${imagesPort} --s3-port 0 --store-port 0`.split(' ')
-  const bin = join(workspaceRoot, 'tools/bin/embedded.cjs')
-  const ours = startServer(process.execPath, [bin, join(work, 'data'), ...ports])
-  scope.defer(ours.stop)
-  const url = `http://127.0.0.1:${imagesPort}`
-  await waitUntilReady(ours, 'image server', async () => (await fetch(`${url}/-/ready`)).ok, 60_000)
-  const nginx = await scope.use(NginxProcess.start((place) => nginxText({ ...place, work })))
-  const upload = (/** @type {string} */ name) =>
-    responseOf(`http://127.0.0.1:${port}/${name}`, { method: 'PUT', body: photo })
-  return { ours: { url, pid: ours.pid }, nginx, upload }
-}
+const usage = `Usage: npm run bench:images -- [options]
+  --only ROWS       of ${Object.keys(rows).join(', ')} (all)
+  --runs N          rounds; a figure is the median over them (5)
+  --seconds N       length of one run for stored variants (2)`
 
-/** @param {{ directory: string, port: number, work: string }} place */
-function nginxText({ directory, port, work }) {
-  const folders = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map(
-    (each) => `${each}_temp_path ${directory}/${each};`,
-  )
-  return `load_module /usr/lib/nginx/modules/ngx_http_image_filter_module.so;
-    worker_processes auto; pid ${directory}/pid; error_log ${directory}/error.log; events {}
-    http { access_log off; ${folders.join(' ')} server { listen 127.0.0.1:${port}; root ${work};
-      location / { image_filter resize $arg_w -; image_filter_buffer 32m; image_filter_jpeg_quality 80; } } }`
-}
+const footnote = `ours: all daemons, with the image workers. The cluster has one shard of two stores. ipx and nginx read a file, make a
+picture of the same size, format and quality, and keep nothing. A stored variant is compared with an object of the same bytes at the S3
+port, with ${connections} requests at once. Medians over the runs, after one for warming; CPU by /proc.`
 
-/** @param {string} url @param {RequestInit} [options] */
-async function responseOf(url, options) {
-  const answer = await fetch(url, options)
-  if (!answer.ok) throw new Error(`${url}: ${answer.status} ${await answer.text()}`)
-  return Buffer.from(await answer.arrayBuffer())
-}
-
-/** @param {{ url: string, pid: number }} server @param {string[]} targets @param {number} width */
-async function askAll({ url, pid }, targets, width) {
-  const [startedMs, before] = [performance.now(), readCpu([pid]).totalUs]
-  let last = Buffer.alloc(0)
-  await inParallel(atOnce, targets.toReversed(), async (target) => (last = await responseOf(url + target)))
-  const perSecond = (targets.length * 1000) / (performance.now() - startedMs)
-  const cpuMs = (readCpu([pid]).totalUs - before) / 1000 / targets.length
-  if ((await sharp(last).metadata()).width !== width) throw new Error(`${url} gives another size`)
-  return { perSecond, cpuMs }
-}
-
-/** @param {{ system: Awaited<ReturnType<typeof startSystem>>, runs: number }} context @param {number} width */
-async function measureWidth({ system, runs }, width) {
-  const names = range(photosPerRun).map((number) => `${number}.jpg`)
-  const files = names.map(() => `/photo.jpg?w=${width}`)
-  /** @type {Record<string, () => ReturnType<typeof askAll>>} */
-  const kinds = {}
-  for (const format of ['jpeg', 'webp']) {
-    const targets = names.map((name) => `/1:${name}?w=${width}&fm=${format}`)
-    const repeated = range(repeats).flatMap(() => targets)
-    kinds[`${format}, first`] = async () => {
-      for (const name of names) await system.upload(name)
-      return askAll(system.ours, targets, width)
-    }
-    kinds[`${format}, repeated`] = () => askAll(system.ours, repeated, width)
+/** @param {Context} context @param {{ key: string, width: number, format: 'webp' | 'jpeg' }} row */
+async function measureFirst(
+  { system: { photo, start, cluster, ipx, imageFilter }, runs },
+  { key, width, format },
+) {
+  const quality = format === 'webp' ? webpQuality : jpegQuality
+  const keys = range(photosPerRun).map((number) => `public/${number}.jpg`)
+  const ours = (/** @type {Ours} */ server) => async () => {
+    // An upload makes the stored variants obsolete.
+    for (const each of keys) await upload(server, each, photo, 'image/jpeg')
+    const targets = keys.map((each) => `/${bucket}/${each}?w=${width}&fm=${format}&q=${quality}`)
+    return requestAll(server, targets, { width, format })
   }
-  /** @type {typeof kinds} */
-  const contenders = { nginx: () => askAll(system.nginx, files, width), ...kinds }
-  const { nginx: theirs = [], ...all } = await interleave(contenders, { runs, warmUp: true }, (ask) => ask())
-  return Object.entries(all).flatMap(([kind, ours]) => {
-    const row = { key: 'images', work: `${width} px ${kind}` }
-    const goal = { most: kind.endsWith('first') ? 1 : 0.02 }
+  const theirs = (/** @type {Peer} */ server, /** @type {string} */ target) => () =>
+    requestAll(
+      server,
+      keys.map(() => target),
+      { width, format },
+    )
+  const contenders = {
+    start: ours(start),
+    ipx: theirs(ipx, `/w_${width},f_${format},q_${quality}/photo.jpg`),
+    cluster: ours(cluster),
+    ...(format === 'jpeg' && { nginx: theirs(imageFilter, `/photo.jpg?w=${width}`) }),
+  }
+  const results = await interleave(contenders, { runs, warmUp: true }, (measure) => measure())
+  const peers = Object.entries({ ipx: results.ipx, image_filter: results.nginx })
+  return /** @type {const} */ ([
+    [start, results.start],
+    [cluster, results.cluster],
+  ]).flatMap(([{ label }, own]) =>
+    peers.flatMap(([against, other]) => {
+      if (other === undefined) return []
+      const heading = { key, work: `first ${width} px ${format}, ${label}`, goal: { most: 1 } }
+      const sizes = `${own[0]?.bytes} against ${other[0]?.bytes} bytes`
+      return compare({ ...heading, unit: 'ms CPU', field: 'cpuMs' }, { ours: own, theirs: other }, against, [
+        sizes,
+      ])
+    }),
+  )
+}
+
+/** @param {Peer} server @param {string[]} targets @param {{ width: number, format: string }} expected */
+async function requestAll({ label, port, pids }, targets, { width, format }) {
+  const endProfile = await startProfile(pids)
+  const beforeUs = readCpu(pids).totalUs
+  let last = Buffer.alloc(0)
+  await inParallel(atOnce, targets, async (target) => (last = await fetchBytes(port, target)))
+  const cpuMs = (readCpu(pids).totalUs - beforeUs) / 1000 / targets.length
+  await endProfile()
+  const found = await sharp(last).metadata()
+  if (found.width !== width || found.format !== format) throw new Error(`${label} gives another picture`)
+  return { cpuMs, bytes: last.length }
+}
+
+/** @param {Context} context @param {'public' | 'signed'} prefix */
+async function measureStored(context, prefix) {
+  const { system, work, runs, seconds } = context
+  const query = { fm: 'webp', w: '400' }
+  const keys = range(storedPhotos).map((number) => `${prefix}/stored-${number}`)
+  /** @param {number} port @param {string} key @param {Record<string, string>} parameters */
+  const targetOf = (port, key, parameters) =>
+    prefix === 'signed'
+      ? presign({ port, method: 'GET', path: `/${bucket}/${key}`, query: parameters })
+      : `/${bucket}/${key}?${new URLSearchParams(parameters).toString()}`.replace(/\?$/, '')
+  let bytes = 0
+  for (const server of [system.start, system.cluster]) {
+    for (const key of keys) {
+      await upload(server, `${key}.jpg`, system.photo, 'image/jpeg')
+      const variant = await fetchBytes(server.port, targetOf(server.port, `${key}.jpg`, query))
+      await upload(server, `${key}.webp`, variant, 'image/webp')
+      bytes = variant.length
+    }
+  }
+  /** @param {Peer} server @param {string[]} targets */
+  const load = (server, targets) => (/** @type {number} */ round) => {
+    const path = join(work, 'targets')
+    writeFileSync(path, `${targets.join('\n')}\n`)
+    const args = [path, 'GET', 'random', round + 1, '-', 0]
+    const settle = async () => undefined
+    return measureLoad(context, server, {
+      script: 'wrk-targets.lua',
+      connections,
+      seconds,
+      args,
+      bytesPerAnswerMin: bytes,
+      settle,
+    })
+  }
+  const variants = (/** @type {Ours} */ server) =>
+    load(
+      server,
+      keys.map((key) => targetOf(server.port, `${key}.jpg`, query)),
+    )
+  const objects = (/** @type {Ours} */ server) =>
+    load(
+      server,
+      keys.map((key) => targetOf(server.port, `${key}.webp`, {})),
+    )
+  const contenders = {
+    start: variants(system.start),
+    startObjects: objects(system.start),
+    cluster: variants(system.cluster),
+    clusterObjects: objects(system.cluster),
+    images: variants(system.images),
+  }
+  const results = await interleave(contenders, { runs, warmUp: true }, (measure, round) => measure(round))
+  return /** @type {const} */ ([
+    [system.start, results.start, results.startObjects],
+    [system.cluster, results.cluster, results.clusterObjects],
+    [system.images, results.images, results.clusterObjects],
+  ]).flatMap(([{ label }, ours, theirs]) => {
+    const heading = { key: prefix === 'signed' ? 'signed' : 'stored', work: `stored, ${prefix}, ${label}` }
     return [
-      compare({ ...row, unit: 'ms CPU', field: 'cpuMs', goal }, { ours, theirs }, 'image_filter'),
-      compare({ ...row, ...speed }, { ours, theirs }, 'image_filter'),
+      compare({ ...heading, ...cpu, goal: { most: 1.3 } }, { ours, theirs }, 'an object', [`${bytes} bytes`]),
+      compare({ ...heading, ...speed }, { ours, theirs }, 'an object'),
     ]
   })
 }
 
 await runBench({
-  ...loadOptions('bench:images'),
-  footnote,
-  programs: () => ['nginx'],
-  startSystem,
-  measure: async (context) => ({
-    lines: [...(await measureWidth(context, 400)), ...(await measureWidth(context, 1_600))],
+  usage,
+  flags: { only: Object.keys(rows).join(), runs: '5', seconds: '2' },
+  parse: (values) => ({
+    ...rowOptions(values, rows),
+    runs: wholeNumber(values, 'runs', 1, 40),
+    seconds: wholeNumber(values, 'seconds', 1, 60),
   }),
+  footnote,
+  programs: () => ['redis', 'zookeeper', 'nginx', 'wrk', 'ipx'],
+  startSystem,
+  async measure(context) {
+    const lines = []
+    for (const key of context.only) lines.push(...((await rows[key]?.(context)) ?? []))
+    return { lines }
+  },
 })
