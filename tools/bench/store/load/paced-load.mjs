@@ -12,7 +12,7 @@ export const calmP99Ms = 10
 export const busyNote = 'no verdict: other programs keep the machine too busy for latencies'
 export const paceNote = `${perSecond} requests/s on ${connections} connections`
 
-/** @typedef {{ name: string, latenciesMs: number[] }} PacedRequest its latency is appended to `latenciesMs` */
+/** @typedef {{ name: string, body?: Buffer, latenciesMs: number[] }} PacedRequest its latency is appended to `latenciesMs` */
 
 /**
  * Throws on a wrong response, or when the server falls far behind.
@@ -31,9 +31,13 @@ export async function runPacedLoad(port, seconds, next) {
   let timer
   await new Promise((resolve, reject) => {
     const send = async () => {
-      const [connection, { name, latenciesMs, dueMs }] = [required(idle.pop()), required(waiting.shift())]
+      const [connection, { name, body: wanted, latenciesMs, dueMs }] = [
+        required(idle.pop()),
+        required(waiting.shift()),
+      ]
       const { status, body } = await connection.send(requestHead('GET', port, name))
-      if (status !== 200 || body.length !== blobBytes) throw new Error(`GET ${name} answered ${status}`)
+      const isRight = wanted === undefined ? body.length === blobBytes : body.equals(wanted)
+      if (status !== 200 || !isRight) throw new Error(`GET ${name} answered ${status}`)
       latenciesMs.push(performance.now() - dueMs)
       idle.push(connection)
       if (++answered === total) resolve(undefined)
