@@ -27,7 +27,7 @@ export {
   placeholderBytesMax,
   unexpectedBody,
 } from './requests/request-fault.js'
-export { type ListenerRules, RequestRules } from './requests/request-rules.js'
+export { faultOfHead, type ListenerRules, RequestRules } from './requests/request-rules.js'
 export { faultOfWriteHeader } from './requests/write-headers.js'
 export type { ServerLimits } from './server-limits.js'
 export { type CertificateFiles, readCertificate, readPem } from './tls/certificate-files.js'

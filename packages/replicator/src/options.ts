@@ -10,6 +10,7 @@ import {
   type ShapeOf,
   type TreeAddress,
 } from '@backpack/cluster-model'
+import type { DirectStores } from '@backpack/store-client'
 import * as z from 'zod'
 import { type ReplicatorLimits, replicatorLimits } from './limits.js'
 import type { RepairLoopLimits } from './repair/repair-loop.js'
@@ -50,6 +51,8 @@ export interface ReplicatorOptions {
   port?: number | undefined
   /** A logger with `info`, `warn` and `error`, such as pino. Default: no logging. */
   log?: DaemonLog | undefined
+  /** @internal The stores of this process, which are called without HTTP. */
+  directStores?: DirectStores | undefined
   /** Overrides internal limits and timeouts. */
   limits?: Partial<ReplicatorLimits> | undefined
   /** Overrides internal limits and timeouts of repairs. */
@@ -74,6 +77,7 @@ const optionsSchema = z
     host: z.string().min(1).default('127.0.0.1'),
     port: z.int().min(0).max(65_535).optional(),
     log: z.custom<DaemonLog>(isObject, 'must have info, warn and error').default(silentLog),
+    directStores: z.custom<DirectStores>(isObject).optional(),
     limits: z
       .custom<Partial<ReplicatorLimits>>(isObject)
       .default({})

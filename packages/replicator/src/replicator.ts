@@ -114,7 +114,15 @@ interface ReplicatorContext {
 }
 
 function startContext(
-  { concurrency, leaseMs, bandwidthBytesPerSecond, clusterSecret, limits, log }: ResolvedOptions,
+  {
+    concurrency,
+    leaseMs,
+    bandwidthBytesPerSecond,
+    clusterSecret,
+    directStores,
+    limits,
+    log,
+  }: ResolvedOptions,
   { tree, watch, queue }: OpenCluster,
   closers: Closer[],
 ): ReplicatorContext {
@@ -122,6 +130,7 @@ function startContext(
     connectionsPerNodeMax: 2 * concurrency + repairConnections,
     clusterSecret,
     readsUnverified: true,
+    directStores,
   })
   closers.push(() => nodes.close())
   const jobs = new Jobs(log)

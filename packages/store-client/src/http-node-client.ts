@@ -51,6 +51,7 @@ import { SentBody, type Trailer } from './dispatch/sent-body.js'
 import type { StoreRequest } from './dispatch/exchange.js'
 import { StoreFences } from './dispatch/store-fences.js'
 import { StoreRequests } from './dispatch/store-requests.js'
+import type { DirectStores } from './transports/direct-transport.js'
 import { undeletedIn, undeletePath, versionsIn } from './operations/undelete-responses.js'
 import * as z from 'zod'
 
@@ -71,6 +72,8 @@ export type HttpNodeClientOptions = z.input<typeof optionsSchema> & {
   readonly readsUnverified?: boolean | undefined
   /** The source of the model version. Default: requests have none. */
   readonly fences?: StoreFences | undefined
+  /** The stores of this process, which are called without HTTP. */
+  readonly directStores?: DirectStores | undefined
 }
 
 export class HttpNodeClient implements NodeClient {
@@ -95,6 +98,7 @@ export class HttpNodeClient implements NodeClient {
     clusterSecret,
     readsUnverified = false,
     fences = new StoreFences(),
+    directStores,
     ...options
   }: HttpNodeClientOptions = {}) {
     this.#readHeaders = readsUnverified ? { [unverifiedHeader]: 'show' } : {}
@@ -102,9 +106,10 @@ export class HttpNodeClient implements NodeClient {
     if (!parsed.success)
       throw new ClusterError('INVALID_OPTIONS', problemsOf(parsed.error, 'options').join('; '))
     const { idleMs: silenceMsMax, ...pools } = parsed.data
-    this.#requests = new StoreRequests({ ...pools, silenceMsMax, clusterSecret, fences })
-    this.#others = new StoreRequests({ ...pools, silenceMsMax, clusterSecret, fences })
-    const batches = new StoreRequests({ ...pools, silenceMsMax, clusterSecret, fences })
+    const shared = { ...pools, silenceMsMax, clusterSecret, fences, directStores }
+    this.#requests = new StoreRequests(shared)
+    this.#others = new StoreRequests(shared)
+    const batches = new StoreRequests(shared)
     this.#batches = batches
     this.batches = new PhotoBatches(batches, this.#batchSupport)
     this.#batched = new BatchedRequests(this.#batchSupport, (node, records) =>

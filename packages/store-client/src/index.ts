@@ -66,3 +66,4 @@ export {
 export { BatchSupport, needsUpgrade } from './operations/store-features.js'
 export { StoredVariants } from './operations/stored-variants.js'
 export { queryNamespaces, queryStoreFeatures, type StoredNamespaces } from './operations/survey-stores.js'
+export type { DirectCall, DirectStore, DirectStores } from './transports/direct-transport.js'

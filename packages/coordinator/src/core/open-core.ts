@@ -63,6 +63,7 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
     connectionsPerNodeMax: limits.nodeConnectionsMax,
     clusterSecret,
     fences,
+    directStores: options.directStores,
   })
   const reads = new StoreRequests({
     connectionsPerNodeMax: limits.nodeConnectionsMax,
@@ -70,6 +71,7 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
     silenceMsMax: limits.readSilenceMsMax,
     clusterSecret,
     fences,
+    directStores: options.directStores,
   })
   const jobs = new Jobs(log, options.otherJobs)
   const incompleteShards = await IncompleteShards.open({ tree, jobs })

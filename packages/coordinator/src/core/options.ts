@@ -10,6 +10,7 @@ import {
   type ShapeOf,
   type TreeAddress,
 } from '@backpack/cluster-model'
+import type { DirectStores } from '@backpack/store-client'
 import { existsSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import * as z from 'zod'
@@ -57,6 +58,8 @@ export interface CoordinatorOptions {
   images?: ImageOptions | undefined
   /** Domains under which the S3 and image listeners also serve each bucket, as `<bucket>.<domain>`. Default: none. */
   s3Domains?: readonly string[] | undefined
+  /** @internal The stores of this process, which are called without HTTP. */
+  directStores?: DirectStores | undefined
   /** Overrides internal limits and timeouts. */
   limits?: Partial<CoordinatorLimits> | undefined
 }
@@ -74,6 +77,7 @@ const optionsSchema = z.strictObject({
     .strictObject({ host: z.string().min(1), port: z.int().min(1).max(65_535).default(statsdPort) })
     .optional(),
   log: z.custom<DaemonLog>(isObject, 'must have info, warn and error').default(silentLog),
+  directStores: z.custom<DirectStores>(isObject).optional(),
   random: z.custom<() => number>(isFunction).default(() => Math.random),
   freeSpaceLimits: z.custom<() => FreeSpaceLimits>(isFunction).default(() => () => noFreeSpaceLimits),
   statsEveryMs: z.custom<() => number>(isFunction).optional(),

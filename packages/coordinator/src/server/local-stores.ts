@@ -8,7 +8,8 @@ import {
   setLocalStores,
 } from '@backpack/cluster-model'
 import { maintenanceDefaults } from '@backpack/command-line'
-import { messageOf, type Secret } from '@backpack/protocol'
+import { messageOf, type Secret, urlOf } from '@backpack/protocol'
+import type { DirectStore, DirectStores } from '@backpack/store-client'
 import { type DaemonLog, makeDirectory, privateDirectoryMode, spaceOf } from '@backpack/system'
 import type * as StorePackage from '@backpack/store'
 import { existsSync } from 'node:fs'
@@ -47,6 +48,7 @@ interface RunningStore extends LocalStore {
 export class LocalStores {
   readonly #options: LocalStoresOptions
   readonly #running = new Map<string, RunningStore>()
+  readonly #direct = new Map<string, DirectStore>()
   /** Why a store does not run, by server id. */
   readonly #problems = new Map<string, { readonly text: string; readonly retryAtMs: number }>()
   #work: Promise<void> = Promise.resolve()
@@ -60,6 +62,11 @@ export class LocalStores {
 
   get running(): readonly LocalStore[] {
     return [...this.#running.values()]
+  }
+
+  /** The stores that run. The map changes as they start and stop. */
+  get direct(): DirectStores {
+    return this.#direct
   }
 
   problemOf(id: string): string | undefined {
@@ -98,6 +105,7 @@ export class LocalStores {
     try {
       const daemon = await this.#listen(wanted, (options) => startDaemon({ store, ...options }))
       this.#running.set(wanted.id, { ...wanted, port: daemon.port, storeUuid: store.uuid, store, daemon })
+      this.#direct.set(localUrlAt(daemon.port), daemon.direct)
       this.#problems.delete(wanted.id)
     } catch (error) {
       await store.close()
@@ -208,6 +216,7 @@ export class LocalStores {
   async #stop(id: string): Promise<void> {
     const running = this.#running.get(id)
     this.#running.delete(id)
+    if (running !== undefined) this.#direct.delete(localUrlAt(running.port))
     try {
       await running?.daemon.drain()
     } finally {
@@ -226,6 +235,10 @@ export function localStoresIn({ snapshot }: Pick<ClusterWatch, 'snapshot'>): Loc
   return [...snapshot.servers.values()].flatMap(({ id, localDirectory: directory, port, storeUuid }) =>
     directory === undefined ? [] : [{ id, directory, port, storeUuid }],
   )
+}
+
+function localUrlAt(port: number): string {
+  return urlOf({ host: localHost, port, tls: false })
 }
 
 /** An empty mount point looks like a new disk. So only a store that the model has never seen is created. */

@@ -124,7 +124,13 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
       (await ModelCopier.open({ tree, watch, directory, clusterSecret, log, jobs, onNote: options.onNote }))
     closers.push(async () => copier?.close())
 
-    const daemon = { cluster: tree, queue, log, clusterSecret: clusterSecret?.reveal() }
+    const daemon = {
+      cluster: tree,
+      queue,
+      log,
+      clusterSecret: clusterSecret?.reveal(),
+      directStores: stores.direct,
+    }
     const replicator = await Replicator.open(daemon)
     closers.push(() => replicator.close())
     const { images, limits, s3Domains } = options

@@ -44,7 +44,7 @@ export interface Fault {
   readonly error: string
 }
 
-const tooLarge: Fault = {
+export const tooLarge: Fault = {
   code: 'HEADERS_TOO_LARGE',
   error: 'The request line and headers are too large, or too many',
 }

@@ -15,6 +15,7 @@ import {
   faultStatuses,
   announcesBody,
   checkUnexpectedBody,
+  tooLarge,
 } from './request-fault.js'
 import { isS3Request, notS3Endpoint, s3ErrorDocument } from './s3-request.js'
 import type { ServerLimits } from '../server-limits.js'
@@ -212,6 +213,22 @@ export class RequestRules {
     socket.write(`HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\n${lines}\r\n${body}`, 'latin1')
     socket.destroySoon()
   }
+}
+
+/** The limits and the rules for headers, for a request that did not come through node:http. Names are in lower case. */
+export function faultOfHead(
+  { method, target, headers }: { method: string; target: string; headers: Readonly<Record<string, string>> },
+  { headerBytesMax, headersCountMax }: ServerLimits,
+): Fault | undefined {
+  // Room for Host, Connection and a signature, so that what is accepted here can also be sent to a replica.
+  let count = 3
+  let bytes = 512 + target.length
+  for (const name in headers) {
+    count++
+    bytes += name.length + (headers[name] as string).length
+  }
+  if (count > headersCountMax || bytes > headerBytesMax) return tooLarge
+  return method === 'GET' || method === 'HEAD' ? undefined : faultOfWrite(method, headers)
 }
 
 /** A client may send an absolute URL, as to a proxy, and a server must accept it (RFC 9112, 3.2.2). */

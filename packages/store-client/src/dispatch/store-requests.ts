@@ -14,6 +14,7 @@ import {
 } from '@backpack/protocol'
 import type { NodeResponse, StoreNode } from '../node-client.js'
 import { nodeUnreachable } from '../node-responses.js'
+import { type DirectStores, DirectTransport } from '../transports/direct-transport.js'
 import { SocketTransport } from '../transports/socket-transport.js'
 import type {
   ConnectionLimits,
@@ -40,12 +41,15 @@ export interface StoreRequestsOptions extends ConnectionLimits {
   /** Signs every request. Stores can require that. */
   readonly clusterSecret?: Secret | undefined
   readonly fences?: StoreFences | undefined
+  /** The stores of this process, which are called without HTTP. */
+  readonly directStores?: DirectStores | undefined
 }
 
 export class StoreRequests {
   /** In the order in which they are tried. */
   readonly #allTransports: readonly Transport[]
   readonly #undiciOnly: readonly Transport[]
+  readonly #direct: readonly [DirectTransport] | readonly []
   readonly #identities: StoreIdentities
   /** The addresses of the nodes that have sent a whole response with Content-Length. */
   readonly #announcesLength = new Set<string>()
@@ -56,7 +60,8 @@ export class StoreRequests {
   readonly #timerListKeeper: NodeJS.Timeout
   #closed = false
 
-  constructor({ silenceMsMax, clusterSecret, fences, ...limits }: StoreRequestsOptions) {
+  constructor({ silenceMsMax, clusterSecret, fences, directStores, ...limits }: StoreRequestsOptions) {
+    this.#direct = directStores === undefined ? [] : [new DirectTransport(directStores)]
     this.#undiciOnly = [new UndiciTransport(limits)]
     this.#allTransports = [new SocketTransport(limits), ...this.#undiciOnly]
     this.#identities = new StoreIdentities({ connectMs: limits.connectMs, silenceMsMax })
@@ -80,6 +85,11 @@ export class StoreRequests {
       const isRead = request.method === 'GET' || request.method === 'HEAD'
       const fence = isRead ? this.#fences?.ofRead(node, path) : request.fence
       if (fence !== undefined) exchange.fences = this.#fences
+      if (this.#direct[0]?.reaches(node) === true) {
+        const fenced = fence === undefined ? request : withFence(request, fence)
+        exchange.send(request.isArriving === true ? { ...fenced, checksum: undefined } : fenced, this.#direct)
+        return exchange
+      }
       const identity = this.#identityFor(node, path)
       if (identity !== undefined && !this.#readsBodyToSign(request, identity))
         this.#send(exchange, identity, fence)
@@ -171,7 +181,9 @@ export class StoreRequests {
   async close(): Promise<void> {
     this.#closed = true
     clearInterval(this.#timerListKeeper)
-    await Promise.all([...this.#allTransports, this.#identities].map(async (each) => each.close()))
+    await Promise.all(
+      [...this.#direct, ...this.#allTransports, this.#identities].map(async (each) => each.close()),
+    )
   }
 }
 

@@ -1,5 +1,6 @@
 // What carries a request to a store and its response back. A transport does not sign, and has no deadline for the response: dispatch/
-// does both for all of them. test/transports.test.ts is the contract.
+// does both for all of them. test/transports.test.ts is the contract for any HTTP server, and test/http/transports.slow.test.ts of the
+// store package that for a real store.
 import type { ResponseHeaders } from '../node-client.js'
 
 export interface Transport {
@@ -23,6 +24,8 @@ export interface TransportRequest {
   readonly path: string
   readonly headers: Readonly<Record<string, string>>
   readonly body?: TransportBody | undefined
+  /** CRC-32 of the body, as eight hex digits. Over HTTP it is a part of the signature. */
+  readonly checksum?: string | undefined
 }
 
 export interface TransportBody {
@@ -85,10 +88,18 @@ export interface ResponseChunk {
   readonly start: number
   readonly end: number
   /**
-   * If true, the memory is overwritten as soon as the response continues. Until then the handler may write into the memory before
+   * If true, the memory is overwritten as soon as the response continues or has failed. Until then the handler may write into the memory before
    * `start`. If false, the chunk is all of `memory`, and the handler may keep it.
    */
   readonly isReused: boolean
+}
+
+const headerNamePattern = /^[\w!#$%&'*+.^`|~-]+$/
+const headerValuePattern = /^[\t\u0020-\u007e\u0080-\u00ff]*$/
+
+/** For any other header, undici reports what is wrong. */
+export function isSendableHeader(name: string, value: string): boolean {
+  return headerNamePattern.test(name) && headerValuePattern.test(value)
 }
 
 /** The bytes of a chunk, in memory that the handler may keep. */

@@ -22,6 +22,7 @@ import { isAboutBlobs, isReservedTarget, showsBlobs, undeleteTarget } from './bl
 import { compactTarget } from './compact-lines.js'
 import { registerCompactRoute } from './routes/compact-route.js'
 import { registerDigestRoutes } from './routes/digest-routes.js'
+import { CallRequest } from './direct/call-streams.js'
 import type { HttpLimits } from './http-limits.js'
 import { registerLeaseRoutes } from './routes/lease-routes.js'
 import { registerLineageRoutes } from './routes/lineage-routes.js'
@@ -70,7 +71,8 @@ export function buildApp(context: AppContext): FastifyInstance<Server> {
   app.decorateRequest('permit')
   app.addHook('onRequest', (request, reply, done) => {
     const { method, originalUrl: target, raw } = request
-    const permit = access.permit({ method, target, headers: raw.headers, rawHeaders: raw.rawHeaders })
+    const direct = raw instanceof CallRequest ? raw.direct : undefined
+    const permit = access.permit({ method, target, headers: raw.headers, rawHeaders: raw.rawHeaders, direct })
     request.setDecorator<Permit>('permit', permit)
     if (permit.personal === true) reply.header('Cache-Control', uncached)
     const isRead = (method === 'GET' || method === 'HEAD') && raw.headers[unverifiedHeader] === undefined

@@ -1,10 +1,12 @@
 // Starts the daemon. A net server accepts the connections, the fast path comes second, and node:http with fastify last.
 import { type BodyErrors, BodyReader, listen } from '@backpack/http-server'
 import { isReachable } from '@backpack/protocol'
+import type { DirectStore } from '@backpack/store-client'
 import type { DaemonLog } from '@backpack/system'
 import { StoreError } from '../errors.js'
 import type { Store } from '../store.js'
 import { buildApp, storeRules } from './build-app.js'
+import { DirectCalls } from './direct/direct-calls.js'
 import { FastPath } from './fast-path/fast-path.js'
 import { type HttpLimits, httpLimits } from './http-limits.js'
 import { DaemonMetrics } from './metrics.js'
@@ -38,6 +40,8 @@ export interface DaemonOptions {
 export interface Daemon {
   readonly url: string
   readonly port: number
+  /** @internal For a coordinator and a replicator in this process. */
+  readonly direct: DirectStore
   /** Stops accepting, waits for requests in progress (at most drainMs) and closes the rest. The store stays open. */
   drain(): Promise<void>
 }
@@ -69,6 +73,8 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
   await app.ready()
   const reader = options.fastLane === false ? undefined : store.hotReader
   store.lineage.expectVerdict(limits.firstVerdictMs)
+  const direct = new DirectCalls({ ...context, reader, routing: app.routing })
+  let directDrained: Promise<void> | undefined
   const listener = await listen(app.routing, {
     endpoints: [{ host, port }],
     limits,
@@ -83,12 +89,16 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
         logRequest?.({ method, target, status, ms: performance.now() - startedAtMs }, 'request')
       })
     },
-    onDrain: () => draining.abort(),
-    onClosed: () => {
+    onDrain: () => {
+      draining.abort()
+      directDrained = direct.drain()
+    },
+    onClosed: async () => {
+      await directDrained
       bodies.close()
       return app.close()
     },
   })
   metrics.connections = () => listener.connections
-  return { url: listener.url, port: listener.port, drain: listener.drain }
+  return { url: listener.url, port: listener.port, direct, drain: listener.drain }
 }

@@ -104,6 +104,12 @@ export class HotReader {
     return entry !== undefined && entry.lengthBytes > hotNeedleBytesMax
   }
 
+  /** Whether the blob is live, and small enough for read(). */
+  isSmall(name: Buffer): boolean {
+    const entry = this.#table.find(name)
+    return entry !== undefined && !entry.tombstone && entry.lengthBytes <= hotNeedleBytesMax
+  }
+
   /** Whether the blob is too large for readCold(). */
   isChunked(name: Buffer): boolean {
     const entry = this.#table.find(name)

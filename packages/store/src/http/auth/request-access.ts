@@ -38,6 +38,8 @@ export interface AccessRequest {
   readonly headers: IncomingHttpHeaders
   /** Names and values in turn, as node:http gives them. */
   readonly rawHeaders: readonly string[]
+  /** Set for a call from this process. It counts as signed, with this checksum of its body. */
+  readonly direct?: { readonly checksum: string | undefined } | undefined
 }
 
 /** What the routes must know about a request that was allowed. */
@@ -101,8 +103,8 @@ export class RequestAccess {
     const { checksum, seal } = this.#checkSignature(this.#clusterSecret, request)
     const hasBody =
       method === 'PUT' || (method === 'POST' && Number(request.headers['content-length'] ?? 0) > 0)
-    const hasTrailingMac = method === 'PUT' && followsBody(seal?.text)
-    if (hasBody && checksum === undefined && !hasTrailingMac) {
+    const mayBeArriving = method === 'PUT' && (request.direct !== undefined || followsBody(seal?.text))
+    if (hasBody && checksum === undefined && !mayBeArriving) {
       throw new StoreError(
         'SIGNATURE_INVALID',
         `The signature of a ${method} must include the checksum of its body`,
@@ -199,8 +201,9 @@ export class RequestAccess {
   /** Returns what the signer says about the body. */
   #checkSignature(
     secret: Secret,
-    { method, target, headers }: Omit<AccessRequest, 'rawHeaders'>,
-  ): Extract<SignatureCheck, { valid: true }> {
+    { method, target, headers, direct }: Omit<AccessRequest, 'rawHeaders'>,
+  ): Partial<Pick<Extract<SignatureCheck, { valid: true }>, 'checksum' | 'seal'>> {
+    if (direct !== undefined) return { checksum: direct.checksum }
     if (headers['transfer-encoding'] !== undefined) {
       throw new StoreError('SIGNATURE_INVALID', 'A signed request must have a Content-Length, or no body')
     }

@@ -23,6 +23,7 @@ export const headRoomBytes = 1024
 const templatesMax = 256
 const etagHolder = '0000000000000000-00000000'
 const dateHolder = 'Thu, 01 Jan 1970 00:00:00 GMT'
+const etagText = Buffer.from(`"${etagHolder}"`, 'latin1')
 const hexDigits = Buffer.from('0123456789abcdef', 'latin1')
 
 /** A needle to respond with. It is in `bytes`, headRoomBytes after their beginning, and may end after its first chunk. */
@@ -37,6 +38,8 @@ interface Template {
   readonly modifiedAt: number
   readonly dateAt: number
   dateSecond: number
+  /** The same head for direct calls, once one has needed it. */
+  headers?: Readonly<Record<string, string>>
 }
 
 export class FastPathResponse {
@@ -71,6 +74,20 @@ export class FastPathResponse {
     bytes.write(this.#dates.format(modifiedAtMs), start + template.modifiedAt, 'latin1')
     bytes.write(length, start + template.bytes.length, 'latin1')
     return start
+  }
+
+  /** The headers that writeHead() would write, by their names in lower case. */
+  headersOf(bytes: Buffer, at: number, header: NeedleHeader): Record<string, string> {
+    const template = this.#templateFor(bytes, at + header.nameAt + header.nameLength, header)
+    const { versionHigh, versionLow, dataChecksum } = header
+    writeHex(etagText, 1, versionHigh)
+    writeHex(etagText, 9, versionLow)
+    writeHex(etagText, 18, dataChecksum)
+    const headers = { ...(template.headers ??= headersIn(template.bytes)) }
+    headers['etag'] = etagText.toString('latin1')
+    headers['last-modified'] = this.#dates.format(versionHigh * 65536 + (versionLow >>> 16))
+    headers['content-length'] = String(header.dataLength)
+    return headers
   }
 
   /** The response to a PUT that was stored. */
@@ -154,6 +171,16 @@ export class FastPathResponse {
     }
     return template
   }
+}
+
+/** Without the headers that concern only a connection. */
+function headersIn(head: Buffer): Record<string, string> {
+  const [, ...lines] = head.toString('latin1').split('\r\n')
+  const pairs = lines.map((line) => {
+    const colon = line.indexOf(':')
+    return [line.slice(0, colon).toLowerCase(), line.slice(colon + 2)] as const
+  })
+  return Object.fromEntries(pairs.filter(([name]) => !['connection', 'keep-alive', 'date'].includes(name)))
 }
 
 function checksumOf(metadata: string): string {

@@ -1,0 +1,103 @@
+// The daemon's entry for clients in the same process. A call gets the same checks, handlers, metrics and log lines as a request from
+// the port. Only the signature is left out, because whoever holds this object also holds the store.
+import { faultOfHead, faultStatuses } from '@backpack/http-server'
+import type { DirectCall, DirectStore } from '@backpack/store-client'
+import { type DaemonLog, within } from '@backpack/system'
+import type { IncomingMessage, ServerResponse } from 'node:http'
+import type { HotReader } from '../../engine/blob/hot-reader.js'
+import type { Store } from '../../store.js'
+import { FastPathResponse } from '../fast-path/fast-path-response.js'
+import type { HttpLimits } from '../http-limits.js'
+import type { DaemonMetrics } from '../metrics.js'
+import type { RequestLog } from '../request-log.js'
+import { CallRequest, CallResponse } from './call-streams.js'
+import { DirectReads } from './direct-reads.js'
+
+export interface DirectCallsContext {
+  readonly store: Store
+  /** Undefined: every call goes to the routes. */
+  readonly reader: HotReader | undefined
+  readonly limits: HttpLimits
+  readonly metrics: DaemonMetrics
+  readonly log: DaemonLog
+  readonly logRequest: RequestLog | undefined
+  readonly routing: (request: IncomingMessage, response: ServerResponse) => void
+}
+
+export class DirectCalls implements DirectStore {
+  readonly storeUuid: string | undefined
+  isOpen = true
+  readonly #context: DirectCallsContext
+  readonly #calls = new Set<DirectCall>()
+  readonly #reads: DirectReads | undefined
+  #onIdle: (() => void) | undefined
+
+  constructor(context: DirectCallsContext) {
+    this.#context = context
+    const { store, reader, limits } = context
+    this.storeUuid = store.uuid
+    const shared = {
+      ...context,
+      response: new FastPathResponse(limits.keepAliveMs),
+      route: (call: DirectCall) => this.#route(call),
+      onResponse: (call: DirectCall, status: number) => {
+        this.#count(call, status)
+        // The rest of the response is in memory that the store does not need any more.
+        this.#forget(call)
+      },
+    }
+    this.#reads = reader && new DirectReads({ ...shared, reader })
+  }
+
+  serve(call: DirectCall): void {
+    this.#calls.add(call)
+    call.onOver = () => this.#forget(call)
+    // Not sooner, so that a series of calls cannot keep the event loop from serving sockets.
+    setImmediate(this.#begin, call)
+  }
+
+  /** Takes no more calls, waits for those in flight (at most drainMs) and fails the rest. */
+  async drain(): Promise<void> {
+    this.isOpen = false
+    if (this.#calls.size === 0) return
+    await within(this.#context.limits.drainMs, new Promise<void>((resolve) => (this.#onIdle = resolve)))
+    const { size: calls } = this.#calls
+    if (calls > 0) this.#context.log.warn({ calls }, 'ending calls that did not finish in time')
+    for (const call of this.#calls) call.fail(new Error('The store has closed'))
+  }
+
+  readonly #begin = (call: DirectCall): void => {
+    if (call.isOver) return
+    const isRead = call.method === 'GET' || call.method === 'HEAD'
+    if (!isRead || this.#reads?.take(call) !== true) this.#route(call)
+  }
+
+  #route(call: DirectCall): void {
+    const { limits, routing } = this.#context
+    const request = new CallRequest(call)
+    const response = new CallResponse(call, limits)
+    call.onOver = () => {
+      request.destroy()
+      response.onCallOver()
+      this.#count(call, response.statusCode)
+      this.#forget(call)
+    }
+    const fault = faultOfHead(call, limits)
+    if (fault === undefined) {
+      routing(request as unknown as IncomingMessage, response as unknown as ServerResponse)
+      return
+    }
+    const body = JSON.stringify({ error: fault.error, code: fault.code })
+    response.writeHead(faultStatuses[fault.code], { 'content-length': Buffer.byteLength(body) }).end(body)
+  }
+
+  #count({ method, target }: DirectCall, status: number): void {
+    this.#context.metrics.responses.add(method, status)
+    this.#context.logRequest?.({ method, target, status, lane: 'direct' }, 'request')
+  }
+
+  #forget(call: DirectCall): void {
+    this.#calls.delete(call)
+    if (this.#calls.size === 0) this.#onIdle?.()
+  }
+}

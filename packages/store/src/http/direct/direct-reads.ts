@@ -1,0 +1,86 @@
+// Serves a direct GET or HEAD of a small, live blob as the fast path does. Everything else, including every error, is left to the
+// routes.
+import { type Fence, fenceHeader, parseFence } from '@backpack/protocol'
+import type { DirectCall } from '@backpack/store-client'
+import { type HotReader, hotNeedleBytesMax } from '../../engine/blob/hot-reader.js'
+import type { Store } from '../../store.js'
+import { decodeTarget, isReservedTarget } from '../blob-target.js'
+import { type FastPathNeedle, type FastPathResponse, headRoomBytes } from '../fast-path/fast-path-response.js'
+
+export interface DirectReadsContext {
+  readonly store: Store
+  readonly reader: HotReader
+  readonly response: FastPathResponse
+  readonly route: (call: DirectCall) => void
+  /** Called before a response is sent here. */
+  readonly onResponse: (call: DirectCall, status: number) => void
+}
+
+export class DirectReads {
+  readonly #context: DirectReadsContext
+  /** Reused for every response that its caller takes at once. */
+  #scratch = Buffer.allocUnsafeSlow(headRoomBytes + hotNeedleBytesMax)
+
+  constructor(context: DirectReadsContext) {
+    this.#context = context
+  }
+
+  /** Returns false if the routes must take the call. */
+  take(call: DirectCall): boolean {
+    const { reader } = this.#context
+    const name = this.#mayServe(call) ? nameIn(call.target) : undefined
+    if (name === undefined) return false
+    const startedAtMs = performance.now()
+    const bytes = this.#scratch
+    const header = reader.read(name, { start: 0, end: name.length }, bytes, headRoomBytes)
+    if (header !== undefined) {
+      if (!this.#send(call, { bytes, header }, startedAtMs))
+        this.#scratch = Buffer.allocUnsafeSlow(bytes.length)
+      return true
+    }
+    if (!reader.isSmall(name)) return false
+    void this.#serveCold(call, name, startedAtMs)
+    return true
+  }
+
+  #mayServe({ headers }: DirectCall): boolean {
+    const { lineage, fences } = this.#context.store
+    let fence: Fence | undefined
+    for (const name in headers) {
+      fence = name === fenceHeader ? parseFence(headers[name] as string) : undefined
+      if (fence === undefined) return false
+    }
+    const isInDoubt = lineage.isMisplaced || lineage.isSilent || lineage.verdictAwaited !== undefined
+    return !isInDoubt && !fences.isOutdated(fence)
+  }
+
+  async #serveCold(call: DirectCall, name: Buffer, startedAtMs: number): Promise<void> {
+    const { reader, route } = this.#context
+    const needle = await reader.readCold(name, headRoomBytes).catch(() => undefined)
+    if (call.isOver) return
+    if (needle === undefined) route(call)
+    else this.#send(call, needle, startedAtMs)
+  }
+
+  /** Returns false if the memory now belongs to the caller. */
+  #send(call: DirectCall, { bytes: memory, header }: FastPathNeedle, startedAtMs: number): boolean {
+    const { store, response, onResponse } = this.#context
+    const start = headRoomBytes + header.prefixBytes
+    onResponse(call, 200)
+    if (call.method === 'GET') store.gets.add(header.dataLength, performance.now() - startedAtMs)
+    call.writeHead(200, response.headersOf(memory, headRoomBytes, header))
+    const isTaken = call.write({ memory, start, end: start + header.dataLength, isReused: true })
+    call.end()
+    return isTaken
+  }
+}
+
+/** Undefined unless the target is an ordinary name. With a query, it may be a link. */
+function nameIn(target: string): Buffer | undefined {
+  if (isReservedTarget(target) || target.includes('?')) return undefined
+  try {
+    return Buffer.from(target.includes('%') ? decodeTarget(target) : target.slice(1))
+  } catch {
+    return undefined
+  }
+}
