@@ -1,10 +1,10 @@
 // The transport to a store of this process. A request is a method call: no socket, no HTTP syntax and no signature. The store runs it
 // through the same handlers as a request from its port.
 import { trimHeaderValue } from '@backpack/protocol'
+import { ReusedBuffers } from '@backpack/system'
 import {
   isSendableHeader,
   type RequestController,
-  type ResponseChunk,
   type ResponseHead,
   type Transport,
   type TransportBody,
@@ -39,8 +39,8 @@ export interface DirectCall {
   /** For TransportBody.outgoing(). */
   noteProgress(isWaiting: boolean): void
   writeHead(status: number, headers: Readonly<Record<string, string | string[]>>): void
-  /** Returns false if the caller still needs the memory. It then calls `onTaken` when it continues, unless the call is over first. */
-  write(chunk: ResponseChunk, onTaken?: () => void): boolean
+  /** Copies the bytes. If it returns false, no others may follow before `onTaken` is called, which a failed call never does. */
+  write(bytes: Buffer, onTaken?: () => void): boolean
   /** May be called before the last chunk has been taken. */
   end(): void
   /** Like a broken connection. */
@@ -76,6 +76,10 @@ export class DirectTransport implements Transport {
   }
 }
 
+/** A small first chunk gets room for a head before it. */
+const joinedBytesMax = 128 * 1024
+const headRoomBytes = 2048
+const chunkBuffers = new ReusedBuffers({ freeBytesMax: 8 * 1024 * 1024, freeMax: 16 })
 const noop = () => undefined
 
 class Call implements DirectCall, RequestController {
@@ -124,23 +128,38 @@ class Call implements DirectCall, RequestController {
     this.#destination = this.#handler.onHead(this.#head, this)
   }
 
-  write(chunk: ResponseChunk, onTaken: () => void = noop): boolean {
-    const { memory, start, end } = chunk
-    if (this.isOver || this.method === 'HEAD' || start === end) return true
+  write(bytes: Buffer, onTaken: () => void = noop): boolean {
+    if (this.isOver || this.method === 'HEAD' || bytes.length === 0) return true
     const at = this.#sentBytes
-    this.#sentBytes += end - start
+    this.#sentBytes += bytes.length
     const bodyBytes = this.#head?.bodyBytes ?? Number.POSITIVE_INFINITY
     if (this.#sentBytes > bodyBytes) {
       this.fail(new Error('The store sent more than it had announced'))
       return true
     }
-    if (this.#destination !== undefined) memory.copy(this.#destination, at, start, end)
-    else if (!this.#handler.onData(chunk)) {
-      this.#onTaken = onTaken
-      return false
-    }
+    if (this.#destination !== undefined) this.#destination.set(bytes, at)
+    else if (!this.#offer(bytes, onTaken)) return false
     if (this.#sentBytes < bodyBytes) this.#handler.onProgress(true)
     return true
+  }
+
+  /**
+   * The handler gets a copy, because a client's socket may still be sending it after the call has failed. Such memory is never reused,
+   * while the store needs its own back.
+   */
+  #offer(bytes: Buffer, onTaken: () => void): boolean {
+    const start = this.#sentBytes === bytes.length && bytes.length <= joinedBytesMax ? headRoomBytes : 0
+    const memory = chunkBuffers.take(start + bytes.length)
+    memory.set(bytes, start)
+    if (this.#handler.onData({ memory, start, end: memory.length, isReused: true })) {
+      if (!this.isOver) chunkBuffers.giveBack(memory)
+      return true
+    }
+    this.#onTaken = () => {
+      chunkBuffers.giveBack(memory)
+      onTaken()
+    }
+    return false
   }
 
   resume(): void {
@@ -170,7 +189,6 @@ class Call implements DirectCall, RequestController {
   fail(error: unknown): void {
     if (this.isOver) return
     this.#close()
-    // The handler comes first, because it may still hold a chunk of the store's memory.
     this.#handler.onError(error)
     this.onOver()
   }

@@ -88,7 +88,7 @@ export interface ResponseChunk {
   readonly start: number
   readonly end: number
   /**
-   * If true, the memory is overwritten as soon as the response continues or has failed. Until then the handler may write into the memory before
+   * If true, the memory is overwritten as soon as the response continues, but never if it fails first. Until then the handler may write into the memory before
    * `start`. If false, the chunk is all of `memory`, and the handler may keep it.
    */
   readonly isReused: boolean

@@ -285,7 +285,7 @@ describe.each(['socket', 'direct'])('over the %s transport', (transport) => {
       expect(bytes.equals(data)).toBe(true)
   })
 
-  test.each(sizes)('leaves a chunk of $sizeBytes bytes alone while its handler pauses', async ({ data }) => {
+  test.each(sizes)('leaves a chunk of $sizeBytes bytes alone once its handler has paused', async ({ data }) => {
     const { node, requests, put, read } = await start()
     await put('/a', data)
     await put('/b', Buffer.alloc(data.length))
@@ -302,9 +302,11 @@ describe.each(['socket', 'direct'])('over the %s transport', (transport) => {
     await until(() => views.length > 0, 'a chunk has arrived')
     await read('/b')
     expect([views.length, ends]).toEqual([1, []])
-    expect(views[0]?.equals(data.subarray(0, views[0].length))).toBe(true)
     controller.abort(new Error('Not wanted'))
     expect(ends).toMatchObject([{ message: 'Not wanted' }])
+    // A client's socket may still be sending the chunk.
+    await Promise.all([read('/b'), read('/b'), read('/b')])
+    expect(views[0]?.equals(data.subarray(0, views[0].length))).toBe(true)
   })
 
   test('finishes a write when the daemon drains, and is unreachable afterwards', async () => {

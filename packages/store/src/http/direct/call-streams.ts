@@ -108,14 +108,14 @@ export class CallResponse extends Writable {
     if (!this.#isFinishing) this.destroy()
   }
 
-  override _write(memory: Buffer, _encoding: string, done: () => void): void {
+  override _write(bytes: Buffer, _encoding: string, done: () => void): void {
     if (!this.headersSent) this.writeHead(this.statusCode)
     const onTaken = () => {
       clearTimeout(this.#stalled)
       done()
     }
-    if (this.#call.write({ memory, start: 0, end: memory.length, isReused: true }, onTaken)) done()
-    else if (!this.destroyed) this.#stalled = failIfStalled(this.#call, memory.length, this.#limits)
+    if (this.#call.write(bytes, onTaken)) done()
+    else if (!this.destroyed) this.#stalled = failIfStalled(this.#call, bytes.length, this.#limits)
   }
 
   override _final(done: () => void): void {

@@ -18,8 +18,7 @@ export interface DirectReadsContext {
 
 export class DirectReads {
   readonly #context: DirectReadsContext
-  /** Reused for every response that its caller takes at once. */
-  #scratch = Buffer.allocUnsafeSlow(headRoomBytes + hotNeedleBytesMax)
+  readonly #scratch = Buffer.allocUnsafeSlow(headRoomBytes + hotNeedleBytesMax)
 
   constructor(context: DirectReadsContext) {
     this.#context = context
@@ -34,8 +33,7 @@ export class DirectReads {
     const bytes = this.#scratch
     const header = reader.read(name, { start: 0, end: name.length }, bytes, headRoomBytes)
     if (header !== undefined) {
-      if (!this.#send(call, { bytes, header }, startedAtMs))
-        this.#scratch = Buffer.allocUnsafeSlow(bytes.length)
+      this.#send(call, { bytes, header }, startedAtMs)
       return true
     }
     if (!reader.isSmall(name)) return false
@@ -62,16 +60,14 @@ export class DirectReads {
     else this.#send(call, needle, startedAtMs)
   }
 
-  /** Returns false if the memory now belongs to the caller. */
-  #send(call: DirectCall, { bytes: memory, header }: FastPathNeedle, startedAtMs: number): boolean {
+  #send(call: DirectCall, { bytes, header }: FastPathNeedle, startedAtMs: number): void {
     const { store, response, onResponse } = this.#context
     const start = headRoomBytes + header.prefixBytes
     onResponse(call, 200)
     if (call.method === 'GET') store.gets.add(header.dataLength, performance.now() - startedAtMs)
-    call.writeHead(200, response.headersOf(memory, headRoomBytes, header))
-    const isTaken = call.write({ memory, start, end: start + header.dataLength, isReused: true })
+    call.writeHead(200, response.headersOf(bytes, headRoomBytes, header))
+    call.write(bytes.subarray(start, start + header.dataLength))
     call.end()
-    return isTaken
   }
 }
 
