@@ -18,8 +18,12 @@ export function findBuiltFile(fileName: string, moduleUrl: string): string | und
   return undefined
 }
 
-/** Starts a child that talks only through messages, and gets none of this process's secrets. */
-export function forkWorker(file: string, args: readonly string[] = []): ChildProcess {
+/** Starts a child that talks through messages, and gets none of this process's secrets. `withPipe` adds a pipe as descriptor 4. */
+export function forkWorker(
+  file: string,
+  args: readonly string[] = [],
+  { withPipe = false } = {},
+): ChildProcess {
   const needed = Object.entries(process.env).filter(([name]) =>
     /^(?:PATH|HOME|TMPDIR|NODE_OPTIONS|NODE_PATH|LD_\w+|FONTCONFIG_\w+)$/.test(name),
   )
@@ -27,7 +31,7 @@ export function forkWorker(file: string, args: readonly string[] = []): ChildPro
     env: { ...Object.fromEntries(needed), MALLOC_ARENA_MAX: '2' },
     execArgv: [],
     serialization: 'advanced',
-    stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
+    stdio: ['ignore', 'ignore', 'ignore', 'ipc', ...(withPipe ? (['pipe'] as const) : [])],
   })
 }
 

@@ -22,6 +22,8 @@ const atOnce = availableParallelism()
 const photosPerRun = 8
 const storedPhotos = 8
 const connections = 32
+/** Until then, compiling the code costs more than running it. */
+const warmUpRequests = 10_000
 /** The default of Backpack. */
 const webpQuality = 78
 
@@ -41,7 +43,7 @@ const usage = `Usage: npm run bench:images -- [options]
 
 const footnote = `ours: all daemons, with the image workers. The cluster has one shard of two stores. ipx and nginx read a file, make a
 picture of the same size, format and quality, and keep nothing. A stored variant is compared with an object of the same bytes at the S3
-port, with ${connections} requests at once. Medians over the runs, after one for warming; CPU by /proc.`
+port, with ${connections} requests at once. Medians over the runs, after warming; CPU by /proc.`
 
 /** @param {Context} context @param {{ key: string, width: number, format: 'webp' | 'jpeg' }} row */
 async function measureFirst(
@@ -149,7 +151,9 @@ async function measureStored(context, prefix) {
     clusterObjects: objects(system.cluster),
     images: variants(system.images),
   }
-  const results = await interleave(contenders, { runs, warmUp: true }, (measure, round) => measure(round))
+  for (const measure of Object.values(contenders))
+    for (let requests = 0; requests < warmUpRequests; ) requests += (await measure(0)).requests
+  const results = await interleave(contenders, { runs }, (measure, round) => measure(round))
   return /** @type {const} */ ([
     [system.start, results.start, results.startObjects],
     [system.cluster, results.cluster, results.clusterObjects],

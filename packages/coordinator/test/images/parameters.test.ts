@@ -6,9 +6,10 @@ import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import { transformUrl } from 'unpic'
 import { expect, test } from 'vitest'
+import { parseTarget } from '../../src/api/common/target.js'
 import { type ImageConfig, readImageConfig } from '../../src/api/images/config.js'
 import { implementedNames, isImageParameter, parameterNames } from '../../src/api/images/parameters.js'
-import { ignoredHeader, requestedVariant } from '../../src/api/images/serve/requested-variant.js'
+import { allowedVariant, ignoredHeader, parseRequest } from '../../src/api/images/serve/requested-variant.js'
 import { keyOf, parseQuery, parseVariantText } from '../../src/api/images/variant.js'
 import { planGeometry } from '../../src/api/images/work/plan-geometry.js'
 import { isSubresource } from '../../src/api/s3/routes.js'
@@ -21,7 +22,9 @@ const keyOfText = (text: string) => keyOf(parseVariantText(text))
 function outcomeOf(config: ImageConfig, url = ''): string {
   const { pathname, search, searchParams } = new URL(url, 'http://localhost')
   try {
-    return requestedVariant(config, pathname + search, searchParams) === undefined ? 'original' : 'variant'
+    const target = parseTarget(pathname + search)
+    const variant = parseRequest(config, target, parseQuery(searchParams))
+    return allowedVariant(config, pathname + search, variant) === undefined ? 'original' : 'variant'
   } catch (error) {
     return codeOf(error) ?? String(error)
   }
@@ -119,13 +122,12 @@ test.each([
   ['ar=1:1&crop=top', 'ar, crop', 'variant'],
   ['sat=0&t=1&cs=srgb&fbclid=x&txt-%0d%0ax=1', undefined, 'variant'],
 ])('with %s, the header names %s, and a strict server gives %s', async (query, names, outcome) => {
-  expect(ignoredHeader(new URLSearchParams(`w=9&${query}`))['x-backpack-ignored']).toBe(names)
+  expect(ignoredIn(`w=9&${query}`)).toBe(names)
   expect(outcomeOf(await readImageConfig({ strict: true }), `/a?w=9&${query}`)).toBe(outcome)
 })
 
 test('what a named size overrides or does not implement is named too', () => {
-  const namesFor = (query: string) =>
-    ignoredHeader(new URLSearchParams(`size=thumb&${query}`))['x-backpack-ignored']
+  const namesFor = (query: string) => ignoredIn(`size=thumb&${query}`)
   expect(namesFor('dpr=2&fit=crop&crop=top')).toBe('dpr, fit, crop')
   expect(namesFor('con=20')).toBe('con')
   expect(namesFor('auto=compress&v=1')).toBeUndefined()
@@ -186,3 +188,8 @@ test('a small crop of a large photo is made from the whole photo, which can shri
     expect(editing?.decoded.width, query).toBeLessThanOrEqual(800)
   }
 })
+
+function ignoredIn(query: string): string | undefined {
+  const target = parseTarget(`/photos/cat.jpg?${query}`)
+  return ignoredHeader(target, parseQuery(target.parameters))['x-backpack-ignored']
+}

@@ -1,9 +1,11 @@
 import { jsonOf, send } from '@backpack/test-cluster/http-request'
 import { until } from '@backpack/test-cluster/until'
 import { dueTasks } from '@backpack/test-cluster/small-cluster'
+import { HttpNodeClient, StoredVariants } from '@backpack/store-client'
+import { randomBytes } from 'node:crypto'
 import sharp from 'sharp'
 import { thumbHashToAverageRGBA } from 'thumbhash'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { Coordinator } from '../../src/coordinator.js'
 import type { ImageFacts } from '../../src/core/image-options.js'
 import { jpegOf, shown, smallImages, takesAvif, takesWebp } from './small-images.js'
@@ -30,6 +32,35 @@ test('a variant is made once for all requests, found by any image server at any 
   // This node has missed both, and still has the first variant.
   await cluster.restart('11')
   expect([(await get(target)).status, (await send(port, 'GET', target)).status]).toEqual([404, 404])
+})
+
+test('a stored variant comes with the lookup of its original, and a large one by a request of its own', async () => {
+  const { photos, get } = await smallImages({}, { nodesPerShard: [1] })
+  const raw = { width: 700, height: 700, channels: 3 } as const
+  const original = await sharp(randomBytes(700 * 700 * 3), { raw })
+    .png()
+    .toBuffer()
+  await photos.put('noise.png', original)
+  const [lookUps, gets] = [
+    vi.spyOn(HttpNodeClient.prototype, 'lookUp'),
+    vi.spyOn(StoredVariants.prototype, 'get'),
+  ]
+  onTestFinished(() => void vi.restoreAllMocks())
+  for (const [width, getCount] of [
+    [50, 0],
+    [690, 1],
+  ]) {
+    const first = await get(`/photos/noise.png?w=${width}`)
+    vi.clearAllMocks()
+    const { headers, body } = await get(`/photos/noise.png?w=${width}`)
+    expect([headers['x-backpack-size'], headers.etag, body.equals(first.body)]).toEqual([
+      'kept',
+      first.headers.etag,
+      true,
+    ])
+    expect([lookUps.mock.calls.length, gets.mock.calls.length]).toEqual(getCount === 0 ? [1, 0] : [2, 1])
+  }
+  expect((await get('/photos/noise.png')).body.equals(original)).toBe(true)
 })
 
 test('AVIF is served once it is ready', async () => {

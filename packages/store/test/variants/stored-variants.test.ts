@@ -1,6 +1,6 @@
 // The variants of a store as an image server sees them.
 import { parseSecret } from '@backpack/system'
-import { StoredVariants, StoreRequests } from '@backpack/store-client'
+import { HttpNodeClient, StoredVariants, StoreRequests } from '@backpack/store-client'
 import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
@@ -175,4 +175,33 @@ test('requests without the secret and wrong addresses are refused, and a stopped
   }
   await drain()
   await expect(sizes.get(node, address)).rejects.toMatchObject({ code: 'NODE_AWAY' })
+})
+
+test('a lookup returns a variant of the current original, unless it is large or damaged', async () => {
+  const { node, photo, sizes, store, path } = await start({}, false)
+  const client = new HttpNodeClient({ idleMs: 60_000, connectMs: 60_000 })
+  onTestFinished(() => client.close())
+  const lookUp = async (key: string) => {
+    const result = await client.lookUp(node, 'cat.jpg', key)
+    if (result.outcome !== 'found') return result.outcome
+    expect(result.blob.sizeBytes).toBe(5)
+    const { variant } = result.blob
+    return variant === undefined ? 'undecided' : variant.stored?.data.length
+  }
+  const address = await photo('cat.jpg')
+  const lengths = { small: 5_000, whole: 2 ** 20, large: 2 ** 21 }
+  for (const [key, bytes] of Object.entries(lengths))
+    await sizes.put(node, { ...address, key }, sizeOf(bytes))
+  const keys = ['small', 'whole', 'large', 'other', 'small']
+  expect(await Promise.all(keys.map(lookUp))).toEqual([5_000, 2 ** 20, 'undecided', undefined, 5_000])
+  // The response to a batch is bounded.
+  const many = await Promise.all(Array.from({ length: 12 }, () => lookUp('whole')))
+  expect(new Set(many)).toEqual(new Set([2 ** 20, 'undecided']))
+  await expect.poll(() => store.downloads.usedBytes).toBe(0)
+  flipBit(sizeFiles(path, '.volume')[0] as string, 5_000)
+  expect(await lookUp('small')).toBeUndefined()
+  await photo('cat.jpg')
+  expect(await lookUp('whole')).toBeUndefined()
+  await store.delete('cat.jpg')
+  expect(await lookUp('whole')).toBe('deleted')
 })

@@ -1,7 +1,6 @@
 // Decides whether an upload is an image that its bucket accepts. A signature is not enough: a worker must read the header, and
 // decode the first frame to a thumbnail.
 import { ClusterError, codeOf, messageOf } from '@backpack/protocol'
-import { readBytes } from '@backpack/store-client'
 import { declaredFrames } from './declared-frames.js'
 import type { ImageContext } from './open-images.js'
 import { sniff, sniffBytes } from './sniff.js'
@@ -18,7 +17,7 @@ export function inspectUpload({ config, pool }: ImageContext, upload: UploadToIn
     originalPixelsMax: accepted.pixelsMax,
   }
   return pool.run({ isUrgent: true }, async (worker) => {
-    const original = Buffer.isBuffer(body) ? body : await readBytes(await body(), sizeBytes)
+    const original = Buffer.isBuffer(body) ? body : await worker.read(await body(), sizeBytes)
     // Other files are refused before a decoder sees them.
     const apparentType = await sniff(original.subarray(0, sniffBytes))
     // A HEIF file may name its codec only in the header.

@@ -13,7 +13,6 @@ import {
   type UploadWatcher,
 } from '../../core/index.js'
 import { type BlobMetadata, headersToStore } from '@backpack/protocol'
-import { readBytes } from '@backpack/store-client'
 
 /** Many clients send no content type for an image, or a wrong one. But none sends one of these. */
 const otherType = /^(?:video|audio|font)\/|^application\/(?:pdf|json|zip)\b/i
@@ -53,7 +52,7 @@ function watchUploads(core: Core, { config, pool, maker }: ImageContext): Upload
         const image =
           upload.image ??
           ((await pool.run({ isUrgent: true }, async (worker) => {
-            const original = Buffer.isBuffer(body) ? body : await readBytes(await body(), sizeBytes)
+            const original = Buffer.isBuffer(body) ? body : await worker.read(await body(), sizeBytes)
             return worker.run({ original, size: undefined, limits })
           })) as ImageFacts)
         return { image, metadata: withFacts(metadata, image) }

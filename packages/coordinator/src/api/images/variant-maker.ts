@@ -1,7 +1,7 @@
 // Provides a variant of a photo. It is read from a node of the photo's shard, or else generated once for all concurrent requests and
 // stored on those nodes.
 import { ClusterError, codeOf } from '@backpack/protocol'
-import { readBytes, type StoredVariant } from '@backpack/store-client'
+import type { StoredVariant } from '@backpack/store-client'
 import { keyOf, type Variant } from './variant.js'
 import type { Picture } from './work/worker.js'
 import type { Priority, WorkerPool } from './work/worker-pool.js'
@@ -142,7 +142,11 @@ export class VariantMaker {
       const body = await original.open()
       return (
         body &&
-        ((await worker.run({ original: await readBytes(body, sizeBytes), size: variant, limits })) as Picture)
+        ((await worker.run({
+          original: await worker.read(body, sizeBytes),
+          size: variant,
+          limits,
+        })) as Picture)
       )
     })
   }

@@ -14,12 +14,12 @@ import type { ResponseHeaders, ApiResponse, ApiRequest } from '../../common/mess
 import { ApiError, apiStatuses } from '../../common/api-error.js'
 import { parseTarget, subdomainOf, type Target } from '../../common/target.js'
 import type { ImageContext } from '../open-images.js'
-import { accepts, keyOf, type Variant } from '../variant.js'
+import { accepts, keyOf, parseQuery, type Variant } from '../variant.js'
 import { checkReader, type ImageRequest } from './check-reader.js'
 import { type ResponseContext, originalResponse, variantResponse } from './image-responses.js'
 import type { Core } from '../../../core/index.js'
 import { permittedVariant, withoutDecoderMessage } from './public-variants.js'
-import { ignoredHeader } from './requested-variant.js'
+import { ignoredHeader, parseRequest } from './requested-variant.js'
 import { svgFallbackHeaders } from './svg-fallback.js'
 
 /** The original may be replaced while its variant is being generated. */
@@ -69,7 +69,9 @@ async function read(
   { request, target }: { request: ImageRequest; target: Target },
 ): Promise<ApiResponse> {
   const reading = checkReader(core, images.config, request, target)
-  const variant = permittedVariant(images.config, reading, { sent: request.target, target })
+  const parsed = parseQuery(target.parameters)
+  const requested = parseRequest(images.config, target, parsed)
+  const variant = permittedVariant(images.config, reading, { sent: request.target, variant: requested })
   const choice = variant && negotiate(variant, request.headers.get('accept'))
   const firstKey = choice && keyOf(choice.best ?? choice.usual)
   for (let tries = 0; tries < triesMax; tries++) {
@@ -84,7 +86,7 @@ async function read(
       (await core.variants.findOriginal(reading)).photo.etag === original.photo.etag
     const response = await serve(images, responseContext, choice && { choice, isStillThere })
     if (response === undefined) continue
-    Object.assign(response.headers, ignoredHeader(target.parameters))
+    Object.assign(response.headers, ignoredHeader(target, parsed))
     return response
   }
   throw new ClusterError(

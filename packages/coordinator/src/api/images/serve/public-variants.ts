@@ -3,21 +3,17 @@ import { noPublicVariants, type PublicVariants } from '@backpack/cluster-model'
 import { ClusterError, codeOf, detailOf } from '@backpack/protocol'
 import type { ImageConfig } from '../config.js'
 import { keyOf, parseVariantText, type Variant } from '../variant.js'
-import type { Target } from '../../common/target.js'
 import type { Reading } from './check-reader.js'
-import { isListed, parseRequest, requestedVariant } from './requested-variant.js'
+import { allowedVariant, isListed } from './requested-variant.js'
 
-/** Undefined for the original, which takes an ObjectReading. Throws ACCESS_DENIED, SIZE_INVALID and SIZE_REFUSED. */
+/** Undefined for the original, which takes an ObjectReading. Throws ACCESS_DENIED and SIZE_REFUSED. */
 export function permittedVariant(
   config: ImageConfig,
   { right, publicVariants }: Reading,
-  { sent, target }: { readonly sent: string; readonly target: Target },
+  { sent, variant }: { readonly sent: string; readonly variant: Variant | undefined },
 ): Variant | undefined {
-  if (right === 'object' && publicVariants === undefined)
-    return requestedVariant(config, sent, target.parameters)
-  const variant = parseRequest(config, target.parameters)
   if (variant && publicVariants && isPublicVariant(config, publicVariants, variant)) return variant
-  if (right === 'object') return requestedVariant(config, sent, target.parameters)
+  if (right === 'object') return allowedVariant(config, sent, variant)
   if (variant === undefined)
     throw new ClusterError('ACCESS_DENIED', 'The original is private: request a variant')
   if (right === 'signed variant') return variant

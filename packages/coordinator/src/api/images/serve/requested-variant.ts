@@ -1,9 +1,10 @@
 // Decides which variant a request is for, and whether the site allows it. Pure.
 import { ClusterError } from '@backpack/protocol'
 import { createHash, timingSafeEqual } from 'node:crypto'
+import type { Target } from '../../common/target.js'
 import type { ImageConfig } from '../config.js'
-import { type QueryPairs, readParameters, readRatio } from '../parameters.js'
-import { parseQuery, type Variant } from '../variant.js'
+import { readParameters, readRatio } from '../parameters.js'
+import type { ParsedQuery, Variant } from '../variant.js'
 
 export interface AllowList {
   readonly widths: readonly number[]
@@ -16,14 +17,13 @@ export interface AllowList {
 const heightErrorMax = 1.5
 const ignoredNamesMax = 20
 
-/** Undefined for the original. `target` is as it was sent. Throws SIZE_INVALID and SIZE_REFUSED. */
-export function requestedVariant(
+/** Returns `variant`, which is undefined for the original. `target` is as it was sent. Throws SIZE_REFUSED. */
+export function allowedVariant(
   config: ImageConfig,
   target: string,
-  query: QueryPairs,
+  variant: Variant | undefined,
 ): Variant | undefined {
   const { sizes, widths, qualities, ratios } = config
-  const variant = parseRequest(config, query)
   if (variant === undefined || widths === undefined || [...sizes.values()].includes(variant)) return variant
   if (isListed({ widths, qualities, ratios }, variant) || isSigned(config, target)) return variant
   throw new ClusterError(
@@ -34,14 +34,17 @@ export function requestedVariant(
 }
 
 /** The variant that a query names or describes, whether it is allowed or not. Undefined for the original. Throws SIZE_INVALID. */
-export function parseRequest({ sizes, strict }: ImageConfig, query: QueryPairs): Variant | undefined {
-  const { variant, isUnspecific, unsupported } = parseQuery(query)
+export function parseRequest(
+  { sizes, strict }: ImageConfig,
+  { query }: Target,
+  { variant, isUnspecific, unsupported }: ParsedQuery,
+): Variant | undefined {
   if (strict === true && unsupported.length > 0)
     throw new ClusterError(
       'SIZE_INVALID',
       `Backpack does not implement ${listOf(unsupported.slice(0, ignoredNamesMax))}: change the URL, or set "strict: false" in the image configuration`,
     )
-  const [, name] = [...query].find(([each]) => each === 'size') ?? []
+  const name = query.get('size')
   if (name === undefined) return variant
   const named = sizes.get(name)
   if (named !== undefined && isUnspecific) return named
@@ -64,12 +67,13 @@ export function isListed({ widths, qualities, ratios }: AllowList, variant: Vari
 }
 
 /** The header that names what a valid query asks for in vain, if there is any such thing. */
-export function ignoredHeader(query: QueryPairs): Record<string, string> {
-  const { unsupported, inactive } = parseQuery(query)
-  const isNamed = [...query].some(([name]) => name === 'size')
+export function ignoredHeader(
+  { query, parameters }: Target,
+  { unsupported, inactive }: ParsedQuery,
+): Record<string, string> {
   // A named size replaces the others, and `auto=compress` never has an effect.
-  const unused = isNamed
-    ? Object.keys(readParameters(query).values).filter((name) => name !== 'auto')
+  const unused = query.has('size')
+    ? Object.keys(readParameters(parameters).values).filter((name) => name !== 'auto')
     : inactive
   const names = [...unsupported, ...unused].slice(0, ignoredNamesMax)
   return names.length === 0 ? {} : { 'x-backpack-ignored': names.join(', ') }

@@ -1,16 +1,37 @@
 // A child process that handles one image at a time. An image that breaks a decoder cannot affect the daemon.
 import { ClusterError, codeOf, storedVariantBytesMax, messageOf } from '@backpack/protocol'
+import { readSync } from 'node:fs'
 import { sniff } from '../sniff.js'
 import { startMemoryWatch } from './memory-watch.js'
-import type { Job, JobResult } from './worker.js'
+import { OriginalMemory, originalsDescriptor } from './original-memory.js'
+import type { Job, JobMessage, JobResult } from './worker.js'
 
 const memoryWatch = startMemoryWatch()
+const memory = new OriginalMemory()
 
-process.on('message', (job: Job) => void workWithinLimit(job).then((outcome) => process.send?.(outcome)))
-// exit() would wait for the decoder.
-process.on('disconnect', () => process.kill(process.pid, 'SIGKILL'))
+process.on('message', ({ size, limits, originalBytes }: JobMessage) => {
+  const job = { original: readOriginal(originalBytes), size, limits }
+  void workWithinLimit(job).then((outcome) => process.send?.(outcome))
+})
+process.on('disconnect', end)
 // Ctrl-C and systemd signal all processes, but the daemon still serves its requests.
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => undefined)
+
+/** exit() would wait for the decoder. */
+function end(): void {
+  process.kill(process.pid, 'SIGKILL')
+}
+
+/** Blocks, since there is nothing else to do. The daemon has all the bytes, so the pipe ends early only with the daemon. */
+function readOriginal(sizeBytes: number): Buffer {
+  const original = memory.take(sizeBytes)
+  for (let at = 0; at < sizeBytes; ) {
+    const count = readSync(originalsDescriptor, original, at, sizeBytes - at, null)
+    if (count === 0) end()
+    at += count
+  }
+  return original
+}
 
 async function workWithinLimit(job: Job): Promise<JobResult> {
   const { memoryBytesMax } = job.limits

@@ -1,11 +1,14 @@
 // One child process as the daemon sees it. It starts with its first job, and ends when it is idle, too slow or too large.
 import { ClusterError, type ClusterErrorCode } from '@backpack/protocol'
+import { forwardBody } from '@backpack/store-client'
 import { findBuiltFile, forkWorker } from '@backpack/system'
 import type { ChildProcess } from 'node:child_process'
+import type { Readable, Writable } from 'node:stream'
 import type { ImageFacts, ImageLimits } from '../../../core/index.js'
 import type { Variant } from '../variant.js'
 import type { Header } from './decode/source.js'
 import { memorySignal } from './memory-watch.js'
+import { OriginalMemory, originalsDescriptor } from './original-memory.js'
 
 /** Memory that a decoder has freed often stays with its process. */
 const jobsMax = 500
@@ -15,13 +18,15 @@ export interface Picture {
   readonly data: Buffer
 }
 
-/** The message from the daemon to a child process, which responds with a JobResult. */
 export interface Job {
   readonly original: Buffer
   /** Undefined requests the ImageFacts instead of a variant. 'header' requests the Header, which decodes nothing and ignores the pixel limits. */
   readonly size: Variant | 'header' | undefined
   readonly limits: ImageLimits
 }
+
+/** The message from the daemon to a child process, which reads the original from its pipe and responds with a JobResult. */
+export type JobMessage = Omit<Job, 'original'> & { readonly originalBytes: number }
 
 export type JobOutput = Picture | ImageFacts | Header
 
@@ -35,19 +40,34 @@ export type JobResult = (
 
 export class Worker {
   #child: ChildProcess | undefined
+  #memory = new OriginalMemory()
   #jobs = 0
   #timer: NodeJS.Timeout | undefined
   #onEnd: ((outcome: JobResult | 'out of memory') => void) | undefined
 
+  /** Reads an original of at most `sizeBytes` for run(). The next call overwrites it. Throws the errors of the stream. */
+  async read(body: Readable, sizeBytes: number): Promise<Buffer> {
+    const original = this.#memory.take(sizeBytes)
+    let at = 0
+    await forwardBody(body, (bytes) => {
+      at += bytes.copy(original, at)
+      return true
+    })
+    return original.subarray(0, at)
+  }
+
   /** One job at a time. Throws IMAGE_UNSUPPORTED, IMAGE_TOO_LARGE, IMAGE_FAILED and NOT_CONFIGURED. */
   async run(job: Job): Promise<JobOutput> {
-    const { workMs, idleMs, memoryBytesMax } = job.limits
+    const { original, size, limits } = job
+    const { workMs, idleMs, memoryBytesMax } = limits
     const child = (this.#child ??= this.#start())
     clearTimeout(this.#timer)
     this.#timer = setTimeout(() => this.stop(`it took longer than ${workMs} ms`), workMs)
     const outcome = await new Promise<JobResult | 'out of memory'>((resolve) => {
       this.#onEnd = resolve
-      if (child.connected) child.send(job)
+      if (!child.connected) return
+      child.send({ size, limits, originalBytes: original.length } satisfies JobMessage)
+      pipeOf(child)?.write(original)
     })
     clearTimeout(this.#timer)
     if (outcome === 'out of memory') {
@@ -66,6 +86,7 @@ export class Worker {
     clearTimeout(this.#timer)
     this.#child?.kill('SIGKILL')
     this.#child = undefined
+    this.#memory = new OriginalMemory()
     this.#onEnd?.(new ClusterError('IMAGE_FAILED', `The variant was not generated: ${reason}`))
   }
 
@@ -76,7 +97,9 @@ export class Worker {
         'NOT_CONFIGURED',
         'Resizing requires image-child.js: do not bundle @backpack/coordinator',
       )
-    const child = forkWorker(file)
+    const child = forkWorker(file, [], { withPipe: true })
+    // The exit of the process gives the reason.
+    pipeOf(child)?.on('error', () => undefined)
     const isCurrent = () => this.#child === child
     child.on('message', (outcome: JobResult) => isCurrent() && this.#onEnd?.(outcome))
     child.on('error', ({ message }) => isCurrent() && this.stop(message))
@@ -88,4 +111,9 @@ export class Worker {
     this.#jobs = 0
     return child
   }
+}
+
+/** Undefined if the process could not be started. */
+function pipeOf({ stdio }: Partial<ChildProcess>): Writable | undefined {
+  return stdio?.[originalsDescriptor] as Writable | undefined
 }
