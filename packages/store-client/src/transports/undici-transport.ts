@@ -136,7 +136,8 @@ class UndiciRequest implements Dispatcher.DispatchHandler, RequestController {
 
   onResponseData(controller: Dispatcher.DispatchController, memory: Buffer): void {
     const handler = this.#handler
-    if (handler === undefined) return
+    // After a pause, undici reports an empty chunk. A handler that paused for that too would never let the socket be read.
+    if (handler === undefined || memory.length === 0) return
     handler.onProgress(true)
     if (this.#unfilled !== undefined) this.#unfilled = this.#unfilled.subarray(memory.copy(this.#unfilled))
     else if (!handler.onData({ memory, start: 0, end: memory.length, isReused: false })) controller.pause()
