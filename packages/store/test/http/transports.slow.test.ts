@@ -1,5 +1,5 @@
 // One contract for the store client against a real store, whether it connects to the port or calls the store in its own process.
-import { crc32, formatChecksum, noVersion, Secret } from '@backpack/protocol'
+import { attributeHeaders, crc32, formatChecksum, noVersion, Secret } from '@backpack/protocol'
 import { HttpNodeClient, StoredVariants, StoreFences, StoreRequests } from '@backpack/store-client'
 import { until } from '@backpack/test-cluster/until'
 import { randomBytes, randomUUID } from 'node:crypto'
@@ -15,6 +15,10 @@ const small = randomBytes(20_000)
 const medium = randomBytes(300_000)
 const large = randomBytes(2_500_000)
 const sizes = [small, medium, large].map((data) => ({ sizeBytes: data.length, data }))
+const withHeaders = [
+  { [attributeHeaders.etag]: 'd41d8cd98f00b204e9800998ecf8427e' },
+  { 'cache-control': 'max-age=5', 'x-amz-meta-place': 'Zürich' },
+].flatMap((headers: Record<string, string>) => sizes.map((size) => ({ ...size, headers })))
 const inBucket = '/-/b/photos/a.jpg'
 
 const versionAt = (step: number) =>
@@ -75,27 +79,29 @@ describe.each(['socket', 'direct'])('over the %s transport', (transport) => {
     return { daemon, node, client, requests, state, written, optionsOf, put, get, read }
   }
 
-  test.each(sizes)('stores and reads $sizeBytes bytes with their headers, cold and hot', async ({ data }) => {
-    const { node, client, put } = await start()
-    const headers = { 'cache-control': 'max-age=5', 'x-amz-meta-place': 'Zürich' }
-    const etag = `"${versionAt(1)}-${checksumOf(data)}"`
-    expect(await put('/a%20b', data, { metadata: { headers, expiresAtMs: undefined } })).toMatchObject({
-      created: true,
-      etag,
-    })
-    expect(await put('/a%20b', data, { metadata: { headers, expiresAtMs: undefined } })).toMatchObject({
-      created: false,
-      etag,
-    })
-    const blob = { etag, headers, sizeBytes: data.length, contentType: 'image/jpeg' }
-    for (let round = 0; round < 2; round++) {
-      const found = await client.get(node, '/a%20b')
-      expect(found).toMatchObject({ blob: { ...blob, lastModified: 'Wed, 01 Jan 2020 00:00:00 GMT' } })
-      expect(found.outcome === 'found' && (await buffer(found.body)).equals(data)).toBe(true)
-      expect(await client.head(node, '/a%20b')).toMatchObject({ blob })
-      expect(await client.lookUp(node, 'a b')).toMatchObject({ blob })
-    }
-  })
+  test.each(withHeaders)(
+    'stores and reads $sizeBytes bytes with $headers, cold and hot',
+    async ({ data, headers }) => {
+      const { node, client, put } = await start()
+      const etag = `"${versionAt(1)}-${checksumOf(data)}"`
+      expect(await put('/a%20b', data, { metadata: { headers, expiresAtMs: undefined } })).toMatchObject({
+        created: true,
+        etag,
+      })
+      expect(await put('/a%20b', data, { metadata: { headers, expiresAtMs: undefined } })).toMatchObject({
+        created: false,
+        etag,
+      })
+      const blob = { etag, headers, sizeBytes: data.length, contentType: 'image/jpeg' }
+      for (let round = 0; round < 2; round++) {
+        const found = await client.get(node, '/a%20b')
+        expect(found).toMatchObject({ blob: { ...blob, lastModified: 'Wed, 01 Jan 2020 00:00:00 GMT' } })
+        expect(found.outcome === 'found' && (await buffer(found.body)).equals(data)).toBe(true)
+        expect(await client.head(node, '/a%20b')).toMatchObject({ blob })
+        expect(await client.lookUp(node, 'a b')).toMatchObject({ blob })
+      }
+    },
+  )
 
   test('serves ranges and conditions', async () => {
     const { put, get, read } = await start()
@@ -285,29 +291,32 @@ describe.each(['socket', 'direct'])('over the %s transport', (transport) => {
       expect(bytes.equals(data)).toBe(true)
   })
 
-  test.each(sizes)('leaves a chunk of $sizeBytes bytes alone once its handler has paused', async ({ data }) => {
-    const { node, requests, put, read } = await start()
-    await put('/a', data)
-    await put('/b', Buffer.alloc(data.length))
-    for (const path of ['/a', '/b']) await read(path)
-    const views: Buffer[] = []
-    const request = { method: 'GET', path: '/a', headers: {}, mayRepeat: 'freely' } as const
-    const ends: unknown[] = []
-    const controller = requests.dispatch(node, request, {
-      onHead: () => undefined,
-      onData: ({ memory, start, end }) => views.push(memory.subarray(start, end)) < 0,
-      onEnd: () => ends.push('end'),
-      onError: (error) => ends.push(error),
-    })
-    await until(() => views.length > 0, 'a chunk has arrived')
-    await read('/b')
-    expect([views.length, ends]).toEqual([1, []])
-    controller.abort(new Error('Not wanted'))
-    expect(ends).toMatchObject([{ message: 'Not wanted' }])
-    // A client's socket may still be sending the chunk.
-    await Promise.all([read('/b'), read('/b'), read('/b')])
-    expect(views[0]?.equals(data.subarray(0, views[0].length))).toBe(true)
-  })
+  test.each(sizes)(
+    'leaves a chunk of $sizeBytes bytes alone once its handler has paused',
+    async ({ data }) => {
+      const { node, requests, put, read } = await start()
+      await put('/a', data)
+      await put('/b', Buffer.alloc(data.length))
+      for (const path of ['/a', '/b']) await read(path)
+      const views: Buffer[] = []
+      const request = { method: 'GET', path: '/a', headers: {}, mayRepeat: 'freely' } as const
+      const ends: unknown[] = []
+      const controller = requests.dispatch(node, request, {
+        onHead: () => undefined,
+        onData: ({ memory, start, end }) => views.push(memory.subarray(start, end)) < 0,
+        onEnd: () => ends.push('end'),
+        onError: (error) => ends.push(error),
+      })
+      await until(() => views.length > 0, 'a chunk has arrived')
+      await read('/b')
+      expect([views.length, ends]).toEqual([1, []])
+      controller.abort(new Error('Not wanted'))
+      expect(ends).toMatchObject([{ message: 'Not wanted' }])
+      // A client's socket may still be sending the chunk.
+      await Promise.all([read('/b'), read('/b'), read('/b')])
+      expect(views[0]?.equals(data.subarray(0, views[0].length))).toBe(true)
+    },
+  )
 
   test('finishes a write when the daemon drains, and is unreachable afterwards', async () => {
     const { disk, hold, reached, release } = heldDisk()

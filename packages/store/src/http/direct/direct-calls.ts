@@ -6,12 +6,14 @@ import { type DaemonLog, within } from '@backpack/system'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { HotReader } from '../../engine/blob/hot-reader.js'
 import type { Store } from '../../store.js'
+import type { RequestAccess } from '../auth/request-access.js'
 import { FastPathResponse } from '../fast-path/fast-path-response.js'
 import type { HttpLimits } from '../http-limits.js'
 import type { DaemonMetrics } from '../metrics.js'
 import type { RequestLog } from '../request-log.js'
 import { CallRequest, CallResponse } from './call-streams.js'
-import { DirectReads } from './direct-reads.js'
+import { DirectReads, type Respond } from './direct-reads.js'
+import { DirectWrites } from './direct-writes.js'
 
 export interface DirectCallsContext {
   readonly store: Store
@@ -20,6 +22,7 @@ export interface DirectCallsContext {
   readonly limits: HttpLimits
   readonly metrics: DaemonMetrics
   readonly log: DaemonLog
+  readonly access: RequestAccess
   readonly logRequest: RequestLog | undefined
   readonly routing: (request: IncomingMessage, response: ServerResponse) => void
 }
@@ -30,6 +33,7 @@ export class DirectCalls implements DirectStore {
   readonly #context: DirectCallsContext
   readonly #calls = new Set<DirectCall>()
   readonly #reads: DirectReads | undefined
+  readonly #writes: DirectWrites | undefined
   #onIdle: (() => void) | undefined
 
   constructor(context: DirectCallsContext) {
@@ -40,13 +44,10 @@ export class DirectCalls implements DirectStore {
       ...context,
       response: new FastPathResponse(limits.keepAliveMs),
       route: (call: DirectCall) => this.#route(call),
-      onResponse: (call: DirectCall, status: number) => {
-        this.#count(call, status)
-        // The rest of the response is in memory that the store does not need any more.
-        this.#forget(call)
-      },
+      respond: this.#respond,
     }
     this.#reads = reader && new DirectReads({ ...shared, reader })
+    this.#writes = reader && new DirectWrites(shared)
   }
 
   serve(call: DirectCall): void {
@@ -68,11 +69,16 @@ export class DirectCalls implements DirectStore {
 
   readonly #begin = (call: DirectCall): void => {
     if (call.isOver) return
-    const isRead = call.method === 'GET' || call.method === 'HEAD'
-    if (!isRead || this.#reads?.take(call) !== true) this.#route(call)
+    const fault = faultOfHead(call, this.#context.limits)
+    const shortcut = call.method === 'GET' || call.method === 'HEAD' ? this.#reads : this.#writes
+    if (fault !== undefined) {
+      const body = Buffer.from(JSON.stringify({ error: fault.error, code: fault.code }))
+      this.#respond(call, faultStatuses[fault.code], { 'content-type': 'application/json' }, body)
+    } else if (shortcut?.take(call) !== true) this.#route(call)
   }
 
   #route(call: DirectCall): void {
+    if (call.isOver) return
     const { limits, routing } = this.#context
     const request = new CallRequest(call)
     const response = new CallResponse(call, limits)
@@ -82,13 +88,17 @@ export class DirectCalls implements DirectStore {
       this.#count(call, response.statusCode)
       this.#forget(call)
     }
-    const fault = faultOfHead(call, limits)
-    if (fault === undefined) {
-      routing(request as unknown as IncomingMessage, response as unknown as ServerResponse)
-      return
-    }
-    const body = JSON.stringify({ error: fault.error, code: fault.code })
-    response.writeHead(faultStatuses[fault.code], { 'content-length': Buffer.byteLength(body) }).end(body)
+    routing(request as unknown as IncomingMessage, response as unknown as ServerResponse)
+  }
+
+  readonly #respond: Respond = (call, status, headers, body) => {
+    this.#count(call, status)
+    headers['content-length'] = String(body?.length ?? 0)
+    call.writeHead(status, headers)
+    if (body !== undefined) call.write(body)
+    call.end()
+    // A caller that has paused needs nothing more from the store.
+    this.#forget(call)
   }
 
   #count({ method, target }: DirectCall, status: number): void {

@@ -7,13 +7,20 @@ import type { Store } from '../../store.js'
 import { decodeTarget, isReservedTarget } from '../blob-target.js'
 import { type FastPathNeedle, type FastPathResponse, headRoomBytes } from '../fast-path/fast-path-response.js'
 
+/** Sends a whole response, and adds its Content-Length. The memory of the body is free afterwards. */
+export type Respond = (
+  call: DirectCall,
+  status: number,
+  headers: Record<string, string>,
+  body?: Buffer,
+) => void
+
 export interface DirectReadsContext {
   readonly store: Store
   readonly reader: HotReader
   readonly response: FastPathResponse
   readonly route: (call: DirectCall) => void
-  /** Called before a response is sent here. */
-  readonly onResponse: (call: DirectCall, status: number) => void
+  readonly respond: Respond
 }
 
 export class DirectReads {
@@ -27,8 +34,9 @@ export class DirectReads {
   /** Returns false if the routes must take the call. */
   take(call: DirectCall): boolean {
     const { reader } = this.#context
-    const name = this.#mayServe(call) ? nameIn(call.target) : undefined
-    if (name === undefined) return false
+    const text = this.#mayServe(call) ? ordinaryNameIn(call.target) : undefined
+    if (text === undefined) return false
+    const name = Buffer.from(text)
     const startedAtMs = performance.now()
     const bytes = this.#scratch
     const header = reader.read(name, { start: 0, end: name.length }, bytes, headRoomBytes)
@@ -55,27 +63,28 @@ export class DirectReads {
   async #serveCold(call: DirectCall, name: Buffer, startedAtMs: number): Promise<void> {
     const { reader, route } = this.#context
     const needle = await reader.readCold(name, headRoomBytes).catch(() => undefined)
-    if (call.isOver) return
     if (needle === undefined) route(call)
     else this.#send(call, needle, startedAtMs)
   }
 
   #send(call: DirectCall, { bytes, header }: FastPathNeedle, startedAtMs: number): void {
-    const { store, response, onResponse } = this.#context
+    const { store, response, respond } = this.#context
     const start = headRoomBytes + header.prefixBytes
-    onResponse(call, 200)
     if (call.method === 'GET') store.gets.add(header.dataLength, performance.now() - startedAtMs)
-    call.writeHead(200, response.headersOf(bytes, headRoomBytes, header))
-    call.write(bytes.subarray(start, start + header.dataLength))
-    call.end()
+    respond(
+      call,
+      200,
+      response.headersOf(bytes, headRoomBytes, header),
+      bytes.subarray(start, start + header.dataLength),
+    )
   }
 }
 
 /** Undefined unless the target is an ordinary name. With a query, it may be a link. */
-function nameIn(target: string): Buffer | undefined {
+export function ordinaryNameIn(target: string): string | undefined {
   if (isReservedTarget(target) || target.includes('?')) return undefined
   try {
-    return Buffer.from(target.includes('%') ? decodeTarget(target) : target.slice(1))
+    return target.includes('%') ? decodeTarget(target) : target.slice(1)
   } catch {
     return undefined
   }

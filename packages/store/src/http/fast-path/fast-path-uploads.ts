@@ -9,18 +9,17 @@ import {
 import { headerLines, MacCheck } from '@backpack/protocol'
 import { type DaemonLog, ReusedBuffers } from '@backpack/system'
 import { formatEtag } from '../../engine/blob/blob-info.js'
-import type { PutListener, Stored } from '../../engine/blob/blob-writer.js'
+import type { Stored } from '../../engine/blob/blob-writer.js'
 import { BodySums } from '../../engine/blob/incoming/body-sums.js'
 import { heldMsMax, SummedBody } from '../../engine/blob/incoming/receive-body.js'
-import { heldBytesMax } from '../../engine/options.js'
 import { wholeChecksumBytesMax } from '../../engine/volume/needle-format.js'
 import type { Store } from '../../store.js'
 import { errorResponseOf } from '../response-codes.js'
-import { contentTypeFor } from '../guess-content-type.js'
 import type { FastPathResponse } from './fast-path-response.js'
 import type { Permit } from '../auth/request-access.js'
 import type { PutOptions } from '../../engine/blob/put-rules.js'
 import { matchesMac, requireFit } from '../auth/body-mac.js'
+import { admitPut, hasRoomFor, putSmall } from './plain-put.js'
 import type { StoreRequest } from './store-request.js'
 
 export type UploadPermit = Pick<Permit, 'checksum' | 'seal'>
@@ -58,44 +57,18 @@ export class FastPathUploads {
   ): boolean {
     const name = request.nameText()
     if (name === undefined) return false
-    const { missingBytes, bodyStart, contentType, own } = request
-    const { fences } = this.#context.store
-    fences.learn(own?.fence)
-    const put = {
-      contentType: contentTypeFor(name, contentType),
-      headers: own?.attributes,
-      version: own?.version,
-      checksum: permit.checksum,
-      checkFence: fences.checkOf(own?.fence, own?.version),
-    }
+    const { store } = this.#context
+    const { missingBytes, bodyStart } = request
+    const put = admitPut(store, name, request, permit.checksum)
     if (missingBytes === 0) {
       if (!matchesMac(bytes.subarray(bodyStart), permit.seal)) return false
       const whole = this.#copy(bytes)
       this.#context.begin(connection)
-      const stored = this.#putSmall(name, whole.subarray(bodyStart), put)
+      const stored = putSmall(store, name, whole.subarray(bodyStart), put)
       void this.#respond(connection, { name, request: whole, put, stored })
       return true
     }
     return this.#receive(connection, request, { name, bytes, seal: permit.seal, put })
-  }
-
-  /** Uses the write path of batches, which has fewer waits than Store.put(). */
-  #putSmall(name: string, data: Buffer, options: PutOptions): Promise<Stored> {
-    const { store } = this.#context
-    const release = store.batches.writes.tryBegin(data.length)
-    if (release === undefined) return store.put(name, data, options)
-    return new Promise((resolve, reject) => {
-      const onPut: PutListener = (error, result) => {
-        release()
-        if (result === undefined) reject(error instanceof Error ? error : new Error(String(error)))
-        else resolve(result)
-      }
-      try {
-        store.batches.writes.put(name, data, options, onPut)
-      } catch (error) {
-        onPut(error, undefined)
-      }
-    })
   }
 
   /** Returns memory that begins with `bytes`. */
@@ -114,12 +87,9 @@ export class FastPathUploads {
     const { store, bodies } = this.#context
     const { socket } = connection
     const { readInto } = connection.reading
-    const uploads = store.bodies.budget
     const client = clientOfAddress(socket.remoteAddress)
     const isLarge = bodyBytes > wholeChecksumBytesMax
-    const hasRoom = isLarge ? uploads.isPlenty(bodyBytes, client) : uploads.isFree(bodyBytes, client)
-    // In node:http an upload can wait for memory, or go through a file.
-    if (readInto === undefined || bodyBytes > heldBytesMax || !hasRoom) return false
+    if (readInto === undefined || !hasRoomFor(store, bodyBytes, client)) return false
     const whole = this.#copy(bytes, bodyStart + bodyBytes)
     const sums = new BodySums()
     const check = seal && new MacCheck(seal)

@@ -1,0 +1,165 @@
+// Serves direct batches and plain PUTs whose body is in memory, as the fast path does. The body is copied into a reused buffer: a write
+// may outlive its call, and the caller then reuses its memory.
+import {
+  batchBytesMax,
+  batchHeadTarget,
+  batchTarget,
+  formatChecksum,
+  headerLines,
+  metadataHeader,
+} from '@backpack/protocol'
+import type { DirectCall } from '@backpack/store-client'
+import { ReusedBuffers } from '@backpack/system'
+import { setImmediate as nextTurn } from 'node:timers/promises'
+import { formatEtag } from '../../engine/blob/blob-info.js'
+import type { Stored } from '../../engine/blob/blob-writer.js'
+import { BodySums } from '../../engine/blob/incoming/body-sums.js'
+import { SummedBody } from '../../engine/blob/incoming/receive-body.js'
+import type { PutOptions } from '../../engine/blob/put-rules.js'
+import { detailsChecksum, wholeChecksumBytesMax } from '../../engine/volume/needle-format.js'
+import { StoreError } from '../../errors.js'
+import type { Permit } from '../auth/request-access.js'
+import { type AdmittedBatch, admitBatch, type BatchContext, serveBatch } from '../batch/serve-batch.js'
+import { admitPut, hasRoomFor, putSmall } from '../fast-path/plain-put.js'
+import { type StoreHeaders, storeHeaders } from '../fast-path/store-request.js'
+import { errorResponseOf } from '../response-codes.js'
+import { directClient } from './call-streams.js'
+import { ordinaryNameIn, type Respond } from './direct-reads.js'
+
+export interface DirectWritesContext extends BatchContext {
+  readonly route: (call: DirectCall) => void
+  readonly respond: Respond
+}
+
+const noRawHeaders: readonly string[] = []
+
+export class DirectWrites {
+  readonly #context: DirectWritesContext
+  readonly #buffers = new ReusedBuffers({ freeMax: 32 })
+
+  constructor(context: DirectWritesContext) {
+    this.#context = context
+  }
+
+  /** Returns false if the routes must take the call. */
+  take(call: DirectCall): boolean {
+    const { store } = this.#context
+    const { method, target, headers } = call
+    const pieces = call.body?.pieces
+    const isBatch = method === 'POST' && (target === batchTarget || target === batchHeadTarget)
+    const name = method === 'PUT' ? ordinaryNameIn(target) : undefined
+    if (pieces === undefined || (!isBatch && name === undefined) || store.lineage.isMisplaced) return false
+    const sizeBytes = pieces.reduce((sum, { length }) => sum + length, 0)
+    const own = sizeBytes > 0 && Number(headers['content-length']) === sizeBytes && ownHeadersIn(call)
+    const permit = own && this.#permitOf(call)
+    if (!own || !permit) return false
+    if (name !== undefined) {
+      if (!hasRoomFor(store, sizeBytes, directClient)) return false
+      const put = admitPut(store, name, { contentType: headers['content-type'] ?? '', own }, permit.checksum)
+      void this.#servePut(call, name, this.#buffers.take(sizeBytes), put)
+      return true
+    }
+    const { fence } = own
+    const release = sizeBytes > batchBytesMax ? undefined : admitBatch(store, fence, sizeBytes, directClient)
+    if (release === undefined) return false
+    const buffer = copyBody(call, this.#buffers.take(sizeBytes))
+    void this.#serveBatch(call, { target, permit, fence, buffer }, release)
+    return true
+  }
+
+  #permitOf(call: DirectCall): Permit | undefined {
+    const { method, target, headers } = call
+    try {
+      return this.#context.access.permit({ method, target, headers, rawHeaders: noRawHeaders, direct: call })
+    } catch {
+      return undefined
+    }
+  }
+
+  async #serveBatch(call: DirectCall, batch: AdmittedBatch, release: () => void): Promise<void> {
+    const done = () => {
+      release()
+      this.#buffers.giveBack(batch.buffer)
+    }
+    const response = await serveBatch(this.#context, batch, this.#buffers, done).catch((error: Error) => {
+      done()
+      this.#fail(call, error)
+    })
+    if (response === undefined) return
+    const { chunks, onTaken } = response
+    const body = chunks.length === 1 ? chunks[0] : Buffer.concat(chunks)
+    this.#context.respond(call, 200, { 'content-type': 'application/octet-stream' }, body)
+    onTaken?.()
+  }
+
+  async #servePut(call: DirectCall, name: string, buffer: Buffer, put: PutOptions): Promise<void> {
+    const { store, respond } = this.#context
+    let stored: Stored
+    try {
+      stored = await (buffer.length <= wholeChecksumBytesMax
+        ? putSmall(store, name, copyBody(call, buffer), put)
+        : store.put(name, () => copyLargeBody(call, buffer), {
+            ...put,
+            sizeBytes: buffer.length,
+            client: directClient,
+          }))
+    } catch (error) {
+      this.#fail(call, error as Error)
+      return
+    }
+    this.#buffers.giveBack(buffer)
+    const etag = formatEtag(stored.version, stored.checksum)
+    const headers: Record<string, string> = { etag, 'x-backpack-version': etag.slice(1, 17) }
+    if (put.headers !== undefined)
+      headers[metadataHeader.toLowerCase()] = formatChecksum(detailsChecksum(headerLines(put.headers), 0))
+    // If exactly this needle was already stored, the route responds. It finds the needle there again.
+    if (stored.created) respond(call, 201, headers)
+    else this.#context.route(call)
+  }
+
+  /** On a client error, the route responds. If the store failed, this responds, so that the write is not retried. */
+  #fail(call: DirectCall, thrown: Error): void {
+    const { log, route, respond } = this.#context
+    const { status, error, code } = errorResponseOf(thrown)
+    if (status < 500) {
+      route(call)
+      return
+    }
+    log.error({ err: thrown, method: call.method, target: call.target }, 'request failed')
+    respond(
+      call,
+      status,
+      { 'content-type': 'application/json' },
+      Buffer.from(JSON.stringify({ error, code })),
+    )
+  }
+}
+
+/** Undefined if the call has a header that the fast path does not accept. */
+function ownHeadersIn({ headers }: DirectCall): StoreHeaders | undefined {
+  const values = new Map<string, string>()
+  for (const name in headers) {
+    if (storeHeaders.withBody.has(name)) values.set(name, headers[name] as string)
+    else if (name !== 'content-length' && name !== 'content-type') return undefined
+  }
+  return storeHeaders.read(values)
+}
+
+function copyBody({ body }: DirectCall, buffer: Buffer): Buffer {
+  let at = 0
+  for (const piece of body?.pieces ?? []) at += piece.copy(buffer, at)
+  return buffer
+}
+
+/** Lets other requests run between the pieces. Throws ABORTED. */
+async function copyLargeBody(call: DirectCall, buffer: Buffer): Promise<SummedBody> {
+  const sums = new BodySums()
+  let at = 0
+  for (const piece of call.body?.pieces ?? []) {
+    if (at > 0) await nextTurn()
+    if (call.isOver) throw new StoreError('ABORTED', 'The client disconnected')
+    sums.add(buffer.subarray(at, (at += piece.copy(buffer, at))))
+    call.noteProgress(true)
+  }
+  return new SummedBody(buffer, sums.finish())
+}
