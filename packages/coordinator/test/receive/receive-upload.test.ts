@@ -115,6 +115,31 @@ async function codeOf(received: Promise<ReceivedBody>): Promise<string> {
   throw new Error('No ClusterError', { cause: error })
 }
 
+describe('a body above 1 MiB with its length', () => {
+  const body = patternBytes(mebibyte + 1)
+
+  test('stays in memory if it arrives quickly, and keeps that memory until it is released', async () => {
+    const it = await rig({ quickBodyMs: 600_000 })
+    const received = await it.send(body).received
+    const other = await it.send(Buffer.alloc(body.length)).received
+    expect([it.receiver.spoolFiles, it.receiver.memoryBytes]).toEqual([0, 2 * body.length])
+    expect((await bytesOf(received.body)).equals(body)).toBe(true)
+    for (const each of [received, received, other]) each.release()
+    await expectNothingLeft(it)
+  })
+
+  test('moves to a file when its client pauses', async () => {
+    const it = await rig({ quickBodyMs: 20 })
+    const sent = it.send(body.subarray(0, 100_000), { announce: body.length, end: false })
+    await until(() => it.receiver.spoolFiles === 1 && it.receiver.memoryBytes === 0, 'it has moved')
+    sent.client.end(body.subarray(100_000))
+    const received = await sent.received
+    expect((await bytesOf(received.body)).equals(body)).toBe(true)
+    received.release()
+    await expectNothingLeft(it)
+  })
+})
+
 describe.each([
   ['with its length', false],
   ['in chunks', true],
@@ -133,7 +158,7 @@ describe.each([
   })
 
   test('above 1 MiB goes to an unnamed file, and can be read several times at once', async () => {
-    const it = await rig()
+    const it = await rig({ quickBodyBytesMax: mebibyte })
     const body = patternBytes(mebibyte + 1)
     const received = await it.send(body, { chunked }).received
     expect(it.receiver.spoolFiles).toBe(1)

@@ -9,7 +9,7 @@ import { partXml } from './begin-upload.js'
 import { smallS3 } from './small-s3.js'
 
 const buckets = { photos: { wendy: 2 }, switched: { wendy: 2 } }
-const limits = { memoryBodyBytesMax: 1_000, blobBytesMax: 20_000, partBytesMin: 1 }
+const limits = { memoryBodyBytesMax: 1_000, quickBodyBytesMax: 1_000, blobBytesMax: 20_000, partBytesMin: 1 }
 const shared = sharedFixture(() => smallS3({ lists: true, nodesPerShard: [2], buckets, limits }))
 const etagOf = (bytes: string | Buffer) => `"${hash('md5', bytes)}"`
 const opaque = /^"[0-9a-f]{16}-[0-9a-f]{8}"$/

@@ -11,7 +11,7 @@ import { anonymous, replacing, type Sent, smallS3 } from './small-s3.js'
 import { sharedFixture } from '../helpers/shared-fixture.js'
 
 const unsigned = { 'x-amz-content-sha256': 'UNSIGNED-PAYLOAD' }
-const limits = { memoryBodyBytesMax: 100_000 }
+const limits = { memoryBodyBytesMax: 100_000, quickBodyBytesMax: 100_000 }
 const forms: Sent[] = [
   {},
   { headers: unsigned },
