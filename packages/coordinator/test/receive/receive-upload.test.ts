@@ -253,7 +253,7 @@ describe('a body passed to the library', () => {
 })
 
 test('of bodies that fit on the disk one by one, but not together, some are spooled and the others are refused', async () => {
-  const it = await rig({}, 10 * mebibyte)
+  const it = await rig({ quickBodyBytesMax: mebibyte }, 10 * mebibyte)
   const half = Buffer.alloc(1.5 * mebibyte)
   const sent = Array.from({ length: 6 }, () => it.send(half, { announce: 2 * half.length, end: false }))
   // The last 16 KiB of each may wait in memory.

@@ -9,6 +9,9 @@ import { finished } from 'node:stream/promises'
  */
 export type ChunkSink = (bytes: Buffer, resume: () => void, isReused: boolean) => boolean
 
+/** Copying this much costs less than pausing. A short response thus ends even if nobody reads it. */
+const copiedBytesMax = 16 * 1024
+
 export interface StreamedBodyOptions {
   readonly highWaterMark: number
   /** Called when the stream is first read. */
@@ -23,6 +26,7 @@ export class StreamedBody extends Readable {
   sink: ChunkSink | undefined
   readonly #onClose: StreamedBodyOptions['onClose']
   #onRead: (() => void) | undefined
+  #hasReader = false
 
   constructor({ highWaterMark, onStart, onClose }: StreamedBodyOptions) {
     super({ highWaterMark })
@@ -34,6 +38,13 @@ export class StreamedBody extends Readable {
 
   /** Adds the next bytes. End the body with push(null). */
   readonly add: ChunkSink = (bytes, resume, isReused) => {
+    // The reader may not need a copy, so the bytes stay where they are until it is known.
+    if (isReused && !this.#hasReader && bytes.length > copiedBytesMax) {
+      this.#onRead = () => {
+        if (this.add(bytes, resume, true)) resume()
+      }
+      return false
+    }
     const isNext = this.readableLength === 0 && this.readableFlowing === true && !this.destroyed
     if (isNext && this.sink !== undefined) return this.sink(bytes, resume, isReused)
     if (this.push(isReused ? Buffer.from(bytes) : bytes)) return true
@@ -43,6 +54,7 @@ export class StreamedBody extends Readable {
 
   override _read(): void {
     const onRead = this.#onRead
+    this.#hasReader = true
     this.#onRead = undefined
     onRead?.()
   }

@@ -4,9 +4,8 @@
 const largeBytes = 16 * 1024
 /** For all large chunks in one iteration of the event loop. Passing on this much takes about a quarter of a millisecond. */
 const roundBytesMax = 256 * 1024
-const resumedPerRound = 4
 
-const waiting: (() => void)[] = []
+const waiting: { readonly chunkBytes: number; readonly resume: () => void }[] = []
 let roundBytes = 0
 let isRoundCounted = false
 
@@ -16,7 +15,7 @@ export function yieldsAfter(chunkBytes: number, resume: () => void): boolean {
   roundBytes += chunkBytes
   countRound()
   if (roundBytes <= roundBytesMax) return false
-  waiting.push(resume)
+  waiting.push({ chunkBytes, resume })
   return true
 }
 
@@ -26,7 +25,11 @@ function countRound(): void {
   setImmediate(() => {
     isRoundCounted = false
     roundBytes = 0
-    for (const resume of waiting.splice(0, resumedPerRound)) resume()
+    // The next chunk of a response is probably as large as its last one.
+    let count = 0
+    for (let bytes = 0; bytes < roundBytesMax && count < waiting.length; count++)
+      bytes += waiting[count]?.chunkBytes ?? 0
+    for (const { resume } of waiting.splice(0, count)) resume()
     if (waiting.length > 0) countRound()
   })
 }

@@ -7,13 +7,10 @@ import type { RequestController, TransportHandler, TransportRequest } from './tr
 /** This many bytes may be written in front of a response chunk, without copying the chunk. */
 const headRoomBytes = 4096
 const readBytes = 64 * 1024
-/** Per read of a body that has its own buffer. More would keep the other connections waiting. */
-const ownReadBytes = 512 * 1024
-
-/** Per read of a large body that is passed on in chunks. The kernel's work for a read and a write hardly depends on their size. */
-const lentReadBytes = 256 * 1024
+/** Per read of a large body, into the handler's buffer or a lent one. More would keep the other connections waiting. */
+const largeReadBytes = 512 * 1024
 /** Slow clients may hold all of these buffers. Further responses then use that of their connection. */
-const lentMax = 64
+const lentMax = 32
 const freeToLend: Buffer[] = []
 let lentCount = 0
 
@@ -162,14 +159,14 @@ export class SocketConnection {
     const body = this.#body
     if (body === undefined) return (this.#lend() ?? this.#memory).subarray(headRoomBytes)
     const at = body.length - (this.#missingBytes ?? 0)
-    return body.subarray(at, at + ownReadBytes)
+    return body.subarray(at, at + largeReadBytes)
   }
 
   #lend(): Buffer | undefined {
     const missingBytes = this.#request === undefined ? 0 : (this.#missingBytes ?? 0)
     if (this.#lent === undefined && missingBytes > readBytes && lentCount < lentMax) {
       lentCount++
-      this.#lent = freeToLend.pop() ?? Buffer.allocUnsafeSlow(headRoomBytes + lentReadBytes)
+      this.#lent = freeToLend.pop() ?? Buffer.allocUnsafeSlow(headRoomBytes + largeReadBytes)
     }
     // What follows the body must not be read into a buffer that another connection has by then.
     return missingBytes > 0 ? this.#lent : undefined
