@@ -1,3 +1,4 @@
+import { silentLog } from '@backpack/system'
 import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { execFile } from 'node:child_process'
@@ -23,6 +24,19 @@ test('without options it lists at once, and stores, resizes and deletes a photo'
   expect(await sharp(await resized.arrayBuffer()).metadata()).toMatchObject({ width: 400, height: 300 })
   expect(await status('DELETE', `/${bucket}/cat.jpg`)).toBe(204)
   expect(await keys(bucket)).toEqual([])
+})
+
+test('it calls its store directly', async () => {
+  const requests: { target?: string; lane?: string }[] = []
+  const debug = (fields: object) => void requests.push(fields)
+  const log = { ...silentLog, debug, isLevelEnabled: () => true }
+  const { bucket, keys, status, get } = await started({ log })
+  requests.length = 0
+  expect(await status('PUT', `/${bucket}/a`, 'meow')).toBe(200)
+  expect([await get(`/${bucket}/a`), await keys(bucket)]).toEqual(['meow', ['a']])
+  expect(await status('DELETE', `/${bucket}/a`)).toBe(204)
+  expect(requests.length).toBeGreaterThan(3)
+  expect(requests.filter(({ lane }) => lane !== 'direct')).toEqual([])
 })
 
 test('it rejects an image parameter that is not implemented, unless it is told to name it only', async () => {
