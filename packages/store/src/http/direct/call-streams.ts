@@ -6,7 +6,6 @@ import type { HttpLimits } from '../http-limits.js'
 
 /** The client whose share of the upload memory a call uses. A local coordinator has the same one on the port. */
 export const directClient = '127.0.0.1'
-const largeChunkBytes = 128 * 1024
 const socket = { remoteAddress: directClient, destroyed: false }
 
 export class CallRequest extends Readable {
@@ -66,7 +65,6 @@ export class CallResponse extends Writable {
   readonly #limits: HttpLimits
   readonly #headers: Record<string, string | string[]> = {}
   #stalled: NodeJS.Timeout | undefined
-  #hasBegun = false
   #isFinishing = false
 
   constructor(call: DirectCall, limits: HttpLimits) {
@@ -112,13 +110,6 @@ export class CallResponse extends Writable {
 
   override _write(bytes: Buffer, _encoding: string, done: () => void): void {
     if (!this.headersSent) this.writeHead(this.statusCode)
-    // The caller needs a turn to connect the body to its client. It would copy an earlier chunk into new memory.
-    if (this.#hasBegun || bytes.length < largeChunkBytes) this.#pass(bytes, done)
-    else setImmediate(() => this.#pass(bytes, done))
-    this.#hasBegun = true
-  }
-
-  #pass(bytes: Buffer, done: () => void): void {
     const onTaken = () => {
       clearTimeout(this.#stalled)
       done()
