@@ -7,6 +7,7 @@ import { parseArgs } from 'node:util'
 import { sayError } from '../setup/console.mjs'
 import { ensurePrograms } from '../setup/programs.mjs'
 import { SetupError } from '../setup/setup-error.mjs'
+import { describeUse, ensureRoom, watchRoom } from './room.mjs'
 import { Scope } from './scope.mjs'
 import { blobBytes, makeBodyPool } from './store/blobs.mjs'
 import { machineFacts } from './store/measure/machine-facts.mjs'
@@ -15,6 +16,7 @@ import { formatTable } from './store/report/table.mjs'
 import { killChildren } from './store/servers/child.mjs'
 /** @import { Bench, Flags, Say } from './types.js' */
 
+const usualNeeds = { memoryBytes: 1.5e9, diskBytes: 1e9 }
 const commonUsage = `
   --profile         print where the CPU time of each run went; needs perf, and slows the runs
   --json            print JSON with every run instead of the table`
@@ -53,6 +55,8 @@ async function run(bench, scope) {
   if (programs.includes('vmtouch')) await ensurePrograms(['vmtouch']).catch(sayError)
   const work = resolve(directory ?? scope.directory(mkdtempSync(join(tmpdir(), 'backpack-bench-'))))
   mkdirSync(work, { recursive: true })
+  ensureRoom(work, bench.needs?.(options) ?? usualNeeds)
+  const endWatch = watchRoom(work)
   scope.defer(killChildren)
   const session = { work, say, pool: makeBodyPool() }
   const system = /** @type {System} */ (await bench.startSystem?.(session, scope))
@@ -61,9 +65,11 @@ async function run(bench, scope) {
   for (const [name, value] of Object.entries({ ...facts, ...(settings ?? options), blobBytes }))
     say(`${name}: ${value}`)
   const report = await bench.measure({ ...options, ...session, system })
+  const used = await endWatch()
   const given = settings === undefined ? { options } : { settings }
-  if (options.json) console.log(JSON.stringify({ facts, ...given, ...report }, undefined, 2))
+  if (options.json) console.log(JSON.stringify({ facts, ...given, ...report, used }, undefined, 2))
   else say(`\n${formatTable(report.lines)}\n\n${bench.footnote}`)
+  say(describeUse(used))
   if (report.failures?.length) process.exitCode = 1
 }
 

@@ -27,13 +27,19 @@ export type Line = Heading & {
   notes: string[]
 }
 export type Report = { lines: Line[]; failures?: { key: string; reason: string }[] }
+export type Room = { memoryBytes: number; diskBytes: number }
 /** `work` is a directory on disk, and `pool` has the bodies of the blobs. */
 export type Session = { work: string; pool: Pool; say: Say }
 /** `seconds` is the length of one run, and `earlier` is another checkout to compare with. */
 export type Context = Session & { blobs: number; runs: number; seconds: number; earlier?: string | undefined }
+/** `uploads` is the most that one run stores, so that a faster server does not need more disk space. */
+export type UploadContext = Context & { uploads: number }
 export type ClusterContext = Context & { connections: number }
-export type Measure = (context: Context & { names: number }, scope: Scope) => Promise<Line[]>
-export type MeasureCluster = (context: ClusterContext & { refill: number }, scope: Scope) => Promise<Line[]>
+export type Measure = (context: UploadContext & { names: number }, scope: Scope) => Promise<Line[]>
+export type MeasureCluster = (
+  context: ClusterContext & UploadContext & { refill: number },
+  scope: Scope,
+) => Promise<Line[]>
 
 export interface Bench<Options, System> {
   usage: string
@@ -43,6 +49,8 @@ export interface Bench<Options, System> {
   /** Throws with a message for the user. */
   parse(values: Flags): Options
   programs(options: Options): ProgramName[]
+  /** The most that it will use. It does not start on a machine that has less free. */
+  needs?(options: Options): Room
   /** What is reported instead of the options. */
   settings?(options: Options): object
   startSystem?(session: Session, scope: Scope): Promise<System>

@@ -5,10 +5,10 @@ import { wholeNumber } from '../run-bench.mjs'
 export const loadOptions = (name, ownUsage = '') => ({
   usage: `Usage: npm run ${name} -- [options]${ownUsage}
   --blobs N         blobs that are read, 20 KB each (20000)
-  --runs N          rounds; a figure is the median over them (5)
-  --seconds N       length of one run (8)
+  --runs N          rounds; a figure is the median over them (3)
+  --seconds N       length of one run (3)
   --connections N   of the load generator (32)`,
-  flags: { blobs: '20000', runs: '5', seconds: '8', connections: '32' },
+  flags: { blobs: '20000', runs: '3', seconds: '3', connections: '32' },
   parse: (/** @type {import('../types.js').Flags} */ values) => ({
     blobs: wholeNumber(values, 'blobs', 1_000, 900_000),
     runs: wholeNumber(values, 'runs', 1, 40),

@@ -12,7 +12,7 @@ import { required, sum } from '../lists.mjs'
 const readyMs = 180_000
 /** Replicators slow down after a minute without tasks, and V8 gives memory back about as late. */
 const calmingMs = 120_000
-const watchedMs = 120_000
+const watchedMs = 60_000
 /** What the command line of each kind of daemon has. */
 const kinds = {
   stores: /backpack\.cjs/,

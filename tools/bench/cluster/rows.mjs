@@ -10,7 +10,7 @@ import { compare, cpu, speed } from '../store/report/row.mjs'
 import { shardId, startSystem, watchCopies } from './system.mjs'
 /** @import { Goal, Heading, MeasureCluster, Runs } from '../types.js' */
 
-const large = { photoBytes: 2_000_000, count: 150, readsEach: 3, connections: 8 }
+export const large = { photoBytes: 2_000_000, count: 150, readsEach: 3, connections: 8 }
 const others = /** @type {const} */ ([
   ['earlier', 'the other checkout'],
   ['direct', 'straight to one store'],
@@ -19,7 +19,7 @@ const others = /** @type {const} */ ([
 
 /** @type {MeasureCluster} */
 export async function measurePuts(context, scope) {
-  const { connections, seconds, runs } = context
+  const { connections, seconds, runs, uploads } = context
   const poolPath = writePool(context)
   let started = 0
   const measured = await interleave(await startSystem(context, scope), { runs, warmUp: true }, (server) => {
@@ -28,7 +28,7 @@ export async function measurePuts(context, scope) {
     const prepare = async () => {
       syncDisks()
       untilCopied = await watchCopies(server)
-      return [++started * runStride, poolPath, blobBytes]
+      return [++started * runStride, poolPath, blobBytes, uploads]
     }
     const finish = (/** @type {number} */ requests) => untilCopied(requests)
     return measureLoad(context, server, { script: 'wrk-put.lua', connections, seconds, prepare, finish })

@@ -2,7 +2,8 @@
 // with those through the coordinator's listener of 2013. Both are in one process. ZooKeeper, Redis and the replicator are real
 // and at work.
 import { loadOptions } from '../cluster/options.mjs'
-import { runBench } from '../run-bench.mjs'
+import { runBench, wholeNumber } from '../run-bench.mjs'
+import { blobBytes, runStride } from '../store/blobs.mjs'
 import { measureGets, measurePuts } from './rows.mjs'
 import { startSystem } from './system.mjs'
 
@@ -11,9 +12,20 @@ Medians over the runs; ratio: median of the ratios of each round (A B C A B C â€
 CPU is user and system time of the coordinator's process by /proc, divided by requests; each blob has 20 KB. The stores leave it
 to the system when to sync (--durability os): the disk is not what is measured.`
 
+const ownUsage = `
+  --uploads N       the most that one run stores (6000)`
+const { usage, flags, parse } = loadOptions('bench:gateway', ownUsage)
+
 await runBench({
-  ...loadOptions('bench:gateway'),
+  usage,
   footnote,
+  flags: { ...flags, uploads: '6000' },
+  parse: (values) => ({ ...parse(values), uploads: wholeNumber(values, 'uploads', 1_000, runStride - 1) }),
+  // What is read lies on four stores, and twice in the bucket. Four kinds of uploads have two copies each.
+  needs: ({ blobs, uploads, runs }) => ({
+    memoryBytes: 1.5e9,
+    diskBytes: 1e9 + (6 * blobs + 8 * (runs + 1) * uploads) * blobBytes,
+  }),
   programs: () => ['wrk', 'redis', 'zookeeper'],
   startSystem,
   measure: async (context) => ({ lines: [...(await measureGets(context)), ...(await measurePuts(context))] }),

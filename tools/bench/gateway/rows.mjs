@@ -4,18 +4,16 @@ import { blobBytes, runStride, writePool } from '../store/blobs.mjs'
 import { fillOverHttp, readOverHttp } from '../store/load/fill.mjs'
 import { interleave } from '../store/measure/interleave.mjs'
 import { syncDisks } from '../store/measure/memory.mjs'
-import { measureLoad } from '../store/measure/run-load.mjs'
+import { measureLoad, noWait } from '../store/measure/run-load.mjs'
 import { compare, cpu, speed } from '../store/report/row.mjs'
 import { fillBucket, s3LinesOf } from './s3-targets.mjs'
 import { lineOf, writeTargets } from './targets.mjs'
 import { range } from '../lists.mjs'
-/** @import { ClusterContext, Goal, Runs } from '../types.js' */
+/** @import { ClusterContext, Goal, Runs, UploadContext } from '../types.js' */
 
 const goals = { get: { most: 1.4 }, put: { most: 1.2 }, s3: { most: 1.5 } }
-/** More than any contender reaches, because each name is uploaded only once. */
-const uploadsPerSecondMax = 10_000
 
-/** @typedef {ClusterContext & { system: Awaited<ReturnType<typeof import('./system.mjs').startSystem>> }} Context */
+/** @typedef {ClusterContext & UploadContext & { system: Awaited<ReturnType<typeof import('./system.mjs').startSystem>> }} Context */
 
 /** @param {Context} context */
 export async function measureGets(context) {
@@ -42,7 +40,7 @@ export async function measureGets(context) {
     ({ server, line }, round) => {
       writeTargets(targets, { line, count: blobs })
       const args = [targets, 'GET', 'random', round + 1, '-', 0]
-      const load = { connections, seconds, args, bytesPerAnswerMin: blobBytes }
+      const load = { connections, seconds, args, bytesPerAnswerMin: blobBytes, settle: noWait }
       return measureLoad(context, server, { script: 'wrk-targets.lua', ...load })
     },
   )
@@ -57,7 +55,7 @@ export async function measureGets(context) {
 
 /** @param {Context} context */
 export async function measurePuts(context) {
-  const { system, say, work, pool, connections, seconds } = context
+  const { system, say, work, pool, connections, seconds, uploads } = context
   say('\n• PUT')
   const bodies = writePool(context)
   const targets = join(work, 'put')
@@ -67,12 +65,11 @@ export async function measurePuts(context) {
     link: { server: system.gateway, line: lineOf.linkPut },
     header: { server: system.gateway, line: lineOf.headerPut },
     s3Header: { server: system.s3, line: s3.headerPut },
-    s3Link: { server: system.s3, line: s3.linkPut },
   }
   let started = 0
   const runs = await interleave(contenders, { runs: context.runs, warmUp: true }, ({ server, line }) => {
     const prepare = async () => {
-      writeTargets(targets, { line, first: ++started * runStride, count: seconds * uploadsPerSecondMax })
+      writeTargets(targets, { line, first: ++started * runStride, count: uploads })
       await system.untilDrained()
       syncDisks()
       return [targets, 'PUT', 'once', started, bodies, blobBytes]
@@ -83,7 +80,6 @@ export async function measurePuts(context) {
     ...compareBoth('/upload by a signed link', runs.link, runs.plain, goals.put),
     ...compareBoth('/upload signed by a header', runs.header, runs.plain, goals.put),
     ...compareBoth('S3 PUT with a signed body', runs.s3Header, runs.plain, goals.s3),
-    ...compareBoth('S3 PUT by a signed link', runs.s3Link, runs.plain, goals.s3),
   ]
 }
 

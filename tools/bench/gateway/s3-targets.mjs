@@ -26,16 +26,15 @@ export function s3LinesOf(port, pool) {
     // wrk-targets.lua begins with the second body.
     headerPut: (number, line) =>
       withHeaders(host, `PUT ${pathOf(number)}?x-id=PutObject`, required(sums[(line + 1) % sums.length])),
-    linkPut: (number) => presign({ port, method: 'PUT', path: pathOf(number) }),
   })
 }
 
 /** @param {Blobs & { pool: Pool }} blobs */
 export function fillBucket({ port, pool, count }) {
-  const { linkPut } = s3LinesOf(port, pool)
   return inParallel(32, range(count), async (number) => {
     const body = required(pool[number % pool.length])
-    const answer = await fetch(`http://127.0.0.1:${port}${linkPut(number)}`, { method: 'PUT', body })
+    const link = presign({ port, method: 'PUT', path: pathOf(number) })
+    const answer = await fetch(`http://127.0.0.1:${port}${link}`, { method: 'PUT', body })
     if (!answer.ok) throw new Error(`PutObject answered ${await answer.text()}`)
   })
 }

@@ -1,13 +1,13 @@
 // `npm run bench:rivals`: compares Backpack with SeaweedFS and Garage through S3, with presigned links.
 import { setTimeout as delay } from 'node:timers/promises'
-import { required } from '../lists.mjs'
+import { required, sum } from '../lists.mjs'
 import { rowOptions, runBench, wholeNumber } from '../run-bench.mjs'
 import { withScope } from '../scope.mjs'
 import { readCpu } from '../store/measure/process-cpu.mjs'
 import { kinds, startContenders } from './contenders.mjs'
 import { linesOf } from './lines.mjs'
 import { pageKeys } from './loads.mjs'
-import { rowMeter, rows, stageOf, takesPart } from './rows.mjs'
+import { bytesStoredMax, rowMeter, rows, stageOf, takesPart } from './rows.mjs'
 /** @import { Contender } from './contenders.mjs' */
 
 const idleMs = 2_000
@@ -52,15 +52,27 @@ await runBench({
     }
   },
   programs: ({ contenders }) => ['wrk', ...contenders.flatMap((key) => required(kinds[key]).programs)],
+  needs(options) {
+    const all = options.contenders.map((key) => required(kinds[key]))
+    const running = [...all, ...all.filter(({ role }) => role === 'ours' && options.earlier !== undefined)]
+    const stageBytes = stagesOf(options).map((own) =>
+      sum(
+        own.map(
+          ({ row }) =>
+            bytesStoredMax(row, options.runs) *
+            sum(running.filter((kind) => takesPart(kind, row)).map(({ copies }) => copies)),
+        ),
+      ),
+    )
+    return {
+      memoryBytes: sum(running.map(({ memoryBytes }) => memoryBytes)),
+      diskBytes: 0.5e9 + Math.max(...stageBytes),
+    }
+  },
   async measure(context) {
-    const chosen = context.only.map((key) => {
-      const row = required(rows[key])
-      return { key, row: row.mode === 'list' ? { ...row, count: context.names } : row }
-    })
     /** @type {import('../types.js').Line[]} */
     const lines = []
-    for (const stage of new Set(chosen.map(({ row }) => stageOf(row)))) {
-      const own = chosen.filter(({ row }) => stageOf(row) === stage)
+    for (const own of stagesOf(context)) {
       const needed = Object.entries(kinds).filter(
         ([key, kind]) => context.contenders.includes(key) && own.some(({ row }) => takesPart(kind, row)),
       )
@@ -76,6 +88,16 @@ await runBench({
     return { lines: context.only.flatMap((key) => lines.filter((line) => line.key === key)) }
   },
 })
+
+/** The chosen rows, grouped by the servers that they share. @param {{ only: string[], names: number }} options */
+function stagesOf({ only, names }) {
+  const chosen = only.map((key) => {
+    const row = required(rows[key])
+    return { key, row: row.mode === 'list' ? { ...row, count: names } : row }
+  })
+  const stages = new Set(chosen.map(({ row }) => stageOf(row)))
+  return [...stages].map((stage) => chosen.filter(({ row }) => stageOf(row) === stage))
+}
 
 /** What the contenders take from the one that is measured. @param {Contender[]} contenders */
 async function idleShares(contenders) {

@@ -1,5 +1,7 @@
 // The rows, and how one is measured: fill, warm up, then the contenders in turns.
+import { spawnSync } from 'node:child_process'
 import { setTimeout as delay } from 'node:timers/promises'
+import { required, sum } from '../lists.mjs'
 import { blobBytes } from '../store/blobs.mjs'
 import { runWrk, wrkFaultReason } from '../store/load/wrk.mjs'
 import { interleave } from '../store/measure/interleave.mjs'
@@ -49,9 +51,16 @@ export const rows = {
 /** Rows with the same value share their servers. Uploads are removed with them, which bounds the disk space. @param {Row} row */
 export const stageOf = (row) => (row.mode === 'put' ? row.folder : 'reads')
 
+/** In one copy. @param {Row} row @param {number} runs */
+export const bytesStoredMax = ({ mode, bytes, count, warmUp }, runs) =>
+  bytes * (mode === 'put' ? warmUp + runs * count : count)
+
 /** The rivals are compiled ahead of time, and only need their caches and connections. */
 const warmUpSecondsMax = { ours: 15, bare: 15, rival: 1 }
 const fillSecondsMax = 300
+const commandMs = 60_000
+/** A store writes its index up to a second after an upload. */
+const indexDelayMs = 1_100
 const quiet = { windowMs: 100, cpuUsMax: 10_000, windowsMax: 50 }
 
 /** Returns a function that measures a row on these servers. @param {Context} context @param {Record<string, Contender>} all */
@@ -106,7 +115,8 @@ export function rowMeter(context, all) {
     const measured = await measureLoad(context, contender, {
       ...load,
       prepare,
-      settle: () => untilQuiet(contender),
+      settle: () =>
+        untilQuiet(contender, row.folder === put.folder && contender.role !== 'rival' ? indexDelayMs : 0),
     })
     const programs = Object.entries(readCpuByProgram(contender.pids))
       .map(([name, us]) => ({ name, cpuUs: Math.round((us - (before[name] ?? 0)) / measured.requests) }))
@@ -126,9 +136,15 @@ export function rowMeter(context, all) {
       syncDisks()
     }
     prepared.add(row.folder)
-    return interleave(Object.fromEntries(entries), { runs }, (contender, round) =>
+    const measured = await interleave(Object.fromEntries(entries), { runs }, (contender, round) =>
       measureRun(contender, row, round),
     )
+    for (const [key, contender] of entries) {
+      const objects =
+        row.mode === 'put' ? sum(required(measured[key]).map(({ requests }) => requests)) : row.count
+      checkCopies(contender, objects * row.bytes)
+    }
+    return measured
   }
 }
 
@@ -143,8 +159,18 @@ async function run({ port, label }, load) {
   return result.requests
 }
 
+/** Throws if the contender's files are too small to hold all copies. @param {Contender} contender @param {number} bytes of one */
+function checkCopies({ folder, copies, label }, bytes) {
+  const options = /** @type {const} */ ({ encoding: 'utf8', timeout: commandMs })
+  // The exit code is ignored, because files may vanish meanwhile.
+  const usedBytes = Number.parseInt(spawnSync('du', ['-sk', folder], options).stdout, 10) * 1024
+  if (!(usedBytes >= copies * bytes))
+    throw new Error(`${label} holds ${usedBytes} bytes, less than ${copies} copies of ${bytes}`)
+}
+
 /** Waits for the work that follows the responses, such as copies and indexes. @param {Contender} contender */
-async function untilQuiet({ pids }) {
+async function untilQuiet({ pids }, delayMs = 0) {
+  await delay(delayMs)
   for (let window = 0; window < quiet.windowsMax; window++) {
     const beforeUs = readCpu(pids).totalUs
     await delay(quiet.windowMs)

@@ -3,7 +3,7 @@ import { SetupError } from '../../setup/setup-error.mjs'
 import { required } from '../lists.mjs'
 import { rowOptions, runBench, wholeNumber } from '../run-bench.mjs'
 import { withScope } from '../scope.mjs'
-import { blobBytes } from './blobs.mjs'
+import { blobBytes, runStride } from './blobs.mjs'
 import { fileSystemType } from './measure/machine-facts.mjs'
 import { measureRedis } from './redis-bytes.mjs'
 import { formatTable } from './report/table.mjs'
@@ -24,7 +24,7 @@ import { measureTable } from './rows/table-memory.mjs'
 const rows = {
   hot: { measure: measureHotGets, programs: ['wrk', 'nginx', 'vmtouch'] },
   original: { measure: measureAgainstOriginal, programs: ['wrk', 'redis', 'vmtouch'] },
-  cold: { measure: measureColdGets, programs: ['wrk', 'nginx'] },
+  cold: { measure: measureColdGets, programs: ['wrk', 'nginx', 'vmtouch'] },
   mixed: { measure: measureMixed, programs: ['vmtouch'] },
   put: { measure: measureUnsyncedPuts, programs: ['wrk', 'nginx'] },
   sync: { measure: measureGroupCommit, programs: ['wrk'] },
@@ -42,19 +42,21 @@ const rows = {
 }
 const defaults = {
   only: Object.keys(rows).join(','),
-  blobs: '200000',
-  names: '20000000',
-  runs: '5',
-  seconds: '8',
+  blobs: '40000',
+  uploads: '20000',
+  names: '2000000',
+  runs: '3',
+  seconds: '1',
 }
 
 await runBench({
   usage: `Usage: npm run bench:store -- [options]
   --only ROWS       some rows only, such as hot,cold,put (all: ${defaults.only})
-  --blobs N         blobs per system, 20 KB each (200000)
-  --names N         in the store whose names are listed (20000000)
-  --runs N          rounds; a figure is the median over them (5)
-  --seconds N       length of one run (8)
+  --blobs N         blobs per system, 20 KB each (${defaults.blobs})
+  --uploads N       the most that one run stores (${defaults.uploads})
+  --names N         in the store whose names are listed (${defaults.names})
+  --runs N          rounds; a figure is the median over them (${defaults.runs})
+  --seconds N       length of one run (${defaults.seconds})
   --directory DIR   work here and keep the data for the next time (a temporary directory, removed at the end)
   --earlier DIR     compare the rows earlier and open with the store in this checkout, which must be built`,
   footnote: `ours, theirs: medians over the runs; ratio: median of the ratios of each round (A B A B …), ours / theirs.
@@ -63,12 +65,21 @@ CPU is user and system time of the server's processes from /proc, divided by req
   parse: (values) => ({
     ...rowOptions(values, rows),
     blobs: wholeNumber(values, 'blobs', 2_000, 9_999_999),
+    uploads: wholeNumber(values, 'uploads', 1_000, runStride - 1),
     names: wholeNumber(values, 'names', 10_000, 99_999_999),
     runs: wholeNumber(values, 'runs', 1, 40),
     seconds: wholeNumber(values, 'seconds', 1, 60),
   }),
   programs: ({ only }) => [...new Set(only.flatMap((key) => required(rows[key]).programs ?? []))],
-  settings: ({ blobs, names, runs, seconds }) => ({ blobs, blobBytes, names, runs, seconds }),
+  needs: (options) => needsOf(options),
+  settings: ({ blobs, uploads, names, runs, seconds }) => ({
+    blobs,
+    blobBytes,
+    uploads,
+    names,
+    runs,
+    seconds,
+  }),
   async startSystem({ work }) {
     if (fileSystemType(work) !== 'tmpfs') return
     const advice = 'Name a folder on a disk with --directory.'
@@ -92,3 +103,19 @@ CPU is user and system time of the server's processes from /proc, divided by req
     return { lines, failures }
   },
 })
+
+/**
+ * Data sets stay until the end, uploads only for their row. Two data sets at most are locked in memory at a time.
+ * @param {{ only: string[] } & Record<'blobs' | 'uploads' | 'names' | 'runs', number>} options
+ */
+function needsOf({ only, blobs, uploads, names, runs }) {
+  const uses = (/** @type {string[]} */ ...keys) => Number(keys.some((key) => only.includes(key)))
+  const dataSets = uses('hot', 'original', 'cold', 'mixed', 'scan') + uses('hot', 'cold') + uses('original')
+  const locked = Math.max(2 * uses('hot', 'original'), uses('mixed', 'scan'))
+  const uploaded = uses('put', 'sync', 'names-put') * 2 * (runs + 1) * uploads
+  const [otherBytes, bytesPerName] = [1.5e9, 200]
+  return {
+    memoryBytes: otherBytes + locked * blobs * blobBytes,
+    diskBytes: otherBytes + (dataSets * blobs + uploaded) * blobBytes + uses('names') * names * bytesPerName,
+  }
+}

@@ -1,35 +1,30 @@
 -- Requests for the targets of a file, a line for each. Checks every response, and ends only when all requests are answered, so
--- that no server has worked for a request that does not count. It runs in one thread.
+-- that no server has worked for a request that does not count.
 -- Arguments: host, nothing, file, mode, seed, requests at most, seconds at most, bytes of a body, keys in a listing.
 -- mode "get": any line, again and again; the response has these bytes. mode "list": the same, and it has these keys.
 -- mode "put": each line once, in their order. No two bodies of different seeds or lines are equal, because some servers store
 -- equal blocks only once.
+dofile(debug.getinfo(1, "S").source:match("^@(.*/)") .. "wrk-shared.lua")
+
 local ffi = require("ffi")
 ffi.cdef [[
   typedef struct { long seconds; long nanoseconds; } timespec;
   int clock_gettime(int clock, timespec *time);
-  int getpid(void);
-  int kill(int pid, int signal);
 ]]
-local CLOCK_MONOTONIC, SIGINT = 1, 2
+local CLOCK_MONOTONIC = 1
 local stamp_bytes = 16
 local time = ffi.new("timespec")
 local heads, sent, answered = {}, -1, 0
-local only_thread, mode, seed, requests_max, seconds, bytes, keys, middle, ends_at
+local mode, seed, requests_max, seconds, bytes, keys, middle, ends_at
 
 local function now()
   ffi.C.clock_gettime(CLOCK_MONOTONIC, time)
   return tonumber(time.seconds) + tonumber(time.nanoseconds) / 1e9
 end
 
-function setup(thread)
-  only_thread = thread
-end
-
 function init(args)
   mode, seed, requests_max = args[4], tonumber(args[5]), tonumber(args[6])
   seconds, bytes, keys = tonumber(args[7]), tonumber(args[8]), tonumber(args[9])
-  wrong = 0
   local method, length = "GET", ""
   if mode == "put" then
     method, length = "PUT", string.format("Content-Type: image/jpeg\r\nContent-Length: %d\r\n", bytes)
@@ -68,17 +63,5 @@ function response(status, _, body)
     wrong = wrong + 1
   end
   answered = answered + 1
-  if answered == sent and is_over() then
-    wrk.thread:stop()
-    -- Wakes the main thread of wrk, which sleeps for the whole duration.
-    ffi.C.kill(ffi.C.getpid(), SIGINT)
-  end
-end
-
-function done(summary, latency)
-  local errors = summary.errors
-  io.write(string.format(
-    '\nRESULT {"requests":%d,"durationUs":%d,"bytes":%d,"p50Us":%d,"p99Us":%d,"connect":%d,"read":%d,"write":%d,"timeout":%d,"response":%d,"wraps":0}\n',
-    summary.requests, summary.duration, summary.bytes, latency:percentile(50), latency:percentile(99),
-    errors.connect, errors.read, errors.write, errors.timeout, only_thread:get("wrong")))
+  if answered == sent and is_over() then end_run() end
 end

@@ -2,31 +2,30 @@
 import { fileURLToPath } from 'node:url'
 import { runProgram } from '../servers/child.mjs'
 
-const threads = 1
 const settleMs = 30_000
 
 /**
  * @typedef {object} Load
  * @property {'wrk-get.lua' | 'wrk-put.lua' | 'wrk-targets.lua' | 'wrk-checked.lua'} script
  * @property {number} connections
- * @property {number} seconds
+ * @property {number} seconds a script may end the run earlier
  * @property {string | undefined} [prefix] stands before each name
- * @property {(string | number)[]} [args] of the script, between the prefix and the number of threads
+ * @property {(string | number)[]} [args] of the script, after the prefix
  */
 
 /** @param {number} port @param {Load} load */
 export async function runWrk(port, { script, connections, seconds, prefix = '', args = [] }) {
   const scriptPath = fileURLToPath(new URL(script, import.meta.url))
   const host = `127.0.0.1:${port}`
-  const options = [`-t${threads}`, `-c${connections}`, `-d${seconds}s`, '--timeout', '10s', '-s', scriptPath]
-  const whole = [...options, `http://${host}/`, '--', host, prefix, ...args, threads].map(String)
+  const options = ['-t1', `-c${connections}`, `-d${seconds}s`, '--timeout', '10s', '-s', scriptPath]
+  const whole = [...options, `http://${host}/`, '--', host, prefix, ...args].map(String)
   const output = await runProgram('wrk', whole, seconds * 1000 + settleMs)
   const match = /^RESULT (\{.*\})$/m.exec(output)?.[1]
   if (match === undefined) throw new Error(`wrk printed no result:\n${output}`)
-  /** @type {Record<'requests' | 'durationUs' | 'bytes' | 'p50Us' | 'p99Us' | 'wraps', number> & Record<string, number>} */
-  const { requests, durationUs, bytes, p50Us, p99Us, wraps, ...errors } = JSON.parse(match)
+  /** @type {Record<'requests' | 'durationUs' | 'bytes' | 'p50Us' | 'p99Us', number> & Record<string, number>} */
+  const { requests, durationUs, bytes, p50Us, p99Us, ...errors } = JSON.parse(match)
   const firstWrong = /^WRONG (.*)$/m.exec(output)?.[1]
-  return { requests, seconds: durationUs / 1e6, bytes, p50Us, p99Us, wraps, errors, firstWrong }
+  return { requests, seconds: durationUs / 1e6, bytes, p50Us, p99Us, errors, firstWrong }
 }
 
 /** The reason why a wrk run is void, or undefined. @param {Awaited<ReturnType<typeof runWrk>>} result */
@@ -37,6 +36,5 @@ export function wrkFaultReason(result, bytesPerAnswerMin = 0) {
     return `wrk saw ${faults.map(([kind, count]) => `${count} ${kind} errors`).join(', ')}`
   if (result.requests === 0) return 'no request was answered'
   if (result.bytes / result.requests < bytesPerAnswerMin) return 'answers were shorter than a blob'
-  if (result.wraps > 0) return 'every name was asked for before the time was over: give more --blobs'
   return undefined
 }

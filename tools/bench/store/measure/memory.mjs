@@ -1,5 +1,5 @@
 // The page cache: its size, dropping it, and whether a run lost some of it.
-import { execFileSync } from 'node:child_process'
+import { execFileSync, spawnSync } from 'node:child_process'
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 
@@ -44,7 +44,7 @@ export function syncDisks() {
 
 /**
  * Drops the kernel's caches. As root it drops everything (`inodes`: also inodes and folder entries). Otherwise it drops the pages
- * of each file in `folders` (`dd iflag=nocache`). Says which it was.
+ * of each file in `folders` (with vmtouch, or much more slowly with dd). Says which it was.
  * @param {string[]} folders
  */
 export function dropCaches(folders, { inodes = true } = {}) {
@@ -58,7 +58,8 @@ export function dropCaches(folders, { inodes = true } = {}) {
       // A container may not allow this. Then it goes file by file.
     }
   }
-  for (const path of folders.flatMap((folder) => listFiles(folder)))
+  const isDone = spawnSync('vmtouch', ['-e', '-q', '-m', '64G', ...folders]).status === 0
+  for (const path of isDone ? [] : folders.flatMap((folder) => listFiles(folder)))
     if (statSync(path).size > 0) execFileSync('dd', [`if=${path}`, 'iflag=nocache', 'count=0', 'status=none'])
   return 'posix_fadvise per file; inodes and folder entries stay in memory'
 }

@@ -11,6 +11,8 @@ import { startProfile } from './profile.mjs'
 const attemptsMax = 4
 /** A server may write its index after the last answer. So its CPU is read this long after the load has ended. */
 const settleMs = 1_200
+/** For reads, which leave no work behind. */
+export const noWait = async () => {}
 
 /**
  * @typedef {object} Hooks
@@ -26,7 +28,7 @@ const settleMs = 1_200
 /** GETs of blobs 0 … blobs − 1, in an order that depends on the round. @param {number} blobs @param {number} round */
 export function getLoad(blobs, round, order = 'random') {
   const script = /** @type {const} */ ('wrk-get.lua')
-  return { script, args: [blobs, order, round + 1], bytesPerAnswerMin: blobBytes }
+  return { script, args: [blobs, order, round + 1], bytesPerAnswerMin: blobBytes, settle: noWait }
 }
 
 /** Repeats a void run, up to four runs in all. @param {Session} session @param {Target} server @param {Load} load */
@@ -43,12 +45,12 @@ export async function measureLoad({ work, say }, server, load) {
 }
 
 /** For loads other than wrk. `load` returns its number of requests. @param {Target} server @param {() => Promise<number>} load */
-export async function measureCpu({ pids }, load) {
+export async function measureCpu({ pids }, load, settle = () => delay(settleMs)) {
   syncDisks()
   const endProfile = await startProfile(pids)
   const before = readCpu(pids)
   const requests = await load()
-  await delay(settleMs)
+  await settle()
   await endProfile()
   return { requests, cpuUs: (readCpu(pids).totalUs - before.totalUs) / requests }
 }

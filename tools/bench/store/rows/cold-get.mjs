@@ -10,13 +10,10 @@ import { startBackpack } from '../servers/backpack.mjs'
 import { startNginx } from '../servers/nginx.mjs'
 
 const connections = 16
-/** A run must end before every name has been read once, however fast the disk is. */
-const shareOfNames = 0.8
-const trialSeconds = 1
 
 /** @type {import('../../types.js').Measure} */
 export async function measureColdGets(context) {
-  const { work, blobs } = context
+  const { work, blobs, seconds } = context
   const data = await storeDirectory(context)
   const root = await fileTree(context)
   const contenders = {
@@ -25,9 +22,9 @@ export async function measureColdGets(context) {
     'nginx aio threads': () => startNginx({ work, root, sendfile: false, aioThreads: 16 }),
     'nginx 16 workers': () => startNginx({ work, root, workers: 16 }),
   }
-  /** @param {{ runs: number, seconds: number, inodes: boolean }} plan */
-  const measureRounds = async ({ runs, seconds, inodes }) => {
-    const { backpack: ours, ...rest } = await interleave(contenders, { runs }, async (start, round) => {
+  /** @param {{ inodes: boolean }} plan */
+  const measureRounds = async ({ inodes }) => {
+    const { backpack: ours, ...rest } = await interleave(contenders, context, async (start, round) => {
       const server = await start()
       let dropped = ''
       const prepare = async () => {
@@ -49,12 +46,8 @@ export async function measureColdGets(context) {
       .map(({ key, rate }) => `${key} ${Math.round(rate)}/s`)
     return { ours, theirs: best.runs, best, others, dropped: required(ours[0]).dropped }
   }
-  // A short trial decides the longest run in which no contender can use up the names.
-  const trial = await measureRounds({ runs: 1, seconds: trialSeconds, inodes: false })
-  const quickest = Math.max(medianOf(trial.ours, 'perSecond'), trial.best.rate)
-  const seconds = Math.max(1, Math.min(context.seconds, Math.floor((blobs * shareOfNames) / quickest)))
-  const all = await measureRounds({ runs: context.runs, seconds, inodes: true })
-  const pages = await measureRounds({ runs: context.runs, seconds, inodes: false })
+  const all = await measureRounds({ inodes: true })
+  const pages = await measureRounds({ inodes: false })
   const reads = medianOf(all.ours, 'deviceReads')
   const [theirs, cached] = [all, pages].map(({ theirs }) => medianOf(theirs, 'deviceReads').toFixed(2))
   const [device, own] = [medianOf(all.ours, 'deviceBytes'), medianOf(all.ours, 'ownDeviceBytes')]

@@ -7,7 +7,7 @@ import { blobName } from '../blobs.mjs'
 import { LargePhotos, sendLarge } from '../load/large-load.mjs'
 import { interleave, medianOf } from '../measure/interleave.mjs'
 import { syncDisks } from '../measure/memory.mjs'
-import { measureCpu } from '../measure/run-load.mjs'
+import { measureCpu, noWait } from '../measure/run-load.mjs'
 import { compare, cpu } from '../report/row.mjs'
 import { startBackpack } from '../servers/backpack.mjs'
 import { startServer, waitUntilReady } from '../servers/child.mjs'
@@ -65,7 +65,7 @@ async function measureGets({ work, pool, runs, seconds, say }, { label, photoByt
   const results = await interleave(servers, { runs, warmUp: true }, (server, round) => {
     const endMs = performance.now() + (round === 0 ? 1_000 : seconds * 1000)
     const goOn = (/** @type {number} */ sent) => sent < count * 2 || performance.now() < endMs
-    return cpuOf(server, photos.gets({ port: server.port, count, goOn }))
+    return cpuOf(server, photos.gets({ port: server.port, count, goOn }), noWait)
   })
   for (const { port } of Object.values(servers)) await photos.check(port, range(checks, count - checks))
   const best = medianOf(results.read, 'cpuUs') < medianOf(results.sendfile, 'cpuUs') ? 'read' : 'sendfile'
@@ -118,9 +118,9 @@ async function startBare(path, photoBytes) {
   return { port: portOf(), pids: [child.pid], label: bareLabel, stop: child.stop }
 }
 
-/** @param {Server} server @param {import('../load/large-load.mjs').NextRequest} next */
-function cpuOf(server, next) {
-  return measureCpu(server, () => sendLarge({ port: server.port, connections, next }))
+/** @param {Server} server @param {import('../load/large-load.mjs').NextRequest} next @param {typeof noWait} [settle] */
+function cpuOf(server, next, settle) {
+  return measureCpu(server, () => sendLarge({ port: server.port, connections, next }), settle)
 }
 
 /**

@@ -14,7 +14,6 @@ import { startBackpack } from '../servers/backpack.mjs'
 
 const pageNames = 1_000
 const pagesPerRun = 100
-const putsMax = 20_000
 const indexedMsMax = 3_600_000
 const pollMs = 1_000
 
@@ -47,8 +46,7 @@ export async function measurePages(context, scope) {
 }
 
 /** @type {Measure} */
-export async function measureIndexedPuts({ work, pool, blobs, runs }, scope) {
-  const count = Math.min(blobs, putsMax)
+export async function measureIndexedPuts({ work, pool, uploads: count, runs }, scope) {
   const folder = scope.directory(join(work, 'names-put'))
   const ours = await scope.use(startBackpack({ data: join(folder, 'with'), options: ['--name-index'] }))
   const theirs = await scope.use(startBackpack({ data: join(folder, 'without') }))

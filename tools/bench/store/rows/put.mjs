@@ -10,7 +10,7 @@ import { compare, cpu, speed } from '../report/row.mjs'
 import { startBackpack } from '../servers/backpack.mjs'
 import { makeFolders } from '../servers/file-tree.mjs'
 import { startNginx } from '../servers/nginx.mjs'
-/** @import { Context, Measure, Server } from '../../types.js' */
+/** @import { Measure, Server, UploadContext } from '../../types.js' */
 
 const osConnections = 16
 const syncConnections = 64
@@ -46,15 +46,15 @@ export async function measureGroupCommit(context, scope) {
   ]
 }
 
-/** @param {Context} context @param {{ ours: Server, theirs: Server }} servers @param {number} connections */
+/** @param {UploadContext} context @param {{ ours: Server, theirs: Server }} servers @param {number} connections */
 function measurePuts(context, servers, connections) {
-  const { pool, runs, seconds } = context
+  const { pool, runs, seconds, uploads } = context
   const poolPath = writePool(context)
   let first = 0
   const prepare = async () => {
     syncDisks()
     first += runStride
-    return [first, poolPath, blobBytes]
+    return [first, poolPath, blobBytes, uploads]
   }
   return interleave(servers, { runs, warmUp: true }, async (server) => {
     const run = await measureLoad(context, server, { script: 'wrk-put.lua', connections, seconds, prepare })

@@ -7,6 +7,8 @@ import { runProgram } from '../servers/child.mjs'
 import { repeat, required } from '../../lists.mjs'
 
 const counts = [5_000_000, 7_000_000, 10_000_000]
+/** A run takes as long as several rounds of another row, and its sizes hardly vary. */
+const roundsPerRun = 3
 const timeoutMs = 300_000
 const workerPath = fileURLToPath(new URL('../engine/table-worker.mjs', import.meta.url))
 
@@ -15,7 +17,7 @@ export async function measureTable(context) {
   const bundle = await buildEngineParts(context.work)
   const args = ['--expose-gc', workerPath, bundle, ...counts.map(String)]
   /** @type {{ tableBytes: number, heldBytes: number, pauseMs: number }[][]} */
-  const runs = await repeat(context.runs, () =>
+  const runs = await repeat(Math.ceil(context.runs / roundsPerRun), () =>
     runProgram(process.execPath, args, timeoutMs).then(JSON.parse),
   )
   const lines = counts.map((count, at) => {

@@ -36,6 +36,7 @@ export function startServer(command, args, { env = {}, quiet = false } = {}) {
     pid: Number(child.pid),
     output: () => text,
     isRunning: () => running.has(child),
+    kill: () => child.kill('SIGKILL') && ended,
     async stop() {
       if (running.has(child)) child.kill('SIGTERM')
       const timer = setTimeout(() => child.kill('SIGKILL'), stopWaitMs)
@@ -79,10 +80,10 @@ export function killChildren() {
   }
 }
 
-/** A port that was free a moment ago. */
-export async function freePort() {
+/** A port that was free a moment ago. Throws if `wanted` is given and in use. */
+export async function freePort(wanted = 0) {
   const server = createServer()
-  await once(server.listen(0, '127.0.0.1'), 'listening')
+  await once(server.listen(wanted, '127.0.0.1'), 'listening')
   const { port } = /** @type {import('node:net').AddressInfo} */ (server.address())
   await new Promise((resolve) => server.close(resolve))
   return port
