@@ -44,7 +44,7 @@ export const rows = {
     bytes: 64,
     connections: 8,
     count: 20_000,
-    warmUp: 150,
+    warmUp: 3_000,
   },
 }
 
