@@ -52,6 +52,7 @@ import type { StoreRequest } from './dispatch/exchange.js'
 import { StoreFences } from './dispatch/store-fences.js'
 import { StoreRequests } from './dispatch/store-requests.js'
 import type { DirectStores } from './transports/direct-transport.js'
+import { StoredVariants } from './operations/stored-variants.js'
 import { undeletedIn, undeletePath, versionsIn } from './operations/undelete-responses.js'
 import * as z from 'zod'
 
@@ -92,6 +93,7 @@ export class HttpNodeClient implements NodeClient {
   readonly #clockQueries = new Map<string, Promise<unknown>>()
   /** For callers that know in advance which photos to copy from one store to another. */
   readonly batches: PhotoBatches
+  readonly variants: StoredVariants
 
   /** Throws INVALID_OPTIONS. */
   constructor({
@@ -111,6 +113,7 @@ export class HttpNodeClient implements NodeClient {
     this.#others = new StoreRequests(shared)
     const batches = new StoreRequests(shared)
     this.#batches = batches
+    this.variants = new StoredVariants(this.#others)
     this.batches = new PhotoBatches(batches, this.#batchSupport)
     this.#batched = new BatchedRequests(this.#batchSupport, (node, records) =>
       sendBatch(batches, node, records),

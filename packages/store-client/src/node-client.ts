@@ -38,6 +38,15 @@ export interface NodeBlob {
   readonly variant?: VariantLookup | undefined
 }
 
+export interface VariantAddress {
+  /** Of the original, as the store knows it. */
+  readonly name: string
+  /** Of the original: 16 hex digits. */
+  readonly version: string
+  /** Distinguishes the variants of one photo. See variantKeyPattern. */
+  readonly key: string
+}
+
 export interface StoredVariant {
   readonly contentType: string
   readonly data: Buffer
@@ -158,6 +167,11 @@ export type ResendableBody = Buffer | (() => Readable)
  * A request with a fence also throws DEADLINE_EXCEEDED and MODEL_OUTDATED (details.model).
  */
 export interface NodeClient extends AsyncDisposable {
+  /** See StoredVariants. */
+  readonly variants: {
+    get(node: StoreNode, address: VariantAddress): Promise<StoredVariant | undefined>
+    put(node: StoreNode, address: VariantAddress, variant: StoredVariant): Promise<boolean>
+  }
   head(node: StoreNode, path: string, signal?: AbortSignal): Promise<HeadResult>
   /**
    * Like head(), but by name, and batched with concurrent lookups. The blob has no date and no metadata checksum. `variantKey` also

@@ -63,7 +63,7 @@ async function makePhoto() {
   return sharp(join(workspaceRoot, 'packages/store/test/fixtures/images/animals/clown_loach_01.jpg'))
     .resize(size)
     .linear(0.6, 40)
-    .composite([await grainOf(20, 40), await grainOf(4, 24), await grainOf(1, 24)])
+    .composite([await grainOf(20, 64), await grainOf(4, 32), await grainOf(1, 36)])
     .jpeg({ quality: 92 })
     .toBuffer()
 }

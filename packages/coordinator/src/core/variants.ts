@@ -2,7 +2,7 @@
 // regenerated, so no node is required to have it or to store it.
 import { bucketOfName, type ServerNode, type Shard } from '@backpack/cluster-model'
 import { namespaceInName, ClusterError } from '@backpack/protocol'
-import { type NodeBlob, type StoredVariant, StoredVariants } from '@backpack/store-client'
+import type { NodeBlob, StoredVariant } from '@backpack/store-client'
 import { orderNodes } from './nodes/node-order.js'
 import { tryNode } from './nodes/node-health.js'
 import type { Readable } from 'node:stream'
@@ -10,7 +10,7 @@ import type { OpenPhoto, Photo } from './bucket/objects/bucket.js'
 import { findIn, liveIn } from './bucket/objects/find-name.js'
 import { readParts } from './bucket/objects/part-list.js'
 import { photoOf, pointerIn } from './bucket/objects/photo-of.js'
-import { type ReadContext, readNeedle } from './read/read-replicas.js'
+import { type ReadContext, readNeedle, type WantedNeedle } from './read/read-replicas.js'
 import { findLive } from './bucket/objects/read-photo.js'
 import type { BucketReadContext } from './bucket/objects/bucket-scope.js'
 
@@ -66,8 +66,18 @@ export async function findOriginal(
     open: async (range) =>
       scope !== undefined && pointer !== undefined
         ? readParts(scope, pointer, range ?? { start: 0, end: photo.sizeBytes - 1 })
-        : (await readNeedle(context, { shard, name, range, etag, versionMin: version }))?.body,
+        : openExactly(context, { shard, name, range, etag, versionMin: version }),
   }
+}
+
+/** A store serves only unconditional reads on its fast path, so the ETag is compared here first. */
+async function openExactly(context: ReadContext, wanted: WantedNeedle): Promise<Readable | undefined> {
+  if (wanted.range === undefined) {
+    const read = await readNeedle(context, { ...wanted, etag: undefined })
+    if (read === undefined || read.blob.etag === wanted.etag) return read?.body
+    read.body.destroy()
+  }
+  return (await readNeedle(context, wanted))?.body
 }
 
 /** See Variants.read(). */
@@ -90,7 +100,7 @@ export async function readVariant<Accepted>(
 }
 
 async function readVariantAt(
-  { nodes, reads }: ReadContext,
+  { nodes }: ReadContext,
   node: ServerNode,
   { name, version }: Photo,
   key: string,
@@ -99,7 +109,7 @@ async function readVariantAt(
   if (result.outcome !== 'found' || result.blob.version !== version) return undefined
   const { variant } = result.blob
   // A large variant needs a request of its own, and so does a store before 1.2.0.
-  return variant === undefined ? new StoredVariants(reads).get(node, { name, version, key }) : variant.stored
+  return variant === undefined ? nodes.variants.get(node, { name, version, key }) : variant.stored
 }
 
 /** See Variants.store(). */
@@ -108,11 +118,10 @@ export async function storeVariant(
   { original: { shard, photo }, key }: VariantAddress,
   variant: StoredVariant,
 ): Promise<boolean> {
-  const { reads, isUp } = context
-  const variants = new StoredVariants(reads)
+  const { nodes, isUp } = context
   const address = { name: photo.name, version: photo.version, key }
   const writes = shard.nodes
     .filter(isUp)
-    .map((node) => tryNode(context, node, () => variants.put(node, address, variant)))
+    .map((node) => tryNode(context, node, () => nodes.variants.put(node, address, variant)))
   return (await Promise.all(writes)).includes(true)
 }

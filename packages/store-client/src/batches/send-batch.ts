@@ -20,6 +20,7 @@ import type { FencedRecord } from './batched-requests.js'
 import type { StoreRequests } from '../dispatch/store-requests.js'
 
 const responseBytesMax = 2 * batchBytesMax
+const nothing = Buffer.alloc(0)
 
 /**
  * The records have their checksums. Returns a result for each of them, or the error that put() would throw. Returns undefined if
@@ -55,8 +56,14 @@ export async function requestBatched(
 
 /** The memory of a response is reused, and a slow client of one variant must not hold that of the others. */
 function withOwnBytes(record: ReceivedRecord): ReceivedRecord {
-  const { data, metadata } = record
-  return Object.assign(record, { data: Buffer.from(data), metadata: Buffer.from(metadata) })
+  return Object.assign(record, { data: copyOf(record.data), metadata: copyOf(record.metadata) })
+}
+
+function copyOf(bytes: Buffer): Buffer {
+  if (bytes.length === 0) return nothing
+  const copy = Buffer.allocUnsafe(bytes.length)
+  copy.set(bytes)
+  return copy
 }
 
 interface BatchRequest {

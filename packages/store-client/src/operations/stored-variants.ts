@@ -1,18 +1,23 @@
 // Stores the variants of a photo on a node that has the original, and fetches them again. A node may drop a variant at any time.
-import { crc32, formatChecksum, storedVariantBytesMax, pathOfName, variantsTarget } from '@backpack/protocol'
-import { blobOf, checksumOfEtag, drain, readBytes, errorResponseOf } from '../node-responses.js'
-import type { NodeResponse, StoredVariant, StoreNode } from '../node-client.js'
+import {
+  type ClusterError,
+  crc32,
+  formatChecksum,
+  storedVariantBytesMax,
+  pathOfName,
+  variantsTarget,
+} from '@backpack/protocol'
+import {
+  blobOf,
+  checksumOfEtag,
+  readBytes,
+  errorIn,
+  errorResponseBytesMax,
+  errorResponseOf,
+} from '../node-responses.js'
+import type { StoredVariant, StoreNode, VariantAddress } from '../node-client.js'
 import { SentBody } from '../dispatch/sent-body.js'
 import type { StoreRequests } from '../dispatch/store-requests.js'
-
-export interface VariantAddress {
-  /** Of the original, as the store knows it. */
-  readonly name: string
-  /** Of the original: 16 hex digits. */
-  readonly version: string
-  /** Distinguishes the variants of one photo. See variantKeyPattern. */
-  readonly key: string
-}
 
 /** Error codes that only mean that the variant is not stored. Version 1.0.0 responds with NAME_RESERVED. */
 const notStoredCodes: ReadonlySet<unknown> = new Set([
@@ -37,7 +42,7 @@ export class StoredVariants {
     if (!address.name.isWellFormed()) return undefined
     const headers = { 'X-Backpack-Version': address.version }
     const response = await this.#requests.request(node, { method: 'GET', path: pathOf(address), headers })
-    if (response.status !== 200) return requireNotStored(node, response)
+    if (response.status !== 200) return requireNotStored(await errorResponseOf(node, response))
     // A node ends the response early if it drops the variant meanwhile.
     const data = await readBytes(response.body, storedVariantBytesMax).catch(() => undefined)
     const { etag, contentType } = blobOf(node, response)
@@ -51,7 +56,7 @@ export class StoredVariants {
     { contentType, data }: StoredVariant,
   ): Promise<boolean> {
     if (!address.name.isWellFormed() || data.length > storedVariantBytesMax) return false
-    const response = await this.#requests.request(node, {
+    const request = {
       method: 'PUT',
       path: pathOf(address),
       headers: {
@@ -61,10 +66,13 @@ export class StoredVariants {
       },
       body: new SentBody(data),
       checksum: checksumOf(data),
-    })
-    const isStored = response.status === 201
-    await (isStored ? drain(response) : requireNotStored(node, response))
-    return isStored
+      mayRepeat: 'rarely',
+    } as const
+    const response = await this.#requests.requestWhole(node, request, errorResponseBytesMax)
+    const [status, text] = [response.status, response.body.toString('utf8')]
+    response.release()
+    if (status !== 201) requireNotStored(errorIn(node, status, text))
+    return status === 201
   }
 }
 
@@ -76,7 +84,6 @@ function checksumOf(data: Buffer): string {
   return formatChecksum(crc32(data))
 }
 
-async function requireNotStored(node: StoreNode, response: NodeResponse): Promise<undefined> {
-  const error = await errorResponseOf(node, response)
+function requireNotStored(error: ClusterError): undefined {
   if (!notStoredCodes.has(error.details['code'])) throw error
 }

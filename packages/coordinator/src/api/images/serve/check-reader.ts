@@ -86,7 +86,7 @@ export function checkReader(core: Core, config: ImageConfig, request: ImageReque
   function readObject(): ObjectReading {
     if (isS3Signed(asSent) || isS3Signed(bare)) return { ...address, right: 'object', isPersonal: true }
     const requester = requesterOf(bare)
-    if (!isAllowed(asSent)) checkAccess(access, requester)
+    if (access === 'open' || !isAllowed(asSent)) checkAccess(access, requester)
     // At a gateway, `offset` limits a link to a part of the photo.
     if (target.query.has('offset') && !isAllowed([]))
       throw new ClusterError('ACCESS_DENIED', 'A link with an offset is valid only at a gateway')
