@@ -40,7 +40,7 @@ import { StoreVariants } from './variants/store-variants.js'
 import { collectStats, OperationStats, type StoreStats } from './stats.js'
 import type { StoreClock } from './engine/store-clock.js'
 import { StoreState } from './store-state.js'
-import { BlobFinder } from './engine/blob/blob-finder.js'
+import { BlobFinder, type FoundNeedle } from './engine/blob/blob-finder.js'
 import { HotReader } from './engine/blob/hot-reader.js'
 import type { ByteRange } from './engine/volume/needle-reader.js'
 import { type StoreBatches, StoreWriters } from './store-writers.js'
@@ -195,14 +195,28 @@ export class Store implements AsyncDisposable {
     const nameBytes = encodeName(name)
     const hot = this.hotReader
     const recent = hot?.find(nameBytes, { withData })
-    const found = recent ?? (await this.#finder.find(nameBytes, { withData }))
+    const found = recent ?? (await this.#findCold(nameBytes, withData))
     if (found === undefined) return undefined
     const info = infoOfNeedle(name, found.needle, found.entry)
-    if (found.needle.dataVerified) hot?.noteRead(nameBytes, found.entry)
-    else if (recent === undefined) hot?.notePlace(found.volume.file, found.entry, found.needle.bytes.length)
     const onDamage = (entry: NeedleLocation) => this.#finder.noteDamage(entry)
     const find = () => this.#finder.find(nameBytes, { withData: false })
     return new BlobHandle(info, found, { memory: this.downloads, hot, onDamage, find })
+  }
+
+  /** The prefix of the newest needle, for lookups. It may be a tombstone, or of a later format. Throws like openBlob(). */
+  findNeedle(name: string): FoundNeedle | Promise<FoundNeedle | undefined> {
+    this.#state.requireReadable()
+    const nameBytes = encodeName(name)
+    return this.hotReader?.find(nameBytes, { withData: false }) ?? this.#findCold(nameBytes, false)
+  }
+
+  async #findCold(name: Buffer, withData: boolean): Promise<FoundNeedle | undefined> {
+    const found = await this.#finder.find(name, { withData })
+    if (found === undefined) return undefined
+    const { entry, volume, needle } = found
+    if (needle.dataVerified) this.hotReader?.noteRead(name, entry)
+    else this.hotReader?.notePlace(volume.file, entry, needle.bytes.length)
+    return found
   }
 
   /**

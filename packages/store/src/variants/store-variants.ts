@@ -4,7 +4,7 @@ import { storedVariantBytesMax, variantKeyPattern } from '@backpack/protocol'
 import { existsSync } from 'node:fs'
 import type { BlobFinder, FoundNeedle } from '../engine/blob/blob-finder.js'
 import { BlobHandle } from '../engine/blob/blob-handle.js'
-import { type BlobInfo, toBlobInfo } from '../engine/blob/blob-info.js'
+import { toBlobInfo } from '../engine/blob/blob-info.js'
 import type { DownloadMemory } from '../engine/blob/download-memory.js'
 import type { HotReader } from '../engine/blob/hot-reader.js'
 import type { BodyReceiver, BodySource } from '../engine/blob/incoming/body-receiver.js'
@@ -17,12 +17,25 @@ import { variantsDirectory } from '../engine/recovery/open-directory.js'
 import type { StoreState } from '../store-state.js'
 import { encodeName } from '../engine/volume/blob-name.js'
 import { detailsChecksum, metadataIn, headerVersion, needleKinds } from '../engine/volume/needle-format.js'
-import { contentTypeOf, isReadWhole, readNeedle } from '../engine/volume/needle-reader.js'
+import {
+  contentTypeOf,
+  isReadWhole,
+  nameOf,
+  type NeedleRead,
+  readNeedle,
+} from '../engine/volume/needle-reader.js'
 import { isLiveIn, isUnreadable, markOf } from './originals.js'
 import { variantLimits, VariantRing } from './variant-ring.js'
 import { variantMetadata, whileOpen } from './variant-needles.js'
 import { VariantSweeper } from './variant-sweeper.js'
-import type { PutSizeOptions, VariantAddress, VariantData, Sizes, SizesStats } from './variants.js'
+import type {
+  PutSizeOptions,
+  VariantAddress,
+  VariantData,
+  VariantMemory,
+  Sizes,
+  SizesStats,
+} from './variants.js'
 
 export interface VariantsContext extends StoreContext {
   readonly finder: BlobFinder
@@ -66,24 +79,19 @@ export class StoreVariants implements Sizes {
   }
 
   async read(
-    { name, version, checksum, expiresAtMs = 0 }: BlobInfo,
+    original: NeedleRead,
     key: string,
-    reserve: (bytes: number) => boolean,
+    { reserve, take }: VariantMemory,
   ): Promise<VariantData | 'later' | undefined> {
     const ring = this.#ring
     // Lookups of photos share the batch, and must not wait for the variants to load.
     if (ring?.isLoaded === false) return 'later'
-    const metadata = variantMetadata(key, checksum)
-    const wanted = {
-      name: checkedName({ name, version, key }),
-      version,
-      expirySeconds: expiresAtMs / 1000,
-      metadata,
-    }
+    checkKey(key)
+    const wanted = wantedOf(original, key)
     const place = this.#placeOf(wanted)
     const lengthBytes = place?.entry.lengthBytes ?? 0
     if (!isReadWhole(lengthBytes) || !reserve(lengthBytes)) return 'later'
-    const needle = (await this.#readAt(place, wanted, true))?.needle
+    const needle = (await this.#readAt(place, wanted, true, take))?.needle
     this.#counts[needle === undefined ? 'misses' : 'hits']++
     if (needle === undefined) return undefined
     const { prefixBytes, dataLength, dataChecksum } = needle.header
@@ -200,8 +208,7 @@ export class StoreVariants implements Sizes {
     const { version, key } = address
     const original = await this.#original(name, version)
     if (original === undefined) return undefined
-    const { dataChecksum, expirySeconds } = original.needle.header
-    const wanted = { name, version, expirySeconds, metadata: variantMetadata(key, dataChecksum) }
+    const wanted = wantedOf(original.needle, key)
     const found = await this.#readAt(this.#placeOf(wanted), wanted, true)
     if (found === undefined) return undefined
     const { needle, entry: location } = found
@@ -231,12 +238,13 @@ export class StoreVariants implements Sizes {
     place: ReturnType<VariantRing['find']>,
     { name, version, metadata }: WantedVariant,
     withData: boolean,
+    take = (bytes: number): Buffer => Buffer.allocUnsafe(bytes),
   ): Promise<FoundNeedle | undefined> {
     if (place === undefined) return undefined
     const { file } = place.volume
     const read = () => readNeedle(file, place.entry, { name, withData })
     const { hotReader } = this.#context.store
-    const recent = hotReader?.readAt(file, place.entry, name)
+    const recent = hotReader?.readAt(file, place.entry, name, take)
     const needle = recent ?? (await whileOpen(file, read).catch(() => 'unreadable' as const))
     if (typeof needle === 'string') {
       if (needle !== 'name') this.#counts.damagedReads++
@@ -249,8 +257,24 @@ export class StoreVariants implements Sizes {
   }
 }
 
+function wantedOf(original: NeedleRead, key: string): WantedVariant {
+  const { header } = original
+  const metadata = variantMetadata(key, header.dataChecksum)
+  return {
+    name: nameOf(original),
+    version: headerVersion(header),
+    expirySeconds: header.expirySeconds,
+    metadata,
+  }
+}
+
 function checkedName({ name, key }: VariantAddress): Buffer {
-  if (variantKeyPattern.test(key)) return encodeName(name)
+  checkKey(key)
+  return encodeName(name)
+}
+
+function checkKey(key: string): void {
+  if (variantKeyPattern.test(key)) return
   throw new StoreError(
     'INVALID_OPTIONS',
     'The key of a variant must have 1 to 64 lowercase letters, digits, _, . and -',

@@ -1,8 +1,8 @@
 // The public interface of a store's variants. store-variants.ts has the implementation and the errors.
 import type { BlobHandle } from '../engine/blob/blob-handle.js'
-import type { BlobInfo } from '../engine/blob/blob-info.js'
 import type { BodySource } from '../engine/blob/incoming/body-receiver.js'
 import type { PutOptions } from '../engine/blob/put-rules.js'
+import type { NeedleRead } from '../engine/volume/needle-reader.js'
 import type { CompactOptions } from '../maintenance/compact/compactor.js'
 
 export interface VariantAddress {
@@ -37,17 +37,20 @@ export interface VariantData {
   readonly checksum: number
 }
 
+export interface VariantMemory {
+  /** Whether so many bytes may be read. */
+  readonly reserve: (bytes: number) => boolean
+  /** Returns a buffer for reserved bytes. */
+  readonly take: (bytes: number) => Buffer
+}
+
 export interface Sizes {
   open(address: VariantAddress): Promise<BlobHandle | undefined>
   /**
-   * Like open(), for a live original that the caller has just found. `reserve` gets the bytes to be read. Returns 'later' if
-   * it declines, or if the variant is large or not loaded yet: then use open().
+   * Like open(), for a live original that the caller has just found. Returns 'later' if there is no memory, or if the variant is large or
+   * not loaded yet: then use open().
    */
-  read(
-    original: BlobInfo,
-    key: string,
-    reserve: (bytes: number) => boolean,
-  ): Promise<VariantData | 'later' | undefined>
+  read(original: NeedleRead, key: string, memory: VariantMemory): Promise<VariantData | 'later' | undefined>
   put(address: VariantAddress, source: BodySource, options?: PutSizeOptions): Promise<boolean>
   /** Of the disk, as photos can use it. */
   space(): Promise<{ freeBytes: number; totalBytes: number }>

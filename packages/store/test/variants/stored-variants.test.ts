@@ -139,11 +139,11 @@ test('a store that does not know these targets stores nothing', async () => {
   const address = await photo('cat.jpg')
   const sizes = clientWith(secret)
   // Version 1.0.0 responds as this one does for any other reserved target.
-  const spy = vi.spyOn(StoreRequests.prototype, 'request')
+  const spy = vi.spyOn(StoreRequests.prototype, 'dispatch')
   onTestFinished(() => spy.mockRestore())
   const misdirect = () =>
-    spy.mockImplementationOnce(function (this: StoreRequests, to, request) {
-      return this.request(to, { ...request, path: request.path.replace('sizes', 'unknown') })
+    spy.mockImplementationOnce(function (this: StoreRequests, to, request, handler) {
+      return this.dispatch(to, { ...request, path: request.path.replace('sizes', 'unknown') }, handler)
     })
   misdirect()
   expect(await sizes.put(node, address, sizeOf(3_000_000))).toBe(false)

@@ -102,13 +102,18 @@ export function toBlobInfo(fields: BlobFields): BlobInfo {
 }
 
 /** Throws FORMAT_UNKNOWN if only a newer release can serve the needle. */
-export function infoOfNeedle(name: string, needle: NeedleRead, location: NeedleLocation): BlobInfo {
+export function requireServable(needle: NeedleRead): void {
   if (!isServable(needle.bytes, 0, needle.header)) {
     throw new StoreError(
       'FORMAT_UNKNOWN',
       'A newer version of Backpack wrote this blob, and this version cannot serve it',
     )
   }
+}
+
+/** Throws like requireServable(). */
+export function infoOfNeedle(name: string, needle: NeedleRead, location: NeedleLocation): BlobInfo {
+  requireServable(needle)
   const { dataLength, dataChecksum, expirySeconds } = needle.header
   return toBlobInfo({
     name,

@@ -126,16 +126,26 @@ export class HotReader {
     if (withData && isReadWhole(entry.lengthBytes)) return undefined
     const volume = this.#volumes.get(entry.volumeId)
     if (volume === undefined || !(entry.recent || this.#isRecentPlace(volume.file, entry))) return undefined
-    const needle = this.#readStart(volume.file, entry, name, Math.min(entry.lengthBytes, prefixGuessBytes))
+    const needle = this.#readStart(
+      volume.file,
+      entry,
+      name,
+      Buffer.allocUnsafe(Math.min(entry.lengthBytes, prefixGuessBytes)),
+    )
     if (needle === undefined) return undefined
     const { lengthBytes } = needle.header
     return { entry: { ...entry, lengthBytes }, volume, needle, recent: entry.recent === true }
   }
 
-  /** Reads and verifies a needle that notePlace() got with all its bytes. Returns undefined in the same cases as read(). */
-  readAt(volume: VolumeFile, entry: NeedleLocation, name: Buffer): NeedleRead | undefined {
+  /** Reads and verifies a needle that notePlace() got with all its bytes. `take` provides the memory. Returns undefined in the same cases as read(). */
+  readAt(
+    volume: VolumeFile,
+    entry: NeedleLocation,
+    name: Buffer,
+    take: (bytes: number) => Buffer,
+  ): NeedleRead | undefined {
     if (entry.lengthBytes > hotNeedleBytesMax || !this.#isRecentPlace(volume, entry)) return undefined
-    const needle = this.#readStart(volume, entry, name, entry.lengthBytes)
+    const needle = this.#readStart(volume, entry, name, take(entry.lengthBytes))
     if (needle === undefined || !dataMatches(needle.bytes, 0, needle.header)) return undefined
     return { header: needle.header, bytes: needle.bytes, dataVerified: true }
   }
@@ -144,10 +154,9 @@ export class HotReader {
     volume: VolumeFile,
     { offsetBytes }: NeedleLocation,
     name: Buffer,
-    lengthBytes: number,
+    buffer: Buffer,
   ): NeedleRead | undefined {
     if (offsetBytes >= volume.committedBytes) return undefined
-    const buffer = Buffer.allocUnsafe(lengthBytes)
     const bytes = buffer.subarray(0, this.#readSync(volume.file, buffer, offsetBytes))
     const header = readNeedleHeader(bytes, 0, { seed: volume.seed, offsetBytes })
     if (typeof header === 'string' || !isNameOf(bytes, 0, header, name)) return undefined

@@ -8,11 +8,18 @@ import {
   type ReceivedRecord,
   withVariantStatus,
 } from '@backpack/protocol'
-import type { DaemonLog, ReusedBuffers } from '@backpack/system'
+import { type DaemonLog, ReusedBuffers } from '@backpack/system'
 import type { Store } from '../../store.js'
-import { metadataIn } from '../../engine/volume/needle-format.js'
+import { requireServable } from '../../engine/blob/blob-info.js'
+import { hasExpired } from '../../engine/volume/blob-metadata.js'
+import { headerVersion, metadataIn } from '../../engine/volume/needle-format.js'
+import { contentTypeOf } from '../../engine/volume/needle-reader.js'
+import type { VariantMemory } from '../../variants/variants.js'
 import type { BatchReadRequest } from './read-batch.js'
 import { responseCatalogue, errorResponseOf } from '../response-codes.js'
+
+/** Each is in use until its variant has been copied into a response. */
+const variantBuffers = new ReusedBuffers({ freeBytesMax: 2 * 1024 * 1024, freeMax: 32 })
 
 interface HeadContext {
   readonly store: Store
@@ -34,8 +41,16 @@ export async function headBatch(
     if (hasRoom) heldBytes += bytes
     return hasRoom
   }
-  const responses = records.map((record, place) => headOne(context, record, place, reserve))
+  const taken: Buffer[] = []
+  const take = (bytes: number) => {
+    const buffer = variantBuffers.take(bytes)
+    taken.push(buffer)
+    return buffer
+  }
+  const variantMemory = { reserve, take }
+  const responses = records.map((record, place) => headOne(context, record, place, variantMemory))
   const { bytes, memory } = encodeBatch(await Promise.all(responses), buffers)
+  for (const buffer of taken) variantBuffers.giveBack(buffer)
   const release = () => {
     buffers.giveBack(memory)
     downloads.release(heldBytes)
@@ -48,17 +63,21 @@ async function headOne(
   { store, log }: HeadContext,
   { name, namespace, contentType: variantKey }: ReceivedRecord,
   place: number,
-  reserve: (bytes: number) => boolean,
+  memory: VariantMemory,
 ): Promise<BatchRecord> {
   try {
-    const blob = namespace === '' ? await store.openBlob(name, { withData: false }) : undefined
-    if (blob === undefined) return { status: responseCatalogue.NOT_FOUND, place }
-    store.lineage.requireKnown(blob.info.location)
-    const { sizeBytes, checksum, version, contentType = '', expiresAtMs = 0 } = blob.info
-    const expirySeconds = expiresAtMs / 1000
-    if (blob.deleted) return { status: responseCatalogue.DELETED, place, version, expirySeconds }
-    const metadata = metadataIn(blob.needle.bytes, 0, blob.needle.header)
-    const variant = variantKey === '' ? 'later' : await store.sizes.read(blob.info, variantKey, reserve)
+    const found = namespace === '' ? await store.findNeedle(name) : undefined
+    if (found === undefined) return { status: responseCatalogue.NOT_FOUND, place }
+    const { needle } = found
+    requireServable(needle)
+    store.lineage.requireKnown(found.entry)
+    const { tombstone, expirySeconds, dataLength: sizeBytes, dataChecksum: checksum } = needle.header
+    const version = headerVersion(needle.header)
+    if (tombstone || hasExpired(expirySeconds))
+      return { status: responseCatalogue.DELETED, place, version, expirySeconds }
+    const contentType = contentTypeOf(needle)
+    const metadata = metadataIn(needle.bytes, 0, needle.header)
+    const variant = variantKey === '' ? 'later' : await store.sizes.read(needle, variantKey, memory)
     const variantType = variant === 'later' ? undefined : (variant?.contentType ?? null)
     const facts = JSON.stringify({ sizeBytes, checksum: formatChecksum(checksum), variantType })
     if (typeof variant !== 'object')
