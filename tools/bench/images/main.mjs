@@ -23,7 +23,7 @@ const photosPerRun = 8
 const storedPhotos = 8
 const connections = 32
 /** Until then, compiling the code costs more than running it. */
-const warmUpRequests = 10_000
+const warmUpRequests = 20_000
 /** The default of Backpack. */
 const webpQuality = 78
 
