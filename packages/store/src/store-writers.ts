@@ -117,7 +117,7 @@ export class StoreWriters {
       graceMs: Math.min(options.compactGraceMs, emptiedMsMax),
       heldMsMax: emptiedMsMax,
       isShort: () => isShortOf(space, options.volumeBytesMax),
-      remove: (volume) => remover.remove(volume),
+      remove: (volume, signal) => remover.remove(volume, signal),
     })
     this.compactor = new Compactor({
       ...{ files, path, volumes, keyMap, finder, remover, liveness, clock },

@@ -1,6 +1,6 @@
 // The attributes of objects and parts that listings show: the ETag for S3, and an imported date. Index logs have no metadata, so they
 // are read from the needle, once, when its record is indexed. The values are kept as they are: coordinators interpret them.
-import { attributeHeaders, headersInLines, unknownAttributes } from '@backpack/protocol'
+import { attributeHeaders, unknownAttributes } from '@backpack/protocol'
 import type { DiskFile } from '../engine/disk/disk-files.js'
 import { readAt } from '../engine/disk/whole-io.js'
 import type { IndexRecord } from '../engine/volume/index-format.js'
@@ -17,6 +17,9 @@ const lineBytesMin = attributeHeaders.etag.length
 /** The names of objects and of parts. */
 const withAttributes = /^-\/[bp]\//
 const prefixBytes = 4
+const lineStarts = { etag: `\n${attributeHeaders.etag}: `, modified: `\n${attributeHeaders.modifiedAtMs}: ` }
+/** Needles that begin at most a page apart need no page from the disk that separate reads would skip. */
+const neighbourBytes = { apart: 4096, together: 32 * 1024 }
 
 /** False for most needles that have none, so that these are never read. */
 export function mayHaveAttributes(record: IndexRecord): boolean {
@@ -27,24 +30,50 @@ export function mayHaveAttributes(record: IndexRecord): boolean {
   )
 }
 
-/** Returns them in the form of an entry. The needle may be damaged, or erased by now. Never rejects. */
-export async function readAttributes(volume: DiskFile, record: IndexRecord): Promise<string> {
-  const { offsetBytes, paddedBytes } = metadataPlaceOf(record)
-  const wantedBytes = Math.min(paddedBytes, metadataBytesMax)
-  const bytes = await readAt(volume, offsetBytes, wantedBytes).catch(() => Buffer.alloc(0))
+/** Splits records into runs whose metadata is read with one call. Only tiny objects are that close. */
+export function inNeighbours(records: readonly IndexRecord[]): IndexRecord[][] {
+  const runs: IndexRecord[][] = []
+  let run: IndexRecord[] = []
+  for (const record of records) {
+    const gapBytes = record.offsetBytes - (run.at(-1)?.offsetBytes ?? Number.POSITIVE_INFINITY)
+    const spanBytes = record.offsetBytes - (run[0]?.offsetBytes ?? 0)
+    if (gapBytes > 0 && gapBytes <= neighbourBytes.apart && spanBytes <= neighbourBytes.together)
+      run.push(record)
+    else runs.push((run = [record]))
+  }
+  return runs
+}
+
+/** Returns them in the form of an entry, for a run of inNeighbours(). A needle may be damaged, or erased by now. Never rejects. */
+export async function readAttributes(volume: DiskFile, records: readonly IndexRecord[]): Promise<string[]> {
+  const startBytes = metadataPlaceOf(records[0] as IndexRecord).offsetBytes
+  const last = metadataPlaceOf(records.at(-1) as IndexRecord)
+  const lengthBytes = last.offsetBytes + last.paddedBytes - startBytes
+  const bytes = await readAt(volume, startBytes, lengthBytes).catch(() => Buffer.alloc(0))
+  return records.map((record) => {
+    const { offsetBytes, paddedBytes } = metadataPlaceOf(record)
+    const at = offsetBytes - startBytes
+    return attributesIn(bytes.subarray(at, at + paddedBytes), record)
+  })
+}
+
+function attributesIn(bytes: Buffer, record: IndexRecord): string {
   // The record gives the length of the metadata only up to the needle's padding, but it has its checksum.
   for (let end = bytes.length; end > Math.max(0, bytes.length - 8); end--) {
-    const lines = bytes.subarray(0, end)
-    if (lines.at(-1) !== 0x0a || detailsChecksum(lines, record.expirySeconds) !== record.detailsChecksum)
-      continue
-    const headers = headersInLines(lines) ?? {}
-    const values = [attributeHeaders.etag, attributeHeaders.modifiedAtMs].map((name) => headers[name] ?? '')
-    return values
-      .map((value) => (value.length > valueLengthMax ? '' : value))
-      .join('\n')
-      .replace(/^\n$/, '')
+    if (bytes[end - 1] !== 0x0a) continue
+    if (detailsChecksum(bytes.subarray(0, end), record.expirySeconds) !== record.detailsChecksum) continue
+    const lines = `\n${bytes.toString('latin1', 0, end)}`
+    const [etag, modified] = [valueIn(lines, lineStarts.etag), valueIn(lines, lineStarts.modified)]
+    return etag === '' && modified === '' ? '' : `${etag}\n${modified}`
   }
   return unknownAttributes
+}
+
+/** Empty if the line is missing or too long. */
+function valueIn(lines: string, lineStart: string): string {
+  const at = lines.indexOf(lineStart)
+  const value = at === -1 ? '' : lines.slice(at + lineStart.length, lines.indexOf('\r', at))
+  return value.length > valueLengthMax ? '' : value
 }
 
 /** The field of a line of a listing, with its comma. A line lacks it if the attributes are unknown, as in earlier versions. */
@@ -58,6 +87,9 @@ function metadataPlaceOf({ offsetBytes, lengthBytes, name, contentTypeLength, da
   const beforeBytes = needleHeaderBytes + name.length + contentTypeLength
   return {
     offsetBytes: offsetBytes + beforeBytes,
-    paddedBytes: lengthBytes - beforeBytes - 4 * chunkCount(dataLength) - dataLength,
+    paddedBytes: Math.min(
+      metadataBytesMax,
+      lengthBytes - beforeBytes - 4 * chunkCount(dataLength) - dataLength,
+    ),
   }
 }

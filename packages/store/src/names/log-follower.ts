@@ -4,18 +4,15 @@ import { nodeDiskFiles } from '../engine/disk/disk-files.js'
 import type { IndexRecord } from '../engine/volume/index-format.js'
 import { IndexLogReader } from '../engine/volume/index-log-reader.js'
 import { indexFileName, volumeFileName } from '../engine/volume/volume-file.js'
-import { readAttributes } from './listed-attributes.js'
+import { inNeighbours, readAttributes } from './listed-attributes.js'
 import type { KnownVolume } from './name-folder.js'
 import type { NameTable } from './name-table.js'
 
-const needlesAtOnce = 32
+const readsAtOnce = 32
 /** On a slow disk, the needles of one block are read in several steps, so that the worker keeps responding. */
 const readingMsMax = 5_000
-
-export interface FollowedVolume extends KnownVolume {
-  /** How long its index log is. All of that is written. */
-  readonly logBytes: number
-}
+/** Listings wait at most this long, and one more block, for a volume that is being forgotten. */
+const forgettingMsMax = 100
 
 interface Place {
   /** In the index log. */
@@ -28,9 +25,11 @@ export class LogFollower {
   readonly #table: NameTable
   /** `DIR/volumes` */
   readonly #directory: string
-  readonly #volumes = new Map<number, FollowedVolume>()
+  readonly #volumes = new Map<number, KnownVolume>()
   /** Only this process knows them: after a power cut, the blocks of a log may have other lengths. */
   readonly #places = new Map<number, Place>()
+  /** How far forget() has come. */
+  readonly #forgotten = new Map<number, Place>()
   #logBytes = 0
   #readBytes = 0
 
@@ -40,7 +39,7 @@ export class LogFollower {
   }
 
   /** Throws the errors of LevelDB. */
-  async follow(volumes: readonly FollowedVolume[]): Promise<void> {
+  async follow(volumes: readonly KnownVolume[]): Promise<void> {
     await this.#table.addVolumes(volumes.filter(({ id }) => !this.#table.marks.has(id)))
     for (const volume of volumes) {
       const { id, endBytes, logBytes } = volume
@@ -77,7 +76,7 @@ export class LogFollower {
    * error if the log is damaged.
    */
   async read(volumeId: number, mayGoOn: () => boolean): Promise<void> {
-    const { identity, logBytes } = this.#volumes.get(volumeId) as FollowedVolume
+    const { identity, logBytes } = this.#volumes.get(volumeId) as KnownVolume
     const place = this.#places.get(volumeId)
     const file = await nodeDiskFiles.open(this.#pathOf(volumeId), 'r')
     try {
@@ -100,30 +99,43 @@ export class LogFollower {
     }
   }
 
-  /** For a volume that is about to be removed, and of which nothing is missing. Throws the errors of read(). */
-  async forget(volumeId: number): Promise<void> {
+  /**
+   * For a volume that is about to be removed, and of which nothing is missing. Returns false if another call must continue. Throws the
+   * errors of read().
+   */
+  async forget(volumeId: number): Promise<boolean> {
+    const untilMs = performance.now() + forgettingMsMax
+    const place = this.#forgotten.get(volumeId)
     const file = await nodeDiskFiles.open(this.#pathOf(volumeId), 'r')
     try {
-      const reader = await IndexLogReader.open(file)
-      await this.#table.forgetVolume(volumeId, piecesOf(reader))
+      const reader = await IndexLogReader.open(file, place?.coversToBytes, place?.atBytes)
+      for (let piece = await reader.next(); piece !== undefined; piece = await reader.next()) {
+        await this.#table.forgetHidden(piece, volumeId)
+        this.#forgotten.set(volumeId, { atBytes: reader.validBytes, coversToBytes: reader.coversToBytes })
+        if (performance.now() > untilMs) return false
+      }
     } finally {
       await file.close()
     }
+    await this.#table.forgetVolume(volumeId)
     this.#logBytes -= this.#volumes.get(volumeId)?.logBytes ?? 0
     this.#readBytes -= this.#places.get(volumeId)?.atBytes ?? 0
     this.#volumes.delete(volumeId)
     this.#places.delete(volumeId)
+    this.#forgotten.delete(volumeId)
+    return true
   }
 
   async #readAttributes(volumeId: number, records: readonly IndexRecord[]): Promise<string[]> {
     const untilMs = performance.now() + readingMsMax
     const file = await nodeDiskFiles.open(join(this.#directory, volumeFileName(volumeId)), 'r')
+    const runs = inNeighbours(records)
     const found: string[] = []
     try {
       do {
-        const some = records.slice(found.length, found.length + needlesAtOnce)
-        found.push(...(await Promise.all(some.map((record) => readAttributes(file, record)))))
-      } while (found.length < records.length && performance.now() < untilMs)
+        const some = runs.splice(0, readsAtOnce).map((run) => readAttributes(file, run))
+        for (const attributes of await Promise.all(some)) found.push(...attributes)
+      } while (runs.length > 0 && performance.now() < untilMs)
       return found
     } finally {
       await file.close()
@@ -138,8 +150,4 @@ export class LogFollower {
   #pathOf(volumeId: number): string {
     return join(this.#directory, indexFileName(volumeId))
   }
-}
-
-async function* piecesOf(reader: IndexLogReader) {
-  for (let piece = await reader.next(); piece !== undefined; piece = await reader.next()) yield piece
 }

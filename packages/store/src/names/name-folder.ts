@@ -25,6 +25,8 @@ export interface KnownVolume {
   readonly identity: string
   /** Where its last needle ended when the store was opened, or later. */
   readonly endBytes: number
+  /** How long its index log is. All of that is written. */
+  readonly logBytes: number
 }
 
 export interface NameFolder {
@@ -56,7 +58,7 @@ export async function openNames(
   volumes: readonly KnownVolume[],
   onDamage: (error: unknown) => void,
 ): Promise<OpenNames> {
-  const present = await openPresent(Level, folder).catch((error: unknown) => {
+  const present = await openPresent(Level, folder, volumes).catch((error: unknown) => {
     if (!isDamage(error)) throw error
     onDamage(error)
     return undefined
@@ -66,12 +68,16 @@ export async function openNames(
   return { table: await makeNames(Level, folder, volumes), check: new TableCheck(tablePaths(folder)) }
 }
 
-async function openPresent(Level: typeof ClassicLevel, folder: NameFolder): Promise<OpenNames | undefined> {
+async function openPresent(
+  Level: typeof ClassicLevel,
+  folder: NameFolder,
+  volumes: readonly KnownVolume[],
+): Promise<OpenNames | undefined> {
   const text = await fs.readFile(identityPath(folder.path), 'utf8').catch(() => '')
   if (text !== identityText(folder)) return undefined
   const paths = tablePaths(folder)
   const check = await TableCheck.prepare(paths)
-  const table = await NameTable.open(Level, paths.level)
+  const table = await NameTable.open(Level, paths.level, logBytesOf(volumes))
   try {
     await check.verify(verifiedAtStartBytes)
     return { table, check }
@@ -91,7 +97,7 @@ async function makeNames(
   await disown(path)
   const { level, unchecked } = tablePaths(folder)
   for (const directory of [level, unchecked]) await fs.rm(directory, { recursive: true, force: true })
-  const table = await NameTable.open(Level, level)
+  const table = await NameTable.open(Level, level, logBytesOf(volumes))
   try {
     await table.addVolumes(volumes)
     await replaceFile(nodeDiskFiles, {
@@ -106,6 +112,10 @@ async function makeNames(
   }
 }
 
+function logBytesOf(volumes: readonly KnownVolume[]): number {
+  return volumes.reduce((sum, { logBytes }) => sum + logBytes, 0)
+}
+
 function tablePaths({ path }: NameFolder): TablePaths {
   return { level: join(path, 'level'), unchecked: join(path, 'unchecked') }
 }
@@ -117,7 +127,7 @@ function identityText({ uuid }: NameFolder): string {
 /** Whether all that the index has read is still there, and nothing was removed that it has not read. */
 export function fits(
   { marks, volumeIdMax }: { readonly marks: ReadonlyMap<number, Mark>; readonly volumeIdMax: number },
-  volumes: readonly KnownVolume[],
+  volumes: readonly Omit<KnownVolume, 'logBytes'>[],
 ): boolean {
   const present = new Map(volumes.map((volume) => [volume.id, volume]))
   for (const [id, { identity, coversToBytes }] of marks) {

@@ -12,8 +12,7 @@ import type { StoreContext } from '../open-context.js'
 import type { Volume } from '../engine/volume/volume.js'
 import { volumeFileName } from '../engine/volume/volume-file.js'
 import { type ListEntry, type ListOptions, type NameLists, pageQueryOf, parseLines } from './list-options.js'
-import type { FollowedVolume } from './log-follower.js'
-import { disown, identityPath, namesDirectory } from './name-folder.js'
+import { disown, identityPath, type KnownVolume, namesDirectory } from './name-folder.js'
 import type { NamesStatus } from './name-keeper.js'
 import type { PageQuery } from './name-page.js'
 import { NamesWorker } from './names-worker.js'
@@ -21,7 +20,7 @@ import type { PageFormat, PageText } from './page-text.js'
 
 /** This many listings may wait. */
 const listingsMax = 64
-/** How long compaction waits for the index to read a volume that is about to be removed. */
+/** How long compaction waits for the index to make progress with a volume that is about to be removed. */
 const releaseMsMax = 30_000
 const listingTriesMax = 20
 /** A worker that has exited is restarted after a pause, which is longer if it has exited recently before. */
@@ -135,8 +134,8 @@ export class NameIndex implements NameLists {
     this.#notifying = undefined
   }
 
-  /** Call it before a volume is removed. Then the index needs no record of it any more. */
-  async release(volume: Volume): Promise<void> {
+  /** Call it before a volume is removed. Then the index needs no record of it any more. Throws only the reason of the signal. */
+  async release(volume: Volume, signal: AbortSignal): Promise<void> {
     const worker = this.#worker
     if (worker === undefined) {
       // The next worker sees that the volume is missing.
@@ -145,16 +144,13 @@ export class NameIndex implements NameLists {
     }
     this.#releasedAtMs = performance.now()
     const volumeId = volume.id
-    const isRead = new AbortController()
+    let isPending = true
     try {
       await volume.index.flush(volume.file.syncedBytes)
       void this.#follow()
       this.#released.add(volume)
-      const timeout = setTimeout(releaseMsMax, undefined, isRead).then(() => {
-        throw new Error('the wait timed out')
-      })
-      timeout.catch(() => undefined)
-      await Promise.race([worker.request({ kind: 'release', volumeId }), timeout])
+      do isPending = await requestRelease(worker, volumeId)
+      while (isPending && !signal.aborted)
     } catch (err) {
       this.#context.options.log.warn(
         { err, volumeId },
@@ -162,9 +158,9 @@ export class NameIndex implements NameLists {
       )
       await disown(this.#path).catch(() => undefined)
       await worker.request({ kind: 'startAgain', volumeId }).catch(() => undefined)
-    } finally {
-      isRead.abort()
     }
+    // As after a kill, the volume stays and the next start continues.
+    if (isPending) signal.throwIfAborted()
   }
 
   /** When it resolves, nothing touches the directory any more. */
@@ -236,7 +232,7 @@ export class NameIndex implements NameLists {
   async #follow(): Promise<NamesStatus> {
     const worker = this.#worker
     if (worker === undefined) return { state: 'behind', progress: 0 }
-    const grown: FollowedVolume[] = []
+    const grown: KnownVolume[] = []
     for (const volume of this.#context.volumes.all()) {
       if (this.#released.has(volume)) continue
       const { id, index, file } = volume
@@ -263,6 +259,16 @@ export class NameIndex implements NameLists {
       progress,
     })
   }
+}
+
+/** Returns whether the request must be repeated. */
+async function requestRelease(worker: NamesWorker, volumeId: number): Promise<boolean> {
+  const isAnswered = new AbortController()
+  const timeout = setTimeout(releaseMsMax, undefined, isAnswered).then(() => {
+    throw new Error('the wait timed out')
+  })
+  const response = Promise.race([worker.request({ kind: 'release', volumeId }), timeout])
+  return (await response.finally(() => isAnswered.abort())).isPending === true
 }
 
 /** So that the index logs have all that was acknowledged. Throws the errors of the disk. */

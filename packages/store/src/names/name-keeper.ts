@@ -1,14 +1,23 @@
 // Keeps the name index up to date and serves listings. It runs in the worker. One loop makes all changes to the index.
 import type { ClassicLevel } from 'classic-level'
 import { ExpirySweeper } from './expiry-sweeper.js'
-import { type FollowedVolume, LogFollower } from './log-follower.js'
-import { disown, isDamage, type NameFolder, type OpenNames, openNames } from './name-folder.js'
+import { LogFollower } from './log-follower.js'
+import {
+  disown,
+  isDamage,
+  type KnownVolume,
+  type NameFolder,
+  type OpenNames,
+  openNames,
+} from './name-folder.js'
 import type { NamePage, PageQuery } from './name-page.js'
 
 /** A listing waits for at most this much of the index logs, which takes about a second. When more is missing, it is refused. */
 const waitedBytesMax = 8 * 1024 * 1024
 /** When the disk is full up to its reserve, the index catches up on at most this much. */
 const backlogBytesMax = 64 * 1024 * 1024
+/** A release that takes longer is answered as pending, so that the store can tell a slow index from a stuck one. */
+const releaseMsMax = 5_000
 /** After an error. */
 const retryMs = 10_000
 
@@ -31,9 +40,9 @@ export interface KeeperContext extends NameFolder {
 /** A caller that waits until these index logs have been read up to the given offsets. */
 interface Waiter {
   readonly ends: Map<number, number>
-  /** The volume is about to be removed. */
-  readonly leaving: boolean
-  resolve(): void
+  /** Set if the volume is about to be removed. From then on, on the clock of performance.now(), the caller gets false. */
+  readonly leavingUntilMs: number | undefined
+  resolve(isDone: boolean): void
   reject(error: unknown): void
 }
 
@@ -45,7 +54,7 @@ interface OpenIndex extends OpenNames {
 export class NameKeeper {
   readonly #context: KeeperContext
   /** As the store last described them. */
-  readonly #volumes = new Map<number, FollowedVolume>()
+  readonly #volumes = new Map<number, KnownVolume>()
   #open: OpenIndex | undefined
   #waiters: Waiter[] = []
   #working: Promise<void> | undefined
@@ -75,7 +84,7 @@ export class NameKeeper {
   }
 
   /** Takes volumes that are new or have longer index logs. The first call must name all. */
-  follow(volumes: readonly FollowedVolume[], { isShort }: { isShort: boolean }): void {
+  follow(volumes: readonly KnownVolume[], { isShort }: { isShort: boolean }): void {
     for (const volume of volumes) this.#volumes.set(volume.id, volume)
     this.#isShort = isShort
     this.#call()
@@ -104,9 +113,12 @@ export class NameKeeper {
     }
   }
 
-  /** Indexes what is still missing of a volume that is about to be removed. If this rejects, the index must be rebuilt. */
-  release(volumeId: number): Promise<void> {
-    return this.#reach([volumeId], { leaving: true })
+  /**
+   * Indexes what is still missing of a volume that is about to be removed. Returns false if it has made progress, and another call must
+   * continue. If this rejects, the index must be rebuilt.
+   */
+  release(volumeId: number): Promise<boolean> {
+    return this.#reach([volumeId], performance.now() + releaseMsMax)
   }
 
   /** Rebuilds the index. `lostVolumeId` was removed before the index had read it. */
@@ -129,10 +141,10 @@ export class NameKeeper {
     await this.#leave()
   }
 
-  #reach(volumeIds: readonly number[], { leaving = false } = {}): Promise<void> {
+  #reach(volumeIds: readonly number[], leavingUntilMs?: number): Promise<boolean> {
     const ends = new Map(volumeIds.map((id) => [id, this.#volumes.get(id)?.logBytes ?? 0]))
     return new Promise((resolve, reject) => {
-      this.#waiters.push({ ends, leaving, resolve, reject })
+      this.#waiters.push({ ends, leavingUntilMs, resolve, reject })
       this.#call()
     })
   }
@@ -171,9 +183,10 @@ export class NameKeeper {
     if (sweeper.hasWork) await sweeper.step()
     await this.#settle(follower)
     const next = this.#wanted(follower) ?? (this.#isStopped ? undefined : follower.next())
-    if (next !== undefined) await follower.read(next, () => !this.#isCalled)
+    const isReleasing = this.#waiters.some(({ leavingUntilMs }) => leavingUntilMs !== undefined)
+    if (next !== undefined) await follower.read(next, () => !this.#isCalled && !isReleasing)
     if (this.#waiters.length === 0) await check.verify(1)
-    return next === undefined && !sweeper.hasWork && check.isDone
+    return next === undefined && !isReleasing && !sweeper.hasWork && check.isDone
   }
 
   /** A damaged index is rebuilt at once, but not repeatedly. */
@@ -228,19 +241,22 @@ export class NameKeeper {
 
   async #settle(follower: LogFollower): Promise<void> {
     for (const waiter of [...this.#waiters]) {
-      const ids = [...waiter.ends.keys()]
-      if (ids.some((id) => follower.isBehind(id, waiter.ends.get(id)))) continue
-      if (waiter.leaving) for (const id of ids) await this.#forget(id, follower)
+      const { ends, leavingUntilMs } = waiter
+      const ids = [...ends.keys()]
+      let isDone = !ids.some((id) => follower.isBehind(id, ends.get(id)))
+      if (leavingUntilMs !== undefined) for (const id of ids) isDone &&= await this.#forget(id, follower)
+      if (!isDone && (leavingUntilMs === undefined || performance.now() < leavingUntilMs)) continue
       this.#waiters = this.#waiters.filter((other) => other !== waiter)
-      waiter.resolve()
+      waiter.resolve(isDone)
     }
   }
 
-  async #forget(volumeId: number, follower: LogFollower): Promise<void> {
-    await follower.forget(volumeId)
+  async #forget(volumeId: number, follower: LogFollower): Promise<boolean> {
+    if (!(await follower.forget(volumeId))) return false
     this.#volumes.delete(volumeId)
     // What other waiters need of it was read, and nothing more will come.
     for (const { ends } of this.#waiters) ends.delete(volumeId)
+    return true
   }
 
   #rejectWaiters(): void {

@@ -55,6 +55,8 @@ interface Change {
 /** Returns the attributes of these needles, or of the first ones if all would take too long. */
 export type AttributesReader = (records: readonly IndexRecord[]) => Promise<readonly string[]>
 
+/** With names in random order, LevelDB rewrites each entry many times, and less often if it writes more of them at once. */
+const writeBufferBytes = { min: 4 * 1024 * 1024, max: 64 * 1024 * 1024, share: 1 / 16 }
 const stateKey = Buffer.of(keySpaces.state)
 
 export class NameTable {
@@ -70,9 +72,15 @@ export class NameTable {
     this.database = database
   }
 
-  /** Throws the errors of LevelDB, and NameIndexDamaged. */
-  static async open(Level: typeof ClassicLevel, path: string): Promise<NameTable> {
-    const database: NameDatabase = new Level(path, { keyEncoding: 'buffer', valueEncoding: 'buffer' })
+  /** `logBytes` is the size of all index logs. Throws the errors of LevelDB, and NameIndexDamaged. */
+  static async open(Level: typeof ClassicLevel, path: string, logBytes = 0): Promise<NameTable> {
+    const { min, max, share } = writeBufferBytes
+    const writeBufferSize = Math.min(max, Math.max(min, Math.round(logBytes * share)))
+    const database: NameDatabase = new Level(path, {
+      keyEncoding: 'buffer',
+      valueEncoding: 'buffer',
+      writeBufferSize,
+    })
     await database.open()
     const table = new NameTable(database)
     try {
@@ -200,21 +208,21 @@ export class NameTable {
     await this.#write(this.database.batch())
   }
 
-  /**
-   * Forgets a volume that is about to be removed, and the tombstones that are only there. All its records must have been applied; they are
-   * given again. When it resolves, that is durable.
-   */
-  async forgetVolume(volumeId: number, pieces: AsyncIterable<IndexPiece>): Promise<void> {
-    for await (const piece of pieces) {
-      const batch = this.database.batch()
-      for (const { name } of recordsIn(piece)) {
-        const hidden = keyOf(keySpaces.hidden, name)
-        const value = this.database.getSync(hidden)
-        if (value !== undefined && decodeEntry(hidden, value).volumeId === volumeId) batch.del(hidden)
-      }
-      if (batch.length > 0) await this.#write(batch)
-      else await batch.close()
+  /** Forgets the tombstones that are only in this piece of a volume that is about to be removed. All its records must have been applied. */
+  async forgetHidden(piece: IndexPiece, volumeId: number): Promise<void> {
+    const batch = this.database.batch()
+    for (const record of recordsIn(piece)) {
+      if (isListed(entryOf(record, volumeId))) continue
+      const hidden = keyOf(keySpaces.hidden, record.name)
+      const value = this.database.getSync(hidden)
+      if (value !== undefined && decodeEntry(hidden, value).volumeId === volumeId) batch.del(hidden)
     }
+    if (batch.length > 0) await this.#write(batch)
+    else await batch.close()
+  }
+
+  /** Call it after forgetHidden() for all pieces of the volume. When it resolves, both are durable. */
+  async forgetVolume(volumeId: number): Promise<void> {
     await this.#write(this.database.batch().del(markKey(volumeId)), { sync: true })
     this.marks.delete(volumeId)
   }

@@ -3,7 +3,7 @@ import { forkWorker } from '@backpack/system'
 import type { ChildProcess } from 'node:child_process'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { NamesStatus } from './name-keeper.js'
-import type { FollowedVolume } from './log-follower.js'
+import type { KnownVolume } from './name-folder.js'
 import type { PageQuery } from './name-page.js'
 import type { PageFormat, PageText } from './page-text.js'
 
@@ -28,7 +28,7 @@ export interface WorkerOrders {
 }
 
 export type NamesRequest =
-  | { readonly kind: 'follow'; readonly volumes: readonly FollowedVolume[]; readonly isShort: boolean }
+  | { readonly kind: 'follow'; readonly volumes: readonly KnownVolume[]; readonly isShort: boolean }
   | { readonly kind: 'list'; readonly query: PageQuery; readonly format: PageFormat }
   | { readonly kind: 'release'; readonly volumeId: number }
   | { readonly kind: 'startAgain'; readonly volumeId: number }
@@ -39,6 +39,8 @@ export interface NamesResponse {
   readonly id: number
   /** If it was a listing that succeeded. */
   readonly page?: PageText | undefined
+  /** If it was a release that has made progress, and must be requested again. */
+  readonly isPending?: boolean
   readonly error?: string | undefined
   readonly status: NamesStatus
 }

@@ -3,7 +3,9 @@
 import { messageOf } from '@backpack/protocol'
 import type { NamesResponse, NamesNote, NamesRequest, WorkerOrders } from './names-worker.js'
 import { NameKeeper } from './name-keeper.js'
-import { type PageText, textOfPage } from './page-text.js'
+import { textOfPage } from './page-text.js'
+
+type Outcome = Omit<NamesResponse, 'id' | 'status'>
 
 const orders = JSON.parse(process.argv[2] as string) as WorkerOrders
 /** Without waiting for LevelDB, whose lock the next store needs. */
@@ -19,33 +21,28 @@ async function start(): Promise<void> {
   const onFailure = (reason: string) => send({ reason, missing: false })
   const keeper = new NameKeeper({ ...orders, Level: ClassicLevel, onFailure })
   process.on('message', (message: NamesRequest & { readonly id: number }) => {
-    const respond = (about: Pick<NamesResponse, 'page' | 'error'>) =>
-      send({ ...about, id: message.id, status: keeper.status })
-    handle(keeper, message).then(
-      (page) => respond({ page }),
-      (error: unknown) => respond({ error: messageOf(error) }),
-    )
+    const respond = (about: Outcome) => send({ ...about, id: message.id, status: keeper.status })
+    handle(keeper, message).then(respond, (error: unknown) => respond({ error: messageOf(error) }))
   })
 }
 
-async function handle(keeper: NameKeeper, request: NamesRequest): Promise<PageText | undefined> {
+async function handle(keeper: NameKeeper, request: NamesRequest): Promise<Outcome> {
   switch (request.kind) {
     case 'follow':
       keeper.follow(request.volumes, request)
-      return undefined
+      return {}
     case 'list': {
       const page = await keeper.list(request.query)
-      return page && textOfPage(page, request.query.prefix, request.format)
+      return { page: page && textOfPage(page, request.query.prefix, request.format) }
     }
     case 'release':
-      await keeper.release(request.volumeId)
-      return undefined
+      return { isPending: !(await keeper.release(request.volumeId)) }
     case 'startAgain':
       keeper.startAgain(request.volumeId)
-      return undefined
+      return {}
     case 'close':
       await keeper.close()
-      return undefined
+      return {}
   }
 }
 

@@ -30,3 +30,16 @@ test('a store rebuilds the golden index of format 2 with attributes, and adds th
   await store.put('a.jpg', Buffer.from('new'), { headers })
   expect(await attributesIn(store)).toEqual([{}, ...sizes.map(() => ({ etag, modified })), undefined])
 })
+
+test('tiny objects, whose needles are read together, each get their own attributes', async () => {
+  const store = await openStore()
+  const etags = Array.from({ length: 600 }, (_, at) => `00000000 ${1000 + at}`)
+  const put = (value: string, at: number) =>
+    store.put(`-/b/photos/${1000 + at}`, Buffer.alloc(at % 250 === 0 ? 5000 : at % 9), {
+      headers: { 'x-amz-meta-backpack-etag': value },
+    })
+  // A replaced needle puts its successor out of order among the changes of a block.
+  await put('00000000 replaced', 300)
+  await Promise.all(etags.map(put))
+  expect(await attributesIn(store)).toEqual(etags.map((value) => ({ etag: value })))
+})

@@ -20,6 +20,8 @@ import { currentContext, type VolumeRemover } from './volume-remover.js'
 
 /** This many needles are moved at once, so that they share syncs. */
 const movesAtOnce = 32
+/** Of tiny needles and tombstones, more are moved at once, up to this size together. */
+const tinyMovesBytesMax = 256 * 1024
 /** Room for index logs and for what others write meanwhile. */
 const spareBytes = 64 * 1024 * 1024
 
@@ -250,8 +252,7 @@ export class Compactor {
         const { offsetBytes, lengthBytes, nameStart, nameEnd } = cursor
         return { offsetBytes, lengthBytes, name: Buffer.from(cursor.bytes.subarray(nameStart, nameEnd)) }
       })
-      for (let at = 0; at < needles.length; at += movesAtOnce) {
-        const some = needles.slice(at, at + movesAtOnce)
+      for (const some of batchesOf(needles)) {
         const outcomes = await allSettled(
           some.map(({ name, ...place }) => this.#move(name, { volumeId: volume.id, ...place })),
         )
@@ -286,7 +287,7 @@ export class Compactor {
         cursor.at = place
         if (liveness.isRetained(cursor, present[at])) records.push(cursor.record())
       }
-      for (let at = 0; at < records.length; at += movesAtOnce) await add(records.slice(at, at + movesAtOnce))
+      for (const some of batchesOf(records)) await add(some)
     }
     return movedBytes
   }
@@ -294,6 +295,21 @@ export class Compactor {
   #move(name: Buffer, place: Place): Promise<MoveEnd> {
     return moveNeedle(this.#context, name, place)
   }
+}
+
+function batchesOf<Needle extends { readonly lengthBytes: number }>(needles: readonly Needle[]): Needle[][] {
+  const batches: Needle[][] = []
+  let bytes = 0
+  for (const needle of needles) {
+    const batch = batches.at(-1)
+    bytes += needle.lengthBytes
+    if (batch !== undefined && (batch.length < movesAtOnce || bytes <= tinyMovesBytesMax)) batch.push(needle)
+    else {
+      batches.push([needle])
+      bytes = needle.lengthBytes
+    }
+  }
+  return batches
 }
 
 function unmoved(use: VolumeUse, outcome: CompactedVolume['outcome']): CompactedVolume {

@@ -23,7 +23,7 @@ export interface RetiredVolumesContext extends StateFileContext {
   /** Whether uploads are about to be refused. Then the grace period is skipped. */
   readonly isShort: () => Promise<boolean>
   /** Removes a volume if nothing in it is needed. Returns false if something is. */
-  readonly remove: (volume: Volume) => Promise<boolean>
+  readonly remove: (volume: Volume, signal: AbortSignal) => Promise<boolean>
 }
 
 export class RetiredVolumes {
@@ -101,7 +101,8 @@ export class RetiredVolumes {
       if (this.#job.signal.aborted) break
       if (!isDue(sinceMs)) continue
       try {
-        if (!(await remove(volume))) log.warn({ volumeId: volume.id }, 'an emptied volume is needed again')
+        if (!(await remove(volume, this.#job.signal)))
+          log.warn({ volumeId: volume.id }, 'an emptied volume is needed again')
         this.#sinceMs.delete(volume)
         removed++
       } catch (err) {

@@ -22,8 +22,8 @@ export interface VolumeRemoverContext {
   readonly finder: BlobFinder
   /** All writers that may be appending to a volume. */
   readonly writers: readonly VolumeWriter[]
-  /** Reads what it needs of a volume. Never rejects. */
-  readonly names: { release(volume: Volume): Promise<void> }
+  /** Reads what it needs of a volume. Throws only the reason of the signal. */
+  readonly names: { release(volume: Volume, signal: AbortSignal): Promise<void> }
 }
 
 export class VolumeRemover {
@@ -76,10 +76,10 @@ export class VolumeRemover {
   }
 
   /** Returns false if something in it is needed. Throws the errors of isEmptied() and of the disk. */
-  async remove(volume: Volume): Promise<boolean> {
+  async remove(volume: Volume, signal: AbortSignal): Promise<boolean> {
     if (!(await this.isEmptied(volume))) return false
     const { keyMap, volumes } = this.#context
-    await this.#context.names.release(volume)
+    await this.#context.names.release(volume, signal)
     await keyMap.forgetVolume?.(volume.id)
     // A reader of an index log can read it to its end, even after the volume was removed.
     const tombstones = currentNeedles(currentContext(keyMap), volume, (cursor) => cursor.tombstone)

@@ -1,0 +1,48 @@
+// Before compaction removes a volume, the name index reads the rest of it and forgets its tombstones. That can take minutes.
+import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
+import { ClassicLevel } from 'classic-level'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { NamesWorker } from '../../src/names/names-worker.js'
+import { openStore } from '../helpers/open-store.js'
+import { namesIn } from './names-in.js'
+import { openKeeper } from './open-keeper.js'
+
+const photo = Buffer.from('photo')
+
+test('a long release goes on in steps, with listings in between, and looks up only tombstones', async () => {
+  const storePath = temporaryDirectory()
+  const store = await openStore({ path: storePath })
+  for (const name of ['a', 'b', 'c']) await store.put(name, photo)
+  await store.delete('b')
+  await store.close()
+  const { keeper, list } = openKeeper(storePath, temporaryDirectory())
+  expect(await list()).toEqual(['a', 'c'])
+  let nowMs = performance.now()
+  const clock = vi.spyOn(performance, 'now').mockImplementation(() => (nowMs += 60_000))
+  const lookups = vi.spyOn(ClassicLevel.prototype, 'getSync')
+  onTestFinished(() => void vi.restoreAllMocks())
+  expect(await keeper.release(1)).toBe(false)
+  expect(await list()).toEqual(['a', 'c'])
+  clock.mockRestore()
+  expect(await keeper.release(1)).toBe(true)
+  expect(lookups.mock.calls.map(([key]) => String(key))).toEqual(['Hb'])
+})
+
+test('a store repeats a pending release until it is done, and then removes the volume', async () => {
+  const store = await openStore()
+  for (const name of ['a', 'a', 'b']) await store.put(name, photo)
+  await namesIn(store)
+  const { request } = NamesWorker.prototype
+  const kinds: string[] = []
+  const spy = vi.spyOn(NamesWorker.prototype, 'request')
+  onTestFinished(() => spy.mockRestore())
+  spy.mockImplementation(async function (this: NamesWorker, message) {
+    if (message.kind !== 'follow' && kinds.push(message.kind) < 3)
+      return { id: 0, isPending: true, status: this.status }
+    return request.call(this, message)
+  })
+  await store.compact()
+  expect(kinds).toEqual(['release', 'release', 'release'])
+  expect((await store.stats()).volumes.map(({ id }) => id)).toEqual([2])
+  expect(await namesIn(store)).toEqual(['a', 'b'])
+})
