@@ -1,8 +1,9 @@
 // Fills the table from the index logs. The first pass takes each fingerprint once. If a fingerprint comes again, it is an
-// overwrite or, rarely, another name. A second pass collects the names of these fingerprints and decides by rank.
+// overwrite or, rarely, another name. A second pass compares the needles of these fingerprints and decides by rank.
+import { randomBytes } from 'node:crypto'
 import type { IndexCursor } from '../volume/index-format.js'
 import type { LocationSource } from './key-map.js'
-import type { NameHash } from './name-hash.js'
+import { hashKeyBytes, NameHash } from './name-hash.js'
 import { type PlacedNeedle, replacesNeedle } from './newest-needle.js'
 import {
   entryAt,
@@ -11,17 +12,25 @@ import {
   segmentCount,
   segmentShift,
   slotOf,
-  type TableSegments,
+  type Segment,
+  type TableEntry,
+  TableSegments,
   toPlace,
   toWhere,
+  wordsPerSlot,
 } from './table-segments.js'
 import type { Place } from '../volume/needle-location.js'
 import type { SomePlaces } from '../volume/volume-set.js'
 
 /** This many records are collected for a segment, and then placed together. One by one, each would miss the CPU caches. */
 const batchRecordsMax = 4_096
-/** About this many names are compared in one pass over the logs. A store with many overwrites needs several passes. */
-const competingMax = 2 ** 20
+/**
+ * One pass over the logs compares the needles of this many names, or of this share of all records. So a store with many overwrites needs
+ * several passes, but at most about eight, however large it is.
+ */
+const competing = { namesMin: 2 ** 20, share: 1 / 16 }
+/** For the name that has a contested slot: a second hash of it, and the version and checksums of its newest needle so far. */
+const leader = { hashHigh: 0, hashLow: 1, versionHigh: 2, versionLow: 3, data: 4, details: 5, words: 6 }
 
 /** Above this, it is faster to visit all records than to search for a location in each range of a volume. */
 const searchedMax = 1_000
@@ -37,6 +46,14 @@ interface Winner extends OverflowEntry {
   readonly needle: PlacedNeedle
 }
 
+/** One pass over the logs for some segments. */
+interface Pass {
+  /** By segment, and there by the slot of the fingerprint among the contested ones. Undefined for segments of other passes. */
+  readonly leaders: (Uint32Array | undefined)[]
+  /** The newest needles of names whose fingerprint belongs to another name. */
+  readonly winners: Map<string, Winner>
+}
+
 export class TableLoad {
   readonly #hash: NameHash
   readonly #segments: TableSegments
@@ -47,8 +64,10 @@ export class TableLoad {
   readonly #words: Uint32Array
   /** The number of buffered records for each segment. */
   readonly #batchCounts = new Uint16Array(segmentCount)
-  /** For each segment, the fingerprints that came more than once. */
-  readonly #contested = Array.from({ length: segmentCount }, () => new Set<number>())
+  /** The fingerprints that came more than once, as a set outside the heap. The second word of a slot is 1 once it has a leader. */
+  readonly #contested = new TableSegments()
+  /** Tells names with one fingerprint apart. With 64 bits and a secret key, it fails for one pair of them in 2^64. */
+  readonly #secondHash = new NameHash(randomBytes(hashKeyBytes))
   readonly #contestedPlaces = new ContestedPlaces()
   /** Names whose fingerprint was taken by another name. */
   readonly overflow = new Map<string, OverflowEntry>()
@@ -73,12 +92,14 @@ export class TableLoad {
     this.#segments.endExpecting()
     for (let from = 0; from < segmentCount; ) {
       const to = this.#competingUntil(from)
-      const winners = new Map<string, Winner>()
-      if (this.#contested.slice(from, to).some((contested) => contested.size > 0)) {
-        const compete = (cursor: IndexCursor) => this.#compete(cursor, { from, to }, winners)
-        await source.forEach(compete, this.#contestedPlaces)
-      }
-      this.#placeWinners(winners)
+      const leaders = Array.from({ length: segmentCount }, (_, index) => {
+        const contested = index >= from && index < to ? this.#contested.get(index) : undefined
+        return contested && new Uint32Array(contested.slots * leader.words)
+      })
+      const pass: Pass = { leaders, winners: new Map() }
+      if (leaders.some((words) => words !== undefined))
+        await source.forEach((cursor) => this.#compete(cursor, pass), this.#contestedPlaces)
+      this.#placeWinners(pass.winners)
       from = to
     }
   }
@@ -87,10 +108,11 @@ export class TableLoad {
    * Returns the end of the segments, from `from` on, whose contested names are compared together. This is at least one segment.
    */
   #competingUntil(from: number): number {
+    const namesMax = Math.max(competing.namesMin, this.#source.recordCount * competing.share)
     let to = from
     for (let names = 0; to < segmentCount; to++) {
-      names += this.#contested[to]?.size ?? 0
-      if (names > competingMax && to > from) break
+      names += this.#contested.get(to)?.used ?? 0
+      if (names > namesMax && to > from) break
     }
     return to
   }
@@ -118,7 +140,7 @@ export class TableLoad {
       const fingerprint = this.#words[record * 3] as number
       const at = slotOf(segment, fingerprint)
       if ((words[at + 2] as number) !== 0) {
-        this.#contested[index]?.add(fingerprint)
+        this.#contest(index, fingerprint)
         this.#contestedPlaces.add(entryAt(words, at))
         this.#contestedPlaces.add(entryAt(this.#words, record * 3))
         continue
@@ -132,48 +154,88 @@ export class TableLoad {
     }
   }
 
-  #compete(
-    cursor: IndexCursor,
-    { from, to }: { from: number; to: number },
-    winners: Map<string, Winner>,
-  ): void {
+  #contest(index: number, fingerprint: number): void {
+    const contested = this.#contested.withRoom(index, 1)
+    const at = slotOf(contested, fingerprint)
+    if (contested.words[at + 2] !== 0) return
+    contested.words[at] = fingerprint
+    contested.words[at + 2] = 1
+    contested.used++
+  }
+
+  /** The first name of a contested fingerprint keeps its slot. */
+  #compete(cursor: IndexCursor, { leaders, winners }: Pass): void {
     if (!this.#contestedPlaces.mayHave(cursor)) return
     const { bytes, nameStart, nameEnd } = cursor
     this.#hash.hash(bytes, nameStart, nameEnd)
     const index = this.#hash.high >>> segmentShift
-    if (index < from || index >= to || this.#contested[index]?.has(this.#hash.low) !== true) return
-    const record = cursor.record()
-    const name = record.name.toString('latin1')
-    const present = winners.get(name)
-    const { lengthBytes } = record
-    const { volumeId } = cursor
-    const needle = { ...record, volumeId }
-    if (present !== undefined && !replacesNeedle(this.#source, needle, present.needle)) return
-    winners.set(name, {
-      needle,
-      place: toPlace(record),
-      where: toWhere({ volumeId, lengthBytes }),
+    const ranks = leaders[index]
+    if (ranks === undefined) return
+    const contested = this.#contested.get(index) as Segment
+    const contestedAt = slotOf(contested, this.#hash.low)
+    if (contested.words[contestedAt + 2] === 0) return
+    const second = this.#secondHash
+    second.hash(bytes, nameStart, nameEnd)
+    const at = (contestedAt / wordsPerSlot) * leader.words
+    const hasLeader = contested.words[contestedAt + 1] !== 0
+    if (
+      hasLeader &&
+      (ranks[at + leader.hashHigh] !== second.high || ranks[at + leader.hashLow] !== second.low)
+    )
+      return this.#competeByName(cursor, winners)
+    const segment = this.#segments.get(index) as Segment
+    const { words } = segment
+    const slotAt = slotOf(segment, this.#hash.low)
+    if (hasLeader && !this.#beats(cursor, ranks, at, entryAt(words, slotAt))) return
+    contested.words[contestedAt + 1] = 1
+    ranks[at + leader.hashHigh] = second.high
+    ranks[at + leader.hashLow] = second.low
+    ranks[at + leader.versionHigh] = cursor.versionHigh
+    ranks[at + leader.versionLow] = cursor.versionLow
+    ranks[at + leader.data] = cursor.dataChecksum
+    ranks[at + leader.details] = cursor.detailsChecksum
+    this.tombstones += Number(cursor.tombstone) - Number(isTombstone(words[slotAt + 1] as number))
+    words[slotAt + 1] = toPlace(cursor)
+    words[slotAt + 2] = toWhere(cursor)
+  }
+
+  /** Whether the needle under the cursor replaces the leader whose words begin at `at`. */
+  #beats(cursor: IndexCursor, ranks: Uint32Array, at: number, present: TableEntry): boolean {
+    const order =
+      cursor.versionHigh - (ranks[at + leader.versionHigh] as number) ||
+      cursor.versionLow - (ranks[at + leader.versionLow] as number)
+    if (order !== 0) return order > 0
+    // The versions are equal, as after an interrupted compaction.
+    const { volumeId, offsetBytes, tombstone, dataChecksum, detailsChecksum } = cursor
+    const needle = { volumeId, offsetBytes, tombstone, version: 0n, dataChecksum, detailsChecksum }
+    return replacesNeedle(this.#source, needle, {
+      volumeId: present.volumeId,
+      offsetBytes: present.offsetBytes,
+      tombstone: present.tombstone,
+      version: 0n,
+      dataChecksum: ranks[at + leader.data] as number,
+      detailsChecksum: ranks[at + leader.details] as number,
     })
+  }
+
+  #competeByName(cursor: IndexCursor, winners: Map<string, Winner>): void {
+    const needle = { ...cursor.record(), volumeId: cursor.volumeId }
+    const name = needle.name.toString('latin1')
+    const present = winners.get(name)
+    if (present !== undefined && !replacesNeedle(this.#source, needle, present.needle)) return
+    winners.set(name, { needle, place: toPlace(needle), where: toWhere(needle) })
   }
 
   #placeWinners(winners: Map<string, Winner>): void {
     for (const [key, { place, where }] of winners) {
       const name = Buffer.from(key, 'latin1')
       this.#hash.hash(name, 0, name.length)
-      const index = this.#hash.high >>> segmentShift
-      const segment = this.#segments.withRoom(index, 0)
-      const { words } = segment
+      const segment = this.#segments.get(this.#hash.high >>> segmentShift) as Segment
       const at = slotOf(segment, this.#hash.low)
+      segment.words[at + 1] = (segment.words[at + 1] as number) | flagContested
+      this.overflow.set(key, { place, where })
       if (isTombstone(place)) this.tombstones++
-      if (this.#contested[index]?.delete(this.#hash.low) === true) {
-        if (isTombstone(words[at + 1] as number)) this.tombstones--
-        words[at + 1] = place
-        words[at + 2] = where
-      } else {
-        words[at + 1] = (words[at + 1] as number) | flagContested
-        this.overflow.set(key, { place, where })
-        this.names++
-      }
+      this.names++
     }
   }
 }

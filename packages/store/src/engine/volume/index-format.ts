@@ -220,13 +220,18 @@ export class IndexCursor {
     return this.#view.getUint32(this.at + 4, true) * 0x1_0000 + this.#view.getUint16(this.at + 2, true)
   }
 
+  /** The upper 32 bits of the version. */
+  get versionHigh(): number {
+    return this.#view.getUint32(this.at + 4, true)
+  }
+
+  get versionLow(): number {
+    return this.#view.getUint32(this.at, true)
+  }
+
   /** The version as formatVersion() writes it. */
   get versionHex(): string {
-    const high = this.#view
-      .getUint32(this.at + 4, true)
-      .toString(16)
-      .padStart(8, '0')
-    return high + this.#view.getUint32(this.at, true).toString(16).padStart(8, '0')
+    return this.versionHigh.toString(16).padStart(8, '0') + this.versionLow.toString(16).padStart(8, '0')
   }
 
   /** Copies the version to `target`: eight bytes, little-endian. */
