@@ -4,10 +4,9 @@ import { crc32, type LeaseGrant, readLeaseMs } from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
 import { randomInt } from 'node:crypto'
 import type { KeyMap, Publication } from '../engine/key-map/key-map.js'
-import { hyphen, type SumsContext, VersionSums } from './version-sums.js'
+import { dayMs, hyphen, type SumsContext, VersionSums } from './version-sums.js'
 
 const changesMax = 8_192
-const dayMs = 86_400_000
 const restMsMin = 60_000
 /** A scan of a large store takes minutes, and compaction or many writes can end every one of them. */
 const restFactor = 20
@@ -85,7 +84,10 @@ export class LeaseGrants {
     if (keyMap.exact || this.#scan !== undefined) return
     // All stores choose the same time. No write is in flight for a day, so none can arrive below a tombstone that does not count.
     const fromMs = (Math.floor(clock.passedMs / dayMs) - 1) * dayMs
-    if (this.#sums?.fromMs === fromMs && this.#damagesNoted === volumes.damaged.notedCount) return
+    if (this.#sums !== undefined && this.#damagesNoted === volumes.damaged.notedCount) {
+      if (this.#sums.fromMs === fromMs) return
+      if (this.#sums.advanceTo(fromMs)) return this.#resendSums()
+    }
     this.#sums = undefined
     if (performance.now() < this.#nextScanAtMs) return
     this.#damagesNoted = volumes.damaged.notedCount
@@ -93,12 +95,16 @@ export class LeaseGrants {
     this.#scan = this.#complete(this.#sums)
   }
 
+  /** The next grant of each coordinator has all sums. */
+  #resendSums(): void {
+    this.#first = ++this.#next
+  }
+
   async #complete(sums: VersionSums): Promise<void> {
     const startedAtMs = performance.now()
     try {
       await sums.scan(this.#context)
-      // The next grant of each coordinator has all sums.
-      this.#first = ++this.#next
+      this.#resendSums()
     } catch (err) {
       this.#sums = undefined
       this.#context.log.info({ err }, 'the version sums were not computed, so first reads query this store')

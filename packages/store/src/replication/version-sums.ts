@@ -3,7 +3,6 @@
 // See docs/design/formats/leases.md.
 import { crc32, leaseGroupCount } from '@backpack/protocol'
 import type { KeyMap, Publication } from '../engine/key-map/key-map.js'
-import { versionMs } from '../engine/volume/blob-version.js'
 import type { IndexCursor } from '../engine/volume/index-format.js'
 import type { NeedleLocation, Place } from '../engine/volume/needle-location.js'
 import type { VolumeSet } from '../engine/volume/volume-set.js'
@@ -16,7 +15,8 @@ export interface SumsContext {
 }
 
 interface Needle {
-  readonly version: bigint
+  readonly versionHigh: number
+  readonly versionLow: number
   readonly tombstone: boolean
   readonly expirySeconds: number
 }
@@ -25,21 +25,46 @@ interface Needle {
 export const hyphen = 0x2d
 const modulus = 2 ** 48
 const writesDuringScanMax = 500_000
+export const dayMs = 86_400_000
+/** For so many days, the sums can follow the date without another scan. Each takes 32 KiB if a needle ends on it. */
+const daysMax = 32
 
 export class VersionSums {
   /** Needles that were deleted or had expired before this time do not count, because nodes drop them at different times. */
-  readonly fromMs: number
+  #fromMs: number
+  /** The latest value that `#fromMs` can take. */
+  readonly #untilMs: number
+  /** The part of the sums that ends on each day before that, by days since 1970. */
+  readonly #endingSums = new Map<number, Float64Array>()
   readonly #sums = new Float64Array(leaseGroupCount)
   /**
    * The scan counts the needles that were current when it began. By place: whether a needle that was replaced or written since is one
    * of them. Undefined after the scan.
    */
-  #wasCurrent: Map<string, boolean> | undefined = new Map()
+  #wasCurrent: Map<number, boolean> | undefined = new Map()
   #isAbandoned = false
   #total = 0
 
+  /** `fromMs` is the beginning of a day. */
   constructor(fromMs: number) {
-    this.fromMs = fromMs
+    this.#fromMs = fromMs
+    this.#untilMs = fromMs + daysMax * dayMs
+  }
+
+  get fromMs(): number {
+    return this.#fromMs
+  }
+
+  /** Removes the needles that ended before this day began. Returns false, and changes nothing, if that needs a scan. */
+  advanceTo(fromMs: number): boolean {
+    if (fromMs < this.#fromMs || fromMs > this.#untilMs) return false
+    this.#fromMs = fromMs
+    for (const [day, sums] of this.#endingSums) {
+      if (day * dayMs >= fromMs) continue
+      for (const [group, sum] of sums.entries()) this.#change(group, -sum)
+      this.#endingSums.delete(day)
+    }
+    return true
   }
 
   all(): number[] {
@@ -58,12 +83,13 @@ export class VersionSums {
 
   /** Call it for every write to a bucket from the creation of this object on. `checksum` is that of the name. */
   note({ entry, version, expirySeconds = 0, replaces, replaced }: Publication, checksum: number): void {
-    this.#add(checksum, { version, tombstone: entry.tombstone, expirySeconds }, 1)
-    if (replaced !== undefined) {
-      const { rank } = replaced
-      const old = { version: rank.version, tombstone: rank.tombstone, expirySeconds: replaced.expirySeconds }
-      this.#add(checksum, old, -1)
-    }
+    this.#add(checksum, needleOf(version, entry.tombstone, expirySeconds), 1)
+    if (replaced !== undefined)
+      this.#add(
+        checksum,
+        needleOf(replaced.rank.version, replaced.rank.tombstone, replaced.expirySeconds),
+        -1,
+      )
     const wasCurrent = this.#wasCurrent
     if (wasCurrent === undefined || this.#isAbandoned) return
     wasCurrent.set(keyOf(entry), false)
@@ -78,7 +104,7 @@ export class VersionSums {
 
   /** Throws the errors of the disk, and after abandonScan(). */
   async scan({ keyMap, volumes }: SumsContext): Promise<void> {
-    const wasCurrent = this.#wasCurrent as Map<string, boolean>
+    const wasCurrent = this.#wasCurrent as Map<number, boolean>
     const throwIfStopped = () => {
       if (this.#isAbandoned) throw new Error('The scan was abandoned')
     }
@@ -87,10 +113,7 @@ export class VersionSums {
       const name = cursor.bytes.subarray(cursor.nameStart, cursor.nameEnd)
       const entry = keyMap.find(name) as NeedleLocation | undefined
       const known = wasCurrent.size === 0 ? undefined : wasCurrent.get(keyOf(cursor))
-      if (known ?? (entry !== undefined && standsAt(cursor, entry))) {
-        const { tombstone, expirySeconds } = cursor
-        this.#add(crc32(name), { version: BigInt(`0x${cursor.versionHex}`), tombstone, expirySeconds }, 1)
-      }
+      if (known ?? (entry !== undefined && standsAt(cursor, entry))) this.#add(crc32(name), cursor, 1)
       return false
     }
     // `count` wants no record, so the first step runs to the end.
@@ -100,23 +123,46 @@ export class VersionSums {
     this.#wasCurrent = undefined
   }
 
-  #add(checksum: number, { version, tombstone, expirySeconds }: Needle, sign: 1 | -1): void {
+  #add(checksum: number, { versionHigh, versionLow, tombstone, expirySeconds }: Needle, sign: 1 | -1): void {
     const isMortal = tombstone || expirySeconds !== 0
-    if (isMortal && Math.max(versionMs(version), expirySeconds * 1000) < this.fromMs) return
+    const versionMs = versionHigh * 2 ** 16 + (versionLow >>> 16)
+    const endMs = isMortal ? Math.max(versionMs, expirySeconds * 1000) : Number.POSITIVE_INFINITY
+    if (endMs < this.#fromMs) return
     const group = checksum % leaseGroupCount
-    const change = sign * hashOf(checksum, version) + modulus
-    this.#sums[group] = ((this.#sums[group] as number) + change) % modulus
-    this.#total = (this.#total + change) % modulus
+    const change = sign * hashOf(checksum, versionHigh, versionLow)
+    this.#change(group, change)
+    if (endMs >= this.#untilMs) return
+    const day = Math.floor(endMs / dayMs)
+    const sums = this.#endingSums.get(day) ?? new Float64Array(leaseGroupCount)
+    this.#endingSums.set(day, sums)
+    sums[group] = added(sums[group] as number, change)
+  }
+
+  #change(group: number, change: number): void {
+    this.#sums[group] = added(this.#sums[group] as number, change)
+    this.#total = added(this.#total, change)
   }
 }
 
-function keyOf({ volumeId, offsetBytes }: Place): string {
-  return `${volumeId}:${offsetBytes}`
+function added(sum: number, change: number): number {
+  return (sum + change + modulus) % modulus
+}
+
+function needleOf(version: bigint, tombstone: boolean, expirySeconds: number): Needle {
+  return {
+    versionHigh: Number(version >> 32n),
+    versionLow: Number(version & 0xffff_ffffn),
+    tombstone,
+    expirySeconds,
+  }
+}
+
+function keyOf({ volumeId, offsetBytes }: Place): number {
+  return volumeId * 2 ** 32 + offsetBytes
 }
 
 /** 48 bits. It must never change: otherwise stores of two releases would never agree. */
-function hashOf(checksum: number, version: bigint): number {
-  const [high, low] = [Number(version >> 32n), Number(version & 0xffff_ffffn)]
+function hashOf(checksum: number, high: number, low: number): number {
   return (mix(mix(mix(checksum) ^ low) ^ high) >>> 16) * 2 ** 32 + mix(mix(mix(high) ^ checksum) ^ low)
 }
 

@@ -82,6 +82,32 @@ test('stores have the same sums if and only if they have the same versions', asy
   }
 })
 
+test('the sums follow the date without a scan, and equal those that a scan finds', async () => {
+  const [{ url, store }, other] = [await runDaemon(), await runDaemon()]
+  const [startMs, dayMs] = [Date.now(), 86_400_000]
+  const write = (from: number) =>
+    Promise.all(
+      [store, other.store].map(async (each) => {
+        const [name, version] = [`-/b/photos/${from}/`, versionAt(startMs)]
+        await each.delete(`${name}deleted`, { version })
+        for (const days of [1, 2, 5, 100])
+          await each.put(name + days, Buffer.from('x'), { version, expiresAtMs: startMs + days * dayMs })
+        await each.put(`${name}2`, Buffer.from('for good'), { version: version + 1n })
+      }),
+    )
+  await write(1)
+  await grantWithSums(url)
+  await write(2)
+  const before = store.leases.grant(undefined)
+  for (const { clock } of [store, other.store])
+    vi.spyOn(clock, 'passedMs', 'get').mockReturnValue(startMs + 4 * dayMs)
+  const { changed, sums } = store.leases.grant(before.cursor)
+  expect(changed).toBeUndefined()
+  expect(sums?.filter((sum) => sum !== 0)).toHaveLength(6)
+  expect(sums).toEqual((await grantWithSums(other.url)).sums)
+  expect(store.leases.totalSum()).toBe(other.store.leases.totalSum())
+})
+
 test('a long scan is followed by a longer rest', async () => {
   let nowMs = 0
   const spy = vi.spyOn(performance, 'now').mockImplementation(() => nowMs)
