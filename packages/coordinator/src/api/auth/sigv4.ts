@@ -1,9 +1,10 @@
 // Reads and verifies AWS Signature Version 4: of a request, of the chunks and the trailer of its body, and of a form's policy. Pure.
 import { parseHttpDate, percentEncode, type Secret } from '@backpack/protocol'
-import { createHmac, createSecretKey, hash, type KeyObject, timingSafeEqual } from 'node:crypto'
+import { createHmac, hash } from 'node:crypto'
 import { ApiError, type ApiCode } from '../common/api-error.js'
 import type { ApiRequest, RequestHeaders } from '../common/messages.js'
 import { encodePath, type Target } from '../common/target.js'
+import { HmacKey } from './hmac-key.js'
 import {
   headerNotSigned,
   linkExpired,
@@ -49,7 +50,7 @@ export class SignatureV4 implements Signature {
     const { scope, signature } = this.claim
     const key = signingKey(token, scope)
     this.#stringsToSign ??= this.#buildStringsToSign()
-    return this.#stringsToSign.some((text) => isSignatureOf(key, text, signature))
+    return this.#stringsToSign.some((text) => key.hasSigned(text, signature))
   }
 
   /** One for each way in which clients canonicalise this request. Usually there is only one. */
@@ -77,17 +78,24 @@ export class SignatureV4 implements Signature {
 }
 
 function canonicalQuery({ parameters }: Target): string {
-  const encoded: string[] = []
-  for (const [name, value] of parameters) {
-    // A space sorts before every character of a name, which `=` does not.
-    if (name !== 'X-Amz-Signature') encoded.push(`${percentEncode(name)} ${percentEncode(value)}`)
+  const encoded: (readonly [name: string, value: string])[] = []
+  let isSorted = true
+  for (const [sent, value] of parameters) {
+    if (sent === 'X-Amz-Signature') continue
+    const name = percentEncode(sent)
+    if (name <= (encoded.at(-1)?.[0] ?? '')) isSorted = false
+    encoded.push([name, percentEncode(value)])
   }
-  return encoded.sort().join('&').replaceAll(' ', '=')
+  // Most clients send them in this order. A space sorts before every character of a name, which `=` does not.
+  if (!isSorted) encoded.sort((one, other) => (one.join(' ') < other.join(' ') ? -1 : 1))
+  let query = ''
+  for (const [name, value] of encoded) query += `${query === '' ? '' : '&'}${name}=${value}`
+  return query
 }
 
 /** Each signature in a body covers the one before it, so that no chunk can be moved or left out. Both methods throw SignatureDoesNotMatch. */
 export class SignatureChain {
-  readonly #key: KeyObject
+  readonly #key: HmacKey
   readonly #timeAndScope: string
   #previous: string
 
@@ -107,7 +115,7 @@ export class SignatureChain {
 
   #check(kind: string, hashes: string, signature: string): void {
     const text = `${algorithm}-${kind}\n${this.#timeAndScope}\n${this.#previous}\n${hashes}`
-    if (!isSignatureOf(this.#key, text, signature)) throw signatureMismatch()
+    if (!this.#key.hasSigned(text, signature)) throw signatureMismatch()
     this.#previous = signature
   }
 }
@@ -123,28 +131,22 @@ export function policySignatureV4(
   const { user, scope } = splitCredential(given.credential, given.time, code)
   return {
     claim: { user, isLink: true, payloadHash: 'UNSIGNED-PAYLOAD' },
-    isMadeWith: oncePerToken((token) => isSignatureOf(signingKey(token, scope), policy, given.signature)),
+    isMadeWith: oncePerToken((token) => signingKey(token, scope).hasSigned(policy, given.signature)),
   }
-}
-
-function isSignatureOf(key: KeyObject, text: string, signature: string): boolean {
-  if (!/^[0-9a-f]{64}$/.test(signature)) return false
-  const expected = createHmac('sha256', key).update(text).digest('hex')
-  return timingSafeEqual(Buffer.from(expected, 'latin1'), Buffer.from(signature, 'latin1'))
 }
 
 /** Links signed on eight different days can be valid at once. Any client can name additional regions. */
 const keysPerTokenMax = 32
-const signingKeys = new WeakMap<Secret, Map<string, KeyObject>>()
+const signingKeys = new WeakMap<Secret, Map<string, HmacKey>>()
 
 /** A key takes four HMACs to derive, and is good for a day. */
-function signingKey(token: Secret, scope: string): KeyObject {
-  const keys = signingKeys.get(token) ?? new Map<string, KeyObject>()
+function signingKey(token: Secret, scope: string): HmacKey {
+  const keys = signingKeys.get(token) ?? new Map<string, HmacKey>()
   const known = keys.get(scope)
   if (known !== undefined) return known
   let bytes: Buffer = Buffer.from(`AWS4${token.reveal()}`)
   for (const step of scope.split('/')) bytes = createHmac('sha256', bytes).update(step).digest()
-  const key = createSecretKey(bytes)
+  const key = new HmacKey(bytes)
   if (keys.size >= keysPerTokenMax) keys.clear()
   signingKeys.set(token, keys.set(scope, key))
   return key

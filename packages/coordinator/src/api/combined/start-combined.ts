@@ -27,6 +27,9 @@ interface RequestLine {
 /** A `Target` stands for a resized image. */
 type Route = 's3' | 'status' | Target
 
+/** Matches unless a target has no query, or only that of a presigned link. Those need not be parsed here. */
+const otherParameter = /[?&](?!X-Amz-|x-id=)/
+
 /** None of them changes anything, because the port shares its origin with uploaded files. */
 const statusPaths: ReadonlySet<string> = new Set(['/-/live', '/-/ready', '/-/metrics', '/-/ui', '/-/cluster'])
 
@@ -122,7 +125,7 @@ function lineOf({ method = '', url = '', headers }: IncomingMessage): RequestLin
 function apiOf(core: Core, { method, target, host }: RequestLine): Route {
   // No bucket can have the name `-`, but a key can begin with it.
   if (target.startsWith('/-/') && bucketOfHost(core, host) === undefined) return 'status'
-  if ((method !== 'GET' && method !== 'HEAD') || !target.includes('?')) return 's3'
+  if ((method !== 'GET' && method !== 'HEAD') || !otherParameter.test(target)) return 's3'
   try {
     const parsed = parseTarget(target, bucketOfHost(core, host))
     const isResized = parsed.parameters.some(([name]) => isImageParameter(name))

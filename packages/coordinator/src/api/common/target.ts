@@ -29,6 +29,7 @@ export type HostRules = Pick<Core, 'snapshot' | 's3Domains'>
 export function bucketOfHost({ snapshot, s3Domains }: HostRules, host = ''): string | undefined {
   const subdomain = subdomainOf(s3Domains, host)
   if (subdomain !== undefined) return subdomain || undefined
+  if (!/\.localhost/i.test(host)) return undefined
   const name = /^(.+)\.localhost\.?(?::\d*)?$/i.exec(host)?.[1]?.toLowerCase()
   return name !== undefined && snapshot().buckets.has(name) ? name : undefined
 }
@@ -54,12 +55,12 @@ export function parseTarget(target: string, hostBucket?: string): Target {
   const parameters: [string, string][] = []
   const query = new Map<string, string>()
   let isQueryMalformed = false
-  for (const parameter of mark < 0
-    ? []
-    : target
-        .slice(mark + 1)
-        .replaceAll('+', ' ')
-        .split('&')) {
+  // split() and replaceAll() would cost more than all the rest.
+  const text = mark >= 0 && target.includes('+', mark) ? target.replaceAll('+', ' ') : target
+  for (let end = mark; end >= 0; ) {
+    const start = end + 1
+    end = text.indexOf('&', start)
+    const parameter = text.slice(start, end < 0 ? undefined : end)
     if (parameter === '') continue
     const equals = parameter.indexOf('=')
     const name = decode(equals < 0 ? parameter : parameter.slice(0, equals))
