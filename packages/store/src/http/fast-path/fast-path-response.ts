@@ -5,6 +5,7 @@ import {
   documentPolicyFor,
   documentPolicyHeader,
   formatChecksum,
+  headersInLines,
   metadataHeader,
   ownCacheControlHeader,
   photoCacheControl,
@@ -21,6 +22,8 @@ import { DateFormatter, defaultContentType } from '../response-head.js'
 export const headRoomBytes = 1024
 /** Clients choose the content types, so only this many are cached. */
 const templatesMax = 256
+const letterX = 0x78
+const metadataName = metadataHeader.toLowerCase()
 const etagHolder = '0000000000000000-00000000'
 const dateHolder = 'Thu, 01 Jan 1970 00:00:00 GMT'
 const etagText = Buffer.from(`"${etagHolder}"`, 'latin1')
@@ -34,6 +37,8 @@ export interface FastPathNeedle {
 
 interface Template {
   readonly bytes: Buffer
+  /** Where the lines of `x-amz-meta-…` can be inserted. */
+  readonly metadataAt: number
   readonly etagAt: number
   readonly modifiedAt: number
   readonly dateAt: number
@@ -61,8 +66,10 @@ export class FastPathResponse {
    * at least headRoomBytes before it.
    */
   writeHead(bytes: Buffer, at: number, header: NeedleHeader): number {
-    const template = this.#templateFor(bytes, at + header.nameAt + header.nameLength, header)
     const { versionHigh, versionLow, dataChecksum } = header
+    const own = insertedMetadata(bytes, at, header)
+    const inserted = own && linesOf(own)
+    const template = this.#templateFor(bytes, at, header, own === undefined)
     const length = `${header.dataLength}\r\n\r\n`
     const start = at + header.prefixBytes - length.length - template.bytes.length
     bytes.set(this.#dated(template).bytes, start)
@@ -73,17 +80,26 @@ export class FastPathResponse {
     const modifiedAtMs = versionHigh * 65536 + (versionLow >>> 16)
     bytes.write(this.#dates.format(modifiedAtMs), start + template.modifiedAt, 'latin1')
     bytes.write(length, start + template.bytes.length, 'latin1')
-    return start
+    if (inserted === undefined) return start
+    const first = start - inserted.length
+    bytes.copyWithin(first, start, start + template.metadataAt)
+    bytes.write(inserted, first + template.metadataAt, 'latin1')
+    return first
   }
 
   /** The headers that writeHead() would write, by their names in lower case. */
   headersOf(bytes: Buffer, at: number, header: NeedleHeader): Record<string, string> {
-    const template = this.#templateFor(bytes, at + header.nameAt + header.nameLength, header)
+    const own = insertedMetadata(bytes, at, header)
+    const template = this.#templateFor(bytes, at, header, own === undefined)
     const { versionHigh, versionLow, dataChecksum } = header
     writeHex(etagText, 1, versionHigh)
     writeHex(etagText, 9, versionLow)
     writeHex(etagText, 18, dataChecksum)
     const headers = { ...(template.headers ??= headersIn(template.bytes)) }
+    if (own !== undefined) {
+      Object.assign(headers, headersInLines(own))
+      headers[metadataName] = formatChecksum(detailsChecksum(own, 0))
+    }
     headers['etag'] = etagText.toString('latin1')
     headers['last-modified'] = this.#dates.format(versionHigh * 65536 + (versionLow >>> 16))
     headers['content-length'] = String(header.dataLength)
@@ -121,8 +137,10 @@ export class FastPathResponse {
   }
 
   /** Most blobs have the same type and metadata as the one before, and comparing is faster than making a string. */
-  #templateFor(bytes: Buffer, start: number, { contentTypeLength, metadataLength }: NeedleHeader): Template {
-    const length = contentTypeLength + metadataLength
+  #templateFor(bytes: Buffer, at: number, header: NeedleHeader, withMetadata: boolean): Template {
+    const { contentTypeLength } = header
+    const start = at + header.nameAt + header.nameLength
+    const length = contentTypeLength + (withMetadata ? header.metadataLength : 0)
     if (length === 0) return this.#default
     const { texts, typeLength, template: latest } = this.#latest
     if (length === texts.length && typeLength === contentTypeLength && startsWith(bytes, start, texts))
@@ -155,15 +173,18 @@ export class FastPathResponse {
     const [, own] = /^cache-control: (.*)\r$/m.exec(metadata) ?? []
     // Caches prefer a max-age to the blob's own Expires.
     const usual = /^expires: /m.test(metadata) ? '' : `\r\nCache-Control: ${photoCacheControl}`
-    const text =
+    const first =
       `HTTP/1.1 200 OK\r\nContent-Type: ${contentType}\r\nAccept-Ranges: bytes\r\nX-Content-Type-Options: nosniff` +
-      (own === undefined ? usual : `\r\n${ownCacheControlHeader}: ${own}`) +
-      (metadata === '' ? '' : `\r\n${metadata}${metadataHeader}: ${checksumOf(metadata)}`) +
+      (own === undefined ? usual : `\r\n${ownCacheControlHeader}: ${own}`)
+    const text =
+      first +
+      (metadata === '' ? '' : linesOf(Buffer.from(metadata, 'latin1'))) +
       (policy === undefined ? '' : `\r\n${documentPolicyHeader}: ${policy}`) +
       `\r\nConnection: keep-alive\r\nKeep-Alive: timeout=${this.#keepAliveSeconds}\r\nETag: "${etagHolder}"` +
       `\r\nDate: ${dateHolder}\r\nLast-Modified: ${dateHolder}\r\nContent-Length: `
     const template = {
       bytes: Buffer.from(text, 'latin1'),
+      metadataAt: first.length,
       etagAt: text.lastIndexOf(etagHolder),
       modifiedAt: text.lastIndexOf(dateHolder),
       dateAt: text.lastIndexOf(dateHolder, text.lastIndexOf(dateHolder) - 1),
@@ -183,8 +204,18 @@ function headersIn(head: Buffer): Record<string, string> {
   return Object.fromEntries(pairs.filter(([name]) => !['connection', 'keep-alive', 'date'].includes(name)))
 }
 
-function checksumOf(metadata: string): string {
-  return formatChecksum(detailsChecksum(Buffer.from(metadata, 'latin1'), 0))
+/**
+ * The blob's metadata if all of it is `x-amz-meta-…`, which sorts last and affects no other header. It is left out of the template,
+ * because with an MD5 each blob would need its own.
+ */
+function insertedMetadata(bytes: Buffer, at: number, header: NeedleHeader): Buffer | undefined {
+  const start = at + header.nameAt + header.nameLength + header.contentTypeLength
+  if (header.metadataLength === 0 || bytes[start] !== letterX) return undefined
+  return bytes.subarray(start, start + header.metadataLength)
+}
+
+function linesOf(metadata: Buffer): string {
+  return `\r\n${metadata.toString('latin1')}${metadataHeader}: ${formatChecksum(detailsChecksum(metadata, 0))}`
 }
 
 function startsWith(bytes: Buffer, start: number, text: Buffer): boolean {
