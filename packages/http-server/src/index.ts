@@ -10,7 +10,7 @@ export { type FastPathConnection, FastPathConnections } from './fast-path/fast-p
 export { FastPathHead, type HeaderLine } from './fast-path/fast-path-head.js'
 export {
   type OwnHeaders,
-  readFastPathHeaders,
+  headWithBody,
   type FastPathMethod,
   FastPathRequest,
 } from './fast-path/fast-path-request.js'

@@ -33,16 +33,21 @@ export function blobOf(node: StoreNode, { status, headers }: NodeResponse): Node
   const { version, etag } = versionOf(node, status, headers)
   const sizeBytes = Number(textOf(headers, 'content-length') ?? Number.NaN)
   if (!Number.isSafeInteger(sizeBytes)) throw notAStore(node, status, 'no Content-Length')
+  const contentType = textOf(headers, 'content-type') ?? 'application/octet-stream'
+  const lastModified = textOf(headers, 'last-modified')
+  if (!hasMetadata(headers)) return { version, etag, sizeBytes, contentType, lastModified }
+  const { headers: stored, expiresAtMs } = metadataOfResponse(headers)
+  const detailsChecksum = textOf(headers, 'x-backpack-details')
+  // Field by field: V8 makes slow objects of spreads.
   return {
     version,
     etag,
     sizeBytes,
-    contentType: textOf(headers, 'content-type') ?? 'application/octet-stream',
-    lastModified: textOf(headers, 'last-modified'),
-    ...(hasMetadata(headers) && {
-      ...metadataOfResponse(headers),
-      detailsChecksum: textOf(headers, 'x-backpack-details'),
-    }),
+    contentType,
+    lastModified,
+    headers: stored,
+    expiresAtMs,
+    detailsChecksum,
   }
 }
 

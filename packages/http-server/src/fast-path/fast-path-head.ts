@@ -101,7 +101,7 @@ export class FastPathHead<Headers extends { readonly bodyBytes: number }> {
 }
 
 /** Reads the lines in `bytes[start..end)`, each with its line end. Undefined if one is malformed or unusual. */
-export function readHeaderLines(
+function readHeaderLines(
   bytes: Buffer,
   start: number,
   end: number,

@@ -2,7 +2,7 @@
 // the response.
 import { isUtf8 } from 'node:buffer'
 import { isPresignedTarget } from '../requests/s3-request.js'
-import { FastPathHead, type HeaderLine, readHeaderLines } from './fast-path-head.js'
+import { FastPathHead, type HeaderLine } from './fast-path-head.js'
 
 const space = 0x20
 const percent = 0x25
@@ -57,12 +57,6 @@ export interface FastPathHeaders<Own> {
   /** As the client sent it; '' if it sent none. */
   readonly contentType: string
   readonly own: Own
-}
-
-interface HeaderRange {
-  readonly start: number
-  readonly end: number
-  readonly withBody: boolean
 }
 
 export type FastPathMethod = 'GET' | 'HEAD' | 'PUT'
@@ -166,20 +160,12 @@ function hexValue(byte: number | undefined): number {
   return letter >= 0x61 && letter <= 0x66 ? letter - 0x61 + 10 : -1
 }
 
-/**
- * Reads the header lines in `bytes[start..end)`, each with its line end. Returns undefined if the fast path does not accept one of
- * them. A body must be announced if `withBody` is set, and must not be announced otherwise.
- */
-export function readFastPathHeaders<Own>(
-  bytes: Buffer,
-  { start, end, withBody }: HeaderRange,
-  own: OwnHeaders<Own>,
-): FastPathHeaders<Own> | undefined {
-  const lines = readHeaderLines(bytes, start, end)
-  return lines && acceptHeaders(lines, withBody, own)
+/** A parser for the heads of requests that must announce a body. */
+export function headWithBody<Own>(own: OwnHeaders<Own>): FastPathHead<FastPathHeaders<Own>> {
+  return new FastPathHead({ headBytesMax, accept: (lines) => acceptHeaders(lines, true, own) })
 }
 
-/** Like readFastPathHeaders(), for lines that are parsed already. */
+/** Undefined if the fast path does not accept one of the lines. A body must be announced if, and only if, `withBody` is set. */
 function acceptHeaders<Own>(
   lines: readonly HeaderLine[],
   withBody: boolean,

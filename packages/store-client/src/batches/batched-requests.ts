@@ -64,7 +64,8 @@ export interface Linger {
   readonly waitMs: number
 }
 
-const noLinger: Linger = { requestsMin: 1, waitMs: 0 }
+/** Waits only for the requests of the same iteration of the event loop. */
+export const sameTurn: Linger = { requestsMin: 1, waitMs: 0 }
 
 /** The requests that are queued or in flight for one store. */
 interface StoreQueue<Result> {
@@ -78,11 +79,11 @@ interface StoreQueue<Result> {
 export class BatchedRequests<Result> {
   readonly #batchSupport: SupportCheck
   readonly #send: SendBatch<Result>
-  readonly #linger: Linger
+  readonly #linger: Linger | undefined
   /** By address, as long as a request is queued or in flight. */
   readonly #queues = new Map<string, StoreQueue<Result>>()
 
-  constructor(batchSupport: SupportCheck, send: SendBatch<Result>, linger = noLinger) {
+  constructor(batchSupport: SupportCheck, send: SendBatch<Result>, linger?: Linger) {
     this.#batchSupport = batchSupport
     this.#send = send
     this.#linger = linger
@@ -90,7 +91,7 @@ export class BatchedRequests<Result> {
 
   request(node: StoreNode, photo: BatchedRequest<Result>): Promise<Result> {
     const queue = this.#queueOf(node)
-    const isIdle = this.#linger.requestsMin === 1 && queue.inFlight === 0 && queue.waiting.length === 0
+    const isIdle = this.#linger === undefined && queue.inFlight === 0 && queue.waiting.length === 0
     if (isIdle || photo.signal?.aborted === true || !this.#batchSupport.has(node)) {
       return this.#trackInFlight(queue, photo.alone)
     }
@@ -100,28 +101,21 @@ export class BatchedRequests<Result> {
     return this.#enqueue(queue, photo, record)
   }
 
-  async #enqueue(
-    queue: StoreQueue<Result>,
-    photo: BatchedRequest<Result>,
-    record: BatchRecord,
-  ): Promise<Result> {
+  #enqueue(queue: StoreQueue<Result>, photo: BatchedRequest<Result>, record: BatchRecord): Promise<Result> {
     const { signal } = photo
-    let onAbort: (() => void) | undefined
-    try {
-      return await new Promise((resolve, reject) => {
-        const waiting = { photo, record, resolve, reject }
-        queue.waiting.push(waiting)
-        this.#sendSoon(queue)
-        if (signal === undefined) return
-        onAbort = () => {
-          queue.waiting = queue.waiting.filter((each) => each !== waiting)
-          reject(signal.reason as Error)
-        }
-        signal.addEventListener('abort', onAbort, { once: true })
-      })
-    } finally {
-      if (onAbort !== undefined) signal?.removeEventListener('abort', onAbort)
-    }
+    let onAbort: () => void
+    const result = new Promise<Result>((resolve, reject) => {
+      const waiting = { photo, record, resolve, reject }
+      queue.waiting.push(waiting)
+      this.#sendSoon(queue)
+      if (signal === undefined) return
+      onAbort = () => {
+        queue.waiting = queue.waiting.filter((each) => each !== waiting)
+        reject(signal.reason as Error)
+      }
+      signal.addEventListener('abort', onAbort)
+    })
+    return signal === undefined ? result : result.finally(() => signal.removeEventListener('abort', onAbort))
   }
 
   #queueOf(node: StoreNode): StoreQueue<Result> {
@@ -150,12 +144,13 @@ export class BatchedRequests<Result> {
   #sendSoon(queue: StoreQueue<Result>): void {
     if (queue.isSending) return
     const isBusy = queue.inFlight >= inFlightMax
-    if (isBusy || queue.waiting.length < this.#linger.requestsMin) {
+    const { requestsMin, waitMs } = this.#linger ?? sameTurn
+    if (isBusy || queue.waiting.length < requestsMin) {
       const sendNext = () => {
         queue.timer = undefined
         this.#sendNext(queue)
       }
-      queue.timer ??= setTimeout(sendNext, isBusy ? stallTimeoutMs : this.#linger.waitMs)
+      queue.timer ??= setTimeout(sendNext, isBusy ? stallTimeoutMs : waitMs)
       return
     }
     queue.isSending = true

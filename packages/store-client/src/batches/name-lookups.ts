@@ -7,7 +7,7 @@ import {
   type ReceivedRecord,
   withVariantStatus,
 } from '@backpack/protocol'
-import { BatchedRequests, type FencedRecord } from './batched-requests.js'
+import { BatchedRequests, type FencedRecord, sameTurn } from './batched-requests.js'
 import { errorIn } from '../node-responses.js'
 import type { HeadResult, NodeClient, StoreNode } from '../node-client.js'
 import { requestBatched } from './send-batch.js'
@@ -29,7 +29,7 @@ export class NameLookups {
   readonly #requests: StoreRequests
   readonly #client: Pick<NodeClient, 'head'>
   readonly #fences: StoreFences
-  readonly #batched = new BatchedRequests(everyStore, (node, records) => this.#send(node, records))
+  readonly #batched = new BatchedRequests(everyStore, (node, records) => this.#send(node, records), sameTurn)
 
   constructor(requests: StoreRequests, client: Pick<NodeClient, 'head'>, fences: StoreFences) {
     this.#fences = fences

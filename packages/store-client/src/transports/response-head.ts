@@ -3,8 +3,8 @@ import { trimHeaderValue } from '@backpack/protocol'
 import type { ResponseHead } from './transport.js'
 
 const headEnd = Buffer.from('\r\n\r\n')
-const statusLine = /^HTTP\/1\.1 ([2-5]\d\d)(?: [\t -~]*)?$/
-const headerLine = /^([\w!#$%&'*+.^`|~-]+):([\t -~]*)$/
+const headPattern = /^HTTP\/1\.1 [2-5]\d\d(?: [\t -~]*)?\r\n(?:[\w!#$%&'*+.^`|~-]+:[\t -~]*\r\n)*$/
+const knownNamesMax = 256
 const length = /^\d{1,15}$/
 
 /** The head for the client is only slightly larger, so it fits in front of the body, in the same buffer. */
@@ -26,14 +26,18 @@ export function endOfHead(bytes: Buffer): number | undefined {
 
 /** `bytes` are a complete head. Returns undefined if only a full HTTP client can parse the response. */
 export function readResponseHead(bytes: Buffer, isHead = false): ParsedHead | undefined {
-  const lines = bytes.toString('latin1', 0, bytes.length - headEnd.length).split('\r\n')
-  const status = Number(statusLine.exec(lines[0] ?? '')?.[1] ?? 0)
-  if (status === 0 || status === 304) return undefined
+  const text = bytes.toString('latin1', 0, bytes.length - 2)
+  if (!headPattern.test(text)) return undefined
+  const status = Number(text.slice(9, 12))
+  if (status === 304) return undefined
   const headers: Record<string, string> = {}
-  for (let at = 1; at < lines.length; at++) {
-    const header = readLine(lines[at] as string, at)
-    if (header === undefined || headers[header.name] !== undefined) return undefined
-    headers[header.name] = header.value
+  for (let at = text.indexOf('\n') + 1; at < text.length; ) {
+    const colon = text.indexOf(':', at)
+    const end = text.indexOf('\r', colon)
+    const name = lowerCaseOf(text.slice(at, colon))
+    if (headers[name] !== undefined) return undefined
+    headers[name] = trimHeaderValue(text.slice(text[colon + 1] === ' ' ? colon + 2 : colon + 1, end))
+    at = end + 2
   }
   const sizeText = headers['content-length'] ?? (status === 204 ? '0' : '')
   if (!length.test(sizeText) || headers['transfer-encoding'] !== undefined) return undefined
@@ -47,20 +51,14 @@ export function readResponseHead(bytes: Buffer, isHead = false): ParsedHead | un
   }
 }
 
-interface HeaderLine {
-  readonly line: string
-  readonly name: string
-  readonly value: string
-}
+/** A name that is a property key already costs less to store than a new string. */
+const lowerCaseNames = new Map<string, string>()
 
-/** By their position in the head. Most lines are the same as in the previous response. */
-const lastLines: HeaderLine[] = []
-
-function readLine(line: string, at: number): HeaderLine | undefined {
-  const last = lastLines[at]
-  if (last?.line === line) return last
-  const match = headerLine.exec(line)
-  if (match === null) return undefined
-  const [, name = '', value = ''] = match
-  return (lastLines[at] = { line, name: name.toLowerCase(), value: trimHeaderValue(value) })
+function lowerCaseOf(name: string): string {
+  let lowerCase = lowerCaseNames.get(name)
+  if (lowerCase === undefined) {
+    if (lowerCaseNames.size >= knownNamesMax) lowerCaseNames.clear()
+    lowerCaseNames.set(name, (lowerCase = name.toLowerCase()))
+  }
+  return lowerCase
 }

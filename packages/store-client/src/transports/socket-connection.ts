@@ -9,6 +9,9 @@ const headRoomBytes = 4096
 const readBytes = 64 * 1024
 /** Per read of a large body, into the handler's buffer or a lent one. More would keep the other connections waiting. */
 const largeReadBytes = 512 * 1024
+/** A body up to this size is sent as part of the head's text. That costs less than a second write. */
+const joinedBytesMax = 4096
+
 /** Slow clients may hold all of these buffers. Further responses then use that of their connection. */
 const lentMax = 32
 const freeToLend: Buffer[] = []
@@ -17,6 +20,7 @@ let lentCount = 0
 export class SocketRequest implements RequestController {
   readonly head: string
   readonly isHead: boolean
+  readonly hasBody: boolean
   /** Each chunk is sent when the store has accepted the previous one. */
   readonly body: readonly Buffer[] | undefined
   readonly handler: TransportHandler
@@ -24,9 +28,13 @@ export class SocketRequest implements RequestController {
   connection: SocketConnection | undefined
 
   constructor(head: string, { method, body }: TransportRequest, handler: TransportHandler) {
-    this.head = head
+    const pieces = body?.pieces
+    const small =
+      pieces?.length === 1 && (pieces[0] as Buffer).length <= joinedBytesMax ? pieces[0] : undefined
+    this.head = small === undefined ? head : head + small.toString('latin1')
     this.isHead = method === 'HEAD'
-    this.body = body?.pieces
+    this.body = small === undefined ? pieces : undefined
+    this.hasBody = body !== undefined
     this.handler = handler
   }
 

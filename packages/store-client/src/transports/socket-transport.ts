@@ -60,9 +60,9 @@ export class SocketTransport implements Transport {
     const connection = new SocketConnection({
       ...{ host, port },
       onFree: (it) => free.push(it),
-      onUnsupported: ({ body, handler }) => {
+      onUnsupported: ({ hasBody, handler }) => {
         // Otherwise every further body would be sent twice.
-        if (body !== undefined) this.#endpoints.set(endpoint.url, undefined)
+        if (hasBody) this.#endpoints.set(endpoint.url, undefined)
         handler.onUnsupported(new Error('The response needs a full HTTP client'))
       },
       onClose: (it, unanswered) => {

@@ -1,6 +1,6 @@
 // The fast path for batches. The body is read from the socket into reused buffers, because node:http allocates memory for every chunk,
 // which would cost more than storing the photos. Anything unusual goes to node:http.
-import { clientOfAddress, type FastPathConnection, readFastPathHeaders } from '@backpack/http-server'
+import { clientOfAddress, type FastPathConnection, headWithBody } from '@backpack/http-server'
 import {
   batchBytesMax,
   batchHeadTarget,
@@ -23,14 +23,11 @@ import type { RequestLog } from '../request-log.js'
 import { storeBatch } from '../batch/store-batch.js'
 import { storeHeaders } from './store-request.js'
 
-const requests = [batchTarget, batchReadTarget, batchHeadTarget].map((target) => ({
-  target,
-  line: Buffer.from(`POST ${target} HTTP/1.1\r\n`),
-}))
-const headEnd = Buffer.from('\r\n\r\n')
-const headBytesMax = 4096
+const targets = [batchTarget, batchReadTarget, batchHeadTarget]
 /** More would keep other clients waiting. */
 const readBytesMax = 512 * 1024
+/** Up to this size, copying a response costs less than writing its chunks. */
+const joinedBytesMax = 4096
 
 export interface BatchFastPathContext {
   readonly store: Store
@@ -67,6 +64,7 @@ interface BatchResponse {
 
 export class BatchFastPath {
   readonly #context: BatchFastPathContext
+  readonly #head = headWithBody(storeHeaders)
   readonly #buffers = new ReusedBuffers()
   readonly #arriving = new WeakMap<FastPathConnection, Arriving>()
   /** Connections that have sent a batch before. */
@@ -86,32 +84,24 @@ export class BatchFastPath {
       this.#add(connection, arriving, bytes)
       return true
     }
-    const request = requests.find(({ line }) => startsWith(bytes, line))
-    if (request === undefined || connection.socket.writableLength > 0) return false
-    const bodyStart = bytes.subarray(0, headBytesMax).indexOf(headEnd) + headEnd.length
-    if (bodyStart < headEnd.length) return false
-    const begun = this.#begin(connection, bytes, { ...request, bodyStart })
+    const head = this.#head
+    if (!isPost(bytes) || connection.socket.writableLength > 0 || !head.readRequestLine(bytes)) return false
+    const begun = this.#begin(connection, bytes, head.targetText(bytes))
     if (begun === undefined) return false
-    this.#add(connection, begun, bytes.subarray(bodyStart))
+    this.#add(connection, begun, bytes.subarray(head.bodyStart))
     return true
   }
 
   /** Returns undefined if node:http must validate the request, or let it wait for memory. */
-  #begin(
-    connection: FastPathConnection,
-    bytes: Buffer,
-    { target, line, bodyStart }: { target: string; line: Buffer; bodyStart: number },
-  ): Arriving | undefined {
+  #begin(connection: FastPathConnection, bytes: Buffer, target: string): Arriving | undefined {
     const { store, limits } = this.#context
-    if (store.lineage.isMisplaced) return undefined
+    if (store.lineage.isMisplaced || !targets.includes(target)) return undefined
     const { socket } = connection
-    const place = { start: line.length, end: bodyStart - 2, withBody: true }
-    const headers = readFastPathHeaders(bytes, place, storeHeaders)
+    const headers = this.#head.readHeaders(bytes)
     if (headers === undefined || headers.own.version !== undefined || headers.bodyBytes > batchBytesMax)
       return undefined
     const { bodyBytes: sizeBytes, contentType } = headers
     const { signature, fence, fenceText } = headers.own
-    if (bytes.length - bodyStart > sizeBytes) return undefined
     const permit = this.#permitOf({ target, sizeBytes, contentType, signature, fenceText })
     if (permit === undefined) return undefined
     store.fences.learn(fence)
@@ -119,15 +109,20 @@ export class BatchFastPath {
     const release = store.batches.writes.tryHold(sizeBytes, clientOfAddress(socket.remoteAddress))
     if (release === undefined) return undefined
     const arriving = {
-      ...{ target, permit, fence, sizeBytes, release },
+      target,
+      permit,
+      fence,
+      sizeBytes,
+      release,
       buffer: this.#buffers.take(sizeBytes),
       sinceMs: performance.now(),
       receivedBytes: 0,
       isLast: false,
     }
-    this.#arriving.set(connection, arriving)
     // A connection that is not busy would be closed when the daemon shuts down, and after the idle timeout.
     connection.busy = true
+    if (this.#head.missingBytes === 0) return arriving
+    this.#arriving.set(connection, arriving)
     socket.setTimeout(limits.bodySilenceMs)
     if (!this.#watched.has(connection)) socket.once('close', () => this.#forget(connection))
     this.#watched.add(connection)
@@ -178,8 +173,8 @@ export class BatchFastPath {
     }
     readInto?.(undefined)
     this.#arriving.delete(connection)
-    socket.setTimeout(0)
-    socket.pause()
+    if (socket.timeout) socket.setTimeout(0)
+    connection.reading.hold()
     void this.#respond(connection, arriving)
   }
 
@@ -248,10 +243,14 @@ export class BatchFastPath {
     }
     connection.requests++
     connection.sinceMs = Date.now()
-    socket.cork()
-    for (const [at, chunk] of chunks.entries())
-      socket.write(chunk, at === chunks.length - 1 ? onTaken : undefined)
-    socket.uncork()
+    if (chunks.reduce((sum, { length }) => sum + length, 0) <= joinedBytesMax)
+      socket.write(Buffer.concat(chunks), onTaken)
+    else {
+      socket.cork()
+      for (const [at, chunk] of chunks.entries())
+        socket.write(chunk, at === chunks.length - 1 ? onTaken : undefined)
+      socket.uncork()
+    }
     // As for other responses: a slow client may go on as long as it reads at all.
     if (socket.writableLength > 0) socket.setTimeout(limits.stalledMs)
     if (isLast) socket.destroySoon()
@@ -269,6 +268,7 @@ export class BatchFastPath {
   }
 }
 
-function startsWith(bytes: Buffer, line: Buffer): boolean {
-  return bytes.length >= line.length && bytes.compare(line, 0, line.length, 0, line.length) === 0
+/** Only POST begins with these two letters. */
+function isPost(bytes: Buffer): boolean {
+  return bytes[0] === 0x50 && bytes[1] === 0x4f
 }
