@@ -97,7 +97,7 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
     jobs,
     onRound,
   })
-  const leases = new ReadLeases({ watch, nodes, limits })
+  const leases = new ReadLeases({ watch, nodes, limits, model })
   const queueLink = new QueueLink(queue, { limits, log, leases })
   const alarms: AlarmWatch = new AlarmWatch({
     incompleteShards,

@@ -16,11 +16,14 @@ export async function heldCluster(shards: Record<string, string[]>, shardIds?: s
   const holds = new Map<string, (release: Release) => void>()
   /** The nodes that no coordinator reaches. */
   const unreachable = new Set<string>()
+  /** The target of every request to a node. */
+  const targets: string[] = []
   const otherNodes: Record<string, string> = {}
   for (const id of Object.values(shards).flat()) {
     const store = await StoreNode.start({ id })
     stores.set(id, store)
     const proxy = createServer((request, response) => {
+      targets.push(request.url ?? '')
       const release: Release = (fate) => {
         if (fate === 'lose' || unreachable.has(id)) return void response.destroy()
         const { method, headers, url: path } = request
@@ -45,6 +48,7 @@ export async function heldCluster(shards: Record<string, string[]>, shardIds?: s
     tree,
     stores,
     unreachable,
+    targets,
     /** Resolves when the next write of an object to each of these nodes has arrived. */
     hold: async (...ids: string[]): Promise<Release> => {
       const held = await Promise.all(

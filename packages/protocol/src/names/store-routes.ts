@@ -62,4 +62,6 @@ export interface LeaseGrant {
   readonly changed?: readonly number[] | undefined
   /** With `changed`, the sum of each name's group; otherwise those of all groups. Undefined while the store has none. */
   readonly sums?: readonly number[] | undefined
+  /** The highest model version that the store has seen. */
+  readonly model?: number | undefined
 }

@@ -1,6 +1,6 @@
 // Spares reads of a name the queries to the other nodes of its bucket. Once all nodes have confirmed a version, it counts as the
-// newest while they renew their leases without reporting a write to that name. Nodes whose leases report the same sum for a name
-// need no confirmation. In return, a write that has missed a node waits for the leases to expire before it is acknowledged.
+// newest while they renew their leases without reporting a write to that name. Of nodes whose leases report the same sum for a name,
+// reads and uploads query only one. In return, a write that has missed a node waits for the leases to expire before it is acknowledged.
 // See docs/design/formats/leases.md.
 import type { ClusterWatch, ServerNode, Shard, Task } from '@backpack/cluster-model'
 import {
@@ -17,12 +17,17 @@ import { LRUCache } from 'lru-cache'
 import { setTimeout as delay } from 'node:timers/promises'
 import * as z from 'zod'
 import type { CoordinatorLimits } from '../limits.js'
+import type { ModelVersion } from '../model-version.js'
 
 interface LeaseContext {
   readonly watch: ClusterWatch
   readonly nodes: Pick<NodeClient, 'post' | 'getJson'>
   readonly limits: Pick<CoordinatorLimits, 'knownPlacesMax'>
+  readonly model: Pick<ModelVersion, 'current'>
 }
+
+/** 'keep' is for the second lookup of a request, which must not make requests look frequent. */
+export type LeaseUse = 'renew' | 'keep'
 
 // All times are on the clock of performance.now().
 
@@ -35,6 +40,10 @@ interface Lease {
   usedAtMs: number
   /** By group of names, as of the last grant. Undefined if the node has reported none. */
   sums: Float64Array | undefined
+  /** Where the last grant came from. A server that was replaced has left its id to another machine. */
+  url: string
+  /** The highest model version that the node had seen at the last grant. */
+  model: number
 }
 
 interface Confirmation {
@@ -57,6 +66,7 @@ const grantSchema = z.object({
   cursor: z.int(),
   changed: z.array(z.int().min(0)).optional(),
   sums: z.array(z.number()).optional(),
+  model: z.int().default(0),
 })
 const remainderSchema = z.object({ remainingMs: z.number() })
 
@@ -102,17 +112,26 @@ export class ReadLeases {
     return holds ? version : undefined
   }
 
-  /** Whether each of the nodes has every acknowledged write of the name that one of them has. Renews their leases in the background. */
-  areInSync(name: string, nodes: readonly ServerNode[]): boolean {
-    const group = crc32(Buffer.from(name)) % leaseGroupCount
+  /**
+   * Whether, in each of the shards, every node has every acknowledged write of the name that one of them has. False if a node would
+   * reject this coordinator's model version, because the others may not.
+   */
+  areInSync(name: string, shards: readonly Shard[], use: LeaseUse): boolean {
     const nowMs = performance.now()
-    let first: number | undefined
+    const model = this.#context.model.current ?? Number.POSITIVE_INFINITY
+    let group: number | undefined
     let agree = true
-    for (const node of nodes) {
-      const { sums, untilMs } = this.#use(node, nowMs)
-      const sum = sums?.[group]
-      first ??= sum
-      if (nowMs >= untilMs || sum === undefined || sum !== first) agree = false
+    for (const { nodes } of shards) {
+      if (nodes.length === 1) continue
+      group ??= crc32(Buffer.from(name)) % leaseGroupCount
+      let first: number | undefined
+      for (const node of nodes) {
+        const lease = use === 'renew' ? this.#use(node, nowMs) : this.#leases.get(node.id)
+        const isValid = lease?.url === node.url && nowMs < lease.untilMs && lease.model <= model
+        const sum = isValid ? lease.sums?.[group] : undefined
+        first ??= sum
+        if (sum === undefined || sum !== first) agree = false
+      }
     }
     return agree
   }
@@ -120,7 +139,16 @@ export class ReadLeases {
   #use(node: ServerNode, nowMs: number): Lease {
     let lease = this.#leases.get(node.id)
     if (lease === undefined) {
-      lease = { cursor: undefined, sinceMs: 0, untilMs: 0, renewAtMs: 0, usedAtMs: 0, sums: undefined }
+      lease = {
+        cursor: undefined,
+        sinceMs: 0,
+        untilMs: 0,
+        renewAtMs: 0,
+        usedAtMs: 0,
+        sums: undefined,
+        url: '',
+        model: 0,
+      }
       this.#leases.set(node.id, lease)
     }
     // One read can use a lease twice, and must not count as two.
@@ -144,6 +172,8 @@ export class ReadLeases {
       for (const checksum of changed ?? []) this.#changedAtMs[checksum % slotCount] = nowMs
       lease.sums = sumsAfter(lease.sums, grant)
       lease.cursor = cursor
+      lease.url = node.url
+      lease.model = grant.model
       lease.untilMs = sentAtMs + validMs
       lease.renewAtMs = sentAtMs + renewAfterMs
     } catch (error) {

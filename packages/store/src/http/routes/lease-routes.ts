@@ -37,7 +37,7 @@ export function registerLeaseRoutes(
     access.requireReader()
     const { after } = parsedQuery(grantQuery, request)
     endUnread(request.raw, reply.raw)
-    return store.leases.grant(after)
+    return { ...store.leases.grant(after), model: store.fences.report().model }
   })
 
   app.get(bucketDigestsTarget, () => store.fences.digests)

@@ -59,12 +59,16 @@ export function announceShards(scope: BucketWriteScope): Promise<void> {
 }
 
 async function announce(scope: BucketWriteScope, announcement: Announcement): Promise<void> {
-  const { clock, isUp, limits } = scope.context
+  const { clock, isUp, leases, limits } = scope.context
   const { shards, writableAtMs } = bucketOf(scope)
   const first = shards.filter(({ id }, at) => at === 0 || writableAtMs.get(id) === 0)
   const nodes = first.flatMap((shard) => shard.nodes.filter(isUp))
   const results = await Promise.allSettled(nodes.map((node) => announceModel(scope, node)))
-  const isKnown = results.some(({ status }) => status === 'fulfilled')
+  const told = nodes.filter((_, at) => results[at]?.status === 'fulfilled')
+  const isKnown = told.length > 0
+  // Under a lease, a coordinator may query only a node that has not been told.
+  if (told.length < first.flatMap((shard) => shard.nodes).length)
+    await Promise.all(told.map((node) => leases.expiryAt(node)))
   for (const [id, atMs] of writableAtMs)
     if (isKnown || atMs + limits.announceMsMax < clock.nowMs()) announcement.shards.set(id, atMs)
 }

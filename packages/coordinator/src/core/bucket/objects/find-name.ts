@@ -1,13 +1,16 @@
 // Finds a name in the shards of a bucket. Of all that they have, the highest version counts.
 import type { ServerNode, Shard } from '@backpack/cluster-model'
-import { msOfVersion } from '@backpack/protocol'
+import { codeOf, msOfVersion } from '@backpack/protocol'
 import type { HeadResult, NodeBlob } from '@backpack/store-client'
 import { queryNode } from '../../nodes/node-health.js'
+import { orderNodes } from '../../nodes/node-order.js'
+import type { LeaseUse } from '../../nodes/read-leases.js'
 import {
   queryShards,
   bucketOf,
   type BucketReadContext,
   type BucketScope,
+  type NodeResponse,
   requireEveryShard,
   type ShardResponses,
   withShards,
@@ -47,16 +50,18 @@ export function lookUp(
   return queryNode(health, node, () => nodes.lookUp(node, name, variantKey))
 }
 
-/** Queries these shards once. */
+/** Queries these shards once. With `leaseUse`, the first node of each may respond for the others. */
 export async function findIn(
   context: BucketReadContext,
   shards: readonly Shard[],
   name: string,
   purpose: Purpose = 'read',
+  leaseUse?: LeaseUse,
 ): Promise<Finding> {
-  const { responses, unreachable, isComplete, cause } = await queryShards(context, shards, (node) =>
-    lookUp(context, node, name),
-  )
+  const firstNodes = leaseUse && firstNodesInSync(context, shards, name, leaseUse)
+  const { responses, unreachable, isComplete, cause } = await (firstNodes === undefined
+    ? queryShards(context, shards, (node) => lookUp(context, node, name))
+    : queryFirstNodes(context, { shards, firstNodes, name, purpose }))
   let newest: Needle | undefined
   for (const { shard, result } of responses) {
     if (result.outcome === 'missing') continue
@@ -69,7 +74,7 @@ export async function findIn(
   }
   if (purpose === 'read' && newest !== undefined) queueReadRepair(context, { name, newest, responses })
   if (purpose !== 'write' && newest !== undefined)
-    await untilVisible(context, newest, { responses, isComplete })
+    await untilVisible(context, { name, newest }, { responses, isComplete })
   const place = newest?.shard
   const isDoubtful =
     place !== undefined &&
@@ -78,15 +83,81 @@ export async function findIn(
   return { responses, unreachable, isComplete, cause, newest, isDoubtful }
 }
 
-/** A write may still be in flight. Once a read or a failed condition has revealed it, no later read may return the old object under a lease. */
+/**
+ * For each shard, the node that is first for this name, if it has every acknowledged write of the name that the others have. All
+ * coordinators choose the same one, so what it has shown to one of them, it shows to all. Undefined unless each shard has such a node.
+ */
+export function firstNodesInSync(
+  { isUp, leases }: BucketReadContext,
+  shards: readonly Shard[],
+  name: string,
+  leaseUse: LeaseUse,
+): ServerNode[] | undefined {
+  if (!areAllUp(shards, isUp) || !leases.areInSync(name, shards, leaseUse)) return undefined
+  return shards.map(({ nodes }) => orderNodes(nodes, name, isUp)[0] as ServerNode)
+}
+
+export function areAllUp(shards: readonly Shard[], isUp: (node: ServerNode) => boolean): boolean {
+  return shards.every(({ nodes }) => nodes.length > 0 && nodes.every(isUp))
+}
+
+interface FirstNodesQuery {
+  readonly shards: readonly Shard[]
+  readonly firstNodes: readonly ServerNode[]
+  readonly name: string
+  readonly purpose: Purpose
+}
+
+/** The other nodes are queried too after a failure, and for a read that does not find just one live needle. */
+async function queryFirstNodes(
+  context: BucketReadContext,
+  { shards, firstNodes, name, purpose }: FirstNodesQuery,
+): Promise<ShardResponses<HeadResult>> {
+  let results: readonly HeadResult[] = []
+  try {
+    results = await Promise.all(firstNodes.map((node) => lookUp(context, node, name)))
+  } catch (error) {
+    if (codeOf(error) === undefined) throw error
+  }
+  if (results.length === 0 || (purpose !== 'write' && !hasOneLive(results)))
+    return queryShards(
+      context,
+      shards,
+      async (node) => results[firstNodes.indexOf(node)] ?? lookUp(context, node, name),
+    )
+  const responses: NodeResponse<HeadResult>[] = []
+  for (const [at, shard] of shards.entries())
+    for (const node of shard.nodes) responses.push({ shard, node, result: results[at] as HeadResult })
+  return { responses, unreachable: [], isComplete: true, cause: undefined }
+}
+
+function hasOneLive(results: readonly HeadResult[]): boolean {
+  const live = results.find(({ outcome }) => outcome === 'found')
+  return live !== undefined && results.every((result) => agrees(result, versionIn(live), result === live))
+}
+
+/** Whether a node has what it should if this live version is the newest. */
+export function agrees(result: HeadResult, version: string, isSameShard: boolean): boolean {
+  if (result.outcome === 'found') return isSameShard && result.blob.version === version
+  return !isSameShard && versionIn(result) < version
+}
+
+/**
+ * A write may still be in flight. Once a read or a failed condition has revealed it, no later read may return the old object under a
+ * lease, and no later upload may overlook it.
+ */
 function untilVisible(
-  { clock, leases }: BucketReadContext,
-  { version }: Needle,
+  { clock, leases, isUp }: BucketReadContext,
+  { name, newest: { shard, version } }: { name: string; newest: Needle },
   { responses, isComplete }: Pick<Finding, 'responses' | 'isComplete'>,
 ): Promise<void> | undefined {
+  const isFirst = (node: ServerNode) => node === orderNodes(shard.nodes, name, isUp)[0]
+  const mayLackIt =
+    !isComplete ||
+    responses.some((each) => each.shard === shard && versionIn(each.result) < version && isFirst(each.node))
   const mayBeHidden =
     responses.some(({ result }) => result.outcome === 'found' && result.blob.version < version) ||
-    (!isComplete && clock.nowMs() - msOfVersion(version) < inFlightMs)
+    (mayLackIt && clock.nowMs() - msOfVersion(version) < inFlightMs)
   if (!mayBeHidden) return undefined
   return leases.expiryAt(responses.find(({ result }) => versionIn(result) === version)?.node)
 }
@@ -111,11 +182,18 @@ function queueReadRepair(
  * A photo that moves is written to one shard and then gets a tombstone in another. A reader that queries the first too early and the
  * second late enough sees only that, so a tombstone counts when it is seen for the second time.
  */
-export async function findName(scope: BucketScope, name: string, purpose?: Purpose): Promise<Finding> {
+export async function findName(
+  scope: BucketScope,
+  name: string,
+  purpose?: Purpose,
+  leaseUse?: LeaseUse,
+): Promise<Finding> {
   if (purpose !== 'write') await scope.context.rechecks.run(bucketOf(scope).shards, name)
   let seen: string | undefined
   for (let round = 1; ; round++) {
-    const finding = await withShards(scope, (shards) => findIn(scope.context, shards, name, purpose))
+    const finding = await withShards(scope, (shards) =>
+      findIn(scope.context, shards, name, purpose, leaseUse),
+    )
     const { newest } = finding
     if (newest === undefined || isLive(newest) || bucketOf(scope).shards.length === 1) return finding
     if (newest.version === seen || round === roundsMax) return finding

@@ -1,12 +1,12 @@
 // The usual read of a bucket, in one round trip. A write needs only one node, so a read needs all: it fetches the needle from one
-// node, and meanwhile queries all others of the bucket for their versions, unless their leases vouch for it.
+// node, and meanwhile queries the others of the bucket for their versions, except those whose leases vouch for it.
 import type { ServerNode, Shard } from '@backpack/cluster-model'
 import { codeOf } from '@backpack/protocol'
 import type { HeadResult, NodeBlob } from '@backpack/store-client'
 import type { Readable } from 'node:stream'
 import { orderNodes } from '../../nodes/node-order.js'
 import { bucketOf, type BucketScope, hasShards } from './bucket-scope.js'
-import { lookUp, versionIn } from './find-name.js'
+import { agrees, areAllUp, firstNodesInSync, lookUp } from './find-name.js'
 
 interface Fetched {
   readonly blob: NodeBlob
@@ -40,16 +40,18 @@ export async function readChecked<Read extends Fetched>(
   const { shards } = bucketOf(scope)
   const shardId = shards.length === 1 ? shards[0]?.id : places.get(name)?.shardId
   const own = shards.find(({ id }) => id === shardId)
-  if (own === undefined || !shards.every(({ nodes }) => nodes.length > 0 && nodes.every(isUp)))
-    return undefined
+  if (own === undefined || !areAllUp(shards, isUp)) return undefined
   const from = orderNodes(own.nodes, name, isUp)[0] as ServerNode
-  const isInSync = shards.length === 1 && (own.nodes.length === 1 || leases.areInSync(name, own.nodes))
+  const isInSync = shards.length === 1 && leases.areInSync(name, shards, 'renew')
   const confirmed = isInSync ? undefined : leases.confirmedVersion(name, shards, from)
   const startedAtMs = performance.now()
   const checks: Check[] = []
-  for (const shard of isInSync || confirmed !== undefined ? [] : shards) {
-    for (const node of shard.nodes)
-      if (node !== from) checks.push({ shard, result: lookUp(context, node, name).catch(() => undefined) })
+  if (!isInSync && confirmed === undefined) {
+    const firstNodes = firstNodesInSync(context, shards, name, 'renew')
+    for (const shard of shards) {
+      for (const node of shard.nodes.filter((each) => firstNodes?.includes(each) ?? true))
+        if (node !== from) checks.push({ shard, result: lookUp(context, node, name).catch(() => undefined) })
+    }
   }
   const read = await fetch(own, from).catch(ignoreNodeFailure)
   if (read === undefined) return undefined
@@ -65,12 +67,6 @@ export async function readChecked<Read extends Fetched>(
   }
   if (checks.length > 0) leases.confirm(name, version, startedAtMs)
   return { shard: own, read }
-}
-
-/** Whether a node has what it should if this live version is the newest. */
-export function agrees(result: HeadResult, version: string, isSameShard: boolean): boolean {
-  if (result.outcome === 'found') return isSameShard && result.blob.version === version
-  return !isSameShard && versionIn(result) < version
 }
 
 function ignoreNodeFailure(error: unknown): undefined {

@@ -3,11 +3,11 @@ import type { ServerNode, Shard } from '@backpack/cluster-model'
 import { ClusterError, requireRange } from '@backpack/protocol'
 import { type BucketScope, requireEveryNode, storedNameOf } from './bucket-scope.js'
 import type { OpenPhoto, Photo, PhotoRange } from './bucket.js'
-import { findName, isLive, liveIn, type LiveNeedle, lookUp } from './find-name.js'
+import { agrees, findName, isLive, liveIn, type LiveNeedle, lookUp } from './find-name.js'
 import type { PlacedPart } from '../../nodes/bucket-caches.js'
 import { placedParts, readParts } from './part-list.js'
 import { photoOf, pointerIn } from './photo-of.js'
-import { agrees, readChecked } from './read-checked.js'
+import { readChecked } from './read-checked.js'
 import { type OpenBlob, readNeedle, type WantedNeedle } from '../../read/read-replicas.js'
 import { resumableBody } from '../../read/resumable-body.js'
 
@@ -77,7 +77,7 @@ export async function findLive(
 async function lookUpLive(scope: BucketScope, name: string): Promise<LiveNeedle | undefined> {
   const startedAtMs = performance.now()
   const versionMin = scope.context.places.get(name)?.version ?? ''
-  const finding = await findName(scope, name)
+  const finding = await findName(scope, name, 'read', 'renew')
   const { newest, unreachable } = finding
   // Its replacement is on a node that does not respond.
   if (isLive(newest) && newest.version < versionMin) requireEveryNode(finding)

@@ -3,6 +3,7 @@
 import type { Shard } from '@backpack/cluster-model'
 import { codeOf } from '@backpack/protocol'
 import { isConditional } from '../../clock/version-clock.js'
+import type { LeaseUse } from '../../nodes/read-leases.js'
 import type { SentWrite, WriteReview } from '../../write-guard.js'
 import { bucketOf, type BucketWriteScope, withShards } from './bucket-scope.js'
 import { findIn, type Finding } from './find-name.js'
@@ -20,7 +21,10 @@ export class UnconditionalWrite implements WriteReview {
     this.#before = before
   }
 
-  /** What the other shards had after the write, if they were queried. */
+  /**
+   * What the other shards had after the write, if they were queried and every node of its own has it. Otherwise a lease may hide it from
+   * a writer in another shard, so they must be queried again once its missing copies are queued, which waits for the leases.
+   */
   get elsewhere(): Finding | undefined {
     return this.#elsewhere
   }
@@ -28,11 +32,12 @@ export class UnconditionalWrite implements WriteReview {
   async versionToExceed(sent: SentWrite): Promise<string | undefined> {
     const { shard, version, newer } = sent
     if (newer !== undefined && !this.#hasQueriedAllOf(shard)) return newer
-    this.#elsewhere = await findElsewhere(this.#scope, this.#name, shard.id).catch(ignoreCoded)
-    const rival = this.#elsewhere?.newest?.version ?? ''
+    const leaseUse = sent.isOnAllNodes ? 'keep' : undefined
+    const elsewhere = await findElsewhere(this.#scope, this.#name, shard.id, leaseUse).catch(ignoreCoded)
+    this.#elsewhere = sent.isOnAllNodes ? elsewhere : undefined
+    const rival = elsewhere?.newest?.version ?? ''
     if (rival > version && isConditional(rival)) return rival
-    if (sent.isOnAllNodes && rival <= version && (this.#elsewhere?.unreachable.length ?? 0) === 0)
-      return undefined
+    if (sent.isOnAllNodes && rival <= version && (elsewhere?.unreachable.length ?? 0) === 0) return undefined
     // A conditional write that has no intent yet looks the name up later, and finds this write.
     const intents = await this.#scope.context.intents.read(this.#name)
     if (intents === undefined) return newer
@@ -50,6 +55,7 @@ export async function findElsewhere(
   scope: BucketWriteScope,
   name: string,
   shardId: string,
+  leaseUse?: LeaseUse,
 ): Promise<Finding | undefined> {
   if (bucketOf(scope).shards.length === 1) return undefined
   return withShards(scope, (shards) =>
@@ -58,6 +64,7 @@ export async function findElsewhere(
       shards.filter(({ id }) => id !== shardId),
       name,
       'write',
+      leaseUse,
     ),
   )
 }

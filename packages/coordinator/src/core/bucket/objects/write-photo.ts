@@ -83,7 +83,9 @@ export async function putPhoto(
   const name = storedNameOf(scope, photo.name)
   const isMultipart = metadata !== undefined && pointerIn(metadata) !== undefined
   const predecessor: Predecessor = { shardId: undefined, version: undefined }
-  let before = await findName(scope, name, hasConditions(conditions) ? 'condition' : 'write')
+  let before = await (hasConditions(conditions)
+    ? findName(scope, name, 'condition')
+    : findName(scope, name, 'write', 'renew'))
   // The lookup has made the coordinator catch up with the settings of the bucket.
   checkAnnounced(scope, { sizeBytes, headers: metadata?.headers })
   if (isMultipart) requireAdmitted(scope, photo.admission)

@@ -1,0 +1,48 @@
+// A coordinator that holds leases queries one node of each shard.
+import { batchHeadTarget } from '@backpack/protocol'
+import { until } from '@backpack/test-cluster/until'
+import { expect, test } from 'vitest'
+import { heldCluster } from './held-cluster.js'
+
+/** `busy` has leases, and uploads to shard 2. */
+async function leasedCluster() {
+  const held = await heldCluster({ 1: ['11', '12'], 2: ['21', '22'] })
+  const busy = await held.open({ draw: 0.999, limits: { knownPlaceMs: 0 } })
+  let uploads = 0
+  const lookupsOf = async (line: string, body?: string) => {
+    held.targets.length = 0
+    await busy.ask(line, {}, body)
+    return held.targets.filter((target) => target === batchHeadTarget).length
+  }
+  // Two lookups before the write, and one after it.
+  const untilLeased = () =>
+    until(async () => (await lookupsOf(`PUT new-${uploads++}`, 'new')) === 3, 'uploads use leases', 20_000)
+  return { held, busy, lookupsOf, untilLeased }
+}
+
+test('uploads and first reads query one node of each shard, and a miss queries each node once', async () => {
+  const { busy, lookupsOf, untilLeased } = await leasedCluster()
+  await busy.ask('PUT a', {}, 'old')
+  await untilLeased()
+  await until(async () => (await lookupsOf('GET a')) <= 2, 'reads use leases')
+  expect(await lookupsOf('GET missing')).toBe(4)
+})
+
+test.each(['11', '12'])(
+  'a write that has missed node %s is read, and overwritten in its shard',
+  async (id) => {
+    const { held, busy, untilLeased } = await leasedCluster()
+    for (const name of ['read', 'overwritten']) {
+      const other = await held.open()
+      if (name === 'read') await other.ask(`PUT ${name}`, {}, 'old')
+      await untilLeased()
+      void held.hold(id).then((release) => release('lose'))
+      let isAcknowledged = false
+      const writing = other.status(`PUT ${name}`, {}, 'new').finally(() => (isAcknowledged = true))
+      await until(async () => (await busy.status('GET missing')) === 404 && isAcknowledged, 'the write ends')
+      expect(await writing).toBe(200)
+      if (name === 'read') expect((await busy.ask('GET read')).text).toBe('new')
+      else expect((await busy.coordinator.bucket('photos').put(name, Buffer.from('newer'))).shardId).toBe('1')
+    }
+  },
+)
