@@ -1,26 +1,16 @@
 // The fast path for batches. The body is read from the socket into reused buffers, because node:http allocates memory for every chunk,
 // which would cost more than storing the photos. Anything unusual goes to node:http.
 import { clientOfAddress, type FastPathConnection, headWithBody } from '@backpack/http-server'
-import {
-  batchBytesMax,
-  batchHeadTarget,
-  batchReadTarget,
-  batchTarget,
-  type Fence,
-  fenceHeader,
-} from '@backpack/protocol'
+import { batchBytesMax, batchHeadTarget, batchReadTarget, batchTarget, fenceHeader } from '@backpack/protocol'
 import { type DaemonLog, ReusedBuffers } from '@backpack/system'
 import type { Store } from '../../store.js'
 import { errorResponseOf } from '../response-codes.js'
-import { headBatch } from '../batch/head-batch.js'
 import type { HttpLimits } from '../http-limits.js'
 import type { FastPathResponse } from './fast-path-response.js'
 import type { DaemonMetrics } from '../metrics.js'
-import { readBatch } from '../batch/read-batch.js'
-import { recordsIn } from '../batch/receive-batch.js'
 import type { Permit, RequestAccess } from '../auth/request-access.js'
 import type { RequestLog } from '../request-log.js'
-import { storeBatch } from '../batch/store-batch.js'
+import { type AdmittedBatch, admitBatch, serveBatch } from '../batch/serve-batch.js'
 import { storeHeaders } from './store-request.js'
 
 const targets = [batchTarget, batchReadTarget, batchHeadTarget]
@@ -42,24 +32,13 @@ export interface BatchFastPathContext {
 }
 
 /** A body that is still being received. */
-interface Arriving {
-  readonly target: string
-  readonly permit: Permit
-  readonly fence: Fence | undefined
-  readonly buffer: Buffer
+interface Arriving extends AdmittedBatch {
   readonly sizeBytes: number
   readonly release: () => void
   readonly sinceMs: number
   receivedBytes: number
   /** More bytes followed the body. The connection is closed after the response, so the client sends them again. */
   isLast: boolean
-}
-
-interface BatchResponse {
-  readonly chunks: readonly Buffer[]
-  readonly sizeBytes: number
-  /** Called when the body is no longer buffered: the kernel has it, or the client is gone. */
-  readonly onTaken?: () => void
 }
 
 export class BatchFastPath {
@@ -95,7 +74,7 @@ export class BatchFastPath {
   /** Returns undefined if node:http must validate the request, or let it wait for memory. */
   #begin(connection: FastPathConnection, bytes: Buffer, target: string): Arriving | undefined {
     const { store, limits } = this.#context
-    if (store.lineage.isMisplaced || !targets.includes(target)) return undefined
+    if (!targets.includes(target)) return undefined
     const { socket } = connection
     const headers = this.#head.readHeaders(bytes)
     if (headers === undefined || headers.own.version !== undefined || headers.bodyBytes > batchBytesMax)
@@ -104,9 +83,7 @@ export class BatchFastPath {
     const { signature, fence, fenceText } = headers.own
     const permit = this.#permitOf({ target, sizeBytes, contentType, signature, fenceText })
     if (permit === undefined) return undefined
-    store.fences.learn(fence)
-    if (store.fences.isOutdated(fence)) return undefined
-    const release = store.batches.writes.tryHold(sizeBytes, clientOfAddress(socket.remoteAddress))
+    const release = admitBatch(store, fence, sizeBytes, clientOfAddress(socket.remoteAddress))
     if (release === undefined) return undefined
     const arriving = {
       target,
@@ -191,7 +168,7 @@ export class BatchFastPath {
       this.#buffers.giveBack(buffer)
     }
     try {
-      const { chunks, sizeBytes, onTaken } = await this.#work(arriving, done)
+      const { chunks, sizeBytes, onTaken } = await serveBatch(this.#context, arriving, this.#buffers, done)
       this.#send(connection, arriving, {
         status: 200,
         chunks: [response.batchHead(sizeBytes), ...chunks],
@@ -205,25 +182,6 @@ export class BatchFastPath {
       this.#send(connection, arriving, { status, chunks: [response.refused(errorResponse)] })
     }
     onResponded(connection)
-  }
-
-  /** Calls `done` when the body is not needed any more. If it rejects, the caller does. */
-  async #work(
-    { target, permit, fence, buffer, sizeBytes }: Arriving,
-    done: () => void,
-  ): Promise<BatchResponse> {
-    const records = recordsIn(buffer.subarray(0, sizeBytes), permit)
-    if (target === batchTarget) {
-      const isSigned = permit.checksum !== undefined
-      const { body, settled } = await storeBatch(this.#context, records, { isSigned, fence })
-      void settled.then(done)
-      return { chunks: [body], sizeBytes: body.length }
-    }
-    this.#context.access.requireReader()
-    const read = target === batchHeadTarget ? headBatch : readBatch
-    const body = await read(this.#context, records, this.#buffers)
-    done()
-    return { chunks: body.chunks, sizeBytes: body.sizeBytes, onTaken: body.release }
   }
 
   #send(
