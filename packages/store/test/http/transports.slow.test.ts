@@ -343,6 +343,14 @@ describe.each(['socket', 'direct'])('over the %s transport', (transport) => {
     await expect(buffer(body)).rejects.toMatchObject({ code: 'NODE_AWAY' })
   })
 
+  test('takes back the memory of a download that is not read', async () => {
+    const { daemon, written, get } = await start({ limits: { stalledMs: 200, answerBytesPerSecondMin: 1e9 } })
+    await daemon.store.put('a', Buffer.alloc(16_000_000))
+    const { body } = await get('/a')
+    await until(() => daemon.store.downloads.usedBytes === 0 && written.length > 0, 'the download has ended')
+    await expect(buffer(body)).rejects.toMatchObject({ code: 'NODE_AWAY' })
+  })
+
   test('refuses a request that is meant for another store', async () => {
     const { node, client, optionsOf } = await start()
     const put = client.put({ ...node, storeUuid: randomUUID() }, '/a', small, optionsOf(small))

@@ -44,7 +44,7 @@ interface Template {
   readonly dateAt: number
   dateSecond: number
   /** The same head for direct calls, once one has needed it. */
-  headers?: Readonly<Record<string, string>>
+  headers?: readonly (readonly [string, string])[]
 }
 
 export class FastPathResponse {
@@ -95,11 +95,11 @@ export class FastPathResponse {
     writeHex(etagText, 1, versionHigh)
     writeHex(etagText, 9, versionLow)
     writeHex(etagText, 18, dataChecksum)
-    const headers = { ...(template.headers ??= headersIn(template.bytes)) }
-    if (own !== undefined) {
-      Object.assign(headers, headersInLines(own))
-      headers[metadataName] = formatChecksum(detailsChecksum(own, 0))
-    }
+    const headers: Record<string, string> = (own && headersInLines(own)) ?? {}
+    if (own !== undefined) headers[metadataName] = formatChecksum(detailsChecksum(own, 0))
+    // Field by field: V8 makes slow objects of spreads.
+    for (const [name, value] of (template.headers ??= Object.entries(headersIn(template.bytes))))
+      headers[name] = value
     headers['etag'] = etagText.toString('latin1')
     headers['last-modified'] = this.#dates.format(versionHigh * 65536 + (versionLow >>> 16))
     headers['content-length'] = String(header.dataLength)
