@@ -15,6 +15,7 @@ async function watchedNode(id: string) {
   const { store, port } = await StoreNode.start({ id })
   const node = {
     store,
+    requests: 0,
     pages: 0,
     lookups: 0,
     /** Refuses unknown parameters, as 1.1.0 does. */
@@ -29,6 +30,7 @@ async function watchedNode(id: string) {
       return void response.writeHead(400).end('{"error":"Unknown","code":"INVALID_OPTIONS"}')
     if (path.startsWith('/-/batch')) node.lookups++
     if (isListing) {
+      node.requests++
       const { beforePage } = node
       node.beforePage = undefined
       await beforePage?.()
@@ -54,7 +56,7 @@ test('one page of each shard is enough, until replicas differ, a photo moves or 
     for (const { store } of targets) await store.put(stored(name), photo, { version })
   }
   const list = async (limit?: number) => {
-    for (const node of nodes) Object.assign(node, { pages: 0, lookups: 0 })
+    for (const node of nodes) Object.assign(node, { requests: 0, pages: 0, lookups: 0 })
     return (await listAll(photos, { limit })).names.join(' ')
   }
   const untilCheap = (names: string) =>
@@ -67,8 +69,14 @@ test('one page of each shard is enough, until replicas differ, a photo moves or 
   await put('b', other)
   await put('moves', first, replica)
   await untilCheap('a b moves')
+  await until(
+    async () => (await list()) === 'a b moves' && replica.requests === 0,
+    'leases spare the query of the replica',
+  )
 
   await put('c', replica)
+  // As a coordinator does before it acknowledges a write that has missed a node.
+  await until(() => replica.store.leases.remainingMs === 0, 'the leases have expired')
   expect(await list()).toBe('a b c moves')
   await first.store.put(stored('c'), photo, { version })
   await untilCheap('a b c moves')

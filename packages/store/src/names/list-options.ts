@@ -5,7 +5,7 @@ import * as z from 'zod'
 import type { BlobInfo } from '../engine/blob/blob-info.js'
 import { StoreError } from '../errors.js'
 import type { PageQuery } from './name-page.js'
-import type { PageText } from './page-text.js'
+import type { PageFormat } from './page-text.js'
 
 const textMax = storedNameBytesMax
 const limitMax = 10_000
@@ -39,8 +39,8 @@ export interface NameLists {
   list(options: ListOptions): Promise<ListEntry[]>
   /** The same as lines of JSON. */
   lines(options: ListOptions): Promise<string>
-  /** The same as the JSON of a PackedPage. */
-  packed(query: PageQuery): Promise<PageText>
+  /** The same as the body of a response. */
+  page(query: PageQuery, format: PageFormat): Promise<Buffer>
   /** Begins to build the index, as the first listing does. */
   prepare(): void
 }

@@ -16,7 +16,7 @@ import { disown, identityPath, type KnownVolume, namesDirectory } from './name-f
 import type { NamesStatus } from './name-keeper.js'
 import type { PageQuery } from './name-page.js'
 import { NamesWorker } from './names-worker.js'
-import type { PageFormat, PageText } from './page-text.js'
+import type { PageFormat } from './page-text.js'
 
 /** This many listings may wait. */
 const listingsMax = 64
@@ -73,18 +73,14 @@ export class NameIndex implements NameLists {
   }
 
   async lines(options: ListOptions): Promise<string> {
-    return (await this.#read(pageQueryOf(options), 'lines')).text
-  }
-
-  packed(query: PageQuery): Promise<PageText> {
-    return this.#read(query, 'packed')
+    return String(await this.page(pageQueryOf(options), { kind: 'lines' }))
   }
 
   prepare(): void {
     void this.#start()
   }
 
-  async #read(query: PageQuery, format: PageFormat): Promise<PageText> {
+  async page(query: PageQuery, format: PageFormat): Promise<Buffer> {
     if (this.#closed) throw new StoreError('STORE_CLOSED', 'The store is closed')
     await this.#start()
     const worker = this.#worker

@@ -5,7 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import type { NamesStatus } from './name-keeper.js'
 import type { KnownVolume } from './name-folder.js'
 import type { PageQuery } from './name-page.js'
-import type { PageFormat, PageText } from './page-text.js'
+import type { PageFormat } from './page-text.js'
 
 const closeMsMax = 10_000
 /** A worker that takes longer is stuck, and is killed. */
@@ -38,7 +38,7 @@ export interface NamesResponse {
   /** Of the request. */
   readonly id: number
   /** If it was a listing that succeeded. */
-  readonly page?: PageText | undefined
+  readonly page?: Buffer | undefined
   /** If it was a release that has made progress, and must be requested again. */
   readonly isPending?: boolean
   readonly error?: string | undefined

@@ -1,19 +1,21 @@
 // Writes a page of names as text. The worker does that, so that the store only passes it on.
-import { entryOffsets, msOfVersion, numberInEntry, versionInEntry } from '@backpack/protocol'
+import { entryOffsets, msOfVersion, numberInEntry, type PackedHead, versionInEntry } from '@backpack/protocol'
 import { attributesField } from './listed-attributes.js'
 import type { NamePage } from './name-page.js'
 
-/** `lines`: a line of JSON for each name. `packed`: one line with a PackedPage. */
-export type PageFormat = 'lines' | 'packed'
+/** `lines`: a line of JSON for each name. `packed`: a PackedHead with this sum, and a PackedPage. */
+export type PageFormat =
+  | { readonly kind: 'lines' }
+  | { readonly kind: 'packed'; readonly sum: number | undefined }
 
-export interface PageText extends Pick<NamePage, 'unchangedMs'> {
-  readonly text: string
+export function textOfPage({ page, unchangedMs }: NamePage, prefix: string, format: PageFormat): string {
+  if (format.kind === 'packed')
+    return `${headLine({ sum: format.sum, unchangedMs })}${JSON.stringify(page)}\n`
+  return page.entries.map((entry, at) => lineOf(prefix + (page.names[at] as string), entry)).join('')
 }
 
-export function textOfPage({ page, unchangedMs }: NamePage, prefix: string, format: PageFormat): PageText {
-  if (format === 'packed') return { text: `${JSON.stringify(page)}\n`, unchangedMs }
-  const lines = page.entries.map((entry, at) => lineOf(prefix + (page.names[at] as string), entry))
-  return { text: lines.join(''), unchangedMs }
+export function headLine(head: PackedHead): string {
+  return `${JSON.stringify(head)}\n`
 }
 
 /** A photo is in the form of a BlobInfo. */

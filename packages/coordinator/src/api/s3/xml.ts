@@ -36,7 +36,11 @@ export function element(name: string, ...children: readonly string[]): string {
 }
 
 export function xmlResponse(root: string, ...children: readonly string[]): ApiResponse {
-  const xml = `${xmlDeclaration}<${root} xmlns="http://s3.amazonaws.com/doc/2006-03-01/">${children.join('')}</${root}>`
+  // join() would copy a long listing once more.
+  const xml = `${xmlDeclaration}<${root} xmlns="http://s3.amazonaws.com/doc/2006-03-01/">`.concat(
+    ...children,
+    `</${root}>`,
+  )
   return { status: 200, headers: { 'Content-Type': xmlType }, body: Buffer.from(xml) }
 }
 

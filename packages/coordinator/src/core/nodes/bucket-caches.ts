@@ -1,4 +1,5 @@
 // What reads of buckets cache: the shard of a photo, and the part list of a multipart photo.
+import type { NamedBucket } from '@backpack/cluster-model'
 import { LRUCache } from 'lru-cache'
 import type { CoordinatorLimits } from '../limits.js'
 
@@ -34,6 +35,8 @@ export function makePartListCache(): PartListCache {
 
 /** Caches for some time which shard had a photo of a bucket, so that a read can fetch it while it queries the others. */
 export class KnownPlaces {
+  /** How the last long page of a listing was spread over the shards. It only sizes the next requests; see page-limits.ts. */
+  readonly pageShares = new WeakMap<NamedBucket, ReadonlyMap<string, number> | undefined>()
   readonly #places: LRUCache<string, KnownPlace>
   readonly #ageMsMax: number
 

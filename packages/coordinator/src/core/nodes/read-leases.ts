@@ -136,6 +136,15 @@ export class ReadLeases {
     return agree
   }
 
+  /** Like areInSync(), for all names. */
+  areWhollyInSync(nodes: readonly ServerNode[]): boolean {
+    const nowMs = performance.now()
+    const leases = nodes.map((node) => this.#use(node, nowMs))
+    const first = leases[0]?.sums
+    if (first === undefined || leases.some(({ untilMs }) => nowMs >= untilMs)) return false
+    return leases.slice(1).every(({ sums }) => sums !== undefined && areEqual(sums, first))
+  }
+
   #use(node: ServerNode, nowMs: number): Lease {
     let lease = this.#leases.get(node.id)
     if (lease === undefined) {
@@ -213,6 +222,11 @@ export class ReadLeases {
     clearTimeout(wholeTerm)
     resolve()
   }
+}
+
+function areEqual(one: Float64Array, other: Float64Array): boolean {
+  for (let group = 0; group < leaseGroupCount; group++) if (one[group] !== other[group]) return false
+  return true
 }
 
 function sumsAfter(

@@ -1,9 +1,9 @@
 // GET /-/names lists names in order, a page at a time. Whoever may not read the digests may not read this either; see request-access.ts.
-import type { PackedHead } from '@backpack/protocol'
 import type { FastifyInstance } from 'fastify'
 import * as z from 'zod'
 import { StoreError } from '../../errors.js'
 import { defaultPageLimit, listShape, pageLimit } from '../../names/list-options.js'
+import { headLine } from '../../names/page-text.js'
 import type { Store } from '../../store.js'
 import { parsedQuery } from './read-options.js'
 
@@ -27,7 +27,8 @@ const packedQuery = namesQuery.extend({
     .optional(),
 })
 
-type PackedQuery = z.output<typeof packedQuery>
+type NamesQuery = z.output<typeof namesQuery> &
+  Partial<Pick<z.output<typeof packedQuery>, 'format' | 'hidden' | 'sum'>>
 
 export function registerNamesRoute(app: FastifyInstance, { store }: { store: Store }): void {
   app.get('/-/names', async (request, reply) => {
@@ -41,27 +42,19 @@ export function registerNamesRoute(app: FastifyInstance, { store }: { store: Sto
     }
     await store.fences.olderWrites
     await store.fences.saved()
-    const lines = await ('format' in query
-      ? packedLines(store, query as PackedQuery)
-      : store.names.lines(query))
-    return reply.header('Content-Type', 'application/x-ndjson').send(Buffer.from(lines))
+    const body = await bodyOf(store, query)
+    return reply.header('Content-Type', 'application/x-ndjson').send(body)
   })
 }
 
-async function packedLines({ leases, names }: Store, query: PackedQuery): Promise<string> {
+async function bodyOf({ leases, names }: Store, query: NamesQuery): Promise<Buffer> {
   const { prefix, delimiter, after, limit = defaultPageLimit } = query
+  const pageQuery = { prefix, delimiter, after, limit, withHidden: query.hidden !== undefined }
+  if (query.format === undefined) return names.page(pageQuery, { kind: 'lines' })
   // Before the page is read, so that the page reflects every write that the sum counts.
   const sum = query.sum === undefined ? undefined : leases.totalSum()
-  if (sum !== undefined && String(sum) === query.sum) {
-    // This node must be able to list when the other one fails.
-    names.prepare()
-    return headLine({ sum })
-  }
-  const withHidden = query.hidden !== undefined
-  const { text, unchangedMs } = await names.packed({ prefix, delimiter, after, limit, withHidden })
-  return headLine({ sum, unchangedMs }) + text
-}
-
-function headLine(head: PackedHead): string {
-  return `${JSON.stringify(head)}\n`
+  if (sum === undefined || String(sum) !== query.sum) return names.page(pageQuery, { kind: 'packed', sum })
+  // This node must be able to list when the other one fails.
+  names.prepare()
+  return Buffer.from(headLine({ sum }))
 }

@@ -8,6 +8,7 @@ import type { ListedPhoto, PageOptions, PhotoPage } from './bucket.js'
 import { findName, liveIn, lookUp, versionIn } from './find-name.js'
 import { hasAttributes, type MergedLine, type MergedPage, readMergedPage } from './merge-pages.js'
 import type { NameQuery } from './node-pages.js'
+import { pageLimitsOf, sharesIn } from './page-limits.js'
 import { type BlobFacts, blobOfEntry, listedPhotoOf, listedPhotoOfEntry } from './photo-of.js'
 
 export interface NameLine {
@@ -79,10 +80,15 @@ async function listLines(scope: BucketScope, query: NameQuery, count: number): P
   const shardCount = bucketOf(scope).shards.length
   const found: VerifiedLine[] = []
   let { after } = query
-  // At first a little more than the share of a shard. Names written at the same time may all be in one shard, so it grows.
-  for (let share = Math.ceil((1.1 * count) / shardCount) + 16; ; share *= 2) {
-    const limit = Math.min(share, count - found.length + 16, 2 * pageLinesMax)
-    const page = await readMergedPage(scope, { ...query, after }, limit)
+  const { pageShares } = scope.context.places
+  let shares = pageShares.get(bucketOf(scope))
+  for (let round = 0; ; round++) {
+    const limits = pageLimitsOf({ wanted: count - found.length, shardCount, shares, round })
+    const page = await readMergedPage(scope, { ...query, after }, limits)
+    if (shardCount > 1 && page.next !== undefined) {
+      shares = sharesIn(page.lines) ?? shares
+      if (count >= pageLinesMax / 2) pageShares.set(bucketOf(scope), shares)
+    }
     const verify = verifierOf(scope, query.prefix, page)
     for (let at = 0; at < page.lines.length && found.length < count; ) {
       const end = at + Math.min(count - found.length, Math.ceil(lookupsMax / shardCount))

@@ -1,8 +1,15 @@
 // Merges the pages of the nodes of a bucket over the range that all of them cover.
 import type { ServerNode, Shard } from '@backpack/cluster-model'
-import { entryOffsets, type PackedPage, unknownAttributes, versionInEntry } from '@backpack/protocol'
+import {
+  entryOffsets,
+  type PackedPage,
+  readLeaseMs,
+  unknownAttributes,
+  versionInEntry,
+} from '@backpack/protocol'
 import { bucketOf, type BucketScope, type NodeResponse } from './bucket-scope.js'
 import { type NameQuery, type NodePage, queryPages } from './node-pages.js'
+import type { PageLimits } from './page-limits.js'
 
 export interface MergedLine {
   /** Without the prefix of the query. */
@@ -33,33 +40,35 @@ export interface MergedPage {
 const clockRateMargin = 1.01
 const surrogate = /[\ud800-\udfff]/
 
-/** `limit` is for each node. Throws NODES_AWAY and NOT_CONFIGURED. */
+/** Throws NODES_AWAY and NOT_CONFIGURED. */
 export async function readMergedPage(
   scope: BucketScope,
   query: NameQuery,
-  limit: number,
+  limits: PageLimits,
 ): Promise<MergedPage> {
   await scope.context.rechecks.run(bucketOf(scope).shards, query.prefix)
   const [startedAtMs, startedAtWallMs] = [performance.now(), Date.now()]
-  const first = await queryPages(scope, query, limit)
+  const first = await queryPages(scope, query, { limits, usesLeases: true })
   // The monotonic clock can stand still while the machine is suspended.
   const tookMs = clockRateMargin * Math.max(performance.now() - startedAtMs, Date.now() - startedAtWallMs)
-  // A photo that moves is written to one shard and then deleted in another. If that delete came before the requests were sent, the
-  // first shard has listed the photo. Otherwise it can be in none of the pages of one moment, but then it is in those of the next.
+  // A photo that moves is written to one shard and then deleted in another. If that delete came before the requests were sent, and
+  // before their leases, the first shard has listed the photo. Otherwise it can be in none of these pages, but then it is in the next.
   const mayHaveMoved =
-    bucketOf(scope).shards.length > 1 && first.some(({ result }) => (result.unchangedMs ?? 0) <= tookMs)
-  return mergePages(first, mayHaveMoved ? await queryPages(scope, query, limit) : [], limit)
+    bucketOf(scope).shards.length > 1 &&
+    first.some(({ result }) => (result.unchangedMs ?? 0) <= tookMs + readLeaseMs)
+  const second = mayHaveMoved ? await queryPages(scope, query, { limits, usesLeases: false }) : []
+  return mergePages(first, second, limits)
 }
 
 function mergePages(
   first: readonly NodeResponse<NodePage>[],
   second: readonly NodeResponse<NodePage>[],
-  limit: number,
+  limits: PageLimits,
 ): MergedPage {
   const distinct = distinctPages([...first, ...second])
   const compare = distinct.some(({ text }) => surrogate.test(text)) ? compareCodePoints : compareCodeUnits
   const pages = distinct.map((each) => ({ ...each, page: JSON.parse(each.text) as PackedPage }))
-  const [next] = pages.flatMap(({ page }) => page.names[limit - 1] ?? []).sort(compare)
+  const [next] = pages.flatMap(({ shard, page }) => page.names[limits(shard) - 1] ?? []).sort(compare)
   const hidden = new Map<string, string>()
   const unreported = new Map<Shard, ServerNode>()
   const lines: MergedLine[] = []

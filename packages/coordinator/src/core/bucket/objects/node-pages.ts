@@ -12,12 +12,14 @@ import type { NodeClient } from '@backpack/store-client'
 import { setTimeout } from 'node:timers/promises'
 import {
   queryShards,
+  type BucketReadContext,
   type BucketScope,
   type NodeResponse,
   requireEveryShard,
   requireEveryNode,
   withShards,
 } from './bucket-scope.js'
+import type { PageLimits } from './page-limits.js'
 
 export interface NameQuery {
   /** With the namespace, like `after`. */
@@ -33,6 +35,13 @@ export interface NodePage extends PackedHead {
   readonly text: string
 }
 
+interface RoundOptions {
+  /** For each node of a shard. */
+  readonly limits: PageLimits
+  /** Whether leases may spare the queries of replicas. The pages can then lack a recent write that is not acknowledged yet. */
+  readonly usesLeases: boolean
+}
+
 /** A line of a store of 1.1.0. */
 type NameJson =
   | { readonly prefix: string }
@@ -43,11 +52,11 @@ const silentMs = 1_000
 /** For a shorter page, the second round trip costs more than the page. */
 const comparedNamesMin = 64
 
-/** `limit` is for each node. Throws NODES_AWAY and NOT_CONFIGURED. */
+/** Throws NODES_AWAY and NOT_CONFIGURED. */
 export async function queryPages(
   scope: BucketScope,
   query: NameQuery,
-  limit: number,
+  options: RoundOptions,
 ): Promise<readonly NodeResponse<NodePage>[]> {
   const { needs = 'every shard' } = query
   const deadlineMs = performance.now() + scope.context.limits.nameIndexMs
@@ -55,7 +64,7 @@ export async function queryPages(
   while (true) {
     const queriedAtMs = performance.now()
     const round = await withShards(scope, (shards) =>
-      queryShards(scope.context, shards, pageReader(scope.context.nodes, shards, query, limit)),
+      queryShards(scope.context, shards, pageReader(scope.context, shards, query, options)),
     )
     const { cause, unreachable, responses } = round
     const code = unreachable.length === 0 ? undefined : detailOf(cause, 'code')
@@ -78,43 +87,45 @@ export async function queryPages(
 
 /**
  * One node of each shard sends its page, and its version sum from before that. Another node that has the same sum afterwards has no
- * write that the page lacks, so it sends none. Callers that need every node go on to delete something, and rely on no single index.
+ * write that the page lacks, so it sends none. If leases show equal sums beforehand, it is not even queried. Callers that need every
+ * node go on to delete something, and rely on no single index.
  */
 function pageReader(
-  client: NodeClient,
+  { nodes: client, leases }: BucketReadContext,
   shards: readonly Shard[],
   { prefix, delimiter, after = '', needs }: NameQuery,
-  limit: number,
+  { limits, usesLeases }: RoundOptions,
 ): (node: ServerNode) => Promise<NodePage> {
-  const query = new URLSearchParams({ prefix, after, limit: String(limit), ...(delimiter && { delimiter }) })
-  const linesTarget = `/-/names?${query.toString()}`
-  const packedTarget = `${linesTarget}&format=packed${shards.length > 1 ? '&hidden=1' : ''}`
-  const read = async (node: ServerNode, sum = ''): Promise<NodePage> => {
+  const query = new URLSearchParams({ prefix, after, ...(delimiter && { delimiter }) }).toString()
+  const format = `&format=packed${shards.length > 1 ? '&hidden=1' : ''}`
+  const comparesSums = needs !== 'every node' && shards.some((shard) => limits(shard) >= comparedNamesMin)
+  const read = async (shard: Shard, node: ServerNode, sum: string): Promise<NodePage> => {
+    const target = `/-/names?${query}&limit=${limits(shard)}`
     try {
-      const bytes = await readBytes(client, node, packedTarget + sum)
+      const bytes = await readBytes(client, node, target + format + sum)
       const end = bytes.indexOf('\n') + 1
-      return {
-        ...(JSON.parse(bytes.toString('utf8', 0, end)) as PackedHead),
-        text: bytes.toString('utf8', end),
-      }
+      const head = JSON.parse(bytes.toString('utf8', 0, end)) as PackedHead
+      return { sum: head.sum, unchangedMs: head.unchangedMs, text: bytes.toString('utf8', end) }
     } catch (error) {
       // Stores of 1.1.0 refuse the parameters that they do not know.
       if (detailOf(error, 'code') !== 'INVALID_OPTIONS') throw error
-      return { text: packLines(String(await readBytes(client, node, linesTarget)), prefix) }
+      return { text: packLines(String(await readBytes(client, node, target)), prefix) }
     }
   }
-  const firstPages = new Map<Shard, Promise<NodePage>>()
+  const firstPages = new Map<Shard, { readonly page: Promise<NodePage>; readonly isForAll: boolean }>()
   return async (node) => {
     const shard = shards.find(({ nodes }) => nodes.includes(node)) as Shard
-    if (shard.nodes.length === 1 || limit < comparedNamesMin || needs === 'every node') return read(node)
-    const firstPage = firstPages.get(shard)
-    if (firstPage === undefined) {
-      const page = read(node, '&sum=')
-      firstPages.set(shard, page)
+    if (shard.nodes.length === 1 || !comparesSums) return read(shard, node, '')
+    const started = firstPages.get(shard)
+    if (started === undefined) {
+      const isForAll = usesLeases && leases.areWhollyInSync(shard.nodes)
+      const page = read(shard, node, '&sum=')
+      firstPages.set(shard, { page, isForAll })
       return page
     }
-    const first = await firstPage.catch(() => undefined)
-    const page = await read(node, `&sum=${first?.sum ?? ''}`)
+    const first = await started.page.catch(() => undefined)
+    if (first !== undefined && started.isForAll) return first
+    const page = await read(shard, node, `&sum=${first?.sum ?? ''}`)
     return page.text === '' && first !== undefined ? first : page
   }
 }
