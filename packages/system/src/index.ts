@@ -1,6 +1,7 @@
 export { findBuiltFile, forkWorker, versionOf } from './package-files.js'
 export { decodeText, TextError } from './decode-text.js'
 export { spaceOf, SpaceGuard } from './disk-space.js'
+export { restoreFastStrings } from './fast-strings.js'
 export { importPackage } from './import-package.js'
 export { type DaemonLog, isExpected, logFailure, silentLog } from './log.js'
 export { makeDirectory } from './make-directory.js'

@@ -1,7 +1,15 @@
 // Inspects a Redis server of the queue for settings that can lose tasks.
 import type { HostAndPort } from '@backpack/protocol'
-import { explainRedisError, type RedisAccess, redisLogin, evictionPolicyOf } from '@backpack/system'
+import {
+  explainRedisError,
+  type RedisAccess,
+  redisLogin,
+  evictionPolicyOf,
+  restoreFastStrings,
+} from '@backpack/system'
 import { Redis } from 'ioredis'
+
+restoreFastStrings()
 
 const timeoutMs = 5_000
 

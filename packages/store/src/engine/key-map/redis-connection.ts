@@ -3,11 +3,19 @@
 import { createHash } from 'node:crypto'
 import { Redis, ReplyError } from 'ioredis'
 import { showAddress } from '@backpack/protocol'
-import { explainRedisError, type NoWrites, redisLogin, evictionPolicyOf } from '@backpack/system'
+import {
+  explainRedisError,
+  type NoWrites,
+  redisLogin,
+  evictionPolicyOf,
+  restoreFastStrings,
+} from '@backpack/system'
 import { StoreError } from '../../errors.js'
 import type { RedisOptions } from '../options.js'
 import { type ScriptName, scripts } from './redis-scripts.js'
 import type { RedisCodec } from './redis-codec.js'
+
+restoreFastStrings()
 
 const retryMsMax = 500
 const lingerMs = 200
