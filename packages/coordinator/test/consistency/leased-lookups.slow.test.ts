@@ -9,7 +9,10 @@ async function leasedCluster() {
   const held = await heldCluster({ 1: ['11', '12'], 2: ['21', '22'] })
   const busy = await held.open({ draw: 0.999, limits: { knownPlaceMs: 0 } })
   let uploads = 0
+  const keepBusy = () =>
+    Promise.all(Array.from({ length: 24 }, () => busy.coordinator.bucket('photos').head('missing')))
   const lookupsOf = async (line: string, body?: string) => {
+    await keepBusy()
     held.targets.length = 0
     await busy.ask(line, {}, body)
     return held.targets.filter((target) => target === batchHeadTarget).length
@@ -17,7 +20,7 @@ async function leasedCluster() {
   // Two lookups before the write, and one after it.
   const untilLeased = () =>
     until(async () => (await lookupsOf(`PUT new-${uploads++}`, 'new')) === 3, 'uploads use leases', 20_000)
-  return { held, busy, lookupsOf, untilLeased }
+  return { held, busy, keepBusy, lookupsOf, untilLeased }
 }
 
 test('uploads and first reads query one node of each shard, and a miss queries each node once', async () => {
@@ -31,7 +34,7 @@ test('uploads and first reads query one node of each shard, and a miss queries e
 test.each(['11', '12'])(
   'a write that has missed node %s is read, and overwritten in its shard',
   async (id) => {
-    const { held, busy, untilLeased } = await leasedCluster()
+    const { held, busy, keepBusy, untilLeased } = await leasedCluster()
     for (const name of ['read', 'overwritten']) {
       const other = await held.open()
       if (name === 'read') await other.ask(`PUT ${name}`, {}, 'old')
@@ -39,7 +42,7 @@ test.each(['11', '12'])(
       void held.hold(id).then((release) => release('lose'))
       let isAcknowledged = false
       const writing = other.status(`PUT ${name}`, {}, 'new').finally(() => (isAcknowledged = true))
-      await until(async () => (await busy.status('GET missing')) === 404 && isAcknowledged, 'the write ends')
+      await until(async () => (await keepBusy()).length > 0 && isAcknowledged, 'the write ends')
       expect(await writing).toBe(200)
       if (name === 'read') expect((await busy.ask('GET read')).text).toBe('new')
       else expect((await busy.coordinator.bucket('photos').put(name, Buffer.from('newer'))).shardId).toBe('1')

@@ -57,6 +57,8 @@ interface Confirmation {
 const validMs = 0.95 * readLeaseMs
 const renewAfterMs = 0.7 * readLeaseMs
 const sameReadMs = 1
+/** With fewer lookups in one term, renewals cost more than the queries that they save. */
+const frequentLookupsMin = 12
 /** A store before 1.2.0 grants no leases, but may be upgraded at any time. */
 const refusedMs = 5_000
 /** Names share a slot by their checksum. A write to one of them only costs the others a confirmation. */
@@ -80,6 +82,8 @@ export class ReadLeases {
   readonly #changedAtMs = new Float64Array(slotCount)
   /** By node id: a query for the remaining time that has not been sent yet. */
   readonly #nextQueries = new Map<string, Promise<void>>()
+  #lookups = { count: 0, sinceMs: 0 }
+  #frequentUntilMs = 0
 
   constructor(context: LeaseContext) {
     this.#context = context
@@ -143,6 +147,15 @@ export class ReadLeases {
     const first = leases[0]?.sums
     if (first === undefined || leases.some(({ untilMs }) => nowMs >= untilMs)) return false
     return leases.slice(1).every(({ sums }) => sums !== undefined && areEqual(sums, first))
+  }
+
+  /** Counts a lookup, and returns whether there are enough of them to renew leases for them. */
+  areLookupsFrequent(): boolean {
+    const nowMs = performance.now()
+    if (nowMs - this.#lookups.sinceMs >= readLeaseMs) this.#lookups = { count: 0, sinceMs: nowMs }
+    const isFrequent = ++this.#lookups.count >= frequentLookupsMin
+    if (isFrequent) this.#frequentUntilMs = nowMs + 2 * readLeaseMs
+    return nowMs < this.#frequentUntilMs
   }
 
   #use(node: ServerNode, nowMs: number): Lease {

@@ -93,7 +93,8 @@ export function firstNodesInSync(
   name: string,
   leaseUse: LeaseUse,
 ): ServerNode[] | undefined {
-  if (!areAllUp(shards, isUp) || !leases.areInSync(name, shards, leaseUse)) return undefined
+  const use = leaseUse === 'renew' && leases.areLookupsFrequent() ? 'renew' : 'keep'
+  if (!areAllUp(shards, isUp) || !leases.areInSync(name, shards, use)) return undefined
   return shards.map(({ nodes }) => orderNodes(nodes, name, isUp)[0] as ServerNode)
 }
 
