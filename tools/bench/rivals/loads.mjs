@@ -14,7 +14,7 @@ const drainSeconds = 20
 /**
  * Objects of one size, with the numbers first … first + count − 1.
  * @typedef {{ folder: string, bytes: number, first?: number, count: number }} Objects
- * @typedef {{ mode: 'put' | 'get' | 'list', connections: number, seconds: number, requestsMax?: number, seed?: number }} Plan
+ * @typedef {{ mode: 'put' | 'get' | 'download' | 'list', connections: number, seconds: number, requestsMax?: number, seed?: number }} Plan
  */
 
 /**
@@ -42,6 +42,7 @@ export function loadOf(work, { port, role }, { folder, bytes, first = 0, count }
     script: 'wrk-checked.lua',
     connections,
     seconds: seconds + drainSeconds,
+    bytesPerAnswerMin: mode === 'download' ? bytes : 0,
     args,
   })
 }

@@ -36,7 +36,7 @@ export const rows = {
   get: { ...get, work: 'GET 20 KB, 32 at once', connections: 32 },
   'get-serial': { ...get, work: 'GET 20 KB, one by one', connections: 1 },
   'large-put': { ...large, work: 'PUT 2 MB, 8 at once', mode: 'put', count: 100, warmUp: 100, least: 1 },
-  'large-get': { ...large, work: 'GET 2 MB, 8 at once', mode: 'get', count: 100, warmUp: 400 },
+  'large-get': { ...large, work: 'GET 2 MB, 8 at once', mode: 'download', count: 100, warmUp: 2_000 },
   list: {
     work: 'a page of 1,000 names, 8 at once',
     mode: 'list',
@@ -111,9 +111,10 @@ export function rowMeter(context, all) {
       before = readCpuByProgram(contender.pids)
       return [...args]
     }
-    const { args, ...load } = loadOf(work, contender, { ...row, count: 0 }, plan)
+    const load = loadOf(work, contender, { ...row, count: 0 }, plan)
     const measured = await measureLoad(context, contender, {
       ...load,
+      args: [],
       prepare,
       settle: () =>
         untilQuiet(contender, row.folder === put.folder && contender.role !== 'rival' ? indexDelayMs : 0),
@@ -154,7 +155,7 @@ export const takesPart = ({ role }, row) => role !== 'bare' || row.bytes === blo
 /** Returns the number of requests. @param {Contender} contender @param {ReturnType<typeof loadOf>} load */
 async function run({ port, label }, load) {
   const result = await runWrk(port, { ...load, args: [...load.args] })
-  const fault = wrkFaultReason(result)
+  const fault = wrkFaultReason(result, load.bytesPerAnswerMin)
   if (fault !== undefined) throw new Error(`${label}: ${fault}`)
   return result.requests
 }

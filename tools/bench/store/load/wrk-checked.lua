@@ -4,6 +4,8 @@
 -- mode "get": any line, again and again; the response has these bytes. mode "list": the same, and it has these keys.
 -- mode "put": each line once, in their order. No two bodies of different seeds or lines are equal, because some servers store
 -- equal blocks only once.
+-- mode "download": as "get", for bodies so large that wrk would be the bottleneck if it copied them for this script. It counts
+-- only error statuses and all bytes, and leaves the last requests unanswered.
 dofile(debug.getinfo(1, "S").source:match("^@(.*/)") .. "wrk-shared.lua")
 
 local ffi = require("ffi")
@@ -30,6 +32,7 @@ function init(args)
     method, length = "PUT", string.format("Content-Type: image/jpeg\r\nContent-Length: %d\r\n", bytes)
     middle = assert(io.open("/dev/urandom", "rb")):read(bytes - 2 * stamp_bytes)
   end
+  if mode == "download" then response = nil end
   for target in io.lines(args[3]) do
     heads[#heads + 1] = string.format("%s %s HTTP/1.1\r\nHost: %s\r\n%s\r\n", method, target, args[1], length)
   end
@@ -43,7 +46,7 @@ end
 function request()
   -- wrk only inspects the first request, and does not send it.
   if sent == 0 then ends_at = now() + seconds end
-  if sent > 0 and is_over() then return "" end
+  if sent > 0 and is_over() then return response and "" or no_more_requests() end
   sent = sent + 1
   if mode ~= "put" then return heads[math.random(#heads)] end
   local stamp = string.format("%08x%08x", seed, sent)
