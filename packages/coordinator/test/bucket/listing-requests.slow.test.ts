@@ -1,10 +1,11 @@
 // What a listing requests of the nodes, and that it is right when they disagree. The test writes to the stores directly.
+import { batchHeadTarget } from '@backpack/protocol'
 import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
 import { StoreNode } from '@backpack/test-cluster/store-node'
 import { until } from '@backpack/test-cluster/until'
 import { createServer, request as httpRequest } from 'node:http'
 import { buffer } from 'node:stream/consumers'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { bucketCluster, listAll } from './bucket-cluster.js'
 
 const photo = Buffer.from('photo')
@@ -15,7 +16,6 @@ async function watchedNode(id: string) {
   const { store, port } = await StoreNode.start({ id })
   const node = {
     store,
-    requests: 0,
     pages: 0,
     lookups: 0,
     /** Refuses unknown parameters, as 1.1.0 does. */
@@ -28,9 +28,8 @@ async function watchedNode(id: string) {
     const isListing = path.startsWith('/-/names?prefix=-%2Fb%2F')
     if (isListing && node.isEarlier && path.includes('format='))
       return void response.writeHead(400).end('{"error":"Unknown","code":"INVALID_OPTIONS"}')
-    if (path.startsWith('/-/batch')) node.lookups++
+    if (path === batchHeadTarget) node.lookups++
     if (isListing) {
-      node.requests++
       const { beforePage } = node
       node.beforePage = undefined
       await beforePage?.()
@@ -56,7 +55,7 @@ test('one page of each shard is enough, until replicas differ, a photo moves or 
     for (const { store } of targets) await store.put(stored(name), photo, { version })
   }
   const list = async (limit?: number) => {
-    for (const node of nodes) Object.assign(node, { requests: 0, pages: 0, lookups: 0 })
+    for (const node of nodes) Object.assign(node, { pages: 0, lookups: 0 })
     return (await listAll(photos, { limit })).names.join(' ')
   }
   const untilCheap = (names: string) =>
@@ -69,14 +68,8 @@ test('one page of each shard is enough, until replicas differ, a photo moves or 
   await put('b', other)
   await put('moves', first, replica)
   await untilCheap('a b moves')
-  await until(
-    async () => (await list()) === 'a b moves' && replica.requests === 0,
-    'leases spare the query of the replica',
-  )
 
   await put('c', replica)
-  // As a coordinator does before it acknowledges a write that has missed a node.
-  await until(() => replica.store.leases.remainingMs === 0, 'the leases have expired')
   expect(await list()).toBe('a b c moves')
   await first.store.put(stored('c'), photo, { version })
   await untilCheap('a b c moves')
@@ -89,6 +82,13 @@ test('one page of each shard is enough, until replicas differ, a photo moves or 
   }
   expect(await list()).toBe('a b c moves')
   await untilCheap('a b c moves')
+
+  // The old copy is not deleted yet, so a read under a lease can still return it. The lookup waits for that to end.
+  await put('b', first, replica)
+  expect(await list()).toBe('a b c moves')
+  expect(other.lookups).toBeGreaterThan(0)
+  await put('b', other)
+  for (const { store } of [first, replica]) await store.delete(stored('b'), { version: version - 1n })
 
   await other.store.delete(stored('a'), { version: ++version })
   await other.store.put(stored('c'), photo, { version: ++version, expiresAtMs: Date.now() + 1_000 })
@@ -105,4 +105,49 @@ test('one page of each shard is enough, until replicas differ, a photo moves or 
   expect(other.pages).toBe(0)
   const [listed] = (await photos.list()).photos
   expect(await photos.head('b')).toMatchObject({ ...listed })
+})
+
+/** Both nodes have `a`, and know their sums. */
+async function shardInSync() {
+  const nodes = await Promise.all([watchedNode('11'), watchedNode('12')])
+  const [first, replica] = nodes
+  const { photos } = await bucketCluster({
+    nodesPerShard: [2],
+    otherNodes: { 11: first.url, 12: replica.url },
+  })
+  await photos.put('a', photo)
+  await until(async () => {
+    replica.pages = 0
+    await photos.list()
+    return replica.pages === 0
+  }, 'the replica sends no page')
+  return { first, replica, photos }
+}
+
+test('a listing shows a write in flight that a read under a lease may have returned', async () => {
+  const { first, replica, photos } = await shardInSync()
+  for (let round = 0; round < 5; round++) {
+    for (let count = 0; count < 10; count++) await Promise.all([photos.list(), photos.head('a')])
+    const [name, version] = [`new-${round}`, BigInt(Date.now()) << 16n]
+    await replica.store.put(stored(name), photo, { version })
+    expect((await listAll(photos)).names).toContain(name)
+    await first.store.put(stored(name), photo, { version })
+  }
+})
+
+test('a sum does not vouch for a write that arrives while the page is read', async () => {
+  const { first, replica, photos } = await shardInSync()
+  const { names } = first.store
+  const readPage = names.page.bind(names)
+  const spy = vi.spyOn(names, 'page').mockImplementation(async (query, format) => {
+    if (query.prefix === stored('')) {
+      spy.mockRestore()
+      await first.store.put(stored('b'), photo)
+    }
+    return readPage(query, format)
+  })
+  replica.lookups = 0
+  expect((await listAll(photos)).names).toEqual(['a', 'b'])
+  // Only the lookup waits until reads under a lease find the name too.
+  expect(replica.lookups).toBeGreaterThan(0)
 })

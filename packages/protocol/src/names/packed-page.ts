@@ -3,7 +3,7 @@
 
 /** The first line. */
 export interface PackedHead {
-  /** The version sum of all names in buckets, from before the page was read. Absent unless it was requested and is known. */
+  /** The version sum of all names in buckets. Absent unless it was requested, is known, and did not change while the page was read. */
   readonly sum?: number | undefined
   /** For at least this long, no name in the range of the page was deleted or has expired. Absent if no page follows. */
   readonly unchangedMs?: number | undefined

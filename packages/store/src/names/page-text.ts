@@ -18,6 +18,13 @@ export function headLine(head: PackedHead): string {
   return `${JSON.stringify(head)}\n`
 }
 
+/** Takes a packed page. */
+export function withoutSum(page: Buffer): Buffer {
+  const end = page.indexOf('\n') + 1
+  const { unchangedMs } = JSON.parse(page.toString('utf8', 0, end)) as PackedHead
+  return Buffer.concat([Buffer.from(headLine({ unchangedMs })), page.subarray(end)])
+}
+
 /** A photo is in the form of a BlobInfo. */
 function lineOf(name: string, entry: string): string {
   if (entry === '') return `{"prefix":${JSON.stringify(name)}}\n`

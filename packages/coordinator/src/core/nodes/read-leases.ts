@@ -91,7 +91,7 @@ export class ReadLeases {
     this.#confirmations = new LRUCache({ maxSize, sizeCalculation: () => 1 })
   }
 
-  /** Call it when all nodes were queried after `atMs`: those of one shard had this version, and the others no live needle. */
+  /** Call it when all nodes, or one of those in sync, were queried after `atMs`: those of one shard had this version, and the others no live needle. */
   confirm(name: string, version: string, atMs: number): void {
     this.#confirmations.set(name, { version, atMs, slot: crc32(Buffer.from(name)) % slotCount })
   }
@@ -109,20 +109,16 @@ export class ReadLeases {
     for (const { nodes } of shards) {
       for (const node of nodes) {
         if (node === from) continue
-        const { sinceMs, untilMs } = this.#use(node, nowMs)
-        if (nowMs >= untilMs || atMs <= sinceMs) holds = false
+        const lease = this.#validLease(node, nowMs, 'renew')
+        if (lease === undefined || atMs <= lease.sinceMs) holds = false
       }
     }
     return holds ? version : undefined
   }
 
-  /**
-   * Whether, in each of the shards, every node has every acknowledged write of the name that one of them has. False if a node would
-   * reject this coordinator's model version, because the others may not.
-   */
+  /** Whether, in each of the shards, every node has every acknowledged write of the name that one of them has. */
   areInSync(name: string, shards: readonly Shard[], use: LeaseUse): boolean {
     const nowMs = performance.now()
-    const model = this.#context.model.current ?? Number.POSITIVE_INFINITY
     let group: number | undefined
     let agree = true
     for (const { nodes } of shards) {
@@ -130,23 +126,12 @@ export class ReadLeases {
       group ??= crc32(Buffer.from(name)) % leaseGroupCount
       let first: number | undefined
       for (const node of nodes) {
-        const lease = use === 'renew' ? this.#use(node, nowMs) : this.#leases.get(node.id)
-        const isValid = lease?.url === node.url && nowMs < lease.untilMs && lease.model <= model
-        const sum = isValid ? lease.sums?.[group] : undefined
+        const sum = this.#validLease(node, nowMs, use)?.sums?.[group]
         first ??= sum
         if (sum === undefined || sum !== first) agree = false
       }
     }
     return agree
-  }
-
-  /** Like areInSync(), for all names. */
-  areWhollyInSync(nodes: readonly ServerNode[]): boolean {
-    const nowMs = performance.now()
-    const leases = nodes.map((node) => this.#use(node, nowMs))
-    const first = leases[0]?.sums
-    if (first === undefined || leases.some(({ untilMs }) => nowMs >= untilMs)) return false
-    return leases.slice(1).every(({ sums }) => sums !== undefined && areEqual(sums, first))
   }
 
   /** Counts a lookup, and returns whether there are enough of them to renew leases for them. */
@@ -156,6 +141,13 @@ export class ReadLeases {
     const isFrequent = ++this.#lookups.count >= frequentLookupsMin
     if (isFrequent) this.#frequentUntilMs = nowMs + 2 * readLeaseMs
     return nowMs < this.#frequentUntilMs
+  }
+
+  /** A node that would reject this coordinator's model version must be queried, because the others may not reject it. */
+  #validLease(node: ServerNode, nowMs: number, use: LeaseUse): Lease | undefined {
+    const lease = use === 'renew' ? this.#use(node, nowMs) : this.#leases.get(node.id)
+    if (lease?.url !== node.url || nowMs >= lease.untilMs) return undefined
+    return lease.model <= (this.#context.model.current ?? lease.model) ? lease : undefined
   }
 
   #use(node: ServerNode, nowMs: number): Lease {
@@ -235,11 +227,6 @@ export class ReadLeases {
     clearTimeout(wholeTerm)
     resolve()
   }
-}
-
-function areEqual(one: Float64Array, other: Float64Array): boolean {
-  for (let group = 0; group < leaseGroupCount; group++) if (one[group] !== other[group]) return false
-  return true
 }
 
 function sumsAfter(

@@ -3,7 +3,7 @@ import type { FastifyInstance } from 'fastify'
 import * as z from 'zod'
 import { StoreError } from '../../errors.js'
 import { defaultPageLimit, listShape, pageLimit } from '../../names/list-options.js'
-import { headLine } from '../../names/page-text.js'
+import { headLine, withoutSum } from '../../names/page-text.js'
 import type { Store } from '../../store.js'
 import { parsedQuery } from './read-options.js'
 
@@ -51,9 +51,12 @@ async function bodyOf({ leases, names }: Store, query: NamesQuery): Promise<Buff
   const { prefix, delimiter, after, limit = defaultPageLimit } = query
   const pageQuery = { prefix, delimiter, after, limit, withHidden: query.hidden !== undefined }
   if (query.format === undefined) return names.page(pageQuery, { kind: 'lines' })
-  // Before the page is read, so that the page reflects every write that the sum counts.
   const sum = query.sum === undefined ? undefined : leases.totalSum()
-  if (sum === undefined || String(sum) !== query.sum) return names.page(pageQuery, { kind: 'packed', sum })
+  if (sum === undefined || String(sum) !== query.sum) {
+    const page = await names.page(pageQuery, { kind: 'packed', sum })
+    // A replica with this sum counts as having listed the page, which may show a write that has arrived meanwhile.
+    return sum === undefined || sum === leases.totalSum() ? page : withoutSum(page)
+  }
   // This node must be able to list when the other one fails.
   names.prepare()
   return Buffer.from(headLine({ sum }))

@@ -142,7 +142,7 @@ function verifierOf(
     const isComplete =
       numberInEntry(entry, entryOffsets.size) > 0 && (!needsAttributes || hasAttributes(entry))
     const isShadowed = hidden.size > 0 && (hidden.get(name) ?? '') >= versionInEntry(entry)
-    if (source.dissenters.length > 0 || !isComplete || isShadowed) return find(line)
+    if (source.dissenters.length > 0 || line.hasOlder === true || !isComplete || isShadowed) return find(line)
     if (unreported.every(({ shard }) => shard.id === source.shard.id)) return line
     const lookups = unreported
       .filter(({ shard }) => shard.id !== source.shard.id)

@@ -1,12 +1,6 @@
 // Merges the pages of the nodes of a bucket over the range that all of them cover.
 import type { ServerNode, Shard } from '@backpack/cluster-model'
-import {
-  entryOffsets,
-  type PackedPage,
-  readLeaseMs,
-  unknownAttributes,
-  versionInEntry,
-} from '@backpack/protocol'
+import { entryOffsets, type PackedPage, unknownAttributes, versionInEntry } from '@backpack/protocol'
 import { bucketOf, type BucketScope, type NodeResponse } from './bucket-scope.js'
 import { type NameQuery, type NodePage, queryPages } from './node-pages.js'
 import type { PageLimits } from './page-limits.js'
@@ -17,6 +11,8 @@ export interface MergedLine {
   /** See PackedPage. */
   readonly entry: string
   readonly source: LineSource
+  /** Whether a node has listed an older version, which a read under a lease may still return. */
+  readonly hasOlder?: boolean | undefined
 }
 
 interface LineSource {
@@ -48,15 +44,14 @@ export async function readMergedPage(
 ): Promise<MergedPage> {
   await scope.context.rechecks.run(bucketOf(scope).shards, query.prefix)
   const [startedAtMs, startedAtWallMs] = [performance.now(), Date.now()]
-  const first = await queryPages(scope, query, { limits, usesLeases: true })
+  const first = await queryPages(scope, query, limits)
   // The monotonic clock can stand still while the machine is suspended.
   const tookMs = clockRateMargin * Math.max(performance.now() - startedAtMs, Date.now() - startedAtWallMs)
-  // A photo that moves is written to one shard and then deleted in another. If that delete came before the requests were sent, and
-  // before their leases, the first shard has listed the photo. Otherwise it can be in none of these pages, but then it is in the next.
+  // A photo that moves is written to one shard and then deleted in another. If that delete came before the requests were sent,
+  // the first shard has listed the photo. Otherwise it can be in none of these pages, but then it is in the next.
   const mayHaveMoved =
-    bucketOf(scope).shards.length > 1 &&
-    first.some(({ result }) => (result.unchangedMs ?? 0) <= tookMs + readLeaseMs)
-  const second = mayHaveMoved ? await queryPages(scope, query, { limits, usesLeases: false }) : []
+    bucketOf(scope).shards.length > 1 && first.some(({ result }) => (result.unchangedMs ?? 0) <= tookMs)
+  const second = mayHaveMoved ? await queryPages(scope, query, limits) : []
   return mergePages(first, second, limits)
 }
 
@@ -118,11 +113,11 @@ function newestOfEach(sorted: readonly MergedLine[]): MergedLine[] {
 
 function newerOf(one: MergedLine, other: MergedLine): MergedLine {
   const [version, otherVersion] = [versionInEntry(one.entry), versionInEntry(other.entry)]
-  if (version !== otherVersion) return version > otherVersion ? one : other
+  if (version !== otherVersion) return { ...(version > otherVersion ? one : other), hasOlder: true }
   const { shard, dissenters } = one.source
   if (shard.id !== other.source.shard.id) return one
   return {
-    name: one.name,
+    ...one,
     entry: hasAttributes(one.entry) ? one.entry : other.entry,
     source: { shard, dissenters: dissenters.filter((node) => other.source.dissenters.includes(node)) },
   }

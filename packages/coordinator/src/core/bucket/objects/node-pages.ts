@@ -8,7 +8,7 @@ import {
   type PackedPage,
   unknownAttributes,
 } from '@backpack/protocol'
-import type { NodeClient } from '@backpack/store-client'
+import { readBytes } from '@backpack/store-client'
 import { setTimeout } from 'node:timers/promises'
 import {
   queryShards,
@@ -35,13 +35,6 @@ export interface NodePage extends PackedHead {
   readonly text: string
 }
 
-interface RoundOptions {
-  /** For each node of a shard. */
-  readonly limits: PageLimits
-  /** Whether leases may spare the queries of replicas. The pages can then lack a recent write that is not acknowledged yet. */
-  readonly usesLeases: boolean
-}
-
 /** A line of a store of 1.1.0. */
 type NameJson =
   | { readonly prefix: string }
@@ -52,11 +45,11 @@ const silentMs = 1_000
 /** For a shorter page, the second round trip costs more than the page. */
 const comparedNamesMin = 64
 
-/** Throws NODES_AWAY and NOT_CONFIGURED. */
+/** `limits` is for each node of a shard. Throws NODES_AWAY and NOT_CONFIGURED. */
 export async function queryPages(
   scope: BucketScope,
   query: NameQuery,
-  options: RoundOptions,
+  limits: PageLimits,
 ): Promise<readonly NodeResponse<NodePage>[]> {
   const { needs = 'every shard' } = query
   const deadlineMs = performance.now() + scope.context.limits.nameIndexMs
@@ -64,7 +57,7 @@ export async function queryPages(
   while (true) {
     const queriedAtMs = performance.now()
     const round = await withShards(scope, (shards) =>
-      queryShards(scope.context, shards, pageReader(scope.context, shards, query, options)),
+      queryShards(scope.context, shards, pageReader(scope.context, shards, query, limits)),
     )
     const { cause, unreachable, responses } = round
     const code = unreachable.length === 0 ? undefined : detailOf(cause, 'code')
@@ -86,54 +79,50 @@ export async function queryPages(
 }
 
 /**
- * One node of each shard sends its page, and its version sum from before that. Another node that has the same sum afterwards has no
- * write that the page lacks, so it sends none. If leases show equal sums beforehand, it is not even queried. Callers that need every
- * node go on to delete something, and rely on no single index.
+ * One node of each shard sends its page and its version sum. Another node that has the same sum afterwards would list the same, so it
+ * sends no page. Callers that need every node go on to delete something, and rely on no single index.
+ *
+ * Leases cannot replace that query. A read under a lease returns a write in flight from the first node for its name, which differs
+ * from name to name, so a listing of one node could contradict it.
  */
 function pageReader(
-  { nodes: client, leases }: BucketReadContext,
+  { nodes: client }: BucketReadContext,
   shards: readonly Shard[],
   { prefix, delimiter, after = '', needs }: NameQuery,
-  { limits, usesLeases }: RoundOptions,
+  limits: PageLimits,
 ): (node: ServerNode) => Promise<NodePage> {
   const query = new URLSearchParams({ prefix, after, ...(delimiter && { delimiter }) }).toString()
   const format = `&format=packed${shards.length > 1 ? '&hidden=1' : ''}`
   const comparesSums = needs !== 'every node' && shards.some((shard) => limits(shard) >= comparedNamesMin)
+  const download = async (node: ServerNode, target: string) =>
+    readBytes(await client.getStream(node, target), Number.POSITIVE_INFINITY)
   const read = async (shard: Shard, node: ServerNode, sum: string): Promise<NodePage> => {
     const target = `/-/names?${query}&limit=${limits(shard)}`
     try {
-      const bytes = await readBytes(client, node, target + format + sum)
+      const bytes = await download(node, target + format + sum)
       const end = bytes.indexOf('\n') + 1
       const head = JSON.parse(bytes.toString('utf8', 0, end)) as PackedHead
       return { sum: head.sum, unchangedMs: head.unchangedMs, text: bytes.toString('utf8', end) }
     } catch (error) {
       // Stores of 1.1.0 refuse the parameters that they do not know.
       if (detailOf(error, 'code') !== 'INVALID_OPTIONS') throw error
-      return { text: packLines(String(await readBytes(client, node, target)), prefix) }
+      return { text: packLines(String(await download(node, target)), prefix) }
     }
   }
-  const firstPages = new Map<Shard, { readonly page: Promise<NodePage>; readonly isForAll: boolean }>()
+  const firstPages = new Map<Shard, Promise<NodePage>>()
   return async (node) => {
     const shard = shards.find(({ nodes }) => nodes.includes(node)) as Shard
     if (shard.nodes.length === 1 || !comparesSums) return read(shard, node, '')
     const started = firstPages.get(shard)
     if (started === undefined) {
-      const isForAll = usesLeases && leases.areWhollyInSync(shard.nodes)
       const page = read(shard, node, '&sum=')
-      firstPages.set(shard, { page, isForAll })
+      firstPages.set(shard, page)
       return page
     }
-    const first = await started.page.catch(() => undefined)
-    if (first !== undefined && started.isForAll) return first
+    const first = await started.catch(() => undefined)
     const page = await read(shard, node, `&sum=${first?.sum ?? ''}`)
     return page.text === '' && first !== undefined ? first : page
   }
-}
-
-async function readBytes(client: NodeClient, node: ServerNode, target: string): Promise<Buffer> {
-  const chunks: Buffer[] = []
-  for await (const chunk of await client.getStream(node, target)) chunks.push(chunk as Buffer)
-  return chunks.length === 1 ? (chunks[0] as Buffer) : Buffer.concat(chunks)
 }
 
 function packLines(text: string, prefix: string): string {
