@@ -8,6 +8,12 @@ import { Readable } from 'node:stream'
 import type { Core } from '../../core/index.js'
 import type { RequestBody, RequestHeaders, ApiResponse, ApiRequest } from './messages.js'
 
+/**
+ * The checks for slow and stalled clients see progress only when a write completes. With larger writes they would disconnect clients
+ * that read above the minimum rate.
+ */
+const writeBytesMax = 64 * 1024
+
 /** Rejects only if `responseOf` does. */
 export async function serveHttp(
   core: Core,
@@ -52,7 +58,10 @@ export async function serveHttp(
 
 async function sendStream(stream: Readable, response: ServerResponse): Promise<void> {
   const write = (bytes: Buffer, onFlushed: () => void) => {
-    response.write(bytes, onFlushed)
+    response.write(bytes.subarray(0, writeBytesMax), (error) => {
+      if (error || bytes.length <= writeBytesMax) onFlushed()
+      else write(bytes.subarray(writeBytesMax), onFlushed)
+    })
     // node:http keeps every chunk at least until the next tick.
     return false
   }
