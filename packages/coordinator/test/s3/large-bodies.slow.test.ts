@@ -1,12 +1,60 @@
 // Large bodies pass through reused memory. No client may get or store bytes of another one, however slowly it reads.
 import { RawConnection } from '@backpack/test-cluster/raw-http'
+import { until } from '@backpack/test-cluster/until'
 import { hash, randomBytes } from 'node:crypto'
+import { subscribe, unsubscribe } from 'node:diagnostics_channel'
 import { once } from 'node:events'
-import { describe, expect, test } from 'vitest'
-import { bytesOf, prepare } from './signing.js'
+import type { IncomingMessage } from 'node:http'
+import { describe, expect, onTestFinished, test } from 'vitest'
+import { bytesOf, headOf, prepare } from './signing.js'
 import { replacing, type Sent, smallS3 } from './small-s3.js'
 
 const forms: Sent[] = [{}, { expiresIn: 60 }, { framing: 'signed with trailer' }, { framing: 'unsigned' }]
+
+/** The requests that reach node:http on a port, and so have left the fast path. */
+function watchRequests(port: number): IncomingMessage[] {
+  const requests: IncomingMessage[] = []
+  const onStart = (message: unknown) => {
+    const { request } = message as { request: IncomingMessage }
+    if (request.socket.localPort === port) requests.push(request)
+  }
+  subscribe('http.server.request.start', onStart)
+  onTestFinished(() => void unsubscribe('http.server.request.start', onStart))
+  return requests
+}
+
+test.each([false, true])('only a writer gets memory for a large upload (combined: %s)', async (combined) => {
+  const buckets = { photos: { wendy: 2, rita: 0 } }
+  // No sweep hands a slow body over to node:http.
+  const { s3, outcome, metrics } = await smallS3({ combined, buckets, limits: { checkEveryMs: 600_000 } })
+  const requests = watchRequests(s3.port)
+  const body = Buffer.alloc(2_000_000)
+  expect([await outcome('PUT /photos/a', { body }), requests.length]).toEqual(['200', 0])
+  for (const user of [undefined, 'stranger', 'rita', 'wendy']) {
+    const request = await prepare('PUT', '/photos/a', { user, body, headers: { host: 'localhost' } })
+    const client = await RawConnection.open(s3.port)
+    // wendy's signature is for another key.
+    client.write(headOf({ ...request, target: '/photos/b' }))
+    expect((await client.read())?.status, user).toBe(403)
+    expect(await metrics()).toContain('_body_memory_bytes 0\n')
+    client.close()
+  }
+})
+
+test('node:http writes a download in pieces that a slow client finishes within a window', async () => {
+  const { ask, s3 } = await smallS3({ fastLane: false })
+  const body = randomBytes(12_000_000)
+  await ask('PUT /photos/a', { body, expiresIn: 60 })
+  const requests = watchRequests(s3.port)
+  const client = await RawConnection.open(s3.port)
+  client.write(bytesOf(await prepare('GET', '/photos/a', { user: 'wendy' })))
+  client.socket.pause()
+  await until(() => (requests[0]?.socket.writableLength ?? 0) > 0, 'a write waits for the client')
+  // The first write includes the head.
+  expect(requests[0]?.socket.writableLength).toBeLessThan(65 * 1024)
+  client.socket.resume()
+  expect((await client.read())?.body.equals(body)).toBe(true)
+})
 
 describe.each([true, false])('with fastLane %s', (fastLane) => {
   test('concurrent uploads are stored unchanged', async () => {

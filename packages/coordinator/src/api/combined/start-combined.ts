@@ -9,13 +9,12 @@ import { isHealthCheck, requireAdminKey } from '../auth/admin-key.js'
 import { foreignHostAdvice, isForeignHost } from '../auth/foreign-host.js'
 import { ApiError } from '../common/api-error.js'
 import { type Api, ApiHandler, fastPathWith, type RequestHead } from '../common/fast-path.js'
-import type { ApiRequest } from '../common/messages.js'
 import { type CombinedListening, type CombinedOptions, openPort } from '../common/open-port.js'
 import { sendCode, sendJson, sendThrown, sendWrongMethod } from '../common/responses.js'
 import { serveHttp } from '../common/serve-http.js'
 import { bucketOfHost, parseTarget, subdomainOf, type Target } from '../common/target.js'
 import { type ImageContext, type ImageService, isImageParameter, openImageService } from '../images/index.js'
-import { endpointOf, handleS3Request, isObjectRead, xmlForm } from '../s3/index.js'
+import { endpointOf, handleS3Request, isObjectRead, s3Api, xmlForm } from '../s3/index.js'
 import type { StatusRoutes } from '../status/status-routes.js'
 
 interface RequestLine {
@@ -41,7 +40,7 @@ export async function startCombined(
 ): Promise<CombinedListening> {
   const { log } = core
   const { s3Endpoints } = core.served
-  const respond = (request: ApiRequest) => handleS3Request(core, request)
+  const s3 = s3Api(core)
   let images: Promise<ImageService> | undefined
   let openedImages: ImageService | undefined
   let status: Promise<StatusRoutes> | undefined
@@ -83,12 +82,11 @@ export async function startCombined(
       const denial = new ApiError('AccessDenied', foreignHostAdvice)
       return serveHttp(core, response, (sent) => handleS3Request(core, sent, denial))
     }
-    if (api === 's3') return serveHttp(core, response, respond)
+    if (api === 's3') return serveHttp(core, response, s3.respond)
     if (api === 'status') return serveStatus(response, () => listener.isDraining)
     return (await imageService()).serve(response, api)
   }
 
-  const s3 = { respond }
   function route({ method, target, headers }: RequestHead): Api | undefined {
     const line = { method, target, host: headers.get('host') }
     const api = apiOf(core, line)

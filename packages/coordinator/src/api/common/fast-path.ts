@@ -28,6 +28,8 @@ export interface FastPathHandler {
 export interface Api {
   /** Never rejects. */
   readonly respond: (request: ApiRequest) => Promise<ApiResponse>
+  /** Whether this is an upload that its sender may make. Only then is a large body read before respond(). Default: no. */
+  readonly mayUpload?: (head: RequestHead) => boolean
 }
 
 /** Chooses the API for a request. Undefined leaves it to node:http. */
@@ -182,7 +184,6 @@ export class ApiHandler implements FastPathHandler {
     if (connection.reading.readInto === undefined || !parser.readRequestLine(bytes)) return false
     const parsed = parser.readHeaders(bytes)
     if (parsed === undefined) return false
-    if (parsed.bodyBytes > limits.memoryBodyBytesMax && parser.method !== 'PUT') return false
     const [method, target, headers] = [parser.method, parser.targetText(bytes), parsed.headers]
     const api = this.#route({ method, target, headers })
     if (api === undefined) return false
@@ -191,6 +192,7 @@ export class ApiHandler implements FastPathHandler {
       this.#schedule(connection, head, nothing)
       return true
     }
+    if (parsed.bodyBytes > limits.memoryBodyBytesMax && api.mayUpload?.(head) !== true) return false
     const release = receiver.tryHold(clientOfAddress(connection.socket.remoteAddress), parsed.bodyBytes)
     if (release === undefined) return false
     const wholeBytes = parser.bodyStart + parsed.bodyBytes

@@ -21,7 +21,12 @@ export interface Call {
 export type Perform = (call: Call) => Promise<ApiResponse>
 
 /** Checks the sender's permission against the current model. Throws like checkRight(). */
-export function allowedBucket({ core, signature, target, right = 'manage' }: Call): NamedBucket {
+export function allowedBucket({
+  core,
+  signature,
+  target,
+  right = 'manage',
+}: Omit<Call, 'request'>): NamedBucket {
   const subject = right === 'listObjects' ? target.query.get('prefix') : target.key
   return checkRight(core.snapshot(), signature, target.bucket, right, subject)
 }

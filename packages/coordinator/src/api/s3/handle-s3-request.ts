@@ -10,6 +10,7 @@ import type { Signature } from '../auth/signature.js'
 import { isLinkV2, readLinkV2, signedHeaderV2 } from '../auth/sigv2.js'
 import { readClaim, SignatureV4 } from '../auth/sigv4.js'
 import { asApiError, apiStatuses, ApiError } from '../common/api-error.js'
+import type { RequestHead } from '../common/fast-path.js'
 import { type ResponseHeaders, type ApiResponse, type ApiRequest, asHeaderValue } from '../common/messages.js'
 import { bucketOfHost, invalidUri, parseTarget, type Target } from '../common/target.js'
 import { crc32Header } from './body/checksums.js'
@@ -88,6 +89,19 @@ export async function handleS3Request(
   return request.method === 'HEAD' ? { status, headers } : response
 }
 
+/** Whether this is a PutObject or an UploadPart that its sender may make. handleS3Request() checks it again, and reports why not. */
+export function mayUpload(core: Core, head: RequestHead): boolean {
+  try {
+    const target = parseTarget(head.target, bucketOfHost(core, head.headers.get('host')))
+    const [, right, body] = routeOf(head.method, target)
+    if (body !== 'upload') return false
+    allowedBucket({ core, target, signature: signatureOf(head, target), right })
+    return true
+  } catch {
+    return false
+  }
+}
+
 async function operate(core: Core, sent: ApiRequest, target: Target): Promise<ApiResponse> {
   const { method, headers } = sent
   if (method === 'OPTIONS') {
@@ -131,7 +145,7 @@ async function perform(
 }
 
 /** Undefined for an anonymous request. Throws ApiError. */
-function signatureOf(request: ApiRequest, target: Target): Signature | undefined {
+function signatureOf(request: RequestHead, target: Target): Signature | undefined {
   const nowMs = Date.now()
   if (isLinkV2(target)) return readLinkV2(request, target, { nowMs, isSubresource })
   const claim = readClaim(request.headers, target, nowMs)

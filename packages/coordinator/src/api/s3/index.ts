@@ -4,7 +4,7 @@ import type { Core } from '../../core/index.js'
 import { type Api, ApiHandler, fastPathWith } from '../common/fast-path.js'
 import { type Listening, type ListenOptions, openPort } from '../common/open-port.js'
 import { serveHttp } from '../common/serve-http.js'
-import { handleS3Request } from './handle-s3-request.js'
+import { handleS3Request, mayUpload } from './handle-s3-request.js'
 import { errorDocument, xmlType } from './xml.js'
 
 export { handleS3Request } from './handle-s3-request.js'
@@ -25,14 +25,17 @@ export const xmlForm: ListenerRules = {
   judgesWrites: () => true,
 }
 
+export function s3Api(core: Core): Api {
+  return { respond: (request) => handleS3Request(core, request), mayUpload: (head) => mayUpload(core, head) }
+}
+
 /** Resolves when the port is open. Rejects with the error of listen(2), such as EADDRINUSE. */
 export async function startS3(
   core: Core,
   { host, port, fastLane = true }: ListenOptions,
 ): Promise<Listening> {
-  const respond: Api['respond'] = (request) => handleS3Request(core, request)
-  const api = { respond }
-  const handler: ListenHandler = (_request, response) => serveHttp(core, response, respond)
+  const api = s3Api(core)
+  const handler: ListenHandler = (_request, response) => serveHttp(core, response, api.respond)
   let endpoint = ''
   const listening = await openPort(core, handler, {
     host,
