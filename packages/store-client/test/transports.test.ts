@@ -1,6 +1,6 @@
 // The contract of a Transport, for each of them.
 import { until } from '@backpack/test-cluster/until'
-import type { RequestListener } from 'node:http'
+import type { IncomingMessage, RequestListener } from 'node:http'
 import { buffer } from 'node:stream/consumers'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
@@ -137,6 +137,22 @@ describe.each([
     await until(() => node.ended() > 0, 'the connection has ended')
     expect(handler.events).toEqual(['start', 'head', 'data', 'error'])
     expect(handler.error).toBe(reason)
+  })
+
+  test('sends no byte of a body that is overwritten after an abort', async () => {
+    const requests: IncomingMessage[] = []
+    const { send } = await start((request) => void requests.push(request))
+    // More than the kernel buffers.
+    const bytes = Buffer.alloc(16_000_000)
+    const headers = { 'Content-Length': String(bytes.length) }
+    const { controller } = send({ method: 'PUT', path: '/a', headers, body: new SentBody(bytes) })
+    await until(() => (requests[0]?.readableLength ?? 0) > 0, 'the body has begun')
+    controller?.abort(new Error('Too late'))
+    bytes.fill(1)
+    let isOverwritten = false
+    const request = requests[0]!.on('data', (chunk: Buffer) => (isOverwritten ||= chunk.includes(1)))
+    await until(() => request.destroyed, 'the request has ended')
+    expect([isOverwritten, request.complete]).toEqual([false, false])
   })
 
   test('reuses a connection, which a late abort does not disturb', async () => {

@@ -1,18 +1,17 @@
 // The transport for simple requests, on sockets of its own. undici would spend more time on such a request than the store itself.
 import { SocketConnection, SocketRequest } from './socket-connection.js'
-import type {
-  ConnectionLimits,
-  RequestController,
-  Transport,
-  TransportHandler,
-  TransportRequest,
+import {
+  type ConnectionLimits,
+  isSendableHeader,
+  type RequestController,
+  type Transport,
+  type TransportHandler,
+  type TransportRequest,
 } from './transport.js'
 
 const checkEveryMs = 250
 /** Shorter than any server's keep-alive timeout. */
 const freeMs = 4_000
-/** For any other header, undici reports what is wrong. */
-const headerPattern = /^[\w!#$%&'*+.^`|~-]+: [\t\u0020-\u007e\u0080-\u00ff]*$/
 
 interface Endpoint {
   readonly url: string
@@ -133,9 +132,9 @@ export class SocketTransport implements Transport {
 function linesOf({ method, path, headers }: TransportRequest): string | undefined {
   let lines = `${method} ${path} HTTP/1.1\r\n`
   for (const name in headers) {
-    const line = `${name}: ${headers[name]}`
-    if (!headerPattern.test(line)) return undefined
-    lines += `${line}\r\n`
+    const value = headers[name] as string
+    if (!isSendableHeader(name, value)) return undefined
+    lines += `${name}: ${value}\r\n`
   }
   return lines
 }
