@@ -3,7 +3,8 @@ import { batchHeadTarget } from '@backpack/protocol'
 import { listenOnFreePort } from '@backpack/test-cluster/listen-on-free-port'
 import { StoreNode } from '@backpack/test-cluster/store-node'
 import { until } from '@backpack/test-cluster/until'
-import { createServer, request as httpRequest } from 'node:http'
+import { once } from 'node:events'
+import { createServer, type IncomingMessage, request as httpRequest, type ServerResponse } from 'node:http'
 import { buffer } from 'node:stream/consumers'
 import { expect, test, vi } from 'vitest'
 import { bucketCluster, listAll } from './bucket-cluster.js'
@@ -23,7 +24,7 @@ async function watchedNode(id: string) {
     /** Runs once, before the next request for a page is passed on. */
     beforePage: undefined as (() => Promise<void>) | undefined,
   }
-  const proxy = createServer(async (request, response) => {
+  const passOn = async (request: IncomingMessage, response: ServerResponse) => {
     const { method, headers, url: path = '' } = request
     const isListing = path.startsWith('/-/names?prefix=-%2Fb%2F')
     if (isListing && node.isEarlier && path.includes('format='))
@@ -34,13 +35,16 @@ async function watchedNode(id: string) {
       node.beforePage = undefined
       await beforePage?.()
     }
-    const upstream = httpRequest({ host: '127.0.0.1', port, method, headers, path }, async (reply) => {
-      const body = await buffer(reply)
-      if (isListing && body.includes('"names"')) node.pages++
-      response.writeHead(reply.statusCode ?? 502, reply.headers).end(body)
-    })
-    request.pipe(upstream.on('error', () => response.destroy()))
-  })
+    const upstream = request.pipe(httpRequest({ host: '127.0.0.1', port, method, headers, path }))
+    upstream.on('error', () => response.destroy())
+    const [reply] = (await once(upstream, 'response')) as [IncomingMessage]
+    const body = await buffer(reply)
+    if (isListing && body.includes('"names"')) node.pages++
+    response.writeHead(reply.statusCode ?? 502, reply.headers).end(body)
+  }
+  const proxy = createServer(
+    (request, response) => void passOn(request, response).catch(() => response.destroy()),
+  )
   return Object.assign(node, { url: `http://127.0.0.1:${await listenOnFreePort(proxy)}` })
 }
 

@@ -94,7 +94,7 @@ async function listLines(scope: BucketScope, query: NameQuery, count: number): P
       const end = at + Math.min(count - found.length, Math.ceil(lookupsMax / shardCount))
       const results = page.lines.slice(at, end).map(verify)
       const lines = results.some((result) => result instanceof Promise)
-        ? await Promise.all(results)
+        ? await Promise.all(results.map((result) => Promise.resolve(result)))
         : (results as VerifiedLine[])
       for (const line of lines) if (line !== undefined) found.push(line)
       at = end
