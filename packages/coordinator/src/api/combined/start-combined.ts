@@ -87,11 +87,12 @@ export async function startCombined(
     return (await imageService()).serve(response, api)
   }
 
-  function route({ method, target, headers }: RequestHead): Api | undefined {
+  function route({ method, target, headers }: RequestHead, hasBody: boolean): Api | undefined {
     const line = { method, target, host: headers.get('host') }
     const api = apiOf(core, line)
     if (api === 'status' || isRebindable(core, line)) return undefined
     if (api === 's3') return s3
+    if (hasBody) return undefined
     // Until the service has opened, node:http takes the requests, and reports a failure to open it.
     const service = openedImages
     return service && { respond: (request) => service.respond(request, api) }

@@ -32,8 +32,8 @@ export interface Api {
   readonly mayUpload?: (head: RequestHead) => boolean
 }
 
-/** Chooses the API for a request. Undefined leaves it to node:http. */
-export type ApiRouter = (head: RequestHead) => Api | undefined
+/** Chooses the API for a request. Undefined leaves it to node:http, which refuses unexpected bodies for APIs that do not. */
+export type ApiRouter = (head: RequestHead, hasBody: boolean) => Api | undefined
 
 export type RequestHead = Pick<ApiRequest, 'method' | 'target' | 'headers'>
 type RoutedHead = RequestHead & { readonly api: Api }
@@ -185,7 +185,7 @@ export class ApiHandler implements FastPathHandler {
     const parsed = parser.readHeaders(bytes)
     if (parsed === undefined) return false
     const [method, target, headers] = [parser.method, parser.targetText(bytes), parsed.headers]
-    const api = this.#route({ method, target, headers })
+    const api = this.#route({ method, target, headers }, parsed.bodyBytes > 0)
     if (api === undefined) return false
     const head = { method, target, headers, api }
     if (parsed.bodyBytes === 0) {

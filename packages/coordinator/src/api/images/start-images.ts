@@ -38,8 +38,8 @@ export function startImages(
     service.responses.add(method, response.statusCode)
   }
   const api: Api = { respond: (request) => service.respond(request) }
-  const route: ApiRouter = ({ method, target }) =>
-    (method === 'GET' || method === 'HEAD') && !target.startsWith('/-/') ? api : undefined
+  const route: ApiRouter = ({ method, target }, hasBody) =>
+    (method === 'GET' || method === 'HEAD') && !hasBody && !target.startsWith('/-/') ? api : undefined
   const fastPath = fastLane ? fastPathWith(core, (path) => new ApiHandler(path, route)) : undefined
   return openPort(core, handler, { host, port, fastPath })
 }
