@@ -155,8 +155,9 @@ export class StoreWriters {
       this.compactor.close(),
       this.undeleter.close(),
       this.#sizes.close(),
+      // A compaction may be waiting for a removal, which can take minutes.
+      this.#retired.close(),
     ])
-    await this.#retired.close()
     await this.blobs.idle()
     await this.tails.close()
     const note = (err: unknown) => this.#log.error({ err }, 'closed unfinished')

@@ -1,9 +1,13 @@
 // Before compaction removes a volume, the name index reads the rest of it and forgets its tombstones. That can take minutes.
+import { silentLog } from '@backpack/system'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { ClassicLevel } from 'classic-level'
+import { existsSync } from 'node:fs'
+import { setImmediate } from 'node:timers/promises'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { NamesWorker } from '../../src/names/names-worker.js'
 import { openStore } from '../helpers/open-store.js'
+import { volumePath } from '../helpers/volume-on-disk.js'
 import { namesIn } from './names-in.js'
 import { openKeeper } from './open-keeper.js'
 
@@ -45,4 +49,34 @@ test('a store repeats a pending release until it is done, and then removes the v
   expect(kinds).toEqual(['release', 'release', 'release'])
   expect((await store.stats()).volumes.map(({ id }) => id)).toEqual([2])
   expect(await namesIn(store)).toEqual(['a', 'b'])
+})
+
+test('a store closes during a long release, and removes the volume after the next start', async () => {
+  const path = temporaryDirectory()
+  const log = { ...silentLog, warn: vi.fn(), error: vi.fn() }
+  const store = await openStore({ path, log })
+  for (const name of ['a', 'a', 'b']) await store.put(name, photo)
+  await namesIn(store)
+  const { request } = NamesWorker.prototype
+  let releases = 0
+  const spy = vi.spyOn(NamesWorker.prototype, 'request')
+  onTestFinished(() => spy.mockRestore())
+  spy.mockImplementation(async function (this: NamesWorker, message) {
+    if (message.kind !== 'release') return request.call(this, message)
+    releases++
+    await setImmediate()
+    return { id: 0, isPending: true, status: this.status }
+  })
+  const compacted = store.compact().catch(() => undefined)
+  await expect.poll(() => releases).toBeGreaterThan(1)
+  let isClosed = false
+  void store.close().then(() => (isClosed = true))
+  await expect.poll(() => isClosed, { timeout: 10_000 }).toBe(true)
+  await compacted
+  spy.mockRestore()
+  expect([...log.warn.mock.calls, ...log.error.mock.calls]).toEqual([])
+  expect(existsSync(volumePath(path))).toBe(true)
+  const reopened = await openStore({ path })
+  expect(await namesIn(reopened)).toEqual(['a', 'b'])
+  await expect.poll(() => existsSync(volumePath(path)), { timeout: 10_000 }).toBe(false)
 })

@@ -106,7 +106,7 @@ export class RetiredVolumes {
         this.#sinceMs.delete(volume)
         removed++
       } catch (err) {
-        this.#job.noteFailure(err, { volumeId: volume.id })
+        if (err !== this.#job.signal.reason) this.#job.noteFailure(err, { volumeId: volume.id })
       }
     }
     if (removed > 0) await this.#persist()
