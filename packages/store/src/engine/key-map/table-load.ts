@@ -84,14 +84,16 @@ export class TableLoad {
     this.#words = new Uint32Array(segmentCount * this.#room * 3)
   }
 
-  async run(): Promise<void> {
+  /** Tests lower `namesMin` to get several passes. */
+  async run(namesMin = competing.namesMin): Promise<void> {
     const source = this.#source
     this.#segments.expect(source.recordCount)
     await source.forEach((cursor) => this.#gather(cursor))
     for (const [index, count] of this.#batchCounts.entries()) if (count > 0) this.#place(index)
     this.#segments.endExpecting()
+    const namesMax = Math.max(namesMin, source.recordCount * competing.share)
     for (let from = 0; from < segmentCount; ) {
-      const to = this.#competingUntil(from)
+      const to = this.#competingUntil(from, namesMax)
       const leaders = Array.from({ length: segmentCount }, (_, index) => {
         const contested = index >= from && index < to ? this.#contested.get(index) : undefined
         return contested && new Uint32Array(contested.slots * leader.words)
@@ -107,8 +109,7 @@ export class TableLoad {
   /**
    * Returns the end of the segments, from `from` on, whose contested names are compared together. This is at least one segment.
    */
-  #competingUntil(from: number): number {
-    const namesMax = Math.max(competing.namesMin, this.#source.recordCount * competing.share)
+  #competingUntil(from: number, namesMax: number): number {
     let to = from
     for (let names = 0; to < segmentCount; to++) {
       names += this.#contested.get(to)?.used ?? 0
