@@ -3,15 +3,12 @@ import { join } from 'node:path'
 import { nodeDiskFiles, type DiskFile } from '../disk/disk-files.js'
 import type { IndexRecord } from '../volume/index-format.js'
 import { IndexLog } from '../volume/index-log.js'
-import { readSeal, damageRecord } from './recover-volume.js'
+import { damageRecord, flushPendingBytes, readSeal } from './recover-volume.js'
 import type { Place } from '../volume/needle-location.js'
 import { scanVolume } from '../volume/scan-volume.js'
 import { superblockBytes, type Superblock } from '../volume/superblock.js'
 import { indexFileName, sealFileName, VolumeFile } from '../volume/volume-file.js'
 import { readRecords, surveyIndex } from '../volume/index-log-reader.js'
-
-/** The records are written whenever this many bytes are waiting. */
-const flushPendingBytes = 1024 * 1024
 
 export interface RebuiltIndex {
   readonly volumeId: number

@@ -3,12 +3,13 @@
 import { dirname, join } from 'node:path'
 import fs from 'node:fs/promises'
 import * as z from 'zod'
+import { StoreError } from '../../errors.js'
 import type { DiskFile, DiskFiles } from '../disk/disk-files.js'
 import { writeAgain } from '../disk/whole-io.js'
 import { type IndexRecord, recordsOf } from '../volume/index-format.js'
 import { IndexLog } from '../volume/index-log.js'
 import { IndexLogReader } from '../volume/index-log-reader.js'
-import { scanVolume } from '../volume/scan-volume.js'
+import { type ScanFinding, scanVolume } from '../volume/scan-volume.js'
 import { type Superblock, superblockBytes } from '../volume/superblock.js'
 import { Volume } from '../volume/volume.js'
 import { indexFileName, sealFileName, VolumeFile } from '../volume/volume-file.js'
@@ -17,6 +18,10 @@ import { type DaemonLog, ifMissing, parseJson } from '@backpack/system'
 
 /** More than a process ever leaves unsynced in a volume: the longest needle, and what durability 'os' leaves unsynced. */
 const unsyncedBytesMax = 1_200 * 1024 * 1024
+/** Of a long scan, only this many records are kept. The rest of the volume is read again when they can be written. */
+const keptRecordsMax = 250_000
+/** While a log is rebuilt, its records are written whenever this many bytes are waiting. */
+export const flushPendingBytes = 1024 * 1024
 
 const sealSchema = z.object({ sealedAtBytes: z.int().min(superblockBytes) })
 
@@ -33,6 +38,8 @@ export interface RecoverOptions {
   readonly files: DiskFiles
   readonly writable: boolean
   readonly log: DaemonLog
+  /** For tests. */
+  readonly keptRecordsMax?: number
 }
 
 interface OpenedVolume {
@@ -43,12 +50,16 @@ interface OpenedVolume {
 }
 
 interface Scanned {
+  /** The first ones. */
   readonly records: IndexRecord[]
-  readonly endBytes: number
-  readonly tornBytes: number
+  /** Among all records. */
+  readonly damage: IndexRecord[]
+  count: number
+  endBytes: number
+  tornBytes: number
 }
 
-/** Throws VOLUME_UNREADABLE if neither the superblock nor the header of the index log can be read. */
+/** Throws VOLUME_UNREADABLE if neither the superblock nor the header of the index log can be read, or if two reads differ. */
 export async function recoverVolume(
   path: string,
   options: RecoverOptions,
@@ -89,8 +100,10 @@ async function recoverOpened(
     indexBelongs: index !== undefined && belongs(index.contents.superblock, file.superblock),
   })
   file.sealed = sealedAtBytes !== undefined
-  const scanned = await scanTail(file, plan)
-  const known = { adopted: scanned.records.length, tornBytes: scanned.tornBytes }
+  // A log that is only read has all records in memory anyway.
+  const keptMax = writable ? (options.keptRecordsMax ?? keptRecordsMax) : Number.POSITIVE_INFINITY
+  const scanned = await scanTail(file, plan, keptMax)
+  const known = { adopted: scanned.count, tornBytes: scanned.tornBytes }
   if (known.tornBytes > 0 || known.adopted > 0 || plan.index !== 'keep') {
     log.info({ volumeId: file.id, ...known, index: plan.index }, 'volume recovered')
   }
@@ -107,11 +120,8 @@ async function recoverOpened(
   opened.splice(0, opened.length, file, indexLog)
   const volume = new Volume(file, indexLog)
   for (const record of scanned.records) indexLog.append(record)
-  if (writable) await indexLog.flush(scanned.endBytes)
-  const damage = [
-    ...(plan.index === 'rewrite' ? [] : (index?.damage ?? [])),
-    ...scanned.records.filter((record) => record.damage),
-  ]
+  if (writable) await completeIndex(volume, scanned)
+  const damage = [...(plan.index === 'rewrite' ? [] : (index?.damage ?? [])), ...scanned.damage]
   volume.damagedRegions = damage.length
   volume.damagedBytes = damage.reduce((sum, { lengthBytes }) => sum + lengthBytes, 0)
   return {
@@ -125,16 +135,48 @@ async function recoverOpened(
   }
 }
 
-async function scanTail(file: VolumeFile, { limitBytes, scanFromBytes }: RecoveryPlan): Promise<Scanned> {
-  const records: IndexRecord[] = []
-  let endBytes = Math.max(scanFromBytes, superblockBytes)
+async function scanTail(
+  file: VolumeFile,
+  { limitBytes, scanFromBytes }: RecoveryPlan,
+  keptMax: number,
+): Promise<Scanned> {
+  const endBytes = Math.max(scanFromBytes, superblockBytes)
+  const scanned: Scanned = { records: [], damage: [], count: 0, endBytes, tornBytes: 0 }
   for await (const finding of scanVolume(file, { fromBytes: scanFromBytes, limitBytes })) {
-    if (finding.kind === 'torn') return { records, endBytes, tornBytes: limitBytes - finding.offsetBytes }
-    const record = finding.kind === 'needle' ? finding.record : damageRecord(finding)
-    records.push(record)
-    endBytes = record.offsetBytes + record.lengthBytes
+    if (finding.kind === 'torn') return { ...scanned, tornBytes: limitBytes - finding.offsetBytes }
+    const record = recordOf(finding)
+    if (scanned.count++ < keptMax) scanned.records.push(record)
+    if (record.damage) scanned.damage.push(record)
+    scanned.endBytes = endOf(record)
   }
-  return { records, endBytes, tornBytes: 0 }
+  return scanned
+}
+
+/** Writes the log, with the records that the scan has not kept. After a kill, the next start continues where the log ends. */
+async function completeIndex({ file, index }: Volume, { records, endBytes }: Scanned): Promise<void> {
+  const last = records.at(-1)
+  let atBytes = last === undefined ? endBytes : endOf(last)
+  if (atBytes < endBytes) {
+    for await (const finding of scanVolume(file, { fromBytes: atBytes, limitBytes: endBytes })) {
+      if (finding.kind === 'torn') break
+      const record = recordOf(finding)
+      index.append(record)
+      atBytes = endOf(record)
+      if (index.pendingBytes >= flushPendingBytes) await index.flush(endBytes)
+    }
+  }
+  // Later records would hide the gap from the next start.
+  if (atBytes < endBytes)
+    throw new StoreError('VOLUME_UNREADABLE', `Volume ${file.id} has changed while it was read`)
+  await index.flush(endBytes)
+}
+
+function recordOf(finding: Exclude<ScanFinding, { kind: 'torn' }>): IndexRecord {
+  return finding.kind === 'needle' ? finding.record : damageRecord(finding)
+}
+
+function endOf({ offsetBytes, lengthBytes }: IndexRecord): number {
+  return offsetBytes + lengthBytes
 }
 
 export function damageRecord({
