@@ -30,7 +30,7 @@ export class SentBody implements TransportBody {
   /** The size and the trailer are only for a stream. */
   constructor(body: ResendableBody | readonly Buffer[], sizeBytes = 0, trailer?: Trailer) {
     const pieces =
-      typeof body === 'function' ? undefined : (Buffer.isBuffer(body) ? [body] : body).flatMap(chunksOf)
+      typeof body === 'function' ? undefined : Buffer.isBuffer(body) ? chunksOf(body) : body.flatMap(chunksOf)
     this.pieces = pieces
     this.#trailer = trailer
     this.sizeBytes =

@@ -191,10 +191,12 @@ function withFence(
   { method, path, headers, body, checksum, isArriving }: StoreRequest,
   fence: Fence,
 ): StoreRequest {
+  const fenced: Record<string, string> = Object.assign({}, headers)
+  fenced[fenceHeader] = formatFence(fence)
   return {
     method,
     path,
-    headers: { ...headers, [fenceHeader]: formatFence(fence) },
+    headers: fenced,
     body,
     checksum,
     isArriving,
