@@ -150,9 +150,9 @@ export interface Replicas {
 
 /** Image variants are stored on the nodes of their original, under a key that the adapter chooses. */
 export interface Variants {
-  /** With `variantKey`, the same request fetches that variant for read(). Throws BLOB_MISSING (details.deleted) and NODES_AWAY. */
+  /** With `variantKey`, the same request fetches that variant as `prefetched`. Throws BLOB_MISSING (details.deleted) and NODES_AWAY. */
   readonly findOriginal: (address: OriginalAddress, variantKey?: string) => Promise<Original>
-  /** The first stored variant for which `accept` returns a value. Undefined if no reachable node has one. */
+  /** The first stored variant for which `accept` returns a value. Undefined if no reachable node has one. Skips the node of `prefetched`. */
   readonly read: <Accepted>(
     original: Original,
     key: string,

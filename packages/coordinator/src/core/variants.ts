@@ -88,8 +88,6 @@ export async function readVariant<Accepted>(
 ): Promise<Accepted | undefined> {
   const { isUp } = context
   const known = prefetched?.key === key ? prefetched.variant : undefined
-  const first = known?.stored && accept(known.stored)
-  if (first !== undefined) return first
   for (const node of orderNodes(shard.nodes, photo.name, isUp).filter(isUp)) {
     if (node.id === known?.nodeId) continue
     const stored = await tryNode(context, node, () => readVariantAt(context, node, photo, key))

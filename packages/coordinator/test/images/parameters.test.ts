@@ -9,7 +9,12 @@ import { expect, test } from 'vitest'
 import { parseTarget } from '../../src/api/common/target.js'
 import { type ImageConfig, readImageConfig } from '../../src/api/images/config.js'
 import { implementedNames, isImageParameter, parameterNames } from '../../src/api/images/parameters.js'
-import { allowedVariant, ignoredHeader, parseRequest } from '../../src/api/images/serve/requested-variant.js'
+import {
+  allowedVariant,
+  ignoredHeader,
+  parseRepeatedQuery,
+  parseRequest,
+} from '../../src/api/images/serve/requested-variant.js'
 import { keyOf, parseQuery, parseVariantText } from '../../src/api/images/variant.js'
 import { planGeometry } from '../../src/api/images/work/plan-geometry.js'
 import { isSubresource } from '../../src/api/s3/routes.js'
@@ -187,6 +192,26 @@ test('a small crop of a large photo is made from the whole photo, which can shri
     expect(editing?.region, query).toBeUndefined()
     expect(editing?.decoded.width, query).toBeLessThanOrEqual(800)
   }
+})
+
+test('a repeated query is parsed once, whatever its photo and its signature', () => {
+  const parse = (target: string) => parseRepeatedQuery(parseTarget(target))
+  const first = parse('/photos/cat.jpg?w=400&fm=webp')
+  expect(parse('/photos/dog.jpg?w=400&X-Amz-Signature=1&fm=webp&v=2&s=3')).toBe(first)
+  const others = [
+    'w=400&fm=png',
+    'w=400&fm=webp&page=2',
+    'page=2',
+    'size=a&page=2',
+    'w=1&w=2',
+    'w=2&w=1',
+    'W=4',
+  ]
+  for (const query of [...others, ...others]) {
+    const target = `/photos/cat.jpg?${query}`
+    expect(parse(target), query).toEqual(parseQuery(parseTarget(target).parameters))
+  }
+  expect(() => parse('/photos/cat.jpg?w=400%26fm%3Dwebp')).toThrow('w must be')
 })
 
 function ignoredIn(query: string): string | undefined {

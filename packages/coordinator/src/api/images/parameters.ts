@@ -127,6 +127,11 @@ export function isImageParameter(name: string): boolean {
   return name === 'size' || implemented.has(name) || isUnsupported(name)
 }
 
+/** Whether readParameters() may take notice of a parameter. */
+export function affectsVariant(name: string): boolean {
+  return isImageParameter(name) || ambiguousNames.has(name)
+}
+
 /** Includes implemented names in the wrong case, and with the suffix that announces a value in Base64. */
 function isUnsupported(name: string): boolean {
   // The parameters of a signature are by far the most common others.

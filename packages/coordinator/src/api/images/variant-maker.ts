@@ -54,11 +54,21 @@ export class VariantMaker {
     this.#limits = limits
   }
 
-  /** Undefined if no reachable node has it in a form that may be served. */
+  /** The variant that came with the lookup of the original, if it may be served. */
+  prefetched(original: Original): VariantPicture | undefined {
+    const stored = original.prefetched?.variant?.stored
+    return this.#found(stored && fromStoredVariant(stored, original))
+  }
+
+  /** Does not return what prefetched() does. Undefined if no other reachable node has it in a form that may be served. */
   async find(original: Original, variant: Variant): Promise<VariantPicture | undefined> {
     const picture = await this.#core.variants.read(original, keyOf(variant), (stored) =>
       fromStoredVariant(stored, original),
     )
+    return this.#found(picture)
+  }
+
+  #found(picture: StoredVariant | undefined): VariantPicture | undefined {
     if (picture === undefined) return undefined
     this.counts.found++
     return { contentType: picture.contentType, data: picture.data, checksum: picture.checksum, isNew: false }

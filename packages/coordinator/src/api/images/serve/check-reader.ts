@@ -62,11 +62,19 @@ const getObjectValues: ReadonlyMap<string, readonly string[]> = new Map([
 
 /** Throws ACCESS_DENIED, BUCKET_UNKNOWN, BLOB_MISSING, name validation errors, and the errors for a malformed S3 signature. */
 export function checkReader(core: Core, config: ImageConfig, request: ImageRequest, target: Target): Reading {
-  const { access, hasPrivateOriginals, ...address } = addressOf(core, request, target)
+  const { access, hasPrivateOriginals, name, shardId, publicVariants } = addressOf(core, request, target)
+  // Field by field: V8 makes slow objects of spreads.
+  const reading = <Right extends Reading['right']>(right: Right, isForSender: boolean) => ({
+    name,
+    shardId,
+    publicVariants,
+    right,
+    isPersonal: isForSender,
+  })
   const bare = target.parameters.filter(([each]) => !isVariantParameter(each))
   const asSent = target.parameters.filter(([each]) => each !== 's')
   const hasVariant = bare.length < asSent.length
-  const signatureOver = address.shardId === undefined ? s3SignatureOf(request, target, asSent) : undefined
+  const signatureOver = shardId === undefined ? s3SignatureOf(request, target, asSent) : undefined
   // If the host names a bucket, S3 takes the whole path for a key in that bucket, and the image port does not.
   const isSameObject =
     request.s3Target !== undefined || bucketOfHost(core, request.headers.get('host')) === undefined
@@ -84,37 +92,36 @@ export function checkReader(core: Core, config: ImageConfig, request: ImageReque
   const isAllowed = (query: Query) => mayAccess(access, requesterOf(query))
 
   function readObject(): ObjectReading {
-    if (isS3Signed(asSent) || isS3Signed(bare)) return { ...address, right: 'object', isPersonal: true }
+    if (isS3Signed(asSent) || isS3Signed(bare)) return reading('object', true)
     const requester = requesterOf(bare)
     if (access === 'open' || !isAllowed(asSent)) checkAccess(access, requester)
     // At a gateway, `offset` limits a link to a part of the photo.
     if (target.query.has('offset') && !isAllowed([]))
       throw new ClusterError('ACCESS_DENIED', 'A link with an offset is valid only at a gateway')
-    return { ...address, right: 'object', isPersonal: isPersonal(requester.credentials) }
+    return reading('object', isPersonal(requester.credentials))
   }
 
   function readPrivately(): Reading {
     // Version 2 signs no variant parameter. If it worked, its author would take a link to the original for one to the variant.
     const isV2Variant = hasVariant && isLinkV2(target)
-    const isLinkToOriginal = bare.every(([name]) => linkParameters.has(name)) && isAllowed(bare)
-    if (isLinkToOriginal || (!isV2Variant && isS3Signed(bare)))
-      return { ...address, right: 'object', isPersonal: true }
+    const isLinkToOriginal = bare.every(([each]) => linkParameters.has(each)) && isAllowed(bare)
+    if (isLinkToOriginal || (!isV2Variant && isS3Signed(bare))) return reading('object', true)
     // A signature does not fix the order of repeated parameters, which decides the variant.
     const isExact =
       !isV2Variant && target.query.size === target.parameters.length && !target.query.has('offset')
     // That of a gateway link also leaves out empty parameters.
     const isFilled = asSent.every(([, value]) => value !== '')
     if (isExact && (isS3Signed(asSent) || (isFilled && isAllowed(asSent))))
-      return { ...address, right: 'signed variant', isPersonal: true }
+      return reading('signed variant', true)
     const requester = requesterOf(bare)
     // Refuses a request whose `expires` has passed.
     checkAccess('open', requester)
-    const permission = { ...address, isPersonal: isPersonal(requester.credentials) }
+    const isForSender = isPersonal(requester.credentials)
     // All buckets share the token, so it must cover the name of the bucket.
     const isBucketInHost = target.path !== `/${target.bucket}/${target.key}`
     if (isSigned(config, isBucketInHost ? `/${target.bucket}${request.target}` : request.target))
-      return { ...permission, right: 'signed variant' }
-    if (address.publicVariants !== undefined) return { ...permission, right: 'public variants' }
+      return reading('signed variant', isForSender)
+    if (publicVariants !== undefined) return reading('public variants', isForSender)
     throw new ClusterError(
       'ACCESS_DENIED',
       isV2Variant

@@ -14,12 +14,12 @@ import type { ResponseHeaders, ApiResponse, ApiRequest } from '../../common/mess
 import { ApiError, apiStatuses } from '../../common/api-error.js'
 import { parseTarget, subdomainOf, type Target } from '../../common/target.js'
 import type { ImageContext } from '../open-images.js'
-import { accepts, keyOf, parseQuery, type Variant } from '../variant.js'
+import { accepts, keyOf, type Variant } from '../variant.js'
 import { checkReader, type ImageRequest } from './check-reader.js'
 import { type ResponseContext, originalResponse, variantResponse } from './image-responses.js'
 import type { Core } from '../../../core/index.js'
 import { permittedVariant, withoutDecoderMessage } from './public-variants.js'
-import { ignoredHeader, parseRequest } from './requested-variant.js'
+import { ignoredHeader, parseRepeatedQuery, parseRequest } from './requested-variant.js'
 import { svgFallbackHeaders } from './svg-fallback.js'
 
 /** The original may be replaced while its variant is being generated. */
@@ -69,7 +69,7 @@ async function read(
   { request, target }: { request: ImageRequest; target: Target },
 ): Promise<ApiResponse> {
   const reading = checkReader(core, images.config, request, target)
-  const parsed = parseQuery(target.parameters)
+  const parsed = parseRepeatedQuery(target)
   const requested = parseRequest(images.config, target, parsed)
   const variant = permittedVariant(images.config, reading, { sent: request.target, variant: requested })
   const choice = variant && negotiate(variant, request.headers.get('accept'))
@@ -84,7 +84,11 @@ async function read(
     }
     const isStillThere = async () =>
       (await core.variants.findOriginal(reading)).photo.etag === original.photo.etag
-    const response = await serve(images, responseContext, choice && { choice, isStillThere })
+    const stored = images.maker.prefetched(original)
+    const response =
+      choice !== undefined && stored !== undefined
+        ? variantResponse(responseContext, stored, { negotiates: choice.usual.negotiates, isInterim: false })
+        : await serve(images, responseContext, choice && { choice, isStillThere })
     if (response === undefined) continue
     Object.assign(response.headers, ignoredHeader(target, parsed))
     return response

@@ -1,10 +1,11 @@
 // Decides which variant a request is for, and whether the site allows it. Pure.
 import { ClusterError } from '@backpack/protocol'
+import { LRUCache } from 'lru-cache'
 import { createHash, timingSafeEqual } from 'node:crypto'
 import type { Target } from '../../common/target.js'
 import type { ImageConfig } from '../config.js'
-import { readParameters, readRatio } from '../parameters.js'
-import type { ParsedQuery, Variant } from '../variant.js'
+import { affectsVariant, readParameters, readRatio } from '../parameters.js'
+import { type ParsedQuery, parseQuery, type Variant } from '../variant.js'
 
 export interface AllowList {
   readonly widths: readonly number[]
@@ -16,6 +17,21 @@ export interface AllowList {
 /** Libraries round a height, and then derive the heights for other widths from the rounded one. */
 const heightErrorMax = 1.5
 const ignoredNamesMax = 20
+/** A site requests all its photos with a few combinations of parameters. */
+const parsedQueries = new LRUCache<string, ParsedQuery>({ max: 1_000 })
+const cachedLengthMax = 512
+
+/** Like parseQuery(), but the result is shared between requests. */
+export function parseRepeatedQuery({ parameters }: Target): ParsedQuery {
+  const text = JSON.stringify(parameters.filter(([name]) => affectsVariant(name)))
+  let parsed = parsedQueries.get(text)
+  if (parsed === undefined) {
+    // The parameters are slices of the whole target, which the cache must not keep in memory.
+    parsed = parseQuery(JSON.parse(text) as Target['parameters'])
+    if (text.length <= cachedLengthMax) parsedQueries.set(text, parsed)
+  }
+  return parsed
+}
 
 /** Returns `variant`, which is undefined for the original. `target` is as it was sent. Throws SIZE_REFUSED. */
 export function allowedVariant(
