@@ -43,8 +43,6 @@ const withoutBodyOnly = new Set(['cache-control', 'origin'])
 export interface OwnHeaders<Own> {
   /** Those that are accepted with a body. */
   readonly withBody: ReadonlySet<string>
-  /** Those that change nothing without a body. */
-  readonly ignored: ReadonlySet<string>
   /** Those that are accepted without a body. */
   readonly withoutBody?: ReadonlySet<string>
   /** Receives those that were accepted. Returns undefined if node:http must validate them. */
@@ -185,11 +183,7 @@ function acceptHeaders<Own>(
     } else if (!withBody && own.withoutBody?.has(name) === true) {
       if (body.has(name)) return undefined
       body.set(name, value)
-    } else if (
-      withBody
-        ? !harmless.has(name) || withoutBodyOnly.has(name)
-        : !harmless.has(name) && !own.ignored.has(name)
-    ) {
+    } else if (!harmless.has(name) || (withBody && withoutBodyOnly.has(name))) {
       return undefined
     }
   }

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { FastPathRequest } from '../../src/fast-path/fast-path-request.js'
 
-const newParser = () => new FastPathRequest({ withBody: new Set(), ignored: new Set(), read: () => true })
+const newParser = () => new FastPathRequest({ withBody: new Set(), read: () => true })
 const request = (method: string, target: string, ...headers: string[]) =>
   [`${method} ${target} HTTP/1.1`, 'Host: photos.example', ...headers, '', ''].join('\r\n')
 const get = (target: string, ...headers: string[]) => request('GET', target, ...headers)

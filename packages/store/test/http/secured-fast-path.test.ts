@@ -31,10 +31,12 @@ const unversionedPut = (target: string) => {
   const requested = { method: 'PUT', target, sizeBytes: 4, checksum, ...plain }
   return `X-Backpack-Signature: ${signDaemonRequest(secret, requested)}`
 }
-const signedGet = `X-Backpack-Signature: ${signDaemonRequest(secret, {
-  ...{ method: 'GET', target: '/a', sizeBytes: 0, checksum: undefined },
-  ...plain,
-})}`
+const signedRead = (target: string, { method = 'GET', atMs = Date.now() } = {}) => {
+  const requested = { method, target, sizeBytes: 0, checksum: undefined, ...plain }
+  return `X-Backpack-Signature: ${signDaemonRequest(secret, requested, atMs)}`
+}
+const signedGet = signedRead('/a')
+const object = '/-/b/photos/a'
 
 /** The path that responded, and the status. */
 async function httpPathOf(
@@ -47,7 +49,7 @@ async function httpPathOf(
   const written: string[] = []
   const log = pino({ level: 'debug' }, { write: (line: string) => void written.push(line) })
   const { port, store } = await runDaemon({ ...options, log })
-  for (const name of ['a', 'a?x']) {
+  for (const name of ['a', 'a?x', object.slice(1)]) {
     await store.put(name, Buffer.from('meow'))
     await store.get(name)
   }
@@ -85,6 +87,22 @@ test.each<[string, Partial<DaemonOptions>, string | readonly string[], string]>(
   ['a GET with a signature that nobody asked for', {}, get('/a', signedGet), 'fast 200'],
   ['a GET of a store with a secret', { clusterSecret }, get('/a'), 'fast 200'],
   ['a signed GET of a store with a secret', { clusterSecret }, get('/a', signedGet), 'fast 200'],
+  ['a signed GET of an object', { clusterSecret }, get(object, signedRead(object)), 'fast 200'],
+  ['an unsigned GET of an object', { clusterSecret }, get(object), 'slow 403'],
+  ['an unsigned GET of an encoded object', { clusterSecret }, get('/%2D%2fb/photos/a'), 'slow 403'],
+  ['a GET of an object, signed for another name', { clusterSecret }, get(object, signedGet), 'slow 403'],
+  [
+    'a GET of an object, signed for HEAD',
+    { clusterSecret },
+    get(object, signedRead(object, { method: 'HEAD' })),
+    'slow 403',
+  ],
+  [
+    'a GET of an object, signed long ago',
+    { clusterSecret },
+    get(object, signedRead(object, { atMs: Date.now() - 3_600_000 })),
+    'slow 403',
+  ],
   ['a signed PUT', { clusterSecret }, put('/b', 'meow', signedPut('/b')), 'fast 201'],
   ['a signed PUT with an attribute', { clusterSecret }, put('/b', 'meow', signedWithAttribute), 'fast 201'],
   [
@@ -122,8 +140,37 @@ test.each<[string, Partial<DaemonOptions>, string | readonly string[], string]>(
     'a signed GET where reads are refused',
     { clusterSecret, refuseUnsignedReads: true },
     get('/a', signedGet),
-    'slow 200',
+    'fast 200',
   ],
 ])('%s', async (_, options, bytes, expected) => {
   expect(await httpPathOf(options, bytes)).toBe(expected)
+})
+
+test.each<[string, Record<string, string> | undefined, number]>([
+  ['no headers', undefined, 4],
+  ['an attribute', { 'x-amz-meta-a': 'b' }, 4],
+  ['a Cache-Control', { 'cache-control': 'public, max-age=5', 'x-amz-meta-a': 'b' }, 4],
+  ['an Expires', { expires: 'Thu, 01 Jan 2099 00:00:00 GMT' }, 4],
+  ['2 MiB', undefined, 2 * large.length],
+])('both paths keep a signed read of an object with %s out of caches', async (_, headers, sizeBytes) => {
+  const lanes: unknown[] = []
+  const write = (line: string) => {
+    const { msg, lane = 'slow' } = JSON.parse(line) as { msg: string; lane?: string }
+    if (msg === 'request') lanes.push(lane)
+  }
+  const { port, store } = await runDaemon({ clusterSecret, log: pino({ level: 'debug' }, { write }) })
+  await store.put(object.slice(1), Buffer.alloc(sizeBytes), { headers })
+  const headersOf = async (more: string) => {
+    const connection = await RawConnection.open(port)
+    connection.write(get(object, signedRead(object) + more))
+    const response = await connection.read()
+    connection.close()
+    const lines = response?.headers.map(([name, value]) => `${name.toLowerCase()}: ${value}`)
+    return lines?.filter((line) => !line.startsWith('date:')).sort()
+  }
+  const fast = await headersOf('')
+  expect(fast).toContain('cache-control: private, no-store')
+  expect(fast).toEqual(await headersOf('\r\nX-Unusual: 1'))
+  await until(() => lanes.length === 2, 'the requests are logged')
+  expect(lanes).toEqual(['fast', 'slow'])
 })

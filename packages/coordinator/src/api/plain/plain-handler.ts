@@ -53,7 +53,6 @@ const shardHeader = 'x-backpack-shard'
 /** The headers of an upload that only coordinators know. */
 const uploadHeaders: OwnHeaders<UploadHeaders> = {
   withBody: new Set([copiesHeader, shardHeader]),
-  ignored: new Set(),
   read(values) {
     try {
       const copies = copiesWanted({ [copiesHeader]: values.get(copiesHeader) })

@@ -140,10 +140,15 @@ export class RequestAccess {
     return { uuid, proof }
   }
 
-  /** Whether the fast path may serve a GET or HEAD of this target. It may not serve a link. */
-  mayReadPlain(target: string): boolean {
-    if (this.#clusterSecret !== undefined && reservedSpelling.test(target)) return false
-    return !this.#refuseUnsignedReads && (this.#linkKeys === undefined || !target.includes('?'))
+  /** For a GET or HEAD of a blob on the fast path. Returns undefined if the request is refused or may be a link. */
+  permitPlainRead(method: string, target: string, headers: IncomingHttpHeaders): Permit | undefined {
+    if (this.#linkKeys !== undefined && target.includes('?')) return undefined
+    if (!this.#isClosed(reservedSpelling.test(target))) return { target, checksum: undefined }
+    try {
+      return this.#permitRead({ method, target, headers, rawHeaders: [] })
+    } catch {
+      return undefined
+    }
   }
 
   /** For the fast path. Returns undefined if the request is refused or needs the full check. */
@@ -178,13 +183,18 @@ export class RequestAccess {
         return { ...publicPermit, personal: true }
       }
     }
-    // A client without the secret may read a blob by name, but not list all names. Routes decode a target, so the digests have many
-    // spellings. Every reserved target is protected unless it is listed as open.
-    const isClosed = this.#refuseUnsignedReads || (reserved && this.#clusterSecret !== undefined)
-    if (!isClosed) return publicPermit
+    if (!this.#isClosed(reserved)) return publicPermit
     if (this.#clusterSecret === undefined) throw unsigned('Only signed links are served here')
     this.#checkSignature(this.#clusterSecret, request)
     return { ...publicPermit, personal: true }
+  }
+
+  /**
+   * A client without the secret may read a blob by name, but not list all names. Routes decode a target, so the digests have many
+   * spellings. Every reserved target is protected unless it is listed as open.
+   */
+  #isClosed(isReserved: boolean): boolean {
+    return this.#refuseUnsignedReads || (isReserved && this.#clusterSecret !== undefined)
   }
 
   /** A client that may not list the names in a digest does not see them elsewhere either. */

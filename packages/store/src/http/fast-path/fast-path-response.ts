@@ -9,6 +9,7 @@ import {
   metadataHeader,
   ownCacheControlHeader,
   photoCacheControl,
+  uncached,
 } from '@backpack/protocol'
 import { STATUS_CODES } from 'node:http'
 import { detailsChecksum, type NeedleHeader } from '../../engine/volume/needle-format.js'
@@ -50,12 +51,15 @@ interface Template {
 export class FastPathResponse {
   readonly #dates = new DateFormatter()
   readonly #keepAliveSeconds: number
+  readonly #personal: boolean
   readonly #templates = new Map<string, Template>()
   readonly #default: Template
   /** The content type and the metadata of the previous blob. */
   #latest: { readonly texts: Buffer; readonly typeLength: number; readonly template: Template }
 
-  constructor(keepAliveMs: number) {
+  /** `personal`: the responses about blobs are private to their clients. */
+  constructor(keepAliveMs: number, { personal = false } = {}) {
+    this.#personal = personal
     this.#keepAliveSeconds = Math.floor(keepAliveMs / 1000)
     this.#default = this.#makeTemplate(defaultContentType)
     this.#latest = { texts: Buffer.alloc(0), typeLength: 0, template: this.#default }
@@ -172,13 +176,16 @@ export class FastPathResponse {
     const policy = documentPolicyFor(contentType)
     const [, own] = /^cache-control: (.*)\r$/m.exec(metadata) ?? []
     // Caches prefer a max-age to the blob's own Expires.
-    const usual = /^expires: /m.test(metadata) ? '' : `\r\nCache-Control: ${photoCacheControl}`
+    const usual =
+      own !== undefined || /^expires: /m.test(metadata) ? '' : `\r\nCache-Control: ${photoCacheControl}`
+    const lines = metadata === '' ? '' : linesOf(Buffer.from(metadata, 'latin1'))
     const first =
       `HTTP/1.1 200 OK\r\nContent-Type: ${contentType}\r\nAccept-Ranges: bytes\r\nX-Content-Type-Options: nosniff` +
-      (own === undefined ? usual : `\r\n${ownCacheControlHeader}: ${own}`)
+      (own === undefined ? '' : `\r\n${ownCacheControlHeader}: ${own}`) +
+      (this.#personal ? `\r\nCache-Control: ${uncached}` : usual)
     const text =
       first +
-      (metadata === '' ? '' : linesOf(Buffer.from(metadata, 'latin1'))) +
+      (this.#personal ? lines.replace(/\r\ncache-control: [^\r]*/, '') : lines) +
       (policy === undefined ? '' : `\r\n${documentPolicyHeader}: ${policy}`) +
       `\r\nConnection: keep-alive\r\nKeep-Alive: timeout=${this.#keepAliveSeconds}\r\nETag: "${etagHolder}"` +
       `\r\nDate: ${dateHolder}\r\nLast-Modified: ${dateHolder}\r\nContent-Length: `

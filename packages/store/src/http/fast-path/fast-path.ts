@@ -4,7 +4,7 @@
 import { type BodyReader, type FastPathConnection, FastPathConnections } from '@backpack/http-server'
 import type { Server } from 'node:http'
 import type { Socket } from 'node:net'
-import { metadataToSign } from '@backpack/protocol'
+import { daemonSignatureHeader, fenceHeader, metadataToSign } from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
 import { StoreError } from '../../errors.js'
 import type { Store } from '../../store.js'
@@ -14,14 +14,22 @@ import { BatchFastPath } from './batch-fast-path.js'
 import type { HttpLimits } from '../http-limits.js'
 import { type Answering, FastPathReads } from './fast-path-reads.js'
 import { headRoomBytes, type FastPathNeedle, FastPathResponse } from './fast-path-response.js'
-import { FastPathUploads, type UploadPermit } from './fast-path-uploads.js'
+import { FastPathUploads } from './fast-path-uploads.js'
 import type { DaemonMetrics } from '../metrics.js'
 import type { RequestLog } from '../request-log.js'
-import type { RequestAccess } from '../auth/request-access.js'
+import type { Permit, RequestAccess } from '../auth/request-access.js'
 import { StoreRequest } from './store-request.js'
 
 const headBytesMax = 4096
-const everything: UploadPermit = { checksum: undefined }
+const everything: PlainPermit = { checksum: undefined }
+
+type PlainPermit = Omit<Permit, 'target'>
+
+/** Serves reads with one kind of response head. */
+interface ReadPath {
+  readonly response: FastPathResponse
+  readonly reads: FastPathReads
+}
 
 export interface FastPathContext {
   readonly store: Store
@@ -39,10 +47,11 @@ export class FastPath {
   readonly #context: FastPathContext
   readonly #connections: FastPathConnections
   readonly #request = new StoreRequest()
-  readonly #response: FastPathResponse
   readonly #batches: BatchFastPath
   readonly #uploads: FastPathUploads
-  readonly #reads: FastPathReads
+  readonly #public: ReadPath
+  /** For reads that a signature has authorized. */
+  readonly #personal: ReadPath
   /** Undefined if everybody may do everything. Then the requests need no check. */
   readonly #access: RequestAccess | undefined
   /** Reused for every response that the kernel takes at once. */
@@ -51,7 +60,6 @@ export class FastPath {
   constructor(context: FastPathContext) {
     this.#context = context
     const response = new FastPathResponse(context.limits.keepAliveMs)
-    this.#response = response
     const connections = new FastPathConnections({
       ...context,
       onBytes: (connection, bytes) => this.#onBytes(connection, bytes),
@@ -65,11 +73,16 @@ export class FastPath {
       finish: (connection: FastPathConnection, unserved: Buffer | undefined) =>
         connections.finish(connection, unserved),
     }
-    this.#reads = new FastPathReads({
-      ...context,
-      ...flowControl,
-      send: (connection, needle, responding) => this.#send(connection, needle, responding),
+    const readPath = (heads: FastPathResponse): ReadPath => ({
+      response: heads,
+      reads: new FastPathReads({
+        ...context,
+        ...flowControl,
+        send: (connection, needle, responding) => this.#send(connection, heads, needle, responding),
+      }),
     })
+    this.#public = readPath(response)
+    this.#personal = readPath(new FastPathResponse(context.limits.keepAliveMs, { personal: true }))
     this.#uploads = new FastPathUploads({
       ...context,
       ...flowControl,
@@ -120,8 +133,9 @@ export class FastPath {
       this.#connections.handOver(connection, Buffer.from(bytes))
       return
     }
+    const { response, reads } = permit.personal === true ? this.#personal : this.#public
     if (store.lineage.verdictAwaited !== undefined) {
-      void this.#reads.serveCold(connection, Buffer.from(bytes), request)
+      void reads.serveCold(connection, Buffer.from(bytes), request)
       return
     }
     const { method } = request
@@ -130,20 +144,23 @@ export class FastPath {
     const place = { start: request.nameStart, end: request.nameEnd }
     const header = reader.read(request.name, place, scratch, headRoomBytes)
     if (header === undefined) {
-      this.#reads.serve(connection, bytes, request)
+      reads.serve(connection, bytes, request)
       return
     }
-    this.#send(connection, { bytes: scratch, header }, { method, request: bytes })
+    this.#send(connection, response, { bytes: scratch, header }, { method, request: bytes })
     // If the kernel has taken everything, the scratch buffer is free again. Otherwise it now belongs to the socket.
     if (socket.writableLength > 0) this.#scratch = Buffer.allocUnsafeSlow(scratch.length)
     if (method === 'GET') store.gets.add(header.dataLength, performance.now() - startedAtMs)
   }
 
   /** Returns undefined if node:http must validate the request and report the error. */
-  #permitOf(access: RequestAccess, bytes: Buffer): UploadPermit | undefined {
+  #permitOf(access: RequestAccess, bytes: Buffer): PlainPermit | undefined {
     const { method, contentType, own, bodyBytes } = this.#request
     const target = this.#request.targetText(bytes)
-    if (method !== 'PUT') return access.mayReadPlain(target) ? everything : undefined
+    if (method !== 'PUT') {
+      const headers = { [daemonSignatureHeader]: own?.signature, [fenceHeader]: own?.fenceText }
+      return access.permitPlainRead(method, target, headers)
+    }
     return access.permitPlainPut({
       target,
       sizeBytes: bodyBytes,
@@ -155,8 +172,13 @@ export class FastPath {
     })
   }
 
-  #send(connection: FastPathConnection, { bytes, header }: FastPathNeedle, responding: Answering): void {
-    const start = this.#response.writeHead(bytes, headRoomBytes, header)
+  #send(
+    connection: FastPathConnection,
+    heads: FastPathResponse,
+    { bytes, header }: FastPathNeedle,
+    responding: Answering,
+  ): void {
+    const start = heads.writeHead(bytes, headRoomBytes, header)
     const dataStart = headRoomBytes + header.prefixBytes
     const response = bytes.subarray(
       start,

@@ -11,7 +11,6 @@ import {
 import { parseVersion } from '../../engine/volume/blob-version.js'
 
 const versionHeader = 'x-backpack-version'
-/** The signature of a daemon. It does not change a response, so it matters only for a request with a body. */
 const signatureHeader = 'x-backpack-signature'
 
 export interface StoreHeaders {
@@ -30,8 +29,7 @@ const attributeNames = [attributeHeaders.etag, attributeHeaders.modifiedAtMs, at
 
 export const storeHeaders: OwnHeaders<StoreHeaders> = {
   withBody: new Set([versionHeader, signatureHeader, fenceHeader, ...attributeNames]),
-  withoutBody: new Set([fenceHeader]),
-  ignored: new Set([signatureHeader]),
+  withoutBody: new Set([signatureHeader, fenceHeader]),
   read(values) {
     const text = values.get(versionHeader)
     const version = text === undefined ? undefined : parseVersion(text)
