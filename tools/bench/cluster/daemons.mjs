@@ -19,17 +19,19 @@ const pollMs = 50
  * Starts everything but the coordinator, and describes it in ZooKeeper. The shards are writable. `shards` has the stores of each
  * one, counted from 1. `checkout` says whose programs run.
  * @param {{ work: string, shards: Record<string, number[]>, durability?: 'sync' | 'os', withReplicator?: boolean,
- *   checkout?: string }} settings @param {Scope} scope
+ *   checkout?: string, secret?: string }} settings @param {Scope} scope
  */
 export async function startBase(settings, scope) {
   const { work, shards, durability = 'sync', withReplicator = true, checkout = workspaceRoot } = settings
+  /** @type {Record<string, string>} */
+  const env = settings.secret === undefined ? {} : { BACKPACK_CLUSTER_SECRET: settings.secret }
   const zookeeper = await scope.use(ZooKeeperEnsemble.start())
   const redises = [await scope.use(RedisProcess.start()), await scope.use(RedisProcess.start())]
   /** @type {Server[]} */
   const stores = []
   for (const id of Object.values(shards).flat().sort())
     stores.push(
-      await scope.use(startBackpack({ data: join(work, `store-${id}`), durability, root: checkout })),
+      await scope.use(startBackpack({ data: join(work, `store-${id}`), durability, root: checkout, env })),
     )
   const { connectString } = zookeeper
   /** @param {string} name @param {string} [folder] */
@@ -37,7 +39,13 @@ export async function startBase(settings, scope) {
     join(checkout, 'packages', folder, 'bin', `backpack-${name}.cjs`)
   /** @param {string} name @param {string[]} args */
   const command = (name, ...args) =>
-    runProgram(process.execPath, [binOf(`coordinator-${name}`), connectString, root, ...args], commandMs)
+    runProgram(
+      process.execPath,
+      [binOf(`coordinator-${name}`), connectString, root, ...args],
+      commandMs,
+      '.',
+      env,
+    )
   await command('init', 'bench-queue', redises.map(({ address }) => address).join(','))
   for (const [index, { port }] of stores.entries())
     await command('add-server', String(index + 1), `http://127.0.0.1:${port}`)
@@ -49,7 +57,7 @@ export async function startBase(settings, scope) {
   /** Runs `backpack-cluster …`. @param {string[]} args */
   function administer(...args) {
     const where = ['--zookeeper', connectString, '--root', root]
-    return runProgram(process.execPath, [binOf('cluster'), ...args, ...where], commandMs)
+    return runProgram(process.execPath, [binOf('cluster'), ...args, ...where], commandMs, '.', env)
   }
 
   /** @param {string[]} options follow the four arguments of 2013 */
@@ -60,17 +68,16 @@ export async function startBase(settings, scope) {
   async function startListener(label, options) {
     const port = await freePort()
     const args = [binOf(label), connectString, root, '127.0.0.1', String(port), ...options]
-    return scope.use(untilListening(startServer(process.execPath, args), { port, label }))
+    return scope.use(untilListening(startServer(process.execPath, args, { env }), { port, label }))
   }
 
   /** Returns its pid. @param {string[]} options */
   async function startReplicator(...options) {
-    const child = startServer(process.execPath, [
-      binOf('replicator', 'replicator'),
-      connectString,
-      root,
-      ...options,
-    ])
+    const child = startServer(
+      process.execPath,
+      [binOf('replicator', 'replicator'), connectString, root, ...options],
+      { env },
+    )
     scope.defer(child.stop)
     await waitUntilReady(child, 'replicator', async () => child.output().includes('Replicator started!'))
     return child.pid

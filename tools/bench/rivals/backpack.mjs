@@ -1,4 +1,5 @@
 // Backpack as a contender, with its defaults: every copy is synced before the response, and ETags are MD5 sums.
+import { randomUUID } from 'node:crypto'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { startBase } from '../cluster/daemons.mjs'
@@ -8,12 +9,12 @@ import { startBackpack } from '../store/servers/backpack.mjs'
 import { freePort, startServer, untilListening } from '../store/servers/child.mjs'
 /** @import { Start } from './contenders.mjs' */
 
-/** A cluster whose shards have two stores each. @param {number} shardCount @returns {Start} */
+/** A cluster whose shards have two stores each, and whose daemons sign their requests. @param {number} shardCount @returns {Start} */
 export const startCluster =
   (shardCount) =>
   async ({ work, checkout }, scope) => {
     const shards = Object.fromEntries(range(shardCount, 1).map((id) => [id, [2 * id - 1, 2 * id]]))
-    const base = await startBase({ work, checkout, shards }, scope)
+    const base = await startBase({ work, checkout, shards, secret: randomUUID() }, scope)
     const tokenPath = join(work, 'token')
     writeFileSync(tokenPath, token, { mode: 0o600 })
     await base.administer('bucket', 'add', bucket)

@@ -8,14 +8,21 @@ const timeoutMs = 600_000
 
 /**
  * Starts the daemon on `data`, which is created when missing. `root` is a built checkout, by default this one.
- * @param {{ data: string, durability?: 'sync' | 'os', options?: string[], root?: string | undefined }} settings
+ * @param {{ data: string, durability?: 'sync' | 'os', options?: string[], root?: string | undefined,
+ *   env?: Record<string, string> }} settings
  */
-export async function startBackpack({ data, durability = 'sync', options = [], root = workspaceRoot }) {
+export async function startBackpack({
+  data,
+  durability = 'sync',
+  options = [],
+  root = workspaceRoot,
+  env = {},
+}) {
   const binPath = join(root, 'packages', 'store', 'bin', 'backpack.cjs')
   if (!existsSync(binPath)) throw new Error(`${binPath} is missing`)
   const port = await freePort()
   const flags = ['--durability', durability, ...options]
   const args = [binPath, 'serve', data, '--port', String(port), '--log-level', 'warn', ...flags]
   const label = `backpack ${flags.join(' ')}`
-  return untilListening(startServer(process.execPath, args), { port, label, timeoutMs })
+  return untilListening(startServer(process.execPath, args, { env }), { port, label, timeoutMs })
 }

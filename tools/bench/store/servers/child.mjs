@@ -50,8 +50,12 @@ export function startServer(command, args, { env = {}, quiet = false } = {}) {
  * Returns the stdout of a program. Throws with its stderr.
  * @param {string} command @param {string[]} args @param {number} timeoutMs
  */
-export async function runProgram(command, args, timeoutMs, cwd = '.') {
-  const child = spawn(command, args, { cwd, stdio: ['ignore', 'pipe', 'pipe'] })
+export async function runProgram(command, args, timeoutMs, cwd = '.', env = {}) {
+  const child = spawn(command, args, {
+    cwd,
+    env: { ...process.env, ...env },
+    stdio: ['ignore', 'pipe', 'pipe'],
+  })
   running.add(child)
   let stdout = ''
   let stderr = ''
