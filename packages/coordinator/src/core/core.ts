@@ -43,7 +43,8 @@ import type { DeletedVersionsReport } from './delete/deleted-versions.js'
 import { handlePut, type PutReceipt, type PutRequest } from './upload/handle-put.js'
 import { bucketOf, type BucketWriteScope, storedNameOf } from './bucket/objects/bucket-scope.js'
 import { whileOpen } from './bucket/objects/closed-buckets.js'
-import { listPhotos } from './bucket/objects/list-names.js'
+import { listPhotoLines, listPhotos } from './bucket/objects/list-names.js'
+import type { LinePage } from './bucket/objects/photo-of.js'
 import { findOrphans, type OrphanedUpload, removeOrphan } from './bucket/multipart/orphaned-uploads.js'
 import { putInParts } from './bucket/multipart/put-in-parts.js'
 import { getPhoto, headPhoto, layoutOfPhoto, type PhotoLayout } from './bucket/objects/read-photo.js'
@@ -110,6 +111,8 @@ export interface CoreBucket extends Omit<Bucket<BucketBody, InternalOptions>, 'g
   /** The name of a photo in the stores. Throws NAME_INVALID and NAME_TOO_LONG. */
   storedName(name: string): string
   open: Bucket['get']
+  /** See listPhotoLines(). */
+  listLines(options: PageOptions): Promise<LinePage>
   /** See layoutOfPhoto(). */
   layout(name: string): Promise<PhotoLayout | undefined>
   deletedVersions(name: string): Promise<DeletedVersionsReport>
@@ -342,6 +345,10 @@ class BucketPhotos implements CoreBucket {
 
   list(options: PageOptions = {}) {
     return listPhotos(this.#scope, options)
+  }
+
+  listLines(options: PageOptions) {
+    return listPhotoLines(this.#scope, options)
   }
 
   expirationOf(photo: ListedPhoto) {

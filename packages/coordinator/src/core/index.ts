@@ -81,3 +81,10 @@ export {
   type ShardFactors,
   type ShardScore,
 } from './placement/score-shards.js'
+export {
+  type LinePage,
+  listedPhotoOfLine,
+  md5Digits,
+  msInEntry,
+  writeMd5,
+} from './bucket/objects/photo-of.js'

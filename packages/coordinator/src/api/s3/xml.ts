@@ -10,10 +10,6 @@ const entities: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', 
 /** A parser would change line ends. XML 1.0 has no way to write the other control characters; S3 writes them like this, too. */
 const special = /[&<>"\u0000-\u001f\u0085\u2028\ufffe\uffff]/g
 const anySpecial = new RegExp(special.source)
-const dayMs = 86_400_000
-const twoDigits = Array.from({ length: 60 }, (_, number) => String(number).padStart(2, '0'))
-/** The day that was formatted last. Date takes ten times as long as the rest, and the objects of a listing tend to share days. */
-const lastDay = { number: Number.NaN, text: '' }
 
 export function xmlText(text: string): string {
   if (!anySpecial.test(text)) return text
@@ -36,12 +32,15 @@ export function element(name: string, ...children: readonly string[]): string {
 }
 
 export function xmlResponse(root: string, ...children: readonly string[]): ApiResponse {
-  // join() would copy a long listing once more.
-  const xml = `${xmlDeclaration}<${root} xmlns="http://s3.amazonaws.com/doc/2006-03-01/">`.concat(
-    ...children,
-    `</${root}>`,
-  )
-  return { status: 200, headers: { 'Content-Type': xmlType }, body: Buffer.from(xml) }
+  return documentResponse(Buffer.from(`${documentStart(root)}${children.join('')}</${root}>`))
+}
+
+export function documentStart(root: string): string {
+  return `${xmlDeclaration}<${root} xmlns="http://s3.amazonaws.com/doc/2006-03-01/">`
+}
+
+export function documentResponse(body: Buffer): ApiResponse {
+  return { status: 200, headers: { 'Content-Type': xmlType }, body }
 }
 
 /** Control characters are left out: a client must be able to read the code, whatever key the error names. */
@@ -51,14 +50,7 @@ export function errorDocument(values: Readonly<Record<string, string>>): string 
 
 /** In whole seconds, like Last-Modified: clients compare the two. */
 export function xmlTime(timeMs: number): string {
-  const day = Math.floor(timeMs / dayMs)
-  if (day !== lastDay.number) {
-    lastDay.text = new Date(day * dayMs).toISOString().slice(0, -'00:00:00.000Z'.length)
-    lastDay.number = day
-  }
-  const seconds = Math.floor((timeMs - day * dayMs) / 1000)
-  const minutes = Math.floor(seconds / 60)
-  return `${lastDay.text}${twoDigits[Math.floor(minutes / 60)]}:${twoDigits[minutes % 60]}:${twoDigits[seconds % 60]}.000Z`
+  return new Date(Math.floor(timeMs / 1000) * 1000).toISOString()
 }
 
 export function malformedXml(why: string): ApiError {

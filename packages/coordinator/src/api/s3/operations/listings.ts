@@ -1,10 +1,11 @@
 // ListObjects in both versions, ListObjectVersions and ListMultipartUploads. They differ mostly in how they name the continuation marker.
-import type { ListedPhoto, PageOptions, PhotoPage } from '../../../core/index.js'
+import type { LinePage, PageOptions } from '../../../core/index.js'
 import { ApiError } from '../../common/api-error.js'
 import type { ApiResponse } from '../../common/messages.js'
 import { encodePath, type Target, wholeNumberIn } from '../../common/target.js'
 import { bucketOf, type Call } from '../call.js'
-import { element, fields, xmlResponse, xmlText, xmlTime } from '../xml.js'
+import { listingXml } from '../listing-xml.js'
+import { documentResponse, documentStart, element, fields, xmlResponse, xmlTime } from '../xml.js'
 import { owner, ownerFields } from './fixed-responses.js'
 
 const entriesMax = 1_000
@@ -56,47 +57,36 @@ class Listing {
     return at < 0 ? key : key.slice(0, at + this.#delimiter.length)
   }
 
-  async photosAfter(after: string | undefined): Promise<PhotoPage> {
-    if (this.isEmpty) return { photos: [], prefixes: [], next: undefined }
-    return bucketOf(this.#call).list(this.optionsAfter(after))
+  async photosAfter(after: string | undefined): Promise<LinePage> {
+    if (this.isEmpty) return { prefix: '', lines: [], prefixes: [], next: undefined }
+    return bucketOf(this.#call).listLines(this.optionsAfter(after))
   }
 
   encode(name: string | undefined): string | undefined {
     return name === undefined || this.#encoding === undefined ? name : encodePath(name)
   }
 
-  /** An element for each photo, which ends with the XML in `more`. Written out, because `fields` would double the cost of a listing. */
-  entries(elementName: string, photos: readonly ListedPhoto[], more: string): string {
-    const [start, end] = [
-      `<${elementName}><Key>`,
-      `</Size><StorageClass>STANDARD</StorageClass>${more}</${elementName}>`,
-    ]
-    let xml = ''
-    for (const photo of photos) {
-      const key = xmlText(this.encode(photo.name) as string)
-      const importedAtMs = photo.attributes?.modifiedAtMs
-      // An imported date keeps its milliseconds, because rclone compares them with those of the source.
-      const time =
-        importedAtMs === undefined ? xmlTime(photo.modifiedAtMs) : new Date(importedAtMs).toISOString()
-      // As in s3EtagOf(). No ETag has a character that needs escaping.
-      const etag = photo.attributes?.etag ?? photo.etag.slice(1, -1)
-      xml += `${start}${key}</Key><LastModified>${time}</LastModified><ETag>&quot;${etag}&quot;</ETag><Size>${photo.sizeBytes}${end}`
-    }
-    return xml
+  /** Has an element for each photo, which ends with the XML in `more`. */
+  response(root: string, head: string, page: LinePage, [elementName, more]: [string, string]): ApiResponse {
+    const before = documentStart(root) + head + this.commonFields(page)
+    const after = `${this.folders(page)}</${root}>`
+    const encodeKey = this.#encoding === undefined ? undefined : encodePath
+    return documentResponse(listingXml(page, { before, after, elementName, more, encodeKey }))
   }
 
-  /** Wraps the entries in the elements common to all listings. */
-  wrap(entries: string, page: { readonly prefixes: readonly string[]; readonly next: unknown }): string {
-    const head = fields({
+  commonFields({ next }: { readonly next: unknown }): string {
+    return fields({
       Prefix: this.encode(this.#prefix),
       Delimiter: this.encode(this.#delimiter),
       EncodingType: this.#encoding,
-      IsTruncated: page.next !== undefined,
+      IsTruncated: next !== undefined,
     })
-    const folders = page.prefixes.map((prefix) =>
-      element('CommonPrefixes', fields({ Prefix: this.encode(prefix) })),
-    )
-    return head + entries + folders.join('')
+  }
+
+  folders({ prefixes }: { readonly prefixes: readonly string[] }): string {
+    return prefixes
+      .map((prefix) => element('CommonPrefixes', fields({ Prefix: this.encode(prefix) })))
+      .join('')
   }
 }
 
@@ -117,14 +107,13 @@ export async function listObjects(call: Call): Promise<ApiResponse> {
   const listing = new Listing(call, 'max-keys')
   const marker = query.get('marker') ?? ''
   const page = await listing.photosAfter(marker)
-  const entries = listing.entries('Contents', page.photos, owner)
   const head = {
     Name: bucket,
     Marker: listing.encode(marker),
     NextMarker: listing.encode(page.next),
     MaxKeys: listing.limit,
   }
-  return xmlResponse('ListBucketResult', fields(head), listing.wrap(entries, page))
+  return listing.response('ListBucketResult', fields(head), page, ['Contents', owner])
 }
 
 async function listObjectsV2(call: Call): Promise<ApiResponse> {
@@ -134,16 +123,15 @@ async function listObjectsV2(call: Call): Promise<ApiResponse> {
   const startAfter = query.get('start-after')
   const page = await listing.photosAfter(token ? nameOfToken(token) : startAfter)
   const shownOwner = query.get('fetch-owner') === 'true' ? owner : ''
-  const entries = listing.entries('Contents', page.photos, shownOwner)
   const head = {
     Name: bucket,
     StartAfter: listing.encode(startAfter),
     ContinuationToken: token,
     NextContinuationToken: page.next && tokenOf(page.next),
-    KeyCount: page.photos.length + page.prefixes.length,
+    KeyCount: page.lines.length + page.prefixes.length,
     MaxKeys: listing.limit,
   }
-  return xmlResponse('ListBucketResult', fields(head), listing.wrap(entries, page))
+  return listing.response('ListBucketResult', fields(head), page, ['Contents', shownOwner])
 }
 
 function tokenOf(name: string): string {
@@ -164,7 +152,6 @@ export async function listObjectVersions(call: Call): Promise<ApiResponse> {
   const marker = query.get('key-marker') ?? ''
   const page = await listing.photosAfter(marker)
   const version = fields({ VersionId: 'null', IsLatest: true })
-  const entries = listing.entries('Version', page.photos, version + owner)
   const head = {
     Name: bucket,
     KeyMarker: listing.encode(marker),
@@ -173,7 +160,7 @@ export async function listObjectVersions(call: Call): Promise<ApiResponse> {
     NextVersionIdMarker: page.next && 'null',
     MaxKeys: listing.limit,
   }
-  return xmlResponse('ListVersionsResult', fields(head), listing.wrap(entries, page))
+  return listing.response('ListVersionsResult', fields(head), page, ['Version', version + owner])
 }
 
 export async function listMultipartUploads(call: Call): Promise<ApiResponse> {
@@ -201,5 +188,11 @@ export async function listMultipartUploads(call: Call): Promise<ApiResponse> {
     NextUploadIdMarker: page.next?.afterUploadId ?? '',
     MaxUploads: listing.limit,
   }
-  return xmlResponse('ListMultipartUploadsResult', fields(head), listing.wrap(entries.join(''), page))
+  return xmlResponse(
+    'ListMultipartUploadsResult',
+    fields(head),
+    listing.commonFields(page),
+    ...entries,
+    listing.folders(page),
+  )
 }

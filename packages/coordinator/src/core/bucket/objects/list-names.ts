@@ -4,12 +4,12 @@ import { ClusterError, codeOf, entryOffsets, numberInEntry, versionInEntry } fro
 import { parseOptions } from '@backpack/system'
 import * as z from 'zod'
 import { prefixOf, bucketOf, type BucketScope } from './bucket-scope.js'
-import type { ListedPhoto, PageOptions, PhotoPage } from './bucket.js'
+import type { PageOptions, PhotoPage } from './bucket.js'
 import { findName, liveIn, lookUp, versionIn } from './find-name.js'
 import { hasAttributes, type MergedLine, type MergedPage, readMergedPage } from './merge-pages.js'
 import type { NameQuery } from './node-pages.js'
 import { pageLimitsOf, sharesIn } from './page-limits.js'
-import { type BlobFacts, blobOfEntry, listedPhotoOf, listedPhotoOfEntry } from './photo-of.js'
+import { type BlobFacts, blobOfEntry, type LinePage, listedPhotoOfLine, type PhotoLine } from './photo-of.js'
 
 export interface NameLine {
   readonly name: string
@@ -49,22 +49,24 @@ export function parsePageOptions(options: PageOptions): z.output<typeof pageSche
 
 /** See Bucket.list(). */
 export async function listPhotos(scope: BucketScope, options: PageOptions): Promise<PhotoPage> {
+  const { prefix, lines, prefixes, next } = await listPhotoLines(scope, options)
+  return { photos: lines.map((line) => listedPhotoOfLine(prefix, line)), prefixes, next }
+}
+
+/** Like listPhotos(), for a caller that only formats the photos, and need not pay for their objects. */
+export async function listPhotoLines(scope: BucketScope, options: PageOptions): Promise<LinePage> {
   const { prefix, delimiter, after, limit } = parsePageOptions(options)
   const namespace = prefixOf(scope, 'photo')
   const query = { prefix: namespace + prefix, delimiter, after: namespace + after }
-  const lines = await listLines(scope, query, limit + 1)
-  const photos: ListedPhoto[] = []
+  const found = await listLines(scope, query, limit + 1)
+  const lines: PhotoLine[] = []
   const prefixes: string[] = []
-  for (const { name, entry, source, blob } of lines.slice(0, limit)) {
-    if (entry === '') prefixes.push(prefix + name)
-    else if (blob === undefined) photos.push(listedPhotoOfEntry(prefix + name, source.shard.id, entry))
-    else photos.push(listedPhotoOf(prefix + name, source.shard.id, blob))
+  for (const line of found.slice(0, limit)) {
+    if (line.entry === '') prefixes.push(prefix + line.name)
+    else lines.push(line)
   }
-  return {
-    photos,
-    prefixes,
-    next: lines.length > limit ? prefix + (lines[limit - 1] as VerifiedLine).name : undefined,
-  }
+  const next = found.length > limit ? prefix + (found[limit - 1] as VerifiedLine).name : undefined
+  return { prefix, lines, prefixes, next }
 }
 
 /** Returns fewer than `count` only at the end. Throws like readMergedPage(). */

@@ -12,7 +12,7 @@ import {
   msOfVersion,
 } from '@backpack/protocol'
 import type { NodeBlob } from '@backpack/store-client'
-import type { ListedPhoto, Photo } from './bucket.js'
+import type { ListedPhoto, Photo, PhotoPage } from './bucket.js'
 import {
   attributesIn,
   headersOfAttributes,
@@ -54,6 +54,59 @@ export function listedPhotoOf(name: string, shardId: string, blob: BlobFacts): L
   return { name, sizeBytes, etag, version, checksum, modifiedAtMs: msOfVersion(version), shardId, attributes }
 }
 
+/** A photo as a node has listed it. */
+export interface PhotoLine {
+  /** Without the prefix of the page. */
+  readonly name: string
+  /** See PackedPage. */
+  readonly entry: string
+  readonly source: { readonly shard: { readonly id: string } }
+  /** If the name was looked up, this counts instead of `entry`. */
+  readonly blob?: BlobFacts
+}
+
+export interface LinePage extends Omit<PhotoPage, 'photos'> {
+  readonly prefix: string
+  readonly lines: readonly PhotoLine[]
+}
+
+export function listedPhotoOfLine(prefix: string, { name, entry, source, blob }: PhotoLine): ListedPhoto {
+  return blob === undefined
+    ? listedPhotoOfEntry(prefix + name, source.shard.id, entry)
+    : listedPhotoOf(prefix + name, source.shard.id, blob)
+}
+
+export const md5Digits = 32
+const crcDigits = entryOffsets.details - entryOffsets.checksum
+const md5At = entryOffsets.attributes + crcDigits + 1
+const isHexDigit = Uint8Array.from({ length: 128 }, (_, code) =>
+  Number(/[0-9a-f]/.test(String.fromCharCode(code))),
+)
+
+/**
+ * Most photos have an MD5 as their ETag for S3, and no imported date. For those this writes the MD5 and returns true: then the size and
+ * the time of the entry count. Otherwise it may write anything there.
+ */
+export function writeMd5({ entry, blob }: PhotoLine, bytes: Buffer, at: number): boolean {
+  if (blob !== undefined || entry.length !== md5At + md5Digits + 1) return false
+  // As in listedAttributes(). Without branches, which random digits would make four times as slow.
+  let differs = (entry.charCodeAt(md5At - 1) ^ 0x20) | (entry.charCodeAt(md5At + md5Digits) ^ 0x0a)
+  for (let index = 0; index < crcDigits; index++)
+    differs |=
+      entry.charCodeAt(entryOffsets.checksum + index) ^ entry.charCodeAt(entryOffsets.attributes + index)
+  for (let index = 0; index < md5Digits; index++) {
+    const code = entry.charCodeAt(md5At + index)
+    differs |= (code >> 7) | ((isHexDigit[code & 127] as number) ^ 1)
+    bytes[at + index] = code
+  }
+  return differs === 0
+}
+
+/** The time of the version. */
+export function msInEntry(entry: string): number {
+  return numberInEntry(entry, 0) * 2 ** 16 + (numberInEntry(entry, 8) >>> 16)
+}
+
 /** Takes an entry of a PackedPage. */
 export function blobOfEntry(entry: string): BlobFacts {
   const { version, etag, sizeBytes } = listedPhotoOfEntry('', '', entry)
@@ -63,11 +116,11 @@ export function blobOfEntry(entry: string): BlobFacts {
 }
 
 /** Like listedPhotoOf(), for an entry of a PackedPage that is not of a multipart photo. */
-export function listedPhotoOfEntry(name: string, shardId: string, entry: string): ListedPhoto {
+function listedPhotoOfEntry(name: string, shardId: string, entry: string): ListedPhoto {
   const version = versionInEntry(entry)
   const checksum = entry.slice(entryOffsets.checksum, entryOffsets.details)
   const sizeBytes = numberInEntry(entry, entryOffsets.size)
-  const modifiedAtMs = numberInEntry(entry, 0) * 2 ** 16 + (numberInEntry(entry, 8) >>> 16)
+  const modifiedAtMs = msInEntry(entry)
   const lineEnd = entry.indexOf('\n', entryOffsets.attributes)
   const attributes =
     lineEnd < 0
