@@ -57,6 +57,8 @@ import { undeletedIn, undeletePath, versionsIn } from './operations/undelete-res
 import * as z from 'zod'
 
 const jsonBytesMax = 16 * 1024 * 1024
+/** More than the largest page, with its hidden names and every character escaped. */
+const namesBytesMax = 256 * 1024 * 1024
 
 const optionsSchema = z.strictObject({
   /** Further requests to the node wait for a connection, within their deadline. */
@@ -84,6 +86,8 @@ export class HttpNodeClient implements NodeClient {
   readonly #clusterSecret: Secret | undefined
   readonly #readHeaders: Readonly<Record<string, string>>
   readonly #batches: StoreRequests
+  /** They also have a fast path, and can take long, so lookups must not wait for their connections. */
+  readonly #listings: StoreRequests
   readonly #metadataSupport = new MetadataSupport((node) => this.getJson(node, '/-/stats'))
   readonly #batched: BatchedRequests<PutNodeResult>
   readonly #batchSupport = new BatchSupport((node) => this.getJson(node, '/-/stats'))
@@ -113,6 +117,7 @@ export class HttpNodeClient implements NodeClient {
     this.#others = new StoreRequests(shared)
     const batches = new StoreRequests(shared)
     this.#batches = batches
+    this.#listings = new StoreRequests(shared)
     this.variants = new StoredVariants(this.#others)
     this.batches = new PhotoBatches(batches, this.#batchSupport)
     this.#batched = new BatchedRequests(this.#batchSupport, (node, records) =>
@@ -363,6 +368,15 @@ export class HttpNodeClient implements NodeClient {
     return this.#openOwn(node, { method: 'GET', path: target, signal })
   }
 
+  async getNames(node: StoreNode, query: string): Promise<string> {
+    const request = { method: 'GET', path: `/-/names?${query}`, headers: {}, mayRepeat: 'freely' } as const
+    const response = await this.#listings.requestWhole(node, request, namesBytesMax)
+    const text = response.body.toString('utf8')
+    response.release()
+    if (response.status !== 200) throw errorIn(node, response.status, text)
+    return text
+  }
+
   async identify({ id, url }: StoreNode, signal?: AbortSignal): Promise<string | undefined> {
     const secret = this.#clusterSecret
     // Signed for any store, because it may be another one than before.
@@ -371,7 +385,9 @@ export class HttpNodeClient implements NodeClient {
 
   /** Closes every connection. Requests in flight fail with NODE_AWAY. Idempotent. */
   async close(): Promise<void> {
-    await Promise.all([this.#requests, this.#others, this.#batches].map((each) => each.close()))
+    await Promise.all(
+      [this.#requests, this.#others, this.#batches, this.#listings].map((each) => each.close()),
+    )
   }
 
   [Symbol.asyncDispose](): Promise<void> {

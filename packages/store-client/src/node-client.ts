@@ -201,6 +201,8 @@ export interface NodeClient extends AsyncDisposable {
   post(node: StoreNode, target: string, signal?: AbortSignal): Promise<unknown>
   /** As getJson(), for responses of any length, such as `/-/digest`. The caller must read the stream to its end or destroy it. */
   getStream(node: StoreNode, target: string, signal?: AbortSignal): Promise<Readable>
+  /** The response of `/-/names` to this query. */
+  getNames(node: StoreNode, query: string): Promise<string>
   /**
    * The UUID of the store that responds at the node's address, if it proves that it has the cluster secret. Undefined if it does
    * not, as in 1.0.0, and without a secret.

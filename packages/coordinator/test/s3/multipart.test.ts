@@ -86,10 +86,9 @@ test('a page of ListParts reads about as many names as it has, and shows the las
     const { all } = await ask(`GET /photos/a?uploadId=${upload.uploadId}&${query}`)
     return ['PartNumber', 'Size', 'IsTruncated'].flatMap(all).join(' ')
   }
-  const requests = vi.spyOn(HttpNodeClient.prototype, 'getStream')
+  const requests = vi.spyOn(HttpNodeClient.prototype, 'getNames')
   onTestFinished(() => requests.mockRestore())
   expect(await page('max-parts=2&part-number-marker=9')).toBe('10 11 1 1 true')
-  // The coordinator also requests statistics in the background.
   const limits = requests.mock.calls.flatMap(([, path]) => /limit=(\d+)/.exec(path)?.[1] ?? []).map(Number)
   expect(limits).toHaveLength(1)
   expect(limits[0]).toBeLessThan(30)

@@ -8,7 +8,6 @@ import {
   type PackedPage,
   unknownAttributes,
 } from '@backpack/protocol'
-import { readBytes } from '@backpack/store-client'
 import { setTimeout } from 'node:timers/promises'
 import {
   queryShards,
@@ -94,19 +93,17 @@ function pageReader(
   const query = new URLSearchParams({ prefix, after, ...(delimiter && { delimiter }) }).toString()
   const format = `&format=packed${shards.length > 1 ? '&hidden=1' : ''}`
   const comparesSums = needs !== 'every node' && shards.some((shard) => limits(shard) >= comparedNamesMin)
-  const download = async (node: ServerNode, target: string) =>
-    readBytes(await client.getStream(node, target), Number.POSITIVE_INFINITY)
   const read = async (shard: Shard, node: ServerNode, sum: string): Promise<NodePage> => {
-    const target = `/-/names?${query}&limit=${limits(shard)}`
+    const limited = `${query}&limit=${limits(shard)}`
     try {
-      const bytes = await download(node, target + format + sum)
-      const end = bytes.indexOf('\n') + 1
-      const head = JSON.parse(bytes.toString('utf8', 0, end)) as PackedHead
-      return { sum: head.sum, unchangedMs: head.unchangedMs, text: bytes.toString('utf8', end) }
+      const text = await client.getNames(node, limited + format + sum)
+      const end = text.indexOf('\n') + 1
+      const head = JSON.parse(text.slice(0, end)) as PackedHead
+      return { sum: head.sum, unchangedMs: head.unchangedMs, text: text.slice(end) }
     } catch (error) {
       // Stores of 1.1.0 refuse the parameters that they do not know.
       if (detailOf(error, 'code') !== 'INVALID_OPTIONS') throw error
-      return { text: packLines(String(await download(node, target)), prefix) }
+      return { text: packLines(await client.getNames(node, limited), prefix) }
     }
   }
   const firstPages = new Map<Shard, Promise<NodePage>>()
