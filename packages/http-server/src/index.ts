@@ -11,6 +11,7 @@ export { FastPathHead, type HeaderLine } from './fast-path/fast-path-head.js'
 export {
   type OwnHeaders,
   headWithBody,
+  headWithoutBody,
   type FastPathMethod,
   FastPathRequest,
 } from './fast-path/fast-path-request.js'

@@ -163,6 +163,11 @@ export function headWithBody<Own>(own: OwnHeaders<Own>): FastPathHead<FastPathHe
   return new FastPathHead({ headBytesMax, accept: (lines) => acceptHeaders(lines, true, own) })
 }
 
+/** A parser for the heads of requests that must not announce one. */
+export function headWithoutBody<Own>(own: OwnHeaders<Own>): FastPathHead<FastPathHeaders<Own>> {
+  return new FastPathHead({ headBytesMax, accept: (lines) => acceptHeaders(lines, false, own) })
+}
+
 /** Undefined if the fast path does not accept one of the lines. A body must be announced if, and only if, `withBody` is set. */
 function acceptHeaders<Own>(
   lines: readonly HeaderLine[],

@@ -38,6 +38,12 @@ const signedRead = (target: string, { method = 'GET', atMs = Date.now() } = {}) 
 const signedGet = signedRead('/a')
 const object = '/-/b/photos/a'
 
+const listing = '/-/names?prefix=a&format=packed'
+const signedListing = `X-Backpack-Signature: ${signDaemonRequest(secret, {
+  ...{ method: 'GET', target: listing, sizeBytes: 0, checksum: undefined },
+  ...plain,
+})}`
+
 /** The path that responded, and the status. */
 async function httpPathOf(
   options: Partial<DaemonOptions>,
@@ -101,6 +107,22 @@ test.each<[string, Partial<DaemonOptions>, string | readonly string[], string]>(
     'a GET of an object, signed long ago',
     { clusterSecret },
     get(object, signedRead(object, { atMs: Date.now() - 3_600_000 })),
+    'slow 403',
+  ],
+  ['a listing', {}, get(listing), 'fast 200'],
+  ['a listing with a bad limit', {}, get(`${listing}&limit=0`), 'fast 400'],
+  ['a signed listing', { clusterSecret }, get(listing, signedListing), 'fast 200'],
+  ['an unsigned listing', { clusterSecret }, get(listing), 'slow 403'],
+  [
+    'a listing signed for another query',
+    { clusterSecret },
+    get(`${listing}&sum=`, signedListing),
+    'slow 403',
+  ],
+  [
+    'a listing where reads are refused',
+    { redirectToken, refuseUnsignedReads: true },
+    get(listing),
     'slow 403',
   ],
   ['a signed PUT', { clusterSecret }, put('/b', 'meow', signedPut('/b')), 'fast 201'],

@@ -121,10 +121,10 @@ export class FastPathResponse {
     return Buffer.from(text, 'latin1')
   }
 
-  /** The head of a response that is a batch. */
-  batchHead(bodyBytes: number): Buffer {
+  /** The head of a response that is a batch, or a page of names. */
+  batchHead(bodyBytes: number, type = 'application/octet-stream'): Buffer {
     const text =
-      `HTTP/1.1 200 OK\r\nContent-Type: application/octet-stream\r\nContent-Length: ${bodyBytes}` +
+      `HTTP/1.1 200 OK\r\nContent-Type: ${type}\r\nContent-Length: ${bodyBytes}` +
       `\r\nDate: ${this.#dates.format(Date.now())}\r\nConnection: keep-alive\r\nKeep-Alive: timeout=${this.#keepAliveSeconds}\r\n\r\n`
     return Buffer.from(text, 'latin1')
   }

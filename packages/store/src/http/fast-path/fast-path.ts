@@ -18,6 +18,7 @@ import { FastPathUploads } from './fast-path-uploads.js'
 import type { DaemonMetrics } from '../metrics.js'
 import type { RequestLog } from '../request-log.js'
 import type { Permit, RequestAccess } from '../auth/request-access.js'
+import { NamesFastPath } from './names-fast-path.js'
 import { StoreRequest } from './store-request.js'
 
 const headBytesMax = 4096
@@ -48,6 +49,7 @@ export class FastPath {
   readonly #connections: FastPathConnections
   readonly #request = new StoreRequest()
   readonly #batches: BatchFastPath
+  readonly #names: NamesFastPath
   readonly #uploads: FastPathUploads
   readonly #public: ReadPath
   /** For reads that a signature has authorized. */
@@ -68,6 +70,7 @@ export class FastPath {
     this.#connections = connections
     const onResponded = (connection: FastPathConnection) => connections.finish(connection, undefined)
     this.#batches = new BatchFastPath({ ...context, response, onResponded })
+    this.#names = new NamesFastPath({ ...context, response, connections })
     const flowControl = {
       begin: (connection: FastPathConnection) => connections.begin(connection),
       finish: (connection: FastPathConnection, unserved: Buffer | undefined) =>
@@ -114,6 +117,7 @@ export class FastPath {
     const { store, reader } = this.#context
     if (this.#batches.take(connection, bytes)) return
     const isUnusual = this.#connections.isDraining || store.lineage.isMisplaced || socket.writableLength > 0
+    if (!isUnusual && this.#names.take(connection, bytes)) return
     if (isUnusual || !request.parse(bytes)) {
       this.#connections.handOver(connection, Buffer.from(bytes))
       return

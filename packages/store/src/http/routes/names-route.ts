@@ -30,21 +30,28 @@ const packedQuery = namesQuery.extend({
 type NamesQuery = z.output<typeof namesQuery> &
   Partial<Pick<z.output<typeof packedQuery>, 'format' | 'hidden' | 'sum'>>
 
+export const namesType = 'application/x-ndjson'
+
 export function registerNamesRoute(app: FastifyInstance, { store }: { store: Store }): void {
   app.get('/-/names', async (request, reply) => {
-    const isPacked = 'format' in (request.query as object)
-    const query = isPacked ? parsedQuery(packedQuery, request) : parsedQuery(namesQuery, request)
-    if (store.lineage.isSilent) {
-      throw new StoreError(
-        'STORE_IN_DOUBT',
-        'This store was restored from a copy and may contain deleted blobs. Use another node until a replicator has repaired it',
-      )
-    }
-    await store.fences.olderWrites
-    await store.fences.saved()
-    const body = await bodyOf(store, query)
-    return reply.header('Content-Type', 'application/x-ndjson').send(body)
+    const body = await namesBody(store, request.query as object)
+    return reply.header('Content-Type', namesType).send(body)
   })
+}
+
+/** For a request whose permit and fence were checked. Throws INVALID_OPTIONS, STORE_IN_DOUBT and the errors of the name index. */
+export async function namesBody(store: Store, given: object): Promise<Buffer> {
+  const request = { query: given }
+  const query = 'format' in given ? parsedQuery(packedQuery, request) : parsedQuery(namesQuery, request)
+  if (store.lineage.isSilent) {
+    throw new StoreError(
+      'STORE_IN_DOUBT',
+      'This store was restored from a copy and may contain deleted blobs. Use another node until a replicator has repaired it',
+    )
+  }
+  await store.fences.olderWrites
+  await store.fences.saved()
+  return bodyOf(store, query)
 }
 
 async function bodyOf({ leases, names }: Store, query: NamesQuery): Promise<Buffer> {

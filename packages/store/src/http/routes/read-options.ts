@@ -56,7 +56,7 @@ function invalid(problems: readonly string[]): StoreError {
 /** Throws INVALID_OPTIONS with every problem. */
 export function parsedQuery<Schema extends z.ZodType>(
   schema: Schema,
-  { query }: FastifyRequest,
+  { query }: Pick<FastifyRequest, 'query'>,
 ): z.output<Schema> {
   const result = schema.safeParse(query)
   if (result.success) return result.data
