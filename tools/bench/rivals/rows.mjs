@@ -67,7 +67,7 @@ const quiet = { windowMs: 100, cpuUsMax: 10_000, windowsMax: 50 }
 export function rowMeter(context, all) {
   const { work, say, runs, seconds } = context
   /** @type {Set<string>} */
-  const prepared = new Set()
+  const filledFolders = new Set()
   /** @type {Map<Contender, number>} */
   const uploads = new Map()
 
@@ -80,17 +80,20 @@ export function rowMeter(context, all) {
   }
 
   /** @param {Contender} contender @param {Row} row */
-  async function fillAndWarmUp(contender, row) {
-    const connections = row.bytes === largeBytes || row.mode === 'list' ? 8 : 32
-    if (row.mode !== 'put') {
-      const plan = { connections: row.bytes === largeBytes ? 8 : 32, seconds: fillSecondsMax }
-      const filled = await run(contender, loadOf(work, contender, row, { ...plan, mode: 'put' }))
-      if (filled < row.count)
-        throw new Error(`${contender.label} took only ${filled} of ${row.count} objects`)
-    }
+  async function fill(contender, row) {
+    const plan = { connections: row.bytes === largeBytes ? 8 : 32, seconds: fillSecondsMax }
+    const filled = await run(contender, loadOf(work, contender, row, { ...plan, mode: 'put' }))
+    if (filled < row.count) throw new Error(`${contender.label} took only ${filled} of ${row.count} objects`)
+  }
+
+  /**
+   * Each row has its own warm-up: concurrent requests reach the stores in batches, so they leave the code for single ones cold.
+   * @param {Contender} contender @param {Row} row
+   */
+  async function warmUp(contender, row) {
     const plan = {
       mode: row.mode,
-      connections,
+      connections: row.connections,
       seconds: warmUpSecondsMax[contender.role],
       requestsMax: row.warmUp,
     }
@@ -132,11 +135,12 @@ export function rowMeter(context, all) {
   return async (/** @type {Row} */ row) => {
     say(`\n• ${row.work}`)
     const entries = Object.entries(all).filter(([, contender]) => takesPart(contender, row))
-    if (!prepared.has(row.folder)) {
-      for (const [, contender] of entries) await fillAndWarmUp(contender, row)
-      syncDisks()
+    for (const [, contender] of entries) {
+      if (row.mode !== 'put' && !filledFolders.has(row.folder)) await fill(contender, row)
+      await warmUp(contender, row)
     }
-    prepared.add(row.folder)
+    syncDisks()
+    filledFolders.add(row.folder)
     const measured = await interleave(Object.fromEntries(entries), { runs }, (contender, round) =>
       measureRun(contender, row, round),
     )
