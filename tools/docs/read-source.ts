@@ -10,7 +10,7 @@ export interface Member {
   readonly comment: string
 }
 
-/** The members of an interface, or of the first object literal in the value of a variable. `path` starts at packages/. */
+/** The public members of an interface, or of the first object literal in the value of a variable. `path` starts at packages/. */
 export function readMembers(path: string, declaration: string): Member[] {
   const { text, program, comments } = parse(path)
   const members: Member[] = []
@@ -40,7 +40,7 @@ export function readMembers(path: string, declaration: string): Member[] {
     },
   }).visit(program)
   if (members.length === 0) throw new Error(`${path} does not declare ${declaration}`)
-  return members
+  return members.filter(({ comment }) => !comment.startsWith('@internal'))
 }
 
 /** The method calls of a file, each with those of its arguments that are string literals. */
