@@ -80,7 +80,8 @@ test('a saved time counts for a day of running over all restarts, and not for of
   const first = await openStore({ path })
   await first.clock.confirm(Date.now() - 10 * dayMs)
   await first.close()
-  const daysBehind = ({ clock }: typeof first) => Math.round((Date.now() - clock.passedMs) / dayMs)
+  // The clock is read first, or a millisecond between the two readings would give -0.
+  const daysBehind = ({ clock: { passedMs } }: typeof first) => Math.round((Date.now() - passedMs) / dayMs)
 
   const offline = await openWritable(path, { quiet: true })
   expect(daysBehind(offline)).toBe(0)
