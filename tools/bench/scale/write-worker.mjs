@@ -37,7 +37,7 @@ async function putBatch(numbers) {
     let left = numbers.length
     /** @param {unknown} error */
     const onPut = (error) => {
-      if (error !== undefined) reject(error)
+      if (error !== undefined) reject(new Error('a photo was not stored', { cause: error }))
       else if (--left === 0) resolve(undefined)
     }
     for (const number of numbers) {
