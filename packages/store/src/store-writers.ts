@@ -120,7 +120,7 @@ export class StoreWriters {
       remove: (volume, signal) => remover.remove(volume, signal),
     })
     this.compactor = new Compactor({
-      ...{ files, path, volumes, keyMap, finder, remover, liveness, clock },
+      ...{ files, path, volumes, keyMap, finder, remover, liveness, clock, names },
       retired: this.#retired,
       trash: new Trash({ volumes, writer: trashed, finder, holding, deletionTimes, clock, keepDeletedMs }),
       writer: moved,

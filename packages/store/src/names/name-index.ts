@@ -26,6 +26,7 @@ const listingTriesMax = 20
 /** A worker that has exited is restarted after a pause, which is longer if it has exited recently before. */
 const restartMs = { first: 1_000, again: 10_000 }
 const statusMsMax = 1_000
+const catchUpMsMax = 5_000
 
 export interface NameIndexContext extends Pick<StoreContext, 'options' | 'uuid' | 'volumes'> {
   readonly space: SpaceGuard
@@ -114,6 +115,13 @@ export class NameIndex implements NameLists {
       return Promise.race([this.#follow(), setTimeout(statusMsMax, worker.status, { ref: false })])
     if (this.#missing === undefined && this.#starting !== undefined) return { state: 'making', progress: 0 }
     return { state: 'off', reason: this.#missing ?? 'it is built at the first listing' }
+  }
+
+  /** Waits until the index has read the logs, as a listing does. It does not wait for an index that is being built. Never rejects. */
+  async catchUp(): Promise<void> {
+    if (this.#worker === undefined) return
+    const listing = this.lines({ limit: 1 }).catch(() => undefined)
+    await Promise.race([listing, setTimeout(catchUpMsMax, undefined, { ref: false })])
   }
 
   /** Call it when an index log has grown. */

@@ -80,3 +80,29 @@ test('a store closes during a long release, and removes the volume after the nex
   expect(await namesIn(reopened)).toEqual(['a', 'b'])
   await expect.poll(() => existsSync(volumePath(path)), { timeout: 10_000 }).toBe(false)
 })
+
+test('a compaction does not run far ahead of a slow index', async () => {
+  const store = await openStore({ durability: 'os' })
+  const count = 9_000
+  await Promise.all(Array.from({ length: count }, (_, at) => store.put(`photo-${at}`, photo)))
+  await store.delete('photo-0')
+  await namesIn(store)
+  const { request } = NamesWorker.prototype
+  let movedShare = 0
+  const waits: { before: number; after: number }[] = []
+  const spy = vi.spyOn(NamesWorker.prototype, 'request')
+  onTestFinished(() => spy.mockRestore())
+  spy.mockImplementation(async function (this: NamesWorker, message) {
+    const before = movedShare
+    const response = await request.call(this, message)
+    if (message.kind === 'list') waits.push({ before, after: movedShare })
+    return response
+  })
+  await store.compact({
+    garbageRatioMin: 0,
+    onProgress: ({ movedBytes, totalBytes }) => (movedShare = movedBytes / totalBytes),
+  })
+  expect(waits[0]?.before).toBeGreaterThan(0)
+  expect(waits[0]?.before).toBeLessThan(1)
+  expect(waits.filter(({ before, after }) => before !== after)).toEqual([])
+})

@@ -22,6 +22,8 @@ import { currentContext, type VolumeRemover } from './volume-remover.js'
 const movesAtOnce = 32
 /** Of tiny needles and tombstones, more are moved at once, up to this size together. */
 const tinyMovesBytesMax = 256 * 1024
+/** A large name index is slower than compaction, and refuses listings if it is far behind. So it catches up after this many moves. */
+const movesAheadOfNamesMax = 4_096
 /** Room for index logs and for what others write meanwhile. */
 const spareBytes = 64 * 1024 * 1024
 
@@ -93,6 +95,7 @@ export interface CompactorContext extends Omit<NeedleMover, 'writer'>, StateFile
   readonly retired: RetiredVolumes
   readonly liveness: LivenessScan
   readonly trash: Trash
+  readonly names: { catchUp(): Promise<void> }
   readonly evictVariants: (bytes: number) => Promise<void>
   readonly freeBytes: () => Promise<number>
 }
@@ -243,7 +246,8 @@ export class Compactor {
   async #moveAll(volume: Volume, onMoved: OnMoved, signal: AbortSignal) {
     const counts: Record<MoveEnd, number> = { moved: 0, replaced: 0, 'moved-damaged': 0, stuck: 0 }
     let movedBytes = 0
-    const { keyMap, liveness } = this.#context
+    let movesAhead = 0
+    const { keyMap, liveness, names } = this.#context
     const context = currentContext(keyMap, signal)
     for await (const { cursor, places } of currentNeedles(context, volume, liveness.isNeeded)) {
       const needles = places.map((place) => {
@@ -263,6 +267,11 @@ export class Compactor {
         )
         movedBytes += bytes
         await onMoved(volume.id, bytes)
+        movesAhead += some.length
+        if (movesAhead >= movesAheadOfNamesMax) {
+          movesAhead = 0
+          await names.catchUp()
+        }
         signal.throwIfAborted()
       }
     }
