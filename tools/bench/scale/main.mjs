@@ -5,14 +5,14 @@ import { SetupError } from '../../setup/setup-error.mjs'
 import { rowOptions, runBench, wholeNumber } from '../run-bench.mjs'
 import { readProcBytes } from '../store/measure/memory.mjs'
 import { folderBytes, startNode } from './node.mjs'
-import { photosMax, photosPerVolume, storedBytes } from './photos.mjs'
+import { photosMax, storedBytes } from './photos.mjs'
 import { removeNameIndex, steps } from './steps.mjs'
 /** @import { Line } from '../types.js' */
 
 const usage = `npm run bench:scale -- [options]
   --photos N        how many photos the fill leaves in the store (100000000, which need about 40 GB of disk and 5 GB of memory)
   --data DIR        keep the store in this directory, so that steps can run one by one and an interrupted fill continues
-  --only STEPS      some of ${Object.keys(steps).join(',')}; compact deletes a twentieth of one volume's photos
+  --only STEPS      some of ${Object.keys(steps).join(',')}
   --seconds N       the length of the step get (30)`
 
 const footnote = `The photos have 4 bytes, names in a bucket in random order, and MD5 ETags. CPU is user and system time of the store and its
@@ -27,7 +27,7 @@ await runBench({
   flags: { photos: '100000000', data: undefined, only: Object.keys(steps).join(','), seconds: '30' },
   parse: (values) => ({
     ...rowOptions(values, steps),
-    photos: wholeNumber(values, 'photos', 100_000, photosMax),
+    photos: wholeNumber(values, 'photos', 200_000, photosMax),
     seconds: wholeNumber(values, 'seconds', 1, 3_600),
     data: values['data'],
   }),
@@ -75,9 +75,8 @@ function requireRoom(directory, only, wanted) {
   const diskBytes =
     (photos - present) * photoBytes +
     (only.includes('index') || only.includes('list') ? indexBytes : 0) +
-    (only.includes('compact') ? Math.min(photos, photosPerVolume) * photoBytes : 0) +
     // The reserve of a store.
-    (photosPerVolume * storedBytes.needle + 0.02 * blocks * bsize)
+    (3500 * 2 ** 20 + 0.02 * blocks * bsize)
   const memoryBytes = (only.includes('compare') ? 2 : 1) * photos * bytesPerPhoto.memory + 2 ** 30
   const freeMemoryBytes = Math.min(
     readProcBytes('meminfo', 'MemAvailable'),

@@ -8,9 +8,8 @@ import { sum } from '../lists.mjs'
 import { probe } from '../store/load/http-client.mjs'
 import { readCpu } from '../store/measure/process-cpu.mjs'
 import { startBackpack } from '../store/servers/backpack.mjs'
-import { isStored, photo } from './photos.mjs'
+import { photo } from './photos.mjs'
 /** @import { Say } from '../types.js' */
-/** @import { Contents } from './photos.mjs' */
 
 /** @typedef {Awaited<ReturnType<typeof startNode>>} Node */
 
@@ -34,11 +33,10 @@ export async function startNode(data) {
   const stats = async () =>
     /** @type {import('@backpack/store').StoreStats} */ (await (await send('-/stats')).json())
   const { keyMap } = await stats()
-  const contents = { photos: keyMap.names, deleted: keyMap.tombstones }
-  return { ...server, data, opening, contents, keyMapBytes: keyMap.memoryBytes, send, stats }
+  return { ...server, data, opening, photos: keyMap.names, keyMapBytes: keyMap.memoryBytes, send, stats }
 }
 
-/** Runs write-worker.mjs. @param {string} data @param {'put' | 'delete'} action @param {number} count @param {Say} say */
+/** Runs write-worker.mjs. @param {string} data @param {'put' | 'replace'} action @param {number} count @param {Say} say */
 export async function write(data, action, count, say) {
   const startedMs = performance.now()
   // With a larger young generation, the objects of a batch die young.
@@ -75,10 +73,10 @@ export async function measureWork(nodes, say, work) {
 }
 
 /** @param {Node} node @param {AbortSignal} signal */
-async function readUntil({ port, contents }, signal) {
+async function readUntil({ port, photos }, signal) {
   const latenciesMs = []
   while (!signal.aborted) {
-    const { name, body } = randomPhoto(contents)
+    const { name, body } = randomPhoto(photos)
     const startedMs = performance.now()
     const response = await probe(port, name)
     latenciesMs.push(performance.now() - startedMs)
@@ -89,12 +87,9 @@ async function readUntil({ port, contents }, signal) {
   return latenciesMs
 }
 
-/** @param {Contents} contents */
-export function randomPhoto(contents) {
-  for (;;) {
-    const number = Math.floor(Math.random() * contents.photos)
-    if (isStored(contents, number)) return photo(number)
-  }
+/** @param {number} photos */
+export function randomPhoto(photos) {
+  return photo(Math.floor(Math.random() * photos))
 }
 
 /** Of the files directly in a folder, which may be missing or change meanwhile. @param {string} folder */

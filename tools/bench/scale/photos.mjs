@@ -10,17 +10,8 @@ const firstAtMs = Date.UTC(2018, 0, 1)
 export const photosMax = 250_000_000
 /** The lengths of a photo's needle and of its record in the index log. */
 export const storedBytes = { needle: 160, record: 73 }
-/** So many fit into a volume of 3,500 MiB. */
-export const photosPerVolume = Math.floor((3500 * 2 ** 20 - 64) / storedBytes.needle)
-/** The photos whose numbers are multiples of this are deleted before a compaction, in order. */
-export const deletedEvery = 20
-
-/** @typedef {{ photos: number, deleted: number }} Contents `photos` includes the deleted ones. */
-
-/** @param {Contents} contents @param {number} number */
-export function isStored({ photos, deleted }, number) {
-  return number < photos && (number % deletedEvery !== 0 || number >= deleted * deletedEvery)
-}
+/** The compacted volume has as many photos as one of 3,500 MiB with photos of 20 KB. */
+export const compactedPhotos = 175_000
 
 /** Scatters the 32-bit numbers, so that names do not arrive in order. @param {number} number */
 function keyOf(number) {

@@ -11,7 +11,7 @@ import { readProcBytes } from '../store/measure/memory.mjs'
 import { processTree, readCpu, readDeviceBytes } from '../store/measure/process-cpu.mjs'
 import { single } from '../store/report/row.mjs'
 import { folderBytes, measureWork, randomPhoto, startNode, write } from './node.mjs'
-import { deletedEvery, isStored, nameOfKey, numberOf, photo, photosPerVolume } from './photos.mjs'
+import { compactedPhotos, nameOfKey, numberOf, photo } from './photos.mjs'
 /** @import { Line, Say } from '../types.js' */
 /** @import { Node } from './node.mjs' */
 
@@ -37,7 +37,7 @@ async function fill({ data, photos, say }) {
 /** @type {Step} */
 async function open(context) {
   const node = await context.node()
-  const { photos } = node.contents
+  const { photos } = node
   const residentBytes = memoryOf(node, 'VmRSS')
   const notes = [
     `${(node.keyMapBytes / photos).toFixed(1)} in the key map`,
@@ -52,10 +52,10 @@ async function open(context) {
 
 /** @type {Step} */
 async function get(context) {
-  const { port, pids, contents } = await context.node()
+  const { port, pids, photos } = await context.node()
   /** @param {number} seconds @param {number[]} latenciesMs */
   const load = (seconds, latenciesMs) =>
-    runPacedLoad(port, seconds, () => ({ ...randomPhoto(contents), latenciesMs }))
+    runPacedLoad(port, seconds, () => ({ ...randomPhoto(photos), latenciesMs }))
   await load(Math.min(2, context.seconds), [])
   const [beforeUs, beforeBytes] = [readCpu(pids).totalUs, readDeviceBytes(pids)]
   /** @type {number[]} */
@@ -74,7 +74,7 @@ async function index(context) {
   const { result: peakBytes, ...usage } = await measureWork([node], context.say, (report) =>
     untilIndexed(node, report),
   )
-  const { photos } = node.contents
+  const { photos } = node
   const sizeBytes = folderBytes(join(node.data, 'names', 'level'))
   const notes = [`peak of its process ${mebibytes(peakBytes)} without mapped files`]
   const size = { key: 'index', work: 'name index on disk per photo', unit: 'bytes' }
@@ -115,7 +115,7 @@ async function sums(context) {
     while (!(await (await node.send('-/lease', { method: 'POST' })).text()).includes('"sums"'))
       await delay(pollMs)
   })
-  return [timeLine('sums', 'compute the sums for read leases', usage, node.contents.photos)]
+  return [timeLine('sums', 'compute the sums for read leases', usage, node.photos)]
 }
 
 /** As a replicator does, it asks both nodes for the totals of their digests. @type {Step} */
@@ -134,19 +134,17 @@ async function compare({ data, say, ...context }) {
       Promise.all([totalOf(first), totalOf(second)]),
     )
     const [one, other] = usage.result
-    const { photos, deleted } = first.contents
-    if (one !== other || JSON.parse(one).live.count !== photos - deleted)
-      throw new Error(`the digests of ${photos - deleted} photos are ${one} and ${other}`)
+    const { photos } = first
+    if (one !== other || JSON.parse(one).live.count !== photos)
+      throw new Error(`the digests of ${photos} photos are ${one} and ${other}`)
     return [timeLine('compare', 'compare two equal nodes, CPU of both', usage, photos, [peakOf(first)])]
   })
 }
 
-/** Deletes photos of the next volume that has none deleted, and compacts it. @type {Step} */
+/** Adds a volume of which half is garbage, and compacts it. That includes measuring the garbage of all volumes. @type {Step} */
 async function compact({ data, say, ...context }) {
-  const { photos, deleted } = (await context.node()).contents
-  const volumeEnd = (Math.floor((deleted * deletedEvery) / photosPerVolume) + 1) * photosPerVolume
   await context.stop()
-  await write(data, 'delete', Math.ceil(Math.min(photos, volumeEnd) / deletedEvery), say)
+  await write(data, 'replace', compactedPhotos, say)
   const node = await context.node()
   const indexedSince = () => statSync(join(data, 'names', 'index.json'), { throwIfNoEntry: false })?.mtimeMs
   const sinceMs = indexedSince()
@@ -162,7 +160,7 @@ async function compact({ data, say, ...context }) {
   const { movedNeedles, movedBytes } = usage.result
   const work = `compact a volume, ${sinceMs === undefined ? 'without' : 'with'} a name index`
   const notes = [`${movedNeedles} photos and ${mebibytes(movedBytes)} moved`, peakOf(node)]
-  return [timeLine('compact', work, usage, movedNeedles, notes)]
+  return [timeLine('compact', work, usage, node.photos, notes)]
 }
 
 export const steps = { fill, open, get, index, list, sums, compare, compact }
@@ -174,7 +172,7 @@ export function removeNameIndex(data) {
 
 /** @param {Node} node @param {(progress: string) => void} report @returns {Promise<import('@backpack/store').CompactedVolume>} */
 async function compactVolume(node, report) {
-  const body = JSON.stringify({ garbageRatioMin: 0.5 / deletedEvery })
+  const body = JSON.stringify({ garbageRatioMin: 0.4 })
   const response = await node.send('-/compact', {
     method: 'POST',
     body,
@@ -185,7 +183,7 @@ async function compactVolume(node, report) {
     const { progress, result, error } = JSON.parse(line || '{}')
     if (progress) report(`${mebibytes(progress.movedBytes)} of ${mebibytes(progress.totalBytes)} moved`)
     if (result?.volumes.length === 1 && result.volumes[0].outcome === 'removed') return result.volumes[0]
-    if (result || error) throw new Error(`one volume with deleted photos was to be removed, but: ${line}`)
+    if (result || error) throw new Error(`one volume with replaced photos was to be removed, but: ${line}`)
   }
   throw new Error('the compaction ended without a result')
 }
@@ -208,14 +206,14 @@ async function untilIndexed(node, report) {
 }
 
 /** A page must have exactly the stored names after the key, with their MD5s. @param {Node} node @param {number} afterKey @param {string} text */
-function checkPage({ contents }, afterKey, text) {
+function checkPage({ photos }, afterKey, text) {
   const lines = text.trimEnd().split('\n')
   if (lines.length !== pageNames)
     throw new Error(`the page after ${nameOfKey(afterKey)} has ${lines.length} names`)
   let key = afterKey
   for (const line of lines) {
     do key++
-    while (!isStored(contents, numberOf(key)))
+    while (numberOf(key) >= photos)
     const { name, etagAttribute } = photo(numberOf(key))
     const listed = JSON.parse(line)
     if (listed.name !== name || listed.attributes?.etag !== etagAttribute)
