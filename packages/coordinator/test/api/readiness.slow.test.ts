@@ -12,7 +12,7 @@ const never = 3_600_000
 
 test('it is ready when the name index responds, writes nothing and reveals no details', async () => {
   const { ask, outcome, node, coordinator, storedNames } = await smallS3({ combined: true })
-  const lines = vi.spyOn(node('11').store.names, 'lines').mockRejectedValue(behind())
+  const lines = vi.spyOn(node('11').store.names, 'page').mockRejectedValue(behind())
   expect(await ask('GET /-/ready', anonymous)).toMatchObject({ outcome: '503', text: '{"ready":false}' })
   expect(await outcome('GET /-/live', anonymous)).toBe('200')
   const ready = coordinator.whenReady()
@@ -25,7 +25,7 @@ test('it is ready when the name index responds, writes nothing and reveals no de
 
 test('many calls cost the stores few requests', async () => {
   const { outcome, node } = await smallS3({ combined: true, lists: true })
-  const lines = vi.spyOn(node('11').store.names, 'lines')
+  const lines = vi.spyOn(node('11').store.names, 'page')
   await Promise.all(Array.from({ length: 20 }, () => outcome('GET /-/ready', anonymous)))
   for (let count = 0; count < 20; count++) expect(await outcome('GET /-/ready', anonymous)).toBe('200')
   expect(lines.mock.calls.length).toBeLessThan(10)
@@ -47,7 +47,7 @@ test('a store with a full disk is ready, even if its index cannot catch up', asy
   await coordinator.whenReady()
   expect(await outcome('PUT /photos/cat', { body: 'meow' })).toMatch(/^5/)
   expect(await outcome('GET /-/ready')).toBe('200')
-  vi.spyOn(node('11').store.names, 'lines').mockRejectedValue(behind())
+  vi.spyOn(node('11').store.names, 'page').mockRejectedValue(behind())
   await coordinator.whenReady({ signal: AbortSignal.timeout(20_000) })
 })
 
