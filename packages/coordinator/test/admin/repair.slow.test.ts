@@ -15,6 +15,8 @@ describe.each(['file', 'zookeeper'] as const)('with the model in a %s', (kind) =
   test('reports the differences, repairs them, and reports that the nodes are equal', async () => {
     const { nodes, run, startReplicator } = await startCluster(kind === 'file' ? undefined : zooKeeper)
     await startReplicator()
+    // The first repair of new nodes may not have begun yet, and would copy the photos below. A requested one replaces it.
+    expect(await run('repair', '--watch')).toMatchObject({ code: 0 })
     const [one, two] = nodes
     const version = 7n << 16n
     for (const name of ['a', 'b', 'c']) await one.store.put(name, Buffer.from(name), { version })
