@@ -20,9 +20,9 @@ const rows = {
   rest: measureRest,
   buckets: measureBuckets,
 }
-const only = Object.keys(rows).join(',')
+const only = 'put,get,large,refill,buckets'
 const ownUsage = `
-  --only ROWS       some rows only (all: ${only})
+  --only ROWS       some rows only (${only}); rest, an idle cluster, takes 3 minutes more
   --earlier DIR     compare with the cluster of this checkout, which must be built
   --uploads N       the most that one run stores (15000)
   --refill N        photos that a lost node gets again; each takes 41 KB of disk (50000)`

@@ -15,7 +15,7 @@ const flags = {
   only: Object.keys(rows).join(','),
   contenders: Object.keys(kinds).join(','),
   earlier: undefined,
-  runs: '3',
+  runs: '2',
   seconds: '2',
   names: '20000',
 }
