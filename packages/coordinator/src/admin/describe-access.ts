@@ -4,6 +4,9 @@ import {
   aclFlags,
   describeAdminFlags,
   describeFlags,
+  describePublicAccess,
+  describePublicVariants,
+  type NamedBucket,
   reservedUser,
   type ShardAccess,
 } from '@backpack/cluster-model'
@@ -48,6 +51,22 @@ export function keysOf(access: ShardAccess): AclEntry[] {
 export function unsignedUsersOf(access: ShardAccess, flag: keyof typeof aclFlags): string[] {
   const needed = aclFlags.unsigned | aclFlags[flag]
   return entriesOf(access).flatMap(({ user, flags }) => ((flags & needed) === needed ? user : []))
+}
+
+/** What is possible without a secret. */
+export function exposureOf({
+  access,
+  publicAccess,
+  publicVariants,
+}: NamedBucket): 'open' | 'public-read' | 'partly-public' | 'private' {
+  if (access === 'open' || unsignedUsersOf(access, 'write').length > 0) return 'open'
+  if (unsignedUsersOf(access, 'unsigned').length > 0 || publicAccess?.objects.includes('*') === true)
+    return 'public-read'
+  if (publicVariants !== undefined && describePublicVariants(publicVariants) !== undefined)
+    return 'partly-public'
+  return publicAccess !== undefined && describePublicAccess(publicAccess).length > 0
+    ? 'partly-public'
+    : 'private'
 }
 
 function entriesOf(access: ShardAccess): AclEntry[] {

@@ -32,9 +32,9 @@ import {
   adminWord,
   describeAdmins,
   describeUsers,
+  exposureOf,
   userRows,
   keysOf,
-  unsignedUsersOf,
 } from '../describe-access.js'
 import { renderLifecycle } from '../render-lifecycle.js'
 import { placeOfFault, repeatedKeys } from '../json-problems.js'
@@ -239,20 +239,4 @@ export async function runBucketNamespaces(given: unknown): Promise<number> {
     printLine(countOf(rows.length, 'namespace'))
   }
   return unlistedShards.length === 0 ? exitCodes.done : exitCodes.failed
-}
-
-/** What is possible without a secret. */
-function exposureOf({
-  access,
-  publicAccess,
-  publicVariants,
-}: NamedBucket): 'open' | 'public-read' | 'partly-public' | 'private' {
-  if (access === 'open' || unsignedUsersOf(access, 'write').length > 0) return 'open'
-  if (unsignedUsersOf(access, 'unsigned').length > 0 || publicAccess?.objects.includes('*') === true)
-    return 'public-read'
-  if (publicVariants !== undefined && describePublicVariants(publicVariants) !== undefined)
-    return 'partly-public'
-  return publicAccess !== undefined && describePublicAccess(publicAccess).length > 0
-    ? 'partly-public'
-    : 'private'
 }
