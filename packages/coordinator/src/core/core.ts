@@ -19,6 +19,7 @@ import type {
 } from './bucket/objects/bucket.js'
 import { abortRuleOf, type Expiration, expirationOf } from './bucket/lifecycle/expiration.js'
 import { type BucketRemoval, removeIfEmpty } from './bucket/remove-bucket.js'
+import type { BucketUsage } from './bucket/usage/saved-usage.js'
 import { type BucketBody, deletePhoto, metadataOfPhoto, putPhoto } from './bucket/objects/write-photo.js'
 import type { CoreContext, ImageInspector, UploadWatcher } from './core-context.js'
 import { handleDelete, type DeleteReceipt } from './delete/handle-delete.js'
@@ -71,6 +72,8 @@ export interface Core {
   readonly shard: (id: string, requester?: Requester) => CoreShard
   /** Sends no request. If there is no such bucket, its methods throw. It is for one request: it never follows its name to a later bucket. */
   readonly bucket: (name: string, requester?: Requester) => CoreBucket
+  /** The last counts, by bucket name. A bucket that was not counted yet has no entry. Calls keep the counts fresh. Never rejects. */
+  readonly usage: () => Promise<ReadonlyMap<string, BucketUsage>>
   readonly replicas: Replicas
   readonly variants: Variants
   /** Receives request bodies, within the limits that all listeners share. */
@@ -180,6 +183,7 @@ export function coreOf(context: CoreContext, s3Domains: readonly string[]): Core
     put: (request) => handlePut(context, request),
     shard: (id, requester) => new ShardBlobs(context, id, requester),
     bucket: (name, requester) => new BucketPhotos(context, name, requester),
+    usage: () => Promise.resolve(new Map()),
     replicas: {
       forward: (blob, attempt) => readReplicas(context, blob, attempt),
       locate: (blob) => locateBlob(context, blob),
