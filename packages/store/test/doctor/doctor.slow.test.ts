@@ -119,6 +119,11 @@ test('a photo from the future is found, also if many volumes are older', async (
   await store.put('late', Buffer.from('x'), { version: BigInt(newestMs) << 16n })
   expect((await store.stats()).volumes.length).toBeGreaterThan(5)
   await store.close()
+  // Closing flushes all logs, so the newest one need not have changed last.
+  for (const log of (await surveyDirectory(path)).indexLogs
+    .toSorted((a, b) => (a.path < b.path ? -1 : 1))
+    .slice(-4))
+    fs.utimesSync(log.path, 1, 1)
   const { photos, newestAtMs } = await surveyPhotos(await surveyDirectory(path))
   expect(newestAtMs).toBe(newestMs)
   expect(photos).toBeGreaterThan(15)

@@ -88,12 +88,13 @@ async function filesIn(folder: string): Promise<FileOfStore[]> {
 }
 
 /**
- * How many photos a store has, and when the newest one was stored. It reads only the index logs that changed last, because all
- * of them can have many gigabytes.
+ * How many photos a store has, and when the newest one was stored. It reads only a few index logs, because all of them can
+ * have many gigabytes: those that changed last, and those of the newest volumes, since logs are flushed together and in any order.
  */
 export async function surveyPhotos({ indexLogs }: Pick<DirectorySurvey, 'indexLogs'>): Promise<PhotoSurvey> {
-  const newestFirst = [...indexLogs].sort((one, other) => other.changedAtMs - one.changedAtMs)
-  const read = newestFirst.slice(0, logsRead)
+  const byTime = indexLogs.toSorted((one, other) => other.changedAtMs - one.changedAtMs)
+  const byNumber = indexLogs.toSorted((one, other) => (one.path < other.path ? 1 : -1))
+  const read = [...new Set([...byTime.slice(0, logsRead), ...byNumber.slice(0, logsRead)])]
   let records = 0
   let newestAtMs = 0
   for (const log of read) {
