@@ -177,7 +177,7 @@ const variantsCommand: Command = {
     ],
   ],
   epilogue: 'Each run replaces the previous lists. The bucket needs a key, and must have no public objects.',
-  load: async () => (await import('../run/bucket-variants.js')).runBucketVariants,
+  load: async () => (await edits()).runBucketVariants,
 }
 
 const acceptCommand: Command = {
@@ -206,7 +206,7 @@ const acceptCommand: Command = {
     ['$0 bucket accept avatars jpeg --max-pixels 4000000', 'Also refuse images of more than 4 megapixels'],
     ['$0 bucket accept photos --anything', 'Remove the restriction'],
   ],
-  load: async () => (await import('../run/bucket-accept.js')).runBucketAccept,
+  load: async () => (await edits()).runBucketAccept,
 }
 
 const orphansCommand: Command = {

@@ -19,10 +19,13 @@ import * as z from 'zod'
 import { clusterSecretOf } from '../cluster-options.js'
 import { readToken } from '../read-input.js'
 import { editShape, runEdits } from '../run-edit.js'
+import { acceptSchema, acceptSettings } from '../settings/accepted-images.js'
+import { corsSchema, corsSettings } from '../settings/cors-origins.js'
+import { prefixesArgument } from '../settings/public-prefixes.js'
+import { variantsSchema, variantsSettings, variantsWarnings } from '../settings/public-variants.js'
 import { describeUnused, surveyNamespaces } from '../survey-namespaces.js'
 
 const anybody = '*'
-const preflightCacheSeconds = 3_600
 
 const bucketSchema = z.object({ name: z.string(), ...editShape })
 const idList = z.string().transform((text) => text.split(',').map((id) => id.trim()))
@@ -60,13 +63,6 @@ export async function runBucketGrow(given: unknown, signal: AbortSignal): Promis
   return runEdits(args, signal, [(tree, options) => growBucket(tree, request, options)])
 }
 
-const prefix = z
-  .string()
-  .regex(
-    /^[^*?/][^*?]*$/,
-    'must be the beginning of a key, such as public/, without * or ? or a leading slash',
-  )
-export const prefixesArgument = z.preprocess((given) => [given ?? []].flat(), z.array(prefix))
 const userSchema = bucketSchema
   .extend({
     user: z.string(),
@@ -128,42 +124,43 @@ function withoutPrefixes(present: AnonymousAccess, prefixes: readonly string[]):
   return { ...present, objects, listings, location: present.location && objects.length + listings.length > 0 }
 }
 
-const origin = z
-  .string()
-  .regex(/^(?:\*|[a-z][\w+.-]*:\/\/[^/\s]+\/?)$/, "must be like https://example.com, without a path, or '*'")
-  .transform((text) => text.replace(/\/$/, ''))
-const corsSchema = bucketSchema.extend({ origins: z.array(origin).default([]), none: z.boolean() })
-
 export async function runBucketCors(given: unknown, signal: AbortSignal): Promise<void> {
-  const { name, origins, none, ...args } = parseArguments(corsSchema, given)
-  if (none !== (origins.length === 0)) throw usageError('origins: list at least one, or use --none')
-  const methods = ['GET', 'HEAD', 'PUT', 'POST', 'DELETE']
-  const rule = {
-    origins,
-    methods,
-    headers: ['*'],
-    exposeHeaders: ['ETag'],
-    maxAgeSeconds: preflightCacheSeconds,
-  }
+  const schema = bucketSchema.extend({ ...corsSchema.shape, none: z.boolean() })
+  const { name, none, ...args } = parseArguments(schema, given)
+  if (none !== (args.origins.length === 0)) throw usageError('origins: list at least one, or use --none')
+  const settings = corsSettings(args)
+  return runEdits(args, signal, [(tree, options) => setBucketSettings(tree, { name, settings }, options)])
+}
+
+const gatedSchema = bucketSchema.extend({ clusterSecretFile: pathArgument.optional() })
+
+export async function runBucketEtags(given: unknown, signal: AbortSignal): Promise<void> {
+  const schema = gatedSchema.extend({ form: z.enum(['md5', 'opaque'], 'must be md5 or opaque') })
+  const { name, form, ...args } = parseArguments(schema, given)
+  const settings = { etags: form === 'md5' ? form : undefined }
+  return runEdits(args, signal, [gatedSettingsEdit({ name, settings }, await clusterSecretOf(args))])
+}
+
+export async function runBucketAccept(given: unknown, signal: AbortSignal): Promise<void> {
+  const { name, ...args } = parseArguments(gatedSchema.extend(acceptSchema.shape), given)
+  const settings = acceptSettings(args)
+  return runEdits(args, signal, [gatedSettingsEdit({ name, settings }, await clusterSecretOf(args))])
+}
+
+export async function runBucketVariants(given: unknown, signal: AbortSignal): Promise<void> {
+  const { name, ...args } = parseArguments(gatedSchema.extend(variantsSchema.shape), given)
+  const edit = gatedSettingsEdit({ name, settings: variantsSettings(args) }, await clusterSecretOf(args))
   return runEdits(args, signal, [
-    (tree, options) => setBucketSettings(tree, { name, settings: { cors: none ? [] : [rule] } }, options),
+    async (tree, options) => {
+      const warnings = await variantsWarnings(await readCluster(tree), name, args)
+      const report = await edit(tree, options)
+      return { ...report, warnings: [...report.warnings, ...warnings] }
+    },
   ])
 }
 
-const etagsSchema = bucketSchema.extend({
-  form: z.enum(['md5', 'opaque'], 'must be md5 or opaque'),
-  clusterSecretFile: pathArgument.optional(),
-})
-
-export async function runBucketEtags(given: unknown, signal: AbortSignal): Promise<void> {
-  const { name, form, ...args } = parseArguments(etagsSchema, given)
-  const clusterSecret = await clusterSecretOf(args)
-  const settings = { etags: form === 'md5' ? form : undefined }
-  return runEdits(args, signal, [gatedSettingsEdit({ name, settings }, clusterSecret)])
-}
-
 /** For settings that the feature gate guards: it queries the features of the stores first. */
-export function gatedSettingsEdit(
+function gatedSettingsEdit(
   request: Parameters<typeof setBucketSettings>[1],
   clusterSecret: Secret | undefined,
 ): Parameters<typeof runEdits>[2][number] {

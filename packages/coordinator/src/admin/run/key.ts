@@ -1,11 +1,4 @@
-import {
-  aclFlags,
-  type ClusterSnapshot,
-  createKey,
-  generateToken,
-  readCluster,
-  revokeKey,
-} from '@backpack/cluster-model'
+import { createKey, generateToken, readCluster, revokeKey } from '@backpack/cluster-model'
 import {
   countOf,
   formatTable,
@@ -18,7 +11,7 @@ import {
 } from '@backpack/command-line'
 import * as z from 'zod'
 import { clusterShape, withCluster } from '../cluster-options.js'
-import { keysOf } from '../describe-access.js'
+import { describeKeys, type Grant } from '../describe-keys.js'
 import { editShape, printReport, runEdits, withConfirmation } from '../run-edit.js'
 
 const nameSchema = z.object({ name: z.string(), ...editShape })
@@ -72,38 +65,6 @@ export async function runKeyList(given: unknown): Promise<void> {
   ])
   for (const line of formatTable(['key', 'admin', 'buckets', 'shards'], rows)) printLine(line)
   printLine(countOf(keys.length, 'key'))
-}
-
-interface Grant {
-  /** Of a bucket, or the id of a shard. */
-  readonly name: string
-  readonly write: boolean
-}
-
-interface KeyDescription {
-  readonly accessKey: string
-  admin: boolean
-  readonly buckets: Grant[]
-  readonly shards: Grant[]
-}
-
-function describeKeys({ adminAccess, buckets, shards }: ClusterSnapshot): KeyDescription[] {
-  const keys = new Map<string, KeyDescription>()
-  const keyOf = (accessKey: string) => {
-    const key = keys.get(accessKey) ?? { accessKey, admin: false, buckets: [], shards: [] }
-    keys.set(accessKey, key)
-    return key
-  }
-  for (const { user, flags } of keysOf(adminAccess)) keyOf(user).admin = (flags & aclFlags.admin) !== 0
-  for (const [kind, owners] of [
-    ['buckets', buckets],
-    ['shards', shards],
-  ] as const) {
-    for (const [name, { access }] of owners)
-      for (const { user, flags } of keysOf(access))
-        keyOf(user)[kind].push({ name, write: (flags & aclFlags.write) !== 0 })
-  }
-  return [...keys.values()].sort((one, other) => (one.accessKey < other.accessKey ? -1 : 1))
 }
 
 function showGrants(grants: readonly Grant[]): string {

@@ -1,17 +1,8 @@
-// The command that restricts a bucket to images.
-import { acceptedImageLimits, formatSize } from '@backpack/cluster-model'
-import {
-  parseArguments,
-  pathArgument,
-  sizeArgument,
-  usageError,
-  wholeNumberArgument,
-} from '@backpack/command-line'
+// The arguments of `bucket accept`, which the console sends too.
+import { acceptedImageLimits, type BucketSettings, formatSize } from '@backpack/cluster-model'
+import { sizeArgument, usageError, wholeNumberArgument } from '@backpack/command-line'
 import * as z from 'zod'
 import { imageLimits } from '../../core/index.js'
-import { clusterSecretOf } from '../cluster-options.js'
-import { editShape, runEdits } from '../run-edit.js'
-import { gatedSettingsEdit } from './bucket-edits.js'
 
 /** The formats that the image workers decode. */
 const mediaTypes: ReadonlyMap<string, string> = new Map([
@@ -33,20 +24,22 @@ const synonyms: ReadonlyMap<string, string> = new Map([
 
 const { bytesMax } = acceptedImageLimits
 
-const schema = z.object({
-  name: z.string(),
+export const acceptSchema = z.object({
   types: z.array(z.string()).default([]),
   maxSize: sizeArgument
     .refine((size) => size >= 1 && size <= bytesMax, `must be from 1 byte to ${formatSize(bytesMax)}`)
     .optional(),
   maxPixels: wholeNumberArgument({ min: 1, max: acceptedImageLimits.pixelsMax }).optional(),
   anything: z.boolean(),
-  clusterSecretFile: pathArgument.optional(),
-  ...editShape,
 })
 
-export async function runBucketAccept(given: unknown, signal: AbortSignal): Promise<void> {
-  const { name, types, maxSize, maxPixels, anything, ...args } = parseArguments(schema, given)
+/** Throws CliError. */
+export function acceptSettings({
+  types,
+  maxSize,
+  maxPixels,
+  anything,
+}: z.output<typeof acceptSchema>): Pick<BucketSettings, 'acceptedImages'> {
   if (anything && (types.length > 0 || (maxSize ?? maxPixels) !== undefined))
     throw usageError('anything: cannot be combined with types or limits')
   if (!anything && types.length === 0)
@@ -56,9 +49,7 @@ export async function runBucketAccept(given: unknown, signal: AbortSignal): Prom
     bytesMax: maxSize ?? imageLimits.originalBytesMax,
     pixelsMax: maxPixels ?? imageLimits.originalPixelsMax,
   }
-  const settings = { acceptedImages: anything ? undefined : accepted }
-  const clusterSecret = await clusterSecretOf(args)
-  return runEdits(args, signal, [gatedSettingsEdit({ name, settings }, clusterSecret)])
+  return { acceptedImages: anything ? undefined : accepted }
 }
 
 function mediaTypeOf(text: string): string {

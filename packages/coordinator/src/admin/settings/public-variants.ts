@@ -1,0 +1,93 @@
+// The arguments of `bucket variants`, which the console sends too.
+import type { BucketSettings, ClusterSnapshot } from '@backpack/cluster-model'
+import { usageError } from '@backpack/command-line'
+import * as z from 'zod'
+import { readRatio } from '../../api/images/parameters.js'
+import { parseVariantText, sideMax } from '../../api/images/variant.js'
+import { examineSecret } from '../doctor/examine-secret.js'
+import { variantArgument } from '../variant-argument.js'
+import { prefixesArgument } from './public-prefixes.js'
+
+/** Comma-separated, and the option can be repeated. */
+function listOf<Entry>(entry: z.ZodType<Entry, string>) {
+  const split = (given: unknown) =>
+    [given ?? []].flat().flatMap((text) => String(text as string).split(/, ?/))
+  return z.preprocess(split, z.array(entry))
+}
+
+function wholeNumbersUpTo(max: number) {
+  const message = `must be whole numbers from 1 to ${max}, separated by commas`
+  return listOf(
+    z.string().regex(/^\d+$/, message).transform(Number).pipe(z.int().min(1, message).max(max, message)),
+  )
+}
+
+const ratio = z.string().refine((text) => {
+  try {
+    return readRatio(text, 'ratios') > 0
+  } catch {
+    return false
+  }
+}, 'must be aspect ratios such as 16:9, separated by commas')
+
+export const variantsSchema = z.object({
+  variants: z.array(variantArgument).default([]),
+  widths: wholeNumbersUpTo(sideMax),
+  qualities: wholeNumbersUpTo(100),
+  ratios: listOf(ratio),
+  prefix: prefixesArgument,
+  signedOnly: z.boolean(),
+  off: z.boolean(),
+})
+
+type VariantsArguments = z.output<typeof variantsSchema>
+
+/** Throws CliError. */
+export function variantsSettings(args: VariantsArguments): Pick<BucketSettings, 'publicVariants'> {
+  const { variants, widths, qualities, ratios, prefix, signedOnly, off } = args
+  const isListing = variants.length + widths.length > 0
+  if ([isListing, signedOnly, off].filter(Boolean).length !== 1)
+    throw usageError('variants: list some or give --widths; otherwise use either --signed-only or --off')
+  if (widths.length === 0 && qualities.length + ratios.length > 0)
+    throw usageError('widths: is required, because qualities and ratios apply only to the listed widths')
+  if (!isListing && prefix.length > 0) throw usageError('prefix: applies only to listed variants and widths')
+  return { publicVariants: off ? undefined : { variants, widths, qualities, ratios, prefixes: prefix } }
+}
+
+/** The snapshot is that from before the edit. Queries the stores. */
+export async function variantsWarnings(
+  { servers, buckets }: ClusterSnapshot,
+  name: string,
+  { variants, off }: VariantsArguments,
+): Promise<string[]> {
+  const secret = await examineSecret([...servers.values()], undefined)
+  const warnings: string[] = []
+  if (off && buckets.get(name)?.publicVariants !== undefined)
+    warnings.push(
+      'Signed links to variants can now open their originals, until they expire or their key is revoked',
+    )
+  if (!off && secret.state !== 'ok')
+    warnings.push('A store has no cluster secret, so anybody who can reach its port can read the originals')
+  for (const text of variants.filter(isFullSize))
+    warnings.push(`${text} has no width or height, so it publishes the photos at their full size`)
+  const names = variants.filter((text) => !text.includes('='))
+  if (names.length > 0)
+    warnings.push(
+      `A name has no effect unless the image configuration lists it under sizes: ${names.join(', ')}`,
+    )
+  return warnings
+}
+
+function isFullSize(text: string): boolean {
+  if (!text.includes('=')) return false
+  const { width, height, edits } = parseVariantText(text)
+  return (
+    (width ??
+      height ??
+      edits?.widthMax ??
+      edits?.heightMax ??
+      edits?.widthFraction ??
+      edits?.heightFraction ??
+      edits?.rect) === undefined
+  )
+}
