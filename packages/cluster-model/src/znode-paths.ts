@@ -16,6 +16,10 @@ export const treePaths = {
   writeIntents: '/write-intents',
   /** How far the unfinished passes of lifecycle rules have come. */
   lifecycleProgress: '/lifecycle-progress',
+  /** The objects and bytes of each bucket, as last counted. */
+  bucketUsage: '/bucket-usage',
+  /** Exists while somebody waits for the leading coordinator to update those counts. */
+  bucketUsageRequest: '/bucket-usage-request',
   /** Added to the version of /buckets-map to make the model version. */
   modelOffset: '/model-offset',
   /** Who may administer. */

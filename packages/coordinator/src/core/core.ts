@@ -177,13 +177,13 @@ export type BodyReceiver = Pick<
   'bodies' | 'buffers' | 'checkSize' | 'receiveFrom' | 'receiveParts' | 'receiveRequest' | 'tryHold'
 >
 
-export function coreOf(context: CoreContext, s3Domains: readonly string[]): Core {
+export function coreOf(context: CoreContext, s3Domains: readonly string[], usage: Core['usage']): Core {
   const { tree, watch, nodes, health, receiver, served, limits, log } = context
   return {
     put: (request) => handlePut(context, request),
     shard: (id, requester) => new ShardBlobs(context, id, requester),
     bucket: (name, requester) => new BucketPhotos(context, name, requester),
-    usage: () => Promise.resolve(new Map()),
+    usage,
     replicas: {
       forward: (blob, attempt) => readReplicas(context, blob, attempt),
       locate: (blob) => locateBlob(context, blob),

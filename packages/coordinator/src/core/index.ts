@@ -45,7 +45,7 @@ export type { CompletedChecksums, PartsToComplete } from './bucket/objects/bucke
 export type { PhotoLayout } from './bucket/objects/read-photo.js'
 export { isReservedHeader } from './bucket/objects/photo-of.js'
 export type { OrphanedUpload } from './bucket/multipart/orphaned-uploads.js'
-export type { BucketUsage } from './bucket/usage/saved-usage.js'
+export { type BucketUsage, requestCounts, usageOf } from './bucket/usage/saved-usage.js'
 export type { UploadedImage, UploadToInspect, UploadWatcher } from './core-context.js'
 export type { DeleteReceipt } from './delete/handle-delete.js'
 export type { ChoiceExplanation } from './placement/explain-choice.js'

@@ -161,6 +161,11 @@ export const coordinatorLimits = {
   /** How often buckets are tried while the status is being requested, and while it is not. */
   bucketCheckMs: 5_000,
   bucketCheckIdleMs: 600_000,
+  /** How often buckets that may have changed are counted while the counts are being requested, and while they are not. */
+  usageEveryMs: 2_000,
+  usageIdleMs: 3_600_000,
+  /** How many objects are counted in a second, for all buckets together. That takes about 5% of a core. */
+  usageListedPerSecond: 10_000,
   statsdEveryMs: 10_000,
   /** How many parked tasks are listed. */
   parkedListedMax: 1_000,

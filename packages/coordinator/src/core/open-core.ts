@@ -8,6 +8,7 @@ import { AlarmWatch } from './alarms/alarm-watch.js'
 import { BucketReopener } from './bucket/objects/closed-buckets.js'
 import { LifecycleJob } from './bucket/lifecycle/lifecycle-job.js'
 import { PartsMaintenance } from './bucket/multipart/parts-maintenance.js'
+import { UsageJob } from './bucket/usage/usage-job.js'
 import { IntentCleanup } from './bucket/objects/write-intents.js'
 import { ClusterClock } from './clock/cluster-clock.js'
 import { VersionClock } from './clock/version-clock.js'
@@ -157,6 +158,7 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
   const maintenance = new PartsMaintenance(context, () => sizes.held)
   const intents = new IntentCleanup(context, () => sizes.held)
   const lifecycle = new LifecycleJob(context, () => sizes.held)
+  const usage = new UsageJob(context, () => sizes.held)
   closers.push(
     () => nodes.close(),
     () => reads.close(),
@@ -170,6 +172,7 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
     () => readRepair.close(),
     () => maintenance.close(),
     () => lifecycle.close(),
+    () => usage.close(),
     () => intents.close(),
     () => bucketChecks.close(),
   )
@@ -177,7 +180,7 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
     const reporter = new StatsdReporter(context, statsd)
     closers.push(() => reporter.close())
   }
-  return coreOf(context, options.s3Domains)
+  return coreOf(context, options.s3Domains, () => usage.read())
 }
 
 function startNodeStats(

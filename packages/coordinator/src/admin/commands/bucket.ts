@@ -42,7 +42,7 @@ const addCommand: Command = {
 
 const listCommand: Command = {
   usage: 'list',
-  describe: 'List the buckets with their access rules and keys',
+  describe: 'List the buckets with their objects, sizes, access rules and keys',
   options: jsonOption,
   examples: [
     ['$0 bucket list', 'Print a table'],

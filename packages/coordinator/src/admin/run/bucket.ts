@@ -16,6 +16,7 @@ import {
   CliError,
   countOf,
   exitCodes,
+  formatBytes,
   formatCount,
   formatTable,
   parseArguments,
@@ -26,6 +27,7 @@ import {
   showName,
   formatTime,
 } from '@backpack/command-line'
+import { requestCounts, usageOf } from '../../core/index.js'
 import { clusterSecretOf, clusterShape, withCluster } from '../cluster-options.js'
 import {
   accessWord,
@@ -40,6 +42,7 @@ import { renderLifecycle } from '../render-lifecycle.js'
 import { placeOfFault, repeatedKeys } from '../json-problems.js'
 import { nameOfInput, readInput } from '../read-input.js'
 import { editShape, runEdits } from '../run-edit.js'
+import { describeAge } from '../status/describe-figures.js'
 import { surveyNamespaces } from '../survey-namespaces.js'
 import * as z from 'zod'
 
@@ -190,7 +193,10 @@ const listSchema = z.object({ json: z.boolean(), ...clusterShape })
 
 export async function runBucketList(given: unknown): Promise<void> {
   const { json, ...args } = parseArguments(listSchema, given)
-  const { buckets, problems } = await withCluster(args, readCluster)
+  const { buckets, problems, usage } = await withCluster(args, async (tree) => {
+    const snapshot = await readCluster(tree)
+    return { ...snapshot, usage: usageOf(snapshot.buckets.values(), await requestCounts(tree)) }
+  })
   for (const problem of problems) printNote(`Warning: ${showName(problem)}.`)
   const all = [...buckets.values()]
     .map((bucket) => ({
@@ -199,19 +205,32 @@ export async function runBucketList(given: unknown): Promise<void> {
       keys: keysOf(bucket.access).map(({ user }) => user),
       shards: bucket.shards.map(({ id }) => id),
       createdAtMs: bucket.createdAtMs,
+      ...(usage.get(bucket.name) ?? { objects: null, bytes: null, countedAtMs: null }),
       ...settingsOf(bucket),
     }))
     .sort((one, other) => (one.name < other.name ? -1 : 1))
   if (json) return printJson(all)
-  const rows = all.map(({ name, access, keys, shards, createdAtMs }) => [
+  const rows = all.map(({ name, access, keys, shards, createdAtMs, objects, bytes, countedAtMs }) => [
     name,
     access,
+    ...(countedAtMs === null
+      ? ['-', '-', 'not yet']
+      : [
+          formatCount(objects),
+          formatBytes(bytes),
+          `${describeAge(Math.max(0, Date.now() - countedAtMs))} ago`,
+        ]),
     shards.join(','),
     formatTime(createdAtMs),
     keys.map(showName).join(', ') || 'none',
   ])
-  for (const line of formatTable(['bucket', 'access', 'shards', 'created', 'keys'], rows)) printLine(line)
+  const headings = ['bucket', 'access', '>objects', '>size', 'counted', 'shards', 'created', 'keys']
+  for (const line of formatTable(headings, rows)) printLine(line)
   printLine(countOf(all.length, 'bucket'))
+  if (usage.size < all.length)
+    printNote(
+      'Some buckets are not counted yet. Counting needs a running server or coordinator, and takes a while for large buckets.',
+    )
 }
 
 /** A store may have to build its name index first. */
