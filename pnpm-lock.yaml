@@ -176,6 +176,30 @@ importers:
         specifier: ^4.6.0
         version: 4.6.7
 
+  packages/console:
+    devDependencies:
+      '@backpack/test-cluster':
+        specifier: workspace:*
+        version: link:../../test-cluster
+      '@noble/hashes':
+        specifier: ^2.5.1
+        version: 2.5.1
+      '@types/node':
+        specifier: ^20.19.0
+        version: 20.19.43
+      fast-check:
+        specifier: ^4.10.0
+        version: 4.10.2
+      preact:
+        specifier: ^11.3.0
+        version: 11.3.0
+      thumbhash:
+        specifier: ^0.1.1
+        version: 0.1.1
+      vitest:
+        specifier: ~4.1.0
+        version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.27.7)(yaml@2.9.1))
+
   packages/coordinator:
     dependencies:
       '@fastify/busboy':
@@ -227,6 +251,9 @@ importers:
       '@backpack/command-line':
         specifier: workspace:*
         version: link:../command-line
+      '@backpack/console':
+        specifier: workspace:*
+        version: link:../console
       '@backpack/http-server':
         specifier: workspace:*
         version: link:../http-server
@@ -284,6 +311,9 @@ importers:
       aws4:
         specifier: ^1.13.2
         version: 1.13.2
+      axe-core:
+        specifier: ^4.14.1
+        version: 4.14.1
       bmp-ts:
         specifier: ^1.2.0
         version: 1.2.0
@@ -2157,6 +2187,10 @@ packages:
   aws4@1.13.2:
     resolution: {integrity: sha512-lHe62zvbTB5eEABUVi/AwVh0ZKY9rMMDhmm+eeyuuUQbQ3+J+fONVQOZyj+DdrvD4BY33uYniyRJ4UJIaSKAfw==}
 
+  axe-core@4.14.1:
+    resolution: {integrity: sha512-FHfa+lmNjQZfJz1q8wKqIDwC6DExcHt/pkjNQb09a3NPjCKg2rhu5qb2S4r76ASyFNNtuFooJpZe37OgudVGtQ==}
+    engines: {node: '>=4'}
+
   base64-js@1.5.1:
     resolution: {integrity: sha512-AKpaYlHn8t4SVbOHCy+b5+KKgvR4vrsD8vbvrbiQJps7fKDTkjkDry6ji0rUJjC0kzbNePLwzxq8iypo41qeWA==}
 
@@ -2932,6 +2966,14 @@ packages:
   postcss@8.5.33:
     resolution: {integrity: sha512-RVHEU9/Pp1Fnjr/MpAJsZoADukCKhfIi15OunEYiGktIkYLkPVvC1sioWolGDS7XByMTx9m/IGbro0Js13zhnQ==}
     engines: {node: ^10 || ^12 || >=14}
+
+  preact@11.3.0:
+    resolution: {integrity: sha512-wVrk8JgYg6prRFvdGssPI+ZDFNKc5sAlihtovQ/9ZiLYgqctQMGCzlXuPUeYuAO7WwjTPLhvsrD+xMrHZqdKfg==}
+    peerDependencies:
+      preact-render-to-string: '>=6.7.0'
+    peerDependenciesMeta:
+      preact-render-to-string:
+        optional: true
 
   process-warning@4.0.1:
     resolution: {integrity: sha512-3c2LzQ3rY9d0hc1emcsHhfT9Jwz0cChib/QN89oME2R451w5fy3f0afAhERFZAwrbDU43wk12d0ORBpDVME50Q==}
@@ -4469,6 +4511,8 @@ snapshots:
 
   aws4@1.13.2: {}
 
+  axe-core@4.14.1: {}
+
   base64-js@1.5.1:
     optional: true
 
@@ -5210,6 +5254,8 @@ snapshots:
       nanoid: 3.3.20
       picocolors: 1.1.1
       source-map-js: 1.2.3
+
+  preact@11.3.0: {}
 
   process-warning@4.0.1: {}
 

@@ -1,9 +1,13 @@
+import { buildConsole } from '../../tools/build/build-console.mjs'
 import { tsupPreset } from '../../tools/build/tsup-preset.mjs'
 
-export default tsupPreset({
-  index: 'src/index.ts',
-  client: 'src/client.ts',
-  server: 'src/server.ts',
-  'image-child': 'src/api/images/work/child.ts',
-  'cli/main': 'src/cli/main.ts',
-})
+export default tsupPreset(
+  {
+    index: 'src/index.ts',
+    client: 'src/client.ts',
+    server: 'src/server.ts',
+    'image-child': 'src/api/images/work/child.ts',
+    'cli/main': 'src/cli/main.ts',
+  },
+  () => buildConsole('dist/console.html'),
+)

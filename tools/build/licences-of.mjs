@@ -2,6 +2,7 @@
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { workspaceRoot } from '../setup/commands.mjs'
 import { readManifest } from '../setup/workspace.mjs'
 
 const licenceFile = /^(licen[cs]e|copying)([.-].*)?$/i
@@ -17,8 +18,11 @@ export function licencesOf(files) {
   const texts = [...folders].map((folder) => {
     const { name, version, license } = readManifest(folder)
     const file = readdirSync(folder).find((each) => licenceFile.test(each))
-    if (file === undefined) throw new Error(`${name} is bundled, and has no licence text`)
-    return `${name} ${version} (${license})\n\n${readFileSync(join(folder, file), 'utf8').trim()}\n`
+    // Some libraries have their licence only in their repository.
+    const path =
+      file === undefined ? join(workspaceRoot, 'tools/build/licences', `${name}.txt`) : join(folder, file)
+    if (!existsSync(path)) throw new Error(`${name} is bundled, and has no licence text`)
+    return `${name} ${version} (${license})\n\n${readFileSync(path, 'utf8').trim()}\n`
   })
   const rule = `\n${'-'.repeat(80)}\n\n`
   return ['This package contains code of the following libraries.\n', ...texts.sort()].join(rule)

@@ -27,9 +27,10 @@ const requireForBundled =
  * For the package in the working directory. A published one also gets declarations, licences and the launcher of its commands.
  *
  * @param {Record<string, string>} entry source files by the name of the result: `index` becomes dist/index.js
+ * @param {() => Promise<readonly string[]>} [buildMore] adds files to a published package, and returns their sources
  * @returns {import('tsup').Options}
  */
-export function tsupPreset(entry) {
+export function tsupPreset(entry, buildMore) {
   const { name, dependencies, optionalDependencies, private: isPrivate = false } = readManifest('.')
   const imported = [name, neverInstalled, ...Object.keys({ ...dependencies, ...optionalDependencies })]
   return {
@@ -49,19 +50,23 @@ export function tsupPreset(entry) {
       options.chunkNames = 'chunks/[name]-[hash]'
       options.legalComments = 'none'
     },
-    ...(!isPrivate && { metafile: true, onSuccess: () => completePublished(entry) }),
+    ...(!isPrivate && {
+      metafile: true,
+      onSuccess: async () => completePublished(entry, (await buildMore?.()) ?? []),
+    }),
   }
 }
 
-/** @param {Record<string, string>} entry */
-async function completePublished(entry) {
+/** @param {Record<string, string>} entry @param {readonly string[]} moreSources */
+async function completePublished(entry, moreSources) {
   const metafile = 'dist/metafile-esm.json'
   const { outputs } = JSON.parse(readFileSync(metafile, 'utf8'))
   rmSync(metafile)
   const inputs = Object.values(outputs).flatMap((output) => Object.entries(output.inputs))
   const bundled = inputs.filter(([, { bytesInOutput }]) => bytesInOutput > 0).map(([file]) => resolve(file))
-  writeFileSync('dist/THIRD-PARTY-LICENSES.txt', licencesOf(bundled))
+  writeFileSync('dist/THIRD-PARTY-LICENSES.txt', licencesOf([...bundled, ...moreSources]))
   copyFileSync(join(workspaceRoot, 'packages/command-line/src/launch.cjs'), 'dist/launch.cjs')
   const exported = JSON.stringify(readManifest('.').exports)
-  await bundleDeclarations(Object.entries(entry).filter(([name]) => exported.includes(`dist/${name}.d.ts`)))
+  if (process.env.WITH_DECLARATIONS)
+    await bundleDeclarations(Object.entries(entry).filter(([name]) => exported.includes(`dist/${name}.d.ts`)))
 }

@@ -57,7 +57,7 @@ function merge(parts) {
 /** The packages that the files of a folder import. @param {string} folder */
 function listImports(folder) {
   const names = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((name) =>
-    name.endsWith('.ts'),
+    /\.tsx?$/.test(name),
   )
   return names.flatMap((name) =>
     [...readFileSync(join(folder, name), 'utf8').matchAll(importPattern)].map(([, found = '']) => found),

@@ -6,7 +6,7 @@ import { posix } from 'node:path'
 /** @typedef {import('./rules.mjs').SourceFile} SourceFile */
 /** @typedef {import('./rules.mjs').Problem} Problem */
 
-const source = /^(packages\/[^/]+\/src)\/.+\.ts$/
+const source = /^(packages\/[^/]+\/src)\/.+\.tsx?$/
 const relativeImport = /(?:\bfrom|\bimport\(?)\s*['"](\.[^'"]+)\.js['"]/g
 
 /**
@@ -58,6 +58,7 @@ function entryOf(folder, path) {
     .slice(folder.length + 1)
     .split('/', 1)
     .join('')
+    .replace(/\.tsx$/, '.ts')
 }
 
 /**

@@ -30,7 +30,16 @@ const siblingsAllowed = new Map([
   ['cluster-model', ['protocol', 'system']],
   [
     'coordinator',
-    ['cluster-model', 'command-line', 'http-server', 'protocol', 'system', 'store-client', 'transfer'],
+    [
+      'cluster-model',
+      'command-line',
+      'console',
+      'http-server',
+      'protocol',
+      'system',
+      'store-client',
+      'transfer',
+    ],
   ],
   ['replicator', ['cluster-model', 'command-line', 'http-server', 'protocol', 'system', 'store-client']],
 ])

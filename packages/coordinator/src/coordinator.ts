@@ -196,13 +196,21 @@ export class Coordinator implements AsyncDisposable {
   }
 
   /**
-   * Serves S3, resized images, health checks, metrics and the status page on one port. Rejects like listenS3(), or with
+   * Serves S3, resized images, health checks, metrics and the console on one port. Rejects like listenS3(), or with
    * INVALID_OPTIONS if the certificate is unusable.
    */
   listenCombined(options: CombinedOptions): Promise<CombinedListening> {
     return this.#start(async () => {
       const { startCombined } = await import('./api/combined/start-combined.js')
-      return startCombined(this.#core, () => this.#openImages({}), options)
+      return startCombined(
+        this.#core,
+        {
+          openImages: () => this.#openImages({}),
+          respondForConsole: async (context, request) =>
+            (await import('./console/index.js')).handleConsoleRequest(context, request),
+        },
+        options,
+      )
     })
   }
 

@@ -24,6 +24,7 @@ import type { DaemonLog, Jobs } from '@backpack/system'
 import type { QueueLink } from './queue/queue-link.js'
 import type { ReadRepair } from './queue/read-repair.js'
 import type { ServedCounts } from './served-counts.js'
+import type { TrafficHistory } from './traffic-history.js'
 import type { UploadReceiver } from './receive/receive-upload.js'
 import type { OrphanCopies } from './nodes/orphan-copies.js'
 
@@ -94,6 +95,7 @@ export interface CoreContext {
   readonly alarms: AlarmWatch
   readonly receiver: UploadReceiver
   readonly served: ServedCounts
+  readonly history: TrafficHistory
   readonly departures: Departures
   readonly inFlight: InFlight
   readonly sharedDraw: SharedDraw

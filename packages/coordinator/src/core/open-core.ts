@@ -39,6 +39,7 @@ import { InFlight, UploadCounters } from './receive/upload-counters.js'
 import { ServedCounts } from './served-counts.js'
 import { BucketChecks } from './status/bucket-checks.js'
 import { StatsdReporter } from './status/statsd.js'
+import { TrafficHistory } from './traffic-history.js'
 
 /**
  * Resolves when the model has been read. Adds a function to `closers` for everything that it starts, even if it throws TREE_AWAY,
@@ -82,7 +83,12 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
   const spoolSpace = guardSpool(spoolDirectory, options.spoolReserveBytes)
   const writes = new WriteMeasurements()
   const uuids = new StoreUuids({ tree, watch, nodes, log, signs: clusterSecret !== undefined })
-  const onRound = () => alarms.evaluateSoon()
+  const counters = { watch, uploads: new UploadCounters(limits), served: new ServedCounts() }
+  const history = new TrafficHistory(counters)
+  const onRound = () => {
+    history.note()
+    alarms.evaluateSoon()
+  }
   const clock = new ClusterClock({ watch, limits, poll: (): Promise<void> => nodeStats.pollNow() })
   const versions = new VersionClock({ clock, tree, watch, health, limits, log })
   closers.push(() => versions.close())
@@ -137,11 +143,12 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
     readRepair,
     alarms,
     receiver: new UploadReceiver({ limits, spoolDirectory, spoolSpace, bodies }),
-    served: new ServedCounts(),
+    served: counters.served,
+    history,
     departures: new Departures(limits),
     inFlight: new InFlight(),
     sharedDraw: new SharedDraw(limits),
-    uploads: new UploadCounters(limits),
+    uploads: counters.uploads,
     orphans,
     limits,
     log,

@@ -177,7 +177,7 @@ function announce(
     )
   else if (bucket !== undefined) printNote(`Try it: aws s3 cp cat.jpg s3://${bucket}/ --endpoint-url ${near}`)
   if (plainUrl !== undefined) printNote(`Plain API: ${plainUrl}`)
-  printNote(`Status: ${near}/-/ui${snapshot.requiresKeys ? ' (log in with an admin key)' : ''}`)
+  printNote(`Console: ${near}/-/ui${snapshot.requiresKeys ? ' (sign in with a key)' : ''}`)
   printNote('Ctrl-C stops it.')
 }
 

@@ -87,6 +87,11 @@ export function isAdmin({ adminAccess }: ClusterSnapshot, sender: Sender): boole
   return adminAccess !== 'open' && may(adminAccess, sender, 'admin')
 }
 
+/** Whether the server has administrators, who alone may see its status. */
+export function isProtected({ requiresKeys, adminAccess }: ClusterSnapshot): boolean {
+  return requiresKeys || adminAccess !== 'open'
+}
+
 /** The creator of a bucket for this request. Undefined if the sender may not create buckets. */
 export function creatorOf(snapshot: ClusterSnapshot, sender: Sender): AclEntry | 'anybody' | undefined {
   const { adminAccess } = snapshot

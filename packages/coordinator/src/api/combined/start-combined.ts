@@ -1,21 +1,35 @@
-// Serves S3, resized images, health checks, metrics and the status page on one port. Everything but S3 and the health checks is
+// Serves S3, resized images, health checks, metrics and the console on one port. Everything but S3 and the health checks is
 // loaded by its first request.
-import type { ClusterSnapshot } from '@backpack/cluster-model'
 import type { ListenHandler } from '@backpack/http-server'
-import { ClusterError, uncached } from '@backpack/protocol'
+import { ClusterError, isReachable, uncached } from '@backpack/protocol'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { Core } from '../../core/index.js'
 import { isHealthCheck, requireAdminKey } from '../auth/admin-key.js'
-import { foreignHostAdvice, isForeignHost } from '../auth/foreign-host.js'
+import { isProtected } from '../auth/bucket-rights.js'
+import { foreignHostAdvice, isUntrustedHost } from '../auth/foreign-host.js'
 import { ApiError } from '../common/api-error.js'
 import { type Api, ApiHandler, fastPathWith, type RequestHead } from '../common/fast-path.js'
+import type { ApiRequest, ApiResponse } from '../common/messages.js'
 import { type CombinedListening, type CombinedOptions, openPort } from '../common/open-port.js'
 import { sendCode, sendJson, sendThrown, sendWrongMethod } from '../common/responses.js'
 import { serveHttp } from '../common/serve-http.js'
-import { bucketOfHost, parseTarget, subdomainOf, type Target } from '../common/target.js'
+import { bucketOfHost, parseTarget, type Target } from '../common/target.js'
 import { type ImageContext, type ImageService, isImageParameter, openImageService } from '../images/index.js'
 import { endpointOf, handleS3Request, isObjectRead, s3Api, xmlForm } from '../s3/index.js'
 import type { StatusRoutes } from '../status/status-routes.js'
+
+/** What the console needs of the port that serves it. */
+export interface ConsoleContext {
+  readonly core: Core
+  readonly listensOnLoopback: boolean
+  readonly images: () => Promise<ImageService>
+}
+
+interface CombinedParts {
+  readonly openImages: () => Promise<ImageContext>
+  /** For /-/ui and the routes below it. They check their own access. */
+  readonly respondForConsole: (context: ConsoleContext, request: ApiRequest) => Promise<ApiResponse>
+}
 
 interface RequestLine {
   readonly method: string
@@ -24,18 +38,18 @@ interface RequestLine {
 }
 
 /** A `Target` stands for a resized image. */
-type Route = 's3' | 'status' | Target
+type Route = 's3' | 'status' | 'console' | Target
 
 /** Matches unless a target has no query, or only that of a presigned link. Those need not be parsed here. */
 const otherParameter = /[?&](?!X-Amz-|x-id=)/
 
 /** None of them changes anything, because the port shares its origin with uploaded files. */
-const statusPaths: ReadonlySet<string> = new Set(['/-/live', '/-/ready', '/-/metrics', '/-/ui', '/-/cluster'])
+const statusPaths: ReadonlySet<string> = new Set(['/-/live', '/-/ready', '/-/metrics', '/-/cluster'])
 
 /** Resolves when the port is open. Rejects with the error of listen(2), or with INVALID_OPTIONS for an unusable certificate. */
 export async function startCombined(
   core: Core,
-  openImages: () => Promise<ImageContext>,
+  { openImages, respondForConsole }: CombinedParts,
   { host, port, tls, fastLane = true, strictImages = false }: CombinedOptions,
 ): Promise<CombinedListening> {
   const { log } = core
@@ -59,7 +73,7 @@ export async function startCombined(
     if (!isHealthCheck(url) && isProtected(core.snapshot()) && !requireAdminKey(core, response)) return
     response.setHeader('Cache-Control', uncached)
     if (!statusPaths.has(path))
-      return sendCode(response, 'NOT_FOUND', `This port has ${[...statusPaths].join(', ')}`)
+      return sendCode(response, 'NOT_FOUND', `This port has /-/ui, ${[...statusPaths].join(', ')}`)
     if (method !== 'GET' && method !== 'HEAD') return sendWrongMethod(response, 'GET, HEAD')
     if (path === '/-/live') return sendJson(response, 200, { live: true })
     if (path === '/-/ready') {
@@ -73,24 +87,27 @@ export async function startCombined(
     routes.serve(response.req, response)
   }
 
+  const consoleContext = { core, listensOnLoopback: !isReachable(host), images: imageService }
+
   const handler: ListenHandler = async (request, response, listener) => {
     const line = lineOf(request)
     const api = apiOf(core, line)
     if (isRebindable(core, line)) {
-      if (api === 'status')
+      if (api === 'status' || api === 'console')
         return sendThrown(response, new ClusterError('ACCESS_DENIED', foreignHostAdvice), log)
       const denial = new ApiError('AccessDenied', foreignHostAdvice)
       return serveHttp(core, response, (sent) => handleS3Request(core, sent, denial))
     }
     if (api === 's3') return serveHttp(core, response, s3.respond)
     if (api === 'status') return serveStatus(response, () => listener.isDraining)
+    if (api === 'console') return serveHttp(core, response, (sent) => respondForConsole(consoleContext, sent))
     return (await imageService()).serve(response, api)
   }
 
   function route({ method, target, headers }: RequestHead, hasBody: boolean): Api | undefined {
     const line = { method, target, host: headers.get('host') }
     const api = apiOf(core, line)
-    if (api === 'status' || isRebindable(core, line)) return undefined
+    if (api === 'status' || api === 'console' || isRebindable(core, line)) return undefined
     if (api === 's3') return s3
     if (hasBody) return undefined
     // Until the service has opened, node:http takes the requests, and reports a failure to open it.
@@ -123,7 +140,8 @@ function lineOf({ method = '', url = '', headers }: IncomingMessage): RequestLin
 /** Decides which API a request is for. */
 function apiOf(core: Core, { method, target, host }: RequestLine): Route {
   // No bucket can have the name `-`, but a key can begin with it.
-  if (target.startsWith('/-/') && bucketOfHost(core, host) === undefined) return 'status'
+  if (target.startsWith('/-/') && bucketOfHost(core, host) === undefined)
+    return /^\/-\/ui(?:[/?]|$)/.test(target) ? 'console' : 'status'
   if ((method !== 'GET' && method !== 'HEAD') || !otherParameter.test(target)) return 's3'
   try {
     const parsed = parseTarget(target, bucketOfHost(core, host))
@@ -142,16 +160,9 @@ function apiOf(core: Core, { method, target, host }: RequestLine): Route {
   }
 }
 
-/** Whether the server has administrators, who alone may see its status. */
-function isProtected({ requiresKeys, adminAccess }: ClusterSnapshot): boolean {
-  return requiresKeys || adminAccess !== 'open'
-}
-
 /** Whether the request has a foreign Host, and is for something that needs no key. */
 function isRebindable(core: Core, { target, host }: RequestLine): boolean {
-  if (!isForeignHost(host) || isHealthCheck(target)) return false
-  // The operator vouches for a configured domain.
-  if (subdomainOf(core.s3Domains, host) !== undefined) return false
+  if (!isUntrustedHost(core, host) || isHealthCheck(target)) return false
   const snapshot = core.snapshot()
   if (!isProtected(snapshot)) return true
   try {

@@ -7,7 +7,7 @@ import { checkPlainAccess, plainRights } from '../auth/plain-access.js'
 import { withoutSignature } from '../common/without-signature.js'
 import type { FastifyInstance } from 'fastify'
 import type { IncomingMessage, Server, ServerResponse } from 'node:http'
-import { readClusterPage } from './cluster-page.js'
+import { consolePage, describeHealth } from './console-page.js'
 import { CoordinatorMetrics } from './metrics.js'
 import { hasAdminKey } from '../auth/admin-key.js'
 import type { Core } from '../../core/index.js'
@@ -118,12 +118,12 @@ function registerRoutes(
 
   app.get('/-/cluster', () => status.describe())
 
-  app.get('/-/ui', async (_request, reply) => {
-    const page = await readClusterPage()
-    if (page === undefined)
-      return reply.code(404).send({ error: 'The page is not installed', code: 'NOT_FOUND' })
-    return reply.headers(page.headers).send(page.html)
+  app.get('/-/ui', async (request, reply) => {
+    const page = await consolePage('health', request.headers['accept-encoding'])
+    return reply.code(page.status).headers(page.headers).send(page.body)
   })
+
+  app.get('/-/ui/health', () => describeHealth(core))
 
   app.get('/-/metrics', async (_request, reply) => {
     reply.header('Content-Type', metrics.contentType)

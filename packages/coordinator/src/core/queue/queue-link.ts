@@ -85,7 +85,7 @@ export class QueueLink {
       this.#loggedUnreachable = false
       return figures
     } catch (error) {
-      // The status page polls every 2 s.
+      // The console polls every 2 s.
       if (!this.#loggedUnreachable) this.#log.warn({ err: error }, 'the queue statistics are unavailable')
       this.#loggedUnreachable = true
       return undefined

@@ -6,10 +6,11 @@ import { type PlacementContext, weighShards, measurementsOf } from '../placement
 import { type ChoiceExplanation, explainChoice } from '../placement/explain-choice.js'
 import { isRated, scoreShards } from '../placement/score-shards.js'
 import { Readiness, type ReadinessContext } from './readiness.js'
+import type { TrafficSample } from '../traffic-history.js'
 
 type StatusContext = ReadinessContext &
   PlacementContext &
-  Pick<CoreContext, 'uploads' | 'receiver' | 'served' | 'copies' | 'jobs' | 'orphanedUploads'>
+  Pick<CoreContext, 'uploads' | 'receiver' | 'served' | 'history' | 'copies' | 'jobs' | 'orphanedUploads'>
 
 interface ClusterSizes {
   /** The capacity of all shards. Copies do not count: each shard has the capacity of one node. */
@@ -56,6 +57,11 @@ export class ClusterStatus {
   /** The response to `GET /-/cluster`: the model, with what is known about the nodes and the queue. */
   describe() {
     return describeCluster(this.#context)
+  }
+
+  /** The last hour, up to this moment. */
+  history(): TrafficSample[] {
+    return this.#context.history.read()
   }
 
   /** The response to `GET /stats`. `startedAtMs` is on the clock of performance.now(). */

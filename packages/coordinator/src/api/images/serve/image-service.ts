@@ -1,6 +1,6 @@
 // Serves the images of one listener, within a memory limit for slow clients, and counts the responses.
 import { ResponseCounts, FairShares } from '@backpack/http-server'
-import { ClusterError } from '@backpack/protocol'
+import { ClusterError, codeOf } from '@backpack/protocol'
 import type { ServerResponse } from 'node:http'
 import { serveHttp } from '../../common/serve-http.js'
 import type { ApiRequest, ApiResponse } from '../../common/messages.js'
@@ -9,7 +9,8 @@ import type { ImageContext } from '../open-images.js'
 import { handleImageRequest, imageErrorResponse } from './handle-image-request.js'
 import type { ImageRequest } from './check-reader.js'
 import type { ImageMetrics } from './image-metrics.js'
-import type { Core } from '../../../core/index.js'
+import type { Header } from '../work/decode/source.js'
+import type { Core, Original } from '../../../core/index.js'
 
 /** The memory limit for variants that wait for slow clients. */
 const responseBytesMax = 256 * 1024 ** 2
@@ -25,6 +26,33 @@ export class ImageService {
     this.#images = images
     this.#core = core
     this.#memory = new FairShares({ max: responseBytesMax, spareRatio: core.limits.spareRatio })
+  }
+
+  /** The widths that the configuration allows. Undefined: any. */
+  get widths(): readonly number[] | undefined {
+    return this.#images.config.widths
+  }
+
+  /** Upright. Undefined if it is too large, not an image, or gone. Throws like VariantMaker.get(). */
+  async measure(original: Original): Promise<Pick<Header, 'width' | 'height'> | undefined> {
+    const {
+      config: { limits },
+      pool,
+    } = this.#images
+    const { sizeBytes, name } = original.photo
+    if (sizeBytes === 0 || sizeBytes > limits.originalBytesMax) return undefined
+    try {
+      return await pool.run({ isUrgent: true, photoId: `${original.shard.id} ${name}` }, async (worker) => {
+        const body = await original.open()
+        if (body === undefined) return undefined
+        const job = { original: await worker.read(body, sizeBytes), size: 'header', limits } as const
+        const { width, height } = (await worker.run(job)) as Header
+        return { width, height }
+      })
+    } catch (error) {
+      if (codeOf(error) === 'IMAGE_UNSUPPORTED' || codeOf(error) === 'IMAGE_TOO_LARGE') return undefined
+      throw error
+    }
   }
 
   /** Like respond(), through node:http. */

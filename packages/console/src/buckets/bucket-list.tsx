@@ -1,0 +1,98 @@
+import type { VNode } from 'preact'
+import { useState } from 'preact/hooks'
+import { FormDialog } from '../components/dialog.js'
+import { Field, textIn } from '../components/form.js'
+import { Empty, Failure, Heading, Icon } from '../components/layout.js'
+import { countOf, formatBytes, formatTime } from '../format.js'
+import { useLoad } from '../hooks.js'
+import { hrefOf, navigate } from '../route.js'
+import { getJson, send } from '../server/requests.js'
+import type { BucketView, Usage } from '../server/responses.js'
+import { percentEncode } from '../server/signing.js'
+import { useSession } from '../session.js'
+
+const usageEveryMs = 3_000
+
+const exposures = {
+  private: ['Private', 'good'],
+  'partly-public': ['Partly public', 'info'],
+  'public-read': ['Public', 'info'],
+  open: ['Open to everyone', 'warning'],
+} as const
+
+export function Exposure({ bucket }: { bucket: BucketView }): VNode {
+  const [label, kind] = exposures[bucket.exposure]
+  return <span class={`badge ${kind}`}>{label}</span>
+}
+
+export function BucketList(): VNode {
+  const { buckets, mayCreateBuckets, isProtected, refresh } = useSession()
+  const [isCreating, setCreating] = useState(false)
+  const usage = useLoad((signal) => getJson<Usage[]>('usage', { signal }), [], usageEveryMs)
+  const counts = new Map(usage.value?.map((each) => [each.bucket, each]))
+  async function create(form: FormData): Promise<void> {
+    const bucket = textIn(form, 'name')
+    await send('PUT', `/${percentEncode(bucket)}`)
+    await refresh()
+    navigate({ bucket })
+  }
+  return (
+    <>
+      <Heading title="Buckets">
+        {mayCreateBuckets && (
+          <button type="button" class="primary" onClick={() => setCreating(true)}>
+            Create bucket
+          </button>
+        )}
+      </Heading>
+      {usage.error !== undefined && <Failure message={usage.error} />}
+      {buckets.length === 0 && (
+        <Empty icon="bucket" title="No buckets">
+          {mayCreateBuckets
+            ? 'Create a bucket, then drop photos into it.'
+            : 'Sign in with a key that has access to a bucket.'}
+        </Empty>
+      )}
+      <ul class="cards">
+        {buckets.map((bucket) => (
+          <li key={bucket.name}>
+            <a class="card bucket" href={hrefOf({ bucket: bucket.name })}>
+              <div class="row">
+                <Icon name="bucket" />
+                <h2 class="grow">{bucket.name}</h2>
+                <Exposure bucket={bucket} />
+              </div>
+              <Size usage={counts.get(bucket.name)} />
+            </a>
+          </li>
+        ))}
+      </ul>
+      {isCreating && (
+        <FormDialog
+          title="Create bucket"
+          action="Create"
+          onClose={() => setCreating(false)}
+          onSubmit={create}
+        >
+          <Field
+            label="Name"
+            name="name"
+            hint="3 to 63 lower-case letters, digits, dots and hyphens"
+            pattern="[a-z0-9][a-z0-9.\-]{1,61}[a-z0-9]"
+            required
+          />
+          {isProtected && <p class="soft">The bucket is private until you change its settings.</p>}
+        </FormDialog>
+      )}
+    </>
+  )
+}
+
+function Size({ usage }: { usage: Usage | undefined }): VNode {
+  if (usage === undefined) return <p class="soft">Counting …</p>
+  return (
+    <p class="soft" title={`Counted on ${formatTime(usage.countedAtMs)}`}>
+      {countOf(usage.objects, 'object')} · {formatBytes(usage.bytes)}
+    </p>
+  )
+}

@@ -1,0 +1,50 @@
+import type { VNode } from 'preact'
+import { Choices, Form, textIn } from '../components/form.js'
+import { Failure } from '../components/layout.js'
+import { useLoad } from '../hooks.js'
+import { getJson, postJson } from '../server/requests.js'
+import type { BucketView, Key, Report } from '../server/responses.js'
+import { useSession } from '../session.js'
+
+/** The setting that gives existing keys access to a bucket. */
+export function BucketKeys({ bucket: { name } }: { bucket: BucketView }): VNode {
+  const { refresh } = useSession()
+  const keys = useLoad((signal) => getJson<Key[]>('keys', { signal }), [])
+  function grant(form: FormData): Promise<Report> {
+    const request = { accessKey: textIn(form, 'accessKey'), access: textIn(form, 'access') }
+    return postJson<Report>('grant', { bucket: name }, request).finally(keys.reload).finally(refresh)
+  }
+  function accessOf({ buckets }: Key): string {
+    const write = buckets.find((each) => each.name === name)?.write
+    return write === undefined ? 'no access' : write ? 'read and write' : 'read only'
+  }
+  return (
+    <section class="card" aria-label="Access of keys">
+      <h2>Access of keys</h2>
+      {keys.error !== undefined && <Failure message={keys.error} onRetry={keys.reload} />}
+      <Form action="Save" onSubmit={grant}>
+        <label class="field">
+          Key
+          <select name="accessKey" required>
+            <option value="">Select a key</option>
+            {keys.value?.map((key) => (
+              <option key={key.accessKey} value={key.accessKey}>
+                {key.accessKey} ({accessOf(key)})
+              </option>
+            ))}
+          </select>
+        </label>
+        <Choices
+          label="New access"
+          name="access"
+          chosen="read"
+          options={[
+            ['write', 'Read and write'],
+            ['read', 'Read only'],
+            ['none', 'None'],
+          ]}
+        />
+      </Form>
+    </section>
+  )
+}

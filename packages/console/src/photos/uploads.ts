@@ -1,0 +1,95 @@
+// The queue of uploads. It outlives the view in which they were added.
+import { notify } from '../components/notices.js'
+import { formatNumber, messageOf } from '../format.js'
+import { headObject } from '../server/objects.js'
+import { send } from '../server/requests.js'
+import { pathOf } from '../server/signing.js'
+import { announceChange } from './object-changes.js'
+
+export interface NewUpload {
+  readonly bucket: string
+  readonly key: string
+  readonly file: File
+}
+
+export interface Upload extends NewUpload {
+  state: 'waiting' | 'sending' | 'done' | 'exists' | 'failed'
+  sentBytes: number
+  mayReplace?: boolean
+  error?: string
+}
+
+export const uploadsMax = 10_000
+/** A browser opens six connections, and thumbnails need some. */
+const concurrency = 3
+const announceEveryMs = 3_000
+
+/** Dispatches `change`. */
+class Uploads extends EventTarget {
+  all: readonly Upload[] = []
+  #controller = new AbortController()
+  #announcedAtMs = 0
+
+  get isBusy(): boolean {
+    return this.all.some(({ state }) => state === 'waiting' || state === 'sending')
+  }
+
+  add(added: readonly NewUpload[]): void {
+    const kept = this.isBusy ? this.all : this.all.filter(({ state }) => state !== 'done')
+    if (kept.length + added.length > uploadsMax)
+      return notify(
+        `The console uploads at most ${formatNumber(uploadsMax)} files at a time. For more, use backpack-cluster import.`,
+        { isError: true },
+      )
+    this.all = [...kept, ...added.map((each): Upload => ({ ...each, state: 'waiting', sentBytes: 0 }))]
+    this.#advance()
+  }
+
+  /** Sends the uploads in this state again. Those that met an existing object replace it. */
+  retry(state: 'exists' | 'failed'): void {
+    for (const upload of this.all.filter((each) => each.state === state))
+      Object.assign(upload, { state: 'waiting', sentBytes: 0 }, state === 'exists' && { mayReplace: true })
+    this.#advance()
+  }
+
+  /** Also cancels those that are not done. */
+  clear(): void {
+    this.#controller.abort()
+    this.#controller = new AbortController()
+    this.all = []
+    this.#advance()
+  }
+
+  #advance(): void {
+    const free = concurrency - this.all.filter(({ state }) => state === 'sending').length
+    for (const upload of this.all.filter(({ state }) => state === 'waiting').slice(0, free))
+      void this.#send(upload)
+    onbeforeunload = this.isBusy ? (event) => event.preventDefault() : null
+    this.dispatchEvent(new Event('change'))
+  }
+
+  async #send(upload: Upload): Promise<void> {
+    const { bucket, key, file } = upload
+    const { signal } = this.#controller
+    const onProgress = (sentBytes: number) => {
+      upload.sentBytes = sentBytes
+      this.dispatchEvent(new Event('change'))
+    }
+    upload.state = 'sending'
+    try {
+      // If-None-Match would close the gap between these requests, but it fails while a store is unreachable.
+      const exists = upload.mayReplace !== true && (await headObject(bucket, key, signal)) !== undefined
+      if (!exists) await send('PUT', pathOf(bucket, key), { body: file, signal, onProgress })
+      upload.state = exists ? 'exists' : 'done'
+    } catch (error) {
+      upload.state = 'failed'
+      upload.error = messageOf(error)
+    }
+    this.#advance()
+    if (this.isBusy && Date.now() - this.#announcedAtMs < announceEveryMs) return
+    this.#announcedAtMs = Date.now()
+    announceChange()
+  }
+}
+
+export const uploads = new Uploads()

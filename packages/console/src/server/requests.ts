@@ -1,0 +1,126 @@
+// Sends signed requests. The secret key never leaves the browser, and is kept only until its tab is closed.
+import { type Credentials, presignedTarget, type Query, signedHeaders, targetOf } from './signing.js'
+
+export class RequestError extends Error {
+  /** 0 if there was no response. */
+  readonly status: number
+  readonly code: string
+
+  constructor(status: number, code: string, message: string) {
+    super(message)
+    this.status = status
+    this.code = code
+  }
+}
+
+export interface Sent {
+  readonly query?: Query
+  readonly body?: string | Blob
+  readonly signal?: AbortSignal | undefined
+  /** How long the request may make no progress. */
+  readonly timeoutMs?: number
+  readonly onProgress?: (sentBytes: number) => void
+}
+
+const storageKey = 'backpack-key'
+const defaultTimeoutMs = 60_000
+
+let credentials = JSON.parse(sessionStorage.getItem(storageKey) ?? 'null') as Credentials | null
+/** Signatures use the server's time, so that they work whatever the browser's clock says. */
+let clockOffsetMs = 0
+
+function serverTimeMs(): number {
+  return Date.now() + clockOffsetMs
+}
+
+/** Undefined if nobody is signed in. */
+export function signedInKey(): string | undefined {
+  return credentials?.accessKey
+}
+
+export function setCredentials(given: Credentials | null): void {
+  credentials = given
+  sessionStorage.setItem(storageKey, JSON.stringify(given))
+}
+
+/** For images and links, which cannot have headers. Without a key it has no signature. */
+export function linkTo(path: string, query: Query, seconds: number): string {
+  const request = { method: 'GET', host: location.host, path, query, nowMs: serverTimeMs() }
+  return (
+    location.origin +
+    (credentials === null ? targetOf(path, query) : presignedTarget(credentials, request, seconds))
+  )
+}
+
+/** Rejects with a RequestError unless the status is 2xx. */
+export async function send(method: string, path: string, sent: Sent = {}): Promise<XMLHttpRequest> {
+  let response = await exchange(method, path, sent)
+  if (response.status === 403 && errorOf(response).code === 'RequestTimeTooSkewed') {
+    clockOffsetMs = Date.parse(response.getResponseHeader('date') ?? '') - Date.now() || 0
+    response = await exchange(method, path, sent)
+  }
+  if (response.status < 200 || response.status > 299) throw errorOf(response)
+  return response
+}
+
+/** `route` is below the path of the page, which a proxy may have changed. */
+export async function getJson<Result>(route: string, sent: Sent = {}): Promise<Result> {
+  return JSON.parse((await send('GET', `${location.pathname}/${route}`, sent)).responseText) as Result
+}
+
+export async function postJson<Result>(
+  route: string,
+  query: Query,
+  value: object,
+  timeoutMs = defaultTimeoutMs,
+): Promise<Result> {
+  const response = await send('POST', `${location.pathname}/${route}`, {
+    query,
+    body: JSON.stringify(value),
+    timeoutMs,
+  })
+  return JSON.parse(response.responseText) as Result
+}
+
+/** Only XMLHttpRequest reports the progress of an upload. */
+function exchange(method: string, path: string, sent: Sent): Promise<XMLHttpRequest> {
+  const { query = {}, body = '', signal, timeoutMs = defaultTimeoutMs, onProgress } = sent
+  const request = new XMLHttpRequest()
+  request.open(method, location.origin + targetOf(path, query))
+  request.setRequestHeader('cache-control', 'no-cache')
+  if (credentials !== null) {
+    const signed = { method, host: location.host, path, query, nowMs: serverTimeMs() }
+    const headers = signedHeaders(credentials, signed, typeof body === 'string' ? body : undefined)
+    for (const [name, value] of Object.entries(headers)) request.setRequestHeader(name, value)
+  }
+  return new Promise((resolve) => {
+    const abort = () => request.abort()
+    let timer = setTimeout(abort, timeoutMs)
+    request.upload.onprogress = ({ loaded }) => {
+      clearTimeout(timer)
+      timer = setTimeout(abort, timeoutMs)
+      onProgress?.(loaded)
+    }
+    request.onloadend = () => {
+      clearTimeout(timer)
+      signal?.removeEventListener('abort', abort)
+      resolve(request)
+    }
+    signal?.addEventListener('abort', abort)
+    request.send(body === '' ? null : body)
+    if (signal?.aborted === true) abort()
+  })
+}
+
+/** S3 reports errors as XML, and the other routes as JSON. A response to HEAD has neither. */
+function errorOf(response: XMLHttpRequest): RequestError {
+  const { status, responseText } = response
+  if (status === 0) return new RequestError(0, '', 'The server is unreachable')
+  const type = responseText === '' ? '' : response.getResponseHeader('content-type')
+  const xml = type?.includes('xml') === true ? response.responseXML : null
+  const { code, error } =
+    type?.includes('json') === true
+      ? (JSON.parse(responseText) as { code?: string; error?: string })
+      : { code: xml?.querySelector('Code')?.textContent, error: xml?.querySelector('Message')?.textContent }
+  return new RequestError(status, code ?? '', error ?? `The server responded with status ${status}`)
+}

@@ -1,0 +1,133 @@
+// The buckets that a key can see, their sizes, and changes of their settings.
+import {
+  type AnonymousAccess,
+  anonymousAccessOf,
+  type BucketSettings,
+  changeAnonymousAccess,
+  growBucket,
+  matchesPattern,
+  type NamedBucket,
+  setBucketSettings,
+} from '@backpack/cluster-model'
+import { parseArguments } from '@backpack/command-line'
+import type { BucketView, Report, Session, Usage } from '@backpack/console'
+import * as z from 'zod'
+import { exposureOf } from '../admin/describe-access.js'
+import { acceptSchema, acceptSettings } from '../admin/settings/accepted-images.js'
+import { corsSchema, corsSettings } from '../admin/settings/cors-origins.js'
+import { variantsSchema, variantsSettings, variantsWarnings } from '../admin/settings/public-variants.js'
+import { creatorOf, isProtected } from '../api/auth/bucket-rights.js'
+import { ApiError } from '../api/common/api-error.js'
+import {
+  allowedBucket,
+  type ConsoleCall,
+  hasKeys,
+  hasRight,
+  mayManageKeys,
+  maySeeHealth,
+  requireAdmin,
+} from './call.js'
+import { confirmed } from './confirmed.js'
+
+const pattern = z
+  .string()
+  .regex(/^[^*?]*\*?$/, 'each must be a key, or a prefix with a final *, such as public/*')
+  .min(1)
+
+export async function describeSession(call: ConsoleCall): Promise<Session> {
+  const snapshot = call.core.snapshot()
+  const buckets = visibleBuckets(call).map((bucket) => viewOf(call, bucket))
+  return {
+    isProtected: isProtected(snapshot),
+    hasKeys: hasKeys(snapshot),
+    mayCreateBuckets: creatorOf(snapshot, call.signature) !== undefined,
+    mayManageKeys: mayManageKeys(call),
+    maySeeHealth: maySeeHealth(call),
+    imageWidths: buckets.length === 0 ? undefined : (await call.images()).widths,
+    buckets,
+  }
+}
+
+export async function describeUsage(call: ConsoleCall): Promise<Usage[]> {
+  const buckets = visibleBuckets(call)
+  // A stranger must not make the server count.
+  const counts = buckets.length === 0 ? undefined : await call.core.usage()
+  return buckets.flatMap(({ name }) => {
+    const usage = counts?.get(name)
+    return usage === undefined ? [] : { bucket: name, ...usage }
+  })
+}
+
+/** Those of ListBuckets. */
+function visibleBuckets(call: ConsoleCall): NamedBucket[] {
+  return [...call.core.snapshot().buckets.values()]
+    .filter(({ name }) => hasRight(call, 'list', name) || hasRight(call, 'manage', name))
+    .sort((one, other) => (one.name < other.name ? -1 : 1))
+}
+
+function viewOf(call: ConsoleCall, bucket: NamedBucket): BucketView {
+  const { name, access, publicVariants, acceptedImages, cors, etags = 'opaque' } = bucket
+  const used = bucket.shards.map(({ id }) => id)
+  const unused = [...call.core.snapshot().shards.keys()].filter((id) => !used.includes(id))
+  return {
+    name,
+    exposure: exposureOf(bucket),
+    isOpen: access === 'open',
+    mayList: hasRight(call, 'list', name),
+    mayWrite: hasRight(call, 'write', name),
+    mayManage: hasRight(call, 'manage', name),
+    publicObjects: anonymousAccessOf(bucket).objects,
+    publicVariants,
+    acceptedImages,
+    origins: [...new Set(cors.flatMap((rule) => rule.origins))],
+    etags,
+    shards: maySeeHealth(call) ? { used, unused } : undefined,
+  }
+}
+
+/** The parameter `name` is that of the `bucket` command that makes the same change. */
+export async function changeSetting(call: ConsoleCall): Promise<Report> {
+  const { core, body } = call
+  const { name } = allowedBucket(call, 'manage')
+  const request = async () => ({ name, storeFeatures: await core.replicas.features(), leavesReserve: true })
+  const set = async (settings: Partial<BucketSettings>) =>
+    confirmed(core, setBucketSettings(core.tree, { ...(await request()), settings }))
+  switch (call.query.get('name')) {
+    case 'allow': {
+      const { objects } = parseArguments(z.strictObject({ objects: z.array(pattern) }), body)
+      const change = (present: AnonymousAccess) => withPublicObjects(present, objects)
+      return confirmed(core, changeAnonymousAccess(core.tree, { ...(await request()), change }))
+    }
+    case 'variants': {
+      const args = parseArguments(variantsSchema.strict(), body)
+      const settings = variantsSettings(args)
+      const more = await variantsWarnings(core.snapshot(), name, args)
+      const { done, warnings } = await set(settings)
+      return { done, warnings: [...warnings, ...more] }
+    }
+    case 'accept':
+      return set(acceptSettings(parseArguments(acceptSchema.strict(), body)))
+    case 'cors':
+      return set(corsSettings(parseArguments(corsSchema.strict(), body)))
+    case 'etags': {
+      const { form } = parseArguments(z.strictObject({ form: z.enum(['md5', 'opaque']) }), body)
+      return set({ etags: form === 'md5' ? form : undefined })
+    }
+    case 'grow': {
+      requireAdmin(maySeeHealth(call))
+      const { shards } = parseArguments(
+        z.strictObject({ shards: z.array(z.string()).min(1, 'select at least one') }),
+        body,
+      )
+      return confirmed(core, growBucket(core.tree, { name, shardIds: shards }))
+    }
+    default:
+      throw new ApiError('InvalidArgument', 'There is no such setting')
+  }
+}
+
+/** Anonymous writes end, and so do public listings of anything that is no longer public. */
+function withPublicObjects(present: AnonymousAccess, objects: readonly string[]): AnonymousAccess {
+  const listings = present.writes ? [] : present.listings.filter((each) => matchesPattern(objects, each))
+  return { objects, listings, location: present.location && objects.length > 0, writes: false }
+}

@@ -1,0 +1,106 @@
+// Serves the console and the routes below /-/ui/, for what S3 has no operation. The console signs these requests like its S3
+// requests. There is no cookie and no session on the server, so a browser adds no credentials to the requests of other pages.
+import { CliError } from '@backpack/command-line'
+import { uncached } from '@backpack/protocol'
+import { logFailure, parseJson } from '@backpack/system'
+import { hash } from 'node:crypto'
+import { requireWaiting } from '../core/index.js'
+import { denialOf, verifiedAnywhere } from '../api/auth/bucket-rights.js'
+import { refuseForeignPage } from '../api/auth/cors.js'
+import { readClaim, SignatureV4 } from '../api/auth/sigv4.js'
+import type { ConsoleContext } from '../api/combined/start-combined.js'
+import { ApiError, apiStatuses, asApiError } from '../api/common/api-error.js'
+import type { ApiRequest, ApiResponse } from '../api/common/messages.js'
+import { invalidUri, parseTarget } from '../api/common/target.js'
+import { consolePage, describeHealth } from '../api/status/console-page.js'
+import { changeSetting, describeSession, describeUsage } from './buckets.js'
+import { type ConsoleCall, maySeeHealth, requireAdmin } from './call.js'
+import { addKey, grantAccess, listKeys, removeKey } from './keys.js'
+import { findCopies, measureImage, restoreObject } from './objects.js'
+
+const bodyBytesMax = 64 * 1024
+
+const routes = new Map<string, (call: ConsoleCall) => unknown>([
+  ['GET session', describeSession],
+  ['GET usage', describeUsage],
+  ['POST setting', changeSetting],
+  ['GET keys', listKeys],
+  ['POST keys', addKey],
+  ['POST revoke', removeKey],
+  ['POST grant', grantAccess],
+  ['GET dimensions', measureImage],
+  ['GET copies', findCopies],
+  ['POST undelete', restoreObject],
+  [
+    'GET health',
+    (call) => {
+      requireAdmin(maySeeHealth(call))
+      return describeHealth(call.core)
+    },
+  ],
+])
+
+/** Never rejects. */
+export async function handleConsoleRequest(
+  context: ConsoleContext,
+  request: ApiRequest,
+): Promise<ApiResponse> {
+  const { method } = request
+  const { status, headers, body } = await respond(context, request).catch((thrown: unknown) => {
+    const { apiCode, message } =
+      thrown instanceof CliError ? new ApiError('InvalidArgument', thrown.message) : asApiError(thrown)
+    if (apiStatuses[apiCode] >= 500)
+      logFailure(context.core.log, thrown, { method, target: request.target.split('?')[0] }, 'request failed')
+    return jsonResponse(apiStatuses[apiCode], { error: message, code: apiCode })
+  })
+  headers['Content-Length'] = String(Buffer.isBuffer(body) ? body.length : 0)
+  return { status, headers, body: method === 'HEAD' ? undefined : body }
+}
+
+async function respond(context: ConsoleContext, request: ApiRequest): Promise<ApiResponse> {
+  const { method, headers } = request
+  const target = parseTarget(request.target)
+  if (target.path === '/-/ui' && (method === 'GET' || method === 'HEAD'))
+    return consolePage('all', headers.get('accept-encoding'))
+  if (target.path === '/-/ui/' && method === 'GET') return { status: 302, headers: { Location: '../ui' } }
+  const route = routes.get(`${method} ${target.path.slice('/-/ui/'.length)}`)
+  if (route === undefined) throw new ApiError('MethodNotAllowed', 'The console has no such route')
+  if (target.isQueryMalformed) throw invalidUri()
+  refuseForeignPage([], request)
+  const claim = readClaim(headers, target, Date.now())
+  if (claim?.isLink === true) throw new ApiError('AccessDenied', 'The console accepts no presigned links')
+  const body = method === 'POST' ? await readBody(request, claim?.payloadHash) : undefined
+  if (method === 'POST') await requireWaiting(request.requester)
+  const signature = claim && new SignatureV4(claim, request, target)
+  const snapshot = context.core.snapshot()
+  if (signature !== undefined && verifiedAnywhere(snapshot, signature) === undefined)
+    throw denialOf(snapshot, signature)
+  return jsonResponse(200, await route({ ...context, request, signature, query: target.query, body }))
+}
+
+/** `signedHash` is undefined for an anonymous request. */
+async function readBody({ headers, body }: ApiRequest, signedHash: string | undefined): Promise<unknown> {
+  if (!(Number(headers.get('content-length')) <= bodyBytesMax))
+    throw new ApiError(
+      'MaxMessageLengthExceeded',
+      `The body needs a Content-Length of at most ${bodyBytesMax}`,
+    )
+  const parts: Buffer[] = []
+  for await (const part of body.parts()) parts.push(Buffer.from(part))
+  const bytes = Buffer.concat(parts)
+  if (signedHash !== undefined && signedHash !== hash('sha256', bytes))
+    throw new ApiError('XAmzContentSHA256Mismatch', 'The signature must cover the SHA-256 of the body')
+  const value = parseJson(bytes.toString())
+  if (typeof value !== 'object' || value === null)
+    throw new ApiError('InvalidArgument', 'The body must be a JSON object')
+  return value
+}
+
+function jsonResponse(status: number, value: unknown): ApiResponse {
+  const headers = {
+    'Content-Type': 'application/json; charset=utf-8',
+    'Cache-Control': uncached,
+    'X-Content-Type-Options': 'nosniff',
+  }
+  return { status, headers, body: Buffer.from(JSON.stringify(value ?? null)) }
+}

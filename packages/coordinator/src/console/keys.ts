@@ -1,0 +1,80 @@
+// Lists, creates and revokes keys. A key can pass on only the access that it has itself, so no admin gains access to objects here.
+import { aclFlags, allowUser, createKey, denyUser, generateToken, revokeKey } from '@backpack/cluster-model'
+import { parseArguments } from '@backpack/command-line'
+import type { CreatedKey, Key, Report } from '@backpack/console'
+import * as z from 'zod'
+import { keysOf } from '../admin/describe-access.js'
+import { describeKeys } from '../admin/describe-keys.js'
+import { ApiError } from '../api/common/api-error.js'
+import { allowedBucket, type ConsoleCall, hasKeys, hasRight, mayManageKeys, requireAdmin } from './call.js'
+import { confirmed } from './confirmed.js'
+
+const keySchema = z.strictObject({ accessKey: z.string() })
+const createSchema = keySchema.extend({
+  buckets: z.array(z.string()),
+  readOnly: z.boolean(),
+  admin: z.boolean(),
+})
+const grantSchema = keySchema.extend({ access: z.enum(['none', 'read', 'write']) })
+
+export function listKeys(call: ConsoleCall): Key[] {
+  requireAdmin(mayManageKeys(call))
+  return describeKeys(call.core.snapshot())
+}
+
+export async function addKey(call: ConsoleCall): Promise<CreatedKey> {
+  const { core } = call
+  requireAdmin(mayManageKeys(call))
+  const request = parseArguments(createSchema, call.body)
+  if (!request.admin && !hasKeys(core.snapshot()))
+    throw new ApiError(
+      'InvalidArgument',
+      'The first key must be an admin key, or nobody could create the next one here',
+    )
+  for (const name of request.buckets) requireOwnAccess(call, name, request.readOnly ? 'read' : 'write')
+  const secretKey = generateToken()
+  const report = await confirmed(core, createKey(core.tree, { ...request, secretKey }))
+  return { ...report, accessKey: request.accessKey, secretKey: secretKey.reveal() }
+}
+
+export function removeKey(call: ConsoleCall): Promise<Report> {
+  requireAdmin(mayManageKeys(call))
+  const { accessKey } = parseArguments(keySchema, call.body)
+  // This keeps at least one admin key.
+  if (accessKey === call.signature?.claim.user)
+    throw new ApiError('InvalidArgument', 'A key cannot revoke itself: sign in with another admin key')
+  return confirmed(call.core, revokeKey(call.core.tree, { accessKey }))
+}
+
+/** Sets what an existing key may do in a bucket. */
+export function grantAccess(call: ConsoleCall): Promise<Report> {
+  const { core } = call
+  requireAdmin(mayManageKeys(call))
+  const { name } = allowedBucket(call, 'manage')
+  const { accessKey: user, access } = parseArguments(grantSchema, call.body)
+  if (access === 'none') return confirmed(core, denyUser(core.tree, { name, user }))
+  requireOwnAccess(call, name, access)
+  const { adminAccess, buckets, shards } = core.snapshot()
+  const lists = [adminAccess, ...[...buckets.values(), ...shards.values()].map((each) => each.access)]
+  const tokens = lists.flatMap(keysOf).flatMap((entry) => (entry.user === user ? entry.token : []))
+  const [token] = tokens
+  if (token === undefined) throw new ApiError('InvalidArgument', `There is no key ${JSON.stringify(user)}`)
+  if (tokens.some((other) => other.reveal() !== token.reveal()))
+    throw new ApiError(
+      'InvalidArgument',
+      `Key ${user} has several secrets: use "backpack-cluster bucket allow"`,
+    )
+  return confirmed(
+    core,
+    allowUser(core.tree, { name, user, token, flags: access === 'write' ? aclFlags.write : 0 }),
+  )
+}
+
+function requireOwnAccess(call: ConsoleCall, name: string, access: 'read' | 'write'): void {
+  allowedBucket(call, 'manage', name)
+  if (hasRight(call, access === 'read' ? 'list' : 'write', name)) return
+  throw new ApiError(
+    'AccessDenied',
+    `Your key cannot ${access} bucket ${name}, so it cannot let another key do that: use backpack-cluster`,
+  )
+}
