@@ -178,9 +178,6 @@ importers:
 
   packages/console:
     devDependencies:
-      '@backpack/test-cluster':
-        specifier: workspace:*
-        version: link:../../test-cluster
       '@noble/hashes':
         specifier: ^2.5.1
         version: 2.5.1

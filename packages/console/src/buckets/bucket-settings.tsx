@@ -124,7 +124,7 @@ interface SettingProps extends Props {
 function Setting({ bucket, name, title, read, children }: SettingProps): VNode {
   const { refresh } = useSession()
   const save = (form: FormData) =>
-    postJson<Report>('setting', { bucket: bucket.name, name }, read(form)).finally(refresh)
+    postJson<Report>('setting', { bucket: bucket.name, name }, read(form)).finally(() => void refresh())
   return (
     <section class="card" aria-label={title}>
       <h2>{title}</h2>

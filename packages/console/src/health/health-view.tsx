@@ -135,7 +135,7 @@ function Traffic({
         title="Disk use"
         points={history.map(({ atMs, usedBytes }) => [atMs, usedBytes])}
         format={formatBytes}
-        note={`Of ${formatBytes(capacityBytes)}, for each copy`}
+        note={`Of ${formatBytes(capacityBytes)}, not counting replicas`}
       />
       <li class="card">
         <h3>Copies in the queue</h3>

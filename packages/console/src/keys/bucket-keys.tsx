@@ -12,7 +12,9 @@ export function BucketKeys({ bucket: { name } }: { bucket: BucketView }): VNode 
   const keys = useLoad((signal) => getJson<Key[]>('keys', { signal }), [])
   function grant(form: FormData): Promise<Report> {
     const request = { accessKey: textIn(form, 'accessKey'), access: textIn(form, 'access') }
-    return postJson<Report>('grant', { bucket: name }, request).finally(keys.reload).finally(refresh)
+    return postJson<Report>('grant', { bucket: name }, request)
+      .finally(keys.reload)
+      .finally(() => void refresh())
   }
   function accessOf({ buckets }: Key): string {
     const write = buckets.find((each) => each.name === name)?.write

@@ -87,7 +87,8 @@ function exchange(method: string, path: string, sent: Sent): Promise<XMLHttpRequ
   const { query = {}, body = '', signal, timeoutMs = defaultTimeoutMs, onProgress } = sent
   const request = new XMLHttpRequest()
   request.open(method, location.origin + targetOf(path, query))
-  request.setRequestHeader('cache-control', 'no-cache')
+  // An upload would store this header with its object.
+  if (method === 'GET' || method === 'HEAD') request.setRequestHeader('cache-control', 'no-cache')
   if (credentials !== null) {
     const signed = { method, host: location.host, path, query, nowMs: serverTimeMs() }
     const headers = signedHeaders(credentials, signed, typeof body === 'string' ? body : undefined)

@@ -1,12 +1,12 @@
 // Serves the console and the routes below /-/ui/, for what S3 has no operation. The console signs these requests like its S3
 // requests. There is no cookie and no session on the server, so a browser adds no credentials to the requests of other pages.
+// The listener refuses their writes, which protects a server without keys.
 import { CliError } from '@backpack/command-line'
 import { uncached } from '@backpack/protocol'
 import { logFailure, parseJson } from '@backpack/system'
 import { hash } from 'node:crypto'
 import { requireWaiting } from '../core/index.js'
 import { denialOf, verifiedAnywhere } from '../api/auth/bucket-rights.js'
-import { refuseForeignPage } from '../api/auth/cors.js'
 import { readClaim, SignatureV4 } from '../api/auth/sigv4.js'
 import type { ConsoleContext } from '../api/combined/start-combined.js'
 import { ApiError, apiStatuses, asApiError } from '../api/common/api-error.js'
@@ -66,7 +66,6 @@ async function respond(context: ConsoleContext, request: ApiRequest): Promise<Ap
   const route = routes.get(`${method} ${target.path.slice('/-/ui/'.length)}`)
   if (route === undefined) throw new ApiError('MethodNotAllowed', 'The console has no such route')
   if (target.isQueryMalformed) throw invalidUri()
-  refuseForeignPage([], request)
   const claim = readClaim(headers, target, Date.now())
   if (claim?.isLink === true) throw new ApiError('AccessDenied', 'The console accepts no presigned links')
   const body = method === 'POST' ? await readBody(request, claim?.payloadHash) : undefined

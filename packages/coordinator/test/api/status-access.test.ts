@@ -46,9 +46,11 @@ function basic(user: string, password = tokenOf(user), headers = {}): Sent {
 
 describe('a server that requires keys', () => {
   const shared = sharedFixture(() => serverWith('required keys'))
-  const status = ['GET /-/metrics', 'GET /-/ui', 'GET /-/cluster']
+  const status = ['GET /-/metrics', 'GET /-/cluster']
   const administration = [
     ...status,
+    'GET /-/ui',
+    'GET /-/ui/health',
     'GET /stats',
     'GET /-/explain?size=1',
     'GET /-/queue/parked',

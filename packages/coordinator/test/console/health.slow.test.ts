@@ -6,8 +6,7 @@ import { send } from '@backpack/test-cluster/http-request'
 import { type SmallCluster, smallCluster } from '@backpack/test-cluster/small-cluster'
 import { expect, onTestFinished, test } from 'vitest'
 import { smallS3 } from '../s3/small-s3.js'
-
-type Page = Awaited<ReturnType<Awaited<ReturnType<typeof openBrowser>>['newPage']>>
+import { checkPage, type Page } from './console-page.js'
 
 const often = { sizesEveryMs: 20 }
 
@@ -15,6 +14,7 @@ const often = { sizesEveryMs: 20 }
 async function openPage({ url }: SmallCluster): Promise<[Page, string[]]> {
   const browser = await openBrowser()
   const page = await browser.newPage()
+  page.setDefaultTimeout(120_000)
   const complaints: string[] = []
   page.on('console', (message) => complaints.push(message.text()))
   page.on('pageerror', (error) => complaints.push(error.message))
@@ -35,9 +35,14 @@ test('the page lists problems, and reports an unreachable coordinator', async ()
   await page.getByRole('status').filter({ hasText: '2 problems, 1 photo with too few copies' }).waitFor()
   await page.getByRole('list', { name: 'Nodes of shard 1' }).getByText('Node 12: down').waitFor()
   await page.getByRole('row', { name: /^node-statistics ok \d+ s ago/ }).waitFor()
+  await page
+    .getByRole('listitem')
+    .filter({ hasText: 'Uploads' })
+    .getByText(/^Peak .*\/s in the last/)
+    .waitFor()
   for (const width of [390, 1_280]) {
     await page.setViewportSize({ width, height: 800 })
-    expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(width)
+    await checkPage(page)
   }
   expect(complaints).toEqual([])
   await cluster.drain()
@@ -57,18 +62,17 @@ test('names and addresses from the cluster are rendered as text', async () => {
   const [page] = await openPage(cluster)
   await page.getByRole('cell', { name: hostile }).first().waitFor()
   expect(await page.locator('img').count()).toBe(0)
-  expect(await page.title()).toBe('Backpack cluster')
+  await expect.poll(() => page.title()).toMatch(/Health · Backpack$/)
 })
 
-test('on the combined port, the page works with a password, and an uploaded page cannot use it', async () => {
+test('on the combined port, an uploaded page cannot use a cached password', async () => {
   const { tree, s3, ask, coordinator } = await smallS3({ combined: true, buckets: { open: {} } })
   await createKey(tree, { accessKey: 'root', secretKey: new Secret('a-password'), buckets: [], admin: true })
   await expect.poll(() => coordinator.snapshot.adminAccess).not.toBe('open')
   const body = `<p>uploaded</p><script>fetch('/-/cluster'); document.title = 'ran'</script><iframe src="/-/cluster"></iframe>`
   await ask('PUT /open/page', { user: undefined, body, headers: { 'content-type': 'text/html' } })
   const page = await (await openBrowser()).newPage()
-  await page.goto(`http://root:a-password@127.0.0.1:${s3.port}/-/ui`)
-  await page.getByRole('list', { name: 'Nodes of shard 1' }).waitFor()
+  await page.goto(`http://root:a-password@127.0.0.1:${s3.port}/-/cluster`)
   expect((await page.goto(`${s3.url}-/metrics`))?.status()).toBe(200)
   const received: string[] = []
   page.on('response', (response) => received.push(response.url()))

@@ -1,0 +1,154 @@
+// Who may use each route of the console.
+import { aclFlags, allowUser, createKey } from '@backpack/cluster-model'
+import type { Session } from '@backpack/console'
+import { Secret } from '@backpack/protocol'
+import { until } from '@backpack/test-cluster/until'
+import { gunzipSync } from 'node:zlib'
+import { describe, expect, test } from 'vitest'
+import { sharedFixture } from '../helpers/shared-fixture.js'
+import { tokenOf } from '../s3/signing.js'
+import { anonymous, replacing, type Sent, smallS3 } from '../s3/small-s3.js'
+
+const json = (value: object) => ({ body: JSON.stringify(value) })
+const newKey = (accessKey: string, more = {}) =>
+  json({ accessKey, buckets: [], readOnly: false, admin: false, ...more })
+
+/** wendy writes `photos` and rita reads it. root is an admin without access to it. Anybody reads `site` by name. */
+async function protectedServer() {
+  const buckets = { photos: { wendy: 2, rita: 0 }, site: { wendy: 2, '*': aclFlags.unsigned }, open: {} }
+  const cluster = await smallS3({ combined: true, buckets })
+  const { tree, coordinator, ask } = cluster
+  await createKey(tree, {
+    accessKey: 'root',
+    secretKey: new Secret(tokenOf('root')),
+    buckets: [],
+    admin: true,
+  })
+  await until(() => coordinator.snapshot.adminAccess !== 'open', 'the key is known')
+  for (const bucket of Object.keys(buckets)) await ask(`PUT /${bucket}/empty`)
+  return cluster
+}
+
+describe('on a server with an admin key', () => {
+  const shared = sharedFixture(protectedServer)
+  const senders: Sent[] = [
+    anonymous,
+    { user: 'rita' },
+    { user: 'wendy' },
+    { user: 'root' },
+    { user: 'root', token: 'wrong' },
+    { user: 'root', expiresIn: 60 },
+  ]
+
+  // A POST has a body that is refused once access is granted: with 400, or 409 because the object exists.
+  test.each([
+    ['GET session', '200 200 200 200 403 403'],
+    ['GET health', '403 403 403 200 403 403'],
+    ['GET keys', '403 403 403 200 403 403'],
+    ['POST keys', '403 403 403 400 403 403'],
+    ['POST revoke', '403 403 403 400 403 403'],
+    ['POST grant?bucket=photos', '403 403 403 400 403 403'],
+    ['POST setting?bucket=photos&name=etags', '403 403 403 400 403 403'],
+    ['GET dimensions?bucket=photos&key=empty', '403 200 200 403 403 403'],
+    ['GET dimensions?bucket=site&key=empty', '403 403 200 403 403 403'],
+    ['GET copies?bucket=photos&key=empty', '403 403 403 403 403 403'],
+    ['GET copies?bucket=open&key=empty', '403 403 403 200 403 403'],
+    ['POST undelete?bucket=photos&key=empty', '403 403 409 403 403 403'],
+  ])('%s', async (route, expected) => {
+    const { outcome } = await shared()
+    const body = route.startsWith('POST') ? json({}) : {}
+    const outcomes = senders.map((sent) => outcome(route.replace(' ', ' /-/ui/'), { ...sent, ...body }))
+    expect((await Promise.all(outcomes)).join(' ')).toBe(expected)
+  })
+
+  test('a session names the buckets of ListBuckets, and no secret', async () => {
+    const { ask } = await shared()
+    for (const sent of senders.slice(0, 4)) {
+      const { text } = await ask('GET /-/ui/session', sent)
+      const { buckets } = JSON.parse(text) as Session
+      expect(buckets.map(({ name }) => name)).toEqual((await ask('GET /', sent)).all('Name'))
+      expect(buckets.some(({ shards }) => shards !== undefined)).toBe(sent.user === 'root')
+      expect(text).not.toMatch(/the token|wendy/)
+    }
+    expect((await ask('GET /-/ui/keys', { user: 'root' })).text).not.toContain('the token')
+  })
+
+  test('a bucket without keys is out of reach under a foreign host name', async () => {
+    const { ask, outcome } = await shared()
+    const sent = { ...anonymous, headers: { host: 'photos.example' } }
+    expect(JSON.parse((await ask('GET /-/ui/session', sent)).text)).toMatchObject({ buckets: [] })
+    expect((await ask('GET /-/ui/usage', sent)).text).toBe('[]')
+    expect(await outcome('POST /-/ui/undelete?bucket=open&key=empty', { ...sent, ...json({}) })).toBe('403')
+  })
+
+  test('a signature covers the body, which is bounded', async () => {
+    const { outcome, coordinator } = await shared()
+    const line = 'POST /-/ui/setting?bucket=photos&name=allow'
+    const sent = { user: 'root', ...json({ objects: ['a*'] }) }
+    expect(await outcome(line, { ...sent, tamper: replacing('"a*"', ' "*"') })).toBe('400')
+    expect(await outcome(line, { ...sent, headers: { 'x-amz-content-sha256': 'UNSIGNED-PAYLOAD' } })).toBe(
+      '400',
+    )
+    expect(await outcome(line, { ...sent, body: sent.body.padEnd(70_000) })).toBe('400')
+    expect(await outcome(line, { ...sent, headers: { 'sec-fetch-site': 'same-site' } })).toBe(
+      '403 BadRequest',
+    )
+    expect(coordinator.snapshot.buckets.get('photos')?.publicAccess).toBeUndefined()
+  })
+
+  test('the page needs no key, and has at most 100 KB', async () => {
+    const { body, headers } = await (await shared()).ask('GET /-/ui', {
+      ...anonymous,
+      headers: { 'accept-encoding': 'gzip, br' },
+    })
+    expect(body.length).toBeLessThan(100_000)
+    expect(gunzipSync(body).toString()).toContain('<body data-views="all">')
+    expect(headers['content-security-policy']).toMatch(/script-src 'sha256-[^' ]+';/)
+  })
+})
+
+test('an admin passes on only the access that it has, and cannot revoke itself', async () => {
+  const { outcome, tree, coordinator } = await protectedServer()
+  const user = 'root'
+  const create = (name: string, readOnly: boolean) =>
+    outcome('POST /-/ui/keys', { user, ...newKey(name, { buckets: ['photos'], readOnly }) })
+  const grant = (access: string) =>
+    outcome('POST /-/ui/grant?bucket=photos', { user, ...json({ accessKey: user, access }) })
+  expect([await create('a', true), await grant('read')]).toEqual(['403', '403'])
+  await allowUser(tree, { name: 'photos', user, token: new Secret(tokenOf(user)), flags: 0 })
+  await until(async () => (await outcome('GET /photos/empty', { user })) === '200', 'root can read')
+  expect([await create('a', false), await grant('write'), await create('a', true)]).toEqual([
+    '403',
+    '403',
+    '200',
+  ])
+  expect(await outcome('POST /-/ui/revoke', { user, ...json({ accessKey: user }) })).toBe('400')
+  expect(coordinator.snapshot.adminAccess).toMatchObject({ users: new Map([[user, expect.anything()]]) })
+})
+
+test('without an admin key, only a server without any key lets a stranger create one, and that must be an admin key', async () => {
+  const keyed = await smallS3({ combined: true })
+  for (const sent of [anonymous, { user: 'wendy' }])
+    expect(await keyed.outcome('POST /-/ui/keys', { ...sent, ...newKey('a', { admin: true }) })).toBe('403')
+  const { outcome } = await smallS3({ combined: true, buckets: { open: {} } })
+  const create = (more: object, headers = {}) =>
+    outcome('POST /-/ui/keys', { ...anonymous, ...newKey('a', more), headers })
+  expect(await create({ admin: true }, { host: 'photos.example' })).toBe('403')
+  expect([
+    await create({ buckets: ['open'] }),
+    await create({ admin: true }),
+    await create({ admin: true }),
+  ]).toEqual(['400', '200', '403'])
+})
+
+test('making a bucket private also ends its public listing', async () => {
+  const { outcome } = await smallS3({ combined: true, lists: true })
+  await outcome('PUT /photos?acl', { headers: { 'x-amz-acl': 'public-read' } })
+  expect(await outcome('GET /photos', anonymous)).toBe('200')
+  expect(await outcome('POST /-/ui/setting?bucket=photos&name=allow', json({ objects: ['public/*'] }))).toBe(
+    '200',
+  )
+  expect([await outcome('GET /photos', anonymous), await outcome('GET /photos/public/a', anonymous)]).toEqual(
+    ['403', '404 NoSuchKey'].map((each) => expect.stringContaining(each) as string),
+  )
+})

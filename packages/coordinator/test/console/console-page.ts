@@ -1,0 +1,85 @@
+// The console of a one-process server in Chromium.
+import { openBrowser } from '@backpack/test-cluster/browser'
+import { requestOnce } from '@backpack/test-cluster/raw-http'
+import axe from 'axe-core'
+import sharp from 'sharp'
+import { expect, onTestFinished } from 'vitest'
+import { type BackpackOptions, startBackpack } from '../../src/server.js'
+import { bytesOf, prepare, type RequestToSign, tokenOf } from '../s3/signing.js'
+
+export type Page = Awaited<ReturnType<Awaited<ReturnType<typeof openBrowser>>['newPage']>>
+
+export const admin = { accessKey: 'root', secretKey: tokenOf('root') }
+
+/** A `host` resolves to the server, and is not a secure context. */
+export async function openConsole(options: BackpackOptions = {}, host = '127.0.0.1') {
+  const server = await startBackpack(options)
+  onTestFinished(() => server.close())
+  const { port } = new URL(server.url)
+  const origin = `http://${host}:${port}`
+  const browser = await openBrowser(['console.test'])
+  const page = await (await browser.newContext({ viewport: { width: 1_280, height: 800 } })).newPage()
+  page.setDefaultTimeout(120_000)
+  /** Script errors, policy violations, dialogs and requests to other origins. */
+  const complaints: string[] = []
+  page.on(
+    'console',
+    (message) => message.text().startsWith('Failed to load resource') || complaints.push(message.text()),
+  )
+  page.on('pageerror', (error) => complaints.push(error.message))
+  page.on('dialog', (dialog) => void (complaints.push(dialog.message()), dialog.dismiss()))
+  page.on(
+    'request',
+    (request) =>
+      request.url().startsWith(`${origin}/`) ||
+      request.url().startsWith('data:') ||
+      complaints.push(request.url()),
+  )
+
+  /** Signed by the admin key, if the server has one. */
+  async function ask(method: string, target: string, sent: RequestToSign = {}) {
+    const request = await prepare(method, target, {
+      user: options.accessKey,
+      ...sent,
+      headers: { host: 'localhost', ...sent.headers },
+    })
+    const { status, headers, body } = await requestOnce(Number(port), bytesOf(request), {
+      head: method === 'HEAD',
+    })
+    return { status, body, headers: new Map(headers.map(([name, value]) => [name.toLowerCase(), value])) }
+  }
+
+  async function signIn({ accessKey, secretKey } = admin): Promise<void> {
+    await page.getByLabel('Access key').fill(accessKey)
+    await page.getByLabel('Secret key').fill(secretKey)
+    await page.keyboard.press('Enter')
+  }
+
+  const open = (fragment = '') => page.goto(`${origin}/-/ui${fragment}`)
+  /** In the topmost dialog, if there is one. */
+  const press = async (name: string) => {
+    const dialogs = page.getByRole('dialog')
+    await ((await dialogs.count()) > 0 ? dialogs.last() : page)
+      .getByRole('button', { name, exact: true })
+      .last()
+      .click()
+  }
+  return { page, origin, complaints, ask, signIn, open, press }
+}
+
+/** At the current size, in both colour schemes: axe-core finds no violation, and the page is not wider than the window. */
+export async function checkPage(page: Page): Promise<void> {
+  await page.evaluate(`${axe.source}; 0`)
+  for (const colorScheme of ['dark', 'light'] as const) {
+    await page.emulateMedia({ colorScheme })
+    const { violations } = await page.evaluate<axe.AxeResults>('axe.run()')
+    expect(violations.map(({ id, nodes }) => `${id}: ${nodes.map(({ html }) => html).join()}`)).toEqual([])
+  }
+  await expect.poll(() => page.evaluate('document.documentElement.scrollWidth <= innerWidth')).toBe(true)
+}
+
+export function photo(width = 640, height = 480): Promise<Buffer> {
+  return sharp({ create: { width, height, channels: 3, background: 'teal' } })
+    .jpeg()
+    .toBuffer()
+}
