@@ -67,6 +67,5 @@ async function completePublished(entry, moreSources) {
   writeFileSync('dist/THIRD-PARTY-LICENSES.txt', licencesOf([...bundled, ...moreSources]))
   copyFileSync(join(workspaceRoot, 'packages/command-line/src/launch.cjs'), 'dist/launch.cjs')
   const exported = JSON.stringify(readManifest('.').exports)
-  if (process.env.WITH_DECLARATIONS)
-    await bundleDeclarations(Object.entries(entry).filter(([name]) => exported.includes(`dist/${name}.d.ts`)))
+  await bundleDeclarations(Object.entries(entry).filter(([name]) => exported.includes(`dist/${name}.d.ts`)))
 }
