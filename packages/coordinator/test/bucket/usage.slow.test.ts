@@ -3,7 +3,7 @@ import { addBucket, closeAll, type Closer, treePaths, writeNode } from '@backpac
 import { patientLimits } from '@backpack/test-cluster/small-cluster'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { until } from '@backpack/test-cluster/until'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { loadCounts } from '../../src/core/bucket/usage/saved-usage.js'
 import {
   type Core,
@@ -132,4 +132,22 @@ test('bucket list has the buckets counted, and says which are not', async () => 
   expect(code).toBe(0)
   expect(stdout).toMatch(/^pets +open +- +- +not yet /m)
   expect(stderr).toContain('Counting needs a running server')
+})
+
+test('a request waits neither for a leader that never answers, nor if the tree is read-only', async () => {
+  const { coordinator, tree } = await start({ nodesPerShard: [1] })
+  await coordinator.close()
+  await tree.create(treePaths.sizeLeader, Buffer.from('a coordinator of 1.1.0'))
+  const requestWith = (requestedAtMs: number) =>
+    writeNode(tree, treePaths.bucketUsageRequest, Buffer.from(JSON.stringify({ format: 1, requestedAtMs })))
+  // Any wait would reject with this signal.
+  const signal = AbortSignal.abort()
+  await requestWith(Date.now() - 60_000)
+  expect(await requestCounts(tree, signal)).toEqual(new Map())
+
+  await requestWith(Date.now())
+  const denied = Object.assign(new Error('permission denied'), { code: 'EACCES' })
+  const set = vi.spyOn(tree, 'set').mockRejectedValue(denied)
+  expect(await requestCounts(tree, signal)).toEqual(new Map())
+  set.mockRestore()
 })

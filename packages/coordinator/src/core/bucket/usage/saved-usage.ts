@@ -1,6 +1,5 @@
 // The counts of the buckets in the tree, and the request to update them. docs/design/formats/buckets.md describes both znodes.
 import { type ClusterTree, type NamedBucket, treePaths, writeNode } from '@backpack/cluster-model'
-import { codeOf } from '@backpack/protocol'
 import { parseJson } from '@backpack/system'
 import { setTimeout } from 'node:timers/promises'
 import * as z from 'zod'
@@ -27,6 +26,7 @@ const countSchema = z.object({
   expiresAtMs: z.number().optional(),
 })
 const usageSchema = z.object({ format: z.literal(1), buckets: z.record(z.string(), countSchema) })
+const requestSchema = z.object({ requestedAtMs: z.number() })
 
 export type Count = z.output<typeof countSchema>
 
@@ -49,14 +49,27 @@ export function saveCounts(tree: ClusterTree, counts: ReadonlyMap<string, Count>
  * there is no leader or this process cannot write to the tree. Throws TREE_AWAY.
  */
 export async function requestCounts(tree: ClusterTree, signal?: AbortSignal): Promise<Map<string, Count>> {
-  if ((await tree.get(treePaths.sizeLeader)) !== undefined) {
-    const request = Buffer.from(JSON.stringify({ format: 1, requestedAtMs: Date.now() }))
-    await writeNode(tree, treePaths.bucketUsageRequest, request).catch(ignoreTreeError)
-    const deadlineMs = performance.now() + responseMsMax
-    while (performance.now() < deadlineMs && (await tree.get(treePaths.bucketUsageRequest)) !== undefined)
-      await setTimeout(pollMs, undefined, { signal })
-  }
+  const hasLeader = (await tree.get(treePaths.sizeLeader)) !== undefined
+  const deadlineMs = performance.now() + (hasLeader ? await sendRequest(tree).catch(() => 0) : 0)
+  while (performance.now() < deadlineMs && (await tree.get(treePaths.bucketUsageRequest)) !== undefined)
+    await setTimeout(pollMs, undefined, { signal })
   return loadCounts(tree)
+}
+
+/**
+ * Returns how long to wait for the leader. An unanswered request keeps its time, so that a leader that is paused, or older than 1.2.0,
+ * delays only the first sender.
+ */
+async function sendRequest(tree: ClusterTree): Promise<number> {
+  const path = treePaths.bucketUsageRequest
+  const pending = await tree.get(path)
+  if (pending === undefined) {
+    await tree.create(path, Buffer.from(JSON.stringify({ format: 1, requestedAtMs: Date.now() })))
+    return responseMsMax
+  }
+  await tree.set(path, pending.data, pending.version)
+  const requestedAtMs = requestSchema.safeParse(parseJson(pending.data.toString())).data?.requestedAtMs ?? 0
+  return responseMsMax - Math.abs(Date.now() - requestedAtMs)
 }
 
 /** By bucket name. */
@@ -71,9 +84,4 @@ export function usageOf(
       usage.set(name, { objects: count.objects, bytes: count.bytes, countedAtMs: count.countedAtMs })
   }
   return usage
-}
-
-/** A request that is lost only leaves the counts as they are until the next one. */
-export function ignoreTreeError(error: unknown): undefined {
-  if (codeOf(error) === undefined) throw error
 }

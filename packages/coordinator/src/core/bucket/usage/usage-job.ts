@@ -11,7 +11,6 @@ import { listedPhotoOfLine } from '../objects/photo-of.js'
 import {
   type BucketUsage,
   type Count,
-  ignoreTreeError,
   loadCounts,
   requestCounts,
   saveCounts,
@@ -222,6 +221,7 @@ export class UsageJob {
       await saveCounts(tree, this.#counts)
       this.#isUnsaved = false
     }
-    if (request !== undefined) await tree.remove(treePaths.bucketUsageRequest, request).catch(ignoreTreeError)
+    // If that fails, its sender only waits longer.
+    if (request !== undefined) await tree.remove(treePaths.bucketUsageRequest, request).catch(() => undefined)
   }
 }
