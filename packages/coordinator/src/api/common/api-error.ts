@@ -116,7 +116,8 @@ export function asApiError(thrown: unknown): ApiError {
     code === 'OUT_OF_SPACE'
       ? 'The disks are full up to their reserve (--reserve-bytes), or the shards have reached their size'
       : 'The bucket cannot accept this upload now; see the log'
-  const message = detailOf(thrown, 'reasons') === undefined ? error : withoutReasons
+  const message =
+    code === 'EDIT_REFUSED' || detailOf(thrown, 'reasons') === undefined ? error : withoutReasons
   return new ApiError(translations[code] ?? codeOfStatus(status), message)
 }
 
