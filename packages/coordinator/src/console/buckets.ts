@@ -16,32 +16,37 @@ import { exposureOf } from '../admin/describe-access.js'
 import { acceptSchema, acceptSettings } from '../admin/settings/accepted-images.js'
 import { corsSchema, corsSettings } from '../admin/settings/cors-origins.js'
 import { variantsSchema, variantsSettings, variantsWarnings } from '../admin/settings/public-variants.js'
-import { creatorOf, isProtected } from '../api/auth/bucket-rights.js'
+import { creatorOf, isAdmin, isProtected, may } from '../api/auth/bucket-rights.js'
 import { ApiError } from '../api/common/api-error.js'
 import {
   allowedBucket,
   type ConsoleCall,
   hasKeys,
-  hasRight,
-  mayManageKeys,
+  isOutOfReach,
+  mayAdminister,
   maySeeHealth,
   requireAdmin,
+  requireOwnAccess,
 } from './call.js'
 import { confirmed } from './confirmed.js'
 
 const pattern = z
   .string()
-  .regex(/^[^*?]*\*?$/, 'each must be a key, or a prefix with a final *, such as public/*')
+  .regex(
+    /^(?!\/)[^*?]*\*?$/,
+    'each must be a key, or a prefix with a final *, such as public/*, without a leading slash',
+  )
   .min(1)
 
 export async function describeSession(call: ConsoleCall): Promise<Session> {
   const snapshot = call.core.snapshot()
-  const buckets = visibleBuckets(call).map((bucket) => viewOf(call, bucket))
+  const mayCreateBuckets = creatorOf(snapshot, call.signature) !== undefined
+  const buckets = visibleBuckets(call).map((bucket) => viewOf(call, bucket, mayCreateBuckets))
   return {
     isProtected: isProtected(snapshot),
     hasKeys: hasKeys(snapshot),
-    mayCreateBuckets: creatorOf(snapshot, call.signature) !== undefined,
-    mayManageKeys: mayManageKeys(call),
+    mayCreateBuckets,
+    mayManageKeys: mayAdminister(call),
     maySeeHealth: maySeeHealth(call),
     imageWidths: buckets.length === 0 ? undefined : (await call.images()).widths,
     buckets,
@@ -60,22 +65,29 @@ export async function describeUsage(call: ConsoleCall): Promise<Usage[]> {
 
 /** Those of ListBuckets. */
 function visibleBuckets(call: ConsoleCall): NamedBucket[] {
-  return [...call.core.snapshot().buckets.values()]
-    .filter(({ name }) => hasRight(call, 'list', name) || hasRight(call, 'manage', name))
+  const snapshot = call.core.snapshot()
+  const seesAll = isAdmin(snapshot, call.signature)
+  return [...snapshot.buckets.values()]
+    .filter(
+      (bucket) => (seesAll || may(bucket.access, call.signature, 'list')) && !isOutOfReach(call, bucket),
+    )
     .sort((one, other) => (one.name < other.name ? -1 : 1))
 }
 
-function viewOf(call: ConsoleCall, bucket: NamedBucket): BucketView {
+/** Avoids checkRight(), which may read every access list. */
+function viewOf(call: ConsoleCall, bucket: NamedBucket, mayCreateBuckets: boolean): BucketView {
+  const snapshot = call.core.snapshot()
   const { name, access, publicVariants, acceptedImages, cors, etags = 'opaque' } = bucket
   const used = bucket.shards.map(({ id }) => id)
-  const unused = [...call.core.snapshot().shards.keys()].filter((id) => !used.includes(id))
+  const unused = [...snapshot.shards.keys()].filter((id) => !used.includes(id))
+  const mayWrite = may(access, call.signature, 'write')
   return {
     name,
     exposure: exposureOf(bucket),
     isOpen: access === 'open',
-    mayList: hasRight(call, 'list', name),
-    mayWrite: hasRight(call, 'write', name),
-    mayManage: hasRight(call, 'manage', name),
+    mayList: may(access, call.signature, 'list'),
+    mayWrite,
+    mayManage: mayCreateBuckets && (mayWrite || isAdmin(snapshot, call.signature)),
     publicObjects: anonymousAccessOf(bucket).objects,
     publicVariants,
     acceptedImages,
@@ -92,13 +104,18 @@ export async function changeSetting(call: ConsoleCall): Promise<Report> {
   const request = async () => ({ name, storeFeatures: await core.replicas.features(), leavesReserve: true })
   const set = async (settings: Partial<BucketSettings>) =>
     confirmed(core, setBucketSettings(core.tree, { ...(await request()), settings }))
-  switch (call.query.get('name')) {
+  const setting = call.query.get('name')
+  // S3 can change only these two.
+  if (setting !== 'allow' && setting !== 'cors') requireAdmin(mayAdminister(call))
+  switch (setting) {
     case 'allow': {
       const { objects } = parseArguments(z.strictObject({ objects: z.array(pattern) }), body)
       const change = (present: AnonymousAccess) => withPublicObjects(present, objects)
       return confirmed(core, changeAnonymousAccess(core.tree, { ...(await request()), change }))
     }
     case 'variants': {
+      // It is this setting that keeps an admin from publishing the originals.
+      requireOwnAccess(call, name, 'read')
       const args = parseArguments(variantsSchema.strict(), body)
       const settings = variantsSettings(args)
       const more = await variantsWarnings(core.snapshot(), name, args)
@@ -114,7 +131,6 @@ export async function changeSetting(call: ConsoleCall): Promise<Report> {
       return set({ etags: form === 'md5' ? form : undefined })
     }
     case 'grow': {
-      requireAdmin(maySeeHealth(call))
       const { shards } = parseArguments(
         z.strictObject({ shards: z.array(z.string()).min(1, 'select at least one') }),
         body,

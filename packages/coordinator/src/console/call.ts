@@ -1,7 +1,15 @@
 // The argument of every route of the console, and its permissions. All of them follow from the rights that S3 checks.
 import type { ClusterSnapshot, NamedBucket } from '@backpack/cluster-model'
-import { checkRight, creatorOf, isAdmin, isProtected, type Right } from '../api/auth/bucket-rights.js'
-import { foreignHostAdvice, isUntrustedHost } from '../api/auth/foreign-host.js'
+import {
+  checkRight,
+  creatorOf,
+  isAdmin,
+  isProtected,
+  may,
+  type Right,
+  verifiedIn,
+} from '../api/auth/bucket-rights.js'
+import { foreignHostAdvice, isForeignHost, isUntrustedHost } from '../api/auth/foreign-host.js'
 import type { Signature } from '../api/auth/signature.js'
 import type { ConsoleContext } from '../api/combined/start-combined.js'
 import { ApiError } from '../api/common/api-error.js'
@@ -23,19 +31,22 @@ export function allowedBucket(
   name = call.query.get('bucket') ?? '',
 ): NamedBucket {
   const bucket = checkRight(call.core.snapshot(), call.signature, name, right)
-  if (bucket.access === 'open' && isUntrustedHost(call.core, call.request.headers.get('host')))
-    throw new ApiError('AccessDenied', foreignHostAdvice)
+  if (isOutOfReach(call, bucket)) throw new ApiError('AccessDenied', foreignHostAdvice)
   return bucket
 }
 
-export function hasRight(call: ConsoleCall, right: Right, name: string): boolean {
-  try {
-    allowedBucket(call, right, name)
-    return true
-  } catch (error) {
-    if (error instanceof ApiError) return false
-    throw error
-  }
+export function isOutOfReach({ core, request }: ConsoleCall, { access }: NamedBucket): boolean {
+  return access === 'open' && isUntrustedHost(core, request.headers.get('host'))
+}
+
+/** For the edits by which an admin without access to the objects of a bucket could gain it. */
+export function requireOwnAccess(call: ConsoleCall, name: string, access: 'read' | 'write'): void {
+  if (may(allowedBucket(call, 'manage', name).access, call.signature, access === 'read' ? 'list' : 'write'))
+    return
+  throw new ApiError(
+    'AccessDenied',
+    `Your key cannot ${access} bucket ${name}, so it cannot let others do that: use backpack-cluster`,
+  )
 }
 
 /** The same senders as may read /-/cluster. */
@@ -43,9 +54,15 @@ export function maySeeHealth({ core, signature }: ConsoleCall): boolean {
   return !isProtected(core.snapshot()) || isAdmin(core.snapshot(), signature)
 }
 
-/** Whoever creates the first key owns the server, so that is allowed only while no other machine can connect. */
-export function mayManageKeys({ core, signature, listensOnLoopback }: ConsoleCall): boolean {
-  return isAdmin(core.snapshot(), signature) || (listensOnLoopback && !hasKeys(core.snapshot()))
+/**
+ * Whether the sender may make the edits that S3 lacks. That takes the secret of an admin, even if its entry has the flag `unsigned`.
+ * Whoever creates the first key owns the server, so a server without keys allows them only from its own machine. A configured domain
+ * as Host indicates a proxy.
+ */
+export function mayAdminister({ core, request, signature, listensOnLoopback }: ConsoleCall): boolean {
+  const snapshot = core.snapshot()
+  if (!hasKeys(snapshot)) return listensOnLoopback && !isForeignHost(request.headers.get('host'))
+  return isAdmin(snapshot, signature) && verifiedIn(snapshot.adminAccess, signature) !== undefined
 }
 
 export function hasKeys(snapshot: ClusterSnapshot): boolean {

@@ -6,7 +6,14 @@ import * as z from 'zod'
 import { keysOf } from '../admin/describe-access.js'
 import { describeKeys } from '../admin/describe-keys.js'
 import { ApiError } from '../api/common/api-error.js'
-import { allowedBucket, type ConsoleCall, hasKeys, hasRight, mayManageKeys, requireAdmin } from './call.js'
+import {
+  allowedBucket,
+  type ConsoleCall,
+  hasKeys,
+  mayAdminister,
+  requireAdmin,
+  requireOwnAccess,
+} from './call.js'
 import { confirmed } from './confirmed.js'
 
 const keySchema = z.strictObject({ accessKey: z.string() })
@@ -18,13 +25,13 @@ const createSchema = keySchema.extend({
 const grantSchema = keySchema.extend({ access: z.enum(['none', 'read', 'write']) })
 
 export function listKeys(call: ConsoleCall): Key[] {
-  requireAdmin(mayManageKeys(call))
+  requireAdmin(mayAdminister(call))
   return describeKeys(call.core.snapshot())
 }
 
 export async function addKey(call: ConsoleCall): Promise<CreatedKey> {
   const { core } = call
-  requireAdmin(mayManageKeys(call))
+  requireAdmin(mayAdminister(call))
   const request = parseArguments(createSchema, call.body)
   if (!request.admin && !hasKeys(core.snapshot()))
     throw new ApiError(
@@ -38,7 +45,7 @@ export async function addKey(call: ConsoleCall): Promise<CreatedKey> {
 }
 
 export function removeKey(call: ConsoleCall): Promise<Report> {
-  requireAdmin(mayManageKeys(call))
+  requireAdmin(mayAdminister(call))
   const { accessKey } = parseArguments(keySchema, call.body)
   // This keeps at least one admin key.
   if (accessKey === call.signature?.claim.user)
@@ -49,7 +56,7 @@ export function removeKey(call: ConsoleCall): Promise<Report> {
 /** Sets what an existing key may do in a bucket. */
 export function grantAccess(call: ConsoleCall): Promise<Report> {
   const { core } = call
-  requireAdmin(mayManageKeys(call))
+  requireAdmin(mayAdminister(call))
   const { name } = allowedBucket(call, 'manage')
   const { accessKey: user, access } = parseArguments(grantSchema, call.body)
   if (access === 'none') return confirmed(core, denyUser(core.tree, { name, user }))
@@ -67,14 +74,5 @@ export function grantAccess(call: ConsoleCall): Promise<Report> {
   return confirmed(
     core,
     allowUser(core.tree, { name, user, token, flags: access === 'write' ? aclFlags.write : 0 }),
-  )
-}
-
-function requireOwnAccess(call: ConsoleCall, name: string, access: 'read' | 'write'): void {
-  allowedBucket(call, 'manage', name)
-  if (hasRight(call, access === 'read' ? 'list' : 'write', name)) return
-  throw new ApiError(
-    'AccessDenied',
-    `Your key cannot ${access} bucket ${name}, so it cannot let another key do that: use backpack-cluster`,
   )
 }

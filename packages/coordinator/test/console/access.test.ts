@@ -1,5 +1,13 @@
 // Who may use each route of the console.
-import { aclFlags, allowUser, createKey } from '@backpack/cluster-model'
+import {
+  aclFlags,
+  allowUser,
+  createKey,
+  readCluster,
+  setBucketSettings,
+  treePaths,
+  writeNode,
+} from '@backpack/cluster-model'
 import type { Session } from '@backpack/console'
 import { Secret } from '@backpack/protocol'
 import { until } from '@backpack/test-cluster/until'
@@ -49,6 +57,9 @@ describe('on a server with an admin key', () => {
     ['POST revoke', '403 403 403 400 403 403'],
     ['POST grant?bucket=photos', '403 403 403 400 403 403'],
     ['POST setting?bucket=photos&name=etags', '403 403 403 400 403 403'],
+    ['POST setting?bucket=photos&name=allow', '403 403 403 400 403 403'],
+    ['POST setting?bucket=photos&name=variants', '403 403 403 403 403 403'],
+    ['POST setting?bucket=open&name=variants', '403 403 403 400 403 403'],
     ['GET dimensions?bucket=photos&key=empty', '403 200 200 403 403 403'],
     ['GET dimensions?bucket=site&key=empty', '403 403 200 403 403 403'],
     ['GET copies?bucket=photos&key=empty', '403 403 403 403 403 403'],
@@ -71,6 +82,59 @@ describe('on a server with an admin key', () => {
       expect(text).not.toMatch(/the token|wendy/)
     }
     expect((await ask('GET /-/ui/keys', { user: 'root' })).text).not.toContain('the token')
+  })
+
+  test('a session reports the rights that the routes check, and counts cover only its buckets', async () => {
+    const { ask } = await shared()
+    const rights = senders.slice(0, 4).map(async (sent) => {
+      const { buckets } = JSON.parse((await ask('GET /-/ui/session', sent)).text) as Session
+      const photos = buckets.find(({ name }) => name === 'photos')
+      return photos && [photos.mayList, photos.mayWrite, photos.mayManage].join(' ')
+    })
+    expect(await Promise.all(rights)).toEqual([
+      undefined,
+      'true false false',
+      'true true false',
+      'false false true',
+    ])
+    await until(async () => (await ask('GET /-/ui/usage')).text.includes('photos'), 'the buckets are counted')
+    expect((await ask('GET /-/ui/usage', anonymous)).text).not.toMatch(/photos|site/)
+  })
+
+  test('the Basic credentials that a browser has cached count as anonymous', async () => {
+    const { outcome } = await shared()
+    const sent = { ...anonymous, headers: { authorization: `Basic ${btoa(`root:${tokenOf('root')}`)}` } }
+    const paths = ['cluster', 'ui/session', 'ui/keys']
+    expect(await Promise.all(paths.map((path) => outcome(`GET /-/${path}`, sent)))).toEqual([
+      '200',
+      '200',
+      '403',
+    ])
+  })
+
+  test.each([
+    ['setting?bucket=open&name=allow', { objects: ['/public/*'] }, 'leading slash'],
+    ['setting?bucket=open&name=allow', { objects: ['a*b'] }, 'final *'],
+    ['setting?bucket=open&name=cors', { origins: ['example.com'] }, 'https://example.com'],
+    ['setting?bucket=open&name=accept', { types: ['pdf'], anything: false }, 'jpeg'],
+    ['setting?bucket=open&name=etags', { form: 'opaque', more: 1 }, 'more'],
+    ['setting?bucket=open&name=grow', { shards: ['9'] }, 'no shard'],
+    ['setting?bucket=open&name=color', {}, 'no such setting'],
+    ['setting?bucket=gone&name=cors', {}, 'does not exist'],
+    ['keys', { accessKey: 'a b', buckets: [], readOnly: false, admin: true }, 'letters'],
+    ['keys', { accessKey: 'wendy', buckets: ['open'], readOnly: true, admin: false }, 'already exists'],
+    ['revoke', { accessKey: 'backpack-cluster' }, 'reserved'],
+    ['grant?bucket=open', { accessKey: '*', access: 'write' }, 'no key'],
+    ['grant?bucket=open', { accessKey: 'backpack-cluster', access: 'read' }, 'no key'],
+    ['undelete?bucket=open&key=never', {}, 'to restore'],
+    ['undelete?bucket=open', {}, 'name'],
+  ])('POST %s with %j is refused, and changes nothing', async (route, body, message) => {
+    const { ask, tree } = await shared()
+    const lists = () => Promise.all([tree.get(treePaths.bucketsMap), tree.get(treePaths.adminAcl)])
+    const before = await lists()
+    const { outcome, text } = await ask(`POST /-/ui/${route}`, { user: 'root', ...json(body) })
+    expect([outcome, text]).toEqual([expect.stringMatching(/^4/), expect.stringContaining(message)])
+    expect(await lists()).toEqual(before)
   })
 
   test('a bucket without keys is out of reach under a foreign host name', async () => {
@@ -139,6 +203,54 @@ test('without an admin key, only a server without any key lets a stranger create
     await create({ admin: true }),
     await create({ admin: true }),
   ]).toEqual(['400', '200', '403'])
+})
+
+test('the first key needs a listener on loopback, and a local host name', async () => {
+  const options = { s3Domains: ['s3.example'] }
+  const { outcome, coordinator } = await smallS3({ combined: true, buckets: { open: {} }, options })
+  // This resolves to 127.0.0.1, but the server takes it for a host name, which may stand for any address.
+  const { port } = await coordinator.listenCombined({ host: '127.1', port: 0 })
+  for (const sent of [{ port }, { headers: { host: 's3.example' } }]) {
+    const post = (route: string, body: Sent) =>
+      outcome(`POST /-/ui/${route}`, { ...anonymous, ...sent, ...body })
+    expect(await post('keys', newKey('a', { admin: true }))).toBe('403')
+    expect(await post('setting?bucket=open&name=accept', json({ anything: true }))).toBe('403')
+    expect(await post('setting?bucket=open&name=cors', json({ origins: [] }))).toBe('200')
+  }
+})
+
+test('without an admin list, a writer changes only the settings that S3 can change', async () => {
+  const { outcome } = await smallS3({ combined: true, buckets: { photos: { wendy: 2, rita: 0 } } })
+  const outcomesOf = (user: string) =>
+    Promise.all(
+      ['allow', 'cors', 'variants', 'accept', 'etags', 'grow'].map((name) =>
+        outcome(`POST /-/ui/setting?bucket=photos&name=${name}`, { user, ...json({ invalid: true }) }),
+      ),
+    )
+  expect((await outcomesOf('wendy')).join(' ')).toBe('400 400 403 403 403 403')
+  expect((await outcomesOf('rita')).join(' ')).toBe('403 403 403 403 403 403')
+})
+
+test('an admin without access cannot publish private originals', async () => {
+  const { outcome, tree } = await protectedServer()
+  const publicVariants = { variants: [], widths: [400], qualities: [], ratios: [], prefixes: [] }
+  await setBucketSettings(tree, { name: 'photos', settings: { publicVariants } })
+  const set = (name: string, body: object) =>
+    outcome(`POST /-/ui/setting?bucket=photos&name=${name}`, { user: 'root', ...json(body) })
+  expect(await set('variants', { off: true, signedOnly: false })).toBe('403')
+  expect(await set('allow', { objects: ['*'] })).toBe('409')
+  expect((await readCluster(tree)).buckets.get('photos')).toMatchObject({ publicVariants })
+})
+
+test.each([
+  ['admits unsigned requests', JSON.stringify({ acl: [{ user: '*', token: 'unused', flags: 5 }] }), '200'],
+  ['cannot be parsed', 'unreadable', '403'],
+])('nobody manages keys without a secret if the admin list %s', async (_, list, health) => {
+  const { outcome, tree, coordinator } = await smallS3({ combined: true, buckets: { open: {} } })
+  await writeNode(tree, treePaths.adminAcl, Buffer.from(list))
+  await until(() => coordinator.snapshot.adminAccess !== 'open', 'the list is known')
+  expect(await outcome('GET /-/ui/health', anonymous)).toBe(health)
+  expect(await outcome('POST /-/ui/keys', { ...anonymous, ...newKey('a', { admin: true }) })).toBe('403')
 })
 
 test('making a bucket private also ends its public listing', async () => {
