@@ -1,142 +1,98 @@
 // Signs in, and shows the view that the URL names.
 import type { VNode } from 'preact'
-import { useEffect, useState } from 'preact/hooks'
+import { useEffect } from 'preact/hooks'
 import { BucketList } from './buckets/bucket-list.js'
 import { BucketSettings } from './buckets/bucket-settings.js'
+import { Dialogs } from './components/dialog.js'
 import { Field, Form, textIn } from './components/form.js'
-import { Brand, Empty, Failure, Heading } from './components/layout.js'
+import { Button, Empty, Failure, Heading, Link, TopBar } from './components/layout.js'
 import { Notices } from './components/notices.js'
-import { messageOf } from './format.js'
 import { HealthView } from './health/health-view.js'
+import { useChanges } from './hooks.js'
 import { KeyList } from './keys/key-list.js'
 import { Folder } from './photos/folder.js'
 import { UploadPanel } from './photos/upload-panel.js'
-import { hrefOf, navigate, type Route, useRoute } from './route.js'
-import { getJson, RequestError, setCredentials, signedInKey } from './server/requests.js'
-import type { Session } from './server/responses.js'
-import { SessionContext, useSession } from './session.js'
+import { currentRoute, navigate, type Route } from './route.js'
+import { signedInKey } from './server/requests.js'
+import { currentSession, explainSignOut, refreshSession, sessionState, signIn, signOut } from './session.js'
 
 const refreshEveryMs = 15_000
 
 export function App(): VNode {
-  const route = useRoute()
-  const [session, setSession] = useState<Session>()
-  const [error, setError] = useState<string>()
-
-  /** Forgets a key that the server refuses. */
-  async function refresh(): Promise<void> {
-    const key = signedInKey()
-    try {
-      const fresh = await getJson<Session>('session')
-      if (key !== signedInKey()) return
-      setSession(fresh)
-      setError(undefined)
-    } catch (thrown) {
-      if (key !== signedInKey()) return
-      if (key !== undefined && isWrongKey(thrown)) signOut()
-      else setError(messageOf(thrown))
-    }
-  }
-
+  useChanges(window, 'hashchange')
+  useChanges(sessionState)
   useEffect(() => {
-    void refresh()
-    const timer = setInterval(() => !document.hidden && void refresh(), refreshEveryMs)
+    explainSignOut()
+    void refreshSession()
+    const timer = setInterval(() => !document.hidden && void refreshSession(), refreshEveryMs)
     return () => clearInterval(timer)
   }, [])
-
-  const key = signedInKey()
-  const needsKey = key === undefined && session?.hasKeys === true
+  const route = currentRoute()
+  const { session, error } = sessionState.value
+  const needsKey = signedInKey() === undefined && session?.hasKeys === true
   const isSigningIn =
     needsKey && (route.view === 'sign-in' || (session.isProtected && session.buckets.length === 0))
-  const links = [
-    ['Buckets', undefined, true],
-    ['Keys', 'keys', session?.mayManageKeys],
-    ['Health', 'health', session?.maySeeHealth],
-  ] as const
-  const current = route.view === 'settings' ? undefined : route.view
   return (
-    <SessionContext.Provider value={session && { ...session, refresh }}>
-      <header class="top">
-        <Brand />
-        {session !== undefined && !isSigningIn && (
-          <>
-            <nav aria-label="Main">
-              {links.map(
-                ([label, view, isShown]) =>
-                  isShown === true && (
-                    <a href={hrefOf({ view })} aria-current={view === current ? 'page' : undefined}>
-                      {label}
-                    </a>
-                  ),
-              )}
-            </nav>
-            <div class="account">
-              <span class="soft">{key ?? (needsKey ? '' : 'Open server')}</span>
-              {key !== undefined && (
-                <button type="button" onClick={signOut}>
-                  Sign out
-                </button>
-              )}
-              {needsKey && (
-                <a class="button" href={hrefOf({ view: 'sign-in' })}>
-                  Sign in
-                </a>
-              )}
-            </div>
-          </>
-        )}
-      </header>
+    <>
+      <TopBar>{session && !isSigningIn && <Menu view={route.view} />}</TopBar>
       <aside class="corner" aria-label="Activity">
         <Notices />
         <UploadPanel />
       </aside>
       <main>
-        {session === undefined && error !== undefined && (
-          <Failure message={error} onRetry={() => void refresh()} />
-        )}
-        {session !== undefined && (isSigningIn ? <SignIn route={route} /> : <View route={route} />)}
+        {!session && <Failure message={error} onRetry={() => void refreshSession()} />}
+        {session && (isSigningIn ? <SignIn /> : <View route={route} />)}
       </main>
-    </SessionContext.Provider>
+      <Dialogs />
+    </>
+  )
+}
+
+function Menu({ view }: Route): VNode {
+  const { hasKeys, mayManageKeys, maySeeHealth } = currentSession()
+  const key = signedInKey()
+  return (
+    <>
+      <nav aria-label="Main">
+        <Link to={{}} label="Buckets" isCurrent={view !== 'keys' && view !== 'health'} />
+        {mayManageKeys && <Link to={{ view: 'keys' }} label="Keys" isCurrent={view === 'keys'} />}
+        {maySeeHealth && <Link to={{ view: 'health' }} label="Health" isCurrent={view === 'health'} />}
+      </nav>
+      <div class="account">
+        <span class="soft">{key ?? (hasKeys ? '' : 'Open server')}</span>
+        {key !== undefined && <Button label="Sign out" onClick={() => signOut()} />}
+        {key === undefined && hasKeys && <Link to={{ view: 'sign-in' }} label="Sign in" kind="button" />}
+      </div>
+    </>
   )
 }
 
 function View({ route }: { route: Route }): VNode {
-  const { buckets } = useSession()
   if (route.view === 'keys') return <KeyList />
   if (route.view === 'health') return <HealthView />
   if (route.bucket === undefined) return <BucketList />
-  const bucket = buckets.find(({ name }) => name === route.bucket)
-  if (bucket === undefined) {
-    return (
-      <>
-        <Heading title="Bucket not found" />
-        <Empty icon="bucket" title="There is no such bucket, or your key has no access to it">
-          <a href="#">Show all buckets</a>
-        </Empty>
-      </>
-    )
-  }
-  if (route.view === 'settings') return <BucketSettings key={bucket.name} bucket={bucket} />
-  return <Folder key={`${bucket.name}/${route.folder ?? ''}`} bucket={bucket} route={route} />
+  const bucket = currentSession().buckets.find(({ name }) => name === route.bucket)
+  if (bucket && route.view === 'settings') return <BucketSettings key={bucket.name} bucket={bucket} />
+  if (bucket) return <Folder key={`${bucket.name}/${route.folder ?? ''}`} bucket={bucket} route={route} />
+  return (
+    <>
+      <Heading title="Bucket not found" />
+      <Empty icon="bucket" title="There is no such bucket, or your key has no access to it">
+        <Link to={{}} label="Show all buckets" />
+      </Empty>
+    </>
+  )
 }
 
-function SignIn({ route }: { route: Route }): VNode {
-  const { refresh } = useSession()
-  async function signIn(form: FormData): Promise<void> {
-    setCredentials({ accessKey: textIn(form, 'accessKey'), secretKey: textIn(form, 'secretKey') })
-    try {
-      await getJson('session')
-    } catch (error) {
-      setCredentials(null)
-      throw isWrongKey(error) ? new Error('The access key or the secret key is wrong') : error
-    }
-    await refresh()
-    if (route.view === 'sign-in') navigate({}, { replace: true })
+function SignIn(): VNode {
+  async function submit(form: FormData): Promise<void> {
+    await signIn({ accessKey: textIn(form, 'accessKey'), secretKey: textIn(form, 'secretKey') })
+    if (currentRoute().view === 'sign-in') navigate({}, { replace: true })
   }
   return (
     <section class="card sign-in">
       <Heading title="Sign in" />
-      <Form action="Sign in" onSubmit={signIn}>
+      <Form action="Sign in" onSubmit={submit}>
         <Field label="Access key" name="accessKey" autocomplete="username" pattern="[ -~]+" required />
         <Field label="Secret key" name="secretKey" type="password" autocomplete="current-password" required />
       </Form>
@@ -146,14 +102,4 @@ function SignIn({ route }: { route: Route }): VNode {
       </p>
     </section>
   )
-}
-
-function isWrongKey(error: unknown): boolean {
-  return error instanceof RequestError && ['InvalidAccessKeyId', 'SignatureDoesNotMatch'].includes(error.code)
-}
-
-/** Loading the page again drops all that the key has seen. */
-function signOut(): void {
-  setCredentials(null)
-  location.reload()
 }

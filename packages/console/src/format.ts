@@ -1,4 +1,4 @@
-// Numbers, sizes and times as text.
+// Numbers, sizes, times and names as text.
 
 const numbers = new Intl.NumberFormat('en', { maximumFractionDigits: 1 })
 
@@ -26,6 +26,12 @@ export function formatDuration(ms: number): string {
 
 export function formatTime(time: string | number): string {
   return new Date(time).toLocaleString(undefined, { dateStyle: 'medium', timeStyle: 'short' })
+}
+
+/** Makes visible what would show as nothing. */
+export function formatName(name: string): string {
+  if (name === '') return '(no name)'
+  return (name.trim() === '' ? name.replaceAll(' ', '␣') : name).replace(/[\r\n]/g, '↵')
 }
 
 export function messageOf(error: unknown): string {

@@ -1,5 +1,5 @@
 // Connects components to data that comes from the server, or lives outside of them.
-import { useEffect, useLayoutEffect, useState } from 'preact/hooks'
+import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { messageOf } from './format.js'
 
 export interface Loaded<Value> {
@@ -10,10 +10,12 @@ export interface Loaded<Value> {
   readonly reload: () => void
 }
 
-/** Loads again when `inputs` change, and every `everyMs` while the tab is visible. */
+/** The pauses before a failed request is repeated. */
+export const retryAfterMs = [1_000, 5_000, 30_000]
+
+/** Loads once, or every `everyMs` while the tab is visible. */
 export function useLoad<Value>(
   load: (signal: AbortSignal) => Promise<Value>,
-  inputs: readonly unknown[],
   everyMs?: number,
 ): Loaded<Value> {
   const [state, setState] = useState<Omit<Loaded<Value>, 'reload'>>({ isLoading: true })
@@ -21,32 +23,59 @@ export function useLoad<Value>(
   useEffect(() => {
     const controller = new AbortController()
     let timer: number | undefined
-    async function run(isRepeat: boolean): Promise<void> {
-      if (!isRepeat || !document.hidden) {
-        const result = await load(controller.signal).then(
-          (value) => ({ value, error: undefined }),
-          (error: unknown) => ({ error: messageOf(error) }),
-        )
-        if (controller.signal.aborted) return
-        setState((before) => ({ ...before, ...result, isLoading: false }))
-      }
-      if (everyMs !== undefined) timer = setTimeout(() => void run(true), everyMs)
+    async function run(attempt: number): Promise<void> {
+      if (attempt > 0 && everyMs !== undefined && document.hidden) return repeat(attempt, everyMs)
+      const result = await load(controller.signal).then(
+        (value) => ({ value, error: undefined }),
+        (error: unknown) => ({ error: messageOf(error) }),
+      )
+      if (controller.signal.aborted) return
+      setState((before) => ({ ...before, ...result, isLoading: false }))
+      repeat(attempt, everyMs ?? (result.error === undefined ? undefined : retryAfterMs[attempt]))
     }
-    void run(false)
+    function repeat(attempt: number, afterMs: number | undefined): void {
+      if (afterMs !== undefined) timer = setTimeout(() => void run(attempt + 1), afterMs)
+    }
+    void run(0)
     return () => {
       controller.abort()
       clearTimeout(timer)
     }
-  }, [...inputs, everyMs, round])
+  }, [everyMs, round])
   return { ...state, reload: () => setRound((before) => before + 1) }
 }
 
-/** Renders the component again whenever the target dispatches `change`. */
-export function useChanges(target: EventTarget): void {
-  const [, setCount] = useState(0)
+export function useEvent<Type extends Event>(
+  target: EventTarget,
+  type: string,
+  handle: (event: Type) => void,
+): void {
+  const latest = useRef(handle)
+  latest.current = handle
   useLayoutEffect(() => {
-    const update = () => setCount((before) => before + 1)
-    target.addEventListener('change', update)
-    return () => target.removeEventListener('change', update)
+    const listener = (event: Event) => latest.current(event as Type)
+    target.addEventListener(type, listener)
+    return () => target.removeEventListener(type, listener)
   }, [target])
+}
+
+/** Renders the component again after each such event. */
+export function useChanges(target: EventTarget, type = 'change'): void {
+  const [, setCount] = useState(0)
+  useEvent(target, type, () => setCount((before) => before + 1))
+}
+
+/** A value that outlives the views. Dispatches `change`. */
+export class Shared<Value> extends EventTarget {
+  value: Value
+
+  constructor(value: Value) {
+    super()
+    this.value = value
+  }
+
+  set(value: Value): void {
+    this.value = value
+    this.dispatchEvent(new Event('change'))
+  }
 }

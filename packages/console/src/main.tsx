@@ -1,13 +1,11 @@
 import { render } from 'preact'
 import { App } from './app.js'
-import { Brand } from './components/layout.js'
+import { TopBar } from './components/layout.js'
 import { HealthView } from './health/health-view.js'
 
 const healthOnly = (
   <>
-    <header class="top">
-      <Brand />
-    </header>
+    <TopBar />
     <main>
       <HealthView />
     </main>
@@ -15,13 +13,11 @@ const healthOnly = (
 )
 
 // Without this, a file that is dropped beside its target would replace the page.
-for (const type of ['dragover', 'drop'] as const)
-  addEventListener(
-    type,
-    (event) => event.dataTransfer?.types.includes('Files') === true && event.preventDefault(),
-  )
+const keepPage = (event: DragEvent) => event.dataTransfer?.types.includes('Files') && event.preventDefault()
+addEventListener('dragover', keepPage)
+addEventListener('drop', keepPage)
+// An earlier position means nothing once the grid has loaded other pages.
+history.scrollRestoration = 'manual'
 
-render(
-  document.body.dataset['views'] === 'health' ? healthOnly : <App />,
-  document.body.appendChild(document.createElement('div')),
-)
+const root = document.body.appendChild(document.createElement('div'))
+render(document.body.dataset['views'] === 'health' ? healthOnly : <App />, root)

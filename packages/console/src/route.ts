@@ -1,5 +1,4 @@
 // The current view is in the fragment of the URL. Following a link only shows something, and never changes it.
-import { useEffect, useState } from 'preact/hooks'
 
 export interface Route {
   readonly view?: string | undefined
@@ -23,15 +22,4 @@ export function navigate(route: Route, { replace = false } = {}): void {
 
 export function currentRoute(): Route {
   return Object.fromEntries(new URLSearchParams(location.hash.slice(1)))
-}
-
-export function useRoute(): Route {
-  const [route, setRoute] = useState(currentRoute)
-  useEffect(() => {
-    const update = () => setRoute(currentRoute())
-    addEventListener('hashchange', update)
-    update()
-    return () => removeEventListener('hashchange', update)
-  }, [])
-  return route
 }

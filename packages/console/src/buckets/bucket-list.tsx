@@ -1,15 +1,14 @@
 import type { VNode } from 'preact'
-import { useState } from 'preact/hooks'
-import { FormDialog } from '../components/dialog.js'
+import { ask } from '../components/dialog.js'
 import { Field, textIn } from '../components/form.js'
-import { Empty, Failure, Heading, Icon } from '../components/layout.js'
+import { Badge, Button, Empty, Failure, Heading, Icon } from '../components/layout.js'
 import { countOf, formatBytes, formatTime } from '../format.js'
 import { useLoad } from '../hooks.js'
 import { hrefOf, navigate } from '../route.js'
 import { getJson, send } from '../server/requests.js'
 import type { BucketView, Usage } from '../server/responses.js'
 import { percentEncode } from '../server/signing.js'
-import { useSession } from '../session.js'
+import { currentSession, refreshSession } from '../session.js'
 
 const usageEveryMs = 3_000
 
@@ -22,30 +21,19 @@ const exposures = {
 
 export function Exposure({ bucket }: { bucket: BucketView }): VNode {
   const [label, kind] = exposures[bucket.exposure]
-  return <span class={`badge ${kind}`}>{label}</span>
+  return <Badge kind={kind} label={label} />
 }
 
 export function BucketList(): VNode {
-  const { buckets, mayCreateBuckets, isProtected, refresh } = useSession()
-  const [isCreating, setCreating] = useState(false)
-  const usage = useLoad((signal) => getJson<Usage[]>('usage', { signal }), [], usageEveryMs)
+  const { buckets, mayCreateBuckets } = currentSession()
+  const usage = useLoad((signal) => getJson<Usage[]>('usage', { signal }), usageEveryMs)
   const counts = new Map(usage.value?.map((each) => [each.bucket, each]))
-  async function create(form: FormData): Promise<void> {
-    const bucket = textIn(form, 'name')
-    await send('PUT', `/${percentEncode(bucket)}`)
-    await refresh()
-    navigate({ bucket })
-  }
   return (
     <>
       <Heading title="Buckets">
-        {mayCreateBuckets && (
-          <button type="button" class="primary" onClick={() => setCreating(true)}>
-            Create bucket
-          </button>
-        )}
+        {mayCreateBuckets && <Button kind="primary" label="Create bucket" onClick={askForBucket} />}
       </Heading>
-      {usage.error !== undefined && <Failure message={usage.error} />}
+      <Failure message={usage.error} />
       {buckets.length === 0 && (
         <Empty icon="bucket" title="No buckets">
           {mayCreateBuckets
@@ -67,25 +55,27 @@ export function BucketList(): VNode {
           </li>
         ))}
       </ul>
-      {isCreating && (
-        <FormDialog
-          title="Create bucket"
-          action="Create"
-          onClose={() => setCreating(false)}
-          onSubmit={create}
-        >
-          <Field
-            label="Name"
-            name="name"
-            hint="3 to 63 lower-case letters, digits, dots and hyphens"
-            pattern="[a-z0-9][a-z0-9.\-]{1,61}[a-z0-9]"
-            required
-          />
-          {isProtected && <p class="soft">The bucket is private until you change its settings.</p>}
-        </FormDialog>
+    </>
+  )
+}
+
+function askForBucket(): void {
+  async function onSubmit(form: FormData): Promise<void> {
+    const bucket = textIn(form, 'name')
+    await send('PUT', `/${percentEncode(bucket)}`)
+    await refreshSession()
+    navigate({ bucket })
+  }
+  const hint = '3 to 63 lower-case letters, digits, dots and hyphens'
+  const fields = (
+    <>
+      <Field label="Name" name="name" hint={hint} pattern="[a-z0-9][a-z0-9.\-]{1,61}[a-z0-9]" required />
+      {currentSession().isProtected && (
+        <p class="soft">The bucket is private until you change its settings.</p>
       )}
     </>
   )
+  ask('Create bucket', { action: 'Create', onSubmit }, fields)
 }
 
 function Size({ usage }: { usage: Usage | undefined }): VNode {

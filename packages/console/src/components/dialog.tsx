@@ -1,19 +1,26 @@
-// Modal dialogs. The browser keeps the focus inside, and closes them on Escape.
+// Modal dialogs. The browser keeps the focus inside.
 import type { ComponentChildren, VNode } from 'preact'
 import { useId, useLayoutEffect, useRef } from 'preact/hooks'
+import { messageOf } from '../format.js'
+import { Shared, useChanges } from '../hooks.js'
 import { Form, type FormProps } from './form.js'
+import { notify } from './notices.js'
 
 interface DialogProps {
   readonly title: string
-  readonly onClose: () => void
+  /** Without it, Escape does not close the dialog. */
+  readonly onClose?: () => void
   /** Buttons beside the title. */
   readonly tools?: ComponentChildren
-  readonly isWide?: boolean
+  readonly kind?: 'wide'
   readonly onKeyDown?: (event: KeyboardEvent) => void
   readonly children?: ComponentChildren
 }
 
-export function Dialog({ title, onClose, tools, isWide = false, onKeyDown, children }: DialogProps): VNode {
+const dialogs = new Shared<readonly VNode[]>([])
+let lastId = 0
+
+export function Dialog({ title, onClose, tools, kind, onKeyDown, children }: DialogProps): VNode {
   const dialog = useRef<HTMLDialogElement>(null)
   const id = useId()
   useLayoutEffect(() => {
@@ -22,12 +29,15 @@ export function Dialog({ title, onClose, tools, isWide = false, onKeyDown, child
     // This returns the focus to where it was.
     return () => element?.close()
   }, [])
+  // A page cannot refuse a repeated Escape, but it can open the dialog again.
+  const reopen = () => void (!onClose && dialog.current?.showModal())
   return (
     <dialog
       ref={dialog}
-      class={isWide ? 'wide' : ''}
+      class={kind}
       aria-labelledby={id}
       onCancel={onClose}
+      onClose={reopen}
       onKeyDown={onKeyDown}
     >
       <div class="heading">
@@ -39,16 +49,37 @@ export function Dialog({ title, onClose, tools, isWide = false, onKeyDown, child
   )
 }
 
-/** It closes when `onSubmit` has succeeded. */
-export function FormDialog({
-  title,
-  onClose,
-  onSubmit,
-  ...form
-}: Pick<DialogProps, 'title' | 'onClose'> & FormProps): VNode {
-  return (
-    <Dialog title={title} onClose={onClose}>
-      <Form {...form} onCancel={onClose} onSubmit={(data) => onSubmit(data).then(onClose)} />
-    </Dialog>
-  )
+/** Shows a dialog, whatever the view, until `close` is called. */
+export function openDialog(render: (close: () => void) => VNode): void {
+  const close = () => dialogs.set(dialogs.value.filter((each) => each !== dialog))
+  const dialog = <div key={++lastId}>{render(close)}</div>
+  dialogs.set([...dialogs.value, dialog])
+}
+
+/** Shows a form until it has succeeded, is cancelled, or the user goes to another view. */
+export function ask(title: string, form: FormProps, fields: ComponentChildren): void {
+  openDialog((remove) => {
+    const closed = new AbortController()
+    function close(): void {
+      closed.abort()
+      remove()
+    }
+    function fail(error: unknown): void {
+      if (!closed.signal.aborted) throw error
+      notify(messageOf(error), { isError: true })
+    }
+    addEventListener('hashchange', close, { signal: closed.signal })
+    return (
+      <Dialog title={title} onClose={close}>
+        <Form {...form} onCancel={close} onSubmit={(data) => form.onSubmit(data).then(close, fail)}>
+          {fields}
+        </Form>
+      </Dialog>
+    )
+  })
+}
+
+export function Dialogs(): VNode {
+  useChanges(dialogs)
+  return <>{dialogs.value}</>
 }

@@ -3,18 +3,18 @@ import type { ComponentChildren, InputHTMLAttributes, VNode } from 'preact'
 import { useId, useState } from 'preact/hooks'
 import { messageOf } from '../format.js'
 import type { Report } from '../server/responses.js'
-import { Failure } from './layout.js'
+import { Button, Failure } from './layout.js'
 
 export interface FormProps {
   /** The label of the button. */
   readonly action: string
-  readonly isDestructive?: boolean
+  readonly kind?: 'primary' | 'destructive'
   readonly onSubmit: (form: FormData) => Promise<Report | void>
   readonly onCancel?: () => void
   readonly children?: ComponentChildren
 }
 
-export function Form({ action, isDestructive = false, onSubmit, onCancel, children }: FormProps): VNode {
+export function Form({ action, kind = 'primary', onSubmit, onCancel, children }: FormProps): VNode {
   const [state, setState] = useState<{ isBusy?: true; error?: string; report?: Report | void }>({})
   function submit(event: Event): void {
     event.preventDefault()
@@ -26,17 +26,13 @@ export function Form({ action, isDestructive = false, onSubmit, onCancel, childr
     )
   }
   return (
-    <form onSubmit={submit} aria-busy={state.isBusy}>
+    <form onSubmit={submit} onInput={() => state.report && setState({})} aria-busy={state.isBusy}>
       {children}
-      {state.error !== undefined && <Failure message={state.error} />}
+      <Failure message={state.error} />
       <div role="status">{state.report ? <ReportLines report={state.report} /> : null}</div>
       <div class="row actions">
-        {onCancel && (
-          <button type="button" onClick={onCancel}>
-            Cancel
-          </button>
-        )}
-        <button type="submit" class={isDestructive ? 'destructive' : 'primary'} aria-disabled={state.isBusy}>
+        {onCancel && <Button label="Cancel" onClick={state.isBusy ? undefined : onCancel} />}
+        <button type="submit" class={kind} aria-disabled={state.isBusy}>
           {action}
         </button>
       </div>
@@ -60,19 +56,20 @@ type FieldProps = { label: string; hint?: string; lines?: readonly string[] } & 
 /** With `lines` it takes one value in each line. */
 export function Field({ label, hint, lines, ...input }: FieldProps): VNode {
   const id = useId()
-  const shared = {
-    id,
-    'aria-describedby': hint && `${id}-hint`,
-    spellcheck: false,
-    autocapitalize: 'none',
-  } as const
+  const shared = { id, 'aria-describedby': hint && `${id}-hint`, spellcheck: false }
   return (
     <div class="field">
       <label for={id}>{label}</label>
       {lines ? (
-        <textarea {...shared} name={input.name} rows={2} defaultValue={lines.join('\n')} />
+        <textarea
+          autocapitalize="none"
+          {...shared}
+          name={input.name}
+          rows={2}
+          defaultValue={lines.join('\n')}
+        />
       ) : (
-        <input autocomplete="off" {...shared} {...input} />
+        <input autocomplete="off" autocapitalize="none" {...shared} {...input} />
       )}
       {hint !== undefined && <small id={`${id}-hint`}>{hint}</small>}
     </div>
@@ -83,29 +80,29 @@ interface ChoicesProps {
   readonly label: string
   readonly name: string
   /** The label of each value. */
-  readonly options: readonly (readonly [value: string, label: string])[]
+  readonly options: Readonly<Record<string, string>>
   /** An array allows several. */
   readonly chosen: string | readonly string[]
 }
 
 export function Choices({ label, name, options, chosen }: ChoicesProps): VNode {
-  const isSingle = typeof chosen === 'string'
+  const type = typeof chosen === 'string' ? 'radio' : 'checkbox'
   return (
-    <fieldset class={isSingle ? '' : 'several'}>
+    <fieldset class={type}>
       <legend>{label}</legend>
-      {options.map(([value, text]) => (
+      {Object.entries(options).map(([value, text]) => (
         <label key={value}>
-          <input
-            type={isSingle ? 'radio' : 'checkbox'}
-            name={name}
-            value={value}
-            defaultChecked={[chosen].flat().includes(value)}
-          />
+          <input type={type} name={name} value={value} defaultChecked={[chosen].flat().includes(value)} />
           {text}
         </label>
       ))}
     </fieldset>
   )
+}
+
+/** The options whose labels are derived from their values. */
+export function optionsOf(values: readonly string[], prefix = ''): Record<string, string> {
+  return Object.fromEntries(values.map((value) => [value, prefix + value]))
 }
 
 export function textIn(form: FormData, name: string): string {

@@ -1,6 +1,7 @@
-// The parts that every view has: icons, a heading, tables, and empty and error states.
+// The parts that every view has: icons, buttons, links, a heading, and empty and error states.
 import type { ComponentChildren, VNode } from 'preact'
-import { useEffect, useRef } from 'preact/hooks'
+import { useLayoutEffect } from 'preact/hooks'
+import { hrefOf, type Route } from '../route.js'
 
 const iconPaths = {
   backpack: 'M5 11a5 5 0 0 1 5-5h4a5 5 0 0 1 5 5v10H5zM9 6V3h6v3M9 21v-7h6v7',
@@ -16,6 +17,8 @@ const iconPaths = {
 }
 
 type IconName = keyof typeof iconPaths
+/** Props with optional children. */
+export type Parent<Props = object> = Readonly<Props> & { readonly children?: ComponentChildren }
 
 export function Icon({ name }: { name: IconName }): VNode {
   return (
@@ -25,100 +28,71 @@ export function Icon({ name }: { name: IconName }): VNode {
   )
 }
 
-export function IconButton({
-  icon,
-  label,
-  onClick,
-}: {
-  icon: IconName
-  label: string
-  onClick: (() => void) | undefined
-}): VNode {
+interface ButtonProps {
+  readonly label: string
+  /** A plain button shows only its icon. */
+  readonly kind?: 'primary' | 'critical' | 'plain' | 'to-start'
+  readonly icon?: IconName
+  readonly title?: string
+  /** Without it, the button is disabled but keeps the focus. */
+  readonly onClick: (() => void) | undefined
+}
+
+export function Button({ label, kind, icon, title, onClick }: ButtonProps): VNode {
+  const names = kind === 'plain' ? { 'aria-label': label, title: label } : { title }
   return (
-    <button
-      type="button"
-      class="plain"
-      aria-label={label}
-      title={label}
-      aria-disabled={onClick === undefined}
-      onClick={onClick}
-    >
-      <Icon name={icon} />
+    <button type="button" class={kind} aria-disabled={!onClick} onClick={onClick} {...names}>
+      {icon && <Icon name={icon} />}
+      {kind !== 'plain' && label}
     </button>
   )
 }
 
-export function Brand(): VNode {
+export function Link(props: { to: Route; label: string; kind?: 'button'; isCurrent?: boolean }): VNode {
   return (
-    <a class="brand" href="#">
-      <Icon name="backpack" />
-      Backpack
+    <a href={hrefOf(props.to)} class={props.kind} aria-current={props.isCurrent ? 'page' : undefined}>
+      <bdi>{props.label}</bdi>
     </a>
   )
 }
 
-interface HeadingProps {
-  readonly title: string
-  /** Replaces the title on the page. */
-  readonly content?: ComponentChildren
-  readonly children?: ComponentChildren
+export function Badge({ kind, label }: { kind: string; label: string }): VNode {
+  return <span class={`badge ${kind}`}>{label}</span>
 }
 
-/** It names the tab, and takes the focus so that the keyboard and screen readers begin at a new view. */
-export function Heading({ title, content = title, children }: HeadingProps): VNode {
-  const heading = useRef<HTMLHeadingElement>(null)
-  useEffect(() => {
-    document.title = `${title} · Backpack`
-  }, [title])
-  useEffect(() => {
-    if (document.activeElement?.closest('main') === null) heading.current?.focus({ preventScroll: true })
+export function TopBar({ children }: Parent): VNode {
+  return (
+    <header class="top">
+      <a class="brand" href="#">
+        <Icon name="backpack" />
+        Backpack
+      </a>
+      {children}
+    </header>
+  )
+}
+
+/** The keyboard and screen readers continue there in a new view, and when the focused element is gone. */
+export function focusHeading(): void {
+  document.querySelector('h1')?.focus({ preventScroll: true })
+}
+
+/** `title` names the tab, and `content` replaces it on the page. */
+export function Heading(props: Parent<{ title: string; content?: ComponentChildren }>): VNode {
+  useLayoutEffect(() => void (document.title = `${props.title} · Backpack`), [props.title])
+  useLayoutEffect(() => {
+    focusHeading()
     scrollTo(0, 0)
   }, [])
   return (
     <div class="heading">
-      <h1 ref={heading} tabIndex={-1}>
-        {content}
-      </h1>
-      <div class="row">{children}</div>
+      <h1 tabIndex={-1}>{props.content ?? props.title}</h1>
+      <div class="row">{props.children}</div>
     </div>
   )
 }
 
-/** On a narrow screen it scrolls, also by keyboard. */
-export function Table({
-  label,
-  heads,
-  children,
-}: {
-  label: string
-  heads: readonly string[]
-  children: ComponentChildren
-}): VNode {
-  return (
-    <div class="card table" role="region" aria-label={label} tabIndex={0}>
-      <table>
-        <thead>
-          <tr>
-            {heads.map((head) => (
-              <th scope="col">{head}</th>
-            ))}
-          </tr>
-        </thead>
-        <tbody>{children}</tbody>
-      </table>
-    </div>
-  )
-}
-
-export function Empty({
-  icon,
-  title,
-  children,
-}: {
-  icon: IconName
-  title: string
-  children?: ComponentChildren
-}): VNode {
+export function Empty({ icon, title, children }: Parent<{ icon: IconName; title: string }>): VNode {
   return (
     <div class="empty">
       <Icon name={icon} />
@@ -128,15 +102,13 @@ export function Empty({
   )
 }
 
-export function Failure({ message, onRetry }: { message: string; onRetry?: () => void }): VNode {
+/** Shows nothing without a message. */
+export function Failure(props: { message: string | undefined; onRetry?: () => void }): VNode | null {
+  if (props.message === undefined) return null
   return (
     <div class="message critical" role="alert">
-      <span>{message}</span>
-      {onRetry && (
-        <button type="button" onClick={onRetry}>
-          Try again
-        </button>
-      )}
+      <span>{props.message}</span>
+      {props.onRetry && <Button label="Try again" onClick={props.onRetry} />}
     </div>
   )
 }

@@ -1,7 +1,7 @@
 // Problems, shards, traffic, daemons and background jobs, refreshed every two seconds.
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
-import { Failure, Heading, Table } from '../components/layout.js'
+import { Badge, Button, Failure, Heading } from '../components/layout.js'
 import { countOf, formatBytes, formatDuration, formatNumber, formatTime } from '../format.js'
 import { useLoad } from '../hooks.js'
 import { getJson } from '../server/requests.js'
@@ -15,24 +15,18 @@ const rateMsMin = 5_000
 
 export function HealthView(): VNode {
   const [isPaused, setPaused] = useState(false)
-  const { value: health, error } = useLoad(
-    (signal) => getJson<Health>('health', { signal, timeoutMs }),
-    [],
-    isPaused ? undefined : everyMs,
-  )
+  const load = (signal: AbortSignal) => getJson<Health>('health', { signal, timeoutMs })
+  const { value: health, error, isLoading } = useLoad(load, isPaused ? undefined : everyMs)
   const problems = health?.alarms.filter(({ severity }) => severity !== 'info').length ?? 0
   const time = health && new Date(health.atMs).toLocaleTimeString()
   return (
     <>
       <Heading title={problems === 0 ? 'Health' : `(${problems}) Health`} content="Health">
         <small>{time}</small>
-        <button type="button" onClick={() => setPaused(!isPaused)}>
-          {isPaused ? 'Resume' : 'Pause'}
-        </button>
+        <Button label={isPaused ? 'Resume' : 'Pause'} onClick={() => setPaused(!isPaused)} />
       </Heading>
-      {error !== undefined && (
-        <Failure message={time === undefined ? error : `${error} Showing data from ${time}.`} />
-      )}
+      {isLoading && <p class="soft">Loading …</p>}
+      <Failure message={error && time ? `${error} Showing data from ${time}.` : error} />
       {health !== undefined && <Cluster health={health} problems={problems} />}
     </>
   )
@@ -63,88 +57,49 @@ function Cluster({ health, problems }: { health: Health; problems: number }): VN
         ))}
       </ul>
       <h2>Daemons</h2>
-      <Table label="Daemons" heads={['Daemon', 'Host', 'Address', 'Uptime', 'Version']}>
-        {daemons.map(({ kind, hostname, url, startedAtMs, packageVersion }) => (
-          <tr>
-            {[kind, hostname, url, formatDuration(atMs - startedAtMs), packageVersion].map((cell) => (
-              <td>{cell}</td>
-            ))}
-          </tr>
-        ))}
-      </Table>
+      <Table label="Daemons" rows={daemons.map((daemon) => daemonRow(daemon, atMs))} />
       <h2>Background jobs of this process</h2>
-      <Table label="Background jobs" heads={['Job', 'State', 'Last run', 'Next run', 'Last error']}>
-        {jobs.map((job) => (
-          <JobRow job={job} atMs={atMs} />
-        ))}
-      </Table>
+      <Table label="Background jobs" rows={jobs.map((job) => jobRow(job, atMs))} />
     </div>
   )
 }
 
-function AlarmItem({
-  alarm: { severity, message, remedy, sinceMs },
-  atMs,
-}: {
-  alarm: Alarm
-  atMs: number
-}): VNode {
+function AlarmItem({ alarm, atMs }: { alarm: Alarm; atMs: number }): VNode {
+  const { severity, message, remedy, sinceMs } = alarm
   return (
     <li class="card">
-      <span class={`badge severity ${severity}`}>{severity}</span> <strong>{message}</strong>
+      <Badge kind={`severity ${severity}`} label={severity} /> <strong>{message}</strong>
       <p>{remedy.split('`').map((part, at) => (at % 2 === 0 ? part : <code>{part}</code>))}</p>
       {sinceMs !== undefined && (
-        <small>
-          For {formatDuration(atMs - sinceMs)}, since {formatTime(sinceMs)}
-        </small>
+        <small>{`For ${formatDuration(atMs - sinceMs)}, since ${formatTime(sinceMs)}`}</small>
       )}
     </li>
   )
 }
 
-function Traffic({
-  health: {
-    history,
-    shards,
-    queue: { figures },
-  },
-}: {
-  health: Health
-}): VNode {
+function Traffic({ health: { history, shards, queue } }: { health: Health }): VNode {
+  const { total, parked = 0, oldestAgeMs = 0 } = queue.figures ?? {}
   const perSecond = (value: number) => `${formatNumber(value)}/s`
-  const uploadedBytes = ratesOf(history, 'uploadedBytes').at(-1)?.[1] ?? 0
-  const capacityBytes = shards.reduce((sum, shard) => sum + (shard.capacityBytes ?? 0), 0)
-  const oldest = figures?.total
-    ? `The oldest has waited ${formatDuration(figures.oldestAgeMs)}`
-    : 'No pending tasks'
+  const uploaded = formatBytes(ratesOf(history, 'uploadedBytes').at(-1)?.[1] ?? 0)
+  const capacity = formatBytes(shards.reduce((sum, shard) => sum + (shard.capacityBytes ?? 0), 0))
+  const used = history.map(({ atMs, usedBytes }): Point => [atMs, usedBytes])
+  const oldest = total ? `The oldest has waited ${formatDuration(oldestAgeMs)}` : 'No pending tasks'
+  const tasks = oldest + (parked > 0 ? `; ${formatNumber(parked)} parked` : '')
   return (
     <ul class="cards compact">
-      <Chart
-        title="Uploads"
-        points={ratesOf(history, 'uploads')}
-        format={perSecond}
-        note={`${formatBytes(uploadedBytes)}/s through this coordinator`}
-      />
-      <Chart
-        title="Reads"
-        points={ratesOf(history, 'reads')}
-        format={perSecond}
-        note="Originals through this coordinator"
-      />
-      <Chart
-        title="Disk use"
-        points={history.map(({ atMs, usedBytes }) => [atMs, usedBytes])}
-        format={formatBytes}
-        note={`Of ${formatBytes(capacityBytes)}, not counting replicas`}
-      />
+      <Chart title="Uploads" points={ratesOf(history, 'uploads')} format={perSecond}>
+        {uploaded}/s through this coordinator
+      </Chart>
+      <Chart title="Reads" points={ratesOf(history, 'reads')} format={perSecond}>
+        Originals through this coordinator
+      </Chart>
+      <Chart title="Disk use" points={used} format={formatBytes}>
+        Of {capacity}, not counting replicas
+      </Chart>
       <li class="card">
         <h3>Copies in the queue</h3>
-        <div class="number">{figures === null ? 'Unknown' : formatNumber(figures.total)}</div>
-        <p class="soft">
-          {figures === null
-            ? 'The queue is unreachable'
-            : oldest + (figures.parked > 0 ? `; ${formatNumber(figures.parked)} parked` : '')}
-        </p>
+        <div class="number">{total === undefined ? 'Unknown' : formatNumber(total)}</div>
+        <p class="soft">{total === undefined ? 'The queue is unreachable' : tasks}</p>
       </li>
     </ul>
   )
@@ -152,12 +107,11 @@ function Traffic({
 
 function ratesOf(history: readonly Sample[], counter: keyof Sample): Point[] {
   return history.flatMap((sample, at): Point[] => {
-    const earlier = [history[at - 1], history[at - 2]].find(
-      (each) => each && sample.atMs - each.atMs >= rateMsMin,
-    )
-    return earlier
-      ? [[sample.atMs, ((sample[counter] - earlier[counter]) * 1000) / (sample.atMs - earlier.atMs)]]
-      : []
+    const earlier = history
+      .slice(Math.max(0, at - 2), at)
+      .findLast(({ atMs }) => sample.atMs - atMs >= rateMsMin)
+    if (earlier === undefined) return []
+    return [[sample.atMs, ((sample[counter] - earlier[counter]) * 1000) / (sample.atMs - earlier.atMs)]]
   })
 }
 
@@ -168,33 +122,23 @@ function ShardItem({ shard, health: { servers, alarms } }: { shard: ShardHealth;
     : `${formatBytes(currentBytes)} used; its capacity is unknown`
   function stateOf(node: string): [string, string] {
     if (servers.find((server) => server.id === node)?.up !== true) return ['down', 'critical']
-    return alarms.some((alarm) => alarm.node === node && alarm.severity !== 'info')
-      ? ['up, see above', 'warning']
-      : ['up', 'good']
+    const hasAlarm = alarms.some((alarm) => alarm.node === node && alarm.severity !== 'info')
+    return hasAlarm ? ['up, see above', 'warning'] : ['up', 'good']
   }
   const states = [
     ...nodes.map((node) => [node, ...stateOf(node)]),
     ...leaving.map((node) => [node, 'leaving', 'info']),
   ]
+  const complete = photos === null ? 'All copies exist' : `${countOf(photos, 'photo')}, fully replicated`
+  const short = underReplicated === null ? 'An unknown number of photos' : countOf(underReplicated, 'photo')
   const rest = repair?.restMs === undefined ? '' : `, about ${formatDuration(repair.restMs)} left`
   return (
     <li class="card">
-      <h3>
-        Shard {id}
-        {readOnly && ', read-only'}
-      </h3>
+      <h3>{`Shard ${id}${readOnly ? ', read-only' : ''}`}</h3>
       <progress aria-hidden="true" max={capacityBytes || 1} value={capacityBytes ? currentBytes : 0} />
       <p>{used}</p>
-      {underReplicated === 0 ? (
-        <p class="soft">
-          {photos === null ? 'All copies exist' : `${countOf(photos, 'photo')}, fully replicated`}
-        </p>
-      ) : (
-        <p class="warning">
-          {underReplicated === null ? 'An unknown number of photos' : countOf(underReplicated, 'photo')} with
-          too few copies
-        </p>
-      )}
+      {underReplicated === 0 && <p class="soft">{complete}</p>}
+      {underReplicated !== 0 && <p class="warning">{short} with too few copies</p>}
       {repair?.phase === 'comparing' && <p>Its nodes are being compared</p>}
       {repair?.phase === 'copying' && (
         <p>
@@ -203,36 +147,49 @@ function ShardItem({ shard, health: { servers, alarms } }: { shard: ShardHealth;
       )}
       <ul class="row nodes" aria-label={`Nodes of shard ${id}`}>
         {states.map(([node, state, kind]) => (
-          <li class={`badge ${kind}`}>
-            Node {node}: {state}
-          </li>
+          <li class={`badge ${kind}`}>{`Node ${node}: ${state}`}</li>
         ))}
       </ul>
     </li>
   )
 }
 
-function JobRow({
-  job: { name, running, failing, lastRunAtMs, nextRunAtMs, lastError },
-  atMs,
-}: {
-  job: Job
-  atMs: number
-}): VNode {
-  const ago = (thenMs: number | undefined) =>
-    thenMs === undefined ? 'not yet' : `${formatDuration(atMs - thenMs)} ago`
-  const next = running
-    ? 'running'
-    : nextRunAtMs === undefined
-      ? 'when needed'
-      : `in ${formatDuration(nextRunAtMs - atMs)}`
-  const error =
-    lastError && `${lastError.message} (${[lastError.code, ago(lastError.atMs)].filter(Boolean).join(', ')})`
+/** The text in each column. */
+type Row = Readonly<Record<string, string | undefined>>
+
+function daemonRow(daemon: Health['daemons'][number], atMs: number): Row {
+  const { kind, hostname, url, startedAtMs, packageVersion } = daemon
+  const uptime = formatDuration(atMs - startedAtMs)
+  return { Daemon: kind, Host: hostname, Address: url, Uptime: uptime, Version: packageVersion }
+}
+
+function jobRow({ name, running, failing, lastRunAtMs, nextRunAtMs, lastError }: Job, atMs: number): Row {
+  const ago = (thenMs?: number) => (thenMs === undefined ? 'not yet' : `${formatDuration(atMs - thenMs)} ago`)
+  const next = nextRunAtMs === undefined ? 'when needed' : `in ${formatDuration(nextRunAtMs - atMs)}`
+  const details = [lastError?.code, ago(lastError?.atMs)].filter(Boolean).join(', ')
+  return {
+    Job: name,
+    State: failing ? 'failing' : 'ok',
+    'Last run': ago(lastRunAtMs),
+    'Next run': running ? 'running' : next,
+    'Last error': lastError && `${lastError.message} (${details})`,
+  }
+}
+
+/** On a narrow screen it scrolls, also by keyboard. */
+function Table({ label, rows }: { label: string; rows: readonly Row[] }): VNode {
+  const heads = Object.keys(rows[0] ?? {}).map((head) => <th scope="col">{head}</th>)
+  const cellsOf = (row: Row) => Object.values(row).map((cell) => <td>{cell}</td>)
+  const lines = rows.map((row) => <tr class={row['State'] === 'failing' ? 'warning' : ''}>{cellsOf(row)}</tr>)
+  if (rows.length === 0) return <p class="soft">None</p>
   return (
-    <tr class={failing ? 'warning' : ''}>
-      {[name, failing ? 'failing' : 'ok', ago(lastRunAtMs), next, error].map((cell) => (
-        <td>{cell}</td>
-      ))}
-    </tr>
+    <div class="card table" role="region" aria-label={label} tabIndex={0}>
+      <table>
+        <thead>
+          <tr>{heads}</tr>
+        </thead>
+        <tbody>{lines}</tbody>
+      </table>
+    </div>
   )
 }

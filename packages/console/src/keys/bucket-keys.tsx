@@ -1,20 +1,19 @@
 import type { VNode } from 'preact'
-import { Choices, Form, textIn } from '../components/form.js'
+import { Choices, Form } from '../components/form.js'
 import { Failure } from '../components/layout.js'
 import { useLoad } from '../hooks.js'
 import { getJson, postJson } from '../server/requests.js'
 import type { BucketView, Key, Report } from '../server/responses.js'
-import { useSession } from '../session.js'
+import { refreshSession } from '../session.js'
+
+const levels = { write: 'Read and write', read: 'Read only', none: 'None' }
 
 /** The setting that gives existing keys access to a bucket. */
 export function BucketKeys({ bucket: { name } }: { bucket: BucketView }): VNode {
-  const { refresh } = useSession()
-  const keys = useLoad((signal) => getJson<Key[]>('keys', { signal }), [])
+  const keys = useLoad((signal) => getJson<Key[]>('keys', { signal }))
   function grant(form: FormData): Promise<Report> {
-    const request = { accessKey: textIn(form, 'accessKey'), access: textIn(form, 'access') }
-    return postJson<Report>('grant', { bucket: name }, request)
-      .finally(keys.reload)
-      .finally(() => void refresh())
+    const sent = postJson<Report>('grant', Object.fromEntries(form), { query: { bucket: name } })
+    return sent.finally(keys.reload).finally(() => void refreshSession())
   }
   function accessOf({ buckets }: Key): string {
     const write = buckets.find((each) => each.name === name)?.write
@@ -23,7 +22,7 @@ export function BucketKeys({ bucket: { name } }: { bucket: BucketView }): VNode 
   return (
     <section class="card" aria-label="Access of keys">
       <h2>Access of keys</h2>
-      {keys.error !== undefined && <Failure message={keys.error} onRetry={keys.reload} />}
+      <Failure message={keys.error} onRetry={keys.reload} />
       <Form action="Save" onSubmit={grant}>
         <label class="field">
           Key
@@ -36,16 +35,7 @@ export function BucketKeys({ bucket: { name } }: { bucket: BucketView }): VNode 
             ))}
           </select>
         </label>
-        <Choices
-          label="New access"
-          name="access"
-          chosen="read"
-          options={[
-            ['write', 'Read and write'],
-            ['read', 'Read only'],
-            ['none', 'None'],
-          ]}
-        />
+        <Choices label="New access" name="access" chosen="read" options={levels} />
       </Form>
     </section>
   )

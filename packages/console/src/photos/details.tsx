@@ -1,24 +1,25 @@
 // One object: its picture, its facts, its links, and the button that deletes it.
-import type { VNode } from 'preact'
-import { useMemo, useState } from 'preact/hooks'
-import { Dialog, FormDialog } from '../components/dialog.js'
-import { Empty, Failure, IconButton } from '../components/layout.js'
-import { formatBytes, formatNumber, formatTime } from '../format.js'
+import type { ComponentChildren, VNode } from 'preact'
+import { useMemo } from 'preact/hooks'
+import { ask, Dialog } from '../components/dialog.js'
+import { Badge, Button, Empty, Failure } from '../components/layout.js'
+import { formatBytes, formatName, formatNumber, formatTime } from '../format.js'
 import { useLoad } from '../hooks.js'
-import { navigate, type Route } from '../route.js'
+import { currentRoute, navigate } from '../route.js'
 import { type Headers, headObject, mayBeImage } from '../server/objects.js'
 import type { Entry } from '../server/page.js'
 import { getJson, linkTo } from '../server/requests.js'
 import type { BucketView, Copies, Dimensions } from '../server/responses.js'
 import { pathOf } from '../server/signing.js'
-import { useSession } from '../session.js'
+import { currentSession } from '../session.js'
 import { Links } from './links.js'
 import { deleteObject } from './object-changes.js'
 import { Picture } from './picture.js'
 
-interface ObjectProps {
+interface Props {
   readonly bucket: BucketView
   readonly objectKey: string
+  readonly onClose: () => void
 }
 
 const previewWidth = 1600
@@ -27,46 +28,41 @@ const nodeKinds = { stored: 'good', outdated: 'warning', missing: 'warning', unr
 const storedHeader =
   /^(?:x-amz-meta-(?!image-(?:width|height|type|thumbhash)$)|cache-control$|content-(?:disposition|encoding|language)$)/
 
-export function Details({
-  bucket,
-  objectKey,
-  route,
-  entries,
-}: ObjectProps & { route: Route; entries: readonly Entry[] }): VNode {
+export function Details({ entries, ...props }: Props & { entries: readonly Entry[] }): VNode {
+  const { objectKey, onClose } = props
   const keys = entries.flatMap(({ key, object }) => (object ? key : []))
   const at = keys.indexOf(objectKey)
-  const show = (object: string | undefined) => navigate({ ...route, object }, { replace: true })
+  const show = (object: string) => navigate({ ...currentRoute(), object }, { replace: true })
   const [previous, next] = [keys[at - 1], keys[at + 1]].map((key) =>
     at < 0 || key === undefined ? undefined : () => show(key),
   )
-  function onKeyDown({ key, target, currentTarget }: KeyboardEvent): void {
-    if ((target as Element).closest('textarea, select, dialog') !== currentTarget) return
+  function onKeyDown({ key, altKey, metaKey, target }: KeyboardEvent): void {
+    if (altKey || metaKey || (target as Element).matches('textarea, select')) return
     if (key === 'ArrowLeft') previous?.()
     if (key === 'ArrowRight') next?.()
   }
-  const close = () => show(undefined)
   const tools = (
     <div class="row tools">
-      <IconButton icon="previous" label="Previous" onClick={previous} />
-      <IconButton icon="next" label="Next" onClick={next} />
-      <IconButton icon="close" label="Close" onClick={close} />
+      <Button kind="plain" icon="previous" label="Previous" onClick={previous} />
+      <Button kind="plain" icon="next" label="Next" onClick={next} />
+      <Button kind="plain" icon="close" label="Close" onClick={onClose} />
     </div>
   )
   return (
-    <Dialog title={objectKey} isWide tools={tools} onClose={close} onKeyDown={onKeyDown}>
-      <Body key={objectKey} bucket={bucket} objectKey={objectKey} onDeleted={close} />
+    <Dialog title={formatName(objectKey)} kind="wide" tools={tools} onClose={onClose} onKeyDown={onKeyDown}>
+      <Body key={objectKey} {...props} />
     </Dialog>
   )
 }
 
-function Body({ bucket, objectKey, onDeleted }: ObjectProps & { onDeleted: () => void }): VNode {
-  const [isDeleting, setDeleting] = useState(false)
+function Body(props: Props): VNode {
+  const { bucket, objectKey } = props
   const {
     value: headers,
     error,
     isLoading,
     reload,
-  } = useLoad((signal) => headObject(bucket.name, objectKey, signal), [])
+  } = useLoad((signal) => headObject(bucket.name, objectKey, signal))
   const path = pathOf(bucket.name, objectKey)
   const download = useMemo(() => linkTo(path, {}, downloadLinkSeconds), [])
   if (error !== undefined) return <Failure message={error} onRetry={reload} />
@@ -83,93 +79,66 @@ function Body({ bucket, objectKey, onDeleted }: ObjectProps & { onDeleted: () =>
         <Picture path={path} headers={headers} width={previewWidth} alt={objectKey} />
       </div>
       <div class="stack">
-        <Facts bucket={bucket} objectKey={objectKey} headers={headers} />
+        <Facts {...props} headers={headers} />
         <Links bucket={bucket} objectKey={objectKey} isImage={mayBeImage(headers)} />
         <div class="row actions">
-          {bucket.mayWrite && (
-            <button type="button" class="critical" onClick={() => setDeleting(true)}>
-              Delete
-            </button>
-          )}
+          {bucket.mayWrite && <Button kind="critical" label="Delete" onClick={() => askToDelete(props)} />}
           <a class="button" href={download} download={objectKey.split('/').at(-1)}>
             Download
           </a>
         </div>
       </div>
-      {isDeleting && (
-        <FormDialog
-          title="Delete this object?"
-          action="Delete"
-          isDestructive
-          onClose={() => setDeleting(false)}
-          onSubmit={() => deleteObject(bucket.name, objectKey).then(onDeleted)}
-        >
-          <strong>{objectKey}</strong>
-          <p class="soft">You can undo this until its space is reclaimed.</p>
-        </FormDialog>
-      )}
     </div>
   )
 }
 
-function Facts({ bucket, objectKey, headers }: ObjectProps & { headers: Headers }): VNode {
-  const { maySeeHealth } = useSession()
-  const query = { bucket: bucket.name, key: objectKey }
-  const size = useLoad(
-    async (signal) =>
-      mayBeImage(headers) ? getJson<Dimensions | null>('dimensions', { query, signal }) : null,
-    [],
-  )
-  const copies = useLoad(
-    async (signal) => (maySeeHealth ? getJson<Copies>('copies', { query, signal }) : null),
-    [],
-  )
-  const { width = 0, height = 0 } = size.value ?? {}
-  const nodes = copies.value?.nodes.map(({ id, state }) => (
-    <span class={`badge ${nodeKinds[state]}`}>
-      Node {id}: {state}
-    </span>
-  ))
+function askToDelete({ bucket, objectKey, onClose }: Props): void {
+  async function onSubmit(): Promise<void> {
+    await deleteObject(bucket.name, objectKey)
+    if (currentRoute().object === objectKey) onClose()
+  }
+  ask('Delete this object?', { action: 'Delete', kind: 'destructive', onSubmit }, [
+    <strong>{formatName(objectKey)}</strong>,
+    <p class="soft">You can undo this until its space is reclaimed.</p>,
+  ])
+}
+
+function Facts({ bucket, objectKey, headers }: Props & { headers: Headers }): VNode {
+  /** Null if there is nothing to show. */
+  function useFact<Value>(
+    route: string,
+    isWanted: boolean,
+    show: (value: Value) => ComponentChildren,
+  ): ComponentChildren {
+    const query = { bucket: bucket.name, key: objectKey }
+    const { value, error = '…' } = useLoad(async (signal) =>
+      isWanted ? getJson<Value | null>(route, { query, signal }) : null,
+    )
+    return value ? show(value) : isWanted && value === undefined ? error : null
+  }
+  const showSize = ({ width, height }: Dimensions) => `${formatNumber(width)} × ${formatNumber(height)}`
+  const stored = [...headers].filter(([name]) => storedHeader.test(name))
   const facts = [
-    [
-      'Dimensions',
-      size.value === null
-        ? undefined
-        : size.value
-          ? `${formatNumber(width)} × ${formatNumber(height)}`
-          : (size.error ?? '…'),
-    ],
+    ['Dimensions', useFact('dimensions', mayBeImage(headers), showSize)],
     ['Size', formatBytes(Number(headers.get('content-length')))],
-    ['Type', headers.get('content-type')],
+    ['Type', headers.get('content-type') ?? null],
     ['Modified', formatTime(headers.get('last-modified') ?? '')],
     ['Expiry', expiryOf(headers)],
-    [
-      'Copies',
-      copies.value === null ? undefined : copies.value ? (
-        <span class="row">
-          Shard {copies.value.shard} {nodes}
-        </span>
-      ) : (
-        (copies.error ?? '…')
-      ),
-    ],
+    ['Copies', useFact('copies', currentSession().maySeeHealth, showCopies)],
     ['ETag', <code>{headers.get('etag')?.replaceAll('"', '')}</code>],
-    ...[...headers]
-      .filter(([name]) => storedHeader.test(name))
-      .map(([name, value]) => [name.replace('x-amz-meta-', ''), value]),
+    ...stored.map(([name, value]) => [name.replace('x-amz-meta-', ''), value]),
   ]
+  return <dl>{facts.map(([name, value]) => value !== null && [<dt>{name}</dt>, <dd>{value}</dd>])}</dl>
+}
+
+function showCopies({ shard, nodes }: Copies): VNode {
+  const badges = nodes.map(({ id, state }) => (
+    <Badge kind={nodeKinds[state]} label={`Node ${id}: ${state}`} />
+  ))
   return (
-    <dl>
-      {facts.map(
-        ([name, value]) =>
-          value !== undefined && (
-            <>
-              <dt>{name}</dt>
-              <dd>{value}</dd>
-            </>
-          ),
-      )}
-    </dl>
+    <span class="row">
+      Shard {shard} {badges}
+    </span>
   )
 }
 
@@ -177,7 +146,7 @@ function Facts({ bucket, objectKey, headers }: ObjectProps & { headers: Headers 
 function expiryOf(headers: Headers): string {
   const byRule = /^expiry-date="([^"]+)"/.exec(headers.get('x-amz-expiration') ?? '')?.[1]
   const times = [headers.get('x-backpack-expires-at'), byRule].flatMap((date) =>
-    date === undefined ? [] : Date.parse(date),
+    date ? Date.parse(date) : [],
   )
   return times.length === 0 ? 'Never' : formatTime(Math.min(...times))
 }

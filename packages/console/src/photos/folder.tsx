@@ -1,21 +1,21 @@
 // A folder of a bucket: its path, its search, its grid, and what can be done in it.
 import type { VNode } from 'preact'
-import { useEffect, useMemo, useRef, useState } from 'preact/hooks'
+import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks'
 import { Exposure } from '../buckets/bucket-list.js'
-import { FormDialog } from '../components/dialog.js'
+import { ask } from '../components/dialog.js'
 import { Field } from '../components/form.js'
-import { Empty, Failure, Heading, Icon } from '../components/layout.js'
-import { useChanges } from '../hooks.js'
-import { hrefOf, navigate, type Route } from '../route.js'
+import { Button, Empty, Failure, focusHeading, Heading, Link } from '../components/layout.js'
+import { formatName } from '../format.js'
+import { useChanges, useEvent } from '../hooks.js'
+import { currentRoute, navigate, type Route } from '../route.js'
 import { listPage } from '../server/objects.js'
 import type { BucketView } from '../server/responses.js'
-import { useSession } from '../session.js'
+import { refreshSession } from '../session.js'
 import { Details } from './details.js'
 import { DropTarget } from './drop-target.js'
 import { Grid } from './grid.js'
 import { Listing } from './listing.js'
 import { objectChanges, restoreObject } from './object-changes.js'
-import { Tile } from './tile.js'
 import { uploads } from './uploads.js'
 
 interface Props {
@@ -29,34 +29,16 @@ export function Folder({ bucket, route }: Props): VNode {
   const { name, mayList, mayManage } = bucket
   const { folder = '' } = route
   const parts = folder.split('/').slice(0, -1)
-  const path = [name, ...parts].map((part, depth) => {
-    const href = hrefOf({
-      bucket: name,
-      folder: parts
-        .slice(0, depth)
-        .map((each) => `${each}/`)
-        .join(''),
-    })
-    return depth === parts.length ? (
-      <bdi>{part}</bdi>
-    ) : (
-      <>
-        <a href={href}>
-          <bdi>{part}</bdi>
-        </a>{' '}
-        /{' '}
-      </>
-    )
+  const title = formatName(parts.at(-1) ?? name)
+  const parents = [name, ...parts].slice(0, -1).map((part, depth) => {
+    const to = { bucket: name, folder: [...parts.slice(0, depth), ''].join('/') }
+    return [<Link to={to} label={formatName(part)} />, ' / ']
   })
   return (
     <>
-      <Heading title={parts.at(-1) ?? name} content={path}>
+      <Heading title={title} content={[parents, <bdi>{title}</bdi>]}>
         <Exposure bucket={bucket} />
-        {mayManage && (
-          <a class="button" href={hrefOf({ view: 'settings', bucket: name })}>
-            Settings
-          </a>
-        )}
+        {mayManage && <Link to={{ view: 'settings', bucket: name }} label="Settings" kind="button" />}
       </Heading>
       {mayList ? (
         <Contents bucket={bucket} route={route} />
@@ -73,29 +55,33 @@ export function Folder({ bucket, route }: Props): VNode {
 function Contents({ bucket, route }: Props): VNode {
   const { name, mayWrite } = bucket
   const { folder = '', search = '', object } = route
-  const { refresh } = useSession()
   const listing = useMemo(() => new Listing((token) => listPage(name, folder + search, token)), [search])
   useChanges(listing)
-  useEffect(() => {
-    const reload = () => void listing.reload()
-    objectChanges.addEventListener('change', reload)
-    return () => objectChanges.removeEventListener('change', reload)
-  }, [listing])
+  const reload = () => void listing.reload()
+  useEvent(objectChanges, 'change', reload)
   // The key or the bucket may be gone.
-  useEffect(() => void (listing.error !== undefined && refresh()), [listing.error])
+  useEffect(() => void (listing.error !== undefined && refreshSession()), [listing.error])
   const isEmpty = listing.entries.length === 0 && !listing.hasLater && !listing.hasEarlier
-  const toStart = () => void listing.reload('from the start').then(() => setTimeout(() => scrollTo(0, 0)))
+  const toStart = () =>
+    void listing
+      .reload('from the start')
+      .then(focusHeading)
+      .then(() => setTimeout(() => scrollTo(0, 0)))
+  // If the details were opened from the grid, closing them goes back, so that the history has the grid only once.
+  const hasShownGrid = useRef(false)
+  useLayoutEffect(() => void (hasShownGrid.current ||= object === undefined), [object])
+  function closeDetails(): void {
+    if (hasShownGrid.current) history.back()
+    else navigate({ ...route, object: undefined }, { replace: true })
+    hasShownGrid.current = false
+  }
   return (
     <>
       <div class="row toolbar">
-        <Search route={route} />
+        <Search search={search} />
         {mayWrite && <Actions bucket={name} folder={folder} />}
       </div>
-      {listing.hasEarlier && (
-        <button type="button" class="to-start" onClick={toStart}>
-          Back to the start
-        </button>
-      )}
+      {listing.hasEarlier && <Button kind="to-start" label="Back to the start" onClick={toStart} />}
       {isEmpty && search !== '' && (
         <Empty icon="photo" title={`No name begins with “${search}”`}>
           The search is case-sensitive, and looks only at the start of names in this folder.
@@ -106,92 +92,67 @@ function Contents({ bucket, route }: Props): VNode {
           {mayWrite && 'Drop photos or folders here, or choose Upload.'}
         </Empty>
       )}
-      <Grid key={search} listing={listing} tileOf={(entry) => <Tile entry={entry} route={route} />} />
-      {listing.error !== undefined && (
-        <div class="at-bottom">
-          <Failure message={listing.error} onRetry={() => void listing.reload()} />
-        </div>
-      )}
+      <Grid key={search} listing={listing} route={route} />
+      <div class="at-bottom">
+        <Failure message={listing.error} onRetry={reload} />
+      </div>
       {listing.error === undefined && listing.hasLater && <p class="soft centred">Loading …</p>}
       {mayWrite && <DropTarget bucket={name} folder={folder} />}
       {object !== undefined && (
-        <Details bucket={bucket} route={route} objectKey={object} entries={listing.entries} />
+        <Details bucket={bucket} objectKey={object} entries={listing.entries} onClose={closeDetails} />
       )}
     </>
   )
 }
 
-function Search({ route }: { route: Route }): VNode {
-  const { bucket, folder, search = '' } = route
+function Search({ search }: { search: string }): VNode {
   const [text, setText] = useState(search)
-  const input = useRef<HTMLInputElement>(null)
-  useEffect(() => void (document.activeElement !== input.current && setText(search)), [search])
-  useEffect(() => {
-    if (text === search) return undefined
-    const timer = setTimeout(
-      () => navigate({ bucket, folder, search: text }, { replace: true }),
-      searchAfterMs,
-    )
+  const sent = useRef(search)
+  // The user may have typed on since this field changed the URL. Any other change replaces the text.
+  useLayoutEffect(() => void (search !== sent.current && setText((sent.current = search))), [search])
+  useLayoutEffect(() => {
+    const send = () => navigate({ ...currentRoute(), search: (sent.current = text) }, { replace: true })
+    const timer = text === sent.current ? undefined : setTimeout(send, searchAfterMs)
     return () => clearTimeout(timer)
   }, [text])
   const label = 'Search by the start of a name'
+  const field = { 'aria-label': label, placeholder: label, value: text }
   return (
     <input
-      ref={input}
       class="grow"
       type="search"
-      aria-label={label}
-      placeholder={label}
       autocapitalize="none"
-      value={text}
+      {...field}
       onInput={(event) => setText(event.currentTarget.value)}
     />
   )
 }
 
 function Actions({ bucket, folder }: { bucket: string; folder: string }): VNode {
-  const [dialog, setDialog] = useState<'folder' | 'restore'>()
   const picker = useRef<HTMLInputElement>(null)
-  const close = () => setDialog(undefined)
-  const keyIn = (form: FormData) => folder + (form.get('name') as string)
   function upload({ currentTarget: input }: { currentTarget: HTMLInputElement }): void {
     uploads.add([...(input.files ?? [])].map((file) => ({ bucket, key: folder + file.name, file })))
     input.value = ''
   }
-  const openFolder = async (form: FormData) => navigate({ bucket, folder: keyIn(form).replace(/\/?$/, '/') })
+  function askForKey(title: string, action: string, hint: string, use: (key: string) => Promise<void>): void {
+    const onSubmit = (form: FormData) => use(folder + (form.get('name') as string))
+    ask(title, { action, onSubmit }, <Field label="Name" name="name" hint={hint} required />)
+  }
+  function askToRestore(): void {
+    const hint =
+      'Its exact name in this folder. Without --keep-deleted, this works only until its space is reclaimed.'
+    askForKey('Restore a deleted object', 'Restore', hint, (key) => restoreObject(bucket, key))
+  }
+  function askForFolder(): void {
+    const open = async (key: string) => navigate({ bucket, folder: key.replace(/\/?$/, '/') })
+    askForKey('New folder', 'Open', 'A folder exists as long as it has an object.', open)
+  }
   return (
     <div class="row">
-      <button type="button" onClick={() => setDialog('restore')}>
-        Restore
-      </button>
-      <button type="button" onClick={() => setDialog('folder')}>
-        New folder
-      </button>
-      <button type="button" class="primary" onClick={() => picker.current?.click()}>
-        <Icon name="upload" />
-        Upload
-      </button>
+      <Button label="Restore" onClick={askToRestore} />
+      <Button label="New folder" onClick={askForFolder} />
+      <Button kind="primary" icon="upload" label="Upload" onClick={() => picker.current?.click()} />
       <input ref={picker} type="file" multiple hidden onChange={upload} />
-      {dialog === 'folder' && (
-        <FormDialog title="New folder" action="Open" onClose={close} onSubmit={openFolder}>
-          <Field label="Name" name="name" hint="A folder exists as long as it has an object." required />
-        </FormDialog>
-      )}
-      {dialog === 'restore' && (
-        <FormDialog
-          title="Restore a deleted object"
-          action="Restore"
-          onClose={close}
-          onSubmit={(form) => restoreObject(bucket, keyIn(form))}
-        >
-          <Field
-            label="Name"
-            name="name"
-            hint="Its exact name in this folder. Without --keep-deleted, this works only until its space is reclaimed."
-            required
-          />
-        </FormDialog>
-      )}
     </div>
   )
 }

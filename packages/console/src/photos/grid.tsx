@@ -1,8 +1,11 @@
 // Renders only the rows of a listing that are on screen or next to it, and loads further pages before they are reached.
 import type { VNode } from 'preact'
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
-import type { Entry } from '../server/page.js'
+import { focusHeading } from '../components/layout.js'
+import { useChanges, useEvent } from '../hooks.js'
+import type { Route } from '../route.js'
 import type { Listing } from './listing.js'
+import { Tile } from './tile.js'
 
 const tileWidthMin = 150
 const tileWidthShare = 1 / 7
@@ -12,46 +15,63 @@ const extraRows = 2
 /** How many entries before the end of what is loaded the next page is requested. */
 const reserve = 150
 
-export function Grid({ listing, tileOf }: { listing: Listing; tileOf: (entry: Entry) => VNode }): VNode {
+export function Grid({ listing, route }: { listing: Listing; route: Route }): VNode {
   const list = useRef<HTMLUListElement>(null)
-  const [view, setView] = useState({ width: 0, height: 0, topRow: 0 })
+  const [width, setWidth] = useState(0)
+  // Positions and rows are counted from the start of the folder. The element begins with the first row that is loaded.
+  const [topPosition, setTopPosition] = useState(0)
   const { entries, offset } = listing
   const columns = Math.max(
     2,
-    Math.floor((view.width + gap) / (Math.max(tileWidthMin, view.width * tileWidthShare) + gap)),
+    Math.floor((width + gap) / (Math.max(tileWidthMin, width * tileWidthShare) + gap)),
   )
-  const rowHeight = Math.round(((view.width + gap) / columns - gap) * 0.75) + captionHeight + gap
-  // Rows are counted from the start of the folder. The element begins with the first one that is loaded.
-  const firstRow = Math.floor(offset / columns)
+  const rowHeight = Math.round(((width + gap) / columns - gap) * 0.75) + captionHeight + gap
+  const [firstRow, topRow] = [Math.floor(offset / columns), Math.floor(topPosition / columns)]
   const rows = Math.ceil((offset + entries.length) / columns) - firstRow
-  const start = Math.max(offset, (view.topRow - extraRows) * columns)
-  const end = (view.topRow + Math.ceil(view.height / rowHeight) + 1 + extraRows) * columns
+  const start = Math.max(offset, (topRow - extraRows) * columns)
+  const end = (topRow + Math.ceil(innerHeight / rowHeight) + 1 + extraRows) * columns
 
-  const previousOffset = useRef(offset)
+  const topEdge = () => list.current?.getBoundingClientRect().top ?? 0
+  function measure(): void {
+    setWidth(list.current?.clientWidth ?? 0)
+    setTopPosition((firstRow + Math.max(0, Math.floor(-topEdge() / rowHeight))) * columns)
+  }
+  useEvent(window, 'scroll', measure)
+  useEvent(window, 'resize', measure)
+  useChanges(window, 'resize')
+
+  // The same entries stay on screen when pages are added or dropped above them, and when the columns change.
+  // The browser may clamp the scroll position during the update, so it is read before.
+  const scrolledBefore = -topEdge()
+  const previous = useRef({ firstRow, columns, rowHeight })
   useLayoutEffect(() => {
-    const removedRows = firstRow - Math.floor(previousOffset.current / columns)
-    previousOffset.current = offset
-    // The browser may have clamped the position already, so it is set and not adjusted.
-    if (removedRows !== 0) scrollTo(0, scrollBefore - removedRows * rowHeight)
-    function measure(): void {
-      const { width = 0, top = 0 } = list.current?.getBoundingClientRect() ?? {}
-      const next = {
-        width,
-        height: innerHeight,
-        topRow: firstRow + Math.max(0, Math.floor(-top / rowHeight)),
-      }
-      setView((before) => (JSON.stringify(before) === JSON.stringify(next) ? before : next))
-    }
+    const before = previous.current
+    previous.current = { firstRow, columns, rowHeight }
+    const row = ((before.firstRow + scrolledBefore / before.rowHeight) * before.columns) / columns
+    if (scrolledBefore > 0 || before.firstRow > 0) scrollBy(0, topEdge() + (row - firstRow) * rowHeight)
     measure()
-    const observer = new ResizeObserver(measure)
-    observer.observe(document.documentElement)
-    for (const type of ['scroll', 'resize']) addEventListener(type, measure, { passive: true })
-    return () => {
-      observer.disconnect()
-      for (const type of ['scroll', 'resize']) removeEventListener(type, measure)
-    }
-  }, [offset, columns, rowHeight])
-  const scrollBefore = scrollY
+  }, [firstRow, columns, rowHeight])
+
+  // The grid follows the details. When they close, or the focused object is deleted, the tile in its place gets the focus.
+  const opened = useRef<number | undefined>(undefined)
+  const focusedBefore = document.activeElement?.closest<HTMLElement>('[data-position]')?.dataset['position']
+  function focus(position: number): void {
+    const nearest = Math.min(position, offset + entries.length - 1)
+    const tile = list.current?.querySelector<HTMLElement>(`[data-position="${nearest}"] a`)
+    if (tile) tile.focus({ preventScroll: true })
+    else focusHeading()
+  }
+  useLayoutEffect(() => {
+    const at = entries.findIndex(({ key, object }) => object && key === route.object)
+    if (at >= 0) {
+      opened.current = offset + at
+      const top = topEdge() + (Math.floor(opened.current / columns) - firstRow) * rowHeight
+      if (top < -rowHeight || top > innerHeight) scrollBy(0, top - innerHeight / 3)
+    } else if (route.object === undefined && opened.current !== undefined) {
+      focus(opened.current)
+      opened.current = undefined
+    } else if (focusedBefore && document.activeElement === document.body) focus(Number(focusedBefore))
+  }, [route.object, entries])
 
   useEffect(() => {
     if (listing.error !== undefined) return
@@ -76,10 +96,14 @@ export function Grid({ listing, tileOf }: { listing: Listing; tileOf: (entry: En
   }
   return (
     <ul ref={list} class="tiles" style={style} aria-label="Folders and objects" onKeyDown={moveFocus}>
-      {view.width > 0 &&
+      {width > 0 &&
         entries.slice(start - offset, Math.max(0, end - offset)).map((entry, at) => (
-          <li key={entry.key} style={{ gridColumnStart: String(((start + at) % columns) + 1) }}>
-            {tileOf(entry)}
+          <li
+            key={entry.key}
+            data-position={start + at}
+            style={{ gridColumn: `${((start + at) % columns) + 1}` }}
+          >
+            <Tile entry={entry} route={route} />
           </li>
         ))}
     </ul>

@@ -5,25 +5,14 @@ import { CopyField } from '../components/copy-field.js'
 import { linkTo, signedInKey } from '../server/requests.js'
 import type { BucketView } from '../server/responses.js'
 import { pathOf } from '../server/signing.js'
-import { useSession } from '../session.js'
+import { currentSession } from '../session.js'
 
 const usualWidths = [400, 800, 1600]
-const lifetimes = [
-  [3_600, '1 hour'],
-  [86_400, '1 day'],
-  [604_800, '7 days'],
-] as const
+const lifetimes = { 3600: '1 hour', 86400: '1 day', 604800: '7 days' }
 
-export function Links({
-  bucket,
-  objectKey,
-  isImage,
-}: {
-  bucket: BucketView
-  objectKey: string
-  isImage: boolean
-}): VNode {
-  const { imageWidths = usualWidths } = useSession()
+export function Links(props: { bucket: BucketView; objectKey: string; isImage: boolean }): VNode {
+  const { bucket, objectKey, isImage } = props
+  const { imageWidths = usualWidths } = currentSession()
   const [seconds, setSeconds] = useState(3_600)
   const path = pathOf(bucket.name, objectKey)
   const presigned = useMemo(() => linkTo(path, {}, seconds), [seconds])
@@ -55,7 +44,7 @@ export function Links({
           <label class="row soft">
             Anyone can open it for
             <select value={seconds} onChange={(event) => setSeconds(Number(event.currentTarget.value))}>
-              {lifetimes.map(([value, label]) => (
+              {Object.entries(lifetimes).map(([value, label]) => (
                 <option value={value}>{label}</option>
               ))}
             </select>

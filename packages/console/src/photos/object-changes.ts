@@ -19,7 +19,7 @@ export async function deleteObject(bucket: string, key: string): Promise<void> {
 }
 
 export async function restoreObject(bucket: string, key: string): Promise<void> {
-  await postJson('undelete', { bucket, key }, {}, restoreTimeoutMs)
+  await postJson('undelete', {}, { query: { bucket, key }, timeoutMs: restoreTimeoutMs })
   notify(`Restored ${key}`)
   announceChange()
 }

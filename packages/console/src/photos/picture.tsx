@@ -1,9 +1,10 @@
 import type { VNode } from 'preact'
-import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks'
+import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks'
 import { thumbHashToDataURL } from 'thumbhash'
 import { Icon } from '../components/layout.js'
-import { type Headers, imageLink, mayBeImage } from '../server/objects.js'
-import { useSession } from '../session.js'
+import { retryAfterMs } from '../hooks.js'
+import { bytesOf, type Headers, imageLink, mayBeImage } from '../server/objects.js'
+import { currentSession } from '../session.js'
 
 interface PictureProps {
   readonly path: string
@@ -17,34 +18,25 @@ interface PictureProps {
  * and never through a blob: URL, which would have the origin of the console.
  */
 export function Picture({ path, headers, width, alt }: PictureProps): VNode {
-  const { imageWidths } = useSession()
   const image = useRef<HTMLImageElement>(null)
-  const [state, setState] = useState(mayBeImage(headers) ? 'loading' : 'failed')
-  const [link, placeholder] = useMemo(
-    () => [imageLink(path, headers, width, imageWidths), placeholderOf(headers)],
-    [path, headers],
-  )
+  const [state, setState] = useState(mayBeImage(headers) ? 'loading' : 'no image')
+  const failures = useRef(0)
+  const link = useMemo(() => imageLink(path, headers, width, currentSession().imageWidths), [])
+  const placeholder = useMemo(() => placeholderOf(headers), [])
   // This cancels the request for an image that was scrolled away.
-  useLayoutEffect(() => {
-    const element = image.current
-    return () => element?.removeAttribute('src')
-  }, [])
-  if (state === 'failed') return <Icon name="file" />
+  useLayoutEffect(() => () => image.current?.removeAttribute('src'), [])
+  // An <img> does not say why it failed, and a busy server refuses variants for a moment.
+  useEffect(() => {
+    const afterMs = state === 'failed' ? retryAfterMs[failures.current++] : undefined
+    const timer = afterMs === undefined ? undefined : setTimeout(() => setState('loading'), afterMs)
+    return () => clearTimeout(timer)
+  }, [state])
+  if (state === 'failed' || state === 'no image') return <Icon name="file" />
+  const events = { onLoad: () => setState('loaded'), onError: () => setState('failed') }
   return (
     <>
-      {state === 'loading' && placeholder !== undefined && (
-        <img class="placeholder" src={placeholder} alt="" />
-      )}
-      <img
-        ref={image}
-        class={state}
-        src={link}
-        alt={alt}
-        decoding="async"
-        draggable={false}
-        onLoad={() => setState('loaded')}
-        onError={() => setState('failed')}
-      />
+      {state === 'loading' && placeholder && <img class="placeholder" src={placeholder} alt="" />}
+      <img ref={image} class={state} src={link} alt={alt} decoding="async" draggable={false} {...events} />
     </>
   )
 }
@@ -54,7 +46,7 @@ function placeholderOf(headers: Headers): string | undefined {
   const hash = headers.get('x-amz-meta-image-thumbhash') ?? ''
   if (!/^[A-Za-z0-9+/]{8,64}={0,2}$/.test(hash)) return undefined
   try {
-    return thumbHashToDataURL(Uint8Array.from(atob(hash), (each) => each.charCodeAt(0)))
+    return thumbHashToDataURL(bytesOf(atob(hash)))
   } catch {
     return undefined
   }

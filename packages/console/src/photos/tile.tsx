@@ -1,9 +1,9 @@
 import type { VNode } from 'preact'
 import { Icon } from '../components/layout.js'
-import { formatBytes } from '../format.js'
+import { formatBytes, formatName } from '../format.js'
 import { useLoad } from '../hooks.js'
 import { hrefOf, type Route } from '../route.js'
-import { type Headers, headObject } from '../server/objects.js'
+import { type Headers, headObject, isFolderMarker } from '../server/objects.js'
 import type { Entry } from '../server/page.js'
 import { pathOf } from '../server/signing.js'
 import { Picture } from './picture.js'
@@ -12,16 +12,15 @@ const thumbnailWidth = 400
 /** A tile that only passes by sends no request. */
 const settleMs = 100
 
-export function Tile({ entry: { key, object }, route }: { entry: Entry; route: Route }): VNode {
+export function Tile({ entry, route }: { entry: Entry; route: Route }): VNode {
+  const { key, object } = entry
   const { bucket = '', folder = '' } = route
-  const name = key.slice(folder.length, object ? undefined : -1) || '(no name)'
+  const name = isFolderMarker(entry)
+    ? '(folder marker)'
+    : formatName(key.slice(folder.length, object ? undefined : -1))
+  const href = hrefOf(object ? { ...route, object: key } : { bucket, folder: key })
   return (
-    <a
-      class="tile"
-      href={hrefOf(object ? { ...route, object: key } : { bucket, folder: key })}
-      title={name}
-      draggable={false}
-    >
+    <a class="tile" href={href} title={name} draggable={false}>
       <span class={object ? 'frame' : 'frame folder'}>
         {object ? <Thumbnail key={object.etag} bucket={bucket} objectKey={key} /> : <Icon name="folder" />}
       </span>
@@ -36,7 +35,7 @@ function Thumbnail({ bucket, objectKey }: { bucket: string; objectKey: string })
     await new Promise((resolve) => setTimeout(resolve, settleMs))
     return signal.aborted ? undefined : headObject(bucket, objectKey, signal)
   }
-  const { value: headers, isLoading } = useLoad(load, [])
+  const { value: headers, isLoading } = useLoad(load)
   if (headers === undefined) return isLoading ? null : <Icon name="file" />
   return <Picture path={pathOf(bucket, objectKey)} headers={headers} width={thumbnailWidth} alt="" />
 }

@@ -1,6 +1,6 @@
 import type { VNode } from 'preact'
-import { IconButton } from '../components/layout.js'
-import { countOf, formatBytes, formatNumber } from '../format.js'
+import { Button, focusHeading } from '../components/layout.js'
+import { countOf, formatBytes, formatName, formatNumber } from '../format.js'
 import { useChanges } from '../hooks.js'
 import { type Upload, uploads } from './uploads.js'
 
@@ -18,55 +18,52 @@ export function UploadPanel(): VNode | null {
     sentBytes += state === 'waiting' || state === 'sending' ? upload.sentBytes : file.size
   }
   const problems = [...failed, ...existing]
+  const files = countOf(all.length, 'file')
+  const replace = `Replace ${countOf(existing.length, 'object')}`
   return (
     <section class="card stack uploads" aria-label="Uploads">
       <div class="row">
         <strong class="grow" role="status">
-          {isBusy
-            ? `Uploading ${countOf(all.length, 'file')}`
-            : `Uploaded ${formatNumber(done.length)} of ${countOf(all.length, 'file')}`}
+          {isBusy ? `Uploading ${files}` : `Uploaded ${formatNumber(done.length)} of ${files}`}
         </strong>
-        <IconButton
-          icon="close"
-          label={isBusy ? 'Cancel uploads' : 'Close'}
-          onClick={() => uploads.clear()}
-        />
+        <Button kind="plain" icon="close" label={isBusy ? 'Cancel uploads' : 'Close'} onClick={close} />
       </div>
       {isBusy && <progress aria-label="Upload progress" max={totalBytes || 1} value={sentBytes} />}
       {isBusy && (
-        <small>
-          {formatNumber(done.length)} done · {formatBytes(sentBytes)} of {formatBytes(totalBytes)}
-        </small>
+        <small>{`${done.length} done · ${formatBytes(sentBytes)} of ${formatBytes(totalBytes)}`}</small>
       )}
-      {problems.length > 0 && (
-        <>
-          <ul aria-label="Files that were not uploaded" tabIndex={0}>
-            {problems.slice(0, problemsShownMax).map(({ key, state, error }) => (
-              <li>
-                <bdi>{key}</bdi>:{' '}
-                <span class={state === 'failed' ? 'critical' : 'warning'}>
-                  {state === 'failed' ? error : 'It exists already.'}
-                </span>
-              </li>
-            ))}
-            {problems.length > problemsShownMax && (
-              <li>and {formatNumber(problems.length - problemsShownMax)} more</li>
-            )}
-          </ul>
-          <div class="row actions">
-            {failed.length > 0 && (
-              <button type="button" onClick={() => uploads.retry('failed')}>
-                Try again
-              </button>
-            )}
-            {existing.length > 0 && (
-              <button type="button" class="critical" onClick={() => uploads.retry('exists')}>
-                Replace {countOf(existing.length, 'object')}
-              </button>
-            )}
-          </div>
-        </>
-      )}
+      {problems.length > 0 && <Problems problems={problems} />}
+      <div class="row actions">
+        {failed.length > 0 && <Button label="Try again" onClick={() => uploads.retry('failed')} />}
+        {existing.length > 0 && (
+          <Button kind="critical" label={replace} onClick={() => uploads.retry('exists')} />
+        )}
+      </div>
     </section>
+  )
+}
+
+function close(): void {
+  focusHeading()
+  uploads.clear()
+}
+
+function Problems({ problems }: { problems: readonly Upload[] }): VNode {
+  return (
+    <ul aria-label="Files that were not uploaded" tabIndex={0}>
+      {problems.slice(0, problemsShownMax).map(({ key, state, error }) => (
+        <li>
+          <bdi>{formatName(key)}</bdi>:{' '}
+          {state === 'failed' ? (
+            <span class="critical">{error}</span>
+          ) : (
+            <span class="warning">It exists already.</span>
+          )}
+        </li>
+      ))}
+      {problems.length > problemsShownMax && (
+        <li>and {formatNumber(problems.length - problemsShownMax)} more</li>
+      )}
+    </ul>
   )
 }

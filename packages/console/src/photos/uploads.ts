@@ -1,6 +1,6 @@
 // The queue of uploads. It outlives the view in which they were added.
 import { notify } from '../components/notices.js'
-import { formatNumber, messageOf } from '../format.js'
+import { countOf, formatNumber, messageOf } from '../format.js'
 import { headObject } from '../server/objects.js'
 import { send } from '../server/requests.js'
 import { pathOf } from '../server/signing.js'
@@ -35,12 +35,12 @@ class Uploads extends EventTarget {
   }
 
   add(added: readonly NewUpload[]): void {
-    const kept = this.isBusy ? this.all : this.all.filter(({ state }) => state !== 'done')
+    const paths = new Set(added.map(({ bucket, key }) => `${bucket}/${key}`))
+    const isObsolete = ({ state, bucket, key }: Upload) => state === 'done' || paths.has(`${bucket}/${key}`)
+    const kept = this.isBusy ? this.all : this.all.filter((each) => !isObsolete(each))
+    const limit = `The console uploads at most ${formatNumber(uploadsMax)} files at a time.`
     if (kept.length + added.length > uploadsMax)
-      return notify(
-        `The console uploads at most ${formatNumber(uploadsMax)} files at a time. For more, use backpack-cluster import.`,
-        { isError: true },
-      )
+      return notify(`${limit} For more, use backpack-cluster import.`, { isError: true })
     this.all = [...kept, ...added.map((each): Upload => ({ ...each, state: 'waiting', sentBytes: 0 }))]
     this.#advance()
   }
@@ -54,6 +54,8 @@ class Uploads extends EventTarget {
 
   /** Also cancels those that are not done. */
   clear(): void {
+    const done = this.all.filter(({ state }) => state === 'done').length
+    if (this.isBusy) notify(`Cancelled the uploads after ${countOf(done, 'file')}`)
     this.#controller.abort()
     this.#controller = new AbortController()
     this.all = []
@@ -61,9 +63,14 @@ class Uploads extends EventTarget {
   }
 
   #advance(): void {
-    const free = concurrency - this.all.filter(({ state }) => state === 'sending').length
-    for (const upload of this.all.filter(({ state }) => state === 'waiting').slice(0, free))
+    const sending = this.all.filter(({ state }) => state === 'sending')
+    for (const upload of this.all) {
+      if (sending.length >= concurrency) break
+      // Of two files with one name, the second must find the first.
+      if (upload.state !== 'waiting' || sending.some(({ key }) => key === upload.key)) continue
+      sending.push(upload)
       void this.#send(upload)
+    }
     onbeforeunload = this.isBusy ? (event) => event.preventDefault() : null
     this.dispatchEvent(new Event('change'))
   }

@@ -1,6 +1,6 @@
 // The S3 requests for objects, and the addresses of their images.
-import type { Entry, Page } from './page.js'
 import { linkTo, RequestError, send } from './requests.js'
+import type { Entry, Page } from './page.js'
 import { pathOf } from './signing.js'
 
 const pageSize = 500
@@ -21,31 +21,35 @@ export async function listPage(bucket: string, prefix: string, token: string | u
   const { responseXML: xml } = await send('GET', `/${bucket}`, { query })
   if (xml === null) throw new Error('The response is not an S3 listing')
   const textOf = (parent: ParentNode, name: string) => parent.querySelector(name)?.textContent ?? ''
-  const nameOf = (parent: ParentNode, name: string) =>
-    decodeURIComponent(textOf(parent, name).replaceAll('+', ' '))
-  const entries: Entry[] = [
-    ...[...xml.querySelectorAll('CommonPrefixes')].map((each) => ({ key: nameOf(each, 'Prefix') })),
-    ...[...xml.querySelectorAll('Contents')]
-      .map((each) => ({
-        key: nameOf(each, 'Key'),
-        object: { sizeBytes: Number(textOf(each, 'Size')), etag: textOf(each, 'ETag').replaceAll('"', '') },
-      }))
-      // Some clients mark a folder with an empty object.
-      .filter(({ key, object }) => !key.endsWith('/') || object.sizeBytes > 0),
-  ]
+  const decode = (name: string) => decodeURIComponent(name.replaceAll('+', ' '))
+  const folders = [...xml.querySelectorAll('CommonPrefixes')].map((each) => ({
+    key: decode(textOf(each, 'Prefix')),
+  }))
+  const objects = [...xml.querySelectorAll('Contents')].map((each) => ({
+    key: decode(textOf(each, 'Key')),
+    object: { sizeBytes: Number(textOf(each, 'Size')), etag: textOf(each, 'ETag') },
+  }))
+  const all = [...folders, ...objects]
+  // A marker is shown only when it is alone, so that the empty folder can be deleted.
+  const entries = all.length === 1 ? all : all.filter((entry) => !isFolderMarker(entry))
   return { entries, next: textOf(xml, 'NextContinuationToken') || undefined }
+}
+
+/** Some clients mark a folder with an empty object. */
+export function isFolderMarker({ key, object }: Entry): boolean {
+  return key.endsWith('/') && object?.sizeBytes === 0
 }
 
 /** By lower-case name. Undefined if there is no such object. */
 export async function headObject(
   bucket: string,
   key: string,
-  signal?: AbortSignal,
+  signal: AbortSignal,
 ): Promise<Headers | undefined> {
   try {
-    const lines = (await send('HEAD', pathOf(bucket, key), { signal })).getAllResponseHeaders().split('\r\n')
+    const lines = (await send('HEAD', pathOf(bucket, key), { signal })).getAllResponseHeaders()
     return new Map(
-      lines.map((line) => [line.slice(0, line.indexOf(':')), asText(line.slice(line.indexOf(':') + 2))]),
+      [...lines.matchAll(/(.+?): (.*)/g)].map(([, name = '', value = '']) => [name, asText(value)]),
     )
   } catch (error) {
     if (error instanceof RequestError && error.status === 404) return undefined
@@ -53,12 +57,14 @@ export async function headObject(
   }
 }
 
+export function bytesOf(latin1: string): Uint8Array {
+  return Uint8Array.from(latin1, (each) => each.charCodeAt(0))
+}
+
 /** Browsers read a header as Latin-1, and most clients have sent UTF-8. */
 function asText(value: string): string {
   try {
-    return new TextDecoder('utf-8', { fatal: true }).decode(
-      Uint8Array.from(value, (each) => each.charCodeAt(0)),
-    )
+    return new TextDecoder('utf-8', { fatal: true }).decode(bytesOf(value))
   } catch {
     return value
   }
@@ -66,10 +72,8 @@ function asText(value: string): string {
 
 /** Many clients send no content type for an image. */
 export function mayBeImage(headers: Headers): boolean {
-  return (
-    /^image\/|\/octet-stream/i.test(headers.get('content-type') ?? '') &&
-    headers.get('content-length') !== '0'
-  )
+  const type = headers.get('content-type') ?? ''
+  return /^image\/|\/octet-stream/i.test(type) && headers.get('content-length') !== '0'
 }
 
 /** The smallest allowed variant of at least this width, else the largest one, else the original. */
@@ -77,15 +81,11 @@ export function imageLink(
   path: string,
   headers: Headers,
   wanted: number,
-  allowed: readonly number[] | undefined,
+  allowed?: readonly number[],
 ): string {
   const widths = allowed?.toSorted((one, other) => one - other) ?? [wanted]
   const width = widths.find((each) => each >= wanted) ?? widths.at(-1)
+  const variant = width === undefined ? {} : { w: String(width), fit: 'max', fm: 'webp' }
   // With the ETag, a cache does not show an object that was replaced.
-  const v = headers.get('etag')?.replaceAll('"', '')
-  return linkTo(
-    path,
-    width === undefined ? { v } : { v, w: String(width), fit: 'max', fm: 'webp' },
-    imageLinkSeconds,
-  )
+  return linkTo(path, { ...variant, v: headers.get('etag')?.replaceAll('"', '') }, imageLinkSeconds)
 }

@@ -14,6 +14,8 @@ export class RequestError extends Error {
 }
 
 export interface Sent {
+  /** Instead of those of the user who is signed in. */
+  readonly credentials?: Credentials
   readonly query?: Query
   readonly body?: string | Blob
   readonly signal?: AbortSignal | undefined
@@ -46,10 +48,8 @@ export function setCredentials(given: Credentials | null): void {
 /** For images and links, which cannot have headers. Without a key it has no signature. */
 export function linkTo(path: string, query: Query, seconds: number): string {
   const request = { method: 'GET', host: location.host, path, query, nowMs: serverTimeMs() }
-  return (
-    location.origin +
-    (credentials === null ? targetOf(path, query) : presignedTarget(credentials, request, seconds))
-  )
+  const target = credentials === null ? targetOf(path, query) : presignedTarget(credentials, request, seconds)
+  return location.origin + target
 }
 
 /** Rejects with a RequestError unless the status is 2xx. */
@@ -68,16 +68,10 @@ export async function getJson<Result>(route: string, sent: Sent = {}): Promise<R
   return JSON.parse((await send('GET', `${location.pathname}/${route}`, sent)).responseText) as Result
 }
 
-export async function postJson<Result>(
-  route: string,
-  query: Query,
-  value: object,
-  timeoutMs = defaultTimeoutMs,
-): Promise<Result> {
+export async function postJson<Result>(route: string, value: object, sent: Sent = {}): Promise<Result> {
   const response = await send('POST', `${location.pathname}/${route}`, {
-    query,
+    ...sent,
     body: JSON.stringify(value),
-    timeoutMs,
   })
   return JSON.parse(response.responseText) as Result
 }
@@ -89,9 +83,10 @@ function exchange(method: string, path: string, sent: Sent): Promise<XMLHttpRequ
   request.open(method, location.origin + targetOf(path, query))
   // An upload would store this header with its object.
   if (method === 'GET' || method === 'HEAD') request.setRequestHeader('cache-control', 'no-cache')
-  if (credentials !== null) {
+  const signer = sent.credentials ?? credentials
+  if (signer !== null) {
     const signed = { method, host: location.host, path, query, nowMs: serverTimeMs() }
-    const headers = signedHeaders(credentials, signed, typeof body === 'string' ? body : undefined)
+    const headers = signedHeaders(signer, signed, typeof body === 'string' ? body : undefined)
     for (const [name, value] of Object.entries(headers)) request.setRequestHeader(name, value)
   }
   return new Promise((resolve) => {
