@@ -18,7 +18,8 @@ export async function openConsole(options: BackpackOptions = {}, host = '127.0.0
   const { port } = new URL(server.url)
   const origin = `http://${host}:${port}`
   const browser = await openBrowser(['console.test'])
-  const page = await (await browser.newContext({ viewport: { width: 1_280, height: 800 } })).newPage()
+  const viewport = { width: 1_280, height: 800 }
+  const page = await (await browser.newContext({ viewport, locale: 'en-US', timezoneId: 'UTC' })).newPage()
   page.setDefaultTimeout(120_000)
   /** Script errors, policy violations, dialogs and requests to other origins. */
   const complaints: string[] = []
@@ -56,14 +57,8 @@ export async function openConsole(options: BackpackOptions = {}, host = '127.0.0
   }
 
   const open = (fragment = '') => page.goto(`${origin}/-/ui${fragment}`)
-  /** In the topmost dialog, if there is one. */
-  const press = async (name: string) => {
-    const dialogs = page.getByRole('dialog')
-    await ((await dialogs.count()) > 0 ? dialogs.last() : page)
-      .getByRole('button', { name, exact: true })
-      .last()
-      .click()
-  }
+  /** The topmost dialog is the last in the document. */
+  const press = (name: string) => page.getByRole('button', { name, exact: true }).last().click()
   return { page, origin, complaints, ask, signIn, open, press }
 }
 
@@ -76,6 +71,14 @@ export async function checkPage(page: Page): Promise<void> {
     expect(violations.map(({ id, nodes }) => `${id}: ${nodes.map(({ html }) => html).join()}`)).toEqual([])
   }
   await expect.poll(() => page.evaluate('document.documentElement.scrollWidth <= innerWidth')).toBe(true)
+}
+
+export function tile(page: Page, name: string): ReturnType<Page['getByTitle']> {
+  return page.getByTitle(name, { exact: true })
+}
+
+export function waitForFocus(locator: ReturnType<Page['locator']>): Promise<void> {
+  return locator.and(locator.page().locator(':focus')).waitFor()
 }
 
 export function photo(width = 640, height = 480): Promise<Buffer> {

@@ -1,18 +1,25 @@
 // @module-tag chromium
 import { expect, test } from 'vitest'
-import { openConsole } from './console-page.js'
+import { openConsole, tile, waitForFocus } from './console-page.js'
 
-const count = 4_200
+const count = 1_000
 const nameOf = (number: number) => String(number).padStart(5, '0')
 
 test('scrolling shows every object in order, in both directions, with few tiles and a bounded page', async () => {
-  const { page, origin, open, complaints } = await openConsole()
+  const { page, origin, open, press, complaints } = await openConsole()
   let next = 0
   const upload = async () => {
     while (next < count) await fetch(`${origin}/photos/${nameOf(next++)}`, { method: 'PUT', body: '' })
   }
   await Promise.all(Array.from({ length: 16 }, upload))
   await page.setViewportSize({ width: 1_280, height: 2_000 })
+  // With smaller pages, fewer objects exceed what the console keeps in memory.
+  await page.addInitScript(`{
+    const { open } = XMLHttpRequest.prototype
+    XMLHttpRequest.prototype.open = function (method, url) {
+      open.call(this, method, url.replace(/max-keys=\\d+/, 'max-keys=100'))
+    }
+  }`)
   await open('#bucket=photos')
   await page.getByTitle(nameOf(0)).waitFor()
 
@@ -36,9 +43,27 @@ test('scrolling shows every object in order, in both directions, with few tiles 
   const down = await scrollTo(nameOf(count - 1), 1_500)
   expect(down.seen).toEqual(names)
   expect(down.tilesMax).toBeLessThan(120)
-  // All of them would take 700 rows of about 200 pixels.
-  expect(down.heightMax).toBeLessThan(110_000)
+  // All of them would take 167 rows of about 200 pixels.
+  expect(down.heightMax).toBeLessThan(22_000)
   await page.getByRole('button', { name: 'Back to the start' }).waitFor()
   expect((await scrollTo(nameOf(0), -1_500)).seen).toEqual(names.toReversed())
+
+  // Far down, other columns and a delete keep the place.
+  await scrollTo(nameOf(800), 1_500)
+  const topNumber = () =>
+    page.evaluate<number>(
+      `Number([...document.querySelectorAll('.tile')].find((tile) => tile.getBoundingClientRect().bottom > 0)?.title)`,
+    )
+  const top = await topNumber()
+  await page.setViewportSize({ width: 390, height: 800 })
+  await page.waitForFunction(`document.querySelector('.tiles').style.gridTemplateColumns.includes('(2,')`)
+  await expect.poll(async () => Math.abs((await topNumber()) - top)).toBeLessThanOrEqual(6)
+  await tile(page, nameOf(top + 6)).click()
+  await press('Delete')
+  await page.getByText('Delete this object?').waitFor()
+  await press('Delete')
+  await waitForFocus(tile(page, nameOf(top + 7)))
+  await page.keyboard.press('Control+z')
+  await tile(page, nameOf(top + 6)).waitFor()
   expect(complaints).toEqual([])
 })

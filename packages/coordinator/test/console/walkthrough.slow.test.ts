@@ -5,7 +5,7 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import sharp from 'sharp'
 import { expect, test } from 'vitest'
-import { admin, checkPage, openConsole, type Page, photo } from './console-page.js'
+import { admin, checkPage, openConsole, type Page, photo, tile, waitForFocus } from './console-page.js'
 
 const markup = `<img src=x onerror=alert(1)>"'&amp;.jpg`
 const hostileNames = [markup, '100% a+b #1?w=2;.jpg', 'ünï 猫 \u202egpj.jpg', 'back\\slash.jpg']
@@ -20,8 +20,6 @@ async function drop(page: Page, files: string[]): Promise<void> {
   await page.getByText('Drop to upload').waitFor()
   await session.send('Input.dispatchDragEvent', { type: 'drop', ...event })
 }
-
-const tile = (page: Page, name: string) => page.getByTitle(name, { exact: true })
 
 test.each([
   ['a desk', { width: 1_280, height: 800 }, '127.0.0.1'],
@@ -118,6 +116,7 @@ test.each([
     )
     await checkPage(page)
     await press('Done')
+    await waitForFocus(page.getByRole('button', { name: 'Create key' }))
     await page.getByText('trips (read only)').waitFor()
     await page.getByRole('textbox', { name: 'Secret key' }).waitFor({ state: 'detached' })
     const statusOf = async (method: string) =>
@@ -136,8 +135,10 @@ test.each([
     await signIn()
     await page.getByRole('link', { name: 'Keys' }).click()
     await press('Revoke site')
+    await page.getByText('Revoke key site?').waitFor()
     await press('Revoke')
     await page.getByText('Revoked key site').waitFor()
+    await waitForFocus(page.getByRole('heading', { name: 'Keys' }))
     expect(await statusOf('GET')).toBe(403)
 
     await page.getByRole('link', { name: 'Health' }).click()
@@ -179,12 +180,13 @@ test('the keyboard reaches a photo, its neighbour and its metadata, and a name w
   await page.keyboard.press('ArrowLeft')
   await page.getByRole('dialog', { name: 'a/../..' }).waitFor()
   await page.keyboard.press('Escape')
-  await page.getByRole('dialog').waitFor({ state: 'detached' })
-  await page.keyboard.press('Enter')
+  await waitForFocus(tile(page, '..'))
+  for (const key of ['ArrowRight', 'Enter']) await page.keyboard.press(key)
   await page.getByRole('dialog', { name: 'a/../b' }).getByRole('button', { name: 'Delete' }).click()
   await page.getByText('Delete this object?').waitFor()
   await press('Delete')
   await tile(page, 'b').waitFor({ state: 'detached' })
+  await waitForFocus(tile(page, '..'))
   expect([(await ask('HEAD', '/photos/a/../b')).status, (await ask('HEAD', '/photos/b')).status]).toEqual([
     404, 200,
   ])
