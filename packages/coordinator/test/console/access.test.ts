@@ -2,6 +2,7 @@
 import {
   aclFlags,
   allowUser,
+  confirmEdits,
   createKey,
   readCluster,
   setBucketSettings,
@@ -229,6 +230,14 @@ test('without an admin list, a writer changes only the settings that S3 can chan
     )
   expect((await outcomesOf('wendy')).join(' ')).toBe('400 400 403 403 403 403')
   expect((await outcomesOf('rita')).join(' ')).toBe('403 403 403 403 403 403')
+})
+
+test('a name with several secrets gets no grant, which would pick one of them', async () => {
+  const { ask, tree } = await protectedServer()
+  await allowUser(tree, { name: 'site', user: 'rita', token: new Secret('another token'), flags: 0 })
+  await confirmEdits(tree, { timeoutMs: 60_000 })
+  const sent = { user: 'root', ...json({ accessKey: 'rita', access: 'read' }) }
+  expect((await ask('POST /-/ui/grant?bucket=open', sent)).text).toContain('several secrets')
 })
 
 test('an admin without access cannot publish private originals', async () => {
