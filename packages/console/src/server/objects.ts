@@ -49,7 +49,7 @@ export async function headObject(
   try {
     const lines = (await send('HEAD', pathOf(bucket, key), { signal })).getAllResponseHeaders()
     return new Map(
-      [...lines.matchAll(/(.+?): (.*)/g)].map(([, name = '', value = '']) => [name, asText(value)]),
+      [...lines.matchAll(/^([^\s:]+): (.*)/gm)].map(([, name = '', value = '']) => [name, asText(value)]),
     )
   } catch (error) {
     if (error instanceof RequestError && error.status === 404) return undefined
