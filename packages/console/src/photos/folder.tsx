@@ -24,6 +24,7 @@ interface Props {
 }
 
 const searchAfterMs = 200
+const retryEveryMs = 5_000
 
 export function Folder({ bucket, route }: Props): VNode {
   const { name, mayList, mayManage } = bucket
@@ -59,8 +60,13 @@ function Contents({ bucket, route }: Props): VNode {
   useChanges(listing)
   const reload = () => void listing.reload()
   useEvent(objectChanges, 'change', reload)
-  // The key or the bucket may be gone.
-  useEffect(() => void (listing.error !== undefined && refreshSession()), [listing.error])
+  useEffect(() => {
+    if (listing.error === undefined) return undefined
+    // The key or the bucket may be gone, or the server may return.
+    void refreshSession()
+    const timer = setInterval(() => !listing.isLoading && reload(), retryEveryMs)
+    return () => clearInterval(timer)
+  }, [listing, listing.error])
   const isEmpty = listing.entries.length === 0 && !listing.hasLater && !listing.hasEarlier
   const toStart = () =>
     void listing

@@ -64,6 +64,8 @@ export async function openConsole(options: BackpackOptions = {}, host = '127.0.0
 
 /** At the current size, in both colour schemes: axe-core finds no violation, and the page is not wider than the window. */
 export async function checkPage(page: Page): Promise<void> {
+  // A notice that expires during the check would leave axe-core with a detached element.
+  await expect.poll(() => page.locator('[data-notice]').count()).toBe(0)
   await page.evaluate(`${axe.source}; 0`)
   for (const colorScheme of ['dark', 'light'] as const) {
     await page.emulateMedia({ colorScheme })

@@ -36,19 +36,19 @@ test('a secret key is shown until Done, whatever was pressed meanwhile, and a re
   await page.getByRole('heading', { name: 'Sign in' }).waitFor()
 })
 
-test('a thumbnail appears although its first requests fail', async () => {
+test('a folder and its thumbnail appear although their first requests fail', async () => {
   const { page, ask, open } = await openConsole()
   await ask('PUT', '/photos/cat.jpg', { body: await photo() })
   const refused = new Set<string>()
-  await page.route(/\/photos\/cat\.jpg/, (route) => {
-    const method = route.request().method()
-    if (refused.has(method)) return route.continue()
-    refused.add(method)
+  await page.route(/\/photos[/?]/, (route) => {
+    const request = `${route.request().method()} ${new URL(route.request().url()).pathname}`
+    if (refused.has(request)) return route.continue()
+    refused.add(request)
     return route.fulfill({ status: 503 })
   })
   await open('#bucket=photos')
   await tile(page, 'cat.jpg').locator('img.loaded').waitFor()
-  expect([...refused]).toEqual(['HEAD', 'GET'])
+  expect([...refused]).toEqual(['GET /photos', 'HEAD /photos/cat.jpg', 'GET /photos/cat.jpg'])
 })
 
 test('of two files with one name, the second does not replace the first', async () => {

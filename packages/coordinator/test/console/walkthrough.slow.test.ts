@@ -137,7 +137,7 @@ test.each([
     await press('Revoke site')
     await page.getByText('Revoke key site?').waitFor()
     await press('Revoke')
-    await page.getByText('Revoked key site').waitFor()
+    await page.getByRole('heading', { name: 'site', exact: true }).waitFor({ state: 'detached' })
     await waitForFocus(page.getByRole('heading', { name: 'Keys' }))
     expect(await statusOf('GET')).toBe(403)
 
