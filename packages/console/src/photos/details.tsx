@@ -1,5 +1,5 @@
 // One object: its picture, its facts, its links, and the button that deletes it.
-import type { ComponentChildren, VNode } from 'preact'
+import type { VNode } from 'preact'
 import { useMemo } from 'preact/hooks'
 import { ask, Dialog } from '../components/dialog.js'
 import { Badge, Button, Empty, Failure } from '../components/layout.js'
@@ -21,6 +21,8 @@ interface Props {
   readonly objectKey: string
   readonly onClose: () => void
 }
+
+type Fact = VNode | string | null
 
 const previewWidth = 1600
 const downloadLinkSeconds = 3_600
@@ -57,12 +59,8 @@ export function Details({ entries, ...props }: Props & { entries: readonly Entry
 
 function Body(props: Props): VNode {
   const { bucket, objectKey } = props
-  const {
-    value: headers,
-    error,
-    isLoading,
-    reload,
-  } = useLoad((signal) => headObject(bucket.name, objectKey, signal))
+  const load = (signal: AbortSignal) => headObject(bucket.name, objectKey, signal)
+  const { value: headers, error, isLoading, reload } = useLoad(load)
   const path = pathOf(bucket.name, objectKey)
   const download = useMemo(() => linkTo(path, {}, downloadLinkSeconds), [])
   if (error !== undefined) return <Failure message={error} onRetry={reload} />
@@ -105,11 +103,7 @@ function askToDelete({ bucket, objectKey, onClose }: Props): void {
 
 function Facts({ bucket, objectKey, headers }: Props & { headers: Headers }): VNode {
   /** Null if there is nothing to show. */
-  function useFact<Value>(
-    route: string,
-    isWanted: boolean,
-    show: (value: Value) => ComponentChildren,
-  ): ComponentChildren {
+  function useFact<Value>(route: string, isWanted: boolean, show: (value: Value) => Fact): Fact {
     const query = { bucket: bucket.name, key: objectKey }
     const { value, error = '…' } = useLoad(async (signal) =>
       isWanted ? getJson<Value | null>(route, { query, signal }) : null,

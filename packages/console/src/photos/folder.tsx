@@ -68,11 +68,12 @@ function Contents({ bucket, route }: Props): VNode {
     return () => clearInterval(timer)
   }, [listing, listing.error])
   const isEmpty = listing.entries.length === 0 && !listing.hasLater && !listing.hasEarlier
-  const toStart = () =>
-    void listing
-      .reload('from the start')
-      .then(focusHeading)
-      .then(() => setTimeout(() => scrollTo(0, 0)))
+  async function toStart(): Promise<void> {
+    await listing.reload('from the start')
+    focusHeading()
+    // After the grid has been rendered, because it tries to keep its place.
+    setTimeout(() => scrollTo(0, 0))
+  }
   // If the details were opened from the grid, closing them goes back, so that the history has the grid only once.
   const hasShownGrid = useRef(false)
   useLayoutEffect(() => void (hasShownGrid.current ||= object === undefined), [object])
@@ -87,7 +88,9 @@ function Contents({ bucket, route }: Props): VNode {
         <Search search={search} />
         {mayWrite && <Actions bucket={name} folder={folder} />}
       </div>
-      {listing.hasEarlier && <Button kind="to-start" label="Back to the start" onClick={toStart} />}
+      {listing.hasEarlier && (
+        <Button kind="to-start" label="Back to the start" onClick={() => void toStart()} />
+      )}
       {isEmpty && search !== '' && (
         <Empty icon="photo" title={`No name begins with “${search}”`}>
           The search is case-sensitive, and looks only at the start of names in this folder.
@@ -122,16 +125,9 @@ function Search({ search }: { search: string }): VNode {
     return () => clearTimeout(timer)
   }, [text])
   const label = 'Search by the start of a name'
-  const field = { 'aria-label': label, placeholder: label, value: text }
-  return (
-    <input
-      class="grow"
-      type="search"
-      autocapitalize="none"
-      {...field}
-      onInput={(event) => setText(event.currentTarget.value)}
-    />
-  )
+  const onInput = ({ currentTarget }: { currentTarget: HTMLInputElement }) => setText(currentTarget.value)
+  const names = { 'aria-label': label, placeholder: label }
+  return <input class="grow" type="search" autocapitalize="none" value={text} onInput={onInput} {...names} />
 }
 
 function Actions({ bucket, folder }: { bucket: string; folder: string }): VNode {

@@ -65,5 +65,7 @@ test('scrolling shows every object in order, in both directions, with few tiles 
   await waitForFocus(tile(page, nameOf(top + 7)))
   await page.keyboard.press('Control+z')
   await tile(page, nameOf(top + 6)).waitFor()
+  await press('Back to the start')
+  await expect.poll(topNumber).toBe(0)
   expect(complaints).toEqual([])
 })
