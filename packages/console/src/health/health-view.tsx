@@ -91,7 +91,7 @@ function Traffic({ health: { history, shards, queue } }: { health: Health }): VN
         {uploaded}/s through this coordinator
       </Chart>
       <Chart title="Reads" points={ratesOf(history, 'reads')} format={perSecond}>
-        Originals through this coordinator
+        Originals and variants sent
       </Chart>
       <Chart title="Disk use" points={used} format={formatBytes}>
         Of {capacity}, not counting replicas

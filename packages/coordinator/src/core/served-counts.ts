@@ -9,6 +9,8 @@ export class ServedCounts {
   connectionsRefused = 0
   /** Photos, or ranges of them, that were sent since the start. */
   filesRead = 0
+  /** The same for the image server, whose responses are not in the other counts. */
+  imagesRead = 0
 
   get connections(): number {
     return [...this.listeners].reduce((sum, { connections }) => sum + connections, 0)

@@ -66,6 +66,7 @@ export class ImageService {
     const request = { method, target, headers, client, body, raw, s3Target }
     const response = this.#withinMemory(request, await handleImageRequest(this.#core, this.#images, request))
     this.responses.add(method, response.status)
+    if (method === 'GET' && response.status < 300) this.#core.served.imagesRead++
     return response
   }
 
