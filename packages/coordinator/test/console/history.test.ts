@@ -25,5 +25,6 @@ test('it keeps a sample every ten seconds for an hour, and none from the future'
   }
   expect(history.read()).toHaveLength(361)
   vi.setSystemTime(Date.now() - 1_800_000)
-  expect(history.read()).toHaveLength(181)
+  const agesMs = history.read().map(({ atMs }) => Date.now() - atMs)
+  expect(agesMs.slice(-3)).toEqual([20_000, 10_000, 0])
 })
