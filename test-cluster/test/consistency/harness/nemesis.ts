@@ -293,7 +293,8 @@ export class Nemesis {
     const { cluster, firstModelPath, buckets } = this.#faulty
     const nodes = ['2', '3'].flatMap((shardId) => cluster.nodesOf(shardId))
     await this.#spreadObjects()
-    const swept = passed(limits.partsGraceMs + sweptMs)
+    // A sweep looks only at uploads that can no longer be open.
+    const swept = passed(limits.partUploadMs + limits.partsGraceMs + sweptMs)
     await this.#logged({ label: 'an old configuration is restored', nodes }, async () => {
       await cluster.zookeeper(1).loseData()
       await cluster.zookeeper(1).restart()
