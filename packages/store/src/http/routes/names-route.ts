@@ -21,6 +21,7 @@ const namesQuery = z.strictObject({
 const packedQuery = namesQuery.extend({
   format: z.literal('packed'),
   hidden: z.literal('1').optional(),
+  unverified: z.literal('1').optional(),
   sum: z
     .string()
     .regex(/^\d{0,15}$/, 'must be empty or a version sum')
@@ -28,7 +29,7 @@ const packedQuery = namesQuery.extend({
 })
 
 type NamesQuery = z.output<typeof namesQuery> &
-  Partial<Pick<z.output<typeof packedQuery>, 'format' | 'hidden' | 'sum'>>
+  Partial<Pick<z.output<typeof packedQuery>, 'format' | 'hidden' | 'unverified' | 'sum'>>
 
 export const namesType = 'application/x-ndjson'
 
@@ -42,8 +43,9 @@ export function registerNamesRoute(app: FastifyInstance, { store }: { store: Sto
 /** For a request whose permit and fence were checked. Throws INVALID_OPTIONS, STORE_IN_DOUBT and the errors of the name index. */
 export async function namesBody(store: Store, given: object): Promise<Buffer> {
   const request = { query: given }
-  const query = 'format' in given ? parsedQuery(packedQuery, request) : parsedQuery(namesQuery, request)
-  if (store.lineage.isSilent) {
+  const query: NamesQuery =
+    'format' in given ? parsedQuery(packedQuery, request) : parsedQuery(namesQuery, request)
+  if (store.lineage.isSilent && query.unverified === undefined) {
     throw new StoreError(
       'STORE_IN_DOUBT',
       'This store was restored from a copy and may contain deleted blobs. Use another node until a replicator has repaired it',

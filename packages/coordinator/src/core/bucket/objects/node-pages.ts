@@ -2,6 +2,7 @@
 import type { ServerNode, Shard } from '@backpack/cluster-model'
 import {
   ClusterError,
+  codeOf,
   detailOf,
   entryOffsets,
   type PackedHead,
@@ -32,6 +33,8 @@ export interface NameQuery {
 export interface NodePage extends PackedHead {
   /** The JSON of a PackedPage. */
   readonly text: string
+  /** Its names may have been deleted since, so they only say what to look up. */
+  readonly isUnverified?: true
 }
 
 /** A line of a store of 1.1.0. */
@@ -55,9 +58,11 @@ export async function queryPages(
   let wasSilent = false
   while (true) {
     const queriedAtMs = performance.now()
-    const round = await withShards(scope, (shards) =>
-      queryShards(scope.context, shards, pageReader(scope.context, shards, query, limits)),
-    )
+    let unverified: NodeResponse<NodePage>[] = []
+    const round = await withShards(scope, (shards) => {
+      unverified = []
+      return queryShards(scope.context, shards, pageReader(scope.context, shards, query, limits, unverified))
+    })
     const { cause, unreachable, responses } = round
     const code = unreachable.length === 0 ? undefined : detailOf(cause, 'code')
     if (code === 'NAME_INDEX_OFF') {
@@ -71,7 +76,7 @@ export async function queryPages(
     if ((code !== 'NAME_INDEX_BEHIND' && !wasSilent) || performance.now() > deadlineMs) {
       if (needs === 'every shard') requireEveryShard(round)
       if (needs === 'every node') requireEveryNode(round)
-      return responses
+      return [...responses, ...unverified]
     }
     await setTimeout(retryDelayMs)
   }
@@ -83,12 +88,15 @@ export async function queryPages(
  *
  * Leases cannot replace that query. A read under a lease returns a write in flight from the first node for its name, which differs
  * from name to name, so a listing of one node could contradict it.
+ *
+ * An unverified node counts as failed, but it can have the only copy of a recent write. So its page is added to `unverified`.
  */
 function pageReader(
   { nodes: client }: BucketReadContext,
   shards: readonly Shard[],
-  { prefix, delimiter, after = '', needs }: NameQuery,
+  { prefix, delimiter, after = '', needs = 'every shard' }: NameQuery,
   limits: PageLimits,
+  unverified: NodeResponse<NodePage>[],
 ): (node: ServerNode) => Promise<NodePage> {
   const query = new URLSearchParams({ prefix, after, ...(delimiter && { delimiter }) }).toString()
   const format = `&format=packed${shards.length > 1 ? '&hidden=1' : ''}`
@@ -101,9 +109,23 @@ function pageReader(
       const head = JSON.parse(text.slice(0, end)) as PackedHead
       return { sum: head.sum, unchangedMs: head.unchangedMs, text: text.slice(end) }
     } catch (error) {
+      if (detailOf(error, 'code') === 'STORE_IN_DOUBT' && needs === 'every shard')
+        await readUnverified(shard, node, limited)
       // Stores of 1.1.0 refuse the parameters that they do not know.
       if (detailOf(error, 'code') !== 'INVALID_OPTIONS') throw error
       return { text: packLines(await client.getNames(node, limited), prefix) }
+    }
+  }
+  const readUnverified = async (shard: Shard, node: ServerNode, limited: string): Promise<void> => {
+    try {
+      const text = await client.getNames(node, `${limited}&format=packed&hidden=1&unverified=1`)
+      unverified.push({
+        shard,
+        node,
+        result: { text: text.slice(text.indexOf('\n') + 1), isUnverified: true },
+      })
+    } catch (error) {
+      if (codeOf(error) === undefined) throw error
     }
   }
   const firstPages = new Map<Shard, Promise<NodePage>>()
