@@ -31,9 +31,12 @@ export async function replacePrivateFile(path: string, text: string): Promise<vo
   await syncDirectory(dirname(path))
 }
 
-/** Makes the names in the directory durable. */
-export function syncDirectory(path: string): Promise<void> {
-  return withSync(path, 'r')
+/**
+ * Makes the names in the directory durable. Windows flushes only handles with write access and answers EPERM here, so there it is left
+ * to the journal of the file system.
+ */
+export async function syncDirectory(path: string): Promise<void> {
+  if (process.platform !== 'win32') await withSync(path, 'r')
 }
 
 async function withSync(path: string, flags: string, text?: string): Promise<void> {

@@ -5,7 +5,7 @@ import fs, { type BigIntStats, type Stats } from 'node:fs'
 import { dirname } from 'node:path'
 import { promisify } from 'node:util'
 import { ClusterError, isClusterError } from '@backpack/protocol'
-import { closedMode, privateFileMode } from '@backpack/system'
+import { closedMode, privateFileMode, syncDirectory } from '@backpack/system'
 import type { FileLock } from './file-lock.js'
 import type { TreeContent } from './content.js'
 import { damaged, decodeTree, encodeTree, fileBytesMax } from './format.js'
@@ -114,15 +114,6 @@ function writeFully(file: number, bytes: Buffer): void {
     const written = fs.writeSync(file, bytes, done)
     if (written === 0) throw new Error('A write wrote nothing: no space left on device')
     done += written
-  }
-}
-
-async function syncDirectory(path: string): Promise<void> {
-  const directory = fs.openSync(path, 'r')
-  try {
-    await sync(directory)
-  } finally {
-    fs.closeSync(directory)
   }
 }
 

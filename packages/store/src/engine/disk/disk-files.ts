@@ -1,13 +1,12 @@
 // The interface to the file system. The engine accesses data files only through it. So tests can use a file system that loses
 // what was not synced, runs out of space or fails a sync.
-import { privateFileMode, spaceOf } from '@backpack/system'
+import { privateFileMode, spaceOf, syncDirectory } from '@backpack/system'
 import fs from 'node:fs'
 import { promisify } from 'node:util'
 
 const open = promisify(fs.open)
 const ftruncate = promisify(fs.ftruncate)
 const fdatasync = promisify(fs.fdatasync)
-const fsync = promisify(fs.fsync)
 const close = promisify(fs.close)
 const fstat = promisify(fs.fstat)
 
@@ -89,14 +88,7 @@ export const nodeDiskFiles: DiskFiles = {
   async open(path, flags) {
     return new NodeDiskFile(await open(path, flags, privateFileMode))
   },
-  async syncDirectory(path) {
-    const fd = await open(path, 'r')
-    try {
-      await fsync(fd)
-    } finally {
-      await close(fd)
-    }
-  },
+  syncDirectory,
   rename: (from, to) => fs.promises.rename(from, to),
   remove: (path) => fs.promises.rm(path, { force: true }),
   space: spaceOf,
