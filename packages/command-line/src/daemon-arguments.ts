@@ -1,5 +1,5 @@
 // Checks the options that daemons share, for their stores, uploads and images, and gives the library options that they stand for.
-import { isS3Domain, s3DomainRule } from '@backpack/protocol'
+import { isNetwork, isS3Domain, networkRule, s3DomainRule } from '@backpack/protocol'
 import * as z from 'zod'
 import { sizeArgument, wholeNumberArgument, durationArgument, pathArgument } from './arguments.js'
 import { usageError } from './cli-error.js'
@@ -47,6 +47,12 @@ export const s3DomainArgument = z
   .transform((given) => [given ?? (process.env[s3DomainVariable] || [])].flat())
   .transform((texts) => texts.flatMap((text) => text.split(',')).map((domain) => domain.trim()))
   .refine((domains) => domains.every(isS3Domain), `must be ${s3DomainRule}, also in ${s3DomainVariable}`)
+
+export const trustedProxyArgument = z
+  .union([z.string(), z.array(z.string())])
+  .optional()
+  .transform((given) => [given ?? []].flat().flatMap((text) => text.split(',').map((each) => each.trim())))
+  .refine((networks) => networks.every(isNetwork), `must be ${networkRule}`)
 
 export type StoreSettings = ReturnType<typeof storeSettingsOf>
 

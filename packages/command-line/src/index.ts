@@ -25,6 +25,7 @@ export {
   s3DomainArgument,
   storeArguments,
   storeSettingsOf,
+  trustedProxyArgument,
   uploadArguments,
   uploadLimitsOf,
 } from './daemon-arguments.js'
@@ -71,5 +72,6 @@ export {
   redisAccessOptions,
   s3DomainOption,
   storeOptions,
+  trustedProxyOption,
   uploadOptions,
 } from './shared-options.js'

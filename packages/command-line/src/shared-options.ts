@@ -59,6 +59,15 @@ export const s3DomainOption = {
   },
 } as const
 
+/** For every daemon that serves buckets. */
+export const trustedProxyOption = {
+  'trusted-proxy': {
+    type: 'string',
+    describe:
+      'Take the client for per-client limits from X-Forwarded-For of this address or network, as from loopback; can be repeated',
+  },
+} as const
+
 /** For every daemon that accepts uploads. */
 export const uploadOptions = {
   'upload-silence': {

@@ -114,7 +114,15 @@ export {
   plausibleModelMax,
   trailingDeadlineBytes,
 } from './headers/fence.js'
-export { type HostAndPort, isReachable, showAddress, showHost, urlOf } from './names/hosts.js'
+export {
+  type HostAndPort,
+  isNetwork,
+  isReachable,
+  networkRule,
+  showAddress,
+  showHost,
+  urlOf,
+} from './names/hosts.js'
 export {
   entryOffsets,
   numberInEntry,

@@ -6,6 +6,7 @@ import {
   type ProgramOfArguments,
   redisAccessOptions,
   s3DomainOption,
+  trustedProxyOption,
   uploadOptions,
 } from '@backpack/command-line'
 
@@ -76,6 +77,7 @@ export const backpackCoordinator: ProgramOfArguments = {
     },
     'tls-key': { type: 'string', describe: 'The PEM file with the private key of --tls-cert' },
     ...s3DomainOption,
+    ...trustedProxyOption,
     ...imageOptions,
     ...uploadOptions,
     ...clusterSecretOption,

@@ -5,6 +5,7 @@ import {
   type ProgramOfArguments,
   redisAccessOptions,
   s3DomainOption,
+  trustedProxyOption,
 } from '@backpack/command-line'
 
 export const backpackImages: ProgramOfArguments = {
@@ -34,6 +35,7 @@ export const backpackImages: ProgramOfArguments = {
       describe: 'A YAML or JSON file with named variants, allowed widths and limits',
     },
     ...s3DomainOption,
+    ...trustedProxyOption,
     ...clusterSecretOption,
     ...redisAccessOptions,
     ...logLevelOption('warn'),

@@ -53,6 +53,7 @@ export async function serveCoordinator(settings: DaemonSettings, signal: AbortSi
         ...(spool === undefined ? {} : { spoolDirectory: spool }),
         spoolReserveBytes,
         s3Domains: settings.s3Domain,
+        trustedProxies: settings.trustedProxy,
         ...(statsd === undefined ? {} : { statsd }),
       }),
     async serve(coordinator) {

@@ -32,6 +32,7 @@ export async function runServeImages(given: unknown, signal: AbortSignal): Promi
         clusterSecret: clusterSecret?.revealAll(),
         images: { configFile },
         s3Domains: args.s3Domain,
+        trustedProxies: args.trustedProxy,
         log,
       }),
     async serve(coordinator) {

@@ -17,6 +17,8 @@ import type {
   PhotoRange,
   WriteConditions,
 } from './bucket/objects/bucket.js'
+import type { ResolvedOptions } from './options.js'
+import { loopbackNetworks, TrustedProxies } from './trusted-proxies.js'
 import { abortRuleOf, type Expiration, expirationOf } from './bucket/lifecycle/expiration.js'
 import { type BucketRemoval, removeIfEmpty } from './bucket/remove-bucket.js'
 import type { BucketUsage } from './bucket/usage/saved-usage.js'
@@ -89,6 +91,8 @@ export interface Core {
   readonly tree: ClusterTree
   /** The domains of virtual-hosted buckets, in lower case. The longest comes first, because one may be within another. */
   readonly s3Domains: readonly string[]
+  /** Proxies on this machine, and those of the option `trustedProxies`. */
+  readonly proxies: TrustedProxies
   readonly limits: CoordinatorLimits
   readonly log: DaemonLog
 }
@@ -177,7 +181,11 @@ export type BodyReceiver = Pick<
   'bodies' | 'buffers' | 'checkSize' | 'receiveFrom' | 'receiveParts' | 'receiveRequest' | 'tryHold'
 >
 
-export function coreOf(context: CoreContext, s3Domains: readonly string[], usage: Core['usage']): Core {
+export function coreOf(
+  context: CoreContext,
+  { s3Domains, trustedProxies }: ResolvedOptions,
+  usage: Core['usage'],
+): Core {
   const { tree, watch, nodes, health, receiver, served, limits, log } = context
   return {
     put: (request) => handlePut(context, request),
@@ -212,6 +220,7 @@ export function coreOf(context: CoreContext, s3Domains: readonly string[], usage
     snapshot: () => watch.snapshot,
     tree,
     s3Domains,
+    proxies: new TrustedProxies([...loopbackNetworks, ...trustedProxies]),
     limits,
     log,
   }

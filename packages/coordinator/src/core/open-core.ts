@@ -187,7 +187,7 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
     const reporter = new StatsdReporter(context, statsd)
     closers.push(() => reporter.close())
   }
-  return coreOf(context, options.s3Domains, () => usage.read())
+  return coreOf(context, options, () => usage.read())
 }
 
 function startNodeStats(

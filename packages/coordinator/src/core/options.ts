@@ -1,5 +1,12 @@
 // Options of a coordinator: parsed once, frozen, passed down. Units are in the names.
-import { ClusterError, hostNameOf, isS3Domain, s3DomainRule } from '@backpack/protocol'
+import {
+  ClusterError,
+  hostNameOf,
+  isNetwork,
+  isS3Domain,
+  networkRule,
+  s3DomainRule,
+} from '@backpack/protocol'
 import { type DaemonLog, type JobStatus, parseOptions, silentLog } from '@backpack/system'
 import {
   clusterPlaceShape,
@@ -58,6 +65,8 @@ export interface CoordinatorOptions {
   images?: ImageOptions | undefined
   /** Domains under which the S3 and image listeners also serve each bucket, as `<bucket>.<domain>`. Default: none. */
   s3Domains?: readonly string[] | undefined
+  /** Addresses and networks of reverse proxies on other machines, whose `X-Forwarded-For` identifies the client for per-client limits. Default: none. */
+  trustedProxies?: readonly string[] | undefined
   /** @internal The stores of this process, which are called without HTTP. */
   directStores?: DirectStores | undefined
   /** Overrides internal limits and timeouts. */
@@ -88,6 +97,10 @@ const optionsSchema = z.strictObject({
     .readonly()
     .default([])
     .transform((domains) => domains.map(hostNameOf).sort((one, other) => other.length - one.length)),
+  trustedProxies: z
+    .array(z.string().refine(isNetwork, `must be ${networkRule}`))
+    .readonly()
+    .default([]),
   limits: z.custom<Partial<CoordinatorLimits>>(isObject).default({}).transform(resolveLimits),
 } satisfies ShapeOf<CoordinatorOptions>)
 

@@ -26,3 +26,11 @@ export function urlOf(address: HostAndPort): string {
 export function isReachable(host: string): boolean {
   return host !== 'localhost' && host !== '::1' && !(isIP(host) === 4 && host.startsWith('127.'))
 }
+
+export const networkRule = 'an address or a network, such as 10.0.0.5 or 10.0.0.0/8'
+
+export function isNetwork(text: string): boolean {
+  const [address = '', bits, ...more] = text.split('/')
+  const bitsMax = { 0: -1, 4: 32, 6: 128 }[isIP(address)] ?? -1
+  return more.length === 0 && /^\d{1,3}$/.test(bits ?? '0') && Number(bits ?? 0) <= bitsMax
+}

@@ -36,7 +36,7 @@ export interface Api {
 export type ApiRouter = (head: RequestHead, hasBody: boolean) => Api | undefined
 
 export type RequestHead = Pick<ApiRequest, 'method' | 'target' | 'headers'>
-type RoutedHead = RequestHead & { readonly api: Api }
+type RoutedHead = RequestHead & { readonly api: Api; readonly client: string }
 type HandlerFactory = (fastPath: FastPath) => FastPathHandler
 
 /** For a body that ApiHandler receives. A slower one goes to node:http, where it holds memory only if its sender may write. */
@@ -179,7 +179,7 @@ export class ApiHandler implements FastPathHandler {
   }
 
   take(connection: FastPathConnection, bytes: Buffer): boolean {
-    const { receiver, limits } = this.#fastPath.core
+    const { receiver, proxies, limits } = this.#fastPath.core
     const parser = this.#head
     if (connection.reading.readInto === undefined || !parser.readRequestLine(bytes)) return false
     const parsed = parser.readHeaders(bytes)
@@ -187,13 +187,14 @@ export class ApiHandler implements FastPathHandler {
     const [method, target, headers] = [parser.method, parser.targetText(bytes), parsed.headers]
     const api = this.#route({ method, target, headers }, parsed.bodyBytes > 0)
     if (api === undefined) return false
-    const head = { method, target, headers, api }
+    const client = proxies.clientOf(connection.socket.remoteAddress, headers.get('x-forwarded-for'))
+    const head = { method, target, headers, api, client }
     if (parsed.bodyBytes === 0) {
       this.#schedule(connection, head, nothing)
       return true
     }
     if (parsed.bodyBytes > limits.memoryBodyBytesMax && api.mayUpload?.(head) !== true) return false
-    const release = receiver.tryHold(clientOfAddress(connection.socket.remoteAddress), parsed.bodyBytes)
+    const release = receiver.tryHold(client, parsed.bodyBytes)
     if (release === undefined) return false
     const wholeBytes = parser.bodyStart + parsed.bodyBytes
     const request =
@@ -224,10 +225,9 @@ export class ApiHandler implements FastPathHandler {
 
   #schedule(
     connection: FastPathConnection,
-    { method, target, headers, api }: RoutedHead,
+    { method, target, headers, api, client }: RoutedHead,
     held: HeldBytes,
   ): void {
-    const client = clientOfAddress(connection.socket.remoteAddress)
     const body = { hold: () => Promise.resolve(held), parts: () => Readable.from([held.bytes]) }
     const isRead = method === 'GET' || method === 'HEAD'
     const requester = isRead ? undefined : this.#fastPath.core.departures.ofSocket(connection.socket)

@@ -9,8 +9,10 @@ export interface ApiRequest {
   readonly method: string
   readonly target: string
   readonly headers: RequestHeaders
-  /** Identifies the client among those that share a limit. */
+  /** Identifies the client among those that share a limit. Behind a trusted proxy, it is the client that the proxy names. */
   readonly client: string
+  /** Whether the connection to this server has TLS. */
+  readonly isTls?: boolean
   readonly body: RequestBody
   /** Undefined for a GET or HEAD. */
   readonly requester?: Requester | undefined

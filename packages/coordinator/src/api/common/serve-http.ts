@@ -1,5 +1,5 @@
 // Carries a request and its response through node:http.
-import { clientOfAddress, endUnread, expectsContinue } from '@backpack/http-server'
+import { endUnread, expectsContinue } from '@backpack/http-server'
 import { announcedBytes } from '@backpack/protocol'
 import { forwardBody, sinkOf, WholeBody } from '@backpack/store-client'
 import { logFailure } from '@backpack/system'
@@ -21,17 +21,19 @@ export async function serveHttp(
   responseOf: (request: ApiRequest) => Promise<ApiResponse>,
 ): Promise<void> {
   const request = response.req
-  const { method = '', url: target = '' } = request
-  const client = clientOfAddress(request.socket.remoteAddress)
+  const { method = '', url: target = '', socket } = request
+  const headers = headersOf(request)
+  const client = core.proxies.clientOf(socket.remoteAddress, headers.get('x-forwarded-for'))
   const result = await responseOf({
     method,
     target,
     client,
-    headers: headersOf(request),
+    isTls: 'encrypted' in socket,
+    headers,
     body: bodyOf(core, response, client),
     requester: method === 'GET' || method === 'HEAD' ? undefined : core.departures.ofRequest(request),
   })
-  const { status, headers, onSent } = result
+  const { onSent } = result
   if (response.destroyed) onSent?.()
   else if (onSent !== undefined) response.once('close', onSent)
   const body = result.body instanceof WholeBody ? result.body.copyOut() : result.body
@@ -48,7 +50,7 @@ export async function serveHttp(
   }
   try {
     endUnread(request, response)
-    response.writeHead(status, headers)
+    response.writeHead(result.status, result.headers)
     if (stream === undefined) response.end(body)
     else void sendStream(stream, response).catch(fail)
   } catch (error) {

@@ -1,8 +1,10 @@
 // The argument of every operation, and helpers to access its bucket.
 import type { NamedBucket } from '@backpack/cluster-model'
 import type { Core, CoreBucket } from '../../core/index.js'
-import { checkRight, type Right } from '../auth/bucket-rights.js'
+import { checkRight, type Right, verifiedAnywhere } from '../auth/bucket-rights.js'
 import type { Signature } from '../auth/signature.js'
+import { SignatureV4 } from '../auth/sigv4.js'
+import { clientOrigin } from '../common/forwarded.js'
 import type { ApiRequest, ApiResponse } from '../common/messages.js'
 import { encodePath, type Target } from '../common/target.js'
 
@@ -36,7 +38,8 @@ export function bucketOf({ core, request, target }: Call): CoreBucket {
 }
 
 /** Libraries store this as the address of an upload. Only its sender gets it, so the headers can be trusted. */
-export function urlOf({ request: { headers }, target }: Call): string {
-  const scheme = headers.get('x-forwarded-proto') === 'https' ? 'https' : 'http'
-  return `${scheme}://${headers.get('host') ?? ''}${encodePath(target.path)}`
+export function urlOf({ core, request, target, signature }: Call): string {
+  const isHostExact =
+    signature instanceof SignatureV4 && verifiedAnywhere(core.snapshot(), signature) !== undefined
+  return clientOrigin(request, { isHostExact }) + encodePath(target.path)
 }

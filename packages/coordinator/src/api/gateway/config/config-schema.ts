@@ -1,9 +1,8 @@
 // What the configuration file may contain. The names are Backrunner's, except for redirect-token-file, upload-idle-timeout,
 // trusted-proxies, and the value `node` of redirect-port.
-import { Secret, trimHeaderValue } from '@backpack/protocol'
+import { isNetwork, Secret, trimHeaderValue } from '@backpack/protocol'
 import { parseDuration, secretBytesMax, secretBytesMin, withUnit } from '@backpack/system'
 import { validateHeaderName, validateHeaderValue } from 'node:http'
-import { isIP } from 'node:net'
 import * as z from 'zod'
 import { isOverlapping, type ListenAddress, parseListenAddress } from '../../common/listen-address.js'
 import { isSection } from './section.js'
@@ -313,12 +312,6 @@ export function omitBlankNames(value: unknown): unknown {
 }
 
 /** Whether the text is an IP address, optionally with a network prefix length. */
-function isNetwork(text: string): boolean {
-  const [address = '', bits, ...more] = text.split('/')
-  const bitsMax = { 0: -1, 4: 32, 6: 128 }[isIP(address)] ?? -1
-  return more.length === 0 && /^\d{1,3}$/.test(bits ?? '0') && Number(bits ?? 0) <= bitsMax
-}
-
 function isHeaderName(name: string): boolean {
   try {
     validateHeaderName(name)

@@ -43,7 +43,7 @@ export async function postObject(call: Call, perform: Perform): Promise<ApiRespo
     file = await openForm(call.request.body.parts(), contentType, { fileField: 'file', otherBytesMax })
     const fields = fieldsOf(file, call.target.bucket)
     const upload = await uploadOfForm(call, fields, file.bytes)
-    return responseOf(upload, fields, await perform(upload))
+    return responseOf({ ...upload, request: call.request }, fields, await perform(upload))
   } catch (error) {
     const code = formFaults.get(detailOf(error, 'form'))
     throw code === undefined ? error : new ApiError(code, messageOf(error))
@@ -105,8 +105,7 @@ async function uploadOfForm(call: Call, fields: FormFields, bytes: AsyncIterable
   const policy = signature && parsePolicy(requiredField(fields, 'policy'))
   if (policy !== undefined) checkPolicy(policy, fields, Date.now())
   const headers = await headersOf(fields)
-  headers.set('host', request.headers.get('host') ?? '').set('transfer-encoding', 'chunked')
-  headers.set('x-forwarded-proto', request.headers.get('x-forwarded-proto') ?? '')
+  headers.set('transfer-encoding', 'chunked')
   const body = { hold: () => undefined, parts: () => within(policy ?? anySize, bytes) }
   return { ...upload, request: { ...request, method: 'PUT', headers, body } }
 }
