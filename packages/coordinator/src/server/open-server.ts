@@ -53,6 +53,7 @@ export interface ServerOptions {
   readonly store?: StoreSettings | undefined
   readonly images?: ImageOptions | undefined
   readonly s3Domains?: readonly string[] | undefined
+  readonly trustedProxies?: readonly string[] | undefined
   readonly limits?: Partial<CoordinatorLimits> | undefined
   readonly log: DaemonLog
   /** Receives warnings for the operator, which are also logged. */
@@ -133,7 +134,7 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
     }
     const replicator = await Replicator.open(daemon)
     closers.push(() => replicator.close())
-    const { images, limits, s3Domains } = options
+    const { images, limits, s3Domains, trustedProxies } = options
     const spoolDirectory = join(directory, dataFiles.spool)
     const otherJobs = () => [...jobs.status(), ...replicator.jobs]
     const coordinator = await Coordinator.open({
@@ -142,6 +143,7 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
       images,
       limits,
       s3Domains,
+      trustedProxies,
       otherJobs,
     })
     closers.push(() => coordinator.close())
