@@ -11,6 +11,14 @@ export class ServedCounts {
   filesRead = 0
   /** The same for the image server, whose responses are not in the other counts. */
   imagesRead = 0
+  /** Whether a listener has been opened that serves image variants. */
+  servesVariants = false
+  /** Whether the image configuration has an allow-list. */
+  restrictsVariants = false
+
+  get allowsAnyVariant(): boolean {
+    return this.servesVariants && !this.restrictsVariants
+  }
 
   get connections(): number {
     return [...this.listeners].reduce((sum, { connections }) => sum + connections, 0)

@@ -23,3 +23,8 @@ export function noteEnded(socket: Socket): void {
 export function timesOf(socket: Socket): Readonly<ConnectionTimes> | undefined {
   return times.get(socket)
 }
+
+/** Whether the connection is closed, or its client has ended its side. Unlike Requester.hasLeft(), it includes every half-close. */
+export function hasEnded(socket: Socket): boolean {
+  return socket.destroyed || times.get(socket)?.endedAtMs !== undefined
+}

@@ -12,6 +12,7 @@ import {
 import * as z from 'zod'
 import { clusterSecretOf, clusterShape, describeAddress, withWatch } from '../cluster-options.js'
 import { examineAccess } from '../doctor/examine-access.js'
+import { examineVariants } from '../doctor/examine-variants.js'
 import { judgeCondition } from '../doctor/judge-condition.js'
 import { LazyQueue } from '../queue-access.js'
 import { collectStatus } from '../status/collect-status.js'
@@ -42,6 +43,7 @@ export async function runDoctor(given: unknown, signal: AbortSignal): Promise<nu
         await Promise.all([
           collectStatus({ cluster, tree, watch, openQueue, signal }).then(judgeCondition),
           examineAccess(watch.snapshot, signal),
+          examineVariants(watch.snapshot, signal),
           examineSecret([...servers.values()], secret),
           'zookeeper' in address ? examineZooKeeper(addressListSchema.parse(address.zookeeper)) : [],
           queue === undefined ? [] : examineQueue(queue, access),

@@ -32,6 +32,7 @@ export async function openImages(
 ): Promise<ImageContext> {
   const config = await readImageConfig(options)
   for (const warning of config.warnings) core.log.warn({ file: options.configFile }, warning)
+  core.served.restrictsVariants = config.widths !== undefined
   const pool = new WorkerPool(config.limits)
   closers.push(() => pool.close())
   const images = { config, pool, maker: new VariantMaker(core, pool, config.limits) }

@@ -18,6 +18,7 @@ export function startImages(
   { host, port, fastLane = true }: ListenOptions,
 ): Promise<Listening> {
   const service = new ImageService(core, images)
+  core.served.servesVariants = true
   const headers = { 'cache-control': uncached }
 
   async function sendMetrics(response: ServerResponse): Promise<void> {

@@ -116,7 +116,10 @@ function registerRoutes(
 
   registerExplainRoute(app, core)
 
-  app.get('/-/cluster', () => status.describe())
+  app.get('/-/cluster', async () => ({
+    ...(await status.describe()),
+    allowsAnyVariant: core.served.allowsAnyVariant,
+  }))
 
   app.get('/-/ui', async (request, reply) => {
     const page = await consolePage('health', request.headers['accept-encoding'])
