@@ -106,7 +106,12 @@ export const clusterErrorCatalogue = {
    * Remedy: Retry when other uploads have finished. Free some space, change `--spool` or lower `--spool-reserve-bytes`.
    */
   SPOOL_FAILED: { status: 503, retryAfterSeconds: 5 },
-  /** 512 uploads or 8 bulk deletes are already in progress. Remedy: Retry. */
+  /**
+   * The daemon, or one of its stores, is out of file descriptors, memory or processes. The message says which.
+   * Remedy: Retry. If it recurs, raise the limit. See docs/reference/limits.md#shortages.
+   */
+  OUT_OF_RESOURCES: { status: 503, retryAfterSeconds: 1 },
+  /** 4,096 uploads or 8 bulk deletes are already in progress. Remedy: Retry. */
   COORDINATOR_BUSY: { status: 503, retryAfterSeconds: 1 },
   /** The coordinator was used after `close()`. Remedy: Open a new one. */
   COORDINATOR_CLOSED: { status: 503, retryAfterSeconds: 1 },
