@@ -16,7 +16,7 @@ export const mutants: readonly HistoryMutant[] = [
     // Locks still serialise conditional writes, so it takes a race with an unconditional one. All nodes stay reachable.
     faults: repeated(12, 'pause the replicator'),
     operationsPerFault: 400,
-    symptom: /is not linearizable.*"(?:is|isAbsentOr)":[^,]+,"(?:writes|mayWrite)"/s,
+    symptom: /is not linearizable.*"is":[^,]+,"(?:writes|mayWrite)"/s,
     edits: [
       {
         file: 'store/src/engine/blob/put-rules.ts',

@@ -155,7 +155,10 @@ test('CORS rules decide which pages may read and write', async () => {
   expect(await outcome('PUT /photos?cors', { body: body.replace('PUT', 'TRACE') })).toBe('400 InvalidRequest')
   expect(await outcome('PUT /photos?cors', { body })).toBe('200')
   expect((await ask('GET /photos?cors')).text).toContain(rule)
-  const allowed = { 'access-control-allow-origin': origin, 'access-control-expose-headers': 'ETag' }
+  const allowed = {
+    'access-control-allow-origin': origin,
+    'access-control-expose-headers': 'ETag, Location, Accept-Ranges, Content-Range, Content-Encoding',
+  }
   expect((await ask('OPTIONS /photos/a', page(asking))).headers).toMatchObject({
     ...allowed,
     'access-control-allow-headers': 'x-amz-meta-a',

@@ -65,6 +65,11 @@ test('parts get the checksum of their upload without declaring it, and a complet
   expect((await complete(one, { 'x-amz-checksum-sha256': compositeOf('two') })).outcome).toBe('400 BadDigest')
   expect(await checksumsOf('computed')).toEqual({ sha256: compositeOf('one'), type: 'COMPOSITE' })
   expect(await checksumsOf('computed?partNumber=1')).toEqual({ sha256: sha256('one'), type: 'COMPOSITE' })
+  const { ask } = await sharedS3()
+  const { all } = await ask('GET /photos/computed?attributes', {
+    headers: { 'x-amz-object-attributes': 'Checksum' },
+  })
+  expect(`${all('ChecksumSHA256').join()}-1`).toBe(compositeOf('one'))
 })
 
 test('a checksum that only the client has computed is not stored', async () => {

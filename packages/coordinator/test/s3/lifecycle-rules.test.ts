@@ -179,3 +179,10 @@ test('rules are set, read, announced and deleted through S3', async () => {
   expect(await outcome('DELETE /photos?lifecycle')).toBe('204')
   expect(await outcome('GET /photos?lifecycle')).toBe('404 NoSuchLifecycleConfiguration')
 })
+
+test('a Tag without a Value selects the empty value', async () => {
+  const alone = '<Tag><Key>tmp</Key></Tag>'
+  for (const filter of [alone, `<And><Prefix>a</Prefix>${alone}</And>`])
+    expect(await read(rule(filter))).toMatchObject([{ tags: [{ key: 'tmp', value: '' }] }])
+  expect(await codeOf(rule('<Tag><Value>v</Value></Tag>'))).toBe('MalformedXML')
+})

@@ -139,11 +139,24 @@ test('conditions of a write', async () => {
   const change = () => outcome('PUT /photos/a', { headers, body: 'other bytes' })
   expect([await change(), await change()]).toEqual(['200', '412 PreconditionFailed'])
   expect(await outcome('DELETE /photos/a', { headers })).toBe('412 PreconditionFailed')
-  expect([await outcome('DELETE /photos/a'), await outcome('DELETE /photos/a', { headers })]).toEqual([
-    '204',
-    '204',
-  ])
+  expect([await outcome('DELETE /photos/a'), await outcome('DELETE /photos/a')]).toEqual(['204', '204'])
   expect(await outcome('GET /photos/a')).toBe('404 NoSuchKey')
+})
+
+test('of several conditional deletes of an object, one succeeds and the others find no object', async () => {
+  const { ask, outcome } = await smallS3()
+  expect(await outcome('DELETE /photos/a', { headers: { 'if-match': '*' } })).toBe('404 NoSuchKey')
+  const single = (etag: string) => outcome('DELETE /photos/a', { headers: { 'if-match': etag } })
+  const listed = async (etag: string) => {
+    const objects = `<Delete><Object><Key>a</Key><ETag>${etag}</ETag></Object></Delete>`
+    const { text, all } = await ask('POST /photos?delete', { body: objects })
+    return text.includes('<Deleted>') ? '204' : `404 ${all('Code').join()}`
+  }
+  for (const remove of [single, listed, () => single('*')]) {
+    const { etag = '' } = (await ask('PUT /photos/a', { body })).headers
+    const racing = await Promise.all([etag, etag, etag].map(remove))
+    expect(racing.sort()).toEqual(['204', '404 NoSuchKey', '404 NoSuchKey'])
+  }
 })
 
 test('a copy keeps or replaces the metadata, and needs the right to read its source', async () => {
@@ -179,6 +192,17 @@ test('several objects are deleted at once', async () => {
   )
   expect([quiet.all('Key'), quiet.all('Code')]).toEqual([['c'], ['PreconditionFailed']])
   expect((await remove(Array<string>(1_001).fill('<Key>c</Key>'))).outcome).toBe('400 MalformedXML')
+  expect((await ask('GET /photos')).all('Key')).toEqual(['c'])
+
+  await ask('PUT /photos/d')
+  await ask('PUT /photos/e%01')
+  const odd = [
+    '<Key>c</Key><Size>0</Size>',
+    `<Key>${'x'.repeat(2_000)}</Key>`,
+    '<Key>c</Key><VersionId>7</VersionId>',
+  ]
+  const mixed = await remove([...odd, '<Key>d</Key>', '<Key>e&#x1;</Key>'])
+  expect(mixed.all('Code')).toEqual(['NotImplemented', 'KeyTooLongError', 'InvalidArgument'])
   expect((await ask('GET /photos')).all('Key')).toEqual(['c'])
 })
 

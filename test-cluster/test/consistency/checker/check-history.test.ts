@@ -40,6 +40,10 @@ describe('a register', () => {
     ['a read that goes back', [put(0, 9, 'a'), get(1, 2, 'a'), get(3, 4, null)]],
     ['a deleted value', [put(0, 1, 'a'), put(2, 3, null), get(4, 5, 'a')]],
     ['two creations', [put(0, 4, 'a', ifAbsent), put(1, 5, 'b', ifAbsent)]],
+    [
+      'two conditional deletes of one object',
+      [put(0, 1, 'a'), put(2, 5, null, { expects: { is: 'a' } }), put(3, 6, null, { expects: { is: 'a' } })],
+    ],
     ['a refusal without a cause', [put(0, 1, 'a'), step(2, 3, { expects: { isNot: 'a' } })]],
     [
       'a failed write that happens twice',
@@ -60,7 +64,7 @@ describe('a register', () => {
     for (let round = 0; round < 2_000; round++) {
       const operations = Array.from({ length: 6 }, () => {
         const [startMs, value] = [random.between(0, 12), random.pick(values)]
-        const expects = random.pick([undefined, { is: value }, { isNot: value }, { isAbsentOr: value }])
+        const expects = random.pick([undefined, { is: value }, { isNot: value }])
         const writes = expects === undefined || random.chance(0.4) ? random.pick(values) : undefined
         const isIndeterminate = writes !== undefined && random.chance(0.4)
         return step(startMs, startMs + random.between(0, 4), { expects, writes, isIndeterminate })
@@ -200,7 +204,6 @@ function hasOrder(operations: readonly Operation[], value: Value): boolean {
     if (certain.some(({ endMs }) => endMs < startMs)) return false
     if ('is' in expects && expects.is !== value) return false
     if ('isNot' in expects && expects.isNot === value) return false
-    if ('isAbsentOr' in expects && ![null, expects.isAbsentOr].includes(value)) return false
     return hasOrder(
       operations.filter((each) => each !== first),
       writes,

@@ -3,8 +3,7 @@
 /** The id of the write whose object a key holds, or null if it holds none. */
 export type Value = string | null
 
-/** As in S3, a conditional delete also succeeds if there is no object. */
-export type Expectation = { readonly is: Value } | { readonly isNot: Value } | { readonly isAbsentOr: Value }
+export type Expectation = { readonly is: Value } | { readonly isNot: Value }
 
 /** One request's atomic step on one key. A read only expects, a plain write only writes, and a conditional write does both. */
 export interface Operation {

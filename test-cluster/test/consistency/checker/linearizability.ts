@@ -85,7 +85,6 @@ function advance(
 
 function allows({ expects }: Operation, value: Value): boolean {
   if (expects === undefined) return true
-  if ('isAbsentOr' in expects) return value === null || value === expects.isAbsentOr
   return 'is' in expects ? value === expects.is : value !== expects.isNot
 }
 

@@ -280,11 +280,7 @@ export class Workload {
   /** Returns whether the result is definite. */
   #recordWrite({ method, key, value, expects }: Write, { response, outcome, ...span }: Exchange): boolean {
     const step = { key, label: `${method}: ${outcome}`, ...span }
-    const write = {
-      ...step,
-      expects: expects && value === null ? { isAbsentOr: expects.is } : expects,
-      writes: value,
-    }
+    const write = { ...step, expects, writes: value }
     if (outcome === '204') this.#record(write)
     else if (outcome === '200' && value !== null) {
       const etag = String(response?.headers['etag'] ?? etagIn(String(response?.body)))

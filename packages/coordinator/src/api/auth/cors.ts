@@ -6,6 +6,12 @@ import { ApiError } from '../common/api-error.js'
 
 type CorsRequest = Pick<ApiRequest, 'method' | 'headers'>
 
+/**
+ * Users forget to expose these. Multipart uploads need the ETag, and form uploads the Location. A viewer that loads a document in
+ * ranges needs the other three.
+ */
+const alwaysExposed = ['ETag', 'Location', 'Accept-Ranges', 'Content-Range', 'Content-Encoding']
+
 /** Throws BadRequest or AccessForbidden. addCorsHeaders() adds the rest. */
 export function preflightResponse(rules: readonly CorsRule[], headers: RequestHeaders): ApiResponse {
   const method = headers.get('access-control-request-method')
@@ -33,11 +39,10 @@ export function addCorsHeaders(
   responseHeaders['Access-Control-Allow-Origin'] = isForAll ? '*' : (headers.get('origin') ?? '')
   if (!isForAll) responseHeaders['Access-Control-Allow-Credentials'] = 'true'
   responseHeaders['Access-Control-Allow-Methods'] = rule.methods.join(', ')
-  // Multipart uploads need the ETag, and users forget to expose it.
-  const hasEtag = rule.exposeHeaders.some((name) => name.toLowerCase() === 'etag')
+  const listed = rule.exposeHeaders.map((name) => name.toLowerCase())
   responseHeaders['Access-Control-Expose-Headers'] = [
     ...rule.exposeHeaders,
-    ...(hasEtag ? [] : ['ETag']),
+    ...alwaysExposed.filter((name) => !listed.includes(name.toLowerCase())),
   ].join(', ')
   if (rule.maxAgeSeconds !== undefined) responseHeaders['Access-Control-Max-Age'] = String(rule.maxAgeSeconds)
 }

@@ -127,7 +127,7 @@ function codeOfStatus(status: number): ApiCode {
 }
 
 /** Whether If-Match failed because there is no such object. S3 does not call that a failed condition. */
-export function isConditionOnMissing(thrown: unknown): boolean {
+function isConditionOnMissing(thrown: unknown): boolean {
   return codeOf(thrown) === 'PRECONDITION_FAILED' && detailOf(thrown, 'exists') === false
 }
 

@@ -79,7 +79,8 @@ function readFilter(rule: XmlElement): Filter {
 }
 
 function readConditions(parent: XmlElement): Filter {
-  const pairs = childrenOf(parent, 'Tag').map(readTag)
+  // A Key alone selects the tags that have no value, not those with any value.
+  const pairs = childrenOf(parent, 'Tag').map((tag) => readTag(tag, ''))
   const tags = checkedTags(pairs) && pairs.map(([key, value]) => ({ key, value }))
   const sizeAboveBytes = numberIn(parent, 'ObjectSizeGreaterThan', 0, Number.MAX_SAFE_INTEGER)
   const sizeBelowBytes = numberIn(parent, 'ObjectSizeLessThan', 1, Number.MAX_SAFE_INTEGER)

@@ -23,13 +23,16 @@ export function tagsInHeader(header: string | undefined): Tags | undefined {
 export function tagsInDocument(tagging: XmlElement, countMax = objectTagsMax): Tags | undefined {
   const [set, second] = onlyChildren(tagging, ['TagSet'])
   if (set === undefined || second !== undefined) throw malformedXml('it needs one TagSet')
-  return checkedTags(onlyChildren(set, ['Tag']).map(readTag), countMax)
+  return checkedTags(
+    onlyChildren(set, ['Tag']).map((tag) => readTag(tag)),
+    countMax,
+  )
 }
 
-/** Takes the element `Tag`. Throws MalformedXML. */
-export function readTag(tag: XmlElement): [key: string, value: string] {
+/** Takes the element `Tag`. Without `defaultValue` it needs a Value. Throws MalformedXML. */
+export function readTag(tag: XmlElement, defaultValue?: string): [key: string, value: string] {
   onlyChildren(tag, ['Key', 'Value'])
-  const [key, value] = [textOf(tag, 'Key'), textOf(tag, 'Value')]
+  const [key, value] = [textOf(tag, 'Key'), textOf(tag, 'Value') ?? defaultValue]
   if (key === undefined || value === undefined) throw malformedXml('each Tag needs a Key and a Value')
   return [key, value]
 }

@@ -1,8 +1,8 @@
-// DeleteObject and DeleteObjects. Deleting a missing object succeeds.
+// DeleteObject and DeleteObjects. Deleting a missing object succeeds, except with If-Match: of two clients that claim a key by deleting
+// it, only one may win.
 import { childrenOf, meaningOf, quoteEtag, type XmlElement } from '@backpack/protocol'
 import { logFailure } from '@backpack/system'
-import type { WriteConditions } from '../../../core/index.js'
-import { asApiError, isConditionOnMissing, ApiError } from '../../common/api-error.js'
+import { asApiError, ApiError } from '../../common/api-error.js'
 import type { ApiResponse } from '../../common/messages.js'
 import { documentOf } from '../body/payload.js'
 import { bucketOf, type Call } from '../call.js'
@@ -15,7 +15,7 @@ const documentBytesMax = 2 * 1024 * 1024
 const deletedAtOnce = 16
 
 export async function deleteObject(call: Call): Promise<ApiResponse> {
-  await deleteKey(call, call.target.key, writeConditionsOf(call.request.headers))
+  await bucketOf(call).delete(call.target.key, writeConditionsOf(call.request.headers))
   return { status: 204, headers: {} }
 }
 
@@ -29,11 +29,13 @@ export async function deleteObjects(call: Call): Promise<ApiResponse> {
   const waiting = objects.entries()
   let failure: unknown
   const work = async () => {
-    for (const [at, { key, versionId, ifMatch }] of waiting) {
+    for (const [at, { key, versionId, ifMatch, hasOtherCondition }] of waiting) {
       const named = fields({ Key: key, VersionId: versionId })
       try {
         checkVersionId(versionId)
-        await deleteKey(call, key, { ifMatch })
+        if (hasOtherCondition)
+          throw new ApiError('NotImplemented', 'Only the ETag condition is implemented for deletes')
+        await bucketOf(call).delete(key, { ifMatch, comparesS3Etag: true })
         if (!isQuiet) results[at] = element('Deleted', named)
       } catch (thrown) {
         if (meaningOf(thrown).status >= 500) failure ??= thrown
@@ -51,20 +53,11 @@ export async function deleteObjects(call: Call): Promise<ApiResponse> {
 function readObject(object: XmlElement) {
   const key = textOf(object, 'Key')
   if (key === undefined || key === '') throw malformedXml('each Object needs a Key')
-  if ((textOf(object, 'Size') ?? textOf(object, 'LastModifiedTime')) !== undefined)
-    throw new ApiError('NotImplemented', 'Only the ETag condition is implemented for deletes')
   const etag = textOf(object, 'ETag')
   return {
     key,
     versionId: textOf(object, 'VersionId') || undefined,
     ifMatch: etag ? quoteEtag(etag) : undefined,
-  }
-}
-
-async function deleteKey(call: Call, key: string, conditions: WriteConditions): Promise<void> {
-  try {
-    await bucketOf(call).delete(key, { ...conditions, comparesS3Etag: true })
-  } catch (error) {
-    if (!isConditionOnMissing(error)) throw error
+    hasOtherCondition: (textOf(object, 'Size') ?? textOf(object, 'LastModifiedTime')) !== undefined,
   }
 }

@@ -30,9 +30,11 @@ export async function getObjectAttributes(call: Call): Promise<ApiResponse> {
   const lastModified = new Date(s3ModifiedAtMs(photo)).toUTCString()
   if (isUnchanged(photo, headers)) return { status: 304, headers: { 'Last-Modified': lastModified } }
   const checksum = checksumOf(photo)
+  // Unlike all other responses of S3, this one has a composite checksum without the number of parts.
+  const digest = checksumFields({ ...checksum, value: checksum.value.replace(/-\d+$/, '') })
   const elements: Record<string, string> = {
     ETag: fields({ ETag: s3EtagOf(photo).slice(1, -1) }),
-    Checksum: element('Checksum', fields({ ...checksumFields(checksum), ChecksumType: checksum.type })),
+    Checksum: element('Checksum', fields({ ...digest, ChecksumType: checksum.type })),
     ObjectParts: parts === undefined ? '' : objectParts(parts, headers),
     StorageClass: fields({ StorageClass: 'STANDARD' }),
     ObjectSize: fields({ ObjectSize: photo.sizeBytes }),
