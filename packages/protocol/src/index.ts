@@ -114,6 +114,7 @@ export {
   plausibleModelMax,
   trailingDeadlineBytes,
 } from './headers/fence.js'
+export { isShortage, shortageError, shortageOf } from './shortages.js'
 export {
   type HostAndPort,
   isNetwork,

@@ -6,6 +6,7 @@ import {
   type FastPathConnection,
   FastPathConnections,
   FastPathHead,
+  hasEnded,
   type HeaderLine,
   type ListenerOptions,
   type RequestRules,
@@ -231,7 +232,15 @@ export class ApiHandler implements FastPathHandler {
     const body = { hold: () => Promise.resolve(held), parts: () => Readable.from([held.bytes]) }
     const isRead = method === 'GET' || method === 'HEAD'
     const requester = isRead ? undefined : this.#fastPath.core.departures.ofSocket(connection.socket)
-    const request = { method, target, headers, client, body, requester }
+    const request = {
+      method,
+      target,
+      headers,
+      client,
+      body,
+      requester,
+      hasEnded: () => hasEnded(connection.socket),
+    }
     this.#fastPath.schedule(connection, () => void this.#serve(connection, api, request, held))
   }
 

@@ -16,6 +16,8 @@ export interface ApiRequest {
   readonly body: RequestBody
   /** Undefined for a GET or HEAD. */
   readonly requester?: Requester | undefined
+  /** For a GET or HEAD: whether the client has closed the connection, or its own side of it. */
+  readonly hasEnded?: (() => boolean) | undefined
 }
 
 /** A client that waits for 100 Continue gets it when its body is first requested. */
