@@ -11,6 +11,19 @@ const heartbeatMs = 5_000
 /** If nothing else tells whether an owner is alive, it counts as dead when it did not touch its file for this long. */
 const staleMs = 30_000
 const commandMsMax = 5_000
+/** What startTicks() returns for a living process on a system without /proc. */
+const unknownStart = 'exists'
+
+/**
+ * Flags of open(2) that Node has no names for. `hold` locks a file until it is closed. With `probe`, opening a locked file fails with
+ * `heldCode`. On Windows every open handle counts as a lock.
+ */
+const lockingOpens: Partial<Record<NodeJS.Platform, { hold: number; probe: number; heldCode: string }>> = {
+  // O_EXLOCK, and O_SHLOCK.
+  darwin: { hold: 0x20 | fs.constants.O_NONBLOCK, probe: 0x10 | fs.constants.O_NONBLOCK, heldCode: 'EAGAIN' },
+  // UV_FS_O_EXLOCK, which shares the file with nobody.
+  win32: { hold: 0, probe: 0x1000_0000, heldCode: 'EBUSY' },
+}
 
 interface Owner {
   readonly pid: number
@@ -20,7 +33,7 @@ interface Owner {
   readonly startTicks: string
   /** The inode of the file. In a copy of the directory it does not match. Missing in 1.0.0. */
   readonly file?: string
-  /** Whether the owner holds the file with flock(2). Then every container of this machine can see whether it is alive. */
+  /** Whether the owner holds a lock on the file. Then every process of this machine can see whether it is alive, also in a container. */
   readonly flocked?: boolean
 }
 
@@ -46,20 +59,22 @@ export class ProcessFile {
   readonly path: string
   readonly #fd: number
   readonly #heartbeat: NodeJS.Timeout
+  /** The content of the file, as long as the disk has no room for it. */
+  #unwritten: string | undefined
   #released = false
   #onLost: (() => void) | undefined
 
-  /** The file is complete when it appears, and survives a power cut as a whole or not at all. */
+  /** The file is complete when it appears, and survives a power cut as a whole or not at all. On a full disk it is empty. */
   constructor({ directory, prefix }: ProcessFilePlace) {
     this.id = `${process.pid}-${randomBytes(4).toString('hex')}`
     this.path = join(directory, `${prefix}-${this.id}`)
     // If a killed process or a power cut left half of it, nobody could tell whether the owner is alive.
     const draft = `${this.path}.tmp`
-    this.#fd = fs.openSync(draft, 'wx', privateFileMode)
+    const { fd, flocked } = createLocked(draft)
+    this.#fd = fd
     try {
-      const flocked = flock(this.#fd, '-x') === 'taken'
-      fs.writeSync(this.#fd, JSON.stringify({ ...describe(process.pid), file: inodeOf(draft), flocked }))
-      fs.fsyncSync(this.#fd)
+      this.#unwritten = JSON.stringify({ ...describe(process.pid), file: inodeOf(draft), flocked })
+      this.#write()
       fs.renameSync(draft, this.path)
     } catch (error) {
       fs.closeSync(this.#fd)
@@ -86,7 +101,25 @@ export class ProcessFile {
     fs.closeSync(this.#fd)
   }
 
+  #write(): void {
+    if (this.#unwritten === undefined) return
+    try {
+      const isWhole = fs.writeSync(this.#fd, this.#unwritten, 0) === Buffer.byteLength(this.#unwritten)
+      fs.fsyncSync(this.#fd)
+      if (isWhole) this.#unwritten = undefined
+    } catch (error) {
+      if (!['ENOSPC', 'EDQUOT'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error
+    } finally {
+      if (this.#unwritten !== undefined) fs.ftruncateSync(this.#fd, 0)
+    }
+  }
+
   #touch(): void {
+    try {
+      this.#write()
+    } catch {
+      // The next heartbeat tries again.
+    }
     const now = new Date()
     fs.utimes(this.path, now, now, (error) => {
       if (error?.code === 'ENOENT' && !this.#released) this.#onLost?.()
@@ -119,15 +152,16 @@ export function findProcessFiles(
 /** The pid of the process that made the file, if it is alive. Frequent callers can pass an `isHeld` that caches its results. */
 export function livingOwnerOf({ path, id }: FoundProcessFile, isHeld = isFlocked): number | undefined {
   const owner = leftBehind.has(id) ? undefined : readOwner(path, id)
-  return owner !== undefined && isAlive(owner, path, isHeld) ? owner.pid : undefined
+  if (owner !== 'empty') return owner !== undefined && isAlive(owner, path, isHeld) ? owner.pid : undefined
+  const pid = Number.parseInt(id, 10)
+  return (isHeld(path) ?? (isFresh(path) && startTicks(pid) !== '')) ? pid : undefined
 }
 
-/** Returns undefined if the file is gone, or if a power cut left it empty. Of a damaged one only the pid is known. */
-function readOwner(path: string, id: string): Owner | undefined {
-  let text = ''
+/** Returns undefined if the file is gone. It is empty on a full disk, and after a power cut. Of a damaged one only the pid is known. */
+function readOwner(path: string, id: string): Owner | 'empty' | undefined {
   try {
-    text = fs.readFileSync(path, 'utf8').replaceAll('\0', '')
-    return text === '' ? undefined : (JSON.parse(text) as Owner)
+    const text = fs.readFileSync(path, 'utf8').replaceAll('\0', '')
+    return text === '' ? 'empty' : (JSON.parse(text) as Owner)
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined
     return { pid: Number.parseInt(id, 10), place: '', startTicks: '' }
@@ -136,14 +170,15 @@ function readOwner(path: string, id: string): Owner | undefined {
 
 function isAlive(owner: Owner, path: string, isHeld: typeof isFlocked): boolean {
   const here = describe(owner.pid)
-  const sameMachine = owner.place === here.place || (bootOf(owner) !== '' && bootOf(owner) === bootOf(here))
-  if (sameMachine && owner.file !== undefined && owner.file !== inodeOf(path)) return false
-  if (owner.place === here.place) return here.startTicks !== '' && here.startTicks === owner.startTicks
-  if (sameMachine && owner.flocked === true) {
-    const held = isHeld(path)
-    if (held !== undefined) return held
-  }
-  return isFresh(path)
+  const samePlace = owner.place === here.place
+  if (samePlace && (here.startTicks === '' || here.startTicks !== owner.startTicks)) return false
+  const sameMachine = samePlace || (bootOf(owner) !== '' && bootOf(owner) === bootOf(here))
+  const isCopy = sameMachine && owner.file !== undefined && owner.file !== inodeOf(path)
+  if (samePlace && here.startTicks !== unknownStart) return !isCopy
+  // The pid proves nothing here: it is from another namespace, or may have been reused. The lock comes before the heartbeat, which
+  // also stops in a debugger and while a laptop sleeps.
+  const held = sameMachine && owner.flocked === true ? isHeld(path) : undefined
+  return held ?? (!isCopy && isFresh(path))
 }
 
 function isFresh(path: string): boolean {
@@ -156,21 +191,40 @@ function inodeOf(path: string): string | undefined {
   return fs.statSync(path, { throwIfNoEntry: false, bigint: true })?.ino.toString()
 }
 
-/** Whether a process holds the file with flock(2). Undefined if this cannot be found out. Runs a command. */
+/** Whether a process holds a lock on the file. Undefined if this cannot be found out. On Linux it runs a command. */
 export function isFlocked(path: string): boolean | undefined {
+  const locking = lockingOpens[process.platform]
   let fd: number
   try {
-    fd = fs.openSync(path, 'r')
-  } catch {
-    return undefined
+    fd = fs.openSync(path, locking?.probe ?? 'r')
+  } catch (error) {
+    return locking !== undefined && (error as NodeJS.ErrnoException).code === locking.heldCode
+      ? true
+      : undefined
   }
   try {
+    if (locking !== undefined) return false
     // Several processes may check at once, so none may block the others.
     const result = flock(fd, '-s')
     return result === 'unknown' ? undefined : result === 'held'
   } finally {
     fs.closeSync(fd)
   }
+}
+
+/** Creates a file, and locks it if the file system can. */
+function createLocked(path: string): { fd: number; flocked: boolean } {
+  const { O_WRONLY, O_CREAT, O_EXCL } = fs.constants
+  const locking = lockingOpens[process.platform]
+  let fd: number
+  try {
+    fd = fs.openSync(path, O_WRONLY | O_CREAT | O_EXCL | (locking?.hold ?? 0), privateFileMode)
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'ENOTSUP') throw error
+    return { fd: fs.openSync(path, 'w', privateFileMode), flocked: false }
+  }
+  // Others rely on the lock only if the owner has seen that it works.
+  return { fd, flocked: locking === undefined ? flock(fd, '-x') === 'taken' : isFlocked(path) === true }
 }
 
 /**
@@ -220,9 +274,9 @@ export function startTicks(pid: number): string {
     if (fs.existsSync('/proc/self/stat')) return ''
     try {
       process.kill(pid, 0)
-      return 'exists'
+      return unknownStart
     } catch (error) {
-      return (error as NodeJS.ErrnoException).code === 'EPERM' ? 'exists' : ''
+      return (error as NodeJS.ErrnoException).code === 'EPERM' ? unknownStart : ''
     }
   }
 }
