@@ -50,14 +50,15 @@ function install() {
   // Without a terminal, pnpm would stop to ask before it replaces a node_modules with another layout.
   const options = ['--frozen-lockfile', '--config.confirmModulesPurge=false']
   // The workspace's own pnpm starts faster than npx. It fails where it is missing, or has to replace itself.
-  if (spawnSync(join(binFolder, 'pnpm'), ['install', ...options], pnpmOptions).status === 0) return
+  if (spawnSync(...launch(join(binFolder, 'pnpm'), ['install', ...options], pnpmOptions)).status === 0) return
   const { status, error, stdout, stderr } = runPnpm(['install', ...options], 'pipe')
   if (status === 0) return
   if (error !== undefined) fail(`npx could not be run: ${error.message}`, 'Install npm 10 or newer.')
-  process.stderr.write(stdout + stderr)
+  const output = `${String(stdout)}${String(stderr)}`
+  process.stderr.write(output)
   fail(
     'The packages could not be installed.',
-    networkFailure.test(stdout + stderr)
+    networkFailure.test(output)
       ? 'The package registry is unreachable. Check the network and the proxy settings: `npm ping` must succeed.'
       : 'The messages above say why. If the lockfile is out of date, run `npm run lock`.',
   )
@@ -65,7 +66,21 @@ function install() {
 
 /** @param {readonly string[]} pnpmArgs @param {'pipe' | 'inherit'} stdio */
 function runPnpm(pnpmArgs, stdio) {
-  return spawnSync('npx', ['--yes', packageManager, ...pnpmArgs], { ...pnpmOptions, stdio, encoding: 'utf8' })
+  return spawnSync(...launch('npx', ['--yes', packageManager, ...pnpmArgs], { ...pnpmOptions, stdio }))
+}
+
+/**
+ * The arguments for spawn(). On Windows, npx and the tools are batch files, which only a shell can run.
+ * @template {import('node:child_process').SpawnOptions} Options
+ * @param {string} program @param {readonly string[]} programArgs @param {Options} options
+ * @returns {[string, readonly string[], Options]}
+ */
+function launch(program, programArgs, options) {
+  if (program === 'node') return [process.execPath, programArgs, options]
+  if (process.platform !== 'win32') return [program, programArgs, options]
+  // A batch file that is found on PATH under a quoted name cannot tell its own folder.
+  const words = [program, ...programArgs].map((word) => (/^[\w@.:-]+$/.test(word) ? word : `"${word}"`))
+  return [words.join(' '), [], { ...options, shell: true }]
 }
 
 /** Lets the ZooKeeper client compile with the system's headers, also where they cannot be downloaded. */
@@ -83,8 +98,7 @@ function findNodeHeaders() {
  * @returns {Promise<number>} its exit code
  */
 function runInForeground([program = '', ...programArgs]) {
-  const path = program === 'node' ? process.execPath : program
-  const child = spawn(path, programArgs, { cwd: root, env, stdio: 'inherit' })
+  const child = spawn(...launch(program, programArgs, { cwd: root, env, stdio: 'inherit' }))
   process.on('SIGTERM', () => child.kill('SIGTERM')).on('SIGHUP', () => child.kill('SIGHUP'))
   // In a terminal, Ctrl-C reaches the program directly. A second signal could mean "at once" to it.
   process.on('SIGINT', () => process.stdin.isTTY || child.kill('SIGINT'))

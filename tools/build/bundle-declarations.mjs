@@ -7,7 +7,7 @@ import { join, relative, resolve } from 'node:path'
 import { rolldown } from 'rolldown'
 import { dts } from 'rolldown-plugin-dts'
 import { workspaceRoot } from '../setup/commands.mjs'
-import { findTool } from '../setup/workspace.mjs'
+import { findToolScript } from '../setup/workspace.mjs'
 
 const rootDir = join(workspaceRoot, 'packages')
 
@@ -27,11 +27,14 @@ export async function bundleDeclarations(entries) {
     files: entries.map(([, source]) => resolve(source)),
   }
   writeFileSync(join(outDir, 'tsconfig.json'), JSON.stringify(config))
-  execFileSync(findTool('tsc'), ['--project', outDir], { stdio: 'inherit' })
+  execFileSync(process.execPath, [findToolScript('tsc', 'typescript'), '--project', outDir], {
+    stdio: 'inherit',
+  })
   const bundle = await rolldown({
     cwd: outDir,
     input: Object.fromEntries(entries.map(([name, source]) => [name, declarationOf(source)])),
-    external: /^(?!@backpack\/)[^./]/,
+    // Other packages. On Windows an absolute path begins with a drive letter.
+    external: /^(?!@backpack\/|[A-Za-z]:)[^./\\]/,
     plugins: [
       {
         name: 'private-declarations',

@@ -14,7 +14,7 @@ const licenceFile = /^(licen[cs]e|copying)([.-].*)?$/i
  * @param {readonly string[]} files
  */
 export function licencesOf(files) {
-  const folders = new Set(files.filter((file) => file.includes('/node_modules/')).map(packageFolder))
+  const folders = new Set(files.filter((file) => /[\\/]node_modules[\\/]/.test(file)).map(packageFolder))
   const texts = [...folders].map((folder) => {
     const { name, version, license } = readManifest(folder)
     const file = readdirSync(folder).find((each) => licenceFile.test(each))

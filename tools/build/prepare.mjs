@@ -5,7 +5,7 @@ import { execFileSync } from 'node:child_process'
 import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { workspaceRoot } from '../setup/commands.mjs'
-import { buildWorkspace, findTool, listPackages } from '../setup/workspace.mjs'
+import { buildWorkspace, findTool, findToolScript, listPackages } from '../setup/workspace.mjs'
 
 // The bootstrap script is installing. The command that follows builds what it needs.
 if (process.env['BACKPACK_SETUP'] !== undefined) process.exit(0)
@@ -16,7 +16,7 @@ const builtMarker = join(workspaceRoot, 'node_modules', '.backpack-built')
 if (existsSync(findTool('turbo'))) await buildWorkspace()
 else if (!existsSync(builtMarker)) {
   for (const { folder } of listPackages().filter((each) => each.published)) {
-    execFileSync(findTool('tsup'), { cwd: folder, stdio: 'inherit' })
+    execFileSync(process.execPath, [findToolScript('tsup')], { cwd: folder, stdio: 'inherit' })
   }
   // npm sets this variable only for such a clone. In any other, the sources may change before the next run.
   if (process.env['_PACOTE_NO_PREPARE_'] !== undefined) writeFileSync(builtMarker, '')

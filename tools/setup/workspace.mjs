@@ -35,11 +35,20 @@ export function findTool(name) {
   return join(workspaceRoot, 'node_modules', '.bin', name)
 }
 
+/**
+ * The script behind a tool, which Node can run on any system. On Windows, what findTool() returns needs a shell.
+ * @param {string} name @param {string} [packageName]
+ */
+export function findToolScript(name, packageName = name) {
+  const folder = join(workspaceRoot, 'node_modules', packageName)
+  return join(folder, readManifest(folder).bin?.[name] ?? '')
+}
+
 /** Builds what has changed. Throws SetupError. */
 export function buildWorkspace() {
-  const turbo = findTool('turbo')
-  const PATH = [dirname(turbo), process.env['PATH']].join(delimiter)
-  return mustRun('The build', turbo, ['run', 'build'], { env: { PATH, TURBO_TELEMETRY_DISABLED: '1' } })
+  const PATH = [dirname(findTool('turbo')), process.env['PATH']].join(delimiter)
+  const env = { PATH, TURBO_TELEMETRY_DISABLED: '1' }
+  return mustRun('The build', process.execPath, [findToolScript('turbo'), 'run', 'build'], { env })
 }
 
 /** @param {string} folder @returns {Manifest} */
