@@ -1,6 +1,6 @@
 // Refuses what cannot be imported, with the command that does what was probably meant.
 import { CliError, printNote, shellWord } from '@backpack/command-line'
-import { basename, join, resolve, dirname, relative, sep } from 'node:path'
+import { basename, join, resolve, dirname, isAbsolute, relative, sep } from 'node:path'
 import fs from 'node:fs/promises'
 
 /** For a file that is not from an export. */
@@ -57,7 +57,8 @@ export async function isStore(folder: string): Promise<boolean> {
 /** Links are resolved. `path` need not exist yet. `folder` must be a real path. A folder counts as inside itself. */
 export async function isInside(path: string, folder: string): Promise<boolean> {
   const below = relative(folder, await realPathOf(resolve(path)))
-  return below === '' || (below !== '..' && !below.startsWith(`..${sep}`))
+  // On Windows there is no relative path to another drive.
+  return below !== '..' && !below.startsWith(`..${sep}`) && !isAbsolute(below)
 }
 
 /** If the path does not exist, this resolves the nearest folder above it that does. */

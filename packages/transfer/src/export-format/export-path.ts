@@ -6,22 +6,36 @@ import { ownFolder } from './own-folder.js'
 const segmentBytesMax = 255
 /** Case-folding file systems silently drop these characters. */
 const droppedSuffix = /[. ]$/
+/** On Windows a backslash separates folders, and a colon names a drive or a hidden stream of another file. */
+const windowsCharacter = /[\\:*?"<>|\u0001-\u001f]/
+/** These names are devices in every folder, whatever their extension. */
+const windowsDevice = /^(?:con|prn|aux|nul|conin\$|conout\$|(?:com|lpt)[\d¹²³]) *(?:\.|$)/i
+
+interface NamingRules {
+  /** The file system treats some distinct names as equal. */
+  readonly folds?: boolean
+  /** Default: whether this is Windows. */
+  readonly isWindows?: boolean
+}
 
 type ExportPath =
   | { readonly segments: readonly string[]; readonly problem: undefined }
   /** `problem` says why the name cannot be the path. */
   | { readonly segments: undefined; readonly problem: string }
 
-/** `folds`: the file system treats some distinct names as equal. */
-export function exportPathOf(name: string, { folds = false }: { folds?: boolean } = {}): ExportPath {
+export function exportPathOf(
+  name: string,
+  { folds = false, isWindows = process.platform === 'win32' }: NamingRules = {},
+): ExportPath {
   const segments = name.split('/')
-  const dropped = folds && segments.some((segment) => droppedSuffix.test(segment))
-  const problem =
-    problemOf(segments) ?? (dropped ? 'it has a path segment that ends with a dot or space' : undefined)
+  const problem = problemOf(segments, { folds, isWindows })
   return problem === undefined ? { segments, problem } : { segments: undefined, problem }
 }
 
-function problemOf(segments: readonly string[]): string | undefined {
+function problemOf(
+  segments: readonly string[],
+  { folds, isWindows }: Required<NamingRules>,
+): string | undefined {
   if (segments[0] === ownFolder) return `${ownFolder} is the folder of the export itself`
   if (segments.some((segment) => segment.includes('\0'))) return 'it has a zero byte'
   if (segments.includes('')) return 'it has an empty path segment'
@@ -29,6 +43,10 @@ function problemOf(segments: readonly string[]): string | undefined {
   if (segments.some((segment) => Buffer.byteLength(segment) > segmentBytesMax)) {
     return `it has a path segment of more than ${segmentBytesMax} bytes`
   }
+  if ((folds || isWindows) && segments.some((segment) => droppedSuffix.test(segment)))
+    return 'it has a path segment that ends with a dot or space'
+  if (isWindows && segments.some((segment) => windowsCharacter.test(segment) || windowsDevice.test(segment)))
+    return 'it has a character or a device name that Windows reserves'
   return undefined
 }
 

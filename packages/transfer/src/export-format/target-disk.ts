@@ -3,7 +3,7 @@
 import { ifMissing } from '@backpack/system'
 import type { BigIntStats } from 'node:fs'
 import type fs from 'node:fs/promises'
-import { dirname, join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 
 const cachedNamesMax = 100_000
 /** é as one character, and as e with an accent. */
@@ -44,14 +44,14 @@ export class TargetDisk {
   async find(path: string): Promise<BigIntStats | 'other name' | undefined> {
     const stats = await statsOf(this.#files, path)
     if (stats === undefined || !this.folds) return stats
-    return (await this.#namesIn(dirname(path))).has(nameOf(path)) ? stats : 'other name'
+    return (await this.#namesIn(dirname(path))).has(basename(path)) ? stats : 'other name'
   }
 
   /** Call it for everything that was made at a path. */
   note(path: string): void {
     const names = this.#cachedNames.get(dirname(path))
-    if (names === undefined || names.has(nameOf(path))) return
-    names.add(nameOf(path))
+    if (names === undefined || names.has(basename(path))) return
+    names.add(basename(path))
     this.#cachedNameCount++
   }
 
@@ -67,10 +67,6 @@ export class TargetDisk {
     this.#cachedNameCount += names.size
     return names
   }
-}
-
-function nameOf(path: string): string {
-  return path.slice(path.lastIndexOf('/') + 1)
 }
 
 async function statsOf(files: TargetFiles, path: string): Promise<BigIntStats | undefined> {

@@ -163,7 +163,13 @@ async function* walk(
   let inside = above
   try {
     names = await fs.readdir(path, { encoding: 'buffer' })
-    if (followLinks) inside = [...above, identityOf(await fs.stat(path))]
+    if (followLinks) {
+      // A number cannot hold the file ids of Windows.
+      const { dev, ino } = await fs.stat(path, { bigint: true })
+      const identity = `${dev}:${ino}`
+      if (above.includes(identity)) throw new Error('this link leads to one of its parent folders')
+      inside = [...above, identity]
+    }
   } catch (error) {
     if (relative === undefined) throw error
     yield { path, relative, error: error as Error }
@@ -186,15 +192,9 @@ async function* walk(
   for (let at = 0; at < names.length; at += concurrentStatsMax) {
     for (const found of await Promise.all(names.slice(at, at + concurrentStatsMax).map(statEntry))) {
       if ('error' in found || !found.stats.isDirectory()) yield found
-      else if (inside.includes(identityOf(found.stats)))
-        yield { ...found, error: new Error('this link leads to one of its parent folders') }
       else yield* walk(found, { followLinks, above: inside })
     }
   }
-}
-
-function identityOf({ dev, ino }: Stats): string {
-  return `${dev}:${ino}`
 }
 
 /**

@@ -228,6 +228,7 @@ export class DirectoryTarget implements ItemTarget {
       const path = join(this.#target, ...segments)
       const stats = await this.#disk.find(path)
       if (stats === 'other name') return { problem: problems.folded }
+      if (stats?.isDirectory() === true) return { problem: problems.blocked }
       const decision =
         stats === undefined ? 'replace' : await decideAbout(path, { stats, info, rule: this.#replace })
       if (decision === 'keep both') return { problem: problems.present }

@@ -61,11 +61,14 @@ export class NdjsonTarget implements ItemTarget<SourceItem & PhotoInfo> {
 }
 
 export class FileOutput implements NdjsonOutput {
+  /** Windows does not truncate through a handle that appends. */
+  readonly #path: string
   readonly #file: fs.FileHandle
   #sizeBytes: number
   #linesBytes: number
 
-  private constructor(file: fs.FileHandle, sizeBytes: number) {
+  private constructor(path: string, file: fs.FileHandle, sizeBytes: number) {
+    this.#path = path
     this.#file = file
     this.#sizeBytes = sizeBytes
     this.#linesBytes = sizeBytes
@@ -76,8 +79,8 @@ export class FileOutput implements NdjsonOutput {
     const file = await fs.open(path, continued ? 'a' : 'ax')
     const stats = await file.stat()
     const linesBytes = stats.isFile() ? await endOfLines(path, stats.size) : stats.size
-    if (linesBytes < stats.size) await file.truncate(linesBytes)
-    return new FileOutput(file, linesBytes)
+    if (linesBytes < stats.size) await fs.truncate(path, linesBytes)
+    return new FileOutput(path, file, linesBytes)
   }
 
   async write(text: string): Promise<void> {
@@ -92,7 +95,7 @@ export class FileOutput implements NdjsonOutput {
 
   async close(): Promise<void> {
     try {
-      if (this.#sizeBytes > this.#linesBytes) await this.#file.truncate(this.#linesBytes)
+      if (this.#sizeBytes > this.#linesBytes) await fs.truncate(this.#path, this.#linesBytes)
     } finally {
       await this.#file.close()
     }
