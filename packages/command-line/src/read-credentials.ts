@@ -73,6 +73,8 @@ export async function readSecretOf(source: SecretSource): Promise<Secret | undef
 
 /** This is only a warning, because others may need to read the file, such as a group of daemons. The secret is used anyway. */
 async function warnWhenReadable(file: string): Promise<void> {
+  // Windows has access lists, and reports the same mode for everybody.
+  if (process.platform === 'win32') return
   // The file may have been removed since it was read.
   const stats = await stat(file).catch(() => undefined)
   if (stats !== undefined && (stats.mode & readableByOthers) !== 0)

@@ -16,7 +16,8 @@ export async function makeDirectory(
     await mkdir(path, mode)
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException
-    if (code === 'EEXIST' && (await isDirectory(path))) return
+    // For the root of a drive, Windows reports EPERM instead of EEXIST.
+    if (code !== 'ENOENT' && (await isDirectory(path))) return
     if (code !== 'ENOENT' || (await isDirectory(parent))) throw error
     await makeDirectory(parent, undefined, files)
     return makeDirectory(path, mode, files)

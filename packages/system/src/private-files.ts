@@ -1,6 +1,7 @@
 // Data directories are for the user that runs the daemon: they hold photos, names and tokens.
 import { chmod, stat, open, rename } from 'node:fs/promises'
 import { dirname } from 'node:path'
+import { retryIfInUse } from './retry-if-in-use.js'
 
 export const privateFileMode = 0o600
 export const privateDirectoryMode = 0o700
@@ -19,15 +20,15 @@ export async function closeToOthers(path: string): Promise<void> {
   }
 }
 
-/** The mode that closeToOthers() gives to a file with this one. */
+/** The mode that closeToOthers() gives to a file with this one. On Windows, modes say nothing about other users. */
 export function closedMode(mode: number): number {
-  return (mode & 0o007) === 0 ? mode : mode & ~0o077
+  return (mode & 0o007) === 0 || process.platform === 'win32' ? mode : mode & ~0o077
 }
 
 /** For a small file with one writer. After a power cut it has the old content or the new. The new one is durable on return. */
 export async function replacePrivateFile(path: string, text: string): Promise<void> {
   await withSync(`${path}.tmp`, 'w', text)
-  await rename(`${path}.tmp`, path)
+  await retryIfInUse(() => rename(`${path}.tmp`, path))
   await syncDirectory(dirname(path))
 }
 

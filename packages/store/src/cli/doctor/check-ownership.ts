@@ -35,6 +35,12 @@ export async function checkOwnership(place: DirectorySurvey): Promise<Finding> {
     const remedy = 'Choose another directory'
     return { check, state: 'fail', says: (error as Error).message, remedy }
   }
+  if (process.platform === 'win32')
+    return {
+      check,
+      state: 'ok',
+      says: `This user can write to ${directory}. Its access list was not checked`,
+    }
   const foreignFile = await fileOfOther(directory, found)
   if (foreignFile !== undefined) {
     return {

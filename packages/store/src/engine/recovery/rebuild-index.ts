@@ -54,6 +54,8 @@ export async function rebuildIndex(
       oldLog.requireSalt(volume.superblock.salt)
       const log = await IndexLog.create(nodeDiskFiles, temporaryPath, volume.superblock)
       const result = await fillLog(log, { volume, limitBytes, oldLog, ...watch })
+      // Windows does not replace an open file.
+      await oldLog.close()
       await nodeDiskFiles.rename(temporaryPath, indexPath)
       await nodeDiskFiles.syncDirectory(directory)
       return result
@@ -119,7 +121,7 @@ async function fillLog(
 class OldIndexLog {
   /** Can replace a damaged superblock. Undefined if there is no log that can be read. */
   readonly superblock: Superblock | undefined
-  readonly #file: DiskFile | undefined
+  #file: DiskFile | undefined
   #records: AsyncGenerator<IndexRecord, void, undefined> | undefined
   #next: IndexRecord | undefined
 
@@ -179,7 +181,10 @@ class OldIndexLog {
     return this.#next
   }
 
+  /** Idempotent. */
   async close(): Promise<void> {
-    await this.#file?.close()
+    const file = this.#file
+    this.#file = undefined
+    await file?.close()
   }
 }

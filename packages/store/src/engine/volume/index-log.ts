@@ -1,4 +1,5 @@
 // The index log of one volume. It is written in bulk after the blobs were acknowledged, and never lists what is not synced.
+import { randomBytes } from 'node:crypto'
 import { dirname } from 'node:path'
 import type { DiskFile, DiskFiles } from '../disk/disk-files.js'
 import { writeFully, readFully } from '../disk/whole-io.js'
@@ -139,7 +140,7 @@ export class IndexLog {
         throw new Error(`${path} is damaged`)
       }
       await file.dataSync()
-      await files.rename(temporary, path)
+      await renameOverOpenLog(files, temporary, path)
     } catch (cause) {
       await file.close()
       await files.remove(temporary)
@@ -277,4 +278,22 @@ async function copyIndex(from: DiskFile, to: DiskFile, change: RecordChange): Pr
     validBytes = reader.validBytes
   }
   return validBytes
+}
+
+/**
+ * Windows does not replace an open file, but can move it away. If the process dies between the two steps, the next start rebuilds the
+ * log from its volume, and removes the files that end with .tmp.
+ */
+async function renameOverOpenLog(files: DiskFiles, from: string, to: string): Promise<void> {
+  if (process.platform !== 'win32') return files.rename(from, to)
+  // The name of a removed file may stay taken until its last reader has finished.
+  const aside = `${to}.${randomBytes(4).toString('hex')}.tmp`
+  await files.rename(to, aside)
+  try {
+    await files.rename(from, to)
+  } catch (error) {
+    await files.rename(aside, to)
+    throw error
+  }
+  await files.remove(aside).catch(() => undefined)
 }

@@ -1,18 +1,27 @@
 // Ends a child process that exceeds its memory limit. The watch has its own thread, because WebAssembly decoders block the main one.
 import { once } from 'node:events'
 import { Worker as Thread } from 'node:worker_threads'
+import { originalsDescriptor } from './original-memory.js'
 
-/** Only the main thread can send messages, so the parent learns the reason from the signal. */
-export const memorySignal = 'SIGALRM'
+export const memorySignal = process.platform === 'win32' ? 'SIGKILL' : 'SIGALRM'
 
 const checkEveryMs = 10
 
-/** A blocked main thread would not notice the death of the parent either. */
+/**
+ * Only the main thread can send messages, and Windows does not report signals. So the parent learns the reason from a byte in the pipe
+ * that brings the originals. A blocked main thread would not notice the death of the parent either.
+ */
 const program = `
 const { limitKiB, parent } = require('node:worker_threads').workerData
 for (;;) {
   const limit = Atomics.load(limitKiB, 0)
-  if (limit > 0 && process.memoryUsage.rss() > limit * 1024) process.kill(process.pid, '${memorySignal}')
+  if (limit > 0 && process.memoryUsage.rss() > limit * 1024) {
+    try {
+      require('node:fs').writeSync(${originalsDescriptor}, '!')
+    } finally {
+      process.kill(process.pid, '${memorySignal}')
+    }
+  }
   if (process.ppid !== parent) process.kill(process.pid, 'SIGKILL')
   Atomics.wait(limitKiB, 0, limit, limit > 0 ? ${checkEveryMs} : Infinity)
 }`
