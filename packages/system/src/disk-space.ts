@@ -21,6 +21,13 @@ export interface GuardedDisk {
   full(details: { availableBytes: number; neededBytes: number }): Error
 }
 
+/** Whether the error, or one of its causes, says that a disk is full or that a quota is exceeded. */
+export function isDiskFull(error: unknown): boolean {
+  if (typeof error !== 'object' || error === null) return false
+  const { code, cause } = error as NodeJS.ErrnoException
+  return code === 'ENOSPC' || code === 'EDQUOT' || code === 'DISK_FULL' || isDiskFull(cause)
+}
+
 export async function spaceOf(path: string): Promise<DiskSpace> {
   const { type, bavail, blocks, bsize } = await statfs(path)
   const unitBytes = type === fuseType ? await unitBytesOf(path, bsize) : bsize
@@ -50,6 +57,7 @@ export class SpaceGuard {
   #totalBytes = 0
   /** Bytes that were released, but that the disk still counts as used. */
   #removedBytes = 0
+  #claimedBytes = 0
   #checkedAtMs = 0
   #checking: Promise<void> | undefined
 
@@ -60,6 +68,11 @@ export class SpaceGuard {
   /** How many bytes may still be written before the reserve is reached. After refresh(), this is at most 1 s old. */
   get availableBytes(): number {
     return this.#availableBytes
+  }
+
+  /** What was claimed and has not been given back. */
+  get claimedBytes(): number {
+    return this.#claimedBytes
   }
 
   get totalBytes(): number {
@@ -82,10 +95,16 @@ export class SpaceGuard {
     this.#checkedAtMs = Date.now()
   }
 
+  /** A write has found the disk full. Nothing is available until the next measurement. */
+  noteFull(): void {
+    this.#availableBytes = Math.min(this.#availableBytes, 0)
+  }
+
   /** Counts bytes that are about to be written. Throws the error from `full()` if they would use the reserve. */
   claim(bytes: number): void {
     this.check(bytes)
     this.#availableBytes -= bytes
+    this.#claimedBytes += bytes
   }
 
   /** Throws the error from `full()` if this many bytes would use the reserve. */
@@ -97,6 +116,7 @@ export class SpaceGuard {
   /** Counts the bytes of a file as free, although it is still there. removed() must follow. */
   giveBack(bytes: number): void {
     this.#availableBytes += bytes
+    this.#claimedBytes -= bytes
     this.#removedBytes += bytes
   }
 

@@ -1,8 +1,11 @@
 export { findBuiltFile, forkWorker, versionOf } from './package-files.js'
 export { decodeText, TextError } from './decode-text.js'
-export { spaceOf, SpaceGuard } from './disk-space.js'
+export { Ballast } from './ballast.js'
+export { countDescriptors, descriptorLimit, findShortage } from './descriptors.js'
+export { isDiskFull, spaceOf, SpaceGuard } from './disk-space.js'
 export { restoreFastStrings } from './fast-strings.js'
 export { importPackage } from './import-package.js'
+export { lazily } from './lazily.js'
 export { type DaemonLog, isExpected, logFailure, silentLog } from './log.js'
 export { makeDirectory } from './make-directory.js'
 export { nearestName } from './nearest-name.js'
@@ -45,6 +48,7 @@ export {
   redisLogin,
   evictionPolicyOf,
 } from './redis-access.js'
+export { retryIfInUse } from './retry-if-in-use.js'
 export { Sequence } from './sequence.js'
 export { alignTick, shareTick } from './share-tick.js'
 export { SteadyClock, SuspendedTime, systemOriginMs } from './steady-clock.js'

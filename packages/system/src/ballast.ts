@@ -1,0 +1,112 @@
+// A file that only occupies disk space. When another program has filled the disk, the file is shortened to make room for the small
+// writes that a daemon cannot do without. It grows again when the disk has room.
+import { randomBytes } from 'node:crypto'
+import { constants, statSync, truncateSync } from 'node:fs'
+import { open } from 'node:fs/promises'
+import { dirname } from 'node:path'
+import { promisify } from 'node:util'
+import { isDiskFull, spaceOf } from './disk-space.js'
+import type { Jobs, PeriodicJob } from './periodic-job.js'
+import { privateFileMode } from './private-files.js'
+import { ifMissing } from './read-regular-file.js'
+
+const diskRatioMax = 0.005
+/** The program that filled the disk may take whatever is released and not used at once, so each step is small. */
+const stepBytes = 16 * 1024
+const chunkBytes = 1024 * 1024
+const checkMs = { complete: 60_000, incomplete: 5_000 }
+
+export class Ballast {
+  readonly #path: string
+  #wantedBytes = 0
+  #wasCreated = false
+  #job: PeriodicJob | undefined
+  /** Called after space was released. */
+  onRelease: (() => void) | undefined
+
+  /** Touches nothing yet. Several processes may release the same ballast, but only one may call maintain(). */
+  constructor(path: string) {
+    this.#path = path
+  }
+
+  /** 0 if there is no file. */
+  get sizeBytes(): number {
+    try {
+      return statSync(this.#path).size
+    } catch {
+      return 0
+    }
+  }
+
+  /** How much of the free space maintain() is going to take. */
+  get lackingBytes(): number {
+    return this.#wantedBytes === 0 ? 0 : Math.max(0, this.#wantedBytes - this.sizeBytes)
+  }
+
+  /** Frees up to this much. Returns false if there is nothing to free. It is synchronous, so that the caller can write at once. */
+  release(bytes: number): boolean {
+    const { sizeBytes } = this
+    if (sizeBytes === 0) return false
+    try {
+      truncateSync(this.#path, Math.max(0, sizeBytes - bytes))
+    } catch {
+      return false
+    }
+    this.#job?.runWithin(checkMs.incomplete)
+    this.onRelease?.()
+    return true
+  }
+
+  /** Repeats `write` with more room for as long as it fails on a full disk and ballast is left. `bytes` is what it needs, if known. */
+  async retry<Result>(write: () => Result | Promise<Result>, bytes = 0): Promise<Result> {
+    while (true) {
+      try {
+        return await write()
+      } catch (error) {
+        if (!isDiskFull(error) || !this.release(bytes + stepBytes)) throw error
+      }
+    }
+  }
+
+  /** Creates the file in the background, and restores it after a release. It takes at most 0.5 % of the disk. */
+  maintain(jobs: Jobs, bytesMax: () => number): void {
+    this.#job = jobs.start({
+      name: 'ballast',
+      failure: 'the disk is too full to restore the ballast file, so deletes may soon fail: free some space',
+      waitMs: () => (this.lackingBytes > 0 ? checkMs.incomplete : checkMs.complete),
+      run: (signal) => this.#restore(bytesMax(), signal),
+    })
+    void this.#job.runNow()
+  }
+
+  /** The file stays. Idempotent. */
+  async close(): Promise<void> {
+    await this.#job?.close()
+  }
+
+  async #restore(bytesMax: number, signal: AbortSignal): Promise<void> {
+    const { freeBytes, totalBytes } = await spaceOf(dirname(this.#path))
+    this.#wantedBytes = Math.floor(Math.min(bytesMax, diskRatioMax * totalBytes))
+    if (this.sizeBytes > 0) this.#wasCreated = true
+    const { lackingBytes } = this
+    if (lackingBytes === 0) return
+    if (freeBytes < lackingBytes + this.#wantedBytes) throw new Error(`There is no room for ${this.#path}`)
+    // A file that has vanished is not created again, because the mount point of a lost disk must stay empty. Appending leaves no
+    // hole if the file is shortened meanwhile.
+    const flags = constants.O_WRONLY | constants.O_APPEND | (this.#wasCreated ? 0 : constants.O_CREAT)
+    const file = await open(this.#path, flags, privateFileMode).catch(ifMissing)
+    if (file === undefined) {
+      this.#wantedBytes = 0
+      return
+    }
+    this.#wasCreated = true
+    try {
+      // Zeros would occupy nothing on a file system that compresses.
+      for (let left = lackingBytes; left > 0 && !signal.aborted; left -= chunkBytes)
+        await file.appendFile(await promisify(randomBytes)(Math.min(left, chunkBytes)))
+      await file.datasync()
+    } finally {
+      await file.close()
+    }
+  }
+}
