@@ -1,6 +1,7 @@
 // What an error means to a client. Errors are recognised by their code, not by their class, because they may come from
 // another bundle's copy of the class.
 import { clusterErrorCatalogue, type ClusterErrorCode, codeOf, detailOf, messageOf } from '../errors.js'
+import { shortageError } from '../shortages.js'
 import { copiesHeader } from './request-headers.js'
 import { uncached } from './cache-control.js'
 
@@ -18,6 +19,8 @@ export function meaningOf(error: unknown): ErrorMeaning {
   if (code === undefined) return { status: 500 }
   // No shard has as many nodes. Trying again would not help.
   if (code === 'COPIES_MISSING' && detailOf(error, 'inVain') === true) return { status: 400 }
+  // The same failures pass by themselves if a store is restarting or other uploads fill the spool, but not on a full disk.
+  if (detailOf(error, 'diskFull') === true) return { status: 507 }
   const status = code === 'NODE_REFUSED' ? detailOf(error, 'status') : undefined
   const isForClient = blamesRequest(error) || detailOf(error, 'code') === 'VERSION_GONE'
   return typeof status === 'number' && isForClient ? { status } : clusterErrorCatalogue[code]
@@ -46,6 +49,7 @@ const publicCodes: ReadonlySet<ClusterErrorCode> = new Set([
   'NOTHING_FITS',
   'NO_NODE_TOOK_IT',
   'NO_WRITABLE_SHARD',
+  'OUT_OF_RESOURCES',
   'OUT_OF_SPACE',
   'QUEUE_AWAY',
   'SHARD_FULL',
@@ -80,7 +84,8 @@ export interface ErrorResponse {
   readonly headers: Readonly<Record<string, string>>
 }
 
-export function errorResponseOf(thrown: unknown): ErrorResponse {
+export function errorResponseOf(given: unknown): ErrorResponse {
+  const thrown = (meaningOf(given).status >= 500 && shortageError(given)) || given
   const code = codeOf(thrown)
   const { status, retryAfterSeconds } = meaningOf(thrown)
   // Other clients may be allowed to get the blob. A 404 is the same for all who may request it.
@@ -88,7 +93,7 @@ export function errorResponseOf(thrown: unknown): ErrorResponse {
   if (code === undefined)
     return { status, code: 'INTERNAL', error: 'The request failed; see the log', headers }
   if (retryAfterSeconds !== undefined) headers['Retry-After'] = String(retryAfterSeconds)
-  const copies = detailOf(thrown, 'copies')
+  const copies = detailOf(given, 'copies')
   if (typeof copies === 'number') headers[copiesHeader] = String(copies)
   const codeFromNode = code === 'NODE_REFUSED' ? detailOf(thrown, 'code') : undefined
   const error = publicMessageOf(thrown, code, status)

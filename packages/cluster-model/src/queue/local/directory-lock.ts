@@ -3,7 +3,7 @@
 import fs from 'node:fs'
 import { join } from 'node:path'
 import { ClusterError } from '@backpack/protocol'
-import { privateFileMode, ProcessLock, bootId, pidNamespace, startTicks } from '@backpack/system'
+import { isDiskFull, privateFileMode, ProcessLock, bootId, pidNamespace, startTicks } from '@backpack/system'
 
 const formerFile = /^lock-(\d+)-[0-9a-f]+$/
 
@@ -50,8 +50,14 @@ export class DirectoryLock {
   /** The file must be complete when it appears. A half-written one would look like the lock of a dead process. */
   #writeFormer(): void {
     const draft = `${this.#formerPath}.new`
-    fs.writeFileSync(draft, describeFormerly(process.pid) ?? '', { flag: 'wx', mode: privateFileMode })
-    fs.renameSync(draft, this.#formerPath)
+    try {
+      fs.writeFileSync(draft, describeFormerly(process.pid) ?? '', { flag: 'wx', mode: privateFileMode })
+      fs.renameSync(draft, this.#formerPath)
+    } catch (error) {
+      fs.rmSync(draft, { force: true })
+      // Starting on a full disk matters more than keeping out version 1.0.0.
+      if (!isDiskFull(error)) throw error
+    }
   }
 }
 

@@ -2,7 +2,7 @@
 // persistent: after a restart all tasks are due.
 import fs from 'node:fs/promises'
 import { ClusterError } from '@backpack/protocol'
-import { closeToOthers, privateDirectoryMode, silentLog } from '@backpack/system'
+import { type Ballast, closeToOthers, privateDirectoryMode, silentLog } from '@backpack/system'
 import {
   backoffMs,
   type QueueLimitOptions,
@@ -32,6 +32,8 @@ export interface LocalQueueOptions {
   readonly directory: string
   readonly log?: QueueLog
   readonly limits?: QueueLimitOptions
+  /** Makes room for tasks on a full disk. */
+  readonly ballast?: Ballast | undefined
 }
 
 export class LocalQueue implements ReplicationQueue {
@@ -60,7 +62,7 @@ export class LocalQueue implements ReplicationQueue {
    * Opens the queue in a directory with all tasks that were queued before, even after a crash. Throws QUEUE_LOCKED while another
    * process uses it, INVALID_OPTIONS, and errors of the file system.
    */
-  static async open({ directory, log = silentLog, limits }: LocalQueueOptions): Promise<LocalQueue> {
+  static async open({ directory, log = silentLog, limits, ballast }: LocalQueueOptions): Promise<LocalQueue> {
     const resolved = resolveLimits(limits)
     await fs.mkdir(directory, { recursive: true, mode: privateDirectoryMode })
     await closeToOthers(directory)
@@ -73,6 +75,7 @@ export class LocalQueue implements ReplicationQueue {
         records: () => state.records(),
         liveRecords: () => state.size,
         rewriteRecordsMin,
+        ballast,
         log,
       })
       return new LocalQueue({ state, log: taskLog, lock, limits: resolved })

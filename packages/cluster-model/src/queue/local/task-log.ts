@@ -3,7 +3,7 @@
 import fs from 'node:fs/promises'
 import { join } from 'node:path'
 import { ClusterError } from '@backpack/protocol'
-import { closeToOthers, privateFileMode, syncDirectory } from '@backpack/system'
+import { type Ballast, closeToOthers, privateFileMode, retryIfInUse, syncDirectory } from '@backpack/system'
 import type { QueueLog } from '../queue-limits.js'
 import { encodeRecord, type LogRecord, logHeading, decodeRecord } from './task-log-format.js'
 import type { FileHandle } from 'node:fs/promises'
@@ -27,6 +27,7 @@ export interface TaskLogOptions {
   /** A file with fewer records is never rewritten. */
   readonly rewriteRecordsMin: number
   readonly log: QueueLog
+  readonly ballast?: Ballast | undefined
 }
 
 interface Append {
@@ -156,11 +157,16 @@ export class TaskLog {
       return
     }
     const bytes = Buffer.concat(batch.map((append) => append.bytes))
-    await writeAt(this.#file, bytes, this.#sizeBytes)
+    await this.#writeAt(this.#file, bytes, this.#sizeBytes)
     if (batch.some(({ durable }) => durable)) await this.#file.datasync()
     this.#sizeBytes += bytes.length
     this.#recordCount += batch.reduce((sum, { records }) => sum + records, 0)
     if (this.#recordCount > this.#rewriteAboveRecords) await this.#rewriteWhenMostlyDead()
+  }
+
+  #writeAt(file: fs.FileHandle, bytes: Buffer, position: number): Promise<void> {
+    const write = () => writeAt(file, bytes, position)
+    return this.#options.ballast?.retry(write, bytes.length) ?? write()
   }
 
   async #rewriteWhenMostlyDead(): Promise<void> {
@@ -184,7 +190,7 @@ export class TaskLog {
       let chunk: Buffer[] = [logHeading]
       let chunkBytes = logHeading.length
       const flush = async () => {
-        await writeAt(file, Buffer.concat(chunk), sizeBytes)
+        await this.#writeAt(file, Buffer.concat(chunk), sizeBytes)
         sizeBytes += chunkBytes
         chunk = []
         chunkBytes = 0
@@ -198,14 +204,16 @@ export class TaskLog {
       }
       await flush()
       await file.datasync()
-      await fs.rename(newPathIn(directory), pathIn(directory))
+      // Windows does not replace an open file. After a failure from here on, the next write starts another rewrite.
+      this.#broken = true
+      await this.#file.close().catch(() => undefined)
+      await retryIfInUse(() => fs.rename(newPathIn(directory), pathIn(directory)))
       await syncDirectory(directory)
     } catch (error) {
       await file.close()
       await fs.rm(newPathIn(directory), { force: true })
       throw error
     }
-    await this.#file.close().catch(() => undefined)
     this.#file = file
     this.#sizeBytes = sizeBytes
     this.#recordCount = count

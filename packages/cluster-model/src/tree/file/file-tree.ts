@@ -4,7 +4,7 @@ import { mkdir } from 'node:fs/promises'
 import { dirname, resolve } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import { ClusterError, isClusterError } from '@backpack/protocol'
-import { closeToOthers, privateDirectoryMode, Sequence } from '@backpack/system'
+import { type Ballast, closeToOthers, isDiskFull, privateDirectoryMode, Sequence } from '@backpack/system'
 import type { ClusterTree, TreeNode, TreeState } from '../cluster-tree.js'
 import { takeFileLock } from './file-lock.js'
 import {
@@ -31,6 +31,7 @@ const changesMax = 1_000
 export class FileTree implements ClusterTree {
   readonly #file: TreeFile
   readonly #processes: TreeProcesses
+  readonly #ballast: Ballast | undefined
   readonly #listeners = new TreeListeners()
   readonly #refreshes = new SerialReads(() => this.#refresh())
   #view: TreeContent = emptyContent
@@ -41,17 +42,24 @@ export class FileTree implements ClusterTree {
   #changesWaiting = 0
   #closing: Promise<void> | undefined
 
-  private constructor(path: string) {
+  private constructor(path: string, ballast: Ballast | undefined) {
+    this.#ballast = ballast
     this.#file = new TreeFile(path)
     this.#processes = new TreeProcesses(path)
   }
 
   /**
    * `path` is the JSON file. It and its directory are created when missing. Throws TREE_DAMAGED when the file is not a tree,
-   * TREE_AWAY when it cannot be read or written.
+   * TREE_AWAY when it cannot be read or written. Changes use `ballast` on a full disk.
    */
-  static async open({ path }: { readonly path: string }): Promise<FileTree> {
-    const tree = new FileTree(resolve(path))
+  static async open({
+    path,
+    ballast,
+  }: {
+    readonly path: string
+    readonly ballast?: Ballast
+  }): Promise<FileTree> {
+    const tree = new FileTree(resolve(path), ballast)
     await tree.#start()
     return tree
   }
@@ -192,7 +200,12 @@ export class FileTree implements ClusterTree {
     const deadlineMs = performance.now() + operationMs
     this.#changesWaiting++
     try {
-      return await this.#changes.run(() => this.#changeNow(plan, deadlineMs))
+      const change = () => this.#changeNow(plan, deadlineMs)
+      return await this.#changes.run(() => this.#ballast?.retry(change) ?? change())
+    } catch (cause) {
+      // Some file systems refuse even the empty file of a lock.
+      if (isClusterError(cause) || !isDiskFull(cause)) throw cause
+      throw new ClusterError('TREE_AWAY', `${this.#file.path} cannot be written: its disk is full`, { cause })
     } finally {
       this.#changesWaiting--
     }
@@ -249,7 +262,7 @@ export class FileTree implements ClusterTree {
     try {
       await this.#sweep()
     } catch (error) {
-      if (!isClusterError(error)) throw error
+      if (!isClusterError(error) && !isDiskFull(error)) throw error
     }
   }
 

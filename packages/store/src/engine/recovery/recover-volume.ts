@@ -14,7 +14,7 @@ import { type Superblock, superblockBytes } from '../volume/superblock.js'
 import { Volume } from '../volume/volume.js'
 import { indexFileName, sealFileName, VolumeFile } from '../volume/volume-file.js'
 import { planRecovery, type RecoveryPlan } from './plan-recovery.js'
-import { type DaemonLog, ifMissing, parseJson } from '@backpack/system'
+import { type DaemonLog, ifMissing, isDiskFull, parseJson } from '@backpack/system'
 
 /** More than a process ever leaves unsynced in a volume: the longest needle, and what durability 'os' leaves unsynced. */
 const unsyncedBytesMax = 1_200 * 1024 * 1024
@@ -116,6 +116,11 @@ async function recoverOpened(
   }
   file.committedBytes = scanned.endBytes
   file.syncedBytes = scanned.endBytes
+  if (index !== undefined && plan.index === 'rewrite') {
+    // On Windows the name of a removed file stays taken while the file is open.
+    opened.splice(opened.indexOf(index.file), 1)
+    await index.file.close()
+  }
   const indexLog = await continueIndex(indexPath, { index, plan, file, options })
   opened.splice(0, opened.length, file, indexLog)
   const volume = new Volume(file, indexLog)
@@ -168,7 +173,10 @@ async function completeIndex({ file, index }: Volume, { records, endBytes }: Sca
   // Later records would hide the gap from the next start.
   if (atBytes < endBytes)
     throw new StoreError('VOLUME_UNREADABLE', `Volume ${file.id} has changed while it was read`)
-  await index.flush(endBytes)
+  await index.flush(endBytes).catch((error: unknown) => {
+    // The records stay in memory until the next flush, and the volume can be served meanwhile.
+    if (!isDiskFull(error)) throw error
+  })
 }
 
 function recordOf(finding: Exclude<ScanFinding, { kind: 'torn' }>): IndexRecord {
@@ -268,7 +276,6 @@ async function continueIndex(
     await created.close()
     throw error
   }
-  await index?.file.close()
   return created
 }
 
