@@ -25,8 +25,9 @@ export const storeArguments = {
 /** The minimum window over which the rate is measured. */
 const windowMsMin = 300_000
 
-/** The timeouts of a daemon for uploads. */
+/** The limits of a daemon for connections and uploads. */
 export const uploadArguments = {
+  connectionsMax: wholeNumberArgument({ min: 1, max: 1_000_000 }).optional(),
   uploadSilence: durationArgument.refine((ms) => ms > 0, 'must be more than 0').optional(),
   uploadRate: sizeArgument.optional(),
 }
@@ -57,6 +58,7 @@ export const trustedProxyArgument = z
 export type StoreSettings = ReturnType<typeof storeSettingsOf>
 
 export interface UploadLimits {
+  connectionsMax?: number
   bodySilenceMs?: number
   bodyWindowMs?: number
   bodyBytesPerSecondMin?: number
@@ -84,13 +86,16 @@ export function storeSettingsOf(given: z.output<z.ZodObject<typeof storeArgument
 
 /** Returns only the limits that were specified. */
 export function uploadLimitsOf({
+  connectionsMax,
   uploadSilence: silenceMs,
   uploadRate: bytesPerSecond,
 }: {
+  readonly connectionsMax?: number | undefined
   readonly uploadSilence?: number | undefined
   readonly uploadRate?: number | undefined
 }): UploadLimits {
   return {
+    ...(connectionsMax !== undefined && { connectionsMax }),
     // In a shorter window a permitted idle period would count as a rate that is too low.
     ...(silenceMs !== undefined && {
       bodySilenceMs: silenceMs,

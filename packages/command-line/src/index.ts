@@ -74,4 +74,5 @@ export {
   storeOptions,
   trustedProxyOption,
   uploadOptions,
+  connectionsOption,
 } from './shared-options.js'

@@ -68,8 +68,17 @@ export const trustedProxyOption = {
   },
 } as const
 
+/** For every daemon that serves photos. */
+export const connectionsOption = {
+  'connections-max': {
+    type: 'string',
+    describe: 'The connection limit of each port, if the limit on open files allows it; default: 16384',
+  },
+} as const
+
 /** For every daemon that accepts uploads. */
 export const uploadOptions = {
+  ...connectionsOption,
   'upload-silence': {
     type: 'string',
     describe: 'Abort an upload that sends no data for this long (30s, 10m); default: 3m',

@@ -1,6 +1,7 @@
 // The command line of `backpack-images`.
 import {
   clusterSecretOption,
+  connectionsOption,
   logLevelOption,
   type ProgramOfArguments,
   redisAccessOptions,
@@ -36,6 +37,7 @@ export const backpackImages: ProgramOfArguments = {
     },
     ...s3DomainOption,
     ...trustedProxyOption,
+    ...connectionsOption,
     ...clusterSecretOption,
     ...redisAccessOptions,
     ...logLevelOption('warn'),

@@ -8,6 +8,7 @@ import {
   readRedisAccess,
   runDaemon,
   untilCluster,
+  uploadLimitsOf,
 } from '@backpack/command-line'
 import { isReachable } from '@backpack/protocol'
 import { pino } from 'pino'
@@ -33,6 +34,7 @@ export async function runServeImages(given: unknown, signal: AbortSignal): Promi
         images: { configFile },
         s3Domains: args.s3Domain,
         trustedProxies: args.trustedProxy,
+        limits: uploadLimitsOf(args),
         log,
       }),
     async serve(coordinator) {

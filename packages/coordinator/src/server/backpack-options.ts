@@ -35,6 +35,8 @@ export interface BackpackOptions {
   readonly publicRead?: boolean | undefined
   /** Domains under which each bucket is also served, as `<bucket>.<domain>`. Default: none. */
   readonly s3Domains?: readonly string[] | undefined
+  /** The connection limit of the port, if the limit on open files allows it. Default: 16,384. */
+  readonly connectionsMax?: number | undefined
   /** Existing directories that each store a copy. Default: one copy in the data directory. */
   readonly disks?: readonly string[] | undefined
   /** URLs of stores that each store a copy. They need the cluster secret. */

@@ -31,6 +31,7 @@ const optionsSchema = z
       .array(z.string().refine(isS3Domain, `must be ${s3DomainRule}`))
       .readonly()
       .optional(),
+    connectionsMax: z.int().min(1).max(1_000_000).optional(),
     disks: z.array(text).readonly().optional(),
     replicas: z.array(text).readonly().optional(),
     clusterSecret: clusterSecretSchema.optional(),
@@ -54,7 +55,7 @@ const optionsSchema = z
  */
 export async function startBackpack(options: BackpackOptions = {}): Promise<Backpack> {
   const parsed = parseOptions(optionsSchema, options, ClusterError)
-  const { directory: given, accessKey, secretKey, bucket, publicRead, ...rest } = parsed
+  const { directory: given, accessKey, secretKey, bucket, publicRead, connectionsMax, ...rest } = parsed
   const directory = given ?? (await mkdtemp(join(tmpdir(), 'backpack-')))
   const removeAtExit = () => rmSync(directory, { recursive: true, force: true, maxRetries: 3 })
   if (given === undefined) process.once('exit', removeAtExit)
@@ -77,6 +78,7 @@ export async function startBackpack(options: BackpackOptions = {}): Promise<Back
       ...rest,
       directory,
       access: { key, bucket, publicRead },
+      limits: connectionsMax === undefined ? {} : { connectionsMax },
       // Nothing in a temporary directory has to survive a power cut.
       store: { ...(given === undefined && { durability: 'os' }), ...rest.store },
       onFatal: (err) => rest.log.error({ err }, 'the server cannot continue'),

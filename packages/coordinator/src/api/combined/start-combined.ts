@@ -2,6 +2,7 @@
 // loaded by its first request.
 import type { ListenHandler } from '@backpack/http-server'
 import { ClusterError, isReachable, uncached } from '@backpack/protocol'
+import { lazily } from '@backpack/system'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { Core } from '../../core/index.js'
 import { isHealthCheck, requireAdminKey } from '../auth/admin-key.js'
@@ -16,6 +17,7 @@ import { serveHttp } from '../common/serve-http.js'
 import { bucketOfHost, parseTarget, type Target } from '../common/target.js'
 import { type ImageContext, type ImageService, isImageParameter, openImageService } from '../images/index.js'
 import { endpointOf, handleS3Request, isObjectRead, s3Api, xmlForm } from '../s3/index.js'
+import { mergeMetrics } from '../status/merge-metrics.js'
 import type { StatusRoutes } from '../status/status-routes.js'
 
 /** What the console needs of the port that serves it. */
@@ -27,6 +29,8 @@ export interface ConsoleContext {
 
 interface CombinedParts {
   readonly openImages: () => Promise<ImageContext>
+  /** Of the stores and the replicator in this process, in the text format of Prometheus. */
+  readonly otherMetrics?: () => Promise<readonly string[]>
   /** For /-/ui and the routes below it. They check their own access. */
   readonly respondForConsole: (context: ConsoleContext, request: ApiRequest) => Promise<ApiResponse>
 }
@@ -49,23 +53,27 @@ const statusPaths: ReadonlySet<string> = new Set(['/-/live', '/-/ready', '/-/met
 /** Resolves when the port is open. Rejects with the error of listen(2), or with INVALID_OPTIONS for an unusable certificate. */
 export async function startCombined(
   core: Core,
-  { openImages, respondForConsole }: CombinedParts,
+  { openImages, otherMetrics, respondForConsole }: CombinedParts,
   { host, port, tls, fastLane = true, strictImages = false }: CombinedOptions,
 ): Promise<CombinedListening> {
   const { log } = core
   const { s3Endpoints } = core.served
   const s3 = s3Api(core)
-  let images: Promise<ImageService> | undefined
   let openedImages: ImageService | undefined
-  let status: Promise<StatusRoutes> | undefined
+  let status: StatusRoutes | undefined
   let endpoint = ''
 
-  const imageService = () =>
-    (images ??= openImages().then(
-      async (opened) => (openedImages = await openImageService(core, opened, { strict: strictImages })),
-    ))
-  const moreMetrics = async () =>
-    `\n${(await (await imageService()).renderMetrics({ withProcess: false })).text}`
+  const imageService = lazily(
+    async () => (openedImages = await openImageService(core, await openImages(), { strict: strictImages })),
+  )
+  const moreMetrics = async () => {
+    const { text } = await (await imageService()).renderMetrics({ withProcess: false })
+    return `\n${mergeMetrics([text, ...((await otherMetrics?.()) ?? [])])}`
+  }
+  const openStatus = lazily(async (draining: () => boolean) => {
+    const { openStatusRoutes } = await import('../status/status-routes.js')
+    return (status = await openStatusRoutes(core, { draining, moreMetrics }))
+  })
 
   async function serveStatus(response: ServerResponse, isDraining: () => boolean): Promise<void> {
     const { method, url = '' } = response.req
@@ -80,10 +88,7 @@ export async function startCombined(
       const ready = !isDraining() && (await core.status.readiness.isReady()) && !isDraining()
       return sendJson(response, ready ? 200 : 503, { ready }, ready ? {} : { 'Retry-After': '1' })
     }
-    status ??= import('../status/status-routes.js').then(({ openStatusRoutes }) =>
-      openStatusRoutes(core, { draining: isDraining, moreMetrics }),
-    )
-    const routes = await status
+    const routes = await openStatus(isDraining)
     routes.serve(response.req, response)
   }
 
@@ -123,7 +128,7 @@ export async function startCombined(
     fastPath:
       fastLane && !tls ? fastPathWith(core, (fastPath) => new ApiHandler(fastPath, route)) : undefined,
     onDrain: () => s3Endpoints.delete(endpoint),
-    onClosed: async () => (await status)?.close(),
+    onClosed: () => status?.close(),
   })
   endpoint = endpointOf(host, listening)
   // Error messages name the first endpoint.

@@ -2,6 +2,7 @@
 import { registerDaemon } from '@backpack/cluster-model'
 import type { ListenHandler } from '@backpack/http-server'
 import { ClusterError } from '@backpack/protocol'
+import { lazily } from '@backpack/system'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { Core } from '../../core/index.js'
 import { packageVersion } from '../../package-version.js'
@@ -24,11 +25,11 @@ export async function startPlain(
   const { served, log } = core
   const checksHost = () => (localHostsOnly || !servesPhotos) && !core.snapshot().requiresKeys
   let isDraining = false
-  let status: Promise<StatusRoutes> | undefined
-  const openStatus = () =>
-    (status ??= import('../status/status-routes.js').then(({ openStatusRoutes }) =>
-      openStatusRoutes(core, { draining: () => isDraining }),
-    ))
+  let status: StatusRoutes | undefined
+  const openStatus = lazily(async () => {
+    const { openStatusRoutes } = await import('../status/status-routes.js')
+    return (status = await openStatusRoutes(core, { draining: () => isDraining }))
+  })
   // Uptime and process metrics count from here. The admin listener may never be used, so it waits for a request.
   if (servesPhotos) await openStatus()
 
@@ -75,7 +76,7 @@ export async function startPlain(
         ? fastPathWith(core, (fastPath) => new PlainHandler(fastPath))
         : undefined,
     onDrain: () => (isDraining = true),
-    onClosed: async () => (await status)?.close(),
+    onClosed: () => status?.close(),
   })
   try {
     const { url } = listening
