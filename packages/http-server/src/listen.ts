@@ -1,6 +1,6 @@
 // The HTTP server of every daemon. A connection passes the connection limit, then TLS or the fast path, then node:http and the
 // request rules. The handler gets only the requests that were admitted.
-import { urlOf } from '@backpack/protocol'
+import { shortageError, uncached, urlOf } from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
 import type { IncomingMessage, Server, ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
@@ -12,7 +12,7 @@ import type { ServerLimits } from './server-limits.js'
 import type { OverloadContext } from './connections/overload-handler.js'
 import type { TlsListener, TlsOptions } from './tls/tls-listener.js'
 
-/** If it rejects, the error is logged and the connection is closed. */
+/** If it rejects, the error is logged and the connection is closed, after a 503 if a shortage was the cause. */
 export type ListenHandler = (
   request: IncomingMessage,
   response: ServerResponse,
@@ -52,10 +52,19 @@ export interface Listener {
   readonly server: Server
   /** The number of open connections. */
   readonly connections: number
+  /** The limit in effect. It is below `limits.connectionsMax` if descriptors are short. */
+  readonly connectionsMax: number
   /** Reads the certificates again. An invalid one is logged, and the previous one stays in use. Never rejects. */
   reload(): Promise<void>
   /** Stops accepting, waits for requests in flight (at most drainMs) and closes the rest. Idempotent. */
   drain(): Promise<void>
+}
+
+const shortageHeaders = {
+  'Content-Type': 'application/json; charset=utf-8',
+  'Cache-Control': uncached,
+  'Retry-After': '1',
+  Connection: 'close',
 }
 
 /**
@@ -74,7 +83,10 @@ export async function listen(handler: ListenHandler, options: ListenerOptions): 
       if (!(served instanceof Promise)) return
       served.catch((err: unknown) => {
         log.error({ err, method: request.method }, 'a response could not be sent')
-        response.destroy()
+        const shortage = shortageError(err)
+        if (shortage === undefined || response.headersSent) return void response.destroy()
+        response.writeHead(503, shortageHeaders)
+        response.end(JSON.stringify({ error: shortage.message, code: shortage.code }))
       })
     })
   }, limits)
@@ -126,6 +138,9 @@ export async function listen(handler: ListenHandler, options: ListenerOptions): 
     server,
     get connections() {
       return counted.connections
+    },
+    get connectionsMax() {
+      return counted.connectionsMax
     },
     reload: async () => void (await Promise.all(secured.map((secure) => secure.reread()))),
     drain: () => (draining ??= end()),

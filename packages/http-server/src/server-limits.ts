@@ -19,6 +19,7 @@ export interface ServerLimits {
   /** Request line and headers together. */
   readonly headerBytesMax: number
   readonly headersCountMax: number
+  /** A listener lowers it to what the file descriptors of the process allow. */
   readonly connectionsMax: number
   /** How many requests of a connection may wait for responses to earlier ones. Nothing that follows them is read. */
   readonly pipelinedMax: number

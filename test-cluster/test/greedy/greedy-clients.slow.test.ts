@@ -8,7 +8,7 @@ import { fullFaults } from '../../src/helpers/fault-count.js'
 import { greedyClients } from './greedy-clients.js'
 import { GreedyProcess } from './greedy-process.js'
 import { behaveWell } from './honest-client.js'
-import { Listener, type ListenerName, listenerNames, type ListenerPlace } from './listener.js'
+import { connectionsMax, Listener, type ListenerName, listenerNames, type ListenerPlace } from './listener.js'
 
 /** The short form needs no exact figures. BACKPACK_GREEDY_SECONDS sets how long each greedy client runs. */
 const measuredMs = Number(process.env['BACKPACK_GREEDY_SECONDS'] ?? (fullFaults ? 5 : 0.15)) * 1_000
@@ -24,6 +24,8 @@ beforeAll(async () => {
     redises: 1,
     replicators: 0,
     gateway: {},
+    storeArguments: ['--connections-max', String(connectionsMax)],
+    coordinatorArguments: ['--connections-max', String(connectionsMax)],
   })
   greedyProcess = new GreedyProcess()
   for (const name of listenerNames) {

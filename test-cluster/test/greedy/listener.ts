@@ -3,6 +3,9 @@ import { ClusterClient, type HttpResponse, type HttpRequest } from '../../src/cl
 
 export const listenerNames = ['store', 'coordinator', 'gateway'] as const
 
+/** How many connections one client may have. With the default, the test itself would need too many descriptors. */
+export const connectionsMax = 1_024
+
 export type ListenerName = (typeof listenerNames)[number]
 
 /** The form that is passed between processes. */
@@ -21,8 +24,6 @@ interface Kind {
   readonly removal: (target: string) => HttpRequest
   /** The longest response that the daemon generates itself. */
   readonly list: string
-  /** How many connections one client may have. */
-  readonly connectionsMax: number
 }
 
 const plainRemoval = (path: string): HttpRequest => ({ method: 'DELETE', path })
@@ -33,14 +34,12 @@ const kinds: Readonly<Record<ListenerName, Kind>> = {
     photo: (name) => `/${name}`,
     removal: plainRemoval,
     list: '/-/digest?before=9999999999999',
-    connectionsMax: 4_096,
   },
   coordinator: {
     uploads: '/',
     photo: (name, { body }) => `/${(JSON.parse(body.toString()) as { shard_id: string }).shard_id}:${name}`,
     removal: plainRemoval,
     list: '/-/cluster',
-    connectionsMax: 1_024,
   },
   gateway: {
     uploads: '/nobucket_upload/',
@@ -54,7 +53,6 @@ const kinds: Readonly<Record<ListenerName, Kind>> = {
       }
     },
     list: '/stat/',
-    connectionsMax: 1_024,
   },
 }
 
@@ -68,10 +66,6 @@ export class Listener {
 
   get name(): ListenerName {
     return this.#place.name
-  }
-
-  get connectionsMax(): number {
-    return kinds[this.#place.name].connectionsMax
   }
 
   get port(): number {

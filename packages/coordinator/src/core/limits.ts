@@ -18,7 +18,9 @@ export const coordinatorLimits = {
    */
   sentEarlyMax: 16,
   /** Uploads in flight, from their headers to their response. */
-  uploadsMax: 512,
+  uploadsMax: 4_096,
+  /** How many of them are sent to stores at a time, once they are received. The others wait, and their clients take turns. */
+  storingMax: 512,
   /** How long an upload may send no data: a phone loses its signal for minutes. */
   bodySilenceMs: 180_000,
   /** Slowest acceptable upload, measured over each window. */
@@ -56,7 +58,7 @@ export const coordinatorLimits = {
   queueAwayMs: 1_000,
   /** The maximum age of the queue's figures. */
   queueFiguresMs: 1_000,
-  /** Connections to each node; reads have their own. Clients cannot have more, so no request waits for a connection. */
+  /** Connections to each node; reads have their own. Further requests wait for one. */
   nodeConnectionsMax: 1_024,
   connectMs: 2_000,
   /** How long a node may be silent during a read. Noticed within half a second, so a silent node costs at most 5 s. */
@@ -73,7 +75,8 @@ export const coordinatorLimits = {
   /** Request line and headers together. */
   headerBytesMax: 16 * 1024,
   headersCountMax: 100,
-  connectionsMax: 1_024,
+  /** For each listener. It is lowered to what the file descriptors allow. */
+  connectionsMax: 16_384,
   /** How many requests of a connection may wait for responses to earlier ones. Nothing is read after them. */
   pipelinedMax: 16,
   /**

@@ -220,8 +220,8 @@ describe('slow clients', () => {
 
 describe('connections', () => {
   test('beyond the limit get 503 with Retry-After, the others are served, and later ones are accepted again', async () => {
-    expect(coordinatorLimits.connectionsMax).toBe(1_024)
-    const connectionsMax = fullFaults ? coordinatorLimits.connectionsMax : 64
+    expect(coordinatorLimits.connectionsMax).toBe(16_384)
+    const connectionsMax = fullFaults ? 1_024 : 64
     const count = faultCount('connections', { short: 200, full: 2_000 })
     // All of them are connected before the first sends anything, and served by one process, like the node.
     const cluster = await run({

@@ -3,6 +3,7 @@
 import type { Server as HttpServer } from 'node:http'
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net'
 import { noteAccepted } from '../fairness/accepted-first.js'
+import { connectionRoom } from './connection-room.js'
 import { noteOpened } from './connection-times.js'
 import { OpenConnections } from './open-connections.js'
 import type { ServerLog } from '../server-limits.js'
@@ -10,7 +11,9 @@ import { alignTick, shareTick } from '@backpack/system'
 import { OverloadHandler, type OverloadContext, type OverloadRules } from './overload-handler.js'
 
 const sweepEveryMs = 100
-const backlog = 2_048
+/** A proxy may open thousands of connections at once. The system lowers this to its own maximum. */
+const backlog = 16_384
+const warnEveryMs = 60_000
 
 export interface ListenAddress {
   /** '' means all addresses of this machine. */
@@ -45,6 +48,7 @@ export class CountedListener {
   readonly #connections: OpenConnections
   readonly #overloadHandler: OverloadHandler
   readonly #stopSweeps: () => void
+  #warnAtMs = 0
 
   constructor(http: HttpServer, context: ListenerContext) {
     const { limits, rules } = context
@@ -64,6 +68,11 @@ export class CountedListener {
   /** The open connections at all addresses. */
   get connections(): number {
     return this.#connections.size
+  }
+
+  /** The limit in effect. It is below the configured one if descriptors are short. */
+  get connectionsMax(): number {
+    return this.#connections.max
   }
 
   /** Resolves with the port when it listens. Rejects with the error of listen(2), such as EADDRINUSE. */
@@ -106,9 +115,25 @@ export class CountedListener {
     this.#http.close()
   }
 
+  readonly #warnOfLimit = (): void => {
+    if (performance.now() < this.#warnAtMs) return
+    this.#warnAtMs = performance.now() + warnEveryMs
+    const { limits, log } = this.#context
+    const { connections, connectionsMax } = this
+    const { descriptorLimit } = connectionRoom
+    const remedy =
+      connectionsMax < limits.connectionsMax
+        ? 'raise the limit on open files (ulimit -n, LimitNOFILE)'
+        : 'raise --connections-max'
+    log.warn(
+      { connections, connectionsMax, descriptorLimit },
+      `the connection limit is reached, so idle connections are closed or new ones get 503: ${remedy}`,
+    )
+  }
+
   #take(accepted: Socket, { wrap = (socket, proceed) => proceed(socket), enter }: ListenAddress): void {
     noteAccepted()
-    const connection = this.#connections.add(accepted)
+    const connection = this.#connections.add(accepted, this.#warnOfLimit)
     if (connection === undefined) {
       this.#overloadHandler.take(accepted, wrap)
       return

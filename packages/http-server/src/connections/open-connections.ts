@@ -2,9 +2,14 @@
 import type { Socket } from 'node:net'
 import { clientOfAddress } from '../fairness/client-of-address.js'
 import { FairShares, type ShareLimits } from '../fairness/fair-shares.js'
+import { connectionRoom } from './connection-room.js'
 
 /** A connection is evicted only after it was silent for this many sweeps. Others may be about to send their next request. */
 const silentSweepsMin = 2
+/** If the descriptors set the limit, this part of their room is left to clients that have few connections. */
+const spareRoomRatio = 1 / 16
+/** Even a listener without room serves a few clients. */
+const slotsMin = 4
 
 export interface Connection {
   readonly client: string
@@ -16,8 +21,17 @@ export interface Connection {
   silentSweeps: number
 }
 
+/** The limits of a listener that has descriptors for `room` connections. */
+export function fitLimits(wanted: ShareLimits, room: number, elsewhere = 0): ShareLimits {
+  const fitting = Math.floor(room * (1 - spareRoomRatio)) - elsewhere
+  const max = Math.min(wanted.max, Math.max(slotsMin, fitting))
+  const spare = Math.min(wanted.max * wanted.spareRatio, Math.max(0, room - elsewhere - max))
+  return { max, spareRatio: spare / max }
+}
+
 export class OpenConnections {
-  readonly #limits: ShareLimits
+  readonly #wanted: ShareLimits
+  #limits: ShareLimits
   readonly #shares: FairShares
   readonly #isIdle: (socket: Socket) => boolean
   /** For each client, the connections that have been silent for longest come first. */
@@ -25,9 +39,15 @@ export class OpenConnections {
 
   /** `isIdle` says whether no request is in flight on a connection. */
   constructor(limits: ShareLimits, isIdle: (socket: Socket) => boolean) {
-    this.#limits = limits
+    this.#wanted = this.#limits = limits
     this.#shares = new FairShares(limits)
     this.#isIdle = isIdle
+    this.#fit()
+  }
+
+  /** The limit in effect. It is below the configured one if descriptors are short. */
+  get max(): number {
+    return this.#limits.max
   }
 
   get size(): number {
@@ -40,12 +60,15 @@ export class OpenConnections {
 
   /**
    * Assigns the connection a slot until it closes. If none is free, an idle connection is evicted. Returns undefined if the client has
-   * used up its share and every connection that could be evicted is busy.
+   * used up its share and every connection that could be evicted is busy. `onFull` is called first if the limit is reached.
    */
-  add(socket: Socket): Connection | undefined {
+  add(socket: Socket, onFull: () => void): Connection | undefined {
     const client = clientOfAddress(socket.remoteAddress)
-    while (this.#shares.total >= this.#limits.max && this.#evictIdle(client));
+    this.#fit()
+    if (this.size >= this.max) onFull()
+    while (this.size >= this.max && this.#evictIdle(client));
     if (!this.#shares.take(client)) return undefined
+    connectionRoom.connections++
     const connection: Connection = { client, socket, movedBytes: 0, silentSweeps: 0 }
     const own = this.#byClient.get(client)
     if (own === undefined) this.#byClient.set(client, new Set([connection]))
@@ -60,6 +83,7 @@ export class OpenConnections {
     if (own?.delete(connection) !== true) return
     if (own.size === 0) this.#byClient.delete(client)
     this.#shares.give(client)
+    connectionRoom.connections--
   }
 
   /** Finds out which connections are silent. Call it periodically. While there are many free slots, it does nothing. */
@@ -78,6 +102,11 @@ export class OpenConnections {
         own.add(connection)
       }
     }
+  }
+
+  #fit(): void {
+    this.#limits = fitLimits(this.#wanted, connectionRoom.size, connectionRoom.connections - this.size)
+    this.#shares.resize(this.#limits)
   }
 
   /** Evicts a connection of the client that has the most. Clients that have fewer than the new connection's client keep theirs. */

@@ -3,11 +3,15 @@
 import type { Server, ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
 import { endConnection } from '../bodies/end-unread.js'
+import { connectionRoom } from './connection-room.js'
 import { makeServer } from './make-server.js'
 import { errorResponseHeaders } from '../requests/request-fault.js'
 import type { ServerLimits } from '../server-limits.js'
 
-const connectionsMax = 64
+/** How many connections may wait for their request. */
+const awaitingMax = 64
+/** How many may be open, including rejected ones that their clients have not closed: a part of the descriptors, within these bounds. */
+const open = { descriptorRatio: 1 / 32, min: 16, max: 1_024 }
 /** From the accept to the end of its response. */
 const openMsMax = 5_000
 /** How long a rejected client may take to read the response. */
@@ -35,20 +39,23 @@ export class OverloadHandler {
   readonly #context: OverloadContext
   readonly #server: Server
   readonly #sockets = new Set<Socket>()
+  /** Those of them that are not health checks, oldest first. */
+  readonly #rejected = new Set<Socket>()
   /** Connections that have not sent a request yet, oldest first, each with the function that rejects it. */
   readonly #awaitingRequest = new Map<Socket, () => void>()
   /** Keyed by the socket that the server got: called when a request arrives on it. That request then gets its response. */
-  readonly #onRequest = new WeakMap<Socket, () => void>()
+  readonly #onRequest = new WeakMap<Socket, (isRejected: boolean) => void>()
 
   /** `http` serves the health checks. */
   constructor(http: Server, context: OverloadContext) {
     const { limits, rules, isHealthCheck = isOwn } = context
     this.#context = context
     this.#server = makeServer((request, response) => {
-      this.#onRequest.get(request.socket)?.()
       endConnection(request, response)
       const [path = ''] = (request.url ?? '').split('?', 1)
-      if (isHealthCheck(path)) http.emit('request', request, response)
+      const isServed = isHealthCheck(path)
+      this.#onRequest.get(request.socket)?.(!isServed)
+      if (isServed) http.emit('request', request, response)
       else this.#respond(response)
     }, limits)
     rules.watch(this.#server)
@@ -57,11 +64,16 @@ export class OverloadHandler {
   /** `wrap` passes the connection on to the given function, after its own setup. */
   take(accepted: Socket, wrap: (accepted: Socket, proceed: (socket: Socket) => void) => void): void {
     const [refuseOldest] = this.#awaitingRequest.values()
-    if (this.#awaitingRequest.size >= connectionsMax) refuseOldest?.()
+    const share = Math.max(open.min, connectionRoom.descriptorLimit * open.descriptorRatio)
+    const openMax = Math.min(open.max, share)
+    if (this.#awaitingRequest.size >= Math.min(awaitingMax, openMax / 2)) refuseOldest?.()
+    if (this.#sockets.size >= openMax) this.#closeOldest()
     let socket: Socket | undefined
-    const stopAwaiting = () => this.#awaitingRequest.delete(accepted)
+    const stopAwaiting = (isRejected: boolean) => {
+      if (this.#awaitingRequest.delete(accepted) && isRejected) this.#rejected.add(accepted)
+    }
     const refuse = () => {
-      stopAwaiting()
+      stopAwaiting(true)
       if (socket === undefined) accepted.destroy()
       else this.#refuse(socket)
     }
@@ -71,8 +83,9 @@ export class OverloadHandler {
     }, openMsMax)
     accepted.once('close', () => {
       clearTimeout(timer)
-      stopAwaiting()
+      stopAwaiting(false)
       this.#sockets.delete(accepted)
+      this.#rejected.delete(accepted)
     })
     this.#sockets.add(accepted)
     this.#awaitingRequest.set(accepted, refuse)
@@ -86,6 +99,15 @@ export class OverloadHandler {
 
   close(): void {
     for (const socket of this.#sockets) socket.destroy()
+  }
+
+  /** Prefers one that was rejected to one that waits for the result of a health check. */
+  #closeOldest(): void {
+    const [oldest] = this.#rejected.size > 0 ? this.#rejected : this.#sockets
+    if (oldest === undefined) return
+    this.#sockets.delete(oldest)
+    this.#rejected.delete(oldest)
+    oldest.destroy()
   }
 
   #respond(response: ServerResponse): void {

@@ -9,12 +9,17 @@ export interface ShareLimits {
 }
 
 export class FairShares {
-  readonly #max: number
-  readonly #spareMax: number
+  #max = 0
+  #spareMax = 0
   readonly #held = new Map<string, number>()
   #total = 0
 
-  constructor({ max, spareRatio }: ShareLimits) {
+  constructor(limits: ShareLimits) {
+    this.resize(limits)
+  }
+
+  /** Clients keep what they hold, even beyond the new limits. */
+  resize({ max, spareRatio }: ShareLimits): void {
     this.#max = max
     this.#spareMax = spareRatio === 0 ? 0 : Math.ceil(max * spareRatio)
   }

@@ -18,7 +18,7 @@ export const httpLimits = {
   /** Request line and headers together. */
   headerBytesMax: 16 * 1024,
   headersCountMax: 100,
-  connectionsMax: 4096,
+  connectionsMax: 16_384,
   /** How many requests of a connection may wait for responses to earlier ones. Nothing is read beyond them. */
   pipelinedMax: 16,
   /** How many requests of a client may start at once. The next ones wait for new connections and for the requests of others. */

@@ -8,8 +8,13 @@ export interface ListenOptions {
   readonly port: number
   /** False sends every request through node:http, so that the two paths can be compared. */
   readonly fastLane?: boolean
-  /** For the plain API: accepts only local names as Host until the cluster requires keys. Default: false. */
+  /**
+   * Whether what needs no key is refused under a host name other than localhost, a loopback address or one of `s3Domains`. Default: true
+   * for the combined port, false for the plain API. Other listeners accept every name.
+   */
   readonly localHostsOnly?: boolean
+  /** With `localHostsOnly`, also refuses what a proxy has forwarded for a client outside loopback. Default: false. */
+  readonly localClientsOnly?: boolean
 }
 
 export interface Listening {
@@ -28,6 +33,8 @@ export interface CombinedOptions extends ListenOptions {
 }
 
 export interface CombinedListening extends Listening {
+  /** The console requires it to create the first key of a server without keys. Undefined unless the port listens on loopback. */
+  readonly setupCode?: string | undefined
   /** Reads the certificate again. An invalid one is logged, and the previous one stays in use. Never rejects. */
   reload(): Promise<void>
 }
@@ -47,6 +54,12 @@ export async function openPort(
     log,
     onRefused: () => served.connectionsRefused++,
   })
+  const { connectionsMax } = listener
+  if (served.listeners.size === 0 && connectionsMax < limits.connectionsMax)
+    log.warn(
+      { connectionsMax, wanted: limits.connectionsMax },
+      'the limit on open files lowers the connection limit: raise it with ulimit -n or LimitNOFILE',
+    )
   served.listeners.add(listener)
   const drain = () => listener.drain().finally(() => served.listeners.delete(listener))
   return { url: listener.url, port: listener.port, reload: listener.reload, drain }

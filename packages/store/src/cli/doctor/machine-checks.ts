@@ -7,7 +7,6 @@ import type { DirectorySurvey } from './survey-directory.js'
 import { execFile } from 'node:child_process'
 import { readFile } from 'node:fs/promises'
 import { promisify } from 'node:util'
-import { httpLimits } from '../../http/http-limits.js'
 
 /** An upper bound, including the free slots of the table. */
 const bytesPerPhoto = 18
@@ -23,7 +22,8 @@ const samplePhotosMin = 1000
 const filesPerVolume = 2
 /** Node's own, the log, the lock and Redis. */
 const otherFiles = 100
-const connections = Math.ceil(httpLimits.connectionsMax * (1 + httpLimits.spareRatio))
+/** Enough for a busy cluster. The connection limit adapts to the descriptors that are left. */
+const connections = 5_120
 const commandMsMax = 5_000
 
 /** Coordinators assign versions by their own clocks, which may differ a little. */
@@ -109,7 +109,7 @@ export function judgeOpenFiles(store: {
   if (limit < otherFiles + filesPerVolume * volumes) {
     return { check, state: 'fail', says: `${limited}: too few for ${formatCount(volumes)} volumes`, remedy }
   }
-  const says = `${limited}; a full disk and all connections need ${formatCount(needed)}`
+  const says = `${limited}; a full disk and ${formatCount(connections)} connections need ${formatCount(needed)}`
   return limit < needed ? { check, state: 'warn', says, remedy } : { check, state: 'ok', says }
 }
 
