@@ -66,8 +66,13 @@ function metricRows(path: string): string[][] {
       return [[code(`${prefix}requests_total{method,status}`), 'counter', 'HTTP requests']]
     const type = metricTypes[method]
     if (type === undefined || help === undefined) return []
+    const suffix = type === 'counter' && name?.endsWith('_total') !== true ? '_total' : ''
     return [
-      [code(`${prefix}${name}${labels.length === 0 ? '' : `{${labels.join(',')}}`}`), type, prose(help)],
+      [
+        code(`${prefix}${name}${suffix}${labels.length === 0 ? '' : `{${labels.join(',')}}`}`),
+        type,
+        prose(help),
+      ],
     ]
   })
 }

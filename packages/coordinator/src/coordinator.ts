@@ -1,5 +1,5 @@
 // The library class: a coordinator from open to close. Like the listeners that it starts, it calls the core (core/core.ts).
-import { within } from '@backpack/system'
+import { lazily, within } from '@backpack/system'
 import {
   closeAll,
   type Closer,
@@ -61,7 +61,12 @@ export class Coordinator implements AsyncDisposable {
   readonly #inFlight = new Set<Promise<unknown>>()
   readonly #closed = new AbortController()
   #closing: Promise<void> | undefined
-  #images: Promise<ImageContext> | undefined
+  #otherMetrics: () => Promise<readonly string[]> = () => Promise.resolve([])
+  /** The options of the first call count. */
+  readonly #openImages = lazily(async (options: ImageOptions): Promise<ImageContext> => {
+    const { openImages } = await import('./api/images/open-images.js')
+    return openImages(this.#core, options, this.#closers)
+  })
 
   private constructor(
     core: Core,
@@ -104,6 +109,16 @@ export class Coordinator implements AsyncDisposable {
   /** The current model. Frozen. */
   get snapshot(): ClusterSnapshot {
     return this.#core.snapshot()
+  }
+
+  /** Whether a listener serves image variants without an allow-list. */
+  get allowsAnyVariant(): boolean {
+    return this.#core.served.allowsAnyVariant
+  }
+
+  /** @internal Exports the metrics of the stores and the replicator in this process on the combined port. */
+  exportMetrics(render: () => Promise<readonly string[]>): void {
+    this.#otherMetrics = render
   }
 
   /**
@@ -202,12 +217,14 @@ export class Coordinator implements AsyncDisposable {
   listenCombined(options: CombinedOptions): Promise<CombinedListening> {
     return this.#start(async () => {
       const { startCombined } = await import('./api/combined/start-combined.js')
+      const loadConsole = lazily(() => import('./console/index.js'))
       return startCombined(
         this.#core,
         {
           openImages: () => this.#openImages({}),
+          otherMetrics: () => this.#otherMetrics(),
           respondForConsole: async (context, request) =>
-            (await import('./console/index.js')).handleConsoleRequest(context, request),
+            (await loadConsole()).handleConsoleRequest(context, request),
         },
         options,
       )
@@ -250,13 +267,6 @@ export class Coordinator implements AsyncDisposable {
     return this.#start(async () =>
       (await import('./api/plain/start-plain.js')).startPlain(this.#core, options, kind),
     )
-  }
-
-  #openImages(options: ImageOptions): Promise<ImageContext> {
-    this.#images ??= import('./api/images/open-images.js').then(({ openImages }) =>
-      openImages(this.#core, options, this.#closers),
-    )
-    return this.#images
   }
 
   /** close() drains the listener if nobody has before. */

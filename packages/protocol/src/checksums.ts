@@ -10,6 +10,7 @@ type Checksum = (bytes: Uint8Array, before: number) => number
 const quickBytesMin = 2_048
 /** Loading the package takes as long as it saves on many megabytes. So short commands do without. */
 let bytesUntilLoad = 8 * 1024 * 1024
+const bytesPerAttempt = 1024 ** 3
 let quick: Checksum | undefined
 
 /** Like that of node:zlib. `before` is the checksum of what came before these bytes. */
@@ -19,16 +20,20 @@ export function crc32(bytes: Uint8Array, before = 0): number {
     bytesUntilLoad -= bytes.length
     if (bytesUntilLoad > 0) return ofNode(bytes, before)
     quick = load()
+    if (quick === undefined) {
+      bytesUntilLoad = bytesPerAttempt
+      return ofNode(bytes, before)
+    }
   }
   return quick(bytes, before)
 }
 
-function load(): Checksum {
+function load(): Checksum | undefined {
   try {
     return (createRequire(import.meta.url)('@node-rs/crc32') as { crc32: Checksum }).crc32
   } catch {
-    // It was left out, or has no binary for this platform.
-    return ofNode
+    // It was left out, or has no binary for this platform. But the loader reports a shortage in the same way.
+    return undefined
   }
 }
 

@@ -7,10 +7,11 @@ import type { ReplicatorStats } from './counters.js'
 const secondsBuckets = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60]
 
 export class ReplicatorMetrics {
-  readonly #registry = new MetricsRegistry('backpack_replicator_')
+  readonly #registry: MetricsRegistry
   readonly #seconds: Histogram
 
-  constructor() {
+  constructor({ withProcess }: { readonly withProcess: boolean }) {
+    this.#registry = new MetricsRegistry('backpack_replicator_', { withProcess })
     this.#seconds = this.#registry.histogram(
       'task_seconds',
       'Duration of successful tasks, from claim to completion',

@@ -1,5 +1,5 @@
 // A replicator from open to close. A task goes through work/work-loop.ts, copy/run-task.ts and work/settle-task.ts.
-import { Jobs, Throttle, type JobStatus, versionOf } from '@backpack/system'
+import { findShortage, Jobs, lazily, Throttle, type JobStatus, versionOf } from '@backpack/system'
 import {
   closeAll,
   type Closer,
@@ -16,6 +16,7 @@ import { copyBatch } from './copy/copy-batch.js'
 import { runTask } from './copy/run-task.js'
 import { ReplicatorCounters, type ReplicatorStats } from './counters.js'
 import type { StatusServer } from './http/status-server.js'
+import type { ReplicatorMetrics } from './metrics.js'
 import { type ReplicatorOptions, resolveOptions, type ResolvedOptions } from './options.js'
 import type { CopyContext } from './copy/copy-context.js'
 import { areInOneShard } from './copy/place-task.js'
@@ -84,6 +85,11 @@ export class Replicator implements AsyncDisposable {
     return this.#context.jobs.status()
   }
 
+  /** @internal In the text format of Prometheus, for a coordinator in this process to export. */
+  async metrics(): Promise<string> {
+    return (await this.#context.openMetrics({ withProcess: false })).render(await this.stats())
+  }
+
   /** Never throws. */
   stats(): Promise<ReplicatorStats> {
     return statsOf(this.#context)
@@ -109,6 +115,8 @@ interface ReplicatorContext {
   readonly counters: ReplicatorCounters
   readonly loop: WorkLoop
   readonly jobs: Jobs
+  /** Tasks are timed from the first call on, and its options count. */
+  readonly openMetrics: (options: { withProcess: boolean }) => Promise<ReplicatorMetrics>
   /** Undefined when repairs are turned off. */
   repairs: RepairLoop | undefined
 }
@@ -159,7 +167,12 @@ function startContext(
     leaseMs,
   })
   closers.push(() => loop.close(limits.closeMs))
-  return { queue, copy, counters, loop, jobs, repairs: undefined }
+  const openMetrics = lazily(async (options: { withProcess: boolean }) => {
+    const metrics = new (await import('./metrics.js')).ReplicatorMetrics(options)
+    counters.onDone = (seconds) => metrics.observe(seconds)
+    return metrics
+  })
+  return { queue, copy, counters, loop, jobs, openMetrics, repairs: undefined }
 }
 
 function startRepairs(
@@ -225,16 +238,14 @@ async function listen(
   closers: Closer[],
 ): Promise<StatusServer | undefined> {
   if (port === undefined) return undefined
-  // The replicator of a one-process server has no port, and need not load these.
-  const { ReplicatorMetrics } = await import('./metrics.js')
+  // The replicator of a one-process server has no port, and need not load this.
   const { startStatusServer } = await import('./http/status-server.js')
-  const metrics = new ReplicatorMetrics()
-  context.counters.onDone = (seconds) => metrics.observe(seconds)
+  const metrics = await context.openMetrics({ withProcess: true })
   const source = {
     metricsType: metrics.contentType,
     metrics: async () => metrics.render(await statsOf(context)),
     jobs: () => context.jobs.status(),
-    ready: () => context.loop.queueAnswers,
+    ready: () => context.loop.queueAnswers && findShortage() === undefined,
   }
   const server = await startStatusServer(source, { host, port, log: context.copy.log })
   closers.push(() => server.close())

@@ -13,6 +13,13 @@ const kinds = ['min', 'max', 'mean', 'stddev', 'p50', 'p90', 'p99'] as const
 
 let processRegistry: Registry | undefined
 
+export interface RegistryOptions {
+  /** Of the registries of one response, only one may have the metrics of the process. Default: true. */
+  readonly withProcess?: boolean
+  /** For every series. They tell apart the daemons of one response. */
+  readonly labels?: Readonly<Record<string, string>>
+}
+
 export class MetricsRegistry {
   readonly registry = new Registry()
   readonly #prefix: string
@@ -20,8 +27,9 @@ export class MetricsRegistry {
   readonly #counters = new Map<string, Counter>()
   #requests: Counter | undefined
 
-  /** The prefix comes before every name. Of the registries of one response, only one may have the metrics of the process. */
-  constructor(prefix: string, { withProcess = true } = {}) {
+  /** The prefix comes before every name. */
+  constructor(prefix: string, { withProcess = true, labels = {} }: RegistryOptions = {}) {
+    this.registry.setDefaultLabels(labels)
     this.#prefix = prefix
     if (withProcess) for (const metric of processMetrics()) this.registry.registerMetric(metric)
   }
@@ -52,7 +60,7 @@ export class MetricsRegistry {
     else gauge.set(value)
   }
 
-  /** A count since the start of the process. */
+  /** A count since the start of the process. `name` is without the suffix `_total`. */
   total(name: string, help: string, value: number): void {
     const counter = this.labelledTotal(name, help)
     counter.reset()
@@ -62,9 +70,27 @@ export class MetricsRegistry {
   labelledTotal(name: string, help: string, ...labelNames: string[]): Counter {
     let counter = this.#counters.get(name)
     if (counter === undefined) {
-      counter = new Counter({ name: this.#prefix + name, help, labelNames, registers: [this.registry] })
+      counter = this.#addCounter(this.#prefix + name, help, labelNames)
       this.#counters.set(name, counter)
     }
+    return counter
+  }
+
+  /** Counters were released without the conventional suffix, so each is exported under both names. */
+  #addCounter(name: string, help: string, labelNames: string[]): Counter {
+    const shared = { labelNames, registers: [this.registry] }
+    if (name.endsWith('_total')) return new Counter({ name, help, ...shared })
+    const counter = new Counter({ name: `${name}_total`, help, ...shared })
+    new Counter({
+      name,
+      help: `The same as ${name}_total`,
+      ...shared,
+      async collect() {
+        const { values } = await counter.get()
+        this.reset()
+        for (const { labels, value } of values) this.inc(labels, value)
+      },
+    })
     return counter
   }
 

@@ -3,7 +3,7 @@
 import { realpath } from 'node:fs/promises'
 import type { Socket } from 'node:net'
 import { createServer, type Server, type TLSSocket } from 'node:tls'
-import { ClusterError, messageOf } from '@backpack/protocol'
+import { ClusterError, isShortage, messageOf } from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
 import type { ServerLimits } from '../server-limits.js'
 import { type Certificate, type CertificateFiles, readCertificate } from './certificate-files.js'
@@ -11,6 +11,8 @@ import { FileWatch } from './file-watch.js'
 
 /** RFC 9325, 3.1.1 forbids older versions. */
 const minVersion = 'TLSv1.2'
+/** After a shortage has prevented a reload. */
+const retryMs = 1_000
 
 export interface TlsOptions {
   /** The current paths of certificate and key. */
@@ -39,6 +41,7 @@ export class TlsListener {
   #certificate: Certificate
   #refused: string | undefined
   #last: Promise<void> = Promise.resolve()
+  #retry: NodeJS.Timeout | undefined
   #closed = false
 
   private constructor(context: TlsListenerContext, certificate: Certificate) {
@@ -93,12 +96,14 @@ export class TlsListener {
   /** Leaves open connections alone. Idempotent. */
   async close(): Promise<void> {
     this.#closed = true
+    clearTimeout(this.#retry)
     this.#watch?.close()
     await this.#last
   }
 
   async #reread(): Promise<void> {
     if (this.#closed) return
+    clearTimeout(this.#retry)
     const { log, files } = this.#context
     await this.#watchFiles()
     try {
@@ -112,6 +117,8 @@ export class TlsListener {
         this.#warnIfExpired()
       }
     } catch (error) {
+      // No further change of the files would trigger the reload.
+      if (isShortage(error)) this.#retry = setTimeout(() => void this.reread(), retryMs).unref()
       const { message } = error as Error
       if (message !== this.#refused) {
         log.error({ problem: message }, 'the new certificate was rejected; the previous one stays in use')

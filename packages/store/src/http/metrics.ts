@@ -1,11 +1,13 @@
-// What a daemon counts for its metrics. The Prometheus client is loaded at the first scrape: nobody scrapes the stores of a one-process server.
+// What a daemon counts for its metrics. The Prometheus client is loaded at the first scrape: many servers are never scraped.
 import { ResponseCounts } from '@backpack/http-server'
+import { lazily } from '@backpack/system'
 import type { Store } from '../store.js'
-import type { StoreMetrics } from './store-metrics.js'
+
+const loadMetrics = lazily(() => import('./store-metrics.js'))
 
 export class DaemonMetrics {
   readonly #store: Store
-  #metrics: Promise<StoreMetrics> | undefined
+  readonly #own = lazily(async () => new (await loadMetrics()).StoreMetrics(this.#store))
   /** The responses of both paths. */
   readonly responses = new ResponseCounts()
   connections = () => 0
@@ -15,11 +17,16 @@ export class DaemonMetrics {
   }
 
   async render(): Promise<{ readonly contentType: string; readonly text: string }> {
-    this.#metrics ??= import('./store-metrics.js').then(({ StoreMetrics }) => new StoreMetrics(this.#store))
-    const metrics = await this.#metrics
+    const metrics = await this.#own()
     return {
       contentType: metrics.contentType,
       text: await metrics.render(this.responses, this.connections()),
     }
+  }
+
+  /** With the label `node`, and without the metrics of the process. */
+  async renderAsNode(node: string): Promise<string> {
+    const { StoreMetrics } = await loadMetrics()
+    return new StoreMetrics(this.#store, node).render(this.responses, this.connections())
   }
 }

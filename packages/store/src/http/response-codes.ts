@@ -1,5 +1,6 @@
 // The codes and statuses that the daemon uses in addition to the errors of the store.
 import { faultStatuses } from '@backpack/http-server'
+import { clusterErrorCatalogue, shortageError } from '@backpack/protocol'
 import type { FastifyReply } from 'fastify'
 import { meaningOf, StoreError } from '../errors.js'
 
@@ -37,6 +38,11 @@ export interface ErrorResponse {
 
 /** `statusOf` returns the status of an error that is not from the store. The text of such an error is shown only below 500. */
 export function errorResponseOf(error: Error, statusOf: (error: Error) => number = () => 500): ErrorResponse {
+  const shortage = shortageError(error)
+  if (shortage !== undefined) {
+    const { code, message } = shortage
+    return { ...clusterErrorCatalogue.OUT_OF_RESOURCES, code, error: message, version: undefined }
+  }
   if (error instanceof StoreError) {
     const { status, retryAfterSeconds } = meaningOf(error)
     const { version } = error.details

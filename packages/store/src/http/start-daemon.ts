@@ -42,6 +42,8 @@ export interface Daemon {
   readonly port: number
   /** @internal For a coordinator and a replicator in this process. */
   readonly direct: DirectStore
+  /** @internal The metrics of the store with the label `node`, for a coordinator in this process to export. */
+  metrics(node: string): Promise<string>
   /** Stops accepting, waits for requests in progress (at most drainMs) and closes the rest. The store stays open. */
   drain(): Promise<void>
 }
@@ -100,5 +102,6 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
     },
   })
   metrics.connections = () => listener.connections
-  return { url: listener.url, port: listener.port, direct, drain: listener.drain }
+  const { url, drain } = listener
+  return { url, port: listener.port, direct, metrics: (node) => metrics.renderAsNode(node), drain }
 }

@@ -7,10 +7,15 @@ import type { VolumeStats } from '../stats.js'
 import type { Store } from '../store.js'
 
 export class StoreMetrics {
-  readonly #registry = new MetricsRegistry('backpack_')
+  readonly #registry: MetricsRegistry
   readonly #store: Store
 
-  constructor(store: Store) {
+  /** With `node`, the series get that label, and are meant for the response of another daemon in this process. */
+  constructor(store: Store, node?: string) {
+    this.#registry = new MetricsRegistry(
+      'backpack_',
+      node === undefined ? {} : { withProcess: false, labels: { node } },
+    )
     this.#store = store
   }
 

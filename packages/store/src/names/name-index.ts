@@ -41,6 +41,10 @@ export class NameIndex implements NameLists {
   readonly #path: string
   /** Why there is no index. */
   #missing: string | undefined
+  /** Set if LevelDB did not load. A shortage looks like a missing binary, so a listing from this time on tries again. */
+  #reloadAtMs: number | undefined
+  /** Why the last worker has ended. */
+  #endCause: unknown
   #starting: Promise<void> | undefined
   #worker: NamesWorker | undefined
   /** The length of each index log that the worker knows. */
@@ -83,9 +87,11 @@ export class NameIndex implements NameLists {
 
   async page(query: PageQuery, format: PageFormat): Promise<Buffer> {
     if (this.#closed) throw new StoreError('STORE_CLOSED', 'The store is closed')
+    if (this.#worker === undefined && performance.now() >= (this.#reloadAtMs ?? Number.POSITIVE_INFINITY))
+      this.#missing = this.#starting = this.#reloadAtMs = undefined
     await this.#start()
     const worker = this.#worker
-    if (worker === undefined) throw this.#unavailableError()
+    if (worker === undefined) throw this.#unavailableError(this.#endCause)
     if (worker.waiting > listingsMax) throw new StoreError('STORE_BUSY', 'Too many listings are waiting')
     try {
       for (let tries = 0; tries < listingTriesMax; tries++) {
@@ -179,7 +185,7 @@ export class NameIndex implements NameLists {
 
   /** Never rejects. If there is no worker then, `#missing` may say why. */
   #start(): Promise<void> {
-    this.#starting ??= this.#begin().catch((err: unknown) => this.#end(messageOf(err)))
+    this.#starting ??= this.#begin().catch((err: unknown) => this.#end(err))
     return this.#starting
   }
 
@@ -198,7 +204,10 @@ export class NameIndex implements NameLists {
     const orders = { path: this.#path, volumesPath: volumes.directory, uuid }
     this.#worker = new NamesWorker(file, orders, {
       onNote: ({ reason, missing }) => {
-        if (missing) this.#missing = reason
+        if (missing) {
+          this.#missing = reason
+          this.#reloadAtMs = performance.now() + restartMs.again
+        }
         const what = missing ? 'there is no name index, so listings are refused' : 'the name index is behind'
         options.log.warn({ reason }, what)
       },
@@ -210,8 +219,10 @@ export class NameIndex implements NameLists {
     void this.#follow()
   }
 
-  #end(reason: string): void {
+  #end(cause: unknown): void {
+    const reason = messageOf(cause)
     this.#worker = undefined
+    this.#endCause = cause
     if (this.#missing !== undefined || this.#closed) return
     this.#context.options.log.warn({ reason }, 'the name index has stopped, and is restarting')
     const ended = { ref: false, signal: this.#closing.signal }

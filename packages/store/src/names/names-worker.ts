@@ -12,11 +12,14 @@ const closeMsMax = 10_000
 const responseMsMax = 60_000
 /** How LevelDB ends its process when a table is damaged, or the disk cannot read one. */
 const damageSignals = new Set(['SIGABRT', 'SIGBUS', 'SIGSEGV', 'SIGFPE', 'SIGILL', 'SIGTRAP'])
+/** The same on Windows, which has exit codes instead: that of abort(), and the status codes of exceptions. */
+const isCrashCode = (code: number | null) =>
+  process.platform === 'win32' && code !== null && (code === 3 || code >= 0xc000_0000)
 
 export interface WorkerEvents {
   onNote(note: NamesNote): void
   /** The worker has exited by itself, and no longer responds. */
-  onEnd(reason: string, isDamaged: boolean): void
+  onEnd(reason: Error, isDamaged: boolean): void
 }
 
 export interface WorkerOrders {
@@ -45,7 +48,7 @@ export interface NamesResponse {
   readonly status: NamesStatus
 }
 
-/** Without an `id`: a message for the log. `missing`: there is no LevelDB for this platform. */
+/** Without an `id`: a message for the log. `missing`: LevelDB did not load. */
 export interface NamesNote {
   readonly reason: string
   readonly missing: boolean
@@ -80,7 +83,7 @@ export class NamesWorker {
         this.#end ??= new Error(`its process ended with ${signal ?? code}`)
         for (const { reject } of this.#inFlight.values()) reject(this.#end)
         this.#inFlight.clear()
-        if (!this.#isEnding) events.onEnd(this.#end.message, damageSignals.has(signal ?? ''))
+        if (!this.#isEnding) events.onEnd(this.#end, damageSignals.has(signal ?? '') || isCrashCode(code))
         resolve()
       })
     })

@@ -136,7 +136,11 @@ export class PlainHandler implements FastPathHandler {
     const release = receiver.tryHold(client, bodyBytes)
     if (release === undefined) return false
     const isLarge = bodyBytes > limits.memoryBodyBytesMax
-    const whole = receiver.buffers.take(bodyStart + bodyBytes)
+    const whole = receiver.buffers.tryTake(bodyStart + bodyBytes)
+    if (whole === undefined) {
+      release()
+      return false
+    }
     whole.set(bytes)
     const untilMs = isLarge ? Date.now() + limits.quickBodyMs : Number.POSITIVE_INFINITY
     // Field by field, here and below: V8 makes slow objects of spreads.

@@ -1,5 +1,6 @@
 // Extracts the file from an HTML form (RFC 7578) as it streams in.
 import { ClusterError } from '@backpack/protocol'
+import { lazily } from '@backpack/system'
 import { setImmediate } from 'node:timers/promises'
 
 const formPattern = /^multipart\/form-data\b/i
@@ -104,12 +105,14 @@ async function* piecesOf(
   yield* pieces
 }
 
+/** Few uploads are forms. */
+const loadBusboy = lazily(() => import('@fastify/busboy'))
+
 async function parserFor(
   contentType: string,
   { fileField, fieldSize }: { fileField: string | undefined; fieldSize: number },
 ) {
-  // Loaded here, because few uploads are forms.
-  const { Busboy } = await import('@fastify/busboy')
+  const { Busboy } = await loadBusboy()
   try {
     return new Busboy({
       headers: { 'content-type': contentType },

@@ -305,7 +305,8 @@ export class UploadReceiver {
   #memoryOfLarge(client: string, sizeBytes: number): BodyMemory | undefined {
     const release = this.tryHold(client, sizeBytes)
     if (release === undefined) return undefined
-    const buffer = this.buffers.take(sizeBytes)
+    const buffer = this.buffers.tryTake(sizeBytes)
+    if (buffer === undefined) return void release()
     let heldBytes = 0
     return {
       tryAdd(chunk) {

@@ -1,5 +1,6 @@
 // The memory of bodies that are held whole. That of large ones is reused: new memory costs a page fault for every 4 KiB, and makes the
 // garbage collector run.
+import { isShortage } from '@backpack/protocol'
 import { batchedBytesMax } from '@backpack/store-client'
 import { ReusedBuffers } from '@backpack/system'
 
@@ -9,6 +10,16 @@ const reusedBytesMin = batchedBytesMax + 64 * 1024 + 1
 export class UploadBuffers {
   readonly #reused = new ReusedBuffers({ freeMax: 16 })
   readonly #lent = new WeakSet<ArrayBufferLike>()
+
+  /** It may have old bytes. Undefined if the process is out of memory. */
+  tryTake(sizeBytes: number, { mayReuse = true } = {}): Buffer | undefined {
+    try {
+      return mayReuse ? this.take(sizeBytes) : Buffer.allocUnsafeSlow(sizeBytes)
+    } catch (error) {
+      if (isShortage(error)) return undefined
+      throw error
+    }
+  }
 
   /** It may have old bytes. */
   take(sizeBytes: number): Buffer {

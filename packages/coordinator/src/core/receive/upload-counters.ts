@@ -2,6 +2,7 @@
 import { ClusterError } from '@backpack/protocol'
 import { FairShares } from '@backpack/http-server'
 import type { CoordinatorLimits } from '../limits.js'
+import { UploadTurns } from './upload-turns.js'
 
 export type UploadOutcome = 'uploaded' | 'failed' | 'refused' | 'moved'
 
@@ -9,6 +10,7 @@ export type UploadOutcome = 'uploaded' | 'failed' | 'refused' | 'moved'
 export class UploadMoved extends Error {}
 
 export class UploadCounters {
+  readonly turns: UploadTurns
   readonly #uploadsMax: number
   readonly #inFlight: FairShares
   /** Called at the end of each upload that was stored or failed. statsd uses it. */
@@ -24,7 +26,8 @@ export class UploadCounters {
   /** Copies that were left to the queue. */
   queuedCopies = 0
 
-  constructor({ uploadsMax, spareRatio }: CoordinatorLimits) {
+  constructor({ uploadsMax, storingMax, spareRatio }: CoordinatorLimits) {
+    this.turns = new UploadTurns({ storingMax, spareRatio })
     this.#uploadsMax = uploadsMax
     this.#inFlight = new FairShares({ max: uploadsMax, spareRatio })
   }

@@ -2,6 +2,7 @@
 // on demand.
 import type { ClusterSnapshot, ServerNode } from '@backpack/cluster-model'
 import { detailOf, messageOf } from '@backpack/protocol'
+import { findShortage } from '@backpack/system'
 import { text } from 'node:stream/consumers'
 import { setTimeout } from 'node:timers/promises'
 import { type LookupContext, queryShards } from '../bucket/objects/bucket-scope.js'
@@ -75,6 +76,8 @@ export class Readiness {
 
   async #findProblem({ shards, buckets }: ClusterSnapshot): Promise<string | undefined> {
     if (shards.size === 0) return 'The model has no shards'
+    const shortage = findShortage()
+    if (shortage !== undefined) return shortage.message
     const { nodes, nodeStats, health, limits, isUp } = this.#context
     const signal = AbortSignal.timeout(limits.probeAnswerMs)
     const listed = [...buckets.values()].flatMap((bucket) => bucket.shards.flatMap((shard) => shard.nodes))

@@ -1,6 +1,7 @@
 // Routes with information about the daemon itself: /stats as in 2013, and everything below /-/.
 import type { FastifyInstance } from 'fastify'
 import { challengePattern, identityTarget, supportedFeatures } from '@backpack/protocol'
+import { findShortage } from '@backpack/system'
 import type { Store } from '../../store.js'
 import { sendCode } from '../response-codes.js'
 import type { DaemonMetrics } from '../metrics.js'
@@ -26,7 +27,7 @@ export function registerOwnRoutes(
   app.get('/-/live', options, () => ({ live: true }))
 
   app.get('/-/ready', options, (_request, reply) => {
-    const ready = isReady()
+    const ready = isReady() && findShortage() === undefined
     if (!ready) reply.code(503).header('Retry-After', '1')
     return reply.send({ ready })
   })

@@ -1,4 +1,5 @@
 // The algorithms of the `x-amz-checksum-…` headers. CRC-32 is not computed here, because every upload has it anyway.
+import { lazily } from '@backpack/system'
 import type { IHasher } from 'hash-wasm'
 import { createHash } from 'node:crypto'
 import { crc32 } from 'node:zlib'
@@ -92,9 +93,9 @@ function wasm() {
 
 /** An instance of WebAssembly is expensive. So all uploads use one, and each keeps only its state. */
 function shared(create: () => Promise<IHasher>): () => Promise<Digester> {
-  let created: Promise<IHasher> | undefined
+  const createOnce = lazily(create)
   return async () => {
-    const hasher = await (created ??= create())
+    const hasher = await createOnce()
     let state = hasher.init().save()
     return {
       update: (bytes) => (state = hasher.load(state).update(bytes).save()),
