@@ -34,6 +34,19 @@ export interface RequestedAddress {
 
 /** Serves until `signal` is aborted. Returns the exit code. */
 export async function runDaemon<Opened>(
+  lifecycle: DaemonLifecycle<Opened>,
+  signal: AbortSignal,
+): Promise<number> {
+  // LevelDB gives its files the mode that the umask allows.
+  const umask = process.umask(0o077)
+  try {
+    return await runLifecycle(lifecycle, signal)
+  } finally {
+    process.umask(umask)
+  }
+}
+
+async function runLifecycle<Opened>(
   { log, open, serve, close, finishing }: DaemonLifecycle<Opened>,
   signal: AbortSignal,
 ): Promise<number> {

@@ -1,6 +1,9 @@
 // The name index on disk: a LevelDB with an entry for each name, and with how far each index log was read. Both change together, and the
 // writes form a chain, so after a crash it is as it was at some moment, or does not open.
+import { closeToOthers } from '@backpack/system'
 import type { ClassicLevel } from 'classic-level'
+import fs from 'node:fs/promises'
+import { join } from 'node:path'
 import { hasExpired } from '../engine/volume/blob-metadata.js'
 import { compareRank } from '../engine/volume/blob-version.js'
 import { IndexCursor, type IndexPiece, type IndexRecord, isErased } from '../engine/volume/index-format.js'
@@ -84,6 +87,8 @@ export class NameTable {
     await database.open()
     const table = new NameTable(database)
     try {
+      // LevelDB follows the umask, which a library must not change. The directory protects the files that it creates later.
+      await Promise.all(['.', ...(await fs.readdir(path))].map((name) => closeToOthers(join(path, name))))
       await table.#readState()
       return table
     } catch (error) {

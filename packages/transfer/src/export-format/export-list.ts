@@ -1,5 +1,6 @@
 // The list beside the files of an export. It is append-only, and the last line for a path wins. Lines stay on disk and are found
 // by a small index, because there can be one for every photo.
+import { privateFileMode } from '@backpack/system'
 import fs from 'node:fs/promises'
 import { join } from 'node:path'
 import { LineIndex } from './line-index.js'
@@ -72,7 +73,7 @@ export class ExportList {
     if (!this.#writable) {
       await this.#file?.close()
       // Another export may add lines, too.
-      this.#file = await this.#files.open(this.#path, 'a+')
+      this.#file = await this.#files.open(this.#path, 'a+', privateFileMode)
       this.#writable = true
     }
     const start = this.#torn ? '\n' : ''
