@@ -11,7 +11,11 @@ import { prefixesArgument } from './public-prefixes.js'
 /** Comma-separated, and the option can be repeated. */
 function listOf<Entry>(entry: z.ZodType<Entry, string>) {
   const split = (given: unknown) =>
-    [given ?? []].flat().flatMap((text) => String(text as string).split(/, ?/))
+    [given ?? []]
+      .flat()
+      .flatMap((each: unknown) =>
+        typeof each === 'string' || typeof each === 'number' ? String(each).split(/, ?/) : [each],
+      )
   return z.preprocess(split, z.array(entry))
 }
 
