@@ -1,11 +1,17 @@
 // All that anybody may do in a bucket, as one value. The model keeps it in two places: the user `*`, which covers the whole bucket for
 // requests without a key, and the setting `publicAccess`, which also applies to every valid key. Pure.
-import { type AclEntry, aclFlags, type NamedBucket, type PublicAccess } from './cluster-snapshot.js'
+import {
+  type AclEntry,
+  aclFlags,
+  type AnonymousAccess,
+  type BucketSettings,
+  type NamedBucket,
+  type PublicAccess,
+  type PublicGrants,
+} from './cluster-snapshot.js'
+import { describePublicVariants } from './private-originals.js'
 
-export interface AnonymousAccess extends PublicAccess {
-  /** Writing includes reading and listing everything. */
-  readonly writes: boolean
-}
+export type { AnonymousAccess }
 
 export const noAnonymousAccess: AnonymousAccess = Object.freeze({
   objects: [],
@@ -34,7 +40,29 @@ export function joinAccess(
   }
 }
 
-export function sortedPatterns(patterns: readonly string[]): string[] {
+/** As at Amazon, READ on a bucket allows listing it. Objects have no ACL of their own, so it also allows reading them. */
+export function accessOfAcl(acl: PublicGrants['acl']): AnonymousAccess {
+  if (acl === undefined) return noAnonymousAccess
+  return { objects: ['*'], listings: ['*'], location: true, writes: acl === 'public-read-write' }
+}
+
+export function sumOfAccess(...parts: readonly (AnonymousAccess | undefined)[]): AnonymousAccess {
+  const given = parts.filter((part) => part !== undefined)
+  const writes = given.some((part) => part.writes)
+  const all = writes ? [...given, accessOfAcl('public-read')] : given
+  return {
+    objects: sortedPatterns(all.flatMap(({ objects }) => objects)),
+    listings: sortedPatterns(all.flatMap(({ listings }) => listings)),
+    location: all.some(({ location }) => location),
+    writes,
+  }
+}
+
+export function grantsNothing({ objects, listings, location, writes }: AnonymousAccess): boolean {
+  return objects.length + listings.length === 0 && !location && !writes
+}
+
+function sortedPatterns(patterns: readonly string[]): string[] {
   return [...new Set(patterns)].sort()
 }
 
@@ -46,10 +74,34 @@ export function matchesPattern(patterns: readonly string[], text: string): boole
 }
 
 /** One phrase for each kind of access, such as `read public/*`. Empty if there is none. */
-export function describePublicAccess({ objects, listings }: PublicAccess): string[] {
+export function describePublicAccess({ objects, listings, location }: PublicAccess): string[] {
   const listOf = (patterns: readonly string[]) => patterns.map((each) => JSON.stringify(each)).join(', ')
-  return [
+  const phrases = [
     ...(objects.length === 0 ? [] : [`read ${listOf(objects)}`]),
     ...(listings.length === 0 ? [] : [`list ${listOf(listings)}`]),
+  ]
+  return phrases.length === 0 && location ? ['get the region'] : phrases
+}
+
+/** Everything that is possible without a secret, in phrases that complete "anybody may". The bucket is public unless it is empty. */
+export function describeAnonymousRights(bucket: NamedBucket): string[] {
+  const { access } = bucket
+  if (access === 'open') return describeRightsOfAnybody(access, bucket)
+  return describeRightsOfAnybody(access === 'closed' ? [] : [...access.users.values()], bucket)
+}
+
+export function describeRightsOfAnybody(
+  users: readonly Pick<AclEntry, 'flags'>[] | 'open',
+  { publicAccess, publicVariants }: Pick<BucketSettings, 'publicAccess' | 'publicVariants'>,
+): string[] {
+  // Anybody can claim the name of a user who needs no signature.
+  const ofUsers =
+    users === 'open' ? [accessOfAcl('public-read-write')] : users.map((each) => joinAccess(each))
+  const access = sumOfAccess(...ofUsers, joinAccess(undefined, publicAccess))
+  if (access.writes) return ['read, list and write everything']
+  const variants = publicVariants && describePublicVariants(publicVariants)
+  return [
+    ...describePublicAccess(access),
+    ...(variants === undefined ? [] : [`get the variants ${variants}`]),
   ]
 }

@@ -85,6 +85,24 @@ export interface PublicAccess {
   readonly location: boolean
 }
 
+export interface AnonymousAccess extends PublicAccess {
+  /** Writing includes reading and listing everything. */
+  readonly writes: boolean
+}
+
+/** The sources of a bucket's anonymous access, except its public variants. Anybody may do what any of them grants. */
+export interface PublicGrants {
+  /** It has no `text` if version 1.2.0 granted the access, or if an operator has withdrawn a part of it. */
+  readonly policy?: { readonly text?: string | undefined; readonly access: AnonymousAccess } | undefined
+  readonly acl?: 'public-read' | 'public-read-write' | undefined
+  /** From `bucket allow --prefix`, the console and addBucket(). */
+  readonly direct?: AnonymousAccess | undefined
+  /** From `bucket allow NAME '*'`. */
+  readonly user?: 'read' | 'write' | undefined
+  /** From `backpack start --public-read`. */
+  readonly startup?: boolean | undefined
+}
+
 /** The image variants that anybody may get from a bucket whose originals are private. Empty lists allow nothing. */
 export interface PublicVariants {
   /** Query strings such as `w=200&h=200&fit=crop`, and names from `sizes` in the image configuration. */
@@ -160,6 +178,8 @@ export interface NamedBucket extends BucketSettings {
   /** For each of its shards by id, also for one that the model has lost: when it starts to accept uploads, in ms since 1970. */
   readonly writableAtMs: ReadonlyMap<string, number>
   readonly access: ShardAccess
+  /** Who has granted its anonymous access. It decides nothing: `access` and `publicAccess` have the sum. */
+  readonly grants?: PublicGrants | undefined
   readonly createdAtMs: number
 }
 

@@ -6,10 +6,15 @@ export { requestRepair, type RequestedRepair } from './request-repair.js'
 export {
   type AnonymousAccess,
   anonymousAccessOf,
+  describeAnonymousRights,
   describePublicAccess,
+  grantsNothing,
   matchesPattern,
   noAnonymousAccess,
+  sumOfAccess,
 } from './anonymous-access.js'
+export { operatorAccessOf } from './public-grants.js'
+export { readPrivateUploads, recordPrivateUpload } from './private-uploads.js'
 export { confirmEdits } from './watch/confirm-edits.js'
 export {
   describeAdminFlags,
@@ -19,6 +24,7 @@ export {
   aclFlags,
   bucketOfName,
   type BucketSettings,
+  type PublicGrants,
   type PublicVariants,
   type ClusterSnapshot,
   type CorsRule,
@@ -51,6 +57,7 @@ export {
   addBucket,
   allowUser,
   changeAnonymousAccess,
+  changePublicGrants,
   denyUser,
   growBucket,
   closeBucket,

@@ -35,6 +35,24 @@ export function exposuresOf(name: string, { acl, publicAccess, publicVariants }:
   ]
 }
 
+/**
+ * All that an edit may not combine with `publicVariants`: the exposures, and listings, which show the name, size and MD5 of each
+ * original. Version 1.2.0 accepted those, so daemons still serve them. `what` completes "anybody can".
+ */
+export function conflictsOf(name: string, entry: BucketEntry): { what: string; remedy: string }[] {
+  if (entry.publicVariants === undefined) return []
+  return [
+    ...exposuresOf(name, entry).map(({ cause, remedy }) => ({
+      what: `read the originals of bucket ${name} ${cause}`,
+      remedy,
+    })),
+    ...(entry.publicAccess?.listings ?? []).map((pattern) => ({
+      what: `list the originals of bucket ${name} with the prefix ${JSON.stringify(pattern)}`,
+      remedy: `backpack-cluster bucket deny ${name} '*'`,
+    })),
+  ]
+}
+
 /** The entry as daemons apply it. No edit of this version writes a contradiction, but an earlier version or a text editor can. */
 export function withoutExposures(entry: BucketEntry): BucketEntry {
   const { acl, publicAccess, publicVariants } = entry

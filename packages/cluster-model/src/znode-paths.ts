@@ -20,6 +20,8 @@ export const treePaths = {
   bucketUsage: '/bucket-usage',
   /** Exists while somebody waits for the leading coordinator to update those counts. */
   bucketUsageRequest: '/bucket-usage-request',
+  /** The latest upload with a private ACL that anybody could read, for each bucket that had one. */
+  privateUploads: '/private-uploads',
   /** Added to the version of /buckets-map to make the model version. */
   modelOffset: '/model-offset',
   /** Who may administer. */

@@ -9,6 +9,7 @@ import {
   planAnonymousAccess,
   planDenyUser,
   planGrowBucket,
+  planPublicGrants,
   planRemoveBucket,
 } from './plans/buckets.js'
 import { planCloseBucket, planRemoveClosedBucket, planReopenBucket } from './plans/bucket-closing.js'
@@ -46,13 +47,16 @@ export const reopenBucket = editBy(planReopenBucket, readModel)
 /** Changes nothing unless the bucket is still closed with this id. */
 export const removeClosedBucket = editBy(planRemoveClosedBucket, readModel)
 
-/** Adds a user, or replaces that user's token and rights. */
+/** Adds a user, or replaces that user's token and rights. Refuses a revoked secret. */
 export const allowUser = editBy(planAllowUser, readModel)
 
 /** Refuses to remove the last user, because that would open the bucket. With the user `*`, all public access ends. */
 export const denyUser = editBy(planDenyUser, readModel)
 
-/** Never opens a bucket, and never closes an open one. */
+/** Changes what one source grants, such as the policy. Never opens a bucket, and never closes an open one. */
+export const changePublicGrants = editBy(planPublicGrants, withDaemons(readModel))
+
+/** Like changePublicGrants(), but for an operator, who changes the sum, whichever source has granted a part of it. */
 export const changeAnonymousAccess = editBy(planAnonymousAccess, withDaemons(readModel))
 
 /** Refuses a value beyond the limits, and a setting that a daemon is known not to support. */

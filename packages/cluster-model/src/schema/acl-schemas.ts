@@ -75,6 +75,8 @@ const bucketSchema = z.looseObject({
   provisionedKeys: z.array(z.string()).optional(),
   /** Whether the last start of a one-process server asked for public reading. */
   publicRead: z.boolean().optional(),
+  /** Who has granted its anonymous access. public-grants.ts parses it, so that a bad record never makes the map unreadable. */
+  grants: z.unknown().optional(),
   /** Where the stores keep its photos. Default: the name of the bucket. */
   namespace: z.string().refine(isNamespace, 'must be the namespace of a bucket').optional(),
   /** The features without which a daemon must not serve or edit the bucket. */

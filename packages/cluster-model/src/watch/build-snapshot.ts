@@ -1,5 +1,6 @@
 // Builds the frozen snapshot that callers see from the content of the tree, and compares snapshots. Pure.
 import { exposuresOf, withoutExposures } from '../private-originals.js'
+import { grantsOf } from '../public-grants.js'
 import { settingsOf } from '../schema/bucket-settings.js'
 import {
   type AclEntry,
@@ -125,6 +126,7 @@ function bucketOf(name: string, entry: BucketEntry, shards: ReadonlyMap<string, 
     writableAtMs: new Map(entry.shards.map(({ id, writableAtMs = 0 }) => [id, writableAtMs])),
     access: accessOf({ acl: entry.acl }, entry.publicVariants === undefined ? 'open' : 'closed'),
     ...settingsOf(entry),
+    grants: grantsOf(entry),
     createdAtMs: entry.createdAtMs,
   })
 }
@@ -190,16 +192,16 @@ export function sameSnapshot(one: ClusterSnapshot, other: ClusterSnapshot): bool
 
 function describe({ servers, shards, buckets, adminAccess, ...rest }: ClusterSnapshot): string {
   const accesses = [...[...shards.values()].map(({ access }) => access), adminAccess].map(describeAccess)
-  const named = [...buckets.values()].map(describeBucket)
+  const named = [...buckets.values()].map((bucket) => [describeBucket(bucket), bucket.grants])
   return JSON.stringify([[...servers.values()], [...shards.values()], accesses, named, rest])
 }
 
-/** Changes with every edit of the bucket. */
+/** Changes with every edit of the bucket that affects requests. It leaves out `grants`, because version 1.2.0 must get the same digest. */
 export function digestOfBucket(bucket: NamedBucket): string {
   return hash('sha256', JSON.stringify(describeBucket(bucket)), 'base64url').slice(0, bucketDigestLength)
 }
 
-function describeBucket({ shards: _, writableAtMs, access, ...bucket }: NamedBucket): unknown {
+function describeBucket({ shards: _, grants: __, writableAtMs, access, ...bucket }: NamedBucket): unknown {
   return [bucket, [...writableAtMs], describeAccess(access)]
 }
 

@@ -1,9 +1,11 @@
 import { Secret } from '@backpack/protocol'
 import { beforeEach, describe, expect, test } from 'vitest'
-import type { ShardAccess } from '../../src/cluster-snapshot.js'
+import { describeAnonymousRights, noAnonymousAccess } from '../../src/anonymous-access.js'
+import type { PublicGrants, ShardAccess } from '../../src/cluster-snapshot.js'
 import {
   addBucket,
   allowUser,
+  changePublicGrants,
   denyUser,
   createKey,
   provisionAccess,
@@ -14,6 +16,7 @@ import {
   addShard,
   importBuckets,
   initCluster,
+  removeServer,
   replaceDisk,
   resizeShard,
 } from '../../src/edit/edit-cluster.js'
@@ -292,4 +295,50 @@ test('a resized shard no longer follows its disks, also at the same size', async
   await write('/shard-size-1', { capacity: 9, current: 0, follows_disks: true })
   await resizeShard(tree, { id: '1', capacityBytes: 9 })
   expect(await modelText()).not.toContain('follows_disks')
+})
+
+test('--public-read and a policy end independently', async () => {
+  const policy = { text: '{}', access: { ...noAnonymousAccess, objects: ['*'] } }
+  const setPolicy = (wanted: PublicGrants['policy']) =>
+    changePublicGrants(tree, { name: 'photos', change: (grants) => ({ ...grants, policy: wanted }) })
+  const bucket = async () => (await readCluster(tree)).buckets.get('photos')!
+  await start()
+  await setPolicy(policy)
+  await start({ publicRead: true })
+  await setPolicy(undefined)
+  expect(describeAnonymousRights(await bucket())).toEqual(['read "*"'])
+  await setPolicy(policy)
+  expect((await start()).done).toEqual(['In bucket photos, anybody may read "*"'])
+  expect((await bucket()).grants?.policy).toEqual(policy)
+  await setPolicy(undefined)
+  expect(describeAnonymousRights(await bucket())).toEqual([])
+})
+
+test('no edit accepts a revoked secret again', async () => {
+  await start()
+  await revokeKey(tree, { accessKey: 'app' })
+  const entry = { user: 'app', token: app.secretKey, flags: 2 }
+  const file = { buckets: [], admin: { acl: [{ ...entry, flags: 4 }] }, faults: [] }
+  const before = await modelText()
+  for (const edit of [
+    () => allowUser(tree, { name: 'photos', ...entry }),
+    () => addBucket(tree, { name: 'more', acl: [entry] }),
+    () => createKey(tree, { ...app, buckets: ['photos'] }),
+    () => importBuckets(tree, { file }),
+  ])
+    await expect(edit()).rejects.toThrow('This secret of key "app" was revoked')
+  expect(await modelText()).toBe(before)
+  await allow('photos', 'app', 2)
+})
+
+test('a store that leaves a server with keys is said to have them', async () => {
+  const remove = async () => {
+    await addServer(tree, { id: '9', url: 'http://nine:10001', ifExists: 'refuse' })
+    return (await removeServer(tree, { id: '9' })).warnings
+  }
+  expect(await remove()).toEqual([])
+  await start()
+  expect(await remove()).toEqual([
+    expect.stringMatching(/nine:10001 has all secret keys in plain text.*rotate/),
+  ])
 })

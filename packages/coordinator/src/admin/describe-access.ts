@@ -3,9 +3,8 @@ import {
   type AclEntry,
   aclFlags,
   describeAdminFlags,
+  describeAnonymousRights,
   describeFlags,
-  describePublicAccess,
-  describePublicVariants,
   type NamedBucket,
   reservedUser,
   type ShardAccess,
@@ -54,19 +53,12 @@ export function unsignedUsersOf(access: ShardAccess, flag: keyof typeof aclFlags
 }
 
 /** What is possible without a secret. */
-export function exposureOf({
-  access,
-  publicAccess,
-  publicVariants,
-}: NamedBucket): 'open' | 'public-read' | 'partly-public' | 'private' {
+export function exposureOf(bucket: NamedBucket): 'open' | 'public-read' | 'partly-public' | 'private' {
+  const { access, publicAccess } = bucket
   if (access === 'open' || unsignedUsersOf(access, 'write').length > 0) return 'open'
   if (unsignedUsersOf(access, 'unsigned').length > 0 || publicAccess?.objects.includes('*') === true)
     return 'public-read'
-  if (publicVariants !== undefined && describePublicVariants(publicVariants) !== undefined)
-    return 'partly-public'
-  return publicAccess !== undefined && describePublicAccess(publicAccess).length > 0
-    ? 'partly-public'
-    : 'private'
+  return describeAnonymousRights(bucket).length > 0 ? 'partly-public' : 'private'
 }
 
 function entriesOf(access: ShardAccess): AclEntry[] {

@@ -3,7 +3,7 @@ import { createHash, randomBytes } from 'node:crypto'
 import { Secret } from '@backpack/protocol'
 import { requiresKeys } from '../../watch/build-snapshot.js'
 import { aclFlags, reservedUser } from '../../cluster-snapshot.js'
-import { exposuresOf } from '../../private-originals.js'
+import { conflictsOf } from '../../private-originals.js'
 import {
   revokedKeysMax,
   type ShardAclEntry,
@@ -54,17 +54,35 @@ export function refuseReservedUser(user: string): void {
   if (user === reservedUser) refuse(`The user ${reservedUser} is reserved for the admin command`)
 }
 
-/** Every edit of the buckets passes here. Refuses one that lets a bucket have both public variants and public originals. */
+/** One reason for each entry whose secret was revoked. With that secret, the links that it has signed would work again. */
+export function findRevoked(
+  { adminAcl }: ClusterModel,
+  entries: readonly Pick<ListEntry, 'user' | 'token'>[],
+): string[] {
+  const revoked = new Set(typeof adminAcl === 'object' ? adminAcl.revoked_keys : [])
+  const users = entries.flatMap((entry) => (revoked.has(keyDigest(entry)) ? entry.user : []))
+  return [...new Set(users)].map(
+    (user) =>
+      `This secret of key ${JSON.stringify(user)} was revoked: use a new one, such as from "openssl rand -hex 32"`,
+  )
+}
+
+export function refuseRevoked(...args: Parameters<typeof findRevoked>): void {
+  const reasons = findRevoked(...args)
+  if (reasons.length > 0) refuse(...reasons)
+}
+
+/** Every edit of the buckets passes here. Refuses one that gives a bucket both public variants and any other anonymous access. */
 export function refuseExposure(present: BucketsMap | undefined, wanted: BucketsMap): void {
   for (const [name, entry] of wanted) {
     const before = present?.get(name)
     // What is there already must not block the edits that remove it.
-    const known = before === undefined ? [] : exposuresOf(name, before).map(({ cause }) => cause)
-    const added = exposuresOf(name, entry).find(({ cause }) => !known.includes(cause))
+    const known = before === undefined ? [] : conflictsOf(name, before).map(({ what }) => what)
+    const added = conflictsOf(name, entry).find(({ what }) => !known.includes(what))
     if (added === undefined) continue
     refuse(
       before?.publicVariants === undefined
-        ? `Anybody can read the originals of bucket ${name} ${added.cause}. First run: ${added.remedy}`
+        ? `Anybody can ${added.what}. First run: ${added.remedy}`
         : `Bucket ${name} keeps its originals private, so it cannot have a public policy, ACL or prefix, the user * or --public-read. ` +
             `To publish the originals with their metadata, first run: backpack-cluster bucket variants ${name} --off`,
     )

@@ -1,22 +1,25 @@
 // Plans the edits of named buckets. Pure, except for the time and random ids.
 import { bucketNameRule, isBucketName, isNamespace, newNamespace, unsupportedAmong } from '@backpack/protocol'
 import { problemsOf } from '@backpack/system'
-import { type AnonymousAccess, noAnonymousAccess } from '../../anonymous-access.js'
-import { describeFlags, type AclEntry, aclFlags } from '../../cluster-snapshot.js'
+import type { AnonymousAccess } from '../../anonymous-access.js'
+import { describeFlags, type AclEntry, aclFlags, type PublicGrants } from '../../cluster-snapshot.js'
 import { describePublicVariants, noPublicVariants } from '../../private-originals.js'
+import { accessOfGrants, grantsOf, withExactAccess } from '../../public-grants.js'
 import { aclEntryShape, type BucketEntry, type BucketsMap } from '../../schema/acl-schemas.js'
 import { bucketsMapCodec } from '../../znode-codec.js'
 import { treePaths } from '../../znode-paths.js'
-import { initialUsersOf, refuseExposure, refuseReservedUser, reservedEntryOf } from './access-lists.js'
+import {
+  initialUsersOf,
+  refuseExposure,
+  refuseReservedUser,
+  reservedEntryOf,
+  refuseRevoked,
+  withEntry,
+} from './access-lists.js'
 import { type GatedRequest, requireFeature } from '../feature-gate.js'
 import { type ClusterModel, requireInitialised } from '../read-model.js'
 import { type EditPlan, listIds, type PlannedWrite, refuse } from './edit-plan.js'
-import {
-  accessOfEntry,
-  describeAnonymousAccess,
-  describeClosing,
-  withAnonymousAccess,
-} from './public-access.js'
+import { describeAnonymousAccess, describeClosing, rightsOfEntry, withGrants } from './public-access.js'
 import * as z from 'zod'
 
 const bucketsMax = 1_000
@@ -47,6 +50,13 @@ export interface AddBucketRequest extends GrowingRequest, GatedRequest {
   readonly acl?: readonly AclEntry[] | undefined
   /** Replaces what `acl` allows the user `*`. */
   readonly anonymous?: AnonymousAccess | undefined
+  /** The ACL of CreateBucket. It replaces `anonymous`. */
+  readonly cannedAcl?: PublicGrants['acl']
+}
+
+export interface PublicGrantsRequest extends GrowingRequest, GatedRequest {
+  /** Returns the grants from now on. It is called again if another edit was faster. */
+  readonly change: (present: PublicGrants) => PublicGrants
 }
 
 export interface AnonymousAccessRequest extends GrowingRequest, GatedRequest {
@@ -61,12 +71,15 @@ export function whyReserved(name: string): string | undefined {
 }
 
 export function planAddBucket(model: ClusterModel, request: AddBucketRequest): EditPlan {
-  const { name, leavesReserve, anonymous } = request
+  const { name, leavesReserve, anonymous, cannedAcl } = request
   const { entry: created, warnings } = newBucket(model, request)
-  const entry = anonymous === undefined ? created : withAnonymousAccess(model, created, anonymous)
+  const grants = cannedAcl ? { acl: cannedAcl } : anonymous && withExactAccess({}, anonymous)
+  const entry = grants === undefined ? created : withGrants(model, created, grants)
   const done = [`Added bucket ${name} with shards ${listIds(entry.shards.map(({ id }) => id))}`]
-  if (reservedEntryOf(model) !== undefined)
-    done.push(`It is private: admin keys may write to it, and "key create NAME --bucket ${name}" adds a key`)
+  if (reservedEntryOf(model) !== undefined) {
+    const kind = rightsOfEntry(entry).length === 0 ? 'private' : 'public'
+    done.push(`It is ${kind}: admin keys may write to it, and "key create NAME --bucket ${name}" adds a key`)
+  }
   return { writes: writeBuckets(model, [[name, entry]], leavesReserve), done, warnings }
 }
 
@@ -78,6 +91,7 @@ export function newBucket(
   const { shards, buckets } = requireInitialised(model)
   if (!isBucketName(name)) refuse(`${JSON.stringify(name)} is not a valid bucket name: ${bucketNameRule}`)
   if (buckets?.has(name) === true) refuse(`Bucket ${name} already exists`)
+  refuseRevoked(model, given)
   const reserved = whyReserved(name)
   if (reserved !== undefined) refuse(reserved)
   if (shards.has(name)) refuse(`A shard is called ${name}: choose another name`)
@@ -139,13 +153,26 @@ export function planAllowUser(model: ClusterModel, { name, ...given }: BucketReq
   const entry = requireBucket(model, name)
   const { user, flags } = given
   refuseReservedUser(user)
-  const users = new Map(entry.acl.map((each) => [each.user, each])).set(user, checkedUser(given))
+  refuseRevoked(model, [given])
+  let changed: BucketEntry = { ...entry, acl: withEntry(entry.acl, checkedUser(given)) }
+  if (user === '*' && (flags & aclFlags.unsigned) !== 0) {
+    // The operator decides whether anybody may write, whatever an ACL has allowed.
+    const writes = (flags & aclFlags.write) !== 0
+    const present = grantsOf(entry)
+    const access = accessOfGrants(present)
+    const listings = access.listings.filter((pattern) => pattern !== '*')
+    const others =
+      access.writes && !writes
+        ? withExactAccess(present, { ...access, listings, location: false, writes })
+        : present
+    changed = withGrants(model, changed, { ...others, user: writes ? 'write' : 'read', startup: false })
+  }
   const warnings = []
   if (entry.acl.length === 0) warnings.push(describeClosing(name, entry))
   if ((flags & aclFlags.unsigned) !== 0 && (flags & aclFlags.write) !== 0)
     warnings.push(`Everybody can write to bucket ${name} without a signature`)
   return {
-    writes: writeBuckets(model, [[name, { ...entry, acl: [...users.values()] }]]),
+    writes: writeBuckets(model, [[name, changed]]),
     done: [`User ${JSON.stringify(user)} of bucket ${name} may: ${describeFlags(flags)}`],
     warnings,
   }
@@ -174,14 +201,21 @@ export function planDenyUser(
   if (endsVariants) done.push(`No variant of bucket ${name} is public any more`)
   // The setting stays, because signed links to variants depend on it.
   const denied = { ...entry, acl, ...(endsVariants && { publicVariants: noPublicVariants }) }
-  const changed = endsPublicAccess ? withAnonymousAccess(model, denied, noAnonymousAccess) : denied
-  return { writes: writeBuckets(model, [[name, changed]]), done, warnings: warnIfOpen(name, changed) }
+  const changed = user === '*' ? withGrants(model, denied, {}) : denied
+  const remaining = user === '*' && acl.length > 0 && rightsOfEntry(changed).length > 0
+  const warnings = remaining ? [describeAnonymousAccess(name, changed)] : warnIfOpen(name, changed)
+  return { writes: writeBuckets(model, [[name, changed]]), done, warnings }
 }
 
 export function planAnonymousAccess(model: ClusterModel, request: AnonymousAccessRequest): EditPlan {
+  const change = (grants: PublicGrants) => withExactAccess(grants, request.change(accessOfGrants(grants)))
+  return planPublicGrants(model, { ...request, change })
+}
+
+export function planPublicGrants(model: ClusterModel, request: PublicGrantsRequest): EditPlan {
   const { name, change, leavesReserve } = request
   const present = requireBucket(model, name)
-  const entry = withAnonymousAccess(model, present, change(accessOfEntry(present)))
+  const entry = withGrants(model, present, change(grantsOf(present)))
   return {
     writes: writeBuckets(model, [[name, entry]], leavesReserve),
     done: [describeAnonymousAccess(name, entry)],

@@ -5,7 +5,7 @@ import type { ShardAclEntry } from '../../schema/acl-schemas.js'
 import type { ShardEntry, ShardSize, ShardsMap } from '../../schema/znode-schemas.js'
 import { shardAclCodec, shardSizeCodec, shardsMapCodec } from '../../znode-codec.js'
 import { treePaths } from '../../znode-paths.js'
-import { reservedEntryOf, withEntry } from './access-lists.js'
+import { findRevoked, reservedEntryOf, withEntry } from './access-lists.js'
 import { type BucketModel, type Initialised, type PresentAcl, requireInitialised } from '../read-model.js'
 import { type EditPlan, listIds, type PlannedWrite, refuse } from './edit-plan.js'
 import { describeMadeShard, refuseCapacity, refuseNodes } from './shards.js'
@@ -35,6 +35,7 @@ export function planImportBuckets(given: BucketModel, request: ImportBucketsRequ
   ])
   const reasons = [
     ...faults,
+    ...findRevoked(model, [...buckets.flatMap(({ rules }) => rules.acl), ...(admin?.acl ?? [])]),
     ...(request.capacityBytes === undefined ? [] : refuseCapacity(request.capacityBytes)),
     ...changes.flatMap((change) => change.reasons),
     ...refuseUnreadable(model.adminAcl, treePaths.adminAcl, admin === undefined || request.update === true),

@@ -2,7 +2,7 @@
 import type { Secret } from '@backpack/protocol'
 import { describeFlags, aclFlags } from '../../cluster-snapshot.js'
 import { hasLocalStores } from '../../watch/build-snapshot.js'
-import { AccessLists, refuseReservedUser, withEntry } from './access-lists.js'
+import { AccessLists, refuseReservedUser, refuseRevoked, withEntry } from './access-lists.js'
 import { type BucketModel, requireInitialised } from '../read-model.js'
 import { type EditPlan, refuse } from './edit-plan.js'
 import { requireBucket } from './buckets.js'
@@ -20,6 +20,7 @@ export function planCreateKey(model: BucketModel, request: CreateKeyRequest): Ed
   const { accessKey: user, secretKey: token, readOnly = false, admin = false } = request
   const lists = new AccessLists(requireInitialised(model))
   checkKey({ user, token })
+  refuseRevoked(model, [{ user, token }])
   if (request.buckets.length === 0 && !admin) refuse('A key needs at least one bucket, or admin rights')
   if (readOnly && admin) refuse('An admin key cannot be read-only: it may create and delete buckets')
   if (lists.entriesOf(user).length > 0)

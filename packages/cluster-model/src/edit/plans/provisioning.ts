@@ -2,14 +2,15 @@
 // starts did, so each step happens once, and what an operator changes afterwards stays.
 import type { Secret } from '@backpack/protocol'
 import { aclFlags } from '../../cluster-snapshot.js'
+import { accessOfGrants, grantsOf, operatorAccessOf } from '../../public-grants.js'
 import { provisionedKeysMax } from '../../schema/acl-schemas.js'
-import { AccessLists, generateToken, keyDigest, withEntry } from './access-lists.js'
+import { AccessLists, keyDigest, withEntry } from './access-lists.js'
 import type { GatedRequest } from '../feature-gate.js'
 import { type BucketModel, requireInitialised } from '../read-model.js'
 import { type EditPlan, refuse } from './edit-plan.js'
 import { checkKey, warnOfOpenBuckets } from './keys.js'
 import { newBucket } from './buckets.js'
-import { describeClosing } from './public-access.js'
+import { describeAnonymousAccess, describeClosing, rightsOfEntry, withGrants } from './public-access.js'
 
 export interface ProvisionRequest extends GatedRequest {
   readonly key?: { readonly accessKey: string; readonly secretKey: Secret } | undefined
@@ -114,24 +115,34 @@ function allowPublicRead({ lists, done, warnings }: Draft, name: string): void {
   const bucket = lists.buckets.get(name)
   // Everybody can read an open bucket, and its first user would close it for writing.
   if (bucket === undefined || bucket.acl.length === 0) return
-  if (bucket.acl.some(({ user }) => user === '*')) {
+  const grants = grantsOf(bucket)
+  if (operatorAccessOf(grants).objects.includes('*')) {
     lists.changeBucket(name, () => ({ publicRead: true }))
-  } else if (bucket.publicRead === true) {
-    warnings.push(
-      `Bucket ${name} stays private, because "bucket deny" removed the user *: "bucket allow ${name} '*'" makes it public again`,
-    )
-  } else {
-    // `bucket allow` replaces the whole entry, so the mark is gone once an operator has set it.
-    const anybody = { user: '*', token: generateToken(), flags: aclFlags.unsigned, provisioned: true }
-    lists.changeBucket(name, ({ acl }) => ({ acl: [...acl, anybody], publicRead: true }))
+  } else if (bucket.publicRead !== true) {
+    lists.buckets.set(name, {
+      ...withGrants(lists.model, bucket, { ...grants, startup: true }),
+      publicRead: true,
+    })
     done.push(`Everybody may read bucket ${name}`)
+  } else if (!accessOfGrants(grants).objects.includes('*')) {
+    const state = rightsOfEntry(bucket).length === 0 ? 'private' : 'only partly public'
+    warnings.push(
+      `Bucket ${name} stays ${state}, because "bucket deny" removed the user *: "bucket allow ${name} '*'" makes it public again`,
+    )
   }
 }
 
 function endPublicRead({ lists, done }: Draft, name: string): void {
   const bucket = lists.buckets.get(name)
   if (bucket?.publicRead !== true) return
-  const acl = bucket.acl.filter(({ provisioned }) => provisioned !== true)
-  if (acl.length < bucket.acl.length) done.push(`Bucket ${name} is private again`)
-  lists.changeBucket(name, () => ({ acl: lists.nonEmpty(acl), publicRead: undefined }))
+  const grants = grantsOf(bucket)
+  const changed =
+    grants.startup === true ? withGrants(lists.model, bucket, { ...grants, startup: false }) : bucket
+  lists.buckets.set(name, { ...changed, publicRead: undefined })
+  if (changed === bucket) return
+  done.push(
+    rightsOfEntry(changed).length === 0
+      ? `Bucket ${name} is private again`
+      : describeAnonymousAccess(name, changed),
+  )
 }

@@ -1,14 +1,16 @@
-// Plans changes of what anybody may do in a bucket. The user `*` and the setting `publicAccess` change together.
-// Pure, except for random tokens.
+// Plans changes of what anybody may do in a bucket. The user `*`, the setting `publicAccess` and the record of who granted what
+// change together. Pure, except for random tokens.
 import { problemsOf } from '@backpack/system'
 import {
-  type AnonymousAccess,
+  accessOfAcl,
   describePublicAccess,
-  joinAccess,
+  describeRightsOfAnybody,
+  grantsNothing,
   noAnonymousAccess,
-  sortedPatterns,
+  sumOfAccess,
 } from '../../anonymous-access.js'
-import { aclFlags, reservedUser } from '../../cluster-snapshot.js'
+import { aclFlags, type PublicGrants, reservedUser } from '../../cluster-snapshot.js'
+import { accessOfGrants, recordOfGrants } from '../../public-grants.js'
 import type { BucketEntry } from '../../schema/acl-schemas.js'
 import { publicAccessSchema } from '../../schema/bucket-settings.js'
 import { requireFeature } from '../feature-gate.js'
@@ -18,59 +20,56 @@ import { refuse } from './edit-plan.js'
 
 const feature = 'public-access'
 
-export function accessOfEntry({ acl, publicAccess }: BucketEntry): AnonymousAccess {
-  return joinAccess(
-    acl.find(({ user }) => user === '*'),
-    publicAccess,
-  )
-}
-
-/** The model must come from withDaemons(), unless nothing is granted. Throws EDIT_REFUSED. */
-export function withAnonymousAccess(
-  model: ClusterModel,
-  entry: BucketEntry,
-  wanted: AnonymousAccess,
-): BucketEntry {
+/** The model must come from withDaemons() if this can be the bucket's first `publicAccess`. Throws EDIT_REFUSED. */
+export function withGrants(model: ClusterModel, entry: BucketEntry, wanted: PublicGrants): BucketEntry {
   // A first user would close an open bucket for writing. There, the setting holds the grants until the bucket has a key.
   const isOpen = entry.acl.length === 0
-  const acl = isOpen ? entry.acl : withAnybody(model, entry.acl, wanted)
-  const writes = wanted.writes && !isOpen
-  // A change that only repeats what the user `*` has been allowed must not outlive that user.
-  const isLeftToUser = !isOpen && acl === entry.acl && entry.publicAccess?.objects.includes('*') !== true
-  const { success, data, error } = publicAccessSchema.safeParse({
-    objects: sortedPatterns(wanted.objects).filter((pattern) => !isLeftToUser || pattern !== '*'),
-    listings: sortedPatterns(wanted.listings).filter((pattern) => !writes || pattern !== '*'),
-    location: wanted.location && !writes,
-  })
+  const grants = isOpen ? withoutWrites(wanted) : wanted
+  const acl = isOpen ? entry.acl : withAnybody(model, entry.acl, grants)
+  const access = sumOfAccess(grants.policy?.access, accessOfAcl(grants.acl), grants.direct)
+  const { success, data, error } = publicAccessSchema.safeParse(access)
   if (!success) refuse(...problemsOf(error, 'public access'))
-  if (data.objects.length > 0 || data.listings.length > 0 || data.location) {
-    const changed = { ...entry, acl, publicAccess: data }
-    // Access can be withdrawn while an old daemon runs.
-    if (entry.requires?.includes(feature) === true) return changed
-    return requireFeature(model, changed, { feature, action: 'Public access by policy, ACL or prefix' })
+  let changed: BucketEntry = { ...entry, acl, publicAccess: data }
+  if (grantsNothing(access)) {
+    const requires = entry.requires?.filter((each) => each !== feature)
+    changed = { ...changed, publicAccess: undefined, requires: requires?.length === 0 ? undefined : requires }
+  } else if (entry.requires?.includes(feature) !== true) {
+    // Only the first grant is gated, so that access can be withdrawn while an old daemon runs.
+    changed = requireFeature(model, changed, { feature, action: 'Public access by policy, ACL or prefix' })
   }
-  const requires = entry.requires?.filter((each) => each !== feature)
-  return { ...entry, acl, publicAccess: undefined, requires: requires?.length === 0 ? undefined : requires }
+  return { ...changed, grants: recordOfGrants(changed, grants) }
 }
 
-function withAnybody(model: ClusterModel, acl: AccessList, wanted: AnonymousAccess): AccessList {
-  if (!wanted.writes && !wanted.objects.includes('*')) {
+function withoutWrites(grants: PublicGrants): PublicGrants {
+  const { acl, direct } = grants
+  return { ...grants, acl: acl && 'public-read', direct: direct && { ...direct, writes: false } }
+}
+
+function withAnybody(model: ClusterModel, acl: AccessList, grants: PublicGrants): AccessList {
+  const { objects, writes } = accessOfGrants(grants)
+  if (!objects.includes('*')) {
     const others = acl.filter(({ user }) => user !== '*')
     if (others.length > 0) return others
     // An empty list would admit everybody.
     return [reservedEntryOf(model) ?? { user: reservedUser, token: generateToken(), flags: aclFlags.write }]
   }
   const present = acl.find(({ user }) => user === '*')
-  const flags = aclFlags.unsigned | (wanted.writes ? aclFlags.write : 0)
-  // Replacing the entry would make `--public-read` permanent. A public listing must not outlive it, though.
-  if (present?.flags === flags && !wanted.listings.includes('*')) return acl
-  return withEntry(acl, { user: '*', token: present?.token ?? generateToken(), flags })
+  return withEntry(acl, {
+    user: '*',
+    token: present?.token ?? generateToken(),
+    flags: aclFlags.unsigned | (writes ? aclFlags.write : 0) | ((present?.flags ?? 0) & aclFlags.admin),
+    ...(grants.startup === true && { provisioned: true }),
+  })
+}
+
+/** Like describeAnonymousRights(), but for an entry. */
+export function rightsOfEntry(entry: BucketEntry): string[] {
+  return describeRightsOfAnybody(entry.acl.length === 0 ? 'open' : entry.acl, entry)
 }
 
 /** As a sentence. */
 export function describeAnonymousAccess(name: string, entry: BucketEntry): string {
-  const access = accessOfEntry(entry)
-  const rights = access.writes ? ['read, list and write everything'] : describePublicAccess(access)
+  const rights = rightsOfEntry(entry)
   if (rights.length === 0) return `Bucket ${name} grants no anonymous access`
   return `In bucket ${name}, anybody may ${rights.join(' and ')}`
 }

@@ -82,7 +82,22 @@ export function planRemoveServer(model: ClusterModel, { id }: RemoveServerReques
   const rest = new Map([...servers].filter(([other]) => other !== id))
   const directory = localDirectoryOf(present)
   const place = directory === undefined ? urlOf(present) : `whose files stay in ${directory}`
-  return { writes: [writeServers(rest)], done: [`Removed server ${id}, ${place}`], warnings: [] }
+  return {
+    writes: [writeServers(rest)],
+    done: [`Removed server ${id}, ${place}`],
+    warnings: warnOfKeys(model, present),
+  }
+}
+
+/** A one-process server copies its model to every store, for a takeover. A store that has left keeps that file. */
+function warnOfKeys(model: ClusterModel, store: ServerEntry): string[] {
+  if (!hasLocalStores(model)) return []
+  const lists = [model.adminAcl, ...(model.buckets?.values() ?? [])]
+  if (!lists.some((list) => typeof list === 'object' && list.acl.length > 0)) return []
+  return [
+    `The former store at ${localDirectoryOf(store) ?? urlOf(store)} has all secret keys in plain text, in model.json. ` +
+      'Erase its disk before it leaves your control, or rotate the keys',
+  ]
 }
 
 function shardsOf(serverId: string, shards: ShardsMap) {
@@ -123,7 +138,10 @@ export function planReplaceServer(model: ClusterModel, { id, url }: ReplaceServe
         ? `Server ${id} keeps its address, ${urlOf(address)}`
         : `Server ${id} is at ${showMoved(address)} now, it was at ${showMoved(present)}`,
     ],
-    warnings: own === undefined ? [] : warnOfSharedHosts(own[0], own[1].nodes, changed),
+    warnings: [
+      ...(own === undefined ? [] : warnOfSharedHosts(own[0], own[1].nodes, changed)),
+      ...(isSame ? [] : warnOfKeys(model, present)),
+    ],
   }
 }
 
@@ -153,7 +171,7 @@ export function planReplaceDisk(model: ClusterModel, { id, directory }: ReplaceD
   return {
     writes: isSame ? [] : [writeServers(new Map([...servers, [id, entry]]))],
     done: [`Server ${id} gets a new store in ${directory}, within seconds or at the next backpack start`],
-    warnings: [],
+    warnings: isSame ? [] : warnOfKeys(model, present),
   }
 }
 

@@ -5,11 +5,15 @@ import {
   allowUser,
   type AnonymousAccess,
   changeAnonymousAccess,
+  changePublicGrants,
   denyUser,
   matchesPattern,
   growBucket,
+  noAnonymousAccess,
+  type PublicGrants,
   readCluster,
   setBucketSettings,
+  sumOfAccess,
 } from '@backpack/cluster-model'
 import { CliError, parseArguments, pathArgument, usageError } from '@backpack/command-line'
 import { isNamespaceFor, Secret } from '@backpack/protocol'
@@ -85,11 +89,9 @@ export async function runBucketAllow(given: unknown, signal: AbortSignal): Promi
     throw usageError("token-file: '*' stands for anonymous requests, which need no token")
   if (prefixes.length > 0) {
     if (write) throw usageError('write: a public prefix can only be read')
-    const change = (present: AnonymousAccess) => ({
-      ...present,
-      objects: [...present.objects, ...prefixes.map((each) => `${each}*`)],
-    })
-    return runEdits(args, signal, [(tree, options) => changeAnonymousAccess(tree, { name, change }, options)])
+    const added = { ...noAnonymousAccess, objects: prefixes.map((each) => `${each}*`) }
+    const change = (present: PublicGrants) => ({ ...present, direct: sumOfAccess(present.direct, added) })
+    return runEdits(args, signal, [(tree, options) => changePublicGrants(tree, { name, change }, options)])
   }
   if (!isAnybody && tokenFile === undefined)
     throw usageError('token-file: a user needs a token; `openssl rand -hex 32 > FILE` creates one')

@@ -1,8 +1,7 @@
 // Edits the bucket of a request in the cluster model, so that the client's next request sees the change.
 import {
-  type AnonymousAccess,
-  anonymousAccessOf,
-  changeAnonymousAccess,
+  changePublicGrants,
+  type PublicGrants,
   readCluster,
   type BucketSettings,
   type NamedBucket,
@@ -30,17 +29,16 @@ export async function setSettings(call: Call, settings: Partial<BucketSettings>)
   await untilSeen(call, (bucket) => bucket === undefined || isSet(bucket))
 }
 
-/** Rejects like setSettings(). */
-export async function setAnonymousAccess(
+/** Resolves with the bucket after the edit. Rejects like setSettings(), and with what `change` throws. */
+export async function setGrants(
   call: Call,
-  change: (present: AnonymousAccess) => AnonymousAccess,
-): Promise<void> {
+  change: (present: PublicGrants) => PublicGrants,
+): Promise<NamedBucket | undefined> {
   const { core, target } = call
-  await changeAnonymousAccess(core.tree, { name: target.bucket, change, leavesReserve: true }).catch(rethrow)
-  const stateOf = (bucket: NamedBucket | undefined) =>
-    bucket && [anonymousAccessOf(bucket), bucket.publicAccess]
-  const stored = stateOf((await readCluster(core.tree)).buckets.get(target.bucket))
-  await untilSeen(call, (bucket) => isDeepStrictEqual(stateOf(bucket), stored))
+  await changePublicGrants(core.tree, { name: target.bucket, change, leavesReserve: true }).catch(rethrow)
+  const stored = (await readCluster(core.tree)).buckets.get(target.bucket)
+  await untilSeen(call, (bucket) => JSON.stringify(bucket?.grants) === JSON.stringify(stored?.grants))
+  return stored
 }
 
 function rethrow(error: unknown): never {

@@ -27,6 +27,13 @@ test.each<[string, object]>([
   ],
   [JSON.stringify({ Statement: allow('s3:GetObject', `${arn}/{"a":*`) }), { objects: ['{"a":*'] }],
   [listing({ StringLike: { 's3:prefix': ['', 'a/*'] } }), { listings: ['', 'a/*'] }],
+  [reading({ Action: ['s3:GetObjectVersion', 's3:GetObject'] }), { objects: ['*'] }],
+  [
+    policyOf(allow('s3:GetObjectVersion', `${arn}/a/b*`), allow('s3:GetObject', `${arn}/a/*`)),
+    { objects: ['a/*'] },
+  ],
+  [downloadPolicy('a/*'), { objects: ['a/*'], location: true }],
+  [listing({ StringLike: { 's3:prefix': 'a/**' } }), { listings: ['a/*'] }],
 ])('%s is understood', (text, grants) => {
   expect(outcomeOf(text)).toEqual({ objects: [], listings: [], location: false, writes: false, ...grants })
 })
@@ -48,7 +55,13 @@ test.each<[string, RegExp]>([
     /^NotImplemented.*Condition on s3:GetObject/,
   ],
   [listing({ StringEquals: { 's3:prefix': 'a', 's3:delimiter': '/' } }), /^NotImplemented.*s3:delimiter/],
-  [listing({ StringEquals: { 's3:prefix': 'a*' } }), /^NotImplemented.*wildcard/],
+  [listing({ StringEquals: { 's3:prefix': 'a*b' } }), /^NotImplemented.*wildcard/],
+  [reading({ Action: 's3:GetObjectVersion' }), /^NotImplemented.*without s3:GetObject/],
+  [
+    policyOf(allow('s3:GetObject', `${arn}/a/*`), allow('s3:GetObjectVersion', `${arn}/a*`)),
+    /^NotImplemented.*without s3:GetObject/,
+  ],
+  [reading({ Resource: `${arn}/**/a` }), /^NotImplemented.*wildcard/],
   [reading({ Resource: `${arn}2/*` }), /^MalformedPolicy.*photos2/],
   [reading({ Resource: arn }), /^MalformedPolicy.*does not apply/],
   [reading({ Principal: undefined }), /^MalformedPolicy.*Principal/],
@@ -79,8 +92,8 @@ test('what is formatted parses to the same grants', () => {
     fc.property(patterns, patterns, fc.boolean(), (objects, listings, location) => {
       const text = formatPolicy({ objects, listings, location, writes: false }, 'photos') ?? policyOf()
       const parsed = parsePolicy(text, 'photos')
-      expect([parsed.objects, new Set(parsed.listings), parsed.location]).toEqual([
-        objects,
+      expect([new Set(parsed.objects), new Set(parsed.listings), parsed.location]).toEqual([
+        new Set(objects),
         new Set(listings),
         location,
       ])

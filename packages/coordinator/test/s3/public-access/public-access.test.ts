@@ -1,5 +1,5 @@
 // Bucket policies and ACLs, and what they let anybody do.
-import { addBucket, allowUser, createKey, denyUser, treePaths } from '@backpack/cluster-model'
+import { addBucket, allowUser, createKey, treePaths } from '@backpack/cluster-model'
 import { Secret, supportedFeatures } from '@backpack/protocol'
 import { until } from '@backpack/test-cluster/until'
 import { expect, onTestFinished, test } from 'vitest'
@@ -21,6 +21,7 @@ const sharedS3 = sharedFixture(async () => {
 /** The shared cluster, with this policy or with none. */
 async function withPolicy(body?: string) {
   const s3 = await sharedS3()
+  await s3.ask('PUT /photos?acl', acl('private'))
   const line = `${body === undefined ? 'DELETE' : 'PUT'} /photos?policy`
   expect(await s3.outcome(line, { body: body ?? '' })).toBe('204')
   return { ...s3, anybody: (each: string) => s3.outcome(each, anonymous) }
@@ -78,17 +79,6 @@ test('a policy replaces the previous one, and removing it takes effect at once',
   expect([await anybody('GET /photos/publicity'), await isPublic()]).toEqual([denied, ['false']])
   expect(await outcome('GET /photos?policy')).toBe('404 NoSuchBucketPolicy')
   expect(String((await tree.get(treePaths.bucketsMap))?.data)).not.toMatch(/public-?access/i)
-})
-
-test('the policy shows what `bucket allow` and `bucket deny` have done', async () => {
-  const { ask, anybody, tree } = await withPolicy(policyOf(allow('s3:GetObject', `${arn}/public/*`)))
-  await allowUser(tree, { name: 'photos', user: '*', token: new Secret('unused'), flags: 1 })
-  await until(async () => (await anybody('GET /photos/secret')) === '200', 'the bucket is public')
-  expect(JSON.parse((await ask('GET /photos?policy')).text)).toMatchObject({
-    Statement: [{ Action: ['s3:GetObject'], Resource: [`${arn}/*`, `${arn}/public/*`] }],
-  })
-  await denyUser(tree, { name: 'photos', user: '*' })
-  await expect.poll(() => anybody('GET /photos/public/a')).toBe(denied)
 })
 
 test('a refused policy changes nothing', async () => {

@@ -3,7 +3,6 @@ import {
   aclFlags,
   addBucket,
   type NamedBucket,
-  noAnonymousAccess,
   readCluster,
   whyReserved,
   type CorsRule,
@@ -16,7 +15,7 @@ import { wholeNumberIn } from '../../common/target.js'
 import { documentOf } from '../body/payload.js'
 import { bucketOf, type Call, allowedBucket } from '../call.js'
 import { setSettings, untilSeen } from '../edit-bucket.js'
-import { cannedAclOf, withAcl } from '../public-access/canned-acl.js'
+import { cannedAclOf } from '../public-access/canned-acl.js'
 import { malformedXml, textOf, element, fields, xmlResponse, xmlTime } from '../xml.js'
 import { owner } from './fixed-responses.js'
 
@@ -73,11 +72,11 @@ export async function createBucket(call: Call): Promise<ApiResponse> {
   if (reserved !== undefined) throw new ApiError('InvalidBucketName', reserved)
   const acl = creator === 'anybody' ? {} : { acl: [{ ...creator, flags: aclFlags.write }] }
   const canned = cannedAclOf(call.request.headers)
-  const anonymous = canned && withAcl(noAnonymousAccess, canned)
+  const cannedAcl = canned === 'private' ? undefined : canned
   let earlier: NamedBucket | undefined
   try {
     const storeFeatures = await core.replicas.features()
-    await addBucket(core.tree, { name, ...acl, anonymous, storeFeatures, leavesReserve: true })
+    await addBucket(core.tree, { name, ...acl, cannedAcl, storeFeatures, leavesReserve: true })
   } catch (error) {
     if (codeOf(error) === 'EDIT_REFUSED') earlier = (await readCluster(core.tree)).buckets.get(name)
     if (earlier === undefined) throw error

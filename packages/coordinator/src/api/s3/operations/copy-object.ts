@@ -14,6 +14,7 @@ import { parseTarget, type Target } from '../../common/target.js'
 import { algorithmHeader, checksumFields, checksumOf, fullChecksum, kindOf } from '../body/checksums.js'
 import { bucketOf, type Call } from '../call.js'
 import { keptAlive } from '../keep-alive.js'
+import { warnOfPrivateUpload } from '../public-access/private-uploads.js'
 import { taggingHeader, tagsInHeader } from '../tags.js'
 import { fields, xmlResponse, xmlTime } from '../xml.js'
 import { checkVersionId, conditionFailed, isUnchanged, writeConditionsOf } from './conditions.js'
@@ -70,6 +71,7 @@ export async function copyObject(call: Call): Promise<ApiResponse> {
   return keptAlive(
     call,
     result.then((copy) => {
+      warnOfPrivateUpload(call)
       const response = xmlResponse(
         'CopyObjectResult',
         resultOf(copy),

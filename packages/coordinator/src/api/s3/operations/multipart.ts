@@ -6,6 +6,7 @@ import { wholeNumberIn } from '../../common/target.js'
 import { algorithmHeader, checksumOf, headerOf, typeHeader } from '../body/checksums.js'
 import { uploadOf } from '../body/payload.js'
 import { bucketOf, type Call } from '../call.js'
+import { warnOfPrivateUpload } from '../public-access/private-uploads.js'
 import { taggingHeader, tagsInHeader } from '../tags.js'
 import { element, fields, xmlResponse, xmlTime } from '../xml.js'
 import { owner, ownerFields } from './fixed-responses.js'
@@ -49,6 +50,7 @@ export async function createMultipartUpload(call: Call): Promise<ApiResponse> {
   const tags = tagsInHeader(headers.get(taggingHeader))
   const options = { ...photoOptionsOf(headers), attributes: { checksum, tags } }
   const { uploadId } = await bucketOf(call).uploads.begin(key, options)
+  warnOfPrivateUpload(call)
   const response = xmlResponse(
     'InitiateMultipartUploadResult',
     fields({ Bucket: bucket, Key: key, UploadId: uploadId }),

@@ -1,49 +1,61 @@
-// The operations on bucket policies and ACLs. Neither is stored: both are views of what anybody may do in the bucket.
+// The operations on bucket policies and ACLs. Each changes only its own grants, and neither changes those of an operator.
 import {
-  anonymousAccessOf,
-  matchesPattern,
+  type AnonymousAccess,
+  describeAnonymousRights,
+  describePublicAccess,
+  grantsNothing,
   type NamedBucket,
-  noAnonymousAccess,
+  operatorAccessOf,
+  type PublicGrants,
 } from '@backpack/cluster-model'
 import { isUtf8 } from 'node:buffer'
 import { buffer } from 'node:stream/consumers'
 import { may } from '../../auth/bucket-rights.js'
+import { isReadableByAnybody } from '../../auth/public-reading.js'
 import { ApiError, noSuchKey } from '../../common/api-error.js'
 import type { ApiResponse } from '../../common/messages.js'
 import { documentOf, uploadOf } from '../body/payload.js'
 import { hasBody } from '../body/unexpected-body.js'
 import { allowedBucket, bucketOf, type Call } from '../call.js'
-import { setAnonymousAccess } from '../edit-bucket.js'
+import { setGrants } from '../edit-bucket.js'
 import { owner, ownerFields } from './fixed-responses.js'
 import { element, fields, xmlResponse } from '../xml.js'
 import { formatPolicy, parsePolicy, policyBytesMax } from '../public-access/bucket-policy.js'
-import { allUsers, type CannedAcl, cannedAclOf, withAcl } from '../public-access/canned-acl.js'
+import { aclOf, allUsers, type CannedAcl, cannedAclOf, withAcl } from '../public-access/canned-acl.js'
 
 const aclBytesMax = 32 * 1024
 
 export function getBucketPolicy(call: Call): ApiResponse {
   const bucket = allowedBucket(call)
-  const policy = formatPolicy(anonymousAccessOf(bucket), bucket.name)
+  const stored = bucket.grants?.policy
+  const policy = stored && (stored.text ?? formatPolicy(stored.access, bucket.name))
   if (policy === undefined)
     throw new ApiError('NoSuchBucketPolicy', 'The bucket policy does not exist', { BucketName: bucket.name })
   return { status: 200, headers: { 'Content-Type': 'application/json' }, body: Buffer.from(policy) }
 }
 
 export async function putBucketPolicy(call: Call): Promise<ApiResponse> {
-  const access = parsePolicy(await receivePolicy(call), call.target.bucket)
-  await setAnonymousAccess(call, () => access)
-  return { status: 204, headers: {} }
+  const text = await receivePolicy(call)
+  return setPolicy(call, { text, access: parsePolicy(text, call.target.bucket) })
 }
 
-export async function deleteBucketPolicy(call: Call): Promise<ApiResponse> {
-  await setAnonymousAccess(call, () => noAnonymousAccess)
+export function deleteBucketPolicy(call: Call): Promise<ApiResponse> {
+  return setPolicy(call, undefined)
+}
+
+async function setPolicy(call: Call, policy: PublicGrants['policy']): Promise<ApiResponse> {
+  const isEmpty = policy === undefined || grantsNothing(policy.access)
+  const bucket = await setGrants(call, (present) => {
+    const own = operatorAccessOf(present)
+    if (isEmpty && present.policy === undefined && !grantsNothing(own)) throw grantedByOperator(call, own)
+    return { ...present, policy }
+  })
+  if (isEmpty) warnIfPublic(call, bucket)
   return { status: 204, headers: {} }
 }
 
 export function getBucketPolicyStatus(call: Call): ApiResponse {
-  const bucket = allowedBucket(call)
-  const { objects, listings } = anonymousAccessOf(bucket)
-  const status = { IsPublic: bucket.access === 'open' || objects.length + listings.length > 0 }
+  const status = { IsPublic: describeAnonymousRights(allowedBucket(call)).length > 0 }
   return xmlResponse('PolicyStatus', fields(status))
 }
 
@@ -70,7 +82,17 @@ export async function putBucketAcl(call: Call): Promise<ApiResponse> {
         `First run \`backpack-cluster key create NAME --bucket ${call.target.bucket}\``,
     )
   }
-  await setAnonymousAccess(call, (present) => withAcl(present, acl))
+  const bucket = await setGrants(call, (present) => {
+    const own = operatorAccessOf(present)
+    const isContradicted = own.writes
+      ? acl !== 'public-read-write'
+      : acl === 'private' && own.objects.includes('*')
+    // Tools write back the document that they have read.
+    const isWrittenBack = hasBody(call.request) && !own.writes
+    if (isContradicted && !isWrittenBack && aclOf(present) === 'private') throw grantedByOperator(call, own)
+    return withAcl(present, acl)
+  })
+  if (acl === 'private') warnIfPublic(call, bucket)
   return { status: 200, headers: {} }
 }
 
@@ -91,11 +113,28 @@ export async function putObjectAcl(call: Call): Promise<ApiResponse> {
 /** Of the bucket if `key` is empty. */
 function presentAcl(bucket: NamedBucket, key: string): CannedAcl {
   if (may(bucket.access, undefined, 'write')) return 'public-read-write'
-  const { objects, listings } = anonymousAccessOf(bucket)
-  // Tools write back the ACL that they have read, so that of a bucket must not say more than is granted.
-  const isReadable =
-    key === '' ? objects.includes('*') && listings.includes('*') : matchesPattern(objects, key)
-  return isReadable ? 'public-read' : 'private'
+  // Tools write back the ACL that they have read, so that of a bucket must not include what its policy grants.
+  if (key === '') return aclOf(bucket.grants ?? {})
+  return isReadableByAnybody(bucket, key) ? 'public-read' : 'private'
+}
+
+/** For a request that is meant to make the bucket private, and would change nothing. */
+function grantedByOperator({ target }: Call, access: AnonymousAccess): ApiError {
+  const rights = access.writes ? 'write' : describePublicAccess(access).join(' and ')
+  return new ApiError(
+    'InvalidRequest',
+    `Anybody may ${rights} because of \`bucket allow\`, the console or --public-read, which no policy or ACL overrides. ` +
+      `To end that, use the console or run \`backpack-cluster bucket deny ${target.bucket} '*'\``,
+  )
+}
+
+function warnIfPublic({ core }: Call, bucket: NamedBucket | undefined): void {
+  const rights = bucket === undefined ? [] : describeAnonymousRights(bucket)
+  if (rights.length > 0)
+    core.log.warn(
+      { bucket: bucket?.name, anybodyMay: rights },
+      'a bucket is still public after a request to remove its policy or to make its ACL private',
+    )
 }
 
 async function receivePolicy(call: Call): Promise<string> {

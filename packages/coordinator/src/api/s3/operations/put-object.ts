@@ -5,6 +5,7 @@ import type { RequestHeaders, ApiResponse } from '../../common/messages.js'
 import { typeHeader } from '../body/checksums.js'
 import { uploadOf } from '../body/payload.js'
 import { bucketOf, type Call } from '../call.js'
+import { warnOfPrivateUpload } from '../public-access/private-uploads.js'
 import { taggingHeader, tagsInHeader } from '../tags.js'
 import { writeConditionsOf } from './conditions.js'
 import { addExpiration } from './lifecycle.js'
@@ -32,6 +33,7 @@ export async function putObject(call: Call): Promise<ApiResponse> {
     client: request.client,
   }
   const photo = await bucketOf(call).put(target.key, receive, options)
+  warnOfPrivateUpload(call)
   const { image } = photo
   if (payload.hasChecksum) verified[typeHeader] = 'FULL_OBJECT'
   return {

@@ -1,5 +1,5 @@
 // Translates between bucket policies and what anybody may do in a bucket. A policy is carried out exactly, or refused whole. Pure.
-import type { AnonymousAccess } from '@backpack/cluster-model'
+import { type AnonymousAccess, matchesPattern, sumOfAccess } from '@backpack/cluster-model'
 import { ApiError } from '../../common/api-error.js'
 
 /** Amazon's limit. */
@@ -7,12 +7,14 @@ export const policyBytesMax = 20 * 1024
 
 const versions = ['2012-10-17', '2008-10-17']
 const [getObject, listBucket, getLocation] = ['s3:GetObject', 's3:ListBucket', 's3:GetBucketLocation']
+const getVersion = 's3:GetObjectVersion'
 const shownCharsMax = 100
 
 type Fields = Readonly<Record<string, unknown>>
 
 interface Grants {
   readonly objects: string[]
+  readonly versions: string[]
   readonly listings: string[]
   location: boolean
 }
@@ -26,7 +28,7 @@ export function parsePolicy(text: string, bucket: string): AnonymousAccess {
   if (!versions.some((each) => each === version)) throw malformed(`The Version must be ${versions[0]}`)
   const statements: unknown[] = Array.isArray(given) ? given : [given]
   if (!('Statement' in policy)) throw malformed('The policy needs a Statement')
-  const grants: Grants = { objects: [], listings: [], location: false }
+  const grants: Grants = { objects: [], versions: [], listings: [], location: false }
   for (const [index, statement] of statements.entries()) {
     try {
       addStatement(grants, fieldsOf(statement, 'A statement'), bucket)
@@ -35,7 +37,11 @@ export function parsePolicy(text: string, bucket: string): AnonymousAccess {
       throw new ApiError(error.apiCode, `Statement ${index + 1}: ${error.message}`)
     }
   }
-  return { ...grants, writes: false }
+  // An object has only its current version, so this action adds nothing to GetObject. Alone, it would require a versionId.
+  const isCovered = (pattern: string) => matchesPattern(grants.objects, pattern)
+  const alone = grants.versions.find((pattern) => !isCovered(pattern))
+  if (alone !== undefined) throw unsupported(`${getVersion} on ${shown(alone)} without ${getObject}`)
+  return sumOfAccess({ ...grants, writes: false })
 }
 
 function addStatement(grants: Grants, statement: Fields, bucket: string): void {
@@ -54,13 +60,15 @@ function addStatement(grants: Grants, statement: Fields, bucket: string): void {
   const prefixes = prefixesOf(Condition)
   for (const action of actions) {
     if (prefixes !== undefined && action !== listBucket) throw unsupported(`a Condition on ${action}`)
-    if (action === getObject ? objects.length === 0 : !namesBucket) {
-      const needed = action === getObject ? `${arnOf(bucket)}/*` : arnOf(bucket)
+    const isOnObjects = action === getObject || action === getVersion
+    if (isOnObjects ? objects.length === 0 : !namesBucket) {
+      const needed = isOnObjects ? `${arnOf(bucket)}/*` : arnOf(bucket)
       throw malformed(
         `${action} does not apply to any Resource of the statement: it needs one like ${needed}`,
       )
     }
     if (action === getObject) grants.objects.push(...objects)
+    else if (action === getVersion) grants.versions.push(...objects)
     else if (action === listBucket) grants.listings.push(...(prefixes ?? ['*']))
     else grants.location = true
   }
@@ -78,7 +86,7 @@ function checkPrincipal(principal: unknown): void {
 
 /** The names of actions are not case-sensitive. */
 function actionOf(name: string): string {
-  const action = [getObject, listBucket, getLocation].find(
+  const action = [getObject, getVersion, listBucket, getLocation].find(
     (each) => each.toLowerCase() === name.toLowerCase(),
   )
   if (action === undefined) throw unsupported(`the Action ${shown(name)}`)
@@ -105,15 +113,20 @@ function prefixesOf(condition: unknown = {}): string[] | undefined {
   const keys = Object.entries(fieldsOf(operands, operator))
   const other = keys.find(([key], index) => index > 0 || key.toLowerCase() !== 's3:prefix')
   if (other !== undefined) throw unsupported(`a Condition on ${shown(other[0])}`)
-  const hasWildcards = operator === 'StringLike'
-  return textsOf(keys[0]?.[1], 's3:prefix').map((text) => checkedPattern(text, { hasWildcards }))
+  return textsOf(keys[0]?.[1], 's3:prefix').flatMap((text) => {
+    const pattern = checkedPattern(text, { hasWildcards: operator === 'StringLike' || text.endsWith('*') })
+    // mc writes this for `bucket/a/*`. It means a prefix that ends in a literal *, which no pattern can express: it allows nothing.
+    return operator === 'StringLike' || !text.endsWith('*') ? pattern : []
+  })
 }
 
 function checkedPattern(text: string, { hasWildcards }: { readonly hasWildcards: boolean }): string {
+  // mc appends a * even to a prefix that ends in one.
+  const pattern = text.replace(/(?<!\*)\*+$/, '*')
   if (text.includes('${')) throw unsupported(`the variable in ${shown(text)}`)
-  if (/[*?]/.test(hasWildcards ? text.replace(/\*$/, '') : text))
+  if (/[*?]/.test(hasWildcards ? pattern.replace(/\*$/, '') : text))
     throw unsupported(`the wildcard in ${shown(text)}`)
-  return text
+  return pattern
 }
 
 /** JSON.parse() keeps the last of two members with one name, which would drop a statement or a condition unnoticed. */

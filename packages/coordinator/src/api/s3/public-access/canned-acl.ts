@@ -1,5 +1,5 @@
 // Reads the ACL of a request as one of the canned ACLs, whether it is named, or spelled out in grant headers or a document. Pure.
-import type { AnonymousAccess } from '@backpack/cluster-model'
+import { type AnonymousAccess, grantsNothing, type PublicGrants } from '@backpack/cluster-model'
 import { childrenOf, type XmlElement } from '@backpack/protocol'
 import { ApiError } from '../../common/api-error.js'
 import type { RequestHeaders } from '../../common/messages.js'
@@ -43,13 +43,37 @@ export function cannedAclOf(headers: RequestHeaders, document?: XmlElement): Can
   })
 }
 
-/** An ACL is about the whole bucket, so public prefixes stay. As at Amazon, READ on a bucket allows listing it. */
-export function withAcl(present: AnonymousAccess, acl: CannedAcl): AnonymousAccess {
-  const changed = (patterns: readonly string[]) =>
-    acl === 'private' ? patterns.filter((pattern) => pattern !== '*') : ['*', ...patterns]
-  const [objects, listings] = [changed(present.objects), changed(present.listings)]
-  const location = acl !== 'private' || (present.location && objects.length + listings.length > 0)
-  return { objects, listings, location, writes: acl === 'public-read-write' }
+/** The ACL that a client has set. */
+export function aclOf({ acl, policy }: PublicGrants): CannedAcl {
+  return acl ?? impliedAcl(policy)
+}
+
+/** Leaves the other grants as they are, unless they may be those of an ACL that version 1.2.0 has set. */
+export function withAcl(present: PublicGrants, acl: CannedAcl): PublicGrants {
+  const { policy } = present
+  const changed = { ...present, acl: acl === 'private' ? undefined : acl }
+  if (policy === undefined || ['private', acl].includes(impliedAcl(policy))) return changed
+  const access = prefixesOf(policy.access)
+  return { ...changed, policy: grantsNothing(access) ? undefined : { access } }
+}
+
+/** Version 1.2.0 stored an ACL exactly like a policy that allows reading and listing everything. */
+function impliedAcl(policy: PublicGrants['policy']): CannedAcl {
+  if (policy === undefined || policy.text !== undefined) return 'private'
+  const { objects, listings, writes } = policy.access
+  if (writes) return 'public-read-write'
+  return objects.includes('*') && listings.includes('*') ? 'public-read' : 'private'
+}
+
+function prefixesOf(access: AnonymousAccess): AnonymousAccess {
+  const objects = access.objects.filter((pattern) => pattern !== '*')
+  const listings = access.listings.filter((pattern) => pattern !== '*')
+  return {
+    objects,
+    listings,
+    location: access.location && objects.length + listings.length > 0,
+    writes: false,
+  }
 }
 
 function grantsOfHeader(headers: RequestHeaders, permission: string): Grant[] {
