@@ -7,7 +7,7 @@ import { orderNodes } from './nodes/node-order.js'
 import { tryNode } from './nodes/node-health.js'
 import type { Readable } from 'node:stream'
 import type { OpenPhoto, Photo } from './bucket/objects/bucket.js'
-import { findIn, liveIn } from './bucket/objects/find-name.js'
+import { findIn, findName, liveIn } from './bucket/objects/find-name.js'
 import { readParts } from './bucket/objects/part-list.js'
 import { photoOf, pointerIn } from './bucket/objects/photo-of.js'
 import { type ReadContext, readNeedle, type WantedNeedle } from './read/read-replicas.js'
@@ -19,6 +19,8 @@ export interface OriginalAddress {
   readonly name: string
   /** Not needed for a photo of a bucket. */
   readonly shardId?: string | undefined
+  /** Whether `details.deleted` is set for a photo of a bucket too. That takes the slower lookup in all shards. */
+  readonly reportsDeletion?: boolean | undefined
 }
 
 export interface Original {
@@ -39,7 +41,7 @@ interface VariantAddress {
 /** Queries all nodes of the shard, so that one that missed a delete cannot make the photo reappear. See Variants.findOriginal(). */
 export async function findOriginal(
   context: BucketReadContext,
-  { name, shardId = '' }: OriginalAddress,
+  { name, shardId = '', reportsDeletion }: OriginalAddress,
   variantKey?: string,
 ): Promise<Original> {
   const bucket = bucketOfName(context.watch.snapshot, name)
@@ -47,8 +49,11 @@ export async function findOriginal(
     throw new ClusterError('BUCKET_UNKNOWN', 'The bucket of this photo was deleted')
   const scope = bucket && { context, bucketName: bucket.name, namespace: bucket.namespace }
   const named = scope === undefined ? context.watch.snapshot.shards.get(shardId) : undefined
-  const finding = named && (await findIn(context, [named], name))
-  const live = scope === undefined ? finding && liveIn(finding) : await findLive(scope, name, variantKey)
+  const finding =
+    scope && reportsDeletion === true
+      ? await findName(scope, name)
+      : named && (await findIn(context, [named], name))
+  const live = finding === undefined ? scope && (await findLive(scope, name, variantKey)) : liveIn(finding)
   if (live === undefined)
     throw new ClusterError('BLOB_MISSING', 'There is no photo of this name', {
       deleted: finding?.newest !== undefined,

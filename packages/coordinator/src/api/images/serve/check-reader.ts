@@ -9,12 +9,19 @@ import type { Signature } from '../../auth/signature.js'
 import { isLinkV2, linkParametersV2, readLinkV2 } from '../../auth/sigv2.js'
 import { readClaim, SignatureV4 } from '../../auth/sigv4.js'
 import { isPublic, may } from '../../auth/bucket-rights.js'
+import { publicVariantsOf } from '../../auth/public-reading.js'
 import type { ApiRequest } from '../../common/messages.js'
 import { bucketOfHost, type Target } from '../../common/target.js'
 import type { Core, OriginalAddress } from '../../../core/index.js'
 import type { ImageConfig } from '../config.js'
 import { isImageParameter } from '../parameters.js'
-import { isSigned } from './requested-variant.js'
+import {
+  bucketParameter,
+  isKeyInAny,
+  isSignedForBucket,
+  otherBucketsOf,
+  refuseOtherBucket,
+} from './token-signature.js'
 
 type SentHead = Parameters<typeof readCredentials>[0]
 
@@ -33,6 +40,8 @@ interface Address extends OriginalAddress {
 interface Permission extends Address {
   /** Whether other clients may get a different response. */
   readonly isPersonal: boolean
+  /** Set if the permission depends on a lookup. Only its result counts then. Rejects with ACCESS_DENIED and NODES_AWAY. */
+  readonly confirm?: () => Promise<Reading>
 }
 
 /** The right to the original and its variants. No response has bytes or metadata of the original without it. */
@@ -63,6 +72,7 @@ const getObjectValues: ReadonlyMap<string, readonly string[]> = new Map([
 /** Throws ACCESS_DENIED, BUCKET_UNKNOWN, BLOB_MISSING, name validation errors, and the errors for a malformed S3 signature. */
 export function checkReader(core: Core, config: ImageConfig, request: ImageRequest, target: Target): Reading {
   const { access, hasPrivateOriginals, name, shardId, publicVariants } = addressOf(core, request, target)
+  refuseOtherBucket(target)
   // Field by field: V8 makes slow objects of spreads.
   const reading = <Right extends Reading['right']>(right: Right, isForSender: boolean) => ({
     name,
@@ -117,17 +127,27 @@ export function checkReader(core: Core, config: ImageConfig, request: ImageReque
     // Refuses a request whose `expires` has passed.
     checkAccess('open', requester)
     const isForSender = isPersonal(requester.credentials)
-    // All buckets share the token, so it must cover the name of the bucket.
-    const isBucketInHost = target.path !== `/${target.bucket}/${target.key}`
-    if (isSigned(config, isBucketInHost ? `/${target.bucket}${request.target}` : request.target))
-      return reading('signed variant', isForSender)
-    if (publicVariants !== undefined) return reading('public variants', isForSender)
-    throw new ClusterError(
-      'ACCESS_DENIED',
-      isV2Variant
-        ? 'Signature Version 2 cannot cover a variant: sign the link with Version 4'
-        : 'Access denied: the user lacks permission, or the signature is wrong',
-    )
+    const asAnybody = (reason: string) => {
+      if (publicVariants === undefined) throw new ClusterError('ACCESS_DENIED', reason)
+      return reading('public variants', isForSender)
+    }
+    if (!isSignedForBucket(config, target, request.target)) {
+      return asAnybody(
+        isV2Variant
+          ? 'Signature Version 2 cannot cover a variant: sign the link with Version 4'
+          : 'Access denied: the user lacks permission, or the signature is wrong',
+      )
+    }
+    const signed = reading('signed variant', isForSender)
+    const others = otherBucketsOf(core, target)
+    if (others.length === 0) return signed
+    const confirm = async () =>
+      (await isKeyInAny(core, others, target))
+        ? asAnybody(
+            `This signature may be for another bucket: sign the URL with the parameter ${bucketParameter}=${target.bucket}`,
+          )
+        : signed
+    return { ...signed, confirm }
   }
 
   return hasPrivateOriginals ? readPrivately() : readObject()
@@ -182,7 +202,7 @@ function addressOf(
       access: isPublic(model, 'getObject', key) ? 'open' : model.access,
       name: photos.storedName(key),
       hasPrivateOriginals: model.publicVariants !== undefined,
-      publicVariants: publicVariantsOf(model.publicVariants, key),
+      publicVariants: publicVariantsOf(model, key),
     }
   }
   checkName(name)
@@ -192,15 +212,9 @@ function addressOf(
   return { access: shard.access, name, shardId, hasPrivateOriginals: false }
 }
 
-function publicVariantsOf(allowed: PublicVariants | undefined, key: string): PublicVariants | undefined {
-  if (allowed === undefined || allowed.variants.length + allowed.widths.length === 0) return undefined
-  const { prefixes } = allowed
-  return prefixes.length === 0 || prefixes.some((prefix) => key.startsWith(prefix)) ? allowed : undefined
-}
-
 /** Whether a parameter selects a variant, and can therefore be added to a signed link. */
 function isVariantParameter(name: string): boolean {
-  return isImageParameter(name) || name === 's' || name === 'ixlib'
+  return isImageParameter(name) || name === 's' || name === 'ixlib' || name === bucketParameter
 }
 
 /**
