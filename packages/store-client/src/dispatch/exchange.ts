@@ -13,6 +13,7 @@ import type {
   TransportHandler,
   TransportRequest,
 } from '../transports/transport.js'
+import type { NodeLoad } from './node-load.js'
 import type { SentBody } from './sent-body.js'
 import type { StoreFences } from './store-fences.js'
 
@@ -30,6 +31,9 @@ export interface StoreRequest extends TransportRequest {
   readonly mayQueue?: boolean | undefined
 }
 
+/** How many further periods of silence a request may wait for a node that is busy with others. */
+const busyPeriodsMax = 7
+
 /**
  * The handler's errors are NODE_AWAY, NODE_REFUSED (a request that cannot be sent), the reason of an abort, and the error of the body's
  * source.
@@ -41,6 +45,8 @@ export class Exchange implements TransportHandler, RequestController {
   fences: StoreFences | undefined
   readonly #handler: ResponseHandler
   readonly #silenceMsMax: number
+  readonly #load: NodeLoad | undefined
+  #busyPeriods = 0
   #signed: TransportRequest
   #transports: readonly Transport[] | undefined
   #nextTransport = 0
@@ -50,7 +56,15 @@ export class Exchange implements TransportHandler, RequestController {
   #isPaused = false
   #isOver = false
 
-  constructor(node: StoreNode, request: StoreRequest, handler: ResponseHandler, silenceMsMax: number) {
+  constructor(
+    node: StoreNode,
+    request: StoreRequest,
+    handler: ResponseHandler,
+    silenceMsMax: number,
+    load?: NodeLoad,
+  ) {
+    this.#load = load
+    if (load !== undefined) load.requests++
     this.node = node
     this.request = request
     this.#signed = request
@@ -121,15 +135,25 @@ export class Exchange implements TransportHandler, RequestController {
   static #onSilence(exchange: Exchange): void {
     exchange.#timer = undefined
     exchange.#overdue = setImmediate(() => {
-      exchange.abort(nodeUnreachable(exchange.node, `it sent no data for ${exchange.#silenceMsMax} ms`))
+      const silenceMs = exchange.#silenceMsMax * ++exchange.#busyPeriods
+      const isBusy = exchange.#load?.isBusy(exchange.#silenceMsMax / 2) === true
+      if (isBusy && exchange.#busyPeriods <= busyPeriodsMax) exchange.onProgress(true)
+      else exchange.abort(nodeUnreachable(exchange.node, `it sent no data for ${silenceMs} ms`))
     })
   }
 
+  #noteHeard(): void {
+    this.#busyPeriods = 0
+    if (this.#load !== undefined) this.#load.heardAtMs = performance.now()
+  }
+
   onKnownHead(chunk: ResponseChunk): RecognizedHead | undefined {
+    this.#noteHeard()
     return this.#handler.onKnownHead?.(chunk)
   }
 
   onHead(head: ResponseHead): Buffer | undefined {
+    this.#noteHeard()
     const rejection = this.fences?.rejectionIn(this.node, head)
     if (rejection === undefined) return this.#handler.onHead(head, this)
     this.abort(rejection)
@@ -137,6 +161,7 @@ export class Exchange implements TransportHandler, RequestController {
   }
 
   onData(chunk: ResponseChunk): boolean {
+    this.#noteHeard()
     if (this.#isOver || this.#handler.onData(chunk)) return true
     this.#isPaused = true
     this.onProgress(false)
@@ -168,6 +193,7 @@ export class Exchange implements TransportHandler, RequestController {
 
   #end(): void {
     this.#isOver = true
+    if (this.#load !== undefined) this.#load.requests--
     this.onProgress(false)
     this.request.body?.destroy()
     this.request.signal?.removeEventListener('abort', this)

@@ -25,6 +25,7 @@ import type {
 } from '../transports/transport.js'
 import { UndiciTransport } from '../transports/undici-transport.js'
 import { Exchange, type StoreRequest } from './exchange.js'
+import { NodeLoad } from './node-load.js'
 import { StreamHandler, WholeHandler, type WholeResponse } from './handlers.js'
 import type { StoreFences } from './store-fences.js'
 import { StoreIdentities, type StoreIdentity } from './store-identities.js'
@@ -53,6 +54,8 @@ export class StoreRequests {
   readonly #identities: StoreIdentities
   /** The addresses of the nodes that have sent a whole response with Content-Length. */
   readonly #announcesLength = new Set<string>()
+  /** By the address of the node. */
+  readonly #loads = new Map<string, NodeLoad>()
   readonly #silenceMsMax: number
   readonly #clusterSecret: Secret | undefined
   readonly #fences: StoreFences | undefined
@@ -73,7 +76,9 @@ export class StoreRequests {
 
   /** Never throws. The handler gets the errors of an Exchange, possibly before this returns. */
   dispatch(node: StoreNode, request: StoreRequest, handler: ResponseHandler): RequestController {
-    const exchange = new Exchange(node, request, handler, this.#silenceMsMax)
+    let load = this.#loads.get(node.url)
+    if (load === undefined) this.#loads.set(node.url, (load = new NodeLoad()))
+    const exchange = new Exchange(node, request, handler, this.#silenceMsMax, load)
     const { path, signal } = request
     try {
       this.#requireOpen(node)

@@ -1,5 +1,6 @@
 // The ordered index of a store's names, as the store sees it. The work is done by a worker, from the index logs. See
 // docs/design/formats/names.md.
+import { FairShares } from '@backpack/http-server'
 import { messageOf } from '@backpack/protocol'
 import { findBuiltFile, type SpaceGuard } from '@backpack/system'
 import { existsSync } from 'node:fs'
@@ -18,8 +19,8 @@ import type { PageQuery } from './name-page.js'
 import { NamesWorker } from './names-worker.js'
 import type { PageFormat } from './page-text.js'
 
-/** This many listings may wait. */
-const listingsMax = 64
+/** This many listings are with the worker at a time. Others wait, for at most this time. */
+const listings = { max: 64, waitMs: 30_000 }
 /** How long compaction waits for the index to make progress with a volume that is about to be removed. */
 const releaseMsMax = 30_000
 const listingTriesMax = 20
@@ -39,6 +40,7 @@ export type NameIndexStats = NamesStatus | { readonly state: 'off'; readonly rea
 export class NameIndex implements NameLists {
   readonly #context: NameIndexContext
   readonly #path: string
+  readonly #listings = new FairShares({ max: listings.max, spareRatio: 0 })
   /** Why there is no index. */
   #missing: string | undefined
   /** Set if LevelDB did not load. A shortage looks like a missing binary, so a listing from this time on tries again. */
@@ -86,13 +88,22 @@ export class NameIndex implements NameLists {
   }
 
   async page(query: PageQuery, format: PageFormat): Promise<Buffer> {
+    if (!(await this.#listings.takeInTurn('', listings)))
+      throw new StoreError('STORE_BUSY', 'Too many listings are waiting')
+    try {
+      return await this.#page(query, format)
+    } finally {
+      this.#listings.give('')
+    }
+  }
+
+  async #page(query: PageQuery, format: PageFormat): Promise<Buffer> {
     if (this.#closed) throw new StoreError('STORE_CLOSED', 'The store is closed')
     if (this.#worker === undefined && performance.now() >= (this.#reloadAtMs ?? Number.POSITIVE_INFINITY))
       this.#missing = this.#starting = this.#reloadAtMs = undefined
     await this.#start()
     const worker = this.#worker
     if (worker === undefined) throw this.#unavailableError(this.#endCause)
-    if (worker.waiting > listingsMax) throw new StoreError('STORE_BUSY', 'Too many listings are waiting')
     try {
       for (let tries = 0; tries < listingTriesMax; tries++) {
         const startedAtMs = performance.now()

@@ -105,10 +105,6 @@ export class NamesWorker {
     }).finally(() => clearTimeout(timeout))
   }
 
-  get waiting(): number {
-    return this.#inFlight.size
-  }
-
   /** When it resolves, nothing touches the index any more. */
   async close(): Promise<void> {
     this.#isEnding = true

@@ -2,7 +2,6 @@
 import { ClusterError } from '@backpack/protocol'
 import { FairShares } from '@backpack/http-server'
 import type { CoordinatorLimits } from '../limits.js'
-import { UploadTurns } from './upload-turns.js'
 
 export type UploadOutcome = 'uploaded' | 'failed' | 'refused' | 'moved'
 
@@ -10,9 +9,9 @@ export type UploadOutcome = 'uploaded' | 'failed' | 'refused' | 'moved'
 export class UploadMoved extends Error {}
 
 export class UploadCounters {
-  readonly turns: UploadTurns
   readonly #uploadsMax: number
   readonly #inFlight: FairShares
+  readonly #storing: FairShares
   /** Called at the end of each upload that was stored or failed. statsd uses it. */
   onEnd: ((end: 'uploaded' | 'failed', tookMs: number) => void) | undefined
   uploaded = 0
@@ -27,7 +26,7 @@ export class UploadCounters {
   queuedCopies = 0
 
   constructor({ uploadsMax, storingMax, spareRatio }: CoordinatorLimits) {
-    this.turns = new UploadTurns({ storingMax, spareRatio })
+    this.#storing = new FairShares({ max: storingMax, spareRatio })
     this.#uploadsMax = uploadsMax
     this.#inFlight = new FairShares({ max: uploadsMax, spareRatio })
   }
@@ -40,6 +39,21 @@ export class UploadCounters {
   begin(client: string): void {
     if (this.#inFlight.take(client)) return
     throw new ClusterError('COORDINATOR_BUSY', `${this.#uploadsMax} uploads are under way`)
+  }
+
+  /**
+   * Calls `store` in the client's turn: a proxy may bring thousands of uploads at once, but a store has memory for only so many. Rejects
+   * with COORDINATOR_BUSY if the turn has not come by `deadlineMs`, on the clock of performance.now().
+   */
+  async inTurn<Stored>(client: string, deadlineMs: number, store: () => Promise<Stored>): Promise<Stored> {
+    const turn = this.#storing.takeInTurn(client, { waitMs: deadlineMs - performance.now() })
+    if (turn !== true && !(await turn))
+      throw new ClusterError('COORDINATOR_BUSY', 'The stores cannot keep up with the uploads: try again')
+    try {
+      return await store()
+    } finally {
+      this.#storing.give(client)
+    }
   }
 
   end(

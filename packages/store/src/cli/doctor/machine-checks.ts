@@ -1,12 +1,10 @@
 // The checks of the machine: memory, open files and the clock. Each measures, and a pure function judges the result.
 import { countOf, type Finding, formatBytes, formatCount, formatTime } from '@backpack/command-line'
-import { spaceOf } from '@backpack/system'
+import { descriptorLimit, spaceOf } from '@backpack/system'
 import { freeMemoryBytes, memoryLimitBytes } from '../../engine/disk/free-memory.js'
 import type { ResolvedOptions } from '../../engine/options.js'
 import type { DirectorySurvey } from './survey-directory.js'
-import { execFile } from 'node:child_process'
 import { readFile } from 'node:fs/promises'
-import { promisify } from 'node:util'
 
 /** An upper bound, including the free slots of the table. */
 const bytesPerPhoto = 18
@@ -24,7 +22,6 @@ const filesPerVolume = 2
 const otherFiles = 100
 /** Enough for a busy cluster. The connection limit adapts to the descriptors that are left. */
 const connections = 5_120
-const commandMsMax = 5_000
 
 /** Coordinators assign versions by their own clocks, which may differ a little. */
 const aheadMsMax = 60_000
@@ -88,7 +85,7 @@ export async function checkOpenFiles(place: DirectorySurvey, volumeBytesMax: num
   const { ownerPid, volumes, nearest } = place
   const { freeBytes } = await spaceOf(nearest)
   return judgeOpenFiles({
-    limit: (ownerPid === undefined ? undefined : await limitOf(ownerPid)) ?? (await limitHere()),
+    limit: (ownerPid === undefined ? undefined : await limitOf(ownerPid)) ?? descriptorLimit() ?? 0,
     volumes: volumes.length,
     volumesOfFullDisk: volumes.length + Math.ceil(freeBytes / volumeBytesMax),
   })
@@ -118,12 +115,6 @@ async function limitOf(pid: number): Promise<number | undefined> {
   const text = await readFile(`/proc/${pid}/limits`, 'latin1').catch(() => '')
   const [, soft] = /^Max open files\s+(\S+)/m.exec(text) ?? []
   return soft === undefined ? undefined : toLimit(soft)
-}
-
-/** The limit that a store started from here would get. Node raises its limit as far as it may, and its children inherit it. */
-async function limitHere(): Promise<number> {
-  const { stdout } = await promisify(execFile)('sh', ['-c', 'ulimit -n'], { timeout: commandMsMax })
-  return toLimit(stdout.trim())
 }
 
 function toLimit(text: string): number {
