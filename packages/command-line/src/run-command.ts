@@ -20,7 +20,8 @@ const systemErrors: Record<string, string> = {
   EPERM: 'permission denied',
   EISDIR: 'it is a directory',
   ENOTDIR: 'it is not a directory',
-  ENOSPC: 'the disk is full',
+  ENOSPC: 'the disk is full; free some space on it',
+  EDQUOT: 'the disk quota is exceeded; free some space, or raise the quota',
   EROFS: 'the file system is read-only',
   EMFILE: 'too many open files; raise the limit with `ulimit -n`',
 }

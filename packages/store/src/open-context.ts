@@ -1,6 +1,14 @@
 // Opens the components of a store in order: the lock, the identity, the recovered volumes, the key map.
-import { privateDirectoryMode, type ProcessLock, Jobs, makeDirectory } from '@backpack/system'
+import {
+  type Ballast,
+  isDiskFull,
+  privateDirectoryMode,
+  type ProcessLock,
+  Jobs,
+  makeDirectory,
+} from '@backpack/system'
 import { Tombstones } from './replication/digest/tombstones.js'
+import { ballastOf, withBallast } from './engine/disk/ballast-files.js'
 import { DirectoryLock } from './engine/disk/directory-lock.js'
 import { warnOfSmallDisk } from './engine/disk/space-guard.js'
 import { createKeyMap } from './engine/key-map/create-key-map.js'
@@ -26,6 +34,7 @@ export interface StoreContext {
   readonly storeId: number
   readonly uuid: string | undefined
   readonly lock: ProcessLock | undefined
+  readonly ballast: Ballast
   readonly volumes: VolumeSet
   readonly keyMap: KeyMap
   readonly tombstones: Tombstones
@@ -38,11 +47,25 @@ export interface StoreContext {
 /** Throws the errors of Store.open(). After an error, everything that was opened is closed again. */
 export async function openContext(given: StoreOptions): Promise<StoreContext> {
   const options = resolveOptions(given)
+  const ballast = ballastOf(options.path)
+  // A command that opens the directory of a daemon uses its ballast, too.
+  const hasBallast = options.ballast || ballast.sizeBytes > 0
+  const files = hasBallast ? withBallast(options.files, options.path, ballast) : options.files
+  try {
+    return await openComponents({ ...options, files }, ballast)
+  } catch (error) {
+    // Node names no path in the error of a write.
+    if (isDiskFull(error)) (error as NodeJS.ErrnoException).path ??= options.path
+    throw error
+  }
+}
+
+async function openComponents(options: ResolvedOptions, ballast: Ballast): Promise<StoreContext> {
   const { path, files, log } = options
   const writable = !options.readOnly
   if (writable) await refuseForeignFiles(path)
   if (writable) await makeDirectory(path, privateDirectoryMode, files)
-  const lock = writable ? DirectoryLock.take(path) : undefined
+  const lock = writable ? await ballast.retry(() => DirectoryLock.take(path)) : undefined
   try {
     const directory = volumesDirectory(path)
     const volumeFiles = await statVolumeFiles(directory)
@@ -67,7 +90,7 @@ export async function openContext(given: StoreOptions): Promise<StoreContext> {
       })
       const jobs = new Jobs(log)
       return {
-        ...{ options, storeId, uuid, lock, volumes, keyMap, tombstones, lineage },
+        ...{ options, storeId, uuid, lock, ballast, volumes, keyMap, tombstones, lineage },
         clock: new StoreClock({ files, path, log, standalone, writable, jobs }),
         jobs,
         reports: recovered.reports,

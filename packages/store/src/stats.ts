@@ -2,6 +2,7 @@
 
 import type { SpaceGuard, JobStatus } from '@backpack/system'
 import type { LastCompaction } from './maintenance/compact/compactor.js'
+import type { DeletedSpace } from './maintenance/compact/deleted-space.js'
 import type { KeyMapStats } from './engine/key-map/key-map.js'
 import type { NameIndexStats } from './names/name-index.js'
 import type { StoreContext } from './open-context.js'
@@ -64,6 +65,8 @@ export interface StoreStats {
   readonly usedBytes: number
   /** Bytes that may be written before the disk's reserve is reached. */
   readonly availableBytes: number
+  /** What deleted and overwritten blobs occupy of `usedBytes`. */
+  readonly deletedSpace?: DeletedSpace
   readonly gets: { readonly count: number; readonly bytes: number; readonly averageMs: number }
   readonly puts: { readonly count: number; readonly bytes: number; readonly averageMs: number }
   readonly deletes: number
@@ -97,6 +100,7 @@ export interface StatsOfWriters {
   readonly all: readonly { batches: number; blobs: number }[]
   readonly compactor: { readonly last: LastCompaction | undefined }
   readonly maintenance: {
+    readonly deletedSpace: DeletedSpace
     readonly scrubber: { readonly stats: ScrubStats } | undefined
     readonly damage: { latest(): Promise<DamagedBlobs> }
   }
@@ -134,6 +138,7 @@ export async function collectStats(
     volumes: described,
     usedBytes: described.reduce((sum, { sizeBytes, indexBytes }) => sum + sizeBytes + indexBytes, 0),
     availableBytes: Math.max(0, Math.floor(space.availableBytes)),
+    deletedSpace: writers.maintenance.deletedSpace,
     gets: summarise(store.gets),
     puts: summarise(store.puts),
     deletes: store.deletes,

@@ -127,7 +127,7 @@ export class StoreWriters {
       writers: this.all,
       holding,
       evictVariants: (bytes) => context.sizes.free(bytes),
-      freeBytes: async () => (await files.space(path)).freeBytes,
+      space: () => files.space(path),
       log,
     })
     this.undeleter = new Undeleter({ ...context, blobs, keepDeletedMs })

@@ -80,7 +80,7 @@ export class Store implements AsyncDisposable {
   #closing: Promise<void> | undefined
 
   private constructor(context: StoreContext) {
-    const { options, volumes, keyMap } = context
+    const { options, volumes, keyMap, ballast } = context
     this.#context = context
     this.#state = new StoreState(options)
     this.writablePath = options.readOnly ? undefined : options.path
@@ -99,7 +99,8 @@ export class Store implements AsyncDisposable {
     }
     context.lock?.onLost(() => onFatal(new StoreError('STORE_FAILED', `The lock of ${options.path} is gone`)))
     this.downloads = new DownloadMemory(options.downloadMemoryBytesMax)
-    this.#space = guardSpace({ space: () => this.sizes.space() }, options.path, options)
+    this.#space = guardSpace({ space: () => this.#measureSpace() }, options.path, options)
+    ballast.onRelease = () => this.#space.noteFull()
     this.bodies = new BodyReceiver(options, this.#space)
     const variants = new StoreVariants({ ...context, finder: this.#finder, state: this.#state, store: this })
     this.sizes = variants
@@ -110,6 +111,12 @@ export class Store implements AsyncDisposable {
     this.batches = this.#writers.batches
     this.names = this.#writers.names
     this.leases = this.#writers.leases
+  }
+
+  /** Released ballast does not count as free, or uploads would use it up. */
+  async #measureSpace(): Promise<{ freeBytes: number; totalBytes: number }> {
+    const { freeBytes, totalBytes } = await this.sizes.space()
+    return { freeBytes: freeBytes - this.#context.ballast.lackingBytes, totalBytes }
   }
 
   /**

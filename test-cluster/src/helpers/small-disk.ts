@@ -1,6 +1,6 @@
 // Real file systems that are small enough to fill.
 import { execFileSync, spawnSync } from 'node:child_process'
-import { mkdtempSync, rmdirSync } from 'node:fs'
+import { closeSync, mkdtempSync, openSync, rmdirSync, rmSync, writeSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
@@ -22,6 +22,22 @@ export function mountSmallDisk(size: string): { readonly path: string; resize(si
   execFileSync('mount', mountArguments(path, size))
   onTestFinished(() => void spawnSync('umount', ['--lazy', path]))
   return { path, resize: (wanted) => void execFileSync('mount', ['-o', `remount,size=${wanted}`, path]) }
+}
+
+/** Takes every free block, as another program would. Returns a function that frees them again. */
+export function fillDisk(path: string): () => void {
+  const file = join(path, 'fill')
+  const fd = openSync(file, 'a')
+  for (const sizeBytes of [1024 * 1024, 1024]) {
+    const chunk = Buffer.alloc(sizeBytes)
+    try {
+      while (writeSync(fd, chunk) > 0);
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'ENOSPC') throw error
+    }
+  }
+  closeSync(fd)
+  return () => rmSync(file)
 }
 
 function mountArguments(path: string, size: string): string[] {

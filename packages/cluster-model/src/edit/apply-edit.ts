@@ -2,6 +2,7 @@
 // planned again.
 import { setTimeout as sleep } from 'node:timers/promises'
 import { ClusterError, isClusterError } from '@backpack/protocol'
+import { isDiskFull } from '@backpack/system'
 import type { ClusterTree } from '../tree/cluster-tree.js'
 import type { ClusterModel, ReadModel } from './read-model.js'
 import type { EditPlan, PlannedWrite } from './plans/edit-plan.js'
@@ -70,6 +71,11 @@ export async function applyEdit<Model extends ClusterModel>(
       await lock.release()
     }
   } catch (error) {
+    // The lock is a write, too. A server repeats its edits at every start, and must start on a full disk.
+    if (isDiskFull(error) && !progress.attempted) {
+      const plan = edit.plan((await edit.read(tree)).model)
+      if (plan.writes.length === 0) return report(plan, false)
+    }
     throw explainUnreachable(error, progress)
   }
 }

@@ -22,6 +22,8 @@ export const dataFiles = {
   clusterSecret: 'cluster-secret',
   /** The disks and replicas that options have ever added. */
   added: 'added.json',
+  /** Not `.ballast`: after a takeover, a store has the same directory. */
+  ballast: '.server-ballast',
   /** Marks the target of `backpack backup`. */
   backup: 'backup.json',
   /** Marks a directory whose model has moved to ZooKeeper. */
@@ -37,6 +39,11 @@ const addedSchema = z.object({ format: z.literal(1), places: z.array(z.string())
 /** `advice` says what to do. */
 export function refuseStart(problem: string, advice: string): never {
   throw new ClusterError('START_REFUSED', `${problem}.\n${advice}`)
+}
+
+/** `error` is that of a write below `directory`, unless it names another path. */
+export function describeFullDisk(error: unknown, directory: string): string {
+  return `The disk of ${(error as NodeJS.ErrnoException).path ?? directory} is full`
 }
 
 /** Creates the directory if it is missing. Throws START_REFUSED if it is something else than a server's. */

@@ -8,27 +8,27 @@ import {
   setLocalStores,
 } from '@backpack/cluster-model'
 import { maintenanceDefaults } from '@backpack/command-line'
-import { messageOf, type Secret, urlOf } from '@backpack/protocol'
+import { isShortage, messageOf, type Secret, urlOf } from '@backpack/protocol'
 import type { DirectStore, DirectStores } from '@backpack/store-client'
-import { type DaemonLog, makeDirectory, privateDirectoryMode, spaceOf } from '@backpack/system'
+import { type DaemonLog, isDiskFull, makeDirectory, privateDirectoryMode, spaceOf } from '@backpack/system'
 import type * as StorePackage from '@backpack/store'
 import { existsSync } from 'node:fs'
 import { isAbsolute, resolve } from 'node:path'
 import type { StoreSettings } from './backpack-options.js'
-import { importStore, readStoreIdentity } from './data-directory.js'
+import { describeFullDisk, importStore, readStoreIdentity } from './data-directory.js'
 import { refuseSupersedingStore } from './takeover/refuse-replaced.js'
 import { readIdentity } from './takeover/server-identity.js'
 
 const mebibyte = 1024 ** 2
 const volumeBytes = { min: 8 * mebibyte, max: 3500 * mebibyte, diskRatioMax: 0.1 }
-/** How often a missing disk is looked for, and how long a store that has failed stays closed. */
-const retryMs = { missing: 2_000, failed: 60_000 }
+/** How often a missing disk is looked for, and how long a store that has failed or found its disk full stays closed. */
+const retryMs = { missing: 2_000, full: 10_000, failed: 60_000 }
 
 export interface LocalStoresOptions {
   readonly directory: string
   readonly tree: ClusterTree
   readonly watch: ClusterWatch
-  readonly settings: StoreSettings
+  readonly settings: StoreSettings & { readonly ballast: boolean }
   /** That of store 1. 0 picks free ports. */
   readonly firstPort: number
   readonly clusterSecret: Secret | undefined
@@ -67,6 +67,14 @@ export class LocalStores {
   /** The stores that run. The map changes as they start and stop. */
   get direct(): DirectStores {
     return this.#direct
+  }
+
+  /** Those of the stores that run, in the text format of Prometheus. A store that fails meanwhile is left out. */
+  async metrics(): Promise<string[]> {
+    const results = await Promise.allSettled(
+      [...this.#running.values()].map(({ id, daemon }) => daemon.metrics(id)),
+    )
+    return results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []))
   }
 
   problemOf(id: string): string | undefined {
@@ -115,7 +123,13 @@ export class LocalStores {
 
   /** Goes on without a store that start() could not open, and tries it again later. */
   noteFailure(id: string, error: unknown): void {
-    this.#noteProblem(id, messageOf(error), retryMs.failed)
+    if (isDiskFull(error))
+      this.#noteProblem(
+        id,
+        `${describeFullDisk(error, `store ${id}`)}: free a few megabytes there`,
+        retryMs.full,
+      )
+    else this.#noteProblem(id, messageOf(error), isShortage(error) ? retryMs.missing : retryMs.failed)
   }
 
   /** From now on, starts and stops stores as the model changes and disks return. */

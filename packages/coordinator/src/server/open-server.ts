@@ -12,7 +12,7 @@ import {
   watchCluster,
 } from '@backpack/cluster-model'
 import { codeOf, detailOf, isNamespaceFor, type Secret } from '@backpack/protocol'
-import { type DaemonLog, importPackage, Jobs } from '@backpack/system'
+import { Ballast, type DaemonLog, importPackage, isDiskFull, Jobs } from '@backpack/system'
 import type * as ReplicatorPackage from '@backpack/replicator'
 import { join, resolve } from 'node:path'
 import { describeUnused, surveyNamespaces } from '../admin/survey-namespaces.js'
@@ -21,6 +21,7 @@ import type { ImageOptions, CoordinatorLimits } from '../core/index.js'
 import type { StoreSettings } from './backpack-options.js'
 import {
   dataFiles,
+  describeFullDisk,
   keepClusterSecret,
   prepareDirectory,
   readDirectorySecret,
@@ -35,6 +36,8 @@ import { readIdentity } from './takeover/server-identity.js'
 export const defaultBucket = 'photos'
 /** A store may have to build its name index first. */
 const surveyTimeoutMs = 30_000
+/** For locks, the queue and the model. Each store has ballast of its own. */
+const ballastBytes = 2 * 1024 ** 2
 
 export interface ServerOptions {
   readonly directory: string
@@ -43,6 +46,8 @@ export interface ServerOptions {
    * unless one is given. Default: false.
    */
   readonly isDevelopment?: boolean | undefined
+  /** The directory is removed when the server closes, so it gets no ballast. Default: false. */
+  readonly isTemporary?: boolean | undefined
   readonly disks?: readonly string[] | undefined
   readonly replicas?: readonly string[] | undefined
   readonly storePort?: number | undefined
@@ -89,7 +94,7 @@ export interface OpenServer {
 
 /** @internal Throws START_REFUSED, PACKAGE_MISSING and the errors of its parts, such as EADDRINUSE. Then nothing is left running. */
 export async function openServer(options: ServerOptions): Promise<OpenServer> {
-  const { directory, isDevelopment = false, storePort = 0, log, onFatal } = options
+  const { directory, isDevelopment = false, isTemporary = false, storePort = 0, log, onFatal } = options
   const { Replicator } = await importPackage<typeof ReplicatorPackage>({
     from: ['coordinator', import.meta.url],
     name: 'replicator',
@@ -97,10 +102,11 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
   const closers: Closer[] = []
   try {
     await prepareDirectory(directory)
-    const queue = await openLockedQueue(directory)
+    const ballast = new Ballast(join(directory, dataFiles.ballast))
+    const queue = await openLockedQueue(directory, ballast)
     closers.push(() => queue.close())
     const { total: queuedAtStart } = await queue.figures()
-    const tree = await FileTree.open({ path: join(directory, dataFiles.model) })
+    const tree = await FileTree.open({ path: join(directory, dataFiles.model), ballast })
     closers.push(() => tree.close())
     const knownSecret = options.clusterSecret ?? (await readDirectorySecret(directory))
     await refuseReplacedServer(tree, { directory, clusterSecret: knownSecret })
@@ -110,7 +116,7 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
     closers.push(() => watch.close())
 
     const shared = { directory, clusterSecret, isDevelopment }
-    const settings = options.store ?? {}
+    const settings = { ...options.store, ballast: !isTemporary }
     const stores = new LocalStores({ ...shared, tree, watch, settings, firstPort: storePort, log, onFatal })
     closers.push(() => stores.close())
     const { disks = [], replicas = [], capacityBytes } = options
@@ -147,7 +153,10 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
       otherJobs,
     })
     closers.push(() => coordinator.close())
+    coordinator.exportMetrics(async () => [...(await stores.metrics()), await replicator.metrics()])
     stores.follow()
+    if (!isTemporary) ballast.maintain(jobs, () => ballastBytes)
+    closers.push(() => ballast.close())
 
     const copies = [...coordinator.snapshot.shards.values()]
       .flatMap(({ nodes }) => nodes)
@@ -168,14 +177,21 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
     return { coordinator, copies, queuedAtStart, warnings, close }
   } catch (error) {
     await closeEach(closers).catch((err: unknown) => log.error({ err }, 'the server could not be closed'))
+    if (isDiskFull(error))
+      refuseStart(
+        describeFullDisk(error, directory),
+        'Free some space on that disk. A few megabytes are enough to start.',
+      )
     throw error
   }
 }
 
 /** The lock of the queue keeps a second server out of the whole directory. */
-async function openLockedQueue(directory: string): Promise<LocalQueue> {
+async function openLockedQueue(directory: string, ballast: Ballast): Promise<LocalQueue> {
   try {
-    return await LocalQueue.open({ directory: join(directory, dataFiles.queue) })
+    return await ballast.retry(() =>
+      LocalQueue.open({ directory: join(directory, dataFiles.queue), ballast }),
+    )
   } catch (error) {
     if (codeOf(error) !== 'QUEUE_LOCKED') throw error
     refuseStart(

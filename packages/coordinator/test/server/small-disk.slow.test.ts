@@ -1,9 +1,11 @@
 // A server on a real file system that fills up and grows.
 // @module-tag linux
-import { canMount, mountSmallDisk } from '@backpack/test-cluster/small-disk'
+import { canMount, fillDisk, mountSmallDisk } from '@backpack/test-cluster/small-disk'
 import { randomBytes } from 'node:crypto'
 import { join } from 'node:path'
-import { expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
+import type { Alarm } from '../../src/core/alarms/alarm.js'
+import type { StoreSettings } from '../../src/server/backpack-options.js'
 import { started } from './started.js'
 
 const patiently = { timeout: 60_000, interval: 200 }
@@ -30,3 +32,60 @@ test.skipIf(!canMount())(
     expect(await get('/photos/larger-than-a-volume')).toHaveLength(20_000_000)
   },
 )
+
+/** Fills a server on the smallest supported disk until it refuses a photo. */
+async function filled(directory: string, store: StoreSettings = {}) {
+  const server = await started({ directory, store })
+  const photo = randomBytes(250_000)
+  let stored = 0
+  while ((await server.status('PUT', `/photos/${stored}`, photo)) === 200) stored++
+  const critical = async () => {
+    const { alarms } = JSON.parse(String(await server.get('/-/cluster'))) as { alarms: Alarm[] }
+    return alarms.flatMap(({ severity, message, remedy }) =>
+      severity === 'critical' ? [`${message}. ${remedy}`] : [],
+    )
+  }
+  await expect.poll(critical, patiently).toEqual([expect.stringContaining('The disk of node 1 is full')])
+  const deleteEvery = async (step: number) => {
+    for (let at = 0; at < stored; at += step) expect(await server.status('DELETE', `/photos/${at}`)).toBe(204)
+  }
+  return { ...server, critical, deleteEvery }
+}
+
+describe.skipIf(!canMount())('on a full disk of 100 MB', () => {
+  test('deleting one photo in 25 makes room for uploads', async () => {
+    const { critical, deleteEvery, status } = await filled(join(mountSmallDisk('100m').path, 'data'))
+    await deleteEvery(25)
+    await expect.poll(critical, patiently).toEqual([])
+    expect(await status('PUT', '/photos/new', randomBytes(2_000_000))).toBe(200)
+  })
+
+  test('the alarm names the retention that holds the space, and its remedy works', async () => {
+    const directory = join(mountSmallDisk('100m').path, 'data')
+    const first = await filled(directory, { keepDeletedMs: 7 * 24 * 3_600_000 })
+    await first.deleteEvery(2)
+    await expect
+      .poll(first.critical, patiently)
+      .toEqual([
+        expect.stringMatching(/--keep-deleted retains 4\d.* MB .*restart `backpack start` with a shorter/),
+      ])
+    await first.close()
+    const { status } = await started({ directory, store: { keepDeletedMs: 1_000 } })
+    await expect.poll(() => status('PUT', '/photos/new', randomBytes(20_000_000)), patiently).toBe(200)
+  })
+
+  test('the alarm and the job say that compaction lacks working space, until it has some', async () => {
+    const disk = mountSmallDisk('100m')
+    const { critical, deleteEvery, get } = await filled(join(disk.path, 'data'))
+    const free = fillDisk(disk.path)
+    await deleteEvery(5)
+    await expect
+      .poll(critical, patiently)
+      .toContainEqual(expect.stringMatching(/Deleted photos occupy .* compaction lacks .* of working space/))
+    const { servers } = JSON.parse(String(await get('/-/cluster'))) as { servers: { url: string }[] }
+    const { jobs } = (await (await fetch(`${servers[0]?.url}/-/stats`)).json()) as { jobs: unknown[] }
+    expect(jobs).toContainEqual(expect.objectContaining({ name: 'compaction', failing: true }))
+    free()
+    await expect.poll(critical, patiently).toEqual([])
+  })
+})

@@ -31,6 +31,7 @@ export interface DaemonSettings {
   readonly clusterSecretFile: string | undefined
   readonly redirectToken: Secret | undefined
   readonly refuseUnsignedReads: boolean
+  readonly connectionsMax?: number | undefined
   readonly uploadSilence?: number | undefined
   readonly uploadRate?: number | undefined
 }
@@ -62,7 +63,7 @@ export async function serveStore(settings: DaemonSettings, signal: AbortSignal):
   const lifecycle: DaemonLifecycle<Store> = {
     log,
     finishing: 'finishing the requests in progress',
-    open: () => Store.open({ path: directory, log, onFatal, ...settings.store }),
+    open: () => Store.open({ path: directory, log, onFatal, ballast: true, ...settings.store }),
     async serve(store) {
       // A takeover may have finished just before the store was locked.
       await refuseTakenOver(directory, clusterSecret)

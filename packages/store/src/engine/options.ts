@@ -67,6 +67,8 @@ export interface StoreOptions {
   heldBytesMax?: number | undefined
   /** Disk space that always stays free. Default: one volume and 2 % of the disk. */
   reserveBytes?: number | undefined
+  /** Keeps a file whose space lets the store open and delete after another program has filled the disk. Default: false. */
+  ballast?: boolean | undefined
   /** Disk space for cached image variants. 0 disables the cache. Default: 5 % of the disk, at most 32 GiB. */
   sizesBytesMax?: number | undefined
   /** Memory for all uploads together. An extra quarter is reserved for clients that use little. Default: 160 MiB. */
@@ -85,7 +87,7 @@ export interface StoreOptions {
    * is called.
    */
   compactGarbageRatio?: number | undefined
-  /** How often the store looks for volumes to compact. Default: 3,600,000, or every minute when the disk is nearly full. */
+  /** How often the store looks for volumes to compact. Default: 3,600,000, or every 10 s when the disk is nearly full. */
   compactIntervalMs?: number | undefined
   /**
    * How long a volume is retained after compaction has emptied it (less when the disk is nearly full), so that a copy of the directory
@@ -159,6 +161,7 @@ const optionsSchema = z
     blobBytesMax: z.int().min(1).max(blobBytesMax).default(blobBytesMax),
     heldBytesMax: z.int().min(0).max(heldBytesMax).default(heldBytesMax),
     reserveBytes: z.int().min(0).optional(),
+    ballast: z.boolean().default(false),
     sizesBytesMax: z.int().min(0).optional(),
     memoryBytesMax: z
       .int()

@@ -1,15 +1,17 @@
 // The background maintenance of a running store: compaction, erasure and the scrub.
 import { AutoCompaction } from './compact/auto-compaction.js'
+import type { DeletedSpace } from './compact/deleted-space.js'
 import { isHeld } from './compact/hold.js'
 import { measureVolume } from './compact/measure-volume.js'
 import { currentContext } from './compact/volume-remover.js'
-import { isShortOf } from '../engine/disk/space-guard.js'
 import { Eraser } from './erase/eraser.js'
 import { writeDeadline } from './erase/deadline-file.js'
 import { StoreError } from '../errors.js'
 import { DamageReport } from './scrub/damage-report.js'
 import { Scrubber } from './scrub/scrubber.js'
 import type { MaintenanceContext } from './maintenance-context.js'
+
+const ballastBytes = { min: 8 * 1024 ** 2, max: 72 * 1024 ** 2, indexRatio: 1 / 16 }
 
 export class Maintenance {
   readonly damage: DamageReport
@@ -28,6 +30,7 @@ export class Maintenance {
     const { compactor, options, jobs } = context
     const { compactGarbageRatio, compactIntervalMs, eraseAfterMs, scrubDays, readOnly, log } = options
     if (readOnly) return
+    if (options.ballast) context.ballast.maintain(jobs, () => this.#ballastBytes())
     if (scrubDays !== undefined) this.scrubber = new Scrubber(context, scrubDays)
     this.#noting = writeDeadline(options.path, options).catch((err: unknown) =>
       log.warn(
@@ -37,14 +40,33 @@ export class Maintenance {
     )
     if (eraseAfterMs !== undefined) this.#eraser = new Eraser(context, eraseAfterMs)
     if (compactGarbageRatio !== undefined) {
-      const isShort = () => isShortOf(context.space, options.volumeBytesMax)
       this.#compaction = new AutoCompaction({
-        ...{ compactor, isShort, jobs, everyMs: compactIntervalMs, garbageRatioMin: compactGarbageRatio },
+        ...{ compactor, jobs, everyMs: compactIntervalMs, garbageRatioMin: compactGarbageRatio },
+        measureSpace: async () => {
+          await context.space.refresh()
+          return context.space.availableBytes
+        },
         isHeld: () => isHeld(options.path),
         volumeBytesMax: options.volumeBytesMax,
         keepDeletedMs: options.keepDeletedMs,
       })
     }
+  }
+
+  get deletedSpace(): DeletedSpace {
+    const { compactor, options } = this.#context
+    const sums = compactor.deletedSpace
+    if (this.#compaction === undefined) return { ...sums, obstacle: 'disabled' }
+    if (isHeld(options.path)) return { ...sums, obstacle: 'held' }
+    const { lackingBytes } = this.#compaction
+    return lackingBytes === undefined ? sums : { ...sums, obstacle: 'no-room', lackingBytes }
+  }
+
+  /** When the name index opens, it writes out its log, whose size grows with the index logs. */
+  #ballastBytes(): number {
+    const { min, max, indexRatio } = ballastBytes
+    const indexBytes = this.#context.volumes.all().reduce((sum, { index }) => sum + index.sizeBytes, 0)
+    return Math.min(max, Math.max(min, 2 * indexRatio * indexBytes))
   }
 
   /** Measures the garbage of the volumes for which it is not known yet. It reads their index logs. */
@@ -65,6 +87,6 @@ export class Maintenance {
   async close(): Promise<void> {
     this.#closing.abort(new StoreError('STORE_CLOSED', 'The store is closed'))
     await Promise.all([this.#compaction?.close(), this.#measuring, this.#noting, this.damage.close()])
-    await Promise.all([this.scrubber?.close(), this.#eraser?.close()])
+    await Promise.all([this.scrubber?.close(), this.#eraser?.close(), this.#context.ballast.close()])
   }
 }

@@ -1,4 +1,5 @@
 // Keeps the name index up to date and serves listings. It runs in the worker. One loop makes all changes to the index.
+import { isDiskFull } from '@backpack/system'
 import type { ClassicLevel } from 'classic-level'
 import { ExpirySweeper } from './expiry-sweeper.js'
 import { LogFollower } from './log-follower.js'
@@ -10,6 +11,7 @@ import {
   type OpenNames,
   openNames,
 } from './name-folder.js'
+import { NameLocation } from './name-location.js'
 import type { NamePage, PageQuery } from './name-page.js'
 
 /** A listing waits for at most this much of the index logs, which takes about a second. When more is missing, it is refused. */
@@ -53,6 +55,7 @@ interface OpenIndex extends OpenNames {
 
 export class NameKeeper {
   readonly #context: KeeperContext
+  readonly location: NameLocation
   /** As the store last described them. */
   readonly #volumes = new Map<number, KnownVolume>()
   #open: OpenIndex | undefined
@@ -69,6 +72,7 @@ export class NameKeeper {
 
   constructor(context: KeeperContext) {
     this.#context = context
+    this.location = new NameLocation(context)
   }
 
   get status(): NamesStatus {
@@ -77,6 +81,10 @@ export class NameKeeper {
     if (this.#isStopped) return { state: 'behind', progress, reason: 'The disk is full up to its reserve' }
     if (this.#open?.sweeper.mustRestore === true) return { state: 'making', progress }
     return behindBytes > waitedBytesMax ? { state: 'making', progress } : { state: 'ready', progress: 1 }
+  }
+
+  get #logBytes(): number {
+    return [...this.#volumes.values()].reduce((sum, { logBytes }) => sum + logBytes, 0)
   }
 
   get #isStopped(): boolean {
@@ -139,6 +147,7 @@ export class NameKeeper {
     this.#call()
     await this.#working
     await this.#leave()
+    this.location.returnHome()
   }
 
   #reach(volumeIds: readonly number[], leavingUntilMs?: number): Promise<boolean> {
@@ -168,6 +177,7 @@ export class NameKeeper {
         // After a failed write, LevelDB must be opened again.
         await this.#leave()
         if (this.#startsAgainFor(error)) continue
+        if (lacksSpace(error) && (await this.location.makeRoom(this.#logBytes))) continue
         this.#fail(error)
         break
       }
@@ -178,6 +188,10 @@ export class NameKeeper {
   /** Returns true if there was nothing to do. */
   async #step(): Promise<boolean> {
     if (this.#startsAgain) await this.#drop()
+    if (this.#waiters.length === 0 && (await this.location.canReturnHome(this.#logBytes))) {
+      await this.#leave()
+      this.location.returnHome()
+    }
     const { follower, sweeper, check } = (this.#open ??= await this.#start())
     await follower.follow([...this.#volumes.values()])
     if (sweeper.hasWork) await sweeper.step()
@@ -214,7 +228,7 @@ export class NameKeeper {
   async #start(): Promise<OpenIndex> {
     const { Level, volumesPath } = this.#context
     const volumes = [...this.#volumes.values()]
-    const { table, check } = await openNames(Level, this.#context, volumes, (error) =>
+    const { table, check } = await openNames(Level, this.location.folder, volumes, (error) =>
       this.#noteDamage(error),
     )
     return { table, check, follower: new LogFollower(table, volumesPath), sweeper: new ExpirySweeper(table) }
@@ -222,7 +236,7 @@ export class NameKeeper {
 
   async #drop(): Promise<void> {
     await this.#leave()
-    await disown(this.#context.path)
+    await disown(this.location.folder.path)
     this.#startsAgain = false
   }
 
@@ -263,6 +277,11 @@ export class NameKeeper {
     const error = new Error(this.#failure?.reason ?? 'The store is closed')
     for (const { reject } of this.#waiters.splice(0)) reject(error)
   }
+}
+
+/** LevelDB has one code for all errors of the disk, followed by the text of the operating system. */
+function lacksSpace(error: unknown): boolean {
+  return isDiskFull(error) || /no space left|not enough space|quota exceeded/i.test(reasonOf(error))
 }
 
 /** LevelDB gives details in the cause. */

@@ -20,6 +20,7 @@ async function start(): Promise<void> {
   const { ClassicLevel } = await import('classic-level')
   const onFailure = (reason: string) => send({ reason, missing: false })
   const keeper = new NameKeeper({ ...orders, Level: ClassicLevel, onFailure })
+  process.prependListener('disconnect', () => keeper.location.returnHome())
   process.on('message', (message: NamesRequest & { readonly id: number }) => {
     const respond = (about: Outcome) => send({ ...about, id: message.id, status: keeper.status })
     handle(keeper, message).then(respond, (error: unknown) => respond({ error: messageOf(error) }))

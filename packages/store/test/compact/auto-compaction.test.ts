@@ -28,7 +28,7 @@ test('a constantly overwritten name does not exhaust the volume ids', async () =
   const compaction = new AutoCompaction({
     ...{ everyMs, volumeBytesMax, keepDeletedMs, garbageRatioMin: 0.25, jobs: new Jobs(silentLog) },
     compactor: { run, isRunning: false },
-    isShort: () => Promise.resolve(false),
+    measureSpace: () => Promise.resolve(2 ** 50),
     isHeld: () => false,
   })
   onTestFinished(() => compaction.close())

@@ -18,6 +18,7 @@ export interface AlarmWatchContext {
   readonly incompleteShards: { readonly ids: ReadonlySet<string> }
   /** See BucketChecks.read(). */
   readonly checkBuckets: (occasion: 'request' | 'background') => Promise<readonly BucketFacts[]>
+  readonly isSpoolFull?: () => Promise<boolean>
   readonly queue: QueueLink
   readonly limits: CoordinatorLimits
   readonly jobs: Jobs
@@ -117,6 +118,7 @@ export class AlarmWatch {
       },
       ...notes,
       incompleteShards: this.#context.incompleteShards.ids,
+      isSpoolFull: await this.#context.isSpoolFull?.(),
       photosBefore: this.#photos,
       clockDifferenceMsMax: limits.clockDifferenceMsMax,
     }

@@ -69,9 +69,11 @@ export const alarmKinds = {
       'Add a shard with `backpack-cluster shard add`, or enable one with `backpack-cluster shard enable`.',
   },
   DISK_FULL: {
-    meaning: 'The disk of a store is full, so it rejects uploads',
+    meaning:
+      'The disk of a store has less than 50 MB (on a small disk, 2.5 %) left above its reserve, or that of a spool is full, so uploads fail',
     severity: 'critical',
-    remedy: 'Delete photos and run `backpack compact`, or give the store a larger disk.',
+    remedy:
+      'Delete photos, free some space on the disk, or enlarge it. If deleted photos still occupy space, the alarm says why.',
   },
   QUEUE_AWAY: {
     meaning: 'No queue server accepts tasks, so an upload fails unless every store of its shard is reachable',

@@ -50,6 +50,8 @@ export interface ClusterFacts {
   /** The ids of the shards that missed a change of a bucket. */
   readonly incompleteShards: ReadonlySet<string>
   readonly buckets: readonly BucketFacts[]
+  /** Of this coordinator. */
+  readonly isSpoolFull?: boolean | undefined
   readonly clockDifferenceMsMax: number
 }
 

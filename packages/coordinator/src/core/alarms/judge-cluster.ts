@@ -4,6 +4,7 @@ import { describeVersion } from '../../package-version.js'
 import { type Alarm, raise, sortAlarms, type AlarmCode } from './alarm.js'
 import { alarmsOfBuckets } from './bucket-alarms.js'
 import type { ClusterFacts } from './cluster-facts.js'
+import { isFull } from './disk-alarms.js'
 import { copiesOf, type ShardCopies, sumOfMissing } from './missing-copies.js'
 import { alarmsOfNode } from './node-alarms.js'
 import { countOf, formatCount, formatBytes } from '@backpack/command-line'
@@ -45,6 +46,7 @@ export function judgeCluster(facts: ClusterFacts): ClusterCondition {
       raise('SHARD_AWAY', `All nodes of shard ${id} are unreachable`, { shard: id }),
     ),
     ...ofNodes,
+    ...alarmsOfSpool(facts),
     ...alarmsOfBuckets(facts),
     ...alarmsOfRepairs(facts),
     ...alarmsOfQueue(facts),
@@ -60,6 +62,14 @@ export function judgeCluster(facts: ClusterFacts): ClusterCondition {
 
 function showRepair(id: string, { phase, done, total, restMs }: RepairState): [string, ShownRepair][] {
   return phase === 'done' ? [] : [[id, { phase, done, total, restMs }]]
+}
+
+function alarmsOfSpool({ isSpoolFull = false, model }: ClusterFacts): Alarm[] {
+  if (!isSpoolFull) return []
+  const message = isOneProcess(model)
+    ? 'The disk of the data directory is full: large uploads fail, and so may changes of buckets and keys'
+    : "The disk of a coordinator's spool directory is full: large uploads fail"
+  return [{ ...raise('DISK_FULL', message), remedy: 'Free some space on that disk, or enlarge it.' }]
 }
 
 /** While a node is down, a repair cannot be complete, and the node has an alarm of its own. */
@@ -149,7 +159,15 @@ function alarmsOfRoom({ model }: ClusterFacts): Alarm[] {
   }
   if (roomBytes >= freeRatioMin * allBytes) return []
   const message = `The writable shards have room for ${formatBytes(roomBytes)} more`
-  return [raise('ROOM_LOW', message)]
+  // A capacity that follows the disks is covered by the alarms of the nodes.
+  if (!isFull(roomBytes, allBytes) || writable.some(({ followsDisks }) => followsDisks === true))
+    return [raise('ROOM_LOW', message)]
+  const remedy =
+    'Delete photos, add a shard, or increase the capacity of one with `backpack-cluster shard resize`.'
+  return [
+    raise('ROOM_LOW', message),
+    { ...raise('NO_WRITABLE_SHARD', 'The shards have reached their capacity, so uploads fail'), remedy },
+  ]
 }
 
 function alarmsOfReplicators({ model: { shards, daemons } }: ClusterFacts): Alarm[] {
@@ -201,9 +219,6 @@ const remedies: Partial<Record<AlarmCode, string>> = {
   NODE_MISPLACED: `Mount the disks where they belong, or ${replace}.`,
   NODE_NOT_READY: 'Wait, if `backpack start` is starting or stopping. Otherwise see its log.',
   VOLUME_SEALED: `Check the disk soon, with \`dmesg\` and \`smartctl\`. If it fails, ${replace}.`,
-  DISK_FULL:
-    'Free some space on the disk, enlarge it, or give `backpack start` a lower `--reserve-bytes`. Reads and deletes still work.',
-  DISK_NEARLY_FULL: 'Enlarge the disk, delete photos, or give `backpack start` a lower `--reserve-bytes`.',
   ROOM_LOW:
     'Enlarge the disks or delete photos. If the disks have more room than the shard, run `backpack-cluster shard resize`.',
   QUEUE_AWAY: `${start} If it is running, check that the disk of that directory is neither full nor failing.`,

@@ -1,13 +1,12 @@
 // What is wrong with single nodes. Pure.
 import type { EpochRecord, ServerNode } from '@backpack/cluster-model'
-import { countOf, formatBytes, formatCount } from '@backpack/command-line'
+import { countOf, formatCount } from '@backpack/command-line'
 import type { NodeFigures } from '../nodes/measurements.js'
 import { type Alarm, raise } from './alarm.js'
 import type { ClusterFacts } from './cluster-facts.js'
+import { alarmsOfDisk } from './disk-alarms.js'
 import type { ShardCopies } from './missing-copies.js'
 
-/** With less than this fraction of its disk, a store is nearly full. */
-const freeRatioMin = 0.05
 const minuteMs = 60_000
 
 interface ShardOfNode {
@@ -39,14 +38,7 @@ interface About {
 }
 
 function alarmsOfFigures({ name, ...about }: About, figures: NodeFigures, facts: ClusterFacts): Alarm[] {
-  const {
-    isReady,
-    sealedVolumes = 0,
-    damagedBlobs = 0,
-    availableBytes,
-    usedBytes,
-    clockAheadMs = 0,
-  } = figures
+  const { isReady, sealedVolumes = 0, damagedBlobs = 0, clockAheadMs = 0 } = figures
   const alarms: Alarm[] = []
   if (isReady === false)
     alarms.push(raise('NODE_NOT_READY', `${name} responds, but does not serve photos`, about))
@@ -58,18 +50,8 @@ function alarmsOfFigures({ name, ...about }: About, figures: NodeFigures, facts:
     const photos = countOf(damagedBlobs, 'damaged photo')
     alarms.push(raise('PHOTOS_DAMAGED', `${name} has ${photos}`, about))
   }
-  if (availableBytes === 0) {
-    alarms.push(
-      raise(
-        'DISK_FULL',
-        `The disk of node ${about.node} is full up to its reserve: it rejects uploads`,
-        about,
-      ),
-    )
-  } else if (availableBytes !== undefined && availableBytes < freeRatioMin * (usedBytes + availableBytes)) {
-    const message = `The disk of node ${about.node} is nearly full: ${formatBytes(availableBytes)} remain before it reaches its reserve`
-    alarms.push(raise('DISK_NEARLY_FULL', message, about))
-  }
+  const isLocal = facts.model.servers.get(about.node)?.localDirectory !== undefined
+  alarms.push(...alarmsOfDisk(about, figures, isLocal ? 'backpack start' : 'backpack serve'))
   if (Math.abs(clockAheadMs) > facts.clockDifferenceMsMax) {
     const seconds = formatCount(Math.round(Math.abs(clockAheadMs) / 1_000))
     const where = clockAheadMs > 0 ? 'behind' : 'ahead of'

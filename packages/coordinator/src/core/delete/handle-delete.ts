@@ -7,6 +7,7 @@ import { tryNode, nodesToQuery } from '../nodes/node-health.js'
 import type { CoreContext } from '../core-context.js'
 import { WriteDeadline } from '../write-deadline.js'
 import { shardToRead } from '../read/read-replicas.js'
+import { isRefusalOfFullDisk } from '../upload/write-replicas.js'
 import { writeConflict, type WritePlan, type WriteReview } from '../write-guard.js'
 
 export type DeleteContext = Pick<
@@ -69,7 +70,15 @@ export async function writeTombstones(
     const version = plan?.version ?? (await context.versions.next(newest))
     await deadline.checkUnsent(plan)
     const queried = nodesToQuery(context, nodes)
-    const results = await Promise.all(queried.map((node) => deleteAt(context, node, path, version, fence)))
+    let fullNodes = 0
+    const onError = (error: unknown) => void (isRefusalOfFullDisk(error) && fullNodes++)
+    const results = await Promise.all(
+      queried.map((node) => deleteAt(context, node, path, version, fence, onError)),
+    )
+    if (fullNodes > 0 && fullNodes === queried.length) {
+      const message = `The disks of shard ${shardId} have no room to record the delete: free some space on them`
+      throw new ClusterError('NODES_AWAY', message, { diskFull: true })
+    }
     const reached = queried.filter((_, at) => results[at] !== undefined)
     if (reached.length === 0) break
     const unreachable = nodes.filter((node) => !reached.includes(node))
@@ -141,8 +150,13 @@ export function deleteAt(
   path: string,
   version: string,
   fence?: WriteFence,
+  onError?: (error: unknown) => void,
 ): Promise<DeleteNodeResult | undefined> {
-  const send = () => context.nodes.delete(node, path, version, undefined, fence)
+  const send = () =>
+    context.nodes.delete(node, path, version, undefined, fence).catch((error: unknown) => {
+      onError?.(error)
+      throw error
+    })
   return tryNode(context, node, () => context.model.send(send), 'a delete failed on a node')
 }
 

@@ -8,6 +8,15 @@ export interface NodeFigures {
   readonly usedBytes: number
   /** How much the node's disk can take until its reserve is reached. Undefined if the node does not report it. */
   readonly availableBytes: number | undefined
+  /** What deleted photos occupy, and why compaction does not reclaim it. Undefined up to 1.2.0. */
+  readonly deletedSpace?:
+    | {
+        readonly retainedBytes: number
+        readonly garbageBytes: number
+        readonly obstacle?: string | undefined
+        readonly lackingBytes?: number | undefined
+      }
+    | undefined
   /** The number of live blobs, including uploads since the node was polled. Undefined if the node cannot tell. */
   readonly blobs: number | undefined
   /** Undefined for a 1.0.0 store. */

@@ -10,6 +10,15 @@ const statsSchema = z.object({
   uuid: z.string().regex(storeUuidPattern).optional().catch(undefined),
   usedBytes: count.min(0),
   availableBytes: count.min(0).nullish(),
+  deletedSpace: z
+    .object({
+      retainedBytes: count,
+      garbageBytes: count,
+      obstacle: z.string().optional(),
+      lackingBytes: count.optional(),
+    })
+    .optional()
+    .catch(undefined),
   clockMs: count.min(0).optional().catch(undefined),
   highestVersionMs: count.min(0).optional().catch(undefined),
   needsClusterTime: z.boolean().optional().catch(undefined),
@@ -40,6 +49,7 @@ export function figuresOf(stats: unknown, queriedAtMs: number): NodeFigures | un
   return {
     usedBytes,
     availableBytes: availableBytes ?? undefined,
+    deletedSpace: parsed.data.deletedSpace,
     blobs,
     storeUuid,
     clockAheadMs,

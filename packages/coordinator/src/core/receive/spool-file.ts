@@ -2,8 +2,16 @@
 // that nothing stays behind however the process ends. The file is never synced: the blob does not exist until a store has
 // it.
 import { ClusterError } from '@backpack/protocol'
-import { makeDirectory, privateDirectoryMode, privateFileMode, spaceOf, SpaceGuard } from '@backpack/system'
+import {
+  isDiskFull,
+  makeDirectory,
+  privateDirectoryMode,
+  privateFileMode,
+  spaceOf,
+  SpaceGuard,
+} from '@backpack/system'
 import { randomBytes } from 'node:crypto'
+import { existsSync } from 'node:fs'
 import { type FileHandle, open, readdir, unlink } from 'node:fs/promises'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
@@ -171,7 +179,8 @@ export async function prepareSpool(directory: string): Promise<void> {
     const probe = await openNameless(directory)
     await probe.close()
   } catch (cause) {
-    throw spoolError(cause)
+    // A full disk must not keep reads from being served.
+    if (!isDiskFull(cause) || !existsSync(directory)) throw spoolError(cause)
   }
 }
 
@@ -191,7 +200,7 @@ const reserveBytesMax = 2 ** 30
  * Without `reserveBytes`, 2 % of the disk stay free, at most 1 GiB. The guard throws SPOOL_FAILED when the reserve is reached.
  */
 export function guardSpool(directory: string, reserveBytes: number | undefined): SpaceGuard {
-  return new SpaceGuard({
+  const guard: SpaceGuard = new SpaceGuard({
     look: () =>
       spaceOf(directory).catch((cause: unknown) => {
         throw spoolError(cause)
@@ -202,13 +211,28 @@ export function guardSpool(directory: string, reserveBytes: number | undefined):
         'SPOOL_FAILED',
         'The disk of the spool directory is full up to its reserve: try again when other uploads have ended; if that does not ' +
           'help, free some space there, use another --spool, or lower spoolReserveBytes (--spool-reserve-bytes)',
-        details,
+        { ...details, diskFull: roomWithoutUploads(guard) < details.neededBytes },
       ),
   })
+  return guard
+}
+
+/** Whether something other than uploads has filled the spool's disk. Never rejects. */
+export async function isSpoolFull(guard: SpaceGuard): Promise<boolean> {
+  await guard.refresh()?.catch(() => undefined)
+  return roomWithoutUploads(guard) <= 0
+}
+
+/** How much the spool can take when the uploads in flight have ended. */
+function roomWithoutUploads({ availableBytes, claimedBytes }: SpaceGuard): number {
+  return availableBytes + claimedBytes
 }
 
 export function spoolError(cause: unknown): ClusterError {
-  const { code, message } = cause as NodeJS.ErrnoException
-  const reason = code === 'ENOSPC' ? 'its disk is full' : message
-  return new ClusterError('SPOOL_FAILED', `The spool directory cannot be used: ${reason}`, { cause })
+  const diskFull = isDiskFull(cause)
+  const reason = diskFull ? 'its disk is full' : (cause as Error).message
+  return new ClusterError('SPOOL_FAILED', `The spool directory cannot be used: ${reason}`, {
+    cause,
+    diskFull,
+  })
 }

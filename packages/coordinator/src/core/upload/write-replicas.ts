@@ -192,15 +192,20 @@ function failureOf(
   if (blame !== undefined) return blame
   const errors = errorsIn(outcomes)
   const old = errors.find(needsUpgrade)
-  const message =
-    old === undefined
-      ? 'No node took the upload'
-      : 'No node took the upload: upgrade the stores to 1.1.0 or later for this photo'
+  const diskFull = errors.length > 0 && errors.every(isRefusalOfFullDisk)
+  let message = 'No node took the upload'
+  if (old !== undefined) message += ': upgrade the stores to 1.1.0 or later for this photo'
+  if (diskFull) message += ': their disks are full'
   return new ClusterError('NO_NODE_TOOK_IT', message, {
+    ...(diskFull && { diskFull }),
     cause: old ?? errors.at(-1),
     shard: shard.id,
     versions,
   })
+}
+
+export function isRefusalOfFullDisk(error: unknown): boolean {
+  return codeOf(error) === 'NODE_REFUSED' && detailOf(error, 'code') === 'DISK_FULL'
 }
 
 /** All nodes get it. If the others looked emptier until then, uploads could exceed a limit. */

@@ -1,6 +1,6 @@
 // Syncs volumes, and decides what happens to one after a failed write or sync.
-import type { DaemonLog } from '@backpack/system'
-import { isDiskFull } from '../disk/disk-errors.js'
+import { isShortage } from '@backpack/protocol'
+import { type DaemonLog, isDiskFull } from '@backpack/system'
 import { StoreError } from '../../errors.js'
 import type { Volume } from '../volume/volume.js'
 import type { VolumeSet } from '../volume/volume-set.js'
@@ -30,12 +30,12 @@ export class VolumeSyncer {
   }
 
   /**
-   * Rolls back what was written from `startBytes` on. If the disk is full or a body is not complete, that part is truncated and the
-   * volume stays in use. Any other error seals the volume. Before that, one sync is tried to keep what was acknowledged without a
-   * sync.
+   * Rolls back what was written from `startBytes` on. If disk space or memory ran out, or a body is not complete, that part is
+   * truncated and the volume stays in use. Any other error seals the volume. Before that, one sync is tried to keep what was
+   * acknowledged without a sync.
    */
   async rollBack(volume: Volume, startBytes: number, cause: unknown): Promise<void> {
-    if (isDiskFull(cause) || cause instanceof StoreError) {
+    if (isDiskFull(cause) || isShortage(cause) || cause instanceof StoreError) {
       try {
         await volume.file.file.truncate(startBytes)
         await volume.file.file.dataSync()

@@ -1,10 +1,6 @@
 // Turns the operating system's write errors into errors of the store.
+import { isDiskFull } from '@backpack/system'
 import { StoreError } from '../../errors.js'
-
-export function isDiskFull(error: unknown): boolean {
-  const code = (error as NodeJS.ErrnoException | undefined)?.code
-  return code === 'ENOSPC' || code === 'EDQUOT' || code === 'DISK_FULL'
-}
 
 export function writeError(cause: unknown, message: string): StoreError {
   if (cause instanceof StoreError) return cause

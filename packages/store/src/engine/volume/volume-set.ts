@@ -1,4 +1,6 @@
 // All volumes of a store by id. This also decides which of them the writers fill.
+import { isShortage } from '@backpack/protocol'
+import { isDiskFull } from '@backpack/system'
 import { join } from 'node:path'
 import type { DiskFiles } from '../disk/disk-files.js'
 import { StoreError } from '../../errors.js'
@@ -122,7 +124,11 @@ export class VolumeSet {
       throw new StoreError('WRITE_FAILED', `A store has at most ${volumeIdMax} volumes`)
     const volumeId = ++this.#idMax
     const ids = { volumeId, storeId: this.storeId, writer }
-    const volume = await Volume.create(this.files, this.directory, ids)
+    const volume = await Volume.create(this.files, this.directory, ids).catch((error: unknown) => {
+      // Otherwise every request on a full disk or during a shortage would use up an id.
+      if ((isDiskFull(error) || isShortage(error)) && this.#idMax === volumeId) this.#idMax--
+      throw error
+    })
     volume.garbageBytes = 0
     volume.tombstones = 0
     this.#volumes.set(volumeId, volume)

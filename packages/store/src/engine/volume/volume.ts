@@ -15,6 +15,8 @@ export class Volume {
   damagedBytes = 0
   /** The size of the needles that are no longer needed. Undefined until the volume has been measured. */
   garbageBytes: number | undefined
+  /** The size of the replaced needles that may still be restored, as of the last measurement. They are not garbage yet. */
+  retainedBytes = 0
   /** Deleted names that must be remembered. Undefined until the volume has been measured. */
   tombstones: number | undefined
   /** The needles that were replaced since the volume was opened. */

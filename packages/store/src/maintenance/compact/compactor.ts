@@ -11,6 +11,7 @@ import type { IndexRecord } from '../../engine/volume/index-format.js'
 import type { Place } from '../../engine/volume/needle-location.js'
 import type { Volume } from '../../engine/volume/volume.js'
 import type { VolumeSet } from '../../engine/volume/volume-set.js'
+import { type DeletedSpace, sumDeletedSpace } from './deleted-space.js'
 import { measureVolume, type VolumeUse, garbageOf, planCompaction } from './measure-volume.js'
 import { type MoveEnd, moveNeedle, type NeedleMover } from './move-needle.js'
 import type { RetiredVolumes } from './retired-volumes.js'
@@ -24,8 +25,8 @@ const movesAtOnce = 32
 const tinyMovesBytesMax = 256 * 1024
 /** A large name index is slower than compaction, and refuses listings if it is far behind. So it catches up after this many moves. */
 const movesAheadOfNamesMax = 4_096
-/** Room for index logs and for what others write meanwhile. */
-const spareBytes = 64 * 1024 * 1024
+/** Room for index logs and for what others write meanwhile. It fits in the reserve of a disk of any size, beside a whole volume. */
+const spare = { bytesMax: 64 * 1024 * 1024, diskRatio: 0.01 }
 
 export interface CompactOptions {
   /** Moves volumes of which at least this fraction is garbage. Default: 0.25. */
@@ -97,7 +98,7 @@ export interface CompactorContext extends Omit<NeedleMover, 'writer'>, StateFile
   readonly trash: Trash
   readonly names: { catchUp(): Promise<void> }
   readonly evictVariants: (bytes: number) => Promise<void>
-  readonly freeBytes: () => Promise<number>
+  readonly space: () => Promise<{ freeBytes: number; totalBytes: number }>
 }
 
 /** Measuring a volume reads its index log. Without a selection, all are measured, and the tombstones that may be dropped are found. */
@@ -135,6 +136,11 @@ export class Compactor {
     } finally {
       this.#running = undefined
     }
+  }
+
+  get deletedSpace(): DeletedSpace {
+    const { volumes, trash } = this.#context
+    return sumDeletedSpace(volumes.all(), (volume) => trash.keeps(volume))
   }
 
   get isRunning(): boolean {
@@ -240,7 +246,10 @@ export class Compactor {
 
   async #lackingBytes({ liveBytes, keptBytes }: VolumeUse): Promise<number> {
     const movingBytes = liveBytes + keptBytes
-    return movingBytes === 0 ? 0 : Math.max(0, movingBytes + spareBytes - (await this.#context.freeBytes()))
+    if (movingBytes === 0) return 0
+    const { freeBytes, totalBytes } = await this.#context.space()
+    const spareBytes = Math.min(spare.bytesMax, Math.ceil(spare.diskRatio * totalBytes))
+    return Math.max(0, movingBytes + spareBytes - freeBytes)
   }
 
   async #moveAll(volume: Volume, onMoved: OnMoved, signal: AbortSignal) {

@@ -78,6 +78,7 @@ export async function measureVolume(
   // What was replaced meanwhile may have been counted as live.
   volume.tombstones = tombstones
   const dueBytes = Math.max(0, usedBytes - liveBytes - (needs.belongsInTrash(volume) ? 0 : keptBytes))
+  volume.retainedBytes = Math.max(0, usedBytes - liveBytes - dueBytes)
   volume.garbageBytes = dueBytes + volume.replacedBytes - replacedBytes
   return { volumeId: volume.id, usedBytes, liveBytes, keptBytes, dueBytes, liveNeedles, tombstones }
 }

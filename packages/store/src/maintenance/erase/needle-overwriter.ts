@@ -1,7 +1,6 @@
 // Overwrites needles in one volume, so that the disk has a valid needle there at every moment: first the original one, then an erased
 // one with old bytes in it, then zeros.
-import type { Throttle } from '@backpack/system'
-import { isDiskFull } from '../../engine/disk/disk-errors.js'
+import { isDiskFull, type Throttle } from '@backpack/system'
 import type { DiskFiles } from '../../engine/disk/disk-files.js'
 import { writeFully, zeros } from '../../engine/disk/whole-io.js'
 import { encodeErasedPrefix, erasingBytes } from '../../engine/volume/erased-needle.js'

@@ -1,0 +1,94 @@
+// Whether the disk of a node is full, what holds the space of its deleted photos, and how to get that back. Pure.
+import { formatBytes } from '@backpack/command-line'
+import type { NodeFigures } from '../nodes/measurements.js'
+import { type Alarm, raise } from './alarm.js'
+
+const nearlyFullRatio = 0.05
+/** Uploads stop before the last byte is used. A large photo has this size, but on a small disk photos are taken to be smaller. */
+const full = { bytes: 50 * 1024 ** 2, ratio: 0.025 }
+/** Less than this fraction of the photos is not worth a mention. */
+const mentionedRatio = 0.001
+
+/** Whether so little room is left that uploads of photos fail. */
+export function isFull(roomBytes: number, capacityBytes: number): boolean {
+  return roomBytes === 0 || roomBytes < Math.min(full.bytes, full.ratio * capacityBytes)
+}
+
+interface Holder {
+  readonly sentence: string
+  readonly remedy: string
+}
+
+/** `command` is the one that runs the store. */
+export function alarmsOfDisk(
+  about: { readonly node: string; readonly shard: string | undefined },
+  figures: NodeFigures,
+  command: 'backpack start' | 'backpack serve',
+): Alarm[] {
+  const { availableBytes, usedBytes } = figures
+  if (availableBytes === undefined) return []
+  const capacityBytes = usedBytes + availableBytes
+  const isCritical = isFull(availableBytes, capacityBytes)
+  if (!isCritical && availableBytes >= nearlyFullRatio * capacityBytes) return []
+  const left = `${formatBytes(availableBytes)} remain before it reaches its reserve`
+  const state =
+    availableBytes === 0
+      ? 'full up to its reserve: it rejects uploads'
+      : isCritical
+        ? `full: ${left}, so it rejects larger uploads`
+        : `nearly full: ${left}`
+  const holders = holdersOf(figures, command)
+  const message = [`The disk of node ${about.node} is ${state}`, ...holders.map(({ sentence }) => sentence)]
+  const alarm = raise(isCritical ? 'DISK_FULL' : 'DISK_NEARLY_FULL', message.join('. '), about)
+  const usual =
+    command === 'backpack start'
+      ? 'Delete photos, free some space on the disk, or enlarge it. Reads and deletes still work.'
+      : alarm.remedy
+  const remedies = holders.map(({ remedy }) => remedy)
+  return [{ ...alarm, remedy: remedies.length === 0 ? usual : `${remedies.join(' ')} Or enlarge the disk.` }]
+}
+
+function holdersOf({ deletedSpace, usedBytes }: NodeFigures, command: string): Holder[] {
+  if (deletedSpace === undefined) return []
+  const { retainedBytes, garbageBytes } = deletedSpace
+  const holders: Holder[] = []
+  if (retainedBytes > mentionedRatio * usedBytes)
+    holders.push({
+      sentence: `--keep-deleted retains ${formatBytes(retainedBytes)} of deleted photos`,
+      remedy: `To discard the deleted photos permanently, restart \`${command}\` with a shorter \`--keep-deleted\`, or without it.`,
+    })
+  if (garbageBytes > mentionedRatio * usedBytes) {
+    const { sentence, remedy } = obstacleOf(deletedSpace, command)
+    holders.push({ sentence: `Deleted photos occupy ${formatBytes(garbageBytes)}, ${sentence}`, remedy })
+  }
+  return holders
+}
+
+function obstacleOf(
+  { obstacle, lackingBytes = 0 }: NonNullable<NodeFigures['deletedSpace']>,
+  command: string,
+): Holder {
+  switch (obstacle) {
+    case 'disabled':
+      return {
+        sentence: 'but automatic compaction is off',
+        remedy: `Restart \`${command}\` without \`--compact-garbage 0\`.`,
+      }
+    case 'held':
+      return {
+        sentence: 'but a backup holds the store',
+        remedy:
+          'Wait for the backup. If none is running, run `backpack hold --release <directory of the store>`.',
+      }
+    case 'no-room':
+      return {
+        sentence: `but compaction lacks ${formatBytes(lackingBytes)} of working space`,
+        remedy: `Free ${formatBytes(lackingBytes)} on the disk, or delete more photos that were uploaded at about the same time.`,
+      }
+    default:
+      return {
+        sentence: 'which compaction reclaims from each volume that is at least 1 % garbage',
+        remedy: 'Wait for the compaction. If the alarm stays, delete more photos.',
+      }
+  }
+}
