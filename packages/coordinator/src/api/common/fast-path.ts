@@ -198,8 +198,11 @@ export class ApiHandler implements FastPathHandler {
     const release = receiver.tryHold(client, parsed.bodyBytes)
     if (release === undefined) return false
     const wholeBytes = parser.bodyStart + parsed.bodyBytes
-    const request =
-      parser.method === 'PUT' ? receiver.buffers.take(wholeBytes) : Buffer.allocUnsafeSlow(wholeBytes)
+    const request = receiver.buffers.tryTake(wholeBytes, { mayReuse: parser.method === 'PUT' })
+    if (request === undefined) {
+      release()
+      return false
+    }
     request.set(bytes)
     const held = { bytes: request.subarray(parser.bodyStart), release }
     if (parser.missingBytes === 0) this.#schedule(connection, head, held)
