@@ -116,7 +116,7 @@ export function verifiedAnywhere(snapshot: ClusterSnapshot, sender: Sender): Acl
 export function denialOf(snapshot: ClusterSnapshot, sender: Sender): ApiError {
   if (sender === undefined || verifiedAnywhere(snapshot, sender) !== undefined)
     return new ApiError('AccessDenied', 'Access Denied')
-  if (entriesOf(listsOf(snapshot), sender).length > 0) return signatureMismatch()
+  if (entriesOf(listsOf(snapshot), sender).length > 0) return signatureMismatch(sender)
   return new ApiError('InvalidAccessKeyId', 'No access list has a user with the name of this access key')
 }
 

@@ -1,6 +1,7 @@
 // Finds out who sent a request, from its Authorization header or from the parameters of a signed link.
 import type { IncomingMessage } from 'node:http'
 import { anybody, type Credentials, isTargetSigned } from './check-access.js'
+import { isForeignAuthorization } from './signature.js'
 
 const beyondAscii = /[^\0-\x7f]/
 const hexPattern = /^[0-9a-fA-F]+$/
@@ -22,7 +23,12 @@ export function readCredentials(
   target: RequestTarget,
 ): Credentials {
   const { path, query } = target
-  const { user, signature } = claimedIdentity(headers.authorization, query)
+  // The signature of the plain API may have any scheme, but always has a colon.
+  const isForeign =
+    isForeignAuthorization(headers.authorization) &&
+    parseAuthorization(headers.authorization ?? '') === undefined
+  const authorization = isForeign ? undefined : headers.authorization
+  const { user, signature } = claimedIdentity(authorization, query)
   const expiry = headers[expiresHeader]
   const covered = { method, path, query, headers: signedHeaders(rawHeaders) }
   const unambiguous = isUnambiguous(target, expiry !== undefined)
@@ -31,7 +37,7 @@ export function readCredentials(
   return {
     user,
     signature,
-    isLink: signature !== undefined && headers.authorization === undefined,
+    isLink: signature !== undefined && authorization === undefined,
     expiresAtSeconds: earliest(firstOf(query, 'expires'), expiry),
     isSignedWith: (token) => {
       const isSigned =

@@ -5,7 +5,15 @@ import { createHmac, timingSafeEqual } from 'node:crypto'
 import { ApiError } from '../common/api-error.js'
 import { type ApiRequest, asHeaderValue, isHeaderLine, type RequestHeaders } from '../common/messages.js'
 import { encodePath, type Target } from '../common/target.js'
-import { headerNotSigned, linkExpired, oncePerToken, type Signature, signedTwice } from './signature.js'
+import {
+  headerNotSigned,
+  isForeignAuthorization,
+  linkExpired,
+  oncePerToken,
+  proxyAdviceOf,
+  type Signature,
+  signedTwice,
+} from './signature.js'
 
 export const linkParametersV2: ReadonlySet<string> = new Set(['AWSAccessKeyId', 'Expires', 'Signature'])
 
@@ -32,6 +40,9 @@ const signedParameters: ReadonlySet<string> = new Set([
 /** Signers also copy these headers into the query. */
 export const signedHeaderV2 = /^(?:x-amz-|content-(?:md5|type)$)/i
 
+/** The SDK for JavaScript 2 copies these into the query without signing them. As at Amazon, they count only as headers. */
+const unsignedMetadata = /^(?:cache-control|content-(?:disposition|encoding|language|length))$/i
+
 export function isLinkV2({ query }: Target): boolean {
   return query.has('AWSAccessKeyId')
 }
@@ -46,7 +57,9 @@ export function readLinkV2(
   { nowMs, isSubresource }: { nowMs: number; isSubresource: (name: string) => boolean },
 ): Signature {
   const { query } = target
-  if (headers.has('authorization') || query.has('X-Amz-Signature')) throw signedTwice()
+  const isSignedInHeader =
+    headers.has('authorization') && !isForeignAuthorization(headers.get('authorization'))
+  if (isSignedInHeader || query.has('X-Amz-Signature')) throw signedTwice()
   const [user, expires, signature] = [...linkParametersV2].map((name) => query.get(name))
   if (!user || !expires || !signature)
     throw new ApiError('AccessDenied', 'A signed link needs AWSAccessKeyId, Expires and Signature')
@@ -54,7 +67,9 @@ export function readLinkV2(
   if (nowMs >= Number(expires) * 1000) throw linkExpired()
   if (target.key === '') throw needsVersion4('is valid only for an object')
   const isRead = method === 'GET' || method === 'HEAD'
-  refuseUnsigned(target, (name) => isRead && !/^x-backpack-/i.test(name) && !isSubresource(name))
+  refuseUnsigned(target, (name) =>
+    isRead ? !/^x-backpack-/i.test(name) && !isSubresource(name) : unsignedMetadata.test(name),
+  )
   const signed = signedHeadersOf(headers, target)
   const lines = [method, signed.get('content-md5') ?? '', signed.get('content-type') ?? '', expires]
   for (const name of [...signed.keys()].sort())
@@ -70,6 +85,7 @@ export function readLinkV2(
   return {
     claim: { user, isLink: true, payloadHash: signed.get('x-amz-content-sha256') ?? 'UNSIGNED-PAYLOAD' },
     isMadeWith: oncePerToken((token) => texts.some((text) => isSignatureOf(token, text, given))),
+    proxyAdvice: () => proxyAdviceOf({ method, headers: signed }, target.rawPath, [...signed.keys()]),
   }
 }
 
@@ -100,7 +116,8 @@ function signedHeadersOf(headers: RequestHeaders, { query }: Target): Map<string
   const signed = new Map<string, string>()
   for (const [name, value] of headers) {
     if (name.startsWith('x-backpack-')) throw headerNotSigned(name)
-    if (signedHeaderV2.test(name)) signed.set(name, value)
+    // CloudFront adds x-amz-cf-id.
+    if (signedHeaderV2.test(name) && name !== 'x-amz-cf-id') signed.set(name, value)
   }
   for (const [parameter, text] of query) {
     if (!signedHeaderV2.test(parameter)) continue

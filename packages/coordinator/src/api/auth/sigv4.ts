@@ -1,14 +1,16 @@
 // Reads and verifies AWS Signature Version 4: of a request, of the chunks and the trailer of its body, and of a form's policy. Pure.
-import { parseHttpDate, percentEncode, type Secret } from '@backpack/protocol'
+import { parseHttpDate, percentEncode, type Secret, trimHeaderValue } from '@backpack/protocol'
 import { createHmac, hash } from 'node:crypto'
 import { ApiError, type ApiCode } from '../common/api-error.js'
-import type { ApiRequest, RequestHeaders } from '../common/messages.js'
+import { type ApiRequest, asHeaderValue, isHeaderLine, type RequestHeaders } from '../common/messages.js'
 import { encodePath, type Target } from '../common/target.js'
 import { HmacKey } from './hmac-key.js'
 import {
   headerNotSigned,
+  isForeignAuthorization,
   linkExpired,
   oncePerToken,
+  proxyAdviceOf,
   type Signature,
   signatureMismatch,
   signedTwice,
@@ -18,6 +20,9 @@ const algorithm = 'AWS4-HMAC-SHA256'
 const emptyHash = hash('sha256', '')
 const skewMsMax = 15 * 60_000
 const linkSecondsMax = 7 * 86_400
+/** Clients such as rclone sign them, and proxies replace or remove them. Neither changes what a request does. */
+const hopHeaders: readonly string[] = ['accept-encoding', 'expect']
+const copiedHeader = /^(?:x-amz-.*|cache-control|content-(?:disposition|encoding|language|md5|type)|expires)$/
 const timeAdvice = 'X-Amz-Date must have the form 20130524T000000Z'
 
 /** The signature fields of a request, before verification. */
@@ -38,25 +43,51 @@ export class SignatureV4 implements Signature {
   readonly isMadeWith = oncePerToken((token) => this.#verify(token))
   readonly #request: Pick<ApiRequest, 'method' | 'headers'>
   readonly #target: Target
-  #stringsToSign: readonly string[] | undefined
+  /** By version of the headers: first as they arrived, then those of #headersBeforeProxy(). */
+  readonly #stringsToSign: (readonly string[])[] = []
 
-  constructor(claim: Claim, request: Pick<ApiRequest, 'method' | 'headers'>, target: Target) {
+  constructor(claim: Claim, { method, headers }: Pick<ApiRequest, 'method' | 'headers'>, target: Target) {
     this.claim = claim
-    this.#request = request
+    this.#request = { method, headers: claim.isLink ? withSignedParameters(headers, claim, target) : headers }
     this.#target = target
+  }
+
+  /** Those of the request. For a link, they include the signed headers that only its query contains. */
+  get headers(): RequestHeaders {
+    return this.#request.headers
+  }
+
+  proxyAdvice(): string {
+    const signed = this.claim.signedHeaders.filter((name) => !hopHeaders.includes(name))
+    return proxyAdviceOf(this.#request, this.#target.rawPath, signed)
   }
 
   #verify(token: Secret): boolean {
     const { scope, signature } = this.claim
     const key = signingKey(token, scope)
-    this.#stringsToSign ??= this.#buildStringsToSign()
-    return this.#stringsToSign.some((text) => key.hasSigned(text, signature))
+    const isSigned = (headers: RequestHeaders, at: number) =>
+      (this.#stringsToSign[at] ??= this.#buildStringsToSign(headers)).some((text) =>
+        key.hasSigned(text, signature),
+      )
+    return (
+      isSigned(this.headers, 0) || this.#headersBeforeProxy().some((headers, at) => isSigned(headers, at + 1))
+    )
+  }
+
+  /** The headers as the client may have sent them, if it has signed one of `hopHeaders`. */
+  #headersBeforeProxy(): RequestHeaders[] {
+    const { signedHeaders } = this.claim
+    if (!signedHeaders.some((name) => hopHeaders.includes(name))) return []
+    const encodings = signedHeaders.includes('accept-encoding') ? ['identity', 'gzip'] : ['']
+    return encodings.map((encoding) =>
+      new Map(this.headers).set('accept-encoding', encoding).set('expect', '100-continue'),
+    )
   }
 
   /** One for each way in which clients canonicalise this request. Usually there is only one. */
-  #buildStringsToSign(): string[] {
+  #buildStringsToSign(headers: RequestHeaders): string[] {
     const { time, scope, signedHeaders, payloadHash } = this.claim
-    const { method, headers } = this.#request
+    const { method } = this.#request
     const { path, rawPath } = this.#target
     let lines = ''
     for (const name of signedHeaders)
@@ -75,6 +106,26 @@ export class SignatureV4 implements Signature {
     }
     return strings
   }
+}
+
+/**
+ * The SDKs for PHP and JavaScript 2 sign headers for a link and copy them into its query, so that its holder need not send them. A
+ * header that was sent counts instead, and fails the signature if it differs.
+ */
+function withSignedParameters(
+  sent: RequestHeaders,
+  { signedHeaders }: Claim,
+  { query }: Target,
+): RequestHeaders {
+  if (signedHeaders.every((name) => sent.has(name))) return sent
+  const headers = new Map(sent)
+  const signed = new Set(signedHeaders)
+  for (const [parameter, text] of query) {
+    const name = parameter.toLowerCase()
+    if (signed.has(name) && !headers.has(name) && copiedHeader.test(name) && isHeaderLine(name, text))
+      headers.set(name, asHeaderValue(trimHeaderValue(text)))
+  }
+  return headers
 }
 
 function canonicalQuery({ parameters }: Target): string {
@@ -157,7 +208,8 @@ function signingKey(token: Secret, scope: string): HmacKey {
  * Undefined for an anonymous request. Throws ApiError, also for Version 2.
  */
 export function readClaim(headers: RequestHeaders, { query }: Target, nowMs: number): Claim | undefined {
-  const authorization = headers.get('authorization') ?? ''
+  const sent = headers.get('authorization')
+  const authorization = isForeignAuthorization(sent) ? '' : (sent ?? '')
   const isLink = query.has('X-Amz-Algorithm') || query.has('X-Amz-Signature') || query.has('X-Amz-Credential')
   if (authorization.startsWith('AWS ') || query.has('AWSAccessKeyId')) {
     // s3cmd looks for the first two sentences, and then switches the signature version automatically.
@@ -248,10 +300,13 @@ function splitCredential(credential: string, time: string, code: ApiCode): { use
   return { user, scope }
 }
 
-/** Otherwise whoever has a link for an upload could add x-amz-copy-source, and copy what its signer may read. */
+/** Otherwise whoever has a link for an upload could add x-amz-copy-source, and copy what its signer may read. CloudFront adds x-amz-cf-id. */
 function refuseUnsigned(headers: RequestHeaders, { signedHeaders }: Claim): void {
   for (const name of headers.keys()) {
-    if (!/^(?:host$|x-backpack-|x-amz-(?!content-sha256$))/.test(name) || signedHeaders.includes(name))
+    if (
+      !/^(?:host$|x-backpack-|x-amz-(?!(?:content-sha256|cf-id)$))/.test(name) ||
+      signedHeaders.includes(name)
+    )
       continue
     throw headerNotSigned(name)
   }

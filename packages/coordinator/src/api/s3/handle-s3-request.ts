@@ -6,7 +6,7 @@ import { randomBytes } from 'node:crypto'
 import { type Core, requireWaiting } from '../../core/index.js'
 import { noSuchBucket } from '../auth/bucket-rights.js'
 import { addCorsHeaders, preflightResponse, refuseForeignPage } from '../auth/cors.js'
-import type { Signature } from '../auth/signature.js'
+import { isForeignAuthorization, type Signature } from '../auth/signature.js'
 import { isLinkV2, readLinkV2, signedHeaderV2 } from '../auth/sigv2.js'
 import { readClaim, SignatureV4 } from '../auth/sigv4.js'
 import { asApiError, apiStatuses, ApiError } from '../common/api-error.js'
@@ -46,6 +46,9 @@ const unimplemented: ReadonlySet<string> = new Set([
 
 /** S3 has rules of its own for these. */
 const checkedLater: ReadonlySet<string> = new Set(['content-encoding', 'content-md5'])
+
+const foreignAuthorizationAdvice =
+  'The Authorization header is not an S3 signature, and was ignored. If the client signed the request, a proxy has replaced the header.'
 
 const idPrefix = randomBytes(4).toString('hex')
 let requests = 0
@@ -115,7 +118,7 @@ async function operate(core: Core, sent: ApiRequest, target: Target): Promise<Ap
   const [operation, right, body] = route
   // Third parties append arbitrary parameters to the URL of a public photo.
   if (target.isQueryMalformed && (signature !== undefined || operation !== getObject)) throw invalidUri()
-  const request = signature?.claim.isLink === true ? withHeadersOfLink(sent, target) : sent
+  const request = signature?.claim.isLink === true ? withHeadersOfLink(sent, signature, target) : sent
   requirePathStyle(request, target)
   const call: Call = { core, request, target, signature, right }
   // A form names its sender and its key in its body, so it is checked later, as the PutObject that it becomes.
@@ -176,7 +179,16 @@ function responseToFailure(
     !request.headers.has('authorization') &&
     target?.query.has('X-Amz-Signature') === false &&
     !isLinkV2(target)
-  return errorResponseOf(thrown, { requestId, resource: target?.rawPath ?? '', isAnonymous })
+  const isDenied = thrown instanceof ApiError && thrown.apiCode === 'AccessDenied'
+  const error =
+    isDenied && isForeignAuthorization(request.headers.get('authorization'))
+      ? new ApiError(
+          'AccessDenied',
+          `${thrown.message.replace(/\.$/, '')}. ${foreignAuthorizationAdvice}`,
+          thrown.fields,
+        )
+      : thrown
+  return errorResponseOf(error, { requestId, resource: target?.rawPath ?? '', isAnonymous })
 }
 
 function errorResponseOf(
@@ -215,17 +227,18 @@ async function checkBody([operation, , body]: Route, request: ApiRequest): Promi
 }
 
 /** SDKs move `x-amz-…` headers into the query of a link. Returns the request with these among its headers. */
-function withHeadersOfLink(request: ApiRequest, target: Target): ApiRequest {
+function withHeadersOfLink(request: ApiRequest, signature: Signature, target: Target): ApiRequest {
+  const signed = signature instanceof SignatureV4 ? signature.headers : request.headers
   let headers: Map<string, string> | undefined
   const moved = isLinkV2(target) ? signedHeaderV2 : movedHeader
   for (const [parameter, value] of target.query) {
     if (!moved.test(parameter)) continue
     const name = parameter.toLowerCase()
     if (name === crc32Header && value === checksumOfNothing) continue
-    headers ??= new Map(request.headers)
+    headers ??= new Map(signed)
     headers.set(name, asHeaderValue(value))
   }
-  return headers === undefined ? request : { ...request, headers }
+  return (headers ?? signed) === request.headers ? request : { ...request, headers: headers ?? signed }
 }
 
 /** Throws ApiError if a write requests an unsupported feature. */

@@ -28,7 +28,8 @@ const storedField =
 /** These would make the PutObject a copy, or change how its body is read. */
 const refusedField = /^x-amz-(?:copy-source|content-sha256$|decoded-content-length$|trailer$)/
 /** A policy covers no header of the request. */
-const misplacedHeader = /^(?:if-(?:none-)?match$|x-backpack-|x-amz-(?!(?:content-sha256|date|user-agent)$))/
+const misplacedHeader =
+  /^(?:if-(?:none-)?match$|x-backpack-|x-amz-(?!(?:cf-id|content-sha256|date|user-agent)$))/
 
 const formFaults: ReadonlyMap<unknown, ApiCode> = new Map<unknown, ApiCode>([
   ['files', 'IncorrectNumberOfFilesInPostRequest'],
