@@ -45,6 +45,7 @@ export function cacheTier(options: NginxOptions): TierText {
   const imageHeaders = forImages(
     'proxy_set_header Accept $backpack_accept;',
     'proxy_set_header Origin $http_origin;',
+    'proxy_set_header X-Forwarded-For $proxy_add_x_forwarded_for;',
   )
   const target = resized ? '$backpack_target' : '$request_uri'
   // A resizer that works on a large image blocks all its requests. Requests for originals can bypass it.
@@ -88,7 +89,7 @@ export function cacheTier(options: NginxOptions): TierText {
       'proxy_cache backpack;',
       // With --s3-domain, an image server takes the bucket from the host name.
       ofImages
-        ? 'proxy_cache_key "$host$request_uri $backpack_accept $http_origin";'
+        ? 'proxy_cache_key "$backpack_host$request_uri $backpack_accept $http_origin";'
         : `proxy_cache_key ${target};`,
       ...block(
         'map $upstream_http_cache_control $backpack_uncached',
@@ -165,7 +166,14 @@ export function frontendTier({ caches }: NginxOptions): TierText {
       '',
       ...tryNextServer,
       'proxy_max_temp_file_size 0;',
-      ...requestHeaders(hostHeader, 'Accept', 'Origin', ...conditionalHeaders, ...rangeHeaders),
+      ...requestHeaders(
+        hostHeader,
+        'Accept',
+        'Origin',
+        'X-Forwarded-For',
+        ...conditionalHeaders,
+        ...rangeHeaders,
+      ),
     ],
     server: block('location /', 'proxy_pass http://backpack-caches$request_uri;'),
   }

@@ -60,10 +60,18 @@ export function serversOf(addresses: readonly Address[], what: string): string[]
   })
 }
 
+/** A signature covers the Host as the client sent it, and `$host` lacks the port. A request of HTTP/1.0 may have no Host. */
+export const hostMap = block('map $http_host $backpack_host', '"" $host;', 'default $http_host;')
+
+const ownVariables: Readonly<Record<string, string>> = {
+  Host: '$backpack_host',
+  'X-Forwarded-For': '$proxy_add_x_forwarded_for',
+}
+
 /** nginx passes on only the request headers that are named here. It does not send a header with an empty value. */
 export function requestHeaders(...names: readonly string[]): string[] {
   const passed = names.map((name) => {
-    const variable = name === 'Host' ? '$host' : `$http_${name.toLowerCase().replaceAll('-', '_')}`
+    const variable = ownVariables[name] ?? `$http_${name.toLowerCase().replaceAll('-', '_')}`
     return `proxy_set_header ${name} ${variable};`
   })
   return ['proxy_set_header Connection "";', 'proxy_set_header Content-Length "";', ...passed]

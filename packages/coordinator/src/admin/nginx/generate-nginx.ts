@@ -2,7 +2,7 @@
 import type { ClusterSnapshot } from '@backpack/cluster-model'
 import { join } from 'node:path'
 import { cacheTier, frontendTier } from './cache-tiers.js'
-import { block, quote, type TierText } from './configuration-text.js'
+import { block, hostMap, quote, type TierText } from './configuration-text.js'
 import type { NginxOptions } from './nginx-options.js'
 import type { NginxTier } from './nginx-tiers.js'
 import { resizerTier } from './resizer-tier.js'
@@ -96,6 +96,7 @@ function httpLines({ tier, workDirectory }: NginxOptions): string[] {
     'send_timeout 30s;',
     `large_client_header_buffers ${headerBuffers};`,
     '',
+    ...(tier === 'storage' ? [] : hostMap),
     'proxy_http_version 1.1;',
     // Only headers that mean something to a store are passed on. All others that clients send are dropped.
     'proxy_pass_request_headers off;',
