@@ -112,9 +112,19 @@ export const catalogue = {
   seaweedfs: fromCondaForge('weed', 'seaweedfs'),
   garage: fromCondaForge('garage', 'garage'),
   ...Object.fromEntries(
-    ['chromium', 'curl', 'openssl', 'rclone', 'restic', 'rsync', 's3cmd', 'vmtouch', 'wget', 'wrk'].map(
-      (name) => [name, { commands: [name] }],
-    ),
+    [
+      'caddy',
+      'chromium',
+      'curl',
+      'openssl',
+      'rclone',
+      'restic',
+      'rsync',
+      's3cmd',
+      'vmtouch',
+      'wget',
+      'wrk',
+    ].map((name) => [name, { commands: [name] }]),
   ),
 }
 

@@ -28,11 +28,25 @@ export async function refreshSession(): Promise<void> {
 }
 
 export async function signIn(credentials: Credentials): Promise<void> {
+  requireUnchangedHost()
   const session = await getJson<Session>('session', { credentials }).catch((error: unknown) => {
     throw isWrongKey(error) ? new Error('The access key or the secret key is wrong') : error
   })
   setCredentials(credentials)
   sessionState.set({ session })
+}
+
+/** Throws if no signature of this page could be valid. */
+export function requireUnchangedHost(): void {
+  const { host } = currentSession()
+  if (host !== location.host)
+    throw new Error(
+      `A proxy changes the Host header from ${location.host} to ${host}, which invalidates every signature. Configure it to preserve Host, with the port`,
+    )
+  if (!location.pathname.startsWith('/-/'))
+    throw new Error(
+      'A proxy changes the path, which invalidates every signature. Give the server a host name of its own',
+    )
 }
 
 /** Loading the page again drops all that the key has seen. */

@@ -5,6 +5,7 @@ import { Choices, Field, Form, listIn, optionsOf, textIn } from '../components/f
 import { Button, Empty, Heading, Link } from '../components/layout.js'
 import { notify } from '../components/notices.js'
 import { BucketKeys } from '../keys/bucket-keys.js'
+import { SetupCodeField } from '../keys/setup-code-field.js'
 import { navigate } from '../route.js'
 import { postJson, send } from '../server/requests.js'
 import type { BucketView, Report } from '../server/responses.js'
@@ -59,6 +60,7 @@ function Forms({ bucket }: { bucket: BucketView }): VNode {
         <h2>{title}</h2>
         <Form action="Save" onSubmit={save}>
           {fields}
+          {!hasKeys && command !== 'cors' && <SetupCodeField />}
         </Form>
       </section>
     )

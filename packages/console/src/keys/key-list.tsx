@@ -8,7 +8,8 @@ import { notify } from '../components/notices.js'
 import { useEvent, useLoad } from '../hooks.js'
 import { getJson, postJson, setCredentials, signedInKey } from '../server/requests.js'
 import type { CreatedKey, Key, Report } from '../server/responses.js'
-import { currentSession, refreshSession } from '../session.js'
+import { currentSession, refreshSession, requireUnchangedHost } from '../session.js'
+import { SetupCodeField } from './setup-code-field.js'
 
 const grantsShownMax = 12
 const roles = { read: 'Read only', write: 'Read and write', admin: 'Admin: also manage buckets and keys' }
@@ -56,6 +57,8 @@ function askForKey(onCreated: () => void): void {
   const { buckets, hasKeys } = currentSession()
   const usable = buckets.filter(({ mayList }) => mayList).map(({ name }) => name)
   async function onSubmit(form: FormData): Promise<void> {
+    // The page would sign out, and reload before it has shown the secret.
+    requireUnchangedHost()
     const role = hasKeys ? textIn(form, 'role') : 'admin'
     const access = { buckets: form.getAll('buckets'), readOnly: role === 'read', admin: role === 'admin' }
     if (!access.admin && access.buckets.length === 0) throw new Error('Select at least one bucket')
@@ -72,6 +75,7 @@ function askForKey(onCreated: () => void): void {
     <>
       <Field label="Name" name="accessKey" hint="It is also the S3 access key." required />
       {hasKeys && <Choices label="Permissions" name="role" chosen="write" options={roles} />}
+      {!hasKeys && <SetupCodeField />}
       {!hasKeys && <p class="message info">{first}</p>}
       {usable.length > 0 && (
         <Choices label="Buckets" name="buckets" chosen={hasKeys ? [] : usable} options={optionsOf(usable)} />

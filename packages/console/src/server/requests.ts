@@ -31,6 +31,9 @@ let credentials = JSON.parse(sessionStorage.getItem(storageKey) ?? 'null') as Cr
 /** Signatures use the server's time, so that they work whatever the browser's clock says. */
 let clockOffsetMs = 0
 
+/** What the user has entered in a SetupCodeField. */
+export const setupCode = { value: '' }
+
 function serverTimeMs(): number {
   return Date.now() + clockOffsetMs
 }
@@ -84,6 +87,8 @@ function exchange(method: string, path: string, sent: Sent): Promise<XMLHttpRequ
   // An upload would store this header with its object.
   if (method === 'GET' || method === 'HEAD') request.setRequestHeader('cache-control', 'no-cache')
   const signer = sent.credentials ?? credentials
+  if (signer === null && method === 'POST' && setupCode.value !== '')
+    request.setRequestHeader('x-backpack-setup-code', setupCode.value)
   if (signer !== null) {
     const signed = { method, host: location.host, path, query, nowMs: serverTimeMs() }
     const headers = signedHeaders(signer, signed, typeof body === 'string' ? body : undefined)

@@ -2,6 +2,8 @@
 
 /** What the sender may see and do. The permissions only select what the console offers: every request is checked. */
 export interface Session {
+  /** The Host header as it reached the server. */
+  readonly host: string
   /** Whether the server has administrators. */
   readonly isProtected: boolean
   /** Whether any access list has a key. */

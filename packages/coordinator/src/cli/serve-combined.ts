@@ -1,6 +1,7 @@
 // The combined port of the daemon: its output at the start, and SIGHUP.
 import { CliError, exitCodes, listenError, printNote } from '@backpack/command-line'
 import { codeOf, isReachable, messageOf } from '@backpack/protocol'
+import { describeSetupCode } from '../api/auth/setup-code.js'
 import type { Coordinator } from '../coordinator.js'
 import type { CombinedListening, CombinedOptions } from '../api/common/open-port.js'
 
@@ -29,6 +30,8 @@ export class CombinedCommand {
 
   warn({ snapshot }: Coordinator): void {
     const { host, tls } = this.#options
+    const setup = describeSetupCode(snapshot, this.#listening?.setupCode)
+    if (setup !== undefined) printNote(setup)
     if (!isReachable(host)) return
     if (tls === undefined)
       printNote(

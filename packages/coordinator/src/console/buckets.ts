@@ -4,6 +4,7 @@ import {
   anonymousAccessOf,
   type BucketSettings,
   changeAnonymousAccess,
+  type EditReport,
   growBucket,
   matchesPattern,
   type NamedBucket,
@@ -17,15 +18,15 @@ import { acceptSchema, acceptSettings } from '../admin/settings/accepted-images.
 import { corsSchema, corsSettings } from '../admin/settings/cors-origins.js'
 import { variantsSchema, variantsSettings, variantsWarnings } from '../admin/settings/public-variants.js'
 import { creatorOf, isAdmin, isProtected, may } from '../api/auth/bucket-rights.js'
+import { hasKeys } from '../api/auth/setup-code.js'
 import { ApiError } from '../api/common/api-error.js'
 import {
   allowedBucket,
   type ConsoleCall,
-  hasKeys,
-  isOutOfReach,
-  mayAdminister,
+  isVerifiedAdmin,
   maySeeHealth,
-  requireAdmin,
+  refusalOf,
+  requireOwner,
   requireOwnAccess,
 } from './call.js'
 import { confirmed } from './confirmed.js'
@@ -43,10 +44,11 @@ export async function describeSession(call: ConsoleCall): Promise<Session> {
   const mayCreateBuckets = creatorOf(snapshot, call.signature) !== undefined
   const buckets = visibleBuckets(call).map((bucket) => viewOf(call, bucket, mayCreateBuckets))
   return {
+    host: call.request.headers.get('host') ?? '',
     isProtected: isProtected(snapshot),
     hasKeys: hasKeys(snapshot),
     mayCreateBuckets,
-    mayManageKeys: mayAdminister(call),
+    mayManageKeys: !hasKeys(snapshot) || isVerifiedAdmin(call),
     maySeeHealth: maySeeHealth(call),
     imageWidths: buckets.length === 0 ? undefined : (await call.images()).widths,
     buckets,
@@ -69,7 +71,8 @@ function visibleBuckets(call: ConsoleCall): NamedBucket[] {
   const seesAll = isAdmin(snapshot, call.signature)
   return [...snapshot.buckets.values()]
     .filter(
-      (bucket) => (seesAll || may(bucket.access, call.signature, 'list')) && !isOutOfReach(call, bucket),
+      (bucket) =>
+        (seesAll || may(bucket.access, call.signature, 'list')) && refusalOf(call, bucket) === undefined,
     )
     .sort((one, other) => (one.name < other.name ? -1 : 1))
 }
@@ -101,17 +104,19 @@ function viewOf(call: ConsoleCall, bucket: NamedBucket, mayCreateBuckets: boolea
 export async function changeSetting(call: ConsoleCall): Promise<Report> {
   const { core, body } = call
   const { name } = allowedBucket(call, 'manage')
+  const setting = call.query.get('name')
+  const save = (edit: Promise<EditReport>) =>
+    confirmed(call, edit, { change: 'bucket setting changed', bucket: name, setting })
   const request = async () => ({ name, storeFeatures: await core.replicas.features(), leavesReserve: true })
   const set = async (settings: Partial<BucketSettings>) =>
-    confirmed(core, setBucketSettings(core.tree, { ...(await request()), settings }))
-  const setting = call.query.get('name')
+    save(setBucketSettings(core.tree, { ...(await request()), settings }))
   // S3 can change only these two.
-  if (setting !== 'allow' && setting !== 'cors') requireAdmin(mayAdminister(call))
+  if (setting !== 'allow' && setting !== 'cors') requireOwner(call)
   switch (setting) {
     case 'allow': {
       const { objects } = parseArguments(z.strictObject({ objects: z.array(pattern) }), body)
       const change = (present: AnonymousAccess) => withPublicObjects(present, objects)
-      return confirmed(core, changeAnonymousAccess(core.tree, { ...(await request()), change }))
+      return save(changeAnonymousAccess(core.tree, { ...(await request()), change }))
     }
     case 'variants': {
       // It is this setting that keeps an admin from publishing the originals.
@@ -135,7 +140,7 @@ export async function changeSetting(call: ConsoleCall): Promise<Report> {
         z.strictObject({ shards: z.array(z.string()).min(1, 'select at least one') }),
         body,
       )
-      return confirmed(core, growBucket(core.tree, { name, shardIds: shards }))
+      return save(growBucket(core.tree, { name, shardIds: shards }))
     }
     default:
       throw new ApiError('InvalidArgument', 'There is no such setting')

@@ -1,15 +1,8 @@
 // The argument of every route of the console, and its permissions. All of them follow from the rights that S3 checks.
-import type { ClusterSnapshot, NamedBucket } from '@backpack/cluster-model'
-import {
-  checkRight,
-  creatorOf,
-  isAdmin,
-  isProtected,
-  may,
-  type Right,
-  verifiedIn,
-} from '../api/auth/bucket-rights.js'
-import { foreignHostAdvice, isForeignHost, isUntrustedHost } from '../api/auth/foreign-host.js'
+import type { NamedBucket } from '@backpack/cluster-model'
+import { checkRight, isAdmin, isProtected, may, type Right, verifiedIn } from '../api/auth/bucket-rights.js'
+import { keylessRefusalOf } from '../api/auth/keyless-guard.js'
+import { hasKeys, isSetupCode, setupCodeHeader } from '../api/auth/setup-code.js'
 import type { Signature } from '../api/auth/signature.js'
 import type { ConsoleContext } from '../api/combined/start-combined.js'
 import { ApiError } from '../api/common/api-error.js'
@@ -24,19 +17,24 @@ export interface ConsoleCall extends ConsoleContext {
   readonly body: unknown
 }
 
-/** Throws like checkRight(). As in S3, a bucket without keys is refused under an untrusted host name. */
+/** Throws like checkRight(). As in S3, a bucket without keys is refused to a request that does not come from this machine. */
 export function allowedBucket(
   call: ConsoleCall,
   right: Right,
   name = call.query.get('bucket') ?? '',
 ): NamedBucket {
   const bucket = checkRight(call.core.snapshot(), call.signature, name, right)
-  if (isOutOfReach(call, bucket)) throw new ApiError('AccessDenied', foreignHostAdvice)
+  const refusal = refusalOf(call, bucket)
+  if (refusal !== undefined) throw new ApiError('AccessDenied', refusal)
   return bucket
 }
 
-export function isOutOfReach({ core, request }: ConsoleCall, { access }: NamedBucket): boolean {
-  return access === 'open' && isUntrustedHost(core, request.headers.get('host'))
+/** Why the sender may not use a bucket without keys. Undefined if they may, or if it has keys. */
+export function refusalOf(
+  { keylessRules, request }: ConsoleCall,
+  { access }: NamedBucket,
+): string | undefined {
+  return access === 'open' ? keylessRefusalOf(keylessRules, request.headers) : undefined
 }
 
 /** For the edits by which an admin without access to the objects of a bucket could gain it. */
@@ -54,19 +52,20 @@ export function maySeeHealth({ core, signature }: ConsoleCall): boolean {
   return !isProtected(core.snapshot()) || isAdmin(core.snapshot(), signature)
 }
 
-/**
- * Whether the sender may make the edits that S3 lacks. That takes the secret of an admin, even if its entry has the flag `unsigned`.
- * Whoever creates the first key owns the server, so a server without keys allows them only from its own machine. A configured domain
- * as Host indicates a proxy.
- */
-export function mayAdminister({ core, request, signature, listensOnLoopback }: ConsoleCall): boolean {
+/** Whether the sender has proven to be an admin. That takes the secret, even if the key's entry has the flag `unsigned`. */
+export function isVerifiedAdmin({ core, signature }: ConsoleCall): boolean {
   const snapshot = core.snapshot()
-  if (!hasKeys(snapshot)) return listensOnLoopback && !isForeignHost(request.headers.get('host'))
   return isAdmin(snapshot, signature) && verifiedIn(snapshot.adminAccess, signature) !== undefined
 }
 
-export function hasKeys(snapshot: ClusterSnapshot): boolean {
-  return isProtected(snapshot) || creatorOf(snapshot, undefined) === undefined
+/** For the edits that S3 lacks. Throws AccessDenied unless the sender is an admin, or has the setup code of a server without keys. */
+export function requireOwner(call: ConsoleCall): void {
+  if (hasKeys(call.core.snapshot())) return requireAdmin(isVerifiedAdmin(call))
+  if (isSetupCode(call.setupCode, call.request.headers.get(setupCodeHeader))) return
+  throw new ApiError(
+    'AccessDenied',
+    'The setup code is missing or wrong. A server without keys prints a new one each time it starts',
+  )
 }
 
 export function requireAdmin(isAllowed: boolean): void {

@@ -66,9 +66,7 @@ async function respond(context: ConsoleContext, request: ApiRequest): Promise<Ap
   const route = routes.get(`${method} ${target.path.slice('/-/ui/'.length)}`)
   if (route === undefined) throw new ApiError('MethodNotAllowed', 'The console has no such route')
   if (target.isQueryMalformed) throw invalidUri()
-  // A browser that has opened /-/cluster adds its cached Basic credentials to requests that the console sends anonymously.
-  const isBasic = headers.get('authorization')?.startsWith('Basic ') === true
-  const claim = isBasic ? undefined : readClaim(headers, target, Date.now())
+  const claim = readClaim(headers, target, Date.now())
   if (claim?.isLink === true) throw new ApiError('AccessDenied', 'The console accepts no presigned links')
   const body = method === 'POST' ? await readBody(request, claim?.payloadHash) : undefined
   if (method === 'POST') await requireWaiting(request.requester)

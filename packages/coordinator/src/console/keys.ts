@@ -5,13 +5,14 @@ import type { CreatedKey, Key, Report } from '@backpack/console'
 import * as z from 'zod'
 import { keysOf } from '../admin/describe-access.js'
 import { describeKeys } from '../admin/describe-keys.js'
+import { hasKeys } from '../api/auth/setup-code.js'
 import { ApiError } from '../api/common/api-error.js'
 import {
   allowedBucket,
   type ConsoleCall,
-  hasKeys,
-  mayAdminister,
+  isVerifiedAdmin,
   requireAdmin,
+  requireOwner,
   requireOwnAccess,
 } from './call.js'
 import { confirmed } from './confirmed.js'
@@ -25,13 +26,13 @@ const createSchema = keySchema.extend({
 const grantSchema = keySchema.extend({ access: z.enum(['none', 'read', 'write']) })
 
 export function listKeys(call: ConsoleCall): Key[] {
-  requireAdmin(mayAdminister(call))
+  requireAdmin(!hasKeys(call.core.snapshot()) || isVerifiedAdmin(call))
   return describeKeys(call.core.snapshot())
 }
 
 export async function addKey(call: ConsoleCall): Promise<CreatedKey> {
   const { core } = call
-  requireAdmin(mayAdminister(call))
+  requireOwner(call)
   const request = parseArguments(createSchema, call.body)
   if (!request.admin && !hasKeys(core.snapshot()))
     throw new ApiError(
@@ -40,26 +41,30 @@ export async function addKey(call: ConsoleCall): Promise<CreatedKey> {
     )
   for (const name of request.buckets) requireOwnAccess(call, name, request.readOnly ? 'read' : 'write')
   const secretKey = generateToken()
-  const report = await confirmed(core, createKey(core.tree, { ...request, secretKey }))
+  const report = await confirmed(call, createKey(core.tree, { ...request, secretKey }), {
+    change: 'key created',
+    ...request,
+  })
   return { ...report, accessKey: request.accessKey, secretKey: secretKey.reveal() }
 }
 
 export function removeKey(call: ConsoleCall): Promise<Report> {
-  requireAdmin(mayAdminister(call))
+  requireOwner(call)
   const { accessKey } = parseArguments(keySchema, call.body)
   // This keeps at least one admin key.
   if (accessKey === call.signature?.claim.user)
     throw new ApiError('InvalidArgument', 'A key cannot revoke itself: sign in with another admin key')
-  return confirmed(call.core, revokeKey(call.core.tree, { accessKey }))
+  return confirmed(call, revokeKey(call.core.tree, { accessKey }), { change: 'key revoked', accessKey })
 }
 
 /** Sets what an existing key may do in a bucket. */
 export function grantAccess(call: ConsoleCall): Promise<Report> {
   const { core } = call
-  requireAdmin(mayAdminister(call))
+  requireOwner(call)
   const { name } = allowedBucket(call, 'manage')
   const { accessKey: user, access } = parseArguments(grantSchema, call.body)
-  if (access === 'none') return confirmed(core, denyUser(core.tree, { name, user }))
+  const entry = { change: 'access of a key changed', accessKey: user, bucket: name, access }
+  if (access === 'none') return confirmed(call, denyUser(core.tree, { name, user }), entry)
   requireOwnAccess(call, name, access)
   const { adminAccess, buckets, shards } = core.snapshot()
   const lists = [adminAccess, ...[...buckets.values(), ...shards.values()].map((each) => each.access)]
@@ -72,7 +77,8 @@ export function grantAccess(call: ConsoleCall): Promise<Report> {
       `Key ${user} has several secrets: use "backpack-cluster bucket allow"`,
     )
   return confirmed(
-    core,
+    call,
     allowUser(core.tree, { name, user, token, flags: access === 'write' ? aclFlags.write : 0 }),
+    entry,
   )
 }

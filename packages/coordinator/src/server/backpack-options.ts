@@ -37,6 +37,10 @@ export interface BackpackOptions {
   readonly s3Domains?: readonly string[] | undefined
   /** The connection limit of the port, if the limit on open files allows it. Default: 16,384. */
   readonly connectionsMax?: number | undefined
+  /** Addresses and networks of reverse proxies on other machines, whose `X-Forwarded-For` identifies the client for per-client limits. Default: none. */
+  readonly trustedProxies?: readonly string[] | undefined
+  /** Without a key, also serves requests that a proxy forwards from other machines. They get full access. Default: false. */
+  readonly allowForwarded?: boolean | undefined
   /** Existing directories that each store a copy. Default: one copy in the data directory. */
   readonly disks?: readonly string[] | undefined
   /** URLs of stores that each store a copy. They need the cluster secret. */
@@ -65,6 +69,8 @@ export interface Backpack extends AsyncDisposable {
   readonly url: string
   readonly bucket: string
   readonly s3Config: S3Config
+  /** The console requires it to create the first key of a server without keys. */
+  readonly setupCode?: string | undefined
   /** Finishes the requests in progress, stops everything, and removes a temporary directory. Idempotent. */
   readonly close: () => Promise<void>
 }

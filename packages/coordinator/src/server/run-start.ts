@@ -17,6 +17,7 @@ import {
   showName,
   storeArguments,
   storeSettingsOf,
+  trustedProxyArgument,
   uploadArguments,
   uploadLimitsOf,
   usageError,
@@ -25,6 +26,7 @@ import { bucketNameRule, isBucketName, type Secret } from '@backpack/protocol'
 import { statSync } from 'node:fs'
 import { pino } from 'pino'
 import * as z from 'zod'
+import { describeSetupCode } from '../api/auth/setup-code.js'
 import type { ServerAccess, ServerCopy } from './open-server.js'
 import { localUrlOf, type OnePortServer, openBucketsOf, serveOnePort } from './serve-one-port.js'
 
@@ -44,6 +46,8 @@ const schema = z
     tlsKey: pathArgument.optional(),
     publicRead: z.boolean(),
     s3Domain: s3DomainArgument,
+    trustedProxy: trustedProxyArgument,
+    allowForwarded: z.boolean(),
     disk: repeatable,
     replica: repeatable,
     clusterSecretFile: pathArgument.optional(),
@@ -67,6 +71,8 @@ export async function runStart(given: unknown, signal: AbortSignal): Promise<num
     ...{ directory, host, port, plainPort, storePort, log },
     tls: certFile === undefined ? undefined : { certFile, keyFile },
     s3Domains: options.s3Domain,
+    trustedProxies: options.trustedProxy,
+    allowForwarded: options.allowForwarded,
     disks: options.disk,
     replicas: options.replica,
     store: storeSettingsOf(options),
@@ -138,7 +144,7 @@ function readVariable(name: string, noun: string, bytesMin: number): Promise<Sec
 }
 
 function announce(
-  { url, plainUrl, coordinator, copies, warnings, queuedAtStart }: OnePortServer,
+  { url, plainUrl, setupCode, coordinator, copies, warnings, queuedAtStart }: OnePortServer,
   directory: string,
 ): void {
   const { snapshot } = coordinator
@@ -178,6 +184,8 @@ function announce(
   else if (bucket !== undefined) printNote(`Try it: aws s3 cp cat.jpg s3://${bucket}/ --endpoint-url ${near}`)
   if (plainUrl !== undefined) printNote(`Plain API: ${plainUrl}`)
   printNote(`Console: ${near}/-/ui${snapshot.requiresKeys ? ' (sign in with a key)' : ''}`)
+  const setup = describeSetupCode(snapshot, setupCode)
+  if (setup !== undefined) printNote(setup)
   printNote('Ctrl-C stops it.')
 }
 

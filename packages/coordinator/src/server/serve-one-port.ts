@@ -15,12 +15,15 @@ export interface OnePortOptions extends ServerOptions {
   readonly tls?: { readonly certFile: string; readonly keyFile: string } | undefined
   /** Undefined: the plain API is off. */
   readonly plainPort?: number | undefined
+  /** Serves what needs no key also if a proxy forwards it for a client on another machine. Default: false. */
+  readonly allowForwarded?: boolean | undefined
 }
 
 export interface OnePortServer extends OpenServer {
   /** Without a trailing slash. */
   readonly url: string
   readonly plainUrl: string | undefined
+  readonly setupCode: string | undefined
   /** Reads the certificate again. */
   readonly reload: () => Promise<void>
 }
@@ -35,14 +38,25 @@ export async function serveOnePort(options: OnePortOptions): Promise<OnePortServ
     const { coordinator } = server
     // The key of the options may have been revoked.
     if (isReachable(host)) refuseOpenServer(host, coordinator.snapshot)
-    const combined = await coordinator.listenCombined({ host, port, strictImages: true, ...(tls && { tls }) })
+    const guard = { localHostsOnly: true, localClientsOnly: options.allowForwarded !== true }
+    const combined = await coordinator.listenCombined({
+      host,
+      port,
+      ...guard,
+      strictImages: true,
+      ...(tls && { tls }),
+    })
     const plain =
-      plainPort === undefined
-        ? undefined
-        : await coordinator.listen({ host, port: plainPort, localHostsOnly: true })
-    if (plain === undefined) await coordinator.listenAdmin({ host: localHost, port: 0 })
+      plainPort === undefined ? undefined : await coordinator.listen({ host, port: plainPort, ...guard })
+    if (plain === undefined) await coordinator.listenAdmin({ host: localHost, port: 0, ...guard })
     const url = combined.url.replace(/\/$/, '')
-    return { ...server, url, plainUrl: plain?.url, reload: () => combined.reload() }
+    return {
+      ...server,
+      url,
+      plainUrl: plain?.url,
+      setupCode: combined.setupCode,
+      reload: () => combined.reload(),
+    }
   } catch (error) {
     await server.close()
     throw error

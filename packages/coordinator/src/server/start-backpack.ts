@@ -1,5 +1,5 @@
 import { clusterSecretSchema, type ShapeOf } from '@backpack/cluster-model'
-import { ClusterError, isS3Domain, s3DomainRule, Secret } from '@backpack/protocol'
+import { ClusterError, isNetwork, isS3Domain, networkRule, s3DomainRule, Secret } from '@backpack/protocol'
 import { type DaemonLog, parseOptions, silentLog } from '@backpack/system'
 import { rmSync } from 'node:fs'
 import { mkdtemp, rm } from 'node:fs/promises'
@@ -32,6 +32,11 @@ const optionsSchema = z
       .readonly()
       .optional(),
     connectionsMax: z.int().min(1).max(1_000_000).optional(),
+    trustedProxies: z
+      .array(z.string().refine(isNetwork, `must be ${networkRule}`))
+      .readonly()
+      .optional(),
+    allowForwarded: z.boolean().optional(),
     disks: z.array(text).readonly().optional(),
     replicas: z.array(text).readonly().optional(),
     clusterSecret: clusterSecretSchema.optional(),
@@ -92,5 +97,5 @@ export async function startBackpack(options: BackpackOptions = {}): Promise<Back
   const url = localUrlOf(server.url)
   const credentials = { accessKeyId: accessKey ?? 'backpack', secretAccessKey: secretKey ?? 'backpack' }
   const s3Config = { endpoint: url, region: 'us-east-1', forcePathStyle: true, credentials } as const
-  return { url, bucket, s3Config, close, [Symbol.asyncDispose]: close }
+  return { url, bucket, s3Config, setupCode: server.setupCode, close, [Symbol.asyncDispose]: close }
 }

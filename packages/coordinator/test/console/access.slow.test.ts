@@ -191,14 +191,16 @@ test('an admin passes on only the access that it has, and cannot revoke itself',
   expect(coordinator.snapshot.adminAccess).toMatchObject({ users: new Map([[user, expect.anything()]]) })
 })
 
-test('without an admin key, only a server without any key lets a stranger create one, and that must be an admin key', async () => {
+test('without an admin key, only a server without any key accepts the setup code to create one, and that must be an admin key', async () => {
   const keyed = await smallS3({ combined: true })
   for (const sent of [anonymous, { user: 'wendy' }])
     expect(await keyed.outcome('POST /-/ui/keys', { ...sent, ...newKey('a', { admin: true }) })).toBe('403')
-  const { outcome } = await smallS3({ combined: true, buckets: { open: {} } })
-  const create = (more: object, headers = {}) =>
-    outcome('POST /-/ui/keys', { ...anonymous, ...newKey('a', more), headers })
-  expect(await create({ admin: true }, { host: 'photos.example' })).toBe('403')
+  const { outcome, coordinator } = await smallS3({ combined: true, buckets: { open: {} } })
+  const { port, setupCode = '' } = await coordinator.listenCombined({ host: '127.0.0.1', port: 0 })
+  const headers = { 'x-backpack-setup-code': ` ${setupCode.toLowerCase().replaceAll('-', ' ')}` }
+  const create = (more: object, host = 'localhost') =>
+    outcome('POST /-/ui/keys', { ...anonymous, port, ...newKey('a', more), headers: { ...headers, host } })
+  expect(await create({ admin: true }, 'photos.example')).toBe('403')
   expect([
     await create({ buckets: ['open'] }),
     await create({ admin: true }),
@@ -206,18 +208,24 @@ test('without an admin key, only a server without any key lets a stranger create
   ]).toEqual(['400', '200', '403'])
 })
 
-test('the first key needs a listener on loopback, and a local host name', async () => {
-  const options = { s3Domains: ['s3.example'] }
-  const { outcome, coordinator } = await smallS3({ combined: true, buckets: { open: {} }, options })
-  // This resolves to 127.0.0.1, but the server takes it for a host name, which may stand for any address.
-  const { port } = await coordinator.listenCombined({ host: '127.1', port: 0 })
-  for (const sent of [{ port }, { headers: { host: 's3.example' } }]) {
-    const post = (route: string, body: Sent) =>
-      outcome(`POST /-/ui/${route}`, { ...anonymous, ...sent, ...body })
-    expect(await post('keys', newKey('a', { admin: true }))).toBe('403')
-    expect(await post('setting?bucket=open&name=accept', json({ anything: true }))).toBe('403')
-    expect(await post('setting?bucket=open&name=cors', json({ origins: [] }))).toBe('200')
+test('without keys, the edits that S3 lacks need the setup code of that listener', async () => {
+  const { outcome, coordinator } = await smallS3({ combined: true, buckets: { open: {} } })
+  const { port, setupCode = '' } = await coordinator.listenCombined({ host: '127.0.0.1', port: 0 })
+  const post = (route: string, body: Sent, sent: Sent) =>
+    outcome(`POST /-/ui/${route}`, { ...anonymous, ...sent, ...body })
+  const withCode = (code: string) => ({ headers: { 'x-backpack-setup-code': code } })
+  for (const sent of [
+    { port },
+    { port, ...withCode('') },
+    { port, ...withCode('AAAA') },
+    withCode(setupCode),
+  ]) {
+    expect(await post('keys', newKey('a', { admin: true }), sent)).toBe('403')
+    expect(await post('setting?bucket=open&name=etags', json({ form: 'opaque' }), sent)).toBe('403')
+    expect(await post('setting?bucket=open&name=cors', json({ origins: [] }), sent)).toBe('200')
   }
+  const sent = { port, ...withCode(setupCode) }
+  expect(await post('setting?bucket=open&name=etags', json({ form: 'opaque' }), sent)).toBe('200')
 })
 
 test('without an admin list, a writer changes only the settings that S3 can change', async () => {

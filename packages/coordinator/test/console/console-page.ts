@@ -59,7 +59,7 @@ export async function openConsole(options: BackpackOptions = {}, host = '127.0.0
   const open = (fragment = '') => page.goto(`${origin}/-/ui${fragment}`)
   /** The topmost dialog is the last in the document. */
   const press = (name: string) => page.getByRole('button', { name, exact: true }).last().click()
-  return { page, origin, complaints, ask, signIn, open, press }
+  return { page, origin, setupCode: server.setupCode ?? '', complaints, ask, signIn, open, press }
 }
 
 /** At the current size, in both colour schemes: axe-core finds no violation, and the page is not wider than the window. */

@@ -36,13 +36,15 @@ test('a page of another origin cannot change an open server through the console,
   await once(site, 'listening')
   onTestFinished(() => void site.close())
   await page.goto(`http://127.0.0.1:${(site.address() as AddressInfo).port}/`)
-  const body = JSON.stringify({ accessKey: 'theirs', buckets: [], readOnly: false, admin: true })
+  const body = JSON.stringify({ origins: ['https://theirs.example'] })
+  const route = '/-/ui/setting?bucket=photos&name=cors'
   await page.evaluate(
-    `fetch('${origin}/-/ui/keys', { method: 'POST', mode: 'no-cors', body: '${body}' }).then(() => 0, () => 0)`,
+    `fetch('${origin}${route}', { method: 'POST', mode: 'no-cors', body: '${body}' }).then(() => 0, () => 0)`,
   )
-  expect((await ask('GET', '/-/ui/keys')).body.toString()).toBe('[]')
+  expect((await ask('GET', '/photos?cors')).status).toBe(404)
 
   await page.setContent(`<iframe src="${origin}/-/ui"></iframe>`)
   expect(page.frames().map((frame) => frame.url())).not.toContain(`${origin}/-/ui`)
-  expect((await ask('POST', '/-/ui/keys', { body })).status).toBe(200)
+  expect((await ask('POST', route, { body })).status).toBe(200)
+  expect((await ask('GET', '/photos?cors')).status).toBe(200)
 })

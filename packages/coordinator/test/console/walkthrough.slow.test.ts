@@ -149,11 +149,15 @@ test.each([
 )
 
 test('an open server needs no sign-in, and its first key closes it without locking the user out', async () => {
-  const { page, complaints, ask, open, press } = await openConsole()
+  const { page, setupCode, complaints, ask, open, press } = await openConsole()
   await open('#view=keys')
   await page.getByText('No keys').waitFor()
   await press('Create key')
   await page.getByLabel('Name').fill('first')
+  await page.getByLabel('Setup code').fill('a guess')
+  await press('Create')
+  await page.getByRole('alert').getByText('The setup code is missing or wrong').waitFor()
+  await page.getByLabel('Setup code').fill(setupCode)
   await press('Create')
   await page.getByRole('button', { name: 'Done' }).click()
   await page.getByText('Signed in', { exact: true }).waitFor()

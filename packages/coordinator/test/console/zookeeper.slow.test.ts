@@ -26,21 +26,28 @@ test('edits apply on every coordinator, and the counts survive their leader', as
   }
   const start = async () => {
     const coordinator = await coordinate({ tree: await connect(), queue })
-    const { port } = await coordinator.listenCombined({ host: '127.0.0.1', port: 0 })
-    return { coordinator, port }
+    const { port, setupCode = '' } = await coordinator.listenCombined({ host: '127.0.0.1', port: 0 })
+    return { coordinator, port, setupCode }
   }
   const tree = await connect()
   await restoreModel(tree, await readModelNodes(fileTree))
   await addBucket(tree, { name: 'photos' })
   const leader = await start()
   await until(async () => (await tree.get(treePaths.sizeLeader)) !== undefined, 'there is a leader')
-  const { port } = await start()
+  const { port, setupCode } = await start()
   const untilOutcome = (line: string, sent: Sent, expected: string) =>
     until(async () => (await outcome(line, sent)) === expected, `${line} gives ${expected}`)
 
   const body = JSON.stringify({ accessKey: 'root', buckets: ['photos'], readOnly: false, admin: true })
   const { secretKey } = JSON.parse(
-    (await ask('POST /-/ui/keys', { ...anonymous, port, body })).text,
+    (
+      await ask('POST /-/ui/keys', {
+        ...anonymous,
+        port,
+        body,
+        headers: { 'x-backpack-setup-code': setupCode },
+      })
+    ).text,
   ) as CreatedKey
   const root = { user: 'root', token: secretKey, port }
   await untilOutcome('GET /-/ui/keys', root, '200')

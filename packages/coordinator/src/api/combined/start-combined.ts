@@ -1,19 +1,20 @@
 // Serves S3, resized images, health checks, metrics and the console on one port. Everything but S3 and the health checks is
 // loaded by its first request.
 import type { ListenHandler } from '@backpack/http-server'
-import { ClusterError, isReachable, uncached } from '@backpack/protocol'
 import { lazily } from '@backpack/system'
+import { ClusterError, uncached } from '@backpack/protocol'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { Core } from '../../core/index.js'
 import { isHealthCheck, requireAdminKey } from '../auth/admin-key.js'
 import { isProtected } from '../auth/bucket-rights.js'
-import { foreignHostAdvice, isUntrustedHost } from '../auth/foreign-host.js'
+import { keylessRefusalOf, type KeylessRules } from '../auth/keyless-guard.js'
+import { generateSetupCode } from '../auth/setup-code.js'
 import { ApiError } from '../common/api-error.js'
 import { type Api, ApiHandler, fastPathWith, type RequestHead } from '../common/fast-path.js'
 import type { ApiRequest, ApiResponse } from '../common/messages.js'
 import { type CombinedListening, type CombinedOptions, openPort } from '../common/open-port.js'
 import { sendCode, sendJson, sendThrown, sendWrongMethod } from '../common/responses.js'
-import { serveHttp } from '../common/serve-http.js'
+import { headersOf, serveHttp } from '../common/serve-http.js'
 import { bucketOfHost, parseTarget, type Target } from '../common/target.js'
 import { type ImageContext, type ImageService, isImageParameter, openImageService } from '../images/index.js'
 import { endpointOf, handleS3Request, isObjectRead, s3Api, xmlForm } from '../s3/index.js'
@@ -23,7 +24,8 @@ import type { StatusRoutes } from '../status/status-routes.js'
 /** What the console needs of the port that serves it. */
 export interface ConsoleContext {
   readonly core: Core
-  readonly listensOnLoopback: boolean
+  readonly keylessRules: KeylessRules
+  readonly setupCode: string
   readonly images: () => Promise<ImageService>
 }
 
@@ -35,12 +37,6 @@ interface CombinedParts {
   readonly respondForConsole: (context: ConsoleContext, request: ApiRequest) => Promise<ApiResponse>
 }
 
-interface RequestLine {
-  readonly method: string
-  readonly target: string
-  readonly host: string | undefined
-}
-
 /** A `Target` stands for a resized image. */
 type Route = 's3' | 'status' | 'console' | Target
 
@@ -50,18 +46,26 @@ const otherParameter = /[?&](?!X-Amz-|x-id=)/
 /** None of them changes anything, because the port shares its origin with uploaded files. */
 const statusPaths: ReadonlySet<string> = new Set(['/-/live', '/-/ready', '/-/metrics', '/-/cluster'])
 
+/** `mc ready` and the probes of deployments that were set up for MinIO request these. */
+const minioHealthCheck = /^\/minio\/health\/(live|ready|cluster(?:\/read)?)(?:\?|$)/
+
 /** Resolves when the port is open. Rejects with the error of listen(2), or with INVALID_OPTIONS for an unusable certificate. */
 export async function startCombined(
   core: Core,
   { openImages, otherMetrics, respondForConsole }: CombinedParts,
-  { host, port, tls, fastLane = true, strictImages = false }: CombinedOptions,
+  options: CombinedOptions,
 ): Promise<CombinedListening> {
-  const { log } = core
+  const { host, port, tls, fastLane = true, strictImages = false } = options
+  const { localHostsOnly = true, localClientsOnly = false } = options
+  const { log, s3Domains } = core
+  const keylessRules = { localHostsOnly, localClientsOnly, s3Domains }
+  const setupCode = generateSetupCode()
   const { s3Endpoints } = core.served
   const s3 = s3Api(core)
   let openedImages: ImageService | undefined
   let status: StatusRoutes | undefined
   let endpoint = ''
+  core.served.servesVariants = true
 
   const imageService = lazily(
     async () => (openedImages = await openImageService(core, await openImages(), { strict: strictImages })),
@@ -76,9 +80,10 @@ export async function startCombined(
   })
 
   async function serveStatus(response: ServerResponse, isDraining: () => boolean): Promise<void> {
-    const { method, url = '' } = response.req
-    const [path = ''] = url.split('?', 1)
-    if (!isHealthCheck(url) && isProtected(core.snapshot()) && !requireAdminKey(core, response)) return
+    const { method, url = '', headers } = response.req
+    const healthCheck = healthCheckOf(core, url, headers.host)
+    const path = healthCheck ?? url.split('?', 1)[0] ?? ''
+    if (healthCheck === undefined && isProtected(core.snapshot()) && !requireAdminKey(core, response)) return
     response.setHeader('Cache-Control', uncached)
     if (!statusPaths.has(path))
       return sendCode(response, 'NOT_FOUND', `This port has /-/ui, ${[...statusPaths].join(', ')}`)
@@ -92,15 +97,16 @@ export async function startCombined(
     routes.serve(response.req, response)
   }
 
-  const consoleContext = { core, listensOnLoopback: !isReachable(host), images: imageService }
+  const consoleContext = { core, keylessRules, setupCode, images: imageService }
 
   const handler: ListenHandler = async (request, response, listener) => {
-    const line = lineOf(request)
-    const api = apiOf(core, line)
-    if (isRebindable(core, line)) {
+    const head = headOf(request)
+    const api = apiOf(core, head)
+    const refusal = refusalOf(core, keylessRules, head)
+    if (refusal !== undefined) {
       if (api === 'status' || api === 'console')
-        return sendThrown(response, new ClusterError('ACCESS_DENIED', foreignHostAdvice), log)
-      const denial = new ApiError('AccessDenied', foreignHostAdvice)
+        return sendThrown(response, new ClusterError('ACCESS_DENIED', refusal), log)
+      const denial = new ApiError('AccessDenied', refusal)
       return serveHttp(core, response, (sent) => handleS3Request(core, sent, denial))
     }
     if (api === 's3') return serveHttp(core, response, s3.respond)
@@ -109,10 +115,10 @@ export async function startCombined(
     return (await imageService()).serve(response, api)
   }
 
-  function route({ method, target, headers }: RequestHead, hasBody: boolean): Api | undefined {
-    const line = { method, target, host: headers.get('host') }
-    const api = apiOf(core, line)
-    if (api === 'status' || api === 'console' || isRebindable(core, line)) return undefined
+  function route(head: RequestHead, hasBody: boolean): Api | undefined {
+    const api = apiOf(core, head)
+    if (api === 'status' || api === 'console' || refusalOf(core, keylessRules, head) !== undefined)
+      return undefined
     if (api === 's3') return s3
     if (hasBody) return undefined
     // Until the service has opened, node:http takes the requests, and reports a failure to open it.
@@ -124,7 +130,7 @@ export async function startCombined(
     host,
     port,
     tls: tls && { files: () => tls, watchesFiles: true },
-    rules: { ...xmlForm, judgesWrites: (request) => apiOf(core, lineOf(request)) === 's3' },
+    rules: { ...xmlForm, judgesWrites: (request) => apiOf(core, headOf(request)) === 's3' },
     fastPath:
       fastLane && !tls ? fastPathWith(core, (fastPath) => new ApiHandler(fastPath, route)) : undefined,
     onDrain: () => s3Endpoints.delete(endpoint),
@@ -135,15 +141,17 @@ export async function startCombined(
   const endpoints = [endpoint, ...s3Endpoints]
   s3Endpoints.clear()
   for (const each of endpoints) s3Endpoints.add(each)
-  return listening
+  return { ...listening, setupCode }
 }
 
-function lineOf({ method = '', url = '', headers }: IncomingMessage): RequestLine {
-  return { method, target: url, host: headers.host }
+function headOf(request: IncomingMessage): RequestHead {
+  return { method: request.method ?? '', target: request.url ?? '', headers: headersOf(request) }
 }
 
 /** Decides which API a request is for. */
-function apiOf(core: Core, { method, target, host }: RequestLine): Route {
+function apiOf(core: Core, { method, target, headers }: RequestHead): Route {
+  const host = headers.get('host')
+  if (healthCheckOf(core, target, host) !== undefined) return 'status'
   // No bucket can have the name `-`, but a key can begin with it.
   if (target.startsWith('/-/') && bucketOfHost(core, host) === undefined)
     return /^\/-\/ui(?:[/?]|$)/.test(target) ? 'console' : 'status'
@@ -165,16 +173,29 @@ function apiOf(core: Core, { method, target, host }: RequestLine): Route {
   }
 }
 
-/** Whether the request has a foreign Host, and is for something that needs no key. */
-function isRebindable(core: Core, { target, host }: RequestLine): boolean {
-  if (!isUntrustedHost(core, host) || isHealthCheck(target)) return false
+/** Why the request is refused, if it is for something that needs no key. */
+function refusalOf(core: Core, rules: KeylessRules, { target, headers }: RequestHead): string | undefined {
+  const refusal = keylessRefusalOf(rules, headers)
+  const host = headers.get('host')
+  if (refusal === undefined || healthCheckOf(core, target, host) !== undefined) return undefined
   const snapshot = core.snapshot()
-  if (!isProtected(snapshot)) return true
+  if (!isProtected(snapshot)) return refusal
   try {
     const [path = ''] = target.split('?', 1)
-    return snapshot.buckets.get(parseTarget(path, bucketOfHost(core, host)).bucket)?.access === 'open'
+    const { bucket } = parseTarget(path, bucketOfHost(core, host))
+    return snapshot.buckets.get(bucket)?.access === 'open' ? refusal : undefined
   } catch (error) {
-    if (error instanceof ApiError) return false
+    if (error instanceof ApiError) return undefined
     throw error
   }
+}
+
+/** The path of the health check that a request is for. MinIO's paths count unless they name an object. */
+function healthCheckOf(core: Core, target: string, host: string | undefined): string | undefined {
+  const minio = minioHealthCheck.exec(target)?.[1]
+  if ((minio === undefined && !isHealthCheck(target)) || bucketOfHost(core, host) !== undefined)
+    return undefined
+  if (minio === undefined) return target.split('?', 1)[0]
+  if (core.snapshot().buckets.has('minio')) return undefined
+  return minio === 'live' ? '/-/live' : '/-/ready'
 }

@@ -7,10 +7,11 @@ import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { Core } from '../../core/index.js'
 import { packageVersion } from '../../package-version.js'
 import { hasAdminKey, isHealthCheck, requireAdminKey } from '../auth/admin-key.js'
-import { foreignHostAdvice, isForeignHost } from '../auth/foreign-host.js'
+import { keylessRefusalOf } from '../auth/keyless-guard.js'
 import { fastPathWith } from '../common/fast-path.js'
 import { type Listening, type ListenOptions, openPort } from '../common/open-port.js'
 import { sendCode, sendThrown } from '../common/responses.js'
+import { headersOf } from '../common/serve-http.js'
 import type { StatusRoutes } from '../status/status-routes.js'
 import { PlainHandler } from './plain-handler.js'
 import { servePhoto } from './serve-photo.js'
@@ -19,11 +20,12 @@ import { serveUndelete, undeleteTarget } from './serve-undelete.js'
 /** Resolves when the port is open, and registers the daemon until it is drained. Rejects with the error of listen(2), such as EADDRINUSE. */
 export async function startPlain(
   core: Core,
-  { host, port, fastLane = true, localHostsOnly = false }: ListenOptions,
+  { host, port, fastLane = true, localHostsOnly = false, localClientsOnly = false }: ListenOptions,
   { servesPhotos }: { readonly servesPhotos: boolean },
 ): Promise<Listening> {
   const { served, log } = core
   const checksHost = () => (localHostsOnly || !servesPhotos) && !core.snapshot().requiresKeys
+  const keylessRules = { localHostsOnly: true, localClientsOnly, s3Domains: [] }
   let isDraining = false
   let status: StatusRoutes | undefined
   const openStatus = lazily(async () => {
@@ -55,9 +57,10 @@ export async function startPlain(
   }
 
   const handler: ListenHandler = (request, response) => {
-    const { url = '', headers } = request
-    if (checksHost() && !isHealthCheck(url) && isForeignHost(headers.host))
-      return sendThrown(response, new ClusterError('ACCESS_DENIED', foreignHostAdvice), log)
+    const { url = '' } = request
+    const refusal =
+      checksHost() && !isHealthCheck(url) ? keylessRefusalOf(keylessRules, headersOf(request)) : undefined
+    if (refusal !== undefined) return sendThrown(response, new ClusterError('ACCESS_DENIED', refusal), log)
     if (isReservedTarget(url)) return serveReserved(request, response)
     if (servesPhotos) return serveCounted(response, servePhoto(core, request, response))
     return sendCode(response, 'NOT_FOUND', 'This port serves no photos, only the routes for backpack-cluster')

@@ -64,6 +64,12 @@ export const startCommand: Command = {
     },
     ...s3DomainOption,
     ...trustedProxyOption,
+    'allow-forwarded': {
+      type: 'boolean',
+      default: false,
+      describe:
+        'Without an access key, also serve requests that a proxy forwards from other machines; they get full access',
+    },
     ...imageOptions,
     ...storeOptions,
     ...uploadOptions,
