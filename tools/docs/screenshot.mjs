@@ -1,7 +1,8 @@
-// `npm run screenshot`: makes the README's picture of the console, from a temporary server with generated landscapes.
+// `npm run screenshot`: makes the README's picture of the console, from a temporary server with generated landscapes, and its sample photo.
 // It needs Chromium.
 
 import { startBackpack } from '@backpack/coordinator/server'
+import { writeFile } from 'node:fs/promises'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import { workspaceRoot } from '../setup/commands.mjs'
@@ -42,6 +43,7 @@ try {
   const names = ['alps/a', 'coast/a', ...Array.from({ length: 16 }, (_, at) => `IMG_${4021 + at}`)]
   for (const [at, name] of names.entries()) {
     const body = await landscape([205, 20, 160, 255, 340, 190, 30][at % 7] ?? 0)
+    if (at === 0) await writeFile(join(workspaceRoot, 'docs/sample.jpg'), body)
     await fetch(`${server.url}/photos/trips/${name}.jpg`, { method: 'PUT', body })
   }
   const page = await browser.newPage({ viewport: { width: 1280, height: 830 } })

@@ -1,6 +1,6 @@
-// The server of `backpack start` as `npm start` has it: with two stores, and a port each for the plain API, S3 and images.
-import type { AlarmNews, ImageOptions, Listening, ListenOptions } from '@backpack/coordinator'
-import { openServer, type StoreSettings } from '@backpack/coordinator/server'
+// The server of `backpack start` as `npm start` has it: with two stores, and besides the combined port one each for the plain API and images.
+import type { AlarmNews, ImageOptions, ListenOptions } from '@backpack/coordinator'
+import { describeSetupCode, openServer, type StoreSettings } from '@backpack/coordinator/server'
 import type { Secret } from '@backpack/protocol'
 import type { Logger } from 'pino'
 
@@ -10,9 +10,9 @@ export interface EmbeddedOptions {
   readonly host: string
   /** The coordinator's port. 0 picks a free one. */
   readonly port: number
-  /** The port for S3. 0 picks a free one. Default: the one after `port`, or a free one if that is in use. */
+  /** The combined port, for S3, resized images and the console. 0 picks a free one. Default: the one after `port`, or a free one if that is in use. */
   readonly s3Port?: number | undefined
-  /** The same for sizes of photos, two after `port`. */
+  /** The same for the image port, two after `port`. */
   readonly imagesPort?: number | undefined
   readonly images?: ImageOptions | undefined
   /** The first store's port. The second store takes the next one. 0 picks free ones. Stores listen only on 127.0.0.1. */
@@ -32,6 +32,8 @@ export interface EmbeddedCluster {
   readonly url: string
   readonly s3Url: string
   readonly imagesUrl: string
+  /** The line of the start message with the setup code. Undefined if the server has keys. */
+  readonly setupNote: string | undefined
   /** The buckets that had no access list at the start. */
   readonly openBuckets: readonly string[]
   readonly storeUrls: readonly string[]
@@ -50,7 +52,7 @@ export async function startEmbedded(options: EmbeddedOptions): Promise<EmbeddedC
   try {
     const plain = await coordinator.listen({ host, port })
     const s3 = await listenBeside(options, { wanted: options.s3Port, after: 1 }, (at) =>
-      coordinator.listenS3(at),
+      coordinator.listenCombined({ ...at, strictImages: true, localHostsOnly: false }),
     )
     const images = await listenBeside(options, { wanted: options.imagesPort, after: 2 }, (at) =>
       coordinator.listenImages(at),
@@ -60,6 +62,7 @@ export async function startEmbedded(options: EmbeddedOptions): Promise<EmbeddedC
       url: plain.url,
       s3Url: s3.url,
       imagesUrl: images.url,
+      setupNote: describeSetupCode(coordinator.snapshot, s3.setupCode),
       openBuckets: [...buckets.values()].filter(({ access }) => access === 'open').map(({ name }) => name),
       storeUrls: shards.get('1')?.nodes.map(({ url }) => `${url}/`) ?? [],
       queuedAtStart,
@@ -73,7 +76,7 @@ export async function startEmbedded(options: EmbeddedOptions): Promise<EmbeddedC
 }
 
 /** Opens the `wanted` port, or else the one that is so many after the coordinator's. */
-async function listenBeside(
+async function listenBeside<Listening>(
   { host, port }: EmbeddedOptions,
   { wanted, after }: { wanted: number | undefined; after: number },
   listen: (address: ListenOptions) => Promise<Listening>,

@@ -63,12 +63,15 @@ export async function runEmbedded(argv: readonly string[]): Promise<void> {
             port: {
               type: 'string',
               default: '12001',
-              describe: "The coordinator's port; 0 picks a free one",
+              describe: 'The port for the plain API; 0 picks a free one',
             },
-            's3-port': { type: 'string', describe: 'The port for S3; default: --port plus 1 (12002)' },
+            's3-port': {
+              type: 'string',
+              describe: 'The port for S3, resized images and the console; default: --port plus 1 (12002)',
+            },
             'images-port': {
               type: 'string',
-              describe: 'The port for resized images; default: --port plus 2 (12003)',
+              describe: 'The port that serves only resized images; default: --port plus 2 (12003)',
             },
             ...imageOptions,
             'store-port': {
@@ -94,7 +97,7 @@ export async function runEmbedded(argv: readonly string[]): Promise<void> {
             },
           })
           .example([
-            ['$0', 'On ./data, at http://127.0.0.1:12001/'],
+            ['$0', 'On ./data, with S3 and the console at http://127.0.0.1:12002/'],
             [
               '$0 /var/photos --port 80 --host 0.0.0.0',
               'Use another directory, and listen on all interfaces',
@@ -168,7 +171,7 @@ async function start(options: EmbeddedOptions): Promise<EmbeddedCluster> {
 }
 
 function announce(
-  { url, s3Url, imagesUrl, openBuckets, storeUrls, queuedAtStart }: EmbeddedCluster,
+  { url, s3Url, imagesUrl, setupNote, openBuckets, storeUrls, queuedAtStart }: EmbeddedCluster,
   { directory, host }: { directory: string; host: string },
 ): void {
   const everywhere = host === '0.0.0.0' || host === '::'
@@ -177,14 +180,15 @@ function announce(
   const near = nearOf(url)
   printNote(`Serving ${directory} at ${url} (one shard on two stores: ${storeUrls.join(' ')})`)
   if (queuedAtStart > 0) printNote(`Copies still queued from the previous run: ${queuedAtStart}`)
-  printNote(`Try it: curl -X PUT --data 'hello' '${near}hello.txt' && curl '${near}1:hello.txt'`)
   printNote(`S3: ${s3Url}${openBuckets.length === 0 ? '' : ` (open to any key: ${openBuckets.join(', ')})`}`)
   if (openBuckets.length > 0) {
-    const photo = `${nearOf(s3Url)}${openBuckets[0]}/cat.jpg`
-    printNote(`By name alone: curl -T cat.jpg ${photo} && curl -o copy.jpg ${photo}`)
+    const photo = `${nearOf(s3Url)}${openBuckets[0]}/sample.jpg`
+    printNote(`Try it: curl -T docs/sample.jpg ${photo} && curl -o small.jpg '${photo}?w=400'`)
   }
-  const picture = openBuckets.length > 0 ? `${openBuckets[0]}/cat.jpg` : '1:cat.jpg'
+  printNote(`Console: ${nearOf(s3Url)}-/ui`)
+  if (setupNote !== undefined) printNote(setupNote)
+  printNote(`Plain API: curl -X PUT --data 'hello' '${near}hello.txt' && curl '${near}1:hello.txt'`)
+  const picture = openBuckets.length > 0 ? `${openBuckets[0]}/sample.jpg` : '1:sample.jpg'
   printNote(`Resized: ${nearOf(imagesUrl)}${picture}?w=400`)
-  printNote(`Status: ${near}-/ui`)
   printNote('Ctrl-C stops it.')
 }

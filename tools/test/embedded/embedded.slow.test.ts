@@ -2,6 +2,7 @@
 import { openTree, readCluster, removeBucket, replaceServer, resizeShard } from '@backpack/cluster-model'
 import { silentLog } from '@backpack/system'
 import { startDaemon, Store } from '@backpack/store'
+import { requestOnce } from '@backpack/test-cluster/raw-http'
 import { ServerProcess } from '@backpack/test-cluster/servers/server-process'
 import { commonTemporaryDirectory, temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { until } from '@backpack/test-cluster/until'
@@ -66,7 +67,7 @@ describe('while it runs', () => {
 
   test('the variant URL that the console prints returns a variant', async () => {
     const [, photo = '', size = ''] = await server.printed(
-      /curl -T cat\.jpg (\S+).*Resized: (\S+)\n/s,
+      /curl -T docs\/sample\.jpg (\S+).*Resized: (\S+)\n/s,
       limitMs,
     )
     await fetch(photo, {
@@ -75,6 +76,23 @@ describe('while it runs', () => {
     })
     const png = Buffer.from(await (await fetch(`${size}&fm=png`)).arrayBuffer())
     expect([png.readUInt32BE(16), png.readUInt32BE(20)]).toEqual([400, 100])
+  })
+
+  test('the S3 port accepts any host name and forwarded requests, and the first key needs the printed code', async () => {
+    const [, url = '', code = ''] = await server.printed(/S3: (\S+).*Setup code.*?: (\S+)\n/s, limitMs)
+    const send = (line: string, headers = '', body = '') =>
+      requestOnce(
+        Number(new URL(url).port),
+        Buffer.from(
+          `${line} HTTP/1.1\r\nHost: host.docker.internal\r\nX-Forwarded-For: 203.0.113.7\r\n` +
+            `Content-Length: ${body.length}\r\n${headers}\r\n${body}`,
+        ),
+      )
+    expect((await send('PUT /photos/hello', '', 'hello')).status).toBe(200)
+    expect((await send('GET /-/ui/session')).body.toString()).toContain('"name":"photos"')
+    // With the code, the request gets as far as the check of its body.
+    expect((await send('POST /-/ui/keys', '', '{}')).status).toBe(403)
+    expect((await send('POST /-/ui/keys', `X-Backpack-Setup-Code: ${code}\r\n`, '{}')).status).toBe(400)
   })
 
   test('a second process on the same directory is rejected with the pid of the first', async () => {
@@ -90,7 +108,7 @@ describe('while it runs', () => {
 test('the bucket that the console prints accepts a photo, and still has it after Ctrl-C and a restart', async () => {
   const directory = temporaryDirectory()
   const addressIn = async (server: ServerProcess) =>
-    (await server.printed(/curl -T cat\.jpg (\S+\/photos\/cat\.jpg)/, limitMs))[1]!
+    (await server.printed(/curl -T docs\/sample\.jpg (\S+\/photos\/sample\.jpg)/, limitMs))[1]!
   const first = start(directory)
   expect((await fetch(await addressIn(first), { method: 'PUT', body: 'meow' })).status).toBe(200)
   first.kill('SIGINT')
@@ -103,7 +121,7 @@ test('the console reports the page, problems as they arise, and when they are re
   const directory = temporaryDirectory()
   const server = start(directory, '--capacity', '100kb')
   const { url } = await urlsOf(server)
-  const [, page = ''] = await server.printed(/Status: (\S+)/, limitMs)
+  const [, page = ''] = await server.printed(/Console: (\S+)/, limitMs)
   expect(await (await fetch(page)).text()).toContain('<title>Backpack cluster</title>')
   await fetch(`${url}large`, { method: 'PUT', body: 'x'.repeat(99_000) })
   await server.printed(/Problem: The writable shards have room for .* more\. Enlarge/, limitMs)

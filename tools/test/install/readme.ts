@@ -1,33 +1,70 @@
 // Follows the README and the quick start in an empty project. Test files need the tags curl, openssl and s3-clients.
+import { openBrowser } from '@backpack/test-cluster/browser'
+import { isListening } from '@backpack/test-cluster/is-listening'
 import { freePort } from '@backpack/test-cluster/servers/free-port'
+import { runProgram } from '@backpack/test-cluster/servers/run-program'
+import { ServerProcess } from '@backpack/test-cluster/servers/server-process'
+import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { copyFileSync, readFileSync, rmSync } from 'node:fs'
+import { createRequire } from 'node:module'
 import { join } from 'node:path'
-import { expect } from 'vitest'
+import { expect, onTestFinished } from 'vitest'
 import { workspaceRoot } from '../../setup/commands.mjs'
 import { s3ClientsFolder } from '../../setup/programs.mjs'
-import { readManifest } from '../../setup/workspace.mjs'
 import type { ServedRepository } from './served-repository.js'
 import { photo } from './server-round-trip.js'
 import type { UserProject } from './user-project.js'
 
+type Sharp = (path: string) => { metadata(): Promise<object> }
+
+const cloneStartMs = 400_000
 const installLine = 'npm install "$BACKPACK_GIT_URL"\n'
 
-/** Installs Backpack with the README's command, and runs the README's other blocks. */
+/** Runs the README's first two blocks in a fresh clone, and looks at the photo in the console. Needs the tag chromium. */
+export async function followReadmeInClone({ url }: ServedRepository): Promise<void> {
+  const cwd = temporaryDirectory()
+  const type = async (commands: string) =>
+    expect(await runProgram('sh', ['-ec', commands], { cwd })).toMatchObject({ exitCode: 0 })
+  await type(`git clone --quiet ${url.replace('git+', '')} .`)
+  // The lines run unchanged unless the developer's own server has the default ports.
+  const isTaken = (await Promise.all([12001, 12002, 12011, 12012].map((each) => isListening(each)))).includes(
+    true,
+  )
+  const port = isTaken ? await freePort() : 12002
+  const blocks = await readCodeBlocks('README.md', port)
+  const [start = '', test = ''] = blocks.next().split('\n')
+  // It would run the tests again. Continuous integration calls it.
+  expect(test).toMatch(/^npm test /)
+  const command = isTaken
+    ? start.replace('start', `start -- --port 0 --s3-port ${port} --store-port 0`)
+    : start
+  const server = new ServerProcess('sh', ['-ec', command], { cwd })
+  onTestFinished(() => server.stop())
+  await server.printed(/Ctrl-C stops it/, cloneStartMs)
+
+  await type(blocks.next())
+  const sharp = createRequire(join(workspaceRoot, 'packages/coordinator/package.json'))('sharp') as Sharp
+  expect(await sharp(join(cwd, 'small.jpg')).metadata()).toMatchObject({ format: 'jpeg', width: 400 })
+  await type('test -z "$(git status --porcelain)"')
+  const page = await (await openBrowser()).newPage()
+  page.setDefaultTimeout(120_000)
+  await page.goto(`http://127.0.0.1:${port}/-/ui`)
+  await page.getByRole('link', { name: /^photos/ }).click()
+  await page.getByTitle('sample.jpg').locator('img.loaded').waitFor()
+}
+
+/** Installs Backpack with the README's command, and runs the blocks that follow it. */
 export async function followReadme(project: UserProject, { url }: ServedRepository): Promise<void> {
   const blocks = await readCodeBlocks('README.md')
   await project.typeInstall(installLine, { BACKPACK_GIT_URL: url })
   project.link('@aws-sdk', s3ClientsFolder)
   copyFileSync(photo, join(project.directory, 'cat.jpg'))
 
-  const stop = await startServer(project, afterInstall(blocks.next()))
-  await project.type(blocks.next())
+  const [, requests, install] = [blocks.next(), blocks.next(), blocks.next()]
+  const stop = await startServer(project, afterInstall(install))
+  await project.type(requests.replace('docs/sample.jpg', 'cat.jpg'))
   expect(await describeImage(project, 'small.jpg')).toMatch(/^jpeg 400x/)
   await stop()
-
-  // The commands for a clone would run this test again, so they are only looked up.
-  const scripts = blocks.next().trimEnd().split('\n')
-  const known = Object.keys(readManifest(workspaceRoot).scripts ?? {})
-  for (const line of scripts) expect(known).toContain(/^npm (?:run )?(\S+)/.exec(line)?.[1])
 
   expect(await project.runModule('server.mjs', blocks.next())).toMatch(/^200 \d+\n$/)
   expect(await project.runModule('library.mjs', blocks.next())).toMatch(/ 30789\n$/)
@@ -55,8 +92,11 @@ export async function followQuickStart(project: UserProject): Promise<void> {
 }
 
 /** The code blocks of a page in their order, without diagrams, and with a free port in place of the default one. */
-async function readCodeBlocks(path: string): Promise<{ next: () => string; remaining: readonly string[] }> {
-  const port = await freePort()
+async function readCodeBlocks(
+  path: string,
+  given?: number,
+): Promise<{ next: () => string; remaining: readonly string[] }> {
+  const port = given ?? (await freePort())
   const page = readFileSync(join(workspaceRoot, path), 'utf8')
     .replaceAll('127.0.0.1:12002', `127.0.0.1:${port}`)
     .replaceAll('npx backpack start', `$& --port ${port}`)

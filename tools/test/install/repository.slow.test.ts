@@ -1,4 +1,5 @@
 // Installs Backpack from the address of its repository, as the README says. The long form tries more package managers.
+// @module-tag chromium
 // @module-tag curl
 // @module-tag openssl
 // @module-tag s3-clients
@@ -10,12 +11,15 @@ import { readManifest } from '../../setup/workspace.mjs'
 import { npm10, npm11, npm12, pnpm10, yarn1 } from './package-managers.js'
 import { tryEverything } from './photo-round-trip.js'
 import { compilers, installNode, programsWithout } from './program-path.js'
-import { followQuickStart, followReadme } from './readme.js'
+import { followQuickStart, followReadme, followReadmeInClone } from './readme.js'
 import { tryStartBackpack, tryStartCommand } from './server-round-trip.js'
 import { libraryNames, serveRepository } from './served-repository.js'
 import { UserProject } from './user-project.js'
 
 const repository = serveRepository()
+
+test('in a fresh clone, npm start takes a photo, resizes it and shows it in the console', () =>
+  followReadmeInClone(repository))
 
 test.each([npm11, pnpm10, ...(fullFaults ? [npm10, yarn1] : [])])(
   '$title installs every library and command',
