@@ -4,6 +4,7 @@ import { spawnSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { hostname } from 'node:os'
 import { join } from 'node:path'
+import { isDiskFull } from './disk-space.js'
 import { privateFileMode } from './private-files.js'
 import fs from 'node:fs'
 
@@ -108,7 +109,7 @@ export class ProcessFile {
       fs.fsyncSync(this.#fd)
       if (isWhole) this.#unwritten = undefined
     } catch (error) {
-      if (!['ENOSPC', 'EDQUOT'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error
+      if (!isDiskFull(error)) throw error
     } finally {
       if (this.#unwritten !== undefined) fs.ftruncateSync(this.#fd, 0)
     }

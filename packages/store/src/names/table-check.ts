@@ -34,6 +34,11 @@ export class TableCheck {
     for (const name of await fs.readdir(level)) {
       if (!name.endsWith('.ldb')) continue
       const table = join(level, name)
+      // Windows does not remove a link to a table that LevelDB has open.
+      if (process.platform === 'win32') {
+        files.add(table)
+        continue
+      }
       // LevelDB reuses the name of a table that a kill left unfinished.
       const link = join(unchecked, `${name}-${await inodeOf(table)}`)
       if (files.has(link)) continue

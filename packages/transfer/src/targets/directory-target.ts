@@ -1,7 +1,13 @@
 // Exports blobs as files whose paths are the names. Nothing is ever written outside the target. A name that would lead out of it,
 // or that the file system rejects, gets another path, and links that are already in the target are not followed.
 import { checksumOfFile, formatChecksum } from '@backpack/protocol'
-import { makeDirectory, Sequence } from '@backpack/system'
+import {
+  makeDirectory,
+  privateDirectoryMode,
+  privateFileMode,
+  retryIfInUse,
+  Sequence,
+} from '@backpack/system'
 import { randomUUID } from 'node:crypto'
 import { type BigIntStats, createReadStream } from 'node:fs'
 import { join } from 'node:path'
@@ -96,9 +102,9 @@ export class DirectoryTarget implements ItemTarget {
   /** Makes the target if it is missing. */
   static async open(target: string, options: DirectoryTargetOptions = {}): Promise<DirectoryTarget> {
     const { files = fs } = options
-    await makeDirectory(target)
+    await makeDirectory(target, privateDirectoryMode)
     const folder = join(target, ownFolder)
-    await files.mkdir(folder).catch((error: NodeJS.ErrnoException) => {
+    await files.mkdir(folder, privateDirectoryMode).catch((error: NodeJS.ErrnoException) => {
       if (error.code !== 'EEXIST') throw error
     })
     if (!(await files.lstat(folder)).isDirectory()) {
@@ -200,7 +206,7 @@ export class DirectoryTarget implements ItemTarget {
     }
     // The line comes first, here and in #place(): without it, the file would be imported as another photo.
     await this.#list.add(escaped.join('/'), listLine(info, placed.problem))
-    await this.#files.rename(tempPath, target)
+    await retryIfInUse(() => this.#files.rename(tempPath, target))
     return 'escaped'
   }
 
@@ -209,7 +215,7 @@ export class DirectoryTarget implements ItemTarget {
     tempPath: string,
     { modifiedAtMs, data, open }: SourceItem & PhotoInfo,
   ): Promise<void> {
-    const file = await this.#files.open(tempPath, 'wx')
+    const file = await this.#files.open(tempPath, 'wx', privateFileMode)
     try {
       if (data !== undefined) await file.writeFile(data)
       else for await (const chunk of open()) await file.writeFile(chunk)
@@ -245,7 +251,7 @@ export class DirectoryTarget implements ItemTarget {
       if (decision === 'same') await this.#files.rm(tempPath)
       else {
         // If there is a link at this path, it is replaced and not followed.
-        await this.#files.rename(tempPath, path)
+        await retryIfInUse(() => this.#files.rename(tempPath, path))
         this.#disk.note(path)
       }
       await this.#forget(info.name)
@@ -266,7 +272,7 @@ export class DirectoryTarget implements ItemTarget {
       if (this.#folders.has(path)) continue
       const found = await this.#disk.find(path)
       if (found === 'other name') return problems.folded
-      if (found === undefined) await this.#files.mkdir(path)
+      if (found === undefined) await this.#files.mkdir(path, privateDirectoryMode)
       else if (!found.isDirectory()) return problems.blocked
       this.#disk.note(path)
       if (this.#folders.size >= foldersKnownMax) this.#folders.clear()

@@ -1,4 +1,5 @@
 // Exports blobs as lines of JSON, the data in Base64. They go to a file, or to a stream such as standard output.
+import { privateFileMode } from '@backpack/system'
 import fs from 'node:fs/promises'
 import { once } from 'node:events'
 import type { Writable } from 'node:stream'
@@ -76,7 +77,7 @@ export class FileOutput implements NdjsonOutput {
 
   /** Makes a new file, or appends to one if `continued` is set. Throws the system's EEXIST if a new file already exists. */
   static async open(path: string, { continued }: { continued: boolean }): Promise<FileOutput> {
-    const file = await fs.open(path, continued ? 'a' : 'ax')
+    const file = await fs.open(path, continued ? 'a' : 'ax', privateFileMode)
     const stats = await file.stat()
     const linesBytes = stats.isFile() ? await endOfLines(path, stats.size) : stats.size
     if (linesBytes < stats.size) await fs.truncate(path, linesBytes)

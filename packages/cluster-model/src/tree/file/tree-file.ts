@@ -5,7 +5,7 @@ import fs, { type BigIntStats, type Stats } from 'node:fs'
 import { dirname } from 'node:path'
 import { promisify } from 'node:util'
 import { ClusterError, isClusterError } from '@backpack/protocol'
-import { closedMode, privateFileMode, syncDirectory } from '@backpack/system'
+import { closedMode, privateFileMode, retryIfInUse, syncDirectory } from '@backpack/system'
 import type { FileLock } from './file-lock.js'
 import type { TreeContent } from './content.js'
 import { damaged, decodeTree, encodeTree, fileBytesMax } from './format.js'
@@ -62,9 +62,11 @@ export class TreeFile {
     }
     try {
       await writeSynced(lock.temporaryPath, bytes, fs.statSync(this.path, { throwIfNoEntry: false }))
-      // Another process may have presumed this one dead, and may be writing by now.
-      if (!lock.isHeld()) throw new Error('Another process took over the lock')
-      fs.renameSync(lock.temporaryPath, this.path)
+      await retryIfInUse(() => {
+        // Another process may have presumed this one dead, and may be writing by now.
+        if (!lock.isHeld()) throw new Error('Another process took over the lock')
+        fs.renameSync(lock.temporaryPath, this.path)
+      })
       await syncDirectory(dirname(this.path))
     } catch (error) {
       removeIfPossible(lock.temporaryPath)

@@ -1,6 +1,6 @@
 // The interface to the file system. The engine accesses data files only through it. So tests can use a file system that loses
 // what was not synced, runs out of space or fails a sync.
-import { privateFileMode, spaceOf, syncDirectory } from '@backpack/system'
+import { privateFileMode, retryIfInUse, spaceOf, syncDirectory } from '@backpack/system'
 import fs from 'node:fs'
 import { promisify } from 'node:util'
 
@@ -89,7 +89,7 @@ export const nodeDiskFiles: DiskFiles = {
     return new NodeDiskFile(await open(path, flags, privateFileMode))
   },
   syncDirectory,
-  rename: (from, to) => fs.promises.rename(from, to),
+  rename: (from, to) => retryIfInUse(() => fs.promises.rename(from, to)),
   remove: (path) => fs.promises.rm(path, { force: true }),
   space: spaceOf,
 }
