@@ -2,6 +2,7 @@
 // before yargs sees them, and lose it afterwards. The mark is a character that no argument of a process can contain.
 
 const mark = '\u0000'
+const depthMax = 8
 
 /** Returns the arguments for yargs. A lone `-` and options after `--` are marked. */
 export function markDashes(args: readonly string[]): string[] {
@@ -15,9 +16,11 @@ export function markDashes(args: readonly string[]): string[] {
 }
 
 /** Removes the marks from what yargs parsed. */
-export function unmarkDashes(argv: unknown): unknown {
+export function unmarkDashes(argv: unknown, depth = 0): unknown {
   if (typeof argv === 'string') return argv.startsWith(mark) ? argv.slice(mark.length) : argv
-  if (Array.isArray(argv)) return argv.map(unmarkDashes)
+  // No argument is nested so deeply, but the console passes on any JSON.
+  if (depth > depthMax) return argv
+  if (Array.isArray(argv)) return argv.map((value) => unmarkDashes(value, depth + 1))
   if (typeof argv !== 'object' || argv === null) return argv
-  return Object.fromEntries(Object.entries(argv).map(([key, value]) => [key, unmarkDashes(value)]))
+  return Object.fromEntries(Object.entries(argv).map(([key, value]) => [key, unmarkDashes(value, depth + 1)]))
 }
