@@ -2,13 +2,13 @@
 // link stays valid when variant parameters are added. They may also be covered by the signature. In a bucket with
 // `publicVariants`, such a signature, like no signature, gives at most a VariantReading.
 import type { PublicVariants, ShardAccess } from '@backpack/cluster-model'
-import { checkAccess, isPersonal, mayAccess } from '../../auth/check-access.js'
+import { anybody, checkAccess, isPersonal, mayAccess } from '../../auth/check-access.js'
 import { expiresHeader, readCredentials } from '../../auth/read-credentials.js'
-import { checkName, ClusterError } from '@backpack/protocol'
+import { checkName, ClusterError, codeOf, messageOf } from '@backpack/protocol'
 import type { Signature } from '../../auth/signature.js'
 import { isLinkV2, linkParametersV2, readLinkV2 } from '../../auth/sigv2.js'
 import { readClaim, SignatureV4 } from '../../auth/sigv4.js'
-import { isPublic, may } from '../../auth/bucket-rights.js'
+import { isPublic, may, verifiedAnywhere, verifiedIn } from '../../auth/bucket-rights.js'
 import { publicVariantsOf } from '../../auth/public-reading.js'
 import type { ApiRequest } from '../../common/messages.js'
 import { bucketOfHost, type Target } from '../../common/target.js'
@@ -40,6 +40,8 @@ interface Address extends OriginalAddress {
 interface Permission extends Address {
   /** Whether other clients may get a different response. */
   readonly isPersonal: boolean
+  /** Whether a key of the bucket or shard signed the request. Public photos can be read with a signature that proves nothing. */
+  readonly isSignedByKey: () => boolean
   /** Set if the permission depends on a lookup. Only its result counts then. Rejects with ACCESS_DENIED and NODES_AWAY. */
   readonly confirm?: () => Promise<Reading>
 }
@@ -61,6 +63,9 @@ type Query = Target['parameters']
 /** The parameters of a gateway link for an original. */
 const linkParameters: ReadonlySet<string> = new Set(['user', 'expires', 'signature', 'v'])
 
+/** They accompany the parameters of a variant. All but the last are those of imgix. */
+const companionParameters: ReadonlySet<string> = new Set(['s', 'ixlib', 'f', 'ch', 'dl', bucketParameter])
+
 /** `x-amz-` covers the signature itself and the headers that SDKs move into a link. */
 const getObjectPrefix = /^(?:x-amz-|response-)/i
 /** With another value, these select something other than the whole current object. */
@@ -80,6 +85,7 @@ export function checkReader(core: Core, config: ImageConfig, request: ImageReque
     publicVariants,
     right,
     isPersonal: isForSender,
+    isSignedByKey,
   })
   const bare = target.parameters.filter(([each]) => !isVariantParameter(each))
   const asSent = target.parameters.filter(([each]) => each !== 's')
@@ -88,8 +94,10 @@ export function checkReader(core: Core, config: ImageConfig, request: ImageReque
   // If the host names a bucket, S3 takes the whole path for a key in that bucket, and the image port does not.
   const isSameObject =
     request.s3Target !== undefined || bucketOfHost(core, request.headers.get('host')) === undefined
+  const readSignatureOver = (query: Query) =>
+    isSameObject && isGetObject(target) ? signatureOver?.(query) : undefined
   const isS3Signed = (query: Query) => {
-    const signature = isSameObject && isGetObject(target) ? signatureOver?.(query) : undefined
+    const signature = readSignatureOver(query)
     return signature !== undefined && may(access, signature, 'read')
   }
   const requesterOf = (query: Query) => {
@@ -100,6 +108,17 @@ export function checkReader(core: Core, config: ImageConfig, request: ImageReque
     return { credentials, right: 'read' } as const
   }
   const isAllowed = (query: Query) => mayAccess(access, requesterOf(query))
+
+  function isSignedByKey(): boolean {
+    const keys =
+      shardId === undefined ? (core.snapshot().buckets.get(target.bucket)?.access ?? 'closed') : access
+    return [asSent, bare].some((query) => {
+      if (verifiedIn(keys, readSignatureOver(query)) !== undefined) return true
+      const { credentials } = requesterOf(query)
+      const entry = typeof keys === 'string' ? undefined : keys.users.get(credentials.user)
+      return entry !== undefined && entry.user !== anybody && credentials.isSignedWith(entry.token)
+    })
+  }
 
   function readObject(): ObjectReading {
     if (isS3Signed(asSent) || isS3Signed(bare)) return reading('object', true)
@@ -150,7 +169,15 @@ export function checkReader(core: Core, config: ImageConfig, request: ImageReque
     return { ...signed, confirm }
   }
 
-  return hasPrivateOriginals ? readPrivately() : readObject()
+  try {
+    return hasPrivateOriginals ? readPrivately() : readObject()
+  } catch (error) {
+    if (codeOf(error) !== 'ACCESS_DENIED') throw error
+    const signatures = [asSent, bare].flatMap((query) => signatureOver?.(query) ?? [])
+    const isUnverified = signatures.every((each) => verifiedAnywhere(core.snapshot(), each) === undefined)
+    const advice = isUnverified ? signatures[0]?.proxyAdvice?.() : undefined
+    throw advice === undefined ? error : new ClusterError('ACCESS_DENIED', `${messageOf(error)}. ${advice}`)
+  }
 }
 
 function headOf({ method, headers }: ApiRequest): SentHead {
@@ -214,7 +241,7 @@ function addressOf(
 
 /** Whether a parameter selects a variant, and can therefore be added to a signed link. */
 function isVariantParameter(name: string): boolean {
-  return isImageParameter(name) || name === 's' || name === 'ixlib' || name === bucketParameter
+  return isImageParameter(name) || companionParameters.has(name)
 }
 
 /**
