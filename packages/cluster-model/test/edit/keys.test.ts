@@ -318,7 +318,7 @@ test('no edit accepts a revoked secret again', async () => {
   await start()
   await revokeKey(tree, { accessKey: 'app' })
   const entry = { user: 'app', token: app.secretKey, flags: 2 }
-  const file = { buckets: [], admin: { acl: [{ ...entry, flags: 4 }] }, faults: [] }
+  const file = { buckets: {}, admin: { acl: [{ ...entry, token: app.secretKey.reveal() }] } }
   const before = await modelText()
   for (const edit of [
     () => allowUser(tree, { name: 'photos', ...entry }),

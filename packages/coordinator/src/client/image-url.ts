@@ -13,7 +13,8 @@ export interface ImageUrlOptions {
 /**
  * Returns the URL of an image variant. `original` is the percent-encoded URL or absolute path of a photo, as the image server
  * receives it. Its query is kept, so it can be presigned, but `parameters` replace those of the same name. The signature is that
- * of imgix. Throws TypeError for a relative path or an empty token.
+ * of imgix, which does not cover the host: add the parameter `bucket` to make it valid in that bucket only.
+ * Throws TypeError for a relative path or an empty token.
  */
 export function imageUrl(
   original: string | URL,

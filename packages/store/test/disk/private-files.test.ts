@@ -1,5 +1,6 @@
 import { otherModes, setModes } from '@backpack/test-cluster/modes-below'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
+import { until } from '@backpack/test-cluster/until'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { openStore } from '../helpers/open-store.js'
@@ -28,4 +29,16 @@ test('a group that was granted access keeps it', async () => {
   setModes(path, shared)
   await (await openStore({ path })).close()
   expect(otherModes(path, shared)).toEqual([])
+})
+
+test('the name index is closed to others when it opens', async () => {
+  const path = join(temporaryDirectory(), 'photos')
+  const level = join(path, 'names', 'level')
+  for (const state of ['new', 'world-readable']) {
+    const store = await openStore({ path, nameIndex: true })
+    await until(() => store.list().then(Boolean, () => false), 'the store can list')
+    expect(otherModes(level, closed), state).toEqual([])
+    await store.close()
+    setModes(level, { directories: 0o755, files: 0o644 })
+  }
 })
