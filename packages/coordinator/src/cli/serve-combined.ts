@@ -2,6 +2,7 @@
 import { CliError, exitCodes, listenError, printNote } from '@backpack/command-line'
 import { codeOf, isReachable, messageOf } from '@backpack/protocol'
 import { describeSetupCode } from '../api/auth/setup-code.js'
+import { allowListWarning } from '../api/images/allow-list-warning.js'
 import type { Coordinator } from '../coordinator.js'
 import type { CombinedListening, CombinedOptions } from '../api/common/open-port.js'
 
@@ -28,10 +29,12 @@ export class CombinedCommand {
     }
   }
 
-  warn({ snapshot }: Coordinator): void {
+  warn({ snapshot, allowsAnyVariant }: Coordinator): void {
     const { host, tls } = this.#options
     const setup = describeSetupCode(snapshot, this.#listening?.setupCode)
     if (setup !== undefined) printNote(setup)
+    const unrestricted = allowsAnyVariant ? allowListWarning(snapshot) : undefined
+    if (unrestricted !== undefined) printNote(`Warning: ${unrestricted.says}. ${unrestricted.remedy}.`)
     if (!isReachable(host)) return
     if (tls === undefined)
       printNote(

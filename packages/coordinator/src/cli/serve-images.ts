@@ -12,6 +12,7 @@ import {
 } from '@backpack/command-line'
 import { isReachable } from '@backpack/protocol'
 import { pino } from 'pino'
+import { allowListWarning } from '../api/images/allow-list-warning.js'
 import type { Coordinator } from '../coordinator.js'
 import { serveSchema } from './serve-arguments.js'
 import { listen, open } from './serve-coordinator.js'
@@ -42,10 +43,14 @@ export async function runServeImages(given: unknown, signal: AbortSignal): Promi
       await untilCluster(coordinator, args, signal)
       if (signal.aborted) return
       printLine(`image server is ready!\nListening to ${url}`)
+      const unrestricted = coordinator.allowsAnyVariant
+        ? allowListWarning(coordinator.snapshot, '--config')
+        : undefined
       if (isReachable(host) && configFile === undefined)
         printNote(
           `Warning: anyone who can reach ${host} can request any dimensions. List the widths of your site in --config.`,
         )
+      else if (unrestricted !== undefined) printNote(`Warning: ${unrestricted.says}. ${unrestricted.remedy}.`)
     },
     close: (coordinator) => coordinator.close(),
   }

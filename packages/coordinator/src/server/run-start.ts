@@ -1,5 +1,5 @@
 // `backpack start`: its arguments, its environment and what it prints.
-import { anonymousAccessOf, describePublicVariants } from '@backpack/cluster-model'
+import { describeAnonymousRights } from '@backpack/cluster-model'
 import {
   exitCodes,
   imageArguments,
@@ -27,6 +27,7 @@ import { statSync } from 'node:fs'
 import { pino } from 'pino'
 import * as z from 'zod'
 import { describeSetupCode } from '../api/auth/setup-code.js'
+import { allowListWarning } from '../api/images/allow-list-warning.js'
 import type { ServerAccess, ServerCopy } from './open-server.js'
 import { localUrlOf, type OnePortServer, openBucketsOf, serveOnePort } from './serve-one-port.js'
 
@@ -164,15 +165,13 @@ function announce(
     printNote('Warning: some copies are on the same file system, so one failure can destroy them together.')
   if (queuedAtStart > 0) printNote(`Copies still queued from the previous run: ${queuedAtStart}`)
   for (const warning of warnings) printNote(`Warning: ${warning}.`)
-  const readable = [...snapshot.buckets.values()].flatMap((each) => {
-    const { objects } = anonymousAccessOf(each)
-    return objects.includes('*') ? each.name : objects.map((pattern) => `${each.name}/${pattern}`)
-  })
-  if (readable.length > 0) printNote(`Readable without a key: ${readable.join(', ')}`)
-  for (const { name, publicVariants } of snapshot.buckets.values()) {
-    const listed = publicVariants && describePublicVariants(publicVariants)
-    if (listed !== undefined) printNote(`Public variants of ${name}, whose originals are private: ${listed}`)
+  for (const each of snapshot.buckets.values()) {
+    const rights = each.access === 'open' ? [] : describeAnonymousRights(each)
+    if (rights.length > 0)
+      printNote(`Bucket ${each.name} is public: anybody may ${showName(rights.join(' and '))}`)
   }
+  const unrestricted = coordinator.allowsAnyVariant ? allowListWarning(snapshot) : undefined
+  if (unrestricted !== undefined) printNote(`Warning: ${unrestricted.says}. ${unrestricted.remedy}.`)
   if (!snapshot.requiresKeys)
     printNote(
       'No key is set, so the server is open to every program on this machine. BACKPACK_ACCESS_KEY and BACKPACK_SECRET_KEY set one.',

@@ -97,7 +97,7 @@ test('--public-read without the variables publishes no other bucket than before'
   await (await startedCommand([directory, '--public-read'], site)).stop()
   const { anonymous, message } = await startedCommand([directory, '--public-read'])
   expect([await anonymous.get('/photos/a'), await anonymous.get('/site/a')]).toEqual([403, 404])
-  expect(message).toContain('Readable without a key: site\n')
+  expect(message).toContain('Bucket site is public: anybody may read')
 })
 
 test('the plain port of an open server refuses foreign host names', async () => {
