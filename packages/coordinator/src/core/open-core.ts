@@ -34,7 +34,7 @@ import type { ResolvedOptions } from './options.js'
 import { QueueLink } from './queue/queue-link.js'
 import { ReadRepair } from './queue/read-repair.js'
 import { bodyErrors, UploadReceiver } from './receive/receive-upload.js'
-import { guardSpool, prepareSpool } from './receive/spool-file.js'
+import { guardSpool, isSpoolFull, prepareSpool } from './receive/spool-file.js'
 import { InFlight, UploadCounters } from './receive/upload-counters.js'
 import { ServedCounts } from './served-counts.js'
 import { BucketChecks } from './status/bucket-checks.js'
@@ -108,6 +108,7 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
   const queueLink = new QueueLink(queue, { limits, log, leases })
   const alarms: AlarmWatch = new AlarmWatch({
     incompleteShards,
+    isSpoolFull: () => isSpoolFull(spoolSpace),
     checkBuckets: (occasion) => bucketChecks.read(occasion),
     tree,
     watch,

@@ -62,7 +62,14 @@ export async function startBackpack(options: BackpackOptions = {}): Promise<Back
   const parsed = parseOptions(optionsSchema, options, ClusterError)
   const { directory: given, accessKey, secretKey, bucket, publicRead, connectionsMax, ...rest } = parsed
   const directory = given ?? (await mkdtemp(join(tmpdir(), 'backpack-')))
-  const removeAtExit = () => rmSync(directory, { recursive: true, force: true, maxRetries: 3 })
+  const removal = { recursive: true, force: true, maxRetries: 3 }
+  const removeAtExit = () => {
+    try {
+      rmSync(directory, removal)
+    } catch {
+      // Windows does not remove files that are still open. That must not change the program's exit code.
+    }
+  }
   if (given === undefined) process.once('exit', removeAtExit)
   let server: OnePortServer | undefined
   let closing: Promise<void> | undefined
@@ -71,7 +78,7 @@ export async function startBackpack(options: BackpackOptions = {}): Promise<Back
     try {
       await server?.close()
     } finally {
-      if (given === undefined) await rm(directory, { recursive: true, force: true })
+      if (given === undefined) await rm(directory, removal)
       process.off('exit', removeAtExit)
     }
   }
@@ -82,6 +89,7 @@ export async function startBackpack(options: BackpackOptions = {}): Promise<Back
     server = await serveOnePort({
       ...rest,
       directory,
+      isTemporary: given === undefined,
       access: { key, bucket, publicRead },
       limits: connectionsMax === undefined ? {} : { connectionsMax },
       // Nothing in a temporary directory has to survive a power cut.
