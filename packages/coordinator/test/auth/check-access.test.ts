@@ -104,6 +104,21 @@ describe('identifying the user', () => {
     expect(may(acl, requested, 'write')).toBe(false)
   })
 
+  it("a signed link stays valid beside a proxy's credentials", () => {
+    const query = [
+      ['user', 'mary'],
+      ['signature', '00'],
+    ] as const
+    expect(credentialsOf({ query, authorization: 'Basic YTpi' })).toMatchObject({
+      user: 'mary',
+      isLink: true,
+    })
+    expect(credentialsOf({ query, authorization: 'Bearer eve:00' })).toMatchObject({
+      user: 'eve',
+      isLink: false,
+    })
+  })
+
   it('an unlisted user is rejected even where anonymous access is allowed', () => {
     expect(may(acl, { authorization: `any eve:${signature('GET\n/get/1/a b\n')}` })).toBe(false)
   })

@@ -3,6 +3,7 @@
 import { send } from '@backpack/test-cluster/http-request'
 import { expect, test } from 'vitest'
 import { startTier } from '../admin/nginx/start-tier.js'
+import { smallS3 } from '../s3/small-s3.js'
 import { jpegOf, shown, smallImages, takesAvif, takesWebp } from './small-images.js'
 
 test('the generated tiers cache each format of a variant separately', async () => {
@@ -39,4 +40,15 @@ test('the cache does not serve an object of one virtual-hosted bucket for anothe
     'jpeg 40x20',
     '404 BUCKET_UNKNOWN',
   ])
+})
+
+test('a link that was presigned for the port of the frontend passes both tiers', async () => {
+  const { ask, coordinator } = await smallS3()
+  await ask('PUT /photos/cat.jpg', { body: await jpegOf(40, 20) })
+  const images = await coordinator.listenImages({ host: '127.0.0.1', port: 0 })
+  const cache = await startTier({ tier: 'cache', images: [{ host: '127.0.0.1', port: images.port }] })
+  const { port } = await startTier({ tier: 'frontend', caches: [cache.address] })
+  const sent = { port, expiresIn: 600, headers: { host: `photos.example:${port}` } }
+  expect((await ask('GET /photos/cat.jpg', sent)).outcome).toBe('200')
+  expect((await ask('GET /photos/cat.jpg', { ...sent, token: 'wrong' })).outcome).toBe('403')
 })

@@ -81,7 +81,11 @@ function denialOf(
   if (access === 'open') return undefined
   const entry = access === 'closed' ? undefined : access.users.get(credentials.user)
   if (isAllowed(entry, credentials, right)) return undefined
-  return 'Access denied: the user lacks permission, or the signature is wrong'
+  const advice =
+    credentials.signature === undefined
+      ? ''
+      : '. A proxy must preserve the method, path, query and x-ell-* headers'
+  return `Access denied: the user lacks permission, or the signature is wrong${advice}`
 }
 
 /** A user without the flag for this right is refused, even one who needs no signature. */
