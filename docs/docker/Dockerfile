@@ -17,6 +17,10 @@ RUN tar -xzf /source/backpack-*.tgz --strip-components=1 \
   && npm install --global --prefix /opt/backpack --ignore-scripts --no-audit --no-fund .
 
 FROM node:26-slim
+# For the text in SVG files. Liberation has the metrics of Arial, Times and Courier, and DejaVu has more characters.
+RUN apt-get update \
+  && apt-get install --yes --no-install-recommends fontconfig fonts-dejavu-core fonts-liberation \
+  && rm -rf /var/lib/apt/lists/*
 COPY --from=build /opt/backpack /opt/backpack
 COPY docs/docker/health-check.mjs /opt/backpack/
 # BACKPACK_FILE tells backpack-cluster where the model is.

@@ -85,6 +85,8 @@ async function build(): Promise<ScratchImage> {
 async function tryCompose(container: Container): Promise<void> {
   const command = JSON.parse(container.image.config['CMD'] ?? '') as string[]
   expect(await container.isHealthy()).toBe(false)
+  // The base image has no fonts, and an SVG with text needs them.
+  expect(container.image.packages).toEqual(expect.arrayContaining(['fontconfig', 'fonts-dejavu-core']))
 
   for (const name of service.secrets) {
     // The unit uses the same files.

@@ -14,6 +14,8 @@ export interface ScratchImage {
   readonly env: NodeJS.ProcessEnv
   /** The arguments of USER, VOLUME, EXPOSE, HEALTHCHECK, ENTRYPOINT and CMD, as they are written. */
   readonly config: Record<string, string>
+  /** The Debian packages that the stage would install. */
+  readonly packages: string[]
 }
 
 export interface BuildOptions {
@@ -43,7 +45,7 @@ export async function buildImage({ dockerfile, context, scratch, env }: BuildOpt
       const [base = '', , name = String(stages.size)] = words
       cwd = join(scratch, `stage-${name}`)
       mkdirSync(cwd)
-      image = { base, root: cwd, env: { ...env }, config: {} }
+      image = { base, root: cwd, env: { ...env }, config: {}, packages: [] }
       stages.set(name, image)
       continue
     }
@@ -109,9 +111,14 @@ function setVariables({ root, env }: ScratchImage, pairs: readonly string[]): vo
   }
 }
 
-async function run({ root, env }: ScratchImage, cwd: string, command: string): Promise<void> {
+async function run({ root, env, packages }: ScratchImage, cwd: string, command: string): Promise<void> {
+  const [, installed] =
+    /^apt-get update && apt-get install --yes --no-install-recommends ([a-z\d .+-]+) && rm -rf \/var\/lib\/apt\/lists\/\*$/.exec(
+      command,
+    ) ?? []
+  if (installed !== undefined) return void packages.push(...installed.split(' '))
   // These could lead out of the scratch directory. Without a prefix, a global install would change the machine's Node.
-  if (/^--|[~$`<>]|\.\.|\s\/(?!\w)| (?:-g|--global(?! --prefix \/))\b/.test(command))
+  if (/^--|\bapt|[~$`<>]|\.\.|\s\/(?!\w)| (?:-g|--global(?! --prefix \/))\b/.test(command))
     throw new Error(`RUN ${command}: is not implemented`)
   const owner = `${process.getuid?.()}:${process.getgid?.()}`
   const script = below(root, command).replaceAll(/(?<=\bchown )\d+:\d+/g, owner)

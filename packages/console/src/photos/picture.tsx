@@ -13,6 +13,9 @@ interface PictureProps {
   readonly alt: string
 }
 
+/** An image that is this many times as high as wide is not fitted into its frame. */
+const longRatio = 3
+
 /**
  * A variant of an object over its placeholder, or an icon if it has none. Objects are shown only in <img>, where no script runs,
  * and never through a blob: URL, which would have the origin of the console.
@@ -33,10 +36,14 @@ export function Picture({ path, headers, width, alt }: PictureProps): VNode {
   }, [state])
   if (state === 'failed' || state === 'no image') return <Icon name="file" />
   const events = { onLoad: () => setState('loaded'), onError: () => setState('failed') }
+  const { naturalWidth = 0, naturalHeight = 0 } = image.current ?? {}
+  const isLong = state === 'loaded' && naturalHeight > longRatio * naturalWidth
+  // Only the details have a text alternative, and only there does a long image scroll, also by keyboard.
+  const look = isLong ? { class: 'loaded long', ...(alt !== '' && { tabIndex: 0 }) } : { class: state }
   return (
     <>
       {state === 'loading' && placeholder && <img class="placeholder" src={placeholder} alt="" />}
-      <img ref={image} class={state} src={link} alt={alt} decoding="async" draggable={false} {...events} />
+      <img ref={image} {...look} src={link} alt={alt} decoding="async" draggable={false} {...events} />
     </>
   )
 }

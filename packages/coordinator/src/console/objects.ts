@@ -8,7 +8,7 @@ import { allowedBucket, type ConsoleCall, maySeeHealth, requireAdmin } from './c
 /** Undefined if the object is not an image. */
 export async function measureImage(call: ConsoleCall): Promise<Dimensions | undefined> {
   const original = await findOriginal(call)
-  return (await call.images()).measure(original)
+  return (await call.images()).measure(original, call.request)
 }
 
 /** Only administrators learn about nodes. */

@@ -4,6 +4,7 @@ import type { Departures } from '@backpack/http-server'
 import type { NodeClient, StoreRequests } from '@backpack/store-client'
 import type { Readable } from 'node:stream'
 import type { ImageFacts } from './image-options.js'
+import type { Requester } from './write-deadline.js'
 import type { AlarmWatch } from './alarms/alarm-watch.js'
 import type { ClusterClock } from './clock/cluster-clock.js'
 import type { VersionClock } from './clock/version-clock.js'
@@ -47,9 +48,12 @@ export interface UploadedImage {
   readonly metadata: BlobMetadata | undefined
   /** If it was measured when its bucket admitted it. */
   readonly image?: ImageFacts | undefined
+  /** As in PutRequest. */
+  readonly client?: string | undefined
+  readonly requester?: Requester | undefined
 }
 
-export interface UploadToInspect extends Pick<UploadedImage, 'body' | 'sizeBytes'> {
+export interface UploadToInspect extends Pick<UploadedImage, 'body' | 'sizeBytes' | 'client' | 'requester'> {
   readonly bucketName: string
   readonly accepted: AcceptedImages
 }
@@ -64,7 +68,11 @@ export interface UploadWatcher {
   /** The returned metadata includes the image facts. Undefined if it is no picture, or was not measured. Never rejects. */
   describe(upload: UploadedImage): Promise<{ image: ImageFacts; metadata: BlobMetadata } | undefined>
   /** Takes the stored name. */
-  stored(address: { readonly name: string; readonly shardId: string }, image: ImageFacts | undefined): void
+  stored(
+    address: { readonly name: string; readonly shardId: string },
+    image: ImageFacts | undefined,
+    client: string | undefined,
+  ): void
 }
 
 export interface CoreContext {

@@ -3,24 +3,26 @@
 export const imageLimits = {
   /** The number of worker processes. Default: one for each CPU. */
   workers: 0,
-  /** How many variants can wait for a worker. Further requests fail with 503. */
+  /** How many variants can wait for a worker. Beyond that, a request of the client with the most fails with 503. */
   waitingMax: 128,
   /** How long a variant can wait for a worker before its request fails with 503. */
   waitMs: 20_000,
-  /** The time limit for one image. The worker is then killed, and the request fails with 503. */
+  /** The time limit for one image, and for each 40 megapixels of a larger HEIC. The worker is then killed, and the request fails with 503. */
   workMs: 20_000,
   /** The memory limit of a worker, checked every 10 ms. The worker is then killed, and the request fails with 422. */
   memoryBytesMax: 1024 ** 3,
   /** A worker exits after being idle for this long. */
   idleMs: 60_000,
   /** Larger originals are rejected with 422 before they are decoded. */
-  originalBytesMax: 64 * 1024 ** 2,
+  originalBytesMax: 256 * 1024 ** 2,
   /** Originals with more pixels are rejected with 422 before they are decoded. */
   originalPixelsMax: 210_000_000,
   /** If an animation has more frames, or its frames together exceed a pixel limit, only the first frame is used. */
   framesMax: 300,
   /** Variants with more pixels are rejected with 422. */
   madePixelsMax: 40_000_000,
+  /** Without an allow-list, how many more pixels than its original an unsigned request can get, in all frames together. Beyond that it fails with 403. */
+  addedPixelsMax: 6_500_000,
 }
 
 export type ImageLimits = Readonly<typeof imageLimits>

@@ -5,12 +5,7 @@ import { until } from '@backpack/test-cluster/until'
 import sharp from 'sharp'
 import { expect, test } from 'vitest'
 import { prepare, tokenOf } from '../s3/signing.js'
-import { jpegOf, shown, smallImages } from './small-images.js'
-
-/** Takes minutes to render. */
-const slowDrawing = Buffer.from(
-  `<svg xmlns="http://www.w3.org/2000/svg" width="2000" height="2000"><filter id="f"><feTurbulence baseFrequency=".1" numOctaves="9"/></filter>${'<rect width="2000" height="2000" filter="url(#f)"/>'.repeat(100)}</svg>`,
-)
+import { jpegOf, shown, slowDrawing, smallImages } from './small-images.js'
 
 test('access lists and signed links apply to variants as to originals', async () => {
   const { coordinator, photos, tree, get } = await smallImages()

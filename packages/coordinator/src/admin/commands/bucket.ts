@@ -188,7 +188,7 @@ const acceptCommand: Command = {
     types: {
       type: 'string',
       array: true,
-      describe: 'Any of jpeg, png, gif, webp, avif, heic, tiff, bmp, jxl, ico and svg',
+      describe: 'Any of jpeg, png, gif, webp, avif, heic, tiff, bmp, jxl, dng, ico and svg',
     },
   },
   options: {

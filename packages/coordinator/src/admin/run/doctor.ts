@@ -12,6 +12,7 @@ import {
 import * as z from 'zod'
 import { clusterSecretOf, clusterShape, describeAddress, withWatch } from '../cluster-options.js'
 import { examineAccess } from '../doctor/examine-access.js'
+import { examinePublic } from '../doctor/examine-public.js'
 import { examineVariants } from '../doctor/examine-variants.js'
 import { judgeCondition } from '../doctor/judge-condition.js'
 import { LazyQueue } from '../queue-access.js'
@@ -43,6 +44,7 @@ export async function runDoctor(given: unknown, signal: AbortSignal): Promise<nu
         await Promise.all([
           collectStatus({ cluster, tree, watch, openQueue, signal }).then(judgeCondition),
           examineAccess(watch.snapshot, signal),
+          examinePublic(watch.snapshot, tree),
           examineVariants(watch.snapshot, signal),
           examineSecret([...servers.values()], secret),
           'zookeeper' in address ? examineZooKeeper(addressListSchema.parse(address.zookeeper)) : [],

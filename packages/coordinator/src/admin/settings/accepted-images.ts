@@ -9,6 +9,7 @@ const mediaTypes: ReadonlyMap<string, string> = new Map([
   ...['jpeg', 'png', 'gif', 'webp', 'avif', 'heic', 'tiff', 'bmp', 'jxl'].map(
     (name) => [name, `image/${name}`] as const,
   ),
+  ['dng', 'image/x-adobe-dng'],
   ['ico', 'image/x-icon'],
   ['svg', 'image/svg+xml'],
 ])
@@ -17,6 +18,7 @@ const synonyms: ReadonlyMap<string, string> = new Map([
   ['apng', 'png'],
   ['heif', 'heic'],
   ['tif', 'tiff'],
+  ['x-adobe-dng', 'dng'],
   ['x-icon', 'ico'],
   ['vnd.microsoft.icon', 'ico'],
   ['svg+xml', 'svg'],

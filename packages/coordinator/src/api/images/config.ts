@@ -8,6 +8,7 @@ import { dirname, resolve } from 'node:path'
 import * as z from 'zod'
 import { readRatio } from './parameters.js'
 import { parseVariantText, sideMax, type Variant } from './variant.js'
+import { timerMsMax } from './work/worker.js'
 import { type ImageLimits, imageLimits, type ImageOptions } from '../../core/index.js'
 
 export interface ImageConfig {
@@ -29,8 +30,6 @@ export interface ImageConfig {
 }
 
 const presetsMax = 16
-/** A longer timer would fire immediately. */
-const timerMsMax = 2 ** 31 - 1
 
 function positiveInteger(message: string) {
   return z.int(message).min(1, message)
@@ -63,6 +62,7 @@ const limitsShape = {
   originalPixelsMax: countSchema,
   framesMax: countSchema,
   madePixelsMax: countSchema,
+  addedPixelsMax: countSchema,
 } satisfies Record<keyof ImageLimits, z.ZodType>
 
 const nameSchema = z

@@ -4,6 +4,7 @@ import { ClusterError, codeOf, messageOf } from '@backpack/protocol'
 import { declaredFrames } from './declared-frames.js'
 import type { ImageContext } from './open-images.js'
 import { sniff, sniffBytes } from './sniff.js'
+import { priorityOfUpload } from './upload-priority.js'
 import type { Header } from './work/decode/source.js'
 import type { ImageFacts, UploadToInspect } from '../../core/index.js'
 
@@ -16,14 +17,16 @@ export function inspectUpload({ config, pool }: ImageContext, upload: UploadToIn
     originalBytesMax: accepted.bytesMax,
     originalPixelsMax: accepted.pixelsMax,
   }
-  return pool.run({ isUrgent: true }, async (worker) => {
+  return pool.run(priorityOfUpload(upload), async (worker) => {
     const original = Buffer.isBuffer(body) ? body : await worker.read(await body(), sizeBytes)
     // Other files are refused before a decoder sees them.
-    const apparentType = await sniff(original.subarray(0, sniffBytes))
+    const startType = await sniff(original.subarray(0, sniffBytes))
+    // The directories that make a TIFF a raw file may be anywhere.
+    const apparentType = startType === 'image/tiff' ? await sniff(original) : startType
     // A HEIF file may name its codec only in the header.
     checkType(upload, apparentType === 'image/heif' ? 'image/heic' : apparentType)
     const run = (size: 'header' | undefined) =>
-      worker.run({ original, size, limits }).catch((error: unknown) => {
+      worker.run({ original, size, limits, refusesPreview: true }).catch((error: unknown) => {
         throw explained(error, bucketName)
       })
     const header = (await run('header')) as Header

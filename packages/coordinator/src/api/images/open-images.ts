@@ -3,6 +3,7 @@
 import type { Closer } from '@backpack/cluster-model'
 import { readImageConfig, type ImageConfig } from './config.js'
 import { VariantMaker } from './variant-maker.js'
+import { priorityOfUpload } from './upload-priority.js'
 import { WorkerPool } from './work/worker-pool.js'
 import {
   type ImageOptions,
@@ -52,7 +53,7 @@ function watchUploads(core: Core, { config, pool, maker }: ImageContext): Upload
       try {
         const image =
           upload.image ??
-          ((await pool.run({ isUrgent: true }, async (worker) => {
+          ((await pool.run(priorityOfUpload(upload), async (worker) => {
             const original = Buffer.isBuffer(body) ? body : await worker.read(await body(), sizeBytes)
             return worker.run({ original, size: undefined, limits })
           })) as ImageFacts)
@@ -62,13 +63,13 @@ function watchUploads(core: Core, { config, pool, maker }: ImageContext): Upload
         return undefined
       }
     },
-    stored(address, image) {
+    stored(address, image, client = '') {
       if (presets.length === 0 || (describe && image === undefined)) return
       core.variants.findOriginal(address).then(
         (original) => {
           // Nearly all browsers accept WebP. AVIF is generated on the first request for it.
           for (const variant of mayBePicture(original.photo) ? presets : [])
-            maker.makeLater(original, variant.negotiates ? { ...variant, format: 'webp' } : variant)
+            maker.makeLater(original, variant.negotiates ? { ...variant, format: 'webp' } : variant, client)
         },
         (err: unknown) => core.log.info({ err, name: address.name }, 'variants were not pregenerated'),
       )

@@ -3,7 +3,7 @@ import { ClusterError } from '@backpack/protocol'
 import colourNames from 'color-name'
 
 const fits = ['max', 'min', 'clip', 'crop', 'fill', 'fillmax', 'clamp', 'scale', 'facearea'] as const
-const formats = ['jpeg', 'png', 'webp', 'avif', 'gif', 'auto'] as const
+const formats = ['jpeg', 'pjpg', 'png', 'webp', 'avif', 'gif', 'auto'] as const
 const crops = [
   ...['top', 'bottom', 'left', 'right', 'center', 'middle'],
   ...['focalpoint', 'entropy', 'edges', 'faces'],
@@ -34,7 +34,7 @@ interface Parameter<Value> {
 const parameters = {
   w: { read: readLength, aliases: ['width'] },
   h: { read: readLength, aliases: ['height'] },
-  dpr: { read: reducedNumber(0.1, 5) },
+  dpr: { read: reducedNumber(0, 5) },
   ar: { read: readRatio },
   'max-w': { read: reducedNumber(1, 1e6), aliases: ['max-width'] },
   'max-h': { read: reducedNumber(1, 1e6), aliases: ['max-height'] },
@@ -55,9 +55,9 @@ const parameters = {
   fm: {
     read: readFormat,
     aliases: ['format'],
-    unsupported: ['blurhash', 'json', 'jp2', 'jxr', 'mp4', 'webm'],
+    unsupported: ['blurhash', 'json', 'jp2', 'jxr', 'mp4', 'spritesheet', 'webm'],
   },
-  q: { read: numberIn(1, 100), aliases: ['quality'] },
+  q: { read: numberIn(0, 100), aliases: ['quality'] },
   auto: { read: (text) => text.split(','), isList: true, unsupported: ['enhance', 'redeye', 'true'] },
 } satisfies Record<string, Parameter<unknown>>
 
@@ -84,8 +84,20 @@ const unsupportedNames = wordsOf(`
   license-plate lp mark mask maskbg min mono monochrome nr nrs object-removal orient pad palette px sat sepia shad sharp
   transparency trim txt upscale usm usmrad vib`)
 /** Likewise, but URLs have these names for other purposes too, so they count only beside another image parameter. */
-const ambiguousNames = wordsOf(
-  'b ch con exp f fps frame high interval inv loop lossless m or page reverse skip',
+const ambiguousNames = wordsOf('b con exp f fps frame high interval inv loop lossless m or page reverse skip')
+/** Each with the values that ask for what Backpack does anyway. */
+const harmlessNames: ReadonlyMap<string, readonly string[]> = new Map(
+  Object.entries({
+    ch: [],
+    chromasub: ['420'],
+    cs: ['srgb', 'tinysrgb', 'strip'],
+    dpi: [],
+    iptc: ['block'],
+    'jpg-progressive': ['0', 'false'],
+    'jpeg-progressive': ['0', 'false'],
+    'rasterize-bypass': ['0', 'false'],
+    'svg-sanitize': ['1', 'true'],
+  }),
 )
 /** Only the beginnings of names. */
 const prefixes = wordsOf('background corner face fp license-plate lp min object-removal')
@@ -98,7 +110,7 @@ export interface ReadParameters {
 
 /** An empty value counts as absent, and the first of several values applies. Throws SIZE_INVALID. */
 export function readParameters(query: QueryPairs): ReadParameters {
-  const given = [...query].filter(([, text]) => text !== '')
+  const given = withFitAlias([...query].filter(([, text]) => text !== ''))
   const givenNames = new Set(given.map(([name]) => name))
   const values: Record<string, unknown> = {}
   const unsupported = new Set<string>()
@@ -120,6 +132,18 @@ export function readParameters(query: QueryPairs): ReadParameters {
     }
   }
   return { values, unsupported: [...unsupported] }
+}
+
+/** At imgix `f` means `fit`. URLs use that name for other purposes too, so it counts only beside another image parameter. */
+function withFitAlias(given: (readonly [string, string])[]): (readonly [string, string])[] {
+  const alias = given.find(([name, text]) => name === 'f' && fits.some((fit) => fit === text))
+  if (alias === undefined || !given.some(([name]) => isImageParameter(name))) return given
+  return [...given.filter((pair) => pair !== alias), ['fit', alias[1]]]
+}
+
+/** Whether it is a parameter of imgix that is not implemented, but that leaves the picture as it looks. Safe to put into a header. */
+export function isHarmless([name, text]: readonly [string, string]): boolean {
+  return harmlessNames.has(name) && text !== '' && !harmlessNames.get(name)?.includes(text.toLowerCase())
 }
 
 /** Whether a parameter requests a variant, even if it is not implemented. S3 has none of these names. */
@@ -196,7 +220,7 @@ function readColour(text: string, name: string): string {
 function readFormat(text: string, name: string): (typeof formats)[number] {
   const word = text
     .toLowerCase()
-    .replace(/^p?jpg$/, 'jpeg')
+    .replace(/^jpg$/, 'jpeg')
     .replace(/^png(?:8|24|32)$/, 'png')
   return oneOf(formats)(word, name)
 }

@@ -1,6 +1,7 @@
 // Serves images on a separate port, because on the plain port the query is part of the name.
 import { type ListenHandler } from '@backpack/http-server'
 import { uncached } from '@backpack/protocol'
+import { findShortage } from '@backpack/system'
 import type { ServerResponse } from 'node:http'
 import { type Api, ApiHandler, type ApiRouter, fastPathWith } from '../common/fast-path.js'
 import { sendJson } from '../common/responses.js'
@@ -31,7 +32,8 @@ export function startImages(
     const { method = '', url } = request
     const isBucketHost = Boolean(subdomainOf(core.s3Domains, request.headers.host))
     const target = (method === 'GET' || method === 'HEAD') && !isBucketHost ? url : undefined
-    const ready = !isDraining && core.snapshot().shards.size > 0
+    const ready =
+      target === '/-/ready' && !isDraining && core.snapshot().shards.size > 0 && findShortage() === undefined
     if (target === '/-/live') sendJson(response, 200, { live: true }, headers)
     else if (target === '/-/ready') sendJson(response, ready ? 200 : 503, { ready }, headers)
     else if (target === '/-/metrics') await sendMetrics(response)

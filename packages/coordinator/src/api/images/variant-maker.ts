@@ -3,8 +3,9 @@
 import { ClusterError, codeOf } from '@backpack/protocol'
 import type { StoredVariant } from '@backpack/store-client'
 import { keyOf, type Variant } from './variant.js'
-import type { Picture } from './work/worker.js'
-import type { Priority, WorkerPool } from './work/worker-pool.js'
+import type { Job, Picture } from './work/worker.js'
+import type { Priority, Waiter } from './work/job-queue.js'
+import type { WorkerPool } from './work/worker-pool.js'
 import type { ImageLimits, Core, Original } from '../../core/index.js'
 
 /** How long a failed variant is not retried. Repeated requests must not keep the child processes busy. */
@@ -21,6 +22,13 @@ export interface VariantPicture extends Picture {
   readonly isNew: boolean
   /** The CRC-32 of the data, if it is known. */
   readonly checksum?: number | undefined
+}
+
+export interface Demand extends Waiter {
+  /** Whether the enlargement is limited. It is called only if the variant must be generated. Default: no. */
+  readonly isAnonymous?: (() => boolean) | undefined
+  /** Default: a client waits for it. */
+  readonly isBackground?: boolean
 }
 
 interface Failure {
@@ -75,37 +83,40 @@ export class VariantMaker {
   }
 
   /** Undefined if the original has gone meanwhile. Throws NODES_AWAY and the errors of WorkerPool.run() and Worker.run(). */
-  async get(
-    original: Original,
-    variant: Variant,
-    { isUrgent }: Priority = { isUrgent: true },
-  ): Promise<VariantPicture | undefined> {
+  async get(original: Original, variant: Variant, demand: Demand): Promise<VariantPicture | undefined> {
+    const isUrgent = demand.isBackground !== true
     const id = idOf(original, variant)
     const { error, atMs = 0 } = this.#failures.get(id) ?? {}
     if (error !== undefined && performance.now() - atMs < (retryDelaysMs[codeOf(error) ?? ''] ?? 0))
       throw error
-    let pending = this.#inFlight.get(id)
+    const pending = this.#inFlight.get(id)
     if (pending === undefined) {
-      const priority = { isUrgent, photoId: `${original.shard.id} ${original.photo.name}` }
-      pending = {
-        priority,
-        picture: this.#findOrMake(original, variant, priority).finally(() => this.#inFlight.delete(id)),
-      }
-      this.#inFlight.set(id, pending)
-    } else if (isUrgent && !pending.priority.isUrgent) {
-      pending.priority.isUrgent = true
-      this.#pool.hurry()
+      const priority = { isUrgent, waiters: [demand], photoId: `${original.shard.id} ${original.photo.name}` }
+      const picture = this.#findOrMake(original, variant, priority, demand).finally(() =>
+        this.#inFlight.delete(id),
+      )
+      this.#inFlight.set(id, { priority, picture })
+      return picture
     }
-    return pending.picture
+    pending.priority.waiters.push(demand)
+    if (isUrgent && !pending.priority.isUrgent) {
+      pending.priority.isUrgent = true
+      this.#pool.schedule()
+    }
+    return pending.picture.catch((error: unknown) => {
+      // The job had the limit of the request that began it.
+      if (codeOf(error) !== 'SIZE_REFUSED' || demand.isAnonymous?.() === true) throw error
+      return this.get(original, variant, demand)
+    })
   }
 
   /** Generates the variant in the background. Returns false if a recent attempt was unsuccessful. */
-  makeLater(original: Original, variant: Variant): boolean {
+  makeLater(original: Original, variant: Variant, client: string): boolean {
     const id = idOf(original, variant)
     const failure = this.#failures.get(id)
     if (failure !== undefined && performance.now() - failure.atMs < backgroundRetryDelayMs) return false
     if (this.#inFlight.has(id)) return true
-    this.get(original, variant, { isUrgent: false }).catch((err: unknown) => {
+    this.get(original, variant, { client, isBackground: true }).catch((err: unknown) => {
       this.#core.log.info({ err, name: original.photo.name }, 'a variant was not pregenerated')
     })
     return true
@@ -115,11 +126,16 @@ export class VariantMaker {
     original: Original,
     variant: Variant,
     priority: Priority,
+    demand: Demand,
   ): Promise<VariantPicture | undefined> {
     const found = await this.find(original, variant)
     if (found !== undefined) return found
     try {
-      const picture = await this.#make(original, variant, priority)
+      const picture = await this.#make(
+        original,
+        { size: variant, isAnonymous: demand.isAnonymous?.() },
+        priority,
+      )
       if (picture === undefined) return undefined
       const isStored = await this.#core.variants.store(
         original,
@@ -137,7 +153,11 @@ export class VariantMaker {
     }
   }
 
-  #make(original: Original, variant: Variant, priority: Priority): Promise<Picture | undefined> {
+  #make(
+    original: Original,
+    job: Pick<Job, 'size' | 'isAnonymous'>,
+    priority: Priority,
+  ): Promise<Picture | undefined> {
     const limits = this.#limits
     const { sizeBytes, contentType } = original.photo
     if (sizeBytes > limits.originalBytesMax) {
@@ -154,7 +174,7 @@ export class VariantMaker {
         body &&
         ((await worker.run({
           original: await worker.read(body, sizeBytes),
-          size: variant,
+          ...job,
           limits,
         })) as Picture)
       )

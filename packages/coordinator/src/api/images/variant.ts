@@ -13,7 +13,7 @@ import {
 } from './parameters.js'
 
 export type Fit = Exclude<Values['fit'], 'facearea' | undefined>
-export type Format = Exclude<Values['fm'], 'auto' | undefined>
+export type Format = Exclude<Values['fm'], 'auto' | 'pjpg' | undefined>
 
 export interface Variant {
   /** In pixels of the picture, whatever `dpr` was. */
@@ -26,6 +26,8 @@ export interface Variant {
   readonly format: Format | undefined
   /** Whether a browser that accepts WebP or AVIF gets that instead. */
   readonly negotiates: boolean
+  /** Only for JPEG. */
+  readonly isProgressive?: boolean | undefined
   /** Undefined if there are none. */
   readonly edits?: Edits | undefined
 }
@@ -72,6 +74,8 @@ export interface ParsedQuery {
 }
 
 export const sideMax = 8_192
+/** The maximum for WebP. That of AVIF is barely higher. */
+export const modernSideMax = 16_383
 /** Changing this number regenerates all variants. */
 const recipe = 1
 /** Stores accept keys of 64 characters. */
@@ -87,7 +91,7 @@ export function parseQuery(query: QueryPairs): ParsedQuery {
   for (const name of inactive) delete values[name]
   const { fm, q } = values
   const isAuto = fm === 'auto' || values.auto?.includes('format') === true
-  const format = fm === 'auto' ? undefined : fm
+  const format = fm === 'auto' ? undefined : fm === 'pjpg' ? 'jpeg' : fm
   const { width, height, fit, widthFraction, heightFraction, aspectRatio, widthMax, heightMax } =
     sizeOf(values)
   const { flip, rotation } = turnOf(values)
@@ -109,8 +113,18 @@ export function parseQuery(query: QueryPairs): ParsedQuery {
     blur: Math.round(values.blur ?? 0) || undefined,
   }
   const edits = Object.values(all).some((value) => value !== undefined) ? all : undefined
-  const quality = q && Math.round(q)
-  const variant = { width, height, fit, quality, format, negotiates: isAuto || format === undefined, edits }
+  const quality = q === undefined ? undefined : Math.max(1, Math.round(q))
+  const negotiates = isAuto || format === undefined
+  const variant = {
+    width,
+    height,
+    fit,
+    quality,
+    format,
+    negotiates,
+    edits,
+    ...(fm === 'pjpg' && { isProgressive: true }),
+  }
   const isUnspecific = (width ?? height ?? quality ?? format ?? edits) === undefined && !isAuto
   return { variant: isOriginal ? undefined : variant, isUnspecific, unsupported, inactive }
 }
@@ -125,6 +139,13 @@ export function parseVariantText(text: string): Variant {
   const nearest = text.includes('=') ? nearestName(unknown ?? '', implementedNames) : undefined
   const advice = nearest === undefined ? '' : `; did you mean the parameter ${nearest}?`
   throw new ClusterError('SIZE_INVALID', `must be a query string such as w=200&h=200&fit=crop${advice}`)
+}
+
+/** Returns the variant that is reduced in proportion if a side would be longer than this. */
+export function withinSide(variant: Variant, side: number): Variant {
+  const { edits } = variant
+  const [widthMax, heightMax] = [smaller(edits?.widthMax, side), smaller(edits?.heightMax, side)]
+  return { ...variant, edits: { ...edits, widthMax, heightMax } }
 }
 
 export function enlarges(fit: Fit): boolean {
@@ -143,7 +164,8 @@ export function pads(fit: Fit): boolean {
 export function keyOf(variant: Variant): string {
   const { width = 0, height = 0, fit, quality = 0, format, negotiates, edits } = variant
   // An animation stays animated unless the format is requested explicitly, and AVIF output cannot be animated.
-  const ending = format === 'avif' && negotiates ? 'best' : (format ?? 'plain')
+  const isProgressive = format === 'jpeg' && variant.isProgressive === true
+  const ending = format === 'avif' && negotiates ? 'best' : isProgressive ? 'pjpg' : (format ?? 'plain')
   const hash = edits && createHash('sha256').update(JSON.stringify(edits)).digest('hex')
   const suffix = hash === undefined ? '' : `-${hash.slice(0, editsHashLength)}`
   return `${recipe}-${width}x${height}-${fit}-${quality}${suffix}.${ending}`
@@ -190,7 +212,8 @@ function inactiveIn(values: Values): ParameterName[] {
 
 /** Resolves all that does not depend on the original, so that `w=400&ar=2:1` and `w=400&h=200` are one variant. */
 function sizeOf(values: Values): Sides & Pick<Variant, 'fit'> & Edits {
-  const { w, h, dpr = 1, ar } = values
+  const { w, h, ar } = values
+  const dpr = values.dpr || 1
   const pixelsOf = (length: number | undefined) =>
     length !== undefined && length >= 1 ? length * dpr : undefined
   const fractionOf = (length: number | undefined) =>

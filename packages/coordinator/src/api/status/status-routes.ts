@@ -2,7 +2,7 @@
 // load with this file.
 import { makeApp } from '@backpack/http-server'
 import { errorResponseOf, uncached, namespaceInPath } from '@backpack/protocol'
-import { problemsOf } from '@backpack/system'
+import { findShortage, problemsOf } from '@backpack/system'
 import { checkPlainAccess, plainRights } from '../auth/plain-access.js'
 import { withoutSignature } from '../common/without-signature.js'
 import type { FastifyInstance } from 'fastify'
@@ -154,6 +154,8 @@ async function whyNotReady(core: Core, isDraining: boolean): Promise<string[]> {
   const reasons: string[] = []
   if (isDraining) reasons.push('the coordinator is stopping')
   if (core.snapshot().shards.size === 0) reasons.push('the model has no shards')
+  const shortage = findShortage()
+  if (shortage !== undefined) reasons.push(shortage.message)
   const figures = await core.status.queueFigures()
   if (figures === undefined || figures.serversUp === 0) reasons.push('no queue server answers')
   else if (figures.serversTaking === 0)

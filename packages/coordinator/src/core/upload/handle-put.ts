@@ -109,9 +109,9 @@ export interface PutReceipt {
 export async function handlePut(context: UploadContext, request: PutRequest): Promise<PutReceipt> {
   const startedAtMs = performance.now()
   const { uploads } = context
-  const { client = '' } = request
+  const { client = '', requester } = request
   uploads.begin(client)
-  const deadline = request.deadline ?? new WriteDeadline(context.limits, request.requester)
+  const deadline = request.deadline ?? new WriteDeadline(context.limits, requester)
   let received: ReceivedBody | undefined
   const early: { upload?: EarlyUpload | undefined } = {}
   const onArriving = (arriving: ArrivingBody) => {
@@ -141,7 +141,8 @@ export async function handlePut(context: UploadContext, request: PutRequest): Pr
     deadline.start(sizeBytes)
     const given = metadataOf(request, received)
     const described =
-      watcher && (await watcher.describe({ body, sizeBytes, contentType, metadata: given, image }))
+      watcher &&
+      (await watcher.describe({ body, sizeBytes, contentType, metadata: given, image, client, requester }))
     const metadata = described?.metadata ?? given
     if (
       early.upload !== undefined &&
@@ -150,13 +151,13 @@ export async function handlePut(context: UploadContext, request: PutRequest): Pr
       early.upload.end()
       early.upload = undefined
     }
-    const receipt = await storeSomewhere(context, request, {
-      received,
-      metadata,
-      early: early.upload,
-      deadline,
-    })
-    watcher?.stored({ name: request.name, shardId: receipt.shardId }, described?.image)
+    const upload = { received, metadata, early: early.upload, deadline }
+    const store = () => storeSomewhere(context, request, upload)
+    // The stores already hold most of an early upload.
+    const receipt = await (early.upload === undefined
+      ? uploads.inTurn(client, deadline.deadlineMs ?? 0, store)
+      : store())
+    watcher?.stored({ name: request.name, shardId: receipt.shardId }, described?.image, client)
     uploads.end(client, 'uploaded', {
       sizeBytes: received.sizeBytes,
       tookMs: performance.now() - startedAtMs,

@@ -14,11 +14,13 @@ import type { ResponseHeaders, ApiResponse, ApiRequest } from '../../common/mess
 import { ApiError, apiStatuses } from '../../common/api-error.js'
 import { parseTarget, subdomainOf, type Target } from '../../common/target.js'
 import type { ImageContext } from '../open-images.js'
-import { accepts, keyOf, type Variant } from '../variant.js'
+import { accepts, keyOf, modernSideMax, type Variant, withinSide } from '../variant.js'
+import type { VariantPicture } from '../variant-maker.js'
 import { checkReader, type ImageRequest } from './check-reader.js'
 import { type ResponseContext, originalResponse, variantResponse } from './image-responses.js'
 import type { Core } from '../../../core/index.js'
-import { permittedVariant, withoutDecoderMessage } from './public-variants.js'
+import { requestedHeaders } from './requested-headers.js'
+import { isAnonymousChoice, permittedVariant, withoutDecoderMessage } from './public-variants.js'
 import { ignoredHeader, parseRepeatedQuery, parseRequest } from './requested-variant.js'
 import { svgFallbackHeaders } from './svg-fallback.js'
 
@@ -68,12 +70,21 @@ async function read(
   images: ImageContext,
   { request, target }: { request: ImageRequest; target: Target },
 ): Promise<ApiResponse> {
-  const reading = checkReader(core, images.config, request, target)
+  const claimed = checkReader(core, images.config, request, target)
+  const reading = claimed.confirm === undefined ? claimed : await claimed.confirm()
   const parsed = parseRepeatedQuery(target)
   const requested = parseRequest(images.config, target, parsed)
   const variant = permittedVariant(images.config, reading, { sent: request.target, variant: requested })
   const choice = variant && negotiate(variant, request.headers.get('accept'))
   const firstKey = choice && keyOf(choice.best ?? choice.usual)
+  const asked = requestedHeaders(target, {
+    isVariant: variant !== undefined,
+    // As in S3, any signature will do for a bucket that has no keys.
+    isSigned: () =>
+      reading.right === 'signed variant' ||
+      reading.isSignedByKey() ||
+      (reading.isPersonal && core.snapshot().buckets.get(target.bucket)?.access === 'open'),
+  })
   for (let tries = 0; tries < triesMax; tries++) {
     const original = await core.variants.findOriginal(reading, firstKey)
     const responseContext = {
@@ -81,16 +92,17 @@ async function read(
       original,
       reading,
       version: target.query.get('v'),
+      requested: asked?.headers,
     }
     const isStillThere = async () =>
       (await core.variants.findOriginal(reading)).photo.etag === original.photo.etag
     const stored = images.maker.prefetched(original)
     const response =
-      choice !== undefined && stored !== undefined
+      choice !== undefined && stored !== undefined && !isTooLongForWebp(choice.usual, stored)
         ? variantResponse(responseContext, stored, { negotiates: choice.usual.negotiates, isInterim: false })
         : await serve(images, responseContext, choice && { choice, isStillThere })
     if (response === undefined) continue
-    Object.assign(response.headers, ignoredHeader(target, parsed))
+    Object.assign(response.headers, ignoredHeader(target, parsed, asked?.ignored))
     return response
   }
   throw new ClusterError(
@@ -122,16 +134,17 @@ interface VariantRequest {
 /** The one place that chooses between a variant and the original. Undefined if the original was replaced meanwhile. */
 async function serve(
   images: ImageContext,
-  { request, original, reading, version }: ResponseContext,
+  given: ResponseContext,
   wanted: VariantRequest | undefined,
 ): Promise<ApiResponse | undefined> {
+  const { request, reading } = given
   if (reading.right !== 'object') {
     assert(wanted !== undefined)
-    return serveVariant(images, { request, original, reading, version }, wanted).catch((error: unknown) => {
+    return serveVariant(images, given, wanted).catch((error: unknown) => {
       throw withoutDecoderMessage(error)
     })
   }
-  const responseContext = { request, original, reading, version }
+  const responseContext = { ...given, reading }
   if (wanted === undefined) return originalResponse(responseContext)
   try {
     return await serveVariant(images, responseContext, wanted)
@@ -145,20 +158,36 @@ async function serve(
 
 /** Responds only with an image that a worker has encoded. Undefined if the original was replaced meanwhile. */
 async function serveVariant(
-  { maker }: ImageContext,
+  { maker, config }: ImageContext,
   responseContext: ResponseContext,
-  { choice: { usual, best }, isStillThere }: VariantRequest,
+  { choice: { requested, usual, best }, isStillThere }: VariantRequest,
 ): Promise<ApiResponse | undefined> {
-  const { original } = responseContext
+  const {
+    original,
+    reading,
+    request: { client, hasEnded },
+  } = responseContext
   const { negotiates } = usual
   const stored = best && (await maker.find(original, best))
   if (stored !== undefined) return variantResponse(responseContext, stored, { negotiates, isInterim: false })
-  const picture = await maker.get(original, usual)
+  const demand = {
+    client,
+    isGone: hasEnded,
+    isAnonymous: () => isAnonymousChoice(config, reading, requested),
+  }
+  let picture = maker.prefetched(original) ?? (await maker.get(original, usual, demand))
+  if (picture !== undefined && isTooLongForWebp(usual, picture))
+    picture = await maker.get(original, withinSide(usual, modernSideMax), demand)
   if (picture === undefined || (picture.isNew && !(await isStillThere()))) return undefined
   return variantResponse(responseContext, picture, {
     negotiates,
-    isInterim: best !== undefined && maker.makeLater(original, best),
+    isInterim: best !== undefined && maker.makeLater(original, best, client),
   })
+}
+
+/** Under the key of WebP, such a picture is stored in another format, which suits only the clients that did not ask for WebP. */
+function isTooLongForWebp({ format, negotiates }: Variant, { contentType }: VariantPicture): boolean {
+  return format === 'webp' && !negotiates && contentType !== 'image/webp'
 }
 
 export function imageErrorResponse(thrown: unknown, request: ApiRequest): ApiResponse {

@@ -15,6 +15,16 @@ export class ImageMetrics {
     registry.total('made_total', 'Variants generated', counts.made)
     registry.total('found_total', 'Variants served from the cache of a store', counts.found)
     registry.total('failed_total', 'Variants that could not be generated', counts.failed)
+    registry.total(
+      'abandoned_total',
+      'Queued jobs that were dropped because their clients had left',
+      pool.counts.abandoned,
+    )
+    registry.total(
+      'interrupted_total',
+      'Slow jobs that were stopped to make way for another client',
+      pool.counts.interrupted,
+    )
     registry.set('waiting', 'Images waiting for a worker process', pool.waiting)
     return { contentType: registry.contentType, text: await registry.render() }
   }

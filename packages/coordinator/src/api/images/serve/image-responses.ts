@@ -31,6 +31,8 @@ export interface ResponseContext<Right extends Reading = Reading> {
   readonly reading: Right
   /** The `v` of the query. */
   readonly version: string | undefined
+  /** The headers that the query asks for. */
+  readonly requested: ResponseHeaders | undefined
 }
 
 export function variantResponse(
@@ -41,7 +43,7 @@ export function variantResponse(
   const { contentType, data, isNew, checksum = crc32(data) } = picture
   const { photo } = responseContext.original
   const etag = `"${photo.version}-${formatChecksum(checksum)}"`
-  const headers = commonHeaders(responseContext, etag)
+  const headers = Object.assign(commonHeaders(responseContext, etag), responseContext.requested)
   if (negotiates) headers['Vary'] = 'Accept'
   if (isInterim) {
     const nowMs = Date.now()
@@ -69,7 +71,7 @@ export async function originalResponse(
   const { request, original } = responseContext
   const { photo } = original
   const validators = { etag: s3EtagOf(photo), modifiedAtMs: s3ModifiedAtMs(photo) }
-  const common = commonHeaders(responseContext, validators.etag)
+  const common = Object.assign(commonHeaders(responseContext, validators.etag), responseContext.requested)
   if (isUnchanged(readConditionsOf(request.headers), validators)) return { status: 304, headers: common }
   const headers: ResponseHeaders = {
     ...photo.headers,

@@ -1,6 +1,7 @@
 // Serves the images of one listener, within a memory limit for slow clients, and counts the responses.
 import { ResponseCounts, FairShares } from '@backpack/http-server'
 import { ClusterError, codeOf } from '@backpack/protocol'
+import { lazily } from '@backpack/system'
 import type { ServerResponse } from 'node:http'
 import { serveHttp } from '../../common/serve-http.js'
 import type { ApiRequest, ApiResponse } from '../../common/messages.js'
@@ -20,7 +21,9 @@ export class ImageService {
   readonly #images: ImageContext
   readonly #core: Core
   readonly #memory: FairShares
-  #metrics: Promise<ImageMetrics> | undefined
+  readonly #openMetrics = lazily(
+    async (withProcess: boolean) => new (await import('./image-metrics.js')).ImageMetrics(withProcess),
+  )
 
   constructor(core: Core, images: ImageContext) {
     this.#images = images
@@ -34,15 +37,23 @@ export class ImageService {
   }
 
   /** Upright. Undefined if it is too large, not an image, or gone. Throws like VariantMaker.get(). */
-  async measure(original: Original): Promise<Pick<Header, 'width' | 'height'> | undefined> {
+  async measure(
+    original: Original,
+    { client, hasEnded }: ApiRequest,
+  ): Promise<Pick<Header, 'width' | 'height'> | undefined> {
     const {
       config: { limits },
       pool,
     } = this.#images
     const { sizeBytes, name } = original.photo
     if (sizeBytes === 0 || sizeBytes > limits.originalBytesMax) return undefined
+    const priority = {
+      isUrgent: true,
+      waiters: [{ client, isGone: hasEnded }],
+      photoId: `${original.shard.id} ${name}`,
+    }
     try {
-      return await pool.run({ isUrgent: true, photoId: `${original.shard.id} ${name}` }, async (worker) => {
+      return await pool.run(priority, async (worker) => {
         const body = await original.open()
         if (body === undefined) return undefined
         const job = { original: await worker.read(body, sizeBytes), size: 'header', limits } as const
@@ -62,9 +73,12 @@ export class ImageService {
 
   /** `s3Target` is given if the address must mean what it means in S3. Never rejects. */
   async respond(sent: ApiRequest, s3Target?: Target, raw?: ImageRequest['raw']): Promise<ApiResponse> {
-    const { method, target, headers, client, body } = sent
-    const request = { method, target, headers, client, body, raw, s3Target }
-    const response = this.#withinMemory(request, await handleImageRequest(this.#core, this.#images, request))
+    const { method, target, headers, client, body, hasEnded } = sent
+    const request = { method, target, headers, client, body, hasEnded, raw, s3Target }
+    const response = await this.#withinMemory(
+      request,
+      await handleImageRequest(this.#core, this.#images, request),
+    )
     this.responses.add(method, response.status)
     if (method === 'GET' && response.status < 300) this.#core.served.imagesRead++
     return response
@@ -72,19 +86,28 @@ export class ImageService {
 
   /** In the text format of Prometheus. The first call decides whether the metrics of the process are included. */
   async renderMetrics({ withProcess }: { withProcess: boolean }): ReturnType<ImageMetrics['render']> {
-    this.#metrics ??= import('./image-metrics.js').then(({ ImageMetrics }) => new ImageMetrics(withProcess))
-    return (await this.#metrics).render(this.#images, this.responses)
+    return (await this.#openMetrics(withProcess)).render(this.#images, this.responses)
   }
 
-  #withinMemory(request: ImageRequest, result: ApiResponse): ApiResponse {
-    const { client } = request
+  /** A variant that does not fit is dropped, and read again in the client's turn. */
+  #withinMemory(request: ImageRequest, result: ApiResponse): ApiResponse | Promise<ApiResponse> {
     const bytes = Buffer.isBuffer(result.body) ? result.body.length : 0
     if (bytes <= this.#core.limits.answerBufferBytesMax) return result
-    if (!this.#memory.take(client, bytes))
+    const turn = this.#memory.takeInTurn(request.client, {
+      amount: bytes,
+      waitMs: this.#images.config.limits.waitMs,
+    })
+    if (turn !== true) return this.#respondInTurn(request, turn, bytes)
+    return { ...result, onSent: () => this.#memory.give(request.client, bytes) }
+  }
+
+  async #respondInTurn(request: ImageRequest, turn: Promise<boolean>, bytes: number): Promise<ApiResponse> {
+    if (!(await turn))
       return imageErrorResponse(
         new ClusterError('COORDINATOR_BUSY', 'Too many images are waiting to be sent to clients: try again'),
         request,
       )
-    return { ...result, onSent: () => this.#memory.give(client, bytes) }
+    const result = await handleImageRequest(this.#core, this.#images, request)
+    return { ...result, onSent: () => this.#memory.give(request.client, bytes) }
   }
 }

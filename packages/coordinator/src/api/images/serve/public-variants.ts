@@ -20,6 +20,16 @@ export function permittedVariant(
   throw variantNotPublic(publicVariants ?? noPublicVariants)
 }
 
+/** Whether the owner has not chosen this variant, by a list or a name, and no signature covers the request. */
+export function isAnonymousChoice(config: ImageConfig, reading: Reading, variant: Variant): boolean {
+  const { right, publicVariants } = reading
+  const isChosen =
+    config.widths !== undefined ||
+    [...config.sizes.values(), ...config.presets].some((listed) => covers(listed, variant)) ||
+    (publicVariants !== undefined && isPublicVariant(config, publicVariants, variant))
+  return right === 'object' && !isChosen && !reading.isSignedByKey()
+}
+
 function isPublicVariant({ sizes }: ImageConfig, allowed: PublicVariants, variant: Variant): boolean {
   return (
     isListed(allowed, variant) ||
@@ -53,7 +63,8 @@ function covers(listed: Variant, variant: Variant): boolean {
   const { format, negotiates } = listed
   if (format === undefined) return keyOf(listed) === keyOf({ ...variant, format, negotiates })
   // The key does not show `auto=format`, which would add WebP and AVIF.
-  return keyOf(listed) === keyOf(variant) && (negotiates || !variant.negotiates)
+  const isSame = keyOf(listed) === keyOf({ ...variant, isProgressive: listed.isProgressive })
+  return isSame && (negotiates || !variant.negotiates)
 }
 
 /** A later version may have written an entry that this one cannot read. It allows nothing. */

@@ -4,7 +4,7 @@ import { LRUCache } from 'lru-cache'
 import { createHash, timingSafeEqual } from 'node:crypto'
 import type { Target } from '../../common/target.js'
 import type { ImageConfig } from '../config.js'
-import { affectsVariant, readParameters, readRatio } from '../parameters.js'
+import { affectsVariant, isHarmless, readParameters, readRatio } from '../parameters.js'
 import { type ParsedQuery, parseQuery, type Variant } from '../variant.js'
 
 export interface AllowList {
@@ -86,12 +86,14 @@ export function isListed({ widths, qualities, ratios }: AllowList, variant: Vari
 export function ignoredHeader(
   { query, parameters }: Target,
   { unsupported, inactive }: ParsedQuery,
+  others: readonly string[] = [],
 ): Record<string, string> {
   // A named size replaces the others, and `auto=compress` never has an effect.
   const unused = query.has('size')
     ? Object.keys(readParameters(parameters).values).filter((name) => name !== 'auto')
     : inactive
-  const names = [...unsupported, ...unused].slice(0, ignoredNamesMax)
+  const harmless = parameters.filter(isHarmless).map(([name]) => name)
+  const names = [...unsupported, ...unused, ...harmless, ...others].slice(0, ignoredNamesMax)
   return names.length === 0 ? {} : { 'x-backpack-ignored': names.join(', ') }
 }
 

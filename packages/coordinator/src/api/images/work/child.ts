@@ -1,16 +1,16 @@
 // A child process that handles one image at a time. An image that breaks a decoder cannot affect the daemon.
-import { ClusterError, codeOf, storedVariantBytesMax, messageOf } from '@backpack/protocol'
+import { ClusterError, codeOf, isShortage, storedVariantBytesMax, messageOf } from '@backpack/protocol'
 import { readSync } from 'node:fs'
 import { sniff } from '../sniff.js'
 import { startMemoryWatch } from './memory-watch.js'
 import { OriginalMemory, originalsDescriptor } from './original-memory.js'
-import type { Job, JobMessage, JobResult } from './worker.js'
+import type { Job, JobMessage, JobResult, TimeExtension } from './worker.js'
 
 const memoryWatch = startMemoryWatch()
 const memory = new OriginalMemory()
 
-process.on('message', ({ size, limits, originalBytes }: JobMessage) => {
-  const job = { original: readOriginal(originalBytes), size, limits }
+process.on('message', ({ originalBytes, ...rest }: JobMessage) => {
+  const job = { ...rest, original: readOriginal(originalBytes) }
   void workWithinLimit(job).then((outcome) => process.send?.(outcome))
 })
 process.on('disconnect', end)
@@ -39,25 +39,34 @@ async function workWithinLimit(job: Job): Promise<JobResult> {
   setMemoryLimit(memoryBytesMax)
   const outcome = await work(job)
   setMemoryLimit(0)
-  // The memory of WebAssembly never shrinks.
-  return process.memoryUsage.rss() > memoryBytesMax / 2 ? { ...outcome, hasGrown: true } : outcome
+  // The memory of WebAssembly never shrinks, and a failed import is never repeated.
+  const isSpent =
+    ('code' in outcome && (outcome.code === 'NOT_CONFIGURED' || outcome.code === 'OUT_OF_RESOURCES')) ||
+    process.memoryUsage.rss() > memoryBytesMax / 2
+  return isSpent ? { ...outcome, isSpent } : outcome
 }
 
 async function work(job: Job): Promise<JobResult> {
   try {
     const { render } = await import('./render.js').catch((error: unknown) => {
+      if (lacksResources(error)) throw error
       throw new ClusterError(
         'NOT_CONFIGURED',
         `Resizing requires sharp: npm install sharp (${firstLineOf(error)})`,
       )
     })
-    const result = await render(job)
+    const result = await render(job, (timeFactor) => process.send?.({ timeFactor } satisfies TimeExtension))
     if (!('data' in result) || result.data.length <= storedVariantBytesMax) return { result }
     return {
       code: 'IMAGE_TOO_LARGE',
       message: `This variant would have more than ${storedVariantBytesMax} bytes`,
     }
   } catch (error) {
+    if (lacksResources(error))
+      return {
+        code: 'OUT_OF_RESOURCES',
+        message: 'An image worker is out of memory or file descriptors: try again',
+      }
     const code = codeOf(error)
     if (code !== undefined)
       return { code, message: messageOf(error), details: (error as ClusterError).details }
@@ -67,6 +76,17 @@ async function work(job: Job): Promise<JobResult> {
       : 'This is not a JPEG, PNG, GIF, WebP, AVIF, HEIC, JPEG XL, TIFF, BMP, ICO, SVG or raw file'
     return { code: 'IMAGE_UNSUPPORTED', message: `${problem} (${firstLineOf(error)})` }
   }
+}
+
+/** libvips, the dynamic loader and WebAssembly give no code. */
+function lacksResources(error: unknown): boolean {
+  return (
+    isShortage(error) ||
+    (codeOf(error) === undefined &&
+      /out of memory|insufficient memory|cannot allocate|failed to map segment|too many open files/i.test(
+        messageOf(error),
+      ))
+  )
 }
 
 function firstLineOf(error: unknown): string {

@@ -136,7 +136,11 @@ function limitedBox(
         : { ...box, ...scaled(box, Math.min(widthMax / box.width, heightMax / box.height)) }
   }
   // Such a request is for the largest image that there is, so it is reduced instead of refused.
-  const isOpen = !hasSide || sides.width === sideMax || sides.height === sideMax
+  const isOpen =
+    !hasSide ||
+    sides.width === sideMax ||
+    sides.height === sideMax ||
+    (scaleMax === 1 && variant.fit === 'max' && (width === undefined || height === undefined))
   const scale = Math.sqrt(pixelsMax / (box.width * box.height))
   return isOpen && scale < 1 ? { ...box, ...scaled(box, scale, Math.floor) } : box
 }

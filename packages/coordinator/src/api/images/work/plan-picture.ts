@@ -1,6 +1,6 @@
 // Plans the output from the header of an original, before anything is decoded. Pure.
 import { ClusterError } from '@backpack/protocol'
-import type { Format, Variant } from '../variant.js'
+import { type Format, modernSideMax, type Variant, withinSide } from '../variant.js'
 import type { Header } from './decode/source.js'
 import { type Box, type Geometry, planGeometry } from './plan-geometry.js'
 import type { ImageLimits } from '../../../core/index.js'
@@ -10,8 +10,7 @@ export interface PicturePlan extends Geometry {
   readonly animated: boolean
 }
 
-/** The maximum for WebP. That of AVIF is barely higher. */
-const modernSideMax = 16_383
+/** The maximum for JPEG. */
 const sideMax = 65_500
 
 /** Throws IMAGE_TOO_LARGE, and SIZE_INVALID for a `rect` outside the image. */
@@ -27,8 +26,9 @@ export function planPicture(header: Header, variant: Variant, limits: ImageLimit
   const isModern = variant.format === 'webp' || variant.format === 'avif'
   if (outputPixels > limits.madePixelsMax)
     throw tooLarge('This variant would have', { width, height }, limits.madePixelsMax)
-  if (side > (isModern && !variant.negotiates ? modernSideMax : sideMax))
-    throw new ClusterError('IMAGE_TOO_LARGE', `This format cannot have ${width} x ${height} pixels`)
+  // Requested and negotiated WebP share their key, so both get another format here. See serveVariant().
+  const formatSideMax = variant.format === 'avif' && !variant.negotiates ? modernSideMax : sideMax
+  if (side > formatSideMax) return planPicture(header, withinSide(variant, formatSideMax), limits)
   const mayAnimate =
     frames > 1 &&
     frames <= limits.framesMax &&
@@ -42,6 +42,21 @@ export function planPicture(header: Header, variant: Variant, limits: ImageLimit
       ? 'png'
       : 'jpeg'
   return { ...geometry, format, animated: mayAnimate && (format === 'gif' || format === 'webp') }
+}
+
+/** Throws SIZE_REFUSED if the variant has too many more pixels than its original. */
+export function checkEnlargement(header: Header, plan: PicturePlan, { addedPixelsMax }: ImageLimits): void {
+  const { width, height, animated, editing } = plan
+  // Only a vector image is ever enlarged before it is cropped.
+  const drawnPixels = header.type === 'image/svg+xml' ? (editing?.pixels ?? 0) : 0
+  const frames = animated ? header.frames : 1
+  const addedPixels = frames * (Math.max(width * height, drawnPixels) - header.width * header.height)
+  if (addedPixels <= addedPixelsMax) return
+  throw new ClusterError(
+    'SIZE_REFUSED',
+    `Without a signature, a variant may have at most ${addedPixelsMax} pixels more than its original, and this one needs ` +
+      `${Math.round(addedPixels)} more: request a smaller one, sign the URL, or list its width in the image configuration`,
+  )
 }
 
 function tooLarge(subject: string, { width, height }: Box, pixelsMax: number): ClusterError {

@@ -1,30 +1,33 @@
 // Renders a variant of an original, or extracts its ImageFacts. Only the child processes import this file, and with it sharp.
 import type { Sharp } from 'sharp'
 import { rgbaToThumbHash } from 'thumbhash'
-import { parseVariantText } from '../variant.js'
+import { parseVariantText, type Variant } from '../variant.js'
 import { copyrightIn } from './copyright.js'
 import { openSource } from './decode/open-source.js'
 import { fromPixels } from './decode/pixels.js'
-import type { Source } from './decode/source.js'
+import type { DecodeRequest, Source } from './decode/source.js'
 import { editFrames } from './edit-frames.js'
 import { recompress } from './recompress.js'
 import type { Job, JobOutput } from './worker.js'
-import { type PicturePlan, planPicture } from './plan-picture.js'
+import { checkEnlargement, type PicturePlan, planPicture } from './plan-picture.js'
 
 /** The largest input for a thumbhash. */
 const thumbhashVariant = parseVariantText('w=100&h=100&fm=png')
 const transparent = { r: 255, g: 255, b: 255, alpha: 0 }
 
-/** Throws IMAGE_TOO_LARGE, IMAGE_UNSUPPORTED and the errors of sharp. */
-export async function render({ original, size, limits }: Job): Promise<JobOutput> {
+/** Throws IMAGE_TOO_LARGE, IMAGE_UNSUPPORTED, SIZE_REFUSED and the errors of sharp. */
+export async function render(job: Job, extendTime: (factor: number) => void): Promise<JobOutput> {
+  const { original, size, limits, isAnonymous, refusesPreview } = job
   const startedAtMs = performance.now()
   const source = await openSource(original, limits)
-  const { header, metadata } = source
+  const { header, metadata, timeFactor = 1 } = source
   if (size === 'header') return header
   const plan = planPicture(header, size ?? thumbhashVariant, limits)
+  if (isAnonymous === true) checkEnlargement(header, plan, limits)
+  if (timeFactor > 1) extendTime(timeFactor)
   const { width, height, editing } = plan
   const image = await (editing === undefined
-    ? resize(source, plan, size === undefined)
+    ? resize(source, plan, { isPlaceholder: size === undefined, refusesPreview })
     : editFrames(source, editing, plan))
   if (size === undefined) {
     const pixels = await image.toColourspace('srgb').ensureAlpha().raw().toBuffer()
@@ -37,7 +40,7 @@ export async function render({ original, size, limits }: Job): Promise<JobOutput
   const pixels = () => pixelsOnly(image, plan, metadata)
   const withMetadata = (output: Sharp) => (notice === undefined ? output : withCopyright(output, notice))
   const output = notice === undefined ? image : withMetadata(await pixels())
-  const data = await encode(output, plan, size.quality).toBuffer()
+  const data = await encode(output, plan, size).toBuffer()
   return recompress(
     { contentType: `image/${plan.format}`, data },
     { job: { original, size, limits }, source, plan, startedAtMs, pixels, withMetadata },
@@ -47,10 +50,10 @@ export async function render({ original, size, limits }: Job): Promise<JobOutput
 async function resize(
   source: Source,
   { width, height, fit, format, animated }: PicturePlan,
-  isPlaceholder: boolean,
+  purpose: Pick<DecodeRequest, 'isPlaceholder' | 'refusesPreview'>,
 ): Promise<Sharp> {
   const scale = Math.max(width / source.header.width, height / source.header.height)
-  const image = await source.decode({ animated, scale, isPlaceholder })
+  const image = await source.decode({ animated, scale, ...purpose })
   return image.resize({ width, height, fit, background: format === 'jpeg' ? 'white' : transparent })
 }
 
@@ -81,10 +84,10 @@ function withCopyright(image: Sharp, notice: string): Sharp {
   )
 }
 
-function encode(image: Sharp, { format }: PicturePlan, quality: number | undefined): Sharp {
+function encode(image: Sharp, { format }: PicturePlan, { quality, isProgressive = false }: Variant): Sharp {
   switch (format) {
     case 'jpeg':
-      return image.jpeg({ quality: quality ?? 80 })
+      return image.jpeg({ quality: quality ?? 80, progressive: isProgressive })
     case 'webp':
       return image.webp({ quality: quality ?? 78, effort: 2 })
     case 'avif':

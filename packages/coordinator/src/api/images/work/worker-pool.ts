@@ -1,117 +1,124 @@
-// Queues jobs for the child processes, in bounded queues. An original is read only when its job starts, so queued jobs use no memory.
+// Runs jobs in the child processes, in the order of a JobQueue. An original is read only when its job starts, so queued jobs use no memory.
 import { ClusterError } from '@backpack/protocol'
+import { JobQueue, type Priority } from './job-queue.js'
 import { Worker } from './worker.js'
 import type { ImageLimits } from '../../../core/index.js'
 
-export interface Priority {
-  /** Whether a client waits for the result. After a change, call hurry(). */
-  isUrgent: boolean
-  /**
-   * The same for all variants of a photo. Their cost is not known in advance, so they leave one process and some queue slots to other
-   * photos.
-   */
-  readonly photoId?: string
-}
-
-interface Waiting {
+interface PoolJob {
   readonly priority: Priority
-  readonly begin: (worker: Worker) => void
-  readonly refuse: () => void
-  timer?: NodeJS.Timeout
+  readonly work: (worker: Worker) => Promise<void>
+  readonly reject: (error: unknown) => void
+  /** Since when a client has been waiting for it to begin. */
+  urgentSinceMs?: number | undefined
+  worker?: Worker
+  isInterrupted?: boolean
 }
 
-const backgroundWaitingMax = 1_000
+/** While jobs are queued. */
+const checkEveryMs = 100
+/** Only a job that has run this long makes way for another. Stopping it loses its work, and a new process must start. */
+const slowJobMs = 2_000
 
 export class WorkerPool {
+  readonly counts = { abandoned: 0, interrupted: 0 }
   readonly #limits: ImageLimits
   readonly #all: readonly Worker[]
   readonly #free: Worker[]
-  #waiting: Waiting[] = []
-  readonly #working = new Set<Priority>()
-  #inBackground = 0
+  readonly #queue: JobQueue<PoolJob>
+  #timer: NodeJS.Timeout | undefined
   #closed = false
 
   constructor(limits: ImageLimits) {
     this.#limits = limits
     this.#all = Array.from({ length: limits.workers }, () => new Worker())
     this.#free = [...this.#all]
+    this.#queue = new JobQueue(limits)
   }
 
   get waiting(): number {
-    return this.#waiting.length
+    return this.#queue.waiting.size
   }
 
-  /** Throws COORDINATOR_BUSY, and what `work` throws. */
+  /** `work` is called again if it had to make way for another job. Throws COORDINATOR_BUSY, and what `work` throws. */
   run<Result>(priority: Priority, work: (worker: Worker) => Promise<Result>): Promise<Result> {
     return new Promise((resolve, reject) => {
-      const refuse = () =>
-        reject(new ClusterError('COORDINATOR_BUSY', 'Too many images are waiting to be resized: try again'))
-      const alike = this.#waiting
-        .map((other) => other.priority)
-        .filter((other) => other.isUrgent === priority.isUrgent)
-      const places = priority.isUrgent ? this.#limits.waitingMax : backgroundWaitingMax
-      if (this.#closed || alike.length >= places || countOfPhoto(priority, alike) >= places / 2)
-        return refuse()
-      this.#waiting.push({ priority, refuse, begin: (worker) => resolve(this.#lend(worker, priority, work)) })
-      this.hurry()
+      const job = { priority, reject, work: async (worker: Worker) => resolve(await work(worker)) }
+      // A client that has only half-closed its connection looks as if it were gone, so a job that need not wait always runs.
+      this.#dropAbandoned()
+      const refused = this.#closed ? job : this.#queue.add(job)
+      refused?.reject(busy())
+      this.schedule()
     })
   }
 
-  /** Starts the jobs that can start. Background jobs get at most half of the processes, and only if no urgent job is queued. */
-  hurry(): void {
+  /** Starts the jobs that can start. */
+  schedule(): void {
+    const nowMs = performance.now()
     while (this.#free.length > 0) {
-      const mayIdle = this.#inBackground < Math.max(1, Math.floor(this.#all.length / 2))
-      const urgent = this.#waiting.filter(({ priority }) => priority.isUrgent)
-      const next = (urgent.length === 0 && mayIdle ? this.#waiting : urgent).find(({ priority }) =>
-        this.#mayBegin(priority),
-      )
-      if (next === undefined) break
-      this.#take(next).begin(this.#free.pop() as Worker)
+      const job = this.#queue.begin(nowMs)
+      if (job === undefined) break
+      void this.#lend(this.#free.pop() as Worker, job)
     }
-    for (const waiting of this.#waiting)
-      if (waiting.priority.isUrgent)
-        waiting.timer ??= setTimeout(() => this.#take(waiting).refuse(), this.#limits.waitMs)
+    for (const job of this.#queue.waiting) if (job.priority.isUrgent) job.urgentSinceMs ??= nowMs
+    if (this.waiting > 0) this.#timer ??= setTimeout(() => this.#check(), checkEveryMs)
   }
 
   /** Idempotent. */
   close(): void {
     this.#closed = true
-    for (const waiting of this.#waiting) this.#take(waiting).refuse()
+    clearTimeout(this.#timer)
+    for (const job of this.#queue.waiting) this.#refuse(job)
     for (const worker of this.#all) worker.stop()
   }
 
-  /** Background jobs for a photo do not delay a variant that a client is waiting for. */
-  #mayBegin(priority: Priority): boolean {
-    const others = [...this.#working].filter((other) => other.isUrgent || !priority.isUrgent)
-    return countOfPhoto(priority, others) < Math.max(1, this.#all.length - 1)
-  }
-
-  #take(waiting: Waiting): Waiting {
-    clearTimeout(waiting.timer)
-    this.#waiting = this.#waiting.filter((other) => other !== waiting)
-    return waiting
-  }
-
-  async #lend<Result>(
-    worker: Worker,
-    priority: Priority,
-    work: (worker: Worker) => Promise<Result>,
-  ): Promise<Result> {
-    const { isUrgent } = priority
-    if (!isUrgent) this.#inBackground++
-    this.#working.add(priority)
-    try {
-      return await work(worker)
-    } finally {
-      if (!isUrgent) this.#inBackground--
-      this.#working.delete(priority)
-      if (this.#closed) worker.stop()
-      this.#free.push(worker)
-      this.hurry()
+  #check(): void {
+    this.#timer = undefined
+    this.#dropAbandoned()
+    const nowMs = performance.now()
+    for (const job of this.#queue.waiting)
+      if (nowMs - (job.urgentSinceMs ?? nowMs) >= this.#limits.waitMs) this.#refuse(job)
+    const yielding = this.#free.length === 0 ? this.#queue.findYielding(nowMs - slowJobMs) : undefined
+    if (yielding?.worker?.isRunning === true) {
+      yielding.isInterrupted = true
+      this.counts.interrupted++
+      yielding.worker.stop()
     }
+    this.schedule()
+  }
+
+  #dropAbandoned(): void {
+    for (const job of this.#queue.removeAbandoned()) {
+      this.counts.abandoned++
+      job.reject(
+        new ClusterError(
+          'COORDINATOR_BUSY',
+          'The client closed its side of the connection while the image was waiting for a worker',
+        ),
+      )
+    }
+  }
+
+  #refuse(job: PoolJob): void {
+    this.#queue.waiting.delete(job)
+    job.reject(busy())
+  }
+
+  async #lend(worker: Worker, job: PoolJob): Promise<void> {
+    Object.assign(job, { worker, isInterrupted: false, urgentSinceMs: undefined })
+    try {
+      await job.work(worker)
+    } catch (error) {
+      if (job.isInterrupted === true && !this.#closed) this.#queue.waiting.add(job)
+      else job.reject(error)
+    }
+    this.#queue.end(job, performance.now())
+    if (this.#closed) worker.stop()
+    this.#free.push(worker)
+    this.#dropAbandoned()
+    this.schedule()
   }
 }
 
-function countOfPhoto({ photoId }: Priority, others: readonly Priority[]): number {
-  return photoId === undefined ? 0 : others.filter((other) => other.photoId === photoId).length
+function busy(): ClusterError {
+  return new ClusterError('COORDINATOR_BUSY', 'Too many images are waiting to be resized: try again')
 }

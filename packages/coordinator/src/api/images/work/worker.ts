@@ -1,17 +1,18 @@
 // One child process as the daemon sees it. It starts with its first job, and ends when it is idle, too slow or too large.
-import { ClusterError, type ClusterErrorCode } from '@backpack/protocol'
+import { ClusterError, type ClusterErrorCode, shortageError } from '@backpack/protocol'
 import { forwardBody } from '@backpack/store-client'
 import { findBuiltFile, forkWorker } from '@backpack/system'
 import type { ChildProcess } from 'node:child_process'
-import type { Readable, Writable } from 'node:stream'
+import type { Duplex, Readable } from 'node:stream'
 import type { ImageFacts, ImageLimits } from '../../../core/index.js'
 import type { Variant } from '../variant.js'
 import type { Header } from './decode/source.js'
-import { memorySignal } from './memory-watch.js'
 import { OriginalMemory, originalsDescriptor } from './original-memory.js'
 
 /** Memory that a decoder has freed often stays with its process. */
 const jobsMax = 500
+/** A longer timer would fire immediately. */
+export const timerMsMax = 2 ** 31 - 1
 
 export interface Picture {
   readonly contentType: string
@@ -23,6 +24,15 @@ export interface Job {
   /** Undefined requests the ImageFacts instead of a variant. 'header' requests the Header, which decodes nothing and ignores the pixel limits. */
   readonly size: Variant | 'header' | undefined
   readonly limits: ImageLimits
+  /** Whether `addedPixelsMax` applies. */
+  readonly isAnonymous?: boolean | undefined
+  /** As in DecodeRequest. */
+  readonly refusesPreview?: boolean | undefined
+}
+
+/** A child process may send this before its JobResult. */
+export interface TimeExtension {
+  readonly timeFactor: number
 }
 
 /** The message from the daemon to a child process, which reads the original from its pipe and responds with a JobResult. */
@@ -34,8 +44,8 @@ export type JobResult = (
   | { readonly result: JobOutput }
   | { readonly code: ClusterErrorCode; readonly message: string; readonly details?: ClusterError['details'] }
 ) & {
-  /** The process holds so much memory that it should get no further job. */
-  readonly hasGrown?: true
+  /** The process should get no further job. */
+  readonly isSpent?: boolean
 }
 
 export class Worker {
@@ -44,6 +54,12 @@ export class Worker {
   #jobs = 0
   #timer: NodeJS.Timeout | undefined
   #onEnd: ((outcome: JobResult | 'out of memory') => void) | undefined
+  #onExtension: ((extension: TimeExtension) => void) | undefined
+
+  /** Whether stop() would fail a job. */
+  get isRunning(): boolean {
+    return this.#onEnd !== undefined
+  }
 
   /** Reads an original of at most `sizeBytes` for run(). The next call overwrites it. Throws the errors of the stream. */
   async read(body: Readable, sizeBytes: number): Promise<Buffer> {
@@ -56,38 +72,45 @@ export class Worker {
     return original.subarray(0, at)
   }
 
-  /** One job at a time. Throws IMAGE_UNSUPPORTED, IMAGE_TOO_LARGE, IMAGE_FAILED and NOT_CONFIGURED. */
+  /** One job at a time. Throws IMAGE_UNSUPPORTED, IMAGE_TOO_LARGE, SIZE_REFUSED, IMAGE_FAILED, OUT_OF_RESOURCES and NOT_CONFIGURED. */
   async run(job: Job): Promise<JobOutput> {
-    const { original, size, limits } = job
-    const { workMs, idleMs, memoryBytesMax } = limits
+    const { original, ...rest } = job
+    const { workMs, idleMs, memoryBytesMax } = job.limits
     const child = (this.#child ??= this.#start())
-    clearTimeout(this.#timer)
-    this.#timer = setTimeout(() => this.stop(`it took longer than ${workMs} ms`), workMs)
+    const allow = (ms: number) => {
+      clearTimeout(this.#timer)
+      this.#timer = setTimeout(() => this.stop(`it took longer than ${ms} ms`), ms)
+    }
+    allow(workMs)
+    this.#onExtension = ({ timeFactor }) => allow(Math.min(Math.round(workMs * timeFactor), timerMsMax))
     const outcome = await new Promise<JobResult | 'out of memory'>((resolve) => {
       this.#onEnd = resolve
       if (!child.connected) return
-      child.send({ size, limits, originalBytes: original.length } satisfies JobMessage)
+      child.send({ ...rest, originalBytes: original.length } satisfies JobMessage)
       pipeOf(child)?.write(original)
     })
+    this.#onEnd = undefined
     clearTimeout(this.#timer)
     if (outcome === 'out of memory') {
       // The memory may have been left over from earlier images.
       if (this.#jobs > 0) return this.run(job)
       throw new ClusterError('IMAGE_TOO_LARGE', `The image needs more than ${memoryBytesMax} bytes of memory`)
     }
-    if (outcome.hasGrown || ++this.#jobs >= jobsMax) this.stop()
+    if (outcome.isSpent || ++this.#jobs >= jobsMax) this.stop()
     else this.#timer = setTimeout(() => this.stop(), idleMs).unref()
     if ('result' in outcome) return outcome.result
     throw new ClusterError(outcome.code, outcome.message, outcome.details)
   }
 
   /** Fails the running job. Idempotent. */
-  stop(reason = 'the daemon is stopping'): void {
+  stop(reason = 'the daemon is stopping', cause?: Error): void {
     clearTimeout(this.#timer)
     this.#child?.kill('SIGKILL')
     this.#child = undefined
     this.#memory = new OriginalMemory()
-    this.#onEnd?.(new ClusterError('IMAGE_FAILED', `The variant was not generated: ${reason}`))
+    this.#onEnd?.(
+      shortageError(cause) ?? new ClusterError('IMAGE_FAILED', `The variant was not generated: ${reason}`),
+    )
   }
 
   #start(): ChildProcess {
@@ -101,11 +124,18 @@ export class Worker {
     // The exit of the process gives the reason.
     pipeOf(child)?.on('error', () => undefined)
     const isCurrent = () => this.#child === child
-    child.on('message', (outcome: JobResult) => isCurrent() && this.#onEnd?.(outcome))
-    child.on('error', ({ message }) => isCurrent() && this.stop(message))
-    child.on('exit', (code, signal) => {
+    // Only the memory watch writes to the pipe, just before it ends the process.
+    let isOutOfMemory = false
+    pipeOf(child)?.on('data', () => (isOutOfMemory = true))
+    child.on('message', (message: JobResult | TimeExtension) => {
       if (!isCurrent()) return
-      if (signal === memorySignal) this.#onEnd?.('out of memory')
+      if ('timeFactor' in message) this.#onExtension?.(message)
+      else this.#onEnd?.(message)
+    })
+    child.on('error', (error) => isCurrent() && this.stop(error.message, error))
+    child.on('close', (code, signal) => {
+      if (!isCurrent()) return
+      if (isOutOfMemory) this.#onEnd?.('out of memory')
       this.stop(`its process exited with ${signal ?? code}`)
     })
     this.#jobs = 0
@@ -114,6 +144,6 @@ export class Worker {
 }
 
 /** Undefined if the process could not be started. */
-function pipeOf({ stdio }: Partial<ChildProcess>): Writable | undefined {
-  return stdio?.[originalsDescriptor] as Writable | undefined
+function pipeOf({ stdio }: Partial<ChildProcess>): Duplex | undefined {
+  return stdio?.[originalsDescriptor] as Duplex | undefined
 }

@@ -45,6 +45,7 @@ async function complete(call: Call, parts: readonly NamedPart[]): Promise<ApiRes
     ...writeConditionsOf(headers),
     partBytesMin: call.core.limits.partBytesMin,
     checksumsOf,
+    client: call.request.client,
     expiresAtMs: statedExpiryOf(headers),
   }
   const photo = await bucketOf(call).uploads.complete(uploadAddressOf(call), parts, options)

@@ -45,7 +45,7 @@ export async function putInParts(
       throw new ClusterError('LENGTH_MISMATCH', `${sizeBytes} bytes were declared, but more were received`)
     const attributes = md5 && { etag: md5.digest('hex') }
     const conditions = { ifMatch, ifNoneMatch, comparesS3Etag }
-    return await completeUpload(scope, upload, { wanted, attributes, checksumsOf, ...conditions })
+    return await completeUpload(scope, upload, { wanted, attributes, checksumsOf, client, ...conditions })
   } catch (error) {
     await Promise.allSettled([chunks.return(), abortUpload(scope, upload)])
     throw error

@@ -163,7 +163,8 @@ export async function completeUpload(
   const { sizeBytes } = whole
   const body = () =>
     readPlacedParts(scope, { uploadId, parts: placeParts(list) }, { start: 0, end: sizeBytes - 1 })
-  const admission = await admitImage(scope, { body, sizeBytes, headers: begunOptions.headers })
+  const { client } = options
+  const admission = await admitImage(scope, { body, sizeBytes, headers: begunOptions.headers, client })
   const contentType = admission?.image.type ?? begunOptions.contentType
   const listBytes = Buffer.from(JSON.stringify(list))
   const listId = hash('sha256', listBytes).slice(0, 32)
@@ -184,6 +185,7 @@ export async function completeUpload(
     contentType,
     metadata: givenMetadata,
     image: admission?.image,
+    client,
   })
   await recordIntentToComplete(scope, uploadId, await requireOpen(scope, upload))
   // An abort or expiry either shows here, or comes after the intent and leaves the parts alone.
@@ -203,7 +205,7 @@ export async function completeUpload(
   await markCompleted(scope, upload, { shardId: photo.shardId, version: photo.version, expiresAtMs })
   await closeIfOpen(scope, upload)
   if (described === undefined) return photo
-  watcher?.stored({ name: storedNameOf(scope, name), shardId: photo.shardId }, described.image)
+  watcher?.stored({ name: storedNameOf(scope, name), shardId: photo.shardId }, described.image, client)
   return { ...photo, image: described.image }
 }
 

@@ -39,17 +39,18 @@ export function checkAnnounced(scope: BucketWriteScope, { sizeBytes = 0, headers
 /** Undefined if the bucket accepts any file. Throws like checkAnnounced() and like an ImageInspector. */
 export async function admitImage(
   scope: BucketWriteScope,
-  { body, sizeBytes, headers }: Pick<UploadedImage, 'body' | 'sizeBytes'> & Announcement,
+  { body, sizeBytes, headers, client }: Pick<UploadedImage, 'body' | 'sizeBytes' | 'client'> & Announcement,
 ): Promise<Admission | undefined> {
   const { name: bucketName, acceptedImages: accepted } = bucketOf(scope)
   if (accepted === undefined) return undefined
   checkAnnounced(scope, { sizeBytes, headers })
+  const { requester } = scope
   const { inspector } = scope.context.images
   if (inspector === undefined) {
     const message = `Bucket ${bucketName} accepts only images, and this process cannot inspect them`
     throw new ClusterError('NOT_CONFIGURED', message)
   }
-  return { image: await inspector({ body, sizeBytes, bucketName, accepted }), accepted }
+  return { image: await inspector({ body, sizeBytes, bucketName, accepted, client, requester }), accepted }
 }
 
 /** Throws COORDINATOR_BUSY if the bucket has got another setting since the bytes were admitted. */
@@ -66,7 +67,7 @@ export function requireAdmitted(scope: BucketWriteScope, admission: Admission | 
 export function admitting(
   scope: BucketWriteScope,
   receive: PutRequest['receive'],
-  headers: BlobHeaders | undefined,
+  { headers, client }: Pick<Announcement, 'headers'> & Pick<UploadedImage, 'client'>,
 ): PutRequest['receive'] {
   return async (onArriving, needsMd5) => {
     // Nothing is sent to a store before it is admitted.
@@ -79,6 +80,7 @@ export function admitting(
         body: received.body,
         sizeBytes: received.sizeBytes,
         headers,
+        client,
       })
       requireAdmitted(scope, admission)
       return admission === undefined

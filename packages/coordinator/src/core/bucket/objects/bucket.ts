@@ -76,6 +76,8 @@ export interface InternalOptions {
   readonly comparesS3Etag?: boolean | undefined
   /** For complete(), and for a put() that needs several parts. It is called before the photo is written, and may throw to prevent that. */
   readonly checksumsOf?: ((upload: PartsToComplete) => Promise<CompletedChecksums>) | undefined
+  /** For complete(): as in BodyOptions. */
+  readonly client?: string | undefined
   /** For parts(): whether they come with `attributes.checksum`, at the cost of a lookup each. */
   readonly withChecksums?: boolean | undefined
 }

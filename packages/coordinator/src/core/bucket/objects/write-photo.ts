@@ -91,7 +91,7 @@ export async function putPhoto(
   if (isMultipart) requireAdmitted(scope, photo.admission)
   const receive = isMultipart
     ? receiverOf(scope, photo)
-    : admitting(scope, receiverOf(scope, photo), metadata?.headers)
+    : admitting(scope, receiverOf(scope, photo), { headers: metadata?.headers, client })
   const check = (finding: Finding) => {
     if (guard !== undefined) checkConditions(finding, conditions)
     before = finding

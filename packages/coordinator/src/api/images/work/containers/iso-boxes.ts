@@ -52,10 +52,14 @@ export function uintAt(bytes: Buffer, offset: number, sizeBytes: number): number
 
 /** The properties of the primary image, followed by those of its first tile if it is a grid. */
 export function primaryProperties(file: Buffer): Box[] {
+  return propertiesOf(file, primaryItems(findBox(file, 'meta')))
+}
+
+export function propertiesOf(file: Buffer, items: readonly number[]): Box[] {
   const meta = findBox(file, 'meta')
   const properties = boxesIn(findBox(meta, 'iprp', 'ipco'))
   const ipma = findBox(meta, 'iprp', 'ipma')
-  return primaryItems(meta).flatMap((item) =>
+  return items.flatMap((item) =>
     propertyNumbers(ipma, item).flatMap((number) => properties[number - 1] ?? []),
   )
 }
@@ -89,15 +93,27 @@ export function primaryData(file: Buffer): Buffer {
   return nothing
 }
 
+/** The ids of the thumbnails of the primary image. */
+export function thumbnailItems(file: Buffer): number[] {
+  const meta = findBox(file, 'meta')
+  const [primary] = primaryItems(meta)
+  return referencesOf(meta, 'thmb').flatMap(({ from, to }) => (to === primary ? from : []))
+}
+
+/** `to` is the first item that each refers to. */
+function referencesOf(meta: Buffer, kind: string): { readonly from: number; readonly to: number }[] {
+  const idBytes = boxesIn(meta).find(({ type }) => type === 'iref')?.body[0] === 0 ? 2 : 4
+  return boxesIn(findBox(meta, 'iref'))
+    .filter(({ type }) => type === kind)
+    .map(({ body }) => ({ from: uintAt(body, 0, idBytes), to: uintAt(body, idBytes + 2, idBytes) }))
+}
+
 function primaryItems(meta: Buffer): number[] {
   const pitm = findBox(meta, 'pitm')
   if (pitm.length === 0) return []
   const primary = uintAt(pitm, 4, pitm[0] === 0 ? 2 : 4)
-  const idBytes = boxesIn(meta).find(({ type }) => type === 'iref')?.body[0] === 0 ? 2 : 4
-  const tiles = boxesIn(findBox(meta, 'iref')).find(
-    ({ type, body }) => type === 'dimg' && uintAt(body, 0, idBytes) === primary,
-  )
-  return tiles === undefined ? [primary] : [primary, uintAt(tiles.body, idBytes + 2, idBytes)]
+  const tiles = referencesOf(meta, 'dimg').find(({ from }) => from === primary)
+  return tiles === undefined ? [primary] : [primary, tiles.to]
 }
 
 /** Counted from 1. */

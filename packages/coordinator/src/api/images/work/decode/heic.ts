@@ -2,13 +2,23 @@
 import { ClusterError } from '@backpack/protocol'
 import sharp, { type Metadata } from 'sharp'
 import { heifColourSpace } from '../colour/heif-colour.js'
+import { matchingThumbnails } from '../containers/heif-thumbnails.js'
+import { primaryProperties } from '../containers/iso-boxes.js'
 import { pixelsAsTiff } from '../containers/pixels-as-tiff.js'
-import { type HeifPixels, withHeifPixels } from './libheif.js'
+import { decodeTiles, factorFor } from './heif-tiles.js'
+import { type HeifImage, type HeifPixels, withHeifImage } from './libheif.js'
 import { openWithLibvips } from './libvips.js'
 import { isInstalled } from './optional-library.js'
-import type { Source } from './source.js'
+import type { DecodeRequest, Source } from './source.js'
 import { toSrgb } from './to-srgb.js'
 import type { ImageLimits } from '../../../../core/index.js'
+
+/** A larger grid is decoded tile by tile. */
+const wholePixelsMax = 20_000_000
+/** A fast core decodes this many in 5 s. A larger image gets more time in proportion. */
+const pixelsPerTimeLimit = 40_000_000
+/** The share of the memory limit for the reduced pixels of a grid. */
+const reducedMemoryShare = 0.7
 
 export async function openHeic(original: Buffer, limits: ImageLimits): Promise<Source> {
   const metadata = await primaryMetadataOf(original)
@@ -17,39 +27,94 @@ export async function openHeic(original: Buffer, limits: ImageLimits): Promise<S
     return openWithLibvips(original, limits)
   // The size is upright. In this format only boxes rotate the image, and the orientation in EXIF merely repeats them.
   const { width, height, hasAlpha, icc } = metadata
-  const header = { type: 'image/heic', width, height, frames: 1, hasAlpha }
   return {
-    header,
+    header: { type: 'image/heic', width, height, frames: 1, hasAlpha },
     metadata,
+    timeFactor: (width * height) / pixelsPerTimeLimit,
     async decode(request) {
       const space = heifColourSpace(original)
       const channels = hasAlpha ? 4 : 3
-      // The pixels exist twice. The memory watch would find that out only after many seconds of decoding.
-      if (2 * channels * width * height > limits.memoryBytesMax)
-        throw new ClusterError(
-          'IMAGE_TOO_LARGE',
-          `A HEIC of ${width} x ${height} pixels needs more than ${limits.memoryBytesMax} bytes of memory`,
-        )
       // Only a conversion gains from more than 8 bits.
-      if (space !== undefined && metadata.depth === 'ushort') {
-        const deep = withHeifPixels(original, { hasAlpha, isDeep: true }, (pixels) => {
-          const raw = {
-            width: pixels.width,
-            height: pixels.height,
-            channels,
-            premultiplied: pixels.isPremultiplied,
-          } as const
-          return sharp(samplesOf(pixels, channels), { raw, limitInputPixels: false })
-        })
-        return toSrgb(deep, space, header, request)
-      }
-      const tiff = withHeifPixels(original, { hasAlpha, isDeep: false }, (pixels) =>
-        pixelsAsTiff({ ...pixels, channels, icc: space === undefined ? icc : undefined }, pixels.rowAt),
+      const isDeep = space !== undefined && metadata.depth === 'ushort'
+      const { size, data, premultiplied } = withPixels(
+        { original, hasAlpha, isDeep, limits },
+        request,
+        (pixels) => ({
+          size: { width: pixels.width, height: pixels.height },
+          premultiplied: pixels.isPremultiplied,
+          data: isDeep
+            ? samplesOf(pixels, channels)
+            : pixelsAsTiff({ ...pixels, channels, icc: space === undefined ? icc : undefined }, pixels.rowAt),
+        }),
       )
-      if (space === undefined) return (await openWithLibvips(tiff, limits)).decode(request)
-      return toSrgb(sharp(tiff, { limitInputPixels: limits.originalPixelsMax }), space, header, request)
+      const rest = { ...request, scale: (request.scale * width) / size.width }
+      if (space === undefined) return (await openWithLibvips(data as Buffer, limits)).decode(rest)
+      const raw = isDeep ? ({ raw: { ...size, channels, premultiplied } } as const) : {}
+      return toSrgb(sharp(data, { ...raw, limitInputPixels: false }), space, size, rest)
     },
   }
+}
+
+interface Decoding {
+  readonly original: Buffer
+  readonly hasAlpha: boolean
+  readonly isDeep: boolean
+  readonly limits: ImageLimits
+}
+
+/** Decodes the least that the request needs: a thumbnail, reduced tiles, or the whole image. */
+function withPixels<Result>(
+  decoding: Decoding,
+  request: DecodeRequest,
+  use: (pixels: HeifPixels) => Result,
+): Result {
+  const { original, hasAlpha, isDeep, limits } = decoding
+  const thumbnails = hasAlpha || request.refusesPreview === true ? [] : matchingThumbnails(original)
+  try {
+    const previewed =
+      thumbnails.length === 0
+        ? undefined
+        : withHeifImage(original, decoding, (primary) =>
+            thumbnails
+              .map((id) => primary.thumbnail(id))
+              .find((thumbnail) => suffices(thumbnail, primary, request))
+              ?.decode(use),
+          )
+    if (previewed !== undefined) return previewed
+  } catch {
+    // A damaged thumbnail is no reason to reject an image.
+  }
+  return withHeifImage(original, decoding, (primary) => {
+    const { width, height } = primary
+    // The pixels exist twice.
+    const memoryBytes = 2 * (hasAlpha ? 4 : 3) * width * height
+    // libheif does not crop tiles.
+    const isPlain = !hasAlpha && !primaryProperties(original).some(({ type }) => type === 'clap')
+    const tiling = isPlain && width * height > wholePixelsMax ? primary.tiling() : undefined
+    if (tiling !== undefined && tiling.columns * tiling.rows > 1) {
+      const least = Math.sqrt((memoryBytes * (isDeep ? 2 : 1)) / (limits.memoryBytesMax * reducedMemoryShare))
+      // Averaging is a poor filter, so the last halving is left to libvips.
+      const factor = factorFor(tiling, 1 / (2 * request.scale), least)
+      if (factor !== undefined)
+        return use(decodeTiles(primary, tiling, { factor, isSampled: request.isPlaceholder === true }))
+    }
+    // The memory watch would find that out only after many seconds of decoding.
+    if (memoryBytes > limits.memoryBytesMax)
+      throw new ClusterError(
+        'IMAGE_TOO_LARGE',
+        `A HEIC of ${width} x ${height} pixels needs more than ${limits.memoryBytesMax} bytes of memory`,
+      )
+    return primary.decode(use)
+  })
+}
+
+/** Whether it is large enough, and has the proportions of the image to within a pixel. */
+function suffices({ width, height }: HeifImage, primary: HeifImage, { scale }: DecodeRequest): boolean {
+  const ownScale = Math.max(width, height) / Math.max(primary.width, primary.height)
+  return (
+    Math.min(width + 1 - primary.width * scale, height + 1 - primary.height * scale) > 0 &&
+    Math.abs(width - primary.width * ownScale) + Math.abs(height - primary.height * ownScale) <= 1.5
+  )
 }
 
 async function primaryMetadataOf(original: Buffer): Promise<Metadata> {

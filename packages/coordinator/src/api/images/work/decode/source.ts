@@ -19,6 +19,8 @@ export interface DecodeRequest {
   readonly scale: number
   /** The pixels are only for a ThumbHash. An SVG that cannot be drawn is then transparent, so that its upload is still measured. */
   readonly isPlaceholder?: boolean
+  /** The image itself must be decoded, even if its thumbnail is large enough. */
+  readonly refusesPreview?: boolean | undefined
 }
 
 /** An original of which only the header has been read. */
@@ -26,6 +28,8 @@ export interface Source {
   readonly header: Header
   /** The blocks that may hold a copyright notice, the timing of an animation, and the bit depth. */
   readonly metadata: Pick<Metadata, 'exif' | 'xmp' | 'iptc' | 'delay' | 'loop' | 'bitsPerSample'>
+  /** Above 1, the job may take this many times the time limit. */
+  readonly timeFactor?: number
   /** Returns a pipeline whose output is upright and in sRGB. The caller has checked the header against the pixel limits. */
   decode(request: DecodeRequest): Promise<Sharp>
 }

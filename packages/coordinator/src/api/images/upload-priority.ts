@@ -1,0 +1,10 @@
+import type { Priority } from './work/job-queue.js'
+import type { UploadedImage } from '../../core/index.js'
+
+/** An upload takes its turn like a read. A half-closed connection does not count as gone, because the upload is still stored. */
+export function priorityOfUpload({
+  client = '',
+  requester,
+}: Pick<UploadedImage, 'client' | 'requester'>): Priority {
+  return { isUrgent: true, waiters: [{ client, isGone: () => requester?.hasLeft() === true }] }
+}
