@@ -40,3 +40,26 @@ test('amounts are counted as they are', () => {
   shares.give('first', 90)
   expect(shares.total).toBe(20)
 })
+
+test('waiting clients take turns, and each keeps its order', async () => {
+  const shares = new FairShares({ max: 1, spareRatio: 0 })
+  const order: string[] = []
+  await Promise.all(
+    ['a1', 'a2', 'a3', 'a4', 'b1', 'b2'].map(async (name) => {
+      const client = name.slice(0, 1)
+      expect(await shares.takeInTurn(client, { waitMs: 60_000 })).toBe(true)
+      order.push(name)
+      shares.give(client)
+    }),
+  )
+  expect(order).toEqual(['a1', 'a2', 'b1', 'a3', 'b2', 'a4'])
+  expect(shares.total).toBe(0)
+})
+
+test('a wait that times out takes nothing, and lets the next one go ahead', async () => {
+  const shares = new FairShares({ max: 4, spareRatio: 0 })
+  shares.take('a', 2)
+  const large = shares.takeInTurn('b', { amount: 3, waitMs: 0 })
+  const small = shares.takeInTurn('b', { amount: 1, waitMs: 60_000 })
+  expect([await large, await small, shares.total]).toEqual([false, true, 3])
+})

@@ -6,8 +6,8 @@ import { devNull } from 'node:os'
 
 /** Enough to load a module with its imports, or to start a worker process. */
 const spareDescriptors = 24
-/** Enough for a batch of writes. */
-const spareBytes = 8 * 1024 * 1024
+/** Enough for a request. More would compete with the heap until it is collected. */
+const spareBytes = 2 * 1024 * 1024
 
 /** macOS accepts any `ulimit -n`, but also enforces a limit of its own. */
 const limitScript = 'ulimit -n; /usr/sbin/sysctl -n kern.maxfilesperproc'

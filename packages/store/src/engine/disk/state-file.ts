@@ -1,4 +1,5 @@
 // A small JSON file in the data directory, in which a store persists state across restarts. None of them is needed to find a blob.
+import { isShortage } from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -30,11 +31,12 @@ export class StateFile<State> {
     this.#hadVolumes = hasVolumes(context.path)
   }
 
-  /** Returns undefined if the file is missing. An unusable file does the same, and logs a warning. */
+  /** Returns undefined if the file is missing. An unusable file does the same, and logs a warning. Throws during a shortage. */
   read(): State | undefined {
     try {
       return this.#schema.parse(JSON.parse(readFileSync(this.path, 'utf8')))
     } catch (err) {
+      if (isShortage(err)) throw err
       const isMissing = (err as NodeJS.ErrnoException).code === 'ENOENT'
       if (!isMissing) this.#context.log.warn({ err }, `${this.path} is not used`)
       return undefined
