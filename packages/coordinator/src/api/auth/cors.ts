@@ -63,9 +63,13 @@ export function refuseForeignPage(
     ruleFor(rules, needed, headers) !== undefined
   )
     return
+  // Over plain HTTP, browsers send no Sec-Fetch-Site, so Origin was compared with Host.
+  const hint = headers.has('sec-fetch-site')
+    ? ''
+    : `. The request arrived with Host ${originHeaders.host}: if the page has the server's own address, a proxy must preserve Host`
   throw new ApiError(
     'AccessForbidden',
-    `No CORS rule of the bucket allows ${needed} for a page of this origin`,
+    `No CORS rule of the bucket allows ${needed} for a page of this origin${hint}`,
   )
 }
 

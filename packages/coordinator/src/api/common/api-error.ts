@@ -1,5 +1,5 @@
 // The errors of the APIs that serve buckets, and the mapping of cluster errors to them. The codes are those of S3: clients act on them.
-import { type ClusterErrorCode, codeOf, detailOf, errorResponseOf } from '@backpack/protocol'
+import { type ClusterErrorCode, codeOf, detailOf, errorResponseOf, shortageError } from '@backpack/protocol'
 
 export const apiStatuses = {
   AuthorizationHeaderMalformed: 400,
@@ -105,6 +105,8 @@ const translations: Readonly<Partial<Record<ClusterErrorCode, ApiCode>>> = {
 /** Converts any thrown value to the error that the client sees. */
 export function asApiError(thrown: unknown): ApiError {
   if (thrown instanceof ApiError) return thrown
+  const shortage = shortageError(thrown)
+  if (shortage !== undefined) return new ApiError('ServiceUnavailable', shortage.message)
   const code = codeOf(thrown)
   if (code === undefined) return new ApiError('InternalError', 'The request failed; see the log')
   if (isConditionOnMissing(thrown)) return new ApiError('NoSuchKey', keyMissing)
