@@ -13,6 +13,8 @@ export interface ZooKeeperOptions {
   readonly servers?: 1 | 3
   /** Where its own directory is made. Default: the system's directory for temporary files. */
   readonly parentDirectory?: string
+  /** More lines for zoo.cfg. */
+  readonly settings?: readonly string[]
   /** The file for the output of a server. */
   readonly logPathOf?: (id: number) => string | undefined
 }
@@ -28,9 +30,14 @@ export class ZooKeeperEnsemble {
   readonly #members: readonly Member[]
   readonly #directory: TemporaryDirectory
   readonly #logPathOf: (id: number) => string | undefined
+  readonly #settings: readonly string[]
   readonly #processes = new Map<number, ServerProcess>()
 
-  private constructor(members: readonly Member[], { parentDirectory, logPathOf }: ZooKeeperOptions) {
+  private constructor(
+    members: readonly Member[],
+    { parentDirectory, logPathOf, settings = [] }: ZooKeeperOptions,
+  ) {
+    this.#settings = settings
     this.#members = members
     this.#directory = new TemporaryDirectory({ parent: parentDirectory })
     this.#logPathOf = logPathOf ?? (() => undefined)
@@ -158,6 +165,7 @@ export class ZooKeeperEnsemble {
       'maxClientCnxns=0',
       'admin.enableServer=false',
       '4lw.commands.whitelist=*',
+      ...this.#settings,
     ]
     if (this.#members.length > 1) {
       for (const { id, quorumPort, electionPort } of this.#members) {

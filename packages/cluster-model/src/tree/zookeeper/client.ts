@@ -107,6 +107,18 @@ const outcomeByCode = new Map<number, Outcome>([
   [-111, 'notEmpty'],
 ])
 
+/** What the administrator can do about a refusal, by its code. */
+export const refusalReasons: ReadonlyMap<number, string> = new Map([
+  [
+    -102,
+    'a permission is missing in the ACL of that znode or its parent. Backpack does not authenticate, so its root and the znodes below it need world:anyone:cdrwa',
+  ],
+  [
+    -124,
+    'the server demands authentication, which Backpack does not support. Use servers without sessionRequireClientSASLAuth and enforce.auth.enabled',
+  ],
+])
+
 export interface ZooKeeperResponse<Value> {
   readonly outcome: Outcome
   readonly code: number
@@ -135,10 +147,10 @@ export function errorOf({ outcome, code }: ZooKeeperResponse<unknown>, path: str
       return new TypeError(`The parent of ${path} is ephemeral and has no children`)
     case 'done':
     case 'lost':
-    case 'refused':
-      return new ClusterError('TREE_AWAY', `ZooKeeper refused a request about ${path} (its code ${code})`, {
-        path,
-        code,
-      })
+    case 'refused': {
+      const reason = refusalReasons.get(code)
+      const message = `ZooKeeper refused a request about ${path} (its code ${code})${reason ? `: ${reason}` : ''}`
+      return new ClusterError('TREE_AWAY', message, { path, code })
+    }
   }
 }

@@ -5,7 +5,7 @@ import { ClusterError, type HostAndPort, showAddress } from '@backpack/protocol'
 import type { ClientChoice } from './choose-client.js'
 import type { TreeState } from '../cluster-tree.js'
 import { treeErrors } from '../tree-rules.js'
-import type { ChangeEvent, ZooKeeperClient } from './client.js'
+import { type ChangeEvent, refusalReasons, type ZooKeeperClient } from './client.js'
 import { lookup } from 'node:dns/promises'
 import { isIP } from 'node:net'
 import type { DaemonLog } from '@backpack/system'
@@ -49,6 +49,8 @@ export class ZooKeeperLink {
   #sessionMs = 0
   #waiters = new Set<() => void>()
   #connecting: Promise<void> | undefined
+  /** Why a server has refused a new session, since there last was one. */
+  #refusal: string | undefined
   readonly #closing = new AbortController()
 
   constructor(options: LinkOptions, events: LinkEvents) {
@@ -61,11 +63,12 @@ export class ZooKeeperLink {
   async open(connectTimeoutMs: number): Promise<void> {
     this.#connecting = this.#connect()
     const connected = this.#connecting.then(() => 'connected' as const)
-    if ((await Promise.race([connected, this.#pause(connectTimeoutMs)])) === 'connected') return
+    if ((await this.#within(connectTimeoutMs, connected)) === 'connected') return
     const names = this.#options.servers.map(showAddress).join(', ')
-    const message =
-      `No connection to ZooKeeper at ${names} within ${connectTimeoutMs} ms: ` +
-      'check the host names and ports, and that these servers are running and reachable'
+    const reason =
+      this.#refusal ??
+      'check the host names and ports, and that these servers are running and reachable without TLS'
+    const message = `No connection to ZooKeeper at ${names} within ${connectTimeoutMs} ms: ${reason}`
     throw new ClusterError('TREE_AWAY', message, { servers: names })
   }
 
@@ -147,9 +150,8 @@ export class ZooKeeperLink {
     const limit = AbortSignal.any([attempt.signal, this.#closing.signal, AbortSignal.timeout(attemptMs)])
     await aborted(limit)
     // A new session must not see an older state than the session before it.
-    const response = attempt.signal.aborted
-      ? await Promise.race([client.sync(), this.#pause(attemptMs).then(() => undefined)])
-      : undefined
+    const response = attempt.signal.aborted ? await this.#within(attemptMs, client.sync()) : undefined
+    if (response?.outcome === 'refused') this.#noteRefusal(response.code)
     begun = response?.outcome === 'done' && !this.#closing.signal.aborted
     if (begun) return client
     await macrotask()
@@ -157,7 +159,14 @@ export class ZooKeeperLink {
     return undefined
   }
 
+  #noteRefusal(code: number): void {
+    const reason = refusalReasons.get(code) ?? `the server refuses the session with its code ${code}`
+    if (reason !== this.#refusal) this.#options.log.warn({ code }, `no ZooKeeper session: ${reason}`)
+    this.#refusal = reason
+  }
+
   #begin(client: ZooKeeperClient): void {
+    this.#refusal = undefined
     this.#client = client
     this.#connecting = undefined
     this.#sessionMs = client.timeoutMs
@@ -254,6 +263,17 @@ export class ZooKeeperLink {
       const timer = setTimeout(wake, limitMs)
       this.#waiters.add(wake)
     })
+  }
+
+  /** Undefined if the promise has not settled in time, or the link is closed. */
+  async #within<Result>(ms: number, promise: Promise<Result>): Promise<Result | undefined> {
+    const settled = new AbortController()
+    const signal = AbortSignal.any([this.#closing.signal, settled.signal])
+    try {
+      return await Promise.race([promise, sleep(ms, undefined, { signal }).catch(() => undefined)])
+    } finally {
+      settled.abort()
+    }
   }
 
   /** Ends early when the link is closed. */

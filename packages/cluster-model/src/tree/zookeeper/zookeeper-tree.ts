@@ -139,15 +139,22 @@ export class ZooKeeperTree implements ClusterTree {
     return path === '/' ? this.#prefix || '/' : `${this.#prefix}${path}`
   }
 
+  /** ZooKeeper checks the ACL of the parent before it reports that a node exists. So this creates only what is missing. */
   async #makeRoot(root: string): Promise<void> {
-    let path = ''
-    for (const segment of root.split('/').filter((each) => each !== '')) {
-      path += `/${segment}`
-      try {
-        await this.#requests.create(path, Buffer.alloc(0), { ephemeral: false })
-      } catch (error) {
+    if (root !== '/' && (await this.#requests.get(root)) === undefined) await this.#createWithParents(root)
+  }
+
+  async #createWithParents(path: string): Promise<void> {
+    const create = () =>
+      this.#requests.create(path, Buffer.alloc(0), { ephemeral: false }).catch((error: unknown) => {
         if (codeOf(error) !== 'NODE_EXISTS') throw error
-      }
+      })
+    try {
+      await create()
+    } catch (error) {
+      if (codeOf(error) !== 'NODE_MISSING') throw error
+      await this.#createWithParents(path.slice(0, path.lastIndexOf('/')))
+      await create()
     }
   }
 }
