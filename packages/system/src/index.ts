@@ -45,7 +45,9 @@ export {
   explainRedisError,
   type NoWrites,
   type RedisAccess,
+  noWritesWhy,
   redisLogin,
+  unsupportedModeOf,
   evictionPolicyOf,
 } from './redis-access.js'
 export { retryIfInUse } from './retry-if-in-use.js'

@@ -1,6 +1,7 @@
 // How a program logs in at a Redis server, and what it reports when that fails. This file does not import the Redis client, so that
 // every package can use it.
 import { type Secret, secretMask } from '@backpack/protocol'
+import { isIP } from 'node:net'
 
 export interface RedisAccess {
   /** An ACL user. Undefined: Redis applies the password to its default user. */
@@ -16,14 +17,16 @@ export interface RedisAccess {
 export interface RedisLogin {
   readonly username?: string
   readonly password?: string
-  readonly tls?: { readonly ca?: string }
+  readonly tls?: { readonly ca?: string; readonly servername?: string }
 }
 
-export function redisLogin({ user, password, tls, ca }: RedisAccess): RedisLogin {
+export function redisLogin(host: string, { user, password, tls, ca }: RedisAccess): RedisLogin {
+  // Proxies route by the server name, which Node sends only on request. It may be no address, and has no final dot (RFC 6066, 3).
+  const name = isIP(host) === 0 ? { servername: host.replace(/\.$/, '') } : {}
   return {
     ...(user === undefined ? {} : { username: user }),
     ...(password === undefined ? {} : { password: password.reveal() }),
-    ...(ca === undefined ? (tls === true ? { tls: {} } : {}) : { tls: { ca } }),
+    ...(ca === undefined ? (tls === true ? { tls: name } : {}) : { tls: { ca, ...name } }),
   }
 }
 
@@ -51,7 +54,7 @@ const noWritesOf: Readonly<Record<string, NoWrites>> = {
   READONLY: 'replica',
   NOREPLICAS: 'alone',
 }
-const noWritesWhy: Readonly<Record<NoWrites, string>> = {
+export const noWritesWhy: Readonly<Record<NoWrites, string>> = {
   full: 'is full and rejects writes: raise its maxmemory',
   unsaved: 'cannot save to its disk and rejects writes: check its log',
   replica: 'is a read-only replica: use the address of its primary',
@@ -65,15 +68,30 @@ const caAdvice = 'give the CA certificate with --redis-ca-file or BACKPACK_REDIS
 const tlsAdvice = 'enable it with --redis-tls or BACKPACK_REDIS_TLS=1'
 const plainAdvice = 'use its TLS port, or disable TLS'
 
+const unsupported = {
+  sentinel: 'is a Sentinel, which is not supported: use the address of the primary',
+  cluster: 'is part of a Redis Cluster, which is not supported: use a server with cluster-enabled no',
+}
+
 export function explainRedisError(error: unknown, access: RedisAccess): RedisFailure {
   const cause = withoutPassword(error, access.password)
   const rejection = cause === undefined ? undefined : errorResponseOf(cause, access)
   if (rejection !== undefined) return { why: rejection, isRejected: true, noWrites: undefined, cause }
   const noWrites = noWritesOf[noWritesPattern.exec(cause?.message ?? '')?.[1] ?? '']
   if (noWrites !== undefined) return { why: noWritesWhy[noWrites], isRejected: false, noWrites, cause }
+  const mismatch = wrongKindIn(cause?.message ?? '')
+  if (mismatch !== undefined) return { why: mismatch, isRejected: false, noWrites: undefined, cause }
   const message = cause === undefined || cause.message === '' ? '' : `: ${cause.message}`
   const why = `does not respond${message}${hintFor(cause, access)}`
   return { why, isRejected: false, noWrites: undefined, cause }
+}
+
+function wrongKindIn(message: string): string | undefined {
+  if (/^(?:MOVED|CROSSSLOT|CLUSTERDOWN) /.test(message)) return unsupported.cluster
+  const command = /^ERR unknown command .(?!auth|hello)(\w+)/i.exec(message)?.[1]
+  return (
+    command && `lacks the command ${command.toUpperCase()}. It is disabled, or this ${unsupported.sentinel}`
+  )
 }
 
 function errorResponseOf(
@@ -129,6 +147,13 @@ const noTls: ReadonlySet<string> = new Set([
   'ERR_SSL_WRONG_VERSION_NUMBER',
   'ERR_SSL_PACKET_LENGTH_TOO_LONG',
 ])
+
+/** Why this kind of server cannot be used, from the response to INFO. It follows the address of the server. */
+export function unsupportedModeOf(info: string): string | undefined {
+  // Valkey has the second name.
+  const mode = /^(?:redis|server)_mode:(\w+)/m.exec(info)?.[1]
+  return mode === 'sentinel' || mode === 'cluster' ? unsupported[mode] : undefined
+}
 
 /**
  * The policy by which a Redis evicts keys when its memory is full, from the response to INFO. Undefined: it evicts none. Unlike CONFIG,

@@ -3,10 +3,11 @@ import { Secret, secretMask } from '@backpack/protocol'
 import { explainRedisError, redisLogin } from '../src/index.js'
 
 test('a login has only what was given', () => {
-  expect(redisLogin({})).toEqual({})
-  expect(redisLogin({ tls: false })).toEqual({})
-  expect(redisLogin({ tls: true })).toEqual({ tls: {} })
-  expect(redisLogin({ user: 'u', password: new Secret('p'), ca: 'PEM' })).toEqual({
+  expect(redisLogin('a', {})).toEqual({})
+  expect(redisLogin('a', { tls: false })).toEqual({})
+  expect(redisLogin('::1', { tls: true })).toEqual({ tls: {} })
+  expect(redisLogin('redis.test.', { tls: true })).toEqual({ tls: { servername: 'redis.test' } })
+  expect(redisLogin('10.0.0.1', { user: 'u', password: new Secret('p'), ca: 'PEM' })).toEqual({
     username: 'u',
     password: 'p',
     tls: { ca: 'PEM' },

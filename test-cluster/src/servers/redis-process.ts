@@ -1,5 +1,5 @@
 // A real redis-server on a free port, with its own append-only file.
-import { cpSync, rmSync } from 'node:fs'
+import { cpSync, rmSync, writeFileSync } from 'node:fs'
 import { connect } from 'node:net'
 import { join } from 'node:path'
 import { freePort } from './free-port.js'
@@ -16,6 +16,7 @@ export interface RedisOptions {
   readonly logPath?: string | undefined
   /** More arguments of redis-server, such as '--maxmemory-policy'. */
   readonly args?: readonly string[]
+  readonly isSentinel?: boolean
 }
 
 export class RedisProcess {
@@ -24,9 +25,12 @@ export class RedisProcess {
   readonly #directory: TemporaryDirectory
   readonly #logPath: string | undefined
   readonly #args: readonly string[]
+  readonly #isSentinel: boolean
   #process: ServerProcess | undefined
 
-  private constructor(port: number, { name = 'Redis', parentDirectory, logPath, args = [] }: RedisOptions) {
+  private constructor(port: number, options: RedisOptions) {
+    const { name = 'Redis', parentDirectory, logPath, args = [], isSentinel = false } = options
+    this.#isSentinel = isSentinel
     this.name = name
     this.port = port
     this.#directory = new TemporaryDirectory({ parent: parentDirectory })
@@ -67,6 +71,12 @@ export class RedisProcess {
     const settings = ['--bind', '127.0.0.1', '--dir', path, '--save', '']
     const durable = ['--appendonly', 'yes', '--appendfsync', 'always']
     const args = ['--port', String(this.port), ...settings, ...durable, ...this.#args]
+    if (this.#isSentinel) {
+      // A Sentinel does not start without a file for its state.
+      const configPath = join(path, 'sentinel.conf')
+      writeFileSync(configPath, '')
+      args.unshift(configPath, '--sentinel')
+    }
     const server = new ServerProcess('redis-server', args, { logPath: this.#logPath })
     this.#process = server
     await server.serves(this.name, () => isServedBy(server.pid, this.port))

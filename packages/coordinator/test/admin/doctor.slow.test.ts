@@ -103,12 +103,17 @@ test('every alarm is reported once, as are shards with one node', () => {
 })
 
 test('a Redis without persistence gets a warning that says what to set', () => {
-  const [forgetful, single] = judgeQueue([{ name: 'a:1', settings: ['appendonly yes'] }])
+  const [forgetful, single] = judgeQueue([{ name: 'a:1', settings: ['appendonly yes'], unknown: [] }])
   expect(forgetful).toMatchObject({
     state: 'warn',
     remedy: 'Set appendonly yes with CONFIG SET and in redis.conf',
   })
   expect(single).toMatchObject({ state: 'warn', says: 'The queue has one server' })
+})
+
+test('a Redis that hides a setting is not said to persist its tasks', () => {
+  const [hiding] = judgeQueue([{ name: 'a:1', settings: [], unknown: ['appendfsync'] }])
+  expect(hiding?.says).toContain('is unknown: it does not disclose appendfsync')
 })
 
 test('the remedy for an unreachable Redis is to start it', () => {

@@ -2,10 +2,12 @@
 import type { HostAndPort } from '@backpack/protocol'
 import {
   explainRedisError,
+  noWritesWhy,
   type RedisAccess,
   redisLogin,
   evictionPolicyOf,
   restoreFastStrings,
+  unsupportedModeOf,
 } from '@backpack/system'
 import { Redis } from 'ioredis'
 
@@ -13,8 +15,19 @@ restoreFastStrings()
 
 const timeoutMs = 5_000
 
-/** `problem`: why it cannot be used. `settings`: what to set, as in redis.conf, so that it loses no tasks. */
-export type RedisInspection = { readonly problem: string } | { readonly settings: readonly string[] }
+export type RedisInspection =
+  | {
+      /** Why it cannot be used. */
+      readonly problem: string
+      /** Set if it responds, but is the wrong kind of server. */
+      readonly isUnsuitable?: true
+    }
+  | {
+      /** What to set, as in redis.conf, so that it loses no tasks. */
+      readonly settings: readonly string[]
+      /** The names of such settings that it does not disclose. */
+      readonly unknown: readonly string[]
+    }
 
 /** Never rejects. */
 export async function inspectRedis(
@@ -22,7 +35,7 @@ export async function inspectRedis(
   access: RedisAccess = {},
 ): Promise<RedisInspection> {
   const redis = new Redis({
-    ...{ host, port, ...redisLogin(access) },
+    ...{ host, port, ...redisLogin(host, access) },
     ...{ lazyConnect: true, connectTimeout: timeoutMs, commandTimeout: timeoutMs },
     ...{ enableOfflineQueue: false, maxRetriesPerRequest: 0, retryStrategy: () => null },
   })
@@ -33,7 +46,16 @@ export async function inspectRedis(
   try {
     await redis.connect()
     const info = await redis.info()
-    return { settings: settingsToChange(info, await appendfsyncOf(redis)) }
+    const problem =
+      unsupportedModeOf(info) ?? (/^slave_read_only:1/m.test(info) ? noWritesWhy.replica : undefined)
+    if (problem !== undefined) return { problem, isUnsuitable: true }
+    const appendfsync = await appendfsyncOf(redis)
+    const unknown = [
+      ...(/^maxmemory_policy:/m.test(info) ? [] : ['maxmemory-policy']),
+      ...(/^aof_enabled:/m.test(info) ? [] : ['appendonly']),
+      ...(appendfsync === undefined ? ['appendfsync'] : []),
+    ]
+    return { settings: settingsToChange(info, appendfsync), unknown }
   } catch (error) {
     return { problem: explainRedisError(lastError ?? error, access).why }
   } finally {
@@ -42,8 +64,7 @@ export async function inspectRedis(
 }
 
 /**
- * What to set instead, as in redis.conf. `info` is the reply to INFO, `appendfsync` that setting. Unknown settings are assumed to
- * be correct.
+ * What to set instead, as in redis.conf. `info` is the reply to INFO, `appendfsync` that setting. Unknown settings are left out.
  */
 export function settingsToChange(info: string, appendfsync: string | undefined): string[] {
   const changes: string[] = []

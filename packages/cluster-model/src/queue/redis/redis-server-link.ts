@@ -58,7 +58,7 @@ export class RedisServerLink {
     this.#redis = new Redis({
       host: address.host,
       port: address.port,
-      ...redisLogin(access),
+      ...redisLogin(address.host, access),
       lazyConnect: true,
       connectTimeout: commandTimeoutMs,
       commandTimeout: handshakeTimeoutFactor * commandTimeoutMs,

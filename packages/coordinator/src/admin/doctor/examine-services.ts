@@ -88,12 +88,18 @@ export function judgeQueue(queried: readonly ({ readonly name: string } & RedisI
   const findings: Finding[] = queried.map((server) => {
     const { name } = server
     if ('problem' in server) {
-      const remedy =
-        'Start it, or check that it is reachable from here. Without a queue server, uploads need all nodes of a shard'
+      const remedy = server.isUnsuitable
+        ? 'Name another server with backpack-cluster queue set'
+        : 'Start it, or check that it is reachable from here. Without a queue server, uploads need all nodes of a shard'
       return { check, state: 'fail', says: `Redis at ${name} ${server.problem}`, remedy }
     }
-    if (server.settings.length === 0)
-      return { check, state: 'ok', says: `Redis at ${name} persists its tasks` }
+    if (server.settings.length === 0) {
+      const says =
+        server.unknown.length === 0
+          ? `Redis at ${name} persists its tasks`
+          : `Redis at ${name} responds. Whether it persists its tasks is unknown: it does not disclose ${server.unknown.join(', ')}`
+      return { check, state: 'ok', says }
+    }
     const remedy = `Set ${server.settings.join(', ')} with CONFIG SET and in redis.conf`
     return { check, state: 'warn', says: `Redis at ${name} may lose tasks`, remedy }
   })

@@ -1,6 +1,6 @@
 // Whether a Redis keeps the locations of the photos: when its memory is full, and when it restarts.
 import type { Finding } from '@backpack/command-line'
-import { evictionPolicyOf } from '@backpack/system'
+import { evictionPolicyOf, unsupportedModeOf } from '@backpack/system'
 import { StoreError } from '../../errors.js'
 import { RedisConnection } from '../../engine/key-map/redis-connection.js'
 import type { RedisOptions } from '../../engine/options.js'
@@ -12,6 +12,8 @@ export async function checkRedis(options: RedisOptions): Promise<Finding[]> {
   try {
     await connection.connected()
     const info = await connection.run((redis) => redis.info())
+    const mode = unsupportedModeOf(info)
+    if (mode !== undefined) throw connection.refused(mode)
     // The Redis user of a store needs no permission to read the configuration.
     const snapshots = await connection.run((redis) => redis.config('GET', 'save')).catch(() => undefined)
     return [judgeEviction(info), judgePersistence(info, snapshots?.[1])]

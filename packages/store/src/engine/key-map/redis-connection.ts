@@ -9,6 +9,7 @@ import {
   redisLogin,
   evictionPolicyOf,
   restoreFastStrings,
+  unsupportedModeOf,
 } from '@backpack/system'
 import { StoreError } from '../../errors.js'
 import type { RedisOptions } from '../options.js'
@@ -52,7 +53,7 @@ export class RedisConnection {
       host,
       port,
       db,
-      ...redisLogin(this.#options),
+      ...redisLogin(host, this.#options),
       lazyConnect: true,
       connectTimeout: commandTimeoutMs,
       commandTimeout: commandTimeoutMs,
@@ -201,6 +202,9 @@ function isReplyError(error: unknown): error is Error {
 export async function checkEviction(connection: RedisConnection): Promise<void> {
   const policy = evictionPolicyOf(await connection.run((redis) => redis.info('memory')))
   if (policy === undefined) return
+  // A Sentinel reports no policy.
+  const mode = unsupportedModeOf(await connection.run((redis) => redis.info('server')))
+  if (mode !== undefined) throw connection.refused(mode)
   throw connection.refused(
     `would drop keys when its memory is full: maxmemory-policy is ${policy}. Set it to noeviction ` +
       '(CONFIG SET maxmemory-policy noeviction, and in redis.conf)',

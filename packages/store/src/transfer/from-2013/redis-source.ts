@@ -113,7 +113,7 @@ export class RedisIndex2013 {
     const redis = new Redis({
       host,
       port,
-      ...redisLogin(access),
+      ...redisLogin(host, access),
       lazyConnect: true,
       connectTimeout: connectTimeoutMs,
       commandTimeout: commandTimeoutMs,
