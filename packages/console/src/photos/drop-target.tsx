@@ -3,11 +3,12 @@ import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { Icon } from '../components/layout.js'
 import { notify } from '../components/notices.js'
-import { messageOf } from '../format.js'
 import { useEvent } from '../hooks.js'
-import { type NewUpload, uploads, uploadsMax } from './uploads.js'
+import { type NewUpload, unreadableText, uploads, uploadsMax } from './uploads.js'
 
 type Dropped = FileSystemEntry | File
+
+const notUtf8Text = 'A name in this folder is not UTF-8. Rename that file or folder, and drop it again.'
 
 export function DropTarget({ bucket, folder }: { bucket: string; folder: string }): VNode | null {
   // Every element that the pointer crosses reports an enter and a leave.
@@ -21,9 +22,8 @@ export function DropTarget({ bucket, folder }: { bucket: string; folder: string 
     // The items are valid only during the event.
     const items = [...(event.dataTransfer?.items ?? [])]
     const dropped = items.flatMap((item) => item.webkitGetAsEntry() ?? item.getAsFile() ?? [])
-    collectFiles(dropped, bucket, folder).then(
-      (found) => (found.length > 0 ? uploads.add(found) : notify('There are no files to upload')),
-      (error: unknown) => notify(`Nothing was uploaded. ${messageOf(error)}`, { isError: true }),
+    void collectFiles(dropped, bucket, folder).then((found) =>
+      found.length > 0 ? uploads.add(found) : notify('There are no files to upload'),
     )
   })
   if (depth === 0) return null
@@ -35,15 +35,20 @@ export function DropTarget({ bucket, folder }: { bucket: string; folder: string 
   )
 }
 
-/** Stops when it has more than can be uploaded. */
+/** Stops when it has more than can be uploaded. An entry that cannot be read has an error instead of a file. */
 async function collectFiles(dropped: Dropped[], bucket: string, folder: string): Promise<NewUpload[]> {
   const found: NewUpload[] = []
   async function visit(entry: Dropped, prefix: string): Promise<void> {
     if (found.length > uploadsMax) return
     const key = prefix + entry.name
+    // Chromium has no name for an entry whose name is not UTF-8. Reading such a folder would list its parent again.
+    if (entry.name === '') found.push({ bucket, key: `${prefix}…`, error: notUtf8Text })
+    else await collect(entry, key).catch(() => found.push({ bucket, key, error: unreadableText }))
+  }
+  async function collect(entry: Dropped, key: string): Promise<void> {
     if (entry instanceof File) return void found.push({ bucket, key, file: entry })
     const file = () => new Promise<File>((...settle) => (entry as FileSystemFileEntry).file(...settle))
-    if (entry.isFile) return visit(await file(), prefix)
+    if (entry.isFile) return collect(await file(), key)
     const reader = (entry as FileSystemDirectoryEntry).createReader()
     const read = () => new Promise<FileSystemEntry[]>((...settle) => reader.readEntries(...settle))
     for (let children = await read(); children.length > 0; children = await read())

@@ -14,8 +14,9 @@ export function UploadPanel(): VNode | null {
   const [done, existing, failed] = [inState('done'), inState('exists'), inState('failed')]
   let [totalBytes, sentBytes] = [0, 0]
   for (const { state, file, ...upload } of all) {
-    totalBytes += file.size
-    sentBytes += state === 'waiting' || state === 'sending' ? upload.sentBytes : file.size
+    const sizeBytes = file?.size ?? 0
+    totalBytes += sizeBytes
+    sentBytes += state === 'waiting' || state === 'sending' ? upload.sentBytes : sizeBytes
   }
   const problems = [...failed, ...existing]
   const files = countOf(all.length, 'file')
@@ -34,7 +35,9 @@ export function UploadPanel(): VNode | null {
       )}
       {problems.length > 0 && <Problems problems={problems} />}
       <div class="row actions">
-        {failed.length > 0 && <Button label="Try again" onClick={() => uploads.retry('failed')} />}
+        {failed.some(({ file }) => file !== undefined) && (
+          <Button label="Try again" onClick={() => uploads.retry('failed')} />
+        )}
         {existing.length > 0 && (
           <Button kind="critical" label={replace} onClick={() => uploads.retry('exists')} />
         )}

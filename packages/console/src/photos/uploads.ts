@@ -9,19 +9,22 @@ import { announceChange } from './object-changes.js'
 export interface NewUpload {
   readonly bucket: string
   readonly key: string
-  readonly file: File
+  /** Missing if the browser cannot open it. `error` then says why. */
+  readonly file?: File
+  error?: string
 }
 
 export interface Upload extends NewUpload {
   state: 'waiting' | 'sending' | 'done' | 'exists' | 'failed'
   sentBytes: number
   mayReplace?: boolean
-  error?: string
 }
 
 export const uploadsMax = 10_000
+export const unreadableText = 'The browser cannot read it. Check that it exists and that you may read it.'
 /** A browser opens six connections, and thumbnails need some. */
 const concurrency = 3
+const keyBytesMax = 1_024
 const announceEveryMs = 3_000
 
 /** Dispatches `change`. */
@@ -84,6 +87,15 @@ class Uploads extends EventTarget {
     }
     upload.state = 'sending'
     try {
+      if (file === undefined) throw new Error(upload.error)
+      // The response to HEAD would not give the reason.
+      if (new Blob([key]).size > keyBytesMax)
+        throw new Error(`A key may have at most ${formatNumber(keyBytesMax)} bytes`)
+      // A request with an unreadable body fails as if the server were unreachable.
+      await file
+        .slice(0, 1)
+        .arrayBuffer()
+        .catch(() => Promise.reject(new Error(unreadableText)))
       // If-None-Match would close the gap between these requests, but it fails while a store is unreachable.
       const exists = upload.mayReplace !== true && (await headObject(bucket, key, signal)) !== undefined
       if (!exists) await send('PUT', pathOf(bucket, key), { body: file, signal, onProgress })

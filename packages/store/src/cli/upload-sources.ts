@@ -1,4 +1,4 @@
-// Finds what `backpack upload` has to send. It checks all files before the first byte is sent, and reports all problems at once.
+// Finds what `backpack upload` has to send. It checks all files before the first byte is sent.
 import { CliError, usageError } from '@backpack/command-line'
 import { createWriteStream } from 'node:fs'
 import { mkdtemp, rm, stat } from 'node:fs/promises'
@@ -19,7 +19,10 @@ export interface Upload extends SourceItem {
   open(): Readable
 }
 
-/** Throws CliError if a file cannot be uploaded. release() removes the temporary copy of standard input. */
+/**
+ * `problems` has a line for each file that cannot be uploaded. Throws CliError if none can. release() removes the temporary copy of
+ * standard input.
+ */
 export async function findUploads(
   paths: readonly string[],
   {
@@ -27,7 +30,7 @@ export async function findUploads(
     allowEmpty = false,
     signal,
   }: { name: string | undefined; allowEmpty?: boolean; signal: AbortSignal },
-): Promise<{ uploads: Upload[]; release(): Promise<void> }> {
+): Promise<{ uploads: Upload[]; problems: string[]; release(): Promise<void> }> {
   let spool: string | undefined
   const release = async () => {
     if (spool !== undefined) await rm(spool, { recursive: true, force: true })
@@ -42,12 +45,11 @@ export async function findUploads(
     const found = await Promise.all(
       paths.map((path) => inspectFile(path, { readFrom: readFrom.get(path) ?? path, name, allowEmpty })),
     )
-    const uploads = found.filter((each) => typeof each !== 'string')
-    const problems = [...found.filter((each) => typeof each === 'string'), ...sameNames(uploads)]
-    if (problems.length > 0) {
-      throw new CliError(problems.join('\n'), { advice: 'Nothing was uploaded.' })
-    }
-    return { uploads, release }
+    const checked = withoutSameNames(found)
+    const uploads = checked.filter((each) => typeof each !== 'string')
+    const problems = checked.filter((each) => typeof each === 'string')
+    if (uploads.length === 0) throw new CliError(problems.join('\n'), { advice: 'Nothing was uploaded.' })
+    return { uploads, problems, release }
   } catch (error) {
     await release()
     throw error
@@ -77,14 +79,18 @@ function whyMissing(path: string): string {
   return 'its name is not UTF-8; `backpack import` can import its folder with --name-encoding'
 }
 
-function sameNames(uploads: readonly Upload[]): string[] {
-  const taken = new Map<string, string>()
-  return uploads.flatMap(({ origin: path, name }) => {
-    const other = taken.get(name)
-    taken.set(name, path)
-    return other === undefined || other === path
-      ? []
-      : [`${other} and ${path} would both be stored as ${name}; \`backpack import\` keeps the folders`]
+/** Of two files with one name, neither is uploaded: only the user knows which one is meant. */
+function withoutSameNames(found: readonly (Upload | string)[]): (Upload | string)[] {
+  const pathsByName = new Map<string, string[]>()
+  for (const each of found)
+    if (typeof each !== 'string')
+      pathsByName.set(each.name, [...(pathsByName.get(each.name) ?? []), each.origin])
+  return found.map((each) => {
+    if (typeof each === 'string') return each
+    const { origin, name } = each
+    const other = pathsByName.get(name)?.find((path) => path !== origin)
+    if (other === undefined) return each
+    return `${origin} and ${other} would both be stored as ${name}; \`backpack import\` keeps the folders`
   })
 }
 

@@ -66,21 +66,27 @@ test('standard input is uploaded, and --json describes what was stored', async (
   expect((await store.head('note.txt'))?.contentType).toBe('text/x-note')
 })
 
-test('nothing is uploaded when one of the files cannot be, and every problem is reported', async () => {
+test('files that cannot be uploaded are named, and the others are stored', async () => {
   const { url, store } = await runDaemon()
   const good = fileOf('good', 'x')
   const twin = fileOf('good', 'y')
   const empty = fileOf('empty', '')
   const folder = temporaryDirectory()
   const missing = join(folder, 'missing')
-  const { code, stderr } = await backpack(['upload', good, twin, empty, folder, missing, '--url', url])
+  const dangling = join(folder, 'dangling')
+  fs.symlinkSync(missing, dangling)
+  const odd = [good, twin, empty, folder, missing, dangling]
+  const { code, stderr } = await backpack(['upload', ...odd, fileOf('other', 'z'), '--url', url])
   expect(code).toBe(1)
   expect(stderr).toContain(`${missing}: there is no such file`)
   expect(stderr).toContain(`${folder}: is a directory`)
   expect(stderr).toContain(`${empty}: is empty`)
-  expect(stderr).toMatch(/\nNothing was uploaded\.\n$/)
+  expect(stderr).toContain(`${dangling}: there is no such file`)
+  expect(stderr).toMatch(/\n6 files of 7 not uploaded\.\n$/)
   expect(stderr).toContain(`${good} and ${twin} would both be stored as good`)
   expect(await store.head('good')).toBeUndefined()
+  expect(await store.head('other')).toBeDefined()
+  expect((await backpack(['upload', ...odd, '--url', url])).stderr).toMatch(/\nNothing was uploaded\.\n$/)
 })
 
 test('an empty file is stored if that is intended, also with a secret and from standard input', async () => {

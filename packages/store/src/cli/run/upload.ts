@@ -50,7 +50,7 @@ export async function runUpload(given: unknown, signal: AbortSignal): Promise<nu
   const found = await findUploads(args.files, { name: args.name, allowEmpty: args.allowEmpty, signal })
   try {
     await using daemon = new Daemon(args.url, { connectionsMax: concurrentUploads, secret })
-    return await uploadAll(found.uploads, { ...args, secret, daemon }, signal)
+    return await uploadAll(found, { ...args, secret, daemon }, signal)
   } finally {
     await found.release()
   }
@@ -63,10 +63,11 @@ type UploadArguments = z.output<typeof schema> & {
 
 /** Continues with the other files if one is rejected. Returns the exit code. */
 async function uploadAll(
-  uploads: readonly Upload[],
+  { uploads, problems }: { uploads: readonly Upload[]; problems: readonly string[] },
   args: UploadArguments,
   signal: AbortSignal,
 ): Promise<number> {
+  for (const problem of problems) printNote(problem)
   const total = uploads.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0)
   const progress = new Progress({
     label: 'uploading',
@@ -88,12 +89,12 @@ async function uploadAll(
     },
   ).finally(() => progress.stop())
   signal.throwIfAborted()
-  const { failed } = counts
-  if (failed > 0) printNote(`${countOf(failed, 'file')} of ${uploads.length} not uploaded.`)
+  const failed = problems.length + counts.failed
+  if (failed > 0) printNote(`${countOf(failed, 'file')} of ${problems.length + uploads.length} not uploaded.`)
   return failed === 0 ? exitCodes.done : exitCodes.failed
 }
 
-/** A file that is rejected has the outcome 'failed'. Throws if the store is unreachable. */
+/** A file that is rejected or cannot be read has the outcome 'failed'. Throws if the store is unreachable. */
 async function uploadOne(
   upload: Upload,
   { url, contentType, json, secret, daemon, ...args }: UploadArguments,
@@ -124,7 +125,8 @@ async function uploadOne(
     return { outcome: 'imported', checksum: undefined }
   } catch (error) {
     const isRejected = error instanceof CliError && error.advice === undefined && !signal.aborted
-    if (!isRejected && !hasCode(error, 'LENGTH_MISMATCH')) throw error
-    return { outcome: 'failed', checksum: undefined, reason: error.message }
+    const isUnreadable = /^(?:open|read|fstat)$/.test((error as NodeJS.ErrnoException).syscall ?? '')
+    if (!isRejected && !isUnreadable && !hasCode(error, 'LENGTH_MISMATCH')) throw error
+    return { outcome: 'failed', checksum: undefined, reason: (error as Error).message }
   }
 }
