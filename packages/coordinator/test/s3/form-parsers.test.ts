@@ -146,3 +146,14 @@ test('a policy has limits, and the leniency of Amazon', () => {
   const lenient = `{"expiration": "${expiration}", "conditions": [{"key": "\\$a\\v"}, ]}`
   expect(parsePolicy(btoa(lenient)).conditions).toEqual([{ operator: 'eq', field: 'key', value: '$a\v' }])
 })
+
+test('starts-with applies to each type of a list, but not to the parameters of a type', () => {
+  const policy = parsePolicy(
+    base64Of({ expiration, conditions: [['starts-with', '$Content-Type', 'video/']] }),
+  )
+  const check = (type: string) => () => checkPolicy(policy, new Map([['content-type', type]]), 0)
+  for (const type of ['video/webm;codecs=vp8,opus', 'video/webm, video/mp4'])
+    expect(check(type)).not.toThrow()
+  for (const type of ['video/webm;codecs=vp8,opus, text/html', 'html,video/webm'])
+    expect(check(type)).toThrow('Condition failed')
+})

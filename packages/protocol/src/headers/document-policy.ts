@@ -8,11 +8,11 @@ export const documentPolicy =
   "sandbox; default-src 'none'; style-src 'unsafe-inline'; img-src data:; font-src data:"
 
 /**
- * Types that a browser shows without running anything, or saves. With a comma a value has several types, and a browser takes
- * the last one. The edge has this expression in its nginx configuration.
+ * Types that a browser shows without running anything, or saves. A value can be a list, of which a browser takes the last type. So
+ * no slash may follow a comma, which leaves `video/webm;codecs=vp8,opus`. The edge has this expression in its nginx configuration.
  */
 export const safeTypes =
-  /^(?:(?:image|audio|video|font)\/(?![^;]*(?:xml|svg))[\w.+-]+|text\/(?:plain|csv|markdown)|application\/(?:octet-stream|json|pdf|zip|gzip))\s*(?:;[^,]*)?$/i
+  /^(?:(?:image|audio|video|font)\/(?![^;]*(?:xml|svg))[\w.+-]+|text\/(?:plain|csv|markdown)|application\/(?:octet-stream|json|pdf|ogg|zip|gzip))\s*(?:;[^,]*(?:,[^/]*)?)?$/i
 
 /** The value of `documentPolicyHeader` for a blob of this type. Undefined if it needs none. */
 export function documentPolicyFor(contentType: string): string | undefined {

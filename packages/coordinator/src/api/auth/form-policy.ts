@@ -109,9 +109,12 @@ export function checkPolicy(
 
 function holds({ operator, field, value }: Condition, given: string): boolean {
   if (operator === 'eq') return given === value
-  // A browser uses the last type of a list, so `image/png,text/html` is no image.
-  const items = field === 'content-type' ? given.split(',').map((type) => type.trim()) : [given]
-  return items.every((item) => item.startsWith(value))
+  // A browser uses the last type of a list, so `image/png,text/html` is no image. Without a slash, an item is no type:
+  // `video/webm;codecs=vp8,opus` is a video.
+  const others = field === 'content-type' ? given.split(',').slice(1) : []
+  return (
+    given.startsWith(value) && others.every((item) => !item.includes('/') || item.trim().startsWith(value))
+  )
 }
 
 /** Amazon also accepts the escapes `\$` and `\v`, and a comma at the end of a list. */

@@ -16,7 +16,7 @@ import { headerLines } from '../describe-blob.js'
 import { type TransferResponse, getBlob, type Transfer } from '../http-transfer.js'
 
 const standardOutput = '-'
-const readableType = /^(text\/|application\/(json|xml|javascript|.*\+(json|xml)))/
+const readableType = /^(text\/|application\/(json|xml|javascript|.*\+(json|xml)))/i
 
 const schema = z.object({
   name: z.string().min(1, 'must not be empty'),

@@ -196,9 +196,13 @@ export function sendData(
   { order, first, log }: { order: RangeOrder; first: RangePart; log: DaemonLog },
 ): FastifyReply {
   const response = reply.raw
-  if (mayWait(response, first, order)) return reply.send(first.bytes)
+  // reply.send() would replace a content type that fastify cannot parse, such as `video/webm;codecs=vp8,opus`.
   reply.hijack()
   response.writeHead(reply.statusCode, reply.getHeaders() as OutgoingHttpHeaders)
+  if (mayWait(response, first, order)) {
+    response.end(first.bytes)
+    return reply
+  }
   sendRange(response, order, first).catch((error: unknown) => {
     log.error({ err: error, target: reply.request.originalUrl }, 'a response ended early')
     response.destroy()
