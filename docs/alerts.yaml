@@ -59,8 +59,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "The disk of a store is full, so it rejects uploads (node {{ $labels.node }} of shard {{ $labels.shard }})"
-          description: "Delete photos and run `backpack compact`, or give the store a larger disk."
+          summary: "The disk of a store or a spool has no room for a large photo, so uploads fail (node {{ $labels.node }} of shard {{ $labels.shard }})"
+          description: "Delete photos, free some space on the disk, or enlarge it. If deleted photos still occupy space, the alarm says why."
       - alert: BackpackQueueAway
         expr: max(backpack_coordinator_alarms{code="QUEUE_AWAY"}) > 0
         for: 1m

@@ -90,6 +90,8 @@ export interface StoreStats {
   readonly standalone: boolean
   /** Whether names can be listed in order. */
   readonly nameIndex: NameIndexStats
+  /** Whether listings fail until somebody acts, because the name index is disabled or cannot proceed. */
+  readonly refusesListings?: boolean
   /** The variants that image servers have made of the blobs. They are not in `usedBytes`, and their space counts as available. */
   readonly sizes: SizesStats
   /** The background jobs, such as compaction and the scrub. */
@@ -153,6 +155,8 @@ export async function collectStats(
     damagedBlobs,
     standalone: options.standalone,
     nameIndex,
+    refusesListings:
+      options.nameIndex === false || (nameIndex.state === 'behind' && nameIndex.reason !== undefined),
     sizes: store.sizes.stats(space.totalBytes),
     jobs: jobs.status(),
   }

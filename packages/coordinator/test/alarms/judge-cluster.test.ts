@@ -16,6 +16,11 @@ function withShards(change: Partial<Shard>): ClusterFacts {
   return someFacts({ model: { ...model, shards } })
 }
 
+function withGarbage(obstacle: string | undefined): ClusterFacts {
+  const deletedSpace = { retainedBytes: 0, garbageBytes: 2 ** 30, obstacle }
+  return someFacts({ nodes: { 2: { availableBytes: 0, deletedSpace } } })
+}
+
 const sound = { name: 'photos', lookupError: undefined, listingError: undefined, damaged: 0 }
 
 /** The code, the subject, a part of the message, and the facts. */
@@ -39,6 +44,16 @@ const cases: [string, string, string, ClusterFacts][] = [
     'is full up to its reserve',
     someFacts({ nodes: { 2: { availableBytes: 0 } } }),
   ],
+  [
+    'DISK_FULL',
+    'shard 1 node 2',
+    'rejects larger uploads',
+    someFacts({ nodes: { 2: { availableBytes: 2 ** 22 } } }),
+  ],
+  ['DISK_FULL', 'shard 1 node 2', 'compaction is off', withGarbage('disabled')],
+  ['DISK_FULL', 'shard 1 node 2', 'a backup holds the store', withGarbage('held')],
+  ['DISK_FULL', 'shard 1 node 2', 'at least 1 % garbage', withGarbage(undefined)],
+  ['DISK_FULL', '', 'spool directory is full', someFacts({ isSpoolFull: true })],
   ['DISK_NEARLY_FULL', 'shard 1 node 2', '1 GB', someFacts({ nodes: { 2: { availableBytes: 2 ** 30 } } })],
   ['CLOCK_DIFFERS', 'shard 1 node 2', '6 s behind', someFacts({ nodes: { 2: { clockAheadMs: 6_000 } } })],
   ['CLOCK_DIFFERS', 'shard 1 node 2', '6 s ahead', someFacts({ nodes: { 2: { clockAheadMs: -6_000 } } })],
@@ -173,6 +188,11 @@ test('tasks waiting for a node that is down are not overdue', () => {
   expect(judgeCluster(someFacts({ queue, nodes: { 2: 'down' } })).alarms.map(({ code }) => code)).toEqual([
     'NODE_DOWN',
   ])
+})
+
+test('shards that have reached their capacity raise a critical alarm', () => {
+  const { alarms } = judgeCluster(withShards({ currentBytes: 100 * 2 ** 30 - 1_000 }))
+  expect(alarms.map(({ code }) => code)).toEqual(['NO_WRITABLE_SHARD', 'ROOM_LOW'])
 })
 
 test('a one-process server gets its own remedies, except for a replica, and its disks may share a machine', () => {

@@ -1,7 +1,9 @@
 // `status`, `repair` and `check` notice buckets that clients cannot use.
+import { readCluster } from '@backpack/cluster-model'
 import { Replicator } from '@backpack/replicator'
 import { runHosted } from '@backpack/test-cluster/command-host'
 import { expect, onTestFinished, test } from 'vitest'
+import { judgeHere } from '../../src/admin/status/judge-here.js'
 import { backpackCluster } from '../admin/backpack-cluster.js'
 import { partXml } from '../s3/begin-upload.js'
 import { type S3Plan, smallS3 } from '../s3/small-s3.js'
@@ -33,6 +35,21 @@ test('stores without a name index, and failing lookups, raise one alarm each for
   expect(await metrics()).toContain('code="BUCKET_UNLISTABLE"')
   await node('11').stop()
   await expect.poll(alarms).toContainEqual(expect.stringMatching(/^BUCKET_UNREADABLE .*Shard 1/))
+})
+
+test('stores without a name index raise the alarm although nobody has the buckets tried', async () => {
+  const { url, tree } = await smallS3({ storeOptions: { nameIndex: false } })
+  const ready = async () => (await (await fetch(`${url}/-/ready`)).json()) as { alarms: string[] }
+  await expect.poll(async () => (await ready()).alarms, { timeout: 60_000 }).toContain('BUCKET_UNLISTABLE')
+  const seen = {
+    tree,
+    model: await readCluster(tree),
+    states: new Map(),
+    queue: undefined,
+    parked: new Map(),
+  }
+  const { alarms } = await judgeHere(seen, new AbortController().signal)
+  expect(alarms.map(({ code }) => code)).toContain('BUCKET_UNLISTABLE')
 })
 
 test('a multipart object that lacks a part raises an alarm, and fails `check` and `repair`', async () => {

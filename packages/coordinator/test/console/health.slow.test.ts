@@ -6,7 +6,7 @@ import { send } from '@backpack/test-cluster/http-request'
 import { type SmallCluster, smallCluster } from '@backpack/test-cluster/small-cluster'
 import { expect, onTestFinished, test } from 'vitest'
 import { smallS3 } from '../s3/small-s3.js'
-import { checkPage, type Page } from './console-page.js'
+import { checkPage, openConsole, type Page } from './console-page.js'
 
 const often = { sizesEveryMs: 20 }
 
@@ -48,6 +48,17 @@ test('the page lists problems, and reports an unreachable coordinator', async ()
   await cluster.drain()
   await page.getByRole('alert').filter({ hasText: 'is unreachable' }).waitFor()
   await page.getByText('Showing data from').waitFor()
+})
+
+test('the first page shows a critical alarm, and leads to its remedy', async () => {
+  const { page, open, complaints } = await openConsole({ store: { reserveBytes: 2 ** 50 } })
+  await open()
+  await page.getByRole('status').filter({ hasText: 'The disk of node 1 is full' }).waitFor()
+  await page.setViewportSize({ width: 390, height: 800 })
+  await checkPage(page)
+  await page.getByRole('link', { name: 'Show remedy' }).click()
+  await page.getByRole('listitem').filter({ hasText: 'Delete photos, free some space' }).waitFor()
+  expect(complaints).toEqual([])
 })
 
 test('names and addresses from the cluster are rendered as text', async () => {

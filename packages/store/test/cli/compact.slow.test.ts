@@ -142,7 +142,7 @@ test('on a full disk the command reports how much space is missing', async () =>
   const path = await halfDeletedStore()
   const files = {
     ...nodeDiskFiles,
-    space: async (at: string) => ({ ...(await nodeDiskFiles.space(at)), freeBytes: 60 * 1024 * 1024 }),
+    space: () => Promise.resolve({ totalBytes: 2 ** 40, freeBytes: 60 * 1024 * 1024 }),
   }
   const { url } = await runDaemon({ storeOptions: { path, files } })
   const planned = await backpack(['compact', '--url', url, '--dry-run'])

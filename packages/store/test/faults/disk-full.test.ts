@@ -1,7 +1,7 @@
 // A full disk stops puts and nothing else: stored blobs are served, and puts work again once there is space.
 // @module-tag linux
-import { canMount, mountSmallDisk } from '@backpack/test-cluster/small-disk'
-import { readdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { canMount, fillDisk, mountSmallDisk } from '@backpack/test-cluster/small-disk'
+import { readdirSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { until } from '@backpack/test-cluster/until'
@@ -243,4 +243,32 @@ test('large uploads that fit one by one, but not together, do not use the reserv
   await Promise.all(puts)
   expect(refused).toBeLessThan(8)
   expect(arrivedBytes()).toBe(0)
+})
+
+test.skipIf(!canMount())('a store opens on a full disk although an index log lacks records', async () => {
+  const disk = mountSmallDisk('4m')
+  const path = join(disk.path, 'store')
+  const names = Array.from({ length: 100 }, (_, at) => `${at}-${'n'.repeat(200)}`)
+  const first = await openStore({ path, reserveBytes: 0 })
+  await Promise.all(names.map((name) => first.put(name, Buffer.from(name))))
+  await first.close()
+  const index = join(path, 'volumes', '00000001.index')
+  const { size } = statSync(index)
+  truncateSync(index, 1_000)
+  const free = fillDisk(disk.path)
+  const store = await openStore({ path, reserveBytes: 0 })
+  await expectServed(store, new Map(names.map((name) => [name, Buffer.from(name)])))
+  free()
+  await store.delete(names[0] as string)
+  await store.close()
+  expect(statSync(index).size).toBeGreaterThan(size)
+})
+
+test.skipIf(!canMount())('volumes that a full disk refuses use up no ids', async () => {
+  const disk = mountSmallDisk('4m')
+  const store = await openStore({ path: join(disk.path, 'store'), reserveBytes: 0 })
+  const free = fillDisk(disk.path)
+  for (let tries = 0; tries < 3; tries++) await expect(store.addVolume()).rejects.toThrow(/ENOSPC/)
+  free()
+  expect(await store.addVolume()).toBe(1)
 })

@@ -1,6 +1,7 @@
 // Collects everything that `status` shows. `status --json` prints the same object.
 import type { ClusterTree, ClusterWatch, DaemonEntry, QueueFigures } from '@backpack/cluster-model'
 import { type ShownRepair, countByTarget } from '../../core/index.js'
+import { coordinatorUrls } from '../coordinator-urls.js'
 import type { QueueAccess } from '../queue-access.js'
 import { queryCondition, type ShownAlarm } from './query-condition.js'
 import { queryJobs, type ShownJob } from './query-jobs.js'
@@ -19,6 +20,8 @@ export interface ClusterStatus {
   readonly jobs: readonly ShownJob[]
   /** How many multipart uploads the last sweep found orphaned, by bucket. */
   readonly orphanedUploads?: Readonly<Record<string, number>>
+  /** Set if coordinators are registered, but none responded in time. Then the alarms that only they can raise are missing. */
+  readonly areCoordinatorsSilent?: true
   /** Problems of the model. They are among the alarms, too. */
   readonly problems: readonly string[]
   /** Everything that is wrong, the worst first. */
@@ -109,6 +112,7 @@ export async function collectStatus({
     daemons,
     jobs,
     orphanedUploads,
+    ...(reported === undefined && coordinatorUrls(snapshot).length > 0 && { areCoordinatorsSilent: true }),
     problems: [...treeProblems, ...problems],
     alarms: condition.alarms,
     underReplicated: condition.underReplicated,

@@ -7,6 +7,8 @@ import type { ClusterStatus, ServerStatus, ShardStatus } from './collect-status.
 import { describeAge, describeFigures } from './describe-figures.js'
 
 const barCells = 20
+const uncheckedBuckets =
+  'No coordinator reported its alarms in time, so reads and listings of buckets were not tried'
 
 /** `problemsFirst` is for a screen that may be too short for everything. */
 export function renderStatus(status: ClusterStatus, { problemsFirst = false } = {}): string[] {
@@ -15,6 +17,7 @@ export function renderStatus(status: ClusterStatus, { problemsFirst = false } = 
   const figures = 'error' in queue ? [queue.error] : [queue.where, ...describeFigures(queue.figures)]
   const problems = [
     ...section('Problems', renderProblems(status)),
+    ...section('Not checked', status.areCoordinatorsSilent === true ? [uncheckedBuckets] : []),
     ...section('Failing jobs', renderFailingJobs(status)),
     ...section('Orphaned parts', renderOrphans(status)),
   ]

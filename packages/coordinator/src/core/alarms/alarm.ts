@@ -69,8 +69,7 @@ export const alarmKinds = {
       'Add a shard with `backpack-cluster shard add`, or enable one with `backpack-cluster shard enable`.',
   },
   DISK_FULL: {
-    meaning:
-      'The disk of a store has less than 50 MB (on a small disk, 2.5 %) left above its reserve, or that of a spool is full, so uploads fail',
+    meaning: 'The disk of a store or a spool has no room for a large photo, so uploads fail',
     severity: 'critical',
     remedy:
       'Delete photos, free some space on the disk, or enlarge it. If deleted photos still occupy space, the alarm says why.',

@@ -5,7 +5,8 @@ import type { BucketFacts, ClusterFacts } from './cluster-facts.js'
 
 const namedMax = 5
 
-export function alarmsOfBuckets({ model, incompleteShards, buckets }: ClusterFacts): Alarm[] {
+export function alarmsOfBuckets(facts: ClusterFacts): Alarm[] {
+  const { model, incompleteShards, buckets } = facts
   const alarms = [...incompleteShards]
     .filter((id) => model.shards.has(id))
     .map((id) => raise('SHARD_INCOMPLETE', `Shard ${id} missed changes and awaits a repair`, { shard: id }))
@@ -14,7 +15,8 @@ export function alarmsOfBuckets({ model, incompleteShards, buckets }: ClusterFac
     alarms.push(
       raise('BUCKET_UNREADABLE', `Lookups fail in ${namesOf(unreadable)}: ${unreadable[0].lookupError}`),
     )
-  const unlistable = buckets.filter(({ listingError }) => listingError !== undefined)
+  const failed = buckets.filter(({ listingError }) => listingError !== undefined)
+  const unlistable = failed.length > 0 ? failed : refusedByNodes(facts)
   if (unlistable[0] !== undefined)
     alarms.push(
       raise('BUCKET_UNLISTABLE', `Listings fail in ${namesOf(unlistable)}: ${unlistable[0].listingError}`),
@@ -29,7 +31,25 @@ export function alarmsOfBuckets({ model, incompleteShards, buckets }: ClusterFac
   return alarms
 }
 
-function namesOf(buckets: readonly BucketFacts[]): string {
+/**
+ * Only a coordinator tries the buckets, and seldom unless somebody asks for its status. The statistics of the nodes are seconds old, and
+ * `backpack-cluster status` has them even if no coordinator responds in time.
+ */
+function refusedByNodes({ model, node }: ClusterFacts): Pick<BucketFacts, 'name' | 'listingError'>[] {
+  return [...(model.buckets?.values() ?? [])].flatMap(({ name, shards }) => {
+    const refusing = shards.find(({ nodes }) => {
+      const up = nodes.map(({ id }) => node(id)).filter(({ isUp }) => isUp)
+      return up.length > 0 && up.every(({ figures }) => figures?.refusesListings === true)
+    })
+    if (refusing === undefined) return []
+    return {
+      name,
+      listingError: `Shard ${refusing.id} cannot list names. Its stores have no usable name index`,
+    }
+  })
+}
+
+function namesOf(buckets: readonly Pick<BucketFacts, 'name'>[]): string {
   const names = buckets.slice(0, namedMax).map(({ name }) => name)
   const more = buckets.length > namedMax ? ` and ${formatCount(buckets.length - namedMax)} more` : ''
   return `${buckets.length === 1 ? 'bucket' : 'buckets'} ${names.join(', ')}${more}`

@@ -34,7 +34,8 @@ export interface BucketFacts {
 
 export interface ClusterFacts {
   readonly atMs: number
-  readonly model: Pick<ClusterSnapshot, 'servers' | 'shards' | 'daemons' | 'problems'>
+  readonly model: Pick<ClusterSnapshot, 'servers' | 'shards' | 'daemons' | 'problems'> &
+    Partial<Pick<ClusterSnapshot, 'buckets'>>
   readonly isTreeUnreachable: boolean
   /** Undefined if no server of the queue responds. */
   readonly queue: QueueFigures | undefined

@@ -42,7 +42,7 @@ export function alarmsOfDisk(
   const alarm = raise(isCritical ? 'DISK_FULL' : 'DISK_NEARLY_FULL', message.join('. '), about)
   const usual =
     command === 'backpack start'
-      ? 'Delete photos, free some space on the disk, or enlarge it. Reads and deletes still work.'
+      ? 'Delete photos, free some space on the disk, or enlarge it. `backpack start` still serves reads and deletes.'
       : alarm.remedy
   const remedies = holders.map(({ remedy }) => remedy)
   return [{ ...alarm, remedy: remedies.length === 0 ? usual : `${remedies.join(' ')} Or enlarge the disk.` }]

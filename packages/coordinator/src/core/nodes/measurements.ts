@@ -33,6 +33,8 @@ export interface NodeFigures {
   readonly digestsModel?: number | undefined
   /** Whether it serves photos. Undefined for a 1.0.0 store. */
   readonly isReady?: boolean | undefined
+  /** Whether its name index is disabled or stuck. Undefined up to 1.2.0. */
+  readonly refusesListings?: boolean | undefined
   /** Volumes that were sealed after a disk failure. */
   readonly sealedVolumes?: number | undefined
   /** Photos that are known to be damaged. */

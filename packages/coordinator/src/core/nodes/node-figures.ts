@@ -26,6 +26,7 @@ const statsSchema = z.object({
   // -1 means that the store's key map does not count its names.
   keyMap: z.object({ names: count.min(-1), tombstones: count.min(-1).optional() }).optional(),
   ready: z.boolean().optional().catch(undefined),
+  refusesListings: z.boolean().optional().catch(undefined),
   volumes: z
     .array(z.object({ sealed: z.boolean() }))
     .optional()
@@ -58,6 +59,7 @@ export function figuresOf(stats: unknown, queriedAtMs: number): NodeFigures | un
     needsClusterTime: parsed.data.needsClusterTime,
     digestsModel: parsed.data.fences?.digestsModel,
     isReady: ready,
+    refusesListings: parsed.data.refusesListings,
     sealedVolumes: parsed.data.volumes?.filter(({ sealed }) => sealed).length,
     damagedBlobs: parsed.data.damagedBlobs?.count,
     packageVersion,

@@ -61,6 +61,8 @@ function showReasons(exclusions: readonly ExcludedShard[]): string {
 /** The 2013 API responds with 500 whatever the reason is, and adds the reasons. Any other error is returned unchanged. */
 export function asIn2013(error: unknown): unknown {
   const code = codeOf(error)
+  if (code === 'NO_NODE_TOOK_IT' && detailOf(error, 'diskFull') === true)
+    return new ClusterError(code, (error as Error).message, { cause: error })
   if (code !== 'NOTHING_FITS' && code !== 'OUT_OF_SPACE') return error
   const reasons = detailOf(error, 'reasons')
   return new ClusterError('NO_WRITABLE_SHARD', (error as Error).message, { cause: error, reasons })
