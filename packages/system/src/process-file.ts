@@ -1,5 +1,6 @@
 // A file `<prefix>-<pid>-<random>` that shows whether the process that made it is alive: also to other containers, in a copy of the
 // directory, and after a power cut.
+import { isShortage } from '@backpack/protocol'
 import { spawnSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { hostname } from 'node:os'
@@ -165,6 +166,7 @@ function readOwner(path: string, id: string): Owner | 'empty' | undefined {
     return text === '' ? 'empty' : (JSON.parse(text) as Owner)
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined
+    if (isShortage(error)) throw error
     return { pid: Number.parseInt(id, 10), place: '', startTicks: '' }
   }
 }
@@ -178,8 +180,11 @@ function isAlive(owner: Owner, path: string, isHeld: typeof isFlocked): boolean 
   if (samePlace && here.startTicks !== unknownStart) return !isCopy
   // The pid proves nothing here: it is from another namespace, or may have been reused. The lock comes before the heartbeat, which
   // also stops in a debugger and while a laptop sleeps.
-  const held = sameMachine && owner.flocked === true ? isHeld(path) : undefined
-  return held ?? (!isCopy && isFresh(path))
+  const mayBeHere = sameMachine || bootOf(here) === ''
+  const held = mayBeHere && owner.flocked === true ? isHeld(path) : undefined
+  // A Mac changes its host name with the network. So a lock counts under any name, but its absence does not.
+  if (held === true || (held === false && sameMachine)) return held
+  return !isCopy && isFresh(path)
 }
 
 function isFresh(path: string): boolean {
@@ -251,7 +256,8 @@ function bootOf({ place }: Owner): string {
 export function bootId(): string {
   try {
     return fs.readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim()
-  } catch {
+  } catch (error) {
+    if (isShortage(error)) throw error
     return ''
   }
 }
@@ -271,7 +277,9 @@ export function startTicks(pid: number): string {
     const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
     // A zombie has ended. It only waits for its parent.
     return fields[0] === 'Z' || fields[0] === 'X' ? '' : (fields[19] ?? '')
-  } catch {
+  } catch (readError) {
+    // A lack of descriptors says nothing about the process, and a living owner must not lose its lock.
+    if (isShortage(readError)) throw readError
     if (fs.existsSync('/proc/self/stat')) return ''
     try {
       process.kill(pid, 0)

@@ -8,6 +8,18 @@ import { refuse } from './backup-internals.js'
 
 const lockPrefix = 'backup-lock'
 
+/** What a new disk has, or what a file manager leaves in a folder that it has shown. */
+const systemEntries = [
+  'lost+found',
+  '.DS_Store',
+  '.fseventsd',
+  '.Spotlight-V100',
+  '.Trashes',
+  '$RECYCLE.BIN',
+  'System Volume Information',
+  'desktop.ini',
+]
+
 export interface ClaimedDirectory {
   /** Also aborts if another process took this one for dead. */
   readonly signal: AbortSignal
@@ -45,7 +57,7 @@ export async function claimDirectory(directory: string, signal: AbortSignal): Pr
 /** What is in the directory, apart from what a run leaves that was killed before its first manifest. */
 export function entriesOf(directory: string): string[] {
   if (!existsSync(directory)) return []
-  const ignored = ['lost+found', `${dataFiles.backup}.tmp`]
+  const ignored = [...systemEntries, `${dataFiles.backup}.tmp`]
   return readdirSync(directory).filter(
     (name) => !ignored.includes(name) && !name.startsWith(`${lockPrefix}-`),
   )

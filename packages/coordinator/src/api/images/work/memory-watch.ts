@@ -3,8 +3,6 @@ import { once } from 'node:events'
 import { Worker as Thread } from 'node:worker_threads'
 import { originalsDescriptor } from './original-memory.js'
 
-export const memorySignal = process.platform === 'win32' ? 'SIGKILL' : 'SIGALRM'
-
 const checkEveryMs = 10
 
 /**
@@ -19,7 +17,7 @@ for (;;) {
     try {
       require('node:fs').writeSync(${originalsDescriptor}, '!')
     } finally {
-      process.kill(process.pid, '${memorySignal}')
+      process.kill(process.pid, 'SIGKILL')
     }
   }
   if (process.ppid !== parent) process.kill(process.pid, 'SIGKILL')
