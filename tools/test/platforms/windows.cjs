@@ -1,0 +1,1 @@
+require('./simulate.cjs').simulate('win32')
