@@ -2,6 +2,7 @@
 import { DeadlineClock, deadlineMs } from '@backpack/test-cluster/deadline-clock'
 import { until } from '@backpack/test-cluster/until'
 import { once } from 'node:events'
+import type { ServerResponse } from 'node:http'
 import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { setTimeout as delay } from 'node:timers/promises'
@@ -64,6 +65,27 @@ describe('a node that', () => {
     const client = openClient({ idleMs, connectionsPerNodeMax: 1 })
     const requested = await Promise.allSettled(Array.from({ length: 10 }, () => client.get(node, '/a')))
     for (const result of requested) expect(result).toMatchObject({ status: 'rejected', reason: away })
+  })
+
+  test('works through many requests gets more time, until it stops responding to all of them', async () => {
+    const clock = new DeadlineClock()
+    const waiting: ServerResponse[] = []
+    const node = await httpNode((_request, response) => waiting.push(response))
+    const client = openClient({ idleMs: deadlineMs, connectionsPerNodeMax: 150 })
+    let [served, failed] = [0, 0]
+    for (let count = 0; count < 150; count++)
+      client.head(node, '/a').then(
+        () => served++,
+        () => failed++,
+      )
+    await until(() => waiting.length === 150, 'the node has the requests')
+    await clock.advance(0.9 * deadlineMs)
+    waiting[0]?.writeHead(404).end()
+    await until(() => served === 1, 'one is served')
+    await clock.advance(0.1 * deadlineMs)
+    expect(failed).toBe(0)
+    await clock.advance(deadlineMs)
+    expect(failed).toBe(149)
   })
 
   test('resets the connection is unreachable', async () => {

@@ -83,7 +83,7 @@ export class MetricsRegistry {
     const counter = new Counter({ name: `${name}_total`, help, ...shared })
     new Counter({
       name,
-      help: `The same as ${name}_total`,
+      help: `${help} (the same as ${name}_total)`,
       ...shared,
       async collect() {
         const { values } = await counter.get()
