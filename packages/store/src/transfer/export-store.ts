@@ -8,7 +8,9 @@ export interface ExportSummary {
   readonly bytes: number
   /** Damaged parts of volumes. Their blobs are not exported. */
   readonly damagedRegions: number
-  /** The position after the last exported blob, from which a later export can continue. Undefined if there was none. */
+  /** Blobs that `onFailed` was called for. */
+  readonly failed: number
+  /** The position up to which every blob is exported, and from which a later export can continue. Undefined at the beginning. */
   readonly cursor: string | undefined
   readonly interrupted: boolean
 }
@@ -16,6 +18,8 @@ export interface ExportSummary {
 interface ExportOptions {
   readonly after?: string | undefined
   readonly signal: AbortSignal
+  /** With this, the export continues after an error that concerns a single blob. */
+  readonly onFailed?: ((name: string, reason: string) => void) | undefined
   /** It goes by the position in the volumes, so that the blobs need not be counted first. */
   readonly progress?: Pick<Progress, 'setTotal' | 'advance'>
 }
@@ -24,9 +28,9 @@ interface ExportOptions {
 export async function exportStore(
   store: Store,
   target: ItemTarget<SourceItem & PhotoInfo>,
-  { after, signal, progress }: ExportOptions,
+  { after, signal, progress, onFailed }: ExportOptions,
 ): Promise<{ summary: ExportSummary; failure: unknown }> {
-  const summary = { blobs: 0, bytes: 0, damagedRegions: 0, cursor: after }
+  const summary = { blobs: 0, bytes: 0, damagedRegions: 0, failed: 0, cursor: after }
   const startsBytes = new Map<number, number>()
   let totalBytes = 0
   for (const { id, sizeBytes } of (await store.stats()).volumes) {
@@ -45,15 +49,19 @@ export async function exportStore(
     }
   }
   let failure: unknown
-  // One at a time and up to the first error, so that everything before the cursor is exported.
+  // One at a time, so that everything before the cursor is exported.
   await copy({ unit: 'bytes', findings }, target, {
     parallel: 1,
-    failFast: true,
+    failFast: onFailed === undefined,
     signal,
     onProgress: (by) => progress?.advance(by),
-    onResult({ origin, outcome, sizeBytes = 0 }) {
-      summary.cursor = origin
-      if (outcome === 'skipped') return
+    onResult({ origin, name = '', outcome, reason = '', sizeBytes = 0 }) {
+      if (outcome === 'failed') {
+        summary.failed++
+        onFailed?.(name, reason)
+      }
+      if (summary.failed === 0) summary.cursor = origin
+      if (outcome === 'skipped' || outcome === 'failed') return
       summary.blobs++
       summary.bytes += sizeBytes
     },

@@ -79,4 +79,26 @@ test('a file of JSON lines is imported, also with a prefix; damage is reported',
   expect(damaged.stderr).toContain('failed: line 5: it is not a complete line of an export')
   expect(damaged.stdout).toContain('Imported 3 blobs')
   expect(damaged.code).toBe(1)
+
+  const [first, second = '', ...others] = text.split('\n')
+  fs.writeFileSync(file, [first, second.slice(0, 30), ...others].join('\n'), 'latin1')
+  const cut = await backpack(['import', file, temporaryDirectory()])
+  expect(cut.stderr).toContain('failed: line 2: it is not a complete line of an export')
+  expect(cut.stdout).toMatch(/^Imported 4 blobs .*, 1 failed/)
+})
+
+test('blobs that cannot be written are named, the others are exported, and the cursor stays before them', async () => {
+  const [store, folder] = [await makeStore(), temporaryDirectory()]
+  const obstacle = join(folder, '.backpack-export', 'escaped')
+  fs.mkdirSync(join(folder, '.backpack-export'))
+  fs.writeFileSync(obstacle, '')
+  const { code, stderr } = await backpack(['export', store, folder])
+  expect(stderr).toContain('failed: pets: ')
+  expect(stderr).toContain('3 blobs could not be exported')
+  expect(code).toBe(1)
+  expect(fs.existsSync(join(folder, 'film.mp4'))).toBe(true)
+
+  fs.rmSync(obstacle)
+  const [, cursor = ''] = /--after (\S+)/.exec(stderr) ?? []
+  expect((await backpack(['export', store, folder, '--after', cursor])).stderr).toContain('Exported 4 blobs')
 })

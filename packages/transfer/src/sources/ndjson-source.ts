@@ -59,15 +59,22 @@ export class NdjsonSource implements Source {
       const origin = `line ${number}`
       const line = await this.#lineAt(atBytes)
       if (line === undefined) {
-        yield rejectionOf(
-          origin,
-          'it is not a complete line of an export; it and the following lines are not imported',
-        )
-        return
+        yield rejectionOf(origin, 'it is not a complete line of an export')
+        atBytes = await this.#nextLineAfter(atBytes)
+      } else {
+        yield this.#describe(line, origin)
+        atBytes = line.endAtBytes
       }
-      yield this.#describe(line, origin)
-      atBytes = line.endAtBytes
     }
+  }
+
+  /** Neither JSON strings nor Base64 contain a line break. */
+  async #nextLineAfter(startBytes: number): Promise<number> {
+    for (let atBytes = startBytes; atBytes < this.#sizeBytes; atBytes += readBytes) {
+      const found = (await this.#bytesAt(atBytes, readBytes)).indexOf('\n')
+      if (found !== -1) return atBytes + found + 1
+    }
+    return this.#sizeBytes
   }
 
   close(): Promise<void> {

@@ -8,6 +8,7 @@ import {
   printNote,
   Progress,
   reportError,
+  showName,
   usageError,
 } from '@backpack/command-line'
 import { realpath } from 'node:fs/promises'
@@ -26,6 +27,7 @@ import { openReadOnly } from '../open-store.js'
 import * as z from 'zod'
 
 const standardOutput = '-'
+const failuresShownMax = 20
 
 const schema = z.object({
   directory: pathArgument,
@@ -60,15 +62,26 @@ async function exportAll(
 ): Promise<number | undefined> {
   const target = await openTarget(args, signal)
   const progress = new Progress({ label: 'exporting', unit: 'bytes', enabled: !args.quiet })
+  let shown = 0
+  const showFailure = (name: string, reason: string) => {
+    if (shown++ < failuresShownMax) printNote(`failed: ${showName(name)}: ${showName(reason)}`)
+  }
+  // A single file or stream cannot go on after half a line.
+  const onFailed = args.format === 'directory' ? showFailure : undefined
   try {
-    const { summary, failure } = await exportStore(store, target, { after: args.after, signal, progress })
+    const { summary, failure } = await exportStore(store, target, {
+      after: args.after,
+      signal,
+      progress,
+      onFailed,
+    })
     progress.stop()
     printSummary(summary, 'counts' in target ? target.counts : {})
-    if ((failure !== undefined || summary.interrupted) && summary.cursor !== undefined)
+    if ((failure !== undefined || summary.failed > 0 || summary.interrupted) && summary.cursor !== undefined)
       printNote(`To resume from here, add: --after ${summary.cursor}`)
     if (signal.aborted) return undefined
     if (failure !== undefined) return reportError(failure)
-    return summary.damagedRegions === 0 ? exitCodes.done : exitCodes.failed
+    return summary.damagedRegions + summary.failed === 0 ? exitCodes.done : exitCodes.failed
   } finally {
     progress.stop()
     await target.close()
@@ -101,10 +114,11 @@ async function openTarget(
 
 /** Prints on standard error, because the blobs themselves may go to standard output. */
 function printSummary(
-  { blobs, bytes, damagedRegions }: ExportSummary,
+  { blobs, bytes, damagedRegions, failed }: ExportSummary,
   { escaped = 0, listed = 0, replaced = 0, left = 0 }: Partial<DirectoryTarget['counts']>,
 ): void {
   printNote(`Exported ${countOf(blobs, 'blob')} (${formatBytes(bytes)}).`)
+  if (failed > 0) printNote(`${countOf(failed, 'blob')} could not be exported.`)
   if (escaped > 0) {
     printNote(
       `${countOf(escaped, 'name')} cannot be a path here: see ${ownFolder}/${listName} in the target.`,

@@ -10,6 +10,7 @@ import {
   printNote,
   Progress,
   readClusterSecret,
+  showName,
   urlArgument,
   usageError,
 } from '@backpack/command-line'
@@ -84,7 +85,7 @@ async function uploadAll(
       failFast: true,
       signal,
       onResult({ origin, reason }) {
-        if (reason !== undefined) printNote(`${origin}: ${reason}`)
+        if (reason !== undefined) printNote(`${showName(origin)}: ${reason}`)
       },
     },
   ).finally(() => progress.stop())
