@@ -1,10 +1,13 @@
 // Extracts the file from an HTML form (RFC 7578) as it streams in.
 import { ClusterError } from '@backpack/protocol'
 import { lazily } from '@backpack/system'
+import type { EventEmitter } from 'node:events'
 import { setImmediate } from 'node:timers/promises'
 
 const formPattern = /^multipart\/form-data\b/i
 const plainEncoding = /^(?:7bit|8bit|binary)$/i
+/** Stores refuse any other. A file with such parameters is stored without them. */
+const storableType = /^[ -~]{1,255}$/
 const fieldBytesMax = 64 * 1024
 
 export interface FormRules {
@@ -19,7 +22,8 @@ export interface FormFile {
   readonly fields: readonly (readonly [name: string, value: string])[]
   /** Without folders. Undefined if the part has none. */
   readonly name: string | undefined
-  readonly type: string
+  /** With its parameters. Undefined if the part has none. */
+  readonly type: string | undefined
   /** Ends only when the whole form has arrived and is valid. Throws like openForm(): then the bytes that came are not a whole file. */
   readonly bytes: AsyncIterable<Buffer>
   /** Stops reading the body. Call it in any case. */
@@ -80,7 +84,10 @@ async function* piecesOf(
   const fail = (cause: unknown) => void (fault ??= malformed(cause))
   parser.on('error', fail).on('finish', () => (isWhole = true))
   parser.on('field', (name, value) => pieces.push([name ?? '', value]))
-  parser.on('file', (_field, stream, name, encoding, type) => {
+  let sentType: string | undefined
+  onPartType(parser, (type) => (sentType = type))
+  parser.on('file', (_field, stream, name, encoding, bareType) => {
+    const type = sentType === undefined || storableType.test(sentType) ? sentType : bareType
     if (++files > 1) fault ??= invalid('files', 'The form must have one file: each has its own address')
     if (!plainEncoding.test(encoding)) fault ??= invalid('malformed', 'The file in the form is encoded')
     pieces.push({ name, type, encoding })
@@ -122,6 +129,19 @@ async function parserFor(
   } catch (cause) {
     throw invalid('malformed', 'The form has no boundary', cause)
   }
+}
+
+/**
+ * busboy reports a type without its parameters, and `text/plain` for a part without one. Only its inner parser has the header itself.
+ * `listener` is called before busboy reports the part.
+ */
+function onPartType(parser: object, listener: (type: string | undefined) => void): void {
+  const inner = (parser as { _parser?: { parser?: EventEmitter } })._parser?.parser
+  inner?.prependListener('part', (part: EventEmitter) =>
+    part.on('header', (headers: Record<string, string[] | undefined>) =>
+      listener(headers['content-type']?.[0]?.trim() || undefined),
+    ),
+  )
 }
 
 function malformed(cause?: unknown): ClusterError {

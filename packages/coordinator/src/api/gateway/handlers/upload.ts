@@ -90,7 +90,7 @@ async function storeUpload(
       client: sender.client,
       requester: core.departures.ofRequest(raw),
       announcedBytes: sizeBytes,
-      contentType: headers['content-type'],
+      contentType: isForm(raw) ? undefined : headers['content-type'],
       metadata,
       copies,
       receive: (onArriving) => {
