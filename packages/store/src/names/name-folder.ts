@@ -1,5 +1,6 @@
 // Opens the name index of a store, or creates an empty one if the existing one does not match the volumes: they were restored from a
 // copy, some were removed without its knowledge, or the index is damaged.
+import { isShortage } from '@backpack/protocol'
 import { privateDirectoryMode } from '@backpack/system'
 import type { ClassicLevel } from 'classic-level'
 import fs from 'node:fs/promises'
@@ -73,7 +74,11 @@ async function openPresent(
   folder: NameFolder,
   volumes: readonly KnownVolume[],
 ): Promise<OpenNames | undefined> {
-  const text = await fs.readFile(identityPath(folder.path), 'utf8').catch(() => '')
+  const text = await fs.readFile(identityPath(folder.path), 'utf8').catch((error: unknown) => {
+    // A shortage passes, and must not cause a rebuild.
+    if (isShortage(error)) throw error
+    return ''
+  })
   if (text !== identityText(folder)) return undefined
   const paths = tablePaths(folder)
   const check = await TableCheck.prepare(paths)
