@@ -75,7 +75,8 @@ export function matchesPattern(patterns: readonly string[], text: string): boole
 
 /** One phrase for each kind of access, such as `read public/*`. Empty if there is none. */
 export function describePublicAccess({ objects, listings, location }: PublicAccess): string[] {
-  const listOf = (patterns: readonly string[]) => patterns.map((each) => JSON.stringify(each)).join(', ')
+  const listOf = (patterns: readonly string[]) =>
+    patterns.includes('*') ? 'every object' : patterns.map((each) => JSON.stringify(each)).join(', ')
   const phrases = [
     ...(objects.length === 0 ? [] : [`read ${listOf(objects)}`]),
     ...(listings.length === 0 ? [] : [`list ${listOf(listings)}`]),

@@ -49,5 +49,9 @@ test('each kind of upload is accepted, and the log and doctor warn once for each
   expect(await warned()).not.toContain('photos')
   expect(await readPrivateUploads(tree, Date.now() + 31 * 86_400_000)).toEqual([])
   await outcome('DELETE /sized?policy')
-  expect(logged.filter(({ msg }) => msg.includes('still public'))).toMatchObject([{ bucket: 'sized' }])
+  await outcome('PUT /quiet?policy', { body: policyOf(allow('s3:GetObject', 'arn:aws:s3:::quiet/a/*')) })
+  expect(logged.filter(({ msg }) => msg.includes('still public'))).toMatchObject([
+    { bucket: 'sized' },
+    { bucket: 'quiet' },
+  ])
 })

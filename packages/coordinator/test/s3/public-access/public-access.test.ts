@@ -169,7 +169,9 @@ test('the first user of an open bucket is told what stays public', async () => {
     await addBucket(tree, { name })
     await until(() => coordinator.snapshot.buckets.has(name), 'the bucket is known')
     expect(await outcome(`PUT /${name}?acl`, acl('public-read-write'))).toBe('200')
-    expect((await edit(name)).warnings.join()).toContain('anybody may still read "*" and list "*"')
+    expect((await edit(name)).warnings.join()).toContain(
+      'anybody may still read every object and list every object',
+    )
   }
 })
 

@@ -1,6 +1,7 @@
 // The operations on bucket policies and ACLs. Each changes only its own grants, and neither changes those of an operator.
 import {
   type AnonymousAccess,
+  anonymousAccessOf,
   describeAnonymousRights,
   describePublicAccess,
   grantsNothing,
@@ -50,7 +51,9 @@ async function setPolicy(call: Call, policy: PublicGrants['policy']): Promise<Ap
     if (isEmpty && present.policy === undefined && !grantsNothing(own)) throw grantedByOperator(call, own)
     return { ...present, policy }
   })
-  if (isEmpty) warnIfPublic(call, bucket)
+  const opensAll = (access: AnonymousAccess | undefined) => access?.objects.includes('*') === true
+  if (isEmpty || (opensAll(bucket && anonymousAccessOf(bucket)) && !opensAll(policy.access)))
+    warnIfPublic(call, bucket)
   return { status: 204, headers: {} }
 }
 
@@ -133,7 +136,7 @@ function warnIfPublic({ core }: Call, bucket: NamedBucket | undefined): void {
   if (rights.length > 0)
     core.log.warn(
       { bucket: bucket?.name, anybodyMay: rights },
-      'a bucket is still public after a request to remove its policy or to make its ACL private',
+      'a bucket is still public after a change of its policy or ACL, because of other grants',
     )
 }
 
