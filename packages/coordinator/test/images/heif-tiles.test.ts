@@ -8,7 +8,7 @@ import { picture } from './altered-pictures.js'
 import { colours, cropped, heicGrid, mirrored, profile, turned } from './heic-files.js'
 
 // Their coded pictures have 120 x 80 pixels, so the last column and row of the grid are incomplete.
-const grid = { width: 328, height: 208, tiles: [picture('display-p3.heic'), picture('mirrored.heic')] }
+const grid = { width: 332, height: 208, tiles: [picture('display-p3.heic'), picture('mirrored.heic')] }
 
 function copyOf({ width, height, bits, rowAt }: HeifPixels) {
   const rowBytes = 3 * width * (bits > 8 ? 2 : 1)
