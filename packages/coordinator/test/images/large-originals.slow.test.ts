@@ -82,6 +82,7 @@ test('a picture that is too long for a format is reduced, whatever was requested
   const create = { width: 100, height: 100_000, channels: 3, background: 'teal' } as const
   await photos.put('page', await sharp({ create }).png().toBuffer())
   expect(await shown(get('/photos/page?w=400'))).toBe('png 66x65500')
+  expect(await shown(get('/photos/page?w=400', takesWebp))).toBe('jpeg 66x65500')
 })
 
 test('a reduction with an open height stays within the limit of pixels', async () => {

@@ -187,8 +187,9 @@ export class VariantMaker {
   }
 }
 
+/** A picture that is too long for WebP fails only if that format was requested. */
 function idOf({ shard, photo }: Original, variant: Variant): string {
-  return `${shard.id} ${photo.etag} ${keyOf(variant)} ${photo.name}`
+  return `${shard.id} ${photo.etag} ${keyOf(variant)} ${variant.negotiates} ${photo.name}`
 }
 
 /** Compressed pixels can contain the name by chance. Such a variant is regenerated once, with the same bytes. */

@@ -15,10 +15,10 @@ import { ApiError, apiStatuses } from '../../common/api-error.js'
 import { parseTarget, subdomainOf, type Target } from '../../common/target.js'
 import type { ImageContext } from '../open-images.js'
 import { accepts, keyOf, modernSideMax, type Variant, withinSide } from '../variant.js'
-import type { VariantPicture } from '../variant-maker.js'
+import type { Demand, VariantMaker, VariantPicture } from '../variant-maker.js'
 import { checkReader, type ImageRequest } from './check-reader.js'
 import { type ResponseContext, originalResponse, variantResponse } from './image-responses.js'
-import type { Core } from '../../../core/index.js'
+import type { Core, Original } from '../../../core/index.js'
 import { requestedHeaders } from './requested-headers.js'
 import { isAnonymousChoice, permittedVariant, withoutDecoderMessage } from './public-variants.js'
 import { ignoredHeader, parseRepeatedQuery, parseRequest } from './requested-variant.js'
@@ -175,14 +175,28 @@ async function serveVariant(
     isGone: hasEnded,
     isAnonymous: () => isAnonymousChoice(config, reading, requested),
   }
-  let picture = maker.prefetched(original) ?? (await maker.get(original, usual, demand))
-  if (picture !== undefined && isTooLongForWebp(usual, picture))
-    picture = await maker.get(original, withinSide(usual, modernSideMax), demand)
+  const picture = await getWithinFormat(maker, original, usual, demand)
   if (picture === undefined || (picture.isNew && !(await isStillThere()))) return undefined
   return variantResponse(responseContext, picture, {
     negotiates,
     isInterim: best !== undefined && maker.makeLater(original, best, client),
   })
+}
+
+/** Like VariantMaker.get(), but a picture that is too long for the requested WebP is reduced. */
+async function getWithinFormat(
+  maker: VariantMaker,
+  original: Original,
+  variant: Variant,
+  demand: Demand,
+): Promise<VariantPicture | undefined> {
+  try {
+    const picture = maker.prefetched(original) ?? (await maker.get(original, variant, demand))
+    if (picture === undefined || !isTooLongForWebp(variant, picture)) return picture
+  } catch (error) {
+    if (detailOf(error, 'isTooLongForWebp') !== true) throw error
+  }
+  return maker.get(original, withinSide(variant, modernSideMax), demand)
 }
 
 /** Under the key of WebP, such a picture is stored in another format, which suits only the clients that did not ask for WebP. */

@@ -26,7 +26,11 @@ export function planPicture(header: Header, variant: Variant, limits: ImageLimit
   const isModern = variant.format === 'webp' || variant.format === 'avif'
   if (outputPixels > limits.madePixelsMax)
     throw tooLarge('This variant would have', { width, height }, limits.madePixelsMax)
-  // Requested and negotiated WebP share their key, so both get another format here. See serveVariant().
+  // Requested and negotiated WebP share their key, so the reduced picture needs another one. See getWithinFormat().
+  if (variant.format === 'webp' && !variant.negotiates && side > modernSideMax)
+    throw new ClusterError('IMAGE_TOO_LARGE', `WebP cannot have ${width} x ${height} pixels`, {
+      isTooLongForWebp: true,
+    })
   const formatSideMax = variant.format === 'avif' && !variant.negotiates ? modernSideMax : sideMax
   if (side > formatSideMax) return planPicture(header, withinSide(variant, formatSideMax), limits)
   const mayAnimate =
@@ -34,7 +38,9 @@ export function planPicture(header: Header, variant: Variant, limits: ImageLimit
     frames <= limits.framesMax &&
     frames * pixels <= limits.originalPixelsMax &&
     frames * Math.max(outputPixels, editing?.pixels ?? 0) <= limits.madePixelsMax
-  let format = isModern && side > modernSideMax ? undefined : variant.format
+  // As PNG, a long screenshot with photos in it could exceed the size of a variant.
+  const substitute = header.hasAlpha || mayAnimate ? undefined : 'jpeg'
+  let format = isModern && side > modernSideMax ? substitute : variant.format
   if (format === 'avif' && variant.negotiates && mayAnimate) format = 'webp'
   format ??= mayAnimate
     ? 'gif'
