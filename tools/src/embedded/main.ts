@@ -124,6 +124,8 @@ async function serve(
   { directory, logLevel, capacity, clusterSecretFile, ...settings }: z.output<typeof schema>,
   signal: AbortSignal,
 ): Promise<number> {
+  // LevelDB gives its files the mode that the umask allows.
+  process.umask(0o077)
   const clusterSecret = await readClusterSecret(clusterSecretFile)
   const log = pino({ level: logLevel })
   const onFatal = (error: Error) => {
