@@ -11,13 +11,18 @@ import { privateFileMode } from './private-files.js'
 import { ifMissing } from './read-regular-file.js'
 
 const diskRatioMax = 0.005
-/** The program that filled the disk may take whatever is released and not used at once, so each step is small. */
-const stepBytes = 16 * 1024
-const chunkBytes = 1024 * 1024
+/**
+ * The program that filled the disk may take whatever is released and not used at once, so the first step is small. XFS creates a file
+ * only with about 200 KB to spare.
+ */
+const stepBytes = { write: 16 * 1024, other: 256 * 1024, max: 512 * 1024 }
+/** Btrfs frees an extent only as a whole, and makes one for each sync. */
+const chunkBytes = 256 * 1024
 const checkMs = { complete: 60_000, incomplete: 5_000 }
 
 export class Ballast {
   readonly #path: string
+  readonly #keptBytes: number
   #wantedBytes = 0
   #wasCreated = false
   #job: PeriodicJob | undefined
@@ -25,8 +30,15 @@ export class Ballast {
   onRelease: (() => void) | undefined
 
   /** Touches nothing yet. Several processes may release the same ballast, but only one may call maintain(). */
-  constructor(path: string) {
+  constructor(path: string, keptBytes = 0) {
     this.#path = path
+    this.#keptBytes = keptBytes
+  }
+
+  /** The same file for writes that matter less: they leave half of its full size to the others. */
+  async upperHalf(bytesMax: number): Promise<Ballast> {
+    const { totalBytes } = await spaceOf(dirname(this.#path))
+    return new Ballast(this.#path, Math.floor(fullSizeOf(bytesMax, totalBytes) / 2))
   }
 
   /** 0 if there is no file. */
@@ -46,9 +58,9 @@ export class Ballast {
   /** Frees up to this much. Returns false if there is nothing to free. It is synchronous, so that the caller can write at once. */
   release(bytes: number): boolean {
     const { sizeBytes } = this
-    if (sizeBytes === 0) return false
+    if (sizeBytes <= this.#keptBytes) return false
     try {
-      truncateSync(this.#path, Math.max(0, sizeBytes - bytes))
+      truncateSync(this.#path, Math.max(this.#keptBytes, sizeBytes - bytes))
     } catch {
       return false
     }
@@ -59,11 +71,13 @@ export class Ballast {
 
   /** Repeats `write` with more room for as long as it fails on a full disk and ballast is left. `bytes` is what it needs, if known. */
   async retry<Result>(write: () => Result | Promise<Result>, bytes = 0): Promise<Result> {
-    while (true) {
+    for (let factor = 1; ; factor *= 2) {
       try {
         return await write()
       } catch (error) {
-        if (!isDiskFull(error) || !this.release(bytes + stepBytes)) throw error
+        if (!isDiskFull(error)) throw error
+        const firstBytes = syscallOf(error) === 'write' ? stepBytes.write : stepBytes.other
+        if (!this.release(bytes + Math.min(factor * firstBytes, stepBytes.max))) throw error
       }
     }
   }
@@ -86,7 +100,7 @@ export class Ballast {
 
   async #restore(bytesMax: number, signal: AbortSignal): Promise<void> {
     const { freeBytes, totalBytes } = await spaceOf(dirname(this.#path))
-    this.#wantedBytes = Math.floor(Math.min(bytesMax, diskRatioMax * totalBytes))
+    this.#wantedBytes = fullSizeOf(bytesMax, totalBytes)
     if (this.sizeBytes > 0) this.#wasCreated = true
     const { lackingBytes } = this
     if (lackingBytes === 0) return
@@ -102,11 +116,21 @@ export class Ballast {
     this.#wasCreated = true
     try {
       // Zeros would occupy nothing on a file system that compresses.
-      for (let left = lackingBytes; left > 0 && !signal.aborted; left -= chunkBytes)
+      for (let left = lackingBytes; left > 0 && !signal.aborted; left -= chunkBytes) {
         await file.appendFile(await promisify(randomBytes)(Math.min(left, chunkBytes)))
-      await file.datasync()
+        await file.datasync()
+      }
     } finally {
       await file.close()
     }
   }
+}
+
+function fullSizeOf(bytesMax: number, totalBytes: number): number {
+  return Math.floor(Math.min(bytesMax, diskRatioMax * totalBytes))
+}
+
+function syscallOf(error: unknown): string | undefined {
+  const { syscall, cause } = error as NodeJS.ErrnoException
+  return syscall ?? (cause === undefined ? undefined : syscallOf(cause))
 }

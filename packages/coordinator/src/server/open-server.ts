@@ -37,7 +37,7 @@ export const defaultBucket = 'photos'
 /** A store may have to build its name index first. */
 const surveyTimeoutMs = 30_000
 /** For locks, the queue and the model. Each store has ballast of its own. */
-const ballastBytes = 2 * 1024 ** 2
+const ballastBytes = 8 * 1024 ** 2
 
 export interface ServerOptions {
   readonly directory: string
@@ -106,7 +106,9 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
     const queue = await openLockedQueue(directory, ballast)
     closers.push(() => queue.close())
     const { total: queuedAtStart } = await queue.figures()
-    const tree = await FileTree.open({ path: join(directory, dataFiles.model), ballast })
+    // The server can do without changes of the model, but not without the lock of its next start.
+    const modelBallast = await ballast.upperHalf(ballastBytes)
+    const tree = await FileTree.open({ path: join(directory, dataFiles.model), ballast: modelBallast })
     closers.push(() => tree.close())
     const knownSecret = options.clusterSecret ?? (await readDirectorySecret(directory))
     await refuseReplacedServer(tree, { directory, clusterSecret: knownSecret })
