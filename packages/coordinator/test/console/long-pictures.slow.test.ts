@@ -7,7 +7,7 @@ test('a long screenshot has a thumbnail, and can be scrolled in the details', as
     images: { limits: { workMs: 120_000, waitMs: 120_000 } },
   })
   expect((await ask('PUT', '/photos/chat.jpg', { body: await photo(400, 18_000) })).status).toBe(200)
-  await open()
+  await open('#bucket=photos')
   await tile(page, 'chat.jpg').locator('img.loaded').waitFor()
   await tile(page, 'chat.jpg').click()
   const shown = page.locator('.details img.loaded')
