@@ -32,7 +32,7 @@ export interface StoreRequest extends TransportRequest {
 }
 
 /** How many further periods of silence a request may wait for a node that is busy with others. */
-const busyPeriodsMax = 7
+const busyPeriodsMax = 14
 
 /**
  * The handler's errors are NODE_AWAY, NODE_REFUSED (a request that cannot be sent), the reason of an abort, and the error of the body's
@@ -136,7 +136,7 @@ export class Exchange implements TransportHandler, RequestController {
     exchange.#timer = undefined
     exchange.#overdue = setImmediate(() => {
       const silenceMs = exchange.#silenceMsMax * ++exchange.#busyPeriods
-      const isBusy = exchange.#load?.isBusy(exchange.#silenceMsMax / 2) === true
+      const isBusy = exchange.#load?.isBusy(exchange.#silenceMsMax) === true
       if (isBusy && exchange.#busyPeriods <= busyPeriodsMax) exchange.onProgress(true)
       else exchange.abort(nodeUnreachable(exchange.node, `it sent no data for ${silenceMs} ms`))
     })
