@@ -192,7 +192,7 @@ const acceptCommand: Command = {
     },
   },
   options: {
-    'max-size': { type: 'string', describe: 'The largest file, up to 256mb; default: 64mb' },
+    'max-size': { type: 'string', describe: 'The largest file; default and maximum: 256mb' },
     'max-pixels': { type: 'string', describe: 'The most pixels of all frames together; default: 210000000' },
     anything: { type: 'boolean', default: false, describe: 'Accept any file again' },
     ...clusterSecretOption,
