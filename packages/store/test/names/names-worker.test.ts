@@ -16,7 +16,7 @@ function startWorker(code: string) {
   })
   const worker = new NamesWorker(file, orders, {
     onNote: (note) => notes.push(note),
-    onEnd: (reason) => end(reason),
+    onEnd: ({ message }) => end(message),
   })
   return { worker, notes, ended }
 }
