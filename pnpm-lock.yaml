@@ -207,7 +207,7 @@ importers:
         version: 4.2.1
       fastify:
         specifier: ^5.12.0
-        version: 5.12.8
+        version: 5.12.10
       file-type:
         specifier: ^21.3.4
         version: 21.3.4
@@ -377,7 +377,7 @@ importers:
         version: 20.19.43
       fastify:
         specifier: ^5.12.0
-        version: 5.12.8
+        version: 5.12.10
       prom-client:
         specifier: ^15.1.0
         version: 15.1.3
@@ -497,7 +497,7 @@ importers:
     dependencies:
       fastify:
         specifier: ^5.12.0
-        version: 5.12.8
+        version: 5.12.10
       ioredis:
         specifier: ^6.0.0
         version: 6.0.0
@@ -2460,8 +2460,8 @@ packages:
   fast-uri@4.2.3:
     resolution: {integrity: sha512-I1PXwP5eAhlNlcdpjt9CgB59op2ZvZfxw+BkqGFVIUOgNpCVTcTqp3HhTX7brxj5vsip+nSY4nTvff+eIA76hg==}
 
-  fastify@5.12.8:
-    resolution: {integrity: sha512-moP8exb2sCHLUbJkwp+I6C0padhy4D8lp0SdmzY7HhSdZuqm7O/u3o2aq7u8okaQ//33QDzj3G/u+FsSdB8Qzw==}
+  fastify@5.12.10:
+    resolution: {integrity: sha512-ieKIElsU4FcDj/7IQ9y3WivB9MKY7z5c7g3MkKysqb+kW2aG5cQ9SPTY8DD7sM8uqWq1/PidFT/6GczhUZaaMg==}
 
   fastq@1.20.3:
     resolution: {integrity: sha512-XKv5nnLs6nLF71NgiKJLIZFLkPyIEuOselLG7ujZnGrRfQK8HpvY+WqKhAJUAdLomwVHErVS4LfxFlPq0/FTAw==}
@@ -4776,7 +4776,7 @@ snapshots:
 
   fast-uri@4.2.3: {}
 
-  fastify@5.12.8:
+  fastify@5.12.10:
     dependencies:
       '@fastify/ajv-compiler': 4.0.7
       '@fastify/error': 4.2.1
