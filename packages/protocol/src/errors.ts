@@ -102,7 +102,7 @@ export const clusterErrorCatalogue = {
    */
   BODY_TOO_SLOW: { status: 408 },
   /**
-   * The spool directory, which buffers large uploads, is not writable or its disk is full.
+   * The spool directory, which buffers large uploads, is not writable or has no room. The status is 507 if its disk is full.
    * Remedy: Retry when other uploads have finished. Free some space, change `--spool` or lower `--spool-reserve-bytes`.
    */
   SPOOL_FAILED: { status: 503, retryAfterSeconds: 5 },
@@ -121,7 +121,7 @@ export const clusterErrorCatalogue = {
    */
   NO_WRITABLE_SHARD: { status: 500 },
   /**
-   * The upload failed on every store of the shards that were tried (at most 4).
+   * The upload failed on every store of the shards that were tried (at most 4). In a bucket, the status is 507 if their disks are full.
    * Remedy: Retry, and check the log. Upgrade the stores if the message says so.
    */
   NO_NODE_TOOK_IT: { status: 500 },
@@ -142,7 +142,10 @@ export const clusterErrorCatalogue = {
    * Remedy: Retry. After a 400, request fewer replicas.
    */
   COPIES_MISSING: { status: 503, retryAfterSeconds: 1 },
-  /** Some stores are unreachable, and the others do not have the photo. Remedy: Retry. */
+  /**
+   * Some stores are unreachable, and the others do not have the photo. The status is 507 if their disks have no room to record a delete.
+   * Remedy: Retry.
+   */
   NODES_AWAY: { status: 503, retryAfterSeconds: 1 },
   // the one-process server
   /**

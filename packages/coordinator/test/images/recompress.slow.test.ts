@@ -11,7 +11,7 @@ const photo = readFileSync(
 )
 const limits = { ...imageLimits, workMs: 600_000 }
 const variantOf = async (original: Buffer, query: string) =>
-  (await render({ original, size: parseVariantText(query), limits })) as Picture
+  (await render({ original, size: parseVariantText(query), limits }, () => undefined)) as Picture
 const bytesMaxFor = (original: Buffer) => original.length * 1.25 + 2_048
 
 /** Rows of strokes that resemble text, and a small red icon. */
