@@ -88,6 +88,22 @@ describe('a node that', () => {
     expect(failed).toBe(149)
   })
 
+  test('leaves many requests waiting, and responds only to new ones, gets no more time', async () => {
+    const clock = new DeadlineClock()
+    let stuck = 0
+    const node = await httpNode((request, response) =>
+      request.url === '/in-memory' ? response.writeHead(404).end() : stuck++,
+    )
+    const client = openClient({ idleMs: deadlineMs, connectionsPerNodeMax: 151 })
+    let failed = 0
+    for (let count = 0; count < 150; count++) client.head(node, '/a').catch(() => failed++)
+    await until(() => stuck === 150, 'the node has the requests')
+    await clock.advance(0.9 * deadlineMs)
+    await client.head(node, '/in-memory')
+    await clock.advance(0.1 * deadlineMs)
+    expect(failed).toBe(150)
+  })
+
   test('resets the connection is unreachable', async () => {
     const node = await socketNode((socket) => socket.once('data', () => socket.resetAndDestroy()))
     await expect(openClient({ idleMs: longMs }).get(node, '/a')).rejects.toMatchObject(away)

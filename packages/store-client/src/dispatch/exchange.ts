@@ -46,6 +46,7 @@ export class Exchange implements TransportHandler, RequestController {
   readonly #handler: ResponseHandler
   readonly #silenceMsMax: number
   readonly #load: NodeLoad | undefined
+  readonly #sentAtMs = performance.now()
   #busyPeriods = 0
   #signed: TransportRequest
   #transports: readonly Transport[] | undefined
@@ -142,18 +143,21 @@ export class Exchange implements TransportHandler, RequestController {
     })
   }
 
-  #noteHeard(): void {
+  /** A prompt response says nothing about the requests that wait: a store with a hung disk still responds from memory. */
+  #noteHead(): void {
     this.#busyPeriods = 0
-    if (this.#load !== undefined) this.#load.heardAtMs = performance.now()
+    const nowMs = performance.now()
+    if (this.#load !== undefined && nowMs - this.#sentAtMs >= this.#silenceMsMax / 2)
+      this.#load.heardAtMs = nowMs
   }
 
   onKnownHead(chunk: ResponseChunk): RecognizedHead | undefined {
-    this.#noteHeard()
+    this.#noteHead()
     return this.#handler.onKnownHead?.(chunk)
   }
 
   onHead(head: ResponseHead): Buffer | undefined {
-    this.#noteHeard()
+    this.#noteHead()
     const rejection = this.fences?.rejectionIn(this.node, head)
     if (rejection === undefined) return this.#handler.onHead(head, this)
     this.abort(rejection)
@@ -161,7 +165,7 @@ export class Exchange implements TransportHandler, RequestController {
   }
 
   onData(chunk: ResponseChunk): boolean {
-    this.#noteHeard()
+    this.#busyPeriods = 0
     if (this.#isOver || this.#handler.onData(chunk)) return true
     this.#isPaused = true
     this.onProgress(false)

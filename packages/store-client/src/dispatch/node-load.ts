@@ -6,7 +6,7 @@ const busyRequestsMin = 128
 export class NodeLoad {
   /** The requests of this client that have not ended. */
   requests = 0
-  /** When the node last sent something for any of them, on the clock of performance.now(). */
+  /** When the node last responded to one that had waited long, on the clock of performance.now(). */
   heardAtMs = Number.NEGATIVE_INFINITY
 
   /** Whether the node has many requests, and has served another one within this time. */
