@@ -60,6 +60,7 @@ export class ProcessFile {
   readonly id: string
   readonly path: string
   readonly #fd: number
+  readonly #isLocked: boolean
   readonly #heartbeat: NodeJS.Timeout
   /** The content of the file, as long as the disk has no room for it. */
   #unwritten: string | undefined
@@ -74,6 +75,7 @@ export class ProcessFile {
     const draft = `${this.path}.tmp`
     const { fd, flocked } = createLocked(draft)
     this.#fd = fd
+    this.#isLocked = flocked
     try {
       this.#unwritten = JSON.stringify({ ...describe(process.pid), file: inodeOf(draft), flocked })
       this.#write()
@@ -110,7 +112,8 @@ export class ProcessFile {
       fs.fsyncSync(this.#fd)
       if (isWhole) this.#unwritten = undefined
     } catch (error) {
-      if (!isDiskFull(error)) throw error
+      // Only a lock of the system shows that an empty file has an owner.
+      if (!isDiskFull(error) || !this.#isLocked) throw error
     } finally {
       if (this.#unwritten !== undefined) fs.ftruncateSync(this.#fd, 0)
     }

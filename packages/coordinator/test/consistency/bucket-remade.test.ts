@@ -121,6 +121,8 @@ test.each([
   const { status, coordinator } = await open({ limits: { sizesEveryMs } })
   const untilPublished = () =>
     until(() => coordinator.snapshot.servers.get('11')?.storeUuid === node.store.uuid, 'the UUID is known')
+  // The coordinator would publish it only if it already leads in its first round.
+  await setStoreUuid(tree, '11', node.store.uuid!)
   await untilPublished()
   expect(await status('PUT a', {}, 'a')).toBe(200)
   const { run } = node.store.lineage.report()

@@ -61,7 +61,7 @@ test('an upload that would use the spool’s reserve is rejected early, while sm
     nodesPerShard: [1],
     options: { spoolReserveBytes: Number.MAX_SAFE_INTEGER },
   })
-  expect(await firstStatus(port, 2 * mebibyte)).toBe(503)
+  expect(await firstStatus(port, 2 * mebibyte)).toBe(507)
   const response = await requestOnce(port, 'PUT /a HTTP/1.1\r\nHost: x\r\nContent-Length: 1\r\n\r\nx')
   expect(response.status).toBe(200)
 })

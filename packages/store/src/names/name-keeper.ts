@@ -227,6 +227,7 @@ export class NameKeeper {
 
   async #start(): Promise<OpenIndex> {
     const { Level, volumesPath } = this.#context
+    await this.location.removeLeftovers()
     const volumes = [...this.#volumes.values()]
     const { table, check } = await openNames(Level, this.location.folder, volumes, (error) =>
       this.#noteDamage(error),

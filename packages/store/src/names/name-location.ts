@@ -16,12 +16,15 @@ const temporaryBytesMax = 512 * mebibyte
 const releaseBytes = 2 * mebibyte
 /** This much of the ballast is left to deletes. */
 const keptBallastBytes = 4 * mebibyte
-const returnCheckMs = 5_000
+/** A quota does not show in the free space, so only another attempt reveals whether it is still exceeded. */
+const returnCheckMs = { full: 5_000, quota: 600_000 }
 
 export class NameLocation {
   readonly #home: NameFolder
   #temporary: string | undefined
+  #hasTidied = false
   #checkedAtMs = 0
+  #checkMs = returnCheckMs.full
 
   constructor(home: NameFolder) {
     this.#home = home
@@ -42,7 +45,7 @@ export class NameLocation {
   }
 
   async canReturnHome(logBytes: number): Promise<boolean> {
-    if (this.#temporary === undefined || performance.now() < this.#checkedAtMs + returnCheckMs) return false
+    if (this.#temporary === undefined || performance.now() < this.#checkedAtMs + this.#checkMs) return false
     this.#checkedAtMs = performance.now()
     return (await freeBytesOf(dirname(this.#home.path))) > neededBytesOf(logBytes)
   }
@@ -53,8 +56,10 @@ export class NameLocation {
     this.#temporary = undefined
   }
 
-  /** Removes what a killed process has left. Never rejects. */
-  async #removeLeftovers(): Promise<void> {
+  /** Removes the temporary directories of killed processes, at the first call. Never rejects. */
+  async removeLeftovers(): Promise<void> {
+    if (this.#hasTidied) return
+    this.#hasTidied = true
     for (const parent of temporaryParents())
       for (const name of await fs.readdir(parent).catch(() => []))
         if (name.startsWith(this.#prefix)) removeIfPossible(join(parent, name))
@@ -71,7 +76,8 @@ export class NameLocation {
 
   async #leaveHome(neededBytes: number): Promise<boolean> {
     if (neededBytes > temporaryBytesMax) return false
-    await this.#removeLeftovers()
+    const seemsFree = (await freeBytesOf(dirname(this.#home.path))) > neededBytes
+    this.#checkMs = seemsFree ? returnCheckMs.quota : returnCheckMs.full
     this.#checkedAtMs = performance.now()
     for (const parent of temporaryParents()) {
       if ((await freeBytesOf(parent)) < neededBytes) continue

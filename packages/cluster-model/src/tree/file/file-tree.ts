@@ -219,8 +219,13 @@ export class FileTree implements ClusterTree {
     try {
       const { content, result } = plan(this.#visible(this.#readFile()))
       await this.#file.replace(content, lock)
-      removeGoneOwners(this.#processes)
-      this.#processes.sweep()
+      try {
+        removeGoneOwners(this.#processes)
+        this.#processes.sweep()
+      } catch (error) {
+        // The change is made, and must not be repeated with more room.
+        if (!isDiskFull(error)) throw error
+      }
       return result
     } finally {
       lock.release()

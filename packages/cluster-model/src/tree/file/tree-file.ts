@@ -67,7 +67,10 @@ export class TreeFile {
         if (!lock.isHeld()) throw new Error('Another process took over the lock')
         fs.renameSync(lock.temporaryPath, this.path)
       })
-      await syncDirectory(dirname(this.path))
+      // The change is visible by now. Without its code, the error is not taken for a full disk, after which the change is repeated.
+      await syncDirectory(dirname(this.path)).catch((error: Error) =>
+        Promise.reject(new Error(error.message)),
+      )
     } catch (error) {
       removeIfPossible(lock.temporaryPath)
       throw this.#unreachableError('written', error)

@@ -63,7 +63,7 @@ async function replaceLocalDisk(
     throw new CliError(`${directory} is not a directory.`, {
       advice: 'Mount the new disk, and create the directory.',
     })
-  if (readdirSync(directory).some((name) => name !== 'lost+found'))
+  if (readdirSync(directory).some((name) => name !== 'lost+found' && name !== '.ballast'))
     throw new CliError(`${directory} is not empty.`, { advice: 'Give an empty directory on the new disk.' })
   const address = clusterAddress(args)
   const base = 'file' in address ? dirname(address.file) : '.'

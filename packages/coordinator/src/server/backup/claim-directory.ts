@@ -54,10 +54,10 @@ export async function claimDirectory(directory: string, signal: AbortSignal): Pr
   return { signal: both, confirm, release: () => lock.release() }
 }
 
-/** What is in the directory, apart from what a run leaves that was killed before its first manifest. */
+/** What is in the directory, apart from ballast, which `rm *` leaves, and the files of a run that was killed before its first manifest. */
 export function entriesOf(directory: string): string[] {
   if (!existsSync(directory)) return []
-  const ignored = [...systemEntries, `${dataFiles.backup}.tmp`]
+  const ignored = [...systemEntries, dataFiles.ballast, '.ballast', `${dataFiles.backup}.tmp`]
   return readdirSync(directory).filter(
     (name) => !ignored.includes(name) && !name.startsWith(`${lockPrefix}-`),
   )

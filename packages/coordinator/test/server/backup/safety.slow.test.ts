@@ -114,6 +114,11 @@ test('wrong sources and targets are refused', async () => {
     })
   expect(readdirSync(root, { recursive: true })).toEqual(before)
 
+  // `rm -r data/*` leaves the ballast.
+  mkdirSync(join(root, 'wiped'))
+  writeFileSync(join(root, 'wiped', '.server-ballast'), 'x')
+  expect(await runCommand('backpack', ['restore', target, join(root, 'wiped')])).toMatchObject({ code: 0 })
+
   const notes = [join(target, 'notes'), join(target, 'segments', 'notes')]
   for (const path of notes) writeFileSync(path, 'mine')
   await machine.backUp()
