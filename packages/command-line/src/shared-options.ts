@@ -64,7 +64,7 @@ export const trustedProxyOption = {
   'trusted-proxy': {
     type: 'string',
     describe:
-      'Take the client for per-client limits from X-Forwarded-For of this address or network, as from loopback; can be repeated',
+      'A proxy, by address or network, whose X-Forwarded-For names the client of S3 and image requests for per-client limits; loopback is always trusted; can be repeated',
   },
 } as const
 

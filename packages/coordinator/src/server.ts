@@ -3,6 +3,7 @@ import type { Work } from '@backpack/command-line'
 
 export type { Backpack, BackpackOptions, S3Config, StoreSettings } from './server/backpack-options.js'
 export { describeSetupCode } from './api/auth/setup-code.js'
+export { allowListWarning } from './api/images/allow-list-warning.js'
 export { openServer } from './server/open-server.js'
 export { startBackpack } from './server/start-backpack.js'
 

@@ -1,7 +1,12 @@
 // The server of `backpack start` as `npm start` has it: with two stores, and besides the combined port one each for the plain API and images.
 import type { AlarmNews, ImageOptions, ListenOptions } from '@backpack/coordinator'
-import { describeSetupCode, openServer, type StoreSettings } from '@backpack/coordinator/server'
-import type { Secret } from '@backpack/protocol'
+import {
+  allowListWarning,
+  describeSetupCode,
+  openServer,
+  type StoreSettings,
+} from '@backpack/coordinator/server'
+import { isReachable, type Secret } from '@backpack/protocol'
 import type { Logger } from 'pino'
 
 export interface EmbeddedOptions {
@@ -32,8 +37,8 @@ export interface EmbeddedCluster {
   readonly url: string
   readonly s3Url: string
   readonly imagesUrl: string
-  /** The line of the start message with the setup code. Undefined if the server has keys. */
-  readonly setupNote: string | undefined
+  /** Lines for the start message: the setup code of a server without keys, and warnings. */
+  readonly notes: readonly string[]
   /** The buckets that had no access list at the start. */
   readonly openBuckets: readonly string[]
   readonly storeUrls: readonly string[]
@@ -58,11 +63,18 @@ export async function startEmbedded(options: EmbeddedOptions): Promise<EmbeddedC
       coordinator.listenImages(at),
     )
     const { buckets, shards } = coordinator.snapshot
+    const unrestricted = coordinator.allowsAnyVariant
+      ? allowListWarning(coordinator.snapshot, { servesOthers: isReachable(host) })
+      : undefined
+    const notes = [
+      describeSetupCode(coordinator.snapshot, s3.setupCode),
+      unrestricted && `Warning: ${unrestricted.says}. ${unrestricted.remedy}.`,
+    ]
     return {
       url: plain.url,
       s3Url: s3.url,
       imagesUrl: images.url,
-      setupNote: describeSetupCode(coordinator.snapshot, s3.setupCode),
+      notes: notes.filter((note) => note !== undefined),
       openBuckets: [...buckets.values()].filter(({ access }) => access === 'open').map(({ name }) => name),
       storeUrls: shards.get('1')?.nodes.map(({ url }) => `${url}/`) ?? [],
       queuedAtStart,

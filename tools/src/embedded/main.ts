@@ -173,7 +173,7 @@ async function start(options: EmbeddedOptions): Promise<EmbeddedCluster> {
 }
 
 function announce(
-  { url, s3Url, imagesUrl, setupNote, openBuckets, storeUrls, queuedAtStart }: EmbeddedCluster,
+  { url, s3Url, imagesUrl, notes, openBuckets, storeUrls, queuedAtStart }: EmbeddedCluster,
   { directory, host }: { directory: string; host: string },
 ): void {
   const everywhere = host === '0.0.0.0' || host === '::'
@@ -188,7 +188,7 @@ function announce(
     printNote(`Try it: curl -T docs/sample.jpg ${photo} && curl -o small.jpg '${photo}?w=400'`)
   }
   printNote(`Console: ${nearOf(s3Url)}-/ui`)
-  if (setupNote !== undefined) printNote(setupNote)
+  for (const note of notes) printNote(note)
   printNote(`Plain API: curl -X PUT --data 'hello' '${near}hello.txt' && curl '${near}1:hello.txt'`)
   const picture = openBuckets.length > 0 ? `${openBuckets[0]}/sample.jpg` : '1:sample.jpg'
   printNote(`Resized: ${nearOf(imagesUrl)}${picture}?w=400`)

@@ -44,7 +44,7 @@ export async function runServeImages(given: unknown, signal: AbortSignal): Promi
       if (signal.aborted) return
       printLine(`image server is ready!\nListening to ${url}`)
       const unrestricted = coordinator.allowsAnyVariant
-        ? allowListWarning(coordinator.snapshot, '--config')
+        ? allowListWarning(coordinator.snapshot, { option: '--config' })
         : undefined
       if (isReachable(host) && configFile === undefined)
         printNote(

@@ -105,7 +105,7 @@ export async function runStart(given: unknown, signal: AbortSignal): Promise<num
       () => false,
     )
     if (signal.aborted) return
-    announce(server, directory)
+    announce(server, directory, options.allowForwarded || options.s3Domain.length > 0)
     if (!isReady)
       printNote(
         'Not ready yet: a store is unreachable, or is building its name index. /-/ready reports when the server is ready.',
@@ -147,6 +147,7 @@ function readVariable(name: string, noun: string, bytesMin: number): Promise<Sec
 function announce(
   { url, plainUrl, setupCode, coordinator, copies, warnings, queuedAtStart }: OnePortServer,
   directory: string,
+  servesOthers: boolean,
 ): void {
   const { snapshot } = coordinator
   const near = localUrlOf(url)
@@ -170,11 +171,11 @@ function announce(
     if (rights.length > 0)
       printNote(`Bucket ${each.name} is public: anybody may ${showName(rights.join(' and '))}`)
   }
-  const unrestricted = coordinator.allowsAnyVariant ? allowListWarning(snapshot) : undefined
+  const unrestricted = coordinator.allowsAnyVariant ? allowListWarning(snapshot, { servesOthers }) : undefined
   if (unrestricted !== undefined) printNote(`Warning: ${unrestricted.says}. ${unrestricted.remedy}.`)
   if (!snapshot.requiresKeys)
     printNote(
-      'No key is set, so the server is open to every program on this machine. BACKPACK_ACCESS_KEY and BACKPACK_SECRET_KEY set one.',
+      `No key is set, so ${servesOthers ? 'every client of a proxy may read, write and delete everything' : 'the server is open to every program on this machine'}. BACKPACK_ACCESS_KEY and BACKPACK_SECRET_KEY set one.`,
     )
   if (open.length > 0)
     printNote(

@@ -122,6 +122,13 @@ test('a signed link sets the headers of its variant, and anybody can ask for a d
     expect((await get(`/photos/a?${sent}`)).headers['content-disposition'], sent).toBe(disposition)
 })
 
+test('dl does not rename an original that is served because it cannot be resized', async () => {
+  const { get, photos } = await publicBucket({ unresizable: 'original' })
+  await photos.put('notes', Buffer.from('not a picture'))
+  const { status, headers } = await get('/photos/notes?w=10&dl=a.html')
+  expect([status, headers['content-disposition']]).toEqual([200, undefined])
+})
+
 test('the less common parameters of imgix are implemented or reported', async () => {
   const { get } = await publicBucket({ strict: true })
   const results = {

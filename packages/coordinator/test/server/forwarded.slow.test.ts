@@ -25,12 +25,13 @@ test('a client outside loopback is refused on every route but the health checks,
     'X-Real-IP: 10.0.0.5',
     'CF-Connecting-IP: 203.0.113.7',
     'X-Forwarded-Host: photos.example',
+    'X-Forwarded-Host: photos.example\r\nX-Real-IP: 127.0.0.1',
   ])
     expect([header, await statusWith(header)]).toEqual([header, 403])
   expect((await send(url, 'GET /photos/a', 'Accept: */*')).status).toBe(404)
   for (const header of [
     'X-Forwarded-For: 127.0.0.1:5000, ::ffff:127.0.0.2',
-    'Forwarded: for="[::1]:4711";host=app.test',
+    'Forwarded: for="[::1]:4711";host=app.localhost',
     'X-Forwarded-Host: localhost:3000',
   ])
     expect([header, await statusWith(header)]).toEqual([header, 200])
@@ -55,6 +56,9 @@ test('a client outside loopback is refused on every route but the health checks,
 
 test('--allow-forwarded admits every client, and --s3-domain those of that domain', async () => {
   const allowing = await startedCommand([temporaryDirectory(), '--allow-forwarded'])
+  expect(allowing.message).toMatch(
+    /photos is public without an allow-list[^]*every client of a proxy may read, write and delete/,
+  )
   expect((await send(allowing.url, 'PUT /photos/a', stranger)).status).toBe(200)
   expect((await send(allowing.url, 'PUT /photos/a', stranger, 'rebound.example')).status).toBe(403)
   const { url } = await started({ s3Domains: ['s3.example'] })

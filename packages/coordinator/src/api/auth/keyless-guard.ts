@@ -40,10 +40,9 @@ function isForeignHost(host: string | undefined): boolean {
   return !/^(?:[\w-]+\.)*localhost\.?$/.test(name) && name !== '[::1]' && !isLoopback(name)
 }
 
-/** If a proxy names no client, the host name that the client used decides. */
+/** A proxy may set only one of these headers, and pass on the others as its client wrote them. So any sign of an outside client counts. */
 function isForwardedFromOutside(headers: RequestHeaders): boolean {
-  const clients = forwardedClients(headers)
-  return clients.length === 0 ? isForeignHost(forwardedHost(headers)) : !clients.every(isLoopback)
+  return !forwardedClients(headers).every(isLoopback) || isForeignHost(forwardedHost(headers))
 }
 
 function isLoopback(address: string): boolean {

@@ -58,7 +58,7 @@ export class SignatureV4 implements Signature {
   }
 
   proxyAdvice(): string {
-    const signed = this.claim.signedHeaders.filter((name) => !hopHeaders.includes(name))
+    const signed = this.claim.signedHeaders.filter((name) => name !== 'expect')
     return proxyAdviceOf(this.#request, this.#target.rawPath, signed)
   }
 

@@ -33,7 +33,7 @@ export interface CombinedOptions extends ListenOptions {
 }
 
 export interface CombinedListening extends Listening {
-  /** The console requires it to create the first key of a server without keys. Undefined unless the port listens on loopback. */
+  /** The console requires it to create the first key of a server without keys. */
   readonly setupCode?: string | undefined
   /** Reads the certificate again. An invalid one is logged, and the previous one stays in use. Never rejects. */
   reload(): Promise<void>

@@ -3,13 +3,13 @@ import { anonymousAccessOf, type ClusterSnapshot, isOneProcess } from '@backpack
 
 const namesMax = 10
 
-/** For a server that serves variants without an allow-list. Undefined if no bucket is public. */
+/** @internal For a server that serves variants without an allow-list. Undefined if no bucket is public. */
 export function allowListWarning(
   snapshot: ClusterSnapshot,
-  option = '--images-config',
+  { option = '--images-config', servesOthers = false } = {},
 ): { readonly says: string; readonly remedy: string } | undefined {
-  // Until a one-process server has a key, all its buckets are open, but only to its own machine.
-  const isOpenPublic = snapshot.requiresKeys || !isOneProcess(snapshot)
+  // Until a one-process server has a key, all its buckets are open, but only to its own machine, unless it `servesOthers`.
+  const isOpenPublic = servesOthers || snapshot.requiresKeys || !isOneProcess(snapshot)
   const names = [...snapshot.buckets.values()]
     .filter(
       (bucket) => (isOpenPublic && bucket.access === 'open') || anonymousAccessOf(bucket).objects.length > 0,

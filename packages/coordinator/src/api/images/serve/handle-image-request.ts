@@ -152,7 +152,9 @@ async function serve(
     const svgHeaders = svgFallbackHeaders(error, wanted.choice.requested, request.headers.get('accept'))
     const mayFallBack = svgHeaders !== undefined || images.config.unresizable === 'original'
     if (codeOf(error) !== 'IMAGE_UNSUPPORTED' || !mayFallBack) throw error
-    return originalResponse(responseContext, svgHeaders)
+    // Anybody may add `dl`, so it names only variants.
+    const { 'content-disposition': _, ...requested } = given.requested ?? {}
+    return originalResponse({ ...responseContext, requested }, svgHeaders)
   }
 }
 

@@ -61,7 +61,7 @@ export function checkEnlargement(header: Header, plan: PicturePlan, { addedPixel
   throw new ClusterError(
     'SIZE_REFUSED',
     `Without a signature, a variant may have at most ${addedPixelsMax} pixels more than its original, and this one needs ` +
-      `${Math.round(addedPixels)} more: request a smaller one, sign the URL, or list its width in the image configuration`,
+      `${Math.round(addedPixels)} more: request a smaller one, sign the URL with a key of the bucket, or list its width in the image configuration`,
   )
 }
 

@@ -197,6 +197,8 @@ function objectHeaders(call: Call, photo: Photo, overrides: ResponseHeaders | un
   const tags = photo.attributes?.tags
   if (tags !== undefined && maySeeTags(call))
     headers['x-amz-tagging-count'] = String(Object.keys(tags).length)
+  // In imgix it requests a download. Here it does that only for a variant.
+  if (call.target.query.has('dl')) headers['x-backpack-ignored'] = 'dl'
   if (overrides !== undefined) Object.assign(headers, overrides)
   const policy = documentPolicyFor(headers['Content-Type'] ?? '')
   if (policy !== undefined) headers[documentPolicyHeader] = policy
