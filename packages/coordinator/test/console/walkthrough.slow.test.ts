@@ -203,10 +203,11 @@ test('the keyboard reaches a photo, its neighbour and its metadata, and a name w
 })
 
 test('an upload replaces an object only on request, and a refusal names its cause', async () => {
-  const { page, ask, open, press } = await openConsole()
+  const { page, setupCode, ask, open, press } = await openConsole()
   await ask('PUT', '/photos/cat.jpg', { body: 'old' })
   await ask('POST', '/-/ui/setting?bucket=photos&name=accept', {
     body: JSON.stringify({ types: ['jpeg'], anything: false }),
+    headers: { 'x-backpack-setup-code': setupCode },
   })
   await open('#bucket=photos')
   const buffer = await photo()
