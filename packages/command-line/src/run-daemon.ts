@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { exitCodes, CliError } from './cli-error.js'
 import { setTimeout as delay } from 'node:timers/promises'
 import { printNote } from './output.js'
-import { codeOf } from '@backpack/protocol'
+import { codeOf, preloadCrc32 } from '@backpack/protocol'
 
 const pollIntervalMs = 200
 
@@ -37,6 +37,7 @@ export async function runDaemon<Opened>(
   lifecycle: DaemonLifecycle<Opened>,
   signal: AbortSignal,
 ): Promise<number> {
+  preloadCrc32()
   // LevelDB gives its files the mode that the umask allows.
   const umask = process.umask(0o077)
   try {

@@ -28,6 +28,11 @@ export function crc32(bytes: Uint8Array, before = 0): number {
   return quick(bytes, before)
 }
 
+/** A daemon loads the package at its start. If memory is short at that moment, the package aborts the process. */
+export function preloadCrc32(): void {
+  quick ??= load()
+}
+
 function load(): Checksum | undefined {
   try {
     return (createRequire(import.meta.url)('@node-rs/crc32') as { crc32: Checksum }).crc32

@@ -17,7 +17,14 @@ export {
   type ReceivedRecord,
 } from './batch/blob-batch.js'
 export { type PassedOn, passOnBatch, statusesIn } from './batch/pass-on-batch.js'
-export { crc32, combineChecksums, checksumOfBytes, checksumOfFile, formatChecksum } from './checksums.js'
+export {
+  crc32,
+  combineChecksums,
+  checksumOfBytes,
+  checksumOfFile,
+  formatChecksum,
+  preloadCrc32,
+} from './checksums.js'
 export {
   ClusterError,
   clusterErrorCatalogue,

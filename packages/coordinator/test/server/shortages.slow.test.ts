@@ -7,7 +7,8 @@ import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { RawConnection } from '@backpack/test-cluster/raw-http'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { execFileSync } from 'node:child_process'
-import { readdirSync, readFileSync, renameSync } from 'node:fs'
+import { readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { jpegOf } from '../images/small-images.js'
 import { startedCommand } from './started.js'
@@ -56,8 +57,8 @@ function limit(pid: number, resource: 'nofile' | 'as', value: number): () => voi
   return () => void prlimit(`--${resource}=${before}:`)
 }
 
-async function serve() {
-  const { command, url } = await startedCommand([temporaryDirectory()])
+async function serve(env: Record<string, string> = {}) {
+  const { command, url } = await startedCommand([temporaryDirectory()], env)
   const port = Number(new URL(url).port)
   expect((await send(port, 'PUT', '/photos/cat.jpg', { body: await jpegOf(200, 100) })).status).toBe(200)
   /** A connection that the server has accepted. */
@@ -83,6 +84,36 @@ test('what fails while no descriptor is free says so, and works afterwards', asy
     expect(await ask(connections[at]!, request), name).toMatch(/^503 out of file descriptors/)
 
   restore()
+  await expect.poll(() => askAnew({ line: 'GET /-/ready' })).toBe('ok')
+  for (const [name, request] of requests)
+    await expect.poll(() => askAnew(request), { message: name }).toBe('ok')
+})
+
+/** SIGUSR2 makes large buffers fail, or work again. A real limit would also end the process whenever V8 needs a larger heap. */
+const scarceMemory = `
+let isScarce = false
+process.on('SIGUSR2', () => (isScarce = !isScarce))
+for (const name of ['alloc', 'allocUnsafe', 'allocUnsafeSlow']) {
+  const allocate = Buffer[name]
+  Buffer[name] = (size, ...rest) => {
+    if (isScarce && size > 256 * 1024) throw new RangeError('Array buffer allocation failed')
+    return allocate(size, ...rest)
+  }
+}`
+
+test('while large buffers cannot be allocated the server is not ready, and afterwards everything works', async () => {
+  const preload = join(temporaryDirectory(), 'scarce-memory.cjs')
+  writeFileSync(preload, scarceMemory)
+  const { command, askAnew } = await serve({ NODE_OPTIONS: `--require ${preload}` })
+  const medium = { line: 'PUT /photos/medium', body: patternBytes(900_000) }
+  const requests = Object.entries({ ...firstUses, medium, read: { line: 'GET /photos/medium' } })
+  expect(await askAnew(medium)).toBe('ok')
+  command.kill('SIGUSR2')
+  await expect.poll(() => askAnew({ line: 'GET /-/ready' })).toBe('503 {"ready":false}')
+  for (const [name, request] of requests)
+    expect.soft(await askAnew(request), name).toMatch(/^ok$|^503 out of .*memory/)
+
+  command.kill('SIGUSR2')
   await expect.poll(() => askAnew({ line: 'GET /-/ready' })).toBe('ok')
   for (const [name, request] of requests)
     await expect.poll(() => askAnew(request), { message: name }).toBe('ok')
