@@ -1,7 +1,7 @@
 // A file that only occupies disk space. When another program has filled the disk, the file is shortened to make room for the small
 // writes that a daemon cannot do without. It grows again when the disk has room.
 import { randomBytes } from 'node:crypto'
-import { constants, statSync, truncateSync } from 'node:fs'
+import { constants, fdatasync, statSync, truncateSync } from 'node:fs'
 import { open } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { promisify } from 'node:util'
@@ -118,7 +118,7 @@ export class Ballast {
       // Zeros would occupy nothing on a file system that compresses.
       for (let left = lackingBytes; left > 0 && !signal.aborted; left -= chunkBytes) {
         await file.appendFile(await promisify(randomBytes)(Math.min(left, chunkBytes)))
-        await file.datasync()
+        await promisify(fdatasync)(file.fd)
       }
     } finally {
       await file.close()

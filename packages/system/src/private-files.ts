@@ -1,6 +1,8 @@
 // Data directories are for the user that runs the daemon: they hold photos, names and tokens.
+import fs from 'node:fs'
 import { chmod, stat, open, rename } from 'node:fs/promises'
 import { dirname } from 'node:path'
+import { promisify } from 'node:util'
 import { retryIfInUse } from './retry-if-in-use.js'
 
 export const privateFileMode = 0o600
@@ -27,7 +29,13 @@ export function closedMode(mode: number): number {
 
 /** For a small file with one writer. After a power cut it has the old content or the new. The new one is durable on return. */
 export async function replacePrivateFile(path: string, text: string): Promise<void> {
-  await withSync(`${path}.tmp`, 'w', text)
+  const file = await open(`${path}.tmp`, 'w', privateFileMode)
+  try {
+    await file.writeFile(text)
+    await file.sync()
+  } finally {
+    await file.close()
+  }
   await retryIfInUse(() => rename(`${path}.tmp`, path))
   await syncDirectory(dirname(path))
 }
@@ -37,15 +45,12 @@ export async function replacePrivateFile(path: string, text: string): Promise<vo
  * to the journal of the file system.
  */
 export async function syncDirectory(path: string): Promise<void> {
-  if (process.platform !== 'win32') await withSync(path, 'r')
-}
-
-async function withSync(path: string, flags: string, text?: string): Promise<void> {
-  const file = await open(path, flags, privateFileMode)
+  if (process.platform === 'win32') return
+  // Under Yarn's Plug'n'Play, a FileHandle cannot sync.
+  const fd = await promisify(fs.open)(path, 'r')
   try {
-    if (text !== undefined) await file.writeFile(text)
-    await file.sync()
+    await promisify(fs.fsync)(fd)
   } finally {
-    await file.close()
+    await promisify(fs.close)(fd)
   }
 }

@@ -57,7 +57,8 @@ describe.skipIf(!canMount())('on a full disk of 100 MB', () => {
     const { critical, deleteEvery, status } = await filled(join(mountSmallDisk('100m').path, 'data'))
     await deleteEvery(25)
     await expect.poll(critical, patiently).toEqual([])
-    expect(await status('PUT', '/photos/new', randomBytes(2_000_000))).toBe(200)
+    // The compaction of the next volume may be using the space.
+    await expect.poll(() => status('PUT', '/photos/new', randomBytes(2_000_000)), patiently).toBe(200)
   })
 
   test('the alarm names the retention that holds the space, and its remedy works', async () => {
