@@ -3,7 +3,7 @@
 import type { Jobs, PeriodicJob } from '@backpack/system'
 import type { Volume } from '../../engine/volume/volume.js'
 import { StoreError } from '../../errors.js'
-import type { Compactor } from './compactor.js'
+import type { CompactedVolume, Compactor } from './compactor.js'
 
 /** So that reads and writes keep most of the disk. */
 const bytesPerSecondMax = 32 * 1024 * 1024
@@ -24,7 +24,7 @@ const fullScanMsMax = 24 * 3_600_000
 const damagedRetryMs = 24 * 3_600_000
 
 export interface AutoCompactionContext {
-  readonly compactor: Pick<Compactor, 'run' | 'isRunning'>
+  readonly compactor: Pick<Compactor, 'run' | 'isRunning' | 'lackingBytes'>
   readonly garbageRatioMin: number
   readonly everyMs: number
   readonly keepDeletedMs: number | undefined
@@ -41,19 +41,13 @@ interface Worth {
   readonly garbageBytesMin: number
 }
 
-/** A volume that did not fit on the disk, with the figures of that moment. */
-interface Blocked {
-  readonly lackingBytes: number
-  readonly availableBytes: number
-  readonly garbageBytes: number
-}
-
 /** All its times are those of performance.now(), so it does not matter if the system clock is changed. */
 export class AutoCompaction {
   readonly #context: AutoCompactionContext
   readonly #job: PeriodicJob
   readonly #notBeforeMs = new Map<number, number>()
-  #blocked = new Map<number, Blocked>()
+  /** The volumes that did not fit on the disk, as they were last measured. */
+  #blocked = new Map<number, CompactedVolume>()
   #dueAtMs: number
   #fullScanAtMs = 0
 
@@ -93,23 +87,25 @@ export class AutoCompaction {
     const garbageRatioMin = Math.min(this.#context.garbageRatioMin, ratioFor(availableBytes, volumeBytesMax))
     const garbageBytesMin = isDue ? 0 : garbageRatioMin * volumeBytesMax
     const isFullScan = isDue && nowMs >= this.#fullScanAtMs
-    const stillBlocked = new Map<number, Blocked>()
+    for (const [id, blocked] of this.#blocked)
+      this.#blocked.set(id, { ...blocked, lackingBytes: await compactor.lackingBytes(blocked) })
+    const stillBlocked = new Map<number, CompactedVolume>()
     const mayBeWorthIt = (volume: Volume) => {
       const blocked = this.#blocked.get(volume.id)
       if (blocked === undefined) return this.#mayBeWorthIt(volume, { garbageRatioMin, garbageBytesMin })
       // Measuring reads the index log, so it waits until enough has been freed or deleted.
-      const deletedBytes = (volume.garbageBytes ?? 0) - blocked.garbageBytes
-      if (isDue || availableBytes - blocked.availableBytes + deletedBytes >= blocked.lackingBytes) return true
+      const deletedBytes = Math.max(0, (volume.garbageBytes ?? 0) - blocked.dueBytes)
+      if (isDue || deletedBytes >= blocked.lackingBytes) return true
       stillBlocked.set(volume.id, blocked)
       return false
     }
     const selection = isFullScan ? {} : { mayBeWorthIt }
     const { volumes } = await compactor.run({ garbageRatioMin, bytesPerSecondMax, ...selection })
     if (isFullScan) this.#fullScanAtMs = nowMs + Math.min(keepDeletedMs, fullScanMsMax)
-    for (const { volumeId, outcome, lackingBytes, dueBytes } of volumes) {
+    for (const volume of volumes) {
+      const { volumeId, outcome } = volume
       if (outcome === 'damaged') this.#notBeforeMs.set(volumeId, performance.now() + damagedRetryMs)
-      if (outcome === 'no-room')
-        stillBlocked.set(volumeId, { lackingBytes, availableBytes, garbageBytes: dueBytes })
+      if (outcome === 'no-room') stillBlocked.set(volumeId, volume)
     }
     this.#blocked = stillBlocked
     if (stillBlocked.size > 0)

@@ -147,6 +147,15 @@ export class Compactor {
     return this.#running !== undefined
   }
 
+  /** How much more free space the disk needs now to compact such a volume. */
+  async lackingBytes({ liveBytes, keptBytes }: VolumeUse): Promise<number> {
+    const movingBytes = liveBytes + keptBytes
+    if (movingBytes === 0) return 0
+    const { freeBytes, totalBytes } = await this.#context.space()
+    const spareBytes = Math.min(spare.bytesMax, Math.ceil(spare.diskRatio * totalBytes))
+    return Math.max(0, movingBytes + spareBytes - freeBytes)
+  }
+
   /**
    * A running compaction ends with STORE_CLOSED. What it has moved stays moved. When this resolves, it does not touch the directory any
    * more.
@@ -191,7 +200,7 @@ export class Compactor {
         const volume = all.get(use.volumeId)
         if (volume === undefined) continue
         const done = dryRun
-          ? { ...unmoved(use, 'planned'), lackingBytes: await this.#lackingBytes(use) }
+          ? { ...unmoved(use, 'planned'), lackingBytes: await this.lackingBytes(use) }
           : await this.#compact(volume, use, onMoved, options.signal)
         if (done === undefined) continue
         volumes.push(done)
@@ -223,9 +232,9 @@ export class Compactor {
     const { writers, remover, retired, clock, log } = this.#context
     // The trash would be dated too early, and be removed too soon.
     if (use.keptBytes > 0 && clock.isBehind) return undefined
-    if ((await this.#lackingBytes(use)) > 0) await retired.makeRoom()
-    await this.#context.evictVariants(await this.#lackingBytes(use))
-    const lackingBytes = await this.#lackingBytes(use)
+    if ((await this.lackingBytes(use)) > 0) await retired.makeRoom()
+    await this.#context.evictVariants(await this.lackingBytes(use))
+    const lackingBytes = await this.lackingBytes(use)
     if (lackingBytes > 0) return { ...unmoved(use, 'no-room'), lackingBytes }
     // Retire it even if it has to wait: with back-to-back large uploads, its tail would never be free.
     volume.file.retired = true
@@ -242,14 +251,6 @@ export class Compactor {
     await retired.add(volume)
     log[moved.damagedNeedles > 0 ? 'warn' : 'info']({ ...moved, volumeId: volume.id }, 'volume compacted')
     return { ...result, outcome: 'removed' }
-  }
-
-  async #lackingBytes({ liveBytes, keptBytes }: VolumeUse): Promise<number> {
-    const movingBytes = liveBytes + keptBytes
-    if (movingBytes === 0) return 0
-    const { freeBytes, totalBytes } = await this.#context.space()
-    const spareBytes = Math.min(spare.bytesMax, Math.ceil(spare.diskRatio * totalBytes))
-    return Math.max(0, movingBytes + spareBytes - freeBytes)
   }
 
   async #moveAll(volume: Volume, onMoved: OnMoved, signal: AbortSignal) {
