@@ -7,7 +7,7 @@ import { dirname } from 'node:path'
 import { promisify } from 'node:util'
 import { isDiskFull, spaceOf } from './disk-space.js'
 import type { Jobs, PeriodicJob } from './periodic-job.js'
-import { privateFileMode } from './private-files.js'
+import { closeToOthers, privateFileMode } from './private-files.js'
 import { ifMissing } from './read-regular-file.js'
 
 const diskRatioMax = 0.005
@@ -99,6 +99,7 @@ export class Ballast {
   }
 
   async #restore(bytesMax: number, signal: AbortSignal): Promise<void> {
+    await closeToOthers(this.#path)
     const { freeBytes, totalBytes } = await spaceOf(dirname(this.#path))
     this.#wantedBytes = fullSizeOf(bytesMax, totalBytes)
     if (this.sizeBytes > 0) this.#wasCreated = true
