@@ -66,7 +66,11 @@ for (const [ChecksumAlgorithm, ChecksumType] of [
   assert.deepEqual([last.bytes, last.PartsCount, last[field]], [small, 2, Parts[1][field]])
   const ObjectAttributes = ['Checksum', 'ObjectParts', 'ObjectSize']
   const attributes = await client.getObjectAttributes({ ...object, ObjectAttributes, MaxParts: 1 })
-  assert.deepEqual([attributes.Checksum[field], attributes.ObjectSize], [done[field], whole.bytes.length])
+  const withoutPartCount = done[field].replace(/-2$/, '')
+  assert.deepEqual(
+    [attributes.Checksum[field], attributes.ObjectSize],
+    [withoutPartCount, whole.bytes.length],
+  )
   assert.deepEqual(attributes.ObjectParts, {
     TotalPartsCount: 2,
     PartNumberMarker: '0',

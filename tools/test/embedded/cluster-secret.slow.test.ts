@@ -41,7 +41,7 @@ test('when it listens on all interfaces, it prints how to try it from this machi
   const options = ['--port', '0', '--store-port', '0', '--host', '0.0.0.0']
   const server = new ServerProcess(process.execPath, [bin, directory, ...options])
   onTestFinished(() => server.stop())
-  const [, put = '', got = ''] = await server.printed(/Try it: .* '(\S+)' && curl '(\S+)'/, limitMs)
+  const [, put = '', got = ''] = await server.printed(/Plain API: .* '(\S+)' && curl '(\S+)'/, limitMs)
   expect([put, got].map((each) => new URL(each).hostname)).toEqual(['127.0.0.1', '127.0.0.1'])
   expect((await fetch(put, { method: 'PUT', body: 'hello' })).status).toBe(200)
   expect(await (await fetch(got)).text()).toBe('hello')
