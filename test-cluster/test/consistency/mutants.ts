@@ -10,6 +10,8 @@ export interface HistoryMutant extends Omit<Mutant, 'suite'>, Omit<RunOptions, '
 
 const repeated = (count: number, ...kinds: FaultKind[]) => Array.from({ length: count }, () => kinds).flat()
 
+const staleRead = /is not linearizable at \S+ ms \((?:GET|HEAD|source of a copy): 200\)/
+
 export const mutants: readonly HistoryMutant[] = [
   {
     title: 'ignores the fences of writes',
@@ -35,6 +37,58 @@ export const mutants: readonly HistoryMutant[] = [
         file: 'coordinator/src/core/bucket/objects/read-checked.ts',
         text: 'if (node !== from) checks.push(',
         replacement: 'if (false) checks.push(',
+      },
+    ],
+  },
+  {
+    title: 'acknowledges writes before the leases have expired',
+    faults: repeated(12, 'cut a link to a store'),
+    operationsPerFault: 50,
+    symptom: staleRead,
+    edits: [
+      {
+        file: 'coordinator/src/core/nodes/read-leases.ts',
+        text: 'expiryAt(node: ServerNode | undefined): Promise<void> {',
+        replacement: 'expiryAt(node) { return Promise.resolve();',
+      },
+    ],
+  },
+  {
+    title: 'uses leases after they have expired',
+    faults: repeated(12, 'cut a link to a store', 'pause a coordinator'),
+    operationsPerFault: 50,
+    symptom: staleRead,
+    edits: [
+      {
+        file: 'coordinator/src/core/nodes/read-leases.ts',
+        text: ' || nowMs >= lease.untilMs',
+        replacement: '',
+      },
+    ],
+  },
+  {
+    title: 'ignores the intents of conditional writes',
+    faults: repeated(8, 'pause a conditional write'),
+    operationsPerFault: 50,
+    symptom: /is not linearizable at \S+ ms \(PUT If-(?:None-)?Match: 200\)/,
+    edits: [
+      {
+        file: 'coordinator/src/core/nodes/intent-reader.ts',
+        text: '(await tree.children(folder)) ?? []',
+        replacement: '[]',
+      },
+    ],
+  },
+  {
+    title: 'trusts incomplete shards',
+    faults: ['add a shard', ...repeated(12, 'cut off a shard')],
+    operationsPerFault: 50,
+    symptom: staleRead,
+    edits: [
+      {
+        file: 'coordinator/src/core/nodes/incomplete-shards.ts',
+        text: 'return this.#recorded.has(shardId) || this.#unrecorded.has(shardId)',
+        replacement: 'return false',
       },
     ],
   },
