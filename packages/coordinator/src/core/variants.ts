@@ -49,14 +49,14 @@ export async function findOriginal(
     throw new ClusterError('BUCKET_UNKNOWN', 'The bucket of this photo was deleted')
   const scope = bucket && { context, bucketName: bucket.name, namespace: bucket.namespace }
   const named = scope === undefined ? context.watch.snapshot.shards.get(shardId) : undefined
-  const finding =
+  const lookup =
     scope && reportsDeletion === true
       ? await findName(scope, name)
       : named && (await findIn(context, [named], name))
-  const live = finding === undefined ? scope && (await findLive(scope, name, variantKey)) : liveIn(finding)
+  const live = lookup === undefined ? scope && (await findLive(scope, name, variantKey)) : liveIn(lookup)
   if (live === undefined)
     throw new ClusterError('BLOB_MISSING', 'There is no photo of this name', {
-      deleted: finding?.newest !== undefined,
+      deleted: lookup?.newest !== undefined,
     })
   const { shard, blob, version } = live
   // Outside of buckets, the reserved headers are untrusted text.

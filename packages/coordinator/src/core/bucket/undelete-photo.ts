@@ -132,10 +132,10 @@ async function undeleteParts(scope: BucketWriteScope, pointer: PartsPointer): Pr
 }
 
 async function liveVersionOf({ context }: BucketWriteScope, name: string, shards: readonly Shard[]) {
-  const finding = await findIn(context, shards, name)
+  const lookup = await findIn(context, shards, name)
   // An unreachable node may have a tombstone, which would delete the needle later.
-  requireEveryNode(finding)
-  return isLive(finding.newest) ? finding.newest.version : undefined
+  requireEveryNode(lookup)
+  return isLive(lookup.newest) ? lookup.newest.version : undefined
 }
 
 /** The lookup makes a coordinator that has missed a new shard catch up. */

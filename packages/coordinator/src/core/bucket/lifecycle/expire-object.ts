@@ -18,9 +18,9 @@ export async function expireObject(
   name: string,
   rules: readonly LifecycleRule[],
 ): Promise<boolean> {
-  const finding = await findName(scope, storedNameOf(scope, name))
-  requireEveryNode(finding)
-  const live = liveIn(finding)
+  const lookup = await findName(scope, storedNameOf(scope, name))
+  requireEveryNode(lookup)
+  const live = liveIn(lookup)
   const photo = live && photoOf(name, live.shard.id, live.blob)
   const expiration = photo && expirationOf(rules, photo)
   if (photo === undefined || expiration === undefined || expiration.atMs > passedMs(scope)) return false

@@ -171,7 +171,7 @@ async function isAbandoned(scope: BucketWriteScope, { upload, folder, record }: 
 }
 
 async function findSurely(scope: BucketWriteScope, name: string): Promise<Needle | undefined> {
-  const finding = await findName(scope, name)
-  requireEveryNode(finding)
-  return finding.newest
+  const lookup = await findName(scope, name)
+  requireEveryNode(lookup)
+  return lookup.newest
 }

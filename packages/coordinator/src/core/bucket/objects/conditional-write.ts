@@ -7,14 +7,14 @@ import { asConditional } from '../../clock/version-clock.js'
 import type { WriteIntent } from '../../nodes/intent-reader.js'
 import { isRejectedEverywhere, type WriteGuard, writeConflict, type WritePlan } from '../../write-guard.js'
 import { bucketOf, type BucketWriteScope } from './bucket-scope.js'
-import { type Finding, findName, versionIn } from './find-name.js'
+import { type NameLookup, findName, versionIn } from './find-name.js'
 import { isSettled, NameIntents, versionsInShard } from './write-intents.js'
 
 export interface ConditionalOptions {
   /** The name in the stores. */
   readonly name: string
   /** Throws if the condition does not hold. It is called again if the name changes before the write. */
-  readonly check: (finding: Finding) => void
+  readonly check: (lookup: NameLookup) => void
   /** Replaces the clock. It gets the version that the check saw, and those of all known intents. */
   readonly chooseVersion?: (seen: string, intended: readonly string[]) => string
 }
@@ -46,7 +46,7 @@ export class ConditionalWrite implements WriteGuard {
   }
 
   /** Takes over the lock of the name, which release() frees. Throws NODES_AWAY, TREE_AWAY and what `check` throws. */
-  begin(lock: TreeLock): Promise<Finding> {
+  begin(lock: TreeLock): Promise<NameLookup> {
     this.#lock = lock
     return this.#check()
   }
@@ -74,15 +74,15 @@ export class ConditionalWrite implements WriteGuard {
   /** Call it after the write. The write may be acknowledged only if this resolves. Throws COORDINATOR_BUSY and TREE_AWAY. */
   async confirm(): Promise<void> {
     const intent = this.#own.at(-1) as WriteIntent
-    const finding = await findName(this.#scope, this.#options.name, 'write')
+    const lookup = await findName(this.#scope, this.#options.name, 'write')
     // The stores of one shard cannot reject a write because of what another shard has taken.
     if (
-      finding.responses.some(
+      lookup.responses.some(
         ({ shard, result }) => shard.id !== intent.shardId && this.#isNews(versionIn(result)),
       )
     )
       throw writeConflict({ mayBeStored: true })
-    await (isSettled(finding, intent) ? this.#intents.remove([intent]) : this.#intents.confirm(intent))
+    await (isSettled(lookup, intent) ? this.#intents.remove([intent]) : this.#intents.confirm(intent))
     await this.#requireLock()
     await Promise.all([
       this.#intents.remove(this.#own.slice(0, -1)),
@@ -95,22 +95,22 @@ export class ConditionalWrite implements WriteGuard {
     await this.#lock?.release()
   }
 
-  async #check(): Promise<Finding> {
+  async #check(): Promise<NameLookup> {
     this.#earlier = await this.#intents.read()
-    const finding = await findName(this.#scope, this.#options.name, 'condition')
-    this.#seen = finding.newest?.version ?? noVersion
+    const lookup = await findName(this.#scope, this.#options.name, 'condition')
+    this.#seen = lookup.newest?.version ?? noVersion
     const { writableAtMs } = bucketOf(this.#scope)
     const mayBeHidden = (intent: WriteIntent) =>
       intent.version > this.#seen &&
       writableAtMs.has(intent.shardId) &&
-      versionsInShard(finding, intent) === undefined
+      versionsInShard(lookup, intent) === undefined
     if (this.#earlier.some(mayBeHidden))
       throw new ClusterError(
         'NODES_AWAY',
         'An unreachable node may have a newer photo of this name: try again',
       )
-    this.#options.check(finding)
-    return finding
+    this.#options.check(lookup)
+    return lookup
   }
 
   /** Whoever takes the lock after this has resolved finds the intent. */

@@ -27,7 +27,7 @@ export interface LiveNeedle extends Needle {
   readonly blob: NodeBlob
 }
 
-export interface Finding extends ShardResponses<HeadResult> {
+export interface NameLookup extends ShardResponses<HeadResult> {
   /** Undefined if no node that responded knows the name. */
   readonly newest: Needle | undefined
   /** Whether `newest` is in a shard that missed changes, so that an unreachable shard may have a newer needle. */
@@ -57,7 +57,7 @@ export async function findIn(
   name: string,
   purpose: Purpose = 'read',
   leaseUse?: LeaseUse,
-): Promise<Finding> {
+): Promise<NameLookup> {
   const firstNodes = leaseUse && firstNodesInSync(context, shards, name, leaseUse)
   const { responses, unreachable, isComplete, cause } = await (firstNodes === undefined
     ? queryShards(context, shards, (node) => lookUp(context, node, name))
@@ -150,7 +150,7 @@ export function agrees(result: HeadResult, version: string, isSameShard: boolean
 function untilVisible(
   { clock, leases, isUp }: BucketReadContext,
   { name, newest: { shard, version } }: { name: string; newest: Needle },
-  { responses, isComplete }: Pick<Finding, 'responses' | 'isComplete'>,
+  { responses, isComplete }: Pick<NameLookup, 'responses' | 'isComplete'>,
 ): Promise<void> | undefined {
   const isFirst = (node: ServerNode) => node === orderNodes(shard.nodes, name, isUp)[0]
   const mayLackIt =
@@ -165,7 +165,7 @@ function untilVisible(
 
 function queueReadRepair(
   { readRepair }: BucketReadContext,
-  { name, newest, responses }: { name: string; newest: Needle; responses: Finding['responses'] },
+  { name, newest, responses }: { name: string; newest: Needle; responses: NameLookup['responses'] },
 ): void {
   const own = responses.filter(({ shard }) => shard === newest.shard)
   // A node without the name needs no tombstone: it may have dropped it already.
@@ -188,24 +188,22 @@ export async function findName(
   name: string,
   purpose?: Purpose,
   leaseUse?: LeaseUse,
-): Promise<Finding> {
+): Promise<NameLookup> {
   if (purpose !== 'write') await scope.context.rechecks.run(bucketOf(scope).shards, name)
   let seen: string | undefined
   for (let round = 1; ; round++) {
-    const finding = await withShards(scope, (shards) =>
-      findIn(scope.context, shards, name, purpose, leaseUse),
-    )
-    const { newest } = finding
-    if (newest === undefined || isLive(newest) || bucketOf(scope).shards.length === 1) return finding
-    if (newest.version === seen || round === roundsMax) return finding
+    const lookup = await withShards(scope, (shards) => findIn(scope.context, shards, name, purpose, leaseUse))
+    const { newest } = lookup
+    if (newest === undefined || isLive(newest) || bucketOf(scope).shards.length === 1) return lookup
+    if (newest.version === seen || round === roundsMax) return lookup
     seen = newest.version
   }
 }
 
 /** Undefined if there is no such blob. Throws NODES_AWAY if an unreachable shard may have one, or its successor. */
-export function liveIn(finding: Finding): LiveNeedle | undefined {
-  if (isLive(finding.newest) && !finding.isDoubtful) return finding.newest
-  requireEveryShard(finding)
+export function liveIn(lookup: NameLookup): LiveNeedle | undefined {
+  if (isLive(lookup.newest) && !lookup.isDoubtful) return lookup.newest
+  requireEveryShard(lookup)
   return undefined
 }
 

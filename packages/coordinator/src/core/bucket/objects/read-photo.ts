@@ -77,18 +77,18 @@ export async function findLive(
 async function lookUpLive(scope: BucketScope, name: string): Promise<LiveNeedle | undefined> {
   const startedAtMs = performance.now()
   const versionMin = scope.context.places.get(name)?.version ?? ''
-  const finding = await findName(scope, name, 'read', 'renew')
-  const { newest, unreachable } = finding
+  const lookup = await findName(scope, name, 'read', 'renew')
+  const { newest, unreachable } = lookup
   // Its replacement is on a node that does not respond.
-  if (isLive(newest) && newest.version < versionMin) requireEveryNode(finding)
+  if (isLive(newest) && newest.version < versionMin) requireEveryNode(lookup)
   if (newest !== undefined && unreachable.length === 0)
     scope.context.places.note(name, newest.shard.id, newest.version)
-  if (isLive(newest) && finding.isComplete) {
+  if (isLive(newest) && lookup.isComplete) {
     const { version, shard: own } = newest
-    if (finding.responses.every(({ shard, result }) => agrees(result, version, shard === own)))
+    if (lookup.responses.every(({ shard, result }) => agrees(result, version, shard === own)))
       scope.context.leases.confirm(name, version, startedAtMs)
   }
-  return liveIn(finding)
+  return liveIn(lookup)
 }
 
 async function openWhole(

@@ -19,7 +19,7 @@ import { WriteDeadline } from '../../write-deadline.js'
 import { writeConflict } from '../../write-guard.js'
 import { bucketOf, type BucketWriteScope, storedNameOf } from './bucket-scope.js'
 import { ConditionalWrite } from './conditional-write.js'
-import { type Finding, findName, liveIn, type LiveNeedle, versionIn } from './find-name.js'
+import { type NameLookup, findName, liveIn, type LiveNeedle, versionIn } from './find-name.js'
 import { photoOf, pointerIn } from './photo-of.js'
 import { dropOlder, lockName, writeNeedle } from './write-photo.js'
 
@@ -39,8 +39,8 @@ export async function retagPhoto(scope: BucketWriteScope, retagging: Retagging):
     if (liveIn(await findName(scope, name, 'condition')) === undefined) return false
     const lock = await lockName(scope, name)
     let seen: LiveNeedle | undefined
-    const check = (finding: Finding) => {
-      const latest = liveIn(finding)
+    const check = (lookup: NameLookup) => {
+      const latest = liveIn(lookup)
       if (latest === undefined || (seen ?? latest).version !== latest.version) throw changed()
       seen = latest
     }
@@ -132,12 +132,12 @@ function successorOf(seen: string, intended: readonly string[]): string {
 }
 
 /** Whether the object has these tags on every node of its shard that has responded. */
-function isDone(finding: Finding, tags: Tags | undefined): boolean {
-  const live = liveIn(finding)
+function isDone(lookup: NameLookup, tags: Tags | undefined): boolean {
+  const live = liveIn(lookup)
   return (
     live !== undefined &&
     isDeepStrictEqual(sortedTags(photoOf('', live.shard.id, live.blob).attributes?.tags), sortedTags(tags)) &&
-    finding.responses.every(({ shard, result }) => shard !== live.shard || versionIn(result) === live.version)
+    lookup.responses.every(({ shard, result }) => shard !== live.shard || versionIn(result) === live.version)
   )
 }
 

@@ -6,16 +6,16 @@ import { isConditional } from '../../clock/version-clock.js'
 import type { LeaseUse } from '../../nodes/read-leases.js'
 import type { SentWrite, WriteReview } from '../../write-guard.js'
 import { bucketOf, type BucketWriteScope, withShards } from './bucket-scope.js'
-import { findIn, type Finding } from './find-name.js'
+import { findIn, type NameLookup } from './find-name.js'
 
 export class UnconditionalWrite implements WriteReview {
   readonly #scope: BucketWriteScope
   readonly #name: string
-  readonly #before: Finding | undefined
-  #elsewhere: Finding | undefined
+  readonly #before: NameLookup | undefined
+  #elsewhere: NameLookup | undefined
 
   /** Takes the stored name, and the lookup with which the write began. */
-  constructor(scope: BucketWriteScope, name: string, before?: Finding) {
+  constructor(scope: BucketWriteScope, name: string, before?: NameLookup) {
     this.#scope = scope
     this.#name = name
     this.#before = before
@@ -25,7 +25,7 @@ export class UnconditionalWrite implements WriteReview {
    * What the other shards had after the write, if they were queried and every node of its own has it. Otherwise a lease may hide it from
    * a writer in another shard, so they must be queried again once its missing copies are queued, which waits for the leases.
    */
-  get elsewhere(): Finding | undefined {
+  get elsewhere(): NameLookup | undefined {
     return this.#elsewhere
   }
 
@@ -56,7 +56,7 @@ export async function findElsewhere(
   name: string,
   shardId: string,
   leaseUse?: LeaseUse,
-): Promise<Finding | undefined> {
+): Promise<NameLookup | undefined> {
   if (bucketOf(scope).shards.length === 1) return undefined
   return withShards(scope, (shards) =>
     findIn(

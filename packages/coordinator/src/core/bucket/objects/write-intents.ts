@@ -7,7 +7,7 @@ import * as z from 'zod'
 import type { CoreContext } from '../../core-context.js'
 import { ignoreMissing, intentsIn, placeOf, type WriteIntent } from '../../nodes/intent-reader.js'
 import type { BucketWriteContext, BucketWriteScope } from './bucket-scope.js'
-import { type Finding, findName, versionIn } from './find-name.js'
+import { type NameLookup, findName, versionIn } from './find-name.js'
 
 /** One for each first digit of a hash, so that a write lists only a part of the intents. */
 const folderCount = 16
@@ -85,16 +85,16 @@ export function throwIfRootLost(cause: unknown): never {
 }
 
 /** The versions on the nodes of the intent's shard. Undefined unless all of them have responded. */
-export function versionsInShard({ responses }: Finding, { shardId }: WriteIntent): string[] | undefined {
+export function versionsInShard({ responses }: NameLookup, { shardId }: WriteIntent): string[] | undefined {
   const own = responses.filter(({ shard }) => shard.id === shardId)
   return own.length === own[0]?.shard.nodes.length ? own.map(({ result }) => versionIn(result)) : undefined
 }
 
 /** Whether every node of its shard has the write or a later one, and no other node still serves what it replaced. */
-export function isSettled(finding: Finding, intent: WriteIntent): boolean {
+export function isSettled(lookup: NameLookup, intent: WriteIntent): boolean {
   return (
-    versionsInShard(finding, intent)?.every((version) => version >= intent.version) === true &&
-    finding.responses.every(
+    versionsInShard(lookup, intent)?.every((version) => version >= intent.version) === true &&
+    lookup.responses.every(
       ({ result }) => result.outcome !== 'found' || result.blob.version >= intent.version,
     )
   )
@@ -150,9 +150,9 @@ export class IntentCleanup {
     const data = node && parseData(node.data)
     const bucket = context.watch.snapshot.buckets.get(data?.bucket ?? '')
     if (data === undefined || bucket?.writableAtMs.has(intent.shardId) !== true) return isOverdue
-    const finding = await findName({ context, bucketName: bucket.name }, data.name)
-    const isNowhere = versionsInShard(finding, intent)?.every((version) => version < intent.version) === true
-    return isSettled(finding, intent) || (isOverdue && isNowhere)
+    const lookup = await findName({ context, bucketName: bucket.name }, data.name)
+    const isNowhere = versionsInShard(lookup, intent)?.every((version) => version < intent.version) === true
+    return isSettled(lookup, intent) || (isOverdue && isNowhere)
   }
 }
 

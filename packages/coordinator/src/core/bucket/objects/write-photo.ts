@@ -23,7 +23,7 @@ import type {
 } from './bucket.js'
 import { ConditionalWrite } from './conditional-write.js'
 import { requireNotClosed } from './closed-buckets.js'
-import { type Finding, findName, liveIn, type Needle } from './find-name.js'
+import { type NameLookup, findName, liveIn, type Needle } from './find-name.js'
 import { mergeAttributes, type ObjectAttributes, s3EtagOf } from '../../object-attributes.js'
 import { isReservedHeader, listedPhotoOf, pointerIn, withAttributes } from './photo-of.js'
 import { hash, randomUUID } from 'node:crypto'
@@ -92,11 +92,11 @@ export async function putPhoto(
   const receive = isMultipart
     ? receiverOf(scope, photo)
     : admitting(scope, receiverOf(scope, photo), { headers: metadata?.headers, client })
-  const check = (finding: Finding) => {
-    if (guard !== undefined) checkConditions(finding, conditions)
-    before = finding
-    predecessor.shardId = guard?.contestedShardId ?? photo.preferredShardId ?? finding.newest?.shard.id
-    predecessor.version = finding.newest?.version
+  const check = (lookup: NameLookup) => {
+    if (guard !== undefined) checkConditions(lookup, conditions)
+    before = lookup
+    predecessor.shardId = guard?.contestedShardId ?? photo.preferredShardId ?? lookup.newest?.shard.id
+    predecessor.version = lookup.newest?.version
   }
   const guard: ConditionalWrite | undefined = hasConditions(conditions)
     ? new ConditionalWrite(scope, { name, check })
@@ -154,21 +154,21 @@ export async function deletePhoto(
 ): Promise<boolean> {
   const name = storedNameOf(scope, photoName)
   const deadline = new WriteDeadline(scope.context.limits, requester).start()
-  let finding: Finding
-  const check = (latest: Finding) => {
+  let lookup: NameLookup
+  const check = (latest: NameLookup) => {
     checkConditions(latest, conditions)
-    finding = latest
+    lookup = latest
   }
   const guard = hasConditions(conditions) ? new ConditionalWrite(scope, { name, check }) : undefined
   try {
-    finding = await (guard?.begin(await lockName(scope, name)) ?? findName(scope, name, 'write'))
-    check(finding)
-    const { newest, responses, isComplete } = finding
+    lookup = await (guard?.begin(await lockName(scope, name)) ?? findName(scope, name, 'write'))
+    check(lookup)
+    const { newest, responses, isComplete } = lookup
     // A delete that failed half-way may have left the photo on some nodes.
     const isLeft = !isComplete || responses.some(({ result }) => result.outcome === 'found')
-    const place = newest ?? unreachablePlace(scope, finding)
+    const place = newest ?? unreachablePlace(scope, lookup)
     if (place === undefined || !isLeft) return false
-    const review = guard === undefined ? new UnconditionalWrite(scope, name, finding) : undefined
+    const review = guard === undefined ? new UnconditionalWrite(scope, name, lookup) : undefined
     const send = (plan?: WritePlan) =>
       writeTombstones(
         scope.context,
@@ -177,13 +177,13 @@ export async function deletePhoto(
         deadline,
       )
     const version = await (guard?.attempt(place.shard, send) ?? send())
-    releaseParts(scope, photoName, finding)
+    releaseParts(scope, photoName, lookup)
     try {
       await guard?.confirm()
     } finally {
       await dropOlder(scope, name, { shardId: place.shard.id, version }, review?.elsewhere)
     }
-    return liveIn(finding) !== undefined
+    return liveIn(lookup) !== undefined
   } finally {
     await guard?.release()
   }
@@ -192,14 +192,14 @@ export async function deletePhoto(
 /** A node that has not responded may have the only copy. A tombstone in its shard outranks that. */
 function unreachablePlace(
   scope: BucketWriteScope,
-  { responses }: Finding,
+  { responses }: NameLookup,
 ): Pick<Needle, 'shard' | 'version'> | undefined {
   const responded = new Set(responses.map(({ node }) => node.id))
   const shard = bucketOf(scope).shards.find(({ nodes }) => nodes.some(({ id }) => !responded.has(id)))
   return shard && { shard, version: formatVersion(0n) }
 }
 
-function releaseParts({ context, bucketName }: BucketWriteScope, name: string, { newest }: Finding): void {
+function releaseParts({ context, bucketName }: BucketWriteScope, name: string, { newest }: NameLookup): void {
   const pointer = newest?.blob && pointerIn(newest.blob)
   if (newest === undefined || pointer === undefined) return
   context.releaseParts({ bucket: bucketName, name, uploadId: pointer.uploadId, replaced: newest.version })
@@ -244,17 +244,17 @@ export async function requireUncontested(
 
 /** Throws PRECONDITION_FAILED (details.exists) and NODES_AWAY. */
 export function checkConditions(
-  finding: Finding,
+  lookup: NameLookup,
   { ifMatch, ifNoneMatch, comparesS3Etag }: WriteConditions & InternalOptions,
 ): void {
-  const live = liveIn(finding)
+  const live = liveIn(lookup)
   // The node that has responded for this shard may have missed a change.
   if (
     live !== undefined &&
     hasConditions({ ifMatch, ifNoneMatch }) &&
-    finding.unreachable.includes(live.shard)
+    lookup.unreachable.includes(live.shard)
   )
-    requireEveryShard(finding)
+    requireEveryShard(lookup)
   const photo = live && listedPhotoOf('', live.shard.id, live.blob)
   const etag = photo && (comparesS3Etag === true ? s3EtagOf(photo) : photo.etag)
   const exists = etag !== undefined
@@ -339,16 +339,16 @@ export async function dropOlder(
   scope: BucketWriteScope,
   name: string,
   written: { readonly shardId: string; readonly version: string },
-  elsewhere?: Finding,
+  elsewhere?: NameLookup,
 ): Promise<void> {
   const { context } = scope
   context.places.note(name, written.shardId, written.version)
   const { shards } = bucketOf(scope)
   const own = shards.find(({ id }) => id === written.shardId)
   if (shards.length === 1 || own === undefined) return
-  const finding = elsewhere ?? (await findElsewhere(scope, name, own.id))
-  if (finding === undefined) return
-  const { newest, responses, unreachable } = finding
+  const lookup = elsewhere ?? (await findElsewhere(scope, name, own.id))
+  if (lookup === undefined) return
+  const { newest, responses, unreachable } = lookup
   if (newest === undefined && unreachable.length === 0) return
   const isBeaten = newest !== undefined && newest.version > written.version
   const winner = isBeaten ? newest : { shard: own, version: written.version }
