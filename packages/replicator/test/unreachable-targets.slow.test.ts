@@ -34,7 +34,7 @@ test('a target that comes back with the disk of another shard gets its copies wh
   const daemon = { limits: { drainMs: 100, firstVerdictMs: 1 } }
   const cluster = await LocalCluster.start({ shards: { '1': ['1', '2', '4'], '2': ['3'] }, daemon })
   const [two, three, four] = [cluster.store('2'), cluster.store('3'), cluster.store('4')]
-  for (const { id, store } of [two, three]) await store.lineage.settle(id)
+  for (const { id, store } of [two, three]) await store.lineage.markVerified(id)
   await cluster.put('3', 'cat', Buffer.from('of shard 2'))
   await two.stop()
   await four.stop()

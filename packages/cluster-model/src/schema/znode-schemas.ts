@@ -96,13 +96,16 @@ export const queueSchema = z.looseObject({
   servers: z.array(addressSchema),
 })
 
+/** How an epoch record and the log say that a node is unverified. */
+export const unverifiedProblem = 'put back'
+
 /** A child of `/lineage`. */
 export const epochRecordSchema = z.looseObject({
   /** The last healthy epoch of the store, and its last change by then in ms since 1970. Missing before the first comparison. */
   run: z.string().optional(),
   changedAtMs: z.number().optional(),
   /** Why the node must be compared. Missing if it is healthy. */
-  problem: z.enum(['new', 'emptied', 'put back', 'misplaced']).optional(),
+  problem: z.enum(['new', 'emptied', unverifiedProblem, 'misplaced']).optional(),
   /** When the problem was noticed, in ms since 1970. */
   sinceMs: z.number().optional(),
 })

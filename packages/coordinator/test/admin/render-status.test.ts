@@ -157,7 +157,7 @@ test('reports that all copies exist only after a comparison', () => {
     return lines[lines.indexOf('Copies') + 1]
   }
   const compared = status.shards.map((shard) => ({ ...shard, underReplicated: 0, repair: null }))
-  const putBack = {
+  const unverified = {
     severity: 'warning',
     message: 'Node 4 was restored from a backup',
     remedy: 'Nothing',
@@ -166,7 +166,7 @@ test('reports that all copies exist only after a comparison', () => {
   const unknown = status.shards.map((shard) => ({ ...shard, underReplicated: null }))
   expect(copiesOf({ shards: unknown, underReplicated: null })).toBe('  unknown')
   expect(copiesOf({})).toBe('  no missing copy is known yet')
-  expect(copiesOf({ shards: compared, alarms: [{ ...putBack, code: 'NODE_PUT_BACK' }] })).toBe(
+  expect(copiesOf({ shards: compared, alarms: [{ ...unverified, code: 'NODE_PUT_BACK' }] })).toBe(
     '  no missing copy is known yet',
   )
 })

@@ -149,7 +149,7 @@ test('the disk of a store with a secret is identified with a signed request', as
   writeFileSync(file, clusterSecret, { mode: 0o600 })
   const { store, url } = await StoreNode.start({ daemon: { clusterSecret } })
   await store.put('a', Buffer.from('a'))
-  await store.lineage.settle('7')
+  await store.lineage.markVerified('7')
   const rejection = (says: string) => ({ code: 1, stderr: expect.stringContaining(says) as string })
   expect(await run('server', 'replace', '2', url)).toMatchObject(rejection('--cluster-secret-file'))
   expect(await run('server', 'replace', '2', url, '--cluster-secret-file', file)).toMatchObject(

@@ -3,7 +3,7 @@ import type { ClusterFacts } from '../../src/core/alarms/cluster-facts.js'
 import { judgeCluster } from '../../src/core/alarms/judge-cluster.js'
 import { copying, idle, someFacts } from './some-facts.js'
 
-const putBack = new Map([['2', { problem: 'put back' as const }]])
+const unverified = new Map([['2', { problem: 'put back' as const }]])
 const found = { missing: 20, different: 20, damaged: 0, extra: 10 }
 const repairs = new Map([['1', { ...copying, done: 20, total: 50, nodes: { 2: found } }]])
 const emptied = new Map([['2', { problem: 'emptied' as const }]])
@@ -19,7 +19,7 @@ test.each<[string, ClusterFacts, number | undefined, number | undefined]>([
     0,
   ],
   ['an emptied node is half full', someFacts({ epochs: emptied, nodes: { 2: { blobs: 500 } } }), 500, 0],
-  ['a node came back from a backup with as many photos', someFacts({ epochs: putBack, repairs }), 30, 0],
+  ['a node came back from a backup with as many photos', someFacts({ epochs: unverified, repairs }), 30, 0],
   ['a node has damaged photos', someFacts({ nodes: { 2: { damagedBlobs: 7 } } }), 7, 0],
   ['no replicator has noticed yet that a node is empty', someFacts({ nodes: { 2: { blobs: 0 } } }), 1_000, 0],
   ['its count is unknown', someFacts({ epochs: emptied, nodes: { 2: { blobs: undefined } } }), undefined, 0],

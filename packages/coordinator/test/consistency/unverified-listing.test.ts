@@ -11,7 +11,7 @@ test('a listing shows the writes that only an unverified node has, and nothing t
   await cluster.stop('11')
   await cluster.restart('11')
   const { store } = node('11')
-  await store.lineage.doubt('11', {})
+  await store.lineage.markUnverified('11', {})
   await store.put('-/b/photos/added', Buffer.from('fresh'))
   await store.put('-/b/photos/replaced', Buffer.from('fresh'))
   await store.delete('-/b/photos/deleted')

@@ -15,7 +15,7 @@ export interface LineageReport {
   /** The node that the store was when it was last compared. Undefined if it never was. */
   readonly node?: string | undefined
   /** Whether it must be compared before it serves what it had when it was opened. */
-  readonly inDoubt: boolean
+  readonly isUnverified: boolean
   /** Whether it has just started, and its reads wait for a verdict. */
   readonly awaitsVerdict: boolean
   /** How many blobs were found damaged. It only grows during a run. */
@@ -24,11 +24,21 @@ export interface LineageReport {
   readonly isEmpty: boolean
 }
 
+/** The body of the response, in which `isUnverified` is called `inDoubt`. */
+export function lineageJsonOf({ isUnverified, ...report }: LineageReport) {
+  return { ...report, inDoubt: isUnverified }
+}
+
+/** A repair has compared the store with its siblings. */
+export const verifiedVerdict = 'sound'
+/** The store was restored, and must leave its old blobs to its siblings. */
+export const unverifiedVerdict = 'doubt'
+
 /**
- * `known`: this run has nothing that must not be served. `sound`: it was compared. `alone`: unverified, but no other node can respond, so
- * this one does. `misplaced`: the disk belongs to another shard.
+ * `known`: this epoch continues the known history. `alone`: the store is unverified, but no sibling can respond, so it serves its old
+ * blobs. `misplaced`: the disk belongs to another shard.
  */
-export const lineageVerdicts = ['known', 'sound', 'doubt', 'alone', 'misplaced'] as const
+export const lineageVerdicts = ['known', verifiedVerdict, unverifiedVerdict, 'alone', 'misplaced'] as const
 export type LineageVerdict = (typeof lineageVerdicts)[number]
 
 /** The key follows, then the name of the original as in every other target of a blob. docs/design/formats/variants.md has the requests. */

@@ -6,8 +6,15 @@ import {
   judgeEpochs,
   type ServerNode,
   type Shard,
+  unverifiedProblem,
 } from '@backpack/cluster-model'
-import { type LineageReport, lineageTarget, type LineageVerdict } from '@backpack/protocol'
+import {
+  type LineageReport,
+  lineageTarget,
+  type LineageVerdict,
+  unverifiedVerdict,
+  verifiedVerdict,
+} from '@backpack/protocol'
 import type { DaemonLog, Jobs, PeriodicJob } from '@backpack/system'
 import type { NodeClient } from '@backpack/store-client'
 import { healDamage, type HealerContext } from './heal-damage.js'
@@ -16,7 +23,7 @@ import { isReachable, queryNodeState, isBack, isReport, type PollResult, watchNo
 
 /** The last change of a healthy node is recorded only this often, because each write stays in ZooKeeper's log permanently. */
 const recordEveryMs = 10 * 60_000
-/** After this time an unresponsive node counts as unreachable. A restored node then serves reads in its place. */
+/** After this time an unresponsive node counts as unreachable. An unverified node then serves reads in its place. */
 const unreachableMsMax = 10_000
 
 export interface ShardEpochsContext {
@@ -32,8 +39,8 @@ export interface ShardEpochsContext {
   readonly onBack?: () => void
   /** Called repeatedly while no node responds. */
   readonly onAllUnreachable?: () => void
-  /** Called when all nodes turn out to be restored, so that none has what was written since. Must not reject. */
-  readonly onAllRestored?: () => Promise<void>
+  /** Called when all nodes turn out to be unverified, so that none has what was written since. Must not reject. */
+  readonly onAllUnverified?: () => Promise<void>
   readonly jobs: Jobs
   readonly log: Pick<DaemonLog, 'info' | 'warn'>
 }
@@ -127,8 +134,8 @@ export class ShardEpochs {
   }
 
   /** Nodes that may have photos that were deleted since their backup. */
-  restored(): ReadonlySet<string> {
-    return this.#having('put back')
+  unverified(): ReadonlySet<string> {
+    return this.#having(unverifiedProblem)
   }
 
   /** Call it before a comparison, and pass the result to settle(). */
@@ -151,7 +158,7 @@ export class ShardEpochs {
       if (begun.get(id)?.healed === known.healed) known.hasMoreDamage = false
       if (record?.problem === undefined || record.problem === 'misplaced') continue
       if (!isReport(polled) || begun.get(id)?.run !== polled.run) continue
-      if (!(await this.#sendVerdict(known, 'sound'))) {
+      if (!(await this.#sendVerdict(known, verifiedVerdict))) {
         areNotified = false
         continue
       }
@@ -234,7 +241,7 @@ export class ShardEpochs {
       return
     }
     // The first problem detected remains the reason: a wiped node is no longer empty once its refill has begun.
-    const isWorse = judged === 'misplaced' || report.inDoubt
+    const isWorse = judged === 'misplaced' || report.isUnverified
     const problem = isWorse ? judged : (record?.problem ?? judged)
     // There is nothing to compare it with until the shard has another node.
     if (problem === 'new' && this.#known.size < 2) return
@@ -247,7 +254,8 @@ export class ShardEpochs {
     else this.#context.log.warn(about, 'a node was wiped or restored')
     await this.#record(known, { ...record, problem, sinceMs: Date.now() })
     const problems = [...this.#known.values()].map((each) => each.record?.problem)
-    if (problems.includes('put back') && !problems.includes(undefined)) await this.#context.onAllRestored?.()
+    if (problems.includes(unverifiedProblem) && !problems.includes(undefined))
+      await this.#context.onAllUnverified?.()
   }
 
   /** A node that is in no shard any more, or in this one, may have been given another id. */
@@ -275,7 +283,8 @@ export class ShardEpochs {
     for (const known of all) {
       const problem = known.record?.problem
       if (problem === 'misplaced') await this.#sendVerdict(known, 'misplaced')
-      else if (problem === 'put back') await this.#sendVerdict(known, canOthersServe ? 'doubt' : 'alone')
+      else if (problem === unverifiedProblem)
+        await this.#sendVerdict(known, canOthersServe ? unverifiedVerdict : 'alone')
       else if (known.judged?.awaitsVerdict === true && known.judged === known.polled)
         await this.#sendVerdict(known, 'known')
     }
@@ -303,7 +312,7 @@ export class ShardEpochs {
   }
 }
 
-/** Whether this node can serve reads instead of a restored one. A node that is only slow, or was not queried yet, also counts. */
+/** Whether this node can serve reads instead of an unverified one. A node that is only slow, or was not queried yet, also counts. */
 function canServeReads({ polled, respondedAtMs, record }: KnownNode): boolean {
   if (polled === 'silent') return performance.now() - respondedAtMs < unreachableMsMax
   if (!isReport(polled)) return true

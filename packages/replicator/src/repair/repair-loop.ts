@@ -239,7 +239,7 @@ export class RepairLoop {
         if (leadership?.absence.isUnsettled && sharesBuckets(watch.snapshot, shardId)) this.#checkSoon()
       },
       onAllUnreachable: () => this.#shards.get(shardId)?.absence.note(),
-      onAllRestored: async () => {
+      onAllUnverified: async () => {
         if (!sharesBuckets(watch.snapshot, shardId)) return
         await markIncomplete(tree, shardId, 0).catch((err: unknown) =>
           log.warn({ err, shard: shardId }, 'a restored shard was not recorded as incomplete'),

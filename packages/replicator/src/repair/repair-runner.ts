@@ -163,7 +163,7 @@ export class RepairRunner {
       for (const { id } of reachable) await queue.endRepair(id)
       isSettled = await leadership.epochs.settle(begun)
     }
-    const mayHaveMissed = isRequested || leadership.epochs.restored().size > 0
+    const mayHaveMissed = isRequested || leadership.epochs.unverified().size > 0
     const kind = { beforeMs: versionMsEnd, isRequested, mayHaveMissed, onNodesEqual }
     const { report, isComplete, result } = await this.#repair(shard, leadership, kind)
     // Regular rounds wait until the nodes are complete.
@@ -201,12 +201,12 @@ export class RepairRunner {
     const mayGoOn = () => leadership.held()
     this.#states.begin({ shardId: shard.id, progress, dryRun, mayWrite: mayGoOn })
     if (isRequested) await this.#states.writeNow(shard.id)
-    const restored = {
-      nodeIds: leadership.epochs.restored(),
+    const unverified = {
+      nodeIds: leadership.epochs.unverified(),
       forget: (task: Task) => this.#forget(shard, task),
     }
     const report = await syncReplicas({
-      ...{ shard, nodes, beforeMs, copyTask, copyBatch, supportsMetadata, tombstones, restored },
+      ...{ shard, nodes, beforeMs, copyTask, copyBatch, supportsMetadata, tombstones, unverified },
       ...{ unreachable, targets, dryRun, progress, signal, mayGoOn, limits },
     })
     if (!dryRun) this.#report(report, tombstones.outdated)

@@ -61,8 +61,8 @@ export interface SyncOptions {
   readonly supportsMetadata?: ((node: ServerNode) => Promise<boolean>) | undefined
   /** Default: no node has dropped any. */
   readonly tombstones?: Pick<ShardTombstones, 'droppedBeforeMs' | 'canBeLeftOut' | 'outdated'> | undefined
-  /** Nodes that were restored from a backup, and how to delete a photo there. Default: there are none. */
-  readonly restored?: { readonly nodeIds: ReadonlySet<string>; readonly forget: CopyTask } | undefined
+  /** The unverified nodes, and how to delete a photo there. Default: there are none. */
+  readonly unverified?: { readonly nodeIds: ReadonlySet<string>; readonly forget: CopyTask } | undefined
   /** The errors of nodes that count as unreachable from the start, by id. */
   readonly unreachable?: ReadonlyMap<string, unknown>
   /** Only these nodes get what they lack. Default: all nodes do. */
@@ -87,7 +87,7 @@ class ReplicaSync {
   readonly #limits: RepairLimits
   readonly #tasks: TaskApplier
   readonly #unreachable = new Map<string, string>()
-  /** Deletes of photos that exist only on nodes restored from a backup. */
+  /** Deletes of photos that exist only on unverified nodes. */
   readonly #forgotten = new WeakSet<Task>()
   /** Of the last comparison. */
   #missingHours: readonly MissingHour[] = []
@@ -96,9 +96,9 @@ class ReplicaSync {
   #revived = 0
 
   constructor(options: SyncOptions) {
-    const { signal, copyBatch, restored } = options
+    const { signal, copyBatch, unverified } = options
     const copyTask: CopyTask = (task, taskSignal) =>
-      (this.#forgotten.has(task) && restored ? restored.forget : options.copyTask)(task, taskSignal)
+      (this.#forgotten.has(task) && unverified ? unverified.forget : options.copyTask)(task, taskSignal)
     this.#options = options
     this.#limits = { ...repairLimits, ...options.limits }
     const leaveOut = (nodeId: string, reason: string) => this.#unreachable.set(nodeId, reason)
@@ -264,10 +264,10 @@ class ReplicaSync {
 
   /**
    * A photo that is older than the tombstones that were dropped, and that only outdated nodes have, was deleted meanwhile if these
-   * nodes were restored from a backup. Otherwise it may have been stored manually, and is copied.
+   * nodes are unverified. Otherwise it may have been stored manually, and is copied.
    */
   *#withoutRevived(tasks: Iterable<Task>): Generator<Task, void, undefined> {
-    const { tombstones: { droppedBeforeMs = 0, outdated } = {}, restored } = this.#options
+    const { tombstones: { droppedBeforeMs = 0, outdated } = {}, unverified } = this.#options
     if (droppedBeforeMs === 0) {
       yield* tasks
       return
@@ -281,7 +281,7 @@ class ReplicaSync {
         continue
       }
       const wasDeleted =
-        outdated?.has(task.to) === false && from.every((id) => restored?.nodeIds.has(id) === true)
+        outdated?.has(task.to) === false && from.every((id) => unverified?.nodeIds.has(id) === true)
       if (!wasDeleted) {
         this.#revived++
         yield task

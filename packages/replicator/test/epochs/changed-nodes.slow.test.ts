@@ -129,7 +129,7 @@ test.each([
   const statuses = new Set<number>()
   const read = async () => {
     statuses.add((await fetch(`${two.url}/a`)).status)
-    return statuses.has(410) && !two.store.lineage.inDoubt && (await settled())
+    return statuses.has(410) && !two.store.lineage.isUnverified && (await settled())
   }
   await until(read, 'the node knows of the delete')
   expect([...statuses].filter((status) => status !== 502 && status !== 410)).toEqual([])
@@ -152,11 +152,11 @@ test.each([
   await two.stop()
   await restore()
   await two.restart()
-  expect(two.store.lineage.inDoubt).toBe(false)
+  expect(two.store.lineage.isUnverified).toBe(false)
   const firstRead = fetch(`${two.url}/a`)
   if (isLater) start(await openTree())
   expect([502, 410]).toContain((await firstRead).status)
-  await until(async () => !two.store.lineage.inDoubt && (await settled()), 'the node was compared')
+  await until(async () => !two.store.lineage.isUnverified && (await settled()), 'the node was compared')
   expect(await contentsOf(two.store)).toEqual(await contentsOf(one.store))
 })
 
@@ -180,7 +180,7 @@ test('an old backup does not bring back what all nodes have forgotten since', as
   }
   await until(isForgotten, 'the tombstone is gone')
   await restoreBackup(two, backup)
-  await until(async () => !two.store.lineage.inDoubt && (await settled()), 'the node was compared')
+  await until(async () => !two.store.lineage.isUnverified && (await settled()), 'the node was compared')
   expect([await one.read('a'), await two.read('a')]).toEqual([undefined, undefined])
   expect((await two.read('b'))?.toString()).toBe('photo b')
 })
@@ -252,7 +252,7 @@ test('a disk that was swapped a moment ago does not take part in a repair', asyn
   await until(async () => (await tree.children('/repairs'))?.length === 2, 'both shards are led')
   // Its next response to the replicator is due in some seconds.
   await delay(500)
-  await three.store.lineage.settle('4')
+  await three.store.lineage.markVerified('4')
   await three.store.put('theirs', Buffer.from('theirs'), { version: hoursAgo(2) })
   const before = next.reports.length
   await requestRepair(tree, { shard: '1', node: undefined, dryRun: false })
@@ -263,7 +263,7 @@ test('a disk that was swapped a moment ago does not take part in a repair', asyn
 test('while a node has the disk of another shard, the others keep their tombstones', async () => {
   const nodes = await startNodes(4)
   const [one, two, three] = nodes as [StoreNode, StoreNode, StoreNode]
-  await three.store.lineage.settle('4')
+  await three.store.lineage.markVerified('4')
   const { openTree, start, watch } = await begin(nodes)
   watch.snapshot = snapshotOf({ '1': nodes.slice(0, 3), '2': nodes.slice(3) })
   const { loop, reports } = start(await openTree(), { repairEveryMs: 50 })

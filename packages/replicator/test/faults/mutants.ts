@@ -20,7 +20,7 @@ export const mutants: readonly Mutant[] = [
     edits: [
       {
         file: 'cluster-model/src/judge-epochs.ts',
-        text: "if (inDoubt) return 'put back'",
+        text: 'if (isUnverified) return unverifiedProblem',
         replacement: 'return undefined',
       },
     ],

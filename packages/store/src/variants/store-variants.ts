@@ -193,7 +193,7 @@ export class StoreVariants implements Sizes {
       const wanted = { withData: false }
       const found = store.hotReader?.find(name, wanted) ?? (await finder.find(name, wanted))
       if (found === undefined || !isLiveIn(found, version)) return undefined
-      lineage.requireKnown(found.entry)
+      lineage.requireVerified(found.entry)
       return found
     } catch (error) {
       if (isUnreadable(error) || (error as StoreError).code === 'STORE_IN_DOUBT') return undefined

@@ -11,7 +11,7 @@ const forEver = { firstVerdictMs: 3_600_000 }
 async function restarted({ compared = true, storeOptions, ...options }: RunOptions & { compared?: boolean }) {
   const path = temporaryDirectory()
   const first = await openStore({ path })
-  if (compared) await first.lineage.settle('4')
+  if (compared) await first.lineage.markVerified('4')
   await first.put('cat', Buffer.from('cat'))
   await first.close()
   const { url, store } = await runDaemon({

@@ -25,11 +25,14 @@ function untilChangedAfterCreation(folder: string): Promise<void> {
 }
 
 /** A store that a replicator has compared, and that was then restored from a backup without the last delete. */
-async function putBack({ compared = true, ...options }: Partial<StoreOptions> & { compared?: boolean } = {}) {
+async function restoredDaemon({
+  compared = true,
+  ...options
+}: Partial<StoreOptions> & { compared?: boolean } = {}) {
   const [path, backup] = [temporaryDirectory(), temporaryDirectory()]
   frozenDate()(-copyAgeMs)
   const store = await openStore({ path })
-  if (compared) await store.lineage.settle('4')
+  if (compared) await store.lineage.markVerified('4')
   await store.put('deleted', Buffer.from('secret'))
   await store.put('kept', Buffer.from('kept'))
   vi.useRealTimers()
@@ -57,7 +60,7 @@ class SlowDisk extends FaultyDisk {
 }
 
 test('data restored from a backup is not served until a replicator has compared it', async () => {
-  const { store, url, path } = await putBack()
+  const { store, url, path } = await restoredDaemon()
   const refused = await fetch(`${url}deleted`)
   expect(refused.status).toBe(502)
   expect(await refused.json()).toMatchObject({ code: 'STORE_IN_DOUBT' })
@@ -80,70 +83,70 @@ test('data restored from a backup is not served until a replicator has compared 
   // It stays the same copy.
   await store.close()
   const again = await openStore({ path })
-  expect(again.lineage.inDoubt).toBe(false)
+  expect(again.lineage.isUnverified).toBe(false)
 })
 
 test('an unverified store responds if it is alone, and stays unverified', async () => {
-  const { store, url, path } = await putBack()
+  const { store, url, path } = await restoredDaemon()
   await fetch(`${url}-/lineage?node=4&verdict=alone`, { method: 'POST' })
   expect(await (await fetch(`${url}kept`)).text()).toBe('kept')
   await fetch(`${url}-/lineage?node=4&verdict=doubt`, { method: 'POST' })
   expect((await fetch(`${url}kept`)).status).toBe(502)
   await store.close()
-  expect((await openStore({ path })).lineage.isSilent).toBe(true)
+  expect((await openStore({ path })).lineage.refusesUnverified).toBe(true)
 })
 
 test.each([
   ['that was never in a cluster', { compared: false }],
   ['that has no siblings any more', { standalone: true }],
 ])('a store %s serves its backup at once', async (_, options) => {
-  const { url } = await putBack(options)
+  const { url } = await restoredDaemon(options)
   expect(await (await fetch(`${url}kept`)).text()).toBe('kept')
 })
 
 test('a store that is marked unverified while a comparison is being recorded stays unverified', async () => {
   const { lineage, path, close } = await openPlain()
-  await Promise.all([lineage.settle('4'), lineage.doubt('4', { answering: false })])
-  expect(lineage.isSilent).toBe(true)
+  await Promise.all([lineage.markVerified('4'), lineage.markUnverified('4', {})])
+  expect(lineage.refusesUnverified).toBe(true)
   await close()
-  expect((await openStore({ path })).lineage.isSilent).toBe(true)
+  expect((await openStore({ path })).lineage.refusesUnverified).toBe(true)
 })
 
 test('an unverified state that could not be written is written when it is reported again', async () => {
   const disk = new FaultyDisk()
   const { lineage, path, close } = await openPlain({ files: disk })
-  await lineage.settle('4')
+  await lineage.markVerified('4')
   disk.fails = (_, file) => file.includes('lineage.json')
-  expect(await thrownBy(lineage.doubt('4', { answering: false }))).toMatchObject({ code: 'WRITE_FAILED' })
-  expect(lineage.isSilent).toBe(true)
+  expect(await thrownBy(lineage.markUnverified('4', {}))).toMatchObject({ code: 'WRITE_FAILED' })
+  expect(lineage.refusesUnverified).toBe(true)
   disk.fails = () => false
-  await lineage.doubt('4', { answering: false })
+  await lineage.markUnverified('4', {})
   await close()
-  expect((await openStore({ path })).lineage.isSilent).toBe(true)
+  expect((await openStore({ path })).lineage.refusesUnverified).toBe(true)
 })
 
 test('a volume that a busy disk created late does not count as a copy', async () => {
   frozenDate()(-copyAgeMs)
   const files = new SlowDisk()
   const { store, lineage, path, close } = await openPlain({ files })
-  await lineage.settle('4')
+  await lineage.markVerified('4')
   await store.put('kept', Buffer.from('kept'))
   await close()
   await untilChangedAfterCreation(join(path, 'volumes'))
-  expect((await openStore({ path })).lineage.inDoubt).toBe(false)
+  expect((await openStore({ path })).lineage.isUnverified).toBe(false)
 })
 
 test('a restart continues the epoch history', async () => {
   const path = temporaryDirectory()
   const first = await openStore({ path })
-  await first.lineage.settle('4')
+  await first.lineage.markVerified('4')
   const { run } = first.lineage.report()
   await first.put('a', Buffer.from('a'))
   const { changedAtMs } = first.lineage.report()
   await first.close()
   const second = await openStore({ path })
   const report = second.lineage.report()
-  expect(report).toMatchObject({ earlierRuns: [run], inDoubt: false, node: '4' })
+  expect(report).toMatchObject({ earlierRuns: [run], isUnverified: false, node: '4' })
   expect(report.run).not.toBe(run)
   // File times come from a coarser clock.
   expect(report.openedWithChangeMs).toBeGreaterThanOrEqual(changedAtMs - 1_000)
@@ -152,7 +155,7 @@ test('a restart continues the epoch history', async () => {
 test('a restart after compaction has removed the newest volume continues the epoch history too', async () => {
   const path = temporaryDirectory()
   const first = await openStore({ path, volumeBytesMax: 4_096 })
-  await first.lineage.settle('4')
+  await first.lineage.markVerified('4')
   for (let number = 0; number < 8; number++) await first.put('a', Buffer.alloc(1_000, `${number}`))
   const { changedAtMs } = first.lineage.report()
   const probe = join(temporaryDirectory(), 'probe')

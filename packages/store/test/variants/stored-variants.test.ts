@@ -102,10 +102,10 @@ test.each([false, true])(
     await first.sizes.put(first.node, address, small)
     await first.store.close()
     const { node, sizes, store } = await start({ path: first.path })
-    await store.lineage.doubt('1', { misplaced, answering: misplaced })
+    await store.lineage.markUnverified('1', { isMisplaced: misplaced, isAlone: misplaced })
     expect(await sizes.get(node, address)).toBeUndefined()
     expect(await sizes.put(node, address, small)).toBe(false)
-    await store.lineage.settle('1')
+    await store.lineage.markVerified('1')
     expect(await sizes.get(node, address)).toEqual(small)
   },
 )

@@ -19,7 +19,9 @@ import { readBacklog } from './read-backlog.js'
 import { readEpochRecord } from '../takeover/server-identity.js'
 
 const pollMs = 250
-const ownEpochsSchema = z.object({ inDoubt: z.boolean() })
+const ownEpochsSchema = z
+  .object({ inDoubt: z.boolean() })
+  .transform(({ inDoubt }) => ({ isUnverified: inDoubt }))
 
 export interface SourceShard {
   readonly id: string
@@ -164,7 +166,8 @@ async function describeNode(
 
 async function knowsOfComparison(store: string): Promise<boolean> {
   try {
-    return !ownEpochsSchema.parse(JSON.parse(await readFile(join(store, 'lineage.json'), 'utf8'))).inDoubt
+    return !ownEpochsSchema.parse(JSON.parse(await readFile(join(store, 'lineage.json'), 'utf8')))
+      .isUnverified
   } catch {
     return false
   }

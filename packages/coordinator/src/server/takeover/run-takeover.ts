@@ -32,9 +32,9 @@ export async function runTakeover(given: unknown, signal: AbortSignal): Promise<
   const copy = await requireCopy(directory)
   const storeUuid = store.uuid ?? ''
   const { shardId, copies } = findShard(copy.nodes, { directory, storeUuid })
-  const { node, inDoubt } = store.lineage.report()
+  const { node, isUnverified } = store.lineage.report()
   const isComplete =
-    !copy.incompleteStores.includes(storeUuid) && !inDoubt && (copies === 1 || node !== undefined)
+    !copy.incompleteStores.includes(storeUuid) && !isUnverified && (copies === 1 || node !== undefined)
   signal.throwIfAborted()
   if (!dryRun) await takeOver(directory, copy, { shardId, storeUuid })
   if (json) return printJson({ directory, modelChangedAtMs: copy.changedAtMs, isComplete, changed: !dryRun })

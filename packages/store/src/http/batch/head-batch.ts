@@ -70,7 +70,7 @@ async function headOne(
     if (found === undefined) return { status: responseCatalogue.NOT_FOUND, place }
     const { needle } = found
     requireServable(needle)
-    store.lineage.requireKnown(found.entry)
+    store.lineage.requireVerified(found.entry)
     const { tombstone, expirySeconds, dataLength: sizeBytes, dataChecksum: checksum } = needle.header
     const version = headerVersion(needle.header)
     if (tombstone || hasExpired(expirySeconds))

@@ -56,8 +56,9 @@ export class DirectReads {
       fence = name === fenceHeader ? parseFence(headers[name] as string) : undefined
       if (fence === undefined) return false
     }
-    const isInDoubt = lineage.isMisplaced || lineage.isSilent || lineage.verdictAwaited !== undefined
-    return !isInDoubt && !fences.isOutdated(fence)
+    const isRestricted =
+      lineage.isMisplaced || lineage.refusesUnverified || lineage.verdictAwaited !== undefined
+    return !isRestricted && !fences.isOutdated(fence)
   }
 
   async #serveCold(call: DirectCall, name: Buffer, startedAtMs: number): Promise<void> {

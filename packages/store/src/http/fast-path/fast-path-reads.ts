@@ -108,7 +108,7 @@ export class FastPathReads {
     begin(connection)
     const { lineage } = store
     if (lineage.verdictAwaited !== undefined) await lineage.verdictAwaited
-    if (lineage.isSilent || lineage.isMisplaced) {
+    if (lineage.refusesUnverified || lineage.isMisplaced) {
       finish(connection, request)
       return
     }

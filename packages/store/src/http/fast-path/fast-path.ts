@@ -133,7 +133,7 @@ export class FastPath {
       }
       return
     }
-    if (store.lineage.isSilent || store.fences.isOutdated(request.own?.fence)) {
+    if (store.lineage.refusesUnverified || store.fences.isOutdated(request.own?.fence)) {
       this.#connections.handOver(connection, Buffer.from(bytes))
       return
     }

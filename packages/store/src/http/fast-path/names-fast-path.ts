@@ -30,7 +30,7 @@ export class NamesFastPath {
     const { store, connections } = this.#context
     const head = this.#head
     const own = head.readRequestLine(bytes) ? head.readHeaders(bytes)?.own : undefined
-    if (own === undefined || store.lineage.verdictAwaited !== undefined || store.lineage.isSilent)
+    if (own === undefined || store.lineage.verdictAwaited !== undefined || store.lineage.refusesUnverified)
       return false
     const target = head.targetText(bytes)
     const permit = target.includes('&format=packed') ? this.#permitOf(target, own) : undefined

@@ -244,7 +244,7 @@ async function openPresent(store: Store, request: FastifyRequest, reply: Fastify
     )
     return undefined
   }
-  if (request.headers[unverifiedHeader] === undefined) store.lineage.requireKnown(blob.info.location)
+  if (request.headers[unverifiedHeader] === undefined) store.lineage.requireVerified(blob.info.location)
   if (blob.deleted) {
     // The expiry lets a replicator distinguish an expired photo from a deleted one.
     reply.headers({ [versionHeader]: formatVersion(blob.info.version), ...metadataHeaders(blob.info) })

@@ -1,6 +1,13 @@
 // A replicator reads the epoch history here to detect a wiped or restored store, and reports its verdict.
 import { endUnread } from '@backpack/http-server'
-import { lineageTarget, type LineageVerdict, lineageVerdicts } from '@backpack/protocol'
+import {
+  lineageJsonOf,
+  lineageTarget,
+  type LineageVerdict,
+  lineageVerdicts,
+  unverifiedVerdict,
+  verifiedVerdict,
+} from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
 import type { FastifyInstance } from 'fastify'
 import { setTimeout as delay } from 'node:timers/promises'
@@ -29,8 +36,9 @@ const verdictQuery = z.strictObject({
 })
 
 const meanings: Readonly<Record<Exclude<LineageVerdict, 'known'>, string>> = {
-  sound: 'a replicator has repaired this store, which now serves all of its photos',
-  doubt: 'this store was restored from a copy. It serves its older photos once a replicator has repaired it',
+  [verifiedVerdict]: 'a replicator has repaired this store, which now serves all of its photos',
+  [unverifiedVerdict]:
+    'this store was restored from a copy. It serves its older photos once a replicator has repaired it',
   alone:
     'this store was restored from a copy. It serves everything, because no other node of its shard is reachable',
   misplaced:
@@ -41,25 +49,28 @@ export function registerLineageRoutes(
   app: FastifyInstance,
   { store, drainSignal, log }: { store: Store; drainSignal: AbortSignal; log: DaemonLog },
 ): void {
-  let lastVerdict: LineageVerdict = 'sound'
+  let lastVerdict: LineageVerdict = verifiedVerdict
   // With `wait` the response is delayed (long polling). The waiting client notices at once when the process exits.
   app.get(lineageTarget, async (request) => {
     const { wait = 0 } = parsedQuery(reportQuery, request)
     const waitMs = store.lineage.verdictAwaited === undefined ? wait : Math.min(wait, urgentWaitMs)
     if (waitMs > 0) await delay(waitMs, undefined, { signal: drainSignal, ref: false }).catch(() => undefined)
-    return store.lineage.report()
+    return lineageJsonOf(store.lineage.report())
   })
 
   app.post(lineageTarget, async (request, reply) => {
     const { node, verdict, run } = parsedQuery(verdictQuery, request)
     if (verdict === 'known') store.lineage.recognize(run)
     else {
-      if (verdict !== lastVerdict) log[verdict === 'sound' ? 'info' : 'warn']({ node }, meanings[verdict])
+      if (verdict !== lastVerdict)
+        log[verdict === verifiedVerdict ? 'info' : 'warn']({ node }, meanings[verdict])
       lastVerdict = verdict
-      const doubt = { answering: verdict === 'alone', misplaced: verdict === 'misplaced' }
-      await (verdict === 'sound' ? store.lineage.settle(node) : store.lineage.doubt(node, doubt))
+      const state = { isAlone: verdict === 'alone', isMisplaced: verdict === 'misplaced' }
+      await (verdict === verifiedVerdict
+        ? store.lineage.markVerified(node)
+        : store.lineage.markUnverified(node, state))
     }
     endUnread(request.raw, reply.raw)
-    return store.lineage.report()
+    return lineageJsonOf(store.lineage.report())
   })
 }

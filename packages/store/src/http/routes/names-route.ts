@@ -45,7 +45,7 @@ export async function namesBody(store: Store, given: object): Promise<Buffer> {
   const request = { query: given }
   const query: NamesQuery =
     'format' in given ? parsedQuery(packedQuery, request) : parsedQuery(namesQuery, request)
-  if (store.lineage.isSilent && query.unverified === undefined) {
+  if (store.lineage.refusesUnverified && query.unverified === undefined) {
     throw new StoreError(
       'STORE_IN_DOUBT',
       'This store was restored from a copy and may contain deleted blobs. Use another node until a replicator has repaired it',

@@ -22,6 +22,7 @@ const stateSchema = z.object({
   runs: z.array(z.string()).max(epochsMax),
   /** The node that this store was when it was last compared. */
   node: z.string(),
+  /** Whether the store is unverified. The name is part of the file format. */
   inDoubt: z.boolean(),
   /** The copied volumes that were compared. */
   copies: z.record(z.string(), z.string()),
@@ -52,7 +53,7 @@ export class Lineage {
   /** The contents of the file, if it was written in this epoch. */
   #written: EpochHistoryState | undefined
   readonly #saves = new Sequence()
-  #servesUnverified = false
+  #isAlone = false
   #misplaced = false
 
   private constructor(context: LineageContext) {
@@ -88,13 +89,13 @@ export class Lineage {
     return lineage
   }
 
-  get inDoubt(): boolean {
+  get isUnverified(): boolean {
     return this.#state?.inDoubt === true && !this.#standalone
   }
 
   /** Whether old blobs must not be served. A store whose siblings are all unreachable responds although it is unverified. */
-  get isSilent(): boolean {
-    return this.inDoubt && !this.#servesUnverified
+  get refusesUnverified(): boolean {
+    return this.isUnverified && !this.#isAlone
   }
 
   /** Whether the directory belongs to another shard. Its blobs may have the names of others here, so nobody may read or change them. */
@@ -102,14 +103,15 @@ export class Lineage {
     return this.#misplaced && !this.#standalone
   }
 
-  /** Readers await this before they check `isSilent` or `isMisplaced`. Undefined if they need not wait. Never rejects. */
+  /** Readers await this before they check `refusesUnverified` or `isMisplaced`. Undefined if they need not wait. Never rejects. */
   get verdictAwaited(): Promise<void> | undefined {
     return this.#firstVerdict.awaited
   }
 
   /** Call it before the store is served. If it belongs to a cluster, reads then wait for a replicator, at most `waitMs`. */
   expectVerdict(waitMs: number): void {
-    if (this.#state !== undefined && !this.#standalone && !this.inDoubt) this.#firstVerdict.expect(waitMs)
+    if (this.#state !== undefined && !this.#standalone && !this.isUnverified)
+      this.#firstVerdict.expect(waitMs)
   }
 
   /** A replicator has found nothing wrong with this epoch. An unverified store stays unverified. */
@@ -127,8 +129,8 @@ export class Lineage {
   }
 
   /** Throws STORE_IN_DOUBT if the needle was here before the store was opened, and other nodes may have a newer state. */
-  requireKnown({ volumeId, offsetBytes }: Pick<NeedleLocation, 'volumeId' | 'offsetBytes'>): void {
-    if (!this.isSilent) return
+  requireVerified({ volumeId, offsetBytes }: Pick<NeedleLocation, 'volumeId' | 'offsetBytes'>): void {
+    if (!this.refusesUnverified) return
     const writer = this.#volumes.get(volumeId)?.file.superblock.writer
     const wasMoved = writer === 'moved' || writer === 'bin'
     if (!wasMoved && offsetBytes >= (this.#ends.get(volumeId) ?? 0)) return
@@ -146,7 +148,7 @@ export class Lineage {
       changedAtMs: Math.max(this.#openedWithChangeMs, this.#volumes.changedAtMs),
       openedWithChangeMs: this.#openedWithChangeMs,
       node: this.#state?.node,
-      inDoubt: this.inDoubt,
+      isUnverified: this.isUnverified,
       awaitsVerdict: this.verdictAwaited !== undefined,
       damagesNoted: this.#volumes.damaged.notedCount,
       isEmpty: this.#volumes.all().every(({ usedBytes }) => usedBytes === 0),
@@ -157,7 +159,7 @@ export class Lineage {
    * Marks the store verified after a comparison with all other nodes. When it resolves, that is durable. Throws DISK_FULL and
    * WRITE_FAILED.
    */
-  settle(node: string): Promise<void> {
+  markVerified(node: string): Promise<void> {
     this.#misplaced = false
     this.#firstVerdict.end()
     return this.#saves.run(async () => {
@@ -169,17 +171,17 @@ export class Lineage {
   }
 
   /**
-   * `answering`: no other node is reachable, so this one responds although it is unverified. `misplaced`: the directory belongs to
+   * `isAlone`: no other node is reachable, so this one responds although it is unverified. `isMisplaced`: the directory belongs to
    * another shard. When it resolves, the unverified state is durable. Throws DISK_FULL and WRITE_FAILED, but takes effect
    * nevertheless.
    */
-  doubt(node: string, { answering = false, misplaced = false }): Promise<void> {
-    this.#servesUnverified = answering
-    this.#misplaced = misplaced
+  markUnverified(node: string, { isAlone = false, isMisplaced = false }): Promise<void> {
+    this.#isAlone = isAlone
+    this.#misplaced = isMisplaced
     this.#state = this.#unverifiedAs(node)
     this.#firstVerdict.end()
     return this.#saves.run(() => {
-      // The state that settle() was just writing predates this call.
+      // The state that markVerified() was just writing predates this call.
       this.#state = this.#unverifiedAs(node)
       return this.#write(this.#state)
     })
