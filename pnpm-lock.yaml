@@ -332,6 +332,9 @@ importers:
       lru-cache:
         specifier: ^11.5.3
         version: 11.5.3
+      p-map:
+        specifier: ^7.1.2
+        version: 7.1.2
       unpic:
         specifier: ^4.2.2
         version: 4.2.2
@@ -476,6 +479,9 @@ importers:
       fast-check:
         specifier: ^4.10.0
         version: 4.10.2
+      p-map:
+        specifier: ^7.1.2
+        version: 7.1.2
       vitest:
         specifier: ~4.1.0
         version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.27.7)(yaml@2.9.1))
@@ -2885,6 +2891,10 @@ packages:
       vite-plus:
         optional: true
 
+  p-map@7.1.2:
+    resolution: {integrity: sha512-pwkZBFsy3HUZPeQjWLqYeSxW7tZS+3sCitdRIaEgnib19IJOsZIlNfsKr7yHr9pYpJQTbTkzboRLvngjgjv7ag==}
+    engines: {node: '>=18'}
+
   package-manager-detector@1.9.0:
     resolution: {integrity: sha512-zAMfbta9nPA8AKkA4WdmNAT8R8s6Dk0/xwPsqNnRidMFcLo1YkLuPDTgs2f64XdzS8vbLNnoJ+uUIkgbz7oRHA==}
 
@@ -5184,6 +5194,8 @@ snapshots:
       '@oxlint/binding-win32-ia32-msvc': 1.98.0
       '@oxlint/binding-win32-x64-msvc': 1.98.0
       oxlint-tsgolint: 7.0.2009
+
+  p-map@7.1.2: {}
 
   package-manager-detector@1.9.0: {}
 

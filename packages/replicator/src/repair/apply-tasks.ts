@@ -1,6 +1,7 @@
 // Runs the tasks that a comparison found, a limited number at once, and counts the results.
 import type { Task } from '@backpack/cluster-model'
 import { messageOf } from '@backpack/protocol'
+import pMap from 'p-map'
 
 /** The maximum size of a group, so that several can be in flight. */
 const groupMax = 1_000
@@ -58,30 +59,25 @@ export class TaskApplier {
   async #runBatched(tasks: Iterable<Task>, copyBatch: CopyBatch): Promise<readonly Task[]> {
     const { signal } = this.#options
     const { groups, others: left } = groupTasks(tasks)
-    const work = async () => {
-      for (let group = groups.shift(); group !== undefined && !signal.aborted; group = groups.shift()) {
-        let reported = 0
-        const notDone = await copyBatch(group, signal, (count) => {
-          reported += count
-          this.counts.copied += count
-        })
-        this.counts.copied += group.length - notDone.length - reported
-        for (const task of notDone) left.push(task)
-      }
+    const copyGroup = async (group: readonly Task[]) => {
+      if (signal.aborted) return
+      let reported = 0
+      const notDone = await copyBatch(group, signal, (count) => {
+        reported += count
+        this.counts.copied += count
+      })
+      this.counts.copied += group.length - notDone.length - reported
+      for (const task of notDone) left.push(task)
     }
-    await Promise.all(Array.from({ length: groupsAtOnce }, work))
+    await pMap(groups, copyGroup, { concurrency: groupsAtOnce })
     return left
   }
 
   async #runEach(tasks: Iterable<Task>): Promise<void> {
-    const iterator = tasks[Symbol.iterator]()
-    const work = async () => {
-      for (let next = iterator.next(); next.done !== true; next = iterator.next()) {
-        if (this.#options.signal.aborted) return
-        await this.#carryOut(next.value)
-      }
-    }
-    await Promise.all(Array.from({ length: this.#options.tasksAtOnce }, work))
+    const { signal, tasksAtOnce } = this.#options
+    // Given the signal, pMap() would reject at once instead of waiting for the tasks in flight.
+    const runOne = (task: Task) => (signal.aborted ? undefined : this.#carryOut(task))
+    await pMap(tasks, runOne, { concurrency: tasksAtOnce })
   }
 
   async #carryOut(task: Task): Promise<void> {

@@ -2,6 +2,7 @@
 import { type ServerNode, type Shard } from '@backpack/cluster-model'
 import { HttpNodeClient, type NodeClient } from '@backpack/store-client'
 import { pathOfName, type Secret } from '@backpack/protocol'
+import { pMapKeyed } from 'p-map'
 import { orderNodes } from '../../core/index.js'
 
 const timeoutMs = 2_000
@@ -40,14 +41,9 @@ export async function findHolders(
 ): Promise<ShardHolders[]> {
   await using client = new HttpNodeClient({ clusterSecret })
   const all = [...shards]
-  const waiting = [...new Map(all.flatMap(({ nodes }) => nodes.map((node) => [node.id, node]))).values()]
-  const responses = new Map<string, NodeResponse>()
-  const queryRemaining = async () => {
-    for (let node = waiting.shift(); node !== undefined; node = waiting.shift()) {
-      responses.set(node.id, await queryNode(client, { node, path: pathOfName(name), signal }))
-    }
-  }
-  await Promise.all(Array.from({ length: concurrencyMax }, queryRemaining))
+  const distinct = new Map(all.flatMap(({ nodes }) => nodes.map((node) => [node.id, node])))
+  const query = (node: ServerNode) => queryNode(client, { node, path: pathOfName(name), signal })
+  const responses = await pMapKeyed(distinct, query, { concurrency: concurrencyMax })
   signal.throwIfAborted()
   const isUp = ({ id }: ServerNode) => responses.get(id)?.state !== 'no answer'
   return all.map(({ id, nodes }) => ({

@@ -10,6 +10,7 @@ import { ClusterError, codeOf } from '@backpack/protocol'
 import { queryStoreFeatures } from '@backpack/store-client'
 import { randomUUID } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
+import pMap from 'p-map'
 import { hasLostData } from '../nodes/store-uuids.js'
 import { bucketOf, type BucketWriteScope, prefixOf } from './objects/bucket-scope.js'
 import { reopenOrLog } from './objects/closed-buckets.js'
@@ -102,16 +103,9 @@ function list(scope: BucketWriteScope, kind: 'photo' | 'part', count: number): P
 }
 
 async function deleteParts(scope: BucketWriteScope, parts: readonly NameLine[]): Promise<void> {
-  for (let at = 0; at < parts.length; at += deletesAtOnce) {
-    await Promise.all(
-      parts
-        .slice(at, at + deletesAtOnce)
-        .map(
-          async ({ name, shard, blob }) =>
-            blob && deleteNeedle(scope, name, { shard, version: blob.version }),
-        ),
-    )
-  }
+  const deletePart = ({ name, shard, blob }: NameLine) =>
+    blob && deleteNeedle(scope, name, { shard, version: blob.version })
+  await pMap(parts, deletePart, { concurrency: deletesAtOnce })
 }
 
 /** Also resolves on timeout. */

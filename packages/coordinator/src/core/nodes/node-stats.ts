@@ -3,6 +3,7 @@
 import type { Jobs, PeriodicJob } from '@backpack/system'
 import type { ClusterWatch, ServerNode } from '@backpack/cluster-model'
 import type { NodeClient } from '@backpack/store-client'
+import pMap from 'p-map'
 import type { ClusterClock } from '../clock/cluster-clock.js'
 import { queryNode, type NodeHealth } from './node-health.js'
 import type { CoordinatorLimits } from '../limits.js'
@@ -122,14 +123,11 @@ export class NodeStats {
     const responded = new Map<string, NodeFigures>()
     const before = new Map([...this.#known].map(([id, { figures }]) => [id, figures]))
     this.#quietRounds++
-    const waiting = [...servers.values()]
-    const queryOne = async () => {
-      for (let node = waiting.shift(); node !== undefined; node = waiting.shift()) {
-        const figures = await this.#query(node)
-        if (figures !== undefined) responded.set(node.id, figures)
-      }
+    const queryOne = async (node: ServerNode) => {
+      const figures = await this.#query(node)
+      if (figures !== undefined) responded.set(node.id, figures)
     }
-    await Promise.all(Array.from({ length: limits.statsAskedMax }, queryOne))
+    await pMap([...servers.values()], queryOne, { concurrency: limits.statsAskedMax })
     this.#queriedAtMs = Date.now()
     const isQuiet = [...servers.keys()].every((id) => isSame(before.get(id), responded.get(id)))
     if (!isQuiet) this.#quietRounds = 0

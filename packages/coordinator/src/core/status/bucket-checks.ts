@@ -5,6 +5,7 @@ import { codeOf, messageOf } from '@backpack/protocol'
 import type { PeriodicJob } from '@backpack/system'
 import { randomUUID } from 'node:crypto'
 import { setTimeout } from 'node:timers/promises'
+import pMap from 'p-map'
 import type { BucketFacts } from '../alarms/cluster-facts.js'
 import type { BucketReadContext } from '../bucket/objects/bucket-scope.js'
 import { listPhotos } from '../bucket/objects/list-names.js'
@@ -95,12 +96,9 @@ export class BucketChecks {
     const buckets = [...this.#context.watch.snapshot.buckets.values()]
     keepOnly(this.#tried, new Set(buckets.map(({ namespace }) => namespace)))
     keepOnly(this.#errors, new Set(buckets.map(shardsOf)))
-    const waiting = this.#choose(buckets)
-    const work = async () => {
-      for (let bucket = waiting.shift(); bucket !== undefined && !signal.aborted; bucket = waiting.shift())
-        await this.#try(bucket, signal)
-    }
-    await Promise.all(Array.from({ length: bucketsAtOnce }, work))
+    // Given the signal, pMap() would not wait for the checks in flight, and neither would close().
+    const check = (bucket: NamedBucket) => (signal.aborted ? undefined : this.#try(bucket, signal))
+    await pMap(this.#choose(buckets), check, { concurrency: bucketsAtOnce })
   }
 
   /** Some that had a problem, then one for each set of shards, then the others. Within each group, those that waited longest. */

@@ -2,6 +2,7 @@
 import * as z from 'zod'
 import type { FastifyPluginCallback, FastifyReply } from 'fastify'
 import { versionHeader, ClusterError } from '@backpack/protocol'
+import pMap from 'p-map'
 import { blobMissing, plainText, gatewayErrorResponseOf } from '../gateway-responses.js'
 import { type GatewayContext, senderOf } from '../gateway-context.js'
 import { shardAndKey } from '../gateway-request.js'
@@ -92,21 +93,18 @@ async function deleteAll(
 ): Promise<Record<string, string>> {
   const failed = new Map<string, string>()
   const failures: unknown[] = []
-  const waiting = keys.values()
-  const deleteOne = async () => {
-    for (const name of waiting) {
-      if (gone.aborted) return
-      try {
-        const { outcome } = await core.shard(shardId, requester).delete(name)
-        if (outcome !== 'deleted') failed.set(name, 'There is no blob of this key')
-      } catch (error) {
-        const response = gatewayErrorResponseOf(error)
-        if (response.status >= 500) failures.push(error)
-        failed.set(name, response.error)
-      }
+  const deleteOne = async (name: string) => {
+    if (gone.aborted) return
+    try {
+      const { outcome } = await core.shard(shardId, requester).delete(name)
+      if (outcome !== 'deleted') failed.set(name, 'There is no blob of this key')
+    } catch (error) {
+      const response = gatewayErrorResponseOf(error)
+      if (response.status >= 500) failures.push(error)
+      failed.set(name, response.error)
     }
   }
-  await Promise.all(Array.from({ length: deleteConcurrency }, deleteOne))
+  await pMap(keys, deleteOne, { concurrency: deleteConcurrency })
   if (failures.length > 0) logFailures(core, failures, { shard: shardId, keys: keys.size })
   return Object.fromEntries(failed)
 }

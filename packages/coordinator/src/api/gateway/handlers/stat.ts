@@ -2,6 +2,7 @@
 import type { ServerNode, Shard } from '@backpack/cluster-model'
 import { ClusterError, showAddress } from '@backpack/protocol'
 import type { FastifyPluginCallback } from 'fastify'
+import pMap from 'p-map'
 import type { GatewayContext } from '../gateway-context.js'
 import { groupOf } from './lookup.js'
 import type { Core } from '../../../core/index.js'
@@ -47,19 +48,14 @@ function chosenShards({ snapshot }: Core, rest: string): Shard[] {
 
 /** The statistics of each node, or why it did not respond. */
 async function queryAll(core: Core, nodes: readonly ServerNode[]): Promise<Map<string, unknown>> {
-  const responses = new Map<string, unknown>()
-  const waiting = nodes.values()
-  const queryRemaining = async () => {
-    for (const node of waiting) {
-      try {
-        responses.set(node.id, await core.replicas.stats(node))
-      } catch (error) {
-        responses.set(node.id, { error: (error as Error).message })
-      }
+  const query = async (node: ServerNode): Promise<[string, unknown]> => {
+    try {
+      return [node.id, await core.replicas.stats(node)]
+    } catch (error) {
+      return [node.id, { error: (error as Error).message }]
     }
   }
-  await Promise.all(Array.from({ length: queryConcurrency }, queryRemaining))
-  return responses
+  return new Map(await pMap(nodes, query, { concurrency: queryConcurrency }))
 }
 
 function describeBucket(

@@ -2,6 +2,7 @@
 // it, only one may win.
 import { childrenOf, meaningOf, quoteEtag, type XmlElement } from '@backpack/protocol'
 import { logFailure } from '@backpack/system'
+import pMap from 'p-map'
 import { asApiError, ApiError } from '../../common/api-error.js'
 import type { ApiResponse } from '../../common/messages.js'
 import { documentOf } from '../body/payload.js'
@@ -14,6 +15,8 @@ const objectsMax = 1_000
 const documentBytesMax = 2 * 1024 * 1024
 const deletedAtOnce = 16
 
+type ObjectToDelete = ReturnType<typeof readObject>
+
 export async function deleteObject(call: Call): Promise<ApiResponse> {
   await bucketOf(call).delete(call.target.key, writeConditionsOf(call.request.headers))
   return { status: 204, headers: {} }
@@ -25,26 +28,22 @@ export async function deleteObjects(call: Call): Promise<ApiResponse> {
   if (objects.length === 0 || objects.length > objectsMax)
     throw malformedXml(`it must name 1 to ${objectsMax} objects`)
   const isQuiet = textOf(document, 'Quiet')?.trim().toLowerCase() === 'true'
-  const results = objects.map(() => '')
-  const waiting = objects.entries()
   let failure: unknown
-  const work = async () => {
-    for (const [at, { key, versionId, ifMatch, hasOtherCondition }] of waiting) {
-      const named = fields({ Key: key, VersionId: versionId })
-      try {
-        checkVersionId(versionId)
-        if (hasOtherCondition)
-          throw new ApiError('NotImplemented', 'Only the ETag condition is implemented for deletes')
-        await bucketOf(call).delete(key, { ifMatch, comparesS3Etag: true })
-        if (!isQuiet) results[at] = element('Deleted', named)
-      } catch (thrown) {
-        if (meaningOf(thrown).status >= 500) failure ??= thrown
-        const { apiCode, message } = asApiError(thrown)
-        results[at] = element('Error', named, fields({ Code: apiCode, Message: message }))
-      }
+  const deleteOne = async ({ key, versionId, ifMatch, hasOtherCondition }: ObjectToDelete) => {
+    const named = fields({ Key: key, VersionId: versionId })
+    try {
+      checkVersionId(versionId)
+      if (hasOtherCondition)
+        throw new ApiError('NotImplemented', 'Only the ETag condition is implemented for deletes')
+      await bucketOf(call).delete(key, { ifMatch, comparesS3Etag: true })
+      return isQuiet ? '' : element('Deleted', named)
+    } catch (thrown) {
+      if (meaningOf(thrown).status >= 500) failure ??= thrown
+      const { apiCode, message } = asApiError(thrown)
+      return element('Error', named, fields({ Code: apiCode, Message: message }))
     }
   }
-  await Promise.all(Array.from({ length: deletedAtOnce }, work))
+  const results = await pMap(objects, deleteOne, { concurrency: deletedAtOnce })
   if (failure !== undefined)
     logFailure(call.core.log, failure, { bucket: call.target.bucket }, 'delete failed')
   return xmlResponse('DeleteResult', ...results)

@@ -1,5 +1,6 @@
 // The S3 checksums of parts. Listings do not have them, so they are looked up where they are needed.
 import { ClusterError } from '@backpack/protocol'
+import pMap from 'p-map'
 import type { BucketScope } from '../objects/bucket-scope.js'
 import type { ListedPhoto } from '../objects/bucket.js'
 import { findName, liveIn } from '../objects/find-name.js'
@@ -8,7 +9,7 @@ import { listedPhotoOf } from '../objects/photo-of.js'
 const lookupsAtOnce = 64
 
 /** The same parts with all their attributes. Their names are relative to `folder`. Throws NODES_AWAY and PART_INVALID. */
-export async function withChecksums<Part extends ListedPhoto>(
+export function withChecksums<Part extends ListedPhoto>(
   scope: BucketScope,
   folder: string,
   parts: readonly Part[],
@@ -19,8 +20,5 @@ export async function withChecksums<Part extends ListedPhoto>(
     if (live === undefined) throw new ClusterError('PART_INVALID', 'A part of the upload has been removed')
     return { ...part, attributes: listedPhotoOf(part.name, live.shard.id, live.blob).attributes }
   }
-  const found: Part[] = []
-  for (let at = 0; at < parts.length; at += lookupsAtOnce)
-    found.push(...(await Promise.all(parts.slice(at, at + lookupsAtOnce).map(lookUp))))
-  return found
+  return pMap(parts, lookUp, { concurrency: lookupsAtOnce })
 }
