@@ -8,14 +8,9 @@ import {
   type DeletedVersionsReport,
   type ShardVersion,
 } from '../delete/deleted-versions.js'
-import {
-  folderOfUpload,
-  bucketOf,
-  type BucketWriteScope,
-  requireEveryNode,
-  requireEveryShard,
-  storedNameOf,
-} from './objects/bucket-scope.js'
+import { folderOfUpload, type BucketWriteScope, storedNameOf } from './objects/bucket-scope.js'
+import { bucketOf } from '../consistency/current-bucket.js'
+import { requireEveryNode, requireEveryShard } from '../consistency/query-shards.js'
 import { findIn, findName, isLive } from './objects/find-name.js'
 import { listPrefix, readPartList } from './objects/part-list.js'
 import { listedPhotoOf, type PartsPointer, pointerIn, withoutReserved } from './objects/photo-of.js'

@@ -1,27 +1,12 @@
 // Chooses the shard for an upload in four steps: measure, exclude, score, draw.
 import type { Shard } from '@backpack/cluster-model'
 import { ClusterError } from '@backpack/protocol'
-import type { CoreContext } from '../core-context.js'
 import { type Exclusion, exclusionOf } from './exclude-shard.js'
 import { type Choice, type ChoiceExplanation, explainChoice } from './explain-choice.js'
+import type { PlacementContext } from './placement-context.js'
 import { accessDenied, placementError } from './placement-errors.js'
 import { drawShard, isRated, type RatedShard, scoreShard, type ShardScore } from './score-shards.js'
 import type { Measurements, NodeMeasurement } from '../nodes/measurements.js'
-
-export type PlacementContext = Pick<
-  CoreContext,
-  | 'writes'
-  | 'nodeStats'
-  | 'health'
-  | 'inFlight'
-  | 'freeSpaceLimits'
-  | 'random'
-  | 'watch'
-  | 'queue'
-  | 'isUp'
-  | 'sharedDraw'
-  | 'limits'
->
 
 /** What the shards of a bucket already store under a name. */
 export interface Predecessor {

@@ -3,12 +3,12 @@ import type { QueueFigures, ReplicationQueue, Task } from '@backpack/cluster-mod
 import { codeOf } from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
 import type { CoordinatorLimits } from '../limits.js'
-import type { ReadLeases } from '../nodes/read-leases.js'
 
 interface QueueLinkOptions {
   readonly limits: CoordinatorLimits
   readonly log: DaemonLog
-  readonly leases?: Pick<ReadLeases, 'expiryFor'>
+  /** See ReadLeases.expiryFor(). */
+  readonly leases?: { expiryFor(tasks: readonly Task[]): Promise<void> }
 }
 
 export class QueueLink {

@@ -5,7 +5,7 @@ import { detailOf, messageOf } from '@backpack/protocol'
 import { findShortage } from '@backpack/system'
 import { text } from 'node:stream/consumers'
 import { setTimeout } from 'node:timers/promises'
-import { type LookupContext, queryShards } from '../bucket/objects/bucket-scope.js'
+import { type LookupContext, queryShards } from '../consistency/query-shards.js'
 import { queryNode } from '../nodes/node-health.js'
 import type { CoreContext } from '../core-context.js'
 

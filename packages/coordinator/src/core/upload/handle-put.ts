@@ -16,8 +16,8 @@ import {
   chooseShard,
   type Predecessor,
   type PlacementRequest,
-  type PlacementContext,
 } from '../placement/choose-shard.js'
+import type { PlacementContext } from '../placement/placement-context.js'
 import type { ChoiceExplanation } from '../placement/explain-choice.js'
 import type { ImageFacts } from '../image-options.js'
 import type { CoreContext } from '../core-context.js'

@@ -1,13 +1,9 @@
 // Decides whether the parts of an upload are garbage. Only needles that are present count as evidence: whatever is absent may be in a
 // shard that is empty, restored from a backup, or missing from the configuration.
 import { ClusterError, msOfVersion } from '@backpack/protocol'
-import {
-  bucketOf,
-  type BucketWriteScope,
-  folderOfUpload,
-  requireEveryNode,
-  storedNameOf,
-} from '../objects/bucket-scope.js'
+import { bucketOf } from '../../consistency/current-bucket.js'
+import { type BucketWriteScope, folderOfUpload, storedNameOf } from '../objects/bucket-scope.js'
+import { requireEveryNode } from '../../consistency/query-shards.js'
 import type { UploadAddress } from '../objects/bucket.js'
 import { findName, isLive, type LiveNeedle, type Needle } from '../objects/find-name.js'
 import { walkNames } from '../objects/list-names.js'

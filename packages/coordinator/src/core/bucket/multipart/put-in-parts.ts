@@ -1,7 +1,8 @@
 // Stores a body that is too large for one needle as a multipart upload. Its sender knows of no parts, so its ETag is the MD5 of all bytes.
 import { ClusterError } from '@backpack/protocol'
 import { createHash, type Hash } from 'node:crypto'
-import { bucketOf, type BucketWriteScope } from '../objects/bucket-scope.js'
+import { bucketOf } from '../../consistency/current-bucket.js'
+import type { BucketWriteScope } from '../objects/bucket-scope.js'
 import type {
   BodyOptions,
   InternalOptions,

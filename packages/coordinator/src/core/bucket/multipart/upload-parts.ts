@@ -2,7 +2,8 @@
 import { formatChecksum, ClusterError, codeOf, combineChecksums } from '@backpack/protocol'
 import { hash, randomBytes } from 'node:crypto'
 import { admitImage, checkAnnounced } from '../objects/admit-image.js'
-import { bucketOf, folderOfUpload, type BucketWriteScope, storedNameOf } from '../objects/bucket-scope.js'
+import { bucketOf } from '../../consistency/current-bucket.js'
+import { folderOfUpload, type BucketWriteScope, storedNameOf } from '../objects/bucket-scope.js'
 import type {
   CompletedChecksums,
   CompleteOptions,

@@ -4,7 +4,8 @@ import type { Shard } from '@backpack/cluster-model'
 import { hash } from 'node:crypto'
 import { weighShards } from '../../placement/choose-shard.js'
 import { isRated } from '../../placement/score-shards.js'
-import { bucketOf, type BucketWriteScope } from '../objects/bucket-scope.js'
+import { bucketOf } from '../../consistency/current-bucket.js'
+import type { BucketWriteScope } from '../objects/bucket-scope.js'
 
 interface Wanted {
   readonly uploadId: string

@@ -1,12 +1,7 @@
 // Verifies that the part lists and parts of a bucket's multipart photos exist. It reads no part data.
 import { detailOf, formatVersion, msOfVersion } from '@backpack/protocol'
-import {
-  bucketOf,
-  type BucketScope,
-  folderOfUpload,
-  prefixOf,
-  storedNameOf,
-} from '../objects/bucket-scope.js'
+import { bucketOf } from '../../consistency/current-bucket.js'
+import { type BucketScope, folderOfUpload, prefixOf, storedNameOf } from '../objects/bucket-scope.js'
 import { findIn, findName, isLive, liveIn } from '../objects/find-name.js'
 import { listNames, walkNames } from '../objects/list-names.js'
 import { listPrefix, readPartList } from '../objects/part-list.js'

@@ -6,7 +6,8 @@ import { isDeepStrictEqual } from 'node:util'
 import type { UploadedImage } from '../../core-context.js'
 import type { ImageFacts } from '../../image-options.js'
 import type { PutRequest } from '../../upload/handle-put.js'
-import { bucketOf, type BucketWriteScope } from './bucket-scope.js'
+import { bucketOf } from '../../consistency/current-bucket.js'
+import type { BucketWriteScope } from './bucket-scope.js'
 
 /** What is known about an upload before its bytes arrive. */
 interface Announcement {

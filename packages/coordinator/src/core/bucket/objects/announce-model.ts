@@ -1,42 +1,40 @@
 // A coordinator that has missed the growth of a bucket queries only the earlier shards. So a new shard takes no needles until a store
 // of one of the first shards knows the model version, and rejects that coordinator.
 import type { NamedBucket, ServerNode } from '@backpack/cluster-model'
+import { namespaceOf } from '@backpack/protocol'
 import type { Announcement } from '../../model-version.js'
 import { queryNode } from '../../nodes/node-health.js'
-import {
-  bucketOf,
-  type BucketReadContext,
-  type BucketScope,
-  type BucketWriteScope,
-  prefixOf,
-} from './bucket-scope.js'
+import { bucketOf } from '../../consistency/current-bucket.js'
+import type { ConsistencyContext, ConsistencyScope } from '../../consistency/consistency-context.js'
 
 /** Resolves when the store rejects model versions below the present one. Throws NODE_AWAY, NODE_REFUSED and MODEL_OUTDATED. */
-export async function announceModel(scope: BucketScope, node: ServerNode): Promise<void> {
+export async function announceModel(scope: ConsistencyScope, node: ServerNode): Promise<void> {
   const { nodes, health, model, limits } = scope.context
   const queryStats = () =>
     queryNode(health, node, () => nodes.getJson(node, '/-/stats', AbortSignal.timeout(limits.statsAnswerMs)))
   // Requests have a fence only once the statistics have shown that the store checks them.
   await queryStats()
-  await queryNode(health, node, () => model.send(() => nodes.lookUp(node, `${prefixOf(scope, 'photo')}-`)))
+  await queryNode(health, node, () =>
+    model.send(() => nodes.lookUp(node, `${namespaceOf(bucketOf(scope), 'photo')}-`)),
+  )
   // The store responds once it has saved the version.
   await queryStats()
 }
 
 /** Whether the shard may take needles of the bucket now. */
-export function isWritable(context: BucketReadContext, bucket: NamedBucket, shardId: string): boolean {
+export function isWritable(context: ConsistencyContext, bucket: NamedBucket, shardId: string): boolean {
   return (
     (bucket.writableAtMs.get(shardId) ?? Number.POSITIVE_INFINITY) <= Date.now() &&
     !awaitsAnnouncement(context, bucket, shardId)
   )
 }
 
-export function hasUnannouncedShard(context: BucketReadContext, bucket: NamedBucket): boolean {
+export function hasUnannouncedShard(context: ConsistencyContext, bucket: NamedBucket): boolean {
   return bucket.shards.some(({ id }) => awaitsAnnouncement(context, bucket, id))
 }
 
 function awaitsAnnouncement(
-  { model }: BucketReadContext,
+  { model }: ConsistencyContext,
   { name, writableAtMs }: NamedBucket,
   shardId: string,
 ): boolean {
@@ -45,7 +43,7 @@ function awaitsAnnouncement(
 }
 
 /** Concurrent writes share one announcement. If no store responds, only the shards that joined long ago become writable. */
-export function announceShards(scope: BucketWriteScope): Promise<void> {
+export function announceShards(scope: ConsistencyScope): Promise<void> {
   const { announcements } = scope.context.model
   const announcement: Announcement = announcements.get(scope.bucketName) ?? {
     shards: new Map(),
@@ -58,7 +56,7 @@ export function announceShards(scope: BucketWriteScope): Promise<void> {
   return announcement.inFlight
 }
 
-async function announce(scope: BucketWriteScope, announcement: Announcement): Promise<void> {
+async function announce(scope: ConsistencyScope, announcement: Announcement): Promise<void> {
   const { clock, isUp, leases, limits } = scope.context
   const { shards, writableAtMs } = bucketOf(scope)
   const first = shards.filter(({ id }, at) => at === 0 || writableAtMs.get(id) === 0)

@@ -1,11 +1,12 @@
 // A bucket is closed to uploads while remove-bucket.ts checks that it is empty. This is what that means for everybody else.
 import { type ClusterSnapshot, reopenBucket } from '@backpack/cluster-model'
 import { ClusterError } from '@backpack/protocol'
-import type { CoreContext } from '../../core-context.js'
-import { bucketOf, type BucketScope } from './bucket-scope.js'
+import type { ClusterContext } from '../../cluster-context.js'
+import { bucketOf } from '../../consistency/current-bucket.js'
+import type { ConsistencyScope } from '../../consistency/consistency-context.js'
 
 /** Throws COORDINATOR_BUSY if the bucket is closed, and like bucketOf(). */
-export function requireNotClosed(scope: BucketScope): void {
+export function requireNotClosed(scope: ConsistencyScope): void {
   if (bucketOf(scope).closingId !== undefined)
     throw new ClusterError('COORDINATOR_BUSY', `Bucket ${scope.bucketName} is being deleted: try again`)
 }
@@ -14,14 +15,17 @@ export function requireNotClosed(scope: BucketScope): void {
  * Runs a write that adds to the bucket. Once the check for emptiness has begun, stores accept only writes of coordinators that know
  * about the closing. The check after the write keeps such a coordinator from acknowledging it. Throws like requireNotClosed().
  */
-export async function whileOpen<Result>(scope: BucketScope, write: () => Promise<Result>): Promise<Result> {
+export async function whileOpen<Result>(
+  scope: ConsistencyScope,
+  write: () => Promise<Result>,
+): Promise<Result> {
   requireNotClosed(scope)
   const result = await write()
   requireNotClosed(scope)
   return result
 }
 
-type ReopenerContext = Pick<CoreContext, 'tree' | 'watch' | 'limits' | 'log'>
+type ReopenerContext = Pick<ClusterContext, 'tree' | 'watch' | 'limits' | 'log'>
 
 /** Reopens a bucket that stays closed, because the coordinator that closed it may have been killed. It compares no clocks. */
 export class BucketReopener {
@@ -61,7 +65,7 @@ export class BucketReopener {
 
 /** Never rejects. After a failure, the BucketReopener of every coordinator tries again. */
 export async function reopenOrLog(
-  { tree, log }: Pick<CoreContext, 'tree' | 'log'>,
+  { tree, log }: Pick<ClusterContext, 'tree' | 'log'>,
   request: Parameters<typeof reopenBucket>[1],
 ): Promise<void> {
   try {

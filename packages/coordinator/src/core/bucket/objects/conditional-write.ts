@@ -6,7 +6,8 @@ import { ClusterError, codeOf, noVersion } from '@backpack/protocol'
 import { asConditional } from '../../clock/version-clock.js'
 import type { WriteIntent } from '../../nodes/intent-reader.js'
 import { isRejectedEverywhere, type WriteGuard, writeConflict, type WritePlan } from '../../write-guard.js'
-import { bucketOf, type BucketWriteScope } from './bucket-scope.js'
+import { bucketOf } from '../../consistency/current-bucket.js'
+import type { ConsistencyScope } from '../../consistency/consistency-context.js'
 import { type NameLookup, findName, versionIn } from './find-name.js'
 import { isSettled, NameIntents, versionsInShard } from './write-intents.js'
 
@@ -23,7 +24,7 @@ export interface ConditionalOptions {
 const triesMax = 4
 
 export class ConditionalWrite implements WriteGuard {
-  readonly #scope: BucketWriteScope
+  readonly #scope: ConsistencyScope
   readonly #options: ConditionalOptions
   readonly #intents: NameIntents
   #lock: TreeLock | undefined
@@ -34,7 +35,7 @@ export class ConditionalWrite implements WriteGuard {
   /** One for each shard that may have the write, oldest first. */
   readonly #own: WriteIntent[] = []
 
-  constructor(scope: BucketWriteScope, options: ConditionalOptions) {
+  constructor(scope: ConsistencyScope, options: ConditionalOptions) {
     this.#scope = scope
     this.#options = options
     this.#intents = new NameIntents(scope, options.name)

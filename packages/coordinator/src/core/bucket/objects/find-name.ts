@@ -7,14 +7,12 @@ import { orderNodes } from '../../nodes/node-order.js'
 import type { LeaseUse } from '../../nodes/read-leases.js'
 import {
   queryShards,
-  bucketOf,
-  type BucketReadContext,
-  type BucketScope,
   type NodeResponse,
   requireEveryShard,
   type ShardResponses,
-  withShards,
-} from './bucket-scope.js'
+} from '../../consistency/query-shards.js'
+import { bucketOf, withShards } from '../../consistency/current-bucket.js'
+import type { ConsistencyContext, ConsistencyScope } from '../../consistency/consistency-context.js'
 
 export interface Needle {
   readonly shard: Shard
@@ -42,7 +40,7 @@ const roundsMax = 4
 const inFlightMs = 10_000
 
 export function lookUp(
-  { health, nodes }: BucketReadContext,
+  { health, nodes }: ConsistencyContext,
   node: ServerNode,
   name: string,
   variantKey?: string,
@@ -52,7 +50,7 @@ export function lookUp(
 
 /** Queries these shards once. With `leaseUse`, the first node of each may respond for the others. */
 export async function findIn(
-  context: BucketReadContext,
+  context: ConsistencyContext,
   shards: readonly Shard[],
   name: string,
   purpose: Purpose = 'read',
@@ -88,7 +86,7 @@ export async function findIn(
  * coordinators choose the same one, so what it has shown to one of them, it shows to all. Undefined unless each shard has such a node.
  */
 export function firstNodesInSync(
-  { isUp, leases }: BucketReadContext,
+  { isUp, leases }: ConsistencyContext,
   shards: readonly Shard[],
   name: string,
   leaseUse: LeaseUse,
@@ -111,7 +109,7 @@ interface FirstNodesQuery {
 
 /** The other nodes are queried too after a failure, and for a read that does not find just one live needle. */
 async function queryFirstNodes(
-  context: BucketReadContext,
+  context: ConsistencyContext,
   { shards, firstNodes, name, purpose }: FirstNodesQuery,
 ): Promise<ShardResponses<HeadResult>> {
   let results: readonly HeadResult[] = []
@@ -148,7 +146,7 @@ export function agrees(result: HeadResult, version: string, isSameShard: boolean
  * lease, and no later upload may overlook it.
  */
 function untilVisible(
-  { clock, leases, isUp }: BucketReadContext,
+  { clock, leases, isUp }: ConsistencyContext,
   { name, newest: { shard, version } }: { name: string; newest: Needle },
   { responses, isComplete }: Pick<NameLookup, 'responses' | 'isComplete'>,
 ): Promise<void> | undefined {
@@ -164,7 +162,7 @@ function untilVisible(
 }
 
 function queueReadRepair(
-  { readRepair }: BucketReadContext,
+  { readRepair }: ConsistencyContext,
   { name, newest, responses }: { name: string; newest: Needle; responses: NameLookup['responses'] },
 ): void {
   const own = responses.filter(({ shard }) => shard === newest.shard)
@@ -184,7 +182,7 @@ function queueReadRepair(
  * second late enough sees only that, so a tombstone counts when it is seen for the second time.
  */
 export async function findName(
-  scope: BucketScope,
+  scope: ConsistencyScope,
   name: string,
   purpose?: Purpose,
   leaseUse?: LeaseUse,

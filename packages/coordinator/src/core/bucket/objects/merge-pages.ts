@@ -1,7 +1,9 @@
 // Merges the pages of the nodes of a bucket over the range that all of them cover.
 import type { ServerNode, Shard } from '@backpack/cluster-model'
 import { entryOffsets, type PackedPage, unknownAttributes, versionInEntry } from '@backpack/protocol'
-import { bucketOf, type BucketScope, type NodeResponse } from './bucket-scope.js'
+import { bucketOf } from '../../consistency/current-bucket.js'
+import type { BucketScope } from './bucket-scope.js'
+import type { NodeResponse } from '../../consistency/query-shards.js'
 import { type NameQuery, type NodePage, queryPages } from './node-pages.js'
 import type { PageLimits } from './page-limits.js'
 

@@ -12,13 +12,12 @@ import {
 import { setTimeout } from 'node:timers/promises'
 import {
   queryShards,
-  type BucketReadContext,
-  type BucketScope,
   type NodeResponse,
   requireEveryShard,
   requireEveryNode,
-  withShards,
-} from './bucket-scope.js'
+} from '../../consistency/query-shards.js'
+import type { BucketReadContext, BucketScope } from './bucket-scope.js'
+import { withShards } from '../../consistency/current-bucket.js'
 import type { PageLimits } from './page-limits.js'
 
 export interface NameQuery {

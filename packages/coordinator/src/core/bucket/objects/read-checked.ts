@@ -5,7 +5,8 @@ import { codeOf } from '@backpack/protocol'
 import type { HeadResult, NodeBlob } from '@backpack/store-client'
 import type { Readable } from 'node:stream'
 import { orderNodes } from '../../nodes/node-order.js'
-import { bucketOf, type BucketScope, hasShards } from './bucket-scope.js'
+import { bucketOf, hasShards } from '../../consistency/current-bucket.js'
+import type { ConsistencyScope } from '../../consistency/consistency-context.js'
 import { agrees, areAllUp, firstNodesInSync, lookUp } from './find-name.js'
 
 interface Fetched {
@@ -31,7 +32,7 @@ const leftToLookup: ReadonlySet<unknown> = new Set([
  * must look the name up, which also decides about misses, failures and read repair.
  */
 export async function readChecked<Read extends Fetched>(
-  scope: BucketScope,
+  scope: ConsistencyScope,
   name: string,
   fetch: (shard: Shard, node: ServerNode) => Promise<Read | undefined>,
 ): Promise<{ readonly shard: Shard; readonly read: Read } | undefined> {

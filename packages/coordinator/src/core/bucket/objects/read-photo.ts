@@ -1,7 +1,8 @@
 // Reads a photo of a bucket: from the shard where it was a moment ago, or else from where a lookup in all shards finds it.
 import type { ServerNode, Shard } from '@backpack/cluster-model'
 import { ClusterError, requireRange } from '@backpack/protocol'
-import { type BucketScope, requireEveryNode, storedNameOf } from './bucket-scope.js'
+import { type BucketScope, storedNameOf } from './bucket-scope.js'
+import { requireEveryNode } from '../../consistency/query-shards.js'
 import type { OpenPhoto, Photo, PhotoRange } from './bucket.js'
 import { agrees, findName, isLive, liveIn, type LiveNeedle, lookUp } from './find-name.js'
 import type { PlacedPart } from '../../nodes/bucket-caches.js'

@@ -5,17 +5,18 @@ import { codeOf } from '@backpack/protocol'
 import { isConditional } from '../../clock/version-clock.js'
 import type { LeaseUse } from '../../nodes/read-leases.js'
 import type { SentWrite, WriteReview } from '../../write-guard.js'
-import { bucketOf, type BucketWriteScope, withShards } from './bucket-scope.js'
+import { bucketOf, withShards } from '../../consistency/current-bucket.js'
+import type { ConsistencyScope } from '../../consistency/consistency-context.js'
 import { findIn, type NameLookup } from './find-name.js'
 
 export class UnconditionalWrite implements WriteReview {
-  readonly #scope: BucketWriteScope
+  readonly #scope: ConsistencyScope
   readonly #name: string
   readonly #before: NameLookup | undefined
   #elsewhere: NameLookup | undefined
 
   /** Takes the stored name, and the lookup with which the write began. */
-  constructor(scope: BucketWriteScope, name: string, before?: NameLookup) {
+  constructor(scope: ConsistencyScope, name: string, before?: NameLookup) {
     this.#scope = scope
     this.#name = name
     this.#before = before
@@ -52,7 +53,7 @@ export class UnconditionalWrite implements WriteReview {
 
 /** Looks a name up in the other shards of the bucket. Undefined if there are none. */
 export async function findElsewhere(
-  scope: BucketWriteScope,
+  scope: ConsistencyScope,
   name: string,
   shardId: string,
   leaseUse?: LeaseUse,

@@ -4,9 +4,8 @@ import { makeFolder, treePaths } from '@backpack/cluster-model'
 import { ClusterError, codeOf } from '@backpack/protocol'
 import type { PeriodicJob } from '@backpack/system'
 import * as z from 'zod'
-import type { CoreContext } from '../../core-context.js'
 import { ignoreMissing, intentsIn, placeOf, type WriteIntent } from '../../nodes/intent-reader.js'
-import type { BucketWriteContext, BucketWriteScope } from './bucket-scope.js'
+import type { ConsistencyContext, ConsistencyScope } from '../../consistency/consistency-context.js'
 import { type NameLookup, findName, versionIn } from './find-name.js'
 
 /** One for each first digit of a hash, so that a write lists only a part of the intents. */
@@ -15,13 +14,13 @@ const dataSchema = z.object({ format: z.literal(1), bucket: z.string(), name: z.
 
 /** The intents of one stored name. Every method throws TREE_AWAY. */
 export class NameIntents {
-  readonly #scope: BucketWriteScope
+  readonly #scope: ConsistencyScope
   readonly #data: Buffer
   readonly #folder: string
   readonly #prefix: string
   #inFolder: readonly WriteIntent[] = []
 
-  constructor(scope: BucketWriteScope, name: string) {
+  constructor(scope: ConsistencyScope, name: string) {
     const { folder, prefix } = placeOf(name)
     this.#scope = scope
     this.#data = Buffer.from(JSON.stringify({ format: 1, bucket: scope.bucketName, name }))
@@ -100,16 +99,14 @@ export function isSettled(lookup: NameLookup, intent: WriteIntent): boolean {
   )
 }
 
-type CleanupContext = BucketWriteContext & Pick<CoreContext, 'jobs'>
-
 /** The leading coordinator removes the intents whose nodes agree. */
 export class IntentCleanup {
-  readonly #context: CleanupContext
+  readonly #context: ConsistencyContext
   readonly #job: PeriodicJob
   /** By path, on the clock of performance.now(). */
   #firstSeenMs = new Map<string, number>()
 
-  constructor(context: CleanupContext, leads: () => boolean) {
+  constructor(context: ConsistencyContext, leads: () => boolean) {
     this.#context = context
     this.#job = context.jobs.start({
       name: 'write-intent-cleanup',

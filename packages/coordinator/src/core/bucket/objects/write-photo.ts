@@ -12,7 +12,9 @@ import {
 import type { Predecessor } from '../../placement/choose-shard.js'
 import { type Admission, admitting, checkAnnounced, requireAdmitted } from './admit-image.js'
 import { announceShards, hasUnannouncedShard, isWritable } from './announce-model.js'
-import { bucketOf, type BucketWriteScope, storedNameOf, requireEveryShard } from './bucket-scope.js'
+import { bucketOf } from '../../consistency/current-bucket.js'
+import { type BucketWriteScope, storedNameOf } from './bucket-scope.js'
+import { requireEveryShard } from '../../consistency/query-shards.js'
 import type {
   InternalOptions,
   ListedPhoto,

@@ -1,0 +1,36 @@
+// This folder implements the protocol of docs/design/protocol.md. It knows buckets, names and versions, but nothing of photos, parts or
+// placement: the code that reads and writes those calls into this folder, never the reverse.
+//
+// A mechanism that keeps state is a class, which open-core.ts creates and this context lists. The steps of a request are functions that
+// take a ConsistencyScope.
+import type { ClusterClock } from '../clock/cluster-clock.js'
+import type { VersionClock } from '../clock/version-clock.js'
+import type { ClusterContext } from '../cluster-context.js'
+import type { ModelVersion } from '../model-version.js'
+import type { KnownPlaces } from '../nodes/bucket-caches.js'
+import type { IncompleteShards } from '../nodes/incomplete-shards.js'
+import type { IntentReader } from '../nodes/intent-reader.js'
+import type { NodeRechecks } from '../nodes/node-rechecks.js'
+import type { ReadLeases } from '../nodes/read-leases.js'
+import type { ReadRepair } from '../queue/read-repair.js'
+
+export interface ConsistencyContext extends ClusterContext {
+  readonly clock: ClusterClock
+  readonly versions: VersionClock
+  readonly model: ModelVersion
+  readonly leases: ReadLeases
+  readonly rechecks: NodeRechecks
+  readonly intents: IntentReader
+  readonly incompleteShards: IncompleteShards
+  readonly alarms: { isIncomplete(nodeId: string): Promise<boolean> }
+  readonly places: KnownPlaces
+  readonly readRepair: ReadRepair
+}
+
+/** One call to one bucket. */
+export interface ConsistencyScope {
+  readonly context: ConsistencyContext
+  readonly bucketName: string
+  /** Set by the first bucketOf(), so that one call never continues in a later bucket with the same name. */
+  namespace?: string
+}

@@ -1,0 +1,89 @@
+// Sends one request to every node of some shards, and reports which shards cannot be relied on.
+import type { ServerNode, Shard } from '@backpack/cluster-model'
+import { ClusterError, codeOf } from '@backpack/protocol'
+import { isOutdated } from '../model-version.js'
+import type { ConsistencyContext } from './consistency-context.js'
+
+export type LookupContext = Pick<ConsistencyContext, 'alarms' | 'health' | 'isUp' | 'limits' | 'model'>
+
+export interface NodeResponse<Result> {
+  readonly shard: Shard
+  readonly node: ServerNode
+  readonly result: Result
+}
+
+export interface ShardResponses<Result> {
+  readonly responses: readonly NodeResponse<Result>[]
+  /** Shards for which no node that should be complete has responded. */
+  readonly unreachable: readonly Shard[]
+  /** Whether every single node has responded. */
+  readonly isComplete: boolean
+  /** Why a node has not responded. */
+  readonly cause: unknown
+}
+
+/** Queries the nodes of these shards concurrently. Those that are down would delay every request, so they are left out. */
+export async function queryShards<Result>(
+  context: LookupContext,
+  shards: readonly Shard[],
+  request: (node: ServerNode) => Promise<Result>,
+): Promise<ShardResponses<Result>> {
+  const responses: NodeResponse<Result>[] = []
+  const requests: Promise<unknown>[] = []
+  let cause: unknown
+  let nodeCount = 0
+  const onFailure = (error: unknown) => {
+    if (codeOf(error) === undefined || isOutdated(error)) throw error
+    cause = error
+  }
+  for (const shard of shards) {
+    nodeCount += Math.max(1, shard.nodes.length)
+    for (const node of shard.nodes.filter(context.isUp))
+      requests.push(
+        context.model
+          .send(() => request(node))
+          .then((result) => responses.push({ shard, node, result }), onFailure),
+      )
+  }
+  await Promise.all(requests)
+  const isComplete = responses.length === nodeCount
+  return {
+    responses,
+    unreachable: isComplete ? [] : await findUnreachable(context, shards, responses),
+    isComplete,
+    cause,
+  }
+}
+
+async function findUnreachable(
+  { alarms, health, limits }: LookupContext,
+  shards: readonly Shard[],
+  responses: readonly NodeResponse<unknown>[],
+): Promise<Shard[]> {
+  const responded = new Set(responses.map(({ node }) => node.id))
+  const unreachable: Shard[] = []
+  for (const shard of shards) {
+    const nodes = shard.nodes.filter(({ id }) => responded.has(id))
+    if (nodes.length > 0 && nodes.length === shard.nodes.length) continue
+    // A node that has just recovered may still be waiting for its copies.
+    const steady = nodes.filter(({ id }) => !health.hasFailedWithin(id, limits.knownPlaceMs))
+    const incomplete = await Promise.all(steady.map(({ id }) => alarms.isIncomplete(id)))
+    if (incomplete.every(Boolean)) unreachable.push(shard)
+  }
+  return unreachable
+}
+
+/** Throws NODES_AWAY if a shard is unreachable. */
+export function requireEveryShard({
+  unreachable,
+  cause,
+}: Pick<ShardResponses<unknown>, 'unreachable' | 'cause'>): void {
+  if (unreachable.length === 0) return
+  const ids = unreachable.map(({ id }) => id).join(',')
+  throw new ClusterError('NODES_AWAY', `Shard ${ids} of the bucket is unreachable`, { cause })
+}
+
+/** Throws NODES_AWAY unless all nodes have responded. */
+export function requireEveryNode({ isComplete, cause }: ShardResponses<unknown>): void {
+  if (!isComplete) throw new ClusterError('NODES_AWAY', 'Some nodes of the bucket are unreachable', { cause })
+}
