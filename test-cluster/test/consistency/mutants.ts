@@ -34,7 +34,7 @@ export const mutants: readonly HistoryMutant[] = [
     symptom: /is not linearizable at \S+ ms \((?:GET|source of a copy): 200\)/,
     edits: [
       {
-        file: 'coordinator/src/core/bucket/objects/read-checked.ts',
+        file: 'coordinator/src/core/consistency/read-checked.ts',
         text: 'if (node !== from) checks.push(',
         replacement: 'if (false) checks.push(',
       },
@@ -47,7 +47,7 @@ export const mutants: readonly HistoryMutant[] = [
     symptom: staleRead,
     edits: [
       {
-        file: 'coordinator/src/core/nodes/read-leases.ts',
+        file: 'coordinator/src/core/consistency/read-leases.ts',
         text: 'expiryAt(node: ServerNode | undefined): Promise<void> {',
         replacement: 'expiryAt(node) { return Promise.resolve();',
       },
@@ -60,7 +60,7 @@ export const mutants: readonly HistoryMutant[] = [
     symptom: staleRead,
     edits: [
       {
-        file: 'coordinator/src/core/nodes/read-leases.ts',
+        file: 'coordinator/src/core/consistency/read-leases.ts',
         text: ' || nowMs >= lease.untilMs',
         replacement: '',
       },
@@ -73,7 +73,7 @@ export const mutants: readonly HistoryMutant[] = [
     symptom: /is not linearizable at \S+ ms \(PUT If-(?:None-)?Match: 200\)/,
     edits: [
       {
-        file: 'coordinator/src/core/nodes/intent-reader.ts',
+        file: 'coordinator/src/core/consistency/intent-reader.ts',
         text: '(await tree.children(folder)) ?? []',
         replacement: '[]',
       },
@@ -86,7 +86,7 @@ export const mutants: readonly HistoryMutant[] = [
     symptom: staleRead,
     edits: [
       {
-        file: 'coordinator/src/core/nodes/incomplete-shards.ts',
+        file: 'coordinator/src/core/consistency/incomplete-shards.ts',
         text: 'return this.#recorded.has(shardId) || this.#unrecorded.has(shardId)',
         replacement: 'return false',
       },

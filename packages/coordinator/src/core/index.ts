@@ -3,7 +3,7 @@
 export type { BodyReceiver, Core, CoreBucket, CoreShard } from './core.js'
 export { openCore } from './open-core.js'
 export { loopbackNetworks, TrustedProxies } from './trusted-proxies.js'
-export { requireWaiting } from './write-deadline.js'
+export { requireWaiting } from './consistency/write-deadline.js'
 
 // Options
 export {

@@ -2,7 +2,7 @@ import type { ClusterWatch, ServerNode, Shard } from '@backpack/cluster-model'
 import { leaseGroupCount } from '@backpack/protocol'
 import { until } from '@backpack/test-cluster/until'
 import { expect, test, vi } from 'vitest'
-import { ReadLeases } from '../../src/core/nodes/read-leases.js'
+import { ReadLeases } from '../../src/core/consistency/read-leases.js'
 
 test.each(['a newer model', 'another URL'])('a lease spares no query of a node with %s', async (change) => {
   let nowMs = 1_000

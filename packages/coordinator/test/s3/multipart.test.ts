@@ -1,7 +1,7 @@
 import { HttpNodeClient } from '@backpack/store-client'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { makePartListCache } from '../../src/core/nodes/bucket-caches.js'
+import { makePartListCache } from '../../src/core/bucket-caches.js'
 import { textOf, uploadOf } from '../bucket/bucket-cluster.js'
 import { crc32Of } from './signing.js'
 import { sharedFixture } from '../helpers/shared-fixture.js'

@@ -11,11 +11,11 @@ import {
 import { folderOfUpload, type BucketWriteScope, storedNameOf } from './objects/bucket-scope.js'
 import { bucketOf } from '../consistency/current-bucket.js'
 import { requireEveryNode, requireEveryShard } from '../consistency/query-shards.js'
-import { findIn, findName, isLive } from './objects/find-name.js'
+import { findIn, findName, isLive } from '../consistency/find-name.js'
 import { listPrefix, readPartList } from './objects/part-list.js'
 import { listedPhotoOf, type PartsPointer, pointerIn, withoutReserved } from './objects/photo-of.js'
 import { lockParts } from './multipart/remove-parts.js'
-import { UnconditionalWrite } from './objects/unconditional-write.js'
+import { UnconditionalWrite } from '../consistency/unconditional-write.js'
 import { dropOlder } from './objects/write-photo.js'
 
 /** A store batches the searches for parts that are requested concurrently. */

@@ -6,12 +6,12 @@
 import type { ClusterClock } from '../clock/cluster-clock.js'
 import type { VersionClock } from '../clock/version-clock.js'
 import type { ClusterContext } from '../cluster-context.js'
-import type { ModelVersion } from '../model-version.js'
-import type { KnownPlaces } from '../nodes/bucket-caches.js'
-import type { IncompleteShards } from '../nodes/incomplete-shards.js'
-import type { IntentReader } from '../nodes/intent-reader.js'
-import type { NodeRechecks } from '../nodes/node-rechecks.js'
-import type { ReadLeases } from '../nodes/read-leases.js'
+import type { ModelVersion } from './model-version.js'
+import type { KnownPlaces } from '../bucket-caches.js'
+import type { IncompleteShards } from './incomplete-shards.js'
+import type { IntentReader } from './intent-reader.js'
+import type { NodeRechecks } from './node-rechecks.js'
+import type { ReadLeases } from './read-leases.js'
 import type { ReadRepair } from '../queue/read-repair.js'
 
 export interface ConsistencyContext extends ClusterContext {

@@ -1,7 +1,7 @@
 // Sends one request to every node of some shards, and reports which shards cannot be relied on.
 import type { ServerNode, Shard } from '@backpack/cluster-model'
 import { ClusterError, codeOf } from '@backpack/protocol'
-import { isOutdated } from '../model-version.js'
+import { isOutdated } from './model-version.js'
 import type { ConsistencyContext } from './consistency-context.js'
 
 export type LookupContext = Pick<ConsistencyContext, 'alarms' | 'health' | 'isUp' | 'limits' | 'model'>

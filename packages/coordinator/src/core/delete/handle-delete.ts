@@ -5,10 +5,10 @@ import type { DeleteNodeResult, WriteFence } from '@backpack/store-client'
 import { type BlobAddress, checkName, ClusterError, pathOfName } from '@backpack/protocol'
 import { tryNode, nodesToQuery } from '../nodes/node-health.js'
 import type { CoreContext } from '../core-context.js'
-import { WriteDeadline } from '../write-deadline.js'
+import { WriteDeadline } from '../consistency/write-deadline.js'
 import { shardToRead } from '../read/read-replicas.js'
 import { isRefusalOfFullDisk } from '../upload/write-replicas.js'
-import { writeConflict, type WritePlan, type WriteReview } from '../write-guard.js'
+import { writeConflict, type WritePlan, type WriteReview } from '../consistency/write-guard.js'
 
 export type DeleteContext = Pick<
   CoreContext,

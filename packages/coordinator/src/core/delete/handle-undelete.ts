@@ -5,8 +5,8 @@ import type { Requester } from '@backpack/http-server'
 import { type BlobAddress, checkName, ClusterError, pathOfName } from '@backpack/protocol'
 import { tryNode } from '../nodes/node-health.js'
 import type { DeleteContext } from './handle-delete.js'
-import { WriteDeadline } from '../write-deadline.js'
-import type { WriteReview } from '../write-guard.js'
+import { WriteDeadline } from '../consistency/write-deadline.js'
+import type { WriteReview } from '../consistency/write-guard.js'
 import { shardToRead } from '../read/read-replicas.js'
 import {
   gone,

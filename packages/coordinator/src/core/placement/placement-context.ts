@@ -1,7 +1,7 @@
 import type { ClusterContext } from '../cluster-context.js'
 import type { FreeSpaceLimits } from '../limits.js'
 import type { NodeStats } from '../nodes/node-stats.js'
-import type { SharedDraw } from '../nodes/shared-draw.js'
+import type { SharedDraw } from './shared-draw.js'
 import type { WriteMeasurements } from '../nodes/write-measurements.js'
 import type { QueueLink } from '../queue/queue-link.js'
 import type { InFlight } from '../receive/upload-counters.js'

@@ -28,8 +28,8 @@ import {
   type UploadSender,
 } from '../receive/receive-upload.js'
 import { type UploadOutcome, UploadMoved } from '../receive/upload-counters.js'
-import { WriteDeadline } from '../write-deadline.js'
-import type { WriteGuard, WriteReview } from '../write-guard.js'
+import { WriteDeadline } from '../consistency/write-deadline.js'
+import type { WriteGuard, WriteReview } from '../consistency/write-guard.js'
 import {
   isInShard,
   secureCopies,

@@ -3,12 +3,12 @@
 import type { ServerNode, Shard, Task } from '@backpack/cluster-model'
 import { needsUpgrade, type ResendableBody } from '@backpack/store-client'
 import { blamesRequest, ClusterError, type BlobMetadata, codeOf, detailOf } from '@backpack/protocol'
-import { isOutdated } from '../model-version.js'
+import { isOutdated } from '../consistency/model-version.js'
 import { orderNodes } from '../nodes/node-order.js'
 import type { CoreContext } from '../core-context.js'
-import type { WriteDeadline } from '../write-deadline.js'
+import type { WriteDeadline } from '../consistency/write-deadline.js'
 import { queryNode } from '../nodes/node-health.js'
-import { writeConflict, type WritePlan, type WriteReview } from '../write-guard.js'
+import { writeConflict, type WritePlan, type WriteReview } from '../consistency/write-guard.js'
 
 export type WriteContext = Pick<
   CoreContext,

@@ -3,7 +3,7 @@ import { ClusterError } from '@backpack/protocol'
 import pMap from 'p-map'
 import type { BucketScope } from '../objects/bucket-scope.js'
 import type { ListedPhoto } from '../objects/bucket.js'
-import { findName, liveIn } from '../objects/find-name.js'
+import { findName, liveIn } from '../../consistency/find-name.js'
 import { listedPhotoOf } from '../objects/photo-of.js'
 
 const lookupsAtOnce = 64

@@ -3,7 +3,7 @@ import type { Task } from '@backpack/cluster-model'
 import { ClusterError, pathOfName } from '@backpack/protocol'
 import { type BucketWriteScope, storedNameOf } from '../objects/bucket-scope.js'
 import type { ListedPhoto } from '../objects/bucket.js'
-import { findName, versionIn } from '../objects/find-name.js'
+import { findName, versionIn } from '../../consistency/find-name.js'
 import { dropOlder } from '../objects/write-photo.js'
 
 /** Resolves when every node of its shard has the photo or a task, and likewise other shards a tombstone. Throws NODES_AWAY and QUEUE_AWAY. */

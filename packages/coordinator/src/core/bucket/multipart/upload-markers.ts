@@ -4,7 +4,7 @@ import { codeOf } from '@backpack/protocol'
 import * as z from 'zod'
 import { type BucketWriteScope, folderOfUpload } from '../objects/bucket-scope.js'
 import type { UploadAddress } from '../objects/bucket.js'
-import { findIn, type Needle } from '../objects/find-name.js'
+import { findIn, type Needle } from '../../consistency/find-name.js'
 import { listPrefix, readJson } from '../objects/part-list.js'
 import { deleteNeedle, writeNeedle } from '../objects/write-photo.js'
 

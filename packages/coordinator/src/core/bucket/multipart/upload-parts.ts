@@ -25,7 +25,7 @@ import {
   type NeedleToWrite,
   writeNeedle,
 } from '../objects/write-photo.js'
-import { findName, liveIn } from '../objects/find-name.js'
+import { findName, liveIn } from '../../consistency/find-name.js'
 import { walkNames } from '../objects/list-names.js'
 import type { NameQuery } from '../objects/node-pages.js'
 import { listPrefix, type PartList, placeParts, readPartList, readPlacedParts } from '../objects/part-list.js'

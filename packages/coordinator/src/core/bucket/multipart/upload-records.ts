@@ -17,7 +17,7 @@ import type {
   UploadAddress,
   UploadPage,
 } from '../objects/bucket.js'
-import { findName, liveIn, type LiveNeedle } from '../objects/find-name.js'
+import { findName, liveIn, type LiveNeedle } from '../../consistency/find-name.js'
 import { parsePageOptions, walkNames } from '../objects/list-names.js'
 import { readJson } from '../objects/part-list.js'
 import { partsHeader, withAttributes } from '../objects/photo-of.js'

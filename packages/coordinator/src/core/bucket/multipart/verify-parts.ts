@@ -2,7 +2,7 @@
 import { detailOf, formatVersion, msOfVersion } from '@backpack/protocol'
 import { bucketOf } from '../../consistency/current-bucket.js'
 import { type BucketScope, folderOfUpload, prefixOf, storedNameOf } from '../objects/bucket-scope.js'
-import { findIn, findName, isLive, liveIn } from '../objects/find-name.js'
+import { findIn, findName, isLive, liveIn } from '../../consistency/find-name.js'
 import { listNames, walkNames } from '../objects/list-names.js'
 import { listPrefix, readPartList } from '../objects/part-list.js'
 import { type PartsPointer, pointerIn } from '../objects/photo-of.js'

@@ -11,7 +11,7 @@ import {
 } from '@backpack/protocol'
 import type { Predecessor } from '../../placement/choose-shard.js'
 import { type Admission, admitting, checkAnnounced, requireAdmitted } from './admit-image.js'
-import { announceShards, hasUnannouncedShard, isWritable } from './announce-model.js'
+import { announceShards, hasUnannouncedShard, isWritable } from '../../consistency/announce-model.js'
 import { bucketOf } from '../../consistency/current-bucket.js'
 import { type BucketWriteScope, storedNameOf } from './bucket-scope.js'
 import { requireEveryShard } from '../../consistency/query-shards.js'
@@ -23,19 +23,24 @@ import type {
   BodyOptions,
   PhotoBody,
 } from './bucket.js'
-import { ConditionalWrite } from './conditional-write.js'
-import { requireNotClosed } from './closed-buckets.js'
-import { type NameLookup, findName, liveIn, type Needle } from './find-name.js'
+import { ConditionalWrite } from '../../consistency/conditional-write.js'
+import { requireNotClosed } from '../../consistency/closed-buckets.js'
+import { type NameLookup, findName, liveIn, type Needle } from '../../consistency/find-name.js'
 import { mergeAttributes, type ObjectAttributes, s3EtagOf } from '../../object-attributes.js'
 import { isReservedHeader, listedPhotoOf, pointerIn, withAttributes } from './photo-of.js'
 import { hash, randomUUID } from 'node:crypto'
 import { deleteAt, queueDeletes, writeTombstones } from '../../delete/handle-delete.js'
 import { handlePut, type PutReceipt, type PutRequest } from '../../upload/handle-put.js'
 import { noChecksum, withMd5 } from '../../receive/receive-upload.js'
-import { type Requester, WriteDeadline } from '../../write-deadline.js'
-import { findElsewhere, UnconditionalWrite } from './unconditional-write.js'
-import { NameIntents, throwIfRootLost } from './write-intents.js'
-import { type WriteGuard, writeConflict, type WritePlan, type WriteReview } from '../../write-guard.js'
+import { type Requester, WriteDeadline } from '../../consistency/write-deadline.js'
+import { findElsewhere, UnconditionalWrite } from '../../consistency/unconditional-write.js'
+import { NameIntents, throwIfRootLost } from '../../consistency/write-intents.js'
+import {
+  type WriteGuard,
+  writeConflict,
+  type WritePlan,
+  type WriteReview,
+} from '../../consistency/write-guard.js'
 
 export type BucketBody = PhotoBody | PutRequest['receive']
 

@@ -1,9 +1,9 @@
 // A bucket is closed to uploads while remove-bucket.ts checks that it is empty. This is what that means for everybody else.
 import { type ClusterSnapshot, reopenBucket } from '@backpack/cluster-model'
 import { ClusterError } from '@backpack/protocol'
-import type { ClusterContext } from '../../cluster-context.js'
-import { bucketOf } from '../../consistency/current-bucket.js'
-import type { ConsistencyScope } from '../../consistency/consistency-context.js'
+import type { ClusterContext } from '../cluster-context.js'
+import { bucketOf } from './current-bucket.js'
+import type { ConsistencyScope } from './consistency-context.js'
 
 /** Throws COORDINATOR_BUSY if the bucket is closed, and like bucketOf(). */
 export function requireNotClosed(scope: ConsistencyScope): void {

@@ -2,11 +2,11 @@
 // conditional write that did not see it. Then it is written again, above that. See docs/design/formats/buckets.md.
 import type { Shard } from '@backpack/cluster-model'
 import { codeOf } from '@backpack/protocol'
-import { isConditional } from '../../clock/version-clock.js'
-import type { LeaseUse } from '../../nodes/read-leases.js'
-import type { SentWrite, WriteReview } from '../../write-guard.js'
-import { bucketOf, withShards } from '../../consistency/current-bucket.js'
-import type { ConsistencyScope } from '../../consistency/consistency-context.js'
+import { isConditional } from '../clock/version-clock.js'
+import type { LeaseUse } from './read-leases.js'
+import type { SentWrite, WriteReview } from './write-guard.js'
+import { bucketOf, withShards } from './current-bucket.js'
+import type { ConsistencyScope } from './consistency-context.js'
 import { findIn, type NameLookup } from './find-name.js'
 
 export class UnconditionalWrite implements WriteReview {

@@ -2,10 +2,10 @@
 // of one of the first shards knows the model version, and rejects that coordinator.
 import type { NamedBucket, ServerNode } from '@backpack/cluster-model'
 import { namespaceOf } from '@backpack/protocol'
-import type { Announcement } from '../../model-version.js'
-import { queryNode } from '../../nodes/node-health.js'
-import { bucketOf } from '../../consistency/current-bucket.js'
-import type { ConsistencyContext, ConsistencyScope } from '../../consistency/consistency-context.js'
+import type { Announcement } from './model-version.js'
+import { queryNode } from '../nodes/node-health.js'
+import { bucketOf } from './current-bucket.js'
+import type { ConsistencyContext, ConsistencyScope } from './consistency-context.js'
 
 /** Resolves when the store rejects model versions below the present one. Throws NODE_AWAY, NODE_REFUSED and MODEL_OUTDATED. */
 export async function announceModel(scope: ConsistencyScope, node: ServerNode): Promise<void> {

@@ -1,7 +1,7 @@
 // What reads of buckets cache: the shard of a photo, and the part list of a multipart photo.
 import type { NamedBucket } from '@backpack/cluster-model'
 import { LRUCache } from 'lru-cache'
-import type { CoordinatorLimits } from '../limits.js'
+import type { CoordinatorLimits } from './limits.js'
 
 export interface KnownPlace {
   readonly shardId: string

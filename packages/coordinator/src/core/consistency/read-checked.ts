@@ -4,9 +4,9 @@ import type { ServerNode, Shard } from '@backpack/cluster-model'
 import { codeOf } from '@backpack/protocol'
 import type { HeadResult, NodeBlob } from '@backpack/store-client'
 import type { Readable } from 'node:stream'
-import { orderNodes } from '../../nodes/node-order.js'
-import { bucketOf, hasShards } from '../../consistency/current-bucket.js'
-import type { ConsistencyScope } from '../../consistency/consistency-context.js'
+import { orderNodes } from '../nodes/node-order.js'
+import { bucketOf, hasShards } from './current-bucket.js'
+import type { ConsistencyScope } from './consistency-context.js'
 import { agrees, areAllUp, firstNodesInSync, lookUp } from './find-name.js'
 
 interface Fetched {

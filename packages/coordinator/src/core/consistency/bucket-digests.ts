@@ -5,8 +5,8 @@ import { type BucketDigests, bucketDigestsTarget } from '@backpack/protocol'
 import type { NodeClient } from '@backpack/store-client'
 import * as z from 'zod'
 import type { CoordinatorLimits } from '../limits.js'
-import type { NodeFigures } from './measurements.js'
-import type { NodeHealth } from './node-health.js'
+import type { NodeFigures } from '../nodes/measurements.js'
+import type { NodeHealth } from '../nodes/node-health.js'
 
 interface DigestsContext {
   readonly watch: ClusterWatch

@@ -10,7 +10,7 @@ import {
 } from '@backpack/cluster-model'
 import { bucketDigestLength, type BucketDigests, ClusterError, codeOf } from '@backpack/protocol'
 import { setTimeout as delay } from 'node:timers/promises'
-import type { CoordinatorLimits } from './limits.js'
+import type { CoordinatorLimits } from '../limits.js'
 
 interface ModelContext {
   readonly tree: ClusterTree

@@ -17,7 +17,7 @@ import { LRUCache } from 'lru-cache'
 import { setTimeout as delay } from 'node:timers/promises'
 import * as z from 'zod'
 import type { CoordinatorLimits } from '../limits.js'
-import type { ModelVersion } from '../model-version.js'
+import type { ModelVersion } from './model-version.js'
 
 interface LeaseContext {
   readonly watch: ClusterWatch

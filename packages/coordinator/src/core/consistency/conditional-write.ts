@@ -3,11 +3,11 @@
 // anything newer than the check saw, its intent makes later writers outrank it, and it is acknowledged only if it still has the lock.
 import type { Shard, TreeLock } from '@backpack/cluster-model'
 import { ClusterError, codeOf, noVersion } from '@backpack/protocol'
-import { asConditional } from '../../clock/version-clock.js'
-import type { WriteIntent } from '../../nodes/intent-reader.js'
-import { isRejectedEverywhere, type WriteGuard, writeConflict, type WritePlan } from '../../write-guard.js'
-import { bucketOf } from '../../consistency/current-bucket.js'
-import type { ConsistencyScope } from '../../consistency/consistency-context.js'
+import { asConditional } from '../clock/version-clock.js'
+import type { WriteIntent } from './intent-reader.js'
+import { isRejectedEverywhere, type WriteGuard, writeConflict, type WritePlan } from './write-guard.js'
+import { bucketOf } from './current-bucket.js'
+import type { ConsistencyScope } from './consistency-context.js'
 import { type NameLookup, findName, versionIn } from './find-name.js'
 import { isSettled, NameIntents, versionsInShard } from './write-intents.js'
 

@@ -2,17 +2,12 @@
 import type { ServerNode, Shard } from '@backpack/cluster-model'
 import { codeOf, msOfVersion } from '@backpack/protocol'
 import type { HeadResult, NodeBlob } from '@backpack/store-client'
-import { queryNode } from '../../nodes/node-health.js'
-import { orderNodes } from '../../nodes/node-order.js'
-import type { LeaseUse } from '../../nodes/read-leases.js'
-import {
-  queryShards,
-  type NodeResponse,
-  requireEveryShard,
-  type ShardResponses,
-} from '../../consistency/query-shards.js'
-import { bucketOf, withShards } from '../../consistency/current-bucket.js'
-import type { ConsistencyContext, ConsistencyScope } from '../../consistency/consistency-context.js'
+import { queryNode } from '../nodes/node-health.js'
+import { orderNodes } from '../nodes/node-order.js'
+import type { LeaseUse } from './read-leases.js'
+import { queryShards, type NodeResponse, requireEveryShard, type ShardResponses } from './query-shards.js'
+import { bucketOf, withShards } from './current-bucket.js'
+import type { ConsistencyContext, ConsistencyScope } from './consistency-context.js'
 
 export interface Needle {
   readonly shard: Shard

@@ -4,8 +4,8 @@ import { makeFolder, treePaths } from '@backpack/cluster-model'
 import { ClusterError, codeOf } from '@backpack/protocol'
 import type { PeriodicJob } from '@backpack/system'
 import * as z from 'zod'
-import { ignoreMissing, intentsIn, placeOf, type WriteIntent } from '../../nodes/intent-reader.js'
-import type { ConsistencyContext, ConsistencyScope } from '../../consistency/consistency-context.js'
+import { ignoreMissing, intentsIn, placeOf, type WriteIntent } from './intent-reader.js'
+import type { ConsistencyContext, ConsistencyScope } from './consistency-context.js'
 import { type NameLookup, findName, versionIn } from './find-name.js'
 
 /** One for each first digit of a hash, so that a write lists only a part of the intents. */

@@ -3,7 +3,7 @@ import type { Requester as HttpRequester } from '@backpack/http-server'
 import { ClusterError } from '@backpack/protocol'
 import { deadlineExceeded, type WriteFence } from '@backpack/store-client'
 import { SuspendedTime } from '@backpack/system'
-import type { CoordinatorLimits } from './limits.js'
+import type { CoordinatorLimits } from '../limits.js'
 import type { WritePlan } from './write-guard.js'
 
 /** A client, or a background job that may change its mind. */

@@ -5,7 +5,7 @@ import type { ServerNode, Shard } from '@backpack/cluster-model'
 import { codeOf, pathOfName } from '@backpack/protocol'
 import type { NodeClient } from '@backpack/store-client'
 import type { CoordinatorLimits } from '../limits.js'
-import type { NodeHealth } from './node-health.js'
+import type { NodeHealth } from '../nodes/node-health.js'
 
 interface RecheckContext {
   readonly nodes: Pick<NodeClient, 'head'>
