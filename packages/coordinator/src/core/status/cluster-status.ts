@@ -11,7 +11,10 @@ import type { TrafficSample } from '../traffic-history.js'
 
 type StatusContext = ReadinessContext &
   PlacementContext &
-  Pick<CoreContext, 'uploads' | 'receiver' | 'served' | 'history' | 'copies' | 'jobs' | 'orphanedUploads'>
+  Pick<
+    CoreContext,
+    'alarms' | 'uploads' | 'receiver' | 'served' | 'history' | 'copies' | 'jobs' | 'orphanedUploads'
+  >
 
 interface ClusterSizes {
   /** The capacity of all shards. Copies do not count: each shard has the capacity of one node. */
