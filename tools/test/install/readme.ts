@@ -42,7 +42,9 @@ export async function followReadmeInClone({ url }: ServedRepository): Promise<vo
   onTestFinished(() => server.stop())
   await server.printed(/Ctrl-C stops it/, cloneStartMs)
 
-  await type(blocks.next())
+  // Without --fail, curl prints an error response to the upload, and saves one to the download.
+  expect(await runProgram('sh', ['-ec', blocks.next()], { cwd })).toMatchObject({ exitCode: 0, stdout: '' })
+  expect(readFileSync(join(cwd, 'small.jpg'), 'latin1').slice(0, 500)).toMatch(/^ÿØ/)
   const sharp = createRequire(join(workspaceRoot, 'packages/coordinator/package.json'))('sharp') as Sharp
   expect(await sharp(join(cwd, 'small.jpg')).metadata()).toMatchObject({ format: 'jpeg', width: 400 })
   await type('test -z "$(git status --porcelain)"')
