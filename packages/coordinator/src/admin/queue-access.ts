@@ -1,17 +1,11 @@
 // Gives an admin access to the queue of a cluster: on Redis directly, or in an embedded cluster through its coordinator.
-import {
-  aclFlags,
-  type ClusterWatch,
-  isOneProcess,
-  type ParkedTask,
-  type QueueFigures,
-} from '@backpack/cluster-model'
+import { type ClusterWatch, isOneProcess, type ParkedTask, type QueueFigures } from '@backpack/cluster-model'
 import { CliError, readRedisAccess, type RedisAccessArguments } from '@backpack/command-line'
-import { signedFromModel, signedRead } from './sign-from-model.js'
+import { messageOf } from '@backpack/protocol'
 import * as z from 'zod'
+import { requestJson } from './request-json.js'
 
 const timeoutMs = 5_000
-const retryPath = '/-/queue/retry'
 
 export interface QueueAccess {
   /** Where the queue is, for people. */
@@ -36,7 +30,7 @@ export async function openQueueAccess(
 }
 
 function coordinatorAccess(watch: ClusterWatch): QueueAccess {
-  const { daemons, adminAccess } = watch.snapshot
+  const { daemons } = watch.snapshot
   const url = daemons.find((daemon) => daemon.kind === 'coordinator' && daemon.url !== undefined)?.url
   if (url === undefined) {
     throw new CliError('The queue of this cluster is part of the server process, which is not running.', {
@@ -46,27 +40,28 @@ function coordinatorAccess(watch: ClusterWatch): QueueAccess {
     })
   }
   const base = url.replace(/\/$/, '')
-  const get = <Schema extends z.ZodType>(schema: Schema, path: string) =>
-    fetchJson(schema, `${base}${path}`, { headers: signedRead(watch.snapshot, path) })
+  const request = async <Schema extends z.ZodType>(schema: Schema, path: string, body?: object) => {
+    try {
+      return await requestJson(schema, { url, path, body, signWith: watch.snapshot, timeoutMs })
+    } catch (cause) {
+      // fetch() says only "fetch failed", and gives the reason as the cause.
+      const reason = (cause as Error).cause instanceof Error ? (cause as Error).cause : cause
+      throw new CliError(`The coordinator did not answer ${base}${path}: ${messageOf(reason)}`, { cause })
+    }
+  }
   return {
     where: `in the coordinator at ${url}`,
     figures: async () => {
-      const { queue } = await get(clusterSchema, '/-/cluster')
+      const { queue } = await request(clusterSchema, '/-/cluster')
       if (queue.figures === null) throw new CliError(`The coordinator at ${url} reports no queue statistics.`)
       return queue.figures
     },
     parked: async (limit) => {
-      const { parked } = await get(parkedSchema, '/-/queue/parked')
+      const { parked } = await request(parkedSchema, '/-/queue/parked')
       return parked.slice(0, limit)
     },
     retry: async (ids) => {
-      const body = JSON.stringify(ids === undefined ? {} : { ids })
-      const headers = signedFromModel(adminAccess, aclFlags.admin, { method: 'POST', path: retryPath })
-      const { retried } = await fetchJson(retriedSchema, `${base}${retryPath}`, {
-        method: 'POST',
-        body,
-        headers: { 'content-type': 'application/json', ...headers },
-      })
+      const { retried } = await request(retriedSchema, '/-/queue/retry', ids === undefined ? {} : { ids })
       return retried
     },
     close: () => Promise.resolve(),
@@ -101,27 +96,6 @@ const taskSchema = z
 const parkedSchema = z.object({
   parked: z.array(z.object({ id: z.string(), task: taskSchema, reason: z.string(), parkedAtMs: z.number() })),
 })
-
-/** Returns the validated response. */
-async function fetchJson<Schema extends z.ZodType>(
-  schema: Schema,
-  url: string,
-  request: RequestInit,
-): Promise<z.output<Schema>> {
-  try {
-    const response = await fetch(url, {
-      ...request,
-      redirect: 'error',
-      signal: AbortSignal.timeout(timeoutMs),
-    })
-    const text = await response.text()
-    if (!response.ok) throw new Error(`it answers ${response.status}: ${text.slice(0, 200)}`)
-    return schema.parse(JSON.parse(text))
-  } catch (cause) {
-    const reason = (cause as Error).cause instanceof Error ? (cause as Error).cause : cause
-    throw new CliError(`The coordinator did not answer ${url}: ${(reason as Error).message}`, { cause })
-  }
-}
 
 /** Opens the queue at the first call, or at a later one if that failed. */
 export class LazyQueue {

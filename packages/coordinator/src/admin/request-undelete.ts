@@ -68,7 +68,8 @@ async function send<Schema extends z.ZodType>(
 ): Promise<z.output<Schema>> {
   const address = `-/undelete/${photo}`
   const signed = signedFromModel(access, aclFlags.write, { method, path: `/${address}` })
-  // Not fetch(): that would resolve the dots in a name.
+  // requestJson() does not fit here. It would turn the name `a/../b` into `b`, and its timeout is for the whole request, whereas the
+  // search for an old version may take minutes as long as the coordinator keeps sending data.
   const requests = new StoreRequests({ connectionsPerNodeMax: 1, connectMs, silenceMsMax })
   try {
     const url = await firstReachable(requests, urls, signal)

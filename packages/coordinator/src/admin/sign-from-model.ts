@@ -1,17 +1,9 @@
 // Signs a request to a coordinator for a command. This needs no secret from the user, because whoever can read the model has the tokens.
-import { aclFlags, type ClusterSnapshot, reservedUser, type ShardAccess } from '@backpack/cluster-model'
+import { reservedUser, type ShardAccess } from '@backpack/cluster-model'
 import { signedText, signText } from '@backpack/protocol'
 
 /** Short, because the signed requests are sent at once. */
 const validSeconds = 60
-
-/** The headers for a GET below `/-/`. Only a server that requires keys needs any. `path` includes the query. */
-export function signedRead(
-  { requiresKeys, adminAccess }: ClusterSnapshot,
-  path: string,
-): Record<string, string> {
-  return requiresKeys ? signedFromModel(adminAccess, aclFlags.admin, { method: 'GET', path }) : {}
-}
 
 /**
  * Returns headers that sign as the reserved user, or else as the first user of the list who has the flag. Empty if there is none. `path` is

@@ -4,25 +4,21 @@ import type { Finding } from '@backpack/command-line'
 import * as z from 'zod'
 import { allowListWarning } from '../../api/images/allow-list-warning.js'
 import { coordinatorUrls } from '../coordinator-urls.js'
-import { signedRead } from '../sign-from-model.js'
+import { requestJson } from '../request-json.js'
 
 const path = '/-/cluster'
 const timeoutMs = 3_000
-const unrestrictedSchema = z.object({ allowsAnyVariant: z.literal(true) })
+const responseSchema = z.object({ allowsAnyVariant: z.boolean() })
 
 /** Never rejects. Another check reports the coordinators that do not respond. */
 export async function examineVariants(snapshot: ClusterSnapshot, signal: AbortSignal): Promise<Finding[]> {
   const warning = allowListWarning(snapshot)
   if (warning === undefined) return []
-  const request = {
-    redirect: 'error',
-    headers: signedRead(snapshot, path),
-    signal: AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)]),
-  } as const
   const allowsAnyVariant = (url: string) =>
-    fetch(url + path, request)
-      .then(async (response) => unrestrictedSchema.safeParse(await response.json()).success)
-      .catch(() => false)
+    requestJson(responseSchema, { url, path, signWith: snapshot, timeoutMs, signal }).then(
+      (response) => response.allowsAnyVariant,
+      () => false,
+    )
   const answers = await Promise.all(coordinatorUrls(snapshot).map(allowsAnyVariant))
   return answers.includes(true) ? [{ check: 'image variants', state: 'warn', ...warning }] : []
 }

@@ -3,7 +3,7 @@ import type { ClusterSnapshot } from '@backpack/cluster-model'
 import * as z from 'zod'
 import { severities, type ShownRepair } from '../../core/index.js'
 import { coordinatorUrls } from '../coordinator-urls.js'
-import { signedRead } from '../sign-from-model.js'
+import { type JsonRequest, requestJson } from '../request-json.js'
 
 const path = '/-/cluster'
 const timeoutMs = 3_000
@@ -53,13 +53,10 @@ export async function queryCondition(
   snapshot: ClusterSnapshot,
   signal: AbortSignal,
 ): Promise<ShownCondition | undefined> {
-  const headers = signedRead(snapshot, path)
   const remaining = new AbortController()
-  const ended = AbortSignal.any([signal, remaining.signal, AbortSignal.timeout(timeoutMs)])
+  const request = { path, signWith: snapshot, timeoutMs, signal: AbortSignal.any([signal, remaining.signal]) }
   try {
-    return await Promise.any(
-      coordinatorUrls(snapshot).map((url) => queryOne(url, { headers, signal: ended })),
-    )
+    return await Promise.any(coordinatorUrls(snapshot).map((url) => queryOne({ url, ...request })))
   } catch {
     return undefined
   } finally {
@@ -67,9 +64,8 @@ export async function queryCondition(
   }
 }
 
-async function queryOne(coordinator: string, request: RequestInit): Promise<ShownCondition> {
-  const response = await fetch(`${coordinator}${path}`, { redirect: 'error', ...request })
-  const { alarms, underReplicated, shards } = conditionSchema.parse(await response.json())
+async function queryOne(request: JsonRequest): Promise<ShownCondition> {
+  const { alarms, underReplicated, shards } = await requestJson(conditionSchema, request)
   const ofShards = new Map(shards.map((shard) => [shard.id, shard.underReplicated]))
   const repairs = new Map(shards.flatMap(({ id, repair }) => (repair === null ? [] : [[id, repair]])))
   return { alarms, underReplicated, ofShards, repairs }

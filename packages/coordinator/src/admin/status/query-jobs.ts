@@ -1,7 +1,7 @@
 // Queries every daemon for its background jobs. One that does not respond, or is older than 1.2.0, has none.
 import type { ClusterSnapshot } from '@backpack/cluster-model'
 import * as z from 'zod'
-import { signedRead } from '../sign-from-model.js'
+import { requestJson } from '../request-json.js'
 
 const timeoutMs = 2_000
 const paths = { store: '/-/stats', coordinator: '/-/cluster', replicator: '/-/jobs' } as const
@@ -33,15 +33,16 @@ export interface JobReports {
 /** Never rejects. */
 export async function queryJobs(snapshot: ClusterSnapshot, signal: AbortSignal): Promise<JobReports> {
   const orphanedUploads: Record<string, number> = {}
-  const deadline = AbortSignal.timeout(timeoutMs)
   const queryOne = async (daemon: ShownJob['daemon'], url: string): Promise<ShownJob[]> => {
     try {
-      const response = await fetch(url.replace(/\/$/, '') + paths[daemon], {
-        redirect: 'error',
-        headers: daemon === 'coordinator' ? signedRead(snapshot, paths[daemon]) : {},
-        signal: AbortSignal.any([signal, deadline]),
+      const signWith = daemon === 'coordinator' ? snapshot : undefined
+      const report = await requestJson(responseSchema, {
+        url,
+        path: paths[daemon],
+        signWith,
+        timeoutMs,
+        signal,
       })
-      const report = responseSchema.parse(await response.json())
       Object.assign(orphanedUploads, report.orphanedUploads)
       return report.jobs.map((job) => ({ daemon, url, ...job }))
     } catch {

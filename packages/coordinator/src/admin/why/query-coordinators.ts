@@ -1,7 +1,8 @@
 // Asks coordinators how they would choose a shard now. Each has its own measurements, so their responses may differ.
 import type { ClusterSnapshot } from '@backpack/cluster-model'
+import { detailOf } from '@backpack/protocol'
 import * as z from 'zod'
-import { signedRead } from '../sign-from-model.js'
+import { requestJson } from '../request-json.js'
 
 const timeoutMs = 3_000
 
@@ -70,22 +71,24 @@ async function queryOne(
   coordinator: string,
   { snapshot, sizeBytes, signal }: ExplainRequest,
 ): Promise<CoordinatorResponse> {
-  const path = `/-/explain?size=${sizeBytes}`
-  try {
-    const response = await fetch(`${coordinator}${path}`, {
-      headers: signedRead(snapshot, path),
-      redirect: 'error',
-      signal: AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)]),
-    })
-    if (response.status !== 200) {
-      await response.body?.cancel()
-      return { coordinator, error: `it responds with ${response.status}; is it older than this command?` }
-    }
-    const parsed = explanationSchema.safeParse(await response.json())
-    if (!parsed.success) return { coordinator, error: 'its response is invalid' }
-    return { coordinator, explanation: parsed.data }
-  } catch {
-    signal.throwIfAborted()
-    return { coordinator, error: `it does not respond within ${timeoutMs / 1000} s` }
+  const request = {
+    url: coordinator,
+    path: `/-/explain?size=${sizeBytes}`,
+    signWith: snapshot,
+    timeoutMs,
+    signal,
   }
+  try {
+    return { coordinator, explanation: await requestJson(explanationSchema, request) }
+  } catch (error) {
+    signal.throwIfAborted()
+    return { coordinator, error: describeFailure(error) }
+  }
+}
+
+function describeFailure(error: unknown): string {
+  const status = detailOf(error, 'status')
+  if (typeof status === 'number') return `it responds with ${status}; is it older than this command?`
+  if (error instanceof z.ZodError) return 'its response is invalid'
+  return `it does not respond within ${timeoutMs / 1000} s`
 }
