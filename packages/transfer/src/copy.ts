@@ -76,14 +76,14 @@ export interface CopyOptions {
 }
 
 type VerifiedTarget = BlobTarget | Pick<ItemTarget, 'read' | 'hasMetadata'>
-type Findings<Item extends SourceItem> = Pick<Source<Item>, 'unit' | 'findings'>
+type SourceEntries<Item extends SourceItem> = Pick<Source<Item>, 'unit' | 'entries'>
 
 /**
  * Returns a summary, even if the signal was aborted. Blobs that were in flight may then be abandoned, and a later run can continue.
  * Rejects with an error of the source, or with one of the target if no further blob could be stored after it. Closes neither.
  */
 export async function copy<Item extends SourceItem>(
-  source: Findings<Item>,
+  source: SourceEntries<Item>,
   target: BlobTarget | ItemTarget<Item>,
   options: CopyOptions,
 ): Promise<CopySummary> {
@@ -131,7 +131,7 @@ export async function copy<Item extends SourceItem>(
 
 /** Leaves out what has failed, which was reported already. */
 async function verify(
-  source: Findings<SourceItem>,
+  source: SourceEntries<SourceItem>,
   target: VerifiedTarget,
   options: CopyOptions & { failed: ReadonlySet<string> },
 ): Promise<{ verified: number; mismatched: number }> {
@@ -199,9 +199,9 @@ async function differenceIn(
     : compareMetadata(item, present, { ...comparison, target })?.differs
 }
 
-/** Calls `visit` for every finding, for several items at a time. The first error ends everything. */
+/** Calls `visit` for every entry, for several items at a time. The first error ends everything. */
 async function forEachItem<Item extends SourceItem>(
-  source: Findings<Item>,
+  source: SourceEntries<Item>,
   { signal, onProgress, parallel = copyConcurrency }: CopyOptions,
   visit: {
     /** See BlobTarget. */
@@ -224,16 +224,16 @@ async function forEachItem<Item extends SourceItem>(
     }
   }
   try {
-    for await (const finding of source.findings()) {
+    for await (const entry of source.entries()) {
       if (stop.aborted) break
-      if (finding.kind === 'rejection') {
-        visit.refused(finding)
+      if (entry.kind === 'rejection') {
+        visit.refused(entry)
         if (source.unit === 'blobs') onProgress?.(1)
         continue
       }
-      await inFlight.roomFor(finding.sizeBytes)
+      await inFlight.roomFor(entry.sizeBytes)
       if (stop.aborted) break
-      inFlight.add(finding.sizeBytes, work(finding))
+      inFlight.add(entry.sizeBytes, work(entry))
     }
   } catch (error) {
     failure.abort(error)

@@ -55,9 +55,9 @@ export { showBytes } from './sources/name-encoding.js'
 export { NdjsonSource } from './sources/ndjson-source.js'
 export { readSteadyFile } from './sources/read-steady-file.js'
 export {
-  type Finding,
   rejectionOf,
   type Source,
+  type SourceEntry,
   type SourceItem,
   type SourceRejection,
 } from './sources/source.js'

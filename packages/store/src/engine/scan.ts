@@ -90,13 +90,13 @@ async function* scanData(
   const range = { fromBytes, limitBytes: volume.file.committedBytes }
   volume.file.beginReading()
   try {
-    for await (const finding of scanVolume(volume.file, range)) {
-      if (finding.kind === 'needle') {
-        yield finding
+    for await (const region of scanVolume(volume.file, range)) {
+      if (region.kind === 'needle') {
+        yield region
         continue
       }
-      context.log.warn({ volumeId: volume.id, ...finding }, 'the scan skipped damaged data')
-      onDamage?.({ volumeId: volume.id, offsetBytes: finding.offsetBytes })
+      context.log.warn({ volumeId: volume.id, ...region }, 'the scan skipped damaged data')
+      onDamage?.({ volumeId: volume.id, offsetBytes: region.offsetBytes })
     }
   } catch (error) {
     // The live needles of a removed volume are visited later, at their new locations.

@@ -38,10 +38,10 @@ export async function exportStore(
     totalBytes += sizeBytes
   }
   progress?.setTotal(totalBytes)
-  async function* findings(): AsyncGenerator<SourceItem & PhotoInfo> {
-    const entries = store.scan({ after, withData: true, onDamage: () => summary.damagedRegions++ })
+  async function* entries(): AsyncGenerator<SourceItem & PhotoInfo> {
+    const blobs = store.scan({ after, withData: true, onDamage: () => summary.damagedRegions++ })
     let positionBytes = 0
-    for await (const { info, data, cursor, open } of entries) {
+    for await (const { info, data, cursor, open } of blobs) {
       const { volumeId, offsetBytes, lengthBytes } = info.location
       const weight = (startsBytes.get(volumeId) ?? 0) + offsetBytes + lengthBytes - positionBytes
       positionBytes += weight
@@ -50,7 +50,7 @@ export async function exportStore(
   }
   let failure: unknown
   // One at a time, so that everything before the cursor is exported.
-  await copy({ unit: 'bytes', findings }, target, {
+  await copy({ unit: 'bytes', entries }, target, {
     parallel: 1,
     failFast: onFailed === undefined,
     signal,

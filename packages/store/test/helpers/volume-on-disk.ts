@@ -33,11 +33,11 @@ export async function needlesOf(path: string, volumeId = 1): Promise<IndexRecord
   })
   try {
     const needles: IndexRecord[] = []
-    for await (const finding of scanVolume(volume, {
+    for await (const region of scanVolume(volume, {
       fromBytes: 64,
       limitBytes: statSync(volumePath(path, volumeId)).size,
     })) {
-      if (finding.kind === 'needle') needles.push(finding.record)
+      if (region.kind === 'needle') needles.push(region.record)
     }
     return needles
   } finally {

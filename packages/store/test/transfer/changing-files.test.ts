@@ -6,7 +6,7 @@ import fs from 'node:fs'
 import { createServer } from 'node:http'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { DirectorySource, type Finding, HttpTarget, type Source } from '@backpack/transfer'
+import { DirectorySource, HttpTarget, type Source, type SourceEntry } from '@backpack/transfer'
 import { StoreTarget } from '../../src/transfer/store-target.js'
 import { backpack } from '../cli/backpack.js'
 import { runDaemon } from '../helpers/daemon.js'
@@ -32,15 +32,15 @@ class ChangedWhileRead extends DirectorySource implements Source {
     this.#change = change
   }
 
-  override async *findings(): AsyncGenerator<Finding, void, undefined> {
-    for await (const finding of super.findings()) {
-      if (finding.kind === 'rejection') throw new Error(finding.reason)
+  override async *entries(): AsyncGenerator<SourceEntry, void, undefined> {
+    for await (const entry of super.entries()) {
+      if (entry.kind === 'rejection') throw new Error(entry.reason)
       const change = this.#change
       yield {
-        ...finding,
+        ...entry,
         async *open() {
           let changed = false
-          for await (const piece of finding.open()) {
+          for await (const piece of entry.open()) {
             yield piece
             if (!changed) change()
             changed = true

@@ -10,7 +10,7 @@ import { type ExportedInfo, type ListedPhoto, timeStepMs } from '../export-forma
 import { ownFolder, partPrefix, replacedFolder } from '../export-format/own-folder.js'
 import { decodePath, type NameDecoder, showBytes, suggestEncodings } from './name-encoding.js'
 import { DiskThrottle, readSteadyFile } from './read-steady-file.js'
-import { type Finding, rejectionOf, type Source, type SourceItem } from './source.js'
+import { rejectionOf, type Source, type SourceEntry, type SourceItem } from './source.js'
 
 /** A file may have been replaced by a link since it was found. */
 const readFlags = constants.O_RDONLY | constants.O_NOFOLLOW
@@ -70,7 +70,7 @@ export class DirectorySource implements Source {
     return bytes
   }
 
-  async *findings(): AsyncGenerator<Finding, void, undefined> {
+  async *entries(): AsyncGenerator<SourceEntry, void, undefined> {
     const root = this.#root.toString()
     const list = await ExportList.open(root)
     try {
@@ -92,7 +92,7 @@ export class DirectorySource implements Source {
     return walk({ path: this.#root, relative: undefined }, { followLinks: this.#followLinks, above: [] })
   }
 
-  async #describe(found: Found, listed: ListedPhoto | undefined): Promise<Finding> {
+  async #describe(found: Found, listed: ListedPhoto | undefined): Promise<SourceEntry> {
     const origin = showBytes(found.relative)
     if ('error' in found) return rejectionOf(origin, found.error.message)
     const { stats, path, relative } = found

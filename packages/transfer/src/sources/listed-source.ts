@@ -12,7 +12,7 @@ import {
   type PhotoService,
 } from './photo-service.js'
 import {
-  type Finding,
+  type SourceEntry,
   type LoadOptions,
   smallBytesMax,
   type Source,
@@ -67,7 +67,7 @@ export class ListedSource implements Source {
     return bytes
   }
 
-  async *findings(): AsyncGenerator<Finding, void, undefined> {
+  async *entries(): AsyncGenerator<SourceEntry, void, undefined> {
     const { prefix, rename, signal } = this.#options
     try {
       for await (const listed of this.#service.list(prefix, signal)) {

@@ -5,7 +5,7 @@ import fs from 'node:fs/promises'
 import { crc32 } from '@backpack/protocol'
 import { type ExportedInfo, photoJsonSchema } from '../export-format/listed-photo.js'
 import { TransferError } from '../transfer-error.js'
-import { type Finding, rejectionOf, type Source } from './source.js'
+import { rejectionOf, type Source, type SourceEntry } from './source.js'
 
 /** No text in JSON can contain this, because its quotes would be escaped. */
 const dataStart = Buffer.from(',"dataBase64":"')
@@ -53,7 +53,7 @@ export class NdjsonSource implements Source {
     return Promise.resolve(Math.floor((this.#sizeBytes * 3) / 4))
   }
 
-  async *findings(): AsyncGenerator<Finding, void, undefined> {
+  async *entries(): AsyncGenerator<SourceEntry, void, undefined> {
     let atBytes = 0
     for (let number = 1; atBytes < this.#sizeBytes; number++) {
       const origin = `line ${number}`
@@ -81,7 +81,7 @@ export class NdjsonSource implements Source {
     return this.#file.close()
   }
 
-  #describe(line: Line, origin: string): Finding {
+  #describe(line: Line, origin: string): SourceEntry {
     const name = (this.#options.prefix ?? '') + line.info.name
     try {
       this.#options.checkName(name)

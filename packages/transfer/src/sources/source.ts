@@ -57,7 +57,8 @@ export interface SourceRejection {
   readonly reason: string
 }
 
-export type Finding = SourceItem | SourceRejection
+/** What a source yields: a blob to copy, or something that it has found and cannot offer as one. */
+export type SourceEntry = SourceItem | SourceRejection
 
 export interface Source<Item extends SourceItem = SourceItem> {
   /** What measure() counts. */
@@ -65,7 +66,7 @@ export interface Source<Item extends SourceItem = SourceItem> {
   /** Returns roughly how much there is, for an estimate. */
   measure(signal: AbortSignal): Promise<number>
   /** Yields everything there is. A blob may come twice. It may be called again. */
-  findings(): AsyncIterable<Item | SourceRejection> | Iterable<Item>
+  entries(): AsyncIterable<Item | SourceRejection> | Iterable<Item>
   close(): Promise<void>
 }
 

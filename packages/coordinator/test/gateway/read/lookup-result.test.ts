@@ -7,12 +7,12 @@ const version = '018bcfe568000001'
 const blob = { version, etag: `"${version}-0badcafe"`, sizeBytes: 42 }
 
 it('a LookupResult has the fields and groups of Backrunner', () => {
-  const findings = [
+  const replicas = [
     { node: node('1'), blob },
     { node: node('b12'), absent: 'missing' },
     { node: node('007', '::1'), unreachable: 'It is away' },
   ] as const
-  const result = lookupResultOf('a b/ü', findings, { showsAddresses: true })
+  const result = lookupResultOf('a b/ü', replicas, { showsAddresses: true })
   const id = createHash('sha512').update('a b/ü').digest('hex')
   const none = { backend: 0, id, csum: '', filename: '', size: 0, 'offset-within-data-file': 0, mtime: null }
   expect(result).toEqual({

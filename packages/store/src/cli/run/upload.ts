@@ -78,7 +78,7 @@ async function uploadAll(
   })
   const take = (upload: Upload, stop: AbortSignal) => uploadOne(upload, args, { signal: stop, progress })
   const { counts } = await copy(
-    { unit: 'bytes', findings: () => uploads },
+    { unit: 'bytes', entries: () => uploads },
     { take },
     {
       parallel: concurrentUploads,

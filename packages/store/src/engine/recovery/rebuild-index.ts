@@ -90,16 +90,16 @@ async function fillLog(
     if (log.pendingBytes >= flushPendingBytes) await log.flush(endBytes)
   }
   try {
-    for await (const finding of scanVolume(volume, { fromBytes: superblockBytes, limitBytes })) {
+    for await (const region of scanVolume(volume, { fromBytes: superblockBytes, limitBytes })) {
       signal.throwIfAborted()
-      if (finding.kind === 'needle') {
-        await add(finding.record)
-        onBytes(finding.record.lengthBytes)
+      if (region.kind === 'needle') {
+        await add(region.record)
+        onBytes(region.record.lengthBytes)
         result.needles++
         continue
       }
-      const lengthBytes = finding.kind === 'damage' ? finding.lengthBytes : limitBytes - finding.offsetBytes
-      for (const record of await oldLog.explain({ ...finding, lengthBytes }, finding.kind)) {
+      const lengthBytes = region.kind === 'damage' ? region.lengthBytes : limitBytes - region.offsetBytes
+      for (const record of await oldLog.explain({ ...region, lengthBytes }, region.kind)) {
         await add(record)
         if (record.damage) result.damagedBytes += record.lengthBytes
         else {

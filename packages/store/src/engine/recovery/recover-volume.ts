@@ -9,7 +9,7 @@ import { writeAgain } from '../disk/whole-io.js'
 import { type IndexRecord, recordsOf } from '../volume/index-format.js'
 import { IndexLog } from '../volume/index-log.js'
 import { IndexLogReader } from '../volume/index-log-reader.js'
-import { type ScanFinding, scanVolume } from '../volume/scan-volume.js'
+import { type ScannedRegion, scanVolume } from '../volume/scan-volume.js'
 import { type Superblock, superblockBytes } from '../volume/superblock.js'
 import { Volume } from '../volume/volume.js'
 import { indexFileName, sealFileName, VolumeFile } from '../volume/volume-file.js'
@@ -147,9 +147,9 @@ async function scanTail(
 ): Promise<Scanned> {
   const endBytes = Math.max(scanFromBytes, superblockBytes)
   const scanned: Scanned = { records: [], damage: [], count: 0, endBytes, tornBytes: 0 }
-  for await (const finding of scanVolume(file, { fromBytes: scanFromBytes, limitBytes })) {
-    if (finding.kind === 'torn') return { ...scanned, tornBytes: limitBytes - finding.offsetBytes }
-    const record = recordOf(finding)
+  for await (const region of scanVolume(file, { fromBytes: scanFromBytes, limitBytes })) {
+    if (region.kind === 'torn') return { ...scanned, tornBytes: limitBytes - region.offsetBytes }
+    const record = recordOf(region)
     if (scanned.count++ < keptMax) scanned.records.push(record)
     if (record.damage) scanned.damage.push(record)
     scanned.endBytes = endOf(record)
@@ -162,9 +162,9 @@ async function completeIndex({ file, index }: Volume, { records, endBytes }: Sca
   const last = records.at(-1)
   let atBytes = last === undefined ? endBytes : endOf(last)
   if (atBytes < endBytes) {
-    for await (const finding of scanVolume(file, { fromBytes: atBytes, limitBytes: endBytes })) {
-      if (finding.kind === 'torn') break
-      const record = recordOf(finding)
+    for await (const region of scanVolume(file, { fromBytes: atBytes, limitBytes: endBytes })) {
+      if (region.kind === 'torn') break
+      const record = recordOf(region)
       index.append(record)
       atBytes = endOf(record)
       if (index.pendingBytes >= flushPendingBytes) await index.flush(endBytes)
@@ -179,8 +179,8 @@ async function completeIndex({ file, index }: Volume, { records, endBytes }: Sca
   })
 }
 
-function recordOf(finding: Exclude<ScanFinding, { kind: 'torn' }>): IndexRecord {
-  return finding.kind === 'needle' ? finding.record : damageRecord(finding)
+function recordOf(region: Exclude<ScannedRegion, { kind: 'torn' }>): IndexRecord {
+  return region.kind === 'needle' ? region.record : damageRecord(region)
 }
 
 function endOf({ offsetBytes, lengthBytes }: IndexRecord): number {

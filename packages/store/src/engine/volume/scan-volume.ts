@@ -21,7 +21,7 @@ import { hasOldBytes } from './old-bytes.js'
 import { ScanWindow } from './scan-window.js'
 import type { VolumeFile } from './volume-file.js'
 
-export type ScanFinding =
+export type ScannedRegion =
   | {
       readonly kind: 'needle'
       readonly record: IndexRecord
@@ -35,24 +35,24 @@ export type ScanFinding =
   /** There are bytes from this offset on, but no valid needle. */
   | { readonly kind: 'torn'; readonly offsetBytes: number }
 
-/** Yields the findings in order of offset, from `fromBytes` up to `limitBytes`. The data of every needle is verified. */
+/** Yields the regions in order of offset, from `fromBytes` up to `limitBytes`. The data of every needle is verified. */
 export async function* scanVolume(
   volume: VolumeFile,
   { fromBytes, limitBytes }: { fromBytes: number; limitBytes: number },
-): AsyncGenerator<ScanFinding, void, undefined> {
+): AsyncGenerator<ScannedRegion, void, undefined> {
   const window = new ScanWindow(volume, limitBytes)
   let position = fromBytes
   let damagedFrom: number | undefined
   try {
     while (position < limitBytes) {
-      const finding = await findNeedleAt(volume, window, position)
-      if (finding?.kind === 'cut-off') {
+      const region = await findNeedleAt(volume, window, position)
+      if (region?.kind === 'cut-off') {
         damagedFrom ??= position
         break
       }
-      if (finding === undefined || finding.kind === 'damaged-data') {
+      if (region === undefined || region.kind === 'damaged-data') {
         damagedFrom ??= position
-        const end = finding === undefined ? undefined : position + finding.lengthBytes
+        const end = region === undefined ? undefined : position + region.lengthBytes
         const skip = end !== undefined && end < limitBytes && (await beginsNeedle(volume, window, end))
         position = skip ? end : await nextMagic(window, position + needleAlignBytes)
         continue
@@ -61,8 +61,8 @@ export async function* scanVolume(
         yield { kind: 'damage', offsetBytes: damagedFrom, lengthBytes: position - damagedFrom }
         damagedFrom = undefined
       }
-      position += finding.record.lengthBytes
-      yield finding
+      position += region.record.lengthBytes
+      yield region
     }
   } finally {
     await window.settle()

@@ -55,16 +55,16 @@ export async function openSourceVolume(snapshot: VolumeSnapshot, disk: DiskFiles
 export async function inspect(volume: VolumeFile, range: InspectedRange): Promise<Inspection> {
   const found = { endBytes: range.fromBytes, needlesChecksum: 0, damagedBytes: 0, hasErased: false }
   const fields = Buffer.alloc(12)
-  for await (const finding of scanVolume(volume, range)) {
-    if (finding.kind === 'needle') {
-      const { record } = finding
+  for await (const region of scanVolume(volume, range)) {
+    if (region.kind === 'needle') {
+      const { record } = region
       fields.writeUInt32LE(record.lengthBytes, fields.writeBigUInt64LE(record.version))
       found.needlesChecksum = crc32(fields, found.needlesChecksum)
       found.hasErased ||= isErased(record)
       found.endBytes += record.lengthBytes
     } else {
       const lengthBytes =
-        finding.kind === 'damage' ? finding.lengthBytes : await damageAt(volume, finding.offsetBytes, range)
+        region.kind === 'damage' ? region.lengthBytes : await damageAt(volume, region.offsetBytes, range)
       found.damagedBytes += lengthBytes
       found.endBytes += lengthBytes
     }
@@ -90,9 +90,9 @@ export function inspectCopy(
 /** The length of the damage at a torn tail. 0 if the snapshot merely ends inside a needle. */
 async function damageAt(volume: VolumeFile, fromBytes: number, { syncedBytes }: InspectedRange) {
   const limitBytes = Math.min(syncedBytes, await volume.file.size())
-  for await (const finding of scanVolume(volume, { fromBytes, limitBytes })) {
-    if (finding.kind === 'needle') return 0
-    return finding.kind === 'damage' ? finding.lengthBytes : limitBytes - fromBytes
+  for await (const region of scanVolume(volume, { fromBytes, limitBytes })) {
+    if (region.kind === 'needle') return 0
+    return region.kind === 'damage' ? region.lengthBytes : limitBytes - fromBytes
   }
   return 0
 }

@@ -122,17 +122,17 @@ async function scanBeside(
   const counts = { needles: 0, tombstones: 0, erasedNeedles: 0, newerNeedles: 0, dataBytes: 0 }
   const damage: DamagedRegion[] = []
   let tornAtBytes: number | undefined
-  for await (const finding of scanVolume(file, { fromBytes: superblockBytes, limitBytes })) {
+  for await (const region of scanVolume(file, { fromBytes: superblockBytes, limitBytes })) {
     options.signal?.throwIfAborted()
-    if (finding.kind === 'torn') {
-      tornAtBytes = finding.offsetBytes
+    if (region.kind === 'torn') {
+      tornAtBytes = region.offsetBytes
       continue
     }
-    if (finding.kind === 'damage') {
-      damage.push(await comparison.damage(finding))
+    if (region.kind === 'damage') {
+      damage.push(await comparison.damage(region))
       continue
     }
-    const { record } = finding
+    const { record } = region
     options.onName?.(record.name)
     if (isErased(record)) counts.erasedNeedles++
     else if (record.tombstone) counts.tombstones++

@@ -5,7 +5,7 @@ import { StoreError } from '../../errors.js'
 import { isUtf8 } from 'node:buffer'
 import { encodeNewName } from '../../engine/volume/blob-name.js'
 import { guessContentType } from '@backpack/protocol'
-import { type Finding, rejectionOf, showBytes, type SourceRejection } from '@backpack/transfer'
+import { type SourceEntry, rejectionOf, showBytes, type SourceRejection } from '@backpack/transfer'
 import fs from 'node:fs/promises'
 
 const dataFile = /^data_(\d{1,9})$/
@@ -134,7 +134,7 @@ export function originOf({ raw, location }: Blob2013): string {
 }
 
 /** An item to import, or why the blob cannot be imported. The content type is a guess from the name: the 2013 store kept none. */
-export function findingOf(blob: Blob2013, files: DataFiles2013): Finding {
+export function entryOf(blob: Blob2013, files: DataFiles2013): SourceEntry {
   const origin = originOf(blob)
   const name = decodeRawName(blob.raw)
   if (name === undefined) return rejectionOf(origin, 'its name does not decode to UTF-8')

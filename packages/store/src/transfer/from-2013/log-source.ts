@@ -2,8 +2,8 @@
 // name is held in memory and takes some hundred bytes. An import with Redis does not need this memory.
 import { ifMissing } from '@backpack/system'
 import fs from 'node:fs/promises'
-import { type Finding, rejectionOf, showBytes, type Source } from '@backpack/transfer'
-import { type DataFiles2013, decodeRawName, type Blob2013, findingOf, refuseCollision } from './data-files.js'
+import { rejectionOf, showBytes, type Source, type SourceEntry } from '@backpack/transfer'
+import { type DataFiles2013, decodeRawName, type Blob2013, entryOf, refuseCollision } from './data-files.js'
 import { type MetaLogContents, parseMetaLog } from './meta-log.js'
 
 /** A Map can hold 2^24 keys. */
@@ -27,7 +27,7 @@ export class LogSource2013 implements Source {
     return records
   }
 
-  async *findings(): AsyncGenerator<Finding, void, undefined> {
+  async *entries(): AsyncGenerator<SourceEntry, void, undefined> {
     const seen = new SeenNames()
     for (const fileId of this.#files.ids()) {
       const contents = await this.#readLog(fileId)
@@ -48,21 +48,21 @@ export class LogSource2013 implements Source {
           yield rejectionOf(origin, 'the end of its name is lost: it has characters beyond ASCII')
           continue
         }
-        const finding = this.#describe(blob, seen)
-        if (finding !== undefined) yield finding
+        const entry = this.#describe(blob, seen)
+        if (entry !== undefined) yield entry
       }
     }
   }
 
   /** Returns undefined if the same name was stored again later. */
-  #describe(blob: Blob2013, seen: SeenNames): Finding | undefined {
+  #describe(blob: Blob2013, seen: SeenNames): SourceEntry | undefined {
     const name = decodeRawName(blob.raw)
-    if (name === undefined) return findingOf(blob, this.#files)
+    if (name === undefined) return entryOf(blob, this.#files)
     const raw = blob.raw.toString('utf8')
     const later = seen.get(name)
     if (later === undefined) {
       seen.set(name, raw)
-      return findingOf(blob, this.#files)
+      return entryOf(blob, this.#files)
     }
     return later === raw ? undefined : refuseCollision(blob, later)
   }

@@ -1,11 +1,11 @@
 // Imports the blobs to which the Redis of a 2013 store points. Its clients could read exactly these.
-import { type Finding, rejectionOf, showBytes, type Source } from '@backpack/transfer'
+import { rejectionOf, showBytes, type Source, type SourceEntry } from '@backpack/transfer'
 import {
   type DataFiles2013,
   decodeRawName,
   isLater,
   type Blob2013,
-  findingOf,
+  entryOf,
   originOf,
   refuseCollision,
   type Location2013,
@@ -45,7 +45,7 @@ export class RedisSource2013 implements Source {
     return this.#index.size()
   }
 
-  async *findings(): AsyncGenerator<Finding, void, undefined> {
+  async *entries(): AsyncGenerator<SourceEntry, void, undefined> {
     const winners = await this.#findWinners()
     for await (const { raw, location } of this.#index.entries()) {
       if (location === undefined) {
@@ -54,7 +54,7 @@ export class RedisSource2013 implements Source {
       }
       const blob = { raw, location }
       const winner = winners.get(decodeRawName(raw) ?? '')
-      if (winner === undefined || winner.raw.equals(raw)) yield findingOf(blob, this.#files)
+      if (winner === undefined || winner.raw.equals(raw)) yield entryOf(blob, this.#files)
       else yield refuseCollision(blob, originOf(winner))
     }
   }

@@ -9,7 +9,7 @@ import {
   copy,
   copyConcurrency,
   DirectorySource,
-  type Finding,
+  type SourceEntry,
   HttpTarget,
   type Source,
 } from '@backpack/transfer'
@@ -221,13 +221,13 @@ test('a file that is truncated while it is read fails individually', async () =>
   writeFileSync(join(root, 'shrinks'), Buffer.alloc(2_000_000))
   writeFileSync(join(root, 'stays'), 'stays')
   const source = new DirectorySource(root)
-  const found: Finding[] = []
-  for await (const finding of source.findings()) found.push(finding)
+  const found: SourceEntry[] = []
+  for await (const entry of source.entries()) found.push(entry)
   writeFileSync(join(root, 'shrinks'), readFileSync(join(root, 'shrinks')).subarray(0, 1_999_999))
   const frozen: Source = {
     unit: source.unit,
     measure: (signal: AbortSignal) => source.measure(signal),
-    async *findings() {
+    async *entries() {
       yield* found
     },
     close: () => source.close(),

@@ -11,7 +11,7 @@ import { hash } from 'node:crypto'
 import type { ReplicaState } from '../../../core/index.js'
 
 /** After an upload, less is known about the blob than after a lookup. */
-type NodeFinding =
+type ListedReplica =
   | ReplicaState
   | {
       readonly node: ServerNode
@@ -73,24 +73,24 @@ export const lookup: FastifyPluginCallback<GatewayContext> = (app, { core }, don
       const { key } = shardAndKey(request.target)
       checkName(key)
       const shard = requireShard(request)
-      const findings = await core.replicas.inspect({ shard, name: key })
+      const replicas = await core.replicas.inspect({ shard, name: key })
       const showsAddresses = isSignedByUser(shard.access, request.credentials)
-      return reply.send(lookupResultOf(key, findings, { showsAddresses }))
+      return reply.send(lookupResultOf(key, replicas, { showsAddresses }))
     },
   })
   done()
 }
 
-/** `findings` in the order in which they are to be listed. */
+/** Lists the replicas in the given order. */
 export function lookupResultOf(
   key: string,
-  findings: readonly NodeFinding[],
+  replicas: readonly ListedReplica[],
   { showsAddresses }: LookupForm,
 ): LookupResult {
   const id = hash('sha512', key, 'hex')
-  const info = findings.map((finding): LookupInfo => {
-    const { node } = finding
-    const blob = 'blob' in finding ? finding.blob : undefined
+  const info = replicas.map((replica): LookupInfo => {
+    const { node } = replica
+    const blob = 'blob' in replica ? replica.blob : undefined
     return {
       group: groupOf(node.id),
       backend: 0,
@@ -103,7 +103,7 @@ export function lookupResultOf(
       ...(blob?.headers && { headers: blob.headers }),
       ...(blob?.expiresAtMs !== undefined && { expires: new Date(blob.expiresAtMs).toISOString() }),
       server: showsAddresses ? showAddress(node) : '',
-      error: errorOf(finding, showsAddresses),
+      error: errorOf(replica, showsAddresses),
     }
   })
   const groupsThat = (failed: boolean) =>
@@ -122,12 +122,12 @@ function checksumOf(etag: string): string {
   return /-([0-9a-f]{8})"$/.exec(etag)?.[1] ?? ''
 }
 
-function errorOf(finding: NodeFinding, showsAddresses: boolean): LookupError | null {
-  if ('blob' in finding) return null
-  if ('unreachable' in finding) {
-    const Message = showsAddresses ? finding.unreachable : 'The node does not answer'
+function errorOf(replica: ListedReplica, showsAddresses: boolean): LookupError | null {
+  if ('blob' in replica) return null
+  if ('unreachable' in replica) {
+    const Message = showsAddresses ? replica.unreachable : 'The node does not answer'
     return { Code: errnoNoDevice, Flags: 0, Message }
   }
-  const Message = finding.absent === 'deleted' ? 'The blob was deleted' : 'There is no blob of this name'
+  const Message = replica.absent === 'deleted' ? 'The blob was deleted' : 'There is no blob of this name'
   return { Code: errnoNoEntry, Flags: 0, Message }
 }

@@ -113,10 +113,10 @@ async function storeUpload(
     [copiesHeader]: String(nodes.length),
   })
   const blob = { ...metadata, version, etag, sizeBytes: stored.sizeBytes }
-  const findings = nodes.map((node) => ({ node, blob }))
+  const replicas = nodes.map((node) => ({ node, blob }))
   const access = core.snapshot().shards.get(stored.shardId)?.access ?? 'closed'
   const showsAddresses = isSignedByUser(access, request.credentials)
-  const found = lookupResultOf(key, findings, { showsAddresses })
+  const found = lookupResultOf(key, replicas, { showsAddresses })
   return reply.send({ bucket: stored.shardId, key, reply: found, image: stored.image, ...choice.fields() })
 }
 
