@@ -17,7 +17,7 @@ import { type BucketWriteScope, prefixOf } from './objects/bucket-scope.js'
 import { reopenOrLog } from '../consistency/closed-buckets.js'
 import { listNames, type NameLine } from './objects/list-names.js'
 import { abortUpload, listUploads } from './multipart/upload-records.js'
-import { deleteNeedle } from './objects/write-photo.js'
+import { deleteNeedle } from './objects/delete-object.js'
 
 /**
  * After 'uploads left' and 'parts left' a later call can succeed: there were too many for one call. 'interrupted': the bucket was

@@ -16,7 +16,7 @@ import { listPrefix, readPartList } from './objects/part-list.js'
 import { listedPhotoOf, type PartsPointer, pointerIn, withoutReserved } from './objects/photo-of.js'
 import { lockParts } from './multipart/remove-parts.js'
 import { UnconditionalWrite } from '../consistency/unconditional-write.js'
-import { dropOlder } from './objects/write-photo.js'
+import { dropOlder } from './objects/remove-replaced.js'
 
 /** A store batches the searches for parts that are requested concurrently. */
 const partsAtOnce = 16

@@ -8,7 +8,7 @@ import { type BucketWriteScope, storedNameOf } from '../objects/bucket-scope.js'
 import { requireEveryNode } from '../../consistency/query-shards.js'
 import { findName, liveIn } from '../../consistency/find-name.js'
 import { photoOf } from '../objects/photo-of.js'
-import { deletePhoto } from '../objects/write-photo.js'
+import { deletePhoto } from '../objects/delete-object.js'
 import { expirationOf } from './expiration.js'
 
 /**

@@ -3,7 +3,9 @@ import type { TreeLock } from '@backpack/cluster-model'
 import { type BucketWriteScope, folderOfUpload, prefixOf } from '../objects/bucket-scope.js'
 import { judgeUpload, type KnownUpload, type Verdict } from './judge-upload.js'
 import { walkNames } from '../objects/list-names.js'
-import { lockName, deleteNeedle, dropOlder } from '../objects/write-photo.js'
+import { lockName } from '../../consistency/name-lock.js'
+import { deleteNeedle } from '../objects/delete-object.js'
+import { dropOlder } from '../objects/remove-replaced.js'
 
 /** Returns the last verdict. Throws like judgeUpload(), and what locks, listings and deletes throw. */
 export function removeUnusedParts(scope: BucketWriteScope, upload: KnownUpload): Promise<Verdict> {

@@ -6,7 +6,8 @@ import { type BucketWriteScope, folderOfUpload } from '../objects/bucket-scope.j
 import type { UploadAddress } from '../objects/bucket.js'
 import { findIn, type Needle } from '../../consistency/find-name.js'
 import { listPrefix, readJson } from '../objects/part-list.js'
-import { deleteNeedle, writeNeedle } from '../objects/write-photo.js'
+import { deleteNeedle } from '../objects/delete-object.js'
+import { writeNeedle } from '../objects/upload-to-bucket.js'
 
 /** It sorts after all part lists, so markers are removed last. */
 export const markerPrefix = `${listPrefix}state.`

@@ -18,19 +18,22 @@ import {
   checkConditions,
   hasConditions,
   withQuotes,
-  metadataOfPhoto,
-  putPhoto,
-  receiverOf,
   requireUncontested,
-  type NeedleToWrite,
-  writeNeedle,
-} from '../objects/write-photo.js'
+} from '../objects/write-conditions.js'
+import {
+  metadataOfPhoto,
+  listedPhotoOf,
+  pointerHeader,
+  pointerIn,
+  withoutReserved,
+} from '../objects/photo-of.js'
+import { putPhoto } from '../objects/write-photo.js'
+import { receiverOf, type NeedleToWrite, writeNeedle } from '../objects/upload-to-bucket.js'
 import { findName, liveIn } from '../../consistency/find-name.js'
 import { walkNames } from '../objects/list-names.js'
 import type { NameQuery } from '../objects/node-pages.js'
 import { listPrefix, type PartList, placeParts, readPartList, readPlacedParts } from '../objects/part-list.js'
 import { mergeAttributes, multipartEtagOf, type ObjectChecksum, s3EtagOf } from '../../object-attributes.js'
-import { listedPhotoOf, pointerHeader, pointerIn, withoutReserved } from '../objects/photo-of.js'
 import { withChecksums } from './part-checksums.js'
 import { secureCompletion } from './secure-completion.js'
 import { markCompleted, recordIntentToComplete } from './upload-markers.js'

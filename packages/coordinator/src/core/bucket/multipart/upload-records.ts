@@ -20,11 +20,12 @@ import type {
 import { findName, liveIn, type LiveNeedle } from '../../consistency/find-name.js'
 import { parsePageOptions, walkNames } from '../objects/list-names.js'
 import { readJson } from '../objects/part-list.js'
-import { partsHeader, withAttributes } from '../objects/photo-of.js'
+import { partsHeader, withAttributes, metadataOfPhoto } from '../objects/photo-of.js'
 import { noChecksum } from '../../receive/receive-upload.js'
 import { abortedMarker, begunMarker, tryWriteMarker, writeMarker } from './upload-markers.js'
 import { shardForParts } from './upload-shard.js'
-import { deleteNeedle, writeNeedle, metadataOfPhoto } from '../objects/write-photo.js'
+import { deleteNeedle } from '../objects/delete-object.js'
+import { writeNeedle } from '../objects/upload-to-bucket.js'
 
 /** Between the name and the id. It sorts before all that names usually have. */
 const separator = '\u0001'

@@ -5,7 +5,7 @@ import { type BlobHeaders, ClusterError } from '@backpack/protocol'
 import { isDeepStrictEqual } from 'node:util'
 import type { UploadedImage } from '../../core-context.js'
 import type { ImageFacts } from '../../image-options.js'
-import type { PutRequest } from '../../upload/handle-put.js'
+import type { PutRequest } from '../../upload/upload-request.js'
 import { bucketOf } from '../../consistency/current-bucket.js'
 import type { BucketWriteScope } from './bucket-scope.js'
 

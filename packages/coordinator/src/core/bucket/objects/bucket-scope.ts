@@ -5,7 +5,7 @@ import type { ConsistencyContext, ConsistencyScope } from '../../consistency/con
 import { bucketOf } from '../../consistency/current-bucket.js'
 import type { CoreContext } from '../../core-context.js'
 import type { ReadContext } from '../../read/read-replicas.js'
-import type { UploadContext } from '../../upload/handle-put.js'
+import type { UploadContext } from '../../upload/upload-request.js'
 
 export type BucketReadContext = ConsistencyContext & ReadContext & Pick<CoreContext, 'partLists'>
 

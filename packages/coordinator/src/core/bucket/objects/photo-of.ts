@@ -3,16 +3,18 @@
 import {
   attributeHeaders,
   type BlobHeaders,
+  ClusterError,
   entryOffsets,
   numberInEntry,
   versionInEntry,
   type BlobMetadata,
   headersToStore,
   isAttributeHeader,
+  metadataOfOptions,
   msOfVersion,
 } from '@backpack/protocol'
 import type { NodeBlob } from '@backpack/store-client'
-import type { ListedPhoto, Photo, PhotoPage } from './bucket.js'
+import type { ListedPhoto, Photo, PhotoOptions, PhotoPage } from './bucket.js'
 import {
   attributesIn,
   headersOfAttributes,
@@ -179,4 +181,13 @@ export function withoutReserved(headers: BlobHeaders | undefined): BlobHeaders |
   let own: Record<string, string> | undefined
   for (const name in headers) if (!isReservedHeader(name)) (own ??= {})[name] = headers[name] as string
   return own
+}
+
+/** Throws HEADERS_INVALID. */
+export function metadataOfPhoto(options: PhotoOptions): BlobMetadata | undefined {
+  const metadata = metadataOfOptions(options)
+  for (const name in metadata?.headers)
+    if (isReservedHeader(name))
+      throw new ClusterError('HEADERS_INVALID', `The header ${name} is reserved by Backpack`)
+  return metadata
 }

@@ -22,7 +22,9 @@ import { type BucketWriteScope, storedNameOf } from './bucket-scope.js'
 import { ConditionalWrite } from '../../consistency/conditional-write.js'
 import { type NameLookup, findName, liveIn, type LiveNeedle, versionIn } from '../../consistency/find-name.js'
 import { photoOf, pointerIn } from './photo-of.js'
-import { dropOlder, lockName, writeNeedle } from './write-photo.js'
+import { dropOlder } from './remove-replaced.js'
+import { lockName } from '../../consistency/name-lock.js'
+import { writeNeedle } from './upload-to-bucket.js'
 
 interface Retagging {
   readonly name: string

@@ -1,0 +1,62 @@
+import type { Shard } from '@backpack/cluster-model'
+import { pathOfName, versionBefore } from '@backpack/protocol'
+import { bucketOf } from '../../consistency/current-bucket.js'
+import type { NameLookup } from '../../consistency/find-name.js'
+import { findElsewhere } from '../../consistency/unconditional-write.js'
+import { deleteAt, queueDeletes } from '../../delete/handle-delete.js'
+import type { BucketWriteScope } from './bucket-scope.js'
+import { pointerIn } from './photo-of.js'
+
+/**
+ * Call it after a write or delete. Of two writers in different shards, at least one sees the other here. Whatever is not the newest gets
+ * a tombstone, or a task for one. `elsewhere` spares the lookup. Throws QUEUE_AWAY.
+ */
+export async function dropOlder(
+  scope: BucketWriteScope,
+  name: string,
+  written: { readonly shardId: string; readonly version: string },
+  elsewhere?: NameLookup,
+): Promise<void> {
+  const { context } = scope
+  context.places.note(name, written.shardId, written.version)
+  const { shards } = bucketOf(scope)
+  const own = shards.find(({ id }) => id === written.shardId)
+  if (shards.length === 1 || own === undefined) return
+  const lookup = elsewhere ?? (await findElsewhere(scope, name, own.id))
+  if (lookup === undefined) return
+  const { newest, responses, unreachable } = lookup
+  if (newest === undefined && unreachable.length === 0) return
+  const isBeaten = newest !== undefined && newest.version > written.version
+  const winner = isBeaten ? newest : { shard: own, version: written.version }
+  context.places.note(name, winner.shard.id, winner.version)
+  const holders = responses.flatMap(({ shard, result }) => (result.outcome === 'found' ? shard : []))
+  const losers = new Set([own, ...holders, ...unreachable])
+  losers.delete(winner.shard)
+  const [path, version] = [pathOfName(name), versionBefore(winner.version)]
+  const drop = async (shard: Shard) => {
+    const queried = shard === own || holders.includes(shard) ? shard.nodes.filter(context.isUp) : []
+    const results = await Promise.all(queried.map((node) => deleteAt(context, node, path, version)))
+    const left = shard.nodes.filter((node) => results[queried.indexOf(node)] === undefined)
+    if (left.length === shard.nodes.length)
+      await context.incompleteShards.noteMissed(shard.id, winner.version)
+    if (left.length > 0)
+      await queueDeletes(context, {
+        shardId: shard.id,
+        path,
+        version,
+        from: winner.shard.nodes,
+        unreachable: left,
+      })
+  }
+  await Promise.all([...losers].map(drop))
+}
+
+export function releaseParts(
+  { context, bucketName }: BucketWriteScope,
+  name: string,
+  { newest }: NameLookup,
+): void {
+  const pointer = newest?.blob && pointerIn(newest.blob)
+  if (newest === undefined || pointer === undefined) return
+  context.releaseParts({ bucket: bucketName, name, uploadId: pointer.uploadId, replaced: newest.version })
+}
