@@ -23,9 +23,9 @@ import { abortRuleOf, type Expiration, expirationOf } from './bucket/lifecycle/e
 import { type BucketRemoval, removeIfEmpty } from './bucket/remove-bucket.js'
 import type { BucketUsage } from './bucket/usage/saved-usage.js'
 import type { BucketBody } from './bucket/objects/upload-to-bucket.js'
-import { deletePhoto } from './bucket/objects/delete-object.js'
+import { deleteObject } from './bucket/objects/delete-object.js'
 import { metadataOfPhoto, type LinePage } from './bucket/objects/photo-of.js'
-import { putPhoto } from './bucket/objects/write-photo.js'
+import { writeObject } from './bucket/objects/write-object.js'
 import type { CoreContext, ImageInspector, UploadWatcher } from './core-context.js'
 import { handleDelete, type DeleteReceipt } from './delete/handle-delete.js'
 import type { CoordinatorLimits } from './limits.js'
@@ -55,8 +55,8 @@ import { listPhotoLines, listPhotos } from './bucket/objects/list-names.js'
 import { findOrphans, type OrphanedUpload, removeOrphan } from './bucket/multipart/orphaned-uploads.js'
 import { putInParts } from './bucket/multipart/put-in-parts.js'
 import { getPhoto, headPhoto, layoutOfPhoto, type PhotoLayout } from './bucket/objects/read-photo.js'
-import { allowTags, retagPhoto } from './bucket/objects/retag-photo.js'
-import { deletedVersionsOf, undeletePhoto } from './bucket/undelete-photo.js'
+import { allowTags, retagObject } from './bucket/objects/retag-object.js'
+import { deletedVersionsOf, undeleteObject } from './bucket/undelete-object.js'
 import { completeUpload, listParts, putPart } from './bucket/multipart/upload-parts.js'
 import {
   abortUpload,
@@ -317,7 +317,7 @@ class BucketPhotos implements CoreBucket {
   }
 
   setTags(name: string, tags: Tags | undefined, { client }: Pick<BodyOptions, 'client'> = {}) {
-    return whileOpen(this.#scope, () => retagPhoto(this.#scope, { name, tags, client }))
+    return whileOpen(this.#scope, () => retagObject(this.#scope, { name, tags, client }))
   }
 
   #put(
@@ -329,7 +329,7 @@ class BucketPhotos implements CoreBucket {
     if (typeof body !== 'function' && (sizeBytes ?? 0) > this.#scope.context.limits.blobBytesMax)
       return putInParts(this.#scope, { name, body }, options)
     const metadata = metadataOfPhoto(options)
-    return putPhoto(
+    return writeObject(
       this.#scope,
       { name, body, contentType, metadata, attributes, sizeBytes, client },
       options,
@@ -349,11 +349,11 @@ class BucketPhotos implements CoreBucket {
   }
 
   delete(name: string, options: WriteConditions & InternalOptions = {}) {
-    return deletePhoto(this.#scope, name, options)
+    return deleteObject(this.#scope, name, options)
   }
 
   undelete(name: string, options?: { readonly version?: string | undefined }) {
-    return whileOpen(this.#scope, () => undeletePhoto(this.#scope, name, options?.version))
+    return whileOpen(this.#scope, () => undeleteObject(this.#scope, name, options?.version))
   }
 
   deletedVersions(name: string) {

@@ -17,7 +17,7 @@ import { type BucketWriteScope, prefixOf } from './objects/bucket-scope.js'
 import { reopenOrLog } from '../consistency/closed-buckets.js'
 import { listNames, type NameLine } from './objects/list-names.js'
 import { abortUpload, listUploads } from './multipart/upload-records.js'
-import { deleteNeedle } from './objects/delete-object.js'
+import { deleteBlob } from './objects/delete-object.js'
 
 /**
  * After 'uploads left' and 'parts left' a later call can succeed: there were too many for one call. 'interrupted': the bucket was
@@ -105,7 +105,7 @@ function list(scope: BucketWriteScope, kind: 'photo' | 'part', count: number): P
 
 async function deleteParts(scope: BucketWriteScope, parts: readonly NameLine[]): Promise<void> {
   const deletePart = ({ name, shard, blob }: NameLine) =>
-    blob && deleteNeedle(scope, name, { shard, version: blob.version })
+    blob && deleteBlob(scope, name, { shard, version: blob.version })
   await pMap(parts, deletePart, { concurrency: deletesAtOnce })
 }
 

@@ -4,7 +4,7 @@ import type { Shard } from '@backpack/cluster-model'
 import { codeOf } from '@backpack/protocol'
 import { isConditional } from '../clock/version-clock.js'
 import type { LeaseUse } from './read-leases.js'
-import type { SentWrite, WriteReview } from './write-guard.js'
+import type { SentWrite, WriteReview } from './write-conflict.js'
 import { bucketOf, withShards } from './current-bucket.js'
 import type { ConsistencyScope } from './consistency-context.js'
 import { findIn, type NameLookup } from './find-name.js'
@@ -70,7 +70,7 @@ export async function findElsewhere(
   )
 }
 
-/** The missing copies must still be queued. dropOlder() repeats the lookup, and reports its error. */
+/** The missing copies must still be queued. removeOlderCopies() repeats the lookup, and reports its error. */
 function ignoreCoded(error: unknown): undefined {
   if (codeOf(error) === undefined) throw error
   return undefined

@@ -4,7 +4,7 @@ import { ClusterError } from '@backpack/protocol'
 import { deadlineExceeded, type WriteFence } from '@backpack/store-client'
 import { SuspendedTime } from '@backpack/system'
 import type { CoordinatorLimits } from '../limits.js'
-import type { WritePlan } from './write-guard.js'
+import type { WritePlan } from './write-conflict.js'
 
 /** A client, or a background job that may change its mind. */
 export type Requester = Pick<HttpRequester, 'hasLeft'>

@@ -8,7 +8,7 @@ import type { CoreContext } from '../core-context.js'
 import { WriteDeadline } from '../consistency/write-deadline.js'
 import { shardToRead } from '../read/read-replicas.js'
 import { isRefusalOfFullDisk } from '../upload/write-replicas.js'
-import { writeConflict, type WritePlan, type WriteReview } from '../consistency/write-guard.js'
+import { writeConflict, type WritePlan, type WriteReview } from '../consistency/write-conflict.js'
 
 export type DeleteContext = Pick<
   CoreContext,

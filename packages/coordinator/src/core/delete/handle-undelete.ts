@@ -6,7 +6,7 @@ import { type BlobAddress, checkName, ClusterError, pathOfName } from '@backpack
 import { tryNode } from '../nodes/node-health.js'
 import type { DeleteContext } from './handle-delete.js'
 import { WriteDeadline } from '../consistency/write-deadline.js'
-import type { WriteReview } from '../consistency/write-guard.js'
+import type { WriteReview } from '../consistency/write-conflict.js'
 import { shardToRead } from '../read/read-replicas.js'
 import {
   gone,

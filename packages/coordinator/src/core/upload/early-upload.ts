@@ -1,10 +1,16 @@
 import type { Shard } from '@backpack/cluster-model'
 import { type BlobMetadata, codeOf, headerLines } from '@backpack/protocol'
-import type { WriteReview } from '../consistency/write-guard.js'
+import type { WriteReview } from '../consistency/write-conflict.js'
 import { chooseShard, type PlacementRequest } from '../placement/choose-shard.js'
 import type { ArrivingBody } from '../receive/receive-upload.js'
 import type { UploadContext } from './upload-request.js'
-import { type Arrival, isInShard, type StoredBlob, uploadBlob, type UploadedBlob } from './write-replicas.js'
+import {
+  type Arrival,
+  isInShard,
+  type StoredBlob,
+  writeReplicas,
+  type UploadedBlob,
+} from './write-replicas.js'
 
 interface EarlyOptions {
   readonly arriving: ArrivingBody
@@ -37,7 +43,7 @@ export class EarlyUpload {
     context.inFlight.add(shard.id, sizeBytes)
     const whole = { ...blob, sizeBytes, body, checksum: '', arrival: this.#arrival }
     const { copies, predecessor } = placement
-    this.#stored = uploadBlob(context, {
+    this.#stored = writeReplicas(context, {
       shard,
       blob: whole,
       copies,
@@ -96,7 +102,7 @@ export class EarlyUpload {
     return hasPlaceholders ? lengthOf(metadata) === lengthOf(blob.metadata) : metadata === blob.metadata
   }
 
-  /** Lets the nodes have the last bytes. Throws like uploadBlob(). */
+  /** Lets the nodes have the last bytes. Throws like writeReplicas(). */
   finish(checksum: string, metadata: BlobMetadata | undefined): Promise<StoredBlob> {
     this.#arrival.checksum = checksum
     this.#arrival.metadata = metadata

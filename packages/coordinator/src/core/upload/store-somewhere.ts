@@ -5,7 +5,7 @@ import { chooseShard } from '../placement/choose-shard.js'
 import type { ReceivedBody } from '../receive/receive-upload.js'
 import type { EarlyUpload } from './early-upload.js'
 import { copiesOf, type PutReceipt, type PutRequest, type UploadContext } from './upload-request.js'
-import { isInShard, secureCopies, uploadBlob } from './write-replicas.js'
+import { isInShard, secureCopies, writeReplicas } from './write-replicas.js'
 
 /** Tries one shard after the other until one has the blob safely. The first one may have most of it by now. */
 export async function storeSomewhere(
@@ -47,8 +47,8 @@ export async function storeSomewhere(
       // In a bucket the highest version of all shards counts, and an orphan gets a tombstone.
       const newerThan = orphans.at(-1)?.version ?? predecessor?.version
       const stored = await (sent ??
-        guard?.attempt(shard, (plan) => uploadBlob(context, { shard, blob, copies, plan })) ??
-        uploadBlob(context, { shard, blob, copies, newerThan, review: request.review }))
+        guard?.attempt(shard, (plan) => writeReplicas(context, { shard, blob, copies, plan })) ??
+        writeReplicas(context, { shard, blob, copies, newerThan, review: request.review }))
       // Nobody would look for a copy on a server that was drained or replaced while the blob was sent.
       const present = context.watch.snapshot.shards.get(shard.id)
       const staying = stored.nodes.filter((node) => isInShard(present, node))

@@ -1,4 +1,4 @@
-// Writes a blob to the replicas of a shard, with the same version on all of them. uploadBlob() picks the version and the nodes,
+// Writes a blob to the replicas of a shard, with the same version on all of them. writeReplicas() picks the version and the nodes,
 // sendToNodes() sends it concurrently, and secureCopies() queues the copies that are still missing.
 import type { ServerNode, Shard, Task } from '@backpack/cluster-model'
 import { needsUpgrade, type ResendableBody } from '@backpack/store-client'
@@ -8,7 +8,7 @@ import { orderNodes } from '../nodes/node-order.js'
 import type { CoreContext } from '../core-context.js'
 import type { WriteDeadline } from '../consistency/write-deadline.js'
 import { queryNode } from '../nodes/node-health.js'
-import { writeConflict, type WritePlan, type WriteReview } from '../consistency/write-guard.js'
+import { writeConflict, type WritePlan, type WriteReview } from '../consistency/write-conflict.js'
 
 export type WriteContext = Pick<
   CoreContext,
@@ -114,7 +114,7 @@ const tooSlowStatus = 408
  * Resolves when one node has the blob, and the others have it too, or have failed, or are late. Throws NO_NODE_TOOK_IT
  * (details.versions: what a node that did not respond may still take), or NODE_REFUSED if a node blames the request.
  */
-export async function uploadBlob(context: WriteContext, options: UploadOptions): Promise<StoredBlob> {
+export async function writeReplicas(context: WriteContext, options: UploadOptions): Promise<StoredBlob> {
   const versions: string[] = []
   const { shard, plan, review } = options
   let version = plan?.version ?? (await context.versions.next(options.newerThan))

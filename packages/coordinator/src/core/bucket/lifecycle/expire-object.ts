@@ -8,7 +8,7 @@ import { type BucketWriteScope, storedNameOf } from '../objects/bucket-scope.js'
 import { requireEveryNode } from '../../consistency/query-shards.js'
 import { findName, liveIn } from '../../consistency/find-name.js'
 import { photoOf } from '../objects/photo-of.js'
-import { deletePhoto } from '../objects/delete-object.js'
+import { deleteObject } from '../objects/delete-object.js'
 import { expirationOf } from './expiration.js'
 
 /**
@@ -34,7 +34,7 @@ export async function expireObject(
   }
   try {
     // This ETag contains the version, which new tags change too.
-    return await deletePhoto(scope, name, { ifMatch: photo.etag }, { hasLeft })
+    return await deleteObject(scope, name, { ifMatch: photo.etag }, { hasLeft })
   } catch (error) {
     if (codeOf(error) === 'PRECONDITION_FAILED') return false
     throw error

@@ -4,8 +4,8 @@ import { type BucketWriteScope, folderOfUpload, prefixOf } from '../objects/buck
 import { judgeUpload, type KnownUpload, type Verdict } from './judge-upload.js'
 import { walkNames } from '../objects/list-names.js'
 import { lockName } from '../../consistency/name-lock.js'
-import { deleteNeedle } from '../objects/delete-object.js'
-import { dropOlder } from '../objects/remove-replaced.js'
+import { deleteBlob } from '../objects/delete-object.js'
+import { removeOlderCopies } from '../objects/remove-replaced.js'
 
 /** Returns the last verdict. Throws like judgeUpload(), and what locks, listings and deletes throw. */
 export function removeUnusedParts(scope: BucketWriteScope, upload: KnownUpload): Promise<Verdict> {
@@ -37,8 +37,8 @@ export async function removeParts(
       }
       if (blob === undefined || !isGarbage(verdict, id)) continue
       await lock?.requireHeld()
-      const version = await deleteNeedle(scope, name, { shard, version: blob.version })
-      await dropOlder(scope, name, { shardId: shard.id, version })
+      const version = await deleteBlob(scope, name, { shard, version: blob.version })
+      await removeOlderCopies(scope, name, { shardId: shard.id, version })
     }
     return verdict
   } finally {

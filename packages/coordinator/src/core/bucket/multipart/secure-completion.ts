@@ -4,7 +4,7 @@ import { ClusterError, pathOfName } from '@backpack/protocol'
 import { type BucketWriteScope, storedNameOf } from '../objects/bucket-scope.js'
 import type { ListedPhoto } from '../objects/bucket.js'
 import { findName, versionIn } from '../../consistency/find-name.js'
-import { dropOlder } from '../objects/remove-replaced.js'
+import { removeOlderCopies } from '../objects/remove-replaced.js'
 
 /** Resolves when every node of its shard has the photo or a task, and likewise other shards a tombstone. Throws NODES_AWAY and QUEUE_AWAY. */
 export async function secureCompletion(scope: BucketWriteScope, photo: ListedPhoto): Promise<void> {
@@ -24,5 +24,5 @@ export async function secureCompletion(scope: BucketWriteScope, photo: ListedPho
     const message = 'No queue server takes tasks and not every node has the photo'
     throw new ClusterError('QUEUE_AWAY', message, { copies: from.length })
   }
-  await dropOlder(scope, name, photo)
+  await removeOlderCopies(scope, name, photo)
 }

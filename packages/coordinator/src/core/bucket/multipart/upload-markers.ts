@@ -6,8 +6,8 @@ import { type BucketWriteScope, folderOfUpload } from '../objects/bucket-scope.j
 import type { UploadAddress } from '../objects/bucket.js'
 import { findIn, type Needle } from '../../consistency/find-name.js'
 import { listPrefix, readJson } from '../objects/part-list.js'
-import { deleteNeedle } from '../objects/delete-object.js'
-import { writeNeedle } from '../objects/upload-to-bucket.js'
+import { deleteBlob } from '../objects/delete-object.js'
+import { uploadToBucket } from '../objects/upload-to-bucket.js'
 
 /** It sorts after all part lists, so markers are removed last. */
 export const markerPrefix = `${listPrefix}state.`
@@ -33,13 +33,13 @@ interface MarkerToWrite extends Omit<Marker, 'name'> {
   readonly shardId: string
 }
 
-/** Throws like writeNeedle(). */
+/** Throws like uploadToBucket(). */
 export async function writeMarker(
   scope: BucketWriteScope,
   { name, uploadId }: UploadAddress,
   { id, shardId, ...fields }: MarkerToWrite,
 ): Promise<void> {
-  await writeNeedle(scope, {
+  await uploadToBucket(scope, {
     name: folderOfUpload(scope, uploadId) + id,
     body: Buffer.from(JSON.stringify({ format: 1, name, parts: [], ...fields })),
     preferredShardId: shardId,
@@ -79,7 +79,7 @@ export async function readMarker(
 
 /**
  * Call it before the photo is written. From then on, neither an abort nor the expiry of the upload proves that no photo uses its parts.
- * The intent is a tombstone, because the shard of the record accepts that even if it is full or read-only. Throws like deleteNeedle().
+ * The intent is a tombstone, because the shard of the record accepts that even if it is full or read-only. Throws like deleteBlob().
  */
 export async function recordIntentToComplete(
   scope: BucketWriteScope,
@@ -88,5 +88,5 @@ export async function recordIntentToComplete(
 ): Promise<void> {
   const name = folderOfUpload(scope, uploadId) + begunMarker
   const { newest } = await findIn(scope.context, [record.shard], name, 'write')
-  await deleteNeedle(scope, name, newest ?? record)
+  await deleteBlob(scope, name, newest ?? record)
 }

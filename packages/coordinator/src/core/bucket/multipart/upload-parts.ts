@@ -27,8 +27,8 @@ import {
   pointerIn,
   withoutReserved,
 } from '../objects/photo-of.js'
-import { putPhoto } from '../objects/write-photo.js'
-import { receiverOf, type NeedleToWrite, writeNeedle } from '../objects/upload-to-bucket.js'
+import { writeObject } from '../objects/write-object.js'
+import { receiverOf, type BucketBlob, uploadToBucket } from '../objects/upload-to-bucket.js'
 import { findName, liveIn } from '../../consistency/find-name.js'
 import { walkNames } from '../objects/list-names.js'
 import type { NameQuery } from '../objects/node-pages.js'
@@ -59,7 +59,7 @@ export async function putPart(
     getsEtag = true,
     sizeBytes,
     client,
-  }: Pick<NeedleToWrite, 'body' | 'getsEtag' | 'attributes' | 'sizeBytes' | 'client'>,
+  }: Pick<BucketBlob, 'body' | 'getsEtag' | 'attributes' | 'sizeBytes' | 'client'>,
 ): Promise<UploadedPart> {
   if (!Number.isInteger(number) || number < 1 || number > partsMax)
     throw new ClusterError('PART_INVALID', `A part number must be from 1 to ${partsMax}`)
@@ -68,7 +68,7 @@ export async function putPart(
   const preferredShardId = shardForParts(scope, wanted)
   const id = `${digitsOf(number)}.${randomBytes(8).toString('hex')}`
   const name = folderOfUpload(scope, upload.uploadId) + id
-  const receipt = await writeNeedle(scope, {
+  const receipt = await uploadToBucket(scope, {
     name,
     body: await withinAcceptedSize(scope, { ...upload, number }, { body, sizeBytes }),
     attributes,
@@ -87,8 +87,8 @@ export async function putPart(
 async function withinAcceptedSize(
   scope: BucketWriteScope,
   { number, ...upload }: UploadAddress & { readonly number: number },
-  part: Pick<NeedleToWrite, 'body' | 'sizeBytes'>,
-): Promise<NeedleToWrite['body']> {
+  part: Pick<BucketBlob, 'body' | 'sizeBytes'>,
+): Promise<BucketBlob['body']> {
   if (bucketOf(scope).acceptedImages === undefined) return part.body
   // Of the parts with one number, the client may still choose the smallest.
   const others = new Map<number, number>()
@@ -172,7 +172,7 @@ export async function completeUpload(
   const contentType = admission?.image.type ?? begunOptions.contentType
   const listBytes = Buffer.from(JSON.stringify(list))
   const listId = hash('sha256', listBytes).slice(0, 32)
-  const { shardId: preferredShardId } = await writeNeedle(scope, {
+  const { shardId: preferredShardId } = await uploadToBucket(scope, {
     name: folderOfUpload(scope, uploadId) + listPrefix + listId,
     body: listBytes,
     preferredShardId: shardOfParts(parts),
@@ -201,7 +201,7 @@ export async function completeUpload(
     etag: given?.etag ?? multipartEtagOf(parts),
     checksum: checksums.whole ?? given?.checksum,
   }
-  const photo = await putPhoto(
+  const photo = await writeObject(
     scope,
     { name, body: nothing, contentType, metadata, attributes, preferredShardId, admission },
     options,

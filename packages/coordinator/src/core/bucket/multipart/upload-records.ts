@@ -24,8 +24,8 @@ import { partsHeader, withAttributes, metadataOfPhoto } from '../objects/photo-o
 import { noChecksum } from '../../receive/receive-upload.js'
 import { abortedMarker, begunMarker, tryWriteMarker, writeMarker } from './upload-markers.js'
 import { shardForParts } from './upload-shard.js'
-import { deleteNeedle } from '../objects/delete-object.js'
-import { writeNeedle } from '../objects/upload-to-bucket.js'
+import { deleteBlob } from '../objects/delete-object.js'
+import { uploadToBucket } from '../objects/upload-to-bucket.js'
 
 /** Between the name and the id. It sorts before all that names usually have. */
 const separator = '\u0001'
@@ -72,7 +72,7 @@ export async function beginUpload(
   const preferredShardId =
     sizeBytes === 0 ? named : shardForParts(scope, { uploadId: upload.uploadId, shardId: named, sizeBytes })
   const expiresAtMs = nowMs + scope.context.limits.partUploadMs
-  const { shardId, version } = await writeNeedle(scope, {
+  const { shardId, version } = await uploadToBucket(scope, {
     name: recordNameOf(scope, upload),
     body: Buffer.from(JSON.stringify(storedOptions)),
     contentType,
@@ -102,14 +102,14 @@ export async function requireOpen(scope: BucketWriteScope, upload: UploadAddress
 export async function abortUpload(scope: BucketWriteScope, upload: UploadAddress): Promise<void> {
   const { name, uploadId } = upload
   const record = await requireOpen(scope, upload)
-  await deleteNeedle(scope, recordNameOf(scope, upload), record)
+  await deleteBlob(scope, recordNameOf(scope, upload), record)
   scope.context.releaseParts({ bucket: scope.bucketName, name, uploadId, isAborted: true })
   await tryWriteMarker(scope, upload, { id: abortedMarker, shardId: record.shard.id })
 }
 
 /** Parts that its photo does not use are removed some time later. Throws UPLOAD_UNKNOWN. */
 export async function closeUpload(scope: BucketWriteScope, upload: UploadAddress): Promise<void> {
-  await deleteNeedle(scope, recordNameOf(scope, upload), await requireOpen(scope, upload))
+  await deleteBlob(scope, recordNameOf(scope, upload), await requireOpen(scope, upload))
   scope.context.releaseParts({ bucket: scope.bucketName, name: upload.name, uploadId: upload.uploadId })
 }
 

@@ -1,4 +1,4 @@
-// Enforces the setting `acceptedImages`. Every object gets its name from putPhoto(), which lets nothing through that was not admitted
+// Enforces the setting `acceptedImages`. Every object gets its name from writeObject(), which lets nothing through that was not admitted
 // here. Tagging and undelete write no new bytes, and are not checked.
 import { type AcceptedImages, formatSize } from '@backpack/cluster-model'
 import { type BlobHeaders, ClusterError } from '@backpack/protocol'

@@ -5,15 +5,15 @@ import { findName, liveIn, type NameLookup, type Needle } from '../../consistenc
 import { lockName } from '../../consistency/name-lock.js'
 import { UnconditionalWrite } from '../../consistency/unconditional-write.js'
 import { type Requester, WriteDeadline } from '../../consistency/write-deadline.js'
-import type { WritePlan } from '../../consistency/write-guard.js'
+import type { WritePlan } from '../../consistency/write-conflict.js'
 import { writeTombstones } from '../../delete/handle-delete.js'
 import { type BucketWriteScope, storedNameOf } from './bucket-scope.js'
 import type { InternalOptions, WriteConditions } from './bucket.js'
-import { dropOlder, releaseParts } from './remove-replaced.js'
+import { removeOlderCopies, releaseReplacedParts } from './remove-replaced.js'
 import { checkConditions, hasConditions } from './write-conditions.js'
 
 /** See Bucket.delete(). */
-export async function deletePhoto(
+export async function deleteObject(
   scope: BucketWriteScope,
   photoName: string,
   conditions: WriteConditions & InternalOptions,
@@ -44,11 +44,11 @@ export async function deletePhoto(
         deadline,
       )
     const version = await (guard?.attempt(place.shard, send) ?? send())
-    releaseParts(scope, photoName, lookup)
+    releaseReplacedParts(scope, photoName, lookup)
     try {
       await guard?.confirm()
     } finally {
-      await dropOlder(scope, name, { shardId: place.shard.id, version }, review?.elsewhere)
+      await removeOlderCopies(scope, name, { shardId: place.shard.id, version }, review?.elsewhere)
     }
     return liveIn(lookup) !== undefined
   } finally {
@@ -67,7 +67,7 @@ function unreachablePlace(
 }
 
 /** Returns the version of the tombstone. Throws like handleDelete(). */
-export function deleteNeedle(
+export function deleteBlob(
   { context }: BucketWriteScope,
   name: string,
   { shard, version }: Pick<Needle, 'shard' | 'version'>,

@@ -11,7 +11,7 @@ import { pointerIn } from './photo-of.js'
  * Call it after a write or delete. Of two writers in different shards, at least one sees the other here. Whatever is not the newest gets
  * a tombstone, or a task for one. `elsewhere` spares the lookup. Throws QUEUE_AWAY.
  */
-export async function dropOlder(
+export async function removeOlderCopies(
   scope: BucketWriteScope,
   name: string,
   written: { readonly shardId: string; readonly version: string },
@@ -51,7 +51,7 @@ export async function dropOlder(
   await Promise.all([...losers].map(drop))
 }
 
-export function releaseParts(
+export function releaseReplacedParts(
   { context, bucketName }: BucketWriteScope,
   name: string,
   { newest }: NameLookup,

@@ -3,7 +3,7 @@ import { announceShards, hasUnannouncedShard, isWritable } from '../../consisten
 import { requireNotClosed } from '../../consistency/closed-buckets.js'
 import { bucketOf } from '../../consistency/current-bucket.js'
 import type { WriteDeadline } from '../../consistency/write-deadline.js'
-import type { WriteGuard, WriteReview } from '../../consistency/write-guard.js'
+import type { WriteGuard, WriteReview } from '../../consistency/write-conflict.js'
 import { mergeAttributes, type ObjectAttributes } from '../../object-attributes.js'
 import type { Predecessor } from '../../placement/choose-shard.js'
 import { noChecksum, withMd5 } from '../../receive/receive-upload.js'
@@ -15,7 +15,7 @@ import { withAttributes } from './photo-of.js'
 
 export type BucketBody = PhotoBody | PutRequest['receive']
 
-export interface NeedleToWrite extends BodyOptions {
+export interface BucketBlob extends BodyOptions {
   readonly name: string
   readonly body: BucketBody
   readonly contentType?: string | undefined
@@ -38,9 +38,9 @@ export interface NeedleToWrite extends BodyOptions {
 const noMd5 = '0'.repeat(32)
 
 /** Writes one name in a bucket, be it that of a photo, an upload or a part. Like handlePut(); `headers` include the attributes. */
-export async function writeNeedle(
+export async function uploadToBucket(
   scope: BucketWriteScope,
-  needle: NeedleToWrite,
+  needle: BucketBlob,
 ): Promise<PutReceipt & { readonly headers: BlobHeaders | undefined }> {
   const bucket = bucketOf(scope)
   if (hasUnannouncedShard(scope.context, bucket)) await announceShards(scope)
@@ -78,7 +78,7 @@ export async function writeNeedle(
 
 export function receiverOf(
   { context }: BucketWriteScope,
-  { body, sizeBytes }: Pick<NeedleToWrite, 'body' | 'sizeBytes'>,
+  { body, sizeBytes }: Pick<BucketBlob, 'body' | 'sizeBytes'>,
 ): PutRequest['receive'] {
   return typeof body === 'function'
     ? body

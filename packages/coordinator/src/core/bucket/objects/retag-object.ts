@@ -16,15 +16,15 @@ import { isDeepStrictEqual } from 'node:util'
 import { s3EtagOf } from '../../object-attributes.js'
 import { readNeedle } from '../../read/read-replicas.js'
 import { WriteDeadline } from '../../consistency/write-deadline.js'
-import { writeConflict } from '../../consistency/write-guard.js'
+import { writeConflict } from '../../consistency/write-conflict.js'
 import { bucketOf } from '../../consistency/current-bucket.js'
 import { type BucketWriteScope, storedNameOf } from './bucket-scope.js'
 import { ConditionalWrite } from '../../consistency/conditional-write.js'
 import { type NameLookup, findName, liveIn, type LiveNeedle, versionIn } from '../../consistency/find-name.js'
 import { photoOf, pointerIn } from './photo-of.js'
-import { dropOlder } from './remove-replaced.js'
+import { removeOlderCopies } from './remove-replaced.js'
 import { lockName } from '../../consistency/name-lock.js'
-import { writeNeedle } from './upload-to-bucket.js'
+import { uploadToBucket } from './upload-to-bucket.js'
 
 interface Retagging {
   readonly name: string
@@ -36,7 +36,7 @@ interface Retagging {
 const triesMax = 5
 
 /** See CoreBucket.setTags(). */
-export async function retagPhoto(scope: BucketWriteScope, retagging: Retagging): Promise<boolean> {
+export async function retagObject(scope: BucketWriteScope, retagging: Retagging): Promise<boolean> {
   const name = storedNameOf(scope, retagging.name)
   for (let tries = 1; ; tries++) {
     if (liveIn(await findName(scope, name, 'condition')) === undefined) return false
@@ -94,7 +94,7 @@ async function rewrite(
       read?.body.destroy()
     }
   }
-  const receipt = await writeNeedle(scope, {
+  const receipt = await uploadToBucket(scope, {
     name,
     body: receive,
     contentType: blob.contentType,
@@ -112,7 +112,7 @@ async function rewrite(
     await guard.confirm()
   } finally {
     // Its own shard is full, read-only or failing.
-    if (receipt.shardId !== shard.id) await dropOlder(scope, name, receipt)
+    if (receipt.shardId !== shard.id) await removeOlderCopies(scope, name, receipt)
   }
   context.places.note(name, receipt.shardId, receipt.version)
   // No part is released: the check finds them in use, and records the new version in a marker.

@@ -16,13 +16,13 @@ import { listPrefix, readPartList } from './objects/part-list.js'
 import { listedPhotoOf, type PartsPointer, pointerIn, withoutReserved } from './objects/photo-of.js'
 import { lockParts } from './multipart/remove-parts.js'
 import { UnconditionalWrite } from '../consistency/unconditional-write.js'
-import { dropOlder } from './objects/remove-replaced.js'
+import { removeOlderCopies } from './objects/remove-replaced.js'
 
 /** A store batches the searches for parts that are requested concurrently. */
 const partsAtOnce = 16
 
 /** See Bucket.undelete(). */
-export async function undeletePhoto(
+export async function undeleteObject(
   scope: BucketWriteScope,
   photoName: string,
   version: string | undefined,
@@ -63,7 +63,7 @@ export async function undeletePhoto(
       requester: scope.requester,
       review: new UnconditionalWrite(scope, name),
     })
-    await dropOlder(scope, name, receipt)
+    await removeOlderCopies(scope, name, receipt)
     const { etag, sizeBytes } = listedPhotoOf(photoName, receipt.shardId, { ...receipt, headers })
     return { ...receipt, etag, sizeBytes }
   } finally {

@@ -10,19 +10,19 @@ import { type Admission, admitting, checkAnnounced, requireAdmitted } from './ad
 import { type BucketWriteScope, storedNameOf } from './bucket-scope.js'
 import type { InternalOptions, ListedPhoto, WriteConditions } from './bucket.js'
 import { listedPhotoOf, pointerIn } from './photo-of.js'
-import { dropOlder, releaseParts } from './remove-replaced.js'
-import { type NeedleToWrite, receiverOf, writeNeedle } from './upload-to-bucket.js'
+import { removeOlderCopies, releaseReplacedParts } from './remove-replaced.js'
+import { type BucketBlob, receiverOf, uploadToBucket } from './upload-to-bucket.js'
 import { checkConditions, hasConditions } from './write-conditions.js'
 
-interface PhotoToWrite extends Omit<NeedleToWrite, 'predecessor' | 'guard' | 'review'> {
+interface ObjectToWrite extends Omit<BucketBlob, 'predecessor' | 'guard' | 'review'> {
   /** For a multipart photo, whose bytes are not in `body`. */
   readonly admission?: Admission | undefined
 }
 
 /** See Bucket.put(). */
-export async function putPhoto(
+export async function writeObject(
   scope: BucketWriteScope,
-  photo: PhotoToWrite,
+  photo: ObjectToWrite,
   conditions: WriteConditions & InternalOptions,
 ): Promise<ListedPhoto> {
   const { contentType, metadata, attributes, sizeBytes, client } = photo
@@ -64,7 +64,7 @@ export async function putPhoto(
   }
   try {
     const body = guard === undefined ? receive : receiveAndLock
-    const receipt = await writeNeedle(scope, {
+    const receipt = await uploadToBucket(scope, {
       name,
       body,
       contentType,
@@ -78,11 +78,11 @@ export async function putPhoto(
       review,
       deadline,
     })
-    releaseParts(scope, photo.name, before)
+    releaseReplacedParts(scope, photo.name, before)
     try {
       if (guard !== undefined) await guard.confirm()
     } finally {
-      await dropOlder(scope, name, receipt, review?.elsewhere)
+      await removeOlderCopies(scope, name, receipt, review?.elsewhere)
     }
     const stored = listedPhotoOf(photo.name, receipt.shardId, receipt)
     return receipt.image === undefined ? stored : { ...stored, image: receipt.image }
