@@ -3,7 +3,6 @@ import { type Closer, openCluster } from '@backpack/cluster-model'
 import { BodyReader, Departures } from '@backpack/http-server'
 import { HttpNodeClient, StoreFences, StoreRequests } from '@backpack/store-client'
 import { Jobs } from '@backpack/system'
-import { hostname } from 'node:os'
 import { AlarmWatch } from './alarms/alarm-watch.js'
 import { BucketReopener } from './consistency/closed-buckets.js'
 import { LifecycleJob } from './bucket/lifecycle/lifecycle-job.js'
@@ -14,6 +13,7 @@ import { ClusterClock } from './clock/cluster-clock.js'
 import { VersionClock } from './clock/version-clock.js'
 import { type Core, coreOf } from './core.js'
 import type { CoreContext } from './core-context.js'
+import { Leadership } from './leadership.js'
 import { ModelVersion } from './consistency/model-version.js'
 import { KnownPlaces, makePartListCache } from './bucket-caches.js'
 import { fetchDigests, publishDigests } from './consistency/bucket-digests.js'
@@ -49,8 +49,8 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
   const { limits, log, copies, random, spoolDirectory, statsd, freeSpaceLimits, clusterSecret } = options
   await prepareSpool(spoolDirectory)
   const { tree, watch, queue } = await openCluster(options, closers)
-  const sizes = new ShardSizes({ tree, watch, log }, `${hostname()}:${process.pid}`)
-  closers.push(() => sizes.close())
+  const leadership = new Leadership(tree)
+  closers.push(() => leadership.close())
   const model: ModelVersion = new ModelVersion({
     tree,
     watch,
@@ -82,6 +82,7 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
   const bodies = new BodyReader(limits, bodyErrors)
   const spoolSpace = guardSpool(spoolDirectory, options.spoolReserveBytes)
   const writes = new WriteMeasurements()
+  const sizes = new ShardSizes({ tree, watch, leadership, log })
   const uuids = new StoreUuids({ tree, watch, nodes, log, signs: clusterSecret !== undefined })
   const counters = { watch, uploads: new UploadCounters(limits), served: new ServedCounts() }
   const history = new TrafficHistory(counters)
@@ -99,6 +100,7 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
     nodes,
     health,
     writes,
+    leadership,
     sizes,
     uuids,
     jobs,
@@ -123,6 +125,7 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
   const context: CoreContext = {
     tree,
     watch,
+    leadership,
     model,
     nodes,
     reads,
@@ -163,10 +166,10 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
   const probe = new NodeProbe(context)
   const bucketChecks = new BucketChecks(context)
   const reopener = new BucketReopener(context)
-  const maintenance = new PartsMaintenance(context, () => sizes.held)
-  const intents = new IntentCleanup(context, () => sizes.held)
-  const lifecycle = new LifecycleJob(context, () => sizes.held)
-  const usage = new UsageJob(context, () => sizes.held)
+  const maintenance = new PartsMaintenance(context)
+  const intents = new IntentCleanup(context)
+  const lifecycle = new LifecycleJob(context)
+  const usage = new UsageJob(context)
   closers.push(
     () => nodes.close(),
     () => reads.close(),
@@ -193,7 +196,7 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
 
 function startNodeStats(
   { limits, log, statsEveryMs = () => limits.sizesEveryMs }: ResolvedOptions,
-  { clock, versions, watch, nodes, health, writes, sizes, uuids, jobs, onRound }: StatsContext,
+  { clock, versions, watch, nodes, health, writes, leadership, sizes, uuids, jobs, onRound }: StatsContext,
 ): NodeStats {
   const clocks = new ClockCheck({ log, differenceMsMax: limits.clockDifferenceMsMax })
   return new NodeStats({
@@ -204,14 +207,14 @@ function startNodeStats(
     limits,
     jobs,
     // The leader publishes the sizes for all coordinators, so its own configuration must not delay them.
-    everyMs: () => (sizes.held ? Math.min(limits.sizesEveryMs, statsEveryMs()) : statsEveryMs()),
+    everyMs: () => (leadership.isLeader ? Math.min(limits.sizesEveryMs, statsEveryMs()) : statsEveryMs()),
     onRound: async (responded, signal) => {
       writes.keep(watch.snapshot.servers)
       clocks.note(responded)
       versions.observe([...responded.values()].map(({ highestVersionMs = 0 }) => highestVersionMs))
       onRound()
       void publishDigests({ watch, nodes, health, limits }, responded)
-      if (!sizes.held) return
+      if (!leadership.isLeader) return
       await sizes.publish(responded, signal)
       await uuids.publish(responded, signal)
     },
@@ -219,7 +222,10 @@ function startNodeStats(
 }
 
 interface StatsContext
-  extends Pick<CoreContext, 'clock' | 'versions' | 'watch' | 'nodes' | 'health' | 'writes' | 'jobs'> {
+  extends Pick<
+    CoreContext,
+    'clock' | 'versions' | 'watch' | 'nodes' | 'health' | 'writes' | 'leadership' | 'jobs'
+  > {
   readonly sizes: ShardSizes
   readonly uuids: StoreUuids
   /** Called after each round. */

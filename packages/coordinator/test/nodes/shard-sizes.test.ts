@@ -7,6 +7,7 @@ import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { send } from '@backpack/test-cluster/http-request'
 import { Coordinator } from '../../src/coordinator.js'
+import { Leadership } from '../../src/core/leadership.js'
 import { ShardSizes } from '../../src/core/nodes/shard-sizes.js'
 
 const often = { sizesEveryMs: 20 }
@@ -72,12 +73,13 @@ test('a size that keeps changing slightly is written when it has changed by 1 %,
   })
   await coordinator.close()
   const watch = await watchCluster(tree)
-  const sizes = new ShardSizes({ tree, watch, log: pino({ level: 'silent' }) }, 'test')
+  const leadership = new Leadership(tree)
+  const sizes = new ShardSizes({ tree, watch, leadership, log: pino({ level: 'silent' }) })
   onTestFinished(async () => {
     watch.close()
-    await sizes.close()
+    await leadership.close()
   })
-  await until(() => sizes.held, 'it leads')
+  await until(() => leadership.isLeader, 'it leads')
   const publish = async (usedBytes: number) => {
     const figures = { usedBytes, availableBytes: undefined, blobs: undefined }
     await sizes.publish(new Map([['11', figures]]), new AbortController().signal)

@@ -106,13 +106,13 @@ export class IntentCleanup {
   /** By path, on the clock of performance.now(). */
   #firstSeenMs = new Map<string, number>()
 
-  constructor(context: ConsistencyContext, leads: () => boolean) {
+  constructor(context: ConsistencyContext) {
     this.#context = context
     this.#job = context.jobs.start({
       name: 'write-intent-cleanup',
       failure: 'the intents of conditional writes will be removed later',
       everyMs: context.limits.intentsCheckedEveryMs,
-      run: async () => (leads() ? this.#run() : 'skipped'),
+      run: async () => (context.leadership.isLeader ? this.#run() : 'skipped'),
     })
   }
 

@@ -3,12 +3,11 @@
 import {
   type ClusterTree,
   type ClusterWatch,
-  keepNode,
-  type HeldNode,
   type Shard,
   shardSizeCodec,
   treePaths,
 } from '@backpack/cluster-model'
+import type { Leadership } from '../leadership.js'
 import type { NodeFigures } from './measurements.js'
 import type { DaemonLog } from '@backpack/system'
 
@@ -22,24 +21,17 @@ const noticeableRoomRatio = 0.05
 export interface SizesContext {
   readonly tree: ClusterTree
   readonly watch: ClusterWatch
+  readonly leadership: Leadership
   readonly log: DaemonLog
 }
 
 export class ShardSizes {
   readonly #context: SizesContext
-  readonly #leadership: HeldNode
   /** The sizes of the last round. */
   #last: ReadonlyMap<string, number> = new Map()
 
-  /** Takes part in the election of the leader, with `holder` as its name. */
-  constructor(context: SizesContext, holder: string) {
+  constructor(context: SizesContext) {
     this.#context = context
-    this.#leadership = keepNode(context.tree, treePaths.sizeLeader, Buffer.from(holder))
-  }
-
-  /** Whether this coordinator is the leader. */
-  get held(): boolean {
-    return this.#leadership.held()
   }
 
   /**
@@ -47,8 +39,8 @@ export class ShardSizes {
    * if none of its nodes responded.
    */
   async publish(responded: ReadonlyMap<string, NodeFigures>, signal: AbortSignal): Promise<void> {
-    if (!this.#leadership.held()) return
-    const { watch, log } = this.#context
+    const { watch, leadership, log } = this.#context
+    if (!leadership.isLeader) return
     const last = this.#last
     const present = new Map<string, number>()
     this.#last = present
@@ -67,11 +59,6 @@ export class ShardSizes {
         log.warn({ err: error, shard: shard.id }, 'the size of a shard was not published')
       }
     }
-  }
-
-  /** Lets another coordinator lead. Idempotent. */
-  close(): Promise<void> {
-    return this.#leadership.release()
   }
 
   async #publishOne(

@@ -4,7 +4,6 @@ import type { LifecycleRule, NamedBucket } from '@backpack/cluster-model'
 import { codeOf } from '@backpack/protocol'
 import { type PeriodicJob, Throttle } from '@backpack/system'
 import { isDeepStrictEqual } from 'node:util'
-import type { CoreContext } from '../../core-context.js'
 import { isOutdated } from '../../consistency/model-version.js'
 import { type BucketWriteContext, type BucketWriteScope, prefixOf } from '../objects/bucket-scope.js'
 import { listNames } from '../objects/list-names.js'
@@ -12,8 +11,6 @@ import { listedPhotoOf } from '../objects/photo-of.js'
 import { mayHaveExpired, midnightAfter, prefixesToExamine } from './expiration.js'
 import { expireObject, passedMs, requireSafeToExpire } from './expire-object.js'
 import { SavedProgress } from './saved-progress.js'
-
-type LifecycleContext = BucketWriteContext & Pick<CoreContext, 'jobs'>
 
 const pageNames = 500
 /** Objects expire at midnight, unless they are tagged or uploaded later. For those, a bucket rests this many times as long as its pass took. */
@@ -34,8 +31,7 @@ interface Pass {
 }
 
 export class LifecycleJob {
-  readonly #context: LifecycleContext
-  readonly #leads: () => boolean
+  readonly #context: BucketWriteContext
   readonly #job: PeriodicJob
   readonly #stopWatching: () => void
   readonly #throttles: Readonly<Record<'listed' | 'examined' | 'expired', Throttle>>
@@ -47,10 +43,9 @@ export class LifecycleJob {
   #progress: SavedProgress | undefined
   #hasMore = false
 
-  constructor(context: LifecycleContext, leads: () => boolean) {
+  constructor(context: BucketWriteContext) {
     const { limits, jobs, watch } = context
     this.#context = context
-    this.#leads = leads
     this.#throttles = {
       listed: new Throttle(limits.lifecycleListedPerSecond),
       examined: new Throttle(limits.lifecycleLookupsPerSecond),
@@ -76,7 +71,7 @@ export class LifecycleJob {
   }
 
   async #run(): Promise<'skipped' | undefined> {
-    const all = this.#leads() ? [...this.#context.watch.snapshot.buckets.values()] : []
+    const all = this.#context.leadership.isLeader ? [...this.#context.watch.snapshot.buckets.values()] : []
     const buckets = all.filter(({ lifecycle }) => lifecycle !== undefined)
     const namespaces = new Set(buckets.map(({ namespace }) => namespace))
     const wasFailing = this.#failures.size > 0
@@ -94,7 +89,8 @@ export class LifecycleJob {
       await this.#takeTurn(bucket, pass)
     }
     this.#hasMore = hasWorked
-    if (hasWorked && this.#leads() && !this.#job.signal.aborted) await this.#saveProgress()
+    if (hasWorked && this.#context.leadership.isLeader && !this.#job.signal.aborted)
+      await this.#saveProgress()
     for (const { bucket, error } of this.#failures.values()) this.#job.noteFailure(error, { bucket })
     return hasWorked || wasFailing ? undefined : 'skipped'
   }
@@ -156,7 +152,7 @@ export class LifecycleJob {
       const object = blob && listedPhotoOf(name.slice(namespace.length), shard.id, blob)
       if (object !== undefined && mayHaveExpired(pass.rules, object, passedMs(scope))) {
         await examined.take(1, signal)
-        if (!this.#leads()) return
+        if (!this.#context.leadership.isLeader) return
         if (await expireObject(scope, object.name, pass.rules).catch(skipContested)) {
           pass.expired++
           await expired.take(1, signal)

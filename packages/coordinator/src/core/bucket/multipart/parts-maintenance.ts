@@ -8,7 +8,7 @@ import { type KnownUpload, requireReliableCluster, type Verdict } from './judge-
 import { removeUnusedParts, uploadIdsOf } from './remove-parts.js'
 import { markCompleted } from './upload-markers.js'
 
-type MaintenanceContext = BucketWriteContext & Pick<CoreContext, 'jobs' | 'orphanedUploads'>
+type MaintenanceContext = BucketWriteContext & Pick<CoreContext, 'orphanedUploads'>
 
 const waitingMax = 100_000
 const triesMax = 12
@@ -34,16 +34,14 @@ interface Progress {
 
 export class PartsMaintenance {
   readonly #context: MaintenanceContext
-  readonly #leads: () => boolean
   readonly #waiting: Waiting[] = []
   /** By bucket. */
   readonly #progress = new Map<string, Progress>()
   readonly #job: PeriodicJob
   #sweptAtMs = performance.now()
 
-  constructor(context: MaintenanceContext, leads: () => boolean) {
+  constructor(context: MaintenanceContext) {
     this.#context = context
-    this.#leads = leads
     this.#job = context.jobs.start({
       name: 'multipart-maintenance',
       failure: 'unused parts will be removed later',
@@ -80,11 +78,14 @@ export class PartsMaintenance {
     }
     const { buckets } = context.watch.snapshot
     for (const name of this.#progress.keys()) {
-      if (this.#leads() && buckets.has(name)) continue
+      if (this.#context.leadership.isLeader && buckets.has(name)) continue
       this.#progress.delete(name)
       context.orphanedUploads.delete(name)
     }
-    if (!this.#leads() || performance.now() - this.#sweptAtMs < context.limits.partsSweepEveryMs)
+    if (
+      !this.#context.leadership.isLeader ||
+      performance.now() - this.#sweptAtMs < context.limits.partsSweepEveryMs
+    )
       return due === 0 ? 'skipped' : undefined
     this.#sweptAtMs = performance.now()
     for (const bucketName of buckets.keys())

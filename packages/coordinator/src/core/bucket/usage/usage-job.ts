@@ -41,7 +41,6 @@ interface Pass {
 
 export class UsageJob {
   readonly #context: CoreContext
-  readonly #leads: () => boolean
   readonly #job: PeriodicJob
   readonly #throttle: Throttle
   readonly #stopWatching: () => void
@@ -59,10 +58,9 @@ export class UsageJob {
   #readAtMs = Number.NEGATIVE_INFINITY
   #savedAtMs = Number.NEGATIVE_INFINITY
 
-  constructor(context: CoreContext, leads: () => boolean) {
+  constructor(context: CoreContext) {
     const { limits, jobs, tree } = context
     this.#context = context
-    this.#leads = leads
     this.#throttle = new Throttle(limits.usageListedPerSecond, { burstMs: 1_000 })
     this.#checkAtMs = performance.now() + limits.usageIdleMs
     this.#job = jobs.start({
@@ -77,7 +75,9 @@ export class UsageJob {
   /** See Core.usage(). */
   async read(): Promise<ReadonlyMap<string, BucketUsage>> {
     const { limits, watch } = this.#context
-    const intervals = this.#leads() ? 1 : 1 + Math.floor(watch.snapshot.buckets.size / bucketsPerInterval)
+    const intervals = this.#context.leadership.isLeader
+      ? 1
+      : 1 + Math.floor(watch.snapshot.buckets.size / bucketsPerInterval)
     if (performance.now() >= this.#readAtMs + intervals * limits.usageEveryMs) {
       this.#readAtMs = performance.now()
       const ended = new AbortController()
@@ -99,7 +99,7 @@ export class UsageJob {
   }
 
   async #noteRequest(): Promise<void> {
-    if (!this.#leads()) return
+    if (!this.#context.leadership.isLeader) return
     const request = await this.#context.tree.get(treePaths.bucketUsageRequest).catch(() => undefined)
     if (request === undefined) return
     this.#requested = request.version
@@ -122,7 +122,7 @@ export class UsageJob {
   }
 
   async #run(signal: AbortSignal): Promise<void> {
-    if (!this.#leads()) {
+    if (!this.#context.leadership.isLeader) {
       this.#passes.clear()
       this.#ownsCounts = this.#isUnsaved = false
     }
@@ -135,7 +135,7 @@ export class UsageJob {
       signal.throwIfAborted()
     }
     for (const { error } of this.#passes.values()) if (error !== undefined) this.#noteFailure(error)
-    if (this.#ownsCounts && this.#leads()) await this.#publish()
+    if (this.#ownsCounts && this.#context.leadership.isLeader) await this.#publish()
   }
 
   async #check(signal: AbortSignal): Promise<void> {
@@ -145,7 +145,7 @@ export class UsageJob {
     this.#requested = undefined
     if (!this.#ownsCounts) {
       this.#counts = await loadCounts(tree)
-      this.#ownsCounts = this.#leads()
+      this.#ownsCounts = this.#context.leadership.isLeader
     }
     // Idle stores are polled seldom, and a delete does not change that.
     await nodeStats.pollNow()
