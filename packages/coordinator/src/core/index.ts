@@ -68,7 +68,7 @@ export { UploadMoved } from './receive/upload-counters.js'
 export { type Alarm, type AlarmCode, severities, type Severity } from './alarms/alarm.js'
 export type { AlarmNews } from './alarms/alarm-watch.js'
 export { type ClusterCondition, judgeCluster, type ShownRepair } from './alarms/judge-cluster.js'
-export { countByTarget, type NodeFacts, ReplicatorNotes } from './alarms/cluster-facts.js'
+export { countByTarget, type NodeFacts } from './alarms/cluster-facts.js'
 export { figuresOf } from './nodes/node-figures.js'
 
 // The pure rules of placement, which the package exports

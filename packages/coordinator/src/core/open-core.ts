@@ -17,6 +17,7 @@ import { Leadership } from './leadership.js'
 import { ModelVersion } from './consistency/model-version.js'
 import { KnownPlaces, makePartListCache } from './bucket-caches.js'
 import { fetchDigests, publishDigests } from './consistency/bucket-digests.js'
+import { IncompleteNodes } from './consistency/incomplete-nodes.js'
 import { IncompleteShards } from './consistency/incomplete-shards.js'
 import { IntentReader } from './consistency/intent-reader.js'
 import { ClockCheck } from './nodes/node-figures.js'
@@ -78,6 +79,8 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
   const jobs = new Jobs(log, options.otherJobs)
   const incompleteShards = await IncompleteShards.open({ tree, jobs })
   closers.push(() => incompleteShards.close())
+  const incompleteNodes = new IncompleteNodes(tree)
+  closers.push(() => incompleteNodes.close())
   const health = new NodeHealth()
   const bodies = new BodyReader(limits, bodyErrors)
   const spoolSpace = guardSpool(spoolDirectory, options.spoolReserveBytes)
@@ -88,6 +91,7 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
   const history = new TrafficHistory(counters)
   const onRound = () => {
     history.note()
+    incompleteNodes.refresh()
     alarms.evaluateSoon()
   }
   const clock = new ClusterClock({ watch, limits, poll: (): Promise<void> => nodeStats.pollNow() })
@@ -109,6 +113,7 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
   const leases = new ReadLeases({ watch, nodes, limits, model })
   const queueLink = new QueueLink(queue, { limits, log, leases })
   const alarms: AlarmWatch = new AlarmWatch({
+    incompleteNodes,
     incompleteShards,
     isSpoolFull: () => isSpoolFull(spoolSpace),
     checkBuckets: (occasion) => bucketChecks.read(occasion),
@@ -136,6 +141,7 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
     leases,
     images: {},
     places: new KnownPlaces(limits),
+    incompleteNodes,
     incompleteShards,
     intents: new IntentReader(tree),
     partLists: makePartListCache(),

@@ -2,15 +2,18 @@
 import {
   type ClusterSnapshot,
   type ClusterTree,
+  epochRecordCodec,
   type QueueFigures,
   readIncomplete,
+  repairStateCodec,
   type ServerNode,
+  treePaths,
+  WatchedFolder,
 } from '@backpack/cluster-model'
 import { HttpNodeClient } from '@backpack/store-client'
 import {
   type NodeFacts,
   judgeCluster,
-  ReplicatorNotes,
   coordinatorLimits,
   type NodeFigures,
   figuresOf,
@@ -57,12 +60,15 @@ export async function judgeHere(
 }
 
 async function readNotes(tree: ClusterTree) {
-  const notes = new ReplicatorNotes(tree)
+  const epochFolder = new WatchedFolder(tree, treePaths.lineage, epochRecordCodec)
+  const repairFolder = new WatchedFolder(tree, treePaths.repairStates, repairStateCodec)
   try {
     const incompleteShards = await readIncomplete(tree).catch(() => new Set<string>())
-    return { ...(await notes.read()), incompleteShards }
+    const [epochs, repairs] = await Promise.all([epochFolder.read(), repairFolder.read()])
+    return { epochs, repairs, incompleteShards }
   } finally {
-    notes.close()
+    epochFolder.close()
+    repairFolder.close()
   }
 }
 

@@ -1,13 +1,23 @@
 // Collects what a coordinator knows and evaluates it. Keeps the state that spans rounds: when each alarm began, and what the shards
-// had before their nodes became unreachable.
+// had before their nodes became unreachable. Alarms only report: no read, write or deletion depends on them.
 import type { Jobs, PeriodicJob } from '@backpack/system'
-import type { ClusterTree, ClusterWatch, QueueFigures } from '@backpack/cluster-model'
+import {
+  type ClusterTree,
+  type ClusterWatch,
+  type QueueFigures,
+  type RepairState,
+  repairStateCodec,
+  treePaths,
+  WatchedFolder,
+} from '@backpack/cluster-model'
+import type { IncompleteNodes } from '../consistency/incomplete-nodes.js'
+import type { IncompleteShards } from '../consistency/incomplete-shards.js'
 import type { CoordinatorLimits } from '../limits.js'
 import type { NodeHealth } from '../nodes/node-health.js'
 import type { NodeStats } from '../nodes/node-stats.js'
 import type { QueueLink } from '../queue/queue-link.js'
 import { type Alarm, keyOf } from './alarm.js'
-import { type BucketFacts, type ClusterFacts, countByTarget, ReplicatorNotes } from './cluster-facts.js'
+import { type BucketFacts, type ClusterFacts, countByTarget } from './cluster-facts.js'
 import { type ClusterCondition, judgeCluster } from './judge-cluster.js'
 
 export interface AlarmWatchContext {
@@ -15,7 +25,8 @@ export interface AlarmWatchContext {
   readonly watch: ClusterWatch
   readonly health: NodeHealth
   readonly nodeStats: Pick<NodeStats, 'of'>
-  readonly incompleteShards: { readonly ids: ReadonlySet<string> }
+  readonly incompleteNodes: Pick<IncompleteNodes, 'records'>
+  readonly incompleteShards: Pick<IncompleteShards, 'ids'>
   /** See BucketChecks.read(). */
   readonly checkBuckets: (occasion: 'request' | 'background') => Promise<readonly BucketFacts[]>
   readonly isSpoolFull?: () => Promise<boolean>
@@ -26,7 +37,7 @@ export interface AlarmWatchContext {
 
 export class AlarmWatch {
   readonly #context: AlarmWatchContext
-  readonly #notes: ReplicatorNotes
+  readonly #repairs: WatchedFolder<RepairState>
   readonly #listeners = new Set<(changes: AlarmNews) => void>()
   readonly #changes = new AlarmChanges()
   /** By the key of the alarm. */
@@ -39,7 +50,7 @@ export class AlarmWatch {
 
   constructor(context: AlarmWatchContext) {
     this.#context = context
-    this.#notes = new ReplicatorNotes(context.tree)
+    this.#repairs = new WatchedFolder(context.tree, treePaths.repairStates, repairStateCodec)
     this.#job = context.jobs.start({
       name: 'alarms',
       failure: 'the alarms cannot be evaluated',
@@ -59,11 +70,6 @@ export class AlarmWatch {
     return this.#judge(figures, buckets)
   }
 
-  /** Whether a replicator has found that the node was wiped, restored or replaced, and has not finished repairing it. */
-  async isIncomplete(nodeId: string): Promise<boolean> {
-    return (await this.#notes.read()).epochs.get(nodeId)?.problem !== undefined
-  }
-
   /** Evaluates the alarms and notifies the listeners of changes. Call it every few seconds. */
   evaluateSoon(): void {
     if (!this.#job.status.running) void this.#job.runNow()
@@ -79,7 +85,7 @@ export class AlarmWatch {
   async close(): Promise<void> {
     this.#listeners.clear()
     await this.#job.close()
-    this.#notes.close()
+    this.#repairs.close()
   }
 
   async #evaluateAndNotify(): Promise<void> {
@@ -103,8 +109,8 @@ export class AlarmWatch {
   }
 
   async #collect(figures: QueueFigures | undefined): Promise<Omit<ClusterFacts, 'buckets'>> {
-    const { tree, watch, health, nodeStats, limits } = this.#context
-    const notes = await this.#notes.read()
+    const { tree, watch, health, nodeStats, incompleteNodes, incompleteShards, limits } = this.#context
+    const [epochs, repairs] = await Promise.all([incompleteNodes.records(), this.#repairs.read()])
     const parked = await this.#countParked(figures)
     return {
       atMs: Date.now(),
@@ -116,8 +122,9 @@ export class AlarmWatch {
         const downSinceMs = health.downSinceMs(id)
         return { isUp: downSinceMs === undefined, downSinceMs, figures: nodeStats.of(id) }
       },
-      ...notes,
-      incompleteShards: this.#context.incompleteShards.ids,
+      epochs,
+      repairs,
+      incompleteShards: incompleteShards.ids,
       isSpoolFull: await this.#context.isSpoolFull?.(),
       photosBefore: this.#photos,
       clockDifferenceMsMax: limits.clockDifferenceMsMax,

@@ -1,16 +1,11 @@
 // Everything that the alarms depend on: plain values of one moment. A coordinator has them anyway. `backpack-cluster status` requests
 // them if no coordinator responds.
-import {
-  type ClusterSnapshot,
-  type EpochRecord,
-  type QueueFigures,
-  type RepairState,
-  type ParkedTask,
-  type ClusterTree,
-  epochRecordCodec,
-  repairStateCodec,
-  treePaths,
-  WatchedFolder,
+import type {
+  ClusterSnapshot,
+  EpochRecord,
+  ParkedTask,
+  QueueFigures,
+  RepairState,
 } from '@backpack/cluster-model'
 import type { NodeFigures } from '../nodes/measurements.js'
 
@@ -63,25 +58,4 @@ export function countByTarget(parked: readonly ParkedTask[]): ReadonlyMap<string
     if (task.op === 'copy') counts.set(task.to, (counts.get(task.to) ?? 0) + 1)
   }
   return counts
-}
-
-/** What replicators write to the tree about nodes and repairs. */
-export class ReplicatorNotes {
-  readonly #epochRecords: WatchedFolder<EpochRecord>
-  readonly #repairs: WatchedFolder<RepairState>
-
-  constructor(tree: ClusterTree) {
-    this.#epochRecords = new WatchedFolder(tree, treePaths.lineage, epochRecordCodec)
-    this.#repairs = new WatchedFolder(tree, treePaths.repairStates, repairStateCodec)
-  }
-
-  async read(): Promise<Pick<ClusterFacts, 'epochs' | 'repairs'>> {
-    const [epochs, repairs] = await Promise.all([this.#epochRecords.read(), this.#repairs.read()])
-    return { epochs, repairs }
-  }
-
-  close(): void {
-    this.#epochRecords.close()
-    this.#repairs.close()
-  }
 }

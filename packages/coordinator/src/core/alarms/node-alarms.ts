@@ -1,5 +1,5 @@
 // What is wrong with single nodes. Pure.
-import type { EpochRecord, ServerNode } from '@backpack/cluster-model'
+import { type EpochRecord, type ServerNode, unverifiedProblem } from '@backpack/cluster-model'
 import { countOf, formatCount } from '@backpack/command-line'
 import type { NodeFigures } from '../nodes/measurements.js'
 import { type Alarm, raise } from './alarm.js'
@@ -69,14 +69,14 @@ function alarmsOfFigures({ name, ...about }: About, figures: NodeFigures, facts:
 const codesOfEpochProblem = {
   new: 'NODE_NEW',
   emptied: 'NODE_EMPTIED',
-  'put back': 'NODE_PUT_BACK',
+  [unverifiedProblem]: 'NODE_PUT_BACK',
   misplaced: 'NODE_MISPLACED',
 } as const
 
 const sentences: Readonly<Record<NonNullable<EpochRecord['problem']>, string>> = {
   new: 'was never compared with its shard',
   emptied: 'was emptied',
-  'put back': 'was restored from a backup or a snapshot, or lost its most recent writes',
+  [unverifiedProblem]: 'was restored from a backup or a snapshot, or lost its most recent writes',
   misplaced: 'is using a disk that belongs to another shard',
 }
 

@@ -1,17 +1,11 @@
 // Removes an empty bucket, step by step: close it to uploads → check that it is empty → remove it, or reopen it.
-import {
-  closeBucket,
-  type NamedBucket,
-  readCluster,
-  readIncomplete,
-  removeClosedBucket,
-} from '@backpack/cluster-model'
+import { closeBucket, type NamedBucket, readCluster, removeClosedBucket } from '@backpack/cluster-model'
 import { ClusterError, codeOf } from '@backpack/protocol'
 import { queryStoreFeatures } from '@backpack/store-client'
 import { randomUUID } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
 import pMap from 'p-map'
-import { hasLostData } from '../nodes/store-uuids.js'
+import { requireComplete } from '../consistency/completeness.js'
 import { bucketOf } from '../consistency/current-bucket.js'
 import { type BucketWriteScope, prefixOf } from './objects/bucket-scope.js'
 import { reopenOrLog } from '../consistency/closed-buckets.js'
@@ -36,7 +30,7 @@ export async function removeIfEmpty(scope: BucketWriteScope): Promise<BucketRemo
   const { context, bucketName: name } = scope
   // A bucket that is in use is not closed at all.
   if (await hasPhotos(scope)) return 'not empty'
-  await requireComplete(scope)
+  await requireComplete(scope, 'bucket removal')
   const closingId = await close(scope)
   if (closingId === undefined) return 'interrupted'
   let isRemoved = false
@@ -53,7 +47,7 @@ export async function removeIfEmpty(scope: BucketWriteScope): Promise<BucketRemo
     if (next !== undefined) return 'uploads left'
     const parts = await list(scope, 'part', leftPartsMax + 1)
     if (parts.length > leftPartsMax) return 'parts left'
-    await requireComplete(scope)
+    await requireComplete(scope, 'bucket removal')
     isRemoved = (await removeClosedBucket(context.tree, { name, closingId })).changed
     if (!isRemoved) return 'interrupted'
     // Nothing cleans up the parts of a removed bucket. Before the removal, it might still have been reopened.
@@ -81,17 +75,6 @@ async function close(scope: BucketWriteScope): Promise<string | undefined> {
   const closingId = changed ? own : (await readCluster(context.tree)).buckets.get(name)?.closingId
   await untilSeen(scope, (bucket) => bucket === undefined || bucket.closingId === closingId)
   return bucketOf(scope).closingId === closingId ? closingId : undefined
-}
-
-/** An empty listing proves nothing if stores have lost data. */
-async function requireComplete(scope: BucketWriteScope): Promise<void> {
-  const { context } = scope
-  for (const { id, nodes } of bucketOf(scope).shards) {
-    const losses = await Promise.all(nodes.map((node) => hasLostData(context, node)))
-    // The shard is marked before a new UUID is published, so this order misses neither.
-    if (losses.includes(true) || (await readIncomplete(context.tree)).has(id))
-      throw new ClusterError('NODES_AWAY', `Shard ${id} is incomplete until it has been repaired`)
-  }
 }
 
 async function hasPhotos(scope: BucketWriteScope): Promise<boolean> {

@@ -8,6 +8,7 @@ import type { VersionClock } from '../clock/version-clock.js'
 import type { ClusterContext } from '../cluster-context.js'
 import type { ModelVersion } from './model-version.js'
 import type { KnownPlaces } from '../bucket-caches.js'
+import type { IncompleteNodes } from './incomplete-nodes.js'
 import type { IncompleteShards } from './incomplete-shards.js'
 import type { IntentReader } from './intent-reader.js'
 import type { NodeRechecks } from './node-rechecks.js'
@@ -21,8 +22,8 @@ export interface ConsistencyContext extends ClusterContext {
   readonly leases: ReadLeases
   readonly rechecks: NodeRechecks
   readonly intents: IntentReader
+  readonly incompleteNodes: IncompleteNodes
   readonly incompleteShards: IncompleteShards
-  readonly alarms: { isIncomplete(nodeId: string): Promise<boolean> }
   readonly places: KnownPlaces
   readonly readRepair: ReadRepair
 }

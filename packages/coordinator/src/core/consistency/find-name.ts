@@ -4,6 +4,7 @@ import { codeOf, msOfVersion } from '@backpack/protocol'
 import type { HeadResult, NodeBlob } from '@backpack/store-client'
 import { queryNode } from '../nodes/node-health.js'
 import { orderNodes } from '../nodes/node-order.js'
+import { mayBeSuperseded } from './completeness.js'
 import type { LeaseUse } from './read-leases.js'
 import { queryShards, type NodeResponse, requireEveryShard, type ShardResponses } from './query-shards.js'
 import { bucketOf, withShards } from './current-bucket.js'
@@ -24,7 +25,7 @@ export interface NameLookup extends ShardResponses<HeadResult> {
   /** Undefined if no node that responded knows the name. */
   readonly newest: Needle | undefined
   /** Whether `newest` is in a shard that missed changes, so that an unreachable shard may have a newer needle. */
-  readonly isDoubtful: boolean
+  readonly mayBeSuperseded: boolean
 }
 
 /** A read queues the copies that it finds missing. A write is about to replace or delete them. Reads and conditions recheck nodes that count as down. */
@@ -68,12 +69,8 @@ export async function findIn(
   if (purpose === 'read' && newest !== undefined) queueReadRepair(context, { name, newest, responses })
   if (purpose !== 'write' && newest !== undefined)
     await untilVisible(context, { name, newest }, { responses, isComplete })
-  const place = newest?.shard
-  const isDoubtful =
-    place !== undefined &&
-    context.incompleteShards.has(place.id) &&
-    unreachable.some((shard) => shard !== place)
-  return { responses, unreachable, isComplete, cause, newest, isDoubtful }
+  const mayBeOld = newest !== undefined && mayBeSuperseded(context, newest.shard, unreachable)
+  return { responses, unreachable, isComplete, cause, newest, mayBeSuperseded: mayBeOld }
 }
 
 /**
@@ -195,7 +192,7 @@ export async function findName(
 
 /** Undefined if there is no such blob. Throws NODES_AWAY if an unreachable shard may have one, or its successor. */
 export function liveIn(lookup: NameLookup): LiveNeedle | undefined {
-  if (isLive(lookup.newest) && !lookup.isDoubtful) return lookup.newest
+  if (isLive(lookup.newest) && !lookup.mayBeSuperseded) return lookup.newest
   requireEveryShard(lookup)
   return undefined
 }

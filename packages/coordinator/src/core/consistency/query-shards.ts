@@ -2,9 +2,13 @@
 import type { ServerNode, Shard } from '@backpack/cluster-model'
 import { ClusterError, codeOf } from '@backpack/protocol'
 import { isOutdated } from './model-version.js'
+import { findUnreachable } from './completeness.js'
 import type { ConsistencyContext } from './consistency-context.js'
 
-export type LookupContext = Pick<ConsistencyContext, 'alarms' | 'health' | 'isUp' | 'limits' | 'model'>
+export type LookupContext = Pick<
+  ConsistencyContext,
+  'incompleteNodes' | 'health' | 'isUp' | 'limits' | 'model'
+>
 
 export interface NodeResponse<Result> {
   readonly shard: Shard
@@ -14,7 +18,7 @@ export interface NodeResponse<Result> {
 
 export interface ShardResponses<Result> {
   readonly responses: readonly NodeResponse<Result>[]
-  /** Shards for which no node that should be complete has responded. */
+  /** Shards for which no node that should be complete has responded. See findUnreachable(). */
   readonly unreachable: readonly Shard[]
   /** Whether every single node has responded. */
   readonly isComplete: boolean
@@ -53,24 +57,6 @@ export async function queryShards<Result>(
     isComplete,
     cause,
   }
-}
-
-async function findUnreachable(
-  { alarms, health, limits }: LookupContext,
-  shards: readonly Shard[],
-  responses: readonly NodeResponse<unknown>[],
-): Promise<Shard[]> {
-  const responded = new Set(responses.map(({ node }) => node.id))
-  const unreachable: Shard[] = []
-  for (const shard of shards) {
-    const nodes = shard.nodes.filter(({ id }) => responded.has(id))
-    if (nodes.length > 0 && nodes.length === shard.nodes.length) continue
-    // A node that has just recovered may still be waiting for its copies.
-    const steady = nodes.filter(({ id }) => !health.hasFailedWithin(id, limits.knownPlaceMs))
-    const incomplete = await Promise.all(steady.map(({ id }) => alarms.isIncomplete(id)))
-    if (incomplete.every(Boolean)) unreachable.push(shard)
-  }
-  return unreachable
 }
 
 /** Throws NODES_AWAY if a shard is unreachable. */

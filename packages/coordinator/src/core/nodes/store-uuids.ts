@@ -5,19 +5,15 @@ import {
   type ClusterWatch,
   type EpochRecord,
   epochRecordCodec,
-  judgeEpochs,
-  lineageReportSchema,
   markIncomplete,
   readIfValid,
   type ServerNode,
   setStoreUuid,
   treePaths,
 } from '@backpack/cluster-model'
-import { ClusterError, codeOf, lineageTarget } from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
 import type { NodeClient } from '@backpack/store-client'
 import type { NodeFigures } from './measurements.js'
-import { figuresOf } from './node-figures.js'
 
 export interface StoreUuidsContext {
   readonly tree: ClusterTree
@@ -83,31 +79,7 @@ export class StoreUuids {
   }
 }
 
-/**
- * Whether the store was wiped, restored or replaced, and is not repaired yet. It does not depend on a replicator having noticed that.
- * Throws NODES_AWAY and the errors of the tree.
- */
-export async function hasLostData(
-  { tree, nodes }: { readonly tree: ClusterTree; readonly nodes: Pick<NodeClient, 'getJson'> },
-  node: ServerNode,
-): Promise<boolean> {
-  const query = (target: string) =>
-    nodes.getJson(node, target).catch((cause: unknown) => {
-      if (codeOf(cause) === undefined) throw cause
-      throw new ClusterError('NODES_AWAY', `Node ${node.id} does not respond`, { cause })
-    })
-  const [stats, lineage, record] = await Promise.all([
-    query('/-/stats'),
-    query(lineageTarget),
-    readEpochRecord(tree, node),
-  ])
-  if (node.storeUuid !== undefined && node.storeUuid !== figuresOf(stats, 0)?.storeUuid) return true
-  const report = lineageReportSchema.safeParse(lineage).data
-  const problems = [record?.problem, report && judgeEpochs(record, report, () => false)]
-  // All nodes of a new cluster were never compared.
-  return problems.some((problem) => problem !== undefined && problem !== 'new')
-}
-
-function readEpochRecord(tree: ClusterTree, { id }: ServerNode): Promise<EpochRecord | undefined> {
+/** What replicators have recorded about the node, read from the tree now. */
+export function readEpochRecord(tree: ClusterTree, { id }: ServerNode): Promise<EpochRecord | undefined> {
   return readIfValid(tree, `${treePaths.lineage}/${id}`, epochRecordCodec)
 }

@@ -2,7 +2,7 @@
 import { type LifecycleRule, readModelVersion } from '@backpack/cluster-model'
 import { ClusterError, codeOf } from '@backpack/protocol'
 import { isDeepStrictEqual } from 'node:util'
-import { requireReliableCluster } from '../multipart/judge-upload.js'
+import { requireComplete } from '../../consistency/completeness.js'
 import { bucketOf } from '../../consistency/current-bucket.js'
 import { type BucketWriteScope, storedNameOf } from '../objects/bucket-scope.js'
 import { requireEveryNode } from '../../consistency/query-shards.js'
@@ -13,7 +13,7 @@ import { expirationOf } from './expiration.js'
 
 /**
  * Returns whether it has deleted the object. Throws MODEL_OUTDATED unless `rules` are those in the tree, NODES_AWAY while a node is
- * unreachable, and like requireSafeToExpire() and a conditional delete.
+ * unreachable, and like requireComplete() and a conditional delete.
  */
 export async function expireObject(
   scope: BucketWriteScope,
@@ -28,7 +28,7 @@ export async function expireObject(
   if (photo === undefined || expiration === undefined || expiration.atMs > passedMs(scope)) return false
   // A delete consults its requester last of all before it is sent.
   const hasLeft = async () => {
-    await requireSafeToExpire(scope)
+    await requireComplete(scope, 'expiry')
     await requireCurrentRules(scope, rules)
     return expiration.atMs > passedMs(scope)
   }
@@ -44,14 +44,6 @@ export async function expireObject(
 /** A time that has passed by both this machine's clock and the cluster's. */
 export function passedMs({ context }: Pick<BucketWriteScope, 'context'>): number {
   return Math.min(Date.now(), context.clock.nowMs())
-}
-
-/** Throws NODES_AWAY while a shard of the bucket is incomplete, and like requireReliableCluster(). */
-export async function requireSafeToExpire(scope: BucketWriteScope): Promise<void> {
-  await requireReliableCluster(scope)
-  const incomplete = bucketOf(scope).shards.find(({ id }) => scope.context.incompleteShards.has(id))
-  if (incomplete !== undefined)
-    throw new ClusterError('NODES_AWAY', `Shard ${incomplete.id} is incomplete until it has been repaired`)
 }
 
 /** The delete has just written its intent, so this read of the tree is up to date. */

@@ -4,12 +4,13 @@ import type { LifecycleRule, NamedBucket } from '@backpack/cluster-model'
 import { codeOf } from '@backpack/protocol'
 import { type PeriodicJob, Throttle } from '@backpack/system'
 import { isDeepStrictEqual } from 'node:util'
+import { requireComplete } from '../../consistency/completeness.js'
 import { isOutdated } from '../../consistency/model-version.js'
 import { type BucketWriteContext, type BucketWriteScope, prefixOf } from '../objects/bucket-scope.js'
 import { listNames } from '../objects/list-names.js'
 import { listedPhotoOf } from '../objects/photo-of.js'
 import { mayHaveExpired, midnightAfter, prefixesToExamine } from './expiration.js'
-import { expireObject, passedMs, requireSafeToExpire } from './expire-object.js'
+import { expireObject, passedMs } from './expire-object.js'
 import { SavedProgress } from './saved-progress.js'
 
 const pageNames = 500
@@ -144,7 +145,7 @@ export class LifecycleJob {
   async #examinePage(scope: BucketWriteScope, pass: Pass): Promise<void> {
     const { signal } = this.#job
     const { listed, examined, expired } = this.#throttles
-    await requireSafeToExpire(scope)
+    await requireComplete(scope, 'expiry')
     const namespace = prefixOf(scope, 'photo')
     const query = { prefix: namespace + pass.prefixes[0], after: pass.after, needs: 'every node' } as const
     const lines = await listNames(scope, query, pageNames)

@@ -1,7 +1,7 @@
 // Decides whether the parts of an upload are garbage. Only needles that are present count as evidence: whatever is absent may be in a
 // shard that is empty, restored from a backup, or missing from the configuration.
-import { ClusterError, msOfVersion } from '@backpack/protocol'
-import { bucketOf } from '../../consistency/current-bucket.js'
+import { msOfVersion } from '@backpack/protocol'
+import { requireComplete } from '../../consistency/completeness.js'
 import { type BucketWriteScope, folderOfUpload, storedNameOf } from '../objects/bucket-scope.js'
 import { requireEveryNode } from '../../consistency/query-shards.js'
 import type { UploadAddress } from '../objects/bucket.js'
@@ -53,26 +53,13 @@ interface Evidence {
   readonly record: Needle | undefined
 }
 
-/** Throws NODES_AWAY while a node of the bucket is unreachable, and like requireReliableCluster(). */
+/** Throws NODES_AWAY while a node of the bucket is unreachable, and like requireComplete(). */
 export async function judgeUpload(scope: BucketWriteScope, known: KnownUpload): Promise<Verdict> {
-  await requireReliableCluster(scope)
+  await requireComplete(scope, 'part cleanup')
   const verdict = await findVerdict(scope, known)
   // A clock may have jumped meanwhile, or a node may have been replaced.
-  await requireReliableCluster(scope)
+  await requireComplete(scope, 'part cleanup')
   return verdict
-}
-
-/** Throws NODES_AWAY if a node of the bucket is incomplete, or if the stores do not confirm this clock. */
-export async function requireReliableCluster(scope: BucketWriteScope): Promise<void> {
-  if (!(await scope.context.clock.confirm()))
-    throw new ClusterError(
-      'NODES_AWAY',
-      "The stores are unreachable, or their clocks differ from this machine's",
-    )
-  for (const { id } of bucketOf(scope).shards.flatMap((shard) => shard.nodes)) {
-    if (await scope.context.alarms.isIncomplete(id))
-      throw new ClusterError('NODES_AWAY', `Node ${id} is incomplete until it has been repaired`)
-  }
 }
 
 async function findVerdict(scope: BucketWriteScope, known: KnownUpload): Promise<Verdict> {

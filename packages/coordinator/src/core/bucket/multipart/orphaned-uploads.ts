@@ -1,7 +1,8 @@
 // Lists and removes orphans: uploads whose parts no photo is found to use, but for which there is no evidence that they are garbage.
 import { msOfVersion } from '@backpack/protocol'
+import { requireComplete } from '../../consistency/completeness.js'
 import { type BucketWriteScope, folderOfUpload } from '../objects/bucket-scope.js'
-import { judgeUpload, requireReliableCluster } from './judge-upload.js'
+import { judgeUpload } from './judge-upload.js'
 import { walkNames } from '../objects/list-names.js'
 import { listPrefix } from '../objects/part-list.js'
 import { removeParts, uploadIdsOf } from './remove-parts.js'
@@ -20,7 +21,7 @@ export async function* findOrphans(
   scope: BucketWriteScope,
   signal?: AbortSignal,
 ): AsyncGenerator<OrphanedUpload> {
-  await requireReliableCluster(scope)
+  await requireComplete(scope, 'part cleanup')
   for await (const uploadId of uploadIdsOf(scope)) {
     signal?.throwIfAborted()
     const { kind, name } = await judgeUpload(scope, { uploadId })

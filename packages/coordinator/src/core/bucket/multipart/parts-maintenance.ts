@@ -2,9 +2,10 @@
 // abandoned, has expired, or was forgotten because a coordinator stopped. It also counts the orphans, which only a command removes.
 import type { PeriodicJob } from '@backpack/system'
 import { codeOf, formatVersion, msOfVersion } from '@backpack/protocol'
+import { requireComplete } from '../../consistency/completeness.js'
 import type { CoreContext, PartsOwner } from '../../core-context.js'
 import type { BucketWriteContext, BucketWriteScope } from '../objects/bucket-scope.js'
-import { type KnownUpload, requireReliableCluster, type Verdict } from './judge-upload.js'
+import type { KnownUpload, Verdict } from './judge-upload.js'
 import { removeUnusedParts, uploadIdsOf } from './remove-parts.js'
 import { markCompleted } from './upload-markers.js'
 
@@ -116,7 +117,7 @@ export class PartsMaintenance {
     const { bucketName } = scope
     const { partUploadMs, partsGraceMs } = this.#context.limits
     // With a wrong clock, the cursors would pass uploads that are still open.
-    await requireReliableCluster(scope)
+    await requireComplete(scope, 'part cleanup')
     const endedBeforeMs = Date.now() - partUploadMs - partsGraceMs
     const ended = formatVersion(BigInt(Math.floor(endedBeforeMs - partUploadMs)) << 16n)
     const progress = this.#progress.get(bucketName) ?? { ended, revisited: '', orphans: 0 }

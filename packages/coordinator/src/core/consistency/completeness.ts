@@ -1,0 +1,135 @@
+// Answers whether the data of a bucket is complete enough to act on what is absent from it. A node that was wiped reports "not found"
+// like any other, so an absence proves something only together with evidence about the nodes. See docs/design/protocol.md#completeness.
+//
+// There are four levels. The more harm a wrong answer does, the more a level requires:
+//
+//   Evidence                                     read     part cleanup   expiry    bucket removal
+//   The stores do not confirm this clock         -        refuses        refuses   -
+//   A node has failed recently                   (1)      -              -         -
+//   A node is recorded as incomplete             (1)      refuses        refuses   refuses (3)
+//   A shard is recorded as incomplete            (2)      -              refuses   refuses
+//   A node has lost data, not recorded so far    -        -              -         refuses
+//
+//   (1) The node cannot stand in for a sibling that does not respond: findUnreachable().
+//   (2) What the shard has does not count while another shard is unreachable: mayBeSuperseded().
+//   (3) Unless it has merely never been compared, which is true of all nodes of a new cluster.
+//
+// Bucket removal queries the stores and the tree. The other levels use this coordinator's copies of the records. Every deletion also
+// needs a response from every node to its own lookups and listings: see requireEveryNode().
+import {
+  judgeEpochs,
+  lineageReportSchema,
+  readIncomplete,
+  type ServerNode,
+  type Shard,
+} from '@backpack/cluster-model'
+import { ClusterError, codeOf, lineageTarget } from '@backpack/protocol'
+import { figuresOf } from '../nodes/node-figures.js'
+import { readEpochRecord } from '../nodes/store-uuids.js'
+import type { ConsistencyContext, ConsistencyScope } from './consistency-context.js'
+import { bucketOf } from './current-bucket.js'
+
+/**
+ * The level 'read', for a request to all nodes of `shards`. Returns the shards whose responses cannot be relied on.
+ *
+ * If every node of a shard has responded, one of them has whatever was acknowledged. Otherwise, the shard counts only if a node has
+ * responded that has no reason to lack anything. For example, B is down while x is written to A. Then B returns, and A fails before x
+ * is copied. B reports "not found", but it has failed recently, so the client gets 503 instead of 404.
+ */
+export async function findUnreachable(
+  { incompleteNodes, health, limits }: Pick<ConsistencyContext, 'incompleteNodes' | 'health' | 'limits'>,
+  shards: readonly Shard[],
+  responses: readonly { readonly node: ServerNode }[],
+): Promise<Shard[]> {
+  const responded = new Set(responses.map(({ node }) => node.id))
+  const unreachable: Shard[] = []
+  for (const shard of shards) {
+    const nodes = shard.nodes.filter(({ id }) => responded.has(id))
+    if (nodes.length > 0 && nodes.length === shard.nodes.length) continue
+    const steady = nodes.filter(({ id }) => !health.hasFailedWithin(id, limits.knownPlaceMs))
+    const incomplete = await Promise.all(steady.map(({ id }) => incompleteNodes.has(id)))
+    if (incomplete.every(Boolean)) unreachable.push(shard)
+  }
+  return unreachable
+}
+
+/**
+ * The level 'read', for something that was found in `shard`. An incomplete shard has missed a write that went to another shard. If
+ * that other one is unreachable, the object found here may be the one that the write replaced.
+ */
+export function mayBeSuperseded(
+  { incompleteShards }: Pick<ConsistencyContext, 'incompleteShards'>,
+  shard: Shard,
+  unreachable: readonly Shard[],
+): boolean {
+  return incompleteShards.has(shard.id) && unreachable.some((other) => other !== shard)
+}
+
+/** The checks of each level that deletes, in the order in which they run. */
+const checksOfLevel = {
+  /** An incomplete shard may show an object that was replaced since. That only keeps its parts for longer. */
+  'part cleanup': [requireConfirmedClock, requireNoIncompleteNode],
+  /** In an incomplete shard, the object that seems old enough may have been overwritten. */
+  expiry: [requireConfirmedClock, requireNoIncompleteNode, requireNoIncompleteShard],
+  /** It rests on an absence alone, an empty listing, and does not depend on the time. */
+  'bucket removal': [requireNoLossNow],
+} as const
+
+export type DeletionLevel = keyof typeof checksOfLevel
+
+/** Throws NODES_AWAY unless the bucket is complete enough for this kind of deletion, and like bucketOf(). */
+export async function requireComplete(scope: ConsistencyScope, level: DeletionLevel): Promise<void> {
+  for (const check of checksOfLevel[level]) await check(scope)
+}
+
+async function requireConfirmedClock({ context }: ConsistencyScope): Promise<void> {
+  if (await context.clock.confirm()) return
+  throw new ClusterError(
+    'NODES_AWAY',
+    "The stores are unreachable, or their clocks differ from this machine's",
+  )
+}
+
+async function requireNoIncompleteNode(scope: ConsistencyScope): Promise<void> {
+  for (const { id } of bucketOf(scope).shards.flatMap((shard) => shard.nodes))
+    if (await scope.context.incompleteNodes.has(id)) throw incompleteError(`Node ${id}`)
+}
+
+function requireNoIncompleteShard(scope: ConsistencyScope): void {
+  for (const { id } of bucketOf(scope).shards)
+    if (scope.context.incompleteShards.has(id)) throw incompleteError(`Shard ${id}`)
+}
+
+/** Also throws the errors of the tree. */
+async function requireNoLossNow(scope: ConsistencyScope): Promise<void> {
+  const { context } = scope
+  for (const { id, nodes } of bucketOf(scope).shards) {
+    // A wiped store first shows by its new UUID. The leader then marks its shard, and only afterwards publishes that UUID. So if the
+    // UUID already matches here, the read below finds the mark. In the opposite order, both checks could miss it.
+    const losses = await Promise.all(nodes.map((node) => hasLostData(context, node)))
+    if (losses.includes(true) || (await readIncomplete(context.tree)).has(id))
+      throw incompleteError(`Shard ${id}`)
+  }
+}
+
+/** Whether the store was wiped, restored or replaced, and is not repaired yet. It does not depend on a replicator having noticed that. */
+async function hasLostData({ tree, nodes }: ConsistencyContext, node: ServerNode): Promise<boolean> {
+  const query = (target: string) =>
+    nodes.getJson(node, target).catch((cause: unknown) => {
+      if (codeOf(cause) === undefined) throw cause
+      throw new ClusterError('NODES_AWAY', `Node ${node.id} does not respond`, { cause })
+    })
+  const [stats, lineage, record] = await Promise.all([
+    query('/-/stats'),
+    query(lineageTarget),
+    readEpochRecord(tree, node),
+  ])
+  if (node.storeUuid !== undefined && node.storeUuid !== figuresOf(stats, 0)?.storeUuid) return true
+  const report = lineageReportSchema.safeParse(lineage).data
+  const problems = [record?.problem, report && judgeEpochs(record, report, () => false)]
+  return problems.some((problem) => problem !== undefined && problem !== 'new')
+}
+
+function incompleteError(subject: string): ClusterError {
+  return new ClusterError('NODES_AWAY', `${subject} is incomplete until it has been repaired`)
+}
