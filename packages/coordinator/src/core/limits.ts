@@ -1,4 +1,5 @@
 // Every limit and deadline of a coordinator, in one place. docs/reference/limits.md lists the main ones.
+import * as z from 'zod'
 
 const mebibyte = 1024 * 1024
 
@@ -93,13 +94,13 @@ export const coordinatorLimits = {
   checkEveryMs: 1_000,
   /** How long drain() waits for requests in flight. */
   drainMs: 30_000,
-  /** The leading coordinator publishes the sizes of the shards at least this often. */
+  /** How often the leading coordinator polls the stores and publishes the sizes of the shards. It is also the default of `statsEveryMs`. */
   sizesEveryMs: 3_000,
-  /** The coordinator logs a warning if its clock and that of a store differ by more than this. */
+  /** The coordinator logs a warning and raises an alarm if its clock and that of a store differ by more than this. */
   clockDifferenceMsMax: 5_000,
   /** An older reading of a store's clock confirms nothing. */
   clockReadingMsMax: 300_000,
-  /** How long a write waits for the stores' clocks after a start or a jump, and for the tree to record a version from the future. */
+  /** How long a write waits for the stores' clocks after a start or a jump. */
   clockPollMs: 500,
   /** New versions exceed all that are up to this far in the future. */
   versionLeadMsMax: 3_600_000,
@@ -107,7 +108,7 @@ export const coordinatorLimits = {
   versionAheadMsMax: 31 * 86_400_000,
   /** How many nodes are queried for their statistics concurrently. */
   statsAskedMax: 16,
-  /** Statistics that come later are ignored. */
+  /** The timeout of requests for the statistics and the bucket digests of a store. */
   statsAnswerMs: 2_000,
   /** After this many rounds without a response, the statistics of a node are forgotten. */
   statsMissedMax: 3,
@@ -126,7 +127,7 @@ export const coordinatorLimits = {
   /** How long reads of buckets wait for a node that has just failed, and how often they query it again while it is silent. */
   recheckFirstMs: 500,
   recheckEveryMs: 100,
-  /** For how many names in buckets, and for how long, a coordinator caches the shard. */
+  /** For how many names in buckets, and for how long, a coordinator caches the shard and version that it saw last. */
   knownPlacesMax: 100_000,
   knownPlaceMs: 60_000,
   /** How long a conditional write waits for others of the same name. */
@@ -176,11 +177,59 @@ export const coordinatorLimits = {
   parkedCountedMs: 10_000,
 } as const
 
+/**
+ * In 1.2.0, each of these was a second use of the limit that `splitFrom` names. An override of that one still applies to both, unless
+ * this one is given too. They are not in `coordinatorLimits`, because a program that spreads that object into its overrides would then
+ * give them without knowing it.
+ */
+const splitLimits = {
+  /** For how long after a failure a node may lack writes, so that reads do not rely on it alone. Less time allows more stale reads. */
+  nodeRecoveryMs: 60_000,
+  /** For how many names a coordinator remembers the version that all nodes have confirmed under their leases. */
+  confirmedNamesMax: 100_000,
+  /** Deletions that depend on the time wait unless most clocks are within this of the coordinator's. */
+  clockAgreementMsMax: 5_000,
+  /** How long a write waits for the tree to record a version from the future. */
+  versionRecordMs: 500,
+  /** How often the deletion of orphan copies is tried again. */
+  givenUpCopyRetryMs: 1_000,
+} as const
+
+const splitFrom = {
+  nodeRecoveryMs: 'knownPlaceMs',
+  confirmedNamesMax: 'knownPlacesMax',
+  clockAgreementMsMax: 'clockDifferenceMsMax',
+  versionRecordMs: 'clockPollMs',
+  givenUpCopyRetryMs: 'probeFailedEveryMs',
+} as const satisfies Record<keyof typeof splitLimits, keyof CoordinatorLimits>
+
 export type CoordinatorLimits = { readonly [Limit in keyof typeof coordinatorLimits]: number }
 
-/** Adds the defaults. */
-export function resolveLimits(given: Partial<CoordinatorLimits>): CoordinatorLimits {
-  const limits = { ...coordinatorLimits, ...given }
+export type AllLimits = CoordinatorLimits & { readonly [Limit in keyof typeof splitLimits]: number }
+
+const defaults: AllLimits = { ...coordinatorLimits, ...splitLimits }
+
+/** Unlike z.number(), it accepts Infinity. */
+const limitSchema = z.custom<number>(
+  (value) => typeof value === 'number' && value >= 0,
+  'must be a number, 0 or more',
+)
+
+/** Drops unknown names instead of rejecting them, because released versions ignore them. */
+export const limitOverridesSchema: z.ZodType<Partial<AllLimits>, Partial<AllLimits>> = z.object(
+  Object.fromEntries(Object.keys(defaults).map((name) => [name, limitSchema.optional()])),
+)
+
+export function unknownLimitsIn(overrides: object): string[] {
+  return Object.keys(overrides).filter((name) => !Object.hasOwn(defaults, name))
+}
+
+/** Adds the defaults, also for overrides that are undefined. */
+export function resolveLimits(overrides: Partial<AllLimits>): AllLimits {
+  const inherited = Object.entries(splitFrom).map(([name, former]) => [name, overrides[former]] as const)
+  const entries = [...inherited, ...Object.entries(overrides)].filter(([, value]) => value !== undefined)
+  const given: Partial<AllLimits> = Object.fromEntries(entries)
+  const limits = { ...defaults, ...given }
   const hasRate = (given.bodyBytesPerSecondMin ?? given.answerBytesPerSecondMin) !== undefined
   const share = Math.min(limits.slowClientsMax, limits.uploadsMax / 2, limits.connectionsMax / 4)
   return { ...limits, slowClientsMax: given.slowClientsMax ?? (hasRate ? 0 : Math.floor(share)) }

@@ -22,7 +22,14 @@ import { existsSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import * as z from 'zod'
 import type { ImageOptions } from './image-options.js'
-import { type CoordinatorLimits, resolveLimits, type FreeSpaceLimits, noFreeSpaceLimits } from './limits.js'
+import {
+  type AllLimits,
+  type FreeSpaceLimits,
+  limitOverridesSchema,
+  noFreeSpaceLimits,
+  resolveLimits,
+  unknownLimitsIn,
+} from './limits.js'
 
 const statsdPort = 8125
 /** For large files: /tmp is in memory on many machines. */
@@ -69,8 +76,8 @@ export interface CoordinatorOptions {
   trustedProxies?: readonly string[] | undefined
   /** @internal The stores of this process, which are called without HTTP. */
   directStores?: DirectStores | undefined
-  /** Overrides internal limits and timeouts. */
-  limits?: Partial<CoordinatorLimits> | undefined
+  /** Overrides limits and timeouts, each with a number of 0 or more. Unknown names are logged and ignored. */
+  limits?: Partial<AllLimits> | undefined
 }
 
 const optionsSchema = z.strictObject({
@@ -101,12 +108,15 @@ const optionsSchema = z.strictObject({
     .array(z.string().refine(isNetwork, `must be ${networkRule}`))
     .readonly()
     .default([]),
-  limits: z.custom<Partial<CoordinatorLimits>>(isObject).default({}).transform(resolveLimits),
+  limits: limitOverridesSchema.default({}).transform(resolveLimits),
 } satisfies ShapeOf<CoordinatorOptions>)
 
 export type ResolvedOptions = Readonly<z.output<typeof optionsSchema>>
 
 /** Throws INVALID_OPTIONS with all problems at once, each with its path. */
 export function resolveOptions(options: CoordinatorOptions): ResolvedOptions {
-  return Object.freeze(parseOptions(optionsSchema, options, ClusterError))
+  const resolved = parseOptions(optionsSchema, options, ClusterError)
+  const names = unknownLimitsIn(options.limits ?? {})
+  if (names.length > 0) resolved.log.warn({ names }, 'unknown limits are ignored')
+  return Object.freeze(resolved)
 }

@@ -115,7 +115,7 @@ test('nothing expires while a node is unreachable, and the status says so', asyn
 })
 
 test('nothing expires while the clocks do not agree, or a shard is incomplete', async () => {
-  const clocks = await start({ clockDifferenceMsMax: -1 })
+  const clocks = await start({ clockReadingMsMax: 0 })
   const shards = await start()
   const record = Buffer.from('{"format":1,"fromMs":0,"claimed":false}')
   await shards.tree.create('/incomplete-shards', Buffer.alloc(0)).catch(() => undefined)

@@ -14,7 +14,7 @@ test.each(['a newer model', 'another URL'])('a lease spares no query of a node w
   const leases = new ReadLeases({
     watch: {} as ClusterWatch,
     nodes: { post: () => Promise.resolve({ cursor: 1, sums, model: 7 }), getJson: vi.fn() },
-    limits: { knownPlacesMax: 10 },
+    limits: { confirmedNamesMax: 10 },
     model,
   })
   const confirmedVersion = () => leases.confirmedVersion('a', shards, nodes[0] as ServerNode)

@@ -5,9 +5,10 @@ import { LocalCluster } from '@backpack/test-cluster/local-cluster'
 import { expect, onTestFinished, test } from 'vitest'
 import { ClusterClock } from '../../src/core/clock/cluster-clock.js'
 import { VersionClock } from '../../src/core/clock/version-clock.js'
-import { coordinatorLimits as limits } from '../../src/core/limits.js'
+import { resolveLimits } from '../../src/core/limits.js'
 import { advanceClock } from '../helpers/advance-clock.js'
 
+const limits = resolveLimits({})
 const hourMs = 3_600_000
 const versionAt = (ms: number) => formatVersion((BigInt(ms) << 16n) | 0xffffn)
 

@@ -2,7 +2,7 @@
 // are tied to the monotonic clock, so a jump of this machine's clock does not move them.
 import { type ClusterWatch, isOneProcess } from '@backpack/cluster-model'
 import { SteadyClock, systemOriginMs, within } from '@backpack/system'
-import type { CoordinatorLimits } from '../limits.js'
+import type { AllLimits } from '../limits.js'
 
 /** Clocks are read in whole milliseconds, and not at the same instant. */
 const precisionMs = 5
@@ -11,7 +11,7 @@ const jumpMsMax = 1_000
 
 export interface ClusterClockContext {
   readonly watch: Pick<ClusterWatch, 'snapshot'>
-  readonly limits: CoordinatorLimits
+  readonly limits: AllLimits
   /** Resolves when the stores have been polled again. Never rejects. */
   readonly poll: () => Promise<void>
 }
@@ -52,7 +52,7 @@ export class ClusterClock {
       const reading = this.#readings.get(id)
       if (reading === undefined || performance.now() - reading.toMs > limits.clockReadingMsMax) return false
       const differences = [offsetOf(reading, originMs), reading.originMs - originMs]
-      return differences.every((ms) => Math.abs(ms) <= limits.clockDifferenceMsMax)
+      return differences.every((ms) => Math.abs(ms) <= limits.clockAgreementMsMax)
     })
     return agreeing.length > 0 && 2 * (agreeing.length + 1) > ids.size + 1
   }
@@ -87,10 +87,10 @@ export class ClusterClock {
       this.#median = { originMs, lowMs, highMs }
     }
     const { lowMs, highMs } = this.#median
-    const { clockDifferenceMsMax, versionAheadMsMax } = this.#context.limits
+    const { clockAgreementMsMax, versionAheadMsMax } = this.#context.limits
     const nowMs = Date.now()
     if (highMs - lowMs > versionAheadMsMax) return nowMs + Math.min(Math.max(0, lowMs), highMs)
-    return nowMs + (nowMs + lowMs + clockDifferenceMsMax < passedMs ? highMs : lowMs)
+    return nowMs + (nowMs + lowMs + clockAgreementMsMax < passedMs ? highMs : lowMs)
   }
 
   /** `reading` is undefined if the node did not respond, or does not report its clock. */

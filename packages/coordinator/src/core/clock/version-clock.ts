@@ -7,7 +7,7 @@ import { type ClusterTree, type ClusterWatch, treePaths, versionClockCodec } fro
 import { codeOf, formatVersion, msOfVersion } from '@backpack/protocol'
 import { type DaemonLog, within } from '@backpack/system'
 import { randomInt } from 'node:crypto'
-import type { CoordinatorLimits } from '../limits.js'
+import type { AllLimits } from '../limits.js'
 import type { ClusterClock } from './cluster-clock.js'
 
 const tailBits = 16n
@@ -32,7 +32,7 @@ export interface VersionClockContext {
   readonly tree: ClusterTree
   readonly watch: Pick<ClusterWatch, 'snapshot'>
   readonly health: { isUp(nodeId: string): boolean }
-  readonly limits: CoordinatorLimits
+  readonly limits: AllLimits
   readonly log: DaemonLog
 }
 
@@ -138,7 +138,7 @@ export class VersionClock {
   }
 
   #record(): void {
-    const recording = within(this.#context.limits.clockPollMs, this.#sync()).then(() => {
+    const recording = within(this.#context.limits.versionRecordMs, this.#sync()).then(() => {
       if (this.#recording === recording) this.#recording = undefined
     })
     this.#recording = recording

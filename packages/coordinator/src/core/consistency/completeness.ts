@@ -46,7 +46,7 @@ export async function findUnreachable(
   for (const shard of shards) {
     const nodes = shard.nodes.filter(({ id }) => responded.has(id))
     if (nodes.length > 0 && nodes.length === shard.nodes.length) continue
-    const steady = nodes.filter(({ id }) => !health.hasFailedWithin(id, limits.knownPlaceMs))
+    const steady = nodes.filter(({ id }) => !health.hasFailedWithin(id, limits.nodeRecoveryMs))
     const incomplete = await Promise.all(steady.map(({ id }) => incompleteNodes.has(id)))
     if (incomplete.every(Boolean)) unreachable.push(shard)
   }

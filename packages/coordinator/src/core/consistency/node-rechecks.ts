@@ -4,13 +4,13 @@
 import type { ServerNode, Shard } from '@backpack/cluster-model'
 import { codeOf, pathOfName } from '@backpack/protocol'
 import type { NodeClient } from '@backpack/store-client'
-import type { CoordinatorLimits } from '../limits.js'
+import type { AllLimits } from '../limits.js'
 import type { NodeHealth } from '../nodes/node-health.js'
 
 interface RecheckContext {
   readonly nodes: Pick<NodeClient, 'head'>
   readonly health: NodeHealth
-  readonly limits: Pick<CoordinatorLimits, 'recheckFirstMs' | 'recheckEveryMs' | 'knownPlaceMs'>
+  readonly limits: Pick<AllLimits, 'recheckFirstMs' | 'recheckEveryMs' | 'nodeRecoveryMs'>
 }
 
 interface Recheck {
@@ -41,7 +41,7 @@ export class NodeRechecks {
       if (nodes.every(({ id }) => health.isUp(id))) continue
       const up = nodes.filter(({ id }) => health.isUp(id))
       const mayBeStale =
-        up.length > 0 && up.every(({ id }) => health.hasFailedWithin(id, limits.knownPlaceMs))
+        up.length > 0 && up.every(({ id }) => health.hasFailedWithin(id, limits.nodeRecoveryMs))
       for (const node of nodes.filter((each) => !up.includes(each)))
         waits.push(mayBeStale ? this.#insist(node, name) : this.#recheck(node, name, waitedShare))
     }

@@ -16,13 +16,13 @@ import type { NodeClient } from '@backpack/store-client'
 import { LRUCache } from 'lru-cache'
 import { setTimeout as delay } from 'node:timers/promises'
 import * as z from 'zod'
-import type { CoordinatorLimits } from '../limits.js'
+import type { AllLimits } from '../limits.js'
 import type { ModelVersion } from './model-version.js'
 
 interface LeaseContext {
   readonly watch: ClusterWatch
   readonly nodes: Pick<NodeClient, 'post' | 'getJson'>
-  readonly limits: Pick<CoordinatorLimits, 'knownPlacesMax'>
+  readonly limits: Pick<AllLimits, 'confirmedNamesMax'>
   readonly model: Pick<ModelVersion, 'current'>
 }
 
@@ -87,7 +87,7 @@ export class ReadLeases {
 
   constructor(context: LeaseContext) {
     this.#context = context
-    const maxSize = Math.max(1, context.limits.knownPlacesMax)
+    const maxSize = Math.max(1, context.limits.confirmedNamesMax)
     this.#confirmations = new LRUCache({ maxSize, sizeCalculation: () => 1 })
   }
 

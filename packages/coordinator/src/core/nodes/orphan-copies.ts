@@ -5,12 +5,12 @@ import { codeOf, detailOf } from '@backpack/protocol'
 import type { DaemonLog, Jobs, PeriodicJob } from '@backpack/system'
 import type { NodeClient } from '@backpack/store-client'
 import { queryNode, type NodeHealth } from './node-health.js'
-import type { CoordinatorLimits } from '../limits.js'
+import type { AllLimits } from '../limits.js'
 
 export interface OrphanContext {
   readonly nodes: Pick<NodeClient, 'head' | 'delete'>
   readonly health: NodeHealth
-  readonly limits: CoordinatorLimits
+  readonly limits: AllLimits
   readonly log: DaemonLog
   readonly jobs: Jobs
 }
@@ -34,7 +34,7 @@ export class OrphanCopies {
     this.#job = context.jobs.start({
       name: 'orphan-removal',
       failure: 'an abandoned copy is not deleted yet',
-      everyMs: context.limits.probeFailedEveryMs,
+      everyMs: context.limits.givenUpCopyRetryMs,
       run: () => this.#run(),
     })
   }
