@@ -1,4 +1,11 @@
 // Removes an empty bucket, step by step: close it to uploads → check that it is empty → remove it, or reopen it.
+//
+// Without the closing, an upload could be acknowledged between the empty listing and the removal, and be lost with the bucket. Closing
+// raises the configuration version. A store that sees the new version in the listing first finishes the writes of the old one, and
+// rejects them from then on. So a concurrent upload either appears in the listing, or fails.
+//
+// If this coordinator is paused for long, another one reopens the bucket (consistency/closed-buckets.ts), and the listing is out of
+// date. The removal therefore names its closing, and takes effect only if that one is still in place.
 import { closeBucket, type NamedBucket, readCluster, removeClosedBucket } from '@backpack/cluster-model'
 import { ClusterError, codeOf } from '@backpack/protocol'
 import { queryStoreFeatures } from '@backpack/store-client'
@@ -35,8 +42,7 @@ export async function removeIfEmpty(scope: BucketWriteScope): Promise<BucketRemo
   if (closingId === undefined) return 'interrupted'
   let isRemoved = false
   try {
-    // The listing carries the version of the model with the closing. So a store first finishes the writes that were planned before
-    // it, and rejects such writes from then on.
+    // Unlike the first listing, this one has the version of the closing.
     if (await hasPhotos(scope)) return 'not empty'
     const { uploads, next } = await listUploads(scope, {})
     for (const upload of uploads) {
@@ -47,6 +53,7 @@ export async function removeIfEmpty(scope: BucketWriteScope): Promise<BucketRemo
     if (next !== undefined) return 'uploads left'
     const parts = await list(scope, 'part', leftPartsMax + 1)
     if (parts.length > leftPartsMax) return 'parts left'
+    // A store may have been wiped since the first check, and so have listed nothing.
     await requireComplete(scope, 'bucket removal')
     isRemoved = (await removeClosedBucket(context.tree, { name, closingId })).changed
     if (!isRemoved) return 'interrupted'

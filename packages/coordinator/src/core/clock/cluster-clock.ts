@@ -40,7 +40,9 @@ export class ClusterClock {
 
   /**
    * Whether most clocks of the cluster, including at least one store's, have recently agreed with this one, and it has not jumped
-   * since. Check it right before a deletion that depends on the time.
+   * since. Check it right before a deletion that depends on the time: a clock that is a year ahead would expire everything.
+   *
+   * This coordinator's clock counts as one vote. So one of two stores must agree, two of three, and two of four.
    */
   get agrees(): boolean {
     const { watch, limits } = this.#context
@@ -77,7 +79,15 @@ export class ClusterClock {
     return polling
   }
 
-  /** The cluster's time in ms since 1970. In a tie it is the earlier time, unless that is before `passedMs`, a time known to be past. */
+  /**
+   * The cluster's time in ms since 1970. With an odd number of clocks it is the middle one, so a minority of wrong clocks has no
+   * effect.
+   *
+   * With an even number, two are in the middle, say 12:00 and 14:00. The earlier one is used, because versions from the future are
+   * harder to recover from. But if `passedMs`, a time known to be past, is 13:00, the earlier clock must be the wrong one, and the
+   * later is used. If the two are more than `versionAheadMsMax` apart, the time between them that is closest to this machine's is
+   * used.
+   */
   nowMs(passedMs = 0): number {
     const originMs = systemOriginMs()
     if (this.#median === undefined || Math.abs(originMs - this.#median.originMs) > precisionMs) {

@@ -1,8 +1,10 @@
 // Makes the versions of what a coordinator writes: a hybrid logical clock on the cluster's time. A coordinator sends the same version
 // to every node that it tries. So a request that arrives late writes the same needle again, or an older one, but never a newer one.
 //
-// Versions from the future push this clock ahead. It then runs at half speed until the cluster's time has caught up. It must not stand
-// still, because only time orders the writes of different coordinators. They share the lead through the tree.
+// Versions from the future push this clock ahead. It must not then stand still until the time has caught up, because only time orders
+// the writes of different coordinators. So it runs at half speed. If it sees a version of 12:10 at 12:00, it shows 12:15 at 12:10, and
+// meets the cluster's time at 12:20. That meeting time alone determines the lead, which coordinators share through the tree. See
+// docs/design/clocks.md#versions.
 import { type ClusterTree, type ClusterWatch, treePaths, versionClockCodec } from '@backpack/cluster-model'
 import { codeOf, formatVersion, msOfVersion } from '@backpack/protocol'
 import { type DaemonLog, within } from '@backpack/system'

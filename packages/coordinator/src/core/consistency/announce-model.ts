@@ -1,5 +1,9 @@
-// A coordinator that has missed the growth of a bucket queries only the earlier shards. So a new shard takes no needles until a store
-// of one of the first shards knows the model version, and rejects that coordinator.
+// Keeps a shard that has joined a bucket from taking writes too early. A coordinator that has missed the change queries only the
+// earlier shards, and would report "not found" for an object in the new one.
+//
+// Such a coordinator does query the bucket's first shards, however old its configuration is. So before its first write to a new shard,
+// a coordinator announces the configuration version to their stores, which from then on reject the outdated coordinator. If none of
+// them responds, the new shard becomes writable after `announceMsMax`. See docs/design/protocol.md#configuration-versions.
 import type { NamedBucket, ServerNode } from '@backpack/cluster-model'
 import { namespaceOf } from '@backpack/protocol'
 import type { Announcement } from './model-version.js'

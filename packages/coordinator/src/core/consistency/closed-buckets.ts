@@ -1,4 +1,5 @@
-// A bucket is closed to uploads while remove-bucket.ts checks that it is empty. This is what that means for everybody else.
+// A bucket is closed to uploads while bucket/remove-bucket.ts checks that it is empty. This file has the side of the writers, and
+// reopens a bucket whose removal was abandoned.
 import { type ClusterSnapshot, reopenBucket } from '@backpack/cluster-model'
 import { ClusterError } from '@backpack/protocol'
 import type { ClusterContext } from '../cluster-context.js'
@@ -12,8 +13,11 @@ export function requireNotClosed(scope: ConsistencyScope): void {
 }
 
 /**
- * Runs a write that adds to the bucket. Once the check for emptiness has begun, stores accept only writes of coordinators that know
- * about the closing. The check after the write keeps such a coordinator from acknowledging it. Throws like requireNotClosed().
+ * Runs a write that adds to the bucket. Throws like requireNotClosed().
+ *
+ * One check before the write is not enough. The bucket may be closed and found empty just after it. The store then rejects the write
+ * for its old configuration version, the coordinator catches up, and the repeated request succeeds. But by then the coordinator knows
+ * of the closing, so the second check keeps it from acknowledging a write to a bucket that is about to go.
  */
 export async function whileOpen<Result>(
   scope: ConsistencyScope,

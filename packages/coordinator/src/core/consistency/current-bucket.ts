@@ -35,7 +35,12 @@ export function hasShards(scope: ConsistencyScope, shards: readonly Shard[]): bo
   return present.length === shards.length && present.every(({ id }, at) => id === shards[at]?.id)
 }
 
-/** Calls `query` with the shards of the bucket, and again if they have changed meanwhile. Throws MODEL_OUTDATED. */
+/**
+ * Calls `query` with the shards of the bucket, and again if they have changed meanwhile. Throws MODEL_OUTDATED.
+ *
+ * A request that a store rejects as outdated is repeated to that store alone. If the new configuration has added a shard, all requests
+ * then succeed, although nobody has queried that shard. The comparison afterwards catches this.
+ */
 export async function withShards<Result>(
   scope: ConsistencyScope,
   query: (shards: readonly Shard[]) => Promise<Result>,

@@ -1,4 +1,6 @@
-// Finds a name in the shards of a bucket. Of all that they have, the highest version counts.
+// Looks a name up in the shards of a bucket. Any node may have the only copy of the latest write, so all are queried, unless leases
+// show that one node of a shard can respond for the others. Of all that they have, the highest version counts, even if it is a
+// tombstone. See docs/design/protocol.md#leases-and-rechecks.
 import type { ServerNode, Shard } from '@backpack/cluster-model'
 import { codeOf, msOfVersion } from '@backpack/protocol'
 import type { HeadResult, NodeBlob } from '@backpack/store-client'
@@ -21,6 +23,7 @@ export interface LiveNeedle extends Needle {
   readonly blob: NodeBlob
 }
 
+/** What the nodes of a bucket have of one name. */
 export interface NameLookup extends ShardResponses<HeadResult> {
   /** Undefined if no node that responded knows the name. */
   readonly newest: Needle | undefined
@@ -134,8 +137,14 @@ export function agrees(result: HeadResult, version: string, isSameShard: boolean
 }
 
 /**
- * A write may still be in flight. Once a read or a failed condition has revealed it, no later read may return the old object under a
- * lease, and no later upload may overlook it.
+ * Delays a lookup that has seen a write which some nodes still lack. The write may be in flight, so its writer has not waited for the
+ * leases yet. Once a read or a failed condition has revealed it, no later request may overlook it:
+ *
+ *   C1   sends x=2 to A and B, and so far only A has it
+ *   C2   queries both, and would return x=2 at once
+ *   C3   still holds a lease from A, reads B alone, and would return x=1 after that
+ *
+ * So C2 first waits for the leases of A, as the writer would.
  */
 function untilVisible(
   { clock, leases, isUp }: ConsistencyContext,
@@ -170,8 +179,16 @@ function queueReadRepair(
 }
 
 /**
- * A photo that moves is written to one shard and then gets a tombstone in another. A reader that queries the first too early and the
- * second late enough sees only that, so a tombstone counts when it is seen for the second time.
+ * Looks a stored name up in all shards of the bucket.
+ *
+ * The shards are not queried at the same instant, so an object that moves between them can seem deleted:
+ *
+ *   reader   queries shard 2, which has no x
+ *   writer   writes x to shard 2, and then a tombstone to shard 1
+ *   reader   queries shard 1, and sees only the tombstone
+ *
+ * The object is written before its tombstone, so a second round finds it. With several shards, a tombstone therefore counts only when
+ * two rounds in a row have seen it as the newest version, or after `roundsMax` rounds.
  */
 export async function findName(
   scope: ConsistencyScope,

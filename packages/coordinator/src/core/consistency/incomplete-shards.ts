@@ -1,5 +1,7 @@
-// The shards that missed a change of a bucket and were not repaired since. They are recorded in the tree, so that every coordinator
-// knows them. Reads use a copy in memory, which a watch keeps current.
+// The shards that missed a change of a bucket and were not repaired since. For example, x is overwritten in shard 2 while shard 1 is
+// down, so shard 1 still has the old x and no sign that it was replaced. completeness.ts draws the conclusions.
+//
+// The shards are recorded in the tree, so that every coordinator knows them. Reads use a copy in memory, which a watch keeps current.
 import { type ClusterTree, markIncomplete, readIncomplete, treePaths } from '@backpack/cluster-model'
 import { msOfVersion } from '@backpack/protocol'
 import type { Jobs, PeriodicJob } from '@backpack/system'

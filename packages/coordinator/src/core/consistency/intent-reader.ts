@@ -1,4 +1,4 @@
-// Reads the intents of conditional writes from the tree. bucket/objects/write-intents.ts records and removes them.
+// Reads the intents of conditional writes from the tree. write-intents.ts records and removes them.
 import { type ClusterTree, treePaths } from '@backpack/cluster-model'
 import { codeOf } from '@backpack/protocol'
 import { within } from '@backpack/system'
@@ -22,7 +22,12 @@ interface Round {
   readonly intents: Promise<WriteIntent[] | undefined>
 }
 
-/** Reads intents for unconditional writes, which go on without the tree. Concurrent calls share their requests. */
+/**
+ * Reads intents for unconditional writes, which go on without the tree if it is unreachable or slow.
+ *
+ * Concurrent calls share their requests in rounds, of which one runs at a time. A call joins the next round, never the running one:
+ * that may already have listed the folder, and would miss an intent that was recorded just before the call.
+ */
 export class IntentReader {
   readonly #tree: ClusterTree
   /** The round that has not begun yet. */
@@ -57,7 +62,8 @@ export class IntentReader {
 
   async #query(folders: ReadonlySet<string>): Promise<WriteIntent[]> {
     this.#next = undefined
-    // A ZooKeeper server can lag, but not after a write, even one that fails.
+    // A ZooKeeper server can respond to reads from an old state. A write passes through the ZooKeeper leader, even one that fails, so
+    // the reads that follow it are up to date. This znode never exists.
     await this.#tree.remove(`${treePaths.writeIntents}/none`).catch(ignoreMissing)
     const intents = await Promise.all([...folders].map((folder) => intentsIn(this.#tree, folder)))
     this.#isLate = false

@@ -1,6 +1,12 @@
-// Stores reject requests about buckets that were planned with an older model than they have seen. The coordinator then reads the
-// tree and repeats the request. Until it has caught up it looks up no name, because other stores may not know of the change.
-// If the tree is unreachable, it goes on with the newer version for the buckets that are the same in both.
+// The configuration version ("model version" in code and messages) that this coordinator sends with each request about a bucket. A
+// store rejects versions below the highest that it has seen. See docs/design/protocol.md#configuration-versions.
+//
+// Suppose this coordinator has version 7, and a store reports 8. Other stores may not have heard of 8 yet, and would still accept 7.
+// So the coordinator looks up no name until it has caught up, in one of two ways:
+//
+//   - It reads version 8 from the tree, and repeats the request.
+//   - If the tree is unreachable, it gets the digests of the buckets in version 8 from a store (bucket-digests.ts). It then sends
+//     8, but serves only the buckets whose digest equals that of its own copy: for them, 7 and 8 are the same.
 import {
   adoptModelVersion,
   type ClusterTree,
@@ -16,7 +22,7 @@ interface ModelContext {
   readonly tree: ClusterTree
   readonly watch: ClusterWatch
   readonly limits: CoordinatorLimits
-  /** See nodes/bucket-digests.ts. */
+  /** See bucket-digests.ts. */
   readonly fetchDigests: (modelMin: number) => Promise<BucketDigests | undefined>
 }
 
@@ -29,7 +35,7 @@ interface UnreadVersion {
   readonly isUnchanged: WeakMap<NamedBucket, boolean>
 }
 
-/** See bucket/announce-model.ts. */
+/** See announce-model.ts. */
 export interface Announcement {
   /** By shard id: its `writableAtMs` when it was announced. A shard that joins again has another one. */
   readonly shards: Map<string, number>
@@ -66,7 +72,8 @@ export class ModelVersion {
     const isUnchanged = unread.isUnchanged.get(bucket) ?? unread.digests.has(digestOfBucket(bucket))
     unread.isUnchanged.set(bucket, isUnchanged)
     if (isUnchanged) return
-    // If the version is that of an earlier tree, no change of the snapshot would end this state.
+    // The stores may have their version from an earlier tree, for example before a restore. The tree then never reaches it by itself,
+    // and the bucket would stay unavailable, so this raises the version in the tree.
     this.#rereading ??= adoptModelVersion(this.#context.tree, unread.model)
       .catch(() => undefined)
       .finally(() => {

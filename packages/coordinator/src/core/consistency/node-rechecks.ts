@@ -1,6 +1,13 @@
-// A node that counts as down may be back, and have the only copy of a write. So a read of a bucket first checks it again. A refused
-// connection costs the read one round trip. A silent node must not delay every read: it always has a request outstanding, and reads
-// wait for it during a tenth of the time.
+// A read skips the nodes that this coordinator considers down. But such a node may be back, and have the only copy of a write:
+//
+//   C1   fails to reach A, and considers it down
+//   A    returns
+//   C2   writes x=2 to A, cannot reach B, and acknowledges
+//   C1   would query only B, and return x=1
+//
+// So a read of a bucket first checks those nodes again. A refused connection costs it one round trip. A silent node must not delay
+// every read. By default, reads wait 500 ms for the first check of an outage. After that, a check is sent every 100 ms, and reads wait
+// for it during the first 10 ms. See docs/design/protocol.md#leases-and-rechecks.
 import type { ServerNode, Shard } from '@backpack/cluster-model'
 import { codeOf, pathOfName } from '@backpack/protocol'
 import type { NodeClient } from '@backpack/store-client'
@@ -48,7 +55,11 @@ export class NodeRechecks {
     if (waits.length > 0) await Promise.all(waits.filter((wait) => wait !== undefined))
   }
 
-  /** The other nodes may have missed writes, so the read waits for a request that was sent after it began. */
+  /**
+   * For a shard in which every node that is up has failed recently. Those may have missed writes, so a stale read is likely enough to
+   * justify a delay. A check that is already in flight may have been sent before the node returned. So the read waits for that one to
+   * end, and then for the whole of one that was sent after the read began.
+   */
   async #insist(node: ServerNode, name: string): Promise<void> {
     await this.#latest.get(node.id)?.wait
     if (!this.#context.health.isUp(node.id)) await this.#recheck(node, name, 1)

@@ -1,5 +1,9 @@
-// The usual read of a bucket, in one round trip. A write needs only one node, so a read needs all: it fetches the needle from one
-// node, and meanwhile queries the others of the bucket for their versions, except those whose leases vouch for it.
+// The usual read of a bucket, in one round trip. A write needs only one node, so a read must consider all of them. It fetches the
+// needle from the node that probably has it, and meanwhile queries the others for their versions, except those that leases cover.
+//
+// This path only recognises the case in which all nodes agree. For example, it fetches v5 from A, its sibling B reports v5, and the
+// nodes of other shards have nothing or an older tombstone. In any other case, even if B has the older v4, it discards what it has
+// fetched and leaves the decision to find-name.ts. See docs/design/protocol.md#leases-and-rechecks.
 import type { ServerNode, Shard } from '@backpack/cluster-model'
 import { codeOf } from '@backpack/protocol'
 import type { HeadResult, NodeBlob } from '@backpack/store-client'
@@ -62,6 +66,7 @@ export async function readChecked<Read extends Fetched>(
     const there = await result
     if (there === undefined || !agrees(there, version, shard === own)) isNewest = false
   }
+  // During the requests, the bucket may have gained a shard, or a store may have reported a configuration in which it has.
   if (!isNewest || !hasShards(scope, shards) || context.model.isBehind) {
     read.body?.destroy()
     return undefined

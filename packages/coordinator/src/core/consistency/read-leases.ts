@@ -1,7 +1,11 @@
-// Spares reads of a name the queries to the other nodes of its bucket. Once all nodes have confirmed a version, it counts as the
-// newest while they renew their leases without reporting a write to that name. Of nodes whose leases report the same sum for a name,
-// reads and uploads query only one. In return, a write that has missed a node waits for the leases to expire before it is acknowledged.
-// See docs/design/formats/leases.md.
+// Leases spare a read the queries to the other nodes of its bucket. See docs/design/protocol.md#leases-and-rechecks for why that is
+// safe, and docs/design/formats/leases.md for the messages.
+//
+// A lease does not say that a node is unchanged. It says that a write which the last grant did not report is either on every node of
+// its shard, or not acknowledged yet. This class has both sides of that promise:
+//
+//   Readers   skip nodes that have confirmed a name (confirmedVersion), or that have the same checksum (areInSync).
+//   Writers   that missed a node wait until the leases of the nodes that have the write have expired (expiryAt).
 import type { ClusterWatch, ServerNode, Shard, Task } from '@backpack/cluster-model'
 import {
   codeOf,
@@ -91,14 +95,23 @@ export class ReadLeases {
     this.#confirmations = new LRUCache({ maxSize, sizeCalculation: () => 1 })
   }
 
-  /** Call it when all nodes, or one of those in sync, were queried after `atMs`: those of one shard had this version, and the others no live needle. */
+  /**
+   * Records that the nodes agreed on a name: those of one shard had this version, and the others no live needle. Either all nodes were
+   * queried, or one of each set that was in sync.
+   *
+   * `atMs` must be from before the first query. A write that is reported while the queries are in flight then voids the confirmation.
+   */
   confirm(name: string, version: string, atMs: number): void {
     this.#confirmations.set(name, { version, atMs, slot: crc32(Buffer.from(name)) % slotCount })
   }
 
   /**
-   * No node of `shards`, except perhaps `from`, has an acknowledged write above the returned version. Undefined if they must be queried.
-   * Renews their leases in the background.
+   * No node of `shards`, except perhaps `from`, has an acknowledged write above the returned version. Undefined if they must be
+   * queried. Renews their leases in the background.
+   *
+   * A confirmation holds while every node has reported all its writes since then, and none of them was to this name. Suppose x is
+   * confirmed at 1,000 ms. A grant at 1,070 ms that lists other names keeps it valid. One that lists x voids it. So does one without a
+   * list, for example after a restart of the store, because anything may have changed before that.
    */
   confirmedVersion(name: string, shards: readonly Shard[], from: ServerNode): string | undefined {
     const confirmation = this.#confirmations.get(name)
@@ -188,6 +201,8 @@ export class ReadLeases {
       lease.cursor = cursor
       lease.url = node.url
       lease.model = grant.model
+      // The store counts the term from when it received the request. Counted from the sending, the lease ends here first, however
+      // long the response was delayed.
       lease.untilMs = sentAtMs + validMs
       lease.renewAtMs = sentAtMs + renewAfterMs
     } catch (error) {
@@ -203,7 +218,13 @@ export class ReadLeases {
     await Promise.all([...ids].map((id) => this.expiryAt(servers.get(id))))
   }
 
-  /** Resolves when every coordinator's reads see what the node has now. That takes at most the term of a lease. Never rejects. */
+  /**
+   * Resolves when every coordinator's reads see what the node has now. That takes at most the term of a lease. Never rejects.
+   *
+   * Leases that the node grants from now on report the write, so only those granted before matter. The node is asked how long they
+   * still last: if it responds with 37 ms, that is the wait, and if it does not respond, the wait is the whole term. Callers share a
+   * query only until it is sent, because a response from before their write would miss the leases granted in between.
+   */
   expiryAt(node: ServerNode | undefined): Promise<void> {
     if (node === undefined) return delay(readLeaseMs)
     let expiry = this.#nextQueries.get(node.id)

@@ -1,5 +1,9 @@
-// Two replicas have no majority, so the tree is the witness of conditional writes. Before a write is sent, its version and shard are
-// recorded there. The record stays until every node of the shard has the write. See docs/design/formats/buckets.md.
+// Records and removes the intents of conditional writes. A write needs only one node, so the next holder of the name's lock may be
+// unable to reach the only node that has it. The intent tells that holder what it cannot see: "version 7 may be in shard 1". Unless it
+// finds version 7 or a later one, or all nodes of shard 1 respond, it must not evaluate its condition.
+//
+// So an intent is recorded before its write is sent, and stays until every node of the shard has that write or a later one. See
+// docs/design/protocol.md#locks-and-intents, and docs/design/formats/buckets.md for the znodes.
 import { makeFolder, treePaths } from '@backpack/cluster-model'
 import { ClusterError, codeOf } from '@backpack/protocol'
 import type { PeriodicJob } from '@backpack/system'
@@ -34,7 +38,11 @@ export class NameIntents {
     return this.#inFolder.filter(({ path }) => path.startsWith(this.#prefix))
   }
 
-  /** Call read() first. A full folder loses its oldest intents, so that writes go on while a node stays away. */
+  /**
+   * Call read() first. A full folder loses its oldest intents, so that writes go on while a node stays away. That gives up the
+   * protection of those names. Of this name, only intents below `expected` can go, because this write has already seen a later
+   * version.
+   */
   async add({ version, expected, shardId }: Omit<WriteIntent, 'path'>): Promise<WriteIntent> {
     const { tree, limits } = this.#scope.context
     const path = `${this.#prefix}${version}.${expected}.${shardId}`
@@ -64,7 +72,11 @@ export class NameIntents {
     await Promise.all(intents.map(({ path }) => this.#scope.context.tree.remove(path).catch(ignoreMissing)))
   }
 
-  /** The write of any other may have outranked an unconditional one, which must still find it. */
+  /**
+   * Removes those of the intents that confirm() has marked. An unconfirmed one must stay, because an unconditional write may still
+   * need it. Suppose a conditional write saw v4 and wrote v9, while an unconditional write stored v6. The writer of v6 learns only
+   * from the intent (expected v4, version v9) that v9 did not see it, and that it must write again above v9.
+   */
   async removeConfirmed(intents: readonly WriteIntent[]): Promise<void> {
     const ignoreUnconfirmed = (error: unknown) => {
       if (codeOf(error) !== 'VERSION_MISMATCH') ignoreMissing(error)
@@ -89,7 +101,11 @@ export function versionsInShard({ responses }: NameLookup, { shardId }: WriteInt
   return own.length === own[0]?.shard.nodes.length ? own.map(({ result }) => versionIn(result)) : undefined
 }
 
-/** Whether every node of its shard has the write or a later one, and no other node still serves what it replaced. */
+/**
+ * Whether the intent is no longer needed. Every node of its shard must have the write or a later one, so that any of them shows it. No
+ * node of another shard may still serve the object that it replaced, or that would be all that a writer sees while the intent's shard
+ * is unreachable.
+ */
 export function isSettled(lookup: NameLookup, intent: WriteIntent): boolean {
   return (
     versionsInShard(lookup, intent)?.every((version) => version >= intent.version) === true &&
@@ -131,7 +147,7 @@ export class IntentCleanup {
     for (const intent of intents) {
       if (this.#job.signal.aborted) break
       const ageMs = nowMs - (this.#firstSeenMs.get(intent.path) ?? nowMs)
-      // A concurrent unconditional write may still need a new one.
+      // An intent survives the round that first sees it, because a concurrent unconditional write may be about to read it.
       if (ageMs > 0 && (await this.#isObsolete(intent, ageMs >= limits.intentGraceMs)))
         await tree.remove(intent.path).catch(ignoreMissing)
     }

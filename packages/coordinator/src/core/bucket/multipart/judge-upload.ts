@@ -1,5 +1,10 @@
-// Decides whether the parts of an upload are garbage. Only needles that are present count as evidence: whatever is absent may be in a
-// shard that is empty, restored from a backup, or missing from the configuration.
+// Decides whether the parts of an upload are garbage. It is tempting to remove parts whenever no object is found that uses them. But
+// the object may be in a shard that is empty, restored from a backup, or missing from the configuration, and would come back without
+// its data.
+//
+// So only needles that are present count as evidence. For example, a marker says that the upload was completed as version 5, and the
+// name now has version 8, which does not use it. Without such evidence the upload is an orphan, which only an operator's command
+// removes. See docs/design/protocol.md#when-data-may-be-deleted.
 import { msOfVersion } from '@backpack/protocol'
 import { requireComplete } from '../../consistency/completeness.js'
 import { type BucketWriteScope, folderOfUpload, storedNameOf } from '../objects/bucket-scope.js'
@@ -136,8 +141,12 @@ async function replacedVersion(
 }
 
 /**
- * A completion removes the marker `begun` and then checks that the record is live. Here the record was found closed first, so if the
- * marker is still there, no completion has succeeded and none will.
+ * Whether the upload has ended without ever being completed. A closed record alone does not prove that, because a completion may be
+ * running.
+ *
+ * A completion first removes the marker `begun`, and then checks that the record is live. This check goes the other way: it has found
+ * the record closed, and then looks for the marker. If the marker is still there, any completion has yet to check the record, and will
+ * find it closed.
  */
 async function isAbandoned(scope: BucketWriteScope, { upload, folder, record }: Evidence): Promise<boolean> {
   // A coordinator of 1.1.0 completes an upload without removing the marker, but it writes a list.

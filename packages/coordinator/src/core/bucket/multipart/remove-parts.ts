@@ -17,7 +17,12 @@ export function removeUnusedParts(scope: BucketWriteScope, upload: KnownUpload):
   })
 }
 
-/** Like removeUnusedParts(), for the needles that `isGarbage` selects. */
+/**
+ * Like removeUnusedParts(), for the needles that `isGarbage` selects.
+ *
+ * A verdict can become wrong: the object is found deleted, an undelete restores it, and its parts would then be removed. Undeletes
+ * take the same lock, so the upload is judged again under the lock, and the lock is checked before each delete.
+ */
 export async function removeParts(
   scope: BucketWriteScope,
   upload: KnownUpload,
