@@ -9,8 +9,8 @@ import { transformUrl } from 'unpic'
 import { expect, test } from 'vitest'
 import { readImageConfig } from '../../src/api/images/config.js'
 import { implementedNames } from '../../src/api/images/parameters.js'
-import { keyOf, parseQuery } from '../../src/api/images/variant.js'
-import { copyrightIn } from '../../src/api/images/work/copyright.js'
+import { parseQuery } from '../../src/api/images/variant.js'
+import { keyOf } from '../../src/api/images/variant-key.js'
 import { jpegOf, shown, smallImages, takesWebp } from './small-images.js'
 
 const require = createRequire(import.meta.url)
@@ -149,20 +149,6 @@ test('any query is rejected, or gives a key that stores accept', () => {
   fc.assert(
     fc.property(queries, (pairs) => pattern.test(keyOrCode(pairs))),
     { numRuns: 2_000, seed: 1 },
-  )
-})
-
-test('any metadata gives a line of text as its copyright, or none', () => {
-  const behind = (start: string) =>
-    fc.uint8Array().map((bytes) => Buffer.concat([Buffer.from(start, 'latin1'), bytes]))
-  const xmp = fc.string().map((text) => Buffer.from(`<dc:rights><rdf:li>&#${text};</rdf:li></dc:rights>`))
-  const blocks = fc.record(
-    { exif: behind('II*\0\b\0\0\0\x01\0\x98\x82\x02\0\x04\0\0\0'), iptc: behind('\x1c\x02t'), xmp },
-    { requiredKeys: [] },
-  )
-  fc.assert(
-    fc.property(blocks, (each) => /^\P{Cc}{1,500}$/u.test(copyrightIn(each) ?? 'none')),
-    { numRuns: 1_000, seed: 1 },
   )
 })
 

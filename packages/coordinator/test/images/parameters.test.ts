@@ -15,7 +15,8 @@ import {
   parseRepeatedQuery,
   parseRequest,
 } from '../../src/api/images/serve/requested-variant.js'
-import { keyOf, parseQuery, parseVariantText } from '../../src/api/images/variant.js'
+import { parseQuery, parseVariantText } from '../../src/api/images/variant.js'
+import { keyOf } from '../../src/api/images/variant-key.js'
 import { planGeometry } from '../../src/api/images/work/plan-geometry.js'
 import { isSubresource } from '../../src/api/s3/routes.js'
 import { imageUrl } from '../../src/client.js'

@@ -1,17 +1,37 @@
 import sharp from 'sharp'
 import { expect, test } from 'vitest'
 import { readFileSync } from 'node:fs'
-import { parseVariantText } from '../../src/api/images/variant.js'
 import { render } from '../../src/api/images/work/render.js'
-import type { Picture } from '../../src/api/images/work/worker.js'
-import { imageLimits } from '../../src/core/image-options.js'
+import type { Picture } from '../../src/api/images/work/job.js'
+import type { Limits } from '../../src/api/images/work/limits.js'
+import type { Variant } from '../../src/api/images/work/variant.js'
 
 const photo = readFileSync(
   new URL('../../../store/test/fixtures/images/animals/clown_loach_01.jpg', import.meta.url),
 )
-const limits = { ...imageLimits, workMs: 600_000 }
-const variantOf = async (original: Buffer, query: string) =>
-  (await render({ original, size: parseVariantText(query), limits }, () => undefined)) as Picture
+const limits: Limits = {
+  workers: 1,
+  waitingMax: 1,
+  waitMs: 600_000,
+  workMs: 600_000,
+  idleMs: 600_000,
+  memoryBytesMax: 1024 ** 3,
+  originalBytesMax: 1024 ** 3,
+  originalPixelsMax: 40_000_000,
+  framesMax: 300,
+  madePixelsMax: 40_000_000,
+  addedPixelsMax: 0,
+}
+const usual: Variant = {
+  width: 480,
+  height: undefined,
+  fit: 'max',
+  quality: undefined,
+  format: undefined,
+  negotiates: true,
+}
+const variantOf = async (original: Buffer, changes: Partial<Variant> = {}) =>
+  (await render({ original, output: { ...usual, ...changes }, limits }, () => undefined)) as Picture
 const bytesMaxFor = (original: Buffer) => original.length * 1.25 + 2_048
 
 /** Rows of strokes that resemble text, and a small red icon. */
@@ -40,7 +60,7 @@ test('a palette screenshot gets a palette, and retains its icon and its copyrigh
     .png({ colours: 16, dither: 0 })
     .toBuffer()
   const plain = await sharp(original).resize(480).png().toBuffer()
-  const { data, contentType } = await variantOf(original, 'w=480')
+  const { data, contentType } = await variantOf(original)
   expect(contentType).toBe('image/png')
   expect(data.length).toBeLessThan(plain.length / 2)
   expect(await differenceOf(original, data)).toBeLessThan(2)
@@ -58,32 +78,32 @@ test('a 1-bit scan gets few shades, in a format that the request allows', async 
     .toColourspace('b-w')
     .png({ colours: 2 })
     .toBuffer()
-  for (const [query, type] of Object.entries({
-    '': 'png',
-    'fm=webp': 'webp',
-    'fm=avif&auto=format': 'webp',
-  })) {
-    const { data, contentType } = await variantOf(original, `w=480&${query}`)
+  for (const [changes, type] of [
+    [{}, 'png'],
+    [{ format: 'webp', negotiates: false }, 'webp'],
+    [{ format: 'avif', negotiates: true }, 'webp'],
+  ] as const) {
+    const { data, contentType } = await variantOf(original, changes)
     expect(contentType).toBe(`image/${type}`)
-    expect(data.length, query).toBeLessThan(2 * bytesMaxFor(original))
+    expect(data.length, JSON.stringify(changes)).toBeLessThan(2 * bytesMaxFor(original))
     expect(await differenceOf(original, data)).toBeLessThan(8)
   }
-  expect((await variantOf(original, 'w=480&fm=avif')).contentType).toBe('image/avif')
+  expect((await variantOf(original, { format: 'avif', negotiates: false })).contentType).toBe('image/avif')
 })
 
 test('a heavily compressed JPEG gets a lower quality, unless a high one is requested', async () => {
   const original = await sharp(photo).resize(500, 375).jpeg({ quality: 15 }).toBuffer()
   const plain = (quality: number) => sharp(original).resize(480, 360).jpeg({ quality }).toBuffer()
   expect((await plain(80)).length).toBeGreaterThan(bytesMaxFor(original))
-  const { data } = await variantOf(original, 'w=480')
+  const { data } = await variantOf(original)
   expect(data.length).toBeLessThanOrEqual(bytesMaxFor(original))
   expect(await differenceOf(original, data)).toBeLessThan(4)
-  expect((await variantOf(original, 'w=480&q=90')).data).toEqual(await plain(90))
+  expect((await variantOf(original, { quality: 90 })).data).toEqual(await plain(90))
 })
 
 test('a variant that is small enough is encoded once', async () => {
   const original = await sharp(photo).resize(500, 375).jpeg({ quality: 90 }).toBuffer()
-  expect((await variantOf(original, 'w=480')).data).toEqual(
+  expect((await variantOf(original)).data).toEqual(
     await sharp(original).resize(480, 360).jpeg({ quality: 80 }).toBuffer(),
   )
 })
@@ -103,7 +123,7 @@ test.each([
     .toBuffer()
   const plain = await sharp(original, { animated: true }).resize(240).toFormat(format).toBuffer()
   expect(plain.length).toBeGreaterThan(bytesMaxFor(original))
-  const { data } = await variantOf(original, `w=240&fm=${format}`)
+  const { data } = await variantOf(original, { width: 240, format, negotiates: false })
   expect(data.length).toBeLessThanOrEqual(bytesMaxFor(original))
   expect(await sharp(data).metadata()).toMatchObject({ format, pages: 2, ...timing })
 })

@@ -7,8 +7,9 @@ import { availableParallelism } from 'node:os'
 import { dirname, resolve } from 'node:path'
 import * as z from 'zod'
 import { readRatio } from './parameters.js'
-import { parseVariantText, sideMax, type Variant } from './variant.js'
-import { timerMsMax } from './work/worker.js'
+import { parseVariantText } from './variant.js'
+import { timerMsMax } from './work/limits.js'
+import { sideMax, type Variant } from './work/variant.js'
 import { type ImageLimits, imageLimits, type ImageOptions } from '../../core/index.js'
 
 export interface ImageConfig {

@@ -3,9 +3,10 @@
 import { ClusterError, codeOf, messageOf } from '@backpack/protocol'
 import { declaredFrames } from './declared-frames.js'
 import type { ImageContext } from './open-images.js'
+import { readOriginal } from './read-original.js'
 import { sniff, sniffBytes } from './sniff.js'
 import { priorityOfUpload } from './upload-priority.js'
-import type { Header } from './work/decode/source.js'
+import type { Header } from './work/job.js'
 import type { ImageFacts, UploadToInspect } from '../../core/index.js'
 
 /** See ImageInspector. */
@@ -18,21 +19,21 @@ export function inspectUpload({ config, pool }: ImageContext, upload: UploadToIn
     originalPixelsMax: accepted.pixelsMax,
   }
   return pool.run(priorityOfUpload(upload), async (worker) => {
-    const original = Buffer.isBuffer(body) ? body : await worker.read(await body(), sizeBytes)
+    const original = Buffer.isBuffer(body) ? body : await readOriginal(worker, await body(), sizeBytes)
     // Other files are refused before a decoder sees them.
     const startType = await sniff(original.subarray(0, sniffBytes))
     // The directories that make a TIFF a raw file may be anywhere.
     const apparentType = startType === 'image/tiff' ? await sniff(original) : startType
     // A HEIF file may name its codec only in the header.
     checkType(upload, apparentType === 'image/heif' ? 'image/heic' : apparentType)
-    const run = (size: 'header' | undefined) =>
-      worker.run({ original, size, limits, refusesPreview: true }).catch((error: unknown) => {
-        throw explained(error, bucketName)
-      })
-    const header = (await run('header')) as Header
+    const job = { original, limits, refusesPreview: true }
+    const explain = (error: unknown): never => {
+      throw explained(error, bucketName)
+    }
+    const header = await worker.run({ ...job, output: 'header' }).catch(explain)
     checkType(upload, header.type)
     checkPixels(upload, { ...header, frames: Math.max(header.frames, declaredFrames(original, header.type)) })
-    return (await run(undefined)) as ImageFacts
+    return worker.run({ ...job, output: 'facts' }).catch(explain)
   })
 }
 

@@ -1,7 +1,9 @@
 // Assembles the image processing components. Only coordinators that process images import this folder, and only their child processes
 // load sharp.
 import type { Closer } from '@backpack/cluster-model'
+import { findBuiltFile } from '@backpack/system'
 import { readImageConfig, type ImageConfig } from './config.js'
+import { readOriginal } from './read-original.js'
 import { VariantMaker } from './variant-maker.js'
 import { priorityOfUpload } from './upload-priority.js'
 import { WorkerPool } from './work/worker-pool.js'
@@ -13,7 +15,7 @@ import {
   type UploadedImage,
   type UploadWatcher,
 } from '../../core/index.js'
-import { type BlobMetadata, headersToStore } from '@backpack/protocol'
+import { type BlobMetadata, ClusterError, headersToStore } from '@backpack/protocol'
 
 /** Many clients send no content type for an image, or a wrong one. But none sends one of these. */
 const otherType = /^(?:video|audio|font)\/|^application\/(?:pdf|json|zip)\b/i
@@ -34,11 +36,21 @@ export async function openImages(
   const config = await readImageConfig(options)
   for (const warning of config.warnings) core.log.warn({ file: options.configFile }, warning)
   core.served.restrictsVariants = config.widths !== undefined
-  const pool = new WorkerPool(config.limits)
+  const pool = new WorkerPool(config.limits, findChildProgram)
   closers.push(() => pool.close())
   const images = { config, pool, maker: new VariantMaker(core, pool, config.limits) }
   if (config.describe || config.presets.length > 0) core.variants.watchUploads(watchUploads(core, images))
   return images
+}
+
+/** tsup.config.ts builds it. Throws NOT_CONFIGURED. */
+function findChildProgram(): string {
+  const file = findBuiltFile('image-child.js', import.meta.url)
+  if (file !== undefined) return file
+  throw new ClusterError(
+    'NOT_CONFIGURED',
+    'Resizing requires image-child.js: do not bundle @backpack/coordinator',
+  )
 }
 
 /** Measures an image before it is stored, and generates its presets afterwards. Neither step ever fails an upload. */
@@ -53,10 +65,12 @@ function watchUploads(core: Core, { config, pool, maker }: ImageContext): Upload
       try {
         const image =
           upload.image ??
-          ((await pool.run(priorityOfUpload(upload), async (worker) => {
-            const original = Buffer.isBuffer(body) ? body : await worker.read(await body(), sizeBytes)
-            return worker.run({ original, size: undefined, limits })
-          })) as ImageFacts)
+          (await pool.run(priorityOfUpload(upload), async (worker) => {
+            const original = Buffer.isBuffer(body)
+              ? body
+              : await readOriginal(worker, await body(), sizeBytes)
+            return worker.run({ original, output: 'facts', limits })
+          }))
         return { image, metadata: withFacts(metadata, image) }
       } catch (err) {
         core.log.info({ err }, 'the dimensions of an upload were not measured')

@@ -1,6 +1,7 @@
 // The table of image parameters, which are those of imgix: their names, their values, and those that are not implemented. Pure.
 import { ClusterError } from '@backpack/protocol'
 import colourNames from 'color-name'
+import type { Length, Rect } from './work/variant.js'
 
 const fits = ['max', 'min', 'clip', 'crop', 'fill', 'fillmax', 'clamp', 'scale', 'facearea'] as const
 const formats = ['jpeg', 'pjpg', 'png', 'webp', 'avif', 'gif', 'auto'] as const
@@ -11,15 +12,6 @@ const crops = [
 
 /** Can be iterated repeatedly. */
 export type QueryPairs = Iterable<readonly [name: string, value: string]>
-
-/** Pixels, or a fraction of the image if it is less than 1. */
-type Length = number
-export type Rect = readonly [
-  left: Length | 'center' | 'end',
-  top: Length | 'center' | 'end',
-  width: Length | 'full',
-  height: Length | 'full',
-]
 
 interface Parameter<Value> {
   /** Throws SIZE_INVALID. */

@@ -1,9 +1,11 @@
 // Provides a variant of a photo. It is read from a node of the photo's shard, or else generated once for all concurrent requests and
 // stored on those nodes.
-import { ClusterError, codeOf } from '@backpack/protocol'
+import { ClusterError, codeOf, detailOf } from '@backpack/protocol'
 import type { StoredVariant } from '@backpack/store-client'
-import { keyOf, type Variant } from './variant.js'
-import type { Job, Picture } from './work/worker.js'
+import { readOriginal } from './read-original.js'
+import { keyOf } from './variant-key.js'
+import type { Variant } from './work/variant.js'
+import type { Picture } from './work/job.js'
 import type { Priority, Waiter } from './work/job-queue.js'
 import type { WorkerPool } from './work/worker-pool.js'
 import type { ImageLimits, Core, Original } from '../../core/index.js'
@@ -133,7 +135,7 @@ export class VariantMaker {
     try {
       const picture = await this.#make(
         original,
-        { size: variant, isAnonymous: demand.isAnonymous?.() },
+        { output: variant, limitsEnlargement: demand.isAnonymous?.() },
         priority,
       )
       if (picture === undefined) return undefined
@@ -155,7 +157,7 @@ export class VariantMaker {
 
   #make(
     original: Original,
-    job: Pick<Job, 'size' | 'isAnonymous'>,
+    job: { output: Variant; limitsEnlargement: boolean | undefined },
     priority: Priority,
   ): Promise<Picture | undefined> {
     const limits = this.#limits
@@ -170,14 +172,11 @@ export class VariantMaker {
     }
     return this.#pool.run(priority, async (worker) => {
       const body = await original.open()
-      return (
-        body &&
-        ((await worker.run({
-          original: await worker.read(body, sizeBytes),
-          ...job,
-          limits,
-        })) as Picture)
-      )
+      if (body === undefined) return undefined
+      const bytes = await readOriginal(worker, body, sizeBytes)
+      return worker.run({ original: bytes, ...job, limits }).catch((error: unknown) => {
+        throw withAdvice(error, limits)
+      })
     })
   }
 
@@ -185,6 +184,17 @@ export class VariantMaker {
     if (this.#failures.size >= failuresMax) this.#failures.clear()
     this.#failures.set(id, { error, atMs: performance.now() })
   }
+}
+
+/** A worker knows only that an enlargement exceeds the limit. The client also learns how to get the variant. */
+function withAdvice(error: unknown, { addedPixelsMax }: ImageLimits): unknown {
+  const addedPixels = detailOf(error, 'addedPixels')
+  if (typeof addedPixels !== 'number') return error
+  return new ClusterError(
+    'SIZE_REFUSED',
+    `Without a signature, a variant may have at most ${addedPixelsMax} pixels more than its original, and this one needs ` +
+      `${addedPixels} more: request a smaller one, sign the URL with a key of the bucket, or list its width in the image configuration`,
+  )
 }
 
 /** A picture that is too long for WebP fails only if that format was requested. */

@@ -1,66 +1,25 @@
-// Turns the parameters of a query into a variant, in one form for all queries with the same result, and builds the key under which
-// it is stored. Pure.
+// Turns the parameters of a query into a variant, in one form for all queries with the same result. Pure.
 import { ClusterError } from '@backpack/protocol'
 import { nearestName } from '@backpack/system'
-import { createHash } from 'node:crypto'
 import {
   implementedNames,
   type ParameterName,
   type QueryPairs,
-  type Rect,
   readParameters,
   type Values,
 } from './parameters.js'
-
-export type Fit = Exclude<Values['fit'], 'facearea' | undefined>
-export type Format = Exclude<Values['fm'], 'auto' | 'pjpg' | undefined>
-
-export interface Variant {
-  /** In pixels of the picture, whatever `dpr` was. */
-  readonly width: number | undefined
-  readonly height: number | undefined
-  readonly fit: Fit
-  /** Undefined: the default for the format. */
-  readonly quality: number | undefined
-  /** Undefined: JPEG, PNG or GIF, whichever suits the original. */
-  readonly format: Format | undefined
-  /** Whether a browser that accepts WebP or AVIF gets that instead. */
-  readonly negotiates: boolean
-  /** Only for JPEG. */
-  readonly isProgressive?: boolean | undefined
-  /** Undefined if there are none. */
-  readonly edits?: Edits | undefined
-}
-
-/**
- * Everything else that a variant asks for, in the order in which it is applied. What has no effect is undefined. The key covers
- * all fields, and an allow-list admits none, so a new field needs no change there.
- */
-export interface Edits {
-  readonly rect?: Rect | undefined
-  readonly flip?: 'h' | 'v' | 'hv' | undefined
-  /** Counter-clockwise. The frame grows if it pivots; otherwise the image is enlarged to cover it. */
-  readonly rotation?: { readonly degrees: number; readonly pivots: boolean } | undefined
-  /** Dimensions that depend on those of the original. */
-  readonly widthFraction?: number | undefined
-  readonly heightFraction?: number | undefined
-  readonly aspectRatio?: number | undefined
-  readonly widthMax?: number | undefined
-  readonly heightMax?: number | undefined
-  /** What a crop keeps: the surroundings of a point, in fractions of the frame, or what a strategy of libvips finds. */
-  readonly focus?: Focus | undefined
-  /** Colours are `#rrggbbaa`. */
-  readonly padding?: string | undefined
-  readonly background?: string | undefined
-  readonly blur?: number | undefined
-}
-
-type Focus = { readonly x: number; readonly y: number; readonly zoom: number } | 'entropy' | 'attention'
-
-export interface Sides {
-  readonly width: number | undefined
-  readonly height: number | undefined
-}
+import {
+  boundedSides,
+  crops,
+  type Edits,
+  enlarges,
+  type Fit,
+  type Focus,
+  pads,
+  sideMax,
+  type Sides,
+  type Variant,
+} from './work/variant.js'
 
 export interface ParsedQuery {
   /** Undefined if the query requests the original. */
@@ -72,14 +31,6 @@ export interface ParsedQuery {
   /** The parameters that lack the `fit` or `crop` that they need, at imgix too. */
   readonly inactive: readonly string[]
 }
-
-export const sideMax = 8_192
-/** The maximum for WebP. That of AVIF is barely higher. */
-export const modernSideMax = 16_383
-/** Changing this number regenerates all variants. */
-const recipe = 1
-/** Stores accept keys of 64 characters. */
-const editsHashLength = 24
 
 /** Throws SIZE_INVALID. */
 export function parseQuery(query: QueryPairs): ParsedQuery {
@@ -97,7 +48,8 @@ export function parseQuery(query: QueryPairs): ParsedQuery {
   const { flip, rotation } = turnOf(values)
   const isBox = width !== undefined && height !== undefined
   const isOpen = (widthFraction ?? heightFraction ?? aspectRatio ?? widthMax ?? heightMax) !== undefined
-  // The key depends on the order of these fields.
+  // The key depends on the order of these fields. It covers all of them, and an allow-list admits none, so a new field needs no
+  // change in either.
   const all: Edits = {
     rect: values.rect?.join() === '0,0,full,full' ? undefined : values.rect,
     flip,
@@ -139,56 +91,6 @@ export function parseVariantText(text: string): Variant {
   const nearest = text.includes('=') ? nearestName(unknown ?? '', implementedNames) : undefined
   const advice = nearest === undefined ? '' : `; did you mean the parameter ${nearest}?`
   throw new ClusterError('SIZE_INVALID', `must be a query string such as w=200&h=200&fit=crop${advice}`)
-}
-
-/** Returns the variant that is reduced in proportion if a side would be longer than this. */
-export function withinSide(variant: Variant, side: number): Variant {
-  const { edits } = variant
-  const [widthMax, heightMax] = [smaller(edits?.widthMax, side), smaller(edits?.heightMax, side)]
-  return { ...variant, edits: { ...edits, widthMax, heightMax } }
-}
-
-export function enlarges(fit: Fit): boolean {
-  return fit !== 'max' && fit !== 'min' && fit !== 'fillmax'
-}
-
-export function crops(fit: Fit): boolean {
-  return fit === 'crop' || fit === 'min'
-}
-
-export function pads(fit: Fit): boolean {
-  return fit === 'fill' || fit === 'fillmax' || fit === 'clamp'
-}
-
-/** Equal for variants that produce the same bytes. */
-export function keyOf(variant: Variant): string {
-  const { width = 0, height = 0, fit, quality = 0, format, negotiates, edits } = variant
-  // An animation stays animated unless the format is requested explicitly, and AVIF output cannot be animated.
-  const isProgressive = format === 'jpeg' && variant.isProgressive === true
-  const ending = format === 'avif' && negotiates ? 'best' : isProgressive ? 'pjpg' : (format ?? 'plain')
-  const hash = edits && createHash('sha256').update(JSON.stringify(edits)).digest('hex')
-  const suffix = hash === undefined ? '' : `-${hash.slice(0, editsHashLength)}`
-  return `${recipe}-${width}x${height}-${fit}-${quality}${suffix}.${ending}`
-}
-
-/** Whether an Accept header names this format. Browsers that cannot display it send `image/*`, too. */
-export function accepts(accept: string | undefined, format: Format): boolean {
-  return (accept ?? '').split(',').some((entry) => {
-    const [type, ...parameters] = entry.split(';').map((part) => part.trim().toLowerCase())
-    return type === `image/${format}` && !parameters.some((part) => /^q=0(?:\.0*)?$/.test(part))
-  })
-}
-
-/** Returns whole pixels: the largest box of the aspect ratio within the given sides, reduced in proportion to `sideMax`. */
-export function boundedSides(sides: Sides, aspectRatio: number | undefined): Sides {
-  let { width, height } = sides
-  if (aspectRatio !== undefined && (width ?? height) !== undefined) {
-    width = Math.min(width ?? Number.POSITIVE_INFINITY, (height ?? Number.POSITIVE_INFINITY) * aspectRatio)
-    height = width / aspectRatio
-  }
-  const scale = Math.min(1, sideMax / Math.max(width ?? 0, height ?? 0))
-  const pixelsOf = (side: number | undefined) => side && Math.max(1, Math.round(side * scale))
-  return { width: pixelsOf(width), height: pixelsOf(height) }
 }
 
 function fitOf({ fit = 'max' }: Values): Fit {

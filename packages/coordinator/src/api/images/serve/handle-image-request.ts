@@ -14,7 +14,8 @@ import type { ResponseHeaders, ApiResponse, ApiRequest } from '../../common/mess
 import { ApiError, apiStatuses } from '../../common/api-error.js'
 import { parseTarget, subdomainOf, type Target } from '../../common/target.js'
 import type { ImageContext } from '../open-images.js'
-import { accepts, keyOf, modernSideMax, type Variant, withinSide } from '../variant.js'
+import { keyOf } from '../variant-key.js'
+import { type Format, modernSideMax, type Variant, withinSide } from '../work/variant.js'
 import type { Demand, VariantMaker, VariantPicture } from '../variant-maker.js'
 import { checkReader, type ImageRequest } from './check-reader.js'
 import { type ResponseContext, originalResponse, variantResponse } from './image-responses.js'
@@ -124,6 +125,14 @@ function negotiate(requested: Variant, accept: string | undefined): FormatChoice
   // AVIF takes several times as long to encode, so no request waits for it. For an animation, the best format is WebP.
   const best = accepts(accept, 'avif') ? ({ ...requested, format: 'avif' } as const) : undefined
   return { requested, usual: { ...requested, format: 'webp' }, best }
+}
+
+/** Whether an Accept header names this format. Browsers that cannot display it send `image/*`, too. */
+function accepts(accept: string | undefined, format: Format): boolean {
+  return (accept ?? '').split(',').some((entry) => {
+    const [type, ...parameters] = entry.split(';').map((part) => part.trim().toLowerCase())
+    return type === `image/${format}` && !parameters.some((part) => /^q=0(?:\.0*)?$/.test(part))
+  })
 }
 
 interface VariantRequest {

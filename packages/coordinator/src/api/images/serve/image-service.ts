@@ -7,10 +7,11 @@ import { serveHttp } from '../../common/serve-http.js'
 import type { ApiRequest, ApiResponse } from '../../common/messages.js'
 import type { Target } from '../../common/target.js'
 import type { ImageContext } from '../open-images.js'
+import { readOriginal } from '../read-original.js'
 import { handleImageRequest, imageErrorResponse } from './handle-image-request.js'
 import type { ImageRequest } from './check-reader.js'
 import type { ImageMetrics } from './image-metrics.js'
-import type { Header } from '../work/decode/source.js'
+import type { Header } from '../work/job.js'
 import type { Core, Original } from '../../../core/index.js'
 
 /** The memory limit for variants that wait for slow clients. */
@@ -56,8 +57,12 @@ export class ImageService {
       return await pool.run(priority, async (worker) => {
         const body = await original.open()
         if (body === undefined) return undefined
-        const job = { original: await worker.read(body, sizeBytes), size: 'header', limits } as const
-        const { width, height } = (await worker.run(job)) as Header
+        const job = {
+          original: await readOriginal(worker, body, sizeBytes),
+          output: 'header',
+          limits,
+        } as const
+        const { width, height } = await worker.run(job)
         return { width, height }
       })
     } catch (error) {

@@ -4,7 +4,8 @@ import { readSync } from 'node:fs'
 import { sniff } from '../sniff.js'
 import { startMemoryWatch } from './memory-watch.js'
 import { OriginalMemory, originalsDescriptor } from './original-memory.js'
-import type { Job, JobMessage, JobResult, TimeExtension } from './worker.js'
+import type { Job } from './job.js'
+import type { JobMessage, JobResult, TimeExtension } from './messages.js'
 
 const memoryWatch = startMemoryWatch()
 const memory = new OriginalMemory()

@@ -1,9 +1,9 @@
 // Decides which image job runs next, which is refused when the queue is full, and which makes way for another. Clients take turns, and
 // a turn is measured in the time of a worker. It has no timers and starts nothing.
-import type { ImageLimits } from '../../../core/index.js'
+import type { Limits } from './limits.js'
 
 export interface Waiter {
-  /** As in ApiRequest. Empty for this process. */
+  /** Identifies the client, for taking turns. Empty for this process. */
   readonly client: string
   /** Whether it has given up. Default: never. */
   readonly isGone?: (() => boolean) | undefined
@@ -35,12 +35,12 @@ export class JobQueue<Job extends QueuedJob> {
   readonly waiting = new Set<Job>()
   /** In the order in which they began. */
   readonly running = new Map<Job, Turn>()
-  readonly #limits: Pick<ImageLimits, 'workers' | 'waitingMax'>
+  readonly #limits: Pick<Limits, 'workers' | 'waitingMax'>
   /** The worker time of each client that has jobs. A new client starts at `#presentMs`, so being idle earns no credit. */
   readonly #usedMs = new Map<string, number>()
   #presentMs = 0
 
-  constructor(limits: Pick<ImageLimits, 'workers' | 'waitingMax'>) {
+  constructor(limits: Pick<Limits, 'workers' | 'waitingMax'>) {
     this.#limits = limits
   }
 

@@ -1,8 +1,16 @@
 // Works out the dimensions of a variant, and the steps for one with edits. Pure.
 import { ClusterError } from '@backpack/protocol'
-import type { Rect } from '../parameters.js'
-import { boundedSides, crops, type Edits, enlarges, pads, sideMax, type Variant } from '../variant.js'
-import type { Header } from './decode/source.js'
+import {
+  boundedSides,
+  crops,
+  type Edits,
+  enlarges,
+  pads,
+  type Rect,
+  sideMax,
+  type Variant,
+} from './variant.js'
+import type { Header } from './job.js'
 
 export interface Box {
   readonly width: number
@@ -61,7 +69,7 @@ const sigmaMax = 4
 /** Keeps the transparent surroundings of a rotated image out of the corners of its frame. */
 const marginPixels = 3
 
-/** `pixelsMax` bounds the intermediate images, and a result whose size the query left open. Throws SIZE_INVALID. */
+/** `pixelsMax` bounds the intermediate images, and a result whose size the variant leaves open. Throws SIZE_INVALID. */
 export function planGeometry(header: Header, variant: Variant, pixelsMax: number): Geometry {
   const { edits = {} } = variant
   const frame = frameOf(header, edits)
@@ -135,7 +143,7 @@ function limitedBox(
         ? { width: Math.min(box.width, widthMax), height: Math.min(box.height, heightMax), fit: 'cover' }
         : { ...box, ...scaled(box, Math.min(widthMax / box.width, heightMax / box.height)) }
   }
-  // Such a request is for the largest image that there is, so it is reduced instead of refused.
+  // Such a variant asks for the largest image that there is, so it is reduced instead of refused.
   const isOpen =
     !hasSide ||
     sides.width === sideMax ||

@@ -1,9 +1,9 @@
 // Plans the output from the header of an original, before anything is decoded. Pure.
 import { ClusterError } from '@backpack/protocol'
-import { type Format, modernSideMax, type Variant, withinSide } from '../variant.js'
-import type { Header } from './decode/source.js'
+import { type Format, modernSideMax, type Variant, withinSide } from './variant.js'
+import type { Header } from './job.js'
 import { type Box, type Geometry, planGeometry } from './plan-geometry.js'
-import type { ImageLimits } from '../../../core/index.js'
+import type { Limits } from './limits.js'
 
 export interface PicturePlan extends Geometry {
   readonly format: Format
@@ -14,7 +14,7 @@ export interface PicturePlan extends Geometry {
 const sideMax = 65_500
 
 /** Throws IMAGE_TOO_LARGE, and SIZE_INVALID for a `rect` outside the image. */
-export function planPicture(header: Header, variant: Variant, limits: ImageLimits): PicturePlan {
+export function planPicture(header: Header, variant: Variant, limits: Limits): PicturePlan {
   const { frames } = header
   const geometry = planGeometry(header, variant, limits.madePixelsMax)
   const { width, height, editing } = geometry
@@ -26,7 +26,7 @@ export function planPicture(header: Header, variant: Variant, limits: ImageLimit
   const isModern = variant.format === 'webp' || variant.format === 'avif'
   if (outputPixels > limits.madePixelsMax)
     throw tooLarge('This variant would have', { width, height }, limits.madePixelsMax)
-  // Requested and negotiated WebP share their key, so the reduced picture needs another one. See getWithinFormat().
+  // Required and preferred WebP are stored as one variant, so the caller must ask for the reduced picture as another one.
   if (variant.format === 'webp' && !variant.negotiates && side > modernSideMax)
     throw new ClusterError('IMAGE_TOO_LARGE', `WebP cannot have ${width} x ${height} pixels`, {
       isTooLongForWebp: true,
@@ -50,8 +50,8 @@ export function planPicture(header: Header, variant: Variant, limits: ImageLimit
   return { ...geometry, format, animated: mayAnimate && (format === 'gif' || format === 'webp') }
 }
 
-/** Throws SIZE_REFUSED if the variant has too many more pixels than its original. */
-export function checkEnlargement(header: Header, plan: PicturePlan, { addedPixelsMax }: ImageLimits): void {
+/** Throws SIZE_REFUSED, with the detail `addedPixels`, if the variant has too many more pixels than its original. */
+export function checkEnlargement(header: Header, plan: PicturePlan, { addedPixelsMax }: Limits): void {
   const { width, height, animated, editing } = plan
   // Only a vector image is ever enlarged before it is cropped.
   const drawnPixels = header.type === 'image/svg+xml' ? (editing?.pixels ?? 0) : 0
@@ -60,8 +60,8 @@ export function checkEnlargement(header: Header, plan: PicturePlan, { addedPixel
   if (addedPixels <= addedPixelsMax) return
   throw new ClusterError(
     'SIZE_REFUSED',
-    `Without a signature, a variant may have at most ${addedPixelsMax} pixels more than its original, and this one needs ` +
-      `${Math.round(addedPixels)} more: request a smaller one, sign the URL with a key of the bucket, or list its width in the image configuration`,
+    `This variant would have more than ${addedPixelsMax} pixels more than its original`,
+    { addedPixels: Math.round(addedPixels) },
   )
 }
 

@@ -1,16 +1,16 @@
 // Encodes a variant again if it is much larger than its original. Resizing adds intermediate colours to a screenshot, and the default
 // quality spends bytes on the artefacts of a heavily compressed photo. The result is always made from pixels, so it has no metadata.
 import sharp, { type Sharp } from 'sharp'
-import type { Format, Variant } from '../variant.js'
+import type { Format, Variant } from './variant.js'
 import { fromPixels } from './decode/pixels.js'
 import type { Source } from './decode/source.js'
 import type { PicturePlan } from './plan-picture.js'
-import type { Job, Picture } from './worker.js'
+import type { Job, Picture } from './job.js'
 
 const growthMax = 1.25
 /** The headers and tables of a format can outweigh a tiny original. */
 const slackBytes = 2_048
-/** A request for a higher quality than this gets it, whatever the size. */
+/** A variant with a higher quality than this gets it, whatever the size. */
 const qualityMax = 80
 /** The lowest peak signal-to-noise ratio of a result. */
 const lossyDbMin = 34
@@ -27,7 +27,7 @@ const lossDbMax = 4
 const memoryBytesPerPixel = 40
 
 export interface Recompression {
-  readonly job: Job & { readonly size: Variant }
+  readonly job: Job & { readonly output: Variant }
   readonly source: Source
   readonly plan: PicturePlan
   /** On the clock of performance.now(). */
@@ -64,7 +64,7 @@ export async function recompress(first: Picture, recompression: Recompression): 
   const bytesMax = job.original.length * enlargement * growthMax + slackBytes
   if (first.data.length <= bytesMax || header.type === 'image/svg+xml') return first
   const pixelCount = plan.width * plan.height * (plan.animated ? header.frames : 1)
-  if ((job.size.quality ?? 0) > qualityMax || pixelCount * memoryBytesPerPixel > job.limits.memoryBytesMax)
+  if ((job.output.quality ?? 0) > qualityMax || pixelCount * memoryBytesPerPixel > job.limits.memoryBytesMax)
     return first
   // A variant that is too large is better than one that times out.
   const isLate = () => performance.now() - startedAtMs > job.limits.workMs / 4
@@ -100,7 +100,11 @@ export async function recompress(first: Picture, recompression: Recompression): 
   return best
 }
 
-function methodsFor({ job: { size }, source: { header, metadata }, plan }: Recompression): Method[] {
+function methodsFor({
+  job: { output: variant },
+  source: { header, metadata },
+  plan,
+}: Recompression): Method[] {
   const colours = isBilevel({ metadata })
     ? [{ colours: 16 }, { colours: 4 }]
     : [{ quality: 100 }, { quality: 80 }, { quality: 50 }, { colours: 16 }]
@@ -128,7 +132,7 @@ function methodsFor({ job: { size }, source: { header, metadata }, plan }: Recom
     format: plan.format,
     isPalette: false,
     steps: [70, 55, 40, 25]
-      .filter((quality) => quality <= (size.quality ?? qualityMax))
+      .filter((quality) => quality <= (variant.quality ?? qualityMax))
       .map((quality) => (image) => encode(image, quality)),
   })
   // A palette never suits what a camera wrote.
@@ -139,7 +143,7 @@ function methodsFor({ job: { size }, source: { header, metadata }, plan }: Recom
       return ifGraphic(png)
     case 'jpeg':
       return [
-        ...(size.format === undefined ? ifGraphic(png) : []),
+        ...(variant.format === undefined ? ifGraphic(png) : []),
         lossy((image, quality) => image.jpeg({ quality, trellisQuantisation: true, optimiseScans: true })),
       ]
     case 'webp':
@@ -147,7 +151,7 @@ function methodsFor({ job: { size }, source: { header, metadata }, plan }: Recom
     case 'avif':
       // Only a browser that also accepts WebP is sent a negotiated AVIF.
       return [
-        ...(size.negotiates ? ifGraphic(webp) : []),
+        ...(variant.negotiates ? ifGraphic(webp) : []),
         lossy((image, quality) => image.avif({ quality: Math.ceil(quality * 0.7), effort: 2 })),
       ]
     case 'gif':

@@ -1,35 +1,42 @@
 // Renders a variant of an original, or extracts its ImageFacts. Only the child processes import this file, and with it sharp.
 import type { Sharp } from 'sharp'
 import { rgbaToThumbHash } from 'thumbhash'
-import { parseVariantText, type Variant } from '../variant.js'
+import type { Variant } from './variant.js'
 import { copyrightIn } from './copyright.js'
 import { openSource } from './decode/open-source.js'
 import { fromPixels } from './decode/pixels.js'
 import type { DecodeRequest, Source } from './decode/source.js'
 import { editFrames } from './edit-frames.js'
 import { recompress } from './recompress.js'
-import type { Job, JobOutput } from './worker.js'
+import type { Job, JobOutput } from './job.js'
 import { checkEnlargement, type PicturePlan, planPicture } from './plan-picture.js'
 
 /** The largest input for a thumbhash. */
-const thumbhashVariant = parseVariantText('w=100&h=100&fm=png')
+const thumbhashVariant: Variant = {
+  width: 100,
+  height: 100,
+  fit: 'max',
+  quality: undefined,
+  format: 'png',
+  negotiates: false,
+}
 const transparent = { r: 255, g: 255, b: 255, alpha: 0 }
 
 /** Throws IMAGE_TOO_LARGE, IMAGE_UNSUPPORTED, SIZE_REFUSED and the errors of sharp. */
 export async function render(job: Job, extendTime: (factor: number) => void): Promise<JobOutput> {
-  const { original, size, limits, isAnonymous, refusesPreview } = job
+  const { original, output, limits, limitsEnlargement, refusesPreview } = job
   const startedAtMs = performance.now()
   const source = await openSource(original, limits)
   const { header, metadata, timeFactor = 1 } = source
-  if (size === 'header') return header
-  const plan = planPicture(header, size ?? thumbhashVariant, limits)
-  if (isAnonymous === true) checkEnlargement(header, plan, limits)
+  if (output === 'header') return header
+  const plan = planPicture(header, output === 'facts' ? thumbhashVariant : output, limits)
+  if (limitsEnlargement === true) checkEnlargement(header, plan, limits)
   if (timeFactor > 1) extendTime(timeFactor)
   const { width, height, editing } = plan
   const image = await (editing === undefined
-    ? resize(source, plan, { isPlaceholder: size === undefined, refusesPreview })
+    ? resize(source, plan, { isPlaceholder: output === 'facts', refusesPreview })
     : editFrames(source, editing, plan))
-  if (size === undefined) {
+  if (output === 'facts') {
     const pixels = await image.toColourspace('srgb').ensureAlpha().raw().toBuffer()
     const thumbhash = Buffer.from(rgbaToThumbHash(width, height, pixels)).toString('base64')
     return { width: header.width, height: header.height, type: header.type, thumbhash }
@@ -38,12 +45,12 @@ export async function render(job: Job, extendTime: (factor: number) => void): Pr
   // Without a notice, sharp writes no metadata at all. It writes none into a GIF in any case.
   const notice = plan.format === 'gif' ? undefined : copyrightIn(metadata)
   const pixels = () => pixelsOnly(image, plan, metadata)
-  const withMetadata = (output: Sharp) => (notice === undefined ? output : withCopyright(output, notice))
-  const output = notice === undefined ? image : withMetadata(await pixels())
-  const data = await encode(output, plan, size).toBuffer()
+  const withMetadata = (bare: Sharp) => (notice === undefined ? bare : withCopyright(bare, notice))
+  const finished = notice === undefined ? image : withMetadata(await pixels())
+  const data = await encode(finished, plan, output).toBuffer()
   return recompress(
     { contentType: `image/${plan.format}`, data },
-    { job: { original, size, limits }, source, plan, startedAtMs, pixels, withMetadata },
+    { job: { original, output, limits }, source, plan, startedAtMs, pixels, withMetadata },
   )
 }
 

@@ -2,7 +2,7 @@
 import { ClusterError } from '@backpack/protocol'
 import { JobQueue, type Priority } from './job-queue.js'
 import { Worker } from './worker.js'
-import type { ImageLimits } from '../../../core/index.js'
+import type { Limits } from './limits.js'
 
 interface PoolJob {
   readonly priority: Priority
@@ -21,16 +21,17 @@ const slowJobMs = 2_000
 
 export class WorkerPool {
   readonly counts = { abandoned: 0, interrupted: 0 }
-  readonly #limits: ImageLimits
+  readonly #limits: Limits
   readonly #all: readonly Worker[]
   readonly #free: Worker[]
   readonly #queue: JobQueue<PoolJob>
   #timer: NodeJS.Timeout | undefined
   #closed = false
 
-  constructor(limits: ImageLimits) {
+  /** `findProgram` returns the path of the bundled child/main.ts whenever a process starts. If it throws, the job fails. */
+  constructor(limits: Limits, findProgram: () => string) {
     this.#limits = limits
-    this.#all = Array.from({ length: limits.workers }, () => new Worker())
+    this.#all = Array.from({ length: limits.workers }, () => new Worker(findProgram))
     this.#free = [...this.#all]
     this.#queue = new JobQueue(limits)
   }

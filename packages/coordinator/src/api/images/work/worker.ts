@@ -1,54 +1,19 @@
 // One child process as the daemon sees it. It starts with its first job, and ends when it is idle, too slow or too large.
-import { ClusterError, type ClusterErrorCode, shortageError } from '@backpack/protocol'
-import { forwardBody } from '@backpack/store-client'
-import { findBuiltFile, forkWorker } from '@backpack/system'
+import { ClusterError, shortageError } from '@backpack/protocol'
+import { forkWorker } from '@backpack/system'
 import type { ChildProcess } from 'node:child_process'
-import type { Duplex, Readable } from 'node:stream'
-import type { ImageFacts, ImageLimits } from '../../../core/index.js'
-import type { Variant } from '../variant.js'
-import type { Header } from './decode/source.js'
+import type { Duplex } from 'node:stream'
+import type { Header, ImageFacts, Job, JobOutput, Picture } from './job.js'
+import { timerMsMax } from './limits.js'
+import type { JobMessage, JobResult, TimeExtension } from './messages.js'
+import type { Variant } from './variant.js'
 import { OriginalMemory, originalsDescriptor } from './original-memory.js'
 
 /** Memory that a decoder has freed often stays with its process. */
 const jobsMax = 500
-/** A longer timer would fire immediately. */
-export const timerMsMax = 2 ** 31 - 1
-
-export interface Picture {
-  readonly contentType: string
-  readonly data: Buffer
-}
-
-export interface Job {
-  readonly original: Buffer
-  /** Undefined requests the ImageFacts instead of a variant. 'header' requests the Header, which decodes nothing and ignores the pixel limits. */
-  readonly size: Variant | 'header' | undefined
-  readonly limits: ImageLimits
-  /** Whether `addedPixelsMax` applies. */
-  readonly isAnonymous?: boolean | undefined
-  /** As in DecodeRequest. */
-  readonly refusesPreview?: boolean | undefined
-}
-
-/** A child process may send this before its JobResult. */
-export interface TimeExtension {
-  readonly timeFactor: number
-}
-
-/** The message from the daemon to a child process, which reads the original from its pipe and responds with a JobResult. */
-export type JobMessage = Omit<Job, 'original'> & { readonly originalBytes: number }
-
-export type JobOutput = Picture | ImageFacts | Header
-
-export type JobResult = (
-  | { readonly result: JobOutput }
-  | { readonly code: ClusterErrorCode; readonly message: string; readonly details?: ClusterError['details'] }
-) & {
-  /** The process should get no further job. */
-  readonly isSpent?: boolean
-}
 
 export class Worker {
+  readonly #findProgram: () => string
   #child: ChildProcess | undefined
   #memory = new OriginalMemory()
   #jobs = 0
@@ -56,23 +21,25 @@ export class Worker {
   #onEnd: ((outcome: JobResult | 'out of memory') => void) | undefined
   #onExtension: ((extension: TimeExtension) => void) | undefined
 
+  constructor(findProgram: () => string) {
+    this.#findProgram = findProgram
+  }
+
   /** Whether stop() would fail a job. */
   get isRunning(): boolean {
     return this.#onEnd !== undefined
   }
 
-  /** Reads an original of at most `sizeBytes` for run(). The next call overwrites it. Throws the errors of the stream. */
-  async read(body: Readable, sizeBytes: number): Promise<Buffer> {
-    const original = this.#memory.take(sizeBytes)
-    let at = 0
-    await forwardBody(body, (bytes) => {
-      at += bytes.copy(original, at)
-      return true
-    })
-    return original.subarray(0, at)
+  /** Returns memory into which the caller can read an original for run(). It has old bytes, and the next call returns it again. */
+  memoryFor(sizeBytes: number): Buffer {
+    return this.#memory.take(sizeBytes)
   }
 
   /** One job at a time. Throws IMAGE_UNSUPPORTED, IMAGE_TOO_LARGE, SIZE_REFUSED, IMAGE_FAILED, OUT_OF_RESOURCES and NOT_CONFIGURED. */
+  run(job: Job & { readonly output: Variant }): Promise<Picture>
+  run(job: Job & { readonly output: 'facts' }): Promise<ImageFacts>
+  run(job: Job & { readonly output: 'header' }): Promise<Header>
+  run(job: Job): Promise<JobOutput>
   async run(job: Job): Promise<JobOutput> {
     const { original, ...rest } = job
     const { workMs, idleMs, memoryBytesMax } = job.limits
@@ -114,13 +81,7 @@ export class Worker {
   }
 
   #start(): ChildProcess {
-    const file = findBuiltFile('image-child.js', import.meta.url)
-    if (file === undefined)
-      throw new ClusterError(
-        'NOT_CONFIGURED',
-        'Resizing requires image-child.js: do not bundle @backpack/coordinator',
-      )
-    const child = forkWorker(file, [], { withPipe: true })
+    const child = forkWorker(this.#findProgram(), [], { withPipe: true })
     // The exit of the process gives the reason.
     pipeOf(child)?.on('error', () => undefined)
     const isCurrent = () => this.#child === child

@@ -2,13 +2,13 @@
 import { type Bitmap, bitmapOfBmp, bitmapOfIcon } from '../containers/bitmap.js'
 import { openWithLibvips } from './libvips.js'
 import type { Source } from './source.js'
-import type { ImageLimits } from '../../../../core/index.js'
+import type { Limits } from '../limits.js'
 
-export async function openBmp(original: Buffer, limits: ImageLimits): Promise<Source> {
+export async function openBmp(original: Buffer, limits: Limits): Promise<Source> {
   return sourceOf(bitmapOfBmp(original), 'image/bmp', limits)
 }
 
-export async function openIco(original: Buffer, limits: ImageLimits): Promise<Source> {
+export async function openIco(original: Buffer, limits: Limits): Promise<Source> {
   const type = 'image/x-icon'
   const image = largestIconOf(original)
   if (image.toString('latin1', 1, 4) !== 'PNG') return sourceOf(bitmapOfIcon(image), type, limits)
@@ -16,7 +16,7 @@ export async function openIco(original: Buffer, limits: ImageLimits): Promise<So
   return { ...source, header: { ...source.header, type, hasAlpha: true } }
 }
 
-function sourceOf(bitmap: Bitmap, type: string, limits: ImageLimits): Source {
+function sourceOf(bitmap: Bitmap, type: string, limits: Limits): Source {
   const { width, height, hasAlpha } = bitmap
   return {
     header: { type, width, height, frames: 1, hasAlpha },

@@ -11,7 +11,7 @@ import { openWithLibvips } from './libvips.js'
 import { isInstalled } from './optional-library.js'
 import type { DecodeRequest, Source } from './source.js'
 import { toSrgb } from './to-srgb.js'
-import type { ImageLimits } from '../../../../core/index.js'
+import type { Limits } from '../limits.js'
 
 /** A larger grid is decoded tile by tile. */
 const wholePixelsMax = 20_000_000
@@ -20,7 +20,7 @@ const pixelsPerTimeLimit = 40_000_000
 /** The share of the memory limit for the reduced pixels of a grid. */
 const reducedMemoryShare = 0.7
 
-export async function openHeic(original: Buffer, limits: ImageLimits): Promise<Source> {
+export async function openHeic(original: Buffer, limits: Limits): Promise<Source> {
   const metadata = await primaryMetadataOf(original)
   const libvipsCan = sharp.format.heif.input.fileSuffix?.includes('.heic') === true && !metadata.pagePrimary
   if (metadata.compression === 'av1' || (libvipsCan && !isInstalled('libheif-js')))
@@ -59,7 +59,7 @@ interface Decoding {
   readonly original: Buffer
   readonly hasAlpha: boolean
   readonly isDeep: boolean
-  readonly limits: ImageLimits
+  readonly limits: Limits
 }
 
 /** Decodes the least that the request needs: a thumbnail, reduced tiles, or the whole image. */

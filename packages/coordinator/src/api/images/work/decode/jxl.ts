@@ -7,11 +7,11 @@ import { jxlHeaderOf } from '../containers/jxl-header.js'
 import { openWithLibvips } from './libvips.js'
 import { folderOf } from './optional-library.js'
 import type { Source } from './source.js'
-import type { ImageLimits } from '../../../../core/index.js'
+import type { Limits } from '../limits.js'
 
 const metadataBytesMax = 1024 ** 2
 
-export async function openJxl(original: Buffer, limits: ImageLimits): Promise<Source> {
+export async function openJxl(original: Buffer, limits: Limits): Promise<Source> {
   return {
     header: { type: 'image/jxl', ...jxlHeaderOf(original), frames: 1 },
     metadata: metadataOf(original),

@@ -10,8 +10,9 @@ import { orientFrames } from './orient-frames.js'
 import { fromPixels, reduce } from './pixels.js'
 import { type CompletedGif, completeGif } from '../containers/truncated-gif.js'
 import { completeJpeg, missingShareOfJpeg } from '../containers/truncated-jpeg.js'
-import type { Header, Source } from './source.js'
-import type { ImageLimits } from '../../../../core/index.js'
+import type { Source } from './source.js'
+import type { Header } from '../job.js'
+import type { Limits } from '../limits.js'
 
 // A system-wide libvips may have many more loaders, some of which start other programs.
 const loaders = ['Jpeg', 'Png', 'Nsgif', 'Webp', 'Heif', 'Svg', 'Tiff']
@@ -23,7 +24,7 @@ sharp.concurrency(1)
 /** A file that ends early is displayed as far as it goes, unless more than this share of the picture is missing. */
 const missingShareMax = 0.5
 
-export async function openWithLibvips(original: Buffer, limits: ImageLimits): Promise<Source> {
+export async function openWithLibvips(original: Buffer, limits: Limits): Promise<Source> {
   const [still, jpeg, gif] = [firstFrameOfAvif(original), completeJpeg(original), completeGif(original)]
   if (gif !== undefined) refuseIfMostlyMissing('GIF', gif.missingShare)
   const file = still ?? jpeg ?? gif?.data ?? original

@@ -3,7 +3,7 @@ import { ClusterError } from '@backpack/protocol'
 import { rawTypes, sniff } from '../../sniff.js'
 import { openWithLibvips } from './libvips.js'
 import type { Decoder, Source } from './source.js'
-import type { ImageLimits } from '../../../../core/index.js'
+import type { Limits } from '../limits.js'
 
 const libvips = async () => openWithLibvips
 const svg = async () => (await import('./svg/open-svg.js')).openSvg
@@ -38,7 +38,7 @@ const names: readonly (readonly [RegExp, string])[] = [
 ]
 
 /** Throws what a Decoder throws. */
-export async function openSource(original: Buffer, limits: ImageLimits): Promise<Source> {
+export async function openSource(original: Buffer, limits: Limits): Promise<Source> {
   if (mayBeSvg(original)) return (await svg())(original, limits)
   const type = await sniff(original)
   const load = decoders[type ?? '']

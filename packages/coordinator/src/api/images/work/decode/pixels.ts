@@ -1,6 +1,7 @@
 // For decoders that must work on pixels before the variant is made of them.
 import sharp, { type OutputInfo, type Sharp } from 'sharp'
-import type { DecodeRequest, Header } from './source.js'
+import type { DecodeRequest } from './source.js'
+import type { Header } from '../job.js'
 
 /** Some detail is left for the final resize, which would blur an image of almost the right size. */
 const oversampling = 1.5

@@ -1,16 +1,7 @@
 // What the two stages of a job share. A decoder turns bytes into a Source, and render.ts turns a Source into a variant.
 import type { Metadata, Sharp } from 'sharp'
-import type { ImageLimits } from '../../../../core/index.js'
-
-export interface Header {
-  /** The true media type. */
-  readonly type: string
-  /** Of one frame, upright. */
-  readonly width: number
-  readonly height: number
-  readonly frames: number
-  readonly hasAlpha: boolean
-}
+import type { Header } from '../job.js'
+import type { Limits } from '../limits.js'
 
 export interface DecodeRequest {
   /** All frames instead of the first. */
@@ -35,4 +26,4 @@ export interface Source {
 }
 
 /** Reads the header without decoding pixels. Throws IMAGE_UNSUPPORTED, or any error without a code for a damaged file. */
-export type Decoder = (original: Buffer, limits: ImageLimits) => Promise<Source>
+export type Decoder = (original: Buffer, limits: Limits) => Promise<Source>

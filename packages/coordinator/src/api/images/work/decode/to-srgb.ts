@@ -4,7 +4,8 @@ import type { Sharp } from 'sharp'
 import type { ColourSpace } from '../colour/colour-space.js'
 import { pixelConverter } from '../colour/convert-pixels.js'
 import { fromPixels, reduce } from './pixels.js'
-import type { DecodeRequest, Header } from './source.js'
+import type { DecodeRequest } from './source.js'
+import type { Header } from '../job.js'
 
 /** Between slices, the process can check its memory. */
 const slicePixels = 2 ** 18

@@ -2,7 +2,7 @@
 import { ClusterError } from '@backpack/protocol'
 import { gunzipSync } from 'node:zlib'
 import sharp from 'sharp'
-import type { ImageLimits } from '../../../../../core/index.js'
+import type { Limits } from '../../limits.js'
 import type { Source } from '../source.js'
 import { findUnsupported } from './find-unsupported.js'
 import { lacksFont } from './lacks-font.js'
@@ -37,7 +37,7 @@ const sideMax = 32_767
 const limitedLengthMax = 5_000_000
 
 /** If only a browser can show the SVG, decode() throws IMAGE_UNSUPPORTED with the detail `svgEncoding`: `gzip` or `identity`. */
-export async function openSvg(original: Buffer, limits: ImageLimits): Promise<Source> {
+export async function openSvg(original: Buffer, limits: Limits): Promise<Source> {
   const isGzip = original[0] === 0x1f
   const bytes = isGzip ? gunzipSync(original, { maxOutputLength: limits.originalBytesMax }) : original
   const xml = textOf(bytes).replace(/^\s*<\?xml\s[^>]*>/, '')

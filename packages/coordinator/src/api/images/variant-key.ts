@@ -1,0 +1,19 @@
+// The key under which a variant is stored. See docs/design/formats/variants.md. Pure.
+import { createHash } from 'node:crypto'
+import type { Variant } from './work/variant.js'
+
+/** Changing this number regenerates all variants. */
+const recipe = 1
+/** Stores accept keys of 64 characters. */
+const editsHashLength = 24
+
+/** Equal for variants that produce the same bytes. */
+export function keyOf(variant: Variant): string {
+  const { width = 0, height = 0, fit, quality = 0, format, negotiates, edits } = variant
+  // An animation stays animated unless the format is requested explicitly, and AVIF output cannot be animated.
+  const isProgressive = format === 'jpeg' && variant.isProgressive === true
+  const ending = format === 'avif' && negotiates ? 'best' : isProgressive ? 'pjpg' : (format ?? 'plain')
+  const hash = edits && createHash('sha256').update(JSON.stringify(edits)).digest('hex')
+  const suffix = hash === undefined ? '' : `-${hash.slice(0, editsHashLength)}`
+  return `${recipe}-${width}x${height}-${fit}-${quality}${suffix}.${ending}`
+}

@@ -1,0 +1,42 @@
+// What a worker is asked to do with an original, and what it returns.
+import type { Limits } from './limits.js'
+import type { Variant } from './variant.js'
+
+export interface Job {
+  readonly original: Buffer
+  /** A variant yields a Picture, and 'facts' the ImageFacts. 'header' yields the Header, decodes nothing and ignores the pixel limits. */
+  readonly output: Variant | 'facts' | 'header'
+  readonly limits: Limits
+  /** Whether `addedPixelsMax` applies. */
+  readonly limitsEnlargement?: boolean | undefined
+  /** The image itself must be decoded, even if its thumbnail is large enough. */
+  readonly refusesPreview?: boolean | undefined
+}
+
+export type JobOutput = Picture | ImageFacts | Header
+
+export interface Picture {
+  readonly contentType: string
+  readonly data: Buffer
+}
+
+/** What a page needs to reserve the place of a picture. */
+export interface ImageFacts {
+  /** Upright, in pixels. */
+  readonly width: number
+  readonly height: number
+  /** Detected from its bytes, whatever the upload declared. */
+  readonly type: string
+  /** In Base64. */
+  readonly thumbhash: string
+}
+
+export interface Header {
+  /** The true media type. */
+  readonly type: string
+  /** Of one frame, upright. */
+  readonly width: number
+  readonly height: number
+  readonly frames: number
+  readonly hasAlpha: boolean
+}

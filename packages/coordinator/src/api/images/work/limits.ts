@@ -1,0 +1,27 @@
+/** The resources that image processing may use. The caller chooses all of them. */
+export interface Limits {
+  /** The number of child processes. */
+  readonly workers: number
+  /** How many urgent jobs can wait for a worker. */
+  readonly waitingMax: number
+  /** How long an urgent job can wait for a worker. */
+  readonly waitMs: number
+  /** How long a job can run, unless its decoder asks for a multiple of it. At most `timerMsMax`. */
+  readonly workMs: number
+  /** The resident memory of a child process. */
+  readonly memoryBytesMax: number
+  /** How long a child process stays without a job. At most `timerMsMax`. */
+  readonly idleMs: number
+  /** The size of a compressed SVG after decompression. The caller checks the size of the file itself. */
+  readonly originalBytesMax: number
+  readonly originalPixelsMax: number
+  /** Of an animation with more frames, only the first is used. */
+  readonly framesMax: number
+  /** The pixels of a variant, and of each intermediate image. */
+  readonly madePixelsMax: number
+  /** How many more pixels than its original a variant can have, if its job has `limitsEnlargement`. */
+  readonly addedPixelsMax: number
+}
+
+/** A longer timer would fire immediately. */
+export const timerMsMax = 2 ** 31 - 1
