@@ -6,7 +6,7 @@ export default tsupPreset(
     index: 'src/index.ts',
     client: 'src/client.ts',
     server: 'src/server.ts',
-    'image-child': 'src/api/images/work/child.ts',
+    'image-child': '../images/src/child/main.ts',
     'cli/main': 'src/cli/main.ts',
   },
   () => buildConsole('dist/console.html'),

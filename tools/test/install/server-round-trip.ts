@@ -13,7 +13,7 @@ import type { UserProject } from './user-project.js'
 /** A JPEG of 900 × 346 pixels. */
 export const photo = join(workspaceRoot, 'packages/store/test/fixtures/images/animals/clown_loach_01.jpg')
 
-const pictures = join(workspaceRoot, 'packages/coordinator/test/fixtures/pictures/')
+const pictures = join(workspaceRoot, 'packages/images/test/fixtures/pictures/')
 
 const key = { accessKeyId: 'app', secretAccessKey: 'the-secret-of-this-test' }
 

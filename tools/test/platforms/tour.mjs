@@ -40,7 +40,7 @@ async function serve(directory) {
   await call(
     'PUT',
     `${url}/photos/large.heic`,
-    fs.readFileSync(packageFile('coordinator/test/fixtures/pictures/17-megapixels.heic')),
+    fs.readFileSync(packageFile('images/test/fixtures/pictures/17-megapixels.heic')),
   )
   assert.match(
     await (await fetch(`${url}/photos/large.heic?w=2000`)).text(),

@@ -1,6 +1,6 @@
 import { messageOf } from '@backpack/protocol'
 import * as z from 'zod'
-import { parseVariantText } from '../api/images/variant.js'
+import { parseVariantText } from '../api/images/parse-variant.js'
 
 /** A query string such as `w=200&h=200&fit=crop`, or a name from `sizes`. Only the daemons know these names. */
 export const variantArgument = z.string().superRefine((text, context) => {

@@ -6,10 +6,10 @@ import { faultCount } from '@backpack/test-cluster/fault-count'
 import { send } from '@backpack/test-cluster/http-request'
 import { setTimeout } from 'node:timers/promises'
 import { expect, onTestFinished, test } from 'vitest'
-import { parseVariantText } from '../../src/api/images/variant.js'
+import { parseVariantText } from '../../src/api/images/parse-variant.js'
 import { keyOf } from '../../src/api/images/variant-key.js'
 import { startTier } from '../admin/nginx/start-tier.js'
-import { jpegOf, smallImages } from '../images/small-images.js'
+import { jpegOf, smallImages } from '../api/images/small-images.js'
 
 const cacheValidSeconds = 2
 const atOnce = 5

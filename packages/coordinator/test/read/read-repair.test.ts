@@ -9,7 +9,7 @@ import { text } from 'node:stream/consumers'
 import { expect, test } from 'vitest'
 import { textOf } from '../bucket/bucket-cluster.js'
 import { smallGateway } from '../gateway/small-gateway.js'
-import { smallImages } from '../images/small-images.js'
+import { smallImages } from '../api/images/small-images.js'
 
 const limits = { readRepairAfterMs: 20 }
 

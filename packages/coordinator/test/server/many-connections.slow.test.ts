@@ -4,7 +4,7 @@ import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { RawConnection } from '@backpack/test-cluster/raw-http'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { expect, test } from 'vitest'
-import { jpegOf } from '../images/small-images.js'
+import { jpegOf } from '../api/images/small-images.js'
 import { started, startedCommand } from './started.js'
 
 const head = (line: string, ...headers: string[]) =>

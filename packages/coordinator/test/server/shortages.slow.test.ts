@@ -10,7 +10,7 @@ import { execFileSync } from 'node:child_process'
 import { readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { jpegOf } from '../images/small-images.js'
+import { jpegOf } from '../api/images/small-images.js'
 import { startedCommand } from './started.js'
 
 interface Request {

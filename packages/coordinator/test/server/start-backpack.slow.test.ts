@@ -9,7 +9,7 @@ import { promisify } from 'node:util'
 import sharp from 'sharp'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { startBackpack } from '../../src/server.js'
-import { jpegOf } from '../images/small-images.js'
+import { jpegOf } from '../api/images/small-images.js'
 import { s3Client } from './s3-client.js'
 import { key, started } from './started.js'
 

@@ -7,9 +7,9 @@ import { availableParallelism } from 'node:os'
 import { dirname, resolve } from 'node:path'
 import * as z from 'zod'
 import { readRatio } from './parameters.js'
-import { parseVariantText } from './variant.js'
-import { timerMsMax } from './work/limits.js'
-import { sideMax, type Variant } from './work/variant.js'
+import { parseVariantText } from './parse-variant.js'
+import { timerMsMax } from '../../../../images/src/limits.js'
+import { sideMax, type Variant } from '../../../../images/src/variant.js'
 import { type ImageLimits, imageLimits, type ImageOptions } from '../../core/index.js'
 
 export interface ImageConfig {

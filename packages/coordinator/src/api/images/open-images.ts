@@ -6,7 +6,7 @@ import { readImageConfig, type ImageConfig } from './config.js'
 import { readOriginal } from './read-original.js'
 import { VariantMaker } from './variant-maker.js'
 import { priorityOfUpload } from './upload-priority.js'
-import { WorkerPool } from './work/worker-pool.js'
+import { WorkerPool } from '../../../../images/src/pool/worker-pool.js'
 import {
   type ImageOptions,
   type Core,

@@ -3,7 +3,7 @@ import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import fs from 'node:fs'
 import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
-import { jpegOf } from '../../images/small-images.js'
+import { jpegOf } from '../../api/images/small-images.js'
 import { contentsOf, makeTree, movingCluster, putOddPhotos } from './moving-cluster.js'
 
 test('a tree is imported with all copies, and the map says where each file is', async () => {

@@ -11,7 +11,7 @@ import { readOriginal } from '../read-original.js'
 import { handleImageRequest, imageErrorResponse } from './handle-image-request.js'
 import type { ImageRequest } from './check-reader.js'
 import type { ImageMetrics } from './image-metrics.js'
-import type { Header } from '../work/job.js'
+import type { Header } from '../../../../../images/src/job.js'
 import type { Core, Original } from '../../../core/index.js'
 
 /** The memory limit for variants that wait for slow clients. */

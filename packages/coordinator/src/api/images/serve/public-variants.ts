@@ -2,9 +2,9 @@
 import { noPublicVariants, type PublicVariants } from '@backpack/cluster-model'
 import { ClusterError, codeOf, detailOf } from '@backpack/protocol'
 import type { ImageConfig } from '../config.js'
-import { parseVariantText } from '../variant.js'
+import { parseVariantText } from '../parse-variant.js'
 import { keyOf } from '../variant-key.js'
-import type { Variant } from '../work/variant.js'
+import type { Variant } from '../../../../../images/src/variant.js'
 import type { Reading } from './check-reader.js'
 import { allowedVariant, isListed } from './requested-variant.js'
 

@@ -5,8 +5,8 @@ import { createHash, timingSafeEqual } from 'node:crypto'
 import type { Target } from '../../common/target.js'
 import type { ImageConfig } from '../config.js'
 import { affectsVariant, isHarmless, readParameters, readRatio } from '../parameters.js'
-import { type ParsedQuery, parseQuery } from '../variant.js'
-import type { Variant } from '../work/variant.js'
+import { type ParsedQuery, parseQuery } from '../parse-variant.js'
+import type { Variant } from '../../../../../images/src/variant.js'
 
 export interface AllowList {
   readonly widths: readonly number[]

@@ -1,0 +1,106 @@
+import { jsonOf, send } from '@backpack/test-cluster/http-request'
+import { until } from '@backpack/test-cluster/until'
+import { dueTasks } from '@backpack/test-cluster/small-cluster'
+import { HttpNodeClient, StoredVariants } from '@backpack/store-client'
+import { randomBytes } from 'node:crypto'
+import sharp from 'sharp'
+import { thumbHashToAverageRGBA } from 'thumbhash'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { Coordinator } from '../../../src/coordinator.js'
+import type { ImageFacts } from '../../../src/core/image-options.js'
+import { jpegOf, shown, smallImages, takesAvif, takesWebp } from './small-images.js'
+
+test('a variant is made once for all requests, found by any image server at any node, and removed with its original', async () => {
+  const clusterSecret = 'the secret of this cluster'
+  const cluster = await smallImages({}, { options: { clusterSecret }, daemonOptions: { clusterSecret } })
+  const { photos, get, made, tree, queue, stop } = cluster
+  const target = '/photos/cat.jpg?w=100'
+  await photos.put('cat.jpg', await jpegOf(400, 200))
+  const responses = await Promise.all(Array.from({ length: 20 }, () => get(target)))
+  expect(new Set(await Promise.all(responses.map(shown)))).toEqual(new Set(['jpeg 100x50']))
+  expect([await made(), await dueTasks(queue), (await photos.list()).photos.length]).toEqual([1, [], 1])
+  const known = { 'If-None-Match': responses[0]!.headers.etag! }
+  expect((await get(target, known)).status).toBe(304)
+  const other = await Coordinator.open({ cluster: tree, queue, clusterSecret })
+  onTestFinished(() => other.close())
+  const { port } = await other.listenImages({ host: '127.0.0.1', port: 0 })
+  await stop('11')
+  expect((await send(port, 'GET', target)).headers['x-backpack-size']).toBe('kept')
+  await photos.put('cat.jpg', await jpegOf(200, 400))
+  expect(await shown(get(target, known))).toBe('jpeg 100x200')
+  await photos.delete('cat.jpg')
+  // This node has missed both, and still has the first variant.
+  await cluster.restart('11')
+  expect([(await get(target)).status, (await send(port, 'GET', target)).status]).toEqual([404, 404])
+})
+
+test('a stored variant comes with the lookup of its original, and a large one by a request of its own', async () => {
+  const { photos, get } = await smallImages({}, { nodesPerShard: [1] })
+  const raw = { width: 700, height: 700, channels: 3 } as const
+  const original = await sharp(randomBytes(700 * 700 * 3), { raw })
+    .png()
+    .toBuffer()
+  await photos.put('noise.png', original)
+  const [lookUps, gets] = [
+    vi.spyOn(HttpNodeClient.prototype, 'lookUp'),
+    vi.spyOn(StoredVariants.prototype, 'get'),
+  ]
+  onTestFinished(() => void vi.restoreAllMocks())
+  for (const [width, getCount] of [
+    [50, 0],
+    [690, 1],
+  ]) {
+    const first = await get(`/photos/noise.png?w=${width}`)
+    vi.clearAllMocks()
+    const { headers, body } = await get(`/photos/noise.png?w=${width}`)
+    expect([headers['x-backpack-size'], headers.etag, body.equals(first.body)]).toEqual([
+      'kept',
+      first.headers.etag,
+      true,
+    ])
+    expect([lookUps.mock.calls.length, gets.mock.calls.length]).toEqual(getCount === 0 ? [1, 0] : [2, 1])
+  }
+  expect((await get('/photos/noise.png')).body.equals(original)).toBe(true)
+})
+
+test('AVIF is served once it is ready', async () => {
+  const { coordinator, get } = await smallImages()
+  await coordinator.put('cat.jpg', await jpegOf(400, 200))
+  const first = await get('/1:cat.jpg?w=100', takesAvif)
+  expect([await shown(first), first.headers.vary, first.headers['cache-control']]).toEqual([
+    'webp 100x50',
+    'Accept',
+    'max-age=60',
+  ])
+  await until(
+    async () => (await shown(get('/1:cat.jpg?w=100', takesAvif))) === 'avif 100x50',
+    'AVIF is served',
+  )
+})
+
+test('with presets an upload is measured, and its variants are made in advance', async () => {
+  const { port, photos, get, made } = await smallImages({ sizes: { thumb: 'w=20' }, presets: ['thumb'] })
+  const body = await sharp(await jpegOf(400, 200, 'red'))
+    .withMetadata({ orientation: 6 })
+    .toBuffer()
+  const { image } = jsonOf<{ image: ImageFacts }>(await send(port, 'PUT', '/cat', { body }))
+  expect(image).toMatchObject({ width: 200, height: 400, type: 'image/jpeg' })
+  const { r, g } = thumbHashToAverageRGBA(Buffer.from(image.thumbhash, 'base64'))
+  expect(r - g).toBeGreaterThan(0.9)
+  const kept = { 'x-amz-meta-image-width': '200', 'x-amz-meta-image-thumbhash': image.thumbhash }
+  expect((await send(port, 'HEAD', '/1:cat')).headers).toMatchObject(kept)
+  expect((await photos.put('whole', body)).image).toEqual(image)
+  const upload = await photos.uploads.begin('parts')
+  const pieces = [body.subarray(0, 500), body.subarray(500)]
+  const parts = await Promise.all(
+    pieces.map((piece, at) => photos.uploads.putPart({ ...upload, number: at + 1 }, piece)),
+  )
+  await photos.uploads.complete(upload, parts)
+  expect((await photos.head('parts'))?.headers).toMatchObject(kept)
+  expect(String((await send(port, 'PUT', '/note.jpg', { body: 'no picture' })).body)).toBe('{"shard_id":"1"}')
+  await until(async () => (await made()) === 3, 'the presets are made')
+  for (const path of ['/1:cat', '/photos/whole', '/photos/parts']) {
+    const response = await get(`${path}?size=thumb`, takesWebp)
+    expect([await shown(response), response.headers['x-backpack-size']]).toEqual(['webp 20x40', 'kept'])
+  }
+})

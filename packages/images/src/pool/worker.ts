@@ -1,0 +1,110 @@
+// One child process as the daemon sees it. It starts with its first job, and ends when it is idle, too slow or too large.
+import { ClusterError, shortageError } from '@backpack/protocol'
+import { forkWorker } from '@backpack/system'
+import type { ChildProcess } from 'node:child_process'
+import type { Duplex } from 'node:stream'
+import type { Header, ImageFacts, Job, JobOutput, Picture } from '../job.js'
+import { timerMsMax } from '../limits.js'
+import type { JobMessage, JobResult, TimeExtension } from './messages.js'
+import type { Variant } from '../variant.js'
+import { OriginalMemory, originalsDescriptor } from './original-memory.js'
+
+/** Memory that a decoder has freed often stays with its process. */
+const jobsMax = 500
+
+export class Worker {
+  readonly #findProgram: () => string
+  #child: ChildProcess | undefined
+  #memory = new OriginalMemory()
+  #jobs = 0
+  #timer: NodeJS.Timeout | undefined
+  #onEnd: ((outcome: JobResult | 'out of memory') => void) | undefined
+  #onExtension: ((extension: TimeExtension) => void) | undefined
+
+  constructor(findProgram: () => string) {
+    this.#findProgram = findProgram
+  }
+
+  /** Whether stop() would fail a job. */
+  get isRunning(): boolean {
+    return this.#onEnd !== undefined
+  }
+
+  /** Returns memory into which the caller can read an original for run(). It has old bytes, and the next call returns it again. */
+  memoryFor(sizeBytes: number): Buffer {
+    return this.#memory.take(sizeBytes)
+  }
+
+  /** One job at a time. Throws IMAGE_UNSUPPORTED, IMAGE_TOO_LARGE, SIZE_REFUSED, IMAGE_FAILED, OUT_OF_RESOURCES and NOT_CONFIGURED. */
+  run(job: Job & { readonly output: Variant }): Promise<Picture>
+  run(job: Job & { readonly output: 'facts' }): Promise<ImageFacts>
+  run(job: Job & { readonly output: 'header' }): Promise<Header>
+  run(job: Job): Promise<JobOutput>
+  async run(job: Job): Promise<JobOutput> {
+    const { original, ...rest } = job
+    const { workMs, idleMs, memoryBytesMax } = job.limits
+    const child = (this.#child ??= this.#start())
+    const allow = (ms: number) => {
+      clearTimeout(this.#timer)
+      this.#timer = setTimeout(() => this.stop(`it took longer than ${ms} ms`), ms)
+    }
+    allow(workMs)
+    this.#onExtension = ({ timeFactor }) => allow(Math.min(Math.round(workMs * timeFactor), timerMsMax))
+    const outcome = await new Promise<JobResult | 'out of memory'>((resolve) => {
+      this.#onEnd = resolve
+      if (!child.connected) return
+      child.send({ ...rest, originalBytes: original.length } satisfies JobMessage)
+      pipeOf(child)?.write(original)
+    })
+    this.#onEnd = undefined
+    clearTimeout(this.#timer)
+    if (outcome === 'out of memory') {
+      // The memory may have been left over from earlier images.
+      if (this.#jobs > 0) return this.run(job)
+      throw new ClusterError('IMAGE_TOO_LARGE', `The image needs more than ${memoryBytesMax} bytes of memory`)
+    }
+    if (outcome.isSpent || ++this.#jobs >= jobsMax) this.stop()
+    else this.#timer = setTimeout(() => this.stop(), idleMs).unref()
+    if ('result' in outcome) return outcome.result
+    throw new ClusterError(outcome.code, outcome.message, outcome.details)
+  }
+
+  /** Fails the running job. Idempotent. */
+  stop(reason = 'the daemon is stopping', cause?: Error): void {
+    clearTimeout(this.#timer)
+    this.#child?.kill('SIGKILL')
+    this.#child = undefined
+    this.#memory = new OriginalMemory()
+    this.#onEnd?.(
+      shortageError(cause) ?? new ClusterError('IMAGE_FAILED', `The variant was not generated: ${reason}`),
+    )
+  }
+
+  #start(): ChildProcess {
+    const child = forkWorker(this.#findProgram(), [], { withPipe: true })
+    // The exit of the process gives the reason.
+    pipeOf(child)?.on('error', () => undefined)
+    const isCurrent = () => this.#child === child
+    // Only the memory watch writes to the pipe, just before it ends the process.
+    let isOutOfMemory = false
+    pipeOf(child)?.on('data', () => (isOutOfMemory = true))
+    child.on('message', (message: JobResult | TimeExtension) => {
+      if (!isCurrent()) return
+      if ('timeFactor' in message) this.#onExtension?.(message)
+      else this.#onEnd?.(message)
+    })
+    child.on('error', (error) => isCurrent() && this.stop(error.message, error))
+    child.on('close', (code, signal) => {
+      if (!isCurrent()) return
+      if (isOutOfMemory) this.#onEnd?.('out of memory')
+      this.stop(`its process exited with ${signal ?? code}`)
+    })
+    this.#jobs = 0
+    return child
+  }
+}
+
+/** Undefined if the process could not be started. */
+function pipeOf({ stdio }: Partial<ChildProcess>): Duplex | undefined {
+  return stdio?.[originalsDescriptor] as Duplex | undefined
+}

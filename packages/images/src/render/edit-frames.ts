@@ -1,0 +1,124 @@
+// Applies the steps of a variant with edits. Each is a separate pass over the pixels of one frame, because sharp has a fixed order
+// of operations, and cannot rotate, flip or blur the frames of an animation separately.
+import type { Raw, Sharp } from 'sharp'
+import { fromPixels } from '../decode/pixels.js'
+import type { Source } from '../decode/source.js'
+import { type Box, clamp, type Editing, type Region, type Step } from './plan-geometry.js'
+
+interface Frame {
+  readonly data: Buffer
+  readonly raw: Raw
+}
+
+/** Returns an image that has only pixels and timing. */
+export async function editFrames(
+  source: Source,
+  { region, decoded, steps }: Editing,
+  { animated }: { readonly animated: boolean },
+): Promise<Sharp> {
+  const { width, height } = region ?? source.header
+  const scale = Math.max(decoded.width / width, decoded.height / height)
+  const image = await source.decode({ animated, scale })
+  if (region !== undefined) image.extract(await decodedRegion(image, source.header, region))
+  let frames = splitFrames(await frameOf(image.resize({ ...decoded, fit: 'fill' })), decoded.height)
+  for (const step of steps) {
+    const operation = await operationOf(step, frames[0] as Frame)
+    if (operation === undefined) continue
+    const edited = []
+    for (const frame of frames) edited.push(await frameOf(operation(imageOf(frame))))
+    frames = edited
+  }
+  const first = frames[0] as Frame
+  if (frames.length === 1) return imageOf(first)
+  const { delay, loop } = source.metadata
+  const strip = Buffer.concat(frames.map(({ data }) => data))
+  return fromPixels(strip, { ...first.raw, height: first.raw.height * frames.length }, frames.length).webp({
+    delay,
+    loop,
+  })
+}
+
+/** A decoder may already have reduced the image. */
+async function decodedRegion(image: Sharp, header: Box, region: Region): Promise<Region> {
+  const { autoOrient, pages = 1, pageHeight } = await image.metadata()
+  const isStack = pages > 1 && pageHeight !== undefined && autoOrient.height === pages * pageHeight
+  const decoded = { width: autoOrient.width, height: isStack ? pageHeight : autoOrient.height }
+  const [across, down] = [decoded.width / header.width, decoded.height / header.height]
+  return within(decoded, {
+    left: region.left * across,
+    top: region.top * down,
+    width: Math.max(1, Math.round(region.width * across)),
+    height: Math.max(1, Math.round(region.height * down)),
+  })
+}
+
+/** The first frame decides for all, so that a crop does not move. Undefined if there is nothing to do. */
+async function operationOf(step: Step, first: Frame): Promise<((image: Sharp) => Sharp) | undefined> {
+  const { raw } = first
+  if ('box' in step && step.box.width === raw.width && step.box.height === raw.height) return undefined
+  switch (step.kind) {
+    case 'cut': {
+      const left = (raw.width - step.box.width) / 2 + step.x
+      const top = (raw.height - step.box.height) / 2 + step.y
+      return (image) => image.extract(within(raw, { ...step.box, left, top }))
+    }
+    case 'search': {
+      const { info } = await imageOf(first)
+        .resize({ ...step.box, fit: 'cover', position: step.strategy })
+        .raw()
+        .toBuffer({ resolveWithObject: true })
+      const [left, top] = [Math.abs(info.cropOffsetLeft ?? 0), Math.abs(info.cropOffsetTop ?? 0)]
+      return (image) => image.extract(within(raw, { ...step.box, left, top }))
+    }
+    case 'resize':
+      return (image) => image.resize({ ...step.box, fit: 'fill' })
+    case 'flip':
+      return (image) => image.flop(step.axes.includes('h')).flip(step.axes.includes('v'))
+    case 'rotate':
+      return (image) => image.rotate(360 - step.degrees, { background: '#ffffff00' })
+    case 'pad': {
+      const [across, down] = [step.box.width - raw.width, step.box.height - raw.height]
+      const [left, top] = [Math.floor(across / 2), Math.floor(down / 2)]
+      const filling = step.with === 'edge' ? ({ extendWith: 'copy' } as const) : { background: step.with }
+      return (image) => image.extend({ left, top, right: across - left, bottom: down - top, ...filling })
+    }
+    case 'background': {
+      const background = step.colour
+      if (raw.channels < 4) return undefined
+      if (background.endsWith('ff')) return (image) => image.flatten({ background })
+      const create = { ...raw, background, channels: 4 } as const
+      return (image) => image.composite([{ input: { create }, blend: 'dest-over' }])
+    }
+    case 'blur':
+      return (image) => image.blur({ sigma: step.sigma, minAmplitude: 0.02 })
+  }
+}
+
+/** Rounding can leave a region one pixel outside the image. */
+function within(image: Box, region: Region): Region {
+  const [width, height] = [Math.min(region.width, image.width), Math.min(region.height, image.height)]
+  return {
+    left: clamp(Math.round(region.left), 0, image.width - width),
+    top: clamp(Math.round(region.top), 0, image.height - height),
+    width,
+    height,
+  }
+}
+
+function imageOf({ data, raw }: Frame): Sharp {
+  return fromPixels(data, raw)
+}
+
+async function frameOf(image: Sharp): Promise<Frame> {
+  const { data, info } = await image.toColourspace('srgb').raw().toBuffer({ resolveWithObject: true })
+  return { data, raw: { width: info.width, height: info.height, channels: info.channels } }
+}
+
+/** sharp stacks the frames of an animation. */
+function splitFrames({ data, raw }: Frame, height: number): Frame[] {
+  const frameBytes = raw.width * height * raw.channels
+  return Array.from({ length: data.length / frameBytes }, (_, index) => ({
+    data: data.subarray(index * frameBytes, (index + 1) * frameBytes),
+    raw: { ...raw, height },
+  }))
+}

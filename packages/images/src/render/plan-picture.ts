@@ -1,0 +1,73 @@
+// Plans the output from the header of an original, before anything is decoded. Pure.
+import { ClusterError } from '@backpack/protocol'
+import { type Format, modernSideMax, type Variant, withinSide } from '../variant.js'
+import type { Header } from '../job.js'
+import { type Box, type Geometry, planGeometry } from './plan-geometry.js'
+import type { Limits } from '../limits.js'
+
+export interface PicturePlan extends Geometry {
+  readonly format: Format
+  readonly animated: boolean
+}
+
+/** The maximum for JPEG. */
+const sideMax = 65_500
+
+/** Throws IMAGE_TOO_LARGE, and SIZE_INVALID for a `rect` outside the image. */
+export function planPicture(header: Header, variant: Variant, limits: Limits): PicturePlan {
+  const { frames } = header
+  const geometry = planGeometry(header, variant, limits.madePixelsMax)
+  const { width, height, editing } = geometry
+  const [pixels, outputPixels] = [header.width * header.height, width * height]
+  // A vector image is drawn at the size of the output.
+  if (pixels > limits.originalPixelsMax && header.type !== 'image/svg+xml')
+    throw tooLarge('The original has', header, limits.originalPixelsMax)
+  const side = Math.max(width, height)
+  const isModern = variant.format === 'webp' || variant.format === 'avif'
+  if (outputPixels > limits.madePixelsMax)
+    throw tooLarge('This variant would have', { width, height }, limits.madePixelsMax)
+  // Required and preferred WebP are stored as one variant, so the caller must ask for the reduced picture as another one.
+  if (variant.format === 'webp' && !variant.negotiates && side > modernSideMax)
+    throw new ClusterError('IMAGE_TOO_LARGE', `WebP cannot have ${width} x ${height} pixels`, {
+      isTooLongForWebp: true,
+    })
+  const formatSideMax = variant.format === 'avif' && !variant.negotiates ? modernSideMax : sideMax
+  if (side > formatSideMax) return planPicture(header, withinSide(variant, formatSideMax), limits)
+  const mayAnimate =
+    frames > 1 &&
+    frames <= limits.framesMax &&
+    frames * pixels <= limits.originalPixelsMax &&
+    frames * Math.max(outputPixels, editing?.pixels ?? 0) <= limits.madePixelsMax
+  // As PNG, a long screenshot with photos in it could exceed the size of a variant.
+  const substitute = header.hasAlpha || mayAnimate ? undefined : 'jpeg'
+  let format = isModern && side > modernSideMax ? substitute : variant.format
+  if (format === 'avif' && variant.negotiates && mayAnimate) format = 'webp'
+  format ??= mayAnimate
+    ? 'gif'
+    : header.hasAlpha || header.type === 'image/png' || header.type === 'image/gif'
+      ? 'png'
+      : 'jpeg'
+  return { ...geometry, format, animated: mayAnimate && (format === 'gif' || format === 'webp') }
+}
+
+/** Throws SIZE_REFUSED, with the detail `addedPixels`, if the variant has too many more pixels than its original. */
+export function checkEnlargement(header: Header, plan: PicturePlan, { addedPixelsMax }: Limits): void {
+  const { width, height, animated, editing } = plan
+  // Only a vector image is ever enlarged before it is cropped.
+  const drawnPixels = header.type === 'image/svg+xml' ? (editing?.pixels ?? 0) : 0
+  const frames = animated ? header.frames : 1
+  const addedPixels = frames * (Math.max(width * height, drawnPixels) - header.width * header.height)
+  if (addedPixels <= addedPixelsMax) return
+  throw new ClusterError(
+    'SIZE_REFUSED',
+    `This variant would have more than ${addedPixelsMax} pixels more than its original`,
+    { addedPixels: Math.round(addedPixels) },
+  )
+}
+
+function tooLarge(subject: string, { width, height }: Box, pixelsMax: number): ClusterError {
+  return new ClusterError(
+    'IMAGE_TOO_LARGE',
+    `${subject} ${width} x ${height} pixels, but the limit is ${pixelsMax}`,
+  )
+}
