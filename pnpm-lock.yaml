@@ -254,6 +254,9 @@ importers:
       '@backpack/http-server':
         specifier: workspace:*
         version: link:../http-server
+      '@backpack/images':
+        specifier: workspace:*
+        version: link:../images
       '@backpack/protocol':
         specifier: workspace:*
         version: link:../protocol
@@ -311,9 +314,6 @@ importers:
       axe-core:
         specifier: ^4.14.1
         version: 4.14.1
-      bmp-ts:
-        specifier: ^1.2.0
-        version: 1.2.0
       bytes:
         specifier: ^3.1.2
         version: 3.1.2
@@ -387,6 +387,43 @@ importers:
       vitest:
         specifier: ~4.1.0
         version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.27.7)(yaml@2.9.1))
+
+  packages/images:
+    devDependencies:
+      '@backpack/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@backpack/system':
+        specifier: workspace:*
+        version: link:../system
+      '@types/node':
+        specifier: ^20.19.0
+        version: 20.19.43
+      bmp-ts:
+        specifier: ^1.2.0
+        version: 1.2.0
+      fast-check:
+        specifier: ^4.10.0
+        version: 4.10.2
+      file-type:
+        specifier: ^21.3.4
+        version: 21.3.4
+      thumbhash:
+        specifier: ^0.1.1
+        version: 0.1.1
+      vitest:
+        specifier: ~4.1.0
+        version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.27.7)(yaml@2.9.1))
+    optionalDependencies:
+      jxl-oxide-wasm:
+        specifier: ^0.12.5
+        version: 0.12.5
+      libheif-js:
+        specifier: ^1.23.7
+        version: 1.23.7
+      sharp:
+        specifier: ^0.35.6
+        version: 0.35.6(@types/node@20.19.43)
 
   packages/protocol:
     devDependencies:

@@ -8,7 +8,7 @@ import { workspaceRoot } from '../setup/commands.mjs'
 
 const ownSource = /[\\/]packages[\\/][^\\/]+[\\/]src[\\/].+\.ts$/
 const privateImport =
-  /(import|export) \{([^}]*)\} from '(?:@backpack\/(cluster-model|command-line|http-server|protocol|store-client|system|transfer)|[./]+\/core\/index\.js)'/g
+  /(import|export) \{([^}]*)\} from '(?:@backpack\/(cluster-model|command-line|http-server|images|protocol|store-client|system|transfer)|[./]+\/core\/index\.js)'/g
 const exportPattern = /export \{([^}]*)\} from '(\.[^']+)'/g
 
 /** @type {NonNullable<import('tsup').Options['esbuildPlugins']>[number]} */

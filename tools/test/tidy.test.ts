@@ -52,6 +52,18 @@ const violations: Case[] = [
     message: /leaves the package's src/,
   },
   {
+    rule: 'a store client in image processing',
+    path: 'packages/images/src/a.ts',
+    text: "import { x } from '@backpack/store-client'\n",
+    message: /images may not import @backpack\/store-client/,
+  },
+  {
+    rule: 'HTTP in image processing',
+    path: 'packages/images/src/a.ts',
+    text: "import type { X } from 'node:http'\n",
+    message: /images may not import node:http/,
+  },
+  {
     rule: 'an import of all of zod',
     path: 'packages/store/src/a.ts',
     text: "import { z } from 'zod'\n",

@@ -15,6 +15,7 @@
 
 const ownCode = /^(packages\/[^/]+\/(src|bin|test|examples)|tools|test-cluster)\//
 const librarySource = /^packages\/([^/]+)\/src\//
+const importPattern = /(?:\bfrom|\bimport\(?|\brequire\()\s*['"]([^'"]+)['"]/
 const lockfile = /(^|\/)pnpm-lock\.yaml$/
 const npmLockfile = /(^|\/)package-lock\.json$/
 
@@ -24,6 +25,7 @@ const siblingsAllowed = new Map([
   ['protocol', []],
   ['system', ['protocol']],
   ['http-server', ['protocol', 'system']],
+  ['images', ['protocol', 'system']],
   ['store-client', ['protocol', 'system']],
   ['transfer', ['command-line', 'protocol', 'system', 'store-client']],
   ['store', ['command-line', 'http-server', 'protocol', 'system', 'store-client', 'transfer']],
@@ -35,6 +37,7 @@ const siblingsAllowed = new Map([
       'command-line',
       'console',
       'http-server',
+      'images',
       'protocol',
       'system',
       'store-client',
@@ -44,11 +47,18 @@ const siblingsAllowed = new Map([
   ['replicator', ['cluster-model', 'command-line', 'http-server', 'protocol', 'system', 'store-client']],
 ])
 
+/** All else that image processing may import. Nothing in the list speaks HTTP or opens a connection. */
+const imageLibraries = new Set([
+  ...['bmp-ts', 'file-type', 'jxl-oxide-wasm', 'sharp', 'thumbhash'],
+  ...['buffer', 'child_process', 'events', 'fs', 'module', 'path', 'stream', 'timers/promises', 'worker_threads', 'zlib'].map((name) => `node:${name}`),
+])
+
 /** @type {readonly Rule[]} */
 const rules = [
   checkUtilities,
   checkPostponedWork,
   checkSiblingImports,
+  checkImageImports,
   checkZodImports,
   checkRegistryHosts,
   checkLocalPaths,
@@ -83,7 +93,7 @@ function checkSiblingImports(file) {
   const leavesSource = `^(\\.\\./){${depth + 1},}`
   return grep(
     file,
-    /(?:\bfrom|\bimport\(?|\brequire\()\s*['"]([^'"]+)['"]/,
+    importPattern,
     ({ 1: specifier = '', input }) => {
       const sibling = /^@backpack\/([^/]+)/.exec(specifier)?.[1]
       // The server loads the other published packages at run time, and imports only their types.
@@ -93,6 +103,14 @@ function checkSiblingImports(file) {
         return `${own} may not import ${specifier}`
       return new RegExp(leavesSource).test(specifier) ? `${specifier} leaves the package's src` : undefined
     },
+  )
+}
+
+/** @type {Rule} */
+function checkImageImports(file) {
+  if (!file.path.startsWith('packages/images/src/')) return []
+  return grep(file, importPattern, ({ 1: specifier = '' }) =>
+    /^(\.|@backpack\/)/.test(specifier) || imageLibraries.has(specifier) ? undefined : `images may not import ${specifier}`,
   )
 }
 

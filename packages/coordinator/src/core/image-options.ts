@@ -1,4 +1,7 @@
 // What a coordinator knows of images without loading their folder: the options, and what uploads need of it.
+import type { ImageFacts } from '@backpack/images'
+
+export type { ImageFacts }
 
 export const imageLimits = {
   /** The number of worker processes. Default: one for each CPU. */
@@ -53,17 +56,6 @@ export interface ImageOptions {
   readonly describe?: boolean | undefined
   /** Resource limits of the worker processes. */
   readonly limits?: Partial<ImageLimits> | undefined
-}
-
-/** What a page needs to reserve the place of a picture. */
-export interface ImageFacts {
-  /** Upright, in pixels. */
-  readonly width: number
-  readonly height: number
-  /** Detected from its bytes, whatever the upload declared. */
-  readonly type: string
-  /** In Base64. */
-  readonly thumbhash: string
 }
 
 /** The headers in which a photo stores them. */

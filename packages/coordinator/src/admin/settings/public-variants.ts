@@ -1,10 +1,10 @@
 // The arguments of `bucket variants`, which the console sends too.
 import type { BucketSettings, ClusterSnapshot } from '@backpack/cluster-model'
 import { usageError } from '@backpack/command-line'
+import { sideMax } from '@backpack/images'
 import * as z from 'zod'
 import { readRatio } from '../../api/images/parameters.js'
 import { parseVariantText } from '../../api/images/parse-variant.js'
-import { sideMax } from '../../../../images/src/variant.js'
 import { examineSecret } from '../doctor/examine-secret.js'
 import { variantArgument } from '../variant-argument.js'
 import { prefixesArgument } from './public-prefixes.js'

@@ -1,4 +1,5 @@
 // Reads the options for images, from a file too, and reports all problems at once.
+import { sideMax, timerMsMax, type Variant } from '@backpack/images'
 import { configError, parseConfigText, readConfigText } from '../common/config-text.js'
 import { schemaProblems } from '../common/schema-problems.js'
 import { messageOf, type Secret } from '@backpack/protocol'
@@ -8,8 +9,6 @@ import { dirname, resolve } from 'node:path'
 import * as z from 'zod'
 import { readRatio } from './parameters.js'
 import { parseVariantText } from './parse-variant.js'
-import { timerMsMax } from '../../../../images/src/limits.js'
-import { sideMax, type Variant } from '../../../../images/src/variant.js'
 import { type ImageLimits, imageLimits, type ImageOptions } from '../../core/index.js'
 
 export interface ImageConfig {

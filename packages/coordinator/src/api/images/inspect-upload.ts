@@ -1,12 +1,10 @@
 // Decides whether an upload is an image that its bucket accepts. A signature is not enough: a worker must read the header, and
 // decode the first frame to a thumbnail.
+import { declaredFrames, type Header, sniff, sniffBytes } from '@backpack/images'
 import { ClusterError, codeOf, messageOf } from '@backpack/protocol'
-import { declaredFrames } from '../../../../images/src/containers/declared-frames.js'
 import type { ImageContext } from './open-images.js'
 import { readOriginal } from './read-original.js'
-import { sniff, sniffBytes } from '../../../../images/src/sniff.js'
 import { priorityOfUpload } from './upload-priority.js'
-import type { Header } from '../../../../images/src/job.js'
 import type { ImageFacts, UploadToInspect } from '../../core/index.js'
 
 /** See ImageInspector. */

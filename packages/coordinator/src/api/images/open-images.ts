@@ -1,12 +1,12 @@
 // Assembles the image processing components. Only coordinators that process images import this folder, and only their child processes
 // load sharp.
 import type { Closer } from '@backpack/cluster-model'
+import { WorkerPool } from '@backpack/images'
 import { findBuiltFile } from '@backpack/system'
 import { readImageConfig, type ImageConfig } from './config.js'
 import { readOriginal } from './read-original.js'
 import { VariantMaker } from './variant-maker.js'
 import { priorityOfUpload } from './upload-priority.js'
-import { WorkerPool } from '../../../../images/src/pool/worker-pool.js'
 import {
   type ImageOptions,
   type Core,

@@ -1,7 +1,7 @@
 // The table of image parameters, which are those of imgix: their names, their values, and those that are not implemented. Pure.
+import type { Length, Rect } from '@backpack/images'
 import { ClusterError } from '@backpack/protocol'
 import colourNames from 'color-name'
-import type { Length, Rect } from '../../../../images/src/variant.js'
 
 const fits = ['max', 'min', 'clip', 'crop', 'fill', 'fillmax', 'clamp', 'scale', 'facearea'] as const
 const formats = ['jpeg', 'pjpg', 'png', 'webp', 'avif', 'gif', 'auto'] as const

@@ -1,4 +1,5 @@
 // Turns the parameters of a query into a variant, in one form for all queries with the same result. Pure.
+import { boundedSides, crops, type Edits, enlarges, type Fit, type Focus, pads, sideMax, type Sides, type Variant } from '@backpack/images'
 import { ClusterError } from '@backpack/protocol'
 import { nearestName } from '@backpack/system'
 import {
@@ -8,18 +9,6 @@ import {
   readParameters,
   type Values,
 } from './parameters.js'
-import {
-  boundedSides,
-  crops,
-  type Edits,
-  enlarges,
-  type Fit,
-  type Focus,
-  pads,
-  sideMax,
-  type Sides,
-  type Variant,
-} from '../../../../images/src/variant.js'
 
 export interface ParsedQuery {
   /** Undefined if the query requests the original. */

@@ -1,6 +1,6 @@
+import type { Worker } from '@backpack/images'
 import { forwardBody } from '@backpack/store-client'
 import type { Readable } from 'node:stream'
-import type { Worker } from '../../../../images/src/pool/worker.js'
 
 /** Reads an original of at most `sizeBytes` into the worker's memory, where the next one overwrites it. Throws the errors of the stream. */
 export async function readOriginal(worker: Worker, body: Readable, sizeBytes: number): Promise<Buffer> {

@@ -1,4 +1,4 @@
-import type { Priority } from '../../../../images/src/pool/job-queue.js'
+import type { Priority } from '@backpack/images'
 import type { UploadedImage } from '../../core/index.js'
 
 /** An upload takes its turn like a read. A half-closed connection does not count as gone, because the upload is still stored. */

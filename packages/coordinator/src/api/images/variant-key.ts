@@ -1,6 +1,6 @@
 // The key under which a variant is stored. See docs/design/formats/variants.md. Pure.
+import type { Variant } from '@backpack/images'
 import { createHash } from 'node:crypto'
-import type { Variant } from '../../../../images/src/variant.js'
 
 /** Changing this number regenerates all variants. */
 const recipe = 1

@@ -1,13 +1,10 @@
 // Provides a variant of a photo. It is read from a node of the photo's shard, or else generated once for all concurrent requests and
 // stored on those nodes.
+import type { Picture, Priority, Variant, Waiter, WorkerPool } from '@backpack/images'
 import { ClusterError, codeOf, detailOf } from '@backpack/protocol'
 import type { StoredVariant } from '@backpack/store-client'
 import { readOriginal } from './read-original.js'
 import { keyOf } from './variant-key.js'
-import type { Variant } from '../../../../images/src/variant.js'
-import type { Picture } from '../../../../images/src/job.js'
-import type { Priority, Waiter } from '../../../../images/src/pool/job-queue.js'
-import type { WorkerPool } from '../../../../images/src/pool/worker-pool.js'
 import type { ImageLimits, Core, Original } from '../../core/index.js'
 
 /** How long a failed variant is not retried. Repeated requests must not keep the child processes busy. */

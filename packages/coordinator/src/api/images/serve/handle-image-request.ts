@@ -1,4 +1,5 @@
 // Handles an image request: check access → parse the variant → find the original → find or generate the variant → respond.
+import { type Format, modernSideMax, type Variant, withinSide } from '@backpack/images'
 import {
   ClusterError,
   codeOf,
@@ -15,7 +16,6 @@ import { ApiError, apiStatuses } from '../../common/api-error.js'
 import { parseTarget, subdomainOf, type Target } from '../../common/target.js'
 import type { ImageContext } from '../open-images.js'
 import { keyOf } from '../variant-key.js'
-import { type Format, modernSideMax, type Variant, withinSide } from '../../../../../images/src/variant.js'
 import type { Demand, VariantMaker, VariantPicture } from '../variant-maker.js'
 import { checkReader, type ImageRequest } from './check-reader.js'
 import { type ResponseContext, originalResponse, variantResponse } from './image-responses.js'

@@ -1,5 +1,6 @@
 // Serves the images of one listener, within a memory limit for slow clients, and counts the responses.
 import { ResponseCounts, FairShares } from '@backpack/http-server'
+import type { Header } from '@backpack/images'
 import { ClusterError, codeOf } from '@backpack/protocol'
 import { lazily } from '@backpack/system'
 import type { ServerResponse } from 'node:http'
@@ -11,7 +12,6 @@ import { readOriginal } from '../read-original.js'
 import { handleImageRequest, imageErrorResponse } from './handle-image-request.js'
 import type { ImageRequest } from './check-reader.js'
 import type { ImageMetrics } from './image-metrics.js'
-import type { Header } from '../../../../../images/src/job.js'
 import type { Core, Original } from '../../../core/index.js'
 
 /** The memory limit for variants that wait for slow clients. */

@@ -1,10 +1,10 @@
 // Decides which variant a reader may get. For strangers, the lists of a bucket replace those of the image configuration. Pure.
 import { noPublicVariants, type PublicVariants } from '@backpack/cluster-model'
+import type { Variant } from '@backpack/images'
 import { ClusterError, codeOf, detailOf } from '@backpack/protocol'
 import type { ImageConfig } from '../config.js'
 import { parseVariantText } from '../parse-variant.js'
 import { keyOf } from '../variant-key.js'
-import type { Variant } from '../../../../../images/src/variant.js'
 import type { Reading } from './check-reader.js'
 import { allowedVariant, isListed } from './requested-variant.js'
 

@@ -1,4 +1,5 @@
 // Decides which variant a request is for, and whether the site allows it. Pure.
+import type { Variant } from '@backpack/images'
 import { ClusterError } from '@backpack/protocol'
 import { LRUCache } from 'lru-cache'
 import { createHash, timingSafeEqual } from 'node:crypto'
@@ -6,7 +7,6 @@ import type { Target } from '../../common/target.js'
 import type { ImageConfig } from '../config.js'
 import { affectsVariant, isHarmless, readParameters, readRatio } from '../parameters.js'
 import { type ParsedQuery, parseQuery } from '../parse-variant.js'
-import type { Variant } from '../../../../../images/src/variant.js'
 
 export interface AllowList {
   readonly widths: readonly number[]

@@ -1,7 +1,7 @@
 // Decides whether an SVG that only a browser can draw may stand in for its variant. Pure.
+import type { Variant } from '@backpack/images'
 import { detailOf, documentPolicy, documentPolicyHeader } from '@backpack/protocol'
 import type { ResponseHeaders } from '../../common/messages.js'
-import type { Variant } from '../../../../../images/src/variant.js'
 
 /**
  * Returns the headers with which to serve the original, whatever type it was uploaded with. Undefined if `error` has another cause, or if

@@ -1,0 +1,25 @@
+// Nothing here may import render/ or decode/: they load sharp, which belongs in the child processes.
+export { declaredFrames } from './containers/declared-frames.js'
+export type { Header, ImageFacts, Picture } from './job.js'
+export { timerMsMax } from './limits.js'
+export type { Priority, Waiter } from './pool/job-queue.js'
+export type { Worker } from './pool/worker.js'
+export { WorkerPool } from './pool/worker-pool.js'
+export { sniff, sniffBytes } from './sniff.js'
+export {
+  boundedSides,
+  crops,
+  type Edits,
+  enlarges,
+  type Fit,
+  type Focus,
+  type Format,
+  type Length,
+  modernSideMax,
+  pads,
+  type Rect,
+  sideMax,
+  type Sides,
+  type Variant,
+  withinSide,
+} from './variant.js'
