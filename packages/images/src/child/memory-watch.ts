@@ -1,4 +1,8 @@
-// Ends a child process that exceeds its memory limit. The watch has its own thread, because WebAssembly decoders block the main one.
+// Ends a child process that exceeds its memory limit.
+//
+// Decoders allocate outside the JavaScript heap, so V8's heap limit does not apply, and the resident size must be polled. A timer cannot
+// do that: a WebAssembly decoder blocks the main thread until it has finished. So the watch has its own thread. With a limit of 1 GiB
+// and a file that would need 4 GiB, the process ends at the first check after it passes 1 GiB, in the middle of the decoder's call.
 import { once } from 'node:events'
 import { Worker as Thread } from 'node:worker_threads'
 import { originalsDescriptor } from '../pool/original-memory.js'
@@ -6,8 +10,12 @@ import { originalsDescriptor } from '../pool/original-memory.js'
 const checkEveryMs = 10
 
 /**
- * Only the main thread can send messages, and Windows does not report signals. So the parent learns the reason from a byte in the pipe
- * that brings the originals. A blocked main thread would not notice the death of the parent either.
+ * The parent must tell this death from a crash, because a crash is worth retrying and an oversized image is not. Only the main thread
+ * can send messages, and Windows does not report signals. So the watch writes one byte to the pipe that brings the originals, on which
+ * the child otherwise never writes, and then kills the process.
+ *
+ * It also ends the process if the parent has died, which a blocked main thread would not notice. Between jobs the limit is 0, and the
+ * thread sleeps until the limit changes.
  */
 const program = `
 const { limitKiB, parent } = require('node:worker_threads').workerData

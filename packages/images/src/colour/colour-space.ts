@@ -95,7 +95,11 @@ export function conversionMatrix({ from, to }: { from: Primaries; to: Primaries 
   return multiply(invert(toCones(to)), toCones(from))
 }
 
-/** From RGB to Bradford's cone responses, relative to those of white. */
+/**
+ * From RGB to Bradford's cone responses, relative to those of white. The eye adapts to the white of a scene, so colour spaces with
+ * different whites are compared in these terms. (1, 1, 1) yields (1, 1, 1) for any primaries: the warm white of ProPhoto RGB thus
+ * becomes the white of sRGB, and not a pale yellow.
+ */
 function toCones(primaries: Primaries): Matrix {
   const xyz = (index: number): Vector => {
     const [x = 0, y = 0] = primaries.slice(2 * index)

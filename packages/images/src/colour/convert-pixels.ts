@@ -1,4 +1,12 @@
 // Converts pixels to 8-bit sRGB, as Chromium does for a screen without HDR. Pure.
+//
+// Samples are not proportional to light, and only light can be mixed. So each pixel takes four steps:
+//   1. The file's transfer function turns each sample into linear light, in which 1 is the white of a page.
+//   2. For HDR, a gain brings light above 1 into the range of the screen.
+//   3. A matrix mixes the file's primaries into those of sRGB.
+//   4. The result is clipped to 0 to 1, and encoded with the sRGB curve.
+// For example, pure red in Display P3 is (1, 0, 0) after step 1 and (1.22, -0.04, -0.02) after step 3. sRGB cannot show that colour, so
+// it becomes (255, 0, 0). Steps 1 and 4 use tables, because computing powers for every sample is slow.
 import { bt709, bt2020, type ColourSpace, conversionMatrix, type Transfer } from './colour-space.js'
 
 /** Linear light is relative to the reference white of ITU-R BT.2408. */
@@ -65,7 +73,10 @@ function toSrgbCurve(light: number): number {
   return light <= 0.0031308 ? 12.92 * light : 1.055 * light ** (1 / 2.4) - 0.055
 }
 
-/** Returns the factor for a pixel's linear light. It follows the brightest channel in BT.2020, so that hues stay. */
+/**
+ * Returns the factor for a pixel's linear light. All three channels get the factor of the brightest one in BT.2020, so that the hue
+ * stays. An orange of (8, 4, 0) becomes (1, 0.5, 0), whereas limiting each channel by itself would make it nearly yellow.
+ */
 function hdrGain({ primaries, transfer }: ColourSpace, peakNits: number) {
   const [[rr, rg, rb], [gr, gg, gb], [br, bg, bb]] = conversionMatrix({ from: primaries, to: bt2020 })
   const peak = Math.min(64, Math.max(1, peakNits / whiteNits))
@@ -85,7 +96,8 @@ function hdrGain({ primaries, transfer }: ColourSpace, peakNits: number) {
 
 /**
  * The reference white tone mapping of SMPTE ST 2094-50, as a factor. White is dimmed by up to a half, and a quadratic Bézier curve fits
- * the light between white and `peak` into the room above it.
+ * the light between white and `peak` into the room above it. With a peak of 1,000 nits, white (203 nits) becomes 0.5, which is 188 of 255
+ * in sRGB, and the highlights up to the peak share the values from 188 to 255. Anything brighter becomes 255.
  */
 function toneMapping(peak: number): (light: number) => number {
   if (peak === 1) return () => 1

@@ -7,7 +7,7 @@ import { fromPixels, reduce } from './pixels.js'
 import type { DecodeRequest } from './source.js'
 import type { Header } from '../job.js'
 
-/** Between slices, the process can check its memory. */
+/** Between slices, the process can notice that the daemon has disconnected. */
 const slicePixels = 2 ** 18
 
 /** `image` is upright, has one frame, and has not been resized. */

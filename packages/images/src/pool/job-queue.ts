@@ -1,5 +1,9 @@
-// Decides which image job runs next, which is refused when the queue is full, and which makes way for another. Clients take turns, and
-// a turn is measured in the time of a worker. It has no timers and starts nothing.
+// Decides which image job runs next, which is refused when the queue is full, and which makes way for another. It has no timers and
+// starts nothing.
+//
+// Clients take turns, and a turn is measured in the time of a worker, because one image can cost a thousand times as much as another.
+// With one worker, suppose that A queues three jobs of 5 s, and B then queues three of 10 ms. The order is A1 B1 B2 B3 A2 A3: after
+// its first job A has used 5 s, so B is next until it has used as much.
 import type { Limits } from '../limits.js'
 
 export interface Waiter {
@@ -36,15 +40,22 @@ export class JobQueue<Job extends QueuedJob> {
   /** In the order in which they began. */
   readonly running = new Map<Job, Turn>()
   readonly #limits: Pick<Limits, 'workers' | 'waitingMax'>
-  /** The worker time of each client that has jobs. A new client starts at `#presentMs`, so being idle earns no credit. */
+  /** The worker time of each client that has jobs. */
   readonly #usedMs = new Map<string, number>()
+  /**
+   * The most worker time that any client had used when one of its jobs began. A new client starts here and not at 0, so being idle earns
+   * no credit. Otherwise, if A had used 60 s when B arrived, B would go first for a whole minute.
+   */
   #presentMs = 0
 
   constructor(limits: Pick<Limits, 'workers' | 'waitingMax'>) {
     this.#limits = limits
   }
 
-  /** If the queue or the half for one photo is full, returns the job that gets no place: this one, or one of the client with the most. */
+  /**
+   * Queues the job. If there is no room, returns the job that gets no place, which need not be this one: see displacedBy(). Urgent and
+   * background jobs have separate places. One photo can take half of them, so that its variants cannot crowd out all other photos.
+   */
   add(job: Job): Job | undefined {
     const { isUrgent, photoId } = job.priority
     const places = isUrgent ? this.#limits.waitingMax : backgroundWaitingMax
@@ -86,8 +97,13 @@ export class JobQueue<Job extends QueuedJob> {
   }
 
   /**
-   * With all workers busy: the job that should give its worker to the next urgent one, among those that began before `beforeMs`. Either
-   * nobody waits for it, or its client or photo still has a worker afterwards, and no fewer than the other.
+   * With all workers busy, returns the job that should give its worker to the next urgent one. Only jobs that began by `beforeMs` are
+   * considered, and the latest is chosen, because its work is lost. A job makes way in three cases:
+   *
+   * - Nobody waits for it any more.
+   * - Its client has at least two workers more than the waiting client. With a difference of one, the two would only swap places, and
+   *   interrupt each other for ever. So if A has both of two workers, one goes to B; if A and B have one each, C waits.
+   * - Its photo has all of several workers, and the waiting client has none and wants another photo.
    */
   findYielding(beforeMs: number): Job | undefined {
     const next = this.#next()
@@ -127,7 +143,11 @@ export class JobQueue<Job extends QueuedJob> {
     return best
   }
 
-  /** One photo leaves a worker to the other photos of a client. Its background jobs do not delay an urgent one. */
+  /**
+   * A client can use all workers but one for a single photo, so that one slow original does not hold up the rest of its page. With four
+   * workers, three generate variants of a panorama, and the fourth stays free for other photos. Background jobs do not count against an
+   * urgent one.
+   */
   #mayBegin({ photoId, isUrgent }: Priority, client: string): boolean {
     const others = [...this.running].filter(
       ([{ priority }, turn]) =>
@@ -148,7 +168,11 @@ function isAbandoned({ priority }: QueuedJob): boolean {
   return priority.waiters.length === 0
 }
 
-/** A job that several clients share counts for each of them, and is as safe as the one with the fewest jobs. */
+/**
+ * Chooses the job to refuse: the newest of the client with the most. If A has filled all four places and B adds a job, A loses its
+ * fourth. A job that several clients share counts for each of them, but is judged by the one with the fewest jobs. So if C waits only
+ * for A's fourth job, A loses its third instead.
+ */
 function displacedBy<Job extends QueuedJob>(job: Job, rivals: readonly Job[]): Job {
   const all = [...rivals, job]
   const clients = all.map(({ priority }) => [...new Set(priority.waiters.map(({ client }) => client))])

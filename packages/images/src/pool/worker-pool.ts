@@ -44,7 +44,8 @@ export class WorkerPool {
   run<Result>(priority: Priority, work: (worker: Worker) => Promise<Result>): Promise<Result> {
     return new Promise((resolve, reject) => {
       const job = { priority, reject, work: async (worker: Worker) => resolve(await work(worker)) }
-      // A client that has only half-closed its connection looks as if it were gone, so a job that need not wait always runs.
+      // Abandoned jobs are dropped before this one is added, so it always runs if a worker is free. That matters because `isGone` can
+      // be wrong: a client that closes its sending side right after asking looks gone, but still waits for the result.
       this.#dropAbandoned()
       const refused = this.#closed ? job : this.#queue.add(job)
       refused?.reject(busy())

@@ -59,7 +59,8 @@ export class Worker {
     this.#onEnd = undefined
     clearTimeout(this.#timer)
     if (outcome === 'out of memory') {
-      // The memory may have been left over from earlier images.
+      // Earlier images may have left 400 MiB in the process, so that one of 700 MiB exceeds a limit of 1 GiB through no fault of its own.
+      // Only a new process proves that the image is too large. Starting one resets the count, so there is at most one retry.
       if (this.#jobs > 0) return this.run(job)
       throw new ClusterError('IMAGE_TOO_LARGE', `The image needs more than ${memoryBytesMax} bytes of memory`)
     }

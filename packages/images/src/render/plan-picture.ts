@@ -26,7 +26,8 @@ export function planPicture(header: Header, variant: Variant, limits: Limits): P
   const isModern = variant.format === 'webp' || variant.format === 'avif'
   if (outputPixels > limits.madePixelsMax)
     throw tooLarge('This variant would have', { width, height }, limits.madePixelsMax)
-  // Required and preferred WebP are stored as one variant, so the caller must ask for the reduced picture as another one.
+  // Callers store required and preferred WebP as one variant. For a picture of 1,000 x 20,000 they differ: the preferred one becomes a
+  // JPEG of full size, and the required one must be reduced. So the caller has to ask for the reduced picture as another variant.
   if (variant.format === 'webp' && !variant.negotiates && side > modernSideMax)
     throw new ClusterError('IMAGE_TOO_LARGE', `WebP cannot have ${width} x ${height} pixels`, {
       isTooLongForWebp: true,

@@ -1,4 +1,4 @@
-// Assembles the image processing components. Only coordinators that process images import this folder, and only their child processes
+// Assembles the image processing components. Only coordinators that process images load this file, and only their child processes
 // load sharp.
 import type { Closer } from '@backpack/cluster-model'
 import { WorkerPool } from '@backpack/images'

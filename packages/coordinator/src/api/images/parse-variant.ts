@@ -1,5 +1,16 @@
 // Turns the parameters of a query into a variant, in one form for all queries with the same result. Pure.
-import { boundedSides, crops, type Edits, enlarges, type Fit, type Focus, pads, sideMax, type Sides, type Variant } from '@backpack/images'
+import {
+  boundedSides,
+  crops,
+  type Edits,
+  enlarges,
+  type Fit,
+  type Focus,
+  pads,
+  sideMax,
+  type Sides,
+  type Variant,
+} from '@backpack/images'
 import { ClusterError } from '@backpack/protocol'
 import { nearestName } from '@backpack/system'
 import {
