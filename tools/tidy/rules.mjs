@@ -50,7 +50,18 @@ const siblingsAllowed = new Map([
 /** All else that image processing may import. Nothing in the list speaks HTTP or opens a connection. */
 const imageLibraries = new Set([
   ...['bmp-ts', 'file-type', 'jxl-oxide-wasm', 'sharp', 'thumbhash'],
-  ...['buffer', 'child_process', 'events', 'fs', 'module', 'path', 'stream', 'timers/promises', 'worker_threads', 'zlib'].map((name) => `node:${name}`),
+  ...[
+    'buffer',
+    'child_process',
+    'events',
+    'fs',
+    'module',
+    'path',
+    'stream',
+    'timers/promises',
+    'worker_threads',
+    'zlib',
+  ].map((name) => `node:${name}`),
 ])
 
 /** @type {readonly Rule[]} */
@@ -91,26 +102,24 @@ function checkSiblingImports(file) {
   const allowed = siblingsAllowed.get(own) ?? []
   const depth = file.path.split('/').length - 4
   const leavesSource = `^(\\.\\./){${depth + 1},}`
-  return grep(
-    file,
-    importPattern,
-    ({ 1: specifier = '', input }) => {
-      const sibling = /^@backpack\/([^/]+)/.exec(specifier)?.[1]
-      // The server loads the other published packages at run time, and imports only their types.
-      const isServerType =
-        file.path.startsWith('packages/coordinator/src/server/') && input.startsWith('import type ')
-      if (sibling !== undefined && !allowed.includes(sibling) && !isServerType)
-        return `${own} may not import ${specifier}`
-      return new RegExp(leavesSource).test(specifier) ? `${specifier} leaves the package's src` : undefined
-    },
-  )
+  return grep(file, importPattern, ({ 1: specifier = '', input }) => {
+    const sibling = /^@backpack\/([^/]+)/.exec(specifier)?.[1]
+    // The server loads the other published packages at run time, and imports only their types.
+    const isServerType =
+      file.path.startsWith('packages/coordinator/src/server/') && input.startsWith('import type ')
+    if (sibling !== undefined && !allowed.includes(sibling) && !isServerType)
+      return `${own} may not import ${specifier}`
+    return new RegExp(leavesSource).test(specifier) ? `${specifier} leaves the package's src` : undefined
+  })
 }
 
 /** @type {Rule} */
 function checkImageImports(file) {
   if (!file.path.startsWith('packages/images/src/')) return []
   return grep(file, importPattern, ({ 1: specifier = '' }) =>
-    /^(\.|@backpack\/)/.test(specifier) || imageLibraries.has(specifier) ? undefined : `images may not import ${specifier}`,
+    /^(\.|@backpack\/)/.test(specifier) || imageLibraries.has(specifier)
+      ? undefined
+      : `images may not import ${specifier}`,
   )
 }
 

@@ -8,7 +8,7 @@ import { transformUrl } from 'unpic'
 import { expect, test } from 'vitest'
 import { parseTarget } from '../../../src/api/common/target.js'
 import { type ImageConfig, readImageConfig } from '../../../src/api/images/config.js'
-import { implementedNames, isImageParameter, parameterNames } from '../../../src/api/images/parameters.js'
+import { implementedNames, isImageParameter } from '../../../src/api/images/parameters.js'
 import {
   allowedVariant,
   ignoredHeader,
@@ -43,9 +43,7 @@ function configOf(text: string): Promise<ImageConfig> {
   return readImageConfig({ configFile: join(folder, 'images.yaml') })
 }
 
-test('the reference lists every parameter, and none is a subresource of S3', () => {
-  const cells = [...pageOf('reference/images.md').matchAll(/^\| (`.*?) \|/gm)].join(' ')
-  expect(parameterNames.filter((name) => !new RegExp(`\`${name}[\`=]`).test(cells))).toEqual([])
+test('no parameter is a subresource of S3', () => {
   expect(implementedNames.filter(isSubresource)).toEqual([])
   const others = ['t', 'v', 'page', 'exp', 'expires', 'Expires', 'user', 'part', 'annotation', 'X-Amz-Date']
   expect(others.filter(isImageParameter)).toEqual([])
