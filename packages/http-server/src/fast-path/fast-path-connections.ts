@@ -111,7 +111,7 @@ export class FastPathConnections {
     connection.reading.hold()
   }
 
-  /** Continues after a response. An `unanswered` request goes to node:http. */
+  /** Resumes reading after a response. If none was sent, pass the request as `unserved`: node:http then takes over the connection. */
   finish(connection: FastPathConnection, unserved: Buffer | undefined): void {
     const { socket } = connection
     connection.busy = false

@@ -1,6 +1,6 @@
 // Makes the name of a blob from a request target. The name is everything after the first slash, including the query,
 // percent-decoded once.
-import { batchTarget, namespaceInPath, variantsTarget, storedNameBytesMax } from '@backpack/protocol'
+import { batchTarget, namespaceInPath, storedNameBytesMax } from '@backpack/protocol'
 import { StoreError } from '../errors.js'
 import { nameBytesMax } from '../engine/volume/blob-name.js'
 
@@ -16,11 +16,6 @@ export const undeleteTarget = '/-/undelete/'
 /** Whether the request reads or changes blobs, alone or in batches. */
 export function isAboutBlobs(target: string): boolean {
   return !isReservedTarget(target) || target.startsWith(undeleteTarget) || target.startsWith(batchTarget)
-}
-
-/** Whether a GET of it exposes blobs, their variants or their names. */
-export function showsBlobs(target: string): boolean {
-  return !isReservedTarget(target) || target.startsWith(variantsTarget) || target.startsWith('/-/names')
 }
 
 /** Throws NAME_TOO_LONG. Throws NAME_INVALID if the target is not a path or is not valid percent-encoded UTF-8. */

@@ -1,13 +1,6 @@
 // Puts the routes of the daemon together. It does not listen.
 import { type BodyReader, endUnread, type ListenerRules, makeApp } from '@backpack/http-server'
-import {
-  batchTarget,
-  detailOf,
-  modelHeader,
-  unverifiedHeader,
-  variantsTarget,
-  uncached,
-} from '@backpack/protocol'
+import { detailOf, modelHeader, unverifiedHeader, variantsTarget, uncached } from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
 import { modelCopyTarget } from '@backpack/store-client'
 import type { FastifyError, FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
@@ -15,10 +8,11 @@ import type { Server } from 'node:http'
 import { StoreError } from '../errors.js'
 import { formatVersion } from '../engine/volume/blob-version.js'
 import type { Store } from '../store.js'
+import { admitRequest, kindOfRequest, rejectionOf } from './admit-request.js'
 import { responseCatalogue, errorResponseOf, sendCode } from './response-codes.js'
 import { registerBatchRoute } from './routes/batch-route.js'
 import { blobRoute, registerBlobRoutes, versionHeader } from './routes/blob-routes.js'
-import { isAboutBlobs, isReservedTarget, showsBlobs, undeleteTarget } from './blob-target.js'
+import { isAboutBlobs, isReservedTarget, undeleteTarget } from './blob-target.js'
 import { compactTarget } from './compact-lines.js'
 import { registerCompactRoute } from './routes/compact-route.js'
 import { registerDigestRoutes } from './routes/digest-routes.js'
@@ -75,15 +69,7 @@ export function buildApp(context: AppContext): FastifyInstance<Server> {
     const permit = access.permit({ method, target, headers: raw.headers, rawHeaders: raw.rawHeaders, direct })
     request.setDecorator<Permit>('permit', permit)
     if (permit.personal === true) reply.header('Cache-Control', uncached)
-    const isRead = (method === 'GET' || method === 'HEAD') && raw.headers[unverifiedHeader] === undefined
-    const verdict = store.lineage.verdictAwaited
-    if (verdict !== undefined && isRead && showsBlobs(target)) void verdict.then(() => done())
-    else done()
-  })
-  app.addHook('onRequest', (request, _reply, done) => {
-    if (isAboutBlobs(request.originalUrl)) store.lineage.requirePlace()
-    admitFence(store, request)
-    done()
+    admitToRoutes(store, request, permit, done)
   })
   registerOwnRoutes(app, context)
   registerDigestRoutes(app, context)
@@ -99,19 +85,27 @@ export function buildApp(context: AppContext): FastifyInstance<Server> {
   return app
 }
 
-/** Writes are checked later, under the lock of their name. Throws FENCE_INVALID and MODEL_OUTDATED. */
-function admitFence({ fences }: Store, request: FastifyRequest): void {
-  const fence = fenceIn(request.headers)
-  if (fence === undefined) return
-  const { method, originalUrl: target } = request
-  const isRead = method === 'GET' || method === 'HEAD'
-  if (isRead && target === '/-/stats') {
-    if (request.getDecorator<Permit>('permit').withoutNames !== true) fences.learn(fence)
-    return
-  }
-  // Anybody may read a blob, perhaps through a proxy that passes on all headers.
-  if (!isRead || target.startsWith('/-/names?')) fences.learn(fence)
-  if (isRead || target.startsWith(`${batchTarget}/`)) fences.requireModel(fence)
+/** Calls `done` when the request may go to its route, or with the reason why it may not. Throws FENCE_INVALID. */
+function admitToRoutes(
+  store: Store,
+  request: FastifyRequest,
+  permit: Permit,
+  done: (rejection?: Error) => void,
+): void {
+  const { method, originalUrl: target, headers } = request
+  const kind = kindOfRequest(method, target)
+  const fence = fenceIn(headers)
+  // The statistics need no signature, but only a signed request may raise the configuration version.
+  const isUntrusted = kind === 'statistics' && permit.withoutNames === true
+  const admission = admitRequest(
+    store,
+    kind,
+    isUntrusted ? undefined : fence,
+    headers[unverifiedHeader] !== undefined,
+  )
+  if (admission === 'wait')
+    void store.lineage.verdictAwaited?.then(() => admitToRoutes(store, request, permit, done))
+  else done(rejectionOf(store, admission))
 }
 
 /** The router never sees the name of a blob. */

@@ -96,11 +96,10 @@ export class FenceGuard {
     return fence?.model !== undefined && fence.model < this.#model
   }
 
-  /** Throws MODEL_OUTDATED, with the highest version in `details.model`. */
-  requireModel(fence: Fence | undefined): void {
-    if (!this.isOutdated(fence)) return
+  /** MODEL_OUTDATED, with the highest version in `details.model`. */
+  outdatedError(): StoreError {
     const message = 'The request was planned with an outdated cluster configuration'
-    throw new StoreError('MODEL_OUTDATED', message, { model: this.#model })
+    return new StoreError('MODEL_OUTDATED', message, { model: this.#model })
   }
 
   /** The check for a write of this version. It throws MODEL_OUTDATED, DEADLINE_EXCEEDED and VERSION_UNEXPECTED. */
@@ -108,7 +107,7 @@ export class FenceGuard {
     if (fence === undefined) return undefined
     return (present) => {
       const { deadline, expected } = fence
-      this.requireModel(fence)
+      if (this.isOutdated(fence)) throw this.outdatedError()
       if (deadline !== undefined && (deadline.clock !== this.#clock || this.#nowMs() > (deadline.atMs ?? -1)))
         throw new StoreError('DEADLINE_EXCEEDED', 'The write arrived after its deadline')
       if (expected === undefined || present === undefined || present === version) return

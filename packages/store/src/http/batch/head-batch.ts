@@ -15,6 +15,7 @@ import { hasExpired } from '../../engine/volume/blob-metadata.js'
 import { headerVersion, metadataIn } from '../../engine/volume/needle-format.js'
 import { contentTypeOf } from '../../engine/volume/needle-reader.js'
 import type { VariantMemory } from '../../variants/variants.js'
+import { admitRequest, rejectionOf } from '../admit-request.js'
 import type { BatchReadRequest } from './read-batch.js'
 import { responseCatalogue, errorResponseOf } from '../response-codes.js'
 
@@ -32,9 +33,12 @@ export async function headBatch(
   records: readonly ReceivedRecord[],
   buffers: ReusedBuffers,
 ): Promise<BatchReadRequest> {
-  await context.store.lineage.verdictAwaited
-  context.store.lineage.requirePlace()
-  const { downloads } = context.store
+  const { store } = context
+  // The batch was admitted with its fence before its body arrived. Unlike other batches, it serves clients, so it waits as their reads do.
+  if (admitRequest(store, 'read', undefined) === 'wait') await store.lineage.verdictAwaited
+  const rejection = rejectionOf(store, admitRequest(store, 'read', undefined))
+  if (rejection !== undefined) throw rejection
+  const { downloads } = store
   let heldBytes = 0
   const reserve = (bytes: number) => {
     const hasRoom = heldBytes + bytes <= batchBytesMax && downloads.tryHold(bytes)

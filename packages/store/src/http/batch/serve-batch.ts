@@ -29,21 +29,6 @@ export interface BatchResponse {
   readonly onTaken?: () => void
 }
 
-/**
- * For a request that has a permit. Reserves memory for its body, and returns the function that releases it. Returns undefined if the
- * route must refuse the request, or let it wait for memory.
- */
-export function admitBatch(
-  store: Store,
-  fence: Fence | undefined,
-  sizeBytes: number,
-  client: string,
-): (() => void) | undefined {
-  if (store.lineage.isMisplaced) return undefined
-  store.fences.learn(fence)
-  return store.fences.isOutdated(fence) ? undefined : store.batches.writes.tryHold(sizeBytes, client)
-}
-
 /** Calls `done` when the body is not needed any more. If it rejects, the caller does. */
 export async function serveBatch(
   context: BatchContext,

@@ -14,6 +14,7 @@ import type { PutOptions } from '../../engine/blob/put-rules.js'
 import { StoreError } from '../../errors.js'
 import type { Store } from '../../store.js'
 import { encodeMetadata } from '../../engine/volume/blob-metadata.js'
+import { statusOfPut } from '../put-result.js'
 import { errorResponseOf } from '../response-codes.js'
 import { contentTypeFor } from '../guess-content-type.js'
 
@@ -46,7 +47,7 @@ export async function storeBatch(
       responses[place] =
         result === undefined
           ? errorRecord(error as Error, place)
-          : { status: result.created ? 201 : 204, place, version: result.version }
+          : { status: statusOfPut(result), place, version: result.version }
       if ((responses[place].status ?? 0) >= 500)
         log.error({ err: error, method: 'PUT', name: record.name }, 'request failed')
       work.done()

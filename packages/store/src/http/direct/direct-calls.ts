@@ -1,5 +1,6 @@
-// The daemon's entry for clients in the same process. A call gets the same checks, handlers, metrics and log lines as a request from
-// the port. Only the signature is left out, because whoever holds this object also holds the store.
+// The daemon's entry for clients in the same process. Small reads, plain PUTs and batches have their own handlers here, which share
+// admitRequest() and the engine's calls with the fast path. Every other call goes to the routes. A call gets the same checks, metrics
+// and log lines as a request from the port. Only the signature is left out, because whoever holds this object also holds the store.
 import { faultOfHead, faultStatuses } from '@backpack/http-server'
 import type { DirectCall, DirectStore } from '@backpack/store-client'
 import { type DaemonLog, within } from '@backpack/system'

@@ -4,6 +4,7 @@ import { type Fence, fenceHeader, parseFence } from '@backpack/protocol'
 import type { DirectCall } from '@backpack/store-client'
 import { type HotReader, hotNeedleBytesMax } from '../../engine/blob/hot-reader.js'
 import type { Store } from '../../store.js'
+import { admitRequest } from '../admit-request.js'
 import { decodeTarget, isReservedTarget } from '../blob-target.js'
 import { type FastPathNeedle, type FastPathResponse, headRoomBytes } from '../fast-path/fast-path-response.js'
 
@@ -50,15 +51,12 @@ export class DirectReads {
   }
 
   #mayServe({ headers }: DirectCall): boolean {
-    const { lineage, fences } = this.#context.store
     let fence: Fence | undefined
     for (const name in headers) {
       fence = name === fenceHeader ? parseFence(headers[name] as string) : undefined
       if (fence === undefined) return false
     }
-    const isRestricted =
-      lineage.isMisplaced || lineage.refusesUnverified || lineage.verdictAwaited !== undefined
-    return !isRestricted && !fences.isOutdated(fence)
+    return admitRequest(this.#context.store, 'read', fence) === 'admitted'
   }
 
   async #serveCold(call: DirectCall, name: Buffer, startedAtMs: number): Promise<void> {

@@ -1,28 +1,21 @@
 // Serves direct batches and plain PUTs whose body is in memory, as the fast path does. The body is copied into a reused buffer: a write
 // may outlive its call, and the caller then reuses its memory.
-import {
-  batchBytesMax,
-  batchHeadTarget,
-  batchTarget,
-  formatChecksum,
-  headerLines,
-  metadataHeader,
-} from '@backpack/protocol'
+import { batchBytesMax, batchHeadTarget, batchTarget } from '@backpack/protocol'
 import type { DirectCall } from '@backpack/store-client'
 import { ReusedBuffers } from '@backpack/system'
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import { formatEtag } from '../../engine/blob/blob-info.js'
 import type { Stored } from '../../engine/blob/blob-writer.js'
 import { BodySums } from '../../engine/blob/incoming/body-sums.js'
 import { SummedBody } from '../../engine/blob/incoming/receive-body.js'
 import type { PutOptions } from '../../engine/blob/put-rules.js'
-import { detailsChecksum, wholeChecksumBytesMax } from '../../engine/volume/needle-format.js'
+import { wholeChecksumBytesMax } from '../../engine/volume/needle-format.js'
 import { StoreError } from '../../errors.js'
+import { admitRequest, kindOfRequest } from '../admit-request.js'
 import type { Permit } from '../auth/request-access.js'
-import { type AdmittedBatch, admitBatch, type BatchContext, serveBatch } from '../batch/serve-batch.js'
-import { admitPut, hasRoomFor, putSmall } from '../fast-path/plain-put.js'
+import { type AdmittedBatch, type BatchContext, serveBatch } from '../batch/serve-batch.js'
+import { hasRoomFor, putOptionsOf, putSmall } from '../fast-path/plain-put.js'
 import { type StoreHeaders, storeHeaders } from '../fast-path/store-request.js'
-import { errorResponseOf } from '../response-codes.js'
+import { createdHeadersOf, storeFailureOf } from '../put-result.js'
 import { directClient } from './call-streams.js'
 import { ordinaryNameIn, type Respond } from './direct-reads.js'
 
@@ -48,19 +41,27 @@ export class DirectWrites {
     const pieces = call.body?.pieces
     const isBatch = method === 'POST' && (target === batchTarget || target === batchHeadTarget)
     const name = method === 'PUT' ? ordinaryNameIn(target) : undefined
-    if (pieces === undefined || (!isBatch && name === undefined) || store.lineage.isMisplaced) return false
+    if (pieces === undefined || (!isBatch && name === undefined)) return false
     const sizeBytes = pieces.reduce((sum, { length }) => sum + length, 0)
     const own = sizeBytes > 0 && Number(headers['content-length']) === sizeBytes && ownHeadersIn(call)
     const permit = own && this.#permitOf(call)
     if (!own || !permit) return false
+    const { fence } = own
+    if (admitRequest(store, isBatch ? kindOfRequest(method, target) : 'write', fence) !== 'admitted')
+      return false
     if (name !== undefined) {
       if (!hasRoomFor(store, sizeBytes, directClient)) return false
-      const put = admitPut(store, name, { contentType: headers['content-type'] ?? '', own }, permit.checksum)
+      const put = putOptionsOf(
+        store,
+        name,
+        { contentType: headers['content-type'] ?? '', own },
+        permit.checksum,
+      )
       void this.#servePut(call, name, this.#buffers.take(sizeBytes), put)
       return true
     }
-    const { fence } = own
-    const release = sizeBytes > batchBytesMax ? undefined : admitBatch(store, fence, sizeBytes, directClient)
+    const release =
+      sizeBytes > batchBytesMax ? undefined : store.batches.writes.tryHold(sizeBytes, directClient)
     if (release === undefined) return false
     const buffer = copyBody(call, this.#buffers.take(sizeBytes))
     void this.#serveBatch(call, { target, permit, fence, buffer }, release)
@@ -108,23 +109,19 @@ export class DirectWrites {
       return
     }
     this.#buffers.giveBack(buffer)
-    const etag = formatEtag(stored.version, stored.checksum)
-    const headers: Record<string, string> = { etag, 'x-backpack-version': etag.slice(1, 17) }
-    if (put.headers !== undefined)
-      headers[metadataHeader.toLowerCase()] = formatChecksum(detailsChecksum(headerLines(put.headers), 0))
-    // If exactly this needle was already stored, the route responds. It finds the needle there again.
-    if (stored.created) respond(call, 201, headers)
-    else this.#context.route(call)
+    const headers = createdHeadersOf(stored, put)
+    if (headers === undefined) this.#context.route(call)
+    else respond(call, 201, headers)
   }
 
-  /** On a client error, the route responds. If the store failed, this responds, so that the write is not retried. */
   #fail(call: DirectCall, thrown: Error): void {
     const { log, route, respond } = this.#context
-    const { status, error, code } = errorResponseOf(thrown)
-    if (status < 500) {
+    const failure = storeFailureOf(thrown)
+    if (failure === undefined) {
       route(call)
       return
     }
+    const { status, error, code } = failure
     log.error({ err: thrown, method: call.method, target: call.target }, 'request failed')
     respond(
       call,

@@ -4,13 +4,14 @@ import { clientOfAddress, type FastPathConnection, headWithBody } from '@backpac
 import { batchBytesMax, batchHeadTarget, batchReadTarget, batchTarget, fenceHeader } from '@backpack/protocol'
 import { type DaemonLog, ReusedBuffers } from '@backpack/system'
 import type { Store } from '../../store.js'
+import { admitRequest, kindOfRequest } from '../admit-request.js'
 import { errorResponseOf } from '../response-codes.js'
 import type { HttpLimits } from '../http-limits.js'
 import type { FastPathResponse } from './fast-path-response.js'
 import type { DaemonMetrics } from '../metrics.js'
 import type { Permit, RequestAccess } from '../auth/request-access.js'
 import type { RequestLog } from '../request-log.js'
-import { type AdmittedBatch, admitBatch, serveBatch } from '../batch/serve-batch.js'
+import { type AdmittedBatch, serveBatch } from '../batch/serve-batch.js'
 import { storeHeaders } from './store-request.js'
 
 const targets = [batchTarget, batchReadTarget, batchHeadTarget]
@@ -83,7 +84,8 @@ export class BatchFastPath {
     const { signature, fence, fenceText } = headers.own
     const permit = this.#permitOf({ target, sizeBytes, contentType, signature, fenceText })
     if (permit === undefined) return undefined
-    const release = admitBatch(store, fence, sizeBytes, clientOfAddress(socket.remoteAddress))
+    if (admitRequest(store, kindOfRequest('POST', target), fence) !== 'admitted') return undefined
+    const release = store.batches.writes.tryHold(sizeBytes, clientOfAddress(socket.remoteAddress))
     if (release === undefined) return undefined
     const arriving = {
       target,

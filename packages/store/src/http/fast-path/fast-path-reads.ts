@@ -4,13 +4,14 @@ import type { TableEntry } from '../../engine/key-map/table-segments.js'
 import { HotChunks, type NamePlace } from '../../engine/blob/hot-chunks.js'
 import { type HotReader, hotNeedleBytesMax } from '../../engine/blob/hot-reader.js'
 import { scheduleLargeRead, tryLargeRead } from '../../engine/disk/long-reads.js'
+import { admitRequest } from '../admit-request.js'
 import { HotDownload } from './hot-download.js'
 import { sendLarge, type DownloadContext } from './large-download.js'
 import { headRoomBytes, type FastPathNeedle } from './fast-path-response.js'
 import type { StoreRequest } from './store-request.js'
 
 /** A response in progress. `onTaken` is called when it is no longer buffered: the kernel has it, or the client is gone. */
-export interface Answering {
+export interface PendingResponse {
   readonly method: FastPathMethod
   readonly request: Buffer
   readonly onTaken?: (() => void) | undefined
@@ -18,10 +19,10 @@ export interface Answering {
 
 export interface FastPathReadsContext extends DownloadContext {
   readonly reader: HotReader
-  readonly send: (connection: FastPathConnection, needle: FastPathNeedle, responding: Answering) => void
+  readonly send: (connection: FastPathConnection, needle: FastPathNeedle, responding: PendingResponse) => void
   /** Reads no more from the connection until finish(). */
   readonly begin: (connection: FastPathConnection) => void
-  /** Gives an `unanswered` request to node:http. */
+  /** Resumes reading after a response. If none was sent, pass the request as `unserved`: node:http then takes over the connection. */
   readonly finish: (connection: FastPathConnection, unserved: Buffer | undefined) => void
 }
 
@@ -98,17 +99,20 @@ export class FastPathReads {
     return true
   }
 
-  /** Reads a blob that may not be in the page cache through the thread pool. If it is not a live blob, node:http responds. */
+  /**
+   * Reads a blob that may not be in the page cache through the thread pool. If it is not a live blob, node:http responds. A read that
+   * must wait for a replicator's verdict waits here, so that its connection stays on the fast path.
+   */
   async serveCold(connection: FastPathConnection, request: Buffer, parsed: StoreRequest): Promise<void> {
     const { store, reader, send, begin, finish } = this.#context
     const startedAtMs = performance.now()
     const { method, name, nameStart, nameEnd } = parsed
     const nameBytes = Buffer.from(name.subarray(nameStart, nameEnd))
     const text = parsed.nameText()
+    const fence = parsed.own?.fence
     begin(connection)
-    const { lineage } = store
-    if (lineage.verdictAwaited !== undefined) await lineage.verdictAwaited
-    if (lineage.refusesUnverified || lineage.isMisplaced) {
+    if (admitRequest(store, 'read', fence) === 'wait') await store.lineage.verdictAwaited
+    if (admitRequest(store, 'read', fence) !== 'admitted') {
       finish(connection, request)
       return
     }
@@ -130,7 +134,7 @@ export class FastPathReads {
   }
 
   /** A large response needs memory to be buffered for its client. Returns undefined if there is none. */
-  #mayWait({ length }: Buffer, responding: Answering): Answering | undefined {
+  #mayWait({ length }: Buffer, responding: PendingResponse): PendingResponse | undefined {
     const { downloads } = this.#context.store
     if (length <= headRoomBytes + hotNeedleBytesMax) return responding
     return downloads.tryHold(length) ? { ...responding, onTaken: () => downloads.release(length) } : undefined

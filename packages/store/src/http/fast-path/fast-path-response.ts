@@ -13,6 +13,7 @@ import {
 } from '@backpack/protocol'
 import { STATUS_CODES } from 'node:http'
 import { detailsChecksum, type NeedleHeader } from '../../engine/volume/needle-format.js'
+import { type CreatedHeaders, metadataName } from '../put-result.js'
 import type { ErrorResponse } from '../response-codes.js'
 import { DateFormatter, defaultContentType } from '../response-head.js'
 
@@ -24,7 +25,6 @@ export const headRoomBytes = 1024
 /** Clients choose the content types, so only this many are cached. */
 const templatesMax = 256
 const letterX = 0x78
-const metadataName = metadataHeader.toLowerCase()
 const etagHolder = '0000000000000000-00000000'
 const dateHolder = 'Thu, 01 Jan 1970 00:00:00 GMT'
 const etagText = Buffer.from(`"${etagHolder}"`, 'latin1')
@@ -111,10 +111,9 @@ export class FastPathResponse {
   }
 
   /** The response to a PUT that was stored. */
-  created(etag: string, metadata?: Buffer): Buffer {
-    const details =
-      metadata === undefined ? '' : `\r\n${metadataHeader}: ${formatChecksum(detailsChecksum(metadata, 0))}`
-    const version = etag.slice(1, 17)
+  created(headers: CreatedHeaders): Buffer {
+    const { etag, 'x-backpack-version': version, [metadataName]: metadataChecksum } = headers
+    const details = metadataChecksum === undefined ? '' : `\r\n${metadataHeader}: ${metadataChecksum}`
     const text =
       `HTTP/1.1 201 Created\r\nETag: ${etag}\r\nX-Backpack-Version: ${version}${details}\r\nContent-Length: 0\r\nDate: ${this.#dates.format(Date.now())}` +
       `\r\nConnection: keep-alive\r\nKeep-Alive: timeout=${this.#keepAliveSeconds}\r\n\r\n`

@@ -6,28 +6,23 @@ import {
   FastPathBody,
   type FastPathConnection,
 } from '@backpack/http-server'
-import { headerLines, MacCheck } from '@backpack/protocol'
+import { MacCheck } from '@backpack/protocol'
 import { type DaemonLog, ReusedBuffers } from '@backpack/system'
-import { formatEtag } from '../../engine/blob/blob-info.js'
 import type { Stored } from '../../engine/blob/blob-writer.js'
 import { BodySums } from '../../engine/blob/incoming/body-sums.js'
 import { heldMsMax, SummedBody } from '../../engine/blob/incoming/receive-body.js'
 import { wholeChecksumBytesMax } from '../../engine/volume/needle-format.js'
 import type { Store } from '../../store.js'
+import { createdHeadersOf, storeFailureOf } from '../put-result.js'
 import { errorResponseOf } from '../response-codes.js'
 import type { FastPathResponse } from './fast-path-response.js'
 import type { Permit } from '../auth/request-access.js'
 import type { PutOptions } from '../../engine/blob/put-rules.js'
 import { matchesMac, requireFit } from '../auth/body-mac.js'
-import { admitPut, hasRoomFor, putSmall } from './plain-put.js'
+import { hasRoomFor, putOptionsOf, putSmall } from './plain-put.js'
 import type { StoreRequest } from './store-request.js'
 
 export type UploadPermit = Pick<Permit, 'checksum' | 'seal'>
-
-interface UploadResponse {
-  readonly status: number
-  readonly bytes: Buffer
-}
 
 export interface FastPathUploadsContext {
   readonly store: Store
@@ -36,9 +31,9 @@ export interface FastPathUploadsContext {
   readonly response: FastPathResponse
   /** Reads no more from the connection. */
   begin(connection: FastPathConnection): void
-  /** Resumes after a response. An `unanswered` request goes to node:http. */
+  /** Resumes reading after a response. If none was sent, pass the request as `unserved`: node:http then takes over the connection. */
   finish(connection: FastPathConnection, unserved: Buffer | undefined): void
-  write(connection: FastPathConnection, response: UploadResponse, request: Buffer): void
+  write(connection: FastPathConnection, response: Buffer, status: number, request: Buffer): void
 }
 
 export class FastPathUploads {
@@ -49,7 +44,7 @@ export class FastPathUploads {
     this.#context = context
   }
 
-  /** `bytes` begin with the request that was parsed last. Returns false if node:http must take it. */
+  /** `bytes` begin with the request that was parsed and admitted last. Returns false if node:http must take it. */
   take(
     connection: FastPathConnection,
     request: StoreRequest,
@@ -59,7 +54,7 @@ export class FastPathUploads {
     if (name === undefined) return false
     const { store } = this.#context
     const { missingBytes, bodyStart } = request
-    const put = admitPut(store, name, request, permit.checksum)
+    const put = putOptionsOf(store, name, request, permit.checksum)
     if (missingBytes === 0) {
       if (!matchesMac(bytes.subarray(bodyStart), permit.seal)) return false
       const whole = this.#copy(bytes)
@@ -123,14 +118,13 @@ export class FastPathUploads {
       stored,
     }: { name: string; request: Buffer; put: PutOptions; stored: Promise<Stored> },
   ): Promise<void> {
-    const { response, write, finish } = this.#context
+    const { response, write, finish, log } = this.#context
     const { body, socket } = connection
-    let result: UploadResponse | undefined
+    let status = 201
+    let bytes: Buffer | undefined
     try {
-      const { version, checksum, created } = await stored
-      const metadata = put.headers && headerLines(put.headers)
-      // If exactly this needle was already stored, node:http responds. It finds the needle there again.
-      if (created) result = { status: 201, bytes: response.created(formatEtag(version, checksum), metadata) }
+      const headers = createdHeadersOf(await stored, put)
+      bytes = headers && response.created(headers)
     } catch (error) {
       // The connection may have gone to node:http, or closed.
       if (connection.body !== body || socket.destroyed) return
@@ -138,12 +132,17 @@ export class FastPathUploads {
         this.#rejectPartial(connection, error as Error, body)
         return
       }
-      result = this.#reject(error as Error, name)
+      const failure = storeFailureOf(error as Error)
+      if (failure !== undefined) {
+        log.error({ err: error, method: 'PUT', name }, 'request failed')
+        status = failure.status
+        bytes = response.refused(failure)
+      }
     }
     connection.body = undefined
-    if (result !== undefined && !socket.destroyed) write(connection, result, request)
-    finish(connection, result === undefined ? request : undefined)
-    if (result !== undefined) this.#buffers.giveBack(request)
+    if (bytes !== undefined && !socket.destroyed) write(connection, bytes, status, request)
+    finish(connection, bytes === undefined ? request : undefined)
+    if (bytes !== undefined) this.#buffers.giveBack(request)
   }
 
   /** Only a part of the body has arrived. If it was not too slow, node:http can still handle the request. */
@@ -156,19 +155,7 @@ export class FastPathUploads {
       return
     }
     const errorResponse = errorResponseOf(error)
-    write(
-      connection,
-      { status: errorResponse.status, bytes: response.refused(errorResponse, true) },
-      body.received,
-    )
+    write(connection, response.refused(errorResponse, true), errorResponse.status, body.received)
     endAndLinger(connection.socket)
-  }
-
-  /** On a client error, node:http responds. If the store failed, this responds, so that the write is not retried. */
-  #reject(error: Error, name: string): UploadResponse | undefined {
-    const errorResponse = errorResponseOf(error)
-    if (errorResponse.status < 500) return undefined
-    this.#context.log.error({ err: error, method: 'PUT', name }, 'request failed')
-    return { status: errorResponse.status, bytes: this.#context.response.refused(errorResponse) }
   }
 }

@@ -10,9 +10,10 @@ import { StoreError } from '../../errors.js'
 import type { Store } from '../../store.js'
 import { formatVersion } from '../../engine/volume/blob-version.js'
 import { type HotReader, hotNeedleBytesMax } from '../../engine/blob/hot-reader.js'
+import { admitRequest } from '../admit-request.js'
 import { BatchFastPath } from './batch-fast-path.js'
 import type { HttpLimits } from '../http-limits.js'
-import { type Answering, FastPathReads } from './fast-path-reads.js'
+import { type PendingResponse, FastPathReads } from './fast-path-reads.js'
 import { headRoomBytes, type FastPathNeedle, FastPathResponse } from './fast-path-response.js'
 import { FastPathUploads } from './fast-path-uploads.js'
 import type { DaemonMetrics } from '../metrics.js'
@@ -90,8 +91,8 @@ export class FastPath {
       ...context,
       ...flowControl,
       response,
-      write: (connection, { bytes: response, status }, request) =>
-        this.#write(connection, response, status, { method: 'PUT', request }),
+      write: (connection, bytes, status, request) =>
+        this.#write(connection, bytes, status, { method: 'PUT', request }),
     })
     this.#access = context.access.isOpen ? undefined : context.access
   }
@@ -116,14 +117,16 @@ export class FastPath {
     const request = this.#request
     const { store, reader } = this.#context
     if (this.#batches.take(connection, bytes)) return
-    const isUnusual = this.#connections.isDraining || store.lineage.isMisplaced || socket.writableLength > 0
+    const isUnusual = this.#connections.isDraining || socket.writableLength > 0
     if (!isUnusual && this.#names.take(connection, bytes)) return
     if (isUnusual || !request.parse(bytes)) {
       this.#connections.handOver(connection, Buffer.from(bytes))
       return
     }
     const permit = this.#access === undefined ? everything : this.#permitOf(this.#access, bytes)
-    if (permit === undefined) {
+    const kind = request.method === 'PUT' ? 'write' : 'read'
+    const admission = permit && admitRequest(store, kind, request.own?.fence)
+    if (permit === undefined || (admission !== 'admitted' && admission !== 'wait')) {
       this.#connections.handOver(connection, Buffer.from(bytes))
       return
     }
@@ -133,12 +136,8 @@ export class FastPath {
       }
       return
     }
-    if (store.lineage.refusesUnverified || store.fences.isOutdated(request.own?.fence)) {
-      this.#connections.handOver(connection, Buffer.from(bytes))
-      return
-    }
     const { response, reads } = permit.personal === true ? this.#personal : this.#public
-    if (store.lineage.verdictAwaited !== undefined) {
+    if (admission === 'wait') {
       void reads.serveCold(connection, Buffer.from(bytes), request)
       return
     }
@@ -180,7 +179,7 @@ export class FastPath {
     connection: FastPathConnection,
     heads: FastPathResponse,
     { bytes, header }: FastPathNeedle,
-    responding: Answering,
+    responding: PendingResponse,
   ): void {
     const start = heads.writeHead(bytes, headRoomBytes, header)
     const dataStart = headRoomBytes + header.prefixBytes
@@ -195,7 +194,7 @@ export class FastPath {
     connection: FastPathConnection,
     response: Buffer,
     status: number,
-    { method, request, onTaken }: Answering,
+    { method, request, onTaken }: PendingResponse,
   ): void {
     this.#connections.write(connection, response, onTaken)
     this.#context.metrics.responses.add(method, status)

@@ -3,6 +3,7 @@
 import { type FastPathConnection, type FastPathConnections, headWithoutBody } from '@backpack/http-server'
 import { daemonSignatureHeader, fenceHeader, uncached } from '@backpack/protocol'
 import { parse } from 'node:querystring'
+import { admitRequest } from '../admit-request.js'
 import type { Permit } from '../auth/request-access.js'
 import { errorResponseOf } from '../response-codes.js'
 import { namesBody, namesType } from '../routes/names-route.js'
@@ -30,13 +31,10 @@ export class NamesFastPath {
     const { store, connections } = this.#context
     const head = this.#head
     const own = head.readRequestLine(bytes) ? head.readHeaders(bytes)?.own : undefined
-    if (own === undefined || store.lineage.verdictAwaited !== undefined || store.lineage.refusesUnverified)
-      return false
+    if (own === undefined) return false
     const target = head.targetText(bytes)
     const permit = target.includes('&format=packed') ? this.#permitOf(target, own) : undefined
-    if (permit === undefined) return false
-    store.fences.learn(own.fence)
-    if (store.fences.isOutdated(own.fence)) return false
+    if (permit === undefined || admitRequest(store, 'listing', own.fence) !== 'admitted') return false
     connections.begin(connection)
     void this.#respond(connection, permit)
     return true

@@ -7,14 +7,13 @@ import type { Store } from '../../store.js'
 import { contentTypeFor } from '../guess-content-type.js'
 import type { StoreHeaders } from './store-request.js'
 
-/** For a request that has a permit. The store learns the model version of its fence. */
-export function admitPut(
+/** `checksum` is that of the request's permit. */
+export function putOptionsOf(
   { fences }: Store,
   name: string,
   { contentType, own }: { readonly contentType: string; readonly own: StoreHeaders | undefined },
   checksum: number | undefined,
 ): PutOptions {
-  fences.learn(own?.fence)
   return {
     contentType: contentTypeFor(name, contentType),
     headers: own?.attributes,

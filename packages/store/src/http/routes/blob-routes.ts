@@ -32,6 +32,7 @@ import { decodeTarget } from '../blob-target.js'
 import { contentTypeFor } from '../guess-content-type.js'
 import { parseLink } from '../auth/redirect-link.js'
 import type { Permit } from '../auth/request-access.js'
+import { statusOfPut } from '../put-result.js'
 import { beforeDeadline, fenceIn } from '../request-fence.js'
 import { blobHeaders, metadataHeaders, unchangedHeaders } from '../response-head.js'
 import { requireMac, authenticatedChunks } from '../auth/body-mac.js'
@@ -85,7 +86,7 @@ async function servePut(store: Store, bodies: BodyReader, request: FastifyReques
     ...preconditionsOf(request),
     checkFence: (present) => store.fences.checkOf(fence, version)?.(present),
   })
-  reply.code(result.created ? 201 : 204)
+  reply.code(statusOfPut(result))
   const { etag } = result
   return reply
     .headers({ ETag: etag, [versionHeader]: formatVersion(result.version), ...metadataHeaders(result) })

@@ -40,7 +40,7 @@ export function registerNamesRoute(app: FastifyInstance, { store }: { store: Sto
   })
 }
 
-/** For a request whose permit and fence were checked. Throws INVALID_OPTIONS, STORE_IN_DOUBT and the errors of the name index. */
+/** For a request that admitRequest() has not rejected. Throws INVALID_OPTIONS, STORE_IN_DOUBT and the errors of the name index. */
 export async function namesBody(store: Store, given: object): Promise<Buffer> {
   const request = { query: given }
   const query: NamesQuery =

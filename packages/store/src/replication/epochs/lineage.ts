@@ -119,15 +119,6 @@ export class Lineage {
     if (run === this.#epoch) this.#firstVerdict.end()
   }
 
-  /** Throws STORE_MISPLACED. */
-  requirePlace(): void {
-    if (!this.isMisplaced) return
-    throw new StoreError(
-      'STORE_MISPLACED',
-      'This store has the disk of another shard. Return the disks to their own stores, or start it with an empty directory',
-    )
-  }
-
   /** Throws STORE_IN_DOUBT if the needle was here before the store was opened, and other nodes may have a newer state. */
   requireVerified({ volumeId, offsetBytes }: Pick<NeedleLocation, 'volumeId' | 'offsetBytes'>): void {
     if (!this.refusesUnverified) return
