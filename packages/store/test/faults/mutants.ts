@@ -115,7 +115,7 @@ export const mutants: readonly Mutant[] = [
     edits: [
       {
         file: 'store/src/maintenance/compact/liveness-scan.ts',
-        text: 'if (entry.tombstone && !isErased(cursor)) findings.needTombstone.add(cursor)',
+        text: 'if (entry.tombstone && !isErased(cursor)) result.needTombstone.add(cursor)',
         replacement: '',
       },
     ],

@@ -29,7 +29,7 @@ export interface LivenessScanContext {
   readonly keepDeletedMs: number | undefined
 }
 
-interface Findings {
+interface ScanResult {
   readonly safeBeforeMs: number
   /** The end offset of each volume at the time of the scan. Nothing is known about later needles. */
   readonly ends: ReadonlyMap<number, number>
@@ -41,7 +41,7 @@ interface Findings {
 
 export class LivenessScan implements Needs {
   readonly #context: LivenessScanContext
-  #findings: Findings | undefined
+  #result: ScanResult | undefined
   /** Damaged regions may hide older needles that a later repair of the index log finds. */
   #hidesNeedles = false
 
@@ -57,7 +57,7 @@ export class LivenessScan implements Needs {
     if (keepDeletedMs === undefined && (safeBeforeMs === 0 || counted.tombstones === 0)) return
     const changedSinceMs = clock.passedMs - (keepDeletedMs ?? 0)
     const hash = new NameHash(randomBytes(hashKeyBytes))
-    const findings = {
+    const result = {
       safeBeforeMs,
       // Before the scan: whatever changes meanwhile counts as new.
       ends: new Map(volumes.all().map(({ id, file }) => [id, file.committedBytes])),
@@ -71,12 +71,12 @@ export class LivenessScan implements Needs {
           const entry = present[at]
           if (entry === undefined) continue
           if (!standsAt(cursor, entry)) {
-            if (entry.tombstone && !isErased(cursor)) findings.needTombstone.add(cursor)
-          } else if (cursor.versionMs >= changedSinceMs) findings.changed.add(cursor)
+            if (entry.tombstone && !isErased(cursor)) result.needTombstone.add(cursor)
+          } else if (cursor.versionMs >= changedSinceMs) result.changed.add(cursor)
         }
       }
     }
-    this.#findings = findings
+    this.#result = result
     this.#hidesNeedles = volumes
       .all()
       .some(({ damagedRegions, index }) => damagedRegions > 0 || index.isDamaged)
@@ -84,10 +84,10 @@ export class LivenessScan implements Needs {
 
   /** Whether the newest needle of a name must be kept. */
   readonly isNeeded = (cursor: IndexCursor): boolean => {
-    const findings = this.#findings
-    if (!cursor.tombstone || findings === undefined || this.#hidesNeedles) return true
-    if (cursor.versionMs >= findings.safeBeforeMs || isLater(findings, cursor)) return true
-    return findings.needTombstone.has(cursor)
+    const result = this.#result
+    if (!cursor.tombstone || result === undefined || this.#hidesNeedles) return true
+    if (cursor.versionMs >= result.safeBeforeMs || isLater(result, cursor)) return true
+    return result.needTombstone.has(cursor)
   }
 
   hasExpired(expirySeconds: number): boolean {
@@ -96,24 +96,24 @@ export class LivenessScan implements Needs {
 
   /** Whether a replaced needle belongs in the trash. `present` is where the newest one of its name is. */
   isRetained(cursor: IndexCursor, present: NeedleLocation | undefined): boolean {
-    const findings = this.#findings
+    const result = this.#result
     if (this.#context.keepDeletedMs === undefined || present === undefined) return false
     if (cursor.tombstone || isErased(cursor) || this.hasExpired(cursor.expirySeconds)) return false
     // Once is enough: a trash volume stays until the retention of all its blobs is over.
     if (this.#writerOf(cursor) === 'bin') return false
-    if (findings === undefined || findings.changed.has(cursor)) return true
-    return this.#isNew(findings, present)
+    if (result === undefined || result.changed.has(cursor)) return true
+    return this.#isNew(result, present)
   }
 
   /** Call it before the newest needle of a name moves: its new location does not show that it is new. */
   noteMove(cursor: IndexCursor): void {
-    const findings = this.#findings
-    if (findings !== undefined && this.#isNew(findings, cursor)) findings.changed.add(cursor)
+    const result = this.#result
+    if (result !== undefined && this.#isNew(result, cursor)) result.changed.add(cursor)
   }
 
   /** Whether it was written since the scan. What compaction has moved is as old as before. */
-  #isNew(findings: Findings, place: Place): boolean {
-    return this.#writerOf(place) !== 'moved' && isLater(findings, place)
+  #isNew(result: ScanResult, place: Place): boolean {
+    return this.#writerOf(place) !== 'moved' && isLater(result, place)
   }
 
   #writerOf({ volumeId }: { volumeId: number }): WriterName | undefined {
@@ -126,7 +126,7 @@ export class LivenessScan implements Needs {
   }
 }
 
-function isLater({ ends }: Findings, { volumeId, offsetBytes }: Place): boolean {
+function isLater({ ends }: ScanResult, { volumeId, offsetBytes }: Place): boolean {
   return offsetBytes >= (ends.get(volumeId) ?? 0)
 }
 
