@@ -1,5 +1,16 @@
 // Records that a shard missed a change of a bucket, and may still have an object that was replaced or deleted in another shard.
-// A repair claims the record before it compares, and removes it only if no change was missed since. See docs/design/formats/buckets.md.
+// See "Completeness" in docs/design/protocol.md, and formats/buckets.md for the znode.
+//
+// A repair must not remove a record that also stands for a change which it has not compared. So it claims the record first, and a writer
+// that finds a claim revokes it:
+//
+//     writer   misses shard 1 with x, and creates the record
+//     repair   claims the record, which then has znode version 1, and begins to compare
+//     writer   misses shard 1 with y, and clears the claim: znode version 2
+//     repair   ends, perhaps without having seen y, and cannot remove version 1. The shard stays incomplete until the next repair
+//
+// A writer that finds an unclaimed record that reaches back far enough writes nothing, so an outage does not cost a write to ZooKeeper
+// for each object.
 import { codeOf } from '@backpack/protocol'
 import { parseJson } from '@backpack/system'
 import * as z from 'zod'
@@ -21,7 +32,10 @@ export interface IncompleteClaim {
   release(): Promise<boolean>
 }
 
-/** `versionMs` is the time of the missed version. Only the first of many calls writes. Throws TREE_AWAY and TREE_CLOSED. */
+/**
+ * `versionMs` is the time of the missed version. It is rounded down to the hour, so that writes that arrive slightly out of order need
+ * not lower the record again. Throws TREE_AWAY and TREE_CLOSED.
+ */
 export function markIncomplete(tree: ClusterTree, shardId: string, versionMs: number): Promise<void> {
   const path = pathOf(shardId)
   const fromMs = versionMs - (versionMs % hourMs)

@@ -23,7 +23,20 @@ export type EpochProblem = NonNullable<EpochRecord['problem']>
 /** The tolerance between the clock of a store and the timestamps of its files. */
 const fileTimesMs = 1_000
 
-/** Undefined if the store is unchanged. `isForeign` returns whether a node belongs to another shard. */
+/**
+ * Undefined if the store is unchanged. `isForeign` returns whether a node belongs to another shard.
+ *
+ * Suppose the record says that the store was last seen in epoch c, with a write at 12:00:
+ *
+ *     Reported epochs   Its disk at the start     Result
+ *     a, b, c                                     unchanged: it has not restarted
+ *     a, b, c, d        last written at 12:00     unchanged: an ordinary restart
+ *     a, b, c, d        last written at 11:00     unverified: restored from a snapshot that was taken during c
+ *     a, b, e           has blobs                 unverified: restored from a snapshot that was taken during b
+ *     f                 empty                     emptied
+ *
+ * The store remembers a limited number of epochs. If c has dropped out of them, the store counts as unverified, which costs one repair.
+ */
 export function judgeEpochs(
   known: Pick<EpochRecord, 'run' | 'changedAtMs'> | undefined,
   report: LineageReport,

@@ -1,5 +1,11 @@
-// Watches the nodes of a shard that this process leads. A node that was wiped, restored or replaced must be compared with the others.
-// Until then, one that was restored from a backup is told not to serve its data, as long as other nodes can serve reads.
+// Watches the nodes of a shard that this process leads, and notices those that were wiped, restored or replaced. See "Completeness" in
+// docs/design/protocol.md. For a store that was restored from a snapshot, the steps are:
+//
+// 1. The store reports an epoch history that does not continue the recorded one (judge-epochs.ts in cluster-model).
+// 2. The problem is recorded in the tree, where coordinators and the next leader find it. The record keeps the last healthy epoch.
+// 3. The store is told that it is unverified, and stops serving its old blobs. While no sibling can serve reads, it is told that it is
+//    alone instead, and serves them.
+// 4. A repair makes the nodes equal. The store is told that it is verified, and only then is its new epoch recorded as healthy.
 import {
   type EpochProblem,
   type EpochRecord,
@@ -147,8 +153,10 @@ export class ShardEpochs {
   }
 
   /**
-   * Call it when all nodes were compared and nothing is missing. A node that was restarted meanwhile is compared again. Returns false if a
-   * node could not be notified.
+   * Call it when all nodes were compared and nothing is missing. Returns false if a node could not be notified.
+   *
+   * A comparison vouches only for the epoch in which it began. If a node was in epoch d then and is in e now, it may have been restored
+   * once more after its blobs were compared. It keeps its problem, and is compared again.
    */
   async settle(begun: BegunRepair): Promise<boolean> {
     let areNotified = true

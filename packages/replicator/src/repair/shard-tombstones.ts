@@ -48,6 +48,8 @@ export async function queryTombstones(
   await Promise.all(shardNodes.map(query))
   const known = [...times.values()]
   const droppedBeforeMs = Math.max(0, ...known.map(({ safeBeforeMs }) => safeBeforeMs))
+  // A node's time plus the retention period is about when it was last found equal to the others. If that was on 1 March, and the others
+  // have dropped the tombstones before 5 March, it may have a photo that was deleted on 3 March, and nothing records that deletion.
   const isOutdated = ({ safeBeforeMs }: TombstoneTime) => safeBeforeMs + keepTombstonesMs < droppedBeforeMs
   return {
     droppedBeforeMs,

@@ -1,5 +1,9 @@
-// Grants read leases to coordinators. Each grant lists the names in buckets that were written since the coordinator's last one.
-// Nothing is kept per coordinator, and no write waits here. See docs/design/formats/leases.md.
+// Grants read leases to coordinators. See "Leases and rechecks" in docs/design/protocol.md, and formats/leases.md for the messages.
+//
+// The store keeps nothing per coordinator, and no write waits here. It numbers the writes to buckets, and remembers their names and the
+// time of its latest grant. A coordinator that renews with cursor 40 after two more writes gets their names and cursor 42. If the store
+// no longer knows the writes since a cursor, it sends no names, and the coordinator forgets all that this store has confirmed. A writer
+// that missed another node asks for `remainingMs`, and does the waiting itself.
 import { crc32, type LeaseGrant, readLeaseMs } from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
 import { randomInt } from 'node:crypto'
@@ -82,7 +86,13 @@ export class LeaseGrants {
   #refreshSums(): void {
     const { keyMap, volumes, clock } = this.#context
     if (keyMap.exact || this.#scan !== undefined) return
-    // All stores choose the same time. No write is in flight for a day, so none can arrive below a tombstone that does not count.
+    // The sums leave out tombstones from before yesterday began (UTC), a time on which all stores agree without talking to each other.
+    //
+    // Old tombstones must not count, because each node drops them whenever it compacts, and equal nodes would have different sums.
+    // Recent ones must count. Suppose A has a tombstone v9 for x, and B has never heard of x. Without the tombstone their sums are equal,
+    // so a reader asks only B. A delayed write of x as v5 now arrives: A rejects it, but B stores it, and the reader returns a deleted
+    // object. That takes a write that is older than the tombstone and still in flight. Every tombstone counts for at least a day, and
+    // no write is delayed for so long.
     const fromMs = (Math.floor(clock.passedMs / dayMs) - 1) * dayMs
     if (this.#sums !== undefined && this.#damagesNoted === volumes.damaged.notedCount) {
       if (this.#sums.fromMs === fromMs) return
@@ -115,7 +125,11 @@ export class LeaseGrants {
     this.#scan = undefined
   }
 
-  /** Records each write when lookups can see it, and before it is acknowledged. */
+  /**
+   * Records each write after lookups can see it, and before it is acknowledged. If it were recorded earlier, a coordinator could be told
+   * of the change, look the name up, and have the old version confirmed with no report to follow. If later, a lease that began after the
+   * acknowledgement could omit the write.
+   */
   watch(keyMap: KeyMap): Pick<KeyMap, 'publish'> {
     return {
       publish: (publications, position) => {

@@ -1,4 +1,6 @@
-// Rejects requests whose fence is out of date, such as those of a coordinator that was paused.
+// Rejects requests whose fence is out of date. A fence states what a coordinator assumed when it sent the request: its configuration
+// version (`model`), a deadline, and for a conditional write the version that it saw. The coordinator checks these too, but it can be
+// paused between its check and the send, so only the store's check is final. See docs/design/protocol.md and formats/fences.md.
 import { type BucketDigests, type Fence, formatVersion, plausibleModelMax } from '@backpack/protocol'
 import { Sequence, SuspendedTime, within } from '@backpack/system'
 import { randomBytes } from 'node:crypto'
@@ -23,6 +25,7 @@ export interface FenceGuardContext extends StateFileContext {
 export type WriteCheck = (present: bigint | undefined) => void
 
 export class FenceGuard {
+  /** Identifies this run's monotonic clock. It starts again with the process, so a deadline from before a restart is rejected. */
   readonly #clock = randomBytes(4).toString('hex')
   #model: number
   #savedModel: number
@@ -46,7 +49,16 @@ export class FenceGuard {
     return this.#digests
   }
 
-  /** Resolves when every write that was accepted with a lower model version has ended. A listing then includes them. */
+  /**
+   * Resolves when every write that was accepted with a lower configuration version has ended. Listings wait for it, which makes it safe
+   * to delete a bucket that lists as empty:
+   *
+   *     a PUT with version 7 passes its check, and waits for the disk
+   *     the bucket is closed, which makes version 8, and is listed with that version
+   *     the listing waits for the PUT and shows its object, so the bucket is not deleted
+   *
+   * A PUT with version 7 that reaches its check after the listing has arrived is rejected.
+   */
   get olderWrites(): Promise<unknown> | undefined {
     return this.#olderWrites
   }
@@ -56,10 +68,14 @@ export class FenceGuard {
     return { clock: this.#clock, nowMs: this.#nowMs(), model: this.#model, digestsModel: this.#digests.model }
   }
 
-  /** Call it only for a request from a sender that may write. */
+  /**
+   * Adopts the fence's configuration version if it is higher. From then on all lower ones are rejected, so call it only for a sender that
+   * may write.
+   */
   learn(fence: Fence | undefined): void {
     if (fence?.model === undefined || fence.model <= this.#model) return
-    // Coordinators adopt what a store has learned. The bound grows with time, so that their next versions are learned, too.
+    // Coordinators raise their version to what a store has learned, so one absurd number could use up all later ones. A fixed bound would
+    // not help: after a request just at the bound, the next real version would be above it. So the bound grows by one every millisecond.
     if (fence.model > Math.min(plausibleModelMax, znodeVersionMax + Date.now())) return
     this.#model = fence.model
     this.#olderWrites = this.#presentWrites()
@@ -102,7 +118,13 @@ export class FenceGuard {
     return new StoreError('MODEL_OUTDATED', message, { model: this.#model })
   }
 
-  /** The check for a write of this version. It throws MODEL_OUTDATED, DEADLINE_EXCEEDED and VERSION_UNEXPECTED. */
+  /**
+   * The check for a write of this version. It throws MODEL_OUTDATED, DEADLINE_EXCEEDED and VERSION_UNEXPECTED. It runs under the lock of
+   * the name and not when the request arrives, because a write can wait long for its body or for that lock.
+   *
+   * Suppose a conditional write saw v4 and writes v7. If the store has v6, another write came in between, and this one is rejected. It is
+   * accepted if the store has v4, if it has v2 or nothing (this node is merely behind), or if it has v7 (the request was repeated).
+   */
   checkOf(fence: Fence | undefined, version: bigint | undefined): WriteCheck | undefined {
     if (fence === undefined) return undefined
     return (present) => {

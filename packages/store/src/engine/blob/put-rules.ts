@@ -85,7 +85,11 @@ export function encodePut(name: string, options: PutOptions): EncodedPut {
   }
 }
 
-/** The data may be in its volume by now, behind the room for metadata of the first length. Throws HEADERS_INVALID. */
+/**
+ * Replaces the placeholder headers of a forwarded upload, whose MD5 is known only when its body has ended. A needle's metadata precedes
+ * its data, and a large body may be in its volume by now. So the final headers must fill exactly the room that was left for the
+ * placeholders: 32 hex digits for 32 others, for example. Throws HEADERS_INVALID.
+ */
 export function withFinalHeaders(encoded: EncodedPut, { finalHeaders }: PutOptions): EncodedPut {
   if (finalHeaders === undefined) return encoded
   const metadata = encodeMetadata(finalHeaders())
@@ -111,8 +115,9 @@ export function encodeContentType(contentType = ''): Buffer {
 }
 
 /**
- * Also accepts versions from a clock that runs ahead, so that such blobs can be overwritten, deleted and copied. Refuses only those
- * after which there would be no room for newer ones. Throws VERSION_INVALID.
+ * A version in the future is accepted. If a wrong clock has dated a blob next year, its copies have that version too, and only a still
+ * higher one can overwrite or delete it. Refused are only versions so close to the maximum that no later write could replace the blob.
+ * Throws VERSION_INVALID.
  */
 export function checkVersion(version: bigint | undefined): void {
   if (version === undefined) return
@@ -141,7 +146,13 @@ export function checkChecksum(checksum: number, expected: number | undefined): v
   throw new StoreError('CHECKSUM_MISMATCH', `The body has the checksum ${came} instead of ${wanted}`)
 }
 
-/** Throws PRECONDITION_FAILED, and the errors of a fence. */
+/**
+ * Call it while holding the lock of the name, and keep the lock until the write is published. Otherwise two writes with
+ * `If-None-Match: *` could both find no blob. Throws PRECONDITION_FAILED, and the errors of a fence.
+ *
+ * The fence and the HTTP conditions see a delete differently. After a PUT as v4 and a DELETE as v6, `If-None-Match: *` holds, because
+ * there is no blob. A fence that expects v4 fails, because the name has changed.
+ */
 export function checkPreconditions(
   present: PresentNeedle | undefined,
   { ifMatch, ifNoneMatch, ifUnmodifiedSinceMs, checkFence }: Preconditions,

@@ -1,5 +1,14 @@
 // Scans all index logs before a compaction, to find what it need not move: tombstones that are no longer needed, and deleted blobs
 // whose retention in the trash is over.
+//
+// A tombstone hides older needles in two places, and may be dropped only when neither has one:
+//
+// - On other nodes, which would copy the blob back. A replicator vouches for them with a time (replication/digest/tombstones.ts).
+// - In this store's own volumes, from which the key map is rebuilt. Suppose volume 1 has `cat` and volume 2 its tombstone.
+//   If compacting volume 2 dropped the tombstone, `cat` would be back after a restart. So the tombstone is moved, until a scan finds that
+//   `cat` has left volume 1.
+//
+// Writes continue during the scan and the compaction. Whatever the scan has not seen, or cannot be sure of, is kept.
 import { randomBytes } from 'node:crypto'
 import {
   type CurrentNeedlesContext,
@@ -30,6 +39,7 @@ export interface LivenessScanContext {
 }
 
 interface ScanResult {
+  /** All other nodes know the deletions before this time, in ms since 1970. */
   readonly safeBeforeMs: number
   /** The end offset of each volume at the time of the scan. Nothing is known about later needles. */
   readonly ends: ReadonlyMap<number, number>
@@ -82,7 +92,10 @@ export class LivenessScan implements Needs {
       .some(({ damagedRegions, index }) => damagedRegions > 0 || index.isDamaged)
   }
 
-  /** Whether the newest needle of a name must be kept. */
+  /**
+   * Whether the newest needle of a name must be kept. A tombstone that was written after the scan began is kept whatever its version: a
+   * repair may have just copied one from last month, and the scan has not looked for the needles that it hides.
+   */
   readonly isNeeded = (cursor: IndexCursor): boolean => {
     const result = this.#result
     if (!cursor.tombstone || result === undefined || this.#hidesNeedles) return true
@@ -105,7 +118,10 @@ export class LivenessScan implements Needs {
     return this.#isNew(result, present)
   }
 
-  /** Call it before the newest needle of a name moves: its new location does not show that it is new. */
+  /**
+   * Call it before the newest needle of a name moves. If `cat` was overwritten after the scan, only the location of its new needle shows
+   * that the old one belongs in the trash. Once compaction has moved the new needle, it looks as old as any other, so the name is noted.
+   */
   noteMove(cursor: IndexCursor): void {
     const result = this.#result
     if (result !== undefined && this.#isNew(result, cursor)) result.changed.add(cursor)
@@ -130,7 +146,10 @@ function isLater({ ends }: ScanResult, { volumeId, offsetBytes }: Place): boolea
   return offsetBytes >= (ends.get(volumeId) ?? 0)
 }
 
-/** Stores very many names in little memory. It may have false positives, but no false negatives. */
+/**
+ * Stores very many names in little memory: a Bloom filter with one hash. A false positive only keeps a needle longer, and each scan has
+ * a new hash key, so the next one is unlikely to repeat it.
+ */
 class NameSet {
   readonly #hash: NameHash
   readonly #bits: Uint8Array

@@ -1,6 +1,10 @@
 // Tracks which tombstones may be dropped. A tombstone keeps a deleted blob from coming back from a replica that missed the deletion. A
 // store does not know its replicas. So it keeps all tombstones until a replicator has compared them, and gives it a time: every node
 // of the shard knows all deletions before it.
+//
+// For example, `cat` is deleted on 1 March while node B is down. A keeps the tombstone however long B stays away, because no comparison
+// succeeds. On 20 March B returns, and a repair gives it the tombstone and finds the nodes equal. The replicator subtracts the retention
+// period of 10 days, and sends both nodes 10 March. Compaction may now drop the tombstone, subject to liveness-scan.ts.
 import { Sequence } from '@backpack/system'
 import * as z from 'zod'
 import { writeError } from '../../engine/disk/disk-errors.js'

@@ -1,7 +1,13 @@
-// Tracks the epoch history: whether this store is still in the state that its cluster assumes. It may have been restored from a
-// backup, so that deleted blobs are present again. Such a store is unverified: it does not serve what it had when it was opened until
-// a replicator has compared it with the other nodes. A replicator detects what the store cannot, such as a disk that was rolled back
-// to a snapshot.
+// Tracks whether this store still has the data that its cluster assumes. See "Completeness" in docs/design/protocol.md.
+//
+// A store that was restored from a backup looks healthy, but has blobs that were deleted or replaced since. It is unverified until a
+// repair has compared it with its siblings, and meanwhile serves only what was written after it started. A restore is noticed in one of
+// two ways:
+//
+// - The store finds that its volume files are younger than the volumes in them, so they were copied (volume-files.ts).
+// - A snapshot leaves no such trace, and only a replicator can notice it. Each start of the store begins an epoch with a random ID,
+//   which the file and the JSON call a run. If the replicator last saw epoch c, and the store reports a, b, e, then its disk was
+//   rolled back to b. judge-epochs.ts in cluster-model decides that, and the replicator sends the store its verdict.
 import { Sequence } from '@backpack/system'
 import type { LineageReport } from '@backpack/protocol'
 import { randomBytes } from 'node:crypto'
@@ -53,6 +59,7 @@ export class Lineage {
   /** The contents of the file, if it was written in this epoch. */
   #written: EpochHistoryState | undefined
   readonly #saves = new Sequence()
+  /** Neither this nor `#misplaced` is saved: a replicator sends its verdict again in every epoch. */
   #isAlone = false
   #misplaced = false
 
@@ -93,7 +100,7 @@ export class Lineage {
     return this.#state?.inDoubt === true && !this.#standalone
   }
 
-  /** Whether old blobs must not be served. A store whose siblings are all unreachable responds although it is unverified. */
+  /** Whether old blobs must not be served. If no sibling can serve reads, an unverified store does, or the shard would serve nothing. */
   get refusesUnverified(): boolean {
     return this.isUnverified && !this.#isAlone
   }
@@ -103,7 +110,7 @@ export class Lineage {
     return this.#misplaced && !this.#standalone
   }
 
-  /** Readers await this before they check `refusesUnverified` or `isMisplaced`. Undefined if they need not wait. Never rejects. */
+  /** Resolves when reads need not wait for the first verdict any more. Undefined if they need not wait now. Never rejects. */
   get verdictAwaited(): Promise<void> | undefined {
     return this.#firstVerdict.awaited
   }
@@ -119,7 +126,13 @@ export class Lineage {
     if (run === this.#epoch) this.#firstVerdict.end()
   }
 
-  /** Throws STORE_IN_DOUBT if the needle was here before the store was opened, and other nodes may have a newer state. */
+  /**
+   * Throws STORE_IN_DOUBT if the store is unverified and the needle may be from before its start.
+   *
+   * Volumes only grow, so the offset tells: if volume 3 ended at 5,000 when the store was opened, a needle at 4,000 is from the backup,
+   * and one at 5,000 or in a new volume was written since. Compaction and the trash give old needles new places, so everything in their
+   * volumes counts as old.
+   */
   requireVerified({ volumeId, offsetBytes }: Pick<NeedleLocation, 'volumeId' | 'offsetBytes'>): void {
     if (!this.refusesUnverified) return
     const writer = this.#volumes.get(volumeId)?.file.superblock.writer
@@ -172,7 +185,7 @@ export class Lineage {
     this.#state = this.#unverifiedAs(node)
     this.#firstVerdict.end()
     return this.#saves.run(() => {
-      // The state that markVerified() was just writing predates this call.
+      // A markVerified() that was still writing when this was called has set its own state since. The later verdict must win.
       this.#state = this.#unverifiedAs(node)
       return this.#write(this.#state)
     })
@@ -200,8 +213,9 @@ export class Lineage {
 }
 
 /**
- * A store cannot detect that its disk was rolled back to a snapshot; only a replicator can. So after a start, reads wait for the
- * replicator's verdict.
+ * A store cannot detect that its disk was rolled back to a snapshot, and would serve deleted blobs from its start until a replicator
+ * notices. So after every start of a cluster's store, reads wait for the replicator's verdict. The wait is bounded, because reads must
+ * also work while no replicator runs.
  */
 class FirstVerdict {
   /** Undefined if reads need not wait. Never rejects. */
