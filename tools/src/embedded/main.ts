@@ -71,7 +71,7 @@ export async function runEmbedded(argv: readonly string[]): Promise<void> {
             },
             'images-port': {
               type: 'string',
-              describe: 'The port that serves only resized images; default: --port plus 2 (12003)',
+              describe: 'The port for resized images only; default: --port plus 2 (12003)',
             },
             ...imageOptions,
             'store-port': {
