@@ -1,11 +1,10 @@
 // The components of the core, in three groups that their folders declare, and the rest. open-core.ts creates them, and each module
 // picks those that it uses, as in ReadContext.
 import type { AcceptedImages } from '@backpack/cluster-model'
-import type { Departures } from '@backpack/http-server'
+import type { Departures, Requester } from '@backpack/http-server'
 import type { StoreRequests } from '@backpack/store-client'
 import type { Readable } from 'node:stream'
 import type { ImageFacts } from './image-options.js'
-import type { Requester } from './consistency/write-deadline.js'
 import type { AlarmWatch } from './alarms/alarm-watch.js'
 import type { ConsistencyContext } from './consistency/consistency-context.js'
 import type { PartListCache } from './bucket-caches.js'
@@ -37,7 +36,7 @@ export interface UploadedImage {
   readonly metadata: BlobMetadata | undefined
   /** If it was measured when its bucket admitted it. */
   readonly image?: ImageFacts | undefined
-  /** As in PutRequest. */
+  /** As in UploadRequest. */
   readonly client?: string | undefined
   readonly requester?: Requester | undefined
 }

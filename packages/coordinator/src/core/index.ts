@@ -57,7 +57,8 @@ export type { ReceivedBody, UploadSender } from './receive/receive-upload.js'
 export { slicesOf } from './receive/receive-upload.js'
 export type { UndeleteReceipt } from './delete/handle-undelete.js'
 export type { ShardVersion, ShardVersions } from './delete/deleted-versions.js'
-export type { PutReceipt, PutRequest } from './upload/upload-request.js'
+export type { PutReceipt } from './upload/upload-request.js'
+export type { PutRequest } from './upload/handle-put.js'
 
 // Pure functions and errors
 export { accessDenied, asIn2013 } from './placement/placement-errors.js'

@@ -1,21 +1,40 @@
-// A conditional write, step by step: lock the name → check the condition → record an intent → look again → write → confirm.
-// The lock alone is not enough, because it ends with the session of a paused coordinator. So stores reject the write if they have
-// anything newer than the check saw, its intent makes later writers outrank it, and it is acknowledged only if it still has the lock.
+// A conditional write: lock the name → check the condition → record an intent → look again → write → confirm.
+// See docs/design/protocol.md#locks-and-intents.
+//
+// The lock alone is not enough, because it ends with the session of a paused coordinator:
+//
+//   C1   takes the lock, finds x at v2, records the intent to write v5, and is paused just before it sends
+//   C2   takes the lock, finds x at v2 and the intent, writes v7, and acknowledges
+//   C1   resumes, and sends v5
+//
+// Three things keep C1 from winning too. Its intent has made C2 choose a higher version. Stores reject its write, because they have
+// something newer than the v2 that it saw. And if a node that missed v7 takes it, confirm() finds that the lock is lost.
 import type { Shard, TreeLock } from '@backpack/cluster-model'
 import { ClusterError, codeOf, noVersion } from '@backpack/protocol'
 import { asConditional } from '../clock/version-clock.js'
-import type { WriteIntent } from './intent-reader.js'
-import { isRejectedEverywhere, type WriteGuard, writeConflict, type WritePlan } from './write-conflict.js'
-import { bucketOf } from './current-bucket.js'
 import type { ConsistencyScope } from './consistency-context.js'
-import { type NameLookup, findName, versionIn } from './find-name.js'
+import { bucketOf } from './current-bucket.js'
+import { findName, type NameLookup, versionIn } from './find-name.js'
+import type { WriteIntent } from './intent-reader.js'
+import { lockName } from './name-lock.js'
+import { isRejectedEverywhere, writeConflict } from './write-conflict.js'
 import { isSettled, NameIntents, versionsInShard } from './write-intents.js'
+
+/** What attempt() lets its caller send. */
+export interface WritePlan {
+  /** The only version that may be sent: a rejection is never answered with a higher one. */
+  readonly version: string
+  /** A node that has a newer version than this rejects the write. */
+  readonly expected: string
+  /** Call it if the write is dropped before any node was contacted. */
+  readonly noteUnsent: () => void
+}
 
 export interface ConditionalOptions {
   /** The name in the stores. */
   readonly name: string
   /** Throws if the condition does not hold. It is called again if the name changes before the write. */
-  readonly check: (lookup: NameLookup) => void
+  readonly condition: (lookup: NameLookup) => void
   /** Replaces the clock. It gets the version that the check saw, and those of all known intents. */
   readonly chooseVersion?: (seen: string, intended: readonly string[]) => string
 }
@@ -23,11 +42,13 @@ export interface ConditionalOptions {
 /** How often the condition is evaluated while unconditional writes keep changing the name. */
 const triesMax = 4
 
-export class ConditionalWrite implements WriteGuard {
+/** Call lock(), check(), attempt() for each shard that is tried, and confirm(). Always call release(). */
+export class ConditionalWrite {
   readonly #scope: ConsistencyScope
   readonly #options: ConditionalOptions
   readonly #intents: NameIntents
   #lock: TreeLock | undefined
+  #lookup: NameLookup | undefined
   /** The newest version that the last check saw. */
   #seen = noVersion
   /** Of earlier writers, oldest first. */
@@ -46,12 +67,48 @@ export class ConditionalWrite implements WriteGuard {
     return this.#earlier.findLast(({ version }) => version > this.#seen)?.shardId
   }
 
-  /** Takes over the lock of the name, which release() frees. Throws NODES_AWAY, TREE_AWAY and what `check` throws. */
-  begin(lock: TreeLock): Promise<NameLookup> {
-    this.#lock = lock
-    return this.#check()
+  /** The last lookup for which the condition held. After the write, it shows what was replaced. */
+  get lookup(): NameLookup {
+    return this.#lookup as NameLookup
   }
 
+  /** Throws if the condition does not hold. Without the lock, this can only refuse a write early: check() must still follow. */
+  evaluate(lookup: NameLookup): void {
+    this.#options.condition(lookup)
+    this.#lookup = lookup
+  }
+
+  /** Throws like lockName(). */
+  async lock(): Promise<void> {
+    this.#lock = await lockName(this.#scope, this.#options.name)
+  }
+
+  /**
+   * Looks the name up and evaluates the condition. If an earlier intent is above all that was found and a node of its shard has not
+   * responded, that node may have the only copy of an acknowledged write. Throws NODES_AWAY then, TREE_AWAY, and what `condition` throws.
+   */
+  async check(): Promise<NameLookup> {
+    this.#earlier = await this.#intents.read()
+    const lookup = await findName(this.#scope, this.#options.name, 'condition')
+    this.#seen = lookup.newest?.version ?? noVersion
+    const { writableAtMs } = bucketOf(this.#scope)
+    const mayBeHidden = (intent: WriteIntent) =>
+      intent.version > this.#seen &&
+      writableAtMs.has(intent.shardId) &&
+      versionsInShard(lookup, intent) === undefined
+    if (this.#earlier.some(mayBeHidden))
+      throw new ClusterError(
+        'NODES_AWAY',
+        'An unreachable node may have a newer photo of this name: try again',
+      )
+    this.evaluate(lookup)
+    return lookup
+  }
+
+  /**
+   * Records an intent and calls `send`, which throws writeConflict() if a node rejects the write. If all nodes did, an unconditional
+   * write has come first. Then the condition is checked again, and `send` may be called again.
+   */
   async attempt<Result>(shard: Shard, send: (plan: WritePlan) => Promise<Result>): Promise<Result> {
     for (let tries = 1; ; tries++) {
       const intent = await this.#record(shard)
@@ -68,7 +125,7 @@ export class ConditionalWrite implements WriteGuard {
         await this.#intents.remove(this.#own.splice(0))
         if (tries === triesMax) throw error
       }
-      await this.#check()
+      await this.check()
     }
   }
 
@@ -94,24 +151,6 @@ export class ConditionalWrite implements WriteGuard {
   /** Never throws. */
   async release(): Promise<void> {
     await this.#lock?.release()
-  }
-
-  async #check(): Promise<NameLookup> {
-    this.#earlier = await this.#intents.read()
-    const lookup = await findName(this.#scope, this.#options.name, 'condition')
-    this.#seen = lookup.newest?.version ?? noVersion
-    const { writableAtMs } = bucketOf(this.#scope)
-    const mayBeHidden = (intent: WriteIntent) =>
-      intent.version > this.#seen &&
-      writableAtMs.has(intent.shardId) &&
-      versionsInShard(lookup, intent) === undefined
-    if (this.#earlier.some(mayBeHidden))
-      throw new ClusterError(
-        'NODES_AWAY',
-        'An unreachable node may have a newer photo of this name: try again',
-      )
-    this.#options.check(lookup)
-    return lookup
   }
 
   /** Whoever takes the lock after this has resolved finds the intent. */

@@ -1,15 +1,31 @@
-// Orders an unconditional write among concurrent ones. One with a higher version counts as having come after it, unless that is a
-// conditional write that did not see it. Then it is written again, above that. See docs/design/formats/buckets.md.
+// Orders an unconditional write among concurrent ones, without a lock. See docs/design/protocol.md#locks-and-intents.
+//
+// A concurrent write with a higher version counts as having come later, so the lower one may be acknowledged although it has lost.
+// That is wrong if the winner is a conditional write that did not see it:
+//
+//   C1   finds x at v2, as its If-Match requires, and records the intent to write v7
+//   C2   stores v4 without a condition on node A, and cannot reach B
+//   C1   stores v7 on B, and cannot reach A
+//
+// In the order v2, v4, v7, the condition of C1 was false. So C2 reads the intent, and sends its write again as v8.
 import type { Shard } from '@backpack/cluster-model'
 import { codeOf } from '@backpack/protocol'
 import { isConditional } from '../clock/version-clock.js'
-import type { LeaseUse } from './read-leases.js'
-import type { SentWrite, WriteReview } from './write-conflict.js'
-import { bucketOf, withShards } from './current-bucket.js'
 import type { ConsistencyScope } from './consistency-context.js'
+import { bucketOf, withShards } from './current-bucket.js'
 import { findIn, type NameLookup } from './find-name.js'
+import type { LeaseUse } from './read-leases.js'
 
-export class UnconditionalWrite implements WriteReview {
+/** A write that at least one node has stored. */
+interface SentWrite {
+  readonly shard: Shard
+  readonly version: string
+  readonly isOnAllNodes: boolean
+  /** The highest version of the nodes that rejected it because they have something newer. */
+  readonly newer: string | undefined
+}
+
+export class UnconditionalWrite {
   readonly #scope: ConsistencyScope
   readonly #name: string
   readonly #before: NameLookup | undefined
@@ -30,6 +46,7 @@ export class UnconditionalWrite implements WriteReview {
     return this.#elsewhere
   }
 
+  /** Undefined if the write may be acknowledged. Otherwise it must be sent again, with a version above the returned one. */
   async versionToExceed(sent: SentWrite): Promise<string | undefined> {
     const { shard, version, newer } = sent
     if (newer !== undefined && !this.#hasQueriedAllOf(shard)) return newer
@@ -38,6 +55,7 @@ export class UnconditionalWrite implements WriteReview {
     this.#elsewhere = sent.isOnAllNodes ? elsewhere : undefined
     const rival = elsewhere?.newest?.version ?? ''
     if (rival > version && isConditional(rival)) return rival
+    // The usual case, which needs no ZooKeeper: every node now rejects a conditional write that has not seen this one.
     if (sent.isOnAllNodes && rival <= version && (elsewhere?.unreachable.length ?? 0) === 0) return undefined
     // A conditional write that has no intent yet looks the name up later, and finds this write.
     const intents = await this.#scope.context.intents.read(this.#name)

@@ -1,20 +1,29 @@
 // A write or delete is carried out only while somebody waits for it. Otherwise it could replace what its client has written since.
-import type { Requester as HttpRequester } from '@backpack/http-server'
+// See docs/design/protocol.md#deadlines-and-fences.
+//
+// Every writer must choose its version first, then call check(), and then send. In the opposite order:
+//
+//   C1       finds that its client is still waiting for x=1, and is paused
+//   client   gives up, and writes x=2 through C2 as v6
+//   C1       resumes, chooses v8, and replaces x=2
+//
+// In the right order, a pause before the check fails it, and a pause after it leaves C1 with a version below v6.
+import type { Requester } from '@backpack/http-server'
 import { ClusterError } from '@backpack/protocol'
 import { deadlineExceeded, type WriteFence } from '@backpack/store-client'
 import { SuspendedTime } from '@backpack/system'
 import type { CoordinatorLimits } from '../limits.js'
-import type { WritePlan } from './write-conflict.js'
+import type { WritePlan } from './conditional-write.js'
 
-/** A client, or a background job that may change its mind. */
-export type Requester = Pick<HttpRequester, 'hasLeft'>
+/** The caller's last check before a delete is sent, after its version is chosen. It rejects to drop the delete. */
+export type BeforeSend = () => Promise<void>
 
 export class WriteDeadline {
   #started: { readonly deadlineMs: number; readonly suspended: SuspendedTime } | undefined
   readonly #limits: CoordinatorLimits
   readonly #requester: Requester | undefined
 
-  /** Calls of the library and most background jobs have no `requester`. */
+  /** Calls of the library and background jobs have no `requester`. */
   constructor(limits: CoordinatorLimits, requester?: Requester) {
     this.#limits = limits
     this.#requester = requester
@@ -25,7 +34,7 @@ export class WriteDeadline {
     return this.#started && this.#started.deadlineMs - this.#started.suspended.totalMs
   }
 
-  /** The fence follows later changes of the deadline. */
+  /** The fence follows later changes of the deadline: an early upload is sent before its deadline starts. */
   fenceWith(expected: string | undefined): WriteFence {
     if (expected === undefined) return this
     const read = () => this.deadlineMs
@@ -37,7 +46,10 @@ export class WriteDeadline {
     }
   }
 
-  /** Call it when the request is complete. Only the first call counts. */
+  /**
+   * Call it when the request has arrived whole, so that a slow client does not use up the time. A larger write gets longer: by default,
+   * one of 100 MiB has 30 s + 100 s. Only the first call counts.
+   */
   start(sizeBytes = 0): this {
     const { writeMs, writeBytesPerSecondMin } = this.#limits
     this.#started ??= {
@@ -47,10 +59,7 @@ export class WriteDeadline {
     return this
   }
 
-  /**
-   * Call it after making a version, and before sending it. If the process stalls later, that version is older than what the client
-   * writes next. Rejects with DEADLINE_EXCEEDED.
-   */
+  /** Call it after choosing a version, and before sending it. Passes until start() is called. Rejects with DEADLINE_EXCEEDED. */
   async check(): Promise<void> {
     const { deadlineMs } = this
     if (deadlineMs === undefined) return
@@ -58,10 +67,11 @@ export class WriteDeadline {
     await requireWaiting(this.#requester)
   }
 
-  /** Like check(), for a version that no node has been sent yet. `plan` is that of a conditional write. */
-  async checkUnsent(plan: WritePlan | undefined): Promise<void> {
+  /** Like check(), for a version that no node has been sent yet. If it fails, a conditional write with this `plan` removes its intent. */
+  async checkUnsent(plan: WritePlan | undefined, beforeSend?: BeforeSend): Promise<void> {
     try {
       await this.check()
+      if (beforeSend !== undefined) await beforeSend()
     } catch (error) {
       plan?.noteUnsent()
       throw error

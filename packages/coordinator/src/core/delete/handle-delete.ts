@@ -1,14 +1,19 @@
 // Sends a delete to all nodes of the shard at once. Unreachable nodes get it from the queue.
+//
+// A delete is a write of a tombstone, and wins only against lower versions. If a node has v9 and rejects the tombstone v6, all nodes get
+// another one, v10. Otherwise the delete would be acknowledged, and a repair would copy v9 back to the others.
 import type { ServerNode, Shard, Task } from '@backpack/cluster-model'
 import type { Requester } from '@backpack/http-server'
-import type { DeleteNodeResult, WriteFence } from '@backpack/store-client'
 import { type BlobAddress, checkName, ClusterError, pathOfName } from '@backpack/protocol'
-import { tryNode, nodesToQuery } from '../nodes/node-health.js'
+import type { DeleteNodeResult, WriteFence } from '@backpack/store-client'
+import type { WritePlan } from '../consistency/conditional-write.js'
+import type { UnconditionalWrite } from '../consistency/unconditional-write.js'
+import { writeConflict } from '../consistency/write-conflict.js'
+import { type BeforeSend, WriteDeadline } from '../consistency/write-deadline.js'
 import type { CoreContext } from '../core-context.js'
-import { WriteDeadline } from '../consistency/write-deadline.js'
+import { nodesToQuery, tryNode } from '../nodes/node-health.js'
 import { shardToRead } from '../read/read-replicas.js'
 import { isRefusalOfFullDisk } from '../upload/write-replicas.js'
-import { writeConflict, type WritePlan, type WriteReview } from '../consistency/write-conflict.js'
 
 export type DeleteContext = Pick<
   CoreContext,
@@ -53,14 +58,15 @@ interface Tombstone {
   /** Only for a conditional delete. */
   readonly plan?: WritePlan | undefined
   /** Only for an unconditional delete of an object in a bucket. */
-  readonly review?: WriteReview | undefined
+  readonly review?: UnconditionalWrite | undefined
+  readonly beforeSend?: BeforeSend | undefined
 }
 
 /** The second half of handleDelete(), for callers that know that the shard has the blob. Returns the version of the tombstones. */
 export async function writeTombstones(
   context: DeleteContext,
   shard: Shard,
-  { path, newerThan, plan, review }: Tombstone,
+  { path, newerThan, plan, review, beforeSend }: Tombstone,
   deadline = new WriteDeadline(context.limits).start(),
 ): Promise<string> {
   const { id: shardId, nodes } = shard
@@ -68,7 +74,7 @@ export async function writeTombstones(
   let newest = newerThan
   for (let round = 0; round < roundsMax; round++) {
     const version = plan?.version ?? (await context.versions.next(newest))
-    await deadline.checkUnsent(plan)
+    await deadline.checkUnsent(plan, beforeSend)
     const queried = nodesToQuery(context, nodes)
     let fullNodes = 0
     const onError = (error: unknown) => void (isRefusalOfFullDisk(error) && fullNodes++)

@@ -3,19 +3,19 @@
 import type { ServerNode, Shard, Task } from '@backpack/cluster-model'
 import type { Requester } from '@backpack/http-server'
 import { type BlobAddress, checkName, ClusterError, pathOfName } from '@backpack/protocol'
-import { tryNode } from '../nodes/node-health.js'
-import type { DeleteContext } from './handle-delete.js'
+import type { UnconditionalWrite } from '../consistency/unconditional-write.js'
 import { WriteDeadline } from '../consistency/write-deadline.js'
-import type { WriteReview } from '../consistency/write-conflict.js'
+import { tryNode } from '../nodes/node-health.js'
 import { shardToRead } from '../read/read-replicas.js'
 import {
+  type DeletedVersionsReport,
   gone,
-  queryVersions,
   nothingThere,
   type PhotoPlace,
-  type DeletedVersionsReport,
+  queryVersions,
   type ShardVersion,
 } from './deleted-versions.js'
+import type { DeleteContext } from './handle-delete.js'
 
 export interface UndeleteRequest extends BlobAddress {
   /** The photo to restore, as handleDeletedVersions() lists them. Default: the newest that is older than the current one. */
@@ -52,7 +52,7 @@ interface RestoreOptions {
   readonly requester?: Requester | undefined
   readonly version?: string | undefined
   /** Only for an object in a bucket. */
-  readonly review?: WriteReview
+  readonly review?: UnconditionalWrite
   /** Called in each round, before anything is changed. */
   readonly prepare?: (chosen: ShardVersion, look: DeletedVersionsReport) => Promise<void>
 }

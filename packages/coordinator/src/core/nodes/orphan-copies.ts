@@ -1,5 +1,10 @@
-// Deletes what an upload left on a shard before it moved on to another one. Otherwise readers of that shard would find this copy
-// for ever, because nobody knows that it is there.
+// Deletes what an upload left on a shard before it moved on to another one:
+//
+//   C1   sends x as v4 to shard 1, whose node stores it but does not respond in time
+//   C1   writes x as v6 to shard 2, and gives the client that address
+//
+// Nobody knows that shard 1 has x, so nobody would ever delete it there. It gets a tombstone with the orphan's own version, v4, which
+// removes that copy and no later one. The list of orphans is kept only in memory, so a restart can leave one behind.
 import type { ServerNode, Shard } from '@backpack/cluster-model'
 import { codeOf, detailOf } from '@backpack/protocol'
 import type { DaemonLog, Jobs, PeriodicJob } from '@backpack/system'

@@ -8,16 +8,9 @@ import { accessDenied, placementError } from './placement-errors.js'
 import { drawShard, isRated, type RatedShard, scoreShard, type ShardScore } from './score-shards.js'
 import type { Measurements, NodeMeasurement } from '../nodes/measurements.js'
 
-/** What the shards of a bucket already store under a name. */
-export interface Predecessor {
-  /** It gets the upload if it can. */
-  shardId: string | undefined
-  /** The upload gets a later version. */
-  version: string | undefined
-}
-
 export interface PlacementRequest {
-  readonly predecessor?: Predecessor | undefined
+  /** It gets the upload unless it is full, read-only or unreachable. */
+  readonly preferredShardId?: string | undefined
   /** The requested shard. Undefined leaves the choice to the coordinator. */
   readonly shardId?: string | undefined
   /** How many nodes the shard must have. Default: one. */
@@ -39,8 +32,8 @@ export interface PlacementRequest {
 export function chooseShard(context: PlacementContext, request: PlacementRequest): Shard | undefined {
   const { shardId, tried, sizeBytes, onChoice } = request
   if (shardId !== undefined && tried.size > 0) return undefined
-  const former = shardId === undefined ? formerShard(context, request) : undefined
-  if (former !== undefined) return former
+  const preferred = shardId === undefined ? preferredShard(context, request) : undefined
+  if (preferred !== undefined) return preferred
   const isShared =
     shardId === undefined &&
     tried.size === 0 &&
@@ -61,9 +54,9 @@ export function chooseShard(context: PlacementContext, request: PlacementRequest
   throw placementError(choice, request)
 }
 
-/** The shard that has the name. Undefined if there is none, or if it is full or unreachable. */
-function formerShard(context: PlacementContext, request: PlacementRequest): Shard | undefined {
-  const shard = context.watch.snapshot.shards.get(request.predecessor?.shardId ?? '')
+/** Undefined if the request prefers none, or if that shard cannot take the upload. */
+function preferredShard(context: PlacementContext, request: PlacementRequest): Shard | undefined {
+  const shard = context.watch.snapshot.shards.get(request.preferredShardId ?? '')
   if (shard === undefined || request.mayUse?.(shard) === false || !shard.nodes.some(context.isUp))
     return undefined
   return weighShards(context, { ...request, shardId: shard.id }).candidates[0]?.shard

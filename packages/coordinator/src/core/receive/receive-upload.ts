@@ -60,6 +60,13 @@ export interface UploadSender extends BodySender {
   readonly mayBeEmpty?: boolean | undefined
 }
 
+/** Reads the body of an upload when it is called, once. It should pass its arguments on to the receiver. */
+export type ReceiveBody = (
+  onArriving: UploadSender['onArriving'],
+  needsMd5?: boolean,
+  checkSize?: UploadSender['checkSize'],
+) => Promise<ReceivedBody>
+
 export interface ReceiverContext {
   readonly limits: CoordinatorLimits
   readonly spoolDirectory: string
@@ -339,19 +346,14 @@ export class UploadReceiver {
 /** How much of a body is hashed before yielding to the event loop. */
 const hashedAtOnceBytes = 1024 * 1024
 
-/** Adds `md5` if the body lacks it. Throws SPOOL_FAILED, and releases the body then. */
+/** Adds `md5` if the body lacks it. Throws SPOOL_FAILED. */
 export async function withMd5(received: ReceivedBody): Promise<ReceivedBody> {
   const { body, sizeBytes } = received
   if (received.md5 !== undefined) return received
   if (Buffer.isBuffer(body) && sizeBytes <= hashedAtOnceBytes)
     return Object.assign(received, { md5: hash('md5', body) })
   const md5 = createHash('md5')
-  try {
-    for await (const chunk of Buffer.isBuffer(body) ? slicesOf(body) : body()) md5.update(chunk as Buffer)
-  } catch (error) {
-    received.release()
-    throw error
-  }
+  for await (const chunk of Buffer.isBuffer(body) ? slicesOf(body) : body()) md5.update(chunk as Buffer)
   return { ...received, md5: md5.digest('hex') }
 }
 

@@ -1,57 +1,75 @@
+// Sends a large blob to the nodes of a shard while it arrives, so that receiving and storing overlap.
+//
+// The last bytes are held back, and a store discards a body that is cut short. So no node has the blob until finish(), and every
+// check that needs the whole body can still refuse it:
+//
+//    0 s   the first bytes of 100 MB arrive; a shard and a version are chosen, and the nodes get what is in the spool file
+//   20 s   the body is complete; its checksums, the user's permission, the deadline and the shard are checked
+//   20 s   finish() sends the last bytes, or end() cuts the requests off
+//
+// If the early upload fails, or its shard may no longer be used, the blob is sent again from its spool file.
 import type { Shard } from '@backpack/cluster-model'
-import { type BlobMetadata, codeOf, headerLines } from '@backpack/protocol'
-import type { WriteReview } from '../consistency/write-conflict.js'
-import { chooseShard, type PlacementRequest } from '../placement/choose-shard.js'
+import { type BlobMetadata, codeOf, headerLines, pathOfName } from '@backpack/protocol'
+import type { WriteDeadline } from '../consistency/write-deadline.js'
+import { chooseShard } from '../placement/choose-shard.js'
 import type { ArrivingBody } from '../receive/receive-upload.js'
-import type { UploadContext } from './upload-request.js'
-import {
-  type Arrival,
-  isInShard,
-  type StoredBlob,
-  writeReplicas,
-  type UploadedBlob,
-} from './write-replicas.js'
+import { copiesOf, placementOf, type UploadContext, type UploadRequest } from './upload-request.js'
+import { type Arrival, isInShard, type StoredBlob, type UploadedBlob } from './write-replicas.js'
+import { writeToShard } from './write-to-shard.js'
 
-interface EarlyOptions {
+export interface EarlyBlob {
   readonly arriving: ArrivingBody
-  readonly blob: Omit<UploadedBlob, 'body' | 'sizeBytes' | 'checksum' | 'arrival'>
-  /** Whether the metadata of `blob` is preliminary. */
+  readonly metadata: BlobMetadata | undefined
+  /** Whether `metadata` has placeholders for values that depend on the whole body, such as its MD5. */
   readonly hasPlaceholders: boolean
-  readonly placement: Omit<PlacementRequest, 'sizeBytes' | 'tried'>
-  readonly review: WriteReview | undefined
 }
 
-/**
- * Sends a large blob to the nodes of a shard while it arrives. If that fails, or the shard may not be used any more at the end, the
- * blob is sent again from its spool file.
- */
 export class EarlyUpload {
   readonly #context: UploadContext
-  readonly #options: EarlyOptions
+  readonly #request: UploadRequest
+  readonly #early: EarlyBlob
   readonly #shard: Shard
   readonly #arrival: Arrival
   readonly #stored: Promise<StoredBlob>
   #isInFlight = true
 
-  private constructor(context: UploadContext, shard: Shard, options: EarlyOptions) {
-    const { arriving, blob, placement, review, hasPlaceholders } = options
+  private constructor(
+    context: UploadContext,
+    request: UploadRequest,
+    { shard, early, deadline }: { shard: Shard; early: EarlyBlob; deadline: WriteDeadline },
+  ) {
+    const { name, contentType, write } = request
+    const { arriving, metadata, hasPlaceholders } = early
     const { sizeBytes, body } = arriving
+    const arrival = { wholeAtMs: undefined, hasPlaceholders }
     this.#context = context
-    this.#options = options
+    this.#request = request
+    this.#early = early
     this.#shard = shard
-    this.#arrival = { wholeAtMs: undefined, hasPlaceholders }
+    this.#arrival = arrival
+    const path = pathOfName(name)
     context.inFlight.add(shard.id, sizeBytes)
-    const whole = { ...blob, sizeBytes, body, checksum: '', arrival: this.#arrival }
-    const { copies, predecessor } = placement
-    this.#stored = writeReplicas(context, {
-      shard,
-      blob: whole,
-      copies,
-      newerThan: predecessor?.version,
-      review,
-    })
+    // The checksum is not known yet. finish() adds it to `arrival`.
+    const blob = { name, path, contentType, metadata, deadline, sizeBytes, body, checksum: '', arrival }
+    this.#stored = writeToShard(context, write, { shard, blob, copies: copiesOf(context, write) })
     // Nothing awaits it if the client disconnects.
     this.#stored.catch(() => undefined)
+  }
+
+  /** Undefined if no shard fits now. One can still be chosen once the whole body has arrived. */
+  static begin(
+    context: UploadContext,
+    request: UploadRequest,
+    early: EarlyBlob,
+    deadline: WriteDeadline,
+  ): EarlyUpload | undefined {
+    try {
+      const shard = chooseShard(context, placementOf(context, request, early.arriving.sizeBytes))
+      return shard && new EarlyUpload(context, request, { shard, early, deadline })
+    } catch (error) {
+      if (codeOf(error) === undefined) throw error
+      return undefined
+    }
   }
 
   /** Whether a node failed before the whole body arrived. It may accept the blob now: a slow client can make a node time out. */
@@ -59,16 +77,12 @@ export class EarlyUpload {
     return this.#arrival.wasInterrupted === true
   }
 
-  /** Undefined if no shard fits now. One can still be chosen once the whole body has arrived. */
-  static begin(context: UploadContext, options: EarlyOptions): EarlyUpload | undefined {
-    const { arriving, placement } = options
-    try {
-      const shard = chooseShard(context, { ...placement, sizeBytes: arriving.sizeBytes, tried: new Set() })
-      return shard && new EarlyUpload(context, shard, options)
-    } catch (error) {
-      if (codeOf(error) === undefined) throw error
-      return undefined
-    }
+  /** Whether what the nodes were told in advance fits the whole blob. Placeholders can be replaced only by values of their length. */
+  canFinishAs({ contentType, metadata }: UploadedBlob): boolean {
+    if (contentType !== this.#request.contentType) return false
+    const { metadata: sent, hasPlaceholders } = this.#early
+    const lengthOf = (each: BlobMetadata | undefined) => headerLines(each?.headers ?? {}).length
+    return hasPlaceholders ? lengthOf(metadata) === lengthOf(sent) : metadata === sent
   }
 
   /**
@@ -76,15 +90,11 @@ export class EarlyUpload {
    * blob there. Call it when the whole body has arrived.
    */
   shardNow(): Shard | undefined {
-    const { arriving, placement } = this.#options
+    const { arriving } = this.#early
     this.#endInFlight()
     try {
-      const request = { ...placement, onChoice: undefined, shardId: this.#shard.id }
-      const shard = chooseShard(this.#context, {
-        ...request,
-        sizeBytes: arriving.sizeBytes,
-        tried: new Set(),
-      })
+      const placement = placementOf(this.#context, this.#request, arriving.sizeBytes)
+      const shard = chooseShard(this.#context, { ...placement, onChoice: undefined, shardId: this.#shard.id })
       if (this.#shard.nodes.every((node) => isInShard(shard, node))) return shard
       arriving.cutOff()
       return undefined
@@ -95,30 +105,23 @@ export class EarlyUpload {
     }
   }
 
-  /** Whether the nodes can still be given this metadata. */
-  hasRoomFor(metadata: BlobMetadata | undefined): boolean {
-    const { blob, hasPlaceholders } = this.#options
-    const lengthOf = (each: BlobMetadata | undefined) => headerLines(each?.headers ?? {}).length
-    return hasPlaceholders ? lengthOf(metadata) === lengthOf(blob.metadata) : metadata === blob.metadata
-  }
-
-  /** Lets the nodes have the last bytes. Throws like writeReplicas(). */
-  finish(checksum: string, metadata: BlobMetadata | undefined): Promise<StoredBlob> {
+  /** Lets the nodes have the last bytes. Throws like writeToShard(). */
+  finish({ checksum, metadata }: UploadedBlob): Promise<StoredBlob> {
     this.#arrival.checksum = checksum
     this.#arrival.metadata = metadata
     this.#arrival.wholeAtMs = performance.now()
-    this.#options.arriving.letGo()
+    this.#early.arriving.letGo()
     return this.#stored
   }
 
   /** Unless it was finished, no node gets the blob. Idempotent. */
   end(): void {
     this.#endInFlight()
-    this.#options.arriving.cutOff()
+    this.#early.arriving.cutOff()
   }
 
   #endInFlight(): void {
-    if (this.#isInFlight) this.#context.inFlight.remove(this.#shard.id, this.#options.arriving.sizeBytes)
+    if (this.#isInFlight) this.#context.inFlight.remove(this.#shard.id, this.#early.arriving.sizeBytes)
     this.#isInFlight = false
   }
 }

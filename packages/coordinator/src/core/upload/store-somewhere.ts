@@ -1,33 +1,36 @@
+// Tries one shard after the other until one has the blob safely.
+//
+// A failed attempt may still have stored the blob: for example, a node of shard 1 syncs v5, but its response is lost. That copy is
+// an orphan. The next attempt therefore writes a higher version, v6, to shard 2, which wins in a bucket. Once that has succeeded,
+// OrphanCopies deletes v5. If no shard succeeds, orphans stay: a failed write may take effect.
 import type { Shard } from '@backpack/cluster-model'
-import { type BlobMetadata, ClusterError, codeOf, detailOf, pathOfName } from '@backpack/protocol'
-import type { WriteDeadline } from '../consistency/write-deadline.js'
+import { ClusterError, codeOf, detailOf } from '@backpack/protocol'
 import { chooseShard } from '../placement/choose-shard.js'
-import type { ReceivedBody } from '../receive/receive-upload.js'
 import type { EarlyUpload } from './early-upload.js'
-import { copiesOf, type PutReceipt, type PutRequest, type UploadContext } from './upload-request.js'
-import { isInShard, secureCopies, writeReplicas } from './write-replicas.js'
+import {
+  copiesOf,
+  placementOf,
+  type PutReceipt,
+  type UploadContext,
+  type UploadRequest,
+} from './upload-request.js'
+import { isInShard, secureCopies, type UploadedBlob } from './write-replicas.js'
+import { writeToShard } from './write-to-shard.js'
 
-/** Tries one shard after the other until one has the blob safely. The first one may have most of it by now. */
+/**
+ * An `early` upload is the first attempt, if its shard may still be used. Throws like chooseShard(), writeToShard() and
+ * secureCopies().
+ */
 export async function storeSomewhere(
   context: UploadContext,
-  request: PutRequest,
-  {
-    received,
-    metadata,
-    early,
-    deadline,
-  }: {
-    received: ReceivedBody
-    metadata: BlobMetadata | undefined
-    early: EarlyUpload | undefined
-    deadline: WriteDeadline
-  },
+  request: UploadRequest,
+  blob: UploadedBlob,
+  early?: EarlyUpload,
 ): Promise<PutReceipt> {
-  const { sizeBytes, body, checksum, contentType = request.contentType } = received
-  const { name, shardId, mayUse, onChoice, predecessor, guard } = request
-  const copies = copiesOf(context, request)
-  // Field by field: V8 makes slow objects of spreads.
-  const blob = { name, path: pathOfName(name), contentType, metadata, sizeBytes, body, checksum, deadline }
+  const { sizeBytes, deadline } = blob
+  const { write } = request
+  const copies = copiesOf(context, write)
+  // The version of an early upload is chosen already, and its last bytes are about to be sent.
   if (early !== undefined) await deadline.check()
   let begun = early
   const tried = new Set<string>()
@@ -35,20 +38,16 @@ export async function storeSomewhere(
   const orphans: { readonly shard: Shard; readonly version: string }[] = []
   while (tried.size < context.limits.shardsTriedMax) {
     const begunShard = begun?.shardNow()
-    const shard =
-      begunShard ?? chooseShard(context, { shardId, copies, sizeBytes, tried, mayUse, onChoice, predecessor })
+    const shard = begunShard ?? chooseShard(context, placementOf(context, request, sizeBytes, tried))
     if (shard === undefined) break
     // A shard whose nodes did not all wait for the whole body gets another chance.
     if (begunShard === undefined || begun?.wasInterrupted !== true) tried.add(shard.id)
     context.inFlight.add(shard.id, sizeBytes)
     try {
-      const sent = begunShard === undefined ? undefined : begun?.finish(checksum, metadata)
+      const sent = begunShard === undefined ? undefined : begun?.finish(blob)
       begun = undefined
-      // In a bucket the highest version of all shards counts, and an orphan gets a tombstone.
-      const newerThan = orphans.at(-1)?.version ?? predecessor?.version
       const stored = await (sent ??
-        guard?.attempt(shard, (plan) => writeReplicas(context, { shard, blob, copies, plan })) ??
-        writeReplicas(context, { shard, blob, copies, newerThan, review: request.review }))
+        writeToShard(context, write, { shard, blob, copies, orphanVersion: orphans.at(-1)?.version }))
       // Nobody would look for a copy on a server that was drained or replaced while the blob was sent.
       const present = context.watch.snapshot.shards.get(shard.id)
       const staying = stored.nodes.filter((node) => isInShard(present, node))
@@ -58,7 +57,7 @@ export async function storeSomewhere(
         continue
       }
       const nodes = await secureCopies(context, { shard: present, blob, stored, made: staying, copies })
-      // In this shard the photo replaces what is left. A delete would make a node that waits for its copy report that there is none.
+      // In this shard the blob replaces its orphans. A delete would make a node that waits for its copy report that there is none.
       const elsewhere = orphans.filter((left) => left.shard.id !== shard.id)
       for (const left of elsewhere)
         context.orphans.add(left.shard, { path: blob.path, version: left.version })

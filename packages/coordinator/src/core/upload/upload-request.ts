@@ -1,60 +1,63 @@
+// What an upload is asked to do, and what follows from that. A request never changes.
 import type { ServerNode, Shard } from '@backpack/cluster-model'
 import type { Requester } from '@backpack/http-server'
-import type { BlobMetadata } from '@backpack/protocol'
-import type { WriteDeadline } from '../consistency/write-deadline.js'
-import type { WriteGuard, WriteReview } from '../consistency/write-conflict.js'
+import type { ConditionalWrite } from '../consistency/conditional-write.js'
+import type { UnconditionalWrite } from '../consistency/unconditional-write.js'
 import type { CoreContext } from '../core-context.js'
 import type { ImageFacts } from '../image-options.js'
-import type { Predecessor } from '../placement/choose-shard.js'
+import type { PlacementRequest } from '../placement/choose-shard.js'
 import type { ChoiceExplanation } from '../placement/explain-choice.js'
 import type { PlacementContext } from '../placement/placement-context.js'
-import type { ReceivedBody, UploadSender } from '../receive/receive-upload.js'
 import type { WriteContext } from './write-replicas.js'
 
 export type UploadContext = PlacementContext &
   WriteContext &
   Pick<CoreContext, 'receiver' | 'images' | 'orphans' | 'copies'>
 
-export interface PutRequest {
+export interface UploadRequest {
+  /** The name in the stores. In a bucket it includes the namespace. */
   readonly name: string
-  /** Only for a bucket, which has checked the name and prefixed its namespace. It may change until the body has arrived. */
-  readonly predecessor?: Predecessor | undefined
-  /** Only for a conditional write. Its `receive` must not use `onArriving`. */
-  readonly guard?: WriteGuard | undefined
-  /** Only for an unconditional write of an object in a bucket. */
-  readonly review?: WriteReview | undefined
-  /** For what a bucket stores beside its photos, such as their parts. */
-  readonly isInternal?: boolean | undefined
+  readonly write: WriteKind
   /** Who uploads, for the limits that clients share. Default: this process. */
   readonly client?: string | undefined
   /** The upload is dropped if this client gives up before it is sent. */
   readonly requester?: Requester | undefined
-  /** For a caller whose `receive` waits for more than the body, and so starts the deadline itself. It replaces `requester`. */
-  readonly deadline?: WriteDeadline | undefined
-  /** Called once, after the upload was admitted. It should pass its arguments on to the receiver. */
-  readonly receive: (
-    onArriving: UploadSender['onArriving'],
-    needsMd5?: boolean,
-    checkSize?: UploadSender['checkSize'],
-  ) => Promise<ReceivedBody>
   /** The size that the client announced, before the body arrives. */
   readonly announcedBytes?: number | undefined
   readonly contentType: string | undefined
-  /** The stored headers and the expiry of the blob. */
-  readonly metadata?: BlobMetadata | undefined
-  /** Replaces `metadata` if that depends on the body. For a body that is still arriving, it gets placeholders. */
-  readonly metadataFor?:
-    | ((body: Pick<ReceivedBody, 'checksum' | 'md5' | 'attributes'>) => BlobMetadata | undefined)
-    | undefined
+  /** Whether a shard may take the blob. Called before and after the body has arrived, and may throw to end the upload. Default: always. */
+  readonly mayUse?: ((shard: Shard) => boolean) | undefined
+}
+
+export type WriteKind = PlainWrite | BucketWrite
+
+/** A blob outside of buckets. Its address includes its shard, so the name is not looked up first. */
+export interface PlainWrite {
+  readonly kind: 'plain'
   /** The only shard that may take the blob, to overwrite one there. If undefined, the coordinator chooses. */
   readonly shardId: string | undefined
   /** How many nodes get it before the response. The others get it through the queue. Default: the option `copies`. */
   readonly copies?: number | undefined
-  /** Whether the user may write to a shard. Called before and after the body has arrived. Default: always. */
-  readonly mayUse?: (shard: Shard) => boolean
   /** Gets the explanation of each choice of a shard, even if it ends in an error. */
   readonly onChoice?: ((explanation: ChoiceExplanation) => void) | undefined
 }
+
+export type BucketWrite = {
+  /** It gets the blob unless it is full, read-only or unreachable. */
+  readonly preferredShardId: string | undefined
+} /** A record, marker, part or part list of a multipart upload. Its name is not looked up first. */ & (
+  | { readonly kind: 'internal' }
+  /** An object. `newerThan` is the highest version that the lookup of its name has found. */
+  | {
+      readonly kind: 'unconditional'
+      readonly newerThan: string | undefined
+      readonly review: UnconditionalWrite
+    }
+  /** An object with If-Match or If-None-Match. Its name is locked when the body has arrived. */
+  | { readonly kind: 'conditional'; readonly guard: ConditionalWrite }
+  /** An object that is written again with other tags. Its name is locked before the body is read from a store. */
+  | { readonly kind: 'retag'; readonly guard: ConditionalWrite }
+)
 
 export interface PutReceipt {
   readonly shardId: string
@@ -71,9 +74,29 @@ export interface PutReceipt {
   readonly image?: ImageFacts
 }
 
-/** Undefined: all nodes that are up. */
-export function copiesOf({ copies }: UploadContext, request: PutRequest): number | undefined {
+/** The argument of chooseShard(). */
+export function placementOf(
+  context: UploadContext,
+  { write, mayUse }: UploadRequest,
+  sizeBytes: number,
+  tried: ReadonlySet<string> = new Set(),
+): PlacementRequest {
+  const copies = copiesOf(context, write)
+  return write.kind === 'plain'
+    ? { shardId: write.shardId, copies, sizeBytes, tried, mayUse, onChoice: write.onChoice }
+    : { preferredShardId: preferredShardOf(write), copies, sizeBytes, tried, mayUse }
+}
+
+/** A conditional write looks its name up again under the lock, so its shard is known only then. */
+function preferredShardOf(write: BucketWrite): string | undefined {
+  if (write.kind !== 'conditional') return write.preferredShardId
+  const { contestedShardId, lookup } = write.guard
+  return contestedShardId ?? write.preferredShardId ?? lookup.newest?.shard.id
+}
+
+/** How many nodes get the blob before the response. Undefined: all that are up. */
+export function copiesOf({ copies }: UploadContext, write: WriteKind): number | undefined {
+  if (write.kind === 'plain') return write.copies ?? copies
   // Readers of a bucket rely on every node that is up, so no copy is left to the queue on purpose.
-  if (request.predecessor !== undefined && copies === 1) return undefined
-  return request.copies ?? copies
+  return copies === 1 ? undefined : copies
 }

@@ -1,14 +1,24 @@
-// Writes a blob to the replicas of a shard, with the same version on all of them. writeReplicas() picks the version and the nodes,
+// Writes a blob to the replicas of a shard, with the same version on all of them. writeReplicas() chooses the version and the nodes,
 // sendToNodes() sends it concurrently, and secureCopies() queues the copies that are still missing.
+//
+// A write may be acknowledged only when each node has it, has something newer, or has a task for it. With nodes A, B and C:
+//
+//   v4   A stores it, B rejects it because it has v9, and C does not respond
+//   v10  is sent instead, because v9 may have been acknowledged before this write began. A and B store it
+//   C    gets a task to copy v10 from A or B, and the write is acknowledged
+//
+// A conditional write never raises its version like this, because its condition was checked without v9. It fails instead.
 import type { ServerNode, Shard, Task } from '@backpack/cluster-model'
+import { blamesRequest, type BlobMetadata, ClusterError, codeOf, detailOf } from '@backpack/protocol'
 import { needsUpgrade, type ResendableBody } from '@backpack/store-client'
-import { blamesRequest, ClusterError, type BlobMetadata, codeOf, detailOf } from '@backpack/protocol'
+import type { WritePlan } from '../consistency/conditional-write.js'
 import { isOutdated } from '../consistency/model-version.js'
-import { orderNodes } from '../nodes/node-order.js'
-import type { CoreContext } from '../core-context.js'
+import type { UnconditionalWrite } from '../consistency/unconditional-write.js'
+import { writeConflict } from '../consistency/write-conflict.js'
 import type { WriteDeadline } from '../consistency/write-deadline.js'
+import type { CoreContext } from '../core-context.js'
 import { queryNode } from '../nodes/node-health.js'
-import { writeConflict, type WritePlan, type WriteReview } from '../consistency/write-conflict.js'
+import { orderNodes } from '../nodes/node-order.js'
 
 export type WriteContext = Pick<
   CoreContext,
@@ -31,12 +41,12 @@ interface UploadOptions {
   readonly blob: UploadedBlob
   /** How many nodes get it at once. Undefined: all that are up. */
   readonly copies: number | undefined
-  /** A version that another shard may have of the name. */
+  /** The write gets a higher version: that of what it replaces, or of an earlier attempt. */
   readonly newerThan?: string | undefined
   /** Only for a conditional write. */
   readonly plan?: WritePlan | undefined
   /** Only for an unconditional write of an object in a bucket. */
-  readonly review?: WriteReview | undefined
+  readonly review?: UnconditionalWrite | undefined
 }
 
 export interface StoredBlob {
@@ -226,15 +236,15 @@ async function sendToNodes(
   { blob, version, expected, furtherMs }: SendOptions,
 ): Promise<NodeOutcome[]> {
   const startedAtMs = performance.now()
-  const deadline = furtherMs === undefined || nodes.length === 1 ? undefined : new AbortController()
+  const lateNodes = furtherMs === undefined || nodes.length === 1 ? undefined : new AbortController()
   let timer: NodeJS.Timeout | undefined
   const outcomes = await Promise.all(
     nodes.map(async (node) => {
-      const outcome = await sendTo(context, node, { blob, version, expected, signal: deadline?.signal })
-      if (deadline !== undefined && outcome.outcome !== 'failed') {
+      const outcome = await sendTo(context, node, { blob, version, expected, signal: lateNodes?.signal })
+      if (lateNodes !== undefined && outcome.outcome !== 'failed') {
         context.stragglers.noteInTime(node.id)
         timer ??= setTimeout(
-          () => deadline.abort(stragglerError()),
+          () => lateNodes.abort(stragglerError()),
           performance.now() - Math.max(startedAtMs, blob.arrival?.wholeAtMs ?? 0) + (furtherMs ?? 0),
         )
       }
@@ -245,7 +255,7 @@ async function sendToNodes(
   for (const outcome of outcomes) {
     if (outcome.outcome !== 'failed') continue
     if (codeOf(outcome.error) === undefined) throw outcome.error
-    if (deadline?.signal.aborted === true && outcome.error === deadline.signal.reason)
+    if (lateNodes?.signal.aborted === true && outcome.error === lateNodes.signal.reason)
       context.stragglers.noteSlow(outcome.node.id)
   }
   return outcomes

@@ -26,15 +26,16 @@ export async function expireObject(
   const photo = live && photoOf(name, live.shard.id, live.blob)
   const expiration = photo && expirationOf(rules, photo)
   if (photo === undefined || expiration === undefined || expiration.atMs > passedMs(scope)) return false
-  // A delete consults its requester last of all before it is sent.
-  const hasLeft = async () => {
+  // Waiting for the lock and recording the intent can take long. Meanwhile a node may be restored, a rule removed, or a clock corrected.
+  const beforeSend = async () => {
     await requireComplete(scope, 'expiry')
     await requireCurrentRules(scope, rules)
-    return expiration.atMs > passedMs(scope)
+    if (expiration.atMs > passedMs(scope))
+      throw new ClusterError('DEADLINE_EXCEEDED', 'The clock went back, so the object has not expired yet')
   }
   try {
     // This ETag contains the version, which new tags change too.
-    return await deleteObject(scope, name, { ifMatch: photo.etag }, { hasLeft })
+    return await deleteObject(scope, name, { ifMatch: photo.etag }, beforeSend)
   } catch (error) {
     if (codeOf(error) === 'PRECONDITION_FAILED') return false
     throw error

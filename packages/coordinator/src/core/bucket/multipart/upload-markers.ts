@@ -39,11 +39,14 @@ export async function writeMarker(
   { name, uploadId }: UploadAddress,
   { id, shardId, ...fields }: MarkerToWrite,
 ): Promise<void> {
-  await uploadToBucket(scope, {
-    name: folderOfUpload(scope, uploadId) + id,
-    body: Buffer.from(JSON.stringify({ format: 1, name, parts: [], ...fields })),
-    preferredShardId: shardId,
-  })
+  await uploadToBucket(
+    scope,
+    {
+      name: folderOfUpload(scope, uploadId) + id,
+      body: Buffer.from(JSON.stringify({ format: 1, name, parts: [], ...fields })),
+    },
+    { kind: 'internal', preferredShardId: shardId },
+  )
 }
 
 /** Like tryWriteMarker(). Only a needle of the name that is newer than `version` proves that the photo is gone. */

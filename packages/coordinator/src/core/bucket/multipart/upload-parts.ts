@@ -28,7 +28,7 @@ import {
   withoutReserved,
 } from '../objects/photo-of.js'
 import { writeObject } from '../objects/write-object.js'
-import { receiverOf, type BucketBlob, uploadToBucket } from '../objects/upload-to-bucket.js'
+import { type BucketBlob, uploadToBucket } from '../objects/upload-to-bucket.js'
 import { findName, liveIn } from '../../consistency/find-name.js'
 import { walkNames } from '../objects/list-names.js'
 import type { NameQuery } from '../objects/node-pages.js'
@@ -68,28 +68,25 @@ export async function putPart(
   const preferredShardId = shardForParts(scope, wanted)
   const id = `${digitsOf(number)}.${randomBytes(8).toString('hex')}`
   const name = folderOfUpload(scope, upload.uploadId) + id
-  const receipt = await uploadToBucket(scope, {
-    name,
-    body: await withinAcceptedSize(scope, { ...upload, number }, { body, sizeBytes }),
-    attributes,
-    getsEtag,
-    sizeBytes,
-    client,
-    preferredShardId,
-  })
+  const checkSize = await sizeCheckOf(scope, { ...upload, number }, { body, sizeBytes })
+  const receipt = await uploadToBucket(
+    scope,
+    { name, body, attributes, getsEtag, sizeBytes, client, checkSize },
+    { kind: 'internal', preferredShardId },
+  )
   return uploadedPartOf({ ...listedPhotoOf(id, receipt.shardId, receipt), number })
 }
 
 /**
- * Refuses a part that would take its upload beyond the size of an accepted image, with BLOB_TOO_LARGE. Parts that arrive concurrently do
- * not see each other, so the completion checks the size again.
+ * Throws BLOB_TOO_LARGE if the part would take its upload beyond the size of an accepted image, and returns the same check for the
+ * bytes as they arrive. Parts that arrive concurrently do not see each other, so the completion checks the size again.
  */
-async function withinAcceptedSize(
+async function sizeCheckOf(
   scope: BucketWriteScope,
   { number, ...upload }: UploadAddress & { readonly number: number },
   part: Pick<BucketBlob, 'body' | 'sizeBytes'>,
-): Promise<BucketBlob['body']> {
-  if (bucketOf(scope).acceptedImages === undefined) return part.body
+): Promise<BucketBlob['checkSize']> {
+  if (bucketOf(scope).acceptedImages === undefined) return undefined
   // Of the parts with one number, the client may still choose the smallest.
   const others = new Map<number, number>()
   for await (const { number: other, sizeBytes } of storedParts(scope, upload, { needs: 'nobody' }))
@@ -97,7 +94,7 @@ async function withinAcceptedSize(
   const otherBytes = [...others.values()].reduce((sum, sizeBytes) => sum + sizeBytes, 0)
   const checkSize = (sizeBytes: number) => checkAnnounced(scope, { sizeBytes: otherBytes + sizeBytes })
   checkSize(part.body instanceof Uint8Array ? part.body.length : (part.sizeBytes ?? 0))
-  return (onArriving, needsMd5) => receiverOf(scope, part)(onArriving, needsMd5, checkSize)
+  return checkSize
 }
 
 /** See PartUploads.parts(). */
@@ -172,11 +169,11 @@ export async function completeUpload(
   const contentType = admission?.image.type ?? begunOptions.contentType
   const listBytes = Buffer.from(JSON.stringify(list))
   const listId = hash('sha256', listBytes).slice(0, 32)
-  const { shardId: preferredShardId } = await uploadToBucket(scope, {
-    name: folderOfUpload(scope, uploadId) + listPrefix + listId,
-    body: listBytes,
-    preferredShardId: shardOfParts(parts),
-  })
+  const { shardId: preferredShardId } = await uploadToBucket(
+    scope,
+    { name: folderOfUpload(scope, uploadId) + listPrefix + listId, body: listBytes },
+    { kind: 'internal', preferredShardId: shardOfParts(parts) },
+  )
   const pointer = { uploadId, listId, ...whole }
   const givenMetadata = {
     headers: { ...withoutReserved(begunOptions.headers), ...pointerHeader(pointer) },

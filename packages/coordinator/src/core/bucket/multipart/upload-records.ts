@@ -72,13 +72,16 @@ export async function beginUpload(
   const preferredShardId =
     sizeBytes === 0 ? named : shardForParts(scope, { uploadId: upload.uploadId, shardId: named, sizeBytes })
   const expiresAtMs = nowMs + scope.context.limits.partUploadMs
-  const { shardId, version } = await uploadToBucket(scope, {
-    name: recordNameOf(scope, upload),
-    body: Buffer.from(JSON.stringify(storedOptions)),
-    contentType,
-    metadata: metadataOfPhoto({ expiresAtMs }),
-    preferredShardId,
-  })
+  const { shardId, version } = await uploadToBucket(
+    scope,
+    {
+      name: recordNameOf(scope, upload),
+      body: Buffer.from(JSON.stringify(storedOptions)),
+      contentType,
+      metadata: metadataOfPhoto({ expiresAtMs }),
+    },
+    { kind: 'internal', preferredShardId },
+  )
   await writeMarker(scope, upload, { id: begunMarker, shardId, recordVersion: version, expiresAtMs })
   return upload
 }

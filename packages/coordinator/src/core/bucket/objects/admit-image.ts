@@ -5,7 +5,7 @@ import { type BlobHeaders, ClusterError } from '@backpack/protocol'
 import { isDeepStrictEqual } from 'node:util'
 import type { UploadedImage } from '../../core-context.js'
 import type { ImageFacts } from '../../image-options.js'
-import type { PutRequest } from '../../upload/upload-request.js'
+import type { ReceivedBody } from '../../receive/receive-upload.js'
 import { bucketOf } from '../../consistency/current-bucket.js'
 import type { BucketWriteScope } from './bucket-scope.js'
 
@@ -64,32 +64,16 @@ export function requireAdmitted(scope: BucketWriteScope, admission: Admission | 
     )
 }
 
-/** Like `receive`, but the body is admitted and has its true type. A setting that is made while the body arrives applies to it. */
-export function admitting(
+/** Returns the same body with its true type and its measurements. Throws like admitImage() and requireAdmitted(). */
+export async function admitReceived(
   scope: BucketWriteScope,
-  receive: PutRequest['receive'],
+  received: ReceivedBody,
   { headers, client }: Pick<Announcement, 'headers'> & Pick<UploadedImage, 'client'>,
-): PutRequest['receive'] {
-  return async (onArriving, needsMd5) => {
-    // Nothing is sent to a store before it is admitted.
-    const received = await (bucketOf(scope).acceptedImages === undefined
-      ? receive(onArriving, needsMd5)
-      : receive(undefined, needsMd5, (sizeBytes) => checkAnnounced(scope, { sizeBytes })))
-    try {
-      if (bucketOf(scope).acceptedImages === undefined) return received
-      const admission = await admitImage(scope, {
-        body: received.body,
-        sizeBytes: received.sizeBytes,
-        headers,
-        client,
-      })
-      requireAdmitted(scope, admission)
-      return admission === undefined
-        ? received
-        : { ...received, contentType: admission.image.type, image: admission.image }
-    } catch (error) {
-      received.release()
-      throw error
-    }
-  }
+): Promise<ReceivedBody> {
+  const { body, sizeBytes } = received
+  const admission = await admitImage(scope, { body, sizeBytes, headers, client })
+  requireAdmitted(scope, admission)
+  return admission === undefined
+    ? received
+    : { ...received, contentType: admission.image.type, image: admission.image }
 }

@@ -195,7 +195,7 @@ export interface PartUploads<Body = PhotoBody, Extra = unknown> {
   /** Makes a photo of these parts. It may be repeated. Throws PART_INVALID if one is unknown, or if their numbers do not rise. */
   complete(
     upload: UploadAddress,
-    context: readonly Pick<UploadedPart, 'number' | 'etag'>[],
+    parts: readonly Pick<UploadedPart, 'number' | 'etag'>[],
     options?: CompleteOptions & Extra,
   ): Promise<ListedPhoto>
   abort(upload: UploadAddress): Promise<void>

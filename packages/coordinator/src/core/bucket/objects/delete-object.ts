@@ -1,76 +1,116 @@
-import { formatVersion, pathOfName } from '@backpack/protocol'
+// The delete of an object: look its name up → write a tombstone above the newest version → remove what other shards still have.
+//
+// Finding no object does not always mean that there is nothing to delete:
+//
+//   C1   writes x to node A, cannot reach B, queues that copy, and acknowledges
+//   A    becomes unreachable
+//   C2   is asked to delete x, and finds nothing on B
+//
+// If C2 wrote nothing, x would reappear with A. So a delete skips the tombstone only if every node has responded and none has the object.
+import { noVersion, pathOfName } from '@backpack/protocol'
 import { ConditionalWrite } from '../../consistency/conditional-write.js'
 import { bucketOf } from '../../consistency/current-bucket.js'
 import { findName, liveIn, type NameLookup, type Needle } from '../../consistency/find-name.js'
-import { lockName } from '../../consistency/name-lock.js'
 import { UnconditionalWrite } from '../../consistency/unconditional-write.js'
-import { type Requester, WriteDeadline } from '../../consistency/write-deadline.js'
-import type { WritePlan } from '../../consistency/write-conflict.js'
+import { type BeforeSend, WriteDeadline } from '../../consistency/write-deadline.js'
 import { writeTombstones } from '../../delete/handle-delete.js'
 import { type BucketWriteScope, storedNameOf } from './bucket-scope.js'
 import type { InternalOptions, WriteConditions } from './bucket.js'
-import { removeOlderCopies, releaseReplacedParts } from './remove-replaced.js'
+import { releaseReplacedParts, removeOlderCopies } from './remove-replaced.js'
 import { checkConditions, hasConditions } from './write-conditions.js'
+
+interface ObjectDelete {
+  /** The name in the bucket. */
+  readonly objectName: string
+  /** The name in the stores. */
+  readonly name: string
+  readonly deadline: WriteDeadline
+  readonly beforeSend: BeforeSend | undefined
+}
+
+/** A shard, and the version that a tombstone in it must exceed. */
+type TombstonePlace = Pick<Needle, 'shard' | 'version'>
 
 /** See Bucket.delete(). */
 export async function deleteObject(
   scope: BucketWriteScope,
-  photoName: string,
+  objectName: string,
   conditions: WriteConditions & InternalOptions,
-  requester: Requester | undefined = scope.requester,
+  beforeSend?: BeforeSend,
 ): Promise<boolean> {
-  const name = storedNameOf(scope, photoName)
-  const deadline = new WriteDeadline(scope.context.limits, requester).start()
-  let lookup: NameLookup
-  const check = (latest: NameLookup) => {
-    checkConditions(latest, conditions)
-    lookup = latest
-  }
-  const guard = hasConditions(conditions) ? new ConditionalWrite(scope, { name, check }) : undefined
+  const name = storedNameOf(scope, objectName)
+  const deadline = new WriteDeadline(scope.context.limits, scope.requester).start()
+  const request = { objectName, name, deadline, beforeSend }
+  return hasConditions(conditions)
+    ? deleteConditionally(scope, request, conditions)
+    : deleteUnconditionally(scope, request)
+}
+
+async function deleteUnconditionally(
+  scope: BucketWriteScope,
+  { objectName, name, deadline, beforeSend }: ObjectDelete,
+): Promise<boolean> {
+  const before = await findName(scope, name, 'write')
+  // This throws, before anything is written, if a whole shard is unreachable and may have the object.
+  const existed = liveIn(before) !== undefined
+  const place = tombstonePlaceOf(scope, before)
+  if (place === undefined) return false
+  const review = new UnconditionalWrite(scope, name, before)
+  const tombstone = { path: pathOfName(name), newerThan: place.version, review, beforeSend }
+  const version = await writeTombstones(scope.context, place.shard, tombstone, deadline)
+  releaseReplacedParts(scope, objectName, before)
+  await removeOlderCopies(scope, name, { shardId: place.shard.id, version }, review.elsewhere)
+  return existed
+}
+
+async function deleteConditionally(
+  scope: BucketWriteScope,
+  { objectName, name, deadline, beforeSend }: ObjectDelete,
+  conditions: WriteConditions & InternalOptions,
+): Promise<boolean> {
+  const guard = new ConditionalWrite(scope, {
+    name,
+    condition: (lookup) => checkConditions(lookup, conditions),
+  })
+  await guard.lock()
   try {
-    lookup = await (guard?.begin(await lockName(scope, name)) ?? findName(scope, name, 'write'))
-    check(lookup)
-    const { newest, responses, isComplete } = lookup
-    // A delete that failed half-way may have left the photo on some nodes.
-    const isLeft = !isComplete || responses.some(({ result }) => result.outcome === 'found')
-    const place = newest ?? unreachablePlace(scope, lookup)
-    if (place === undefined || !isLeft) return false
-    const review = guard === undefined ? new UnconditionalWrite(scope, name, lookup) : undefined
-    const send = (plan?: WritePlan) =>
-      writeTombstones(
-        scope.context,
-        place.shard,
-        { path: pathOfName(name), newerThan: place.version, plan, review },
-        deadline,
-      )
-    const version = await (guard?.attempt(place.shard, send) ?? send())
-    releaseReplacedParts(scope, photoName, lookup)
+    const place = tombstonePlaceOf(scope, await guard.check())
+    if (place === undefined) return false
+    const version = await guard.attempt(place.shard, (plan) => {
+      const tombstone = { path: pathOfName(name), newerThan: place.version, plan, beforeSend }
+      return writeTombstones(scope.context, place.shard, tombstone, deadline)
+    })
+    releaseReplacedParts(scope, objectName, guard.lookup)
     try {
-      await guard?.confirm()
+      await guard.confirm()
     } finally {
-      await removeOlderCopies(scope, name, { shardId: place.shard.id, version }, review?.elsewhere)
+      await removeOlderCopies(scope, name, { shardId: place.shard.id, version })
     }
-    return liveIn(lookup) !== undefined
+    return liveIn(guard.lookup) !== undefined
   } finally {
-    await guard?.release()
+    await guard.release()
   }
 }
 
-/** A node that has not responded may have the only copy. A tombstone in its shard outranks that. */
-function unreachablePlace(
+/** Undefined if no node can have the object. */
+function tombstonePlaceOf(
   scope: BucketWriteScope,
-  { responses }: NameLookup,
-): Pick<Needle, 'shard' | 'version'> | undefined {
+  { newest, responses, isComplete }: NameLookup,
+): TombstonePlace | undefined {
+  // Even if the newest version is a tombstone, a delete that failed half-way may have left the object on some nodes.
+  if (isComplete && !responses.some(({ result }) => result.outcome === 'found')) return undefined
+  if (newest !== undefined) return newest
+  // A node that has not responded may have the only copy. A tombstone in its shard outranks that.
   const responded = new Set(responses.map(({ node }) => node.id))
   const shard = bucketOf(scope).shards.find(({ nodes }) => nodes.some(({ id }) => !responded.has(id)))
-  return shard && { shard, version: formatVersion(0n) }
+  return shard && { shard, version: noVersion }
 }
 
-/** Returns the version of the tombstone. Throws like handleDelete(). */
+/** Deletes a blob that the caller has found, such as a part, in that shard only. Returns the version of the tombstone. Throws like handleDelete(). */
 export function deleteBlob(
   { context }: BucketWriteScope,
   name: string,
-  { shard, version }: Pick<Needle, 'shard' | 'version'>,
+  { shard, version }: TombstonePlace,
 ): Promise<string> {
   return writeTombstones(context, shard, { path: pathOfName(name), newerThan: version })
 }

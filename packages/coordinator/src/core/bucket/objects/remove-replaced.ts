@@ -1,3 +1,4 @@
+// The last steps of a write or delete in a bucket: they remove what it has replaced.
 import type { Shard } from '@backpack/cluster-model'
 import { pathOfName, versionBefore } from '@backpack/protocol'
 import { bucketOf } from '../../consistency/current-bucket.js'
@@ -8,8 +9,13 @@ import type { BucketWriteScope } from './bucket-scope.js'
 import { pointerIn } from './photo-of.js'
 
 /**
- * Call it after a write or delete. Of two writers in different shards, at least one sees the other here. Whatever is not the newest gets
- * a tombstone, or a task for one. `elsewhere` spares the lookup. Throws QUEUE_AWAY.
+ * Call it after a write or delete, so that only one shard has the name. Every other shard that has a copy, or may have one, gets a
+ * tombstone or a task for one. Its version is just below the newest, so it removes the older copy but cannot hide the newer one.
+ *
+ * Each writer looks at the other shards only after it has stored its own copy. So of two concurrent writers, at least one sees the
+ * other. If C1 stores v4 in shard 1 while C2 stores v6 in shard 2, either of them may be the one that deletes v4.
+ *
+ * `elsewhere` is that lookup, if the caller has made it already. Throws QUEUE_AWAY.
  */
 export async function removeOlderCopies(
   scope: BucketWriteScope,
@@ -51,6 +57,7 @@ export async function removeOlderCopies(
   await Promise.all([...losers].map(drop))
 }
 
+/** If the lookup found a multipart object, its parts are removed some time later. Takes the name in the bucket. */
 export function releaseReplacedParts(
   { context, bucketName }: BucketWriteScope,
   name: string,

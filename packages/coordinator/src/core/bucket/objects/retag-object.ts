@@ -1,4 +1,4 @@
-// Changes the tags of an object, which are in the headers of its needle. The needle is written again with a version just above
+// Changes the tags of an object, which are stored in its headers. The object is written again, conditionally, with a version just above
 // its own. So its date and age stay, and every upload or delete outranks it, even on nodes that have not seen that one yet.
 // See docs/design/formats/buckets.md.
 import { setBucketSettings } from '@backpack/cluster-model'
@@ -13,17 +13,15 @@ import {
 } from '@backpack/protocol'
 import { queryStoreFeatures } from '@backpack/store-client'
 import { isDeepStrictEqual } from 'node:util'
+import { ConditionalWrite } from '../../consistency/conditional-write.js'
+import { bucketOf } from '../../consistency/current-bucket.js'
+import { findName, liveIn, type LiveNeedle, type NameLookup, versionIn } from '../../consistency/find-name.js'
+import { writeConflict } from '../../consistency/write-conflict.js'
 import { s3EtagOf } from '../../object-attributes.js'
 import { readNeedle } from '../../read/read-replicas.js'
-import { WriteDeadline } from '../../consistency/write-deadline.js'
-import { writeConflict } from '../../consistency/write-conflict.js'
-import { bucketOf } from '../../consistency/current-bucket.js'
 import { type BucketWriteScope, storedNameOf } from './bucket-scope.js'
-import { ConditionalWrite } from '../../consistency/conditional-write.js'
-import { type NameLookup, findName, liveIn, type LiveNeedle, versionIn } from '../../consistency/find-name.js'
 import { photoOf, pointerIn } from './photo-of.js'
 import { removeOlderCopies } from './remove-replaced.js'
-import { lockName } from '../../consistency/name-lock.js'
 import { uploadToBucket } from './upload-to-bucket.js'
 
 interface Retagging {
@@ -40,17 +38,17 @@ export async function retagObject(scope: BucketWriteScope, retagging: Retagging)
   const name = storedNameOf(scope, retagging.name)
   for (let tries = 1; ; tries++) {
     if (liveIn(await findName(scope, name, 'condition')) === undefined) return false
-    const lock = await lockName(scope, name)
     let seen: LiveNeedle | undefined
-    const check = (lookup: NameLookup) => {
+    const condition = (lookup: NameLookup) => {
       const latest = liveIn(lookup)
       if (latest === undefined || (seen ?? latest).version !== latest.version) throw changed()
       seen = latest
     }
-    const guard = new ConditionalWrite(scope, { name, check, chooseVersion: successorOf })
+    const guard = new ConditionalWrite(scope, { name, condition, chooseVersion: successorOf })
+    await guard.lock()
     try {
       // Only the intents show that no other tags are on an unreachable node, or still in flight.
-      if (isDone(await guard.begin(lock), retagging.tags) && guard.contestedShardId === undefined) return true
+      if (isDone(await guard.check(), retagging.tags) && guard.contestedShardId === undefined) return true
       await allowTags(scope)
       await rewrite(scope, retagging, { live: seen as LiveNeedle, guard })
       return true
@@ -78,12 +76,12 @@ export async function allowTags(scope: BucketWriteScope): Promise<void> {
 
 async function rewrite(
   scope: BucketWriteScope,
-  { name: photoName, tags, client }: Retagging,
+  { name: objectName, tags, client }: Retagging,
   { live, guard }: { readonly live: LiveNeedle; readonly guard: ConditionalWrite },
 ): Promise<void> {
   const { context } = scope
   const { shard, version, blob } = live
-  const name = storedNameOf(scope, photoName)
+  const name = storedNameOf(scope, objectName)
   const { [attributeHeaders.tags]: _earlier, ...headers } = blob.headers ?? {}
   const receive = async () => {
     const read = await readNeedle(context, { shard, name, versionMin: version })
@@ -94,20 +92,20 @@ async function rewrite(
       read?.body.destroy()
     }
   }
-  const receipt = await uploadToBucket(scope, {
-    name,
-    body: receive,
-    contentType: blob.contentType,
-    metadata: { headers, expiresAtMs: blob.expiresAtMs },
-    // An ETag that was derived from the version is pinned.
-    attributes: { etag: s3EtagOf(photoOf(photoName, shard.id, blob)).slice(1, -1), tags },
-    sizeBytes: blob.sizeBytes,
-    client,
-    predecessor: { shardId: shard.id, version },
-    isRewrite: true,
-    guard,
-    deadline: new WriteDeadline(context.limits, scope.requester),
-  })
+  const receipt = await uploadToBucket(
+    scope,
+    {
+      name,
+      body: receive,
+      contentType: blob.contentType,
+      metadata: { headers, expiresAtMs: blob.expiresAtMs },
+      // An ETag that was derived from the version is pinned.
+      attributes: { etag: s3EtagOf(photoOf(objectName, shard.id, blob)).slice(1, -1), tags },
+      sizeBytes: blob.sizeBytes,
+      client,
+    },
+    { kind: 'retag', preferredShardId: shard.id, guard },
+  )
   try {
     await guard.confirm()
   } finally {
@@ -117,7 +115,7 @@ async function rewrite(
   context.places.note(name, receipt.shardId, receipt.version)
   // No part is released: the check finds them in use, and records the new version in a marker.
   const uploadId = pointerIn(blob)?.uploadId
-  if (uploadId !== undefined) context.releaseParts({ bucket: scope.bucketName, name: photoName, uploadId })
+  if (uploadId !== undefined) context.releaseParts({ bucket: scope.bucketName, name: objectName, uploadId })
 }
 
 /**

@@ -1,86 +1,124 @@
+// The upload of one blob to a bucket: admit → receive → lock and check → store. write-object.ts has the steps before and after these.
+import type { Shard } from '@backpack/cluster-model'
 import type { BlobHeaders, BlobMetadata } from '@backpack/protocol'
 import { announceShards, hasUnannouncedShard, isWritable } from '../../consistency/announce-model.js'
 import { requireNotClosed } from '../../consistency/closed-buckets.js'
 import { bucketOf } from '../../consistency/current-bucket.js'
-import type { WriteDeadline } from '../../consistency/write-deadline.js'
-import type { WriteGuard, WriteReview } from '../../consistency/write-conflict.js'
 import { mergeAttributes, type ObjectAttributes } from '../../object-attributes.js'
-import type { Predecessor } from '../../placement/choose-shard.js'
-import { noChecksum, withMd5 } from '../../receive/receive-upload.js'
-import { handlePut } from '../../upload/handle-put.js'
-import type { PutReceipt, PutRequest } from '../../upload/upload-request.js'
+import {
+  type ArrivingBody,
+  noChecksum,
+  type ReceiveBody,
+  type ReceivedBody,
+  type UploadSender,
+  withMd5,
+} from '../../receive/receive-upload.js'
+import type { BucketWrite, PutReceipt } from '../../upload/upload-request.js'
+import { Upload } from '../../upload/upload.js'
+import { admitReceived, checkAnnounced } from './admit-image.js'
 import type { BucketWriteScope } from './bucket-scope.js'
 import type { BodyOptions, PhotoBody } from './bucket.js'
 import { withAttributes } from './photo-of.js'
 
-export type BucketBody = PhotoBody | PutRequest['receive']
+export type BucketBody = PhotoBody | ReceiveBody
 
 export interface BucketBlob extends BodyOptions {
+  /** The name in the stores. */
   readonly name: string
   readonly body: BucketBody
   readonly contentType?: string | undefined
   readonly metadata?: BlobMetadata | undefined
   readonly attributes?: ObjectAttributes | undefined
-  /** For the bytes of a photo or a part: in a bucket with MD5 ETags they get one, unless `attributes` has an ETag. */
+  /** For the bytes of an object or a part: in a bucket with MD5 ETags they get one, unless `attributes` has an ETag. */
   readonly getsEtag?: boolean | undefined
-  /** Only of a photo. Nobody has used the other names before. */
-  readonly predecessor?: Predecessor
-  readonly guard?: WriteGuard | undefined
-  readonly review?: WriteReview | undefined
-  /** It gets the needle if it can, even if another shard has the name. It keeps a multipart photo in one shard. */
-  readonly preferredShardId?: string | undefined
-  readonly deadline?: WriteDeadline
-  /** The same photo with other attributes. It has been measured already. */
-  readonly isRewrite?: boolean
+  /** Whether the body must be an image, if the bucket accepts only images. */
+  readonly needsAdmission?: boolean | undefined
+  /** Gets the number of bytes that have arrived so far, and throws to end the upload. */
+  readonly checkSize?: UploadSender['checkSize']
+}
+
+export interface BucketReceipt extends PutReceipt {
+  /** They include the attributes. */
+  readonly headers: BlobHeaders | undefined
 }
 
 /** Stands for the MD5 of a body that has not arrived yet. */
 const noMd5 = '0'.repeat(32)
 
-/** Writes one name in a bucket, be it that of a photo, an upload or a part. Like handlePut(); `headers` include the attributes. */
+/** Has the guarantees and errors of handlePut(). The caller confirms a conditional write, and releases its lock whatever happens. */
 export async function uploadToBucket(
   scope: BucketWriteScope,
-  needle: BucketBlob,
-): Promise<PutReceipt & { readonly headers: BlobHeaders | undefined }> {
+  blob: BucketBlob,
+  write: BucketWrite,
+): Promise<BucketReceipt> {
+  const { context, requester } = scope
+  const { name, client, contentType, sizeBytes: announcedBytes } = blob
   const bucket = bucketOf(scope)
-  if (hasUnannouncedShard(scope.context, bucket)) await announceShards(scope)
+  if (hasUnannouncedShard(context, bucket)) await announceShards(scope)
   // Attributes that cannot be stored are refused before the body arrives.
-  let metadata = withAttributes(needle.metadata, needle.attributes, noChecksum)
-  const needsMd5 = needle.getsEtag === true && bucket.etags === 'md5' && needle.attributes?.etag === undefined
-  const receive = receiverOf(scope, needle)
-  const receipt = await handlePut(scope.context, {
-    name: needle.name,
-    predecessor: needle.predecessor ?? { shardId: needle.preferredShardId, version: undefined },
-    guard: needle.guard,
-    review: needle.review,
-    isInternal: needle.predecessor === undefined || needle.isRewrite === true,
-    client: needle.client,
-    requester: scope.requester,
-    deadline: needle.deadline,
-    receive: needsMd5 ? (onArriving) => receive(onArriving, true).then(withMd5) : receive,
-    announcedBytes: needle.sizeBytes,
-    contentType: needle.contentType,
-    metadata: needle.metadata,
-    metadataFor: ({ checksum, md5 = noMd5, attributes }) => {
-      const known = mergeAttributes(needle.attributes, needsMd5 ? { etag: md5 } : undefined)
-      metadata = withAttributes(needle.metadata, mergeAttributes(known, attributes), checksum)
-      return metadata
-    },
-    shardId: undefined,
-    mayUse: ({ id }) => {
-      // The bucket may be deleted while the body arrives. Nothing would ever remove what is stored after that.
-      if (needle.predecessor !== undefined) requireNotClosed(scope)
-      return isWritable(scope.context, bucket, id)
-    },
-  })
-  return Object.assign(receipt, { headers: metadata?.headers })
+  withAttributes(blob.metadata, blob.attributes, noChecksum)
+  const needsMd5 = blob.getsEtag === true && bucket.etags === 'md5' && blob.attributes?.etag === undefined
+  const mayUse = ({ id }: Shard) => {
+    // The bucket may be deleted while the body arrives. Nothing would ever remove an object that is stored after that.
+    if (write.kind !== 'internal') requireNotClosed(scope)
+    return isWritable(context, bucket, id)
+  }
+  const upload = new Upload(context, { name, write, client, requester, announcedBytes, contentType, mayUse })
+  try {
+    await upload.admit()
+
+    let received = await receive(scope, upload, blob, needsMd5)
+    upload.hold(received)
+    // A setting that was made while the body arrived applies to it.
+    if (mustBeImage(scope, blob))
+      received = await admitReceived(scope, received, { headers: blob.metadata?.headers, client })
+
+    // The lock is taken when the body has arrived, so that a slow client blocks no other writer.
+    if (write.kind === 'conditional') {
+      upload.startDeadline(received.sizeBytes)
+      await write.guard.lock()
+      await write.guard.check()
+    }
+
+    if (needsMd5) received = await withMd5(received)
+    const metadata = metadataWith(blob, received, needsMd5)
+    return Object.assign(await upload.store(received, metadata), { headers: metadata?.headers })
+  } catch (error) {
+    upload.abort(error)
+    throw error
+  }
 }
 
-export function receiverOf(
-  { context }: BucketWriteScope,
-  { body, sizeBytes }: Pick<BucketBlob, 'body' | 'sizeBytes'>,
-): PutRequest['receive'] {
-  return typeof body === 'function'
-    ? body
-    : (_, needsMd5, checkSize) => context.receiver.receiveFrom(body, sizeBytes, needsMd5, checkSize)
+function receive(
+  scope: BucketWriteScope,
+  upload: Upload,
+  blob: BucketBlob,
+  needsMd5: boolean,
+): Promise<ReceivedBody> {
+  const { body } = blob
+  const isInspected = mustBeImage(scope, blob)
+  const checkSize = isInspected ? (sizeBytes: number) => checkAnnounced(scope, { sizeBytes }) : blob.checkSize
+  if (typeof body !== 'function')
+    return scope.context.receiver.receiveFrom(body, blob.sizeBytes, needsMd5, checkSize)
+  // No store gets an image before it is admitted.
+  if (isInspected || !upload.maySendEarly) return body(undefined, needsMd5, checkSize)
+  const sendEarly = (arriving: ArrivingBody) => {
+    const metadata = metadataWith(blob, { checksum: noChecksum, attributes: arriving.attributes }, needsMd5)
+    upload.sendEarly({ arriving, metadata, hasPlaceholders: metadata !== blob.metadata })
+  }
+  return body(sendEarly, needsMd5, checkSize)
+}
+
+function mustBeImage(scope: BucketWriteScope, { needsAdmission }: BucketBlob): boolean {
+  return needsAdmission === true && bucketOf(scope).acceptedImages !== undefined
+}
+
+/** The blob's metadata, with the attributes that depend on its body. */
+function metadataWith(
+  blob: BucketBlob,
+  { checksum, md5 = noMd5, attributes }: Pick<ReceivedBody, 'checksum' | 'md5' | 'attributes'>,
+  needsMd5: boolean,
+): BlobMetadata | undefined {
+  const known = mergeAttributes(blob.attributes, needsMd5 ? { etag: md5 } : undefined)
+  return withAttributes(blob.metadata, mergeAttributes(known, attributes), checksum)
 }

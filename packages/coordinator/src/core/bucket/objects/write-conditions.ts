@@ -1,3 +1,4 @@
+// Evaluates If-Match and If-None-Match. conditional-write.ts keeps the result true until the write has taken effect.
 import { ClusterError } from '@backpack/protocol'
 import { liveIn, type NameLookup } from '../../consistency/find-name.js'
 import { lockName } from '../../consistency/name-lock.js'
@@ -46,7 +47,7 @@ function isAmong(etag: string | undefined, tags: string): boolean {
 }
 
 /**
- * Call it before acknowledging a repeated conditional write whose needle is there already. A competitor that did not see the needle
+ * Call it before acknowledging a repeated conditional write whose blob is there already. A competitor that did not see the blob
  * may have outranked it on another node. Throws COORDINATOR_BUSY and TREE_AWAY.
  */
 export async function requireUncontested(

@@ -1,92 +1,105 @@
-// An upload to a bucket, step by step: find the name → store the photo, there if possible → remove what other shards have. And a delete.
+// The write of an object: look its name up → upload it (upload-to-bucket.ts) → confirm → remove what it has replaced.
 import { ConditionalWrite } from '../../consistency/conditional-write.js'
 import { findName, type NameLookup } from '../../consistency/find-name.js'
-import { lockName } from '../../consistency/name-lock.js'
 import { UnconditionalWrite } from '../../consistency/unconditional-write.js'
-import { WriteDeadline } from '../../consistency/write-deadline.js'
-import type { Predecessor } from '../../placement/choose-shard.js'
-import type { PutRequest } from '../../upload/upload-request.js'
-import { type Admission, admitting, checkAnnounced, requireAdmitted } from './admit-image.js'
+import { type Admission, checkAnnounced, requireAdmitted } from './admit-image.js'
 import { type BucketWriteScope, storedNameOf } from './bucket-scope.js'
 import type { InternalOptions, ListedPhoto, WriteConditions } from './bucket.js'
 import { listedPhotoOf, pointerIn } from './photo-of.js'
-import { removeOlderCopies, releaseReplacedParts } from './remove-replaced.js'
-import { type BucketBlob, receiverOf, uploadToBucket } from './upload-to-bucket.js'
+import { releaseReplacedParts, removeOlderCopies } from './remove-replaced.js'
+import { type BucketBlob, type BucketReceipt, uploadToBucket } from './upload-to-bucket.js'
 import { checkConditions, hasConditions } from './write-conditions.js'
 
-interface ObjectToWrite extends Omit<BucketBlob, 'predecessor' | 'guard' | 'review'> {
-  /** For a multipart photo, whose bytes are not in `body`. */
+interface ObjectToWrite
+  extends Pick<BucketBlob, 'body' | 'contentType' | 'metadata' | 'attributes' | 'sizeBytes' | 'client'> {
+  /** The name in the bucket. */
+  readonly name: string
+  /** For a multipart object: the shard of its parts. Default: the shard that has the name. */
+  readonly preferredShardId?: string | undefined
+  /** For a multipart object, whose bytes are not in `body` and were inspected before. */
   readonly admission?: Admission | undefined
+}
+
+interface PreparedWrite {
+  readonly object: ObjectToWrite
+  readonly blob: BucketBlob
+  /** What the bucket had under the name before the body arrived. */
+  readonly before: NameLookup
 }
 
 /** See Bucket.put(). */
 export async function writeObject(
   scope: BucketWriteScope,
-  photo: ObjectToWrite,
+  object: ObjectToWrite,
   conditions: WriteConditions & InternalOptions,
 ): Promise<ListedPhoto> {
-  const { contentType, metadata, attributes, sizeBytes, client } = photo
-  const name = storedNameOf(scope, photo.name)
+  const { body, contentType, metadata, attributes, sizeBytes, client } = object
+  const name = storedNameOf(scope, object.name)
   const isMultipart = metadata !== undefined && pointerIn(metadata) !== undefined
-  const predecessor: Predecessor = { shardId: undefined, version: undefined }
-  let before = await (hasConditions(conditions)
+  const isConditional = hasConditions(conditions)
+  const before = await (isConditional
     ? findName(scope, name, 'condition')
     : findName(scope, name, 'write', 'renew'))
   // The lookup has made the coordinator catch up with the settings of the bucket.
   checkAnnounced(scope, { sizeBytes, headers: metadata?.headers })
-  if (isMultipart) requireAdmitted(scope, photo.admission)
-  const receive = isMultipart
-    ? receiverOf(scope, photo)
-    : admitting(scope, receiverOf(scope, photo), { headers: metadata?.headers, client })
-  const check = (lookup: NameLookup) => {
-    if (guard !== undefined) checkConditions(lookup, conditions)
-    before = lookup
-    predecessor.shardId = guard?.contestedShardId ?? photo.preferredShardId ?? lookup.newest?.shard.id
-    predecessor.version = lookup.newest?.version
+  if (isMultipart) requireAdmitted(scope, object.admission)
+  const blob: BucketBlob = {
+    name,
+    body,
+    contentType,
+    metadata,
+    attributes,
+    sizeBytes,
+    client,
+    getsEtag: !isMultipart,
+    needsAdmission: !isMultipart,
   }
-  const guard: ConditionalWrite | undefined = hasConditions(conditions)
-    ? new ConditionalWrite(scope, { name, check })
-    : undefined
-  check(before)
-  const review = guard === undefined ? new UnconditionalWrite(scope, name, before) : undefined
-  const deadline = new WriteDeadline(scope.context.limits, scope.requester)
-  // The lock is taken when the body has arrived, so that a slow client blocks no other writer.
-  const receiveAndLock: PutRequest['receive'] = async (_, needsMd5) => {
-    const received = await receive(undefined, needsMd5)
-    deadline.start(received.sizeBytes)
-    try {
-      await guard?.begin(await lockName(scope, name))
-      return received
-    } catch (error) {
-      received.release()
-      throw error
-    }
-  }
+  const receipt = await (isConditional
+    ? writeConditionally(scope, { object, blob, before }, conditions)
+    : writeUnconditionally(scope, { object, blob, before }))
+  const stored = listedPhotoOf(object.name, receipt.shardId, receipt)
+  return receipt.image === undefined ? stored : { ...stored, image: receipt.image }
+}
+
+async function writeUnconditionally(
+  scope: BucketWriteScope,
+  { object, blob, before }: PreparedWrite,
+): Promise<BucketReceipt> {
+  const review = new UnconditionalWrite(scope, blob.name, before)
+  const receipt = await uploadToBucket(scope, blob, {
+    kind: 'unconditional',
+    preferredShardId: object.preferredShardId ?? before.newest?.shard.id,
+    newerThan: before.newest?.version,
+    review,
+  })
+  releaseReplacedParts(scope, object.name, before)
+  await removeOlderCopies(scope, blob.name, receipt, review.elsewhere)
+  return receipt
+}
+
+async function writeConditionally(
+  scope: BucketWriteScope,
+  { object, blob, before }: PreparedWrite,
+  conditions: WriteConditions & InternalOptions,
+): Promise<BucketReceipt> {
+  const guard = new ConditionalWrite(scope, {
+    name: blob.name,
+    condition: (lookup) => checkConditions(lookup, conditions),
+  })
+  // If the condition fails already, the client need not send its body.
+  guard.evaluate(before)
   try {
-    const body = guard === undefined ? receive : receiveAndLock
-    const receipt = await uploadToBucket(scope, {
-      name,
-      body,
-      contentType,
-      metadata,
-      attributes,
-      getsEtag: !isMultipart,
-      sizeBytes,
-      client,
-      predecessor,
-      guard,
-      review,
-      deadline,
-    })
-    releaseReplacedParts(scope, photo.name, before)
+    const { preferredShardId } = object
+    const receipt = await uploadToBucket(scope, blob, { kind: 'conditional', preferredShardId, guard })
+    releaseReplacedParts(scope, object.name, guard.lookup)
     try {
-      if (guard !== undefined) await guard.confirm()
+      await guard.confirm()
     } finally {
-      await removeOlderCopies(scope, name, receipt, review?.elsewhere)
+      // The blob is stored even if it may not be acknowledged, so the shards must agree on the newest one.
+      await removeOlderCopies(scope, blob.name, receipt)
     }
-    const stored = listedPhotoOf(photo.name, receipt.shardId, receipt)
-    return receipt.image === undefined ? stored : { ...stored, image: receipt.image }
+    return receipt
   } finally {
-    if (guard !== undefined) await guard.release()
+    await guard.release()
   }
 }
