@@ -1,5 +1,5 @@
 // S3 clients use two coordinators while daemons are killed and paused, links are cut, clocks jump, and shards are added, emptied
-// and restored. Each key must be linearizable. CONTRIBUTING.md describes the checker.
+// and restored. Each key must be linearizable. README.md describes the checker.
 // @module-tag redis
 // @module-tag zookeeper
 import { mkdirSync, writeFileSync } from 'node:fs'

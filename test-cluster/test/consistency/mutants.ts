@@ -42,7 +42,8 @@ export const mutants: readonly HistoryMutant[] = [
   },
   {
     title: 'acknowledges writes before the leases have expired',
-    faults: repeated(12, 'cut a link to a store'),
+    // The write and the next read must both fit into the rest of a lease, which is rare on a busy machine.
+    faults: repeated(16, 'overwrite under a lease'),
     operationsPerFault: 50,
     symptom: staleRead,
     edits: [
@@ -55,7 +56,7 @@ export const mutants: readonly HistoryMutant[] = [
   },
   {
     title: 'uses leases after they have expired',
-    faults: repeated(12, 'cut a link to a store', 'pause a coordinator'),
+    faults: repeated(4, 'overwrite under a lease'),
     operationsPerFault: 50,
     symptom: staleRead,
     edits: [
@@ -68,7 +69,7 @@ export const mutants: readonly HistoryMutant[] = [
   },
   {
     title: 'ignores the intents of conditional writes',
-    faults: repeated(8, 'pause a conditional write'),
+    faults: repeated(4, 'split the shards'),
     operationsPerFault: 50,
     symptom: /is not linearizable at \S+ ms \(PUT If-(?:None-)?Match: 200\)/,
     edits: [
@@ -81,7 +82,7 @@ export const mutants: readonly HistoryMutant[] = [
   },
   {
     title: 'trusts incomplete shards',
-    faults: ['add a shard', ...repeated(12, 'cut off a shard')],
+    faults: ['add a shard', ...repeated(4, 'alternate between shards')],
     operationsPerFault: 50,
     symptom: staleRead,
     edits: [

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { printedRandom } from '../../../src/helpers/seeded-random.js'
 import { checkHistory } from './check-history.js'
-import type { Fault, Operation, Replica, Value } from './history.js'
+import type { Fault, History, Operation, Replica, Value } from './history.js'
 import { findUnexplained, minimize } from './linearizability.js'
 
 function step(startMs: number, endMs: number, rest: Partial<Operation>): Operation {
@@ -177,6 +177,66 @@ describe('a history with faults', () => {
       violations: [expect.stringContaining('cat is not linearizable')],
       exemptOperations: 0,
     })
+  })
+
+  const shards = [
+    [1, 2],
+    [3, 4],
+  ]
+  const ifA = { expects: { is: 'a' } }
+  const twoWinners = {
+    operations: [put(0, 1, 'a'), put(2, 3, 'b', ifA), put(5, 6, 'c', ifA)],
+    replicas: [...replicas, on(2, 'c', 6)],
+    faults: [down(1)],
+    shards,
+  }
+  // The first shard misses an overwrite, and later only that shard is reachable.
+  const firstAway = down(1, { startMs: 1.5, endMs: 4, nodes: [1, 2] })
+  const secondAway = down(3, { endMs: 3_000, nodes: [3, 4] })
+  const staleShard = {
+    operations: [...writes, get(2_000, 2_001, 'a')],
+    replicas: [on(1, 'a', 1), on(2, 'a', 1), on(3, 'b', 3)],
+    faults: [firstAway, secondAway],
+    shards,
+  }
+
+  test.each<[string, History]>([
+    ['an intent', twoWinners],
+    ['the record of an incomplete shard', staleShard],
+  ])('does not exempt a request that %s must stop', (_, history) => {
+    expect(checkHistory(history)).toMatchObject({
+      violations: [expect.stringContaining('cat is not linearizable')],
+      exemptOperations: 0,
+    })
+  })
+
+  test.each<[string, History]>([
+    ['the first write had no condition', { ...twoWinners, operations: [...writes, put(5, 6, 'c', ifA)] }],
+    [
+      'a condition fails',
+      { ...twoWinners, operations: [put(2, 3, 'b', ifAbsent), step(5, 6, { expects: { isNot: 'b' } })] },
+    ],
+    ['ZooKeeper has lost the intent', { ...twoWinners, faults: [down(1, { zookeeper: 'loses its data' })] }],
+    ['the whole shard of the intent is down', { ...twoWinners, faults: [down(1), down(2)] }],
+    [
+      'the only holder was wiped',
+      { ...twoWinners, replicas: [on(2, 'a', 1), on(1, 'b', 3, { toMs: 4 }), on(2, 'c', 6)], faults: [] },
+    ],
+    ['the record of the shard is still spreading', { ...staleShard, operations }],
+    [
+      'ZooKeeper was unreachable during the write',
+      { ...staleShard, faults: [{ ...firstAway, zookeeper: 'is unreachable' }, secondAway] },
+    ],
+    [
+      'the old shard was partly reachable',
+      { ...staleShard, faults: [{ ...firstAway, nodes: [1] }, secondAway] },
+    ],
+    [
+      'the new shard is partly reachable',
+      { ...staleShard, faults: [firstAway, { ...secondAway, nodes: [3] }] },
+    ],
+  ])('still exempts it if %s', (_, history) => {
+    expect(checkHistory(history)).toMatchObject({ violations: [], exemptOperations: 1 })
   })
 
   test('the tombstone of a move reveals the moved object, even if its client has given up', () => {

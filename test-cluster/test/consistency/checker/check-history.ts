@@ -15,14 +15,14 @@ export interface Verdict {
 const contextMs = 1_500
 const linesMax = 40
 
-export function checkHistory({ operations: all, replicas: allReplicas, faults }: History): Verdict {
+export function checkHistory({ operations: all, replicas: allReplicas, faults, shards }: History): Verdict {
   const replicasByKey = groupByKey(allReplicas)
   const violations: string[] = []
   let [exemptOperations, exemptPeriods] = [0, 0]
   for (const [key, recorded] of groupByKey(all)) {
     const replicas = replicasByKey.get(key) ?? []
     const operations = recorded.filter((operation) => mayHaveHappened(operation, replicas))
-    const exempt = findExempt({ operations, replicas, faults })
+    const exempt = findExempt({ operations, replicas, faults, shards })
     exemptOperations += exempt.size
     exemptPeriods += new Set(exempt.values()).size
     const checked = operations.flatMap((each) =>

@@ -1,6 +1,7 @@
 // The one exception to linearizability: a request cannot see an acknowledged write that no reachable node holds. What it observed is
-// then not checked. What it wrote still must take effect. Pure.
-import type { Fault, History, Operation, Replica } from './history.js'
+// then not checked. What it wrote still must take effect. safeguards.ts has the cases in which it must fail instead. Pure.
+import { faultsDuring, type History, type Operation, type Replica } from './history.js'
+import { mustNotMiss } from './safeguards.js'
 
 interface Acknowledgement {
   readonly version: string
@@ -32,13 +33,14 @@ export function findExempt(history: History): Map<Operation, string> {
     const hidden = acknowledgements.find(({ version, atMs, replacedAtMs }) => {
       if (atMs > endMs || replacedAtMs <= startMs || !replicas.some((each) => each.version === version))
         return false
-      return !replicas.some(
+      const isWithinReach = replicas.some(
         (replica) =>
           replica.version >= version &&
           servedFromMs(replica) <= Math.max(startMs, atMs) &&
           replica.toMs >= endMs &&
           !during.some(({ nodes }) => nodes?.includes(replica.node)),
       )
+      return !isWithinReach && !mustNotMiss(operation, version, history)
     })
     if (hidden !== undefined) exempt.set(operation, hidden.version)
   }
@@ -86,13 +88,6 @@ function impliedVersion(operation: Operation, { replicas, faults }: History): st
 
 function versionBefore(version: string): string {
   return (BigInt(`0x${version}`) - 1n).toString(16).padStart(version.length, '0')
-}
-
-function faultsDuring({ startMs, endMs, coordinator }: Operation, faults: readonly Fault[]): Fault[] {
-  return faults.filter(
-    (fault) =>
-      fault.startMs <= endMs && fault.endMs >= startMs && (fault.coordinator ?? coordinator) === coordinator,
-  )
 }
 
 /** False for a read, and for a delete that left no tombstone. */

@@ -40,12 +40,24 @@ export interface Fault {
   readonly nodes?: readonly number[] | undefined
   /** The only coordinator for which they are. Default: all. */
   readonly coordinator?: number | undefined
+  /** A coordinator that is paused or killed cannot reach it either. */
+  readonly zookeeper?: 'is unreachable' | 'loses its data' | undefined
 }
 
 export interface History {
   readonly operations: readonly Operation[]
   readonly replicas: readonly Replica[]
   readonly faults: readonly Fault[]
+  /** The nodes of each shard. */
+  readonly shards?: readonly (readonly number[])[] | undefined
+}
+
+/** Those that affect the coordinator of the operation at some time between its start and its end. */
+export function faultsDuring({ startMs, endMs, coordinator }: Operation, faults: readonly Fault[]): Fault[] {
+  return faults.filter(
+    (fault) =>
+      fault.startMs <= endMs && fault.endMs >= startMs && (fault.coordinator ?? coordinator) === coordinator,
+  )
 }
 
 export function groupByKey<Item extends { readonly key: string }>(

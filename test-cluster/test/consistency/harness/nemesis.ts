@@ -3,12 +3,13 @@ import { cpSync, mkdtempSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Daemon } from '../../../src/cluster/daemon.js'
 import { pollUntil } from '../../../src/cluster/poll-until.js'
-import type { PartitionProxy } from '../../../src/helpers/partition-proxy.js'
+import type { Partition, PartitionProxy } from '../../../src/helpers/partition-proxy.js'
 import type { SeededRandom } from '../../../src/helpers/seeded-random.js'
 import { passed } from '../../helpers/at-once.js'
 import type { Fault } from '../checker/history.js'
+import { recordSpreadsMs } from '../checker/safeguards.js'
 import { coordinatorIds, type FaultyCluster, limits, sessionTimeoutMs } from './faulty-cluster.js'
-import { keysOf, type Workload } from './workload.js'
+import { type Client, keysOf, type Workload } from './workload.js'
 
 /** How often each kind is drawn. Those that start a process or wait for a session to end are rare. */
 export const faultWeights = {
@@ -22,6 +23,9 @@ export const faultWeights = {
   'shift a clock': 12,
   'drain a shard': 6,
   'pause a conditional write': 4,
+  'overwrite under a lease': 2,
+  'split the shards': 2,
+  'alternate between shards': 1,
   'add a shard': 1.5,
   'kill a store': 3,
   'kill a coordinator': 1.5,
@@ -49,6 +53,8 @@ const joinedMs = 3_300
 /** Long enough for a sweep of parts. */
 const sweptMs = 1_500
 const patientMs = 10_000
+/** Long enough for a request to reach the socket of a paused coordinator. */
+const sentMs = 5
 
 export class Nemesis {
   readonly log: Fault[] = []
@@ -70,6 +76,12 @@ export class Nemesis {
     return buckets[Math.floor(Math.max(0, this.#shardsAdded - 1) / 2)] ?? buckets.at(-1) ?? ''
   }
 
+  /** The nodes of each shard. */
+  get shards(): number[][] {
+    const { cluster } = this.#faulty
+    return [...cluster.shards.keys()].map((shardId) => [...cluster.nodesOf(shardId)])
+  }
+
   /** Makes all random choices at once, so that they depend only on the seed. */
   plan(kind: FaultKind): PlannedFault {
     const { cluster } = this.#faulty
@@ -87,13 +99,18 @@ export class Nemesis {
     const lastsMs = random.chance(0.1) ? sessionEndMs : random.between(30, 400)
     const partition = random.pick(['both ways', 'requests lost', 'answers lost', 'refused'] as const)
     const wait = () => passed(lastsMs)
-    const cut = (targets: readonly number[]): PlannedFault => {
-      const label = `coordinator ${id} to store ${targets.join(', ')}: ${partition}`
-      const proxies = targets.flatMap((each) => links.stores.get(each) ?? [])
-      const run = () =>
-        this.#logged({ label, nodes: targets, coordinator: id }, () => cutDuring(proxies, partition, wait))
-      return { claims: targets.map((each) => `link ${id} ${each}`), run }
-    }
+    const cut = (targets: readonly number[]): PlannedFault => ({
+      claims: targets.map((each) => `link ${id} ${each}`),
+      run: () => this.#cut(id, targets, wait, partition),
+    })
+    // These faults set up one timeline of docs/design/protocol.md each, which other faults of the coordinators would disturb.
+    const timelineClaims = [
+      replicator.name,
+      ...coordinatorIds.flatMap((each) => [
+        `coordinator ${each}`,
+        ...[...links.stores.keys(), 'ZooKeeper'].map((target) => `link ${each} ${target}`),
+      ]),
+    ]
     switch (kind) {
       case 'pause a store':
         return { claims: [store.name], run: () => this.#pause(store, wait) }
@@ -122,7 +139,9 @@ export class Nemesis {
       case 'cut a link to ZooKeeper': {
         const label = `coordinator ${id} to ZooKeeper: ${partition}`
         const run = () =>
-          this.#logged({ label }, () => cutDuring([links.zookeeper], partition, () => passed(2 * lastsMs)))
+          this.#logged({ label, zookeeper: 'is unreachable' }, () =>
+            cutDuring([links.zookeeper], partition, () => passed(2 * lastsMs)),
+          )
         return { claims: [`link ${id} ZooKeeper`], run }
       }
       case 'shift a clock': {
@@ -158,6 +177,14 @@ export class Nemesis {
         ]
         return { claims, run: () => this.#pauseConditionalWrite(id, choices) }
       }
+      case 'overwrite under a lease': {
+        const nodeAt = nodes.indexOf(node)
+        return { claims: timelineClaims, run: () => this.#overwriteUnderLease(id, nodeAt) }
+      }
+      case 'split the shards':
+        return { claims: timelineClaims, run: () => this.#splitShards(id) }
+      case 'alternate between shards':
+        return { claims: ['model', ...timelineClaims], run: () => this.#alternateShards(id) }
       case 'wipe a store':
         return { claims: [store.name], run: () => this.#replaceDisk(node, { to: this.#newPath() }) }
       case 'restore a store':
@@ -177,19 +204,37 @@ export class Nemesis {
     this.log.push({ ...fault, startMs, endMs: this.#faulty.observe() })
   }
 
-  #nodesIn(daemon: Daemon): number[] {
-    return [...this.#faulty.cluster.stores].flatMap(([id, store]) => (store === daemon ? id : []))
+  /** What becomes unreachable while the daemon does not run. */
+  #effectsOfStopping(daemon: Daemon): Pick<Fault, 'nodes' | 'zookeeper'> {
+    const { cluster } = this.#faulty
+    if (coordinatorIds.some((id) => cluster.coordinator(id) === daemon))
+      return { zookeeper: 'is unreachable' }
+    return { nodes: [...cluster.stores].flatMap(([id, store]) => (store === daemon ? id : [])) }
+  }
+
+  #cut(
+    coordinator: number,
+    nodes: readonly number[],
+    meanwhile: () => Promise<unknown>,
+    partition: Partition = 'refused',
+  ): Promise<void> {
+    const label = `coordinator ${coordinator} to store ${nodes.join(', ')}: ${partition}`
+    const proxies = nodes.flatMap((node) => this.#faulty.linksOf(coordinator).stores.get(node) ?? [])
+    return this.#logged({ label, nodes, coordinator }, () => cutDuring(proxies, partition, meanwhile))
   }
 
   #pause(daemon: Daemon, meanwhile: () => Promise<unknown>): Promise<void> {
-    return this.#logged({ label: `${daemon.name} is paused`, nodes: this.#nodesIn(daemon) }, async () => {
-      daemon.freeze()
-      await meanwhile().finally(() => daemon.thaw())
-    })
+    return this.#logged(
+      { label: `${daemon.name} is paused`, ...this.#effectsOfStopping(daemon) },
+      async () => {
+        daemon.freeze()
+        await meanwhile().finally(() => daemon.thaw())
+      },
+    )
   }
 
   #kill(daemon: Daemon, meanwhile?: () => void, what = 'is killed'): Promise<void> {
-    return this.#logged({ label: `${daemon.name} ${what}`, nodes: this.#nodesIn(daemon) }, async () => {
+    return this.#logged({ label: `${daemon.name} ${what}`, ...this.#effectsOfStopping(daemon) }, async () => {
       await daemon.kill()
       meanwhile?.()
       await daemon.restart()
@@ -213,7 +258,7 @@ export class Nemesis {
     const shardId = String(2 + (this.#shardsAdded++ % 2))
     const label = `${this.bucket} gets shard ${shardId}, and coordinator ${id} cannot hear of it`
     const grow = () =>
-      this.#logged({ label }, async () => {
+      this.#logged({ label, zookeeper: 'is unreachable' }, async () => {
         await cluster.admin('bucket', 'grow', this.bucket, shardId)
         await passed(joinedMs)
         await this.#drain('1', () => passed(300))
@@ -262,6 +307,79 @@ export class Nemesis {
     await Promise.all([workload.read(client, key), workload.read(rival, key)])
   }
 
+  /** Writes the `missed` keys through this coordinator, and then pauses the replicator, so that later writes stay where they arrive. */
+  async #withoutReplication(
+    id: number,
+    work: (timeline: { keys: string[]; writer: Client; other: Client }) => Promise<unknown>,
+  ): Promise<void> {
+    const writer = { coordinator: id, bucket: this.bucket, timeoutMs: patientMs }
+    const keys = keysOf(writer.bucket, 'missed')
+    await Promise.all(keys.map((key) => this.#workload.put(writer, key, 'none')))
+    await this.#pause(this.#faulty.cluster.replicator(1), () =>
+      work({ keys, writer, other: { ...writer, coordinator: 3 - id } }),
+    )
+  }
+
+  /**
+   * One coordinator reads a key until it holds leases. The other overwrites it, and misses one node. The next read must not rely on that
+   * node alone. For every second key the reader is paused during the write, so that it resumes with expired leases.
+   */
+  #overwriteUnderLease(id: number, nodeAt: number): Promise<void> {
+    const workload = this.#workload
+    return this.#withoutReplication(id, ({ keys, writer, other }) =>
+      this.#cut(id, this.#nodeOfEachShard(nodeAt), async () => {
+        for (const [at, key] of keys.entries()) {
+          for (let reads = 0; reads < 4; reads++) await workload.read(other, key)
+          let read: Promise<unknown> | undefined
+          const overwrite = async () => {
+            await workload.put(writer, key, 'none')
+            read = workload.read(other, key)
+            await passed(sentMs)
+          }
+          await (at % 2 === 0
+            ? overwrite()
+            : this.#pause(this.#faulty.cluster.coordinator(3 - id), overwrite))
+          await read
+        }
+      }),
+    )
+  }
+
+  /** Each coordinator reaches another node of every shard, and both replace the same objects conditionally. Only one may succeed. */
+  #splitShards(id: number): Promise<void> {
+    const workload = this.#workload
+    return this.#withoutReplication(id, ({ keys, writer, other }) => {
+      const compete = async (key: string) => {
+        await workload.put(writer, key, 'unchanged')
+        await workload.read(other, key)
+        await workload.put(other, key, 'unchanged')
+      }
+      // Always the same way round: a coordinator does not trust a shard whose only reachable node has failed recently.
+      return this.#cut(1, this.#nodeOfEachShard(0), () =>
+        this.#cut(2, this.#nodeOfEachShard(1), () => Promise.all(keys.map(compete))),
+      )
+    })
+  }
+
+  /** A shard misses overwrites. Before it is repaired, the other coordinator reaches only that shard, and must not return its objects. */
+  #alternateShards(id: number): Promise<void> {
+    const workload = this.#workload
+    return this.#withoutReplication(id, async ({ keys, writer, other }) => {
+      const latest = this.#faulty.volumes.replicas.findLast(
+        ({ key, value }) => key === keys[0] && value !== null,
+      )
+      const stale = this.shards.find((nodes) => nodes.some((node) => node === latest?.node)) ?? []
+      const rest = this.shards.flat().filter((node) => !stale.includes(node))
+      await this.#cut(id, stale, () => Promise.all(keys.map((key) => workload.put(writer, key, 'none'))))
+      await passed(recordSpreadsMs)
+      await this.#cut(3 - id, rest, () => Promise.all(keys.map((key) => workload.read(other, key))))
+    })
+  }
+
+  #nodeOfEachShard(at: number): number[] {
+    return this.shards.flatMap((nodes) => nodes[at] ?? [])
+  }
+
   #replaceDisk(node: number, paths: { to: string; from?: string }): Promise<void> {
     const what = paths.from === undefined ? 'is wiped' : 'is restored'
     return this.#kill(this.#faulty.cluster.store(node), () => this.#faulty.swapDisk(node, paths), what)
@@ -295,16 +413,19 @@ export class Nemesis {
     await this.#spreadObjects()
     // A sweep looks only at uploads that can no longer be open.
     const swept = passed(limits.partUploadMs + limits.partsGraceMs + sweptMs)
-    await this.#logged({ label: 'an old configuration is restored', nodes }, async () => {
-      await cluster.zookeeper(1).loseData()
-      await cluster.zookeeper(1).restart()
-      await cluster.admin('model', 'restore', firstModelPath)
-      await Promise.all([passed(sessionEndMs), swept])
-      for (let at = 0; at < this.#shardsAdded; at++)
-        await cluster.admin('bucket', 'grow', buckets[Math.floor(at / 2)] ?? '', String(2 + (at % 2)))
-      // A coordinator that shows a later change has read the restored configuration.
-      await this.#drain('3', () => this.#untilDisabledIsKnown())
-    })
+    await this.#logged(
+      { label: 'an old configuration is restored', nodes, zookeeper: 'loses its data' },
+      async () => {
+        await cluster.zookeeper(1).loseData()
+        await cluster.zookeeper(1).restart()
+        await cluster.admin('model', 'restore', firstModelPath)
+        await Promise.all([passed(sessionEndMs), swept])
+        for (let at = 0; at < this.#shardsAdded; at++)
+          await cluster.admin('bucket', 'grow', buckets[Math.floor(at / 2)] ?? '', String(2 + (at % 2)))
+        // A coordinator that shows a later change has read the restored configuration.
+        await this.#drain('3', () => this.#untilDisabledIsKnown())
+      },
+    )
   }
 
   /** Completes uploads while shard 1 is disabled, so that some objects have only their parts there. */
@@ -333,7 +454,7 @@ export class Nemesis {
 
 async function cutDuring(
   proxies: readonly PartitionProxy[],
-  partition: Parameters<PartitionProxy['set']>[0],
+  partition: Partition,
   work: () => Promise<unknown>,
 ): Promise<void> {
   for (const proxy of proxies) proxy.set(partition)

@@ -65,7 +65,12 @@ export async function runHistory(options: RunOptions): Promise<RunReport> {
   }
   const { operations, problems, completed, outcomes } = workload
   for (const { name, running } of faulty.cluster.members) if (!running) problems.push(`${name} has exited`)
-  const history = { operations, replicas: faulty.volumes.replicas, faults: nemesis.log }
+  const history = {
+    operations,
+    replicas: faulty.volumes.replicas,
+    faults: nemesis.log,
+    shards: nemesis.shards,
+  }
   const verdict = checkHistory(history)
   const violations = [...problems, ...verdict.violations].map((text) => `Run with seed ${seed}: ${text}`)
   return { ...verdict, violations, exemptObjects, completed, history, outcomes }

@@ -35,9 +35,9 @@ interface Write {
 /**
  * The keys of a bucket by their use. `mixed` keys get every kind of write, `guarded` keys only conditional ones, and `archive` keys
  * rare multipart uploads, which stay long enough for the sweep of parts. A copy is read from a `mixed` key and written to a `copy` key, so
- * its ETag tells which write it has read. Only faults write `race` and `spread` keys.
+ * its ETag tells which write it has read. Only faults write `race`, `spread` and `missed` keys.
  */
-const keyCounts = { mixed: 6, guarded: 3, copy: 2, race: 4, spread: 8, archive: 10 }
+const keyCounts = { mixed: 6, guarded: 3, copy: 2, race: 4, spread: 8, missed: 6, archive: 10 }
 const missing = '404 NoSuchKey'
 const refused = 'ECONNREFUSED'
 const backOffMs = 25
