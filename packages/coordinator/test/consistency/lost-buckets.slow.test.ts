@@ -18,6 +18,10 @@ test('commands name a namespace that no bucket has, and `bucket add --namespace`
   await outcome('PUT /photos/a', { body: 'kept' })
   const { namespace } = coordinator.snapshot.buckets.get('photos')!
   await removeBucket(tree, { name: 'photos' })
+  // Otherwise the servers could change after the save, and the restore would be refused for that reason.
+  const hasUuids = () =>
+    [...coordinator.snapshot.servers.values()].every(({ storeUuid }) => storeUuid !== undefined)
+  await until(hasUuids, 'the UUIDs of the stores are published')
   const saved = join(temporaryDirectory(), 'model.json')
   await saveModel(tree, saved)
   await tree.remove(treePaths.bucketsMap)
