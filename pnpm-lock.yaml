@@ -644,6 +644,10 @@ importers:
         version: 4.6.7
 
   packages/system:
+    dependencies:
+      zod:
+        specifier: ^4.6.0
+        version: 4.6.7
     devDependencies:
       '@backpack/protocol':
         specifier: workspace:*

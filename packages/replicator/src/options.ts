@@ -1,6 +1,6 @@
 // The options of a replicator. They are parsed once, frozen and passed down. Their names contain the units.
 import { ClusterError } from '@backpack/protocol'
-import { type DaemonLog, parseOptions, silentLog } from '@backpack/system'
+import { type DaemonLog, limitOverridesSchema, parseOptions, silentLog } from '@backpack/system'
 import {
   clusterPlaceShape,
   clusterSecretSchema,
@@ -13,8 +13,8 @@ import {
 import type { DirectStores } from '@backpack/store-client'
 import * as z from 'zod'
 import { type ReplicatorLimits, replicatorLimits } from './limits.js'
-import type { RepairLoopLimits } from './repair/repair-loop.js'
-import type { RepairLimits } from './repair/sync-replicas.js'
+import { type RepairLoopLimits, repairLoopLimits } from './repair/repair-loop.js'
+import { type RepairLimits, repairLimits } from './repair/sync-replicas.js'
 
 const concurrencyMax = 256
 const hourMs = 60 * 60 * 1_000
@@ -78,11 +78,13 @@ const optionsSchema = z
     port: z.int().min(0).max(65_535).optional(),
     log: z.custom<DaemonLog>(isObject, 'must have info, warn and error').default(silentLog),
     directStores: z.custom<DirectStores>(isObject).optional(),
-    limits: z
-      .custom<Partial<ReplicatorLimits>>(isObject)
+    limits: limitOverridesSchema<ReplicatorLimits>(replicatorLimits)
       .default({})
       .transform((limits): ReplicatorLimits => ({ ...replicatorLimits, ...limits })),
-    repairLimits: z.custom<Partial<RepairLoopLimits & RepairLimits>>(isObject).default({}),
+    repairLimits: limitOverridesSchema<RepairLoopLimits & RepairLimits>({
+      ...repairLoopLimits,
+      ...repairLimits,
+    }).default({}),
   } satisfies ShapeOf<ReplicatorOptions>)
   .check((context) => {
     const { bandwidthBytesPerSecond, concurrency } = context.value

@@ -26,6 +26,13 @@ test('every problem is reported at once, unknown options too', () => {
   }
 })
 
+test('limits must be numbers, and undefined keeps the default', () => {
+  const given = { cluster, limits: { closeMs: -1 }, repairLimits: { tasksAtOnce: Number.NaN } }
+  expect(() => resolveOptions(given)).toThrow(/limits\.closeMs: must be .*repairLimits\.tasksAtOnce: must be/)
+  const { limits } = resolveOptions({ cluster, limits: { closeMs: undefined, probeMs: 0 } as never })
+  expect(limits).toMatchObject({ closeMs: 10_000, probeMs: 0 })
+})
+
 test('a bandwidth so low that stores would consider the uploads too slow is refused', () => {
   const options = { cluster, concurrency: 16, bandwidthBytesPerSecond: 100_000 }
   expect(() => resolveOptions(options)).toThrow(/32768 for each of the 16 concurrent tasks/)

@@ -18,6 +18,7 @@ export {
   replacePrivateFile,
   syncDirectory,
 } from './private-files.js'
+export { limitOverridesSchema } from './limit-overrides.js'
 export { parseJson, parseOptions, problemsOf } from './parse-input.js'
 export {
   bootId,

@@ -1,5 +1,4 @@
 // Every limit and deadline of a coordinator, in one place. docs/reference/limits.md lists the main ones.
-import * as z from 'zod'
 
 const mebibyte = 1024 * 1024
 
@@ -207,21 +206,10 @@ export type CoordinatorLimits = { readonly [Limit in keyof typeof coordinatorLim
 
 export type AllLimits = CoordinatorLimits & { readonly [Limit in keyof typeof splitLimits]: number }
 
-const defaults: AllLimits = { ...coordinatorLimits, ...splitLimits }
-
-/** Unlike z.number(), it accepts Infinity. */
-const limitSchema = z.custom<number>(
-  (value) => typeof value === 'number' && value >= 0,
-  'must be a number, 0 or more',
-)
-
-/** Drops unknown names instead of rejecting them, because released versions ignore them. */
-export const limitOverridesSchema: z.ZodType<Partial<AllLimits>, Partial<AllLimits>> = z.object(
-  Object.fromEntries(Object.keys(defaults).map((name) => [name, limitSchema.optional()])),
-)
+export const allLimits: AllLimits = { ...coordinatorLimits, ...splitLimits }
 
 export function unknownLimitsIn(overrides: object): string[] {
-  return Object.keys(overrides).filter((name) => !Object.hasOwn(defaults, name))
+  return Object.keys(overrides).filter((name) => !Object.hasOwn(allLimits, name))
 }
 
 /** Adds the defaults, also for overrides that are undefined. */
@@ -229,7 +217,7 @@ export function resolveLimits(overrides: Partial<AllLimits>): AllLimits {
   const inherited = Object.entries(splitFrom).map(([name, former]) => [name, overrides[former]] as const)
   const entries = [...inherited, ...Object.entries(overrides)].filter(([, value]) => value !== undefined)
   const given: Partial<AllLimits> = Object.fromEntries(entries)
-  const limits = { ...defaults, ...given }
+  const limits = { ...allLimits, ...given }
   const hasRate = (given.bodyBytesPerSecondMin ?? given.answerBytesPerSecondMin) !== undefined
   const share = Math.min(limits.slowClientsMax, limits.uploadsMax / 2, limits.connectionsMax / 4)
   return { ...limits, slowClientsMax: given.slowClientsMax ?? (hasRate ? 0 : Math.floor(share)) }

@@ -7,7 +7,13 @@ import {
   networkRule,
   s3DomainRule,
 } from '@backpack/protocol'
-import { type DaemonLog, type JobStatus, parseOptions, silentLog } from '@backpack/system'
+import {
+  type DaemonLog,
+  type JobStatus,
+  limitOverridesSchema,
+  parseOptions,
+  silentLog,
+} from '@backpack/system'
 import {
   clusterPlaceShape,
   clusterSecretSchema,
@@ -25,7 +31,7 @@ import type { ImageOptions } from './image-options.js'
 import {
   type AllLimits,
   type FreeSpaceLimits,
-  limitOverridesSchema,
+  allLimits,
   noFreeSpaceLimits,
   resolveLimits,
   unknownLimitsIn,
@@ -108,7 +114,7 @@ const optionsSchema = z.strictObject({
     .array(z.string().refine(isNetwork, `must be ${networkRule}`))
     .readonly()
     .default([]),
-  limits: limitOverridesSchema.default({}).transform(resolveLimits),
+  limits: limitOverridesSchema(allLimits).default({}).transform(resolveLimits),
 } satisfies ShapeOf<CoordinatorOptions>)
 
 export type ResolvedOptions = Readonly<z.output<typeof optionsSchema>>

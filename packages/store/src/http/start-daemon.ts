@@ -2,7 +2,8 @@
 import { type BodyErrors, BodyReader, listen } from '@backpack/http-server'
 import { isReachable } from '@backpack/protocol'
 import type { DirectStore } from '@backpack/store-client'
-import type { DaemonLog } from '@backpack/system'
+import { type DaemonLog, limitOverridesSchema, parseOptions } from '@backpack/system'
+import * as z from 'zod'
 import { StoreError } from '../errors.js'
 import type { Store } from '../store.js'
 import { buildApp, storeRules } from './build-app.js'
@@ -48,6 +49,8 @@ export interface Daemon {
   drain(): Promise<void>
 }
 
+const limitsSchema = z.object({ limits: limitOverridesSchema<HttpLimits>(httpLimits).optional() })
+
 const bodyErrors: BodyErrors = {
   cutShort: (message, cause) => new StoreError('LENGTH_MISMATCH', message, { cause }),
   tooSlow: (message) => new StoreError('BODY_TOO_SLOW', message),
@@ -56,11 +59,11 @@ const bodyErrors: BodyErrors = {
 
 /**
  * Resolves when the daemon listens on the port. Rejects with the error of listen(2), such as EADDRINUSE. Rejects with
- * INVALID_OPTIONS if a secret is not valid or missing.
+ * INVALID_OPTIONS if a secret or a limit is not valid, or a secret is missing.
  */
 export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
   const { store, host, port, log } = options
-  const limits = { ...httpLimits, ...options.limits }
+  const limits = { ...httpLimits, ...parseOptions(limitsSchema, options, StoreError).limits }
   if (options.redirectToken !== undefined && options.clusterSecret === undefined && isReachable(host)) {
     const why = 'redirected clients could overwrite and delete every blob'
     throw new StoreError('INVALID_OPTIONS', `redirectToken needs a clusterSecret: otherwise ${why}`)
