@@ -42,8 +42,7 @@ export const mutants: readonly HistoryMutant[] = [
   },
   {
     title: 'acknowledges writes before the leases have expired',
-    // The write and the next read must both fit into the rest of a lease, which is rare on a busy machine.
-    faults: repeated(16, 'overwrite under a lease'),
+    faults: repeated(4, 'overwrite under a lease'),
     operationsPerFault: 50,
     symptom: staleRead,
     edits: [
@@ -51,6 +50,12 @@ export const mutants: readonly HistoryMutant[] = [
         file: 'coordinator/src/core/consistency/read-leases.ts',
         text: 'expiryAt(node: ServerNode | undefined): Promise<void> {',
         replacement: 'expiryAt(node) { return Promise.resolve();',
+      },
+      // A longer term is safe by itself. The write and the next read must both fit into it, and on a busy machine 100 ms is too short.
+      {
+        file: 'protocol/src/names/store-routes.ts',
+        text: 'readLeaseMs = 100',
+        replacement: 'readLeaseMs = 500',
       },
     ],
   },
