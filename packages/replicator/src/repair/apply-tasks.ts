@@ -77,7 +77,7 @@ export class TaskApplier {
     const { signal, tasksAtOnce } = this.#options
     // Given the signal, pMap() would reject at once instead of waiting for the tasks in flight.
     const runOne = (task: Task) => (signal.aborted ? undefined : this.#carryOut(task))
-    await pMap(tasks, runOne, { concurrency: tasksAtOnce })
+    await pMap(tasks, runOne, { concurrency: Math.max(1, Math.floor(tasksAtOnce)) })
   }
 
   async #carryOut(task: Task): Promise<void> {

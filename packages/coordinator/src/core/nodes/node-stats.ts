@@ -127,7 +127,9 @@ export class NodeStats {
       const figures = await this.#query(node)
       if (figures !== undefined) responded.set(node.id, figures)
     }
-    await pMap([...servers.values()], queryOne, { concurrency: limits.statsAskedMax })
+    await pMap([...servers.values()], queryOne, {
+      concurrency: Math.max(1, Math.floor(limits.statsAskedMax)),
+    })
     this.#queriedAtMs = Date.now()
     const isQuiet = [...servers.keys()].every((id) => isSame(before.get(id), responded.get(id)))
     if (!isQuiet) this.#quietRounds = 0
