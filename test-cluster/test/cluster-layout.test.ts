@@ -3,7 +3,7 @@ import { layOut } from '../src/cluster/cluster-layout.js'
 import { resolveOptions } from '../src/cluster/cluster-options.js'
 
 describe('the layout of a cluster', () => {
-  it('is that of the 2013 README by default', () => {
+  it('has six stores on two servers by default, with two copies in each shard', () => {
     expect(layOut(resolveOptions({}))).toEqual({
       storesOfServers: [
         [1, 2, 3],
@@ -13,7 +13,7 @@ describe('the layout of a cluster', () => {
     })
   })
 
-  it('is that of the talk with three servers', () => {
+  it('has three copies in each shard and three of each daemon on three servers', () => {
     const options = resolveOptions({ servers: 3 })
     expect(options).toMatchObject({ zookeepers: 3, redises: 3, coordinators: 3, replicators: 3 })
     expect(layOut(options).shards).toEqual({ 1: [1, 4, 7], 2: [2, 5, 8], 3: [3, 6, 9] })

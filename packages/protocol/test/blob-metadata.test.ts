@@ -3,7 +3,7 @@ import { expect, it } from 'vitest'
 import { metadataOfUpload, headersOfMetadata, headersToStore } from '../src/index.js'
 
 const nowMs = Date.parse('2030-01-01T00:00:00.400Z')
-const metadataOf = (headers: Record<string, string>, isCopy = false) =>
+const metadataOf = (headers: Record<string, string>, { isCopy = false } = {}) =>
   metadataOfUpload(headers, { nowMs, isCopy })
 const invalid = expect.objectContaining({ code: 'HEADERS_INVALID' }) as unknown
 
@@ -28,12 +28,12 @@ it.each([
   })
 })
 
-it('keeps the same of what means the same', () => {
+it('normalises whitespace, the case of names and the identity encoding', () => {
   expect(headersToStore({ 'Cache-Control': '\t no-cache ' })).toEqual({ 'cache-control': 'no-cache' })
   expect(headersToStore({ 'content-encoding': 'gzip, Identity,' })).toEqual({ 'content-encoding': 'gzip' })
 })
 
-it('takes no-cache with Pragma for a wish about the request, as fetch() sends it', () => {
+it('does not store the no-cache that fetch() sends together with Pragma', () => {
   expect(metadataOf({ pragma: 'no-cache', 'cache-control': 'no-cache' })).toBeUndefined()
   expect(metadataOf({ 'cache-control': 'no-cache' })?.headers).toEqual({ 'cache-control': 'no-cache' })
 })
@@ -71,10 +71,10 @@ it.each([
 
 it('takes a copy that comes after the end of its photo', () => {
   const at = 'Sun, 06 Nov 1994 08:49:37 GMT'
-  expect(metadataOf({ 'x-backpack-expires-at': at }, true)?.expiresAtMs).toBe(Date.parse(at))
+  expect(metadataOf({ 'x-backpack-expires-at': at }, { isCopy: true })?.expiresAtMs).toBe(Date.parse(at))
 })
 
-it('refuses what a library may give', () => {
+it('refuses unknown, repeated and unsendable headers from a caller of the library', () => {
   expect(() => headersToStore({ 'x-other': 'a' })).toThrow(invalid)
   expect(() => headersToStore({ Expires: 'a', expires: 'b' })).toThrow(invalid)
   expect(() => headersToStore({ 'content-disposition': 'attachment; filename="€"' })).toThrow(invalid)

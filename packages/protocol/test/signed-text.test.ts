@@ -7,7 +7,7 @@ const text = 'POST\n/upload/photos/a b.jpg?expires=1700000000&user=mary\nx-ell-t
 const signature =
   '4b6dd2aea8276249dfe1709b83640b33533a80a7a5edc1cb6fe74e960e30260fba09dcc2ef68c592d6cd50bf71abe1ca9339ccc7a465c8992f3e20861d193c69'
 
-it('signs the vector of the original, with the parameters and headers in any order', () => {
+it('reproduces the test vector of Backrunner, with the parameters and headers in any order', () => {
   const made = signedText({
     method: 'POST',
     path: '/upload/photos/a b.jpg',

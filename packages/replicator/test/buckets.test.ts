@@ -81,14 +81,14 @@ test('a dry run counts superseded photos, and a requested repair deletes them in
   const { cluster, left } = await afterAbsence()
   await cluster.store('2').store.put(inBucket('kept'), Buffer.from('older'), at(versionOf(10 * dayMs)))
   await cluster.replicate({ repairEveryMs: 2 ** 40 })
-  const repair = async (dryRun: boolean) => {
+  const repair = async ({ dryRun }: { dryRun: boolean }) => {
     const { path } = await requestRepair(cluster.tree, { shard: '1', node: undefined, dryRun })
     const read = async () => repairRequestCodec.decode(path, (await cluster.tree.get(path))!.data).result
     await until(async () => (await read()) !== undefined, 'the repair has ended')
     return read()
   }
-  expect(await repair(true)).toMatchObject({ equal: false, nodesEqual: true, superseded: 3 })
-  expect(await repair(false)).toMatchObject({ equal: true, superseded: 3 })
+  expect(await repair({ dryRun: true })).toMatchObject({ equal: false, nodesEqual: true, superseded: 3 })
+  expect(await repair({ dryRun: false })).toMatchObject({ equal: true, superseded: 3 })
   expect(await left('1')).toEqual([inBucket('kept'), 'plain'])
   expect(await left('2')).toEqual([inBucket('replaced'), 'plain'])
 })

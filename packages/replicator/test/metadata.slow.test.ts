@@ -45,7 +45,7 @@ test.each([100, 5_000_000])('a copy of %i bytes has the headers and the expiry',
   expect(await cluster.read('2', 'a')).toEqual(await cluster.read('1', 'a'))
 })
 
-test('with a cluster secret, too', async () => {
+test('a copy has the headers and the expiry if the stores require a cluster secret', async () => {
   const clusterSecret = 'the secret of this cluster'
   const cluster = await LocalCluster.start({ clusterSecret, daemon: { clusterSecret } })
   await cluster.replicate({ clusterSecret })

@@ -8,8 +8,7 @@ export interface ClusterLayout {
 }
 
 /**
- * Each server has one store of each shard. Three shards on two servers are the cluster of the 2013 README, on three servers that of
- * the talk.
+ * Each server has one store of each shard, so there are as many copies as servers.
  */
 export function layOut({ servers, shardCount }: { servers: number; shardCount: number }): ClusterLayout {
   const storesOfServers = Array.from({ length: servers }, (_, server) =>

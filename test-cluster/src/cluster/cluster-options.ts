@@ -1,7 +1,7 @@
 // The options of a test cluster and their defaults.
 
 export interface TestClusterOptions {
-  /** 2: the layout of the 2013 README (six stores, two copies). 3: that of the talk (nine stores, three copies). Default: 2. */
+  /** With three shards, 2 gives six stores and two copies, and 3 gives nine stores and three copies. Default: 2. */
   readonly servers?: 2 | 3
   /** Each shard has one store on each server, so fewer shards start faster. Default: 3. */
   readonly shardCount?: 1 | 2 | 3

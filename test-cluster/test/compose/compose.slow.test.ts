@@ -15,7 +15,7 @@ const compose = mapOf(parse(readFileSync(join(packageFolder, 'compose.yaml'), 'u
 const services = mapOf(compose['services'])
 
 describe('compose.yaml', () => {
-  it('has the services of the 2013 README', () => {
+  it('has six stores, ZooKeeper, and two each of Redis, coordinator and replicator', () => {
     expect(Object.keys(services).sort()).toEqual([
       'coordinator-1',
       'coordinator-2',
@@ -30,18 +30,21 @@ describe('compose.yaml', () => {
     ])
   })
 
-  it.each(Object.keys(services))('%s uses what is there', (name) => {
-    const { image, command, volumes = [], depends_on: needs } = mapOf(services[name])
-    expect(image).toMatch(/^(node:20|redis:7|zookeeper:3\.8)$/)
-    for (const needed of Object.keys(mapOf(needs))) expect(services).toHaveProperty(needed)
-    for (const volume of listOf(volumes)) {
-      const [source = ''] = volume.split(':')
-      if (source !== '..') expect(Object.keys(mapOf(compose['volumes']))).toContain(source)
-    }
-    for (const [path] of String(command).matchAll(/(packages|tools|test-cluster)\/\S+\.\w+/g)) {
-      expect(existsSync(join(workspaceFolder, path))).toBe(true)
-    }
-  })
+  it.each(Object.keys(services))(
+    '%s refers only to images, services, volumes and files that exist',
+    (name) => {
+      const { image, command, volumes = [], depends_on: needs } = mapOf(services[name])
+      expect(image).toMatch(/^(node:20|redis:7|zookeeper:3\.8)$/)
+      for (const needed of Object.keys(mapOf(needs))) expect(services).toHaveProperty(needed)
+      for (const volume of listOf(volumes)) {
+        const [source = ''] = volume.split(':')
+        if (source !== '..') expect(Object.keys(mapOf(compose['volumes']))).toContain(source)
+      }
+      for (const [path] of String(command).matchAll(/(packages|tools|test-cluster)\/\S+\.\w+/g)) {
+        expect(existsSync(join(workspaceFolder, path))).toBe(true)
+      }
+    },
+  )
 
   it('publishes each port once, for this machine only, where its service listens', () => {
     const published = Object.values(services).flatMap((service) =>

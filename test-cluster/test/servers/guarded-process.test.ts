@@ -51,7 +51,7 @@ describe('a server process', () => {
     expect([server.stdout, server.stderr]).toEqual(['out\n', 'err\n'])
   })
 
-  it('that ends by itself takes along what it started', async () => {
+  it('that exits by itself leaves no child process behind', async () => {
     const server = start('bash', ['-c', 'sleep 1000 & echo "started $!"; exit 3'])
     const [, worker] = await server.printed(/started (\d+)/)
     await server.ended()

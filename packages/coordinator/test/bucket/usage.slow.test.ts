@@ -81,7 +81,7 @@ test('the counts stay while a shard is unreachable, and a new leader takes them 
   await cluster.photos.put('cat', Buffer.from('meow'))
   const core = await openOther(cluster)
   await untilCounted(core, 'photos', 1, 4)
-  const untilFailing = (failing: boolean) =>
+  const untilJobIs = ({ failing }: { failing: boolean }) =>
     until(async () => {
       expect((await core.usage()).get('photos')).toMatchObject({ objects: 1, bytes: 4 })
       return (
@@ -90,9 +90,9 @@ test('the counts stay while a shard is unreachable, and a new leader takes them 
     }, `failing is ${failing}`)
   await cluster.coordinator.close()
   await cluster.stop('2')
-  await untilFailing(true)
+  await untilJobIs({ failing: true })
   await cluster.node('21').restart()
-  await untilFailing(false)
+  await untilJobIs({ failing: false })
 })
 
 test('a bucket of several pages is counted, and a new bucket has nothing of a removed one', async () => {

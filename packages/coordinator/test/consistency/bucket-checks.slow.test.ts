@@ -37,7 +37,7 @@ test('stores without a name index, and failing lookups, raise one alarm each for
   await expect.poll(alarms).toContainEqual(expect.stringMatching(/^BUCKET_UNREADABLE .*Shard 1/))
 })
 
-test('stores without a name index raise the alarm although nobody has the buckets tried', async () => {
+test('stores without a name index raise the alarm even if no status request triggers a bucket check', async () => {
   const { url, tree } = await smallS3({ storeOptions: { nameIndex: false } })
   const ready = async () => (await (await fetch(`${url}/-/ready`)).json()) as { alarms: string[] }
   await expect.poll(async () => (await ready()).alarms, { timeout: 60_000 }).toContain('BUCKET_UNLISTABLE')

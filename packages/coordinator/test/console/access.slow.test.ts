@@ -175,14 +175,17 @@ describe('on a server with an admin key', () => {
 test('an admin passes on only the access that it has, and cannot revoke itself', async () => {
   const { outcome, tree, coordinator } = await protectedServer()
   const user = 'root'
-  const create = (name: string, readOnly: boolean) =>
-    outcome('POST /-/ui/keys', { user, ...newKey(name, { buckets: ['photos'], readOnly }) })
+  const create = (name: string, access: 'read' | 'write') =>
+    outcome('POST /-/ui/keys', {
+      user,
+      ...newKey(name, { buckets: ['photos'], readOnly: access === 'read' }),
+    })
   const grant = (access: string) =>
     outcome('POST /-/ui/grant?bucket=photos', { user, ...json({ accessKey: user, access }) })
-  expect([await create('a', true), await grant('read')]).toEqual(['403', '403'])
+  expect([await create('a', 'read'), await grant('read')]).toEqual(['403', '403'])
   await allowUser(tree, { name: 'photos', user, token: new Secret(tokenOf(user)), flags: 0 })
   await until(async () => (await outcome('GET /photos/empty', { user })) === '200', 'root can read')
-  expect([await create('a', false), await grant('write'), await create('a', true)]).toEqual([
+  expect([await create('a', 'write'), await grant('write'), await create('a', 'read')]).toEqual([
     '403',
     '403',
     '200',

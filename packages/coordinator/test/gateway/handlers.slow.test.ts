@@ -86,33 +86,36 @@ describe('an upload', () => {
     expect((await gateway.node('11').read('large'))?.equals(bytes)).toBe(true)
   })
 
-  test('is refused as Backrunner did, and stores nothing', async () => {
+  test.each<[string, number, string, Record<string, string>?]>([
+    ['without a bucket', 400, '/upload'],
+    ['with only a slash', 400, '/upload/'],
+    ['without a key', 400, '/upload/1'],
+    ['with an empty key', 400, '/upload/1/'],
+    ['with an empty bucket name', 400, '/upload//cat.jpg'],
+    ['to an unknown bucket', 400, '/upload/9/cat.jpg'],
+    ['to any bucket without a key', 400, '/nobucket_upload'],
+    ['to any bucket with an empty key', 400, '/nobucket_upload/'],
+    ['with a range', 400, '/upload/1/cat.jpg', { Range: 'bytes=10-' }],
+    ['to any bucket with a range', 400, '/nobucket_upload/cat.jpg', { Range: 'bytes=0-' }],
+    ['with an offset', 400, '/upload/1/cat.jpg?offset=10'],
+    ['with If-None-Match', 400, '/upload/1/cat.jpg', { 'If-None-Match': '*' }],
+    ['with If-Match', 400, '/upload/1/cat.jpg', { 'If-Match': '"x"' }],
+    ['with a key of 1,025 bytes', 414, `/upload/1/${'k'.repeat(1_025)}`],
+    ['with a NUL in its key', 400, '/upload/1/a%00b'],
+    ['with a key that is not UTF-8', 400, '/upload/1/%ff'],
+  ])('%s gets %i, and stores nothing', async (_case, status, target, headers = {}) => {
     const gateway = await emptyGateway()
-    const { gatewayPort: port } = gateway
-    const status = async (target: string, headers: Record<string, string> = {}, body = 'meow') => {
-      return (await send(port, 'POST', target, { headers, body })).status
-    }
-    expect(await status('/upload')).toBe(400)
-    expect(await status('/upload/')).toBe(400)
-    expect(await status('/upload/1')).toBe(400)
-    expect(await status('/upload/1/')).toBe(400)
-    expect(await status('/upload//cat.jpg')).toBe(400)
-    expect(await status('/upload/9/cat.jpg')).toBe(400)
-    expect(await status('/nobucket_upload')).toBe(400)
-    expect(await status('/nobucket_upload/')).toBe(400)
-    expect(await status('/upload/1/cat.jpg', { Range: 'bytes=10-' })).toBe(400)
-    expect(await status('/nobucket_upload/cat.jpg', { Range: 'bytes=0-' })).toBe(400)
-    expect(await status('/upload/1/cat.jpg?offset=10')).toBe(400)
-    expect(await status('/upload/1/cat.jpg', { 'If-None-Match': '*' })).toBe(400)
-    expect(await status('/upload/1/cat.jpg', { 'If-Match': '"x"' })).toBe(400)
-    expect(await status(`/upload/1/${'k'.repeat(1_025)}`)).toBe(414)
-    expect(await status('/upload/1/a%00b')).toBe(400)
-    expect(await status('/upload/1/%ff')).toBe(400)
-    for (const head of ['', 'Transfer-Encoding: chunked\r\n']) {
-      const body = head === '' ? '' : '4\r\nmeow\r\n0\r\n\r\n'
-      const request = `PUT /upload/1/cat.jpg HTTP/1.1\r\nHost: a\r\n${head}\r\n${body}`
-      expect((await requestOnce(port, request)).status).toBe(400)
-    }
+    expect((await send(gateway.gatewayPort, 'POST', target, { headers, body: 'meow' })).status).toBe(status)
+    expect(await namesIn(gateway, '11')).toEqual([])
+  })
+
+  test.each([
+    ['without a body', '\r\n'],
+    ['with a chunked body', 'Transfer-Encoding: chunked\r\n\r\n4\r\nmeow\r\n0\r\n\r\n'],
+  ])('%s and no Content-Length gets 400, and stores nothing', async (_case, rest) => {
+    const gateway = await emptyGateway()
+    const request = `PUT /upload/1/cat.jpg HTTP/1.1\r\nHost: a\r\n${rest}`
+    expect((await requestOnce(gateway.gatewayPort, request)).status).toBe(400)
     expect(await namesIn(gateway, '11')).toEqual([])
   })
 

@@ -35,7 +35,7 @@ beforeEach(() => {
 interface Started {
   readonly cluster: SmallCluster
   readonly gateway: GatewayListening
-  readonly port: (secure: boolean) => number
+  readonly port: (scheme: 'http' | 'https') => number
 }
 
 const configFile = () => join(directory, 'gateway.json')
@@ -48,8 +48,8 @@ async function started(proxy: object, plan: ClusterPlan = {}): Promise<Started> 
   const log = { info: note, warn: note, error: note }
   const cluster = await smallCluster({ nodesPerShard: [1], ...plan, options: { log } })
   const gateway = await cluster.coordinator.listenGateway({ configFile: configFile() })
-  const port = (secure: boolean) => {
-    const door = gateway.doors.find((each) => each.secure === secure)
+  const port = (scheme: 'http' | 'https') => {
+    const door = gateway.doors.find(({ secure }) => secure === (scheme === 'https'))
     if (door === undefined) throw new Error('There is no such door')
     return door.port
   }
@@ -102,25 +102,25 @@ describe('HTTPS', () => {
       'https://127.0.0.1:',
     ])
     const photo = randomBytes(1_100_000)
-    expect((await sendSecurely(port(true), 'PUT', '/upload/1/a%20b', photo)).status).toBe(200)
-    expect((await send(port(false), 'GET', '/get/1/a%20b')).body.equals(photo)).toBe(true)
-    expect((await sendSecurely(port(true), 'GET', '/get/1/a%20b')).body.equals(photo)).toBe(true)
+    expect((await sendSecurely(port('https'), 'PUT', '/upload/1/a%20b', photo)).status).toBe(200)
+    expect((await send(port('http'), 'GET', '/get/1/a%20b')).body.equals(photo)).toBe(true)
+    expect((await sendSecurely(port('https'), 'GET', '/get/1/a%20b')).body.equals(photo)).toBe(true)
   })
 
   test('alone is enough', async () => {
     makeCertificate(directory, 'site')
     const { gateway, port } = await started({ https_address: any, ...files })
     expect(gateway.doors).toHaveLength(1)
-    expect((await sendSecurely(port(true), 'GET', '/ping/')).status).toBe(200)
+    expect((await sendSecurely(port('https'), 'GET', '/ping/')).status).toBe(200)
   })
 
   test('is TLS 1.2 or later', async () => {
     makeCertificate(directory, 'site')
     const { port } = await started({ https_address: any, ...files })
-    expect((await secured(port(true), { maxVersion: 'TLSv1.2' })).getProtocol()).toBe('TLSv1.2')
-    expect((await secured(port(true))).getProtocol()).toBe('TLSv1.3')
+    expect((await secured(port('https'), { maxVersion: 'TLSv1.2' })).getProtocol()).toBe('TLSv1.2')
+    expect((await secured(port('https'))).getProtocol()).toBe('TLSv1.3')
     const old: ConnectionOptions = { minVersion: 'TLSv1', maxVersion: 'TLSv1.1', ciphers: 'ALL@SECLEVEL=0' }
-    await expect(secured(port(true), old)).rejects.toMatchObject({
+    await expect(secured(port('https'), old)).rejects.toMatchObject({
       code: 'ERR_SSL_TLSV1_ALERT_PROTOCOL_VERSION',
     })
   })
@@ -129,11 +129,11 @@ describe('HTTPS', () => {
     const site = makeCertificate(directory, 'site')
     const next = makeCertificate(directory, 'next')
     const { port } = await started({ https_address: any, ...files }, { limits: { headersMs: 3_600_000 } })
-    const before = await secured(port(true))
-    expect(await nameMet(port(true))).toBe('site')
+    const before = await secured(port('https'))
+    expect(await nameMet(port('https'))).toBe('site')
     renameSync(next.certFile, site.certFile)
     renameSync(next.keyFile, site.keyFile)
-    await until(async () => (await nameMet(port(true))) === 'next', 'the new certificate is used')
+    await until(async () => (await nameMet(port('https'))) === 'next', 'the new certificate is used')
     before.write('GET /ping/ HTTP/1.1\r\nHost: x\r\n\r\n')
     const [reply] = (await once(before, 'data')) as [Buffer]
     expect(reply.toString()).toMatch(/^HTTP\/1\.1 200 OK\r\n/)
@@ -149,12 +149,15 @@ describe('HTTPS', () => {
     copyFileSync(next.certFile, site.certFile)
     await until(() => refused() === 1, 'the pair is refused')
     await gateway.reread()
-    expect([await nameMet(port(true)), refused()]).toEqual(['site', 1])
+    expect([await nameMet(port('https')), refused()]).toEqual(['site', 1])
     writeFileSync(site.keyFile, '')
     await gateway.reread()
-    expect(await nameMet(port(true))).toBe('site')
+    expect(await nameMet(port('https'))).toBe('site')
     copyFileSync(next.keyFile, site.keyFile)
-    await until(async () => (await nameMet(port(true))) === 'next', 'the pair that belongs together is used')
+    await until(
+      async () => (await nameMet(port('https'))) === 'next',
+      'the pair that belongs together is used',
+    )
   })
 
   test('loads another key pair when the configuration names one', async () => {
@@ -163,7 +166,7 @@ describe('HTTPS', () => {
     const { gateway, port } = await started({ https_address: any, ...files })
     configure({ https_address: any, cert_file: 'next.crt', key_file: 'next.key' })
     await gateway.reread()
-    await until(async () => (await nameMet(port(true))) === 'next', 'the other certificate is used')
+    await until(async () => (await nameMet(port('https'))) === 'next', 'the other certificate is used')
   })
 
   test('frees the connection slot of a client that disconnects without a request', async () => {
@@ -175,12 +178,12 @@ describe('HTTPS', () => {
       { https_address: any, ...files, 'idle-timeout': 3_600 },
       { limits },
     )
-    const status = async () => (await sendSecurely(port(true), 'GET', '/get/1/none')).status
-    const socket = await secured(port(true))
+    const status = async () => (await sendSecurely(port('https'), 'GET', '/get/1/none')).status
+    const socket = await secured(port('https'))
     expect(await status()).toBe(503)
     socket.destroy()
     await expect.poll(status).toBe(404)
-    await expect.poll(() => accepted(port(true)).open.size).toBe(0)
+    await expect.poll(() => accepted(port('https')).open.size).toBe(0)
     await gateway.drain()
     expect(logged).not.toContain('closing connections that did not finish in time')
   })
@@ -188,10 +191,10 @@ describe('HTTPS', () => {
   test('disconnects clients that do not speak TLS, or do not finish the handshake in time', async () => {
     makeCertificate(directory, 'site')
     const { port } = await started({ https_address: any, ...files }, { limits: { headersMs: 300 } })
-    const plain = await RawConnection.open(port(true))
+    const plain = await RawConnection.open(port('https'))
     plain.write('GET / HTTP/1.1\r\nHost: x\r\n\r\n')
     await plain.ended()
-    const slow = connectTcp({ port: port(true), host: '127.0.0.1' })
+    const slow = connectTcp({ port: port('https'), host: '127.0.0.1' })
     // A ClientHello of 512 bytes, byte by byte, until the server disconnects.
     slow.write(Buffer.from('160301020001' + '0001fc0303', 'hex'))
     const drip = setInterval(() => slow.write(Buffer.alloc(1)), 20)
@@ -200,7 +203,7 @@ describe('HTTPS', () => {
     await new Promise<void>((resolve) => slow.once('close', () => resolve()))
     clearInterval(drip)
     // On a busy machine a correct handshake can miss this deadline, too.
-    await expect.poll(async () => (await sendSecurely(port(true), 'GET', '/ping/')).status).toBe(200)
+    await expect.poll(async () => (await sendSecurely(port('https'), 'GET', '/ping/')).status).toBe(200)
   })
 })
 
@@ -248,16 +251,16 @@ describe('connections', () => {
     )
     const half = (name: string) =>
       `PUT /upload/1/${name} HTTP/1.1\r\nHost: x\r\nContent-Length: 8\r\nExpect: 100-continue\r\n\r\n`
-    const held = await secured(port(true))
+    const held = await secured(port('https'))
     held.write(half('secure'))
     await once(held, 'data')
-    const other = await RawConnection.open(port(false))
+    const other = await RawConnection.open(port('http'))
     other.write(half('plain'))
     expect((await other.read())?.status).toBe(100)
     const query = async (path: string) =>
-      (await send(port(false), 'GET', path).catch(() => undefined))?.status
+      (await send(port('http'), 'GET', path).catch(() => undefined))?.status
     expect([await query('/get/1/none'), await query('/ping'), await query('/ping/')]).toEqual([503, 200, 200])
-    const secure = await secured(port(true))
+    const secure = await secured(port('https'))
     secure.write('GET /ping HTTP/1.1\r\nHost: x\r\n\r\n')
     expect(String(await once(secure, 'data'))).toMatch(/^HTTP\/1\.1 200 /)
     held.destroy()
@@ -268,12 +271,12 @@ describe('connections', () => {
   /** Shortens the timeout only after the connection was served once, so that it cannot expire before the first request. */
   async function connectionWithShortTimeout(plan: ClusterPlan = {}) {
     const { gateway, port } = await started({ address: any, 'idle-timeout': 3_600 }, plan)
-    const connection = await RawConnection.open(port(false))
+    const connection = await RawConnection.open(port('http'))
     connection.write(ping)
     expect(headerOf((await connection.read())!, 'Keep-Alive')).toBe('timeout=3600')
     configure({ address: any, 'idle-timeout': 0.2 })
     await gateway.reread()
-    return { connection, port: port(false) }
+    return { connection, port: port('http') }
   }
 
   test('without a request are closed after idle-timeout, which can change', async () => {
@@ -299,9 +302,9 @@ describe('connections', () => {
   test('are drained: requests in flight finish over HTTPS too, then all are closed', async () => {
     makeCertificate(directory, 'site')
     const { cluster, gateway, port } = await started({ https_address: any, ...files })
-    const upload = await secured(port(true))
+    const upload = await secured(port('https'))
     upload.write('PUT /upload/1/new HTTP/1.1\r\nHost: x\r\nContent-Length: 8\r\n\r\nhalf')
-    const idle = await secured(port(true))
+    const idle = await secured(port('https'))
     idle.write('GET /ping/ HTTP/1.1\r\nHost: x\r\n\r\n')
     await once(idle, 'data')
     const closed = once(idle, 'close')

@@ -14,7 +14,7 @@ import { expect, onTestFinished, test } from 'vitest'
 const count = 200
 const photos = ['one', 'two', 'three']
 
-test('over HTTPS', async () => {
+test('pipelined HTTPS requests get their responses in order, while another client is served', async () => {
   const directory = temporaryDirectory()
   const { certFile, keyFile } = makeCertificate(directory, 'site')
   const any = '127.0.0.1:0'

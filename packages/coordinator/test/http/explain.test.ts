@@ -41,7 +41,7 @@ describe('X-Backpack-Explain: 1', () => {
     }
   })
 
-  test('is optional: without it the response is that of 2013', async () => {
+  test('is optional: without it the response has only the shard id', async () => {
     const { port } = await sharedCluster()
     const reply = await send(port, 'PUT', '/a', { body: 'meow' })
     expect(reply.body.toString()).toBe('{"shard_id":"1"}')

@@ -88,7 +88,7 @@ describe('the cache lifetime of a photo', () => {
   const told = async (port: number, target: string) =>
     (await send(port, 'GET', target)).headers['cache-control']
 
-  it('is what a signature allows, then the configuration, the photo, the address, the shard', async () => {
+  it('comes from the first of: signature, gateway configuration, stored header, versioned URL, shard', async () => {
     const proxy = { headers: { 'Cache-Control': 'max-age=7' } }
     const gateway = await smallGateway({ nodesPerShard: [1, 1], acls: { 2: [aclLine('mary')] }, proxy })
     await withPhoto(gateway, { headers: { 'cache-control': own } })

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { FastPathHead } from '../../src/fast-path/fast-path-head.js'
 
-const newHead = (isAsciiOnly = false) =>
+const newHead = ({ isAsciiOnly = false } = {}) =>
   new FastPathHead({ headBytesMax: 64, isAsciiOnly, accept: (lines) => ({ lines, bodyBytes: 0 }) })
 
 function parse(text: string, head = newHead()) {
@@ -43,5 +43,5 @@ test('the size limit also holds for a head with known headers', () => {
 test('a byte beyond ASCII is declined only if the rules say so', () => {
   const text = 'GET /a HTTP/1.1\r\nHost: \xe4\r\n\r\n'
   expect(parse(text)).toBeDefined()
-  expect(parse(text, newHead(true))).toBeUndefined()
+  expect(parse(text, newHead({ isAsciiOnly: true }))).toBeUndefined()
 })

@@ -60,7 +60,7 @@ test('a node without photos gets them in few requests', async () => {
   await expect.poll(() => putsTo(cluster, '2')).toBe(1)
 })
 
-test('with a cluster secret, too', async () => {
+test('photos are copied in batches if the stores require a cluster secret', async () => {
   const [cluster, names] = await filledCluster({ clusterSecret, daemon: { clusterSecret } })
   await cluster.replicate({ ...repairsSoon, clusterSecret })
   await untilEqual(cluster, names, '2')

@@ -60,7 +60,7 @@ test('import stops with a summary; the same command then completes it', async ()
   expect(again.code).toBe(0)
 })
 
-async function interruptCompaction(isRunning: boolean): Promise<void> {
+async function interruptCompaction({ isRunning }: { isRunning: boolean }): Promise<void> {
   const path = await halfDeletedStore()
   const daemon = isRunning ? await runDaemon({ storeOptions: { path } }) : undefined
   const where = daemon === undefined ? [path] : ['--url', daemon.url]
@@ -85,5 +85,5 @@ async function interruptCompaction(isRunning: boolean): Promise<void> {
 
 // At the same time, because each waits two seconds for its progress bar.
 test('compact ends with a summary, of a stopped store and of a running one', async () => {
-  await Promise.all([interruptCompaction(false), interruptCompaction(true)])
+  await Promise.all([interruptCompaction({ isRunning: false }), interruptCompaction({ isRunning: true })])
 })

@@ -14,7 +14,7 @@ const everyRead = [
   get('/a', 'If-None-Match: *'),
 ]
 
-async function namesIn(store: Store, withData: boolean): Promise<string[]> {
+async function namesIn(store: Store, { withData }: { withData: boolean }): Promise<string[]> {
   const names: string[] = []
   for await (const { info } of store.scan({ withData })) names.push(info.name)
   return names
@@ -79,7 +79,10 @@ describe.each(httpPaths)('in the $httpPath', ({ fastLane }) => {
       undefined,
       undefined,
     ])
-    expect([await namesIn(store, false), await namesIn(store, true)]).toEqual([['b'], ['b']])
+    expect([await namesIn(store, { withData: false }), await namesIn(store, { withData: true })]).toEqual([
+      ['b'],
+      ['b'],
+    ])
   })
 
   test('its name can be stored anew, and deleted again', async () => {

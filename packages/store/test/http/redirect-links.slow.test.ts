@@ -126,7 +126,7 @@ describe.each(httpPaths)('in the $httpPath', ({ fastLane }) => {
         }
       })
 
-      test("the original's headers are valid for their path and their time", async () => {
+      test("Backrunner's signed headers are valid only for their path and until they expire", async () => {
         const { ask } = await run(options)
         expect(await ask('GET', target, ...headersFor(`/${name}`))).toMatchObject({
           status: 200,

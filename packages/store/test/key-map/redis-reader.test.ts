@@ -14,8 +14,8 @@ async function begin() {
     path: temporaryDirectory(),
     keyMap: { kind: 'redis', redis: { port: redis.port, ...patientRedis } },
   } as const
-  const open = (readOnly: boolean) => openStore({ ...options, readOnly })
-  return { redis, open, store: await open(false), listing: new Map() as Listing }
+  const open = ({ readOnly }: { readOnly: boolean }) => openStore({ ...options, readOnly })
+  return { redis, open, store: await open({ readOnly: false }), listing: new Map() as Listing }
 }
 
 /** The commands that Redis has run since the last CONFIG RESETSTAT, without those of this test. */
@@ -32,7 +32,7 @@ test('a reader beside the daemon serves every blob and sends Redis no writes', a
   await remove(store, listing, 'n5')
   const keysBefore = await redis.client.dbsize()
   await redis.client.config('RESETSTAT')
-  const reader = await open(true)
+  const reader = await open({ readOnly: true })
   await expectListing(reader, listing)
   expect(await reader.openBlob('never')).toBeUndefined()
   await expect(reader.put('a', Buffer.from('a'))).rejects.toMatchObject({ code: 'READ_ONLY' })
@@ -51,7 +51,7 @@ test('a reader never reports a blob missing because Redis lags behind, and says 
   await put(store, listing, 'n10', 'only in the directory')
   await store.close()
   await redis.restartFrom(snapshot)
-  const reader = await open(true)
+  const reader = await open({ readOnly: true })
   for (const name of ['n1', 'n10', 'never', 'n2']) {
     await expect(reader.openBlob(name)).rejects.toMatchObject({
       code: 'KEY_MAP_AWAY',
@@ -60,7 +60,7 @@ test('a reader never reports a blob missing because Redis lags behind, and says 
   }
   await redis.client.flushall()
   await expect(reader.openBlob('n1')).rejects.toMatchObject({ code: 'KEY_MAP_AWAY' })
-  const writer = await open(false)
+  const writer = await open({ readOnly: false })
   await expectListing(reader, listing)
   await writer.close()
 })
@@ -69,9 +69,9 @@ test('a reader that the daemon has overtaken does not report a rewritten name mi
   const { open, store, listing } = await begin()
   await put(store, listing, 'a', 'one')
   await put(store, listing, 'b', 'one')
-  const reader = await open(true)
+  const reader = await open({ readOnly: true })
   await put(store, listing, 'a', 'two')
   await expect(reader.openBlob('a')).rejects.toMatchObject({ code: 'KEY_MAP_AWAY' })
   expect((await reader.get('b'))?.data.toString()).toBe('one')
-  await expectListing(await open(true), listing)
+  await expectListing(await open({ readOnly: true }), listing)
 })

@@ -17,10 +17,10 @@ describe('the type of a name', () => {
   it('is the configured one also for upper-case suffixes, as cameras write them', () => {
     expect(namedType('IMG.FLV', 'video/quicktime', suffixes)).toBe('video/x-flv')
   })
-  it('is the stored one before that of the extension', () => {
+  it('is the stored type if that is specific, whatever the extension', () => {
     expect(namedType('a.gif', 'image/png', suffixes)).toBe('image/png')
   })
-  it('is that of the extension when the stored one is generic', () => {
+  it('follows from the extension if the stored type is generic or missing', () => {
     expect(namedType('a.gif', 'application/octet-stream', suffixes)).toBe('image/gif')
     expect(namedType('a.gif', undefined, suffixes)).toBe('image/gif')
   })

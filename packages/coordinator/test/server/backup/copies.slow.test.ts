@@ -31,8 +31,10 @@ test('a disk that lags is never taken alone', async () => {
   expect(await machine.restoredObjects()).toEqual({ both: 'newer', onA: 'a', onB: 'b' })
 
   mount = unmount(b)
-  expect((await machine.backUp(3, '--force')).problems).toEqual([expect.stringContaining('lacks 1 queued')])
-  expect(await machine.restoredObjects(3)).toEqual({ both: 'newer', onA: 'a' })
+  expect((await machine.backUp({ args: ['--force'], endsWith: 'problems' })).problems).toEqual([
+    expect.stringContaining('lacks 1 queued'),
+  ])
+  expect(await machine.restoredObjects({ endsWith: 'problems' })).toEqual({ both: 'newer', onA: 'a' })
 
   await serve({ directory })
   const waiting = startCommand('backpack', ['backup', directory, target, '--wait', '2m'])
@@ -59,7 +61,7 @@ test('damage on one disk makes the backup take the other', async () => {
   await machine.put({ cat: 'a cat' }, { disks: machine.disks })
   damage(join(a, 'volumes'), 'a cat')
   const problems = [expect.stringMatching(/damaged bytes .* another disk was backed up/)]
-  expect(await machine.backUp(3)).toMatchObject({ stores: [b], problems })
+  expect(await machine.backUp({ endsWith: 'problems' })).toMatchObject({ stores: [b], problems })
   expect(await machine.restoredObjects()).toEqual({ cat: 'a cat' })
 })
 
@@ -88,7 +90,7 @@ test('a store that went back in time does not replace the backup', async () => {
   await machine.expectRejection(/lacks data that it had/)
   await machine.put({ fox: 'a longer needle in the place of the dog' })
   await machine.expectRejection(/lacks data that it had/)
-  await machine.backUp(3, '--force')
+  await machine.backUp({ args: ['--force'], endsWith: 'problems' })
   expect(Object.keys(await machine.restoredObjects())).toEqual(['cat', 'fox'])
   rmSync(volumes, { recursive: true })
   await machine.expectRejection(/lacks volume 1\nShard 1 is empty/)
@@ -98,6 +100,8 @@ test('a restore reports a volume that was missing when the backup was made', asy
   const machine = new Machine()
   await machine.put({ lost: 'lost' })
   rmSync(join(machine.directory, 'store-1', 'volumes', '00000001.volume'))
-  expect((await machine.backUp(3)).problems).toEqual([expect.stringContaining('no intact copy')])
-  expect(await machine.restoredObjects(3)).toEqual({})
+  expect((await machine.backUp({ endsWith: 'problems' })).problems).toEqual([
+    expect.stringContaining('no intact copy'),
+  ])
+  expect(await machine.restoredObjects({ endsWith: 'problems' })).toEqual({})
 })

@@ -17,6 +17,15 @@ export interface Report {
   readonly problems: string[]
 }
 
+/** The exit codes of `backpack backup` and `backpack restore`. With 'problems' the command has finished, and lists them. */
+const exitCodes = { success: 0, failure: 1, problems: 3 } as const
+
+interface RunOptions {
+  readonly args?: readonly string[]
+  /** Default: 'success'. */
+  readonly endsWith?: keyof typeof exitCodes
+}
+
 export async function serve(options: BackpackOptions) {
   const backpack = await startBackpack({ ...options, store: { reserveBytes: 0, ...options.store } })
   onTestFinished(backpack.close)
@@ -66,9 +75,9 @@ export class Machine {
     return runCommand('backpack', ['backup', this.directory, this.target, ...args], options)
   }
 
-  async backUp(code = 0, ...args: string[]): Promise<Report> {
+  async backUp({ args = [], endsWith = 'success' }: RunOptions = {}): Promise<Report> {
     const result = await this.run(['--json', ...args])
-    expect(result.code, result.stderr).toBe(code)
+    expect(result.code, result.stderr).toBe(exitCodes[endsWith])
     return JSON.parse(result.stdout) as Report
   }
 
@@ -80,15 +89,15 @@ export class Machine {
     expect(hashesBelow(this.target)).toMatchObject(before)
   }
 
-  async restore(code = 0, ...args: string[]): Promise<string> {
+  async restore({ args = [], endsWith = 'success' }: RunOptions = {}): Promise<string> {
     const directory = temporaryDirectory()
     const result = await runCommand('backpack', ['restore', this.target, directory, ...args])
-    expect(result.code, result.stderr).toBe(code)
+    expect(result.code, result.stderr).toBe(exitCodes[endsWith])
     return directory
   }
 
-  async restoredObjects(code = 0, ...args: string[]): Promise<Record<string, string>> {
-    await using server = await serve({ directory: await this.restore(code, ...args) })
+  async restoredObjects(options?: RunOptions): Promise<Record<string, string>> {
+    await using server = await serve({ directory: await this.restore(options) })
     return await server.objects()
   }
 }

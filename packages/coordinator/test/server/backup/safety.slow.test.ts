@@ -15,8 +15,9 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { join } from 'node:path'
-import { expect, test } from 'vitest'
+import { describe, expect, onTestFinished, test } from 'vitest'
 import { hashesOf, readManifest } from '../../../src/server/backup/manifest.js'
+import { sharedFixture } from '../../helpers/shared-fixture.js'
 import { damage, filesBelow, hashesBelow, Machine, serve, unmount, withFault } from './machine.js'
 
 async function compact({ directory }: Machine): Promise<void> {
@@ -72,58 +73,119 @@ test('a restore that is killed at any step is not served, and can be repeated', 
   expect(await (await serve({ directory })).objects()).toEqual({ cat: 'cat' })
 })
 
-test('wrong sources and targets are refused', async () => {
+async function backedUpMachine(): Promise<Machine> {
   const machine = new Machine()
-  const { root, directory, target } = machine
   await machine.put({ cat: 'cat' })
   await machine.backUp()
-  const other = new Machine()
-  await other.put({})
-  await machine.expectRejection(/backup of another server/, other.directory)
-  await machine.expectRejection(/it has no cluster.json/, temporaryDirectory())
-  await machine.expectRejection(/is a single store/, join(directory, 'store-1'))
-  await machine.expectRejection(/is a backup, not a data directory/, target)
-  const mount = unmount(join(directory, 'store-1'))
-  await machine.expectRejection(/store-1 has no store/)
-  cpSync(join(other.directory, 'store-1'), join(directory, 'store-1'), { recursive: true })
-  await machine.expectRejection(/store-1 has another store/)
-  rmSync(join(directory, 'store-1'), { recursive: true })
-  mkdirSync(join(directory, 'store-1'))
-  mount()
-  const lock = ProcessLock.take({
-    directory: target,
-    prefix: 'backup-lock',
-    lockedError: () => new Error('locked'),
-  })
-  await machine.expectRejection(new RegExp(`Process ${process.pid} is writing`))
-  lock.release()
+  return machine
+}
 
-  symlinkSync(directory, join(root, 'link'))
-  const before = readdirSync(root, { recursive: true })
-  for (const [args, message] of [
-    [['backup', directory, other.directory], 'is not a backup, and not empty'],
-    [['backup', directory, join(root, 'link', 'backup')], 'overlap'],
-    [['backup', directory, join(root, 'unmounted', 'backup')], 'does not exist'],
-    [['restore', target, directory], 'is not empty'],
-    [['restore', target, join(target, 'data')], 'overlap'],
-    [['restore', directory, join(root, 'new')], 'is not a backup'],
-  ] as const)
-    expect(await runCommand('backpack', args)).toMatchObject({
+describe('beside an existing backup', () => {
+  // Each test leaves the data directory and the backup usable.
+  const shared = sharedFixture(async () => {
+    const [machine, other] = [await backedUpMachine(), new Machine()]
+    await other.put({})
+    symlinkSync(machine.directory, join(machine.root, 'link'))
+    const { root, directory, target } = machine
+    return { machine, other, root, directory, target, store: join(directory, 'store-1') }
+  })
+  type Fixture = Awaited<ReturnType<typeof shared>>
+
+  test.each<[string, (fixture: Fixture) => string, RegExp]>([
+    ['another server', ({ other }) => other.directory, /backup of another server/],
+    ['an empty directory', () => temporaryDirectory(), /it has no cluster.json/],
+    ['a single store', ({ store }) => store, /is a single store/],
+    ['the backup itself', ({ target }) => target, /is a backup, not a data directory/],
+  ])('a backup of %s is refused', async (_source, sourceOf, message) => {
+    const fixture = await shared()
+    await fixture.machine.expectRejection(message, sourceOf(fixture))
+  })
+
+  test('a backup is refused while the disk of a store is not mounted', async () => {
+    const { machine, store } = await shared()
+    onTestFinished(unmount(store))
+    await machine.expectRejection(/store-1 has no store/)
+  })
+
+  test('a backup is refused while the disk of another server is mounted in place of a store', async () => {
+    const { machine, other, store } = await shared()
+    const mount = unmount(store)
+    onTestFinished(() => {
+      rmSync(store, { recursive: true })
+      mkdirSync(store)
+      mount()
+    })
+    cpSync(join(other.directory, 'store-1'), store, { recursive: true })
+    await machine.expectRejection(/store-1 has another store/)
+  })
+
+  test('a backup is refused while another process writes to its target', async () => {
+    const { machine, target } = await shared()
+    const lock = ProcessLock.take({
+      directory: target,
+      prefix: 'backup-lock',
+      lockedError: () => new Error('locked'),
+    })
+    onTestFinished(() => lock.release())
+    await machine.expectRejection(new RegExp(`Process ${process.pid} is writing`))
+  })
+
+  test.each<[string, (fixture: Fixture) => string[], string]>([
+    [
+      'a backup into a directory with other files',
+      ({ directory, other }) => ['backup', directory, other.directory],
+      'is not a backup, and not empty',
+    ],
+    [
+      'a backup into its source through a link',
+      ({ directory, root }) => ['backup', directory, join(root, 'link', 'backup')],
+      'overlap',
+    ],
+    [
+      'a backup below a missing directory',
+      ({ directory, root }) => ['backup', directory, join(root, 'unmounted', 'backup')],
+      'does not exist',
+    ],
+    [
+      'a restore over a data directory',
+      ({ target, directory }) => ['restore', target, directory],
+      'is not empty',
+    ],
+    ['a restore into the backup', ({ target }) => ['restore', target, join(target, 'data')], 'overlap'],
+    [
+      'a restore from a data directory',
+      ({ directory, root }) => ['restore', directory, join(root, 'new')],
+      'is not a backup',
+    ],
+  ])('%s is refused, and creates nothing', async (_command, argumentsOf, message) => {
+    const fixture = await shared()
+    const before = readdirSync(fixture.root, { recursive: true })
+    expect(await runCommand('backpack', argumentsOf(fixture))).toMatchObject({
       code: 1,
       stderr: expect.stringContaining(message) as unknown,
     })
-  expect(readdirSync(root, { recursive: true })).toEqual(before)
+    expect(readdirSync(fixture.root, { recursive: true })).toEqual(before)
+  })
 
-  // `rm -r data/*` leaves the ballast.
-  mkdirSync(join(root, 'wiped'))
-  writeFileSync(join(root, 'wiped', '.server-ballast'), 'x')
-  expect(await runCommand('backpack', ['restore', target, join(root, 'wiped')])).toMatchObject({ code: 0 })
+  test('a restore accepts a directory that has only the ballast, as after `rm -r data/*`', async () => {
+    const { target } = await shared()
+    const wiped = temporaryDirectory()
+    writeFileSync(join(wiped, '.server-ballast'), 'x')
+    expect(await runCommand('backpack', ['restore', target, wiped])).toMatchObject({ code: 0 })
+  })
 
-  const notes = [join(target, 'notes'), join(target, 'segments', 'notes')]
-  for (const path of notes) writeFileSync(path, 'mine')
-  await machine.backUp()
-  expect(notes.filter(existsSync)).toEqual(notes)
-  writeFileSync(join(target, 'backup.json'), '{"format":2}')
+  test('a backup keeps the files that a user has put into its target', async () => {
+    const { machine, target } = await shared()
+    const notes = [join(target, 'notes'), join(target, 'segments', 'notes')]
+    for (const path of notes) writeFileSync(path, 'mine')
+    await machine.backUp()
+    expect(notes.filter(existsSync)).toEqual(notes)
+  })
+})
+
+test('a backup of a newer format is not overwritten', async () => {
+  const machine = await backedUpMachine()
+  writeFileSync(join(machine.target, 'backup.json'), '{"format":2}')
   await machine.expectRejection(/has format 2/)
 })
 
@@ -134,16 +196,20 @@ test('damage in the source is reported, and never replaces an intact copy', asyn
   await machine.backUp()
   await machine.put({ dog: 'new' })
   damage(volumes, 'a cat')
-  expect((await machine.backUp(3)).problems).toEqual([expect.stringContaining('keeps its intact copy')])
+  expect((await machine.backUp({ endsWith: 'problems' })).problems).toEqual([
+    expect.stringContaining('keeps its intact copy'),
+  ])
   await compact(machine)
   await machine.expectRejection(/damaged bytes[^]*only intact copy/)
   expect(await machine.restoredObjects()).toEqual({ cat: 'a cat', dog: 'new' })
-  expect((await machine.backUp(3, '--force')).problems).toEqual([expect.stringContaining('no intact copy')])
+  expect((await machine.backUp({ args: ['--force'], endsWith: 'problems' })).problems).toEqual([
+    expect.stringContaining('no intact copy'),
+  ])
   expect(await machine.run()).toMatchObject({
     code: 0,
     stderr: expect.stringContaining('damaged in the source') as unknown,
   })
-  expect(await machine.restoredObjects(3)).toEqual({ dog: 'new' })
+  expect(await machine.restoredObjects({ endsWith: 'problems' })).toEqual({ dog: 'new' })
 })
 
 test('damage in the backup stops a restore, and --verify repairs it', async () => {
@@ -153,16 +219,22 @@ test('damage in the backup stops a restore, and --verify repairs it', async () =
   for (const path of filesBelow(directory)) utimesSync(path, 1, 1)
   await machine.backUp()
   damage(target, 'a cat')
-  await expect(serve({ directory: await machine.restore(1) })).rejects.toThrow(/backup|restore/)
-  expect(await machine.restoredObjects(3, '--skip-damaged')).toEqual({ dog: 'dog' })
+  await expect(serve({ directory: await machine.restore({ endsWith: 'failure' }) })).rejects.toThrow(
+    /backup|restore/,
+  )
+  expect(await machine.restoredObjects({ args: ['--skip-damaged'], endsWith: 'problems' })).toEqual({
+    dog: 'dog',
+  })
   expect((await machine.backUp()).writtenBytes).toBe(0)
-  expect((await machine.backUp(3, '--verify')).problems).toEqual([expect.stringContaining('copied again: 1')])
+  expect((await machine.backUp({ args: ['--verify'], endsWith: 'problems' })).problems).toEqual([
+    expect.stringContaining('copied again: 1'),
+  ])
 
   const manifest = join(target, 'backup.json')
   writeFileSync(manifest, readFileSync(manifest, 'utf8').replace('"id":1', '"id":7'))
-  expect(await machine.restoredObjects(3)).toEqual({ cat: 'a cat', dog: 'dog' })
+  expect(await machine.restoredObjects({ endsWith: 'problems' })).toEqual({ cat: 'a cat', dog: 'dog' })
   rmSync(join(target, 'segments'), { recursive: true })
-  expect((await machine.backUp(3)).problems).toHaveLength(2)
+  expect((await machine.backUp({ endsWith: 'problems' })).problems).toHaveLength(2)
   await machine.restore()
 })
 
