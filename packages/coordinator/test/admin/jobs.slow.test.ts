@@ -36,8 +36,9 @@ test('status shows the jobs of all daemons, and a failing one until it recovers'
   const text = async () => (await backpackCluster(['status', '--file', treeFile])).stdout
 
   for (const name of ['a', 'b']) await store.put(name, Buffer.alloc(50_000, name))
-  isBroken = true
+  // The tombstone may need a new volume too. Compaction takes several disk operations to get that far.
   await store.delete('a')
+  isBroken = true
   await until(isFailing, 'compaction fails')
   expect(await text()).toMatch(
     /^Failing jobs\n {2}compaction of the store at http:.*will be retried \(\w+, .* ago\)$/m,
