@@ -4,8 +4,8 @@ import { findTool } from '../setup/workspace.mjs'
 import { programsWithout } from './install/program-path.js'
 
 test('where Redis cannot be installed, a run skips its files, says how to enable them and succeeds', async () => {
-  const withRedis = 'packages/store/test/key-map/redis-marker.test.ts'
-  const args = ['run', withRedis, 'packages/protocol/test/http-date.test.ts']
+  const withRedis = 'packages/store/test/engine/key-map/redis-marker.test.ts'
+  const args = ['run', withRedis, 'packages/protocol/test/headers/http-date.test.ts']
   const env = { PATH: programsWithout(/^(redis-server|apt-get)$/), NO_COLOR: '1' }
   const { exitCode, output } = await run(findTool('vitest'), args, { env })
   expect(output).toContain(`could not be installed:\n  ${withRedis} (redis)\n`)

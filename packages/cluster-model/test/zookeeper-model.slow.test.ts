@@ -9,7 +9,7 @@ import { describeClusterWatches } from './watch/watch-cluster-contract.js'
 import { describeWatchedFolders } from './watch/watched-folder-contract.js'
 import { useTreeBackend } from './tree-backends.js'
 import { describeKilledProcess } from './tree/lifetime-contract.js'
-import { describeEachClient } from './tree/zookeeper-clients.js'
+import { describeEachClient } from './tree/zookeeper/zookeeper-clients.js'
 
 describeEachClient('in a ZooKeeper tree', () => {
   const backend = useTreeBackend('zookeeper')

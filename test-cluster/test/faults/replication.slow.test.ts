@@ -1,5 +1,5 @@
 // Copies, overwrites and deletes in a healthy cluster, and with a node that recovers. That shards are picked by their
-// free ratio (25, 25, 50 % of 10,000 picks) is shown by packages/coordinator/test/placement/score-shards.test.ts.
+// free ratio (25, 25, 50 % of 10,000 picks) is shown by packages/coordinator/test/core/placement/score-shards.test.ts.
 // @module-tag redis
 // @module-tag zookeeper
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'

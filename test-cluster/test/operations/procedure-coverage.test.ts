@@ -5,11 +5,11 @@ import { workspaceFolder } from '../../src/cluster/workspace-programs.js'
 import { procedurePages, readPage } from '../../src/helpers/page-commands.js'
 
 const testFiles = [
-  'packages/coordinator/test/consistency/lost-buckets.slow.test.ts',
+  'packages/coordinator/test/core/consistency/lost-buckets.slow.test.ts',
   'packages/coordinator/test/server/backup/round-trip.slow.test.ts',
   'packages/coordinator/test/server/copies.slow.test.ts',
   'packages/coordinator/test/server/takeover/growing.slow.test.ts',
-  'packages/store/test/operations/operations-docs.slow.test.ts',
+  'packages/store/test/cli/operations-docs.slow.test.ts',
   'test-cluster/test/operations/operations-cluster.slow.test.ts',
   'tools/test/s3-clients/programs.slow.test.ts',
 ]

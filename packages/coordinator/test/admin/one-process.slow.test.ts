@@ -8,7 +8,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { Coordinator } from '../../src/coordinator.js'
 import type { BackpackOptions } from '../../src/server/backpack-options.js'
 import { startBackpack } from '../../src/server/start-backpack.js'
-import { bytesOf, prepare } from '../s3/signing.js'
+import { bytesOf, prepare } from '../api/s3/signing.js'
 import { backpackCluster } from './backpack-cluster.js'
 
 interface Key {

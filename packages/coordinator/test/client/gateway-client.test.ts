@@ -5,7 +5,7 @@ import { buffer } from 'node:stream/consumers'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { GatewayClient, type GatewayClientOptions, signLink } from '../../src/client.js'
-import { aclLine, smallGateway, tokenOf } from '../gateway/small-gateway.js'
+import { aclLine, smallGateway, tokenOf } from '../api/gateway/small-gateway.js'
 import { deadAddress } from '../helpers/false-node.js'
 import { sharedFixture } from '../helpers/shared-fixture.js'
 

@@ -15,8 +15,8 @@ import { until } from '@backpack/test-cluster/until'
 import { gunzipSync } from 'node:zlib'
 import { describe, expect, test } from 'vitest'
 import { sharedFixture } from '../helpers/shared-fixture.js'
-import { tokenOf } from '../s3/signing.js'
-import { anonymous, replacing, type Sent, smallS3 } from '../s3/small-s3.js'
+import { tokenOf } from '../api/s3/signing.js'
+import { anonymous, replacing, type Sent, smallS3 } from '../api/s3/small-s3.js'
 
 const json = (value: object) => ({ body: JSON.stringify(value) })
 const newKey = (accessKey: string, more = {}) =>

@@ -2,8 +2,8 @@ import { createKey } from '@backpack/cluster-model'
 import { Secret } from '@backpack/protocol'
 import { until } from '@backpack/test-cluster/until'
 import { expect, test } from 'vitest'
-import { tokenOf } from '../s3/signing.js'
-import { smallS3 } from '../s3/small-s3.js'
+import { tokenOf } from '../api/s3/signing.js'
+import { smallS3 } from '../api/s3/small-s3.js'
 
 test('a value of the wrong shape is a client error in every field of every setting', async () => {
   const { ask, tree, coordinator } = await smallS3({ combined: true })

@@ -5,7 +5,7 @@ import axe from 'axe-core'
 import sharp from 'sharp'
 import { expect, onTestFinished } from 'vitest'
 import { type BackpackOptions, startBackpack } from '../../src/server.js'
-import { bytesOf, prepare, type RequestToSign, tokenOf } from '../s3/signing.js'
+import { bytesOf, prepare, type RequestToSign, tokenOf } from '../api/s3/signing.js'
 
 export type Page = Awaited<ReturnType<Awaited<ReturnType<typeof openBrowser>>['newPage']>>
 

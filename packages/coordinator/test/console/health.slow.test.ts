@@ -5,7 +5,7 @@ import { openBrowser } from '@backpack/test-cluster/browser'
 import { send } from '@backpack/test-cluster/http-request'
 import { type SmallCluster, smallCluster } from '@backpack/test-cluster/small-cluster'
 import { expect, onTestFinished, test } from 'vitest'
-import { smallS3 } from '../s3/small-s3.js'
+import { smallS3 } from '../api/s3/small-s3.js'
 import { checkPage, openConsole, type Page } from './console-page.js'
 
 const often = { sizesEveryMs: 20 }

@@ -1,7 +1,7 @@
 import type { Health } from '@backpack/console'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { TrafficHistory } from '../../src/core/traffic-history.js'
-import { smallS3 } from '../s3/small-s3.js'
+import { smallS3 } from '../api/s3/small-s3.js'
 
 test('the history counts uploads, and reads through S3 and the image server', async () => {
   const { ask } = await smallS3({ combined: true })

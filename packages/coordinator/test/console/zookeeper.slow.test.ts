@@ -6,7 +6,7 @@ import { ZooKeeperEnsemble } from '@backpack/test-cluster/servers/zookeeper-ense
 import { coordinate } from '@backpack/test-cluster/small-cluster'
 import { until } from '@backpack/test-cluster/until'
 import { expect, onTestFinished, test } from 'vitest'
-import { anonymous, type Sent, smallS3 } from '../s3/small-s3.js'
+import { anonymous, type Sent, smallS3 } from '../api/s3/small-s3.js'
 
 test('edits apply on every coordinator, and the counts survive their leader', async () => {
   const zooKeeper = await ZooKeeperEnsemble.start()

@@ -6,7 +6,7 @@ import { until } from '@backpack/test-cluster/until'
 import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { send } from '@backpack/test-cluster/http-request'
 import type { CoordinatorLimits } from '../../src/core/limits.js'
-import { aclLine, authorizationOf, type SmallGateway, smallGateway } from '../gateway/small-gateway.js'
+import { aclLine, authorizationOf, type SmallGateway, smallGateway } from '../api/gateway/small-gateway.js'
 import { watchAccepted } from '../helpers/accepted-sockets.js'
 import { type SlowClient, slowReader, slowSender } from './slow-client.js'
 

@@ -22,7 +22,7 @@ import { gzipSync } from 'node:zlib'
 import sharp from 'sharp'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { photo } from '../console/console-page.js'
-import { prepare, type RequestToSign } from '../s3/signing.js'
+import { prepare, type RequestToSign } from '../api/s3/signing.js'
 import { key, keyVariables, startedCommand } from './started.js'
 
 const guide = readFileSync(new URL('../../../../docs/guides/proxy.md', import.meta.url), 'utf8')

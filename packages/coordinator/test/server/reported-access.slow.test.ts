@@ -6,7 +6,7 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { backpackCluster } from '../admin/backpack-cluster.js'
-import { prepare } from '../s3/signing.js'
+import { prepare } from '../api/s3/signing.js'
 import { key, keyVariables, startedCommand } from './started.js'
 
 const closed = { directories: 0o700, files: 0o600 }

@@ -5,7 +5,7 @@ import type { Mutant } from '@backpack/test-cluster/mutants'
 export const mutants: readonly Mutant[] = [
   {
     title: 'leaves tombstones out of digests',
-    suite: 'store/test/http/digest-routes.slow',
+    suite: 'store/test/http/routes/digest-routes.slow',
     edits: [
       {
         file: 'store/src/replication/digest/store-digests.ts',
@@ -49,7 +49,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     title: 'asks the next node after a 410',
-    suite: 'coordinator/test/read/fail-over.slow',
+    suite: 'coordinator/test/core/read/fail-over.slow',
     edits: [
       {
         file: 'store-client/src/forward/forward-read.ts',

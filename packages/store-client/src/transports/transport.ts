@@ -1,5 +1,5 @@
 // What carries a request to a store and its response back. A transport does not sign, and has no deadline for the response: dispatch/
-// does both for all of them. test/transports.test.ts is the contract for any HTTP server, and test/http/transports.slow.test.ts of the
+// does both for all of them. test/transports/transports.test.ts is the contract for any HTTP server, and test/http/transports.slow.test.ts of the
 // store package that for a real store.
 import type { ResponseHeaders } from '../node-client.js'
 

@@ -8,7 +8,7 @@ import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { runDaemon } from '../helpers/daemon.js'
 import { openStore } from '../helpers/open-store.js'
 import { startRedis } from '../helpers/redis-server.js'
-import { Store2013 } from '../transfer/import/store-2013.js'
+import { Store2013 } from '../transfer/from-2013/store-2013.js'
 import { backpack } from './backpack.js'
 
 function makeTree(): string {

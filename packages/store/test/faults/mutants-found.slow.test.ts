@@ -7,7 +7,9 @@ import { mutants } from './mutants.js'
 
 test('the short fault suites find the mutants', async () => {
   // The short form runs one mutant against a small deterministic suite, which needs no second seed.
-  const quick = mutants.slice(0, 1).map((mutant) => ({ ...mutant, suite: 'store/test/recovery/interrupted' }))
+  const quick = mutants
+    .slice(0, 1)
+    .map((mutant) => ({ ...mutant, suite: 'store/test/engine/recovery/interrupted' }))
   const config = join(import.meta.dirname, 'mutant.config.ts')
   expect(await missedMutants(fullFaults ? mutants : quick, config)).toEqual([])
 })

@@ -10,8 +10,14 @@ import { ExpectedBlobs, observe } from '../helpers/expected-blobs.js'
 import { openStore } from '../helpers/open-store.js'
 import { patientRedis, startRedis } from '../helpers/redis-server.js'
 import { skippableTime } from '../helpers/test-time.js'
-import { expectListing, type Listing, put, remove, whenReachable } from '../key-map/expected-listing.js'
-import { SyncGate } from '../key-map/sync-gate.js'
+import {
+  expectListing,
+  type Listing,
+  put,
+  remove,
+  whenReachable,
+} from '../engine/key-map/expected-listing.js'
+import { SyncGate } from '../engine/key-map/sync-gate.js'
 
 async function begin(more: Partial<StoreOptions> = {}) {
   const redis = await startRedis()

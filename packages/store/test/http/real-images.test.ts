@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
 import { DirectorySource, HttpTarget } from '@backpack/transfer'
 import { httpPaths, runDaemon } from '../helpers/daemon.js'
-import { runToEnd } from '../transfer/import/run.js'
+import { runToEnd } from '../transfer/run.js'
 
 const folder = fileURLToPath(new URL('../fixtures/images', import.meta.url))
 const rounds = 3

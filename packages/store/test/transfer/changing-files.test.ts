@@ -10,7 +10,7 @@ import { DirectorySource, HttpTarget, type Source, type SourceEntry } from '@bac
 import { StoreTarget } from '../../src/transfer/store-target.js'
 import { backpack } from '../cli/backpack.js'
 import { runDaemon } from '../helpers/daemon.js'
-import { runToEnd } from './import/run.js'
+import { runToEnd } from './run.js'
 
 const sizeBytes = 3_000_000
 

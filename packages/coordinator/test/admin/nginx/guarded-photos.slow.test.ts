@@ -5,7 +5,7 @@ import { NginxProcess } from '@backpack/test-cluster/servers/nginx-process'
 import { StoreNode } from '@backpack/test-cluster/store-node'
 import { readFileSync } from 'node:fs'
 import { expect, onTestFinished, test } from 'vitest'
-import { withBlob } from '../../gateway/blob-reads.js'
+import { withBlob } from '../../api/gateway/blob-reads.js'
 import {
   aclLine,
   authorizationOf,
@@ -13,7 +13,7 @@ import {
   linkOf,
   type SmallGateway,
   smallGateway,
-} from '../../gateway/small-gateway.js'
+} from '../../api/gateway/small-gateway.js'
 import { requestBlob } from './blob-requests.js'
 import { keysOf } from './cached-keys.js'
 import { imageSize } from './image-size.js'

@@ -9,9 +9,9 @@ import { crc32, gzipSync } from 'node:zlib'
 import sharp from 'sharp'
 import { expect, test } from 'vitest'
 import { sharedFixture } from '../../helpers/shared-fixture.js'
-import { partXml } from '../../s3/begin-upload.js'
-import { formOf, formType } from '../../s3/forms.js'
-import { anonymous, type S3Plan, smallS3 } from '../../s3/small-s3.js'
+import { partXml } from '../s3/begin-upload.js'
+import { formOf, formType } from '../s3/forms.js'
+import { anonymous, type S3Plan, smallS3 } from '../s3/small-s3.js'
 import { jpegOf } from './small-images.js'
 
 const accepted = { types: ['image/jpeg', 'image/png', 'image/gif'], bytesMax: 400_000, pixelsMax: 250_000 }

@@ -5,7 +5,7 @@ import { type BufferedResponse, send } from '@backpack/test-cluster/http-request
 import type { ClusterPlan } from '@backpack/test-cluster/small-cluster'
 import sharp from 'sharp'
 import { imageLimits, type ImageOptions } from '../../../src/core/image-options.js'
-import { bucketCluster } from '../../bucket/bucket-cluster.js'
+import { bucketCluster } from '../../core/bucket/bucket-cluster.js'
 
 export const takesWebp = { Accept: 'image/webp,*/*' }
 export const takesAvif = { Accept: 'image/avif,image/webp,image/apng,image/*,*/*;q=0.8' }

@@ -3,7 +3,7 @@
 import { pathOfName } from '@backpack/protocol'
 import type { SeededRandom } from '@backpack/test-cluster/seeded-random'
 import { toBytes } from '@backpack/test-cluster/raw-http'
-import { authorizationOf, linkOf } from '../../gateway/small-gateway.js'
+import { authorizationOf, linkOf } from '../../api/gateway/small-gateway.js'
 import { oddBodyChunks, oddHeaders, oddMethods, oddStarts } from './hostile-parts.js'
 import { smuggled } from './hostile-smuggling.js'
 import {

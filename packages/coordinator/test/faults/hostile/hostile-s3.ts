@@ -2,7 +2,7 @@
 // them may store or delete anything.
 import type { SeededRandom } from '@backpack/test-cluster/seeded-random'
 import { toBytes } from '@backpack/test-cluster/raw-http'
-import { type RequestToSign, bytesOf, prepare } from '../../s3/signing.js'
+import { type RequestToSign, bytesOf, prepare } from '../../api/s3/signing.js'
 import type { HostileRequest } from './hostile-requests.js'
 
 const victim = '<Object><Key>victim</Key></Object>'

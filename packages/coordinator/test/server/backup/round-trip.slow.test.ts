@@ -185,7 +185,7 @@ test('a directory of npm start with a second shard is backed up once for each sh
 
 test('a backup of format 1 is restored', async () => {
   const directory = temporaryDirectory()
-  const backup = join(import.meta.dirname, 'backup-of-format-1')
+  const backup = join(import.meta.dirname, '../../fixtures/backup-of-format-1')
   expect(await runCommand('backpack', ['restore', backup, directory])).toMatchObject({ code: 0, stderr: '' })
   expect(await (await serve({ directory })).objects()).toEqual({ 'hi.txt': 'hello' })
 })

@@ -83,7 +83,7 @@ export interface KeyMapStats {
 
 /**
  * The store makes sure that only one caller at a time looks up or publishes a name. Both implementations pass
- * test/key-map/key-map-contract.ts.
+ * test/engine/key-map/key-map-contract.ts.
  */
 export interface KeyMap {
   /** False if find() may return the needle of another name. If that happens, the name is unknown. */

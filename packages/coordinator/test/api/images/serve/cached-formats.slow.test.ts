@@ -3,7 +3,7 @@
 import { send } from '@backpack/test-cluster/http-request'
 import { expect, test } from 'vitest'
 import { startTier } from '../../../admin/nginx/start-tier.js'
-import { smallS3 } from '../../../s3/small-s3.js'
+import { smallS3 } from '../../s3/small-s3.js'
 import { jpegOf, shown, smallImages, takesAvif, takesWebp } from '../small-images.js'
 
 test('the generated tiers cache each format of a variant separately', async () => {

@@ -4,7 +4,7 @@ import { until } from '@backpack/test-cluster/until'
 import sharp from 'sharp'
 import { expect, test } from 'vitest'
 import { signLink } from '../../../../src/client/sign-link.js'
-import { prepare, tokenOf } from '../../../s3/signing.js'
+import { prepare, tokenOf } from '../../s3/signing.js'
 import { jpegOf, shown, smallImages } from '../small-images.js'
 
 const refused = '403 SIZE_REFUSED'

@@ -8,7 +8,7 @@ import { ImageService } from '../../../../src/api/images/serve/image-service.js'
 import { signLink } from '../../../../src/client/sign-link.js'
 import { serveOnePort } from '../../../../src/server/serve-one-port.js'
 import { backpackCluster } from '../../../admin/backpack-cluster.js'
-import { prepare, type RequestToSign, tokenOf } from '../../../s3/signing.js'
+import { prepare, type RequestToSign, tokenOf } from '../../s3/signing.js'
 import { jpegOf, takesWebp } from '../small-images.js'
 
 const user = 'wendy'

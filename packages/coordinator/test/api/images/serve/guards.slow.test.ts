@@ -4,7 +4,7 @@ import { Secret, signedText, signText } from '@backpack/protocol'
 import { until } from '@backpack/test-cluster/until'
 import sharp from 'sharp'
 import { expect, test } from 'vitest'
-import { prepare, tokenOf } from '../../../s3/signing.js'
+import { prepare, tokenOf } from '../../s3/signing.js'
 import { jpegOf, shown, slowDrawing, smallImages } from '../small-images.js'
 
 test('access lists and signed links apply to variants as to originals', async () => {
