@@ -7,6 +7,7 @@ import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { findCircles } from './import-circles.mjs'
 import { findProblems } from './rules.mjs'
+import { findStrayTestFolders } from './test-folders.mjs'
 
 const root = process.argv[2] ?? dirname(dirname(dirname(fileURLToPath(import.meta.url))))
 const listingBytesMax = 64 * 1024 * 1024
@@ -16,7 +17,11 @@ const files = paths.flatMap((path) => {
   const text = readText(path)
   return text === undefined ? [] : { path, text }
 })
-const problems = [...files.flatMap(findProblems), ...findCircles(files)]
+const problems = [
+  ...files.flatMap(findProblems),
+  ...findCircles(files),
+  ...findStrayTestFolders(files.map(({ path }) => path)),
+]
 for (const { path, line, message } of problems) console.log(`${path}:${line} ${message}`)
 console.log(`${paths.length} files, ${problems.length} problems`)
 process.exitCode = problems.length === 0 ? 0 : 1
