@@ -82,9 +82,9 @@ export async function readMarker(
 
 /**
  * Call it before the photo is written. From then on, neither an abort nor the expiry of the upload proves that no photo uses its parts.
- * The intent is a tombstone, because the shard of the record accepts that even if it is full or read-only. Throws like deleteBlob().
+ * The mark is a tombstone, because the shard of the record accepts that even if it is full or read-only. Throws like deleteBlob().
  */
-export async function recordIntentToComplete(
+export async function markCompleting(
   scope: BucketWriteScope,
   uploadId: string,
   record: Needle,

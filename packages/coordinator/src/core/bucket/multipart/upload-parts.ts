@@ -36,7 +36,7 @@ import { listPrefix, type PartList, placeParts, readPartList, readPlacedParts } 
 import { mergeAttributes, multipartEtagOf, type ObjectChecksum, s3EtagOf } from '../../object-attributes.js'
 import { withChecksums } from './part-checksums.js'
 import { secureCompletion } from './secure-completion.js'
-import { markCompleted, recordIntentToComplete } from './upload-markers.js'
+import { markCompleted, markCompleting } from './upload-markers.js'
 import { shardForParts, shardOfParts } from './upload-shard.js'
 import { closeUpload, readUploadOptions, requireOpen, uploadUnknown } from './upload-records.js'
 
@@ -188,7 +188,7 @@ export async function completeUpload(
     image: admission?.image,
     client,
   })
-  await recordIntentToComplete(scope, uploadId, await requireOpen(scope, upload))
+  await markCompleting(scope, uploadId, await requireOpen(scope, upload))
   // An abort or expiry either shows here, or comes after the intent and leaves the parts alone.
   await requireOpen(scope, upload)
   const metadata = described?.metadata ?? givenMetadata
