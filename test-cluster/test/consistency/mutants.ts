@@ -29,7 +29,7 @@ export const mutants: readonly HistoryMutant[] = [
   },
   {
     title: 'reads from one replica without checking its siblings',
-    faults: repeated(8, 'pause a machine', 'cut a link to a store', 'cut a link to a store'),
+    faults: repeated(4, 'overwrite under a lease', 'pause a machine', 'cut a link to a store'),
     operationsPerFault: 50,
     symptom: /is not linearizable at \S+ ms \((?:GET|source of a copy): 200\)/,
     edits: [
