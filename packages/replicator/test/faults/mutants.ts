@@ -38,7 +38,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     title: 'lets tombstones go although the nodes differ',
-    suite: 'replicator/test/repair/repair-loop',
+    suite: 'replicator/test/repair/repair-loop.slow',
     edits: [
       {
         file: 'replicator/src/repair/release-tombstones.ts',
