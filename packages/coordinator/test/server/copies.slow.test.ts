@@ -9,7 +9,7 @@ import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, symlinkSync, wr
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { startBackpack } from '../../src/server.js'
-import { keysOnDisk, started } from './started.js'
+import { keysOnDisk, started, untilCompared } from './started.js'
 
 const clusterSecret = 'the secret of this cluster'
 const patiently = { timeout: 60_000, interval: 200 }
@@ -76,6 +76,7 @@ test('an unmounted disk is not written to, and catches up when it returns', asyn
   const options = { directory, disks: [a, b] }
   const first = await started(options)
   expect(await first.status('PUT', '/photos/1', 'one')).toBe(200)
+  await untilCompared(directory)
   await first.close()
   expect(existsSync(join(directory, 'store-1'))).toBe(false)
 
@@ -92,9 +93,7 @@ test('a disk that disappears while the server runs is closed, and taken back whe
   const { directory, a, b } = machine()
   const { status, get, keys } = await started({ directory, disks: [a, b] })
   expect(await status('PUT', '/photos/1', 'one')).toBe(200)
-  const { tree } = await modelOf(directory)
-  const isCompared = async () => (await tree.get('/lineage/2'))?.data.includes('"run"')
-  await expect.poll(isCompared, patiently).toBe(true)
+  await untilCompared(directory)
 
   unmount(a)
   expect(await status('PUT', '/photos/2', 'two')).toBe(200)

@@ -1,13 +1,12 @@
 // A data directory, two disks and the target of a backup.
-import { FileTree, treePaths } from '@backpack/cluster-model'
 import { type CommandOptions, runCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
-import { until } from '@backpack/test-cluster/until'
 import { createHash } from 'node:crypto'
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmdirSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished } from 'vitest'
 import { type BackpackOptions, startBackpack } from '../../../src/server.js'
+import { untilCompared } from '../started.js'
 
 export interface Report {
   readonly stores: string[]
@@ -59,16 +58,8 @@ export class Machine {
   async put(objects: Record<string, string>, options: BackpackOptions = {}): Promise<void> {
     const server = await serve({ directory: this.directory, ...options })
     for (const [key, body] of Object.entries(objects)) await server.send('PUT', key, body)
-    if (options.disks ?? options.replicas) await this.untilCompared()
+    if (options.disks ?? options.replicas) await untilCompared(this.directory)
     await server.close()
-  }
-
-  async untilCompared(): Promise<void> {
-    await using tree = await FileTree.open({ path: join(this.directory, 'cluster.json') })
-    for (const id of [1, 2]) {
-      const record = async () => String((await tree.get(`${treePaths.lineage}/${id}`))?.data)
-      await until(async () => /^(?!.*problem).*"run"/.test(await record()), 'the comparison')
-    }
   }
 
   run(args: readonly string[] = [], options?: CommandOptions) {

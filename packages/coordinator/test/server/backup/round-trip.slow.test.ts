@@ -12,6 +12,7 @@ import { mkdirSync, readdirSync, readFileSync, statSync, utimesSync } from 'node
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { openServer } from '../../../src/server.js'
+import { untilCompared } from '../started.js'
 import { filesBelow, hashesBelow, Machine, serve } from './machine.js'
 
 const hasText = (directory: string, text: string) =>
@@ -22,7 +23,7 @@ test('backups under uploads, overwrites, deletes, compaction and erasure have ev
   const { directory, disks } = machine
   const store = { eraseAfterMs: 2_000, compactGraceMs: 0 }
   const { send } = await serve({ directory, disks, store })
-  await machine.untilCompared()
+  await untilCompared(directory)
   const bodyOf = (round: number, sizeBytes: number) => `${round} `.padEnd(sizeBytes, 'x')
   const acknowledged = new Map<string, number>()
   const deleted = new Set<string>()
