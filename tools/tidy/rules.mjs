@@ -71,6 +71,7 @@ const rules = [
   checkSiblingImports,
   checkImageImports,
   checkZodImports,
+  checkCombinedSignals,
   checkRegistryHosts,
   checkLocalPaths,
 ]
@@ -126,6 +127,16 @@ function checkImageImports(file) {
 /** The bundler keeps all of an exported object: for `z`, every language that zod speaks. @type {Rule} */
 function checkZodImports(file) {
   return grep(file, /^import \{.*\bz\b.*\} from 'zod'/, () => "write import * as z from 'zod'")
+}
+
+/** @type {Rule} */
+function checkCombinedSignals(file) {
+  if (!librarySource.test(file.path) || baseName(file.path) === 'any-signal.ts') return []
+  return grep(
+    file,
+    /AbortSignal\.any\(/,
+    () => 'use anySignal(), because AbortSignal.any() can lose a timeout',
+  )
 }
 
 /** @type {Rule} */

@@ -1,5 +1,5 @@
 // The library class: a coordinator from open to close. Like the listeners that it starts, it calls the core (core/core.ts).
-import { lazily, within } from '@backpack/system'
+import { anySignal, lazily, within } from '@backpack/system'
 import {
   closeAll,
   type Closer,
@@ -233,9 +233,7 @@ export class Coordinator implements AsyncDisposable {
 
   /** Resolves when every shard serves reads and listings. Rejects with the reason of the signal, or with COORDINATOR_CLOSED. */
   whenReady({ signal }: { readonly signal?: AbortSignal | undefined } = {}): Promise<void> {
-    return this.#core.status.readiness.wait(
-      AbortSignal.any([this.#closed.signal, ...(signal ? [signal] : [])]),
-    )
+    return this.#core.status.readiness.wait(anySignal([this.#closed.signal, ...(signal ? [signal] : [])]))
   }
 
   /**

@@ -1,3 +1,4 @@
+export { anySignal } from './any-signal.js'
 export { findBuiltFile, forkWorker, versionOf } from './package-files.js'
 export { decodeText, TextError } from './decode-text.js'
 export { Ballast } from './ballast.js'

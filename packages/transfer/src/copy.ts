@@ -1,5 +1,6 @@
 // Copies everything that a source finds to a target, several blobs at a time, and counts the results. Every import, export and upload
 // runs through this.
+import { anySignal } from '@backpack/system'
 import assert from 'node:assert/strict'
 import { CliError } from '@backpack/command-line'
 import { setMaxListeners } from 'node:events'
@@ -211,7 +212,7 @@ async function forEachItem<Item extends SourceItem>(
   },
 ): Promise<void> {
   const failure = new AbortController()
-  const stop = AbortSignal.any([signal, failure.signal])
+  const stop = anySignal([signal, failure.signal])
   // Every request in flight listens to it.
   setMaxListeners(0, stop)
   const inFlight = new InFlight(parallel, visit.smallInFlightMax)

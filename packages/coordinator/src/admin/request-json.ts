@@ -1,6 +1,7 @@
 // The client for the JSON routes of the daemons, below `/-/`.
 import { aclFlags, type ClusterSnapshot } from '@backpack/cluster-model'
 import { ClusterError } from '@backpack/protocol'
+import { anySignal } from '@backpack/system'
 import type * as z from 'zod'
 import { signedFromModel } from './sign-from-model.js'
 
@@ -39,7 +40,7 @@ export async function requestJson<Schema extends z.ZodType>(
     headers,
     body: body === undefined ? null : JSON.stringify(body),
     redirect: 'error',
-    signal: signal === undefined ? timeout : AbortSignal.any([signal, timeout]),
+    signal: signal === undefined ? timeout : anySignal([signal, timeout]),
   })
   const { status } = response
   const text = await response.text()

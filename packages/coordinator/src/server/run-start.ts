@@ -23,6 +23,7 @@ import {
   usageError,
 } from '@backpack/command-line'
 import { bucketNameRule, isBucketName, type Secret } from '@backpack/protocol'
+import { anySignal } from '@backpack/system'
 import { statSync } from 'node:fs'
 import { pino } from 'pino'
 import * as z from 'zod'
@@ -99,7 +100,7 @@ export async function runStart(given: unknown, signal: AbortSignal): Promise<num
 
   async function serve(server: OnePortServer): Promise<void> {
     serving = server
-    const deadline = AbortSignal.any([signal, AbortSignal.timeout(readyWaitMs)])
+    const deadline = anySignal([signal, AbortSignal.timeout(readyWaitMs)])
     const isReady = await server.coordinator.whenReady({ signal: deadline }).then(
       () => true,
       () => false,

@@ -1,5 +1,5 @@
 // Finds the variants whose originals are gone. It reclaims their space, and overwrites them if the store has promised that.
-import { type PeriodicJob, Throttle } from '@backpack/system'
+import { anySignal, type PeriodicJob, Throttle } from '@backpack/system'
 import type { BlobFinder } from '../engine/blob/blob-finder.js'
 import { NeedleWriter } from '../engine/blob/write-needles.js'
 import type { CompactOptions } from '../maintenance/compact/compactor.js'
@@ -92,7 +92,7 @@ export class VariantSweeper {
 
   async #compact(options: CompactOptions): Promise<number> {
     const { garbageRatioMin = 0.25, dryRun = false, bytesPerSecondMax = Number.POSITIVE_INFINITY } = options
-    const signal = AbortSignal.any([this.#closing.signal, options.signal ?? this.#closing.signal])
+    const signal = anySignal([this.#closing.signal, options.signal ?? this.#closing.signal])
     const { eraseAfterMs = Number.POSITIVE_INFINITY } = this.#context.options
     let regainedBytes = 0
     await this.#forEach(async (variants) => {

@@ -11,6 +11,7 @@ import {
   showName,
   toJson,
 } from '@backpack/command-line'
+import { anySignal } from '@backpack/system'
 import { once } from 'node:events'
 import { createWriteStream, type WriteStream } from 'node:fs'
 import { formatChecksum } from '@backpack/protocol'
@@ -66,7 +67,7 @@ export async function copyWithReport(
   let total: number | undefined
   const done = new AbortController()
   // Only the estimate needs this second walk through the source.
-  const measuring = json || quiet ? undefined : source.measure(AbortSignal.any([signal, done.signal]))
+  const measuring = json || quiet ? undefined : source.measure(anySignal([signal, done.signal]))
   const measured = measuring?.then((measure) => bar.setTotal((total = measure))).catch(() => undefined)
   try {
     const summary = await copy(source, target, {

@@ -8,7 +8,7 @@ import { treeErrors } from '../tree-rules.js'
 import { type ChangeEvent, refusalReasons, type ZooKeeperClient } from './client.js'
 import { lookup } from 'node:dns/promises'
 import { isIP } from 'node:net'
-import type { DaemonLog } from '@backpack/system'
+import { anySignal, type DaemonLog } from '@backpack/system'
 
 /** How long an operation waits for a connection that was just lost. It does not wait when the loss was longer ago. */
 const reconnectWaitMs = 3_000
@@ -121,7 +121,7 @@ export class ZooKeeperLink {
   async #attempt(): Promise<ZooKeeperClient | undefined> {
     const { sessionTimeoutMs } = this.#options
     const addresses = await this.#addresses.resolve(
-      AbortSignal.any([this.#closing.signal, AbortSignal.timeout(resolveMsMax)]),
+      anySignal([this.#closing.signal, AbortSignal.timeout(resolveMsMax)]),
     )
     if (addresses === '' || this.#closing.signal.aborted) return undefined
     const attempt = new AbortController()
@@ -147,7 +147,7 @@ export class ZooKeeperLink {
     holder.client = client
     // A single server that does not respond takes two thirds of the session timeout.
     const attemptMs = Math.max(attemptMsMin, addresses.split(',').length * sessionTimeoutMs)
-    const limit = AbortSignal.any([attempt.signal, this.#closing.signal, AbortSignal.timeout(attemptMs)])
+    const limit = anySignal([attempt.signal, this.#closing.signal, AbortSignal.timeout(attemptMs)])
     await aborted(limit)
     // A new session must not see an older state than the session before it.
     const response = attempt.signal.aborted ? await this.#within(attemptMs, client.sync()) : undefined
@@ -268,7 +268,7 @@ export class ZooKeeperLink {
   /** Undefined if the promise has not settled in time, or the link is closed. */
   async #within<Result>(ms: number, promise: Promise<Result>): Promise<Result | undefined> {
     const settled = new AbortController()
-    const signal = AbortSignal.any([this.#closing.signal, settled.signal])
+    const signal = anySignal([this.#closing.signal, settled.signal])
     try {
       return await Promise.race([promise, sleep(ms, undefined, { signal }).catch(() => undefined)])
     } finally {

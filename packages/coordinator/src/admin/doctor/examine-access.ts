@@ -1,6 +1,7 @@
 // Finds what can be written to without a secret. Each finding is only a warning: on a private network it may be intended.
 import { type ClusterSnapshot, isOneProcess, type ShardAccess } from '@backpack/cluster-model'
 import type { Finding } from '@backpack/command-line'
+import { anySignal } from '@backpack/system'
 import { coordinatorUrls } from '../coordinator-urls.js'
 import { unsignedUsersOf } from '../describe-access.js'
 
@@ -18,7 +19,7 @@ export async function examineAccess(snapshot: ClusterSnapshot, signal: AbortSign
  */
 async function servesShardAddresses(url: string, signal: AbortSignal): Promise<boolean> {
   try {
-    const deadline = AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)])
+    const deadline = anySignal([signal, AbortSignal.timeout(timeoutMs)])
     const response = await fetch(`${url}/doctor`, { method: 'OPTIONS', redirect: 'error', signal: deadline })
     await response.body?.cancel()
     return response.status !== 404

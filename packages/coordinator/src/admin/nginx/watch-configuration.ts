@@ -1,6 +1,7 @@
 // `--watch`: keeps the file up to date with the model, and reloads nginx. Reports each event once, on standard error.
 import type { ClusterSnapshot, ClusterWatch } from '@backpack/cluster-model'
 import { printNote } from '@backpack/command-line'
+import { anySignal } from '@backpack/system'
 import { readIfThere, reloadNginx, replaceFile } from './configuration-file.js'
 import { generateNginx } from './generate-nginx.js'
 import type { NginxOptions } from './nginx-options.js'
@@ -91,7 +92,7 @@ async function change(
 ): Promise<void> {
   const changed = new AbortController()
   const stop = watch.onChange(() => changed.abort())
-  const either = AbortSignal.any([changed.signal, signal])
+  const either = anySignal([changed.signal, signal])
   try {
     if (limitMs !== undefined) await pause(limitMs, either)
     else if (!either.aborted) await new Promise((resolve) => either.addEventListener('abort', resolve))

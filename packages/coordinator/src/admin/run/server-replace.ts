@@ -9,6 +9,7 @@ import {
 } from '@backpack/cluster-model'
 import { CliError, parseArguments } from '@backpack/command-line'
 import { type Secret, detailOf, lineageTarget } from '@backpack/protocol'
+import { anySignal } from '@backpack/system'
 import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { type ClusterArguments, clusterAddress, clusterSecretOf } from '../cluster-options.js'
@@ -141,7 +142,7 @@ async function queryStore(
 ): Promise<StoreResponse> {
   await using client = new HttpNodeClient({ clusterSecret })
   try {
-    const deadline = AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)])
+    const deadline = anySignal([signal, AbortSignal.timeout(timeoutMs)])
     return epochHistorySchema.safeParse(await client.getJson(node, lineageTarget, deadline)).data ?? 'unknown'
   } catch (error) {
     signal.throwIfAborted()

@@ -11,6 +11,7 @@ import {
   WatchedFolder,
 } from '@backpack/cluster-model'
 import { HttpNodeClient } from '@backpack/store-client'
+import { anySignal } from '@backpack/system'
 import {
   type NodeFacts,
   judgeCluster,
@@ -77,7 +78,7 @@ async function queryFigures(
   signal: AbortSignal,
 ): Promise<ReadonlyMap<string, NodeFigures>> {
   await using client = new HttpNodeClient()
-  const deadline = AbortSignal.any([signal, AbortSignal.timeout(coordinatorLimits.statsAnswerMs)])
+  const deadline = anySignal([signal, AbortSignal.timeout(coordinatorLimits.statsAnswerMs)])
   const pending = nodes.map(async (node): Promise<[string, NodeFigures][]> => {
     const requestedAtMs = Date.now()
     try {

@@ -1,5 +1,6 @@
 // Queries the coordinators for the cluster's problems, so that `status` reports the same as they do.
 import type { ClusterSnapshot } from '@backpack/cluster-model'
+import { anySignal } from '@backpack/system'
 import * as z from 'zod'
 import { severities, type ShownRepair } from '../../core/index.js'
 import { coordinatorUrls } from '../coordinator-urls.js'
@@ -54,7 +55,7 @@ export async function queryCondition(
   signal: AbortSignal,
 ): Promise<ShownCondition | undefined> {
   const remaining = new AbortController()
-  const request = { path, signWith: snapshot, timeoutMs, signal: AbortSignal.any([signal, remaining.signal]) }
+  const request = { path, signWith: snapshot, timeoutMs, signal: anySignal([signal, remaining.signal]) }
   try {
     return await Promise.any(coordinatorUrls(snapshot).map((url) => queryOne({ url, ...request })))
   } catch {

@@ -2,6 +2,7 @@
 import type { ServerNode } from '@backpack/cluster-model'
 import { detailOf } from '@backpack/protocol'
 import { HttpNodeClient, type NodeClient } from '@backpack/store-client'
+import { anySignal } from '@backpack/system'
 
 export type NodeState = 'up' | 'not ready' | 'down'
 
@@ -22,7 +23,7 @@ export async function queryNodes(
 
 async function queryNode(client: NodeClient, node: ServerNode, signal: AbortSignal): Promise<NodeState> {
   try {
-    const deadline = AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)])
+    const deadline = anySignal([signal, AbortSignal.timeout(timeoutMs)])
     const response = await client.getStream(node, '/-/ready', deadline)
     response.destroy()
     return 'up'

@@ -2,6 +2,7 @@
 import { type ServerNode, type Shard } from '@backpack/cluster-model'
 import { HttpNodeClient, type NodeClient } from '@backpack/store-client'
 import { pathOfName, type Secret } from '@backpack/protocol'
+import { anySignal } from '@backpack/system'
 import { pMapKeyed } from 'p-map'
 import { orderNodes } from '../../core/index.js'
 
@@ -66,7 +67,7 @@ interface ClusterErrorLike {
 async function queryNode(client: NodeClient, { node, path, signal }: NodeQuery): Promise<NodeResponse> {
   const identity = { node: node.id, url: node.url }
   try {
-    const deadline = AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)])
+    const deadline = anySignal([signal, AbortSignal.timeout(timeoutMs)])
     const result = await client.head(node, path, deadline)
     if (result.outcome === 'found') {
       const { sizeBytes, version } = result.blob
@@ -103,7 +104,7 @@ async function errorCodeOf(
   { node, path, signal }: NodeQuery,
 ): Promise<{ status?: number; code?: string }> {
   try {
-    const result = await client.get(node, path, AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)]))
+    const result = await client.get(node, path, anySignal([signal, AbortSignal.timeout(timeoutMs)]))
     if (result.outcome === 'found') result.body.destroy()
     return {}
   } catch (error) {

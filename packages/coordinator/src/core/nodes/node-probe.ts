@@ -1,7 +1,7 @@
 // Finds out which nodes are up, so that no client's request has to try a failed node. Failed nodes are probed every second,
 // the others less often.
 import type { ClusterWatch, ServerNode } from '@backpack/cluster-model'
-import type { Jobs, PeriodicJob } from '@backpack/system'
+import { anySignal, type Jobs, type PeriodicJob } from '@backpack/system'
 import type { NodeClient } from '@backpack/store-client'
 import { queryNode, type NodeHealth } from './node-health.js'
 import type { CoordinatorLimits } from '../limits.js'
@@ -60,7 +60,7 @@ export class NodeProbe {
     const deadline = new AbortController()
     // If this process was paused, the response is read first.
     const timer = setTimeout(() => setImmediate(() => deadline.abort()), limits.probeAnswerMs)
-    const signal = AbortSignal.any([deadline.signal, this.#job.signal])
+    const signal = anySignal([deadline.signal, this.#job.signal])
     try {
       await queryNode(health, node, () => nodes.getJson(node, '/-/live', signal))
     } catch {

@@ -1,6 +1,6 @@
 // Polls every node in rounds for how much it holds and how much its disk can take. Adds the uploads of this coordinator since
 // then, so that limits also hold between two rounds.
-import type { Jobs, PeriodicJob } from '@backpack/system'
+import { anySignal, type Jobs, type PeriodicJob } from '@backpack/system'
 import type { ClusterWatch, ServerNode } from '@backpack/cluster-model'
 import type { NodeClient } from '@backpack/store-client'
 import pMap from 'p-map'
@@ -142,7 +142,7 @@ export class NodeStats {
   async #sendTime(asking: readonly ServerNode[]): Promise<void> {
     const { nodes, clock, limits } = this.#context
     if (!clock.agrees || asking.length === 0) return
-    const signal = AbortSignal.any([AbortSignal.timeout(limits.statsAnswerMs), this.#job.signal])
+    const signal = anySignal([AbortSignal.timeout(limits.statsAnswerMs), this.#job.signal])
     const target = `/-/clock?now=${clock.nowMs()}`
     await Promise.allSettled(asking.map((node) => nodes.post(node, target, signal)))
   }
@@ -151,7 +151,7 @@ export class NodeStats {
     const { nodes, health, clock, limits } = this.#context
     const deadline = new AbortController()
     const timer = setTimeout(() => deadline.abort(), limits.statsAnswerMs)
-    const signal = AbortSignal.any([deadline.signal, this.#job.signal])
+    const signal = anySignal([deadline.signal, this.#job.signal])
     const meanwhile = { bytes: 0, blobs: 0 }
     this.#storedMeanwhile.set(node.id, meanwhile)
     const queriedAtMs = Date.now()

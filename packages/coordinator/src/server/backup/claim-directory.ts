@@ -1,5 +1,5 @@
 // The directory that a backup or a restore writes to.
-import { closeToOthers, privateDirectoryMode, ProcessLock, syncDirectory } from '@backpack/system'
+import { anySignal, closeToOthers, privateDirectoryMode, ProcessLock, syncDirectory } from '@backpack/system'
 import { existsSync, mkdirSync, readdirSync, realpathSync, statSync } from 'node:fs'
 import { basename, dirname, join, resolve, sep } from 'node:path'
 import { CliError } from '@backpack/command-line'
@@ -46,7 +46,7 @@ export async function claimDirectory(directory: string, signal: AbortSignal): Pr
       }),
     )
   lock.onLost(lose)
-  const both = AbortSignal.any([signal, lost.signal])
+  const both = anySignal([signal, lost.signal])
   const confirm = () => {
     if (!existsSync(join(directory, `${lockPrefix}-${lock.id}`))) lose()
     both.throwIfAborted()

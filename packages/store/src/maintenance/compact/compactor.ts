@@ -1,6 +1,6 @@
 // Reclaims the space of deleted and overwritten blobs: the needles that are still needed move to another volume, and the old one is
 // removed. Reads and writes continue. One volume is moved at a time, so the disk needs room for the surviving needles of one.
-import { Throttle } from '@backpack/system'
+import { anySignal, Throttle } from '@backpack/system'
 import * as z from 'zod'
 import { StateFile, type StateFileContext } from '../../engine/disk/state-file.js'
 import type { VolumeWriter } from '../../engine/blob/volume-writer.js'
@@ -172,7 +172,7 @@ export class Compactor {
     ...given
   }: CompactOptions & Selection): Promise<CompactResult> {
     const signals = given.signal === undefined ? [] : [given.signal]
-    const options = { ...given, signal: AbortSignal.any([this.#closing.signal, ...signals]) }
+    const options = { ...given, signal: anySignal([this.#closing.signal, ...signals]) }
     const uses: VolumeUse[] = []
     const { volumes: all, retired, liveness, trash, keyMap } = this.#context
     const context = currentContext(keyMap, options.signal)
