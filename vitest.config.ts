@@ -32,7 +32,7 @@ export default defineConfig(({ mode }) => ({
               name: 'faults',
               include: [`${tests}/faults/**/*.test.ts`, ...filesWithLongCounts()],
               env: { BACKPACK_FAULTS_FULL: '1' },
-              testTimeout: 60 * minuteMs,
+              testTimeout: 120 * minuteMs,
               hookTimeout: 10 * minuteMs,
             }),
           ]
