@@ -8,7 +8,8 @@ import type { Alarm } from '../../src/core/alarms/alarm.js'
 import type { StoreSettings } from '../../src/server/backpack-options.js'
 import { started } from './started.js'
 
-const patiently = { timeout: 60_000, interval: 200 }
+/** It spans several rounds of statistics and of compaction, which checks for a full disk every 10 s. */
+const patiently = { timeout: 180_000, interval: 200 }
 
 test.skipIf(!canMount())(
   'on a small disk it starts, stays ready when full, and takes more when the disk grows',
