@@ -39,14 +39,18 @@ async function filled(directory: string, store: StoreSettings = {}) {
   const server = await started({ directory, store })
   const photo = randomBytes(250_000)
   let stored = 0
-  while ((await server.status('PUT', `/photos/${stored}`, photo)) === 200) stored++
   const critical = async () => {
     const { alarms } = JSON.parse(String(await server.get('/-/cluster'))) as { alarms: Alarm[] }
     return alarms.flatMap(({ severity, message, remedy }) =>
       severity === 'critical' ? [`${message}. ${remedy}`] : [],
     )
   }
-  await expect.poll(critical, patiently).toEqual([expect.stringContaining('The disk of node 1 is full')])
+  // A refusal can be temporary, while a compaction uses space.
+  const fill = async () => {
+    while ((await server.status('PUT', `/photos/${stored}`, photo)) === 200) stored++
+    return critical()
+  }
+  await expect.poll(fill, patiently).toEqual([expect.stringContaining('The disk of node 1 is full')])
   const deleteEvery = async (step: number) => {
     for (let at = 0; at < stored; at += step) expect(await server.status('DELETE', `/photos/${at}`)).toBe(204)
   }

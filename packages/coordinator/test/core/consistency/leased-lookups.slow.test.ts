@@ -19,7 +19,7 @@ async function leasedCluster() {
   }
   // Two lookups before the write, and one after it.
   const untilLeased = () =>
-    until(async () => (await lookupsOf(`PUT new-${uploads++}`, 'new')) === 3, 'uploads use leases', 20_000)
+    until(async () => (await lookupsOf(`PUT new-${uploads++}`, 'new')) === 3, 'uploads use leases')
   return { held, busy, keepBusy, lookupsOf, untilLeased }
 }
 
