@@ -27,7 +27,7 @@ const names = [
 
 async function begin() {
   const [node] = (await startNodes(1, { durability: 'sync' })) as [StoreNode]
-  return { node, store: () => node.store, client: openClient() }
+  return { node, store: () => node.store, client: openClient({ idleMs: 60_000 }) }
 }
 
 test.each(names)('the name %j is put, found, read and deleted as itself', async (name) => {

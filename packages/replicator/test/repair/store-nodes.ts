@@ -28,8 +28,8 @@ export async function startNodes(
   return nodes
 }
 
-export function openClient(): HttpNodeClient {
-  const client = new HttpNodeClient({ readsUnverified: true })
+export function openClient(options: { idleMs?: number } = {}): HttpNodeClient {
+  const client = new HttpNodeClient({ readsUnverified: true, ...options })
   onTestFinished(() => client.close())
   return client
 }
