@@ -15,7 +15,7 @@ import type { ServedRepository } from './served-repository.js'
 import { photo } from './server-round-trip.js'
 import type { UserProject } from './user-project.js'
 
-type Sharp = (path: string) => { metadata(): Promise<object> }
+type Sharp = (image: Buffer) => { metadata(): Promise<object> }
 
 const cloneStartMs = 400_000
 const installLine = 'npm install "$BACKPACK_GIT_URL"\n'
@@ -44,9 +44,11 @@ export async function followReadmeInClone({ url }: ServedRepository): Promise<vo
 
   // Without --fail, curl prints an error response to the upload, and saves one to the download.
   expect(await runProgram('sh', ['-ec', blocks.next()], { cwd })).toMatchObject({ exitCode: 0, stdout: '' })
-  expect(readFileSync(join(cwd, 'small.jpg'), 'latin1').slice(0, 500)).toMatch(/^ÿØ/)
+  // Another test file in this process may have loaded @backpack/images, after which sharp reads no paths.
+  const small = readFileSync(join(cwd, 'small.jpg'))
+  expect(small.toString('latin1', 0, 500)).toMatch(/^ÿØ/)
   const sharp = createRequire(join(workspaceRoot, 'packages/coordinator/package.json'))('sharp') as Sharp
-  expect(await sharp(join(cwd, 'small.jpg')).metadata()).toMatchObject({ format: 'jpeg', width: 400 })
+  expect(await sharp(small).metadata()).toMatchObject({ format: 'jpeg', width: 400 })
   await type('test -z "$(git status --porcelain)"')
   const page = await (await openBrowser()).newPage()
   page.setDefaultTimeout(120_000)
