@@ -116,7 +116,7 @@ export class Store implements AsyncDisposable {
   /** Released ballast does not count as free, or uploads would use it up. */
   async #measureSpace(): Promise<{ freeBytes: number; totalBytes: number }> {
     const { freeBytes, totalBytes } = await this.sizes.space()
-    return { freeBytes: freeBytes - this.#context.ballast.lackingBytes, totalBytes }
+    return { freeBytes: freeBytes - this.#context.ballast.lackingBytesOn(totalBytes), totalBytes }
   }
 
   /**

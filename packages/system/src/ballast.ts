@@ -23,7 +23,9 @@ const checkMs = { complete: 60_000, incomplete: 5_000 }
 export class Ballast {
   readonly #path: string
   readonly #keptBytes: number
-  #wantedBytes = 0
+  /** Undefined: maintain() was not called, or the file has vanished. */
+  #bytesMax: (() => number) | undefined
+  #totalBytes = 0
   #wasCreated = false
   #job: PeriodicJob | undefined
   /** Called after space was released. */
@@ -50,9 +52,10 @@ export class Ballast {
     }
   }
 
-  /** How much of the free space maintain() is going to take. */
-  get lackingBytes(): number {
-    return this.#wantedBytes === 0 ? 0 : Math.max(0, this.#wantedBytes - this.sizeBytes)
+  /** How much of the free space maintain() is going to take on a disk of this size, even before its first run. */
+  lackingBytesOn(totalBytes: number): number {
+    if (this.#bytesMax === undefined) return 0
+    return Math.max(0, fullSizeOf(this.#bytesMax(), totalBytes) - this.sizeBytes)
   }
 
   /** Frees up to this much. Returns false if there is nothing to free. It is synchronous, so that the caller can write at once. */
@@ -84,11 +87,12 @@ export class Ballast {
 
   /** Creates the file in the background, and restores it after a release. It takes at most 0.5 % of the disk. */
   maintain(jobs: Jobs, bytesMax: () => number): void {
+    this.#bytesMax = bytesMax
     this.#job = jobs.start({
       name: 'ballast',
       failure: 'the disk is too full to restore the ballast file, so deletes may soon fail: free some space',
-      waitMs: () => (this.lackingBytes > 0 ? checkMs.incomplete : checkMs.complete),
-      run: (signal) => this.#restore(bytesMax(), signal),
+      waitMs: () => (this.lackingBytesOn(this.#totalBytes) > 0 ? checkMs.incomplete : checkMs.complete),
+      run: (signal) => this.#restore(bytesMax, signal),
     })
     void this.#job.runNow()
   }
@@ -98,20 +102,22 @@ export class Ballast {
     await this.#job?.close()
   }
 
-  async #restore(bytesMax: number, signal: AbortSignal): Promise<void> {
+  async #restore(bytesMax: () => number, signal: AbortSignal): Promise<void> {
     await closeToOthers(this.#path)
     const { freeBytes, totalBytes } = await spaceOf(dirname(this.#path))
-    this.#wantedBytes = fullSizeOf(bytesMax, totalBytes)
+    this.#bytesMax = bytesMax
+    this.#totalBytes = totalBytes
     if (this.sizeBytes > 0) this.#wasCreated = true
-    const { lackingBytes } = this
+    const lackingBytes = this.lackingBytesOn(totalBytes)
     if (lackingBytes === 0) return
-    if (freeBytes < lackingBytes + this.#wantedBytes) throw new Error(`There is no room for ${this.#path}`)
+    if (freeBytes < lackingBytes + fullSizeOf(bytesMax(), totalBytes))
+      throw new Error(`There is no room for ${this.#path}`)
     // A file that has vanished is not created again, because the mount point of a lost disk must stay empty. Appending leaves no
     // hole if the file is shortened meanwhile.
     const flags = constants.O_WRONLY | constants.O_APPEND | (this.#wasCreated ? 0 : constants.O_CREAT)
     const file = await open(this.#path, flags, privateFileMode).catch(ifMissing)
     if (file === undefined) {
-      this.#wantedBytes = 0
+      this.#bytesMax = undefined
       return
     }
     this.#wasCreated = true

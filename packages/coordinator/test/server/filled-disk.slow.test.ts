@@ -181,7 +181,8 @@ describe.skipIf(!canMount())('on a disk that another program has filled', () => 
     expect(await get(`/${keys[0]}`)).toBe(keys[0])
     for (const key of keys) {
       expect(await status('DELETE', `/${key}`)).toBe(204)
-      expect(await status('PUT', '/new', randomBytes(10_000))).toBe(507)
+      // It would fit in the ballast, but not in the few blocks that the name index frees when it opens.
+      expect(await status('PUT', '/new', randomBytes(100_000))).toBe(507)
     }
   })
 
