@@ -7,6 +7,7 @@ export default tsupPreset(
     client: 'src/client.ts',
     server: 'src/server.ts',
     'image-child': '../images/src/child/main.ts',
+    'cli/shared-work': 'src/admin/shared-work.ts',
     'cli/main': 'src/cli/main.ts',
   },
   () => buildConsole('dist/console.html'),

@@ -31,6 +31,18 @@ export interface CommandGroup {
   readonly examples: readonly Example[]
 }
 
+/** A command of both `backpack` and `backpack-cluster`, without its code. See shared-commands/index.ts. */
+export type SharedCommand = Omit<Command, 'load'>
+
+export interface SharedGroup extends Omit<CommandGroup, 'commands'> {
+  readonly commands: readonly SharedCommand[]
+}
+
+/** The word that selects a command. */
+export function nameOf({ usage }: { readonly usage: string }): string {
+  return usage.split(' ')[0] ?? ''
+}
+
 /**
  * Something to try. The `lines` can be pasted into a shell in an empty directory. They have no comments, because not every shell
  * accepts them.

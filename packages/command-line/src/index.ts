@@ -16,9 +16,11 @@ export type {
   CommandGroup,
   ProgramOfArguments,
   ProgramOfCommands,
+  SharedCommand,
   Step,
   Work,
 } from './command.js'
+export { nameOf } from './command.js'
 export {
   imageArguments,
   imageOptionsOf,
@@ -62,8 +64,11 @@ export {
   untilCluster,
 } from './run-daemon.js'
 export { type CommandOf2013, runCommandOf2013, runProgram } from './run-program.js'
+export { bindSharedCommands } from './shared-commands/index.js'
 export {
   clusterSecretOption,
+  editOptions,
+  fileOption,
   imageOptions,
   jsonOption,
   logLevelOption,

@@ -5,6 +5,20 @@ export const jsonOption = {
   json: { type: 'boolean', default: false, describe: 'Print machine-readable JSON' },
 } as const
 
+/** For every command that changes the cluster configuration. */
+export const editOptions = {
+  'dry-run': { type: 'boolean', default: false, describe: 'Show the changes without applying them' },
+  ...jsonOption,
+} as const
+
+/** For every command that works on a server's directory. */
+export const fileOption = {
+  file: {
+    type: 'string',
+    describe: 'The data directory of `backpack start`, or its cluster.json [BACKPACK_FILE, else ./data]',
+  },
+} as const
+
 /** For every command that can take long. */
 export const quietOption = {
   quiet: { type: 'boolean', default: false, describe: 'Do not show progress' },

@@ -116,6 +116,11 @@ export class Coordinator implements AsyncDisposable {
     return this.#core.served.allowsAnyVariant
   }
 
+  /** @internal For a command that has opened a stopped server. */
+  get core(): Core {
+    return this.#core
+  }
+
   /** @internal Exports the metrics of the stores and the replicator in this process on the combined port. */
   exportMetrics(render: () => Promise<readonly string[]>): void {
     this.#otherMetrics = render

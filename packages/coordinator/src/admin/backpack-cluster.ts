@@ -1,16 +1,15 @@
 // The command line of `backpack-cluster`. The code of its commands is in run/.
-import type { ProgramOfCommands } from '@backpack/command-line'
+import { bindSharedCommands, type ProgramOfCommands } from '@backpack/command-line'
 import { nginxCommand } from './commands/nginx.js'
-import { bucketCommands } from './commands/bucket.js'
-import { doctorCommand, statusCommand, statsCommand, whyCommand } from './commands/inspect.js'
+import { doctorCommand, statsCommand, whyCommand } from './commands/inspect.js'
 import { initCommand, modelCommands } from './commands/model.js'
-import { keyCommands } from './commands/key.js'
 import { queueCommands } from './commands/queue.js'
-import { checkCommand, repairCommand, undeleteCommand, signCommand } from './commands/photos.js'
+import { checkCommand, undeleteCommand, signCommand } from './commands/photos.js'
 import { serverCommands } from './commands/server.js'
 import { shardCommands } from './commands/shard.js'
 import { clusterOptions } from './commands/shared-options.js'
 import { exportCommand, importCommand } from './commands/transfer.js'
+import { loadSharedWork } from './shared-work.js'
 
 export const backpackCluster: ProgramOfCommands = {
   name: 'backpack-cluster',
@@ -35,14 +34,11 @@ export const backpackCluster: ProgramOfCommands = {
     initCommand,
     serverCommands,
     shardCommands,
-    bucketCommands,
-    keyCommands,
+    ...bindSharedCommands((command, name) => ({ ...command, load: () => loadSharedWork(name) })),
     signCommand,
     queueCommands,
     modelCommands,
-    repairCommand,
     checkCommand,
-    statusCommand,
     doctorCommand,
     statsCommand,
     whyCommand,

@@ -18,7 +18,13 @@ const embeddedFile = join('.', 'data', modelFileName)
 const optional = z.string().min(1, 'needs a value').optional()
 
 /** To be spread into the schema of every command. */
-export const clusterShape = { zookeeper: optional, root: optional, file: optional }
+export const clusterShape = {
+  zookeeper: optional,
+  root: optional,
+  file: optional,
+  /** Not an option: `backpack` sets it when it runs a shared command. */
+  program: z.literal('backpack').optional(),
+}
 
 const schema = z.object(clusterShape)
 
@@ -29,6 +35,9 @@ export function clusterAddress(
   given: ClusterArguments,
   environment: NodeJS.ProcessEnv = process.env,
 ): TreeAddress {
+  // `backpack` manages only servers, whatever cluster the environment names.
+  if (given.program === 'backpack')
+    return { file: modelFileOf(given.file ?? (environment['BACKPACK_FILE'] || dirname(embeddedFile))) }
   const fromOptions = addressOf(given)
   if (fromOptions !== undefined) return fromOptions
   const fromEnvironment = addressOf({
@@ -48,8 +57,11 @@ function addressOf({ zookeeper, root, file }: ClusterArguments): TreeAddress | u
     throw usageError('A cluster is configured either in ZooKeeper or in a file, but both are given.')
   }
   if (zookeeper !== undefined) return { zookeeper, root: root ?? defaultRoot }
-  if (file === undefined) return undefined
-  return { file: existsSync(file) && statSync(file).isDirectory() ? join(file, modelFileName) : file }
+  return file === undefined ? undefined : { file: modelFileOf(file) }
+}
+
+function modelFileOf(path: string): string {
+  return existsSync(path) && statSync(path).isDirectory() ? join(path, modelFileName) : path
 }
 
 /** The secret from the option, else from the environment, else the one that `backpack start` stores beside the model. */

@@ -7,20 +7,21 @@ import { type ClusterTree, type HeldNode, keepNode, treePaths } from '@backpack/
 import { hostname } from 'node:os'
 
 export class Leadership {
-  readonly #node: HeldNode
+  readonly #node: HeldNode | undefined
 
-  /** Takes part in the election. */
-  constructor(tree: ClusterTree) {
-    this.#node = keepNode(tree, treePaths.sizeLeader, Buffer.from(`${hostname()}:${process.pid}`))
+  /** Takes part in the election, unless `mayLead` is false. */
+  constructor(tree: ClusterTree, mayLead = true) {
+    if (mayLead)
+      this.#node = keepNode(tree, treePaths.sizeLeader, Buffer.from(`${hostname()}:${process.pid}`))
   }
 
   /** False while the tree is unreachable. */
   get isLeader(): boolean {
-    return this.#node.held()
+    return this.#node?.held() ?? false
   }
 
   /** Lets another coordinator lead. Idempotent. */
-  close(): Promise<void> {
-    return this.#node.release()
+  async close(): Promise<void> {
+    await this.#node?.release()
   }
 }

@@ -50,7 +50,7 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
   const { limits, log, copies, random, spoolDirectory, statsd, freeSpaceLimits, clusterSecret } = options
   await prepareSpool(spoolDirectory)
   const { tree, watch, queue } = await openCluster(options, closers)
-  const leadership = new Leadership(tree)
+  const leadership = new Leadership(tree, options.mayLead)
   closers.push(() => leadership.close())
   const model: ModelVersion = new ModelVersion({
     tree,

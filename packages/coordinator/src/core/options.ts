@@ -82,6 +82,8 @@ export interface CoordinatorOptions {
   trustedProxies?: readonly string[] | undefined
   /** @internal The stores of this process, which are called without HTTP. */
   directStores?: DirectStores | undefined
+  /** @internal False: never runs the jobs of the leader, such as lifecycle rules. Default: true. */
+  mayLead?: boolean | undefined
   /** Overrides limits and timeouts, each with a number of 0 or more. Unknown names are logged and ignored. */
   limits?: Partial<AllLimits> | undefined
 }
@@ -100,6 +102,7 @@ const optionsSchema = z.strictObject({
     .optional(),
   log: z.custom<DaemonLog>(isObject, 'must have info, warn and error').default(silentLog),
   directStores: z.custom<DirectStores>(isObject).optional(),
+  mayLead: z.boolean().default(true),
   random: z.custom<() => number>(isFunction).default(() => Math.random),
   freeSpaceLimits: z.custom<() => FreeSpaceLimits>(isFunction).default(() => () => noFreeSpaceLimits),
   statsEveryMs: z.custom<() => number>(isFunction).optional(),

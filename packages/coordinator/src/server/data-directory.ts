@@ -19,6 +19,8 @@ export const dataFiles = {
   model: 'cluster.json',
   queue: 'queue',
   spool: 'spool',
+  /** The prefix of the lock file of a command that has opened the stopped server. */
+  commandLock: 'command',
   clusterSecret: 'cluster-secret',
   /** The disks and replicas that options have ever added. */
   added: 'added.json',

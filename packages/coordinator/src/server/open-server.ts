@@ -5,17 +5,16 @@ import {
   type ClusterTree,
   FileTree,
   initCluster,
-  LocalQueue,
   provisionAccess,
   readCluster,
   treePaths,
   watchCluster,
 } from '@backpack/cluster-model'
-import { codeOf, detailOf, isNamespaceFor, type Secret } from '@backpack/protocol'
+import { isNamespaceFor, type Secret } from '@backpack/protocol'
 import { Ballast, type DaemonLog, importPackage, isDiskFull, Jobs } from '@backpack/system'
 import type * as ReplicatorPackage from '@backpack/replicator'
 import { join, resolve } from 'node:path'
-import { describeUnused, surveyNamespaces } from '../admin/survey-namespaces.js'
+import { describeUnused, surveyNamespaces } from './survey-namespaces.js'
 import { Coordinator } from '../coordinator.js'
 import type { ImageOptions, CoordinatorLimits } from '../core/index.js'
 import type { StoreSettings } from './backpack-options.js'
@@ -27,8 +26,9 @@ import {
   readDirectorySecret,
   refuseStart,
 } from './data-directory.js'
+import { openLockedQueue, openQueueForServer } from './directory-lock.js'
 import { LocalStores } from './local-stores.js'
-import { type CopyOptions, setUpCopies } from './set-up-copies.js'
+import { type CopyOptions, setUpCopies, startKnownCopies } from './set-up-copies.js'
 import { ModelCopier } from './takeover/model-copier.js'
 import { refuseReplacedServer } from './takeover/refuse-replaced.js'
 import { readIdentity } from './takeover/server-identity.js'
@@ -38,6 +38,8 @@ export const defaultBucket = 'photos'
 const surveyTimeoutMs = 30_000
 /** For locks, the queue and the model. Each store has ballast of its own. */
 const ballastBytes = 8 * 1024 ** 2
+/** The process ends too soon to remove a compacted volume later. */
+const commandSettings = { maintenance: false, compactGraceMs: 0 }
 
 export interface ServerOptions {
   readonly directory: string
@@ -48,6 +50,11 @@ export interface ServerOptions {
   readonly isDevelopment?: boolean | undefined
   /** The directory is removed when the server closes, so it gets no ballast. Default: false. */
   readonly isTemporary?: boolean | undefined
+  /**
+   * For a command that works on a stopped server. No setting changes, no store is created, and nothing is compacted, erased or expired in
+   * the background, because the server's own options are unknown here. Throws QUEUE_LOCKED if the directory is in use. Default: false.
+   */
+  readonly isCommand?: boolean | undefined
   readonly disks?: readonly string[] | undefined
   readonly replicas?: readonly string[] | undefined
   readonly storePort?: number | undefined
@@ -63,6 +70,8 @@ export interface ServerOptions {
   readonly log: DaemonLog
   /** Receives warnings for the operator, which are also logged. */
   readonly onNote?: ((line: string) => void) | undefined
+  /** Ends the wait for a command that has the directory open. */
+  readonly signal?: AbortSignal | undefined
   /** Called when the server cannot go on. */
   readonly onFatal: (error: Error) => void
 }
@@ -95,6 +104,7 @@ export interface OpenServer {
 /** @internal Throws START_REFUSED, PACKAGE_MISSING and the errors of its parts, such as EADDRINUSE. Then nothing is left running. */
 export async function openServer(options: ServerOptions): Promise<OpenServer> {
   const { directory, isDevelopment = false, isTemporary = false, storePort = 0, log, onFatal } = options
+  const { isCommand = false } = options
   const { Replicator } = await importPackage<typeof ReplicatorPackage>({
     from: ['coordinator', import.meta.url],
     name: 'replicator',
@@ -103,7 +113,9 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
   try {
     await prepareDirectory(directory)
     const ballast = new Ballast(join(directory, dataFiles.ballast))
-    const queue = await openLockedQueue(directory, ballast)
+    const queue = await (isCommand
+      ? openLockedQueue(directory, ballast)
+      : openQueueForServer(directory, ballast, options))
     closers.push(() => queue.close())
     const { total: queuedAtStart } = await queue.figures()
     // The server can do without changes of the model, but not without the lock of its next start.
@@ -112,20 +124,25 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
     closers.push(() => tree.close())
     const knownSecret = options.clusterSecret ?? (await readDirectorySecret(directory))
     await refuseReplacedServer(tree, { directory, clusterSecret: knownSecret })
-    const clusterSecret = isDevelopment ? knownSecret : await keepClusterSecret(directory, knownSecret)
+    const clusterSecret =
+      isDevelopment || isCommand ? knownSecret : await keepClusterSecret(directory, knownSecret)
     await initCluster(tree, { queueKey: 'backpack-queue', queueServers: [] })
     const watch = await watchCluster(tree)
     closers.push(() => watch.close())
 
     const shared = { directory, clusterSecret, isDevelopment }
-    const settings = { ...options.store, ballast: !isTemporary }
+    const settings = { ...options.store, ballast: !isTemporary, ...(isCommand && commandSettings) }
     const stores = new LocalStores({ ...shared, tree, watch, settings, firstPort: storePort, log, onFatal })
     closers.push(() => stores.close())
     const { disks = [], replicas = [], capacityBytes } = options
     const version = await readIdentity(tree)
     const copyOptions: CopyOptions = { ...shared, version, disks, replicas, storePort, capacityBytes }
-    const warnings = await setUpCopies(tree, stores, copyOptions)
-    warnings.push(...(await setUpAccess(tree, options.access, clusterSecret)))
+    const warnings: string[] = []
+    if (isCommand) await startKnownCopies(tree, stores)
+    else {
+      warnings.push(...(await setUpCopies(tree, stores, copyOptions)))
+      warnings.push(...(await setUpAccess(tree, options.access, clusterSecret)))
+    }
 
     const jobs = new Jobs(log)
     const copier =
@@ -153,10 +170,11 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
       s3Domains,
       trustedProxies,
       otherJobs,
+      mayLead: !isCommand,
     })
     closers.push(() => coordinator.close())
     coordinator.exportMetrics(async () => [...(await stores.metrics()), await replicator.metrics()])
-    stores.follow()
+    if (!isCommand) stores.follow()
     if (!isTemporary) ballast.maintain(jobs, () => ballastBytes)
     closers.push(() => ballast.close())
 
@@ -185,21 +203,6 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
         'Free some space on that disk. A few megabytes are enough to start.',
       )
     throw error
-  }
-}
-
-/** The lock of the queue keeps a second server out of the whole directory. */
-async function openLockedQueue(directory: string, ballast: Ballast): Promise<LocalQueue> {
-  try {
-    return await ballast.retry(() =>
-      LocalQueue.open({ directory: join(directory, dataFiles.queue), ballast }),
-    )
-  } catch (error) {
-    if (codeOf(error) !== 'QUEUE_LOCKED') throw error
-    refuseStart(
-      `${directory} is in use by process ${String(detailOf(error, 'pid'))}`,
-      'Stop that process, or choose another directory.',
-    )
   }
 }
 

@@ -86,6 +86,15 @@ export async function setUpCopies(
   return warnings
 }
 
+/** Starts only the stores that exist, and records their ports. Throws START_REFUSED if a shard has no copy left. */
+export async function startKnownCopies(tree: ClusterTree, stores: LocalStores): Promise<void> {
+  const snapshot = await readCluster(tree)
+  for (const store of localStoresIn({ snapshot }))
+    if (store.storeUuid !== undefined) await startOrSkip(stores, store, { isDevelopment: false })
+  refuseShardsWithoutCopy(snapshot, stores)
+  await setLocalStores(tree, stores.running)
+}
+
 /** `npm start` of version 1.1 and earlier ran two stores, and did not record that. */
 async function adoptEarlierStores(tree: ClusterTree, { directory, storePort }: CopyOptions): Promise<void> {
   const candidates = ['1', '2'].map(async (id, at) => ({
@@ -101,7 +110,7 @@ async function adoptEarlierStores(tree: ClusterTree, { directory, storePort }: C
 async function startOrSkip(
   stores: LocalStores,
   store: LocalStore,
-  { isDevelopment }: CopyOptions,
+  { isDevelopment }: Pick<CopyOptions, 'isDevelopment'>,
 ): Promise<void> {
   try {
     await stores.start(store)

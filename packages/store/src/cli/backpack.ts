@@ -21,10 +21,18 @@ import { compactCommand, rebuildCommand, undeleteCommand, holdCommand } from './
 import { exportCommand } from './commands/export.js'
 import { importCommand } from './commands/import.js'
 import { serveCommand } from './commands/serve.js'
+import { sharedCommands } from './commands/shared.js'
 import { uploadCommand } from './commands/upload.js'
 
 /** These run the whole server, with code from @backpack/coordinator. */
-export const serverCommands = [startCommand, backupCommand, restoreCommand, takeoverCommand, migrateCommand]
+export const serverCommands = [
+  startCommand,
+  ...sharedCommands,
+  backupCommand,
+  restoreCommand,
+  takeoverCommand,
+  migrateCommand,
+]
 
 export const backpack: ProgramOfCommands = {
   name: 'backpack',

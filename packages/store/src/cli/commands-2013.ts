@@ -80,7 +80,7 @@ export function fromArgumentsOf2013(args: readonly string[], commands: readonly 
   if (path === undefined || host === undefined || port === undefined || commands.includes(path))
     return [...args]
   // `backup <directory> <target>` has three arguments too, but the last one is not a port.
-  if (!/^\d+$/.test(port) && serverCommands.some(({ usage }) => usage.startsWith(`${path} `)))
+  if (!/^\d+$/.test(port) && serverCommands.some(({ usage }) => usage.split(' ')[0] === path))
     return [...args]
   const served = ['serve', path, '--host', host, '--port', port]
   const redis = redisHost === undefined ? [] : ['--redis', `${showHost(redisHost)}:${redisPort}`]

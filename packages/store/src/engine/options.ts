@@ -69,6 +69,8 @@ export interface StoreOptions {
   reserveBytes?: number | undefined
   /** Keeps a file whose space lets the store open and delete after another program has filled the disk. Default: false. */
   ballast?: boolean | undefined
+  /** @internal False: nothing is compacted, erased or scrubbed in the background, whatever is configured. Default: true. */
+  maintenance?: boolean | undefined
   /** Disk space for cached image variants. 0 disables the cache. Default: 5 % of the disk, at most 32 GiB. */
   sizesBytesMax?: number | undefined
   /** Memory for all uploads together. An extra quarter is reserved for clients that use little. Default: 160 MiB. */
@@ -162,6 +164,7 @@ const optionsSchema = z
     heldBytesMax: z.int().min(0).max(heldBytesMax).default(heldBytesMax),
     reserveBytes: z.int().min(0).optional(),
     ballast: z.boolean().default(false),
+    maintenance: z.boolean().default(true),
     sizesBytesMax: z.int().min(0).optional(),
     memoryBytesMax: z
       .int()

@@ -31,6 +31,7 @@ export class Maintenance {
     const { compactGarbageRatio, compactIntervalMs, eraseAfterMs, scrubDays, readOnly, log } = options
     if (readOnly) return
     if (options.ballast) context.ballast.maintain(jobs, () => this.#ballastBytes())
+    if (!options.maintenance) return
     if (scrubDays !== undefined) this.scrubber = new Scrubber(context, scrubDays)
     this.#noting = writeDeadline(options.path, options).catch((err: unknown) =>
       log.warn(

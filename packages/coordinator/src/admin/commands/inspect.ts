@@ -1,21 +1,5 @@
-// The commands that only look at a cluster: status, doctor, stats and why.
+// The commands that only look at a cluster: doctor, stats and why.
 import { type Command, jsonOption, redisAccessOptions, clusterSecretOption } from '@backpack/command-line'
-
-export const statusCommand: Command = {
-  usage: 'status',
-  describe: 'Show shards, nodes, queue and daemons',
-  options: {
-    watch: { type: 'boolean', default: false, describe: 'Refresh every 2 seconds until you press Ctrl-C' },
-    ...redisAccessOptions,
-    ...jsonOption,
-  },
-  examples: [
-    ['$0 status --zookeeper one:2181', 'Print the status once'],
-    ['$0 status --watch', 'Keep the status up to date'],
-    ['$0 status --json', 'Print a JSON object (with --watch, one per line)'],
-  ],
-  load: async () => (await import('../run/status.js')).runStatus,
-}
 
 export const doctorCommand: Command = {
   usage: 'doctor',

@@ -1,6 +1,11 @@
 // The commands for the model as a whole: init, save and restore.
-import { type Command, type CommandGroup, clusterSecretOption, jsonOption } from '@backpack/command-line'
-import { editOptions } from './shared-options.js'
+import {
+  type Command,
+  type CommandGroup,
+  clusterSecretOption,
+  jsonOption,
+  editOptions,
+} from '@backpack/command-line'
 
 const path = { type: 'string', describe: 'The file that holds the saved cluster configuration' } as const
 

@@ -1,5 +1,10 @@
-import { type Command, type CommandGroup, jsonOption, redisAccessOptions } from '@backpack/command-line'
-import { editOptions } from './shared-options.js'
+import {
+  type Command,
+  type CommandGroup,
+  jsonOption,
+  redisAccessOptions,
+  editOptions,
+} from '@backpack/command-line'
 
 const accessOptions = { ...redisAccessOptions, ...jsonOption }
 

@@ -1,5 +1,10 @@
-import { clusterSecretOption, type Command, type CommandGroup, jsonOption } from '@backpack/command-line'
-import { editOptions } from './shared-options.js'
+import {
+  clusterSecretOption,
+  type Command,
+  type CommandGroup,
+  jsonOption,
+  editOptions,
+} from '@backpack/command-line'
 
 const addCommand: Command = {
   usage: 'add <id> <url>',

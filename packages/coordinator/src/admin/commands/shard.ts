@@ -1,5 +1,4 @@
-import { type Command, type CommandGroup, jsonOption } from '@backpack/command-line'
-import { editOptions } from './shared-options.js'
+import { type Command, type CommandGroup, jsonOption, editOptions } from '@backpack/command-line'
 
 const id = {
   type: 'string',

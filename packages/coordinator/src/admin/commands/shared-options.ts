@@ -1,4 +1,4 @@
-import { jsonOption } from '@backpack/command-line'
+import { fileOption } from '@backpack/command-line'
 
 const group = 'Cluster:'
 
@@ -14,15 +14,5 @@ export const clusterOptions = {
     group,
     describe: "The cluster's root path in ZooKeeper [BACKPACK_ROOT, else /backpack]",
   },
-  file: {
-    type: 'string',
-    group,
-    describe: 'The data directory of `backpack start`, or its cluster.json [BACKPACK_FILE, else ./data]',
-  },
-} as const
-
-/** Every command that changes the model has these options. */
-export const editOptions = {
-  'dry-run': { type: 'boolean', default: false, describe: 'Show the changes without applying them' },
-  ...jsonOption,
+  file: { ...fileOption.file, group },
 } as const

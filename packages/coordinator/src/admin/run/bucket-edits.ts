@@ -27,7 +27,7 @@ import { acceptSchema, acceptSettings } from '../settings/accepted-images.js'
 import { corsSchema, corsSettings } from '../settings/cors-origins.js'
 import { prefixesArgument } from '../settings/public-prefixes.js'
 import { variantsSchema, variantsSettings, variantsWarnings } from '../settings/public-variants.js'
-import { describeUnused, surveyNamespaces } from '../survey-namespaces.js'
+import { describeUnused, surveyNamespaces } from '../../server/survey-namespaces.js'
 
 const anybody = '*'
 

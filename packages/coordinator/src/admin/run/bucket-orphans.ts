@@ -13,6 +13,7 @@ import {
   showName,
 } from '@backpack/command-line'
 import * as z from 'zod'
+import type { Core } from '../../core/index.js'
 import type { OrphanedUpload } from '../../core/index.js'
 import { coreShape, withCore } from '../with-core.js'
 
@@ -24,7 +25,7 @@ interface ShownOrphan extends OrphanedUpload {
 
 export async function runBucketOrphans(given: unknown, signal: AbortSignal): Promise<void> {
   const { name, delete: deletes, json, ...args } = parseArguments(schema, given)
-  const orphans = await withCore(args, async (core) => {
+  const find = async (core: Core) => {
     if (!core.snapshot().buckets.has(name)) throw new CliError(`There is no bucket ${showName(name)}.`)
     const bucket = core.bucket(name)
     const shown: ShownOrphan[] = []
@@ -33,7 +34,8 @@ export async function runBucketOrphans(given: unknown, signal: AbortSignal): Pro
         shown.push({ ...orphan, deleted: deletes })
     }
     return shown
-  })
+  }
+  const orphans = await withCore(args, find, { signal, opensStopped: args.program === 'backpack' })
   if (json)
     return printJson({ bucket: name, orphans: orphans.map((each) => ({ ...each, name: each.name ?? null })) })
   const rows = orphans.map((orphan) => [

@@ -43,7 +43,7 @@ import { placeOfFault, repeatedKeys } from '../json-problems.js'
 import { nameOfInput, readInput } from '../read-input.js'
 import { editShape, runEdits } from '../run-edit.js'
 import { describeAge } from '../status/describe-figures.js'
-import { surveyNamespaces } from '../survey-namespaces.js'
+import { surveyNamespaces } from '../../server/survey-namespaces.js'
 import * as z from 'zod'
 
 /** Enough for many shards, each with a znode of 1 MB. */

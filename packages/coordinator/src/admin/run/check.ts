@@ -9,6 +9,7 @@ import {
   showName,
 } from '@backpack/command-line'
 import * as z from 'zod'
+import type { Core } from '../../core/index.js'
 import { checkBuckets, damageAdvice, isSound, renderCheck } from '../repair/check-buckets.js'
 import { coreShape, withCore } from '../with-core.js'
 
@@ -21,23 +22,24 @@ const schema = z.object({
 export function runCheck(given: unknown, signal: AbortSignal): Promise<number> {
   const args = parseArguments(schema, given)
   const { bucket, json } = args
-  return withCore(args, async (core) => {
+  const check = async (core: Core) => {
     const { buckets } = await readCluster(core.tree)
     if (bucket !== undefined && !buckets.has(bucket))
       throw new CliError(`There is no bucket ${showName(bucket)}.`)
     if (buckets.size === 0) printNote('The cluster has no buckets.')
     let [areSound, damaged] = [true, 0]
-    for await (const check of checkBuckets(
+    for await (const result of checkBuckets(
       core,
       bucket === undefined ? [...buckets.keys()] : [bucket],
       signal,
     )) {
-      if (json) printJson(check)
-      else for (const line of renderCheck(check)) printLine(line)
-      areSound &&= isSound(check)
-      damaged += check.damaged
+      if (json) printJson(result)
+      else for (const line of renderCheck(result)) printLine(line)
+      areSound &&= isSound(result)
+      damaged += result.damaged
     }
     if (damaged > 0) printNote(damageAdvice)
     return areSound ? exitCodes.done : exitCodes.failed
-  })
+  }
+  return withCore(args, check, { opensStopped: false })
 }

@@ -12,7 +12,7 @@ import { countOf, parseArguments, pathArgument, printJson, printLine } from '@ba
 import { clusterSecretOf, clusterShape, withCluster } from '../cluster-options.js'
 import { placeOfFault, repeatedKeys } from '../json-problems.js'
 import { editShape, runEdits } from '../run-edit.js'
-import { describeUnused, surveyNamespaces } from '../survey-namespaces.js'
+import { describeUnused, surveyNamespaces } from '../../server/survey-namespaces.js'
 import * as z from 'zod'
 
 const saveSchema = z.object({ path: pathArgument, json: z.boolean(), ...clusterShape })

@@ -8,11 +8,13 @@ import {
   printNote,
   showName,
 } from '@backpack/command-line'
+import type { Core } from '../../core/index.js'
 import { withCluster } from '../cluster-options.js'
 import { checkBuckets, damageAdvice, isSound, renderCheck } from '../repair/check-buckets.js'
 import { requireLeader } from '../repair/find-leader.js'
 import { type RequestedShard, followRepairs, type ShardRepairView } from '../repair/follow-repairs.js'
 import { ProgressLines, renderProgress, renderResult } from '../repair/render-repair.js'
+import { openIfStopped } from '../stopped-server.js'
 import { coreShape, withCore } from '../with-core.js'
 import * as z from 'zod'
 
@@ -32,8 +34,20 @@ const schema = z.object({
 
 type RepairArguments = z.output<typeof schema>
 
-export function runRepair(given: unknown, signal: AbortSignal): Promise<number | void> {
+export async function runRepair(given: unknown, signal: AbortSignal): Promise<number | void> {
   const args = parseArguments(schema, given)
+  const server = args.program === 'backpack' ? await openIfStopped(args, { signal }) : undefined
+  if (server === undefined) return repair(args, undefined, signal)
+  try {
+    // The replicator runs in this process, so the command stays until the repair has ended.
+    return await repair(args, server.coordinator.core, signal)
+  } finally {
+    await server.close()
+  }
+}
+
+/** `ownCore` is that of a stopped server which this process has opened. */
+function repair(args: RepairArguments, ownCore: Core | undefined, signal: AbortSignal): Promise<number> {
   const { node, dryRun } = args
   return withCluster(args, async (tree) => {
     const model = await readCluster(tree)
@@ -42,38 +56,41 @@ export function runRepair(given: unknown, signal: AbortSignal): Promise<number |
     const requested: RequestedShard[] = []
     for (const shard of shards)
       requested.push({ shard, ...(await requestRepair(tree, { shard, node, dryRun })) })
-    const views = await follow(tree, requested, args, signal)
+    const views = await follow(tree, requested, { ...args, isHere: ownCore !== undefined }, signal)
     const exitCode = report(views, args)
     const buckets = [...model.buckets.values()].flatMap((bucket) =>
       bucket.shards.some(({ id }) => shards.includes(id)) ? bucket.name : [],
     )
     if (buckets.length === 0 || views.some(({ finished }) => !finished)) return exitCode
-    return (await verifyParts(buckets, args, signal)) ? exitCode : exitCodes.failed
+    const verify = (core: Core) => verifyParts(core, buckets, args, signal)
+    const areSound = await (ownCore === undefined
+      ? withCore(args, verify, { opensStopped: false })
+      : verify(ownCore))
+    return areSound ? exitCode : exitCodes.failed
   })
 }
 
 /** Prints only problems. A repair needs no cluster secret, so without one it warns instead of failing. */
-function verifyParts(
+async function verifyParts(
+  core: Core,
   buckets: readonly string[],
   args: RepairArguments,
   signal: AbortSignal,
 ): Promise<boolean> {
-  return withCore(args, async (core) => {
-    let [areSound, damaged] = [true, 0]
-    for await (const check of checkBuckets(core, buckets, signal)) {
-      if (check.needsSecret) {
-        printNote(`Warning: the parts of multipart objects were not verified. ${check.error}.`)
-        break
-      }
-      if (isSound(check)) continue
-      if (args.json) printJson(check)
-      else for (const line of renderCheck(check)) printLine(line)
-      areSound = false
-      damaged += check.damaged
+  let [areSound, damaged] = [true, 0]
+  for await (const check of checkBuckets(core, buckets, signal)) {
+    if (check.needsSecret) {
+      printNote(`Warning: the parts of multipart objects were not verified. ${check.error}.`)
+      break
     }
-    if (damaged > 0) printNote(damageAdvice)
-    return areSound
-  })
+    if (isSound(check)) continue
+    if (args.json) printJson(check)
+    else for (const line of renderCheck(check)) printLine(line)
+    areSound = false
+    damaged += check.damaged
+  }
+  if (damaged > 0) printNote(damageAdvice)
+  return areSound
 }
 
 /** Throws CliError for ids that are not in the model. */
@@ -94,10 +111,10 @@ function shardsToRepair({ shards, servers }: ClusterSnapshot, { shard, node }: R
 async function follow(
   tree: ClusterTree,
   requested: readonly RequestedShard[],
-  { dryRun, watch, json }: RepairArguments,
+  { dryRun, watch, json, isHere }: RepairArguments & { readonly isHere: boolean },
   signal: AbortSignal,
 ): Promise<readonly ShardRepairView[]> {
-  const isToTheEnd = watch || dryRun
+  const isToTheEnd = watch || dryRun || isHere
   const lines = new ProgressLines()
   let shown = ''
   const show = (views: readonly ShardRepairView[]) => {
@@ -116,14 +133,17 @@ async function follow(
       ...(isToTheEnd ? {} : { waitMsMax: shortMs }),
     })
   } catch (error) {
-    if (signal.aborted) printNote('The replicators continue the repair.')
+    if (signal.aborted)
+      printNote(
+        isHere ? 'The server continues the repair when it starts.' : 'The replicators continue the repair.',
+      )
     throw error
   } finally {
     lines.clear()
   }
 }
 
-function report(views: readonly ShardRepairView[], { dryRun, json }: RepairArguments): number {
+function report(views: readonly ShardRepairView[], { dryRun, json, program }: RepairArguments): number {
   const running = views.filter(({ finished }) => !finished)
   for (const view of views) {
     const { shard, finished, result } = view
@@ -136,7 +156,7 @@ function report(views: readonly ShardRepairView[], { dryRun, json }: RepairArgum
     const which = others.length === 0 && only !== undefined ? ` --shard ${only.shard}` : ''
     const isBegun = running.some(({ state }) => state !== undefined && state.phase !== 'done')
     printNote(
-      `The repair ${isBegun ? 'has begun' : 'will begin soon'}. Follow it: backpack-cluster repair${which} --watch`,
+      `The repair ${isBegun ? 'has begun' : 'will begin soon'}. Follow it: ${program ?? 'backpack-cluster'} repair${which} --watch`,
     )
   }
   return views.every(({ finished, result }) => !finished || result?.equal === true)

@@ -65,5 +65,5 @@ export async function withBucket<Result>(
     }
     return work(new BucketPhotos(core.bucket(args.bucket), options))
   }
-  return withCore(args, withPhotos, { spoolDirectory: args.spool, limits })
+  return withCore(args, withPhotos, { spoolDirectory: args.spool, limits, opensStopped: false })
 }

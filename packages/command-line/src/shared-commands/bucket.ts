@@ -1,20 +1,13 @@
-import {
-  type Command,
-  type CommandGroup,
-  clusterSecretOption,
-  jsonOption,
-  redisAccessOptions,
-} from '@backpack/command-line'
-import { editOptions } from './shared-options.js'
+import type { SharedCommand, SharedGroup } from '../command.js'
+import { clusterSecretOption, editOptions, jsonOption, redisAccessOptions } from '../shared-options.js'
 
 const name = { type: 'string', describe: 'The name of the bucket' } as const
 const user = {
   type: 'string',
   describe: "The user name, which is the S3 access key, or '*' for anonymous requests",
 } as const
-const edits = () => import('../run/bucket-edits.js')
 
-const addCommand: Command = {
+const addCommand: SharedCommand = {
   usage: 'add <name>',
   describe: 'Create a bucket',
   positionals: { name },
@@ -37,10 +30,9 @@ const addCommand: Command = {
       'The bucket is private if the server requires keys; otherwise it is open until you add a user',
     ],
   ],
-  load: async () => (await edits()).runBucketAdd,
 }
 
-const listCommand: Command = {
+const listCommand: SharedCommand = {
   usage: 'list',
   describe: 'List the buckets with their objects, sizes, access rules and keys',
   options: jsonOption,
@@ -48,29 +40,26 @@ const listCommand: Command = {
     ['$0 bucket list', 'Print a table'],
     ['$0 bucket list --json', 'Print a JSON array'],
   ],
-  load: async () => (await import('../run/bucket.js')).runBucketList,
 }
 
-const namespacesCommand: Command = {
+const namespacesCommand: SharedCommand = {
   usage: 'namespaces',
   describe: 'List the namespaces that have photos in the stores',
   options: { ...clusterSecretOption, ...jsonOption },
   examples: [
     ['$0 bucket namespaces', 'Find photos that belong to no bucket after the configuration was lost'],
   ],
-  load: async () => (await import('../run/bucket.js')).runBucketNamespaces,
 }
 
-const growCommand: Command = {
+const growCommand: SharedCommand = {
   usage: 'grow <name> <shards..>',
   describe: 'Add shards to a bucket without interrupting uploads',
   positionals: { name, shards: { type: 'string', array: true, describe: 'The IDs of the shards to add' } },
   options: editOptions,
   examples: [['$0 bucket grow photos 4', 'Shard 4 starts to receive uploads three seconds later']],
-  load: async () => (await edits()).runBucketGrow,
 }
 
-const allowCommand: Command = {
+const allowCommand: SharedCommand = {
   usage: 'allow <name> <user>',
   describe: "Give a user access to a bucket, or change the user's token and permissions",
   positionals: { name, user },
@@ -91,10 +80,9 @@ const allowCommand: Command = {
     ["$0 bucket allow photos '*'", 'Allow anonymous reads of photos by name'],
     ["$0 bucket allow photos '*' --prefix public/", 'Publish one folder of a private bucket'],
   ],
-  load: async () => (await edits()).runBucketAllow,
 }
 
-const denyCommand: Command = {
+const denyCommand: SharedCommand = {
   usage: 'deny <name> <user>',
   describe: 'Remove a user from a bucket',
   positionals: { name, user },
@@ -106,10 +94,9 @@ const denyCommand: Command = {
     ["$0 bucket deny photos '*'", 'Require a signature for every read again'],
     ["$0 bucket deny photos '*' --prefix public/", 'Make one folder private again'],
   ],
-  load: async () => (await edits()).runBucketDeny,
 }
 
-const corsCommand: Command = {
+const corsCommand: SharedCommand = {
   usage: 'cors <name> [origins..]',
   describe: 'Set the origins that may send cross-origin (CORS) requests to a bucket',
   positionals: {
@@ -125,10 +112,9 @@ const corsCommand: Command = {
     ...editOptions,
   },
   examples: [['$0 bucket cors photos https://example.com', 'Allow browser uploads with presigned URLs']],
-  load: async () => (await edits()).runBucketCors,
 }
 
-const etagsCommand: Command = {
+const etagsCommand: SharedCommand = {
   usage: 'etags <name> <form>',
   describe: 'Set the form of the S3 ETags of new objects; stored objects keep theirs',
   positionals: {
@@ -137,10 +123,9 @@ const etagsCommand: Command = {
   },
   options: { ...clusterSecretOption, ...editOptions },
   examples: [['$0 bucket etags photos md5', 'Let rclone and s3cmd compare the checksums of new objects']],
-  load: async () => (await edits()).runBucketEtags,
 }
 
-const variantsCommand: Command = {
+const variantsCommand: SharedCommand = {
   usage: 'variants <name> [variants..]',
   describe: 'Publish image variants of a bucket, and keep its originals private',
   positionals: {
@@ -177,10 +162,9 @@ const variantsCommand: Command = {
     ],
   ],
   epilogue: 'Each run replaces the previous lists. The bucket needs a key, and must have no public objects.',
-  load: async () => (await edits()).runBucketVariants,
 }
 
-const acceptCommand: Command = {
+const acceptCommand: SharedCommand = {
   usage: 'accept <name> [types..]',
   describe: 'Make a bucket accept only images, judged by their bytes; replaces the current types and limits',
   positionals: {
@@ -206,10 +190,9 @@ const acceptCommand: Command = {
     ['$0 bucket accept avatars jpeg --max-pixels 4000000', 'Also refuse images of more than 4 megapixels'],
     ['$0 bucket accept photos --anything', 'Remove the restriction'],
   ],
-  load: async () => (await edits()).runBucketAccept,
 }
 
-const orphansCommand: Command = {
+const orphansCommand: SharedCommand = {
   usage: 'orphans <name>',
   describe: 'List or delete the parts of multipart uploads that no object is found to use',
   positionals: { name },
@@ -227,10 +210,9 @@ const orphansCommand: Command = {
     ['$0 bucket orphans photos', 'List the orphaned uploads without changing anything'],
     ['$0 bucket orphans photos --delete', 'Fails while a store of the bucket is unreachable or incomplete'],
   ],
-  load: async () => (await import('../run/bucket-orphans.js')).runBucketOrphans,
 }
 
-const importCommand: Command = {
+const importCommand: SharedCommand = {
   usage: 'import <buckets>',
   describe: 'Import the users and limits of shards from a Backrunner bucket file',
   positionals: {
@@ -260,10 +242,9 @@ const importCommand: Command = {
     ],
     ['decrypt buckets | $0 bucket import -', 'Import without writing the tokens to disk'],
   ],
-  load: async () => (await import('../run/bucket.js')).runBucketImport,
 }
 
-const showCommand: Command = {
+const showCommand: SharedCommand = {
   usage: 'show [buckets..]',
   describe: 'Show the access lists of buckets, shards and administrators, with tokens masked',
   positionals: {
@@ -274,10 +255,9 @@ const showCommand: Command = {
     ['$0 bucket show', 'Show all access lists'],
     ['$0 bucket show b1 --json', 'Show one as a JSON object'],
   ],
-  load: async () => (await import('../run/bucket.js')).runBucketShow,
 }
 
-export const bucketCommands: CommandGroup = {
+export const bucketCommands: SharedGroup = {
   usage: 'bucket',
   describe: 'Manage buckets and their permissions',
   commands: [

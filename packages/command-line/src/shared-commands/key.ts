@@ -1,10 +1,9 @@
-import { type Command, type CommandGroup, jsonOption } from '@backpack/command-line'
-import { editOptions } from './shared-options.js'
+import type { SharedCommand, SharedGroup } from '../command.js'
+import { editOptions, jsonOption } from '../shared-options.js'
 
 const name = { type: 'string', describe: 'The name of the key, which is also its S3 access key' } as const
-const run = () => import('../run/key.js')
 
-const createCommand: Command = {
+const createCommand: SharedCommand = {
   usage: 'create <name>',
   describe: 'Create a key, and print its secret once',
   positionals: { name },
@@ -32,10 +31,9 @@ const createCommand: Command = {
   ],
   epilogue:
     'Once a `backpack start` server has its first key, its shard addresses, its status and all new buckets require a key. This is permanent.',
-  load: async () => (await run()).runKeyCreate,
 }
 
-const listCommand: Command = {
+const listCommand: SharedCommand = {
   usage: 'list',
   describe: 'List the keys and their permissions, without secrets',
   options: jsonOption,
@@ -43,10 +41,9 @@ const listCommand: Command = {
     ['$0 key list', 'Print a table, which includes users added with `bucket allow`'],
     ['$0 key list --json', 'Print a JSON array'],
   ],
-  load: async () => (await run()).runKeyList,
 }
 
-const revokeCommand: Command = {
+const revokeCommand: SharedCommand = {
   usage: 'revoke <name>',
   describe: 'Remove a key from every bucket and shard, and from the admins',
   positionals: { name },
@@ -54,10 +51,9 @@ const revokeCommand: Command = {
   examples: [['$0 key revoke app', 'Requests and presigned URLs that use this key fail from now on']],
   epilogue:
     'A bucket stays private when its last key is revoked. `backpack start` does not recreate a revoked key.',
-  load: async () => (await run()).runKeyRevoke,
 }
 
-export const keyCommands: CommandGroup = {
+export const keyCommands: SharedGroup = {
   usage: 'key',
   describe: 'Create, list and revoke S3 access keys',
   commands: [createCommand, listCommand, revokeCommand],

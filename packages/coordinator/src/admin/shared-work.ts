@@ -1,0 +1,32 @@
+// The code of the commands that `backpack` and `backpack-cluster` share. @backpack/command-line declares them in shared-commands/.
+// This file is an entry of the build, which `backpack` loads at run time.
+import type { Work } from '@backpack/command-line'
+import assert from 'node:assert'
+
+/** By the words that select the command. */
+export const sharedWork: Readonly<Record<string, () => Promise<Work>>> = {
+  status: async () => (await import('./run/status.js')).runStatus,
+  repair: async () => (await import('./run/repair.js')).runRepair,
+  'bucket add': async () => (await import('./run/bucket-edits.js')).runBucketAdd,
+  'bucket list': async () => (await import('./run/bucket.js')).runBucketList,
+  'bucket namespaces': async () => (await import('./run/bucket.js')).runBucketNamespaces,
+  'bucket grow': async () => (await import('./run/bucket-edits.js')).runBucketGrow,
+  'bucket allow': async () => (await import('./run/bucket-edits.js')).runBucketAllow,
+  'bucket deny': async () => (await import('./run/bucket-edits.js')).runBucketDeny,
+  'bucket cors': async () => (await import('./run/bucket-edits.js')).runBucketCors,
+  'bucket etags': async () => (await import('./run/bucket-edits.js')).runBucketEtags,
+  'bucket variants': async () => (await import('./run/bucket-edits.js')).runBucketVariants,
+  'bucket accept': async () => (await import('./run/bucket-edits.js')).runBucketAccept,
+  'bucket orphans': async () => (await import('./run/bucket-orphans.js')).runBucketOrphans,
+  'bucket import': async () => (await import('./run/bucket.js')).runBucketImport,
+  'bucket show': async () => (await import('./run/bucket.js')).runBucketShow,
+  'key create': async () => (await import('./run/key.js')).runKeyCreate,
+  'key list': async () => (await import('./run/key.js')).runKeyList,
+  'key revoke': async () => (await import('./run/key.js')).runKeyRevoke,
+}
+
+export function loadSharedWork(name: string): Promise<Work> {
+  const load = sharedWork[name]
+  assert(load !== undefined, `The command ${name} has no code`)
+  return load()
+}
