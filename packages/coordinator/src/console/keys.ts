@@ -3,8 +3,8 @@ import { aclFlags, allowUser, createKey, denyUser, generateToken, revokeKey } fr
 import { parseArguments } from '@backpack/command-line'
 import type { CreatedKey, Key, Report } from '@backpack/console'
 import * as z from 'zod'
-import { keysOf } from '../admin/describe-access.js'
-import { describeKeys } from '../admin/describe-keys.js'
+import { keysOf } from '../settings/describe-access.js'
+import { describeKeys } from '../settings/describe-keys.js'
 import { hasKeys } from '../api/auth/setup-code.js'
 import { ApiError } from '../api/common/api-error.js'
 import {

@@ -3,7 +3,7 @@ import { type ClusterSnapshot, isOneProcess, type ShardAccess } from '@backpack/
 import type { Finding } from '@backpack/command-line'
 import { anySignal } from '@backpack/system'
 import { coordinatorUrls } from '../coordinator-urls.js'
-import { unsignedUsersOf } from '../describe-access.js'
+import { unsignedUsersOf } from '../../settings/describe-access.js'
 
 const check = 'write access'
 const timeoutMs = 3_000

@@ -13,8 +13,7 @@ import {
   showName,
 } from '@backpack/command-line'
 import * as z from 'zod'
-import type { Core } from '../../core/index.js'
-import type { OrphanedUpload } from '../../core/index.js'
+import type { Core, OrphanedUpload } from '../../core/index.js'
 import { coreShape, withCore } from '../with-core.js'
 
 const schema = z.object({ name: z.string(), delete: z.boolean(), json: z.boolean(), ...coreShape })

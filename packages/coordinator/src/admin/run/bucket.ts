@@ -37,7 +37,7 @@ import {
   exposureOf,
   userRows,
   keysOf,
-} from '../describe-access.js'
+} from '../../settings/describe-access.js'
 import { renderLifecycle } from '../render-lifecycle.js'
 import { placeOfFault, repeatedKeys } from '../json-problems.js'
 import { nameOfInput, readInput } from '../read-input.js'

@@ -36,7 +36,7 @@ export async function runDoctor(given: unknown, signal: AbortSignal): Promise<nu
       const { servers, queue } = watch.snapshot
       // Loaded only here, because the clients take a while to load.
       const [{ examineSecret }, { examineQueue, examineZooKeeper }] = await Promise.all([
-        import('../doctor/examine-secret.js'),
+        import('../../settings/examine-secret.js'),
         import('../doctor/examine-services.js'),
       ])
       const openQueue = () => lazyQueue.open()

@@ -11,7 +11,7 @@ import {
 } from '@backpack/command-line'
 import * as z from 'zod'
 import { clusterShape, withCluster } from '../cluster-options.js'
-import { describeKeys, type Grant } from '../describe-keys.js'
+import { describeKeys, type Grant } from '../../settings/describe-keys.js'
 import { editShape, printReport, runEdits, withConfirmation } from '../run-edit.js'
 
 const nameSchema = z.object({ name: z.string(), ...editShape })

@@ -18,7 +18,7 @@ import {
 } from '@backpack/command-line'
 import * as z from 'zod'
 import { clusterShape, withCluster } from '../cluster-options.js'
-import { accessWord } from '../describe-access.js'
+import { accessWord } from '../../settings/describe-access.js'
 import { editShape, runEdits } from '../run-edit.js'
 
 const addSchema = z.object({

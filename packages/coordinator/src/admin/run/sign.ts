@@ -20,7 +20,7 @@ import { bucketNameRule, isBucketName, type Secret } from '@backpack/protocol'
 import * as z from 'zod'
 import { type ClusterArguments, clusterShape, withCluster } from '../cluster-options.js'
 import { readToken } from '../read-input.js'
-import { variantArgument } from '../variant-argument.js'
+import { variantArgument } from '../../settings/variant-argument.js'
 
 const secondsOf: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3600, d: 86_400 }
 const expiresDaysMax = 3650

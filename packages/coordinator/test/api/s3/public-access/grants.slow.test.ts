@@ -14,7 +14,7 @@ import {
 import { Secret } from '@backpack/protocol'
 import { until } from '@backpack/test-cluster/until'
 import { expect, test } from 'vitest'
-import { exposureOf } from '../../../../src/admin/describe-access.js'
+import { exposureOf } from '../../../../src/settings/describe-access.js'
 import { examinePublic } from '../../../../src/admin/doctor/examine-public.js'
 import { sharedFixture } from '../../../helpers/shared-fixture.js'
 import { tokenOf } from '../signing.js'

@@ -2,7 +2,7 @@
 import { acceptedImageLimits, type BucketSettings, formatSize } from '@backpack/cluster-model'
 import { sizeArgument, usageError, wholeNumberArgument } from '@backpack/command-line'
 import * as z from 'zod'
-import { imageLimits } from '../../core/index.js'
+import { imageLimits } from '../core/index.js'
 
 /** The formats that the image workers decode. */
 const mediaTypes: ReadonlyMap<string, string> = new Map([
