@@ -21,6 +21,7 @@ export function libraryBucket(
     delete: (photoName, options) => call((bucket) => bucket.delete(photoName, publicOptions(options))),
     undelete: (...args) => call((bucket) => bucket.undelete(...args)),
     deletedVersions: (...args) => call((bucket) => bucket.deletedVersions(...args)),
+    listTrash: (...args) => call((bucket) => bucket.listTrash(...args)),
     list: async (...args) => {
       const page = await call((bucket) => bucket.list(...args))
       return { ...page, photos: page.photos.map(withoutAttributes) }

@@ -15,11 +15,13 @@ import type {
   PageOptions,
   PartUploads,
   PhotoRange,
+  TrashOptions,
   WriteConditions,
 } from './bucket/objects/bucket.js'
 import type { ResolvedOptions } from './options.js'
 import { loopbackNetworks, TrustedProxies } from './trusted-proxies.js'
 import { abortRuleOf, type Expiration, expirationOf } from './bucket/lifecycle/expiration.js'
+import { listTrash } from './bucket/history/list-trash.js'
 import { type BucketRemoval, removeIfEmpty } from './bucket/remove-bucket.js'
 import type { BucketUsage } from './bucket/usage/saved-usage.js'
 import type { BucketBody } from './bucket/objects/upload-to-bucket.js'
@@ -358,6 +360,10 @@ class BucketPhotos implements CoreBucket {
 
   deletedVersions(name: string) {
     return deletedVersionsOf(this.#scope, name)
+  }
+
+  listTrash(options?: TrashOptions) {
+    return listTrash(this.#scope, options)
   }
 
   list(options: PageOptions = {}) {

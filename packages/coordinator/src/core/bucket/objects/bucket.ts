@@ -115,6 +115,37 @@ export interface PhotoPage {
   readonly next: string | undefined
 }
 
+export interface TrashOptions {
+  readonly prefix?: string | undefined
+  /** Only names after this one. */
+  readonly after?: string | undefined
+  /** Only what was deleted or overwritten after this time, in ms since 1970. */
+  readonly sinceMs?: number | undefined
+  readonly signal?: AbortSignal | undefined
+}
+
+/** A version that was deleted or overwritten. */
+export interface TrashEntry {
+  readonly name: string
+  /** What undelete() takes. */
+  readonly version: string
+  readonly sizeBytes: number
+  /** When it was uploaded. */
+  readonly modifiedAtMs: number
+  /** When it was deleted or overwritten. */
+  readonly replacedAtMs: number
+  /** Whether it was deleted, and not overwritten. */
+  readonly deleted: boolean
+  /** Undefined without retention: it can be restored until its space is reclaimed. */
+  readonly restorableUntilMs: number | undefined
+}
+
+/** Iterate over it once. The entries are in the order of their names' UTF-8 bytes, and for each name the newest comes first. */
+export interface TrashListing extends AsyncIterable<TrashEntry> {
+  /** What was replaced before this time may be missing. Infinity if that holds for any time. Final after the iteration. */
+  readonly completeSinceMs: number
+}
+
 /**
  * A name is any well-formed text of 1 to 1,024 bytes. Nothing here checks the access list. Every call can throw BUCKET_UNKNOWN,
  * NAME_INVALID, NAME_TOO_LONG, and NODES_AWAY if the result depends on a shard that is unreachable.
@@ -139,6 +170,8 @@ export interface Bucket<Body = PhotoBody, Extra = unknown> {
   undelete(name: string, options?: { readonly version?: string | undefined }): Promise<UndeleteReceipt>
   /** Lists the versions that undelete() could restore. */
   deletedVersions(name: string): Promise<ShardVersions>
+  /** Lists the deleted and overwritten versions that can be restored, at most about 1,000 for each name. */
+  listTrash(options?: TrashOptions): Promise<TrashListing>
   /** Has every photo that was acknowledged before the call, and none that was deleted before it. */
   list(options?: PageOptions): Promise<PhotoPage>
   readonly uploads: PartUploads<Body, Extra>
