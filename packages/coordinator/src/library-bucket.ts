@@ -22,6 +22,8 @@ export function libraryBucket(
     undelete: (...args) => call((bucket) => bucket.undelete(...args)),
     deletedVersions: (...args) => call((bucket) => bucket.deletedVersions(...args)),
     listTrash: (...args) => call((bucket) => bucket.listTrash(...args)),
+    planRewind: (...args) => call((bucket) => bucket.planRewind(...args)),
+    rewind: (...args) => call((bucket) => bucket.rewind(...args)),
     list: async (...args) => {
       const page = await call((bucket) => bucket.list(...args))
       return { ...page, photos: page.photos.map(withoutAttributes) }

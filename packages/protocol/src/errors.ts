@@ -167,6 +167,11 @@ export const clusterErrorCatalogue = {
   PART_INVALID: { status: 400 },
   /** A part other than the last is too small. Remedy: Send larger parts. */
   PART_TOO_SMALL: { status: 400 },
+  /**
+   * A rewind cannot delete newer objects, because the history is incomplete at its time. `details.completeSinceMs` says since when it is complete.
+   * Remedy: Choose a later time, or keep the newer objects.
+   */
+  HISTORY_INCOMPLETE: { status: 409 },
   // images
   /** An image parameter is malformed or not implemented, or the named variant does not exist. Remedy: Correct the query. */
   SIZE_INVALID: { status: 400 },
@@ -189,7 +194,7 @@ export const clusterErrorCatalogue = {
    * Remedy: Run `backpack-cluster why`.
    */
   NOTHING_FITS: { status: 503, retryAfterSeconds: 5 },
-  /** Gateway: no shard has enough free space for this upload. Remedy: Add or resize a shard. */
+  /** No shard has enough free space for a rewind, or for an upload to the gateway. Remedy: Add or resize a shard. */
   OUT_OF_SPACE: { status: 507 },
   /** Gateway: the path is incomplete, the length is missing or 0, or the body is not valid JSON. Remedy: Correct the request. */
   REQUEST_INVALID: { status: 400 },

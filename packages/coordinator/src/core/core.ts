@@ -58,6 +58,8 @@ import { findOrphans, type OrphanedUpload, removeOrphan } from './bucket/multipa
 import { putInParts } from './bucket/multipart/put-in-parts.js'
 import { getPhoto, headPhoto, layoutOfPhoto, type PhotoLayout } from './bucket/objects/read-photo.js'
 import { allowTags, retagObject } from './bucket/objects/retag-object.js'
+import type { RewindCallbacks, RewindOptions } from './bucket/objects/rewind-types.js'
+import { planRewind, rewindBucket } from './bucket/rewind/rewind-bucket.js'
 import { deletedVersionsOf, undeleteObject } from './bucket/undelete-object.js'
 import { completeUpload, listParts, putPart } from './bucket/multipart/upload-parts.js'
 import {
@@ -364,6 +366,14 @@ class BucketPhotos implements CoreBucket {
 
   listTrash(options?: TrashOptions) {
     return listTrash(this.#scope, options)
+  }
+
+  planRewind(options: RewindOptions) {
+    return planRewind(this.#scope, options)
+  }
+
+  rewind(options: RewindOptions & RewindCallbacks) {
+    return rewindBucket(this.#scope, options)
   }
 
   list(options: PageOptions = {}) {

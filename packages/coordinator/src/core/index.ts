@@ -46,6 +46,16 @@ export {
   s3ModifiedAtMs,
 } from './object-attributes.js'
 export type { CompletedChecksums, PartsToComplete } from './bucket/objects/bucket.js'
+export type {
+  RewindCallbacks,
+  RewindCounts,
+  RewindObject,
+  RewindOptions,
+  RewindOutcome,
+  RewindProgress,
+  RewindReport,
+  RewindSpace,
+} from './bucket/objects/rewind-types.js'
 export type { PhotoLayout } from './bucket/objects/read-photo.js'
 export { isReservedHeader } from './bucket/objects/photo-of.js'
 export type { OrphanedUpload } from './bucket/multipart/orphaned-uploads.js'

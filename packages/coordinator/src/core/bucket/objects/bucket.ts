@@ -5,6 +5,7 @@ import type { ImageFacts } from '../../image-options.js'
 import type { UndeleteReceipt } from '../../delete/handle-undelete.js'
 import type { ShardVersions } from '../../delete/deleted-versions.js'
 import type { ObjectAttributes, ObjectChecksum } from '../../object-attributes.js'
+import type { RewindCallbacks, RewindOptions, RewindReport } from './rewind-types.js'
 
 /** If an iterable throws, even after its last bytes, nothing is stored, and the call throws the same. */
 export type PhotoBody = Uint8Array | AsyncIterable<Uint8Array>
@@ -172,6 +173,14 @@ export interface Bucket<Body = PhotoBody, Extra = unknown> {
   deletedVersions(name: string): Promise<ShardVersions>
   /** Lists the deleted and overwritten versions that can be restored, at most about 1,000 for each name. */
   listTrash(options?: TrashOptions): Promise<TrashListing>
+  /** Reports what rewind() would do, and changes nothing. Throws INVALID_OPTIONS, and HISTORY_INCOMPLETE for `deleteNewer`. */
+  planRewind(options: RewindOptions): Promise<RewindReport>
+  /**
+   * Returns the objects to their content and metadata at `toMs`, by writing new versions. It never replaces a write that began after
+   * the call. Before it changes anything, it throws like planRewind(), and OUT_OF_SPACE. Later it throws like put(), and the reason of
+   * `signal`. What it has written by then stays, and another call does the rest.
+   */
+  rewind(options: RewindOptions & RewindCallbacks): Promise<RewindReport>
   /** Has every photo that was acknowledged before the call, and none that was deleted before it. */
   list(options?: PageOptions): Promise<PhotoPage>
   readonly uploads: PartUploads<Body, Extra>
