@@ -1,6 +1,6 @@
 // The model as callers see it: one frozen value. Each change of the cluster makes a new one.
 
-import { namespaceInName, type Secret } from '@backpack/protocol'
+import { namespaceInName, type Retention, type Secret } from '@backpack/protocol'
 
 /** What a user of a shard may do: Backrunner's flags, added up. 0: the user may read, with a signature. */
 export const aclFlags = { unsigned: 1, write: 2, admin: 4 } as const
@@ -227,6 +227,8 @@ export interface ClusterSnapshot {
   readonly buckets: ReadonlyMap<string, NamedBucket>
   /** Grows with every change of `buckets`. Undefined while there has never been a bucket. */
   readonly modelVersion?: number | undefined
+  /** How long stores keep deleted and overwritten objects. Undefined if that was never set. */
+  readonly retention?: Retention | undefined
   /** Undefined while `/queue` is missing or unreadable. */
   readonly queue: QueueAddresses | undefined
   readonly daemons: readonly DaemonEntry[]

@@ -15,6 +15,8 @@ export {
 } from './anonymous-access.js'
 export { operatorAccessOf } from './public-grants.js'
 export { readPrivateUploads, recordPrivateUpload } from './private-uploads.js'
+export { adoptRetention, readRetention, recordEmptied, setRetention } from './edit/edit-retention.js'
+export { changeRetention, type RetentionChange } from './edit/plans/retention.js'
 export { confirmEdits } from './watch/confirm-edits.js'
 export {
   describeAdminFlags,

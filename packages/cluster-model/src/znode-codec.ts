@@ -1,7 +1,8 @@
 // Converts a znode's bytes to its value and back. Reading accepts what schema/znode-schemas.ts allows and keeps unknown fields.
 // Writing uses the 2013 format: ids and ports are strings.
 import type { z } from 'zod'
-import { ClusterError } from '@backpack/protocol'
+import { ClusterError, type Retention } from '@backpack/protocol'
+import { retentionSchema } from '@backpack/system'
 import {
   type ShardAclEntry,
   shardAclSchema,
@@ -60,6 +61,7 @@ export const bucketsMapCodec = jsonCodec<BucketsMap>(bucketsMapSchema, {
 export const queueCodec = jsonCodec<QueueConfig>(queueSchema, {
   write: (queue) => ({ ...queue, servers: queue.servers.map(writeAddress) }),
 })
+export const retentionCodec = jsonCodec<Retention>(retentionSchema)
 export const daemonCodec = jsonCodec<DaemonRegistration>(daemonSchema)
 export const modelReaderCodec = jsonCodec(modelReaderSchema)
 export const epochRecordCodec = jsonCodec<EpochRecord>(epochRecordSchema)

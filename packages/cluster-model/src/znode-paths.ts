@@ -24,6 +24,8 @@ export const treePaths = {
   privateUploads: '/private-uploads',
   /** Added to the version of /buckets-map to make the model version. */
   modelOffset: '/model-offset',
+  /** How long stores keep deleted and overwritten objects. */
+  retention: '/retention',
   /** Who may administer. */
   adminAcl: '/admin-acl',
   /** One ephemeral child per running daemon. */

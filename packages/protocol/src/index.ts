@@ -215,3 +215,16 @@ export {
 } from './headers/ranges-and-conditions.js'
 export { type Feature, supportedFeatures, unsupportedAmong } from './features.js'
 export { hostNameOf, isS3Domain, s3DomainRule } from './s3-domain.js'
+export {
+  defaultRetention,
+  describePeriod,
+  describeRetention,
+  type EffectiveRetention,
+  effectiveRetention,
+  emptiedAtMs,
+  hasPeriod,
+  mayBeEmptiedAtMs,
+  type Retention,
+  type RetentionPeriods,
+  retentionTarget,
+} from './retention.js'

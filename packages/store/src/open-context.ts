@@ -15,6 +15,7 @@ import { createKeyMap } from './engine/key-map/create-key-map.js'
 import type { KeyMap } from './engine/key-map/key-map.js'
 import { LocationIndex } from './engine/key-map/location-index.js'
 import { StoreClock } from './engine/store-clock.js'
+import { StoreRetention } from './engine/store-retention.js'
 import { Lineage } from './replication/epochs/lineage.js'
 import { statVolumeFiles } from './replication/epochs/volume-files.js'
 import { refuseForeignFiles } from './engine/new-directory.js'
@@ -24,6 +25,7 @@ import {
   readIdentity,
   recoverVolumes,
   volumesDirectory,
+  writeRetention,
 } from './engine/recovery/open-directory.js'
 import type { RecoveryReport } from './engine/recovery/recover-volume.js'
 import { DamagedNeedles } from './engine/volume/damaged-needles.js'
@@ -40,6 +42,7 @@ export interface StoreContext {
   readonly tombstones: Tombstones
   readonly lineage: Lineage
   readonly clock: StoreClock
+  readonly retention: StoreRetention
   readonly jobs: Jobs
   readonly reports: readonly RecoveryReport[]
 }
@@ -89,9 +92,16 @@ async function openComponents(options: ResolvedOptions, ballast: Ballast): Promi
         source: new LocationIndex(volumes),
       })
       const jobs = new Jobs(log)
+      const retention = new StoreRetention({
+        own: options,
+        saved: identity.retention,
+        isInCluster: !standalone && (identity.retention !== undefined || lineage.report().node !== undefined),
+        save: (setting) => writeRetention(path, { files, hashKey: identity.hashKey }, setting),
+      })
       return {
         ...{ options, storeId, uuid, lock, ballast, volumes, keyMap, tombstones, lineage },
         clock: new StoreClock({ files, path, log, standalone, writable, jobs }),
+        retention,
         jobs,
         reports: recovered.reports,
       }

@@ -39,6 +39,7 @@ import type { Sizes } from './variants/variants.js'
 import { StoreVariants } from './variants/store-variants.js'
 import { collectStats, OperationStats, type StoreStats } from './stats.js'
 import type { StoreClock } from './engine/store-clock.js'
+import type { StoreRetention } from './engine/store-retention.js'
 import { StoreState } from './store-state.js'
 import { BlobFinder, type FoundNeedle } from './engine/blob/blob-finder.js'
 import { HotReader } from './engine/blob/hot-reader.js'
@@ -63,6 +64,8 @@ export class Store implements AsyncDisposable {
   readonly lineage: Lineage
   /** @internal */
   readonly clock: StoreClock
+  /** @internal */
+  readonly retention: StoreRetention
   readonly names: NameLists
   readonly sizes: Sizes
   /** @internal The directory, unless the store was opened for reading. */
@@ -88,6 +91,7 @@ export class Store implements AsyncDisposable {
     this.tombstones = context.tombstones
     this.lineage = context.lineage
     this.clock = context.clock
+    this.retention = context.retention
     const presentWrites = () => this.#writers.blobs.presentWrites()
     this.fences = new FenceGuard({ ...options, writable: !options.readOnly, presentWrites })
     this.#finder = new BlobFinder(keyMap, volumes)
@@ -345,6 +349,7 @@ export class Store implements AsyncDisposable {
         this.tombstones.close(),
         this.lineage.close(),
         this.clock.close(),
+        this.retention.close(),
         this.fences.close(),
       ])
       await this.#context.keyMap.close()

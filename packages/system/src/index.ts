@@ -52,6 +52,7 @@ export {
   unsupportedModeOf,
   evictionPolicyOf,
 } from './redis-access.js'
+export { retentionSchema } from './retention-schema.js'
 export { retryIfInUse } from './retry-if-in-use.js'
 export { Sequence } from './sequence.js'
 export { alignTick, shareTick } from './share-tick.js'

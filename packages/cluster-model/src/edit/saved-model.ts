@@ -1,9 +1,9 @@
 // A backup of the model in a file, in case ZooKeeper's data is lost. The file has the format of an embedded cluster's, so every
 // command can read it. It has only the configuration: no daemons, no locks, and nothing that replicators know of the stores.
-import { decodeText, parseJson, TextError } from '@backpack/system'
+import { decodeText, parseJson, retentionSchema, TextError } from '@backpack/system'
 import type * as z from 'zod'
 import { readFileSync, statSync } from 'node:fs'
-import { ClusterError, codeOf, detailOf } from '@backpack/protocol'
+import { ClusterError, codeOf, detailOf, hasPeriod } from '@backpack/protocol'
 import type { ClusterTree } from '../tree/cluster-tree.js'
 import { takeFileLock } from '../tree/file/file-lock.js'
 import { createNode, emptyContent, type TreeContent } from '../tree/file/content.js'
@@ -35,6 +35,7 @@ const singletonPaths = [
   treePaths.adminAcl,
   treePaths.bucketsMap,
   treePaths.queue,
+  treePaths.retention,
   treePaths.serversMap,
   treePaths.shardsMap,
 ]
@@ -104,9 +105,16 @@ export async function readModelNodes(tree: ClusterTree): Promise<ModelNodes> {
   const nodes: Record<string, string> = {}
   for (const path of [...ofShards, ...singletonPaths]) {
     const node = await tree.get(path)
-    if (node !== undefined) nodes[path] = node.data.toString()
+    if (node !== undefined && !isClearedRetention(path, node.data)) nodes[path] = node.data.toString()
   }
   return nodes
+}
+
+/** Version 1.2.0 refuses a saved model with this znode. That must end when the setting is cleared, so that a rollback is possible. */
+function isClearedRetention(path: string, data: Buffer): boolean {
+  if (path !== treePaths.retention) return false
+  const retention = retentionSchema.safeParse(parseJson(data.toString())).data
+  return retention !== undefined && !hasPeriod(retention) && Object.keys(retention.emptied).length === 0
 }
 
 /** Reads a saved model, or the znodes of one. Throws EDIT_REFUSED, TREE_DAMAGED and MODEL_INVALID. */
@@ -266,6 +274,7 @@ function validateModel({ nodes }: TreeContent, checkJson?: JsonCheck): Validated
   const shards = parse(treePaths.shardsMap, shardsMapSchema)
   const buckets = parse(treePaths.bucketsMap, bucketsMapSchema)
   parse(treePaths.queue, queueSchema)
+  parse(treePaths.retention, retentionSchema)
   parse(treePaths.adminAcl, shardAclSchema)
   for (const path of nodes.keys()) {
     const [prefix, schema] = shardSchemas.find(([start]) => path.startsWith(start)) ?? []

@@ -13,7 +13,7 @@ import {
   type ShardAccess,
 } from '../cluster-snapshot.js'
 import type { ShardAclEntry, BucketEntry, BucketsMap } from '../schema/acl-schemas.js'
-import { bucketDigestLength, unsupportedAmong, urlOf } from '@backpack/protocol'
+import { bucketDigestLength, type Retention, unsupportedAmong, urlOf } from '@backpack/protocol'
 import { hash } from 'node:crypto'
 import {
   localDirectoryOf,
@@ -32,6 +32,7 @@ export interface ModelContent {
   readonly acls: ReadonlyMap<string, ShardAclEntry | 'unreadable'>
   readonly buckets?: BucketsMap | undefined
   readonly modelVersion?: number | undefined
+  readonly retention?: Retention | undefined
   readonly adminAcl: ShardAclEntry | 'unreadable' | undefined
   readonly queue: QueueConfig | undefined
   readonly daemons: readonly DaemonEntry[]
@@ -81,6 +82,7 @@ export function buildSnapshot(content: ModelContent): ClusterSnapshot {
       ]),
     ),
     modelVersion: content.modelVersion,
+    retention: content.retention && Object.freeze(content.retention),
     queue: content.queue === undefined ? undefined : freezeQueue(content.queue),
     daemons: Object.freeze([...content.daemons]),
     adminAccess: accessOf(content.adminAcl, unlisted),

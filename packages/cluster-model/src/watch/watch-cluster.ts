@@ -10,6 +10,7 @@ import {
   bucketsMapCodec,
   modelOffsetCodec,
   queueCodec,
+  retentionCodec,
   serversMapCodec,
   shardAclCodec,
   shardSizeCodec,
@@ -91,6 +92,7 @@ class TreeWatch implements LiveClusterWatch {
   readonly #queue
   readonly #buckets
   readonly #modelOffset
+  readonly #retention
   readonly #adminAcl
   readonly #daemons
   readonly #sizes = new Map<string, WatchedZnode<ShardSize>>()
@@ -113,6 +115,7 @@ class TreeWatch implements LiveClusterWatch {
     this.#adminAcl = this.#followZnode(treePaths.adminAcl, shardAclCodec, optional)
     this.#buckets = this.#followZnode(treePaths.bucketsMap, bucketsMapCodec, optional)
     this.#modelOffset = this.#followZnode(treePaths.modelOffset, modelOffsetCodec, optional)
+    this.#retention = this.#followZnode(treePaths.retention, retentionCodec, optional)
     this.#daemons = this.#follow((changed) => new WatchedDaemons(tree, changed))
     this.#snapshot = this.#build()
   }
@@ -246,6 +249,7 @@ class TreeWatch implements LiveClusterWatch {
       this.#queue,
       this.#adminAcl,
       this.#buckets,
+      this.#retention,
       ...this.#sizes.values(),
       ...this.#acls.values(),
     ]
@@ -282,6 +286,7 @@ class TreeWatch implements LiveClusterWatch {
       acls: new Map(acls),
       buckets: this.#buckets.value,
       modelVersion: this.#modelVersion(),
+      retention: this.#retention.value,
       adminAcl: aclOf(this.#adminAcl),
       queue: this.#queue.value,
       daemons: this.#daemons.entries,

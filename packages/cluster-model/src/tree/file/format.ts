@@ -1,7 +1,8 @@
 // The file format of a FileTree: JSON that a person can read. Data that is UTF-8 is stored as text, other data as base64.
 import * as z from 'zod'
-import { ClusterError } from '@backpack/protocol'
-import { decodeText } from '@backpack/system'
+import { ClusterError, hasPeriod } from '@backpack/protocol'
+import { decodeText, parseJson, retentionSchema } from '@backpack/system'
+import { treePaths } from '../../znode-paths.js'
 import { emptyContent, type FileNode, type TreeContent } from './content.js'
 import { identityPattern } from './process-identity.js'
 import { nodeBytesMax, parentOf, isPath } from '../tree-rules.js'
@@ -36,7 +37,7 @@ const pathSchema = z.string().refine(isPath, 'is not a valid path')
 
 const fileSchema = z.strictObject({
   format: z.literal(formatName),
-  formatVersion: z.literal(1),
+  formatVersion: z.literal([1, 2]),
   revision: countSchema,
   nodes: z.record(pathSchema, nodeSchema),
 })
@@ -70,8 +71,17 @@ export function decodeTree(filePath: string, bytes: Buffer): TreeContent {
 export function encodeTree({ revision, nodes }: TreeContent): Buffer {
   const entries = [...nodes].sort(([one], [other]) => (one < other ? -1 : 1))
   const shown = entries.map(([path, { data, ...node }]) => [path, { ...node, ...showData(data) }])
-  const file = { format: formatName, formatVersion: 1, revision, nodes: Object.fromEntries(shown) as object }
+  const formatVersion = formatVersionOf(nodes)
+  const file = { format: formatName, formatVersion, revision, nodes: Object.fromEntries(shown) as object }
   return Buffer.from(`${JSON.stringify(file, null, 2)}\n`, 'utf8')
+}
+
+/** The versions differ only in that 1.2.0 refuses version 2. It would ignore a retention setting, and so must not run such a server. */
+function formatVersionOf(nodes: TreeContent['nodes']): 1 | 2 {
+  const text = nodes.get(treePaths.retention)?.data.toString()
+  if (text === undefined) return 1
+  const { success, data } = retentionSchema.safeParse(parseJson(text))
+  return success && !hasPeriod(data) ? 1 : 2
 }
 
 /** The message has the first reasons, and `details.reasons` has all. */

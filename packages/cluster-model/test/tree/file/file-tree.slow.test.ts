@@ -100,7 +100,7 @@ describe('the file of a FileTree', () => {
       good.slice(0, good.length / 2),
       '[]',
       good.replace('"backpack-tree"', '"other"'),
-      good.replace('"formatVersion": 1', '"formatVersion": 2'),
+      good.replace('"formatVersion": 1', '"formatVersion": 3'),
       good.replace('"/queue"', '"/no-parent/queue"'),
       good.replace('"/queue"', '"queue"'),
       good.replace('"version": 0', '"version": -1'),

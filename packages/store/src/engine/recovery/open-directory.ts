@@ -1,11 +1,11 @@
 // Finds what is in a data directory and opens its volumes. docs/design/formats/store-directory.md lists the files.
-import { closeToOthers, privateDirectoryMode } from '@backpack/system'
+import { closeToOthers, privateDirectoryMode, retentionSchema } from '@backpack/system'
 import { randomBytes, randomInt, randomUUID } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import fs from 'node:fs/promises'
 import { join } from 'node:path'
 import * as z from 'zod'
-import { storeUuidPattern } from '@backpack/protocol'
+import { hasPeriod, type Retention, storeUuidPattern } from '@backpack/protocol'
 import type { DiskFiles } from '../disk/disk-files.js'
 import { replaceFile } from '../disk/replace-file.js'
 import { StoreError } from '../../errors.js'
@@ -15,16 +15,17 @@ import type { Volume } from '../volume/volume.js'
 import { indexFileName, volumeFilePattern } from '../volume/volume-file.js'
 import { type RecoverOptions, type RecoveryReport, recoverVolume } from './recover-volume.js'
 
-const formatVersion = 1
-
 const identitySchema = z.object({
-  formatVersion: z.literal(formatVersion),
+  /** 2 while `retention` has a period. Version 1.2.0 would ignore that, and refuses this number. */
+  formatVersion: z.literal([1, 2]),
   /** This becomes the low bits of the versions that this store assigns. */
   storeId: z.int().min(0).max(65_535),
   /** Signatures name the store by it. A 1.0.0 store gets one when it is opened for writing. */
   uuid: z.string().regex(storeUuidPattern).optional(),
   hashKey: z.string().regex(/^[0-9a-f]{16}$/),
   createdAt: z.string(),
+  /** The newest setting that the store has received from its cluster. */
+  retention: retentionSchema.optional(),
 })
 
 export type StoreIdentity = z.output<typeof identitySchema>
@@ -55,7 +56,7 @@ export async function readIdentity(path: string, options: RecoverOptions): Promi
       return await addUuid(path, { ...json, ...parsed.data }, options)
     }
     if (parsed.success) return parsed.data
-    throw new StoreError('FORMAT_UNKNOWN', `${identityPath} is not of format version ${formatVersion}`, {
+    throw new StoreError('FORMAT_UNKNOWN', `${identityPath} is not of format version 1 or 2`, {
       cause: parsed.error,
     })
   } catch (error) {
@@ -77,7 +78,7 @@ export async function readIdentity(path: string, options: RecoverOptions): Promi
     throw new StoreError('FORMAT_UNKNOWN', `${path} is not a store: ${why}`, { path })
   }
   const identity: StoreIdentity = {
-    formatVersion,
+    formatVersion: 1,
     storeId: randomInt(65_536),
     uuid: randomUUID(),
     hashKey: randomBytes(hashKeyBytes).toString('hex'),
@@ -101,6 +102,18 @@ async function addUuid(
     log.warn({ err }, 'store.json could not get a UUID; the next start tries again')
     return identity
   }
+}
+
+/** One atomic write changes the setting and the format version together. Throws the errors of the disk. */
+export async function writeRetention(
+  path: string,
+  { files, hashKey }: { files: DiskFiles; hashKey: string },
+  retention: Retention,
+): Promise<void> {
+  // If the disk has gone, its mount point must stay empty, and another store that is mounted there must stay as it is.
+  const identity = JSON.parse(await fs.readFile(join(path, 'store.json'), 'utf8')) as StoreIdentity
+  if (identity.hashKey !== hashKey) throw new Error(`${path} now contains another store`)
+  await writeIdentity(path, { ...identity, formatVersion: hasPeriod(retention) ? 2 : 1, retention }, files)
 }
 
 async function writeIdentity(path: string, identity: StoreIdentity, files: DiskFiles): Promise<void> {

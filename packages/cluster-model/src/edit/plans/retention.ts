@@ -1,0 +1,119 @@
+// Plans the changes of the retention setting. Pure, except that the first setting gets a random origin.
+import {
+  describeRetention,
+  effectiveRetention,
+  emptiedAtMs,
+  isNamespace,
+  type Retention,
+} from '@backpack/protocol'
+import { retentionSchema } from '@backpack/system'
+import { randomBytes } from 'node:crypto'
+import { retentionCodec } from '../../znode-codec.js'
+import { treePaths } from '../../znode-paths.js'
+import { type EditPlan, refuse } from './edit-plan.js'
+
+/** The setting must fit into a znode and into one request. */
+const emptiedMax = 1_000
+
+/** A period that is undefined stays as it is, and 0 clears it. */
+export interface RetentionChange {
+  readonly keepDeletedMs?: number | undefined
+  /** Counts only together with `keepDeletedMs`. Default: false. */
+  readonly yields?: boolean | undefined
+  readonly eraseAfterMs?: number | undefined
+}
+
+export interface EmptiedRequest {
+  readonly namespace: string
+  /** What was deleted or overwritten until this time may be dropped. Take it from the cluster's clock, like a version. */
+  readonly atMs: number
+  /** For the report. Default: the namespace. */
+  readonly bucket?: string | undefined
+}
+
+/** Returns `present` itself if it has these periods already. Throws EDIT_REFUSED. */
+export function changeRetention(
+  present: Retention | undefined,
+  change: RetentionChange,
+  nowMs: number,
+): Retention {
+  const keepDeletedMs = (change.keepDeletedMs ?? present?.keepDeletedMs) || undefined
+  const eraseAfterMs = (change.eraseAfterMs ?? present?.eraseAfterMs) || undefined
+  const yields =
+    keepDeletedMs !== undefined && (change.keepDeletedMs === undefined ? present : change)?.yields === true
+  const isSame =
+    present !== undefined &&
+    present.keepDeletedMs === keepDeletedMs &&
+    present.eraseAfterMs === eraseAfterMs &&
+    present.yields === yields
+  return isSame ? present : revise(present, { keepDeletedMs, yields, eraseAfterMs }, nowMs)
+}
+
+export function planSetRetention(
+  present: Retention | undefined,
+  change: RetentionChange,
+  nowMs: number,
+): EditPlan {
+  const next = changeRetention(present, change, nowMs)
+  const isCapped = !next.yields && effectiveRetention(next).keepDeletedMs !== next.keepDeletedMs
+  return {
+    writes: next === present ? [] : [writeOf(next)],
+    done: [describeRetention(next)],
+    warnings: isCapped
+      ? ['--erase-after shortens --keep-deleted, because erased objects cannot be restored']
+      : [],
+  }
+}
+
+export function planRecordEmptied(
+  present: Retention | undefined,
+  { namespace, atMs, bucket = namespace }: EmptiedRequest,
+  nowMs: number,
+): EditPlan {
+  if (!isNamespace(namespace)) refuse(`${JSON.stringify(namespace)} is not a namespace`)
+  const report = { done: [`The trash of bucket ${bucket} is emptied`], warnings: [] }
+  if (atMs <= emptiedAtMs(present, namespace)) return { writes: [], ...report }
+  const emptied = { ...present?.emptied, [namespace]: atMs }
+  return { writes: [writeOf(revise(present, prune(present, emptied, nowMs), nowMs))], ...report }
+}
+
+/**
+ * Makes room by removing the oldest entry. That is safe once the retention period has passed over it: stores then drop by themselves
+ * what it covered. `prunedMs` still tells that the history of some namespace is incomplete before that time.
+ */
+function prune(present: Retention | undefined, emptied: Retention['emptied'], nowMs: number) {
+  const entries = Object.entries(emptied)
+  if (entries.length <= emptiedMax) return { emptied }
+  const [[, oldestMs] = ['', 0], ...rest] = entries.sort(([, one], [, other]) => one - other)
+  if (oldestMs >= nowMs - (effectiveRetention(present).keepDeletedMs ?? 0))
+    refuse(
+      `The trash of ${emptiedMax} buckets was emptied within the retention period, which is the limit. Wait, or shorten the retention`,
+    )
+  return { emptied: Object.fromEntries(rest), prunedMs: Math.max(oldestMs, present?.prunedMs ?? 0) }
+}
+
+/**
+ * For a store whose setting has a higher revision than the configuration's. If it has the same origin, the configuration is an old
+ * copy, as after a restore, and takes the store's setting. A store from another cluster must not set this one's retention, so the
+ * configuration then only gets a revision that the store accepts.
+ */
+export function planAdoptRetention(present: Retention | undefined, held: Retention): EditPlan {
+  if (present !== undefined && held.revision <= present.revision)
+    return { writes: [], done: [], warnings: [] }
+  const isForeign = present !== undefined && present.origin !== held.origin
+  const next = isForeign ? revise(present, {}, held.revision + 1) : held
+  return { writes: [writeOf(next)], done: [describeRetention(next)], warnings: [] }
+}
+
+/** The revision follows the clock, so that a change made after a restore also outranks the changes that the restore has lost. */
+function revise(present: Retention | undefined, fields: Partial<Retention>, nowMs: number): Retention {
+  const base = present ?? { format: 1, origin: randomBytes(8).toString('hex'), yields: false, emptied: {} }
+  const revision = Math.max(nowMs, (present?.revision ?? 0) + 1)
+  const parsed = retentionSchema.safeParse({ ...base, ...fields, revision })
+  if (parsed.success) return parsed.data
+  refuse(...parsed.error.issues.map(({ path, message }) => `Retention ${path.join('.')}: ${message}`))
+}
+
+function writeOf(retention: Retention) {
+  return { path: treePaths.retention, data: retentionCodec.encode(retention) }
+}
