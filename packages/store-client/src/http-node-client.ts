@@ -360,8 +360,15 @@ export class HttpNodeClient implements NodeClient {
     return json
   }
 
-  async post(node: StoreNode, target: string, signal?: AbortSignal): Promise<unknown> {
-    return this.#readJson(node, target, await this.#openOwn(node, { method: 'POST', path: target, signal }))
+  async post(node: StoreNode, target: string, signal?: AbortSignal, json?: object): Promise<unknown> {
+    const data = json && Buffer.from(JSON.stringify(json))
+    const content = data && {
+      headers: { 'Content-Length': String(data.length), 'Content-Type': 'application/json' },
+      body: new SentBody(data),
+      checksum: await checksumOfBytes(data),
+    }
+    const request = { method: 'POST', path: target, signal, ...content } as const
+    return this.#readJson(node, target, await this.#openOwn(node, request))
   }
 
   getStream(node: StoreNode, target: string, signal?: AbortSignal): Promise<Readable> {
@@ -394,8 +401,11 @@ export class HttpNodeClient implements NodeClient {
     return this.close()
   }
 
-  async #openOwn(node: StoreNode, request: Omit<StoreRequest, 'headers'>): Promise<Readable> {
-    const response = await this.#request(node, { ...request, headers: {} })
+  async #openOwn(
+    node: StoreNode,
+    request: Omit<StoreRequest, 'headers'> & Partial<StoreRequest>,
+  ): Promise<Readable> {
+    const response = await this.#request(node, { headers: {}, ...request })
     if (response.status !== 200) throw await errorResponseOf(node, response)
     return response.body
   }

@@ -197,8 +197,8 @@ export interface NodeClient extends AsyncDisposable {
   undelete(node: StoreNode, path: string, options: UndeleteNodeOptions): Promise<UndeleteNodeResult>
   /** Gets one of the node's own routes, such as `/-/stats`. Returns the parsed JSON (at most 16 MiB) unchecked. */
   getJson(node: StoreNode, target: string, signal?: AbortSignal): Promise<unknown>
-  /** Sends a POST without a body to one of the node's own routes. Returns the parsed JSON of its response unchecked. */
-  post(node: StoreNode, target: string, signal?: AbortSignal): Promise<unknown>
+  /** Sends a POST to one of the node's own routes, with `json` as its body. Returns the parsed JSON of its response unchecked. */
+  post(node: StoreNode, target: string, signal?: AbortSignal, json?: object): Promise<unknown>
   /** As getJson(), for responses of any length, such as `/-/digest`. The caller must read the stream to its end or destroy it. */
   getStream(node: StoreNode, target: string, signal?: AbortSignal): Promise<Readable>
   /** The response of `/-/names` to this query. */

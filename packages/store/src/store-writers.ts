@@ -110,12 +110,18 @@ export class StoreWriters {
     const deletionTimes = new DeletionTimes({ files, path, log })
     const { all: writers, names } = this
     const remover = new VolumeRemover({ volumes, keyMap, liveness, finder, writers, names })
-    const { eraseAfterMs = Number.POSITIVE_INFINITY } = options
-    const { emptiedMsMax } = erasureTimes({ eraseAfterMs, keepDeletedMs })
+    const emptiedMsMax = () => {
+      const { eraseAfterMs = Number.POSITIVE_INFINITY, keepDeletedMs: keptMs } = context.retention
+      return erasureTimes({ eraseAfterMs, keepDeletedMs: keptMs }).emptiedMsMax
+    }
     this.#retired = new RetiredVolumes({
       ...{ volumes, files, path, log, jobs: context.jobs, readOnly: options.readOnly },
-      graceMs: Math.min(options.compactGraceMs, emptiedMsMax),
-      heldMsMax: emptiedMsMax,
+      get graceMs() {
+        return Math.min(options.compactGraceMs, emptiedMsMax())
+      },
+      get heldMsMax() {
+        return emptiedMsMax()
+      },
       isShort: () => isShortOf(space, options.volumeBytesMax),
       remove: (volume, signal) => remover.remove(volume, signal),
     })
@@ -130,7 +136,7 @@ export class StoreWriters {
       space: () => files.space(path),
       log,
     })
-    this.undeleter = new Undeleter({ ...context, blobs, keepDeletedMs })
+    this.undeleter = new Undeleter({ ...context, blobs })
     this.maintenance = new Maintenance({
       ...context,
       compactor: this.compactor,

@@ -44,6 +44,7 @@ import { inspectReplicas, locateBlob, type Holder, type ReplicaState } from './r
 import { findOriginal, readVariant, storeVariant, type Original, type OriginalAddress } from './variants.js'
 import type { UploadReceiver } from './receive/receive-upload.js'
 import type { ServedCounts } from './served-counts.js'
+import { deliverRetention, type UndeliveredStore } from './nodes/deliver-retention.js'
 import { queryNode } from './nodes/node-health.js'
 import { ClusterStatus } from './status/cluster-status.js'
 import { handleDeletedVersions, handleUndelete, type UndeleteReceipt } from './delete/handle-undelete.js'
@@ -84,6 +85,8 @@ export interface Core {
   readonly bucket: (name: string, requester?: Requester) => CoreBucket
   /** The last counts, by bucket name. A bucket that was not counted yet has no entry. Calls keep the counts fresh. Never rejects. */
   readonly usage: () => Promise<ReadonlyMap<string, BucketUsage>>
+  /** Sends the retention setting to all stores now, and returns those that lack it. Throws the errors of the tree. */
+  readonly deliverRetention: (signal?: AbortSignal) => Promise<UndeliveredStore[]>
   readonly replicas: Replicas
   readonly variants: Variants
   /** Receives request bodies, within the limits that all listeners share. */
@@ -200,6 +203,7 @@ export function coreOf(
     shard: (id, requester) => new ShardBlobs(context, id, requester),
     bucket: (name, requester) => new BucketPhotos(context, name, requester),
     usage,
+    deliverRetention: (signal) => deliverRetention(context, signal),
     replicas: {
       forward: (blob, attempt) => readReplicas(context, blob, attempt),
       locate: (blob) => locateBlob(context, blob),

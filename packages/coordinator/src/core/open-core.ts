@@ -20,6 +20,7 @@ import { fetchDigests, publishDigests } from './consistency/bucket-digests.js'
 import { IncompleteNodes } from './consistency/incomplete-nodes.js'
 import { IncompleteShards } from './consistency/incomplete-shards.js'
 import { IntentReader } from './consistency/intent-reader.js'
+import type { NodeFigures } from './nodes/measurements.js'
 import { ClockCheck } from './nodes/node-figures.js'
 import { NodeHealth, Stragglers } from './nodes/node-health.js'
 import { NodeProbe } from './nodes/node-probe.js'
@@ -27,6 +28,7 @@ import { NodeRechecks } from './consistency/node-rechecks.js'
 import { NodeStats } from './nodes/node-stats.js'
 import { OrphanCopies } from './nodes/orphan-copies.js'
 import { ReadLeases } from './consistency/read-leases.js'
+import { RetentionDelivery } from './nodes/deliver-retention.js'
 import { ShardSizes } from './nodes/shard-sizes.js'
 import { SharedDraw } from './placement/shared-draw.js'
 import { StoreUuids } from './nodes/store-uuids.js'
@@ -89,7 +91,16 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
   const uuids = new StoreUuids({ tree, watch, nodes, log, signs: clusterSecret !== undefined })
   const counters = { watch, uploads: new UploadCounters(limits), served: new ServedCounts() }
   const history = new TrafficHistory(counters)
-  const onRound = () => {
+  const retention = new RetentionDelivery({
+    tree,
+    watch,
+    nodes,
+    limits,
+    jobs,
+    signs: clusterSecret !== undefined,
+  })
+  const onRound: StatsContext['onRound'] = (responded) => {
+    retention.noteRound(responded)
     history.note()
     incompleteNodes.refresh()
     alarms.evaluateSoon()
@@ -182,6 +193,7 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
     () => bodies.close(),
     () => context.departures.close(),
     () => alarms.close(),
+    () => retention.close(),
     () => nodeStats.close(),
     () => probe.close(),
     () => reopener.close(),
@@ -218,7 +230,7 @@ function startNodeStats(
       writes.keep(watch.snapshot.servers)
       clocks.note(responded)
       versions.observe([...responded.values()].map(({ highestVersionMs = 0 }) => highestVersionMs))
-      onRound()
+      onRound(responded)
       void publishDigests({ watch, nodes, health, limits }, responded)
       if (!leadership.isLeader) return
       await sizes.publish(responded, signal)
@@ -235,5 +247,5 @@ interface StatsContext
   readonly sizes: ShardSizes
   readonly uuids: StoreUuids
   /** Called after each round. */
-  readonly onRound: () => void
+  readonly onRound: (responded: ReadonlyMap<string, NodeFigures>) => void
 }

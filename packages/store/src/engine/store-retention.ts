@@ -7,6 +7,7 @@ import {
   type RetentionPeriods,
 } from '@backpack/protocol'
 import { Sequence } from '@backpack/system'
+import { StoreError } from '../errors.js'
 
 /** Coordinators of 1.2.0 never send the setting, and the disk must not fill up because of that. */
 const awaitedMsMax = 300_000
@@ -36,6 +37,7 @@ export class StoreRetention implements EffectiveRetention {
   #setting: Retention | undefined
   #effective: EffectiveRetention
   #savedRevision: number
+  #isClosed = false
   /** On the clock of performance.now(). */
   #awaitedUntilMs: number
 
@@ -87,6 +89,14 @@ export class StoreRetention implements EffectiveRetention {
     return emptiedAtMs(this.#setting, namespace)
   }
 
+  /** Whether the setting would let the store drop blobs that its own `keepDeletedMs` retains. */
+  wouldShortenOwn(setting: Retention): boolean {
+    const { own } = this.#context
+    if (own.keepDeletedMs === undefined) return false
+    const isCapped = effectiveRetention(own, setting).guaranteedMs < own.keepDeletedMs
+    return isCapped || Object.entries(setting.emptied).some(([name, atMs]) => atMs > this.emptiedAtMs(name))
+  }
+
   /** Calls `changed` after the setting has changed or was confirmed. It must not throw. Returns a function that stops the calls. */
   onChange(changed: () => void): () => void {
     this.#listeners.add(changed)
@@ -103,6 +113,7 @@ export class StoreRetention implements EffectiveRetention {
    * one. The setting applies at once, and is durable when this resolves. If it throws the errors of the disk, offer it again.
    */
   async offer(setting: Retention | undefined): Promise<void> {
+    if (this.#isClosed) throw new StoreError('STORE_CLOSED', 'The store is closed')
     const [offered, held] = [setting?.revision ?? 0, this.#setting?.revision ?? 0]
     if (offered > held || (offered === held && this.#awaitedUntilMs > 0)) {
       if (offered > held) this.#setting = setting
@@ -113,9 +124,9 @@ export class StoreRetention implements EffectiveRetention {
     await this.#writes.run(() => this.#save())
   }
 
-  /** When it resolves, the directory is not touched any more. Call offer() no more. */
+  /** When it resolves, the directory is not touched any more. */
   async close(): Promise<void> {
-    this.#listeners.clear()
+    this.#isClosed = true
     await this.#writes.idle
   }
 

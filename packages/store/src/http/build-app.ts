@@ -1,6 +1,13 @@
 // Puts the routes of the daemon together. It does not listen.
 import { type BodyReader, endUnread, type ListenerRules, makeApp } from '@backpack/http-server'
-import { detailOf, modelHeader, unverifiedHeader, variantsTarget, uncached } from '@backpack/protocol'
+import {
+  detailOf,
+  modelHeader,
+  retentionTarget,
+  unverifiedHeader,
+  variantsTarget,
+  uncached,
+} from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
 import { modelCopyTarget } from '@backpack/store-client'
 import type { FastifyError, FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
@@ -24,6 +31,7 @@ import type { DaemonMetrics } from './metrics.js'
 import { registerModelRoutes } from './routes/model-routes.js'
 import { registerNamesRoute } from './routes/names-route.js'
 import { registerOwnRoutes } from './routes/own-routes.js'
+import { registerRetentionRoute } from './routes/retention-route.js'
 import { fenceIn } from './request-fence.js'
 import type { RequestLog } from './request-log.js'
 import type { Permit, RequestAccess } from './auth/request-access.js'
@@ -48,6 +56,7 @@ export const storeRules: Partial<ListenerRules> = {
     method === 'POST' &&
     !isAboutBlobs(target) &&
     !target.startsWith(compactTarget) &&
+    target !== retentionTarget &&
     target !== modelCopyTarget,
   // A store does not know the coordinators.
   s3Endpoint: () => undefined,
@@ -77,6 +86,7 @@ export function buildApp(context: AppContext): FastifyInstance<Server> {
   registerLeaseRoutes(app, context)
   registerLineageRoutes(app, context)
   registerModelRoutes(app, context)
+  registerRetentionRoute(app, context)
   registerCompactRoute(app, context)
   registerUndeleteRoute(app, context)
   registerVariantRoutes(app, context)

@@ -4,8 +4,7 @@ import type { DeletedSpace } from './compact/deleted-space.js'
 import { isHeld } from './compact/hold.js'
 import { measureVolume } from './compact/measure-volume.js'
 import { currentContext } from './compact/volume-remover.js'
-import { Eraser } from './erase/eraser.js'
-import { writeDeadline } from './erase/deadline-file.js'
+import { Erasure } from './erase/erasure.js'
 import { StoreError } from '../errors.js'
 import { DamageReport } from './scrub/damage-report.js'
 import { Scrubber } from './scrub/scrubber.js'
@@ -16,30 +15,23 @@ const ballastBytes = { min: 8 * 1024 ** 2, max: 72 * 1024 ** 2, indexRatio: 1 / 
 export class Maintenance {
   readonly damage: DamageReport
   readonly scrubber: Scrubber | undefined
-  readonly #eraser: Eraser | undefined
+  readonly #erasure: Erasure | undefined
   readonly #compaction: AutoCompaction | undefined
 
   readonly #context: MaintenanceContext
   readonly #closing = new AbortController()
   #measuring: Promise<void> = Promise.resolve()
-  readonly #noting: Promise<void> = Promise.resolve()
 
   constructor(context: MaintenanceContext) {
     this.#context = context
     this.damage = new DamageReport(context)
     const { compactor, options, jobs } = context
-    const { compactGarbageRatio, compactIntervalMs, eraseAfterMs, scrubDays, readOnly, log } = options
+    const { compactGarbageRatio, compactIntervalMs, scrubDays, readOnly } = options
     if (readOnly) return
     if (options.ballast) context.ballast.maintain(jobs, () => this.#ballastBytes())
     if (!options.maintenance) return
     if (scrubDays !== undefined) this.scrubber = new Scrubber(context, scrubDays)
-    this.#noting = writeDeadline(options.path, options).catch((err: unknown) =>
-      log.warn(
-        { err },
-        'the erasure settings could not be saved, so `backpack erased` cannot report deadlines',
-      ),
-    )
-    if (eraseAfterMs !== undefined) this.#eraser = new Eraser(context, eraseAfterMs)
+    this.#erasure = new Erasure(context)
     if (compactGarbageRatio !== undefined) {
       this.#compaction = new AutoCompaction({
         ...{ compactor, jobs, everyMs: compactIntervalMs, garbageRatioMin: compactGarbageRatio },
@@ -87,7 +79,7 @@ export class Maintenance {
   /** When it resolves, nothing of this touches the directory any more. */
   async close(): Promise<void> {
     this.#closing.abort(new StoreError('STORE_CLOSED', 'The store is closed'))
-    await Promise.all([this.#compaction?.close(), this.#measuring, this.#noting, this.damage.close()])
-    await Promise.all([this.scrubber?.close(), this.#eraser?.close(), this.#context.ballast.close()])
+    await Promise.all([this.#compaction?.close(), this.#measuring, this.damage.close()])
+    await Promise.all([this.scrubber?.close(), this.#erasure?.close(), this.#context.ballast.close()])
   }
 }

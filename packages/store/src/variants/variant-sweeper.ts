@@ -16,7 +16,7 @@ import type { VariantVolume } from './variant-volume.js'
 const ownBytesPerSecondMax = 32 * 1024 * 1024
 const firstErasureAfterMs = 1_000
 
-export interface SweeperContext extends Pick<StoreContext, 'options' | 'keyMap' | 'jobs'> {
+export interface SweeperContext extends Pick<StoreContext, 'options' | 'keyMap' | 'jobs' | 'retention'> {
   readonly finder: BlobFinder
 }
 
@@ -25,22 +25,22 @@ export class VariantSweeper {
   readonly #ring: VariantRing
   readonly #closing = new AbortController()
   readonly #jobs: PeriodicJob[] = []
+  readonly #stopFollowing: () => void
+  #erasure: PeriodicJob | undefined
   #compaction: { readonly done: Promise<unknown>; readonly stop: AbortController | undefined } | undefined
 
   constructor(context: SweeperContext, ring: VariantRing) {
     this.#context = context
     this.#ring = ring
-    const { compactGarbageRatio: garbageRatioMin, compactIntervalMs, eraseAfterMs } = context.options
+    const { compactGarbageRatio: garbageRatioMin, compactIntervalMs } = context.options
     if (garbageRatioMin !== undefined)
-      this.#startJob('variant-compaction', compactIntervalMs, () =>
-        this.#compactAutomatically(garbageRatioMin),
+      this.#startJob(
+        'variant-compaction',
+        () => compactIntervalMs,
+        () => this.#compactAutomatically(garbageRatioMin),
       )
-    if (eraseAfterMs !== undefined) {
-      // A photo that is restored gets a new version, so its variants need not wait for that.
-      const { everyMs } = erasureTimes({ eraseAfterMs })
-      const erase = () => this.#forEach((volume) => this.#erase(volume), this.#closing.signal)
-      this.#startJob('variant-erasure', everyMs, erase).runWithin(firstErasureAfterMs)
-    }
+    this.#stopFollowing = context.retention.onChange(() => this.#scheduleErasure())
+    this.#scheduleErasure()
   }
 
   /** Returns the bytes that were reclaimed, or would be. Throws STORE_BUSY, STORE_CLOSED, KEY_MAP_AWAY and the reason of the signal. */
@@ -56,16 +56,31 @@ export class VariantSweeper {
 
   /** When it resolves, it does not touch the directory any more. */
   async close(): Promise<void> {
+    this.#stopFollowing()
     this.#closing.abort(new StoreError('STORE_CLOSED', 'The store is closed'))
     await Promise.all([...this.#jobs.map((job) => job.close()), this.#compaction?.done])
   }
 
-  #startJob(name: string, everyMs: number, work: () => Promise<void>): PeriodicJob {
+  /** The job exists from the first erasure period on, and rests while there is none. */
+  #scheduleErasure(): void {
+    const { retention } = this.#context
+    if (retention.eraseAfterMs === undefined) return
+    // A photo that is restored gets a new version, so its variants need not wait for that.
+    const waitMs = () => {
+      const { eraseAfterMs } = retention
+      return eraseAfterMs === undefined ? undefined : erasureTimes({ eraseAfterMs }).everyMs
+    }
+    const erase = () => this.#forEach((volume) => this.#erase(volume), this.#closing.signal)
+    this.#erasure ??= this.#startJob('variant-erasure', waitMs, erase)
+    this.#erasure.runWithin(Math.min(firstErasureAfterMs, waitMs() ?? 0))
+  }
+
+  #startJob(name: string, waitMs: () => number | undefined, work: () => Promise<void>): PeriodicJob {
     const { keyMap, jobs } = this.#context
     const job = jobs.start({
       name,
       failure: 'the search for old variants ended early, and will be retried',
-      waitMs: () => everyMs,
+      waitMs,
       run: async () => (keyMap.ready() ? work() : 'skipped'),
     })
     this.#jobs.push(job)
@@ -93,7 +108,7 @@ export class VariantSweeper {
   async #compact(options: CompactOptions): Promise<number> {
     const { garbageRatioMin = 0.25, dryRun = false, bytesPerSecondMax = Number.POSITIVE_INFINITY } = options
     const signal = anySignal([this.#closing.signal, options.signal ?? this.#closing.signal])
-    const { eraseAfterMs = Number.POSITIVE_INFINITY } = this.#context.options
+    const { eraseAfterMs = Number.POSITIVE_INFINITY } = this.#context.retention
     let regainedBytes = 0
     await this.#forEach(async (variants) => {
       let deadBytes = 0

@@ -1,6 +1,7 @@
 // What the choice of a shard depends on, besides the model: the statistics of the nodes, the speed of recent uploads, and
 // how full a disk may become. These are plain values of one moment, so that the choice is a pure function.
 
+import type { EffectiveRetention } from '@backpack/protocol'
 import type { FreeSpaceLimits } from '../limits.js'
 
 export interface NodeFigures {
@@ -16,6 +17,10 @@ export interface NodeFigures {
         readonly obstacle?: string | undefined
         readonly lackingBytes?: number | undefined
       }
+    | undefined
+  /** The periods that the node applies, and the revision of the setting that it has. Undefined up to 1.2.0. */
+  readonly retention?:
+    | (EffectiveRetention & { readonly revision: number; readonly isAwaited: boolean })
     | undefined
   /** The number of live blobs, including uploads since the node was polled. Undefined if the node cannot tell. */
   readonly blobs: number | undefined

@@ -19,6 +19,17 @@ const statsSchema = z.object({
     })
     .optional()
     .catch(undefined),
+  retention: z
+    .object({
+      keepDeletedMs: count.optional(),
+      yields: z.boolean(),
+      guaranteedMs: count,
+      eraseAfterMs: count.optional(),
+      revision: count,
+      isAwaited: z.boolean(),
+    })
+    .optional()
+    .catch(undefined),
   clockMs: count.min(0).optional().catch(undefined),
   highestVersionMs: count.min(0).optional().catch(undefined),
   needsClusterTime: z.boolean().optional().catch(undefined),
@@ -51,6 +62,7 @@ export function figuresOf(stats: unknown, queriedAtMs: number): NodeFigures | un
     usedBytes,
     availableBytes: availableBytes ?? undefined,
     deletedSpace: parsed.data.deletedSpace,
+    retention: parsed.data.retention,
     blobs,
     storeUuid,
     clockAheadMs,

@@ -31,7 +31,7 @@ interface Known {
   missedRounds: number
 }
 
-/** A round also tells the stores of an edit of the buckets. */
+/** A round also tells the stores of an edit of the buckets or of the retention. */
 const afterEditMs = 200
 
 export class NodeStats {
@@ -47,11 +47,14 @@ export class NodeStats {
 
   constructor(context: NodeStatsContext) {
     this.#context = context
-    let { modelVersion } = context.watch.snapshot
+    let { modelVersion, retention } = context.watch.snapshot
     this.#endWatching = context.watch.onChange((snapshot) => {
       this.#wake()
-      if (snapshot.modelVersion !== modelVersion) this.#job.runWithin(afterEditMs)
+      const isEdited =
+        snapshot.modelVersion !== modelVersion || snapshot.retention?.revision !== retention?.revision
+      if (isEdited) this.#job.runWithin(afterEditMs)
       modelVersion = snapshot.modelVersion
+      retention = snapshot.retention
     })
     this.#job = context.jobs.start({
       name: 'node-statistics',

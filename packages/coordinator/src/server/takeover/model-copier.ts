@@ -1,5 +1,5 @@
 // Copies every change of buckets and keys to all stores of a server, so that any of them can take over. At rest it sends nothing.
-import type { ClusterTree, ClusterWatch, ServerNode } from '@backpack/cluster-model'
+import { type ClusterTree, type ClusterWatch, type ServerNode, treePaths } from '@backpack/cluster-model'
 import { detailOf, messageOf, type Secret } from '@backpack/protocol'
 import { type DaemonLog, type Jobs, type PeriodicJob, within } from '@backpack/system'
 import { compareVersions, type ModelCopy, ModelCopyClient, modelCopyFile } from '@backpack/store-client'
@@ -121,10 +121,12 @@ export class ModelCopier {
     const { servers } = watch.snapshot
     this.#copy = await buildModelCopy(tree, clusterSecret)
     const paths = [
+      // A copy leaves it out while it is cleared.
+      treePaths.retention,
       ...Object.keys(this.#copy.nodes ?? {}).filter(isCompared),
       ...[...servers.keys()].map(epochRecordPathOf),
     ]
-    for (const path of paths.filter((each) => !this.#watches.has(each))) {
+    for (const path of new Set(paths.filter((each) => !this.#watches.has(each)))) {
       this.#watches.set(
         path,
         tree.watchNode(path, () => this.#queueRead()),

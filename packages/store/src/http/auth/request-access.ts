@@ -54,6 +54,8 @@ export interface Permit {
   readonly personal?: boolean
   /** The response of an open target must not name any blob. */
   readonly withoutNames?: boolean
+  /** A write that anybody may have sent, because the store has no cluster secret. */
+  readonly isAnonymous?: boolean
 }
 
 /** A PUT as the fast path reads it. */
@@ -99,7 +101,8 @@ export class RequestAccess {
     if (method === 'GET' || method === 'HEAD') {
       return this.#permitRead(request)
     }
-    if (this.#clusterSecret === undefined) return { target, checksum: undefined }
+    if (this.#clusterSecret === undefined)
+      return { target, checksum: undefined, isAnonymous: request.direct === undefined }
     const { checksum, seal } = this.#checkSignature(this.#clusterSecret, request)
     const hasBody =
       method === 'PUT' || (method === 'POST' && Number(request.headers['content-length'] ?? 0) > 0)

@@ -54,6 +54,7 @@ export function registerOwnRoutes(
       fences: store.fences.report(),
       passedMs: store.clock.passedMs,
       needsClusterTime: store.clock.needsConfirmation,
+      retention: store.retention.stats,
       ...capabilities,
     }
   })

@@ -14,6 +14,7 @@ interface OptionsSource {
   readonly request: FastifyRequest
   readonly reply: FastifyReply
   readonly bodies: BodyReader
+  readonly bytesMax?: number
 }
 
 /**
@@ -32,14 +33,19 @@ export async function readOptions<Schema extends z.ZodType>(
   return parsed.data
 }
 
-async function bodyOf({ request, reply, bodies }: OptionsSource): Promise<Buffer> {
+async function bodyOf({
+  request,
+  reply,
+  bodies,
+  bytesMax = optionsBytesMax,
+}: OptionsSource): Promise<Buffer> {
   const { headers, raw } = request
   if (headers['transfer-encoding'] !== undefined) {
     throw new StoreError('LENGTH_REQUIRED', 'The options need a Content-Length')
   }
   const sizeBytes = Number(headers['content-length'] ?? 0)
   if (sizeBytes === 0) return Buffer.alloc(0)
-  if (sizeBytes > optionsBytesMax) throw invalid([`options: may have at most ${optionsBytesMax} bytes`])
+  if (sizeBytes > bytesMax) throw invalid([`options: may have at most ${bytesMax} bytes`])
   if (expectsContinue(raw)) reply.raw.writeContinue()
   const { checksum, seal } = request.getDecorator<Permit>('permit')
   const body = requireMac(await bodies.collect(raw, sizeBytes), seal)

@@ -17,11 +17,15 @@ export class Eraser {
   readonly #throttle = new Throttle(bytesPerSecondMax)
   readonly #erasures = new WeakMap<Volume, VolumeErasure>()
   readonly #job: PeriodicJob
+  readonly #startedAtMs = performance.now()
 
-  constructor(context: MaintenanceContext, eraseAfterMs: number) {
+  constructor(
+    context: MaintenanceContext,
+    periods: { eraseAfterMs: number; keepDeletedMs: number | undefined },
+  ) {
     this.#context = context
-    this.#eraseAfterMs = eraseAfterMs
-    this.#times = erasureTimes({ ...context.options, eraseAfterMs })
+    this.#eraseAfterMs = periods.eraseAfterMs
+    this.#times = erasureTimes(periods)
     const { everyMs } = this.#times
     context.deletionTimes.load()
     this.#job = context.jobs.start({
@@ -40,7 +44,12 @@ export class Eraser {
   }
 
   async #run(): Promise<'skipped' | void> {
-    const { deletionTimes, volumes, keyMap } = this.#context
+    const { deletionTimes, volumes, keyMap, retention } = this.#context
+    // The periods may have grown while the store was stopped. The promised time leaves room to wait for one interval.
+    if (retention.isAwaited && performance.now() - this.#startedAtMs < this.#times.everyMs) {
+      this.#job.runWithin(firstPassAfterMs)
+      return 'skipped'
+    }
     const isReady = keyMap.ready()
     if (isReady) await this.#pass()
     await deletionTimes.save(volumes)

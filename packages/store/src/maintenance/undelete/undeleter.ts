@@ -48,7 +48,7 @@ export interface UndeleterContext extends VersionSearchContext {
   readonly blobs: BlobWriter
   readonly space: SpaceGuard
   readonly budget: MemoryBudget
-  readonly keepDeletedMs: number | undefined
+  readonly retention: { readonly keepDeletedMs: number | undefined }
   /** Throws if the store was closed or has failed meanwhile. */
   readonly requireWritable: () => void
 }
@@ -105,7 +105,8 @@ export class Undeleter {
 
   async versions(name: string): Promise<DeletedVersions> {
     const nameBytes = encodeName(name)
-    const { finder, volumes, keepDeletedMs } = this.#context
+    const { finder, volumes, retention } = this.#context
+    const { keepDeletedMs } = retention
     for (let searches = 1; ; searches++) {
       const present = (await finder.present(nameBytes))?.rank.version
       const found = await this.#find(nameBytes, { to: present })
@@ -171,7 +172,7 @@ export class Undeleter {
   }
 
   #gone(version?: bigint): StoreError {
-    const { keepDeletedMs } = this.#context
+    const { keepDeletedMs } = this.#context.retention
     const what =
       version === undefined
         ? 'There is no earlier blob of this name'
