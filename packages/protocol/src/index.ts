@@ -139,6 +139,7 @@ export {
   unknownAttributes,
   versionInEntry,
 } from './names/packed-page.js'
+export { historyGapTarget, type HistoryPeriod, type HistoryReport } from './history-bounds.js'
 export {
   type LeaseGrant,
   bucketDigestLength,

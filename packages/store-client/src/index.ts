@@ -46,6 +46,7 @@ export {
   readText,
   errorResponseOf,
 } from './node-responses.js'
+export { type HistoryGap, historyReportSchema, sendHistoryGap } from './operations/history-gaps.js'
 export { ModelCopyClient } from './operations/model-copy-client.js'
 export {
   compareVersions,

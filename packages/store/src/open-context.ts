@@ -7,6 +7,8 @@ import {
   Jobs,
   makeDirectory,
 } from '@backpack/system'
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
 import { Tombstones } from './replication/digest/tombstones.js'
 import { ballastOf, withBallast } from './engine/disk/ballast-files.js'
 import { DirectoryLock } from './engine/disk/directory-lock.js'
@@ -18,6 +20,7 @@ import { StoreClock } from './engine/store-clock.js'
 import { StoreRetention } from './engine/store-retention.js'
 import { Lineage } from './replication/epochs/lineage.js'
 import { statVolumeFiles } from './replication/epochs/volume-files.js'
+import { HistoryBounds } from './replication/history-bounds.js'
 import { refuseForeignFiles } from './engine/new-directory.js'
 import { type ResolvedOptions, resolveOptions, type StoreOptions } from './engine/options.js'
 import {
@@ -41,6 +44,7 @@ export interface StoreContext {
   readonly keyMap: KeyMap
   readonly tombstones: Tombstones
   readonly lineage: Lineage
+  readonly history: HistoryBounds
   readonly clock: StoreClock
   readonly retention: StoreRetention
   readonly jobs: Jobs
@@ -72,6 +76,7 @@ async function openComponents(options: ResolvedOptions, ballast: Ballast): Promi
   try {
     const directory = volumesDirectory(path)
     const volumeFiles = await statVolumeFiles(directory)
+    const isNew = !existsSync(join(path, 'store.json'))
     const identity = await readIdentity(path, { files, writable, log })
     if (writable) {
       await prepareFolders(path, files)
@@ -98,11 +103,16 @@ async function openComponents(options: ResolvedOptions, ballast: Ballast): Promi
         isInCluster: !standalone && (identity.retention !== undefined || lineage.report().node !== undefined),
         save: (setting) => writeRetention(path, { files, hashKey: identity.hashKey }, setting),
       })
+      const clock = new StoreClock({ files, path, log, standalone, writable, jobs })
+      // Loading the key map has found the highest version.
+      const bounded = { files, path, log, volumes, volumeFiles, clock, writable, isNew }
+      const history = await HistoryBounds.open(bounded).catch(async (error: unknown) => {
+        await Promise.all([clock.close(), keyMap.close()])
+        throw error
+      })
       return {
         ...{ options, storeId, uuid, lock, ballast, volumes, keyMap, tombstones, lineage },
-        clock: new StoreClock({ files, path, log, standalone, writable, jobs }),
-        retention,
-        jobs,
+        ...{ history, clock, retention, jobs },
         reports: recovered.reports,
       }
     } catch (error) {

@@ -1,5 +1,6 @@
 // Counts what a store did since it was opened. The daemon shows this in /stats and in its Prometheus metrics.
 
+import type { HistoryReport } from '@backpack/protocol'
 import type { SpaceGuard, JobStatus } from '@backpack/system'
 import type { LastCompaction } from './maintenance/compact/compactor.js'
 import type { DeletedSpace } from './maintenance/compact/deleted-space.js'
@@ -82,6 +83,8 @@ export interface StoreStats {
   readonly tombstonesSafeBeforeMs: number
   /** The time in the highest version. With a key map in Redis, only versions that were written since the start count. */
   readonly highestVersionMs?: number
+  /** Since when the store has every version that was deleted or overwritten. */
+  readonly history?: HistoryReport
   /** Undefined if the store does not scrub. */
   readonly scrub: ScrubStats | undefined
   /** Blobs that a read has found damaged and that have not been replaced since. */
@@ -119,7 +122,7 @@ interface StatsOfStore {
 }
 
 export async function collectStats(
-  { options, storeId, uuid, volumes, keyMap, tombstones, jobs }: StoreContext,
+  { options, storeId, uuid, volumes, keyMap, tombstones, history, jobs }: StoreContext,
   counted: {
     store: StatsOfStore
     space: SpaceGuard
@@ -151,6 +154,7 @@ export async function collectStats(
     lastCompaction: writers.compactor.last,
     tombstonesSafeBeforeMs: tombstones.safeBeforeMs,
     highestVersionMs: volumes.highestVersionMs,
+    history: history.report(),
     scrub: writers.maintenance.scrubber?.stats,
     damagedBlobs,
     standalone: options.standalone,

@@ -21,6 +21,7 @@ import { StoreError } from './errors.js'
 import { BodyReceiver, type BodySource } from './engine/blob/incoming/body-receiver.js'
 import { TableKeyMap } from './engine/key-map/table-key-map.js'
 import type { Lineage } from './replication/epochs/lineage.js'
+import type { HistoryBounds } from './replication/history-bounds.js'
 import { encodeName } from './engine/volume/blob-name.js'
 import type { ListEntry, ListOptions, NameLists } from './names/list-options.js'
 import { openContext, type StoreContext } from './open-context.js'
@@ -63,6 +64,8 @@ export class Store implements AsyncDisposable {
   readonly tombstones: Tombstones
   readonly lineage: Lineage
   /** @internal */
+  readonly historyBounds: HistoryBounds
+  /** @internal */
   readonly clock: StoreClock
   /** @internal */
   readonly retention: StoreRetention
@@ -90,6 +93,7 @@ export class Store implements AsyncDisposable {
     this.recovery = context.reports
     this.tombstones = context.tombstones
     this.lineage = context.lineage
+    this.historyBounds = context.history
     this.clock = context.clock
     this.retention = context.retention
     const presentWrites = () => this.#writers.blobs.presentWrites()
@@ -352,6 +356,8 @@ export class Store implements AsyncDisposable {
         this.retention.close(),
         this.fences.close(),
       ])
+      // Compaction raises the bounds until it has ended.
+      await this.historyBounds.close()
       await this.#context.keyMap.close()
       await this.#context.volumes.close(this.#context.options.stalledMsMax)
     } finally {

@@ -17,6 +17,7 @@
 // Bucket removal queries the stores and the tree. The other levels use this coordinator's copies of the records. Every deletion also
 // needs a response from every node to its own lookups and listings: see requireEveryNode().
 import {
+  type EpochRecord,
   judgeEpochs,
   lineageReportSchema,
   readIncomplete,
@@ -106,28 +107,33 @@ async function requireNoLossNow(scope: ConsistencyScope): Promise<void> {
   for (const { id, nodes } of bucketOf(scope).shards) {
     // A wiped store first shows by its new UUID. The leader then marks its shard, and only afterwards publishes that UUID. So if the
     // UUID already matches here, the read below finds the mark. In the opposite order, both checks could miss it.
-    const losses = await Promise.all(nodes.map((node) => hasLostData(context, node)))
-    if (losses.includes(true) || (await readIncomplete(context.tree)).has(id))
+    const query = async (node: ServerNode) =>
+      queryDataLoss(context, node, await readEpochRecord(context.tree, node))
+    const states = await Promise.all(nodes.map(query))
+    if (states.some(({ hasLostData }) => hasLostData) || (await readIncomplete(context.tree)).has(id))
       throw incompleteError(`Shard ${id}`)
   }
 }
 
-/** Whether the store was wiped, restored or replaced, and is not repaired yet. It does not depend on a replicator having noticed that. */
-async function hasLostData({ tree, nodes }: ConsistencyContext, node: ServerNode): Promise<boolean> {
+/**
+ * Whether the store was wiped, restored or replaced, and is not repaired yet. It does not depend on a replicator having noticed that. Also
+ * returns the store's statistics, unchecked. Throws NODES_AWAY.
+ */
+export async function queryDataLoss(
+  { nodes }: Pick<ConsistencyContext, 'nodes'>,
+  node: ServerNode,
+  record: EpochRecord | undefined,
+): Promise<{ hasLostData: boolean; stats: unknown }> {
   const query = (target: string) =>
     nodes.getJson(node, target).catch((cause: unknown) => {
       if (codeOf(cause) === undefined) throw cause
       throw new ClusterError('NODES_AWAY', `Node ${node.id} does not respond`, { cause })
     })
-  const [stats, lineage, record] = await Promise.all([
-    query('/-/stats'),
-    query(lineageTarget),
-    readEpochRecord(tree, node),
-  ])
-  if (node.storeUuid !== undefined && node.storeUuid !== figuresOf(stats, 0)?.storeUuid) return true
+  const [stats, lineage] = await Promise.all([query('/-/stats'), query(lineageTarget)])
+  const isReplaced = node.storeUuid !== undefined && node.storeUuid !== figuresOf(stats, 0)?.storeUuid
   const report = lineageReportSchema.safeParse(lineage).data
   const problems = [record?.problem, report && judgeEpochs(record, report, () => false)]
-  return problems.some((problem) => problem !== undefined && problem !== 'new')
+  return { hasLostData: isReplaced || problems.some((each) => each !== undefined && each !== 'new'), stats }
 }
 
 function incompleteError(subject: string): ClusterError {

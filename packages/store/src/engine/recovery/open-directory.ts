@@ -30,6 +30,12 @@ const identitySchema = z.object({
 
 export type StoreIdentity = z.output<typeof identitySchema>
 
+/**
+ * An empty file in `volumes/`. Version 1.2.0 and earlier drop versions without updating history.json, but they remove this file as a
+ * leftover when they open the store. It has the name of a volume's temporary file, so that they do not take it for a user's.
+ */
+export const historyMarkerName = '00000000.index.history.tmp'
+
 export function volumesDirectory(path: string): string {
   return join(path, 'volumes')
 }
@@ -135,7 +141,7 @@ export async function prepareFolders(path: string, files: DiskFiles): Promise<vo
   for (const name of await fs.readdir(path)) if (name.endsWith('.json')) await closeToOthers(join(path, name))
   for (const name of await fs.readdir(volumes)) {
     // The process that was writing it has died.
-    if (name.endsWith('.tmp')) await files.remove(join(volumes, name))
+    if (name.endsWith('.tmp') && name !== historyMarkerName) await files.remove(join(volumes, name))
     else await closeToOthers(join(volumes, name))
   }
   for (const name of await fs.readdir(incomingDirectory(path)))

@@ -81,7 +81,9 @@ export function registerDigestRoutes(app: FastifyInstance, { store }: { store: S
   })
 
   app.post('/-/clock', async (request, reply) => {
-    await store.clock.confirm(parsedQuery(clockQuery, request).now)
+    const { now } = parsedQuery(clockQuery, request)
+    await store.clock.confirm(now)
+    await store.historyBounds.confirmTime(now)
     endUnread(request.raw, reply.raw)
     return { passedMs: store.clock.passedMs }
   })

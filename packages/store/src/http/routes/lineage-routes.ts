@@ -1,6 +1,8 @@
-// A replicator reads the epoch history here to detect a wiped or restored store, and reports its verdict.
+// A replicator reads the epoch history here to detect a wiped or restored store, and reports its verdict. It also reports here
+// which versions the store lacks although it is up to date again.
 import { endUnread } from '@backpack/http-server'
 import {
+  historyGapTarget,
   lineageJsonOf,
   lineageTarget,
   type LineageVerdict,
@@ -33,6 +35,20 @@ const verdictQuery = z.strictObject({
   node: z.string().min(1).max(100),
   verdict: z.enum(lineageVerdicts),
   run: z.string().max(100).optional(),
+})
+
+const time = z
+  .string()
+  .regex(/^\d{1,15}$/, 'must be a time in ms since 1970')
+  .transform(Number)
+
+const gapQuery = z.strictObject({
+  nodes: z
+    .string()
+    .regex(/^[\w-]{1,32}(,[\w-]{1,32}){0,63}$/, 'must be at most 64 ids of servers, separated by commas')
+    .optional(),
+  from: time.optional(),
+  until: time.optional(),
 })
 
 const meanings: Readonly<Record<Exclude<LineageVerdict, 'known'>, string>> = {
@@ -72,5 +88,13 @@ export function registerLineageRoutes(
     }
     endUnread(request.raw, reply.raw)
     return lineageJsonOf(store.lineage.report())
+  })
+
+  app.post(historyGapTarget, async (request, reply) => {
+    const { nodes, from, until } = parsedQuery(gapQuery, request)
+    const bounds = store.historyBounds
+    await (nodes === undefined ? bounds.noteWiped() : bounds.noteMissed(nodes.split(','), from, until))
+    endUnread(request.raw, reply.raw)
+    return bounds.report()
   })
 }
