@@ -34,7 +34,12 @@ export {
   isClusterError,
   messageOf,
 } from './errors.js'
-export { attributeHeaders, isAttributeHeader } from './headers/attribute-headers.js'
+export {
+  attributeHeaders,
+  isAttributeHeader,
+  taggedHeader,
+  writtenAtMs,
+} from './headers/attribute-headers.js'
 export {
   type BlobHeaders,
   headerLines,

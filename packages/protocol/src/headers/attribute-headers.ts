@@ -6,6 +6,7 @@ export const attributeHeaders = {
   modifiedAtMs: 'x-amz-meta-backpack-modified',
   checksum: 'x-amz-meta-backpack-checksum',
   tags: 'x-amz-meta-backpack-tags',
+  taggedAtMs: 'x-amz-meta-backpack-tagged',
 } as const
 
 const names: ReadonlySet<string> = new Set(Object.values(attributeHeaders))
@@ -13,4 +14,22 @@ const names: ReadonlySet<string> = new Set(Object.values(attributeHeaders))
 /** `name` is in lower case. */
 export function isAttributeHeader(name: string): boolean {
   return names.has(name)
+}
+
+/**
+ * Tagging keeps the millisecond of the object's version, so this header records when it happened. The value begins with that
+ * millisecond, which makes it void in a copy with another version.
+ */
+export function taggedHeader(versionMs: number, taggedAtMs: number): Record<string, string> {
+  return { [attributeHeaders.taggedAtMs]: `${versionMs} ${taggedAtMs}` }
+}
+
+/** When a needle was written, in ms since 1970: the time of its version, unless it changed the tags of an object later. */
+export function writtenAtMs(
+  versionMs: number,
+  headers: Readonly<Record<string, string>> | undefined,
+): number {
+  const [, ofVersion, taggedAtMs] =
+    /^(\d{1,14}) (\d{1,14})$/.exec(headers?.[attributeHeaders.taggedAtMs] ?? '') ?? []
+  return Number(ofVersion) === versionMs ? Math.max(versionMs, Number(taggedAtMs)) : versionMs
 }

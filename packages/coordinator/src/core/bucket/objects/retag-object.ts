@@ -9,6 +9,7 @@ import {
   formatVersion,
   msOfVersion,
   sortedTags,
+  taggedHeader,
   type Tags,
 } from '@backpack/protocol'
 import { queryStoreFeatures } from '@backpack/store-client'
@@ -82,7 +83,9 @@ async function rewrite(
   const { context } = scope
   const { shard, version, blob } = live
   const name = storedNameOf(scope, objectName)
-  const { [attributeHeaders.tags]: _earlier, ...headers } = blob.headers ?? {}
+  const { [attributeHeaders.tags]: _earlier, ...kept } = blob.headers ?? {}
+  const taggedAtMs = msOfVersion(await context.versions.next())
+  const headers = { ...kept, ...taggedHeader(msOfVersion(version), taggedAtMs) }
   const receive = async () => {
     const read = await readNeedle(context, { shard, name, versionMin: version })
     try {
