@@ -1,28 +1,25 @@
 // Finds all needles of a name, not only the newest, which is all that the key map knows. For that it reads the index logs. Searches
 // that wait for another one are batched, so that restoring many blobs does not read the logs once for each.
+import { randomBytes } from 'node:crypto'
 import { hourOf, slotsPerHour, toBucket } from '../../replication/digest/bucket.js'
-import { currentNeedles, type CurrentNeedlesContext } from '../../replication/digest/current-needles.js'
-import type { VolumeHours } from '../../replication/digest/volume-hours.js'
 import { StoreError } from '../../errors.js'
-import type { KeyMap } from '../../engine/key-map/key-map.js'
+import { hashKeyBytes, NameHash } from '../../engine/key-map/name-hash.js'
 import type { IndexCursor, IndexRecord } from '../../engine/volume/index-format.js'
 import type { Volume } from '../../engine/volume/volume.js'
-import type { VolumeSet } from '../../engine/volume/volume-set.js'
+import { type LogScanContext, scanIndexLogs } from './scan-index-logs.js'
 
 /** The oldest needles of a name that was written more often are not found. */
 export const needlesPerNameMax = 1_000
 
-export interface VersionSearchContext {
-  readonly volumes: VolumeSet
-  readonly keyMap: KeyMap
-  readonly hours: VolumeHours
-}
+export type VersionSearchContext = LogScanContext
 
 export interface SearchedName {
   readonly name: Buffer
   /** Only versions of these times are wanted, in ms since 1970; both included. Others may be found, too. */
   readonly fromMs: number
   readonly toMs: number
+  /** Finds only this version, however many newer ones there are. */
+  readonly version?: bigint | undefined
 }
 
 export interface FoundRecord extends IndexRecord {
@@ -75,67 +72,46 @@ export class VersionSearch {
     this.#running = undefined
   }
 
-  async #search(searches: readonly Search[]): Promise<void> {
-    const byLength = new Map<number, Search[]>()
+  #search(searches: readonly Search[]): Promise<void> {
+    const hash = new NameHash(randomBytes(hashKeyBytes))
+    const keyOf = (bytes: Buffer, start: number, end: number) => {
+      hash.hash(bytes, start, end)
+      // V8 finds small integers in a map much faster than other numbers.
+      return hash.low >>> 2
+    }
+    const lengths = new Set(searches.map(({ name }) => name.length))
+    const byHash = new Map<number, Search[]>()
     for (const search of searches) {
-      const { length } = search.name
-      byLength.set(length, [...(byLength.get(length) ?? []), search])
+      const key = keyOf(search.name, 0, search.name.length)
+      if (byHash.get(key)?.push(search) === undefined) byHash.set(key, [search])
     }
-    // What compaction keeps of a removed volume may be in one that was searched before.
-    while (await this.#hasMissed(searches, byLength));
-  }
-
-  /** Searches all volumes. Returns whether one of them was removed before its turn. */
-  async #hasMissed(
-    searches: readonly Search[],
-    byLength: ReadonlyMap<number, readonly Search[]>,
-  ): Promise<boolean> {
-    const { volumes, hours } = this.#context
-    const waiting = new Set(volumes.all())
-    for (const volume of volumes.living()) {
-      this.#throwIfClosed()
-      waiting.delete(volume)
-      const mayHold = ({ fromMs, toMs }: Search) =>
-        hours.mayHold(volume, {
-          from: toBucket(hourOf(fromMs), 0),
-          to: toBucket(hourOf(toMs), slotsPerHour - 1),
-        })
-      if (searches.some(mayHold)) await this.#searchVolume(volume, byLength)
-    }
-    return waiting.size > 0
-  }
-
-  async #searchVolume(volume: Volume, byLength: ReadonlyMap<number, readonly Search[]>): Promise<void> {
-    const hours = this.#context.hours.watch(volume)
     const visit = (cursor: IndexCursor) => {
-      hours.note(cursor.versionMs)
-      const { nameStart, nameEnd } = cursor
-      for (const search of byLength.get(nameEnd - nameStart) ?? []) {
-        if (search.name.compare(cursor.bytes, nameStart, nameEnd) !== 0) continue
-        search.records.push({ ...cursor.record(), volumeId: volume.id })
-        if (search.records.length >= 2 * needlesPerNameMax) search.records = newestFirst(search.records)
-      }
+      const { bytes, nameStart, nameEnd } = cursor
+      const candidates = lengths.has(nameEnd - nameStart) && byHash.get(keyOf(bytes, nameStart, nameEnd))
+      if (candidates) for (const search of candidates) collect(search, cursor)
       return false
     }
-    try {
-      // `visit` sees every record. As it wants none of them, the key map is never queried, and nothing is yielded.
-      for await (const _none of currentNeedles(this.#scanContext(), volume, visit)) this.#throwIfClosed()
-    } catch (error) {
-      // The file of the log may have been closed during the scan.
-      this.#throwIfClosed()
-      throw error
-    }
-    hours.done()
-  }
-
-  #scanContext(): CurrentNeedlesContext {
-    const { keyMap, volumes } = this.#context
-    return { keyMap, damaged: volumes.damaged, throwIfStopped: () => this.#throwIfClosed() }
+    const isWanted = (volume: Volume) =>
+      searches.some(({ fromMs, toMs }) =>
+        this.#context.hours.mayHold(volume, {
+          from: toBucket(hourOf(fromMs), 0),
+          to: toBucket(hourOf(toMs), slotsPerHour - 1),
+        }),
+      )
+    return scanIndexLogs(this.#context, { visit, isWanted, throwIfStopped: () => this.#throwIfClosed() })
   }
 
   #throwIfClosed(): void {
     if (this.#closed) throw new StoreError('STORE_CLOSED', 'The store is closed')
   }
+}
+
+function collect(search: Search, cursor: IndexCursor): void {
+  if (search.name.compare(cursor.bytes, cursor.nameStart, cursor.nameEnd) !== 0) return
+  const record = cursor.record()
+  if (search.version !== undefined && search.version !== record.version) return
+  search.records.push({ ...record, volumeId: cursor.volumeId })
+  if (search.records.length >= 2 * needlesPerNameMax) search.records = newestFirst(search.records)
 }
 
 /** Of equal versions the one in the later location comes first, as everywhere. */
