@@ -52,6 +52,7 @@ import type { StoreRequest } from './dispatch/exchange.js'
 import { StoreFences } from './dispatch/store-fences.js'
 import { StoreRequests } from './dispatch/store-requests.js'
 import type { DirectStores } from './transports/direct-transport.js'
+import { StoreHistoryClient } from './operations/store-history.js'
 import { StoredVariants } from './operations/stored-variants.js'
 import { undeletedIn, undeletePath, versionsIn } from './operations/undelete-responses.js'
 import * as z from 'zod'
@@ -98,6 +99,7 @@ export class HttpNodeClient implements NodeClient {
   /** For callers that know in advance which photos to copy from one store to another. */
   readonly batches: PhotoBatches
   readonly variants: StoredVariants
+  readonly history: StoreHistoryClient
 
   /** Throws INVALID_OPTIONS. */
   constructor({
@@ -119,6 +121,7 @@ export class HttpNodeClient implements NodeClient {
     this.#batches = batches
     this.#listings = new StoreRequests(shared)
     this.variants = new StoredVariants(this.#others)
+    this.history = new StoreHistoryClient(this.#others, fences)
     this.batches = new PhotoBatches(batches, this.#batchSupport)
     this.#batched = new BatchedRequests(this.#batchSupport, (node, records) =>
       sendBatch(batches, node, records),

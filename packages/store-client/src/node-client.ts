@@ -1,6 +1,7 @@
 // The interface to store nodes over HTTP, for coordinator and replicator. http-node-client.ts implements it.
 import type { BlobMetadata, BlobHeaders } from '@backpack/protocol'
 import type { Readable } from 'node:stream'
+import type { HistoryPage, HistoryQuery, VersionAddress } from './history-messages.js'
 
 export interface StoreNode {
   readonly id: string
@@ -171,6 +172,16 @@ export interface NodeClient extends AsyncDisposable {
   readonly variants: {
     get(node: StoreNode, address: VariantAddress): Promise<StoredVariant | undefined>
     put(node: StoreNode, address: VariantAddress, variant: StoredVariant): Promise<boolean>
+  }
+  /** See StoreHistoryClient. */
+  readonly history: {
+    page(node: StoreNode, query: HistoryQuery, signal?: AbortSignal): Promise<HistoryPage>
+    read(
+      node: StoreNode,
+      wanted: VersionAddress & { readonly start: number },
+      signal?: AbortSignal,
+    ): Promise<AsyncIterable<Buffer> | Iterable<Buffer> | undefined>
+    find(node: StoreNode, wanted: VersionAddress, signal?: AbortSignal): Promise<string | undefined>
   }
   head(node: StoreNode, path: string, signal?: AbortSignal): Promise<HeadResult>
   /**

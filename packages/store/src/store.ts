@@ -47,6 +47,7 @@ import { HotReader } from './engine/blob/hot-reader.js'
 import type { ByteRange } from './engine/volume/needle-reader.js'
 import { type StoreBatches, StoreWriters } from './store-writers.js'
 import type { DeletedVersions } from './maintenance/undelete/deleted-versions.js'
+import { StoreHistory } from './maintenance/history/store-history.js'
 import type { UndeleteOptions } from './maintenance/undelete/undeleter.js'
 import type { NeedleLocation } from './engine/volume/needle-location.js'
 
@@ -77,6 +78,8 @@ export class Store implements AsyncDisposable {
   readonly fences: FenceGuard
   /** @internal */
   readonly leases: LeaseGrants
+  /** @internal */
+  readonly history: StoreHistory
   deletes = 0
   readonly #context: StoreContext
   readonly #finder: BlobFinder
@@ -116,6 +119,7 @@ export class Store implements AsyncDisposable {
     const [{ budget }, { hours }] = [this.bodies, this.digests]
     const shared = { finder: this.#finder, space: this.#space, budget, puts: this.puts, requireWritable }
     this.#writers = new StoreWriters({ ...context, ...shared, hours, sizes: variants, onFatal })
+    this.history = new StoreHistory({ ...context, finder: this.#finder, hours, downloads: this.downloads })
     this.batches = this.#writers.batches
     this.names = this.#writers.names
     this.leases = this.#writers.leases
@@ -350,6 +354,7 @@ export class Store implements AsyncDisposable {
     try {
       await Promise.all([
         this.#writers.close(),
+        this.history.close(),
         this.tombstones.close(),
         this.lineage.close(),
         this.clock.close(),

@@ -25,7 +25,7 @@ const statsSchema = z.object({
   }),
 })
 const inBucket = /^\/-\/(?:undelete\/-\/)?[bup]\//
-const aboutBuckets = /^\/-\/(?:names\?|stats$)/
+const aboutBuckets = /^\/-\/(?:names\?|history[/?]|stats$)/
 /** A write is sent again if it shared the fence of a batch, and again if the store's clock was not as estimated. */
 const sendsMax = 3
 const latestMs = 10 ** trailingDeadlineBytes - 1

@@ -7,7 +7,7 @@
 import { batchTarget, type Fence, variantsTarget } from '@backpack/protocol'
 import { StoreError } from '../errors.js'
 import type { Store } from '../store.js'
-import { isAboutBlobs, isReservedTarget } from './blob-target.js'
+import { isAboutBlobs, isAboutHistory, isReservedTarget } from './blob-target.js'
 
 /**
  * - `admitted`: serve the request.
@@ -54,6 +54,7 @@ export type RequestKind = keyof typeof rulesByKind
 export function kindOfRequest(method: string, target: string): RequestKind {
   if (method !== 'GET' && method !== 'HEAD') {
     if (target.startsWith(`${batchTarget}/`)) return 'batch read'
+    if (isAboutHistory(target)) return 'deleted versions'
     return isAboutBlobs(target) ? 'write' : 'other write'
   }
   if (!isReservedTarget(target)) return 'read'

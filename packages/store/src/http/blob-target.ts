@@ -18,6 +18,10 @@ export function isAboutBlobs(target: string): boolean {
   return !isReservedTarget(target) || target.startsWith(undeleteTarget) || target.startsWith(batchTarget)
 }
 
+export function isAboutHistory(target: string): boolean {
+  return /^\/-\/history(?:[/?]|$)/.test(target)
+}
+
 /** Throws NAME_TOO_LONG. Throws NAME_INVALID if the target is not a path or is not valid percent-encoded UTF-8. */
 export function decodeTarget(target: string): string {
   if (!target.startsWith('/'))

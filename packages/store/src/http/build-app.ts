@@ -25,6 +25,7 @@ import { registerCompactRoute } from './routes/compact-route.js'
 import { registerDigestRoutes } from './routes/digest-routes.js'
 import { CallRequest } from './direct/call-streams.js'
 import type { HttpLimits } from './http-limits.js'
+import { registerHistoryRoutes } from './routes/history-routes.js'
 import { registerLeaseRoutes } from './routes/lease-routes.js'
 import { registerLineageRoutes } from './routes/lineage-routes.js'
 import type { DaemonMetrics } from './metrics.js'
@@ -89,6 +90,7 @@ export function buildApp(context: AppContext): FastifyInstance<Server> {
   registerRetentionRoute(app, context)
   registerCompactRoute(app, context)
   registerUndeleteRoute(app, context)
+  registerHistoryRoutes(app, context)
   registerVariantRoutes(app, context)
   registerBatchRoute(app, context)
   registerBlobRoutes(app, context)

@@ -1,12 +1,12 @@
 // Lists the deleted and overwritten versions of a bucket that can be restored.
-import type { BucketScope } from '../objects/bucket-scope.js'
+import type { BucketWriteScope } from '../objects/bucket-scope.js'
 import type { TrashEntry, TrashListing, TrashOptions } from '../objects/bucket.js'
 import type { ObjectHistory } from './history.js'
 import { readHistory } from './read-history.js'
 
 /** See Bucket.listTrash(). */
 export async function listTrash(
-  scope: BucketScope,
+  scope: BucketWriteScope,
   { prefix, after, sinceMs = 0, signal }: TrashOptions = {},
 ): Promise<TrashListing> {
   const history = await readHistory(scope, { prefix, after, sinceMs, signal })

@@ -133,7 +133,7 @@ export function hasAttributes(entry: string): boolean {
 }
 
 /** The order of UTF-8 bytes. `<` would put an emoji before U+FFFF. */
-function compareCodePoints(one: string, other: string): number {
+export function compareCodePoints(one: string, other: string): number {
   let at = 0
   while (at < one.length && one.charCodeAt(at) === other.charCodeAt(at)) at++
   return (one.codePointAt(at) ?? -1) - (other.codePointAt(at) ?? -1)

@@ -1,0 +1,63 @@
+// The messages about the history of a store. See docs/design/formats/history.md.
+import type { BlobHeaders } from '@backpack/protocol'
+
+export interface HistoryQuery {
+  /** Of the names in the store, like `after`. */
+  readonly prefix: string
+  readonly after?: string | undefined
+  readonly sinceMs: number
+  /** Limits the memory of the scan, and the size of the page. */
+  readonly bytesMax: number
+  /** Asks for HistoryEnd.older. */
+  readonly countsOlder?: boolean | undefined
+}
+
+export interface StoredVersion {
+  readonly version: string
+  /** See writtenAtMs(). */
+  readonly writtenAtMs: number
+  /** For a tombstone, and for a blob that has expired. */
+  readonly deleted?: true | undefined
+  /** Missing if the version cannot be read. */
+  readonly blob?:
+    | {
+        readonly etag: string
+        readonly sizeBytes: number
+        readonly contentType?: string | undefined
+        readonly headers?: BlobHeaders | undefined
+        readonly expiresAtMs?: number | undefined
+        /** Undefined: it is the current version. */
+        readonly hint?: string | undefined
+      }
+    | undefined
+}
+
+export interface NameHistory {
+  readonly name: string
+  /** The newest first: those after `sinceMs`, and the newest one up to that time. */
+  readonly versions: readonly StoredVersion[]
+  /** If versions were left out: they are older than this one, and newer than the first one after `sinceMs`. */
+  readonly gapBefore?: string | undefined
+}
+
+/** The last line of a page. */
+export interface HistoryEnd {
+  /** The `after` of the next page. Undefined if this is the last one. */
+  readonly next?: string | undefined
+  /** How many blobs with the prefix exist and have a version up to `sinceMs`, in all pages together. */
+  readonly older?: number | undefined
+  readonly keepDeletedMs?: number | undefined
+  /** Whether an index log is damaged, so that versions may be missing. */
+  readonly isDamaged: boolean
+}
+
+export interface HistoryPage extends HistoryEnd {
+  /** In order. Each is parsed when it is requested, and may throw NODE_REFUSED. */
+  readonly names: Iterator<NameHistory, undefined>
+}
+
+export interface VersionAddress {
+  readonly name: string
+  readonly version: string
+  readonly hint: string | undefined
+}

@@ -1,0 +1,157 @@
+// The requests for the history of a store. See docs/design/formats/history.md.
+import { ClusterError, detailOf, versionPattern } from '@backpack/protocol'
+import { parseJson } from '@backpack/system'
+import * as z from 'zod'
+import { WholeBody } from '../dispatch/handlers.js'
+import type { StoreFences } from '../dispatch/store-fences.js'
+import type { StoreRequests } from '../dispatch/store-requests.js'
+import type {
+  HistoryEnd,
+  HistoryPage,
+  HistoryQuery,
+  NameHistory,
+  VersionAddress,
+} from '../history-messages.js'
+import type { NodeResponse, StoreNode } from '../node-client.js'
+import { errorResponseOf, notAStore, readBytes, showNode } from '../node-responses.js'
+
+export const historyTargets = {
+  page: '/-/history',
+  read: '/-/history/read',
+  find: '/-/history/find',
+} as const
+/** The most that a store allows for `bytesMax`. */
+export const historyPageBytesMax = 48 * 1024 * 1024
+/** A page ends with the name that exceeds its limit, which may have 2,000 versions with large headers. */
+const responseBytesMax = historyPageBytesMax + 64 * 1024 * 1024
+
+const version = z.string().regex(versionPattern)
+const blobSchema = z.object({
+  etag: z.string(),
+  sizeBytes: z.number(),
+  contentType: z.string().optional(),
+  headers: z.record(z.string(), z.string()).optional(),
+  expiresAtMs: z.number().optional(),
+  hint: z.string(),
+})
+const nameSchema = z.object({
+  name: z.string(),
+  versions: z.array(
+    z.object({
+      version,
+      writtenAtMs: z.number(),
+      deleted: z.literal(true).optional(),
+      blob: blobSchema.optional(),
+    }),
+  ),
+  gapBefore: version.optional(),
+}) satisfies z.ZodType<NameHistory>
+const endSchema = z.object({
+  next: z.string().optional(),
+  older: z.number().optional(),
+  keepDeletedMs: z.number().optional(),
+  isDamaged: z.boolean(),
+}) satisfies z.ZodType<HistoryEnd>
+const foundSchema = z.object({ hint: z.string().optional() })
+const lineFeed = 0x0a
+
+/** Every call throws NODE_AWAY, NODE_REFUSED (also for a store of 1.2.0 or earlier), MODEL_OUTDATED and the signal's reason. */
+export class StoreHistoryClient {
+  readonly #requests: StoreRequests
+  readonly #fences: StoreFences
+
+  constructor(requests: StoreRequests, fences: StoreFences) {
+    this.#requests = requests
+    this.#fences = fences
+  }
+
+  /** The page is read at once, so that a slow caller holds nothing in the store. */
+  async page(node: StoreNode, query: HistoryQuery, signal?: AbortSignal): Promise<HistoryPage> {
+    const { prefix, after, sinceMs: since, bytesMax: bytes, countsOlder } = query
+    const parameters = { prefix, after, since, bytes, count: countsOlder === true ? 1 : undefined }
+    const { body } = await this.#post(node, targetOf(historyTargets.page, parameters), signal)
+    const lines = await readBytes(body, responseBytesMax)
+    const endAt = lines.lastIndexOf(lineFeed, -2) + 1
+    return {
+      ...parseLine(endSchema, node, lines.subarray(endAt)),
+      names: namesIn(node, lines.subarray(0, endAt)),
+    }
+  }
+
+  /**
+   * The bytes from `start` on, which the store has verified. Read them to the end, or leave the loop. Undefined if the version is not at
+   * that location, or is damaged there.
+   */
+  async read(
+    node: StoreNode,
+    { name, version, hint, start }: VersionAddress & { readonly start: number },
+    signal?: AbortSignal,
+  ): Promise<AsyncIterable<Buffer> | Iterable<Buffer> | undefined> {
+    try {
+      const target = targetOf(historyTargets.read, { name, version, hint, start })
+      const { body } = await this.#post(node, target, signal, 'freely')
+      return body instanceof WholeBody ? [body.copyOut()] : body
+    } catch (error) {
+      const code = detailOf(error, 'code')
+      if (code === 'VERSION_GONE' || code === 'BLOB_DAMAGED') return undefined
+      throw error
+    }
+  }
+
+  /** Searches the index logs for a version whose hint is stale. Returns a new hint, or undefined if it is gone. */
+  async find(
+    node: StoreNode,
+    { name, version, hint }: VersionAddress,
+    signal?: AbortSignal,
+  ): Promise<string | undefined> {
+    const { body } = await this.#post(node, targetOf(historyTargets.find, { name, version, hint }), signal)
+    return parseLine(foundSchema, node, await readBytes(body, responseBytesMax)).hint
+  }
+
+  async #post(
+    node: StoreNode,
+    path: string,
+    signal: AbortSignal | undefined,
+    mayRepeat?: 'freely',
+  ): Promise<NodeResponse> {
+    const fence = this.#fences.ofRead(node, path)
+    const headers = { 'Content-Length': '0' }
+    const response = await this.#requests.request(node, {
+      method: 'POST',
+      path,
+      headers,
+      signal,
+      fence,
+      mayRepeat,
+    })
+    if (response.status === 200) return response
+    const error = await errorResponseOf(node, response)
+    if (detailOf(error, 'code') !== 'NAME_RESERVED') throw error
+    const message = `Store ${showNode(node)} runs 1.2.0 or earlier, which cannot report its history: upgrade it`
+    throw new ClusterError('NODE_REFUSED', message, { nodeId: node.id, status: 501, code: undefined })
+  }
+}
+
+function targetOf(path: string, parameters: Record<string, string | number | undefined>): string {
+  const given = Object.entries(parameters).filter(([, value]) => value !== undefined)
+  return `${path}?${given.map(([name, value = '']) => `${name}=${encodeURIComponent(value)}`).join('&')}`
+}
+
+/** Skips the empty lines with which a store shows that it is still working. */
+function* namesIn(node: StoreNode, lines: Buffer): Generator<NameHistory, undefined> {
+  for (let start = 0; start < lines.length; ) {
+    const end = lines.indexOf(lineFeed, start)
+    if (end > start) yield parseLine(nameSchema, node, lines.subarray(start, end))
+    start = end + 1
+  }
+}
+
+function parseLine<Schema extends z.ZodType>(
+  schema: Schema,
+  node: StoreNode,
+  line: Buffer,
+): z.output<Schema> {
+  const { success, data } = schema.safeParse(parseJson(line.toString('utf8')))
+  if (!success) throw notAStore(node, 200, 'unexpected JSON')
+  return data
+}

@@ -1,0 +1,75 @@
+// Turns the needles of a name into a line of the history. It reads their headers, which alone show metadata, erasure and damage.
+import { writtenAtMs } from '@backpack/protocol'
+import type { NameHistory, StoredVersion } from '@backpack/store-client'
+import { type BlobInfo, infoOfNeedle } from '../../engine/blob/blob-info.js'
+import { openReplaced } from '../../engine/blob/open-replaced.js'
+import { formatVersion, versionMs } from '../../engine/volume/blob-version.js'
+import type { VolumeSet } from '../../engine/volume/volume-set.js'
+import type { ChangedName } from './find-changes.js'
+import { formatHint } from './location-hint.js'
+import type { HistoryRecord } from './name-records.js'
+
+export interface DescribeContext {
+  readonly volumes: VolumeSet
+  readonly sinceMs: number
+  /** When the scan began. */
+  readonly scannedAtMs: number
+  /** Versions that were replaced until this time cannot be read. */
+  readonly emptiedAtMs: number
+}
+
+/** Undefined if the name has not changed after all. 'moved': compaction has removed a volume since the scan. */
+export async function describeName(
+  { volumes, sinceMs, scannedAtMs, emptiedAtMs }: DescribeContext,
+  { name, needles: { records, gapBefore } }: ChangedName,
+): Promise<NameHistory | 'moved' | undefined> {
+  const versions: StoredVersion[] = []
+  for (let at = 0, end = 0; at < records.length; at = end) {
+    const record = records[at] as HistoryRecord
+    while (records[end]?.version === record.version) end++
+    const version = formatVersion(record.version)
+    if (record.tombstone || record.hasExpired) {
+      versions.push({ version, writtenAtMs: record.timeMs, deleted: true })
+      continue
+    }
+    const info = await readInfo(volumes, name, records.slice(at, end))
+    if (info === 'moved') return info
+    const replacedAtMs = versions.at(-1)?.writtenAtMs
+    const atMs = writtenAtMs(versionMs(record.version), info?.headers)
+    const isRestorable = info !== undefined && (replacedAtMs === undefined || replacedAtMs > emptiedAtMs)
+    const blob = isRestorable ? blobOf(info, replacedAtMs ?? scannedAtMs) : undefined
+    versions.push({ version, writtenAtMs: atMs, blob })
+    if (atMs > sinceMs) continue
+    if (versions.length === 1) return undefined
+    break
+  }
+  const gap = gapBefore === undefined ? undefined : formatVersion(gapBefore)
+  return { name: name.toString('utf8'), versions, gapBefore: gap }
+}
+
+/** Takes the locations of one version. Undefined if none has an intact header. */
+export async function readInfo(
+  volumes: VolumeSet,
+  name: Buffer,
+  records: readonly Omit<HistoryRecord, 'timeMs' | 'hasExpired'>[],
+): Promise<BlobInfo | 'moved' | undefined> {
+  // A volume that compaction has emptied is about to be removed.
+  const isRetired = ({ volumeId }: { volumeId: number }) =>
+    Number(volumes.get(volumeId)?.file.retired ?? true)
+  let outcome: 'moved' | undefined
+  for (const record of records.toSorted((one, other) => isRetired(one) - isRetired(other))) {
+    const { volumeId, offsetBytes, lengthBytes, tombstone, version } = record
+    const wanted = { volumeId, offsetBytes, lengthBytes, tombstone, version, name }
+    const opened = await openReplaced(volumes, wanted, { withData: false })
+    if (opened === 'moved') outcome = opened
+    if (typeof opened === 'string') continue
+    opened.release()
+    return infoOfNeedle('', opened.found.needle, opened.found.entry)
+  }
+  return outcome
+}
+
+function blobOf(info: BlobInfo, currentUntilMs: number): StoredVersion['blob'] {
+  const { etag, sizeBytes, contentType, headers, expiresAtMs, location } = info
+  return { etag, sizeBytes, contentType, headers, expiresAtMs, hint: formatHint(location, currentUntilMs) }
+}

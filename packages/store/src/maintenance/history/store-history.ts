@@ -1,0 +1,182 @@
+// The history of a store: which versions its names have had since some time, and their bytes. See docs/design/formats/history.md.
+import { namespaceInName } from '@backpack/protocol'
+import type { HistoryEnd, HistoryQuery } from '@backpack/store-client'
+import type { BlobFinder, FoundNeedle } from '../../engine/blob/blob-finder.js'
+import { BlobHandle } from '../../engine/blob/blob-handle.js'
+import { infoOfNeedle } from '../../engine/blob/blob-info.js'
+import type { DownloadMemory } from '../../engine/blob/download-memory.js'
+import { openReplaced } from '../../engine/blob/open-replaced.js'
+import type { StoreRetention } from '../../engine/store-retention.js'
+import { encodeName } from '../../engine/volume/blob-name.js'
+import { versionMs } from '../../engine/volume/blob-version.js'
+import type { NeedleLocation } from '../../engine/volume/needle-location.js'
+import { isReadWhole } from '../../engine/volume/needle-reader.js'
+import { StoreError } from '../../errors.js'
+import type { LogScanContext } from '../undelete/scan-index-logs.js'
+import { VersionSearch } from '../undelete/version-search.js'
+import { describeName, readInfo } from './describe-name.js'
+import { type ChangedName, type Changes, findChanges } from './find-changes.js'
+import { formatHint, type LocationHint } from './location-hint.js'
+
+/** Each holds its memory until its client has read it. Further pages wait. */
+const pagesAtOnce = 2
+/** About so many headers are read concurrently. */
+const needlesAtOnce = 128
+
+export interface StoreHistoryContext extends LogScanContext {
+  readonly finder: BlobFinder
+  readonly retention: StoreRetention
+  readonly downloads: DownloadMemory
+}
+
+export interface WantedVersion {
+  readonly name: string
+  readonly version: bigint
+  readonly hint?: LocationHint | undefined
+}
+
+export class StoreHistory {
+  readonly #context: StoreHistoryContext
+  readonly #search: VersionSearch
+  /** Each resolves when its page has ended. */
+  readonly #pages = new Set<Promise<void>>()
+  readonly #scans = new Set<Promise<Changes>>()
+  #closed = false
+
+  constructor(context: StoreHistoryContext) {
+    this.#context = context
+    this.#search = new VersionSearch(context)
+  }
+
+  /** Yields the lines of a page. Throws STORE_CLOSED, the signal's reason, and the errors of the disk and the key map. */
+  async *page(query: HistoryQuery, signal: AbortSignal): AsyncGenerator<Buffer, void, undefined> {
+    while (this.#pages.size >= pagesAtOnce) await Promise.race(this.#pages)
+    let end: () => void = () => undefined
+    const ended = new Promise<void>((resolve) => (end = resolve))
+    this.#pages.add(ended)
+    try {
+      yield* this.#lines(query, () => {
+        signal.throwIfAborted()
+        this.#throwIfClosed()
+      })
+    } finally {
+      this.#pages.delete(ended)
+      end()
+    }
+  }
+
+  /**
+   * Opens a version at its hint, or if it is the current one. Throws VERSION_GONE otherwise, in which case find() may help, and the
+   * errors of Store.get().
+   */
+  async open({ name, version, hint }: WantedVersion): Promise<BlobHandle> {
+    this.#throwIfClosed()
+    const { finder, retention, downloads } = this.#context
+    const nameBytes = encodeName(name)
+    const isRetained =
+      hint !== undefined && hint.currentUntilMs > retention.emptiedAtMs(namespaceInName(name))
+    const found =
+      (isRetained ? await this.#openAt(hint, nameBytes, version) : undefined) ??
+      (await this.#openAt((await finder.find(nameBytes, { withData: false }))?.entry, nameBytes, version))
+    if (found === undefined)
+      throw new StoreError('VERSION_GONE', 'This version of the blob is not at that location')
+    const info = infoOfNeedle(name, found.needle, found.entry)
+    // If the needle moves during the download, the client continues with a new hint.
+    return new BlobHandle(info, found, {
+      memory: downloads,
+      hot: undefined,
+      onDamage: () => undefined,
+      find: async () => found,
+    })
+  }
+
+  /** Searches the index logs for a version, and returns a hint. Undefined if it is gone. Throws like page(). */
+  async find({ name, version, hint }: WantedVersion): Promise<string | undefined> {
+    const [nameBytes, atMs] = [encodeName(name), versionMs(version)]
+    while (true) {
+      const records = await this.#search.find({ name: nameBytes, fromMs: atMs, toMs: atMs, version })
+      const info = await readInfo(this.#context.volumes, nameBytes, records)
+      if (info !== 'moved') return info && formatHint(info.location, hint?.currentUntilMs ?? atMs)
+    }
+  }
+
+  /** Running scans end with STORE_CLOSED. When it resolves, none reads an index log any more. */
+  async close(): Promise<void> {
+    this.#closed = true
+    await Promise.allSettled([this.#search.close(), ...this.#scans])
+  }
+
+  async *#lines(query: HistoryQuery, throwIfStopped: () => void): AsyncGenerator<Buffer, void, undefined> {
+    const { volumes, retention } = this.#context
+    const { sinceMs, bytesMax } = query
+    const scannedAtMs = Date.now()
+    const scan = findChanges(this.#context, query, throwIfStopped)
+    this.#scans.add(scan)
+    const { names, older, next } = await scan.finally(() => this.#scans.delete(scan))
+    const isDamaged = volumes.all().some(({ index }) => index.isDamaged)
+    const endOf = (after: string | undefined) =>
+      lineOf({ next: after, older, keepDeletedMs: retention.keepDeletedMs, isDamaged } satisfies HistoryEnd)
+    const describe = (changed: ChangedName) => {
+      const emptiedAtMs = retention.emptiedAtMs(namespaceInName(changed.name.toString('utf8')))
+      return describeName({ volumes, sinceMs, scannedAtMs, emptiedAtMs }, changed)
+    }
+    let [last, sentBytes] = [query.after ?? '', 0]
+    for (const batch of batchesOf(names)) {
+      const described = await Promise.all(batch.map(describe))
+      // The headers of a closed store cannot be read, which must not look like damage.
+      throwIfStopped()
+      // After a move, the page ends early: one more scan finds the new locations of all remaining names.
+      const movedAt = described.indexOf('moved')
+      const count = movedAt === -1 ? batch.length : movedAt
+      const lines = Buffer.from(
+        described
+          .slice(0, count)
+          .map((each) => (each === undefined ? '' : lineOf(each)))
+          .join(''),
+      )
+      last = batch[count - 1]?.name.toString('utf8') ?? last
+      sentBytes += lines.length
+      if (lines.length > 0) yield lines
+      if (movedAt === -1 && (sentBytes < bytesMax || batch.at(-1) === names.at(-1))) continue
+      yield Buffer.from(endOf(last))
+      return
+    }
+    yield Buffer.from(endOf(next))
+  }
+
+  async #openAt(
+    location: Omit<NeedleLocation, 'tombstone'> | undefined,
+    name: Buffer,
+    version: bigint,
+  ): Promise<FoundNeedle | undefined> {
+    if (location === undefined) return undefined
+    const { volumeId, offsetBytes, lengthBytes } = location
+    const record = { volumeId, offsetBytes, lengthBytes, tombstone: false, name, version }
+    // A large blob is verified chunk by chunk while it is sent.
+    const opened = await openReplaced(this.#context.volumes, record, { withData: isReadWhole(lengthBytes) })
+    if (typeof opened === 'string') return undefined
+    opened.release()
+    return opened.found
+  }
+
+  #throwIfClosed(): void {
+    if (this.#closed) throw new StoreError('STORE_CLOSED', 'The store is closed')
+  }
+}
+
+function* batchesOf(names: readonly ChangedName[]): Generator<ChangedName[]> {
+  let batch: ChangedName[] = []
+  let needles = 0
+  for (const name of names) {
+    batch.push(name)
+    needles += name.needles.records.length
+    if (needles < needlesAtOnce) continue
+    yield batch
+    ;[batch, needles] = [[], 0]
+  }
+  if (batch.length > 0) yield batch
+}
+
+function lineOf(value: unknown): string {
+  return `${JSON.stringify(value)}\n`
+}
