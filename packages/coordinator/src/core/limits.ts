@@ -145,6 +145,8 @@ export const coordinatorLimits = {
   announceMsMax: 45_000,
   /** How long a listing waits for a store that is building its name index. */
   nameIndexMs: 5_000,
+  /** The memory for the pages of all nodes while the history of a bucket is read. Each node gets at least 1/32 of it. */
+  historyBytesMax: 128 * mebibyte,
   /** A bucket that is being deleted accepts uploads again after this time. */
   bucketClosedMs: 15_000,
   /** Through S3, every part of a multipart upload but the last needs this size. */

@@ -14,8 +14,6 @@ export interface HistoryOptions {
   /** In ms since 1970. A change in this very millisecond belongs to the state at that time. */
   readonly sinceMs: number
   readonly signal?: AbortSignal | undefined
-  /** For each node. Tests use it to get many pages. */
-  readonly pageBytesMax?: number | undefined
 }
 
 /** Iterate over it once. It yields the objects that have changed after `sinceMs`, in the order of their UTF-8 bytes. */

@@ -26,9 +26,8 @@ import { compareCodePoints } from '../objects/merge-pages.js'
 import type { History, HistoryOptions, ObjectHistory } from './history.js'
 import { mergeVersions, type NodeVersions } from './merge-versions.js'
 
-/** For the pages of all nodes together, unless each would get less than the minimum. */
-const pagesBytesMax = 128 * 1024 * 1024
-const pageBytesMin = 4 * 1024 * 1024
+/** With more nodes, the pages do not shrink any further, because each costs a scan. */
+const sharesMax = 32
 const namesAtOnce = 256
 const prefixBytesMax = 1024
 
@@ -98,8 +97,8 @@ class MergedHistory implements History {
         else this.#unread.add(node.id)
       }
     }
-    const shareBytes = Math.max(pageBytesMin, Math.floor(pagesBytesMax / this.#sources.size))
-    this.#pageBytesMax = Math.min(options.pageBytesMax ?? shareBytes, historyPageBytesMax)
+    const shareBytes = scope.context.limits.historyBytesMax / Math.min(this.#sources.size, sharesMax)
+    this.#pageBytesMax = Math.min(Math.ceil(shareBytes), historyPageBytesMax)
   }
 
   get unchanged(): number {
