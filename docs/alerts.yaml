@@ -181,6 +181,14 @@ groups:
         annotations:
           summary: "The disk of a store has less than 5 % free space (node {{ $labels.node }} of shard {{ $labels.shard }})"
           description: "Add a shard on other disks, or delete photos."
+      - alert: BackpackTrashShortened
+        expr: max by (shard, node) (backpack_coordinator_alarms{code="TRASH_SHORTENED"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A store has dropped the oldest part of its trash, because its disk was nearly full (node {{ $labels.node }} of shard {{ $labels.shard }})"
+          description: "Enlarge the disk, or free some space on it. The alarm ends a day after the trash was last shortened."
       - alert: BackpackRoomLow
         expr: max(backpack_coordinator_alarms{code="ROOM_LOW"}) > 0
         for: 5m

@@ -10,7 +10,10 @@ import { VolumeWriter } from './engine/blob/volume-writer.js'
 import type { MemoryBudget } from './engine/blob/incoming/memory-budget.js'
 import { type CompactOptions, Compactor, type CompactResult } from './maintenance/compact/compactor.js'
 import { RetiredVolumes } from './maintenance/compact/retired-volumes.js'
+import { TrashEmptier, type TrashReport } from './maintenance/compact/empty-trash.js'
+import { isHeld } from './maintenance/compact/hold.js'
 import { Trash } from './maintenance/compact/trash.js'
+import { TrashHolds } from './maintenance/compact/trash-holds.js'
 import { LivenessScan } from './maintenance/compact/liveness-scan.js'
 import { VolumeRemover } from './maintenance/compact/volume-remover.js'
 import { LeaseGrants } from './replication/lease-grants.js'
@@ -45,11 +48,19 @@ export interface StoreBatches {
   readonly reads: BatchReads
 }
 
+/** See TrashEmptier and TrashHolds. */
+export interface StoreTrash {
+  measure(namespace: string, signal: AbortSignal): Promise<TrashReport>
+  reclaim(signal: AbortSignal): Promise<TrashReport>
+  hold(holder: string, forMs: number): Promise<boolean>
+}
+
 export class StoreWriters {
   readonly blobs: BlobWriter
   readonly tails: VolumeTails
   readonly batches: StoreBatches
   readonly compactor: Compactor
+  readonly trash: StoreTrash
   readonly undeleter: Undeleter
   readonly names: NameIndex
   readonly leases: LeaseGrants
@@ -58,6 +69,7 @@ export class StoreWriters {
   readonly maintenance: Maintenance
   readonly #sizes: StoreVariants
   readonly #retired: RetiredVolumes
+  readonly #trashHolds: TrashHolds
 
   constructor(context: StoreWritersContext) {
     const { options, volumes, keyMap, tombstones, storeId, finder, space, clock, onFatal } = context
@@ -105,9 +117,13 @@ export class StoreWriters {
       reads: new BatchReads({ finder, keyMap, volumes }),
     }
     const holding: MaintenanceContext['holding'] = (name, work) => blobs.holding(name, work)
-    const { keepDeletedMs } = options
-    const liveness = new LivenessScan({ volumes, tombstones, clock, keepDeletedMs })
+    const { retention, history, requireWritable } = context
+    const liveness = new LivenessScan({ volumes, tombstones, clock, retention })
     const deletionTimes = new DeletionTimes({ files, path, log })
+    deletionTimes.load()
+    const trashHolds = new TrashHolds({ files, path, log })
+    this.#trashHolds = trashHolds
+    const isAnyHeld = () => trashHolds.isHeld || isHeld(path)
     const { all: writers, names } = this
     const remover = new VolumeRemover({ volumes, keyMap, liveness, finder, writers, names })
     const emptiedMsMax = () => {
@@ -122,13 +138,15 @@ export class StoreWriters {
       get heldMsMax() {
         return emptiedMsMax()
       },
+      isHeld: isAnyHeld,
       isShort: () => isShortOf(space, options.volumeBytesMax),
       remove: (volume, signal) => remover.remove(volume, signal),
     })
     this.compactor = new Compactor({
       ...{ files, path, volumes, keyMap, finder, remover, liveness, clock, names },
+      ...{ retention, history, trashHolds, deletionTimes },
       retired: this.#retired,
-      trash: new Trash({ volumes, writer: trashed, finder, holding, deletionTimes, clock, keepDeletedMs }),
+      trash: new Trash({ volumes, writer: trashed, finder, holding, deletionTimes }),
       writer: moved,
       writers: this.all,
       holding,
@@ -136,12 +154,32 @@ export class StoreWriters {
       space: () => files.space(path),
       log,
     })
+    const emptier = new TrashEmptier({
+      path,
+      volumes,
+      keyMap,
+      trashHolds,
+      compactor: this.compactor,
+      retired: this.#retired,
+    })
+    this.trash = {
+      measure: (namespace, signal) => emptier.measure(namespace, signal),
+      reclaim: async (signal) => {
+        requireWritable()
+        return emptier.reclaim(signal)
+      },
+      hold: async (holder, forMs) => {
+        requireWritable()
+        return trashHolds.set(holder, forMs)
+      },
+    }
     this.undeleter = new Undeleter({ ...context, blobs })
     this.maintenance = new Maintenance({
       ...context,
       compactor: this.compactor,
       holding,
       deletionTimes,
+      trashHolds,
       deleteVersion: (name, version) => blobs.deleteVersion(name, version),
     })
   }
@@ -159,6 +197,7 @@ export class StoreWriters {
       this.leases.close(),
       this.maintenance.close(),
       this.compactor.close(),
+      this.#trashHolds.close(),
       this.undeleter.close(),
       this.#sizes.close(),
       // A compaction may be waiting for a removal, which can take minutes.

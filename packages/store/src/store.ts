@@ -45,7 +45,7 @@ import { StoreState } from './store-state.js'
 import { BlobFinder, type FoundNeedle } from './engine/blob/blob-finder.js'
 import { HotReader } from './engine/blob/hot-reader.js'
 import type { ByteRange } from './engine/volume/needle-reader.js'
-import { type StoreBatches, StoreWriters } from './store-writers.js'
+import { type StoreBatches, type StoreTrash, StoreWriters } from './store-writers.js'
 import type { DeletedVersions } from './maintenance/undelete/deleted-versions.js'
 import { StoreHistory } from './maintenance/history/store-history.js'
 import type { UndeleteOptions } from './maintenance/undelete/undeleter.js'
@@ -80,6 +80,8 @@ export class Store implements AsyncDisposable {
   readonly leases: LeaseGrants
   /** @internal */
   readonly history: StoreHistory
+  /** @internal */
+  readonly trash: StoreTrash
   deletes = 0
   readonly #context: StoreContext
   readonly #finder: BlobFinder
@@ -123,6 +125,7 @@ export class Store implements AsyncDisposable {
     this.batches = this.#writers.batches
     this.names = this.#writers.names
     this.leases = this.#writers.leases
+    this.trash = this.#writers.trash
   }
 
   /** Released ballast does not count as free, or uploads would use it up. */
@@ -305,7 +308,7 @@ export class Store implements AsyncDisposable {
 
   /**
    * Reclaims the space of deleted and overwritten blobs. Other operations continue. The live needles of a volume move to another one,
-   * so the disk needs room for that. Throws STORE_BUSY if it is running already, and the errors of put().
+   * so the disk needs room for that. Throws STORE_BUSY if it is running already or a rewind holds the trash, and the errors of put().
    */
   async compact(options: CompactOptions = {}): Promise<CompactResult> {
     this.#state.requireWritable()

@@ -49,6 +49,7 @@ import { queryNode } from './nodes/node-health.js'
 import { ClusterStatus } from './status/cluster-status.js'
 import { handleDeletedVersions, handleUndelete, type UndeleteReceipt } from './delete/handle-undelete.js'
 import type { DeletedVersionsReport } from './delete/deleted-versions.js'
+import { type EmptiedTrash, emptyTrash, type EmptyTrashOptions } from './bucket/empty-trash.js'
 import { handlePut, type PutRequest } from './upload/handle-put.js'
 import type { PutReceipt } from './upload/upload-request.js'
 import { bucketOf } from './consistency/current-bucket.js'
@@ -87,6 +88,8 @@ export interface Core {
   readonly usage: () => Promise<ReadonlyMap<string, BucketUsage>>
   /** Sends the retention setting to all stores now, and returns those that lack it. Throws the errors of the tree. */
   readonly deliverRetention: (signal?: AbortSignal) => Promise<UndeliveredStore[]>
+  /** See emptyTrash(). It is for commands: no adapter may offer it to a key. */
+  readonly emptyTrash: (options: EmptyTrashOptions) => Promise<EmptiedTrash>
   readonly replicas: Replicas
   readonly variants: Variants
   /** Receives request bodies, within the limits that all listeners share. */
@@ -204,6 +207,7 @@ export function coreOf(
     bucket: (name, requester) => new BucketPhotos(context, name, requester),
     usage,
     deliverRetention: (signal) => deliverRetention(context, signal),
+    emptyTrash: (options) => emptyTrash(context, options),
     replicas: {
       forward: (blob, attempt) => readReplicas(context, blob, attempt),
       locate: (blob) => locateBlob(context, blob),

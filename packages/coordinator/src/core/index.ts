@@ -104,3 +104,4 @@ export {
   msInEntry,
   writeMd5,
 } from './bucket/objects/photo-of.js'
+export type { NodeTrash } from './bucket/empty-trash.js'

@@ -37,6 +37,7 @@ import { fenceIn } from './request-fence.js'
 import type { RequestLog } from './request-log.js'
 import type { Permit, RequestAccess } from './auth/request-access.js'
 import { registerVariantRoutes, variantsRoute } from './routes/variant-routes.js'
+import { registerTrashRoutes } from './routes/trash-routes.js'
 import { registerUndeleteRoute, undeleteRoute } from './routes/undelete-route.js'
 
 export interface AppContext {
@@ -89,6 +90,7 @@ export function buildApp(context: AppContext): FastifyInstance<Server> {
   registerModelRoutes(app, context)
   registerRetentionRoute(app, context)
   registerCompactRoute(app, context)
+  registerTrashRoutes(app, context)
   registerUndeleteRoute(app, context)
   registerHistoryRoutes(app, context)
   registerVariantRoutes(app, context)

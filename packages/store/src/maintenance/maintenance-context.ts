@@ -1,6 +1,7 @@
 import type { SpaceGuard } from '@backpack/system'
 import type { BlobFinder } from '../engine/blob/blob-finder.js'
 import type { Compactor } from './compact/compactor.js'
+import type { TrashHolds } from './compact/trash-holds.js'
 import type { DeletionTimes } from '../engine/volume/deletion-times.js'
 import type { StoreContext } from '../open-context.js'
 
@@ -9,6 +10,7 @@ export interface MaintenanceContext extends StoreContext {
   readonly finder: BlobFinder
   readonly compactor: Compactor
   readonly deletionTimes: DeletionTimes
+  readonly trashHolds: Pick<TrashHolds, 'isHeld'>
   readonly space: SpaceGuard
   /** Runs `work` while nobody else writes under the name. */
   holding<T>(name: string, work: () => Promise<T>): Promise<T>

@@ -39,18 +39,24 @@ export class Maintenance {
           await context.space.refresh()
           return context.space.availableBytes
         },
+        usedBytes: () =>
+          context.volumes
+            .all()
+            .reduce((sum, { file, index }) => sum + file.committedBytes + index.sizeBytes, 0),
         isHeld: () => isHeld(options.path),
+        isTrashHeld: () => context.trashHolds.isHeld,
         volumeBytesMax: options.volumeBytesMax,
-        keepDeletedMs: options.keepDeletedMs,
+        retention: context.retention,
       })
     }
   }
 
   get deletedSpace(): DeletedSpace {
-    const { compactor, options } = this.#context
+    const { compactor, trashHolds, options } = this.#context
     const sums = compactor.deletedSpace
     if (this.#compaction === undefined) return { ...sums, obstacle: 'disabled' }
     if (isHeld(options.path)) return { ...sums, obstacle: 'held' }
+    if (trashHolds.isHeld) return { ...sums, obstacle: 'rewind' }
     const { lackingBytes } = this.#compaction
     return lackingBytes === undefined ? sums : { ...sums, obstacle: 'no-room', lackingBytes }
   }

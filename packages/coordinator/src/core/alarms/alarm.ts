@@ -162,6 +162,12 @@ export const alarmKinds = {
     severity: 'warning',
     remedy: 'Add a shard on other disks, or delete photos.',
   },
+  TRASH_SHORTENED: {
+    meaning: 'A store has dropped the oldest part of its trash, because its disk was nearly full',
+    severity: 'warning',
+    remedy:
+      'Enlarge the disk, or free some space on it. The alarm ends a day after the trash was last shortened.',
+  },
   ROOM_LOW: {
     meaning: 'The writable shards have less than 5 % of their capacity left',
     severity: 'warning',

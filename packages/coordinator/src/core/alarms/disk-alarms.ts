@@ -1,8 +1,9 @@
 // Whether the disk of a node is full, what holds the space of its deleted photos, and how to get that back. Pure.
-import { formatBytes } from '@backpack/command-line'
+import { formatBytes, formatTime } from '@backpack/command-line'
 import type { NodeFigures } from '../nodes/measurements.js'
 import { type Alarm, raise } from './alarm.js'
 
+/** A store's trash yields below the same ratio, a minute later. */
 const nearlyFullRatio = 0.05
 /** Uploads stop before the last byte is used. A large photo has this size, but on a small disk photos are taken to be smaller. */
 const full = { bytes: 50 * 1024 ** 2, ratio: 0.025 }
@@ -19,12 +20,23 @@ interface Holder {
   readonly remedy: string
 }
 
+interface About {
+  readonly node: string
+  readonly shard: string | undefined
+}
+
+type StoreCommand = 'backpack start' | 'backpack serve'
+
 /** `command` is the one that runs the store. */
-export function alarmsOfDisk(
-  about: { readonly node: string; readonly shard: string | undefined },
-  figures: NodeFigures,
-  command: 'backpack start' | 'backpack serve',
-): Alarm[] {
+export function alarmsOfDisk(about: About, figures: NodeFigures, command: StoreCommand): Alarm[] {
+  const alarms = alarmsOfSpace(about, figures, command)
+  const untilMs = figures.deletedSpace?.yieldedUntilMs
+  if (untilMs === undefined) return alarms
+  const message = `Node ${about.node} has dropped objects that were deleted or overwritten until ${formatTime(untilMs)}, because its disk was nearly full`
+  return [...alarms, raise('TRASH_SHORTENED', message, about)]
+}
+
+function alarmsOfSpace(about: About, figures: NodeFigures, command: StoreCommand): Alarm[] {
   const { availableBytes, usedBytes } = figures
   if (availableBytes === undefined) return []
   const capacityBytes = usedBytes + availableBytes
@@ -48,15 +60,18 @@ export function alarmsOfDisk(
   return [{ ...alarm, remedy: remedies.length === 0 ? usual : `${remedies.join(' ')} Or enlarge the disk.` }]
 }
 
-function holdersOf({ deletedSpace, usedBytes }: NodeFigures, command: string): Holder[] {
+function holdersOf({ deletedSpace, usedBytes }: NodeFigures, command: StoreCommand): Holder[] {
   if (deletedSpace === undefined) return []
-  const { retainedBytes, garbageBytes } = deletedSpace
+  const { retainedBytes, garbageBytes, yields, obstacle } = deletedSpace
   const holders: Holder[] = []
-  if (retainedBytes > mentionedRatio * usedBytes)
+  if (retainedBytes > mentionedRatio * usedBytes) {
+    const program = command === 'backpack start' ? 'backpack' : 'backpack-cluster'
+    const yielding = yields === true && obstacle !== 'disabled'
     holders.push({
-      sentence: `--keep-deleted retains ${formatBytes(retainedBytes)} of deleted photos`,
-      remedy: `To discard the deleted photos permanently, restart \`${command}\` with a shorter \`--keep-deleted\`, or without it.`,
+      sentence: `The trash holds ${formatBytes(retainedBytes)} of deleted and overwritten objects${yielding ? '. Its oldest part will be dropped, but not its last 24 hours' : ''}`,
+      remedy: `To discard them permanently, run \`${program} trash empty BUCKET --yes\`, or shorten the retention.`,
     })
+  }
   if (garbageBytes > mentionedRatio * usedBytes) {
     const { sentence, remedy } = obstacleOf(deletedSpace, command)
     holders.push({ sentence: `Deleted photos occupy ${formatBytes(garbageBytes)}, ${sentence}`, remedy })
@@ -80,6 +95,8 @@ function obstacleOf(
         remedy:
           'Wait for the backup. If none is running, run `backpack hold --release <directory of the store>`.',
       }
+    case 'rewind':
+      return { sentence: 'but a rewind holds the trash', remedy: 'Wait for the rewind, or interrupt it.' }
     case 'no-room':
       return {
         sentence: `but compaction lacks ${formatBytes(lackingBytes)} of working space`,

@@ -16,6 +16,8 @@ export interface NodeFigures {
         readonly garbageBytes: number
         readonly obstacle?: string | undefined
         readonly lackingBytes?: number | undefined
+        readonly yields?: boolean | undefined
+        readonly yieldedUntilMs?: number | undefined
       }
     | undefined
   /** The periods that the node applies, and the revision of the setting that it has. Undefined up to 1.2.0. */

@@ -16,6 +16,12 @@ const statsSchema = z.object({
       garbageBytes: count,
       obstacle: z.string().optional(),
       lackingBytes: count.optional(),
+      yields: z.boolean().optional(),
+      yieldedUntilMs: z
+        .int()
+        .min(0)
+        .max(2 ** 48)
+        .optional(),
     })
     .optional()
     .catch(undefined),

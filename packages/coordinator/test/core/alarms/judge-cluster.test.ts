@@ -21,6 +21,14 @@ function withGarbage(obstacle: string | undefined): ClusterFacts {
   return someFacts({ nodes: { 2: { availableBytes: 0, deletedSpace } } })
 }
 
+function withTrash(
+  availableBytes: number,
+  more: { yields?: boolean; yieldedUntilMs?: number },
+): ClusterFacts {
+  const deletedSpace = { retainedBytes: 2 ** 30, garbageBytes: 0, ...more }
+  return someFacts({ nodes: { 2: { availableBytes, deletedSpace } } })
+}
+
 const sound = { name: 'photos', lookupError: undefined, listingError: undefined, damaged: 0 }
 
 /** The code, the subject, a part of the message, and the facts. */
@@ -53,6 +61,10 @@ const cases: [string, string, string, ClusterFacts][] = [
   ['DISK_FULL', 'shard 1 node 2', 'compaction is off', withGarbage('disabled')],
   ['DISK_FULL', 'shard 1 node 2', 'a backup holds the store', withGarbage('held')],
   ['DISK_FULL', 'shard 1 node 2', 'at least 1 % garbage', withGarbage(undefined)],
+  ['DISK_FULL', 'shard 1 node 2', 'a rewind holds the trash', withGarbage('rewind')],
+  ['DISK_FULL', 'shard 1 node 2', 'The trash holds 1 GB', withTrash(0, {})],
+  ['DISK_NEARLY_FULL', 'shard 1 node 2', 'not its last 24 hours', withTrash(2 ** 30, { yields: true })],
+  ['TRASH_SHORTENED', 'shard 1 node 2', 'until 2026-01', withTrash(2 ** 40, { yieldedUntilMs: 1_768e9 })],
   ['DISK_FULL', '', 'spool directory is full', someFacts({ isSpoolFull: true })],
   ['DISK_NEARLY_FULL', 'shard 1 node 2', '1 GB', someFacts({ nodes: { 2: { availableBytes: 2 ** 30 } } })],
   ['CLOCK_DIFFERS', 'shard 1 node 2', '6 s behind', someFacts({ nodes: { 2: { clockAheadMs: 6_000 } } })],

@@ -2,11 +2,12 @@
 // there is little. A compaction uses new volumes, and a store can create only a limited number in its lifetime, so it runs rarely.
 import type { Jobs, PeriodicJob } from '@backpack/system'
 import type { Volume } from '../../engine/volume/volume.js'
+import type { StoreRetention } from '../../engine/store-retention.js'
 import { StoreError } from '../../errors.js'
 import type { CompactedVolume, Compactor } from './compactor.js'
 
 /** So that reads and writes keep most of the disk. */
-const bytesPerSecondMax = 32 * 1024 * 1024
+export const bytesPerSecondMax = 32 * 1024 * 1024
 /**
  * When the disk is nearly full, and when uploads are being refused, garbage of this fraction of a full volume is compacted without
  * waiting for the interval.
@@ -22,17 +23,25 @@ const firstRunMs = 60_000
  */
 const fullScanMsMax = 24 * 3_600_000
 const damagedRetryMs = 24 * 3_600_000
+/**
+ * A trash that yields does so when less than `belowRatio` of the capacity has been available for `afterMs`. Coordinators raise
+ * DISK_NEARLY_FULL at that ratio within seconds, so the alarm comes first. The trash then shrinks until `untilRatio` is available.
+ */
+const yielding = { belowRatio: 0.05, untilRatio: 0.08, afterMs: 60_000, retryMs: 600_000 }
 
 export interface AutoCompactionContext {
   readonly compactor: Pick<Compactor, 'run' | 'isRunning' | 'lackingBytes'>
   readonly garbageRatioMin: number
   readonly everyMs: number
-  readonly keepDeletedMs: number | undefined
+  readonly retention: Pick<StoreRetention, 'keepDeletedMs' | 'yields' | 'setting' | 'isAwaited'>
   readonly volumeBytesMax: number
   /** Returns the bytes that uploads may still use, which is negative inside the reserve. */
   readonly measureSpace: () => Promise<number>
+  /** The size of all volumes and index logs. */
+  readonly usedBytes: () => number
   /** Whether emptied volumes must stay. */
   readonly isHeld: () => boolean
+  readonly isTrashHeld: () => boolean
   readonly jobs: Jobs
 }
 
@@ -50,6 +59,10 @@ export class AutoCompaction {
   #blocked = new Map<number, CompactedVolume>()
   #dueAtMs: number
   #fullScanAtMs = 0
+  /** What the last full scan was based on. */
+  #scannedSetting: StoreRetention['setting']
+  /** Undefined unless the disk is nearly full. */
+  #yieldAtMs: number | undefined
 
   constructor(context: AutoCompactionContext) {
     this.#context = context
@@ -74,19 +87,23 @@ export class AutoCompaction {
   }
 
   async #run(): Promise<'skipped' | void> {
-    const { compactor, measureSpace, isHeld, everyMs, volumeBytesMax } = this.#context
-    const { keepDeletedMs = fullScanMsMax } = this.#context
-    if (compactor.isRunning) return 'skipped'
+    const { compactor, measureSpace, isHeld, isTrashHeld, retention, everyMs, volumeBytesMax } = this.#context
     const availableBytes = await measureSpace()
+    const wantedBytes = this.#wantedBytes(availableBytes)
+    if (compactor.isRunning || retention.isAwaited || isTrashHeld()) return 'skipped'
+    const { keepDeletedMs = fullScanMsMax, setting } = retention
+    // A shorter retention or an emptied trash makes garbage without any write.
+    if (this.#fullScanAtMs > 0 && setting !== this.#scannedSetting) this.#fullScanAtMs = this.#dueAtMs = 0
     const isShort = availableBytes < volumeBytesMax
     const nowMs = performance.now()
-    const isDue = nowMs >= this.#dueAtMs || (isShort && this.#fullScanAtMs === 0)
+    const isDue = nowMs >= this.#dueAtMs || (isShort && this.#fullScanAtMs === 0) || wantedBytes > 0
     // During a hold, moving needles would use up the remaining space and free none.
-    if (isShort ? isHeld() : !isDue && this.#blocked.size === 0) return 'skipped'
+    if (isShort || wantedBytes > 0 ? isHeld() : !isDue && this.#blocked.size === 0) return 'skipped'
     if (isDue) this.#dueAtMs = nowMs + everyMs
-    const garbageRatioMin = Math.min(this.#context.garbageRatioMin, ratioFor(availableBytes, volumeBytesMax))
+    const ratio = wantedBytes > 0 ? garbageRatioWhen.full : ratioFor(availableBytes, volumeBytesMax)
+    const garbageRatioMin = Math.min(this.#context.garbageRatioMin, ratio)
     const garbageBytesMin = isDue ? 0 : garbageRatioMin * volumeBytesMax
-    const isFullScan = isDue && nowMs >= this.#fullScanAtMs
+    const isFullScan = wantedBytes > 0 || (isDue && nowMs >= this.#fullScanAtMs)
     for (const [id, blocked] of this.#blocked)
       this.#blocked.set(id, { ...blocked, lackingBytes: await compactor.lackingBytes(blocked) })
     const stillBlocked = new Map<number, CompactedVolume>()
@@ -99,9 +116,16 @@ export class AutoCompaction {
       stillBlocked.set(volume.id, blocked)
       return false
     }
-    const selection = isFullScan ? {} : { mayBeWorthIt }
+    const selection = isFullScan ? { wantedBytes } : { mayBeWorthIt }
+    if (wantedBytes > 0) this.#yieldAtMs = nowMs + Math.min(everyMs, yielding.retryMs)
     const { volumes } = await compactor.run({ garbageRatioMin, bytesPerSecondMax, ...selection })
-    if (isFullScan) this.#fullScanAtMs = nowMs + Math.min(keepDeletedMs, fullScanMsMax)
+    // A hold may have cut it short.
+    if (isFullScan && !isTrashHeld()) {
+      this.#fullScanAtMs = nowMs + Math.min(keepDeletedMs, fullScanMsMax)
+      this.#scannedSetting = setting
+    }
+    // Uploads may use up the reclaimed space before the next check has seen it.
+    if (wantedBytes > 0 && volumes.some(({ outcome }) => outcome === 'removed')) this.#yieldAtMs = undefined
     for (const volume of volumes) {
       const { volumeId, outcome } = volume
       if (outcome === 'damaged') this.#notBeforeMs.set(volumeId, performance.now() + damagedRetryMs)
@@ -110,6 +134,18 @@ export class AutoCompaction {
     this.#blocked = stillBlocked
     if (stillBlocked.size > 0)
       throw new StoreError('DISK_FULL', 'Compaction lacks working space: free some space on the disk')
+  }
+
+  /** The space that the trash must yield now, unless garbage provides it. */
+  #wantedBytes(availableBytes: number): number {
+    const { retention, usedBytes, everyMs } = this.#context
+    const capacityBytes = usedBytes() + availableBytes
+    if (!retention.yields || availableBytes >= yielding.belowRatio * capacityBytes) {
+      this.#yieldAtMs = undefined
+      return 0
+    }
+    this.#yieldAtMs ??= performance.now() + Math.min(everyMs, yielding.afterMs)
+    return performance.now() < this.#yieldAtMs ? 0 : yielding.untilRatio * capacityBytes - availableBytes
   }
 
   #mayBeWorthIt(

@@ -4,9 +4,12 @@ import { anySignal, Throttle } from '@backpack/system'
 import * as z from 'zod'
 import { StateFile, type StateFileContext } from '../../engine/disk/state-file.js'
 import type { VolumeWriter } from '../../engine/blob/volume-writer.js'
-import { currentNeedles, replacedNeedles } from '../../replication/digest/current-needles.js'
+import { currentNeedles, indexedNeedles, standsAt } from '../../replication/digest/current-needles.js'
+import type { HistoryBounds } from '../../replication/history-bounds.js'
 import { StoreError } from '../../errors.js'
 import type { KeyMap } from '../../engine/key-map/key-map.js'
+import type { StoreRetention } from '../../engine/store-retention.js'
+import type { DeletionTimes } from '../../engine/volume/deletion-times.js'
 import type { IndexRecord } from '../../engine/volume/index-format.js'
 import type { Place } from '../../engine/volume/needle-location.js'
 import type { Volume } from '../../engine/volume/volume.js'
@@ -15,7 +18,10 @@ import { type DeletedSpace, sumDeletedSpace } from './deleted-space.js'
 import { measureVolume, type VolumeUse, garbageOf, planCompaction } from './measure-volume.js'
 import { type MoveEnd, moveNeedle, type NeedleMover } from './move-needle.js'
 import type { RetiredVolumes } from './retired-volumes.js'
+import { ReplacementTimes } from './replacement-times.js'
 import type { Trash } from './trash.js'
+import type { TrashHolds } from './trash-holds.js'
+import { dueUntilMs, TrashRules } from './trash-rules.js'
 import type { LivenessScan } from './liveness-scan.js'
 import { currentContext, type VolumeRemover } from './volume-remover.js'
 
@@ -27,6 +33,7 @@ const tinyMovesBytesMax = 256 * 1024
 const movesAheadOfNamesMax = 4_096
 /** Room for index logs and for what others write meanwhile. It fits in the reserve of a disk of any size, beside a whole volume. */
 const spare = { bytesMax: 64 * 1024 * 1024, diskRatio: 0.01 }
+const yieldReportedMs = 24 * 3_600_000
 
 export interface CompactOptions {
   /** Moves volumes of which at least this fraction is garbage. Default: 0.25. */
@@ -96,6 +103,10 @@ export interface CompactorContext extends Omit<NeedleMover, 'writer'>, StateFile
   readonly retired: RetiredVolumes
   readonly liveness: LivenessScan
   readonly trash: Trash
+  readonly trashHolds: Pick<TrashHolds, 'isHeld'>
+  readonly retention: StoreRetention
+  readonly deletionTimes: DeletionTimes
+  readonly history: Pick<HistoryBounds, 'noteDropped'>
   readonly names: { catchUp(): Promise<void> }
   readonly evictVariants: (bytes: number) => Promise<void>
   readonly space: () => Promise<{ freeBytes: number; totalBytes: number }>
@@ -104,10 +115,21 @@ export interface CompactorContext extends Omit<NeedleMover, 'writer'>, StateFile
 /** Measuring a volume reads its index log. Without a selection, all are measured, and the tombstones that may be dropped are found. */
 interface Selection {
   readonly mayBeWorthIt?: ((volume: Volume) => boolean) | undefined
+  /** If the garbage is less than this, a trash that yields makes up the difference. */
+  readonly wantedBytes?: number | undefined
+  /** An erasure deadline outranks a hold on the trash. */
+  readonly isErasure?: boolean | undefined
 }
 
-/** Reports the progress, and waits for the throttle. */
-type OnMoved = (volumeId: number, bytes: number) => Promise<void>
+/** What the steps of one compaction share. */
+interface Run {
+  readonly rules: TrashRules
+  readonly signal: AbortSignal
+  /** Reports the progress, and waits for the throttle. */
+  readonly onMoved: (volumeId: number, bytes: number) => Promise<void>
+  readonly isHeld: () => boolean
+  readonly mayYield: boolean
+}
 
 export class Compactor {
   readonly #context: CompactorContext
@@ -116,6 +138,8 @@ export class Compactor {
   /** So that statistics can show the last compaction after a restart, without reading a volume. */
   readonly #file: StateFile<LastCompaction>
   #last: LastCompaction | undefined
+  /** `atMs` is on the clock of performance.now(). */
+  #yielded = { untilMs: 0, atMs: Number.NEGATIVE_INFINITY }
 
   constructor(context: CompactorContext) {
     this.#context = context
@@ -127,9 +151,11 @@ export class Compactor {
     return this.#last
   }
 
-  /** Throws STORE_BUSY if another compaction is running, the reason of the signal, and the errors of put(). */
+  /** Throws STORE_BUSY if another compaction is running or the trash is held, the reason of the signal, and the errors of put(). */
   async run(options: CompactOptions & Selection): Promise<CompactResult> {
     if (this.#running !== undefined) throw new StoreError('STORE_BUSY', 'Another compaction is running')
+    if (this.#context.trashHolds.isHeld && options.dryRun !== true && options.isErasure !== true)
+      throw new StoreError('STORE_BUSY', 'A rewind holds the trash. Compact when it has finished')
     this.#running = this.#run(options)
     try {
       return await this.#running
@@ -139,8 +165,13 @@ export class Compactor {
   }
 
   get deletedSpace(): DeletedSpace {
-    const { volumes, trash } = this.#context
-    return sumDeletedSpace(volumes.all(), (volume) => trash.keeps(volume))
+    const { volumes, retired, retention } = this.#context
+    const { untilMs, atMs } = this.#yielded
+    return {
+      ...sumDeletedSpace(volumes.all(), (volume) => retired.has(volume)),
+      ...(retention.yields && { yields: true }),
+      ...(performance.now() - atMs < yieldReportedMs && { yieldedUntilMs: untilMs }),
+    }
   }
 
   get isRunning(): boolean {
@@ -165,34 +196,28 @@ export class Compactor {
     await this.#running?.catch(() => undefined)
   }
 
-  async #run({
-    garbageRatioMin = 0.25,
-    dryRun = false,
-    mayBeWorthIt,
-    ...given
-  }: CompactOptions & Selection): Promise<CompactResult> {
+  async #run(given: CompactOptions & Selection): Promise<CompactResult> {
     const signals = given.signal === undefined ? [] : [given.signal]
     const options = { ...given, signal: anySignal([this.#closing.signal, ...signals]) }
-    const uses: VolumeUse[] = []
-    const { volumes: all, retired, liveness, trash, keyMap } = this.#context
-    const context = currentContext(keyMap, options.signal)
-    if (!dryRun && mayBeWorthIt === undefined) await liveness.run(context)
-    for (const volume of all.all()) {
-      if (retired.has(volume) || trash.keeps(volume) || mayBeWorthIt?.(volume) === false) continue
-      uses.push(await measureVolume(context, volume, liveness))
-    }
-    const plan = planCompaction(uses, {
-      garbageRatioMin,
-      isDamaged: (id) => (all.get(id)?.damagedRegions ?? 0) > 0,
-    })
+    const { dryRun = false, isErasure = false, wantedBytes = 0, signal } = options
+    const { volumes: all, trashHolds } = this.#context
+    const rules = new TrashRules(this.#context, new ReplacementTimes(this.#context))
+    const plan = await this.#plan(rules, options)
     const totalBytes = plan.reduce((sum, { liveBytes, keptBytes }) => sum + liveBytes + keptBytes, 0)
     // The limit applies to the average since the start.
     const throttle = new Throttle(options.bytesPerSecondMax, { burstMs: Number.POSITIVE_INFINITY })
     const figures = { movedBytes: 0, regainedBytes: 0, removedVolumes: 0 }
-    const onMoved: OnMoved = (volumeId, bytes) => {
+    const onMoved: Run['onMoved'] = (volumeId, bytes) => {
       figures.movedBytes += bytes
       options.onProgress?.({ volumeId, movedBytes: figures.movedBytes, totalBytes })
       return throttle.take(bytes, options.signal)
+    }
+    const run = {
+      rules,
+      signal,
+      onMoved,
+      isHeld: () => trashHolds.isHeld && !isErasure,
+      mayYield: wantedBytes > 0,
     }
     const volumes: CompactedVolume[] = []
     try {
@@ -201,7 +226,7 @@ export class Compactor {
         if (volume === undefined) continue
         const done = dryRun
           ? { ...unmoved(use, 'planned'), lackingBytes: await this.lackingBytes(use) }
-          : await this.#compact(volume, use, onMoved, options.signal)
+          : await this.#compact(volume, use, run)
         if (done === undefined) continue
         volumes.push(done)
         if (done.outcome === 'removed') {
@@ -222,16 +247,46 @@ export class Compactor {
     return { volumes, regainedBytes: figures.regainedBytes }
   }
 
-  /** Returns undefined if the volume has to wait: for a body that is arriving there, or for the clock to be corrected. */
-  async #compact(
-    volume: Volume,
-    use: VolumeUse,
-    onMoved: OnMoved,
-    signal: AbortSignal,
-  ): Promise<CompactedVolume | undefined> {
-    const { writers, remover, retired, clock, log } = this.#context
-    // The trash would be dated too early, and be removed too soon.
-    if (use.keptBytes > 0 && clock.isBehind) return undefined
+  async #plan(
+    rules: TrashRules,
+    { garbageRatioMin = 0.25, dryRun, mayBeWorthIt, wantedBytes = 0, signal }: CompactOptions & Selection,
+  ): Promise<VolumeUse[]> {
+    const { volumes, retired, liveness, keyMap, retention, deletionTimes } = this.#context
+    const context = currentContext(keyMap, signal)
+    if (dryRun !== true && mayBeWorthIt === undefined) await liveness.run(context)
+    const selected = volumes
+      .all()
+      .filter((volume) => !retired.has(volume) && mayBeWorthIt?.(volume) !== false)
+    const measure = async () => {
+      const uses: VolumeUse[] = []
+      for (const volume of selected) uses.push(await measureVolume(context, volume, liveness, rules))
+      const isDamaged = (id: number) => (volumes.get(id)?.damagedRegions ?? 0) > 0
+      return planCompaction(uses, { garbageRatioMin, isDamaged })
+    }
+    // Without a trash, the plan does not depend on the times. They are then needed only for the volumes that are removed.
+    const needsTimes = retention.keepDeletedMs !== undefined || retention.setting !== undefined
+    if (needsTimes) await rules.times.scan(context, selected)
+    let plan = await measure()
+    const lackingBytes = plan.reduce((bytes, use) => bytes - garbageOf(use), wantedBytes)
+    if (wantedBytes > 0 && lackingBytes > 0) {
+      await rules.yieldBytes(context, selected, lackingBytes)
+      plan = await measure()
+    }
+    if (dryRun === true) return plan
+    if (!needsTimes)
+      await rules.times.scan(
+        context,
+        plan.flatMap(({ volumeId }) => volumes.get(volumeId) ?? []),
+      )
+    await deletionTimes.save(volumes)
+    return plan
+  }
+
+  /** Returns undefined if the volume has to wait: for a body that is arriving there, or for a hold on the trash to end. */
+  async #compact(volume: Volume, use: VolumeUse, run: Run): Promise<CompactedVolume | undefined> {
+    const { writers, remover, retired, history, log } = this.#context
+    const { signal, isHeld } = run
+    if (isHeld()) return undefined
     if ((await this.lackingBytes(use)) > 0) await retired.makeRoom()
     await this.#context.evictVariants(await this.lackingBytes(use))
     const lackingBytes = await this.lackingBytes(use)
@@ -240,20 +295,32 @@ export class Compactor {
     volume.file.retired = true
     if (volume.file.isTaken && !volume.file.sealed) return undefined
     for (const writer of writers) await writer.leave(volume)
-    const moved = await this.#moveAll(volume, onMoved, signal)
-    const trashedBytes = await this.#moveToTrash(volume, onMoved, signal)
+    const moved = await this.#moveAll(volume, run)
+    const { trashedBytes, dueAtMs, lostAtMs } = await this.#moveToTrash(volume, run)
     const result = { ...use, ...moved, movedBytes: moved.movedBytes + trashedBytes, lackingBytes: 0 }
     if (!(await remover.isEmptied(volume, signal))) {
       log.warn({ volumeId: volume.id }, 'a volume has damage, and is not removed')
       return { ...result, outcome: 'damaged' }
     }
     signal.throwIfAborted()
+    if (isHeld()) return undefined
+    // First the bound, then the removal: after a kill in between, the store only claims less history than it has.
+    const droppedAtMs = Math.max(dueAtMs, lostAtMs)
+    if (droppedAtMs > 0) await history.noteDropped(droppedAtMs)
+    if (run.mayYield && dueAtMs > dueUntilMs(this.#context)) {
+      this.#yielded = { untilMs: Math.max(this.#yielded.untilMs, dueAtMs), atMs: performance.now() }
+      const deletedUntil = new Date(dueAtMs).toISOString()
+      log.warn(
+        { volumeId: volume.id, deletedUntil },
+        'the disk is nearly full, so the oldest trash is dropped',
+      )
+    }
     await retired.add(volume)
     log[moved.damagedNeedles > 0 ? 'warn' : 'info']({ ...moved, volumeId: volume.id }, 'volume compacted')
     return { ...result, outcome: 'removed' }
   }
 
-  async #moveAll(volume: Volume, onMoved: OnMoved, signal: AbortSignal) {
+  async #moveAll(volume: Volume, { rules, onMoved, signal }: Run) {
     const counts: Record<MoveEnd, number> = { moved: 0, replaced: 0, 'moved-damaged': 0, stuck: 0 }
     let movedBytes = 0
     let movesAhead = 0
@@ -262,7 +329,6 @@ export class Compactor {
     for await (const { cursor, places } of currentNeedles(context, volume, liveness.isNeeded)) {
       const needles = places.map((place) => {
         cursor.at = place
-        liveness.noteMove(cursor)
         const { offsetBytes, lengthBytes, nameStart, nameEnd } = cursor
         return { offsetBytes, lengthBytes, name: Buffer.from(cursor.bytes.subarray(nameStart, nameEnd)) }
       })
@@ -271,10 +337,12 @@ export class Compactor {
           some.map(({ name, ...place }) => this.#move(name, { volumeId: volume.id, ...place })),
         )
         for (const outcome of outcomes) counts[outcome]++
-        const bytes = some.reduce(
-          (sum, { lengthBytes }, index) => sum + (outcomes[index]?.startsWith('moved') ? lengthBytes : 0),
-          0,
-        )
+        let bytes = 0
+        for (const [at, { offsetBytes, lengthBytes }] of some.entries()) {
+          if (outcomes[at]?.startsWith('moved') !== true) continue
+          bytes += lengthBytes
+          rules.times.noteMoved({ volumeId: volume.id, offsetBytes })
+        }
         movedBytes += bytes
         await onMoved(volume.id, bytes)
         movesAhead += some.length
@@ -288,27 +356,43 @@ export class Compactor {
     return { movedNeedles: counts.moved, damagedNeedles: counts['moved-damaged'] + counts.stuck, movedBytes }
   }
 
-  /** Returns the bytes that moved. */
-  async #moveToTrash(volume: Volume, onMoved: OnMoved, signal: AbortSignal): Promise<number> {
-    const { keyMap, liveness, trash } = this.#context
-    let movedBytes = 0
+  /** Returns the bytes that moved, and when the last needle that stays behind was replaced: because it is due, or cannot be read. */
+  async #moveToTrash(volume: Volume, { rules, onMoved, signal }: Run) {
+    const { keyMap, trash, clock } = this.#context
+    const result = { trashedBytes: 0, dueAtMs: 0, lostAtMs: 0 }
+    const replacedAtMs = ({ offsetBytes }: Pick<Place, 'offsetBytes'>) => {
+      const atMs = rules.times.of({ volumeId: volume.id, offsetBytes })
+      return Number.isFinite(atMs) ? atMs : clock.latestMs
+    }
     const add = async (records: readonly IndexRecord[]) => {
-      trash.closeOldVolumes()
       const sizes = await allSettled(records.map((record) => trash.add(volume.id, record)))
-      const bytes = sizes.reduce((sum, size) => sum + size, 0)
-      movedBytes += bytes
+      let bytes = 0
+      for (const [at, size] of sizes.entries()) {
+        if (size !== 'lost') bytes += size
+        else result.lostAtMs = Math.max(result.lostAtMs, replacedAtMs(records[at] as IndexRecord))
+      }
+      result.trashedBytes += bytes
       await onMoved(volume.id, bytes)
       signal.throwIfAborted()
     }
-    for await (const { cursor, places, present } of replacedNeedles(currentContext(keyMap, signal), volume)) {
+    const context = currentContext(keyMap, signal)
+    for await (const { cursor, places, present } of indexedNeedles(context, volume, () => true)) {
       const records: IndexRecord[] = []
       for (const [at, place] of places.entries()) {
         cursor.at = place
-        if (liveness.isRetained(cursor, present[at])) records.push(cursor.record())
+        const entry = present[at]
+        if (entry !== undefined && standsAt(cursor, entry)) {
+          // It was not moved, so it is a tombstone that nobody needs, or the volume stays.
+          result.dueAtMs = Math.max(result.dueAtMs, cursor.versionMs)
+          continue
+        }
+        const fate = rules.fateOf(cursor, entry)
+        if (fate === 'retained') records.push(cursor.record())
+        else if (fate === 'due') result.dueAtMs = Math.max(result.dueAtMs, replacedAtMs(cursor))
       }
       for (const some of batchesOf(records)) await add(some)
     }
-    return movedBytes
+    return result
   }
 
   #move(name: Buffer, place: Place): Promise<MoveEnd> {

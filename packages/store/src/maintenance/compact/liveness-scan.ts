@@ -1,5 +1,4 @@
-// Scans all index logs before a compaction, to find what it need not move: tombstones that are no longer needed, and deleted blobs
-// whose retention in the trash is over.
+// Scans all index logs before a compaction, to find the tombstones that it need not move.
 //
 // A tombstone hides older needles in two places, and may be dropped only when neither has one:
 //
@@ -7,6 +6,8 @@
 // - In this store's own volumes, from which the key map is rebuilt. Suppose volume 1 has `cat` and volume 2 its tombstone.
 //   If compacting volume 2 dropped the tombstone, `cat` would be back after a restart. So the tombstone is moved, until a scan finds that
 //   `cat` has left volume 1.
+//
+// The history needs a tombstone too, for as long as the retention lasts.
 //
 // Writes continue during the scan and the compaction. Whatever the scan has not seen, or cannot be sure of, is kept.
 import { randomBytes } from 'node:crypto'
@@ -19,23 +20,20 @@ import type { Tombstones } from '../../replication/digest/tombstones.js'
 import { hashKeyBytes, NameHash } from '../../engine/key-map/name-hash.js'
 import type { StoreClock } from '../../engine/store-clock.js'
 import { type IndexCursor, isErased } from '../../engine/volume/index-format.js'
-import type { NeedleLocation, Place } from '../../engine/volume/needle-location.js'
+import type { Place } from '../../engine/volume/needle-location.js'
 import type { VolumeSet } from '../../engine/volume/volume-set.js'
-import type { WriterName } from '../../engine/volume/superblock.js'
-import type { Volume } from '../../engine/volume/volume.js'
 import type { Needs } from './measure-volume.js'
+import { dueUntilMs, type TrashRulesContext } from './trash-rules.js'
 
 const bitsPerName = 16
 const bitsMin = 2 ** 16
 /** 128 MiB. */
 const bitsMax = 2 ** 30
 
-export interface LivenessScanContext {
+export interface LivenessScanContext extends TrashRulesContext {
   readonly volumes: VolumeSet
   readonly tombstones: Tombstones
   readonly clock: StoreClock
-  /** Undefined: there is no trash. */
-  readonly keepDeletedMs: number | undefined
 }
 
 interface ScanResult {
@@ -45,8 +43,6 @@ interface ScanResult {
   readonly ends: ReadonlyMap<number, number>
   /** Deleted names that still have older needles. These would reappear when the key map is rebuilt. */
   readonly needTombstone: NameSet
-  /** Names that were written or deleted since this time. What they replaced may still belong in the trash. */
-  readonly changed: NameSet
 }
 
 export class LivenessScan implements Needs {
@@ -61,28 +57,24 @@ export class LivenessScan implements Needs {
 
   /** Throws the errors of the key map. */
   async run(context: CurrentNeedlesContext): Promise<void> {
-    const { volumes, keepDeletedMs, tombstones, clock } = this.#context
+    const { volumes, tombstones, clock } = this.#context
     const safeBeforeMs = Math.min(tombstones.safeBeforeMs, clock.passedMs)
     const counted = context.keyMap.stats()
-    if (keepDeletedMs === undefined && (safeBeforeMs === 0 || counted.tombstones === 0)) return
-    const changedSinceMs = clock.passedMs - (keepDeletedMs ?? 0)
+    if (safeBeforeMs === 0 || counted.tombstones === 0) return
     const hash = new NameHash(randomBytes(hashKeyBytes))
     const result = {
       safeBeforeMs,
       // Before the scan: whatever changes meanwhile counts as new.
       ends: new Map(volumes.all().map(({ id, file }) => [id, file.committedBytes])),
       needTombstone: new NameSet(hash, counted.tombstones),
-      changed: new NameSet(hash, keepDeletedMs === undefined ? 0 : counted.names),
     }
     for (const volume of volumes.living()) {
       for await (const { cursor, places, present } of indexedNeedles(context, volume, () => true)) {
         for (const [at, place] of places.entries()) {
           cursor.at = place
           const entry = present[at]
-          if (entry === undefined) continue
-          if (!standsAt(cursor, entry)) {
-            if (entry.tombstone && !isErased(cursor)) result.needTombstone.add(cursor)
-          } else if (cursor.versionMs >= changedSinceMs) result.changed.add(cursor)
+          if (entry === undefined || standsAt(cursor, entry)) continue
+          if (entry.tombstone && !isErased(cursor)) result.needTombstone.add(cursor)
         }
       }
     }
@@ -100,45 +92,11 @@ export class LivenessScan implements Needs {
     const result = this.#result
     if (!cursor.tombstone || result === undefined || this.#hidesNeedles) return true
     if (cursor.versionMs >= result.safeBeforeMs || isLater(result, cursor)) return true
-    return result.needTombstone.has(cursor)
+    return cursor.versionMs > dueUntilMs(this.#context) || result.needTombstone.has(cursor)
   }
 
   hasExpired(expirySeconds: number): boolean {
     return this.#context.clock.hasCertainlyExpired(expirySeconds)
-  }
-
-  /** Whether a replaced needle belongs in the trash. `present` is where the newest one of its name is. */
-  isRetained(cursor: IndexCursor, present: NeedleLocation | undefined): boolean {
-    const result = this.#result
-    if (this.#context.keepDeletedMs === undefined || present === undefined) return false
-    if (cursor.tombstone || isErased(cursor) || this.hasExpired(cursor.expirySeconds)) return false
-    // Once is enough: a trash volume stays until the retention of all its blobs is over.
-    if (this.#writerOf(cursor) === 'bin') return false
-    if (result === undefined || result.changed.has(cursor)) return true
-    return this.#isNew(result, present)
-  }
-
-  /**
-   * Call it before the newest needle of a name moves. If `cat` was overwritten after the scan, only the location of its new needle shows
-   * that the old one belongs in the trash. Once compaction has moved the new needle, it looks as old as any other, so the name is noted.
-   */
-  noteMove(cursor: IndexCursor): void {
-    const result = this.#result
-    if (result !== undefined && this.#isNew(result, cursor)) result.changed.add(cursor)
-  }
-
-  /** Whether it was written since the scan. What compaction has moved is as old as before. */
-  #isNew(result: ScanResult, place: Place): boolean {
-    return this.#writerOf(place) !== 'moved' && isLater(result, place)
-  }
-
-  #writerOf({ volumeId }: { volumeId: number }): WriterName | undefined {
-    return this.#context.volumes.get(volumeId)?.file.superblock.writer
-  }
-
-  belongsInTrash({ file }: Volume): boolean {
-    const { keepDeletedMs, clock } = this.#context
-    return keepDeletedMs !== undefined && file.superblock.createdAtMs < clock.passedMs - keepDeletedMs
   }
 }
 

@@ -6,8 +6,8 @@ import {
 } from '../../replication/digest/current-needles.js'
 import { hasExpired } from '../../engine/volume/blob-metadata.js'
 import type { IndexCursor } from '../../engine/volume/index-format.js'
-import type { NeedleLocation } from '../../engine/volume/needle-location.js'
 import type { Volume } from '../../engine/volume/volume.js'
+import type { TrashRules } from './trash-rules.js'
 
 /** Of an expired blob, compaction keeps only a tombstone. */
 const tombstoneBytesMax = 64
@@ -20,10 +20,12 @@ export interface VolumeUse {
   readonly liveBytes: number
   /** Deleted and overwritten blobs that may still be restored. */
   readonly keptBytes: number
-  /** The bytes that count towards compaction: all garbage, plus the retained blobs if the volume is older than the retention period. */
+  /** The bytes that count towards compaction: all garbage. */
   readonly dueBytes: number
   readonly liveNeedles: number
   readonly tombstones: number
+  /** The part of the garbage that is in a trash that was emptied. Missing if it is zero. */
+  readonly emptiedBytes?: number | undefined
 }
 
 export interface Needs {
@@ -31,34 +33,27 @@ export interface Needs {
   readonly isNeeded: (cursor: IndexCursor) => boolean
   /** Whether a blob with this expiry is replaced by a tombstone when it moves. */
   hasExpired(expirySeconds: number): boolean
-  /** Whether a replaced needle is retained. `present` is where the newest one of its name is. */
-  isRetained(cursor: IndexCursor, present: NeedleLocation | undefined): boolean
-  /** Whether the volume's retained blobs are due for the trash. They are dropped only after they have been moved there once. */
-  belongsInTrash(volume: Volume): boolean
 }
 
-const allCurrent: Needs = {
-  isNeeded: () => true,
-  hasExpired,
-  isRetained: () => false,
-  belongsInTrash: () => false,
-}
+const allCurrent: Needs = { isNeeded: () => true, hasExpired }
 
 export interface PlanOptions {
-  /** A volume is moved if at least this fraction of it is due. */
+  /** A volume is moved if at least this fraction of it is due, or if it has anything of a trash that was emptied. */
   readonly garbageRatioMin: number
   /** Such a volume is always moved. While it is there, all tombstones stay, because it may hide what they deleted. */
   readonly isDamaged: (volumeId: number) => boolean
 }
 
-/** Reads the index log, some records at a time. Throws the errors of the key map. */
+/** Reads the index log, some records at a time. Without `trash`, every replaced needle is garbage. Throws the errors of the key map. */
 export async function measureVolume(
   context: CurrentNeedlesContext,
   volume: Volume,
   needs: Needs = allCurrent,
+  trash?: Pick<TrashRules, 'fateOf'>,
 ): Promise<VolumeUse> {
   let liveBytes = 0
   let keptBytes = 0
+  let emptiedBytes = 0
   let liveNeedles = 0
   let tombstones = 0
   const replacedBytes = volume.replacedBytes
@@ -66,21 +61,28 @@ export async function measureVolume(
     for (const [at, place] of places.entries()) {
       cursor.at = place
       const entry = present[at]
+      const neededBytes = needs.hasExpired(cursor.expirySeconds) ? tombstoneBytesMax : cursor.lengthBytes
       if (entry !== undefined && standsAt(cursor, entry)) {
         if (!needs.isNeeded(cursor) || context.damaged.has(entry)) continue
-        liveBytes += needs.hasExpired(cursor.expirySeconds) ? tombstoneBytesMax : cursor.lengthBytes
+        liveBytes += neededBytes
         liveNeedles++
         if (cursor.tombstone) tombstones++
-      } else if (needs.isRetained(cursor, entry)) keptBytes += cursor.lengthBytes
+      } else {
+        const fate = trash?.fateOf(cursor, entry)
+        if (fate === 'retained') keptBytes += neededBytes
+        // A tombstone is not worth moving a volume for.
+        else if (fate === 'emptied' && !cursor.tombstone) emptiedBytes += cursor.lengthBytes
+      }
     }
   }
   const { usedBytes } = volume
   // What was replaced meanwhile may have been counted as live.
   volume.tombstones = tombstones
-  const dueBytes = Math.max(0, usedBytes - liveBytes - (needs.belongsInTrash(volume) ? 0 : keptBytes))
+  const dueBytes = Math.max(0, usedBytes - liveBytes - keptBytes)
   volume.retainedBytes = Math.max(0, usedBytes - liveBytes - dueBytes)
   volume.garbageBytes = dueBytes + volume.replacedBytes - replacedBytes
-  return { volumeId: volume.id, usedBytes, liveBytes, keptBytes, dueBytes, liveNeedles, tombstones }
+  const use = { volumeId: volume.id, usedBytes, liveBytes, keptBytes, dueBytes, liveNeedles, tombstones }
+  return emptiedBytes === 0 ? use : { ...use, emptiedBytes }
 }
 
 /** The space that is reclaimed. */
@@ -95,8 +97,9 @@ export function planCompaction(
 ): VolumeUse[] {
   return uses
     .filter(
-      ({ dueBytes, usedBytes, volumeId }) =>
-        dueBytes > 0 && (isDamaged(volumeId) || dueBytes >= garbageRatioMin * usedBytes),
+      ({ dueBytes, usedBytes, volumeId, emptiedBytes = 0 }) =>
+        emptiedBytes > 0 ||
+        (dueBytes > 0 && (isDamaged(volumeId) || dueBytes >= garbageRatioMin * usedBytes)),
     )
     .sort((one, other) => costOf(one) - costOf(other) || one.volumeId - other.volumeId)
 }

@@ -13,7 +13,7 @@ import {
   needleKinds,
 } from '../../engine/volume/needle-format.js'
 import { isSamePlace, type Place } from '../../engine/volume/needle-location.js'
-import { isReadWhole, nameOf } from '../../engine/volume/needle-reader.js'
+import { isReadWhole } from '../../engine/volume/needle-reader.js'
 import { findToMove, type HeldNeedle, type MoveSource } from './find-to-move.js'
 import type { DiskFile } from '../../engine/disk/disk-files.js'
 
@@ -64,7 +64,7 @@ async function moveFound(
   try {
     const { expirySeconds } = found.needle.header
     if (clock.hasCertainlyExpired(expirySeconds)) {
-      await writer.append({ ...tombstoneOf(found), ...target })
+      await writer.append({ ...tombstoneOf(name, headerVersion(found.needle.header)), ...target })
       return 'moved'
     }
     const state = await stateOfData(found)
@@ -106,13 +106,13 @@ async function stateOfData(found: FoundNeedle): Promise<'sound' | 'damaged' | 'u
 }
 
 /** For an expired blob. Replicas treat the expired blob and its tombstone alike. */
-function tombstoneOf({ needle }: FoundNeedle) {
+export function tombstoneOf(name: Buffer, version: bigint) {
   return {
-    name: nameOf(needle),
+    name,
     contentType: nothing,
     metadata: nothing,
     expirySeconds: 0,
-    version: headerVersion(needle.header),
+    version,
     tombstone: true,
     kind: needleKinds.blob,
     dataLength: 0,

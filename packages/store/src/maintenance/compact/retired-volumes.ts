@@ -5,7 +5,7 @@ import * as z from 'zod'
 import { StateFile, type StateFileContext } from '../../engine/disk/state-file.js'
 import type { Volume } from '../../engine/volume/volume.js'
 import type { VolumeSet } from '../../engine/volume/volume-set.js'
-import { beginRemoval, endRemoval, isHeld } from './hold.js'
+import { beginRemoval, endRemoval } from './hold.js'
 
 const checkEveryMs = 1_000
 /** After an error. */
@@ -18,6 +18,8 @@ export interface RetiredVolumesContext extends StateFileContext {
   readonly jobs: Jobs
   readonly readOnly: boolean
   readonly graceMs: number
+  /** Whether a backup or a rewind holds the store. */
+  readonly isHeld: () => boolean
   /** A hold lasts no longer than this after the volume was emptied. */
   readonly heldMsMax: number
   /** Whether uploads are about to be refused. Then the grace period is skipped. */
@@ -87,12 +89,12 @@ export class RetiredVolumes {
 
   /** Never rejects. */
   async #remove(wantedGraceMs: number): Promise<void> {
-    const { path, log, heldMsMax, isShort, remove } = this.#context
+    const { path, log, heldMsMax, isHeld, isShort, remove } = this.#context
     const graceMs = wantedGraceMs > 0 && (await isShort().catch(() => false)) ? 0 : wantedGraceMs
     const isDue = (sinceMs: number) => {
       const agoMs = Date.now() - sinceMs
       // After the clock was set back, the grace period would never end.
-      return isHeld(path) ? agoMs >= heldMsMax : agoMs < 0 || agoMs >= graceMs
+      return isHeld() ? agoMs >= heldMsMax : agoMs < 0 || agoMs >= graceMs
     }
     if (![...this.#sinceMs.values()].some(isDue)) return
     await beginRemoval(path)

@@ -27,7 +27,6 @@ export class Eraser {
     this.#eraseAfterMs = periods.eraseAfterMs
     this.#times = erasureTimes(periods)
     const { everyMs } = this.#times
-    context.deletionTimes.load()
     this.#job = context.jobs.start({
       name: 'erasure',
       failure: 'erasing ended early, and will be retried',
@@ -57,15 +56,15 @@ export class Eraser {
   }
 
   async #pass(): Promise<void> {
-    const { volumes, options } = this.#context
+    const { volumes, trashHolds, options } = this.#context
     const { ageMs, heldAgeMs, moveAgeMs } = this.#times
     for (const volume of volumes.all()) {
       try {
         const erasure = this.#erasureOf(volume)
         if (!erasure.isDue) continue
         const { mustMove, needles, bytes } = await erasure.run({
-          // A backup needs all needles to stay in place. Erasure waits for it, though not beyond the promised time.
-          ageMs: isHeld(options.path) ? heldAgeMs : ageMs,
+          // A backup or a rewind needs all needles to stay in place. Erasure waits for it, though not beyond the promised time.
+          ageMs: trashHolds.isHeld || isHeld(options.path) ? heldAgeMs : ageMs,
           moveAgeMs,
         })
         if (needles > 0) options.log.info({ volumeId: volume.id, needles, bytes }, 'deleted blobs erased')
@@ -95,6 +94,7 @@ export class Eraser {
     if (compactor.isRunning) return
     const { volumes } = await compactor.run({
       garbageRatioMin: 0,
+      isErasure: true,
       bytesPerSecondMax,
       signal: this.#job.signal,
       mayBeWorthIt: (volume) => volume.id === id,

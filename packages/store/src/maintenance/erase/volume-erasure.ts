@@ -26,6 +26,8 @@ const batchMax = 65_536
 const publishedWithinMs = 60_000
 /** The disk writes whole pages. */
 const pageBytes = 4096
+/** The bound of the history rises in steps of this length, because each step is a synced write. */
+const boundStepMs = 3_600_000
 
 export interface ErasureContext extends MaintenanceContext {
   readonly throttle: Throttle
@@ -163,7 +165,7 @@ export class VolumeErasure {
 
   /** Returns whether the needle is an erased one now. */
   async #begin(needle: IndexRecord, round: Round): Promise<boolean> {
-    const { finder, volumes, holding, deleteVersion, deletionTimes, clock } = this.#context
+    const { finder, volumes, holding, deleteVersion, deletionTimes, clock, history } = this.#context
     const { name, offsetBytes, version } = needle
     const place = { volumeId: this.#volume.id, offsetBytes }
     if (clock.hasCertainlyExpired(needle.expirySeconds)) {
@@ -180,6 +182,8 @@ export class VolumeErasure {
         if (present.entry.offsetBytes >= syncedBytes) return round.wait(Date.now())
         const sinceMs = deletionTimes.note(place, deletedAtMs(needle, present.rank, clock.latestMs))
         if (!round.isOld(sinceMs)) return false
+        // The history loses nothing if the tombstone of an expired blob has its version.
+        if (present.rank.version !== version) await history.noteDropped(round.boundFor(sinceMs))
       }
       if (!this.#overwriter.isPossible) return round.move()
       await this.#overwriter.begin(needle)
@@ -223,6 +227,8 @@ export class VolumeErasure {
 class Round implements ErasureResult {
   readonly #ageMs: number
   readonly #clock: StoreClock
+  /** What had been garbage for long enough when the round began. */
+  readonly #oldUntilMs: number
   needles = 0
   bytes = 0
   mustMove = false
@@ -230,6 +236,7 @@ class Round implements ErasureResult {
 
   constructor(ageMs: number, clock: StoreClock) {
     this.#clock = clock
+    this.#oldUntilMs = clock.passedMs - ageMs
     this.#ageMs = ageMs
   }
 
@@ -251,6 +258,11 @@ class Round implements ErasureResult {
   isOld(sinceMs: number): boolean {
     const dueAtMs = sinceMs + this.#ageMs
     return dueAtMs <= this.#clock.passedMs || this.wait(dueAtMs)
+  }
+
+  /** A bound for the history that covers a needle that has been garbage since then, and its neighbours in time. */
+  boundFor(sinceMs: number): number {
+    return Math.max(sinceMs, Math.min(Math.ceil(sinceMs / boundStepMs) * boundStepMs, this.#oldUntilMs))
   }
 
   wait(untilMs: number): false {

@@ -1,5 +1,6 @@
 // Restores blobs that were deleted or overwritten: an older needle of the name is written again, with a new version. So replicas,
 // caches and the next undelete see an ordinary upload.
+import { namespaceInName } from '@backpack/protocol'
 import type { SpaceGuard } from '@backpack/system'
 import type { BlobFinder, PresentNeedle } from '../../engine/blob/blob-finder.js'
 import { infoOfNeedle } from '../../engine/blob/blob-info.js'
@@ -13,6 +14,7 @@ import {
   versionMax,
 } from '../../engine/blob/put-rules.js'
 import { draftOf } from '../compact/move-needle.js'
+import type { StoreRetention } from '../../engine/store-retention.js'
 import { StoreError } from '../../errors.js'
 import { encodeName, encodeNewName } from '../../engine/volume/blob-name.js'
 import { compareRank, versionMs } from '../../engine/volume/blob-version.js'
@@ -48,7 +50,7 @@ export interface UndeleterContext extends VersionSearchContext {
   readonly blobs: BlobWriter
   readonly space: SpaceGuard
   readonly budget: MemoryBudget
-  readonly retention: { readonly keepDeletedMs: number | undefined }
+  readonly retention: Pick<StoreRetention, 'keepDeletedMs' | 'emptiedAtMs'>
   /** Throws if the store was closed or has failed meanwhile. */
   readonly requireWritable: () => void
 }
@@ -122,8 +124,14 @@ export class Undeleter {
     name: Buffer,
     { from = 0n, to = versionMax }: { from?: bigint | undefined; to?: bigint | undefined },
   ): Promise<EarlierVersion[]> {
-    const records = await this.#search.find({ name, fromMs: versionMs(from), toMs: versionMs(to) })
-    return earlierVersions(records).filter(({ record }) => record.version >= from && record.version <= to)
+    const emptiedAtMs = this.#context.retention.emptiedAtMs(namespaceInName(name.toString('utf8')))
+    // Only its successor tells whether a version was in the trash when that was emptied.
+    const toMs = Math.max(versionMs(to), emptiedAtMs)
+    const records = await this.#search.find({ name, fromMs: versionMs(from), toMs })
+    return earlierVersions(records).filter(
+      ({ record, replacedAtMs = Number.POSITIVE_INFINITY }) =>
+        record.version >= from && record.version <= to && replacedAtMs > emptiedAtMs,
+    )
   }
 
   /** Call it while the name is locked. Undefined: what was found is out of date. */

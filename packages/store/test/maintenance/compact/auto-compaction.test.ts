@@ -26,12 +26,15 @@ const stepMs = 600_000
 function startCompaction(compactor: Partial<AutoCompactionContext['compactor']>, availableBytes: number) {
   vi.useFakeTimers()
   onTestFinished(() => void vi.useRealTimers())
-  const { compactIntervalMs: everyMs, volumeBytesMax, keepDeletedMs } = resolveOptions({ path: 'anywhere' })
+  const { compactIntervalMs: everyMs, volumeBytesMax } = resolveOptions({ path: 'anywhere' })
   const compaction = new AutoCompaction({
-    ...{ everyMs, volumeBytesMax, keepDeletedMs, garbageRatioMin: 0.25, jobs: new Jobs(silentLog) },
+    ...{ everyMs, volumeBytesMax, garbageRatioMin: 0.25, jobs: new Jobs(silentLog) },
     compactor: { isRunning: false, ...compactor } as AutoCompactionContext['compactor'],
     measureSpace: () => Promise.resolve(availableBytes),
+    usedBytes: () => 0,
     isHeld: () => false,
+    isTrashHeld: () => false,
+    retention: { keepDeletedMs: undefined, yields: false, setting: undefined, isAwaited: false },
   })
   onTestFinished(() => compaction.close())
   const pass = async (ms: number) => {

@@ -37,7 +37,7 @@ test('after a jump ahead, expiry and the trash wait for a day, while other garba
     onTestFinished(() => monotonic.mockRestore())
     machine.aheadMs += dayMs
     await store.compact(all)
-    expect(kept()).toEqual(['deleted'])
+    expect(kept()).toEqual([])
   })
 })
 
@@ -60,7 +60,7 @@ test('after a jump ahead, erasure spares what has not expired or may still be re
   })
 })
 
-test('a store whose clock is behind starts no trash volume, which would be removed too soon', async () => {
+test('a compaction while the clock is behind does not shorten the retention', async () => {
   const store = await openStore({ keepDeletedMs: dayMs })
   await store.put('expired', bodyOf('expired'), { expiresAtMs: 1_000 })
   await store.put('deleted', bodyOf('deleted'))

@@ -1,4 +1,4 @@
-// A photo enters the trash once, and stays for the promised retention time.
+// A photo stays in the trash for the promised retention time.
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
@@ -7,7 +7,6 @@ import type { Store } from '../../../src/index.js'
 import { versionOfTime } from '../../../src/engine/volume/blob-version.js'
 import { decodeSuperblock } from '../../../src/engine/volume/superblock.js'
 import { openStore } from '../../helpers/open-store.js'
-import { frozenDate } from '../../helpers/test-time.js'
 
 const hourMs = 3_600_000
 const bodyOf = (text: string) => Buffer.alloc(5_000, `${text} `)
@@ -60,15 +59,4 @@ test('a photo stays for its retention time when its tombstone is moved first', a
   await compactOnly(store, 1)
   await store.undelete('old')
   expect((await store.get('old'))?.data.equals(bodyOf('old'))).toBe(true)
-})
-
-test('a long compaction starts new trash volumes, so that each photo gets its full retention time', async () => {
-  const path = temporaryDirectory()
-  const advance = frozenDate()
-  const store = await openStore({ path, keepDeletedMs: hourMs })
-  for (let number = 0; number < 100; number++) await store.put('hot', bodyOf(`${number}`))
-  await putEnded(store, 'ended')
-  // A volume accepts photos for an eighth of their time in the trash.
-  await store.compact({ garbageRatioMin: 0.001, onProgress: () => advance(hourMs / 6) })
-  expect(trashOf(path).length).toBeGreaterThan(1)
 })
