@@ -1,4 +1,7 @@
 export { adoptModelVersion, readModelVersion } from './model-version.js'
+export { type Actor, type ClientActor, processActor } from './audit/actor.js'
+export type { AuditEvent, AuditRecord } from './audit/audit-format.js'
+export { readAuditLog, withAudit } from './audit/audit-log.js'
 export { setStoreUuid } from './store-uuid.js'
 export { type EpochProblem, judgeEpochs, lineageReportSchema } from './judge-epochs.js'
 export { claimIncomplete, markIncomplete, readIncomplete } from './incomplete-shards.js'

@@ -28,6 +28,8 @@ export const treePaths = {
   retention: '/retention',
   /** Who may administer. */
   adminAcl: '/admin-acl',
+  /** Its children are the segments of the audit log. A FileTree keeps them in files instead. */
+  auditLog: '/audit-log',
   /** One ephemeral child per running daemon. */
   daemons: '/daemons',
   /** One ephemeral child per daemon that follows the model, and one per request to confirm that it has seen an edit. */

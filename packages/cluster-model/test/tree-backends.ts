@@ -58,9 +58,11 @@ export function useTreeBackend(kind: TreeKind): TreeBackend {
   return backend
 }
 
-/** The contents of the tree as text, without ephemeral nodes. */
+/** The contents of the tree as text, without ephemeral nodes and the audit log. */
 export async function dumpTree(tree: ClusterTree): Promise<Record<string, string>> {
-  const names = ((await tree.children('/')) ?? []).filter((name) => name !== 'edit-lock')
+  const names = ((await tree.children('/')) ?? []).filter(
+    (name) => name !== 'edit-lock' && name !== 'audit-log',
+  )
   const nodes = await Promise.all(names.map((name) => tree.get(`/${name}`)))
   return Object.fromEntries(
     names.map((name, index) => [`/${name}`, `${nodes[index]?.version} ${nodes[index]?.data.toString()}`]),

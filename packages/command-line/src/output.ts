@@ -1,4 +1,5 @@
 // Results go to standard output. Everything else goes to standard error.
+import { escapeControls } from '@backpack/system'
 import bytes from 'bytes'
 import { once } from 'node:events'
 
@@ -61,9 +62,7 @@ export function countOf(count: number, noun: string): string {
 
 /** Makes a name or path safe for a terminal: escapes the characters that could control it. */
 export function showName(name: string): string {
-  return name.replace(/[\u0000-\u001f\u007f-\u009f\u2028-\u202e\u2066-\u2069]/g, (character) => {
-    return `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`
-  })
+  return escapeControls(name)
 }
 
 /** Lines in columns. A column whose heading begins with '>' is aligned to the right. */

@@ -1,12 +1,16 @@
 // Carries out an edit plan under the edit lock. Each write is a compare-and-set. When another writer was faster, the edit is
-// planned again.
+// planned again. Every edit passes here, so this is where changes of keys, access and settings enter the audit log.
 import { setTimeout as sleep } from 'node:timers/promises'
 import { ClusterError, isClusterError } from '@backpack/protocol'
 import { isDiskFull } from '@backpack/system'
 import type { ClusterTree } from '../tree/cluster-tree.js'
 import type { ClusterModel, ReadModel } from './read-model.js'
 import type { EditPlan, PlannedWrite } from './plans/edit-plan.js'
-import { hostname, userInfo } from 'node:os'
+import { hostname } from 'node:os'
+import { type Actor, processActor, userName } from '../audit/actor.js'
+import type { AuditEvent } from '../audit/audit-format.js'
+import { withAudit } from '../audit/audit-log.js'
+import { describeChanges, isAudited, isShardAcl } from '../audit/describe-changes.js'
 import { takeLock, type TreeLock } from '../tree/tree-lock.js'
 import { treePaths } from '../znode-paths.js'
 
@@ -22,6 +26,8 @@ export interface EditOptions {
   readonly signal?: AbortSignal | undefined
   /** How long to wait for another admin's edit. Default: 15 s. */
   readonly waitMs?: number | undefined
+  /** Who makes the edit, for the audit log. Default: this process, as a user of the library. */
+  readonly actor?: Actor | undefined
 }
 
 export interface EditReport {
@@ -66,7 +72,7 @@ export async function applyEdit<Model extends ClusterModel>(
     }
     const lock = await takeEditLock(tree, { waitMs: options.waitMs ?? defaultWaitMs, signal: options.signal })
     try {
-      return await applyUnderLock(tree, edit, { signal: options.signal, progress })
+      return await applyUnderLock(tree, edit, options, progress)
     } finally {
       await lock.release()
     }
@@ -89,25 +95,49 @@ interface Progress {
 async function applyUnderLock<Model extends ClusterModel>(
   tree: ClusterTree,
   edit: Edit<Model>,
-  { signal, progress }: { signal: AbortSignal | undefined; progress: Progress },
+  { signal, actor = processActor('library') }: EditOptions,
+  progress: Progress,
 ): Promise<EditReport> {
   for (let tries = 1; ; tries++) {
     signal?.throwIfAborted()
     const read = await edit.read(tree)
     const plan = edit.plan(read.model)
     const versions = new Map(read.versions)
+    const events = await eventsOf(tree, plan.writes)
+    const warnings = [...plan.warnings]
     try {
-      for (const each of plan.writes) {
-        progress.attempted = true
-        await write(tree, each, versions)
-        progress.written = true
-      }
-      return report(plan, progress.written)
+      await withAudit(tree, { actor, events, onWarning: (warning) => warnings.push(warning) }, async () => {
+        for (const each of plan.writes) {
+          progress.attempted = true
+          await write(tree, each, versions)
+          progress.written = true
+        }
+      })
+      return report({ ...plan, warnings }, progress.written)
     } catch (error) {
       if (tries === triesMax || !isLostRace(error)) throw error
       await sleep(Math.random() * retryMs)
     }
   }
+}
+
+/** If a znode has changed since the plan was made, the events are wrong, but then its write fails, too. */
+async function eventsOf(tree: ClusterTree, writes: readonly PlannedWrite[]): Promise<AuditEvent[]> {
+  const written = new Map(writes.filter(({ path }) => isAudited(path)).map(({ path, data }) => [path, data]))
+  if (written.size === 0) return []
+  const before = new Map<string, Buffer>()
+  const describeWith = async (paths: Iterable<string>) => {
+    for (const path of paths) {
+      const data = before.get(path) ?? (await tree.get(path))?.data
+      if (data !== undefined) before.set(path, data)
+    }
+    return describeChanges(before, new Map([...before, ...written]))
+  }
+  const events = await describeWith(written.keys())
+  if (!events.some(({ action }) => action.startsWith('key-') || action === 'trash-emptied')) return events
+  // A key that enters or leaves these lists may also be in others, and only the buckets tell whose trash it is.
+  const shardAcls = ((await tree.children('/')) ?? []).map((name) => `/${name}`).filter(isShardAcl)
+  return describeWith([treePaths.adminAcl, treePaths.bucketsMap, ...shardAcls])
 }
 
 /** Updates `versions`, because a plan may write a znode twice. */
@@ -162,15 +192,6 @@ async function takeEditLock(
 
 function describeSelf() {
   return { user: userName(), hostname: hostname(), pid: process.pid, sinceMs: Date.now() }
-}
-
-/** A user id without an entry in the password file has no name. */
-function userName(): string {
-  try {
-    return userInfo().username
-  } catch {
-    return `user ${process.getuid?.() ?? 'unknown'}`
-  }
 }
 
 async function describeHolder(tree: ClusterTree): Promise<string> {

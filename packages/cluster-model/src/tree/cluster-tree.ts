@@ -11,11 +11,27 @@ export interface TreeNode {
   readonly ephemeral?: 'own' | 'foreign'
 }
 
+/** The numbered parts of a log. */
+export interface LogSegments {
+  /** A segment of this size is full. */
+  readonly segmentBytes: number
+  /** In ascending order. */
+  list(): Promise<number[]>
+  /** Empty if there is no such segment. */
+  read(number: number): Promise<string>
+  /** Appends whole lines durably, and creates a missing segment. Returns false, and writes nothing, if the segment is full. */
+  append(number: number, bytes: Buffer): Promise<boolean>
+  remove(number: number): Promise<void>
+}
+
 export type TreeState = 'connected' | 'away' | 'closed'
 
 export interface ClusterTree extends AsyncDisposable {
   /** 'away' while the connection is lost. It may come back with a new session. */
   readonly state: TreeState
+
+  /** Where the audit log is kept. Default: in nodes of this tree. */
+  readonly auditSegments?: LogSegments | undefined
 
   /**
    * Undefined when there is no such node.

@@ -1,5 +1,7 @@
 // A real tree with a hook that runs before each read or write.
 import type { ClusterTree } from '../../src/tree/cluster-tree.js'
+import { segmentZnodes } from '../../src/tree/log-segments.js'
+import { treePaths } from '../../src/znode-paths.js'
 
 export function interceptTree(
   tree: ClusterTree,
@@ -13,6 +15,7 @@ export function interceptTree(
     get state() {
       return tree.state
     },
+    auditSegments: tree.auditSegments ?? segmentZnodes(tree, treePaths.auditLog),
     get: async (path) => {
       await beforeRead(path)
       return tree.get(path)

@@ -1,5 +1,11 @@
 // What all commands that change the model have in common.
-import { type ClusterTree, confirmEdits, type EditOptions, type EditReport } from '@backpack/cluster-model'
+import {
+  type ClusterTree,
+  confirmEdits,
+  type EditOptions,
+  type EditReport,
+  processActor,
+} from '@backpack/cluster-model'
 import { printJson, printLine, printNote } from '@backpack/command-line'
 import * as z from 'zod'
 import { type ClusterArguments, clusterShape, withCluster } from './cluster-options.js'
@@ -21,7 +27,7 @@ export async function runEdits(
   const { dryRun } = args
   await withCluster(args, async (tree) => {
     for (const edit of edits) {
-      const options = { dryRun, signal }
+      const options = { dryRun, signal, actor: processActor('command') }
       printReport(await withConfirmation(tree, await edit(tree, options), options), args)
     }
   })

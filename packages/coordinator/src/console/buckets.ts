@@ -4,6 +4,7 @@ import {
   anonymousAccessOf,
   type BucketSettings,
   changeAnonymousAccess,
+  type EditOptions,
   type EditReport,
   growBucket,
   matchesPattern,
@@ -105,18 +106,20 @@ export async function changeSetting(call: ConsoleCall): Promise<Report> {
   const { core, body } = call
   const { name } = allowedBucket(call, 'manage')
   const setting = call.query.get('name')
-  const save = (edit: Promise<EditReport>) =>
+  const save = (edit: (options: EditOptions) => Promise<EditReport>) =>
     confirmed(call, edit, { change: 'bucket setting changed', bucket: name, setting })
   const request = async () => ({ name, storeFeatures: await core.replicas.features(), leavesReserve: true })
-  const set = async (settings: Partial<BucketSettings>) =>
-    save(setBucketSettings(core.tree, { ...(await request()), settings }))
+  const set = (settings: Partial<BucketSettings>) =>
+    save(async (options) => setBucketSettings(core.tree, { ...(await request()), settings }, options))
   // S3 can change only these two.
   if (setting !== 'allow' && setting !== 'cors') requireOwner(call)
   switch (setting) {
     case 'allow': {
       const { objects } = parseArguments(z.strictObject({ objects: z.array(pattern) }), body)
       const change = (present: AnonymousAccess) => withPublicObjects(present, objects)
-      return save(changeAnonymousAccess(core.tree, { ...(await request()), change }))
+      return save(async (options) =>
+        changeAnonymousAccess(core.tree, { ...(await request()), change }, options),
+      )
     }
     case 'variants': {
       // It is this setting that keeps an admin from publishing the originals.
@@ -140,7 +143,7 @@ export async function changeSetting(call: ConsoleCall): Promise<Report> {
         z.strictObject({ shards: z.array(z.string()).min(1, 'select at least one') }),
         body,
       )
-      return save(growBucket(core.tree, { name, shardIds: shards }))
+      return save((options) => growBucket(core.tree, { name, shardIds: shards }, options))
     }
     default:
       throw new ApiError('InvalidArgument', 'There is no such setting')

@@ -1,5 +1,6 @@
-import { confirmEdits, type EditReport } from '@backpack/cluster-model'
+import { confirmEdits, type EditOptions, type EditReport } from '@backpack/cluster-model'
 import type { Report } from '@backpack/console'
+import { clientActor } from '../api/auth/client-actor.js'
 import type { ConsoleCall } from './call.js'
 
 /** The message and the fields of a log line. None may contain a secret. */
@@ -9,18 +10,17 @@ export interface ChangeEntry {
 }
 
 /**
- * Logs the edit with its author, and waits until the daemons use it, as the commands do, so that the console's next request sees it.
- * The line is a warning because that is the default level of a server, whose owner must learn of a key that somebody else has created.
+ * Makes the edit in the name of the sender, and waits until the daemons use it, so that the console's next request sees it. Besides
+ * the audit log, the server's log gets a line. It is a warning, because that is the default level of a server.
  */
 export async function confirmed(
-  { core: { tree, log }, signature, request }: ConsoleCall,
-  edit: Promise<EditReport>,
+  call: ConsoleCall,
+  edit: (options: EditOptions) => Promise<EditReport>,
   { change, ...fields }: ChangeEntry,
 ): Promise<Report> {
-  const { done, warnings } = await edit
-  log.warn(
-    { ...fields, actor: signature?.claim.user ?? null, address: request.client },
-    `${change} in the console`,
-  )
+  const { tree, log } = call.core
+  const actor = clientActor('console', call)
+  const { done, warnings } = await edit({ actor })
+  log.warn({ ...fields, actor: actor.key, address: actor.address }, `${change} in the console`)
   return { done, warnings: [...warnings, ...(await confirmEdits(tree))] }
 }

@@ -41,10 +41,14 @@ export async function addKey(call: ConsoleCall): Promise<CreatedKey> {
     )
   for (const name of request.buckets) requireOwnAccess(call, name, request.readOnly ? 'read' : 'write')
   const secretKey = generateToken()
-  const report = await confirmed(call, createKey(core.tree, { ...request, secretKey }), {
-    change: 'key created',
-    ...request,
-  })
+  const report = await confirmed(
+    call,
+    (options) => createKey(core.tree, { ...request, secretKey }, options),
+    {
+      change: 'key created',
+      ...request,
+    },
+  )
   return { ...report, accessKey: request.accessKey, secretKey: secretKey.reveal() }
 }
 
@@ -54,7 +58,10 @@ export function removeKey(call: ConsoleCall): Promise<Report> {
   // This keeps at least one admin key.
   if (accessKey === call.signature?.claim.user)
     throw new ApiError('InvalidArgument', 'A key cannot revoke itself: sign in with another admin key')
-  return confirmed(call, revokeKey(call.core.tree, { accessKey }), { change: 'key revoked', accessKey })
+  return confirmed(call, (options) => revokeKey(call.core.tree, { accessKey }, options), {
+    change: 'key revoked',
+    accessKey,
+  })
 }
 
 /** Sets what an existing key may do in a bucket. */
@@ -64,7 +71,8 @@ export function grantAccess(call: ConsoleCall): Promise<Report> {
   const { name } = allowedBucket(call, 'manage')
   const { accessKey: user, access } = parseArguments(grantSchema, call.body)
   const entry = { change: 'access of a key changed', accessKey: user, bucket: name, access }
-  if (access === 'none') return confirmed(call, denyUser(core.tree, { name, user }), entry)
+  if (access === 'none')
+    return confirmed(call, (options) => denyUser(core.tree, { name, user }, options), entry)
   requireOwnAccess(call, name, access)
   const { adminAccess, buckets, shards } = core.snapshot()
   const lists = [adminAccess, ...[...buckets.values(), ...shards.values()].map((each) => each.access)]
@@ -76,9 +84,6 @@ export function grantAccess(call: ConsoleCall): Promise<Report> {
       'InvalidArgument',
       `Key ${user} has several secrets: use "backpack-cluster bucket allow"`,
     )
-  return confirmed(
-    call,
-    allowUser(core.tree, { name, user, token, flags: access === 'write' ? aclFlags.write : 0 }),
-    entry,
-  )
+  const flags = access === 'write' ? aclFlags.write : 0
+  return confirmed(call, (options) => allowUser(core.tree, { name, user, token, flags }, options), entry)
 }

@@ -5,6 +5,7 @@ import {
   type ClusterTree,
   FileTree,
   initCluster,
+  processActor,
   provisionAccess,
   readCluster,
   treePaths,
@@ -217,12 +218,13 @@ async function setUpAccess(
     access?.bucket ?? ((await needsFirstBucket(tree, key !== undefined)) ? defaultBucket : undefined)
   if (access === undefined && bucket === undefined) return []
   const earlier = bucket === undefined ? undefined : await findEarlierPhotos(tree, bucket, clusterSecret)
-  const { warnings } = await provisionAccess(tree, {
+  const request = {
     ...(key && { key }),
     ...(bucket !== undefined && { bucket }),
     namespace: earlier?.namespace,
     publicRead,
-  })
+  }
+  const { warnings } = await provisionAccess(tree, request, { actor: processActor('start') })
   return [...warnings, ...(earlier?.warnings ?? [])]
 }
 

@@ -5,7 +5,7 @@ import { dirname, resolve } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import { ClusterError, isClusterError } from '@backpack/protocol'
 import { type Ballast, closeToOthers, isDiskFull, privateDirectoryMode, Sequence } from '@backpack/system'
-import type { ClusterTree, TreeNode, TreeState } from '../cluster-tree.js'
+import type { ClusterTree, LogSegments, TreeNode, TreeState } from '../cluster-tree.js'
 import { takeFileLock } from './file-lock.js'
 import {
   type Changed,
@@ -18,6 +18,7 @@ import {
   type TreeContent,
   withoutOwners,
 } from './content.js'
+import { segmentFiles } from './segment-files.js'
 import { TreeFile } from './tree-file.js'
 import { TreeListeners } from '../tree-listeners.js'
 import { isOwnerGone, removeGoneOwners, TreeOwner, TreeProcesses } from './tree-processes.js'
@@ -29,6 +30,7 @@ const pollMs = 200
 const changesMax = 1_000
 
 export class FileTree implements ClusterTree {
+  readonly auditSegments?: LogSegments | undefined
   readonly #file: TreeFile
   readonly #processes: TreeProcesses
   readonly #ballast: Ballast | undefined
@@ -43,6 +45,7 @@ export class FileTree implements ClusterTree {
   #closing: Promise<void> | undefined
 
   private constructor(path: string, ballast: Ballast | undefined) {
+    this.auditSegments = segmentFiles(path, ballast)
     this.#ballast = ballast
     this.#file = new TreeFile(path)
     this.#processes = new TreeProcesses(path)

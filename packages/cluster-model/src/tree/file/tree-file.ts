@@ -100,16 +100,18 @@ const sync = promisify(fs.fsync)
 async function writeSynced(path: string, bytes: Buffer, former: Stats | undefined): Promise<void> {
   const file = fs.openSync(path, 'wx', privateFileMode)
   try {
-    if (former !== undefined) {
-      // The daemons must still be able to read the file after an edit by root.
-      if (process.getuid?.() === 0) fs.fchownSync(file, former.uid, former.gid)
-      fs.fchmodSync(file, closedMode(former.mode) & 0o777)
-    }
+    if (former !== undefined) copyAccess(file, former)
     writeFully(file, bytes)
     await sync(file)
   } finally {
     fs.closeSync(file)
   }
+}
+
+/** Gives a new file the mode of another. Root also gives it the owner, so that the daemons can still use it. */
+export function copyAccess(file: number, { uid, gid, mode }: Stats): void {
+  if (process.getuid?.() === 0) fs.fchownSync(file, uid, gid)
+  fs.fchmodSync(file, closedMode(mode) & 0o777)
 }
 
 /** The kernel may write less than it was given, without an error. */

@@ -1,4 +1,4 @@
-import { createKey, generateToken, readCluster, revokeKey } from '@backpack/cluster-model'
+import { createKey, generateToken, processActor, readCluster, revokeKey } from '@backpack/cluster-model'
 import {
   countOf,
   formatTable,
@@ -25,7 +25,7 @@ export async function runKeyCreate(given: unknown, signal: AbortSignal): Promise
   const { name: accessKey, bucket: buckets, readOnly, admin, ...args } = parseArguments(createSchema, given)
   if (buckets.length === 0 && !admin) throw usageError('A key needs --bucket NAME, --admin, or both.')
   const secretKey = generateToken()
-  const options = { dryRun: args.dryRun, signal }
+  const options = { dryRun: args.dryRun, signal, actor: processActor('command') }
   await withCluster(args, async (tree) => {
     const created = await createKey(tree, { accessKey, secretKey, buckets, readOnly, admin }, options)
     const report = await withConfirmation(tree, created, options)

@@ -112,6 +112,10 @@ export function verifiedAnywhere(snapshot: ClusterSnapshot, sender: Sender): Acl
   return entriesOf(listsOf(snapshot), sender).find(({ token }) => sender?.isMadeWith(token))
 }
 
+export function isKnownKey(snapshot: ClusterSnapshot, user: string): boolean {
+  return listsOf(snapshot).some((access) => typeof access !== 'string' && access.users.has(user))
+}
+
 /** Why a sender is refused: InvalidAccessKeyId, SignatureDoesNotMatch or AccessDenied. */
 export function denialOf(snapshot: ClusterSnapshot, sender: Sender): ApiError {
   if (sender === undefined || verifiedAnywhere(snapshot, sender) !== undefined)

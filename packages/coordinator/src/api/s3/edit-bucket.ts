@@ -10,6 +10,7 @@ import {
 import { codeOf, messageOf } from '@backpack/protocol'
 import { setTimeout as delay } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
+import { clientActor } from '../auth/client-actor.js'
 import { ApiError } from '../common/api-error.js'
 import type { Call } from './call.js'
 
@@ -19,7 +20,8 @@ const pollMs = 2
 /** Undefined removes a setting. Rejects with InvalidRequest if the cluster model, which validates the values, refuses the edit. */
 export async function setSettings(call: Call, settings: Partial<BucketSettings>): Promise<void> {
   const { core, target } = call
-  await setBucketSettings(core.tree, { name: target.bucket, settings, leavesReserve: true }).catch(rethrow)
+  const request = { name: target.bucket, settings, leavesReserve: true }
+  await setBucketSettings(core.tree, request, { actor: clientActor('s3', call) }).catch(rethrow)
   // The tree has JSON, which omits undefined fields.
   const asStored = (value: unknown): unknown => JSON.parse(JSON.stringify(value ?? null))
   const isSet = (bucket: NamedBucket) =>
@@ -35,7 +37,8 @@ export async function setGrants(
   change: (present: PublicGrants) => PublicGrants,
 ): Promise<NamedBucket | undefined> {
   const { core, target } = call
-  await changePublicGrants(core.tree, { name: target.bucket, change, leavesReserve: true }).catch(rethrow)
+  const request = { name: target.bucket, change, leavesReserve: true }
+  await changePublicGrants(core.tree, request, { actor: clientActor('s3', call) }).catch(rethrow)
   const stored = (await readCluster(core.tree)).buckets.get(target.bucket)
   await untilSeen(call, (bucket) => JSON.stringify(bucket?.grants) === JSON.stringify(stored?.grants))
   return stored

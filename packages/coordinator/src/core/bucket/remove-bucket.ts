@@ -6,7 +6,13 @@
 //
 // If this coordinator is paused for long, another one reopens the bucket (consistency/closed-buckets.ts), and the listing is out of
 // date. The removal therefore names its closing, and takes effect only if that one is still in place.
-import { closeBucket, type NamedBucket, readCluster, removeClosedBucket } from '@backpack/cluster-model'
+import {
+  type Actor,
+  closeBucket,
+  type NamedBucket,
+  readCluster,
+  removeClosedBucket,
+} from '@backpack/cluster-model'
 import { ClusterError, codeOf } from '@backpack/protocol'
 import { queryStoreFeatures } from '@backpack/store-client'
 import { randomUUID } from 'node:crypto'
@@ -33,7 +39,7 @@ const seenMsMax = 5_000
 const pollMs = 2
 
 /** Throws NODES_AWAY unless all nodes of the bucket respond and are complete, BUCKET_UNKNOWN, and the errors of edits. */
-export async function removeIfEmpty(scope: BucketWriteScope): Promise<BucketRemoval> {
+export async function removeIfEmpty(scope: BucketWriteScope, actor?: Actor): Promise<BucketRemoval> {
   const { context, bucketName: name } = scope
   // A bucket that is in use is not closed at all.
   if (await hasPhotos(scope)) return 'not empty'
@@ -55,7 +61,7 @@ export async function removeIfEmpty(scope: BucketWriteScope): Promise<BucketRemo
     if (parts.length > leftPartsMax) return 'parts left'
     // A store may have been wiped since the first check, and so have listed nothing.
     await requireComplete(scope, 'bucket removal')
-    isRemoved = (await removeClosedBucket(context.tree, { name, closingId })).changed
+    isRemoved = (await removeClosedBucket(context.tree, { name, closingId }, { actor })).changed
     if (!isRemoved) return 'interrupted'
     // Nothing cleans up the parts of a removed bucket. Before the removal, it might still have been reopened.
     await deleteParts(scope, parts)

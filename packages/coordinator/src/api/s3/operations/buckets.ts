@@ -9,6 +9,7 @@ import {
 } from '@backpack/cluster-model'
 import { bucketNameRule, childrenOf, codeOf, isBucketName, type XmlElement } from '@backpack/protocol'
 import { creatorOf, denialOf, isAdmin, may, verifiedAnywhere } from '../../auth/bucket-rights.js'
+import { clientActor } from '../../auth/client-actor.js'
 import { ApiError } from '../../common/api-error.js'
 import type { ApiResponse } from '../../common/messages.js'
 import { wholeNumberIn } from '../../common/target.js'
@@ -76,7 +77,8 @@ export async function createBucket(call: Call): Promise<ApiResponse> {
   let earlier: NamedBucket | undefined
   try {
     const storeFeatures = await core.replicas.features()
-    await addBucket(core.tree, { name, ...acl, cannedAcl, storeFeatures, leavesReserve: true })
+    const request = { name, ...acl, cannedAcl, storeFeatures, leavesReserve: true }
+    await addBucket(core.tree, request, { actor: clientActor('s3', call) })
   } catch (error) {
     if (codeOf(error) === 'EDIT_REFUSED') earlier = (await readCluster(core.tree)).buckets.get(name)
     if (earlier === undefined) throw error
