@@ -81,3 +81,4 @@ export {
   uploadOptions,
   connectionsOption,
 } from './shared-options.js'
+export { formatLocalTime, pastTimeArgument } from './time-argument.js'

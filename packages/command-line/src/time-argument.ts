@@ -1,0 +1,78 @@
+// Past times as people type them: ISO 8601, a local date and time, or a duration such as `2h`.
+import { parseDuration } from '@backpack/system'
+import * as z from 'zod'
+
+/** How many minutes a time zone is ahead of UTC at a time. */
+export type ZoneOffset = (timeMs: number) => number
+
+/** `problem` continues a sentence that begins with the name of the option. */
+export type ParsedTime = { readonly timeMs: number } | { readonly problem: string }
+
+const minuteMs = 60_000
+const dayMs = 86_400_000
+const timePattern =
+  /^(\d{4})-?(\d\d)-?(\d\d)(?:[T ](\d\d):?(\d\d)(?::?(\d\d)(?:[.,](\d{1,9}))?)?(?: ?(Z|UTC|[+-]\d\d(?::?\d\d)?))?)?$/i
+const forms = 'must be a time such as 2026-01-31T14:30:00Z, a local time such as "2026-01-31 14:30", or 2h'
+
+const localOffset: ZoneOffset = (timeMs) => -new Date(timeMs).getTimezoneOffset()
+
+/** In ms since 1970. */
+export const pastTimeArgument = z.string(forms).transform((text, context): number => {
+  const parsed = parsePastTime(text, Date.now())
+  if ('timeMs' in parsed) return parsed.timeMs
+  context.issues.push({ code: 'custom', message: parsed.problem, input: text })
+  return z.NEVER
+})
+
+/** A duration counts back from `nowMs`. A time without a zone is local, and a date alone means its start. */
+export function parsePastTime(text: string, nowMs: number, offsetAt = localOffset): ParsedTime {
+  const agoMs = parseDuration(text.trim().replace(/ ago$/, ''))
+  const parsed = agoMs === undefined ? parseDateTime(text.trim(), offsetAt) : { timeMs: nowMs - agoMs }
+  if ('problem' in parsed) return parsed
+  if (parsed.timeMs < 0) return { problem: 'is before 1970' }
+  if (parsed.timeMs <= nowMs) return parsed
+  const [given, now] = [parsed.timeMs, nowMs].map((timeMs) => formatLocalTime(timeMs, offsetAt))
+  return { problem: `${given} is in the future; it is now ${now}` }
+}
+
+/** ISO 8601 with the local offset, which parsePastTime() reads back exactly: `2026-01-31T14:30:00.250+01:00`. */
+export function formatLocalTime(timeMs: number, offsetAt = localOffset): string {
+  const offset = Math.round(offsetAt(timeMs))
+  const clock = new Date(timeMs + offset * minuteMs).toISOString().replace(/(?:\.000)?Z$/, '')
+  if (offset === 0) return `${clock}Z`
+  return `${clock}${offset < 0 ? '-' : '+'}${new Date(Math.abs(offset) * minuteMs).toISOString().slice(11, 16)}`
+}
+
+function parseDateTime(text: string, offsetAt: ZoneOffset): ParsedTime {
+  const match = timePattern.exec(text)
+  if (match === null) return { problem: forms }
+  const [, year, month, day, hour = '00', minute = '00', second = '00', fraction = '', zone] = match
+  const clock = `${year}-${month}-${day}T${hour}:${minute}:${second}.${fraction.padEnd(3, '0').slice(0, 3)}Z`
+  const clockMs = Date.parse(clock)
+  // Date.parse() turns February 30 into a day in March.
+  if (Number.isNaN(clockMs) || new Date(clockMs).toISOString() !== clock)
+    return { problem: `there is no such date or time as ${text}` }
+  if (zone === undefined) return resolveLocalTime(text, clockMs, offsetAt)
+  const [, sign, hours = '0', minutes = '0'] = /^([+-])(\d\d):?(\d\d)?$/.exec(zone) ?? []
+  if (Number(hours) > 23 || Number(minutes) > 59) return { problem: `there is no such time zone as ${zone}` }
+  return { timeMs: clockMs - (sign === '-' ? -1 : 1) * (Number(hours) * 60 + Number(minutes)) * minuteMs }
+}
+
+/**
+ * Tries the offsets of the day before and the day after, and keeps those that are in effect at the time they lead to. Usually that
+ * leaves one. In Berlin, 02:30 has none on the last Sunday of March and two on the last Sunday of October.
+ */
+function resolveLocalTime(text: string, clockMs: number, offsetAt: ZoneOffset): ParsedTime {
+  const times = [...new Set([offsetAt(clockMs - dayMs), offsetAt(clockMs + dayMs)])].flatMap((offset) => {
+    const timeMs = clockMs - Math.round(offset * minuteMs)
+    return offsetAt(timeMs) === offset ? timeMs : []
+  })
+  const [timeMs, other] = times
+  if (timeMs === undefined)
+    return { problem: `${text} does not exist in the local time zone, because the clocks went forward` }
+  if (other === undefined) return { timeMs }
+  const choices = times.map((each) => formatLocalTime(each, offsetAt)).join(' or ')
+  return {
+    problem: `${text} occurs twice in the local time zone, because the clocks went back: use ${choices}`,
+  }
+}
