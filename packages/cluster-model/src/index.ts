@@ -20,6 +20,7 @@ export { operatorAccessOf } from './public-grants.js'
 export { readPrivateUploads, recordPrivateUpload } from './private-uploads.js'
 export { adoptRetention, readRetention, recordEmptied, setRetention } from './edit/edit-retention.js'
 export { changeRetention, type RetentionChange } from './edit/plans/retention.js'
+export { asNamedBucket, readRemovedBuckets, type RemovedBucket } from './removed-buckets.js'
 export { confirmEdits } from './watch/confirm-edits.js'
 export {
   describeAdminFlags,
@@ -67,6 +68,7 @@ export {
   growBucket,
   closeBucket,
   reopenBucket,
+  recoverBucket,
   removeBucket,
   removeClosedBucket,
   setBucketSettings,

@@ -10,6 +10,8 @@ export const treePaths = {
   shardAcl: (shardId: string) => `/shard-acl-${shardId}`,
   /** The named buckets. */
   bucketsMap: '/buckets-map',
+  /** The records of removed buckets, from which a rewind brings one back. */
+  removedBuckets: '/removed-buckets',
   /** One ephemeral child for each name that is being written conditionally. */
   nameLocks: '/name-locks',
   /** Its 16 children hold one znode for each conditional write that some nodes may lack. */

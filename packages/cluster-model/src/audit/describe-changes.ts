@@ -24,7 +24,7 @@ const layoutPaths: readonly string[] = [
   treePaths.serversMap,
   treePaths.shardsMap,
   treePaths.queue,
-  '/removed-buckets',
+  treePaths.removedBuckets,
 ]
 
 /** Every other field is a setting, so a new one is logged unless it is added here. */

@@ -2,7 +2,7 @@
 import type { ClusterTree } from '../tree/cluster-tree.js'
 import { editBy } from './apply-edit.js'
 import { withDaemons } from './feature-gate.js'
-import { readModel, readBucketModel } from './read-model.js'
+import { readModel, readBucketModel, readRemovalModel } from './read-model.js'
 import {
   planAddBucket,
   planAllowUser,
@@ -10,9 +10,9 @@ import {
   planDenyUser,
   planGrowBucket,
   planPublicGrants,
-  planRemoveBucket,
 } from './plans/buckets.js'
 import { planCloseBucket, planRemoveClosedBucket, planReopenBucket } from './plans/bucket-closing.js'
+import { planRecoverBucket, planRemoveBucket } from './plans/bucket-removal.js'
 import { planSetSettings } from './plans/bucket-settings.js'
 import { planCreateKey, planRevokeKey } from './plans/keys.js'
 import { planProvisioning } from './plans/provisioning.js'
@@ -35,8 +35,11 @@ export const addBucket = editBy(planAddBucket, withDaemons(readModel))
 /** Uploads continue. After some seconds they also go to the new shards. */
 export const growBucket = editBy(planGrowBucket, readModel)
 
-/** Deletes no photos: they stay in the bucket's namespace. */
-export const removeBucket = editBy(planRemoveBucket, readModel)
+/** Deletes no photos: they stay in the bucket's namespace, of which a record remains. */
+export const removeBucket = editBy(planRemoveBucket, readRemovalModel)
+
+/** Serves the namespace of a removed bucket again, as a private bucket without rules. It restores no objects. */
+export const recoverBucket = editBy(planRecoverBucket, withDaemons(readModel))
 
 /** Changes nothing if the bucket is closed already, or gone. Refused while a daemon is known not to support closing. */
 export const closeBucket = editBy(planCloseBucket, withDaemons(readModel))
@@ -45,7 +48,7 @@ export const closeBucket = editBy(planCloseBucket, withDaemons(readModel))
 export const reopenBucket = editBy(planReopenBucket, readModel)
 
 /** Changes nothing unless the bucket is still closed with this id. */
-export const removeClosedBucket = editBy(planRemoveClosedBucket, readModel)
+export const removeClosedBucket = editBy(planRemoveClosedBucket, readRemovalModel)
 
 /** Adds a user, or replaces that user's token and rights. Refuses a revoked secret. */
 export const allowUser = editBy(planAllowUser, readModel)

@@ -1,5 +1,6 @@
 // The model as edits see it: the content of the znodes and their versions. A missing znode is undefined.
 import { codeOf } from '@backpack/protocol'
+import { decodeRemovedBuckets, type RemovedBucket } from '../removed-buckets.js'
 import type { ShardAclEntry, BucketsMap } from '../schema/acl-schemas.js'
 import {
   idSchema,
@@ -51,6 +52,11 @@ export interface BucketModel extends ClusterModel {
   readonly acls: ReadonlyMap<string, PresentAcl>
 }
 
+export interface RemovalModel extends ClusterModel {
+  /** Undefined if the records cannot be read. */
+  readonly removed: readonly RemovedBucket[] | undefined
+}
+
 export interface ReadModel<Model extends ClusterModel = ClusterModel> {
   readonly model: Model
   /** By path. Undefined: there was no znode. */
@@ -86,6 +92,16 @@ export async function readBucketModel(
     acls.set(id, await reader.readAcl(treePaths.shardAcl(id)))
   }
   return { model: { ...maps, size: undefined, sizes, acls }, versions: reader.versions }
+}
+
+/** As readModel(), with the records of removed buckets. */
+export async function readRemovalModel(tree: ClusterTree): Promise<ReadModel<RemovalModel>> {
+  const { model, versions } = await readModel(tree)
+  const node = await tree.get(treePaths.removedBuckets)
+  return {
+    model: { ...model, removed: decodeRemovedBuckets(node?.data) },
+    versions: new Map(versions).set(treePaths.removedBuckets, node?.version),
+  }
 }
 
 /** Remembers the version of each znode that it reads. */

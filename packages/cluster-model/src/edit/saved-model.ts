@@ -33,6 +33,7 @@ const acls = treePaths.shardAcl('')
 /** In the order in which they are restored: nothing uses a shard before the last one is there. */
 const singletonPaths = [
   treePaths.adminAcl,
+  treePaths.removedBuckets,
   treePaths.bucketsMap,
   treePaths.queue,
   treePaths.retention,

@@ -1,6 +1,14 @@
 // The interface of the core: all that an adapter or the library class can do with a cluster. Nothing here checks who may do it.
 // Below the types, each member leads to the code that does the work.
-import type { ClusterSnapshot, ClusterTree, NamedBucket, ServerNode, Shard } from '@backpack/cluster-model'
+import {
+  asNamedBucket,
+  type ClusterSnapshot,
+  type ClusterTree,
+  type NamedBucket,
+  type RemovedBucket,
+  type ServerNode,
+  type Shard,
+} from '@backpack/cluster-model'
 import { type NodeBlob, queryStoreFeatures, type ReadEnd, type StoredVariant } from '@backpack/store-client'
 import type { Departures, Requester } from '@backpack/http-server'
 import type { Tags } from '@backpack/protocol'
@@ -84,6 +92,8 @@ export interface Core {
   readonly shard: (id: string, requester?: Requester) => CoreShard
   /** Sends no request. If there is no such bucket, its methods throw. It is for one request: it never follows its name to a later bucket. */
   readonly bucket: (name: string, requester?: Requester) => CoreBucket
+  /** The history of a bucket that is no longer in the model. Sends no request. */
+  readonly removedBucket: (removed: RemovedBucket) => Pick<CoreBucket, 'listTrash' | 'planRewind'>
   /** The last counts, by bucket name. A bucket that was not counted yet has no entry. Calls keep the counts fresh. Never rejects. */
   readonly usage: () => Promise<ReadonlyMap<string, BucketUsage>>
   /** Sends the retention setting to all stores now, and returns those that lack it. Throws the errors of the tree. */
@@ -204,7 +214,13 @@ export function coreOf(
   return {
     put: (request) => handlePut(context, request),
     shard: (id, requester) => new ShardBlobs(context, id, requester),
-    bucket: (name, requester) => new BucketPhotos(context, name, requester),
+    bucket: (name, requester) => new BucketPhotos({ context, bucketName: name, requester }),
+    removedBucket: (removed) =>
+      new BucketPhotos({
+        context,
+        bucketName: removed.name,
+        removed: asNamedBucket(removed, watch.snapshot),
+      }),
     usage,
     deliverRetention: (signal) => deliverRetention(context, signal),
     emptyTrash: (options) => emptyTrash(context, options),
@@ -288,9 +304,9 @@ class BucketPhotos implements CoreBucket {
   readonly name: string
   readonly #scope: BucketWriteScope
 
-  constructor(context: CoreContext, name: string, requester: Requester | undefined) {
-    this.name = name
-    this.#scope = { context, bucketName: name, requester }
+  constructor(scope: BucketWriteScope) {
+    this.name = scope.bucketName
+    this.#scope = scope
   }
 
   get uploads(): PartUploads<BucketBody, InternalOptions> {

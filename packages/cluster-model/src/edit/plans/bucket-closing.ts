@@ -2,8 +2,9 @@
 // still has that id. So anybody may reopen a bucket at any time: at worst, its removal fails. Pure.
 import type { BucketEntry } from '../../schema/acl-schemas.js'
 import { type GatedRequest, requireFeature } from '../feature-gate.js'
-import type { ClusterModel } from '../read-model.js'
-import { type BucketRequest, planRemoveBucket, requireBucket, writeBuckets } from './buckets.js'
+import type { ClusterModel, RemovalModel } from '../read-model.js'
+import { planRemoveBucket } from './bucket-removal.js'
+import { type BucketRequest, requireBucket, writeBuckets } from './buckets.js'
 import type { EditPlan } from './edit-plan.js'
 
 const feature = 'bucket-closing'
@@ -42,6 +43,6 @@ export function planReopenBucket(model: ClusterModel, { name, closingId }: Closi
   return { ...nothing, writes: writeBuckets(model, [[name, entry]]) }
 }
 
-export function planRemoveClosedBucket(model: ClusterModel, { name, closingId }: ClosingRequest): EditPlan {
+export function planRemoveClosedBucket(model: RemovalModel, { name, closingId }: ClosingRequest): EditPlan {
   return model.buckets?.get(name)?.closingId === closingId ? planRemoveBucket(model, { name }) : nothing
 }

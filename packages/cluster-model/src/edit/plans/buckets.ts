@@ -144,11 +144,6 @@ export function planJoining(model: ClusterModel, shardId: string): PlannedWrite[
   )
 }
 
-export function planRemoveBucket(model: ClusterModel, { name }: BucketRequest): EditPlan {
-  requireBucket(model, name)
-  return { writes: writeBuckets(model, [[name, undefined]]), done: [`Removed bucket ${name}`], warnings: [] }
-}
-
 export function planAllowUser(model: ClusterModel, { name, ...given }: BucketRequest & AclEntry): EditPlan {
   const entry = requireBucket(model, name)
   const { user, flags } = given

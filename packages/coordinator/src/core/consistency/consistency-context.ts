@@ -3,6 +3,7 @@
 //
 // A mechanism that keeps state is a class, which open-core.ts creates and this context lists. The steps of a request are functions that
 // take a ConsistencyScope.
+import type { NamedBucket } from '@backpack/cluster-model'
 import type { ClusterClock } from '../clock/cluster-clock.js'
 import type { VersionClock } from '../clock/version-clock.js'
 import type { ClusterContext } from '../cluster-context.js'
@@ -34,4 +35,6 @@ export interface ConsistencyScope {
   readonly bucketName: string
   /** Set by the first bucketOf(), so that one call never continues in a later bucket with the same name. */
   namespace?: string
+  /** For a call that only reads the history of a removed bucket. bucketOf() returns it instead of the model's bucket. */
+  readonly removed?: NamedBucket | undefined
 }

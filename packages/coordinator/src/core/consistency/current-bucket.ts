@@ -8,7 +8,7 @@ const triesMax = 4
 /** The bucket as it is now: it may grow during a call. Throws BUCKET_UNKNOWN, MODEL_MISSING and MODEL_OUTDATED. */
 export function bucketOf(scope: ConsistencyScope): NamedBucket {
   const { context, bucketName } = scope
-  const bucket = context.watch.snapshot.buckets.get(bucketName)
+  const bucket = scope.removed ?? context.watch.snapshot.buckets.get(bucketName)
   if (bucket === undefined) {
     const message = `There is no bucket ${JSON.stringify(bucketName)}; \`backpack-cluster bucket add\` creates one`
     throw new ClusterError('BUCKET_UNKNOWN', message)

@@ -1,0 +1,55 @@
+// Plans the removal of a bucket, which leaves a record of it, and its recovery from that record. Pure, except for the time and tokens.
+import { aclFlags, reservedUser } from '../../cluster-snapshot.js'
+import { encodeRemovedBuckets, type RemovedBucket } from '../../removed-buckets.js'
+import { treePaths } from '../../znode-paths.js'
+import { type GatedRequest, requireFeature } from '../feature-gate.js'
+import { type ClusterModel, type RemovalModel, requireInitialised } from '../read-model.js'
+import { generateToken, reservedEntryOf } from './access-lists.js'
+import { type BucketRequest, newBucket, requireBucket, writeBuckets } from './buckets.js'
+import type { EditPlan } from './edit-plan.js'
+
+export interface RecoverBucketRequest extends BucketRequest, GatedRequest {
+  readonly removed: RemovedBucket
+}
+
+/** The record is written first, so that no kill leaves a removed bucket without one. Records that cannot be read stay as they are. */
+export function planRemoveBucket(model: RemovalModel, { name }: BucketRequest): EditPlan {
+  const { namespace = name, shards, grows, etags, hasObjectTags, createdAtMs } = requireBucket(model, name)
+  const removal = { writes: writeBuckets(model, [[name, undefined]]), done: [`Removed bucket ${name}`] }
+  if (model.removed === undefined)
+    return { ...removal, warnings: [`${treePaths.removedBuckets} cannot be read, and has no record of it`] }
+  const shardIds = shards.map(({ id }) => id)
+  const record = {
+    name,
+    namespace,
+    shardIds,
+    grows,
+    etags,
+    hasObjectTags,
+    createdAtMs,
+    removedAtMs: Date.now(),
+  }
+  const recording = { path: treePaths.removedBuckets, data: encodeRemovedBuckets(record, model.removed) }
+  return { ...removal, writes: [recording, ...removal.writes], warnings: [] }
+}
+
+export function planRecoverBucket(model: ClusterModel, { name, removed }: RecoverBucketRequest): EditPlan {
+  const { namespace, grows, etags, hasObjectTags, createdAtMs } = removed
+  const { shards } = requireInitialised(model)
+  const joined = grows ? [...shards].flatMap(([id, { read_only }]) => (read_only === true ? [] : id)) : []
+  const { entry: created } = newBucket(model, { name, namespace, shardIds: [...removed.shardIds, ...joined] })
+  // An empty list would admit everybody. Not even the admin keys are added, as they are to a new bucket: this one has objects that
+  // they may never have had access to.
+  const acl = [
+    reservedEntryOf(model) ?? { user: reservedUser, token: generateToken(), flags: aclFlags.write },
+  ]
+  let entry: typeof created = { ...created, acl, grows, etags, hasObjectTags, createdAtMs }
+  const action = 'Recovering a bucket'
+  if (etags !== undefined) entry = requireFeature(model, entry, { feature: 'md5-etags', action })
+  if (hasObjectTags === true) entry = requireFeature(model, entry, { feature: 'object-tags', action })
+  return {
+    writes: writeBuckets(model, [[name, entry]]),
+    done: [`Recovered the removed bucket ${removed.name} as the private bucket ${name}`],
+    warnings: [],
+  }
+}
