@@ -12,7 +12,7 @@ import { ClusterError, codeOf, msOfVersion } from '@backpack/protocol'
 import type { CopyContext } from './copy-context.js'
 import { PassingBody, readWhole } from './checked-body.js'
 import { deleteBlob } from './delete-blob.js'
-import { isAsGood, probeReplicas, newestOf } from './probe-replicas.js'
+import { isAsGood, probeReplicas, newestOf, versionIn } from './probe-replicas.js'
 import { failedAtAll, type Miss, sourceFailure, targetFailure } from './node-failures.js'
 import type { TaskPlace } from './place-task.js'
 import { done, type TaskResult, failed } from './task-result.js'
@@ -112,7 +112,7 @@ async function copyFrom(
     if (version === undefined || isOlder(version, atLeast)) {
       return { miss: { why: 'absent', reason: `${source.id} has an older tombstone` } }
     }
-    if (isAsGood(there, got)) return { result: done('present') }
+    if (isAsGood(there, got)) return { result: done('present', { version: versionIn(there) }) }
     const doubt = got.ended === true ? await doubtExpiry(context, source, signal) : undefined
     if (doubt !== undefined) return doubt
     if (got.ended === true && there !== undefined && there.outcome !== 'found')
@@ -129,7 +129,7 @@ async function copyFrom(
     if (blob.version === atLeast && (blob.detailsChecksum ?? '') < metadataChecksum) {
       return { miss: { why: 'absent', reason: `${source.id} has lost the headers of ${blob.version}` } }
     }
-    if (isAsGood(there, got)) return { result: done('present') }
+    if (isAsGood(there, got)) return { result: done('present', { version: versionIn(there) }) }
     return await forward(context, { source, blob, body }, request)
   } finally {
     body.destroy()
@@ -184,13 +184,15 @@ async function forward(
   }
   context.breakers.noteSuccess(source.id, 'read')
   context.breakers.noteSuccess(target.id, 'write')
-  if (put.outcome === 'older') return { result: done('present') }
+  if (put.outcome === 'older') return { result: done('present', { version: put.version }) }
   if (put.etag !== blob.etag) {
     const reason = `The copy at ${target.id} has the ETag ${put.etag} instead of ${blob.etag} as at ${source.id}`
     context.log.error({ path: task.path, source: source.id, target: target.id }, reason)
     return { result: { outcome: 'refused', reason } }
   }
-  return { result: put.created ? done('copied', sizeBytes) : done('present') }
+  return {
+    result: put.created ? done('copied', { bytes: sizeBytes, version }) : done('present', { version }),
+  }
 }
 
 /** Versions are hex digits of equal length, so they compare as text. */

@@ -16,9 +16,11 @@ export async function deleteBlob(
 ): Promise<TaskResult> {
   if (version === undefined) return { outcome: 'refused', reason: 'A delete must say its version' }
   try {
-    const { outcome } = await context.nodes.delete(target, path, version, signal)
+    const deleted = await context.nodes.delete(target, path, version, signal)
     context.breakers.noteSuccess(target.id, 'write')
-    return done(outcome === 'deleted' ? 'deleted' : 'present')
+    return done(deleted.outcome === 'deleted' ? 'deleted' : 'present', {
+      version: deleted.outcome === 'missing' ? undefined : deleted.version,
+    })
   } catch (error) {
     signal.throwIfAborted()
     return targetFailure(context, target, error)
@@ -56,8 +58,11 @@ export async function dropReplaced(
   const { there, newest } = probed
   if (there !== undefined && there.outcome !== 'found') return done('present')
   const present = there?.blob.version ?? ''
-  if (newest !== undefined && newest > present)
-    return deleteBlob(context, { ...task, version: versionBefore(newest) }, target, signal)
+  if (newest !== undefined && newest > present) {
+    const result = await deleteBlob(context, { ...task, version: versionBefore(newest) }, target, signal)
+    // The versions in between went to the other shard, so this one has no gap.
+    return result.outcome === 'done' ? done(result.how) : result
+  }
   if (present > (task.version ?? '')) return done('present')
   return failed('No node has the tombstone, and no other shard a newer photo', context.limits.attemptsMax)
 }

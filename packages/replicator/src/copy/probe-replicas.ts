@@ -55,7 +55,8 @@ export async function probeReplicas(
   // Version 1.0.0 may have copied the blob without its metadata.
   const isBare = there?.outcome === 'found' && there.blob.detailsChecksum === undefined
   const atSource = isBare && source !== undefined ? await probe(source) : undefined
-  if (atSource === undefined || isAsGood(there, atSource)) return { result: done('present') }
+  if (atSource === undefined || isAsGood(there, atSource))
+    return { result: done('present', { version: versionIn(there) }) }
   return { there, ...newestAmong([...heads, atSource]) }
 }
 
@@ -132,7 +133,7 @@ async function headAt(
   }
 }
 
-function versionIn(head: HeadResult | undefined): string | undefined {
+export function versionIn(head: HeadResult | undefined): string | undefined {
   if (head === undefined || head.outcome === 'missing') return undefined
   return head.outcome === 'found' ? head.blob.version : head.version
 }

@@ -7,6 +7,8 @@ export type TaskResult =
       /** 'copied' and 'deleted' changed the target. 'present': nothing had to change. 'gone': the task is obsolete. */
       readonly how: 'copied' | 'deleted' | 'present' | 'gone'
       readonly bytes: number
+      /** The version that the target has now, if it is known. */
+      readonly version: string | undefined
     }
   /** To be tried again. After `attemptsMax` failures the task is parked. */
   | { readonly outcome: 'failed'; readonly reason: string; readonly attemptsMax: number }
@@ -15,8 +17,16 @@ export type TaskResult =
   /** Another attempt would not help. */
   | { readonly outcome: 'refused'; readonly reason: string }
 
-export function done(how: 'copied' | 'deleted' | 'present' | 'gone', bytes = 0): TaskResult {
-  return { outcome: 'done', how, bytes }
+export function done(
+  how: 'copied' | 'deleted' | 'present' | 'gone',
+  { bytes = 0, version }: { bytes?: number; version?: string | undefined } = {},
+): TaskResult {
+  return { outcome: 'done', how, bytes, version }
+}
+
+/** Whether the task is not tried again after this result. `attempts` counts its earlier failures. */
+export function isParked(result: TaskResult, attempts: number): boolean {
+  return result.outcome === 'refused' || (result.outcome === 'failed' && attempts + 1 >= result.attemptsMax)
 }
 
 export function failed(reason: string, attemptsMax: number): TaskResult {

@@ -22,7 +22,7 @@ import {
   verifiedVerdict,
 } from '@backpack/protocol'
 import type { DaemonLog, Jobs, PeriodicJob } from '@backpack/system'
-import type { NodeClient } from '@backpack/store-client'
+import { type NodeClient, sendHistoryGap } from '@backpack/store-client'
 import { healDamage, type HealerContext } from './heal-damage.js'
 import type { EpochRecords } from './epoch-records.js'
 import { isReachable, queryNodeState, isBack, isReport, type PollResult, watchNode } from './node-watch.js'
@@ -77,6 +77,8 @@ export class ShardEpochs {
   readonly #shardId: string
   readonly #context: ShardEpochsContext
   readonly #known = new Map<string, KnownNode>()
+  /** By node id: the nodes of the shard when that node was last seen empty, before its first comparison. */
+  readonly #beganEmptyAmong = new Map<string, readonly string[]>()
 
   constructor(shardId: string, context: ShardEpochsContext) {
     this.#shardId = shardId
@@ -90,6 +92,7 @@ export class ShardEpochs {
     const places = new Map(nodes.map((node) => [node.id, placeOf(node)]))
     const gone = [...this.#known].filter(([id, { node }]) => places.get(id) !== placeOf(node))
     for (const [id] of gone) this.#known.delete(id)
+    for (const id of this.#beganEmptyAmong.keys()) if (!places.has(id)) this.#beganEmptyAmong.delete(id)
     for (const node of nodes) if (!this.#known.has(node.id)) this.#watch(node)
     await Promise.all(gone.map(([, { watch }]) => watch.close()))
   }
@@ -166,7 +169,7 @@ export class ShardEpochs {
       if (begun.get(id)?.healed === known.healed) known.hasMoreDamage = false
       if (record?.problem === undefined || record.problem === 'misplaced') continue
       if (!isReport(polled) || begun.get(id)?.run !== polled.run) continue
-      if (!(await this.#sendVerdict(known, verifiedVerdict))) {
+      if (!(await this.#sendGap(known)) || !(await this.#sendVerdict(known, verifiedVerdict))) {
         areNotified = false
         continue
       }
@@ -177,6 +180,24 @@ export class ShardEpochs {
       await this.#record(known, { run: polled.run, changedAtMs: polled.changedAtMs })
     }
     return areNotified
+  }
+
+  /**
+   * Returns whether the store has recorded what it lacks. A repair copies only the newest version of each name, so a node that was wiped
+   * has no history before it, and one that was added leaves that history to its siblings. A sibling that began empty beside it has none
+   * to offer. So the first nodes of a shard have no gap, and neither has a server's only disk when it gets a second one.
+   */
+  async #sendGap({ node, record }: KnownNode): Promise<boolean> {
+    const holders = [...this.#known.keys()].filter(
+      (id) => id !== node.id && this.#beganEmptyAmong.get(id)?.includes(node.id) !== true,
+    )
+    try {
+      await sendHistoryGap(this.#context.nodes, node, record?.problem === 'new' ? { holders } : 'wiped')
+      return true
+    } catch (err) {
+      this.#context.log.info({ err, node: node.id }, 'the gap in its history could not be sent to a node')
+      return false
+    }
   }
 
   #watch(node: ServerNode): void {
@@ -238,6 +259,7 @@ export class ShardEpochs {
     }
     known.judged = report
     const { record } = known
+    if (report.isEmpty && record?.run === undefined) this.#beganEmptyAmong.set(id, [...this.#known.keys()])
     const judged = judgeEpochs(record, report, (nodeId) => this.#isForeign(nodeId))
     if (judged === undefined) {
       const isDue =

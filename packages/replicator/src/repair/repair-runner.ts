@@ -12,7 +12,7 @@ import {
 } from '@backpack/cluster-model'
 import { messageOf } from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
-import type { NodeClient } from '@backpack/store-client'
+import { type NodeClient, sendHistoryGap } from '@backpack/store-client'
 import { compareShards, type Span } from './compare/compare-shards.js'
 import { versionMsEnd } from './compare/digest-lines.js'
 import { type Compared, releaseTombstones } from './release-tombstones.js'
@@ -155,12 +155,19 @@ export class RepairRunner {
     leadership: ShardLeadership,
     { reachable, isRequested = false }: { reachable: readonly ServerNode[]; isRequested?: boolean },
   ): Promise<RepairResult | undefined> {
-    const { queue } = this.#options
+    const { queue, nodes } = this.#options
     for (const { id } of reachable) await queue.beginRepair(id)
     const begun = leadership.epochs.begin()
     let isSettled = false
     const onNodesEqual = async () => {
-      for (const { id } of reachable) await queue.endRepair(id)
+      for (const node of reachable) {
+        // The queue has discarded its tasks, so nobody knows which versions it has missed.
+        const holders = [...shard.nodes, ...(shard.leaving ?? [])].flatMap(({ id }) =>
+          id === node.id ? [] : id,
+        )
+        await sendHistoryGap(nodes, node, { holders }, leadership.signal)
+        await queue.endRepair(node.id)
+      }
       isSettled = await leadership.epochs.settle(begun)
     }
     const mayHaveMissed = isRequested || leadership.epochs.unverified().size > 0
@@ -208,6 +215,7 @@ export class RepairRunner {
     const report = await syncReplicas({
       ...{ shard, nodes, beforeMs, copyTask, copyBatch, supportsMetadata, tombstones, unverified },
       ...{ unreachable, targets, dryRun, progress, signal, mayGoOn, limits },
+      sendGap: (node, gap) => sendHistoryGap(nodes, node, gap, signal),
     })
     if (!dryRun) this.#report(report, tombstones.outdated)
     if (isWhole(report)) await kind.onNodesEqual?.()

@@ -22,12 +22,14 @@ import {
 } from './compare/plan-slices.js'
 import type { RepairReport } from './report/outcome.js'
 import { type CopyTask, TaskApplier, type CopyBatch } from './apply-tasks.js'
-import type { NodeClient } from '@backpack/store-client'
+import type { HistoryGap, NodeClient } from '@backpack/store-client'
 import type { RepairProgress } from './report/progress.js'
 import type { ShardTombstones } from './shard-tombstones.js'
 
 /** A node may list this many times more names than expected, because copies arrive meanwhile. */
 const listedTimesMax = 4
+/** A younger version that a node lacks is still being written, or has a task in the queue. */
+const inFlightMs = 60_000
 
 export const repairLimits = {
   /**
@@ -69,6 +71,8 @@ export interface SyncOptions {
   readonly targets?: ReadonlySet<string> | undefined
   /** Finds the differences, but copies nothing. */
   readonly dryRun?: boolean | undefined
+  /** Tells a node that it may have missed more versions than it is about to receive. */
+  readonly sendGap?: (node: ServerNode, gap: HistoryGap) => Promise<void>
   /** Receives the differences that are found. */
   readonly progress?: RepairProgress | undefined
   readonly signal: AbortSignal
@@ -170,7 +174,26 @@ class ReplicaSync {
       ({ to }) => targets === undefined || targets.has(to),
     )
     progress?.listed(slice, tasks, listings)
-    if (dryRun !== true) await this.#tasks.run(tasks)
+    if (dryRun === true) return
+    await this.#sendGaps(tasks)
+    await this.#tasks.run(tasks)
+  }
+
+  /** A difference that the queue has not removed means that tasks were lost, perhaps also for earlier versions of the name. */
+  async #sendGaps(tasks: readonly Task[]): Promise<void> {
+    const settledMs = Date.now() - inFlightMs
+    const latestMs = new Map<string, number>()
+    for (const { to, version } of tasks) {
+      const versionMs = version === undefined ? 0 : msOfVersion(version)
+      if (versionMs < settledMs && versionMs > (latestMs.get(to) ?? 0)) latestMs.set(to, versionMs)
+    }
+    const { shard, sendGap } = this.#options
+    for (const node of this.#reachable()) {
+      const untilMs = latestMs.get(node.id)
+      if (untilMs === undefined) continue
+      const holders = shard.nodes.flatMap(({ id }) => (id === node.id ? [] : id))
+      await sendGap?.(node, { holders, untilMs }).catch((error: unknown) => this.#leaveOut(node, error))
+    }
   }
 
   /** Copies an hour in the order of the volumes. Returns false if it did not finish: then slices do the rest. */

@@ -1,6 +1,6 @@
 // Reports the result of a task to the queue.
 import type { Claim, ReplicationQueue } from '@backpack/cluster-model'
-import type { TaskResult } from '../copy/task-result.js'
+import { isParked, type TaskResult } from '../copy/task-result.js'
 import type { ReplicatorCounters } from '../counters.js'
 import type { DaemonLog } from '@backpack/system'
 import type { TargetReporter } from './target-reporter.js'
@@ -23,7 +23,7 @@ export async function settleTask(context: SettleContext, claim: Claim, result: T
       return acknowledger.complete(claim.id)
     case 'failed':
       counters.failed++
-      if (claim.attempts + 1 >= result.attemptsMax) return park(context, claim, result.reason)
+      if (isParked(result, claim.attempts)) return park(context, claim, result.reason)
       return queue.fail(claim.id, claim.attempts)
     case 'refused':
       counters.failed++

@@ -4,6 +4,7 @@ import type { Claim } from '@backpack/cluster-model'
 import { setMaxListeners } from 'node:events'
 import type { CircuitBreakers } from '../circuit-breakers.js'
 import { messageOf } from '@backpack/protocol'
+import { reportGap } from '../copy/report-gap.js'
 import { runTask } from '../copy/run-task.js'
 import { failed, type TaskResult } from '../copy/task-result.js'
 import type { CopyContext } from '../copy/copy-context.js'
@@ -158,7 +159,8 @@ export class WorkLoop {
   async #runTask(claim: Claim): Promise<TaskResult | undefined> {
     const { copy, log } = this.#context
     try {
-      return await runTask(copy, { ...claim, isHint: true }, this.#abort.signal)
+      const result = await runTask(copy, { ...claim, isHint: true }, this.#abort.signal)
+      return await reportGap(copy, claim, result, this.#abort.signal)
     } catch (error) {
       if (this.#abort.signal.aborted) return undefined
       log.error({ err: error, task: claim.task }, 'a task failed with an internal error')

@@ -33,6 +33,8 @@ const fileSchema = z.object({
 
 type BoundsFile = StateFile<z.infer<typeof fileSchema>>
 
+export type OwnHistory = Omit<HistoryReport, 'missed'>
+
 export interface HistoryBoundsContext extends StateFileContext {
   readonly volumes: VolumeSet
   /** As they were before recovery. */
@@ -78,14 +80,19 @@ export class HistoryBounds {
     return history
   }
 
-  /** The bounds of a store that another process may have open. Undefined if they cannot be trusted. */
-  static read(context: StateFileContext, copies: Record<string, string>): HistoryReport | undefined {
-    return readTrusted(context, copies)?.bounds
+  /** What a store has without its siblings. Another process may have it open. Undefined if it cannot tell. */
+  static readOwn(context: StateFileContext): OwnHistory | undefined {
+    const bounds = readTrusted(context, {})?.bounds
+    return bounds && { keptSinceMs: ownSinceMs(bounds), restored: bounds.restored }
   }
 
-  /** Gives the bounds to a store that was just restored from a backup. Throws the errors of the disk. */
-  static async restore(context: StateFileContext, bounds: HistoryReport): Promise<void> {
-    await boundsFile(context).write({ format: 1, ...pruned(bounds) })
+  /** For a store that was just restored from a backup of the time `backupMs`. Throws the errors of the disk. */
+  static async restore(
+    context: StateFileContext,
+    { backupMs, ...history }: OwnHistory & { backupMs: number },
+  ): Promise<void> {
+    const restored = [...history.restored, { fromMs: backupMs, untilMs: Math.max(backupMs, Date.now()) }]
+    await boundsFile(context).write({ format: 1, ...pruned({ ...history, missed: {}, restored }) })
     await createMarker(context)
   }
 
@@ -105,6 +112,11 @@ export class HistoryBounds {
   /** For a store that was wiped or rolled back, and has been refilled by now. Resolves and throws like noteDropped(). */
   noteWiped(): Promise<void> {
     return this.noteDropped(this.#nowMs)
+  }
+
+  /** For a takeover: no sibling is left to fill a gap, and other stores will get their ids. Resolves and throws like noteDropped(). */
+  noteAlone(): Promise<void> {
+    return this.noteDropped(ownSinceMs(this.#bounds))
   }
 
   /** The nodes `holders` may have versions of the period that this store never received. Resolves and throws like noteDropped(). */
@@ -165,6 +177,10 @@ export class HistoryBounds {
     }
     this.#durable = bounds
   }
+}
+
+function ownSinceMs({ keptSinceMs, missed }: HistoryReport): number {
+  return Math.max(keptSinceMs, ...Object.values(missed).map(({ untilMs }) => untilMs))
 }
 
 function boundsFile(context: StateFileContext): BoundsFile {

@@ -1,5 +1,6 @@
 // A full disk stops puts and nothing else: stored blobs are served, and puts work again once there is space.
 // @module-tag linux
+import { historyMarkerName } from '../../src/engine/recovery/open-directory.js'
 import { canMount, fillDisk, mountSmallDisk } from '@backpack/test-cluster/small-disk'
 import { readdirSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -103,7 +104,7 @@ test('a disk that is full when a volume is created rejects the put, and no files
     expect((await thrownBy(store.put('x', Buffer.alloc(500)))).code).toBe('DISK_FULL')
   }
   expect(openFilesBelow(path)).toEqual(openFiles)
-  expect(readdirSync(join(path, 'volumes'))).toEqual([])
+  expect(readdirSync(join(path, 'volumes'))).toEqual([historyMarkerName])
   disk.spaceLeftBytes = Number.POSITIVE_INFINITY
   await store.put('x', Buffer.from('stored'))
   expect((await store.get('x'))?.data.toString()).toBe('stored')

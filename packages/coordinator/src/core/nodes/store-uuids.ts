@@ -12,13 +12,13 @@ import {
   treePaths,
 } from '@backpack/cluster-model'
 import type { DaemonLog } from '@backpack/system'
-import type { NodeClient } from '@backpack/store-client'
+import { type NodeClient, sendHistoryGap } from '@backpack/store-client'
 import type { NodeFigures } from './measurements.js'
 
 export interface StoreUuidsContext {
   readonly tree: ClusterTree
   readonly watch: ClusterWatch
-  readonly nodes: Pick<NodeClient, 'identify'>
+  readonly nodes: Pick<NodeClient, 'identify' | 'post'>
   /** Whether there is a cluster secret. Without one, nobody can prove anything. */
   readonly signs: boolean
   readonly log: DaemonLog
@@ -67,6 +67,7 @@ export class StoreUuids {
     if (isReplaced && (await readEpochRecord(tree, node))?.run === undefined) {
       for (const { id, nodes: members } of watch.snapshot.shards.values())
         if (members.some((member) => member.id === node.id)) await markIncomplete(tree, id, 0)
+      await sendHistoryGap(nodes, { ...node, storeUuid }, 'wiped', signal)
     }
     await setStoreUuid(tree, node.id, storeUuid)
     this.#logged.delete(node.id)

@@ -104,7 +104,12 @@ export async function snapshotSource(directory: string, options: SnapshotOptions
       tasks: new Map([...before.tasks, ...after.tasks]),
       needRepair: new Set([...before.needRepair, ...after.needRepair]),
     }
-    const shards = all.map((shard) => ({ ...shard, ...chooseStores(shard.nodes, backlog, options) }))
+    const withHistory = (node: NodeState) =>
+      node.unavailable ? node : { ...node, historySinceMs: internals.readOwnHistory(node.place)?.keptSinceMs }
+    const shards = all.map((shard) => ({
+      ...shard,
+      ...chooseStores(shard.nodes.map(withHistory), backlog, options),
+    }))
     const isGood = shards.every(({ isBest, gap }) => (wantsBest ? isBest : gap === undefined))
     if (isGood || performance.now() >= deadlineMs || !paths.some(internals.isStoreRunning))
       return {

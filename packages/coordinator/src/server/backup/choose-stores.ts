@@ -11,6 +11,8 @@ export interface NodeState {
   /** 'compared': a repair has found it complete. 'behind': it was emptied, or came from a backup. */
   readonly lineage: 'compared' | 'new' | 'behind'
   readonly isLeaving: boolean
+  /** Since when its history is complete without the other nodes. Undefined if it cannot tell. */
+  readonly historySinceMs?: number | undefined
 }
 
 export interface Choice {
@@ -41,7 +43,10 @@ export function chooseStores(
     lineage === 'compared' && !isLeaving && !needRepair.has(id)
   const complete = available.filter((node) => isTracked(node) && tasksOf(node).length === 0)
   const sound = complete.filter(({ uuid }) => !suspect.has(uuid))
-  const best = sound.find(({ uuid }) => preferred.has(uuid)) ?? sound[0]
+  // A disk that was refilled has every photo, but no trash. Changing to another disk would copy everything again.
+  const sinceMs = ({ historySinceMs = Number.MAX_SAFE_INTEGER }: NodeState) => historySinceMs
+  const best =
+    sound.find(({ uuid }) => preferred.has(uuid)) ?? sound.toSorted((a, b) => sinceMs(a) - sinceMs(b))[0]
   const isDraining = nodes.some(({ isLeaving }) => isLeaving)
   if (best !== undefined && !isDraining) return { stores: [best], gap: undefined, isBest: true }
 

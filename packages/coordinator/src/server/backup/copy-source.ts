@@ -1,6 +1,7 @@
 // Copies a server into the segment files of a backup, and decides whether the result may replace the previous backup.
 import { type BackupInternals, refuse, type SegmentFiles, type StoreCopier } from './backup-internals.js'
 import { snapshotSource, type Source, type SourceSnapshot } from './backup-source.js'
+import type { NodeState } from './choose-stores.js'
 import { type BackupContents, segmentsOf, volumesOf } from './manifest.js'
 
 /** Each pass copies only what arrived during the one before, so two are usual. */
@@ -114,15 +115,26 @@ function checkComplete(snapshot: SourceSnapshot, { force }: CopyOptions): void {
   )
 }
 
+/** Call it after the copy: compaction raises the bounds before it drops anything. Undefined if a store cannot tell. */
+function historyOf(stores: readonly NodeState[], { readOwnHistory }: BackupInternals) {
+  const histories = stores.flatMap(({ place }) => readOwnHistory(place) ?? [])
+  if (histories.length < stores.length || stores.some(({ lineage }) => lineage === 'behind')) return undefined
+  return {
+    keptSinceMs: Math.max(0, ...histories.map(({ keptSinceMs }) => keptSinceMs)),
+    restored: histories.flatMap(({ restored }) => restored),
+  }
+}
+
 function conclude(
   snapshot: SourceSnapshot,
   copiers: ReadonlyMap<string | undefined, StoreCopier>,
-  { previous, force }: CopyOptions,
+  { previous, force, internals }: CopyOptions,
 ): Copied {
-  const shards = snapshot.shards.map(({ id, nodes, stores }) => ({
+  const shards = snapshot.shards.map(({ id, nodes, stores, gap }) => ({
     id,
     nodeUuids: nodes.flatMap(({ uuid }) => uuid ?? []),
     stores: stores.map(({ uuid = '' }) => ({ uuid, volumes: copiers.get(uuid)?.volumes ?? [] })),
+    history: gap === undefined ? historyOf(stores, internals) : undefined,
   }))
   const chosen = snapshot.shards.flatMap(({ stores }) => stores)
   const isChosen = (uuid: string | undefined) => chosen.some((store) => store.uuid === uuid)

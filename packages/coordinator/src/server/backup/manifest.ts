@@ -37,6 +37,12 @@ const contentsSchema = z.object({
       id: z.string(),
       nodeUuids: z.array(z.string()),
       stores: z.array(z.object({ uuid: z.string(), volumes: z.array(volumeSchema) })),
+      history: z
+        .object({
+          keptSinceMs: count,
+          restored: z.array(z.object({ fromMs: count, untilMs: count })).readonly(),
+        })
+        .optional(),
     }),
   ),
   gaps: z.array(z.string()),

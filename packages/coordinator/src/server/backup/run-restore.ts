@@ -74,11 +74,13 @@ async function restore(options: z.output<typeof schema>, signal: AbortSignal) {
     for (const name of unfinished) await rm(join(directory, name), { recursive: true })
     const segments = new internals.SegmentFiles(backup, claim.signal)
     const stores: ShardStore[] = []
+    const backupMs = Date.parse(contents.createdAt)
     for (const [at, shard] of contents.shards.entries()) {
       const name = `store-${at + 1}`
       const storeUuid = await internals.restoreStore(join(directory, name), {
         ...{ segments, signal: claim.signal, onBrokenSegment },
         volumes: shard.stores.flatMap(({ volumes }) => volumes),
+        history: contents.damage.length === 0 && shard.history ? { ...shard.history, backupMs } : undefined,
         onBytes: (bytes) => progress.advance(bytes / 2),
       })
       stores.push({ shardId: shard.id, directory: name, storeUuid })

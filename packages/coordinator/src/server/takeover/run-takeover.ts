@@ -36,7 +36,10 @@ export async function runTakeover(given: unknown, signal: AbortSignal): Promise<
   const isComplete =
     !copy.incompleteStores.includes(storeUuid) && !isUnverified && (copies === 1 || node !== undefined)
   signal.throwIfAborted()
-  if (!dryRun) await takeOver(directory, copy, { shardId, storeUuid })
+  if (!dryRun) {
+    await (isComplete ? store.historyBounds.noteAlone() : store.historyBounds.noteWiped())
+    await takeOver(directory, copy, { shardId, storeUuid })
+  }
   if (json) return printJson({ directory, modelChangedAtMs: copy.changedAtMs, isComplete, changed: !dryRun })
   printLine(`${directory} ${dryRun ? 'can become' : 'is now'} the data directory of a server.`)
   printLine(

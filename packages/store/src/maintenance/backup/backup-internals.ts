@@ -1,3 +1,6 @@
+import { silentLog } from '@backpack/system'
+import { nodeDiskFiles as files } from '../../engine/disk/disk-files.js'
+import { HistoryBounds } from '../../replication/history-bounds.js'
 import { DirectoryLock } from '../../engine/disk/directory-lock.js'
 import { restoreStore } from './restore-store.js'
 import { SegmentFiles } from './segment-files.js'
@@ -10,5 +13,6 @@ export const backupInternals = {
   StoreCopier,
   snapshotVolumes,
   restoreStore,
+  readOwnHistory: (path: string) => HistoryBounds.readOwn({ files, path, log: silentLog }),
   isStoreRunning: (directory: string): boolean => DirectoryLock.ownerOf(directory) !== undefined,
 }

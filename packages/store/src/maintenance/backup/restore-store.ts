@@ -8,12 +8,15 @@ import { readIdentity, volumesDirectory } from '../../engine/recovery/open-direc
 import { rebuildIndex } from '../../engine/recovery/rebuild-index.js'
 import { decodeSuperblock, encodeSuperblock, superblockBytes } from '../../engine/volume/superblock.js'
 import { volumeFileName } from '../../engine/volume/volume-file.js'
+import { HistoryBounds, type OwnHistory } from '../../replication/history-bounds.js'
 import type { VolumeBackup, SegmentFiles } from './segment-files.js'
 
 export interface RestoreStoreOptions {
   readonly segments: SegmentFiles
   /** May come from several stores of one shard. The newest needle of each name then wins, as after a repair. */
   readonly volumes: readonly VolumeBackup[]
+  /** The bounds of the history in the volumes, and the time of the backup. Without them, the history begins at the first start. */
+  readonly history?: (OwnHistory & { readonly backupMs: number }) | undefined
   readonly signal: AbortSignal
   /** Called twice for every byte: when it is written, and when it is read back. */
   readonly onBytes: (bytes: number) => void
@@ -24,6 +27,7 @@ export interface RestoreStoreOptions {
 /** Returns the UUID of the store, which is durable by then. Throws WRITE_FAILED, FORMAT_UNKNOWN and the errors of the disk. */
 export async function restoreStore(directory: string, options: RestoreStoreOptions): Promise<string> {
   const { volumes, signal, onBytes } = options
+  let { history } = options
   const folder = volumesDirectory(directory)
   for (const each of [directory, folder]) await makeDirectory(each, privateDirectoryMode, files)
   for (const [at, volume] of volumes.entries()) {
@@ -32,6 +36,7 @@ export async function restoreStore(directory: string, options: RestoreStoreOptio
     const name = volumeFileName(volumeId)
     const isIntact = await writeVolume(join(folder, name), { ...volume, id: volumeId }, options)
     const { damagedBytes } = await rebuildIndex(folder, name, { signal, onBytes, onDamagedNeedle() {} })
+    if (!isIntact) history = undefined
     if (isIntact && damagedBytes > 0)
       throw new StoreError(
         'WRITE_FAILED',
@@ -39,6 +44,7 @@ export async function restoreStore(directory: string, options: RestoreStoreOptio
       )
   }
   const { uuid } = await readIdentity(directory, { files, writable: true, log: silentLog })
+  if (history !== undefined) await HistoryBounds.restore({ files, path: directory, log: silentLog }, history)
   return uuid as string
 }
 
