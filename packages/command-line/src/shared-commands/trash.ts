@@ -1,0 +1,32 @@
+import type { SharedCommand, SharedGroup } from '../command.js'
+import { clusterSecretOption, redisAccessOptions } from '../shared-options.js'
+
+const listCommand: SharedCommand = {
+  usage: 'list <folder>',
+  describe: 'List deleted and overwritten objects that can be restored',
+  positionals: {
+    folder: { type: 'string', describe: 'BUCKET, or BUCKET/PREFIX for the names that begin with PREFIX' },
+  },
+  options: {
+    since: {
+      type: 'string',
+      describe:
+        'Only changes after this time: ISO 8601, a local time such as "2026-01-31 14:30", or a duration such as 2h',
+    },
+    ...clusterSecretOption,
+    ...redisAccessOptions,
+    json: { type: 'boolean', default: false, describe: 'Print one line of JSON for each version' },
+  },
+  examples: [
+    ['$0 trash list photos', 'List the trash of a bucket, even a removed one'],
+    ['$0 trash list photos/2026/ --since 2h', 'Show what a folder has lost in the last two hours'],
+  ],
+  epilogue: 'To undo a change and all later ones, pass its time to `rewind --to`.',
+}
+
+export const trashCommands: SharedGroup = {
+  usage: 'trash',
+  describe: 'List or free deleted and overwritten objects',
+  commands: [listCommand],
+  examples: [['$0 trash list photos --since 1d', 'Show what was deleted or overwritten since yesterday']],
+}
