@@ -7,7 +7,8 @@ import { workspaceFolder } from '../../src/cluster/workspace-programs.js'
 export function buildRelease(commit: string): string {
   const given = process.env['BACKPACK_FORMER_WORKSPACE']
   if (given !== undefined) return given
-  const folder = join(workspaceFolder(), 'node_modules/.cache/backpack', `release-${commit}`)
+  // Below node_modules, the build of 1.2.0 would take its own packages for dependencies.
+  const folder = join(workspaceFolder(), '.cache', `release-${commit}`)
   const run = (cwd: string, program: string, ...args: string[]) =>
     execFileSync(program, args, { cwd, stdio: ['ignore', 'ignore', 'inherit'] })
   if (!existsSync(folder)) run(workspaceFolder(), 'git', 'clone', '--quiet', '--no-checkout', '.', folder)

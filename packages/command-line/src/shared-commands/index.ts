@@ -4,6 +4,7 @@ import { type Command, type CommandGroup, nameOf, type SharedCommand, type Share
 import { bucketCommands } from './bucket.js'
 import { keyCommands } from './key.js'
 import { repairCommand } from './repair.js'
+import { retentionCommand } from './retention.js'
 import { statusCommand } from './status.js'
 
 /** In the order of the help. */
@@ -11,6 +12,7 @@ const sharedCommands: readonly (SharedCommand | SharedGroup)[] = [
   statusCommand,
   bucketCommands,
   keyCommands,
+  retentionCommand,
   repairCommand,
 ]
 

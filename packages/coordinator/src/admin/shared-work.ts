@@ -6,6 +6,7 @@ import assert from 'node:assert'
 /** By the words that select the command. */
 export const sharedWork: Readonly<Record<string, () => Promise<Work>>> = {
   status: async () => (await import('./run/status.js')).runStatus,
+  retention: async () => (await import('./run/retention.js')).runRetention,
   repair: async () => (await import('./run/repair.js')).runRepair,
   'bucket add': async () => (await import('./run/bucket-edits.js')).runBucketAdd,
   'bucket list': async () => (await import('./run/bucket.js')).runBucketList,

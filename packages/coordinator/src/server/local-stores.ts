@@ -8,7 +8,7 @@ import {
   setLocalStores,
 } from '@backpack/cluster-model'
 import { maintenanceDefaults } from '@backpack/command-line'
-import { isShortage, messageOf, type Secret, urlOf } from '@backpack/protocol'
+import { isShortage, messageOf, type Retention, type Secret, urlOf } from '@backpack/protocol'
 import type { DirectStore, DirectStores } from '@backpack/store-client'
 import { type DaemonLog, isDiskFull, makeDirectory, privateDirectoryMode, spaceOf } from '@backpack/system'
 import type * as StorePackage from '@backpack/store'
@@ -77,6 +77,16 @@ export class LocalStores {
     return results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []))
   }
 
+  /** The retention setting of each store that runs. */
+  get retentionSettings(): (Retention | undefined)[] {
+    return [...this.#running.values()].map(({ store }) => store.retention.setting)
+  }
+
+  /** A store that cannot save the setting still applies it, and the coordinator offers it again. */
+  async offerRetention(retention: Retention | undefined): Promise<void> {
+    await Promise.allSettled([...this.#running.values()].map(({ store }) => store.retention.offer(retention)))
+  }
+
   problemOf(id: string): string | undefined {
     return this.#problems.get(id)?.text
   }
@@ -110,6 +120,8 @@ export class LocalStores {
       log: withStoreId(log, wanted.id),
       onFatal: (error) => this.#fail(wanted.id, error),
     })
+    // The setting may have changed while the store was closed. offerRetention() or the coordinator brings it.
+    store.retention.expectOffer()
     try {
       const daemon = await this.#listen(wanted, (options) => startDaemon({ store, ...options }))
       this.#running.set(wanted.id, { ...wanted, port: daemon.port, storeUuid: store.uuid, store, daemon })

@@ -8,10 +8,11 @@ import {
   processActor,
   provisionAccess,
   readCluster,
+  type RetentionChange,
   treePaths,
   watchCluster,
 } from '@backpack/cluster-model'
-import { isNamespaceFor, type Secret } from '@backpack/protocol'
+import { isNamespaceFor, type Retention, type Secret } from '@backpack/protocol'
 import { Ballast, type DaemonLog, importPackage, isDiskFull, Jobs } from '@backpack/system'
 import type * as ReplicatorPackage from '@backpack/replicator'
 import { join, resolve } from 'node:path'
@@ -30,6 +31,7 @@ import {
 import { openLockedQueue, openQueueForServer } from './directory-lock.js'
 import { LocalStores } from './local-stores.js'
 import { type CopyOptions, setUpCopies, startKnownCopies } from './set-up-copies.js'
+import { applyRetention, initRetention } from './set-up-retention.js'
 import { ModelCopier } from './takeover/model-copier.js'
 import { refuseReplacedServer } from './takeover/refuse-replaced.js'
 import { readIdentity } from './takeover/server-identity.js'
@@ -64,6 +66,8 @@ export interface ServerOptions {
   /** Undefined: the keys and buckets of the model stay as they are. */
   readonly access?: ServerAccess | undefined
   readonly store?: StoreSettings | undefined
+  /** The periods to record in the configuration. With this option, a new server gets the default retention. */
+  readonly retention?: RetentionChange | undefined
   readonly images?: ImageOptions | undefined
   readonly s3Domains?: readonly string[] | undefined
   readonly trustedProxies?: readonly string[] | undefined
@@ -95,6 +99,8 @@ export interface OpenServer {
   /** It has no listeners yet. */
   readonly coordinator: Coordinator
   readonly copies: readonly ServerCopy[]
+  /** The setting at the start. */
+  readonly retention: Retention | undefined
   /** How many copies were still to be made when the previous process ended. */
   readonly queuedAtStart: number
   readonly warnings: readonly string[]
@@ -141,9 +147,12 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
     const warnings: string[] = []
     if (isCommand) await startKnownCopies(tree, stores)
     else {
+      if (options.retention !== undefined) await initRetention(tree, options.retention, { directory, disks })
       warnings.push(...(await setUpCopies(tree, stores, copyOptions)))
       warnings.push(...(await setUpAccess(tree, options.access, clusterSecret)))
     }
+    const { retention, ...applied } = await applyRetention(tree, stores, options.retention)
+    warnings.push(...applied.warnings)
 
     const jobs = new Jobs(log)
     const copier =
@@ -195,7 +204,7 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
         return close()
       })
       .catch((err: unknown) => log.error({ err }, 'the server could not be closed'))
-    return { coordinator, copies, queuedAtStart, warnings, close }
+    return { coordinator, copies, retention, queuedAtStart, warnings, close }
   } catch (error) {
     await closeEach(closers).catch((err: unknown) => log.error({ err }, 'the server could not be closed'))
     if (isDiskFull(error))

@@ -22,7 +22,7 @@ import {
   uploadLimitsOf,
   usageError,
 } from '@backpack/command-line'
-import { bucketNameRule, isBucketName, type Secret } from '@backpack/protocol'
+import { bucketNameRule, describeRetention, isBucketName, type Secret } from '@backpack/protocol'
 import { anySignal } from '@backpack/system'
 import { statSync } from 'node:fs'
 import { pino } from 'pino'
@@ -77,7 +77,9 @@ export async function runStart(given: unknown, signal: AbortSignal): Promise<num
     allowForwarded: options.allowForwarded,
     disks: options.disk,
     replicas: options.replica,
-    store: storeSettingsOf(options),
+    // The two periods go into the configuration, where `backpack retention` can change them later.
+    store: { ...storeSettingsOf(options), keepDeletedMs: undefined, eraseAfterMs: undefined },
+    retention: { keepDeletedMs: options.keepDeleted, eraseAfterMs: options.eraseAfter },
     images: imageOptionsOf(options),
     limits: uploadLimitsOf(options),
     access: await readAccess(options),
@@ -146,7 +148,7 @@ function readVariable(name: string, noun: string, bytesMin: number): Promise<Sec
 }
 
 function announce(
-  { url, plainUrl, setupCode, coordinator, copies, warnings, queuedAtStart }: OnePortServer,
+  { url, plainUrl, setupCode, coordinator, copies, retention, warnings, queuedAtStart }: OnePortServer,
   directory: string,
   servesOthers: boolean,
 ): void {
@@ -161,6 +163,7 @@ function announce(
   printNote(
     `${copies.length === 1 ? '1 copy' : `${copies.length} copies`} of each photo: ${copies.map(({ place }) => place).join(', ')}`,
   )
+  printNote(`${describeRetention(retention)}.`)
   for (const { problem } of copies)
     if (problem !== undefined) printNote(`Warning: ${problem}. The other copies are served until it returns.`)
   if (shareDisk(copies))

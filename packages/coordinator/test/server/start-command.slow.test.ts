@@ -24,7 +24,9 @@ test('without a key it is open, says so, and has no other way to its photos', as
     expect((await fetch(`${url}/b`, { method: 'PUT', body: 'b' })).status).toBeGreaterThanOrEqual(400)
     expect((await fetch(`${url}/-/b/photos/a`)).status).toBeGreaterThanOrEqual(400)
   }
-  expect(readFileSync(join(directory, 'store-1', 'erase.json'), 'utf8')).toContain('172800000')
+  await expect
+    .poll(() => readFileSync(join(directory, 'store-1', 'erase.json'), 'utf8'))
+    .toContain('172800000')
   expect(await stop()).toMatchObject({ code: 0, stdout: '' })
 })
 

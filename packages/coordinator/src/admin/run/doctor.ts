@@ -13,6 +13,7 @@ import * as z from 'zod'
 import { clusterSecretOf, clusterShape, describeAddress, withWatch } from '../cluster-options.js'
 import { examineAccess } from '../doctor/examine-access.js'
 import { examinePublic } from '../doctor/examine-public.js'
+import { examineRetention } from '../doctor/examine-retention.js'
 import { examineVariants } from '../doctor/examine-variants.js'
 import { judgeCondition } from '../doctor/judge-condition.js'
 import { LazyQueue } from '../queue-access.js'
@@ -42,7 +43,12 @@ export async function runDoctor(given: unknown, signal: AbortSignal): Promise<nu
       const openQueue = () => lazyQueue.open()
       const findings: Finding[] = (
         await Promise.all([
-          collectStatus({ cluster, tree, watch, openQueue, signal }).then(judgeCondition),
+          collectStatus({ cluster, tree, watch, openQueue, signal }).then((status) => [
+            ...judgeCondition(status),
+            ...(status.retention
+              ? examineRetention(status.retention, args.program ?? 'backpack-cluster')
+              : []),
+          ]),
           examineAccess(watch.snapshot, signal),
           examinePublic(watch.snapshot, tree),
           examineVariants(watch.snapshot, signal),

@@ -3,6 +3,7 @@ import type { ClusterTree, ClusterWatch, DaemonEntry, QueueFigures } from '@back
 import { type ShownRepair, countByTarget } from '../../core/index.js'
 import { coordinatorUrls } from '../coordinator-urls.js'
 import type { QueueAccess } from '../queue-access.js'
+import { collectRetention, type RetentionStatus } from './collect-retention.js'
 import { queryCondition, type ShownAlarm } from './query-condition.js'
 import { queryJobs, type ShownJob } from './query-jobs.js'
 import type { NodeState } from './query-nodes.js'
@@ -14,6 +15,7 @@ export interface ClusterStatus {
   readonly atMs: number
   readonly shards: readonly ShardStatus[]
   readonly servers: readonly ServerStatus[]
+  readonly retention?: RetentionStatus
   readonly queue: QueueStatus
   readonly daemons: readonly DaemonEntry[]
   /** The background jobs of all daemons that respond. */
@@ -75,17 +77,22 @@ export async function collectStatus({
   const { shards, servers, daemons, problems } = snapshot
   // Loaded only here, because the HTTP client takes a while to load.
   const { queryNodes } = await import('./query-nodes.js')
-  const [states, { status: queue, parked }, reported, { jobs, orphanedUploads }] = await Promise.all([
-    queryNodes(servers.values(), signal),
-    readQueue(openQueue),
-    queryCondition(snapshot, signal),
-    queryJobs(snapshot, signal),
-  ])
+  const { figuresIn, queryStats } = await import('./query-stats.js')
+  const [states, reports, { status: queue, parked }, reported, { jobs, orphanedUploads }] = await Promise.all(
+    [
+      queryNodes(servers.values(), signal),
+      queryStats(servers.values(), signal),
+      readQueue(openQueue),
+      queryCondition(snapshot, signal),
+      queryJobs(snapshot, signal),
+    ],
+  )
   signal.throwIfAborted()
   const figures = 'error' in queue ? undefined : queue.figures
   const { judgeHere } = await import('./judge-here.js')
   const condition =
-    reported ?? (await judgeHere({ tree, model: snapshot, states, queue: figures, parked }, signal))
+    reported ??
+    (await judgeHere({ tree, model: snapshot, states, figures: figuresIn(reports), queue: figures, parked }))
   const treeProblems =
     tree.state === 'connected'
       ? []
@@ -108,6 +115,7 @@ export async function collectStatus({
       state: states.get(id) ?? 'down',
       directory: localDirectory,
     })),
+    retention: collectRetention(snapshot, figuresIn(reports)),
     queue,
     daemons,
     jobs,

@@ -6,19 +6,10 @@ import {
   type QueueFigures,
   readIncomplete,
   repairStateCodec,
-  type ServerNode,
   treePaths,
   WatchedFolder,
 } from '@backpack/cluster-model'
-import { HttpNodeClient } from '@backpack/store-client'
-import { anySignal } from '@backpack/system'
-import {
-  type NodeFacts,
-  judgeCluster,
-  coordinatorLimits,
-  type NodeFigures,
-  figuresOf,
-} from '../../core/index.js'
+import { type NodeFacts, judgeCluster, coordinatorLimits, type NodeFigures } from '../../core/index.js'
 import type { ShownCondition } from './query-condition.js'
 import type { NodeState } from './query-nodes.js'
 
@@ -26,17 +17,22 @@ export interface SeenCluster {
   readonly tree: ClusterTree
   readonly model: ClusterSnapshot
   readonly states: ReadonlyMap<string, NodeState>
+  /** Of the stores that responded, by server id. */
+  readonly figures: ReadonlyMap<string, NodeFigures>
   readonly queue: QueueFigures | undefined
   /** How many parked copies each node waits for, by its id. */
   readonly parked: ReadonlyMap<string, number>
 }
 
-export async function judgeHere(
-  { tree, model, states, queue, parked }: SeenCluster,
-  signal: AbortSignal,
-): Promise<ShownCondition> {
-  const reachable = [...model.servers.values()].filter(({ id }) => states.get(id) !== 'down')
-  const [figures, notes] = await Promise.all([queryFigures(reachable, signal), readNotes(tree)])
+export async function judgeHere({
+  tree,
+  model,
+  states,
+  figures,
+  queue,
+  parked,
+}: SeenCluster): Promise<ShownCondition> {
+  const notes = await readNotes(tree)
   const { alarms, underReplicated, copies, repairs } = judgeCluster({
     atMs: Date.now(),
     model,
@@ -71,22 +67,4 @@ async function readNotes(tree: ClusterTree) {
     epochFolder.close()
     repairFolder.close()
   }
-}
-
-async function queryFigures(
-  nodes: readonly ServerNode[],
-  signal: AbortSignal,
-): Promise<ReadonlyMap<string, NodeFigures>> {
-  await using client = new HttpNodeClient()
-  const deadline = anySignal([signal, AbortSignal.timeout(coordinatorLimits.statsAnswerMs)])
-  const pending = nodes.map(async (node): Promise<[string, NodeFigures][]> => {
-    const requestedAtMs = Date.now()
-    try {
-      const figures = figuresOf(await client.getJson(node, '/-/stats', deadline), requestedAtMs)
-      return figures === undefined ? [] : [[node.id, figures]]
-    } catch {
-      return []
-    }
-  })
-  return new Map((await Promise.all(pending)).flat())
 }

@@ -3,6 +3,7 @@ import type { DaemonEntry } from '@backpack/cluster-model'
 import { countOf, formatBytes, formatCount, formatTable, showName } from '@backpack/command-line'
 import { describeVersion } from '../../package-version.js'
 import type { ShownAlarm } from './query-condition.js'
+import { renderRetention } from './collect-retention.js'
 import type { ClusterStatus, ServerStatus, ShardStatus } from './collect-status.js'
 import { describeAge, describeFigures } from './describe-figures.js'
 
@@ -28,6 +29,7 @@ export function renderStatus(status: ClusterStatus, { problemsFirst = false } = 
     ...section('Servers in no shard', renderSpare(shards, servers)),
     ...section('Local stores', renderLocal(servers)),
     ...section('Copies', [renderCopies(status), ...shards.flatMap(renderRepair)]),
+    ...section('Retention', renderTrash(status)),
     ...section('Queue', figures),
     ...section('Daemons', daemons.length === 0 ? ['none registered'] : renderDaemons(daemons, atMs)),
     ...(problemsFirst ? [] : problems),
@@ -45,6 +47,13 @@ function renderCopies({ underReplicated, shards, alarms }: ClusterStatus): strin
     return isCompared ? 'every photo has all its copies' : 'no missing copy is known yet'
   const all = underReplicated === null ? 'unknown how many photos' : countOf(underReplicated, 'photo')
   return `${all} with TOO FEW COPIES: ${counts.join(', ')}`
+}
+
+function renderTrash({ retention }: ClusterStatus): string[] {
+  if (retention === undefined) return []
+  const { trashBytes } = retention
+  const size = trashBytes === null ? [] : [`Trash: ${formatBytes(trashBytes)} in each copy`]
+  return [...renderRetention(retention), ...size]
 }
 
 function renderRepair({ id, repair }: ShardStatus): string[] {

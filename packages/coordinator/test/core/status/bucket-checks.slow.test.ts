@@ -4,6 +4,7 @@ import { Replicator } from '@backpack/replicator'
 import { runHosted } from '@backpack/test-cluster/command-host'
 import { expect, onTestFinished, test } from 'vitest'
 import { judgeHere } from '../../../src/admin/status/judge-here.js'
+import { figuresIn, queryStats } from '../../../src/admin/status/query-stats.js'
 import { backpackCluster } from '../../admin/backpack-cluster.js'
 import { partXml } from '../../api/s3/begin-upload.js'
 import { type S3Plan, smallS3 } from '../../api/s3/small-s3.js'
@@ -41,14 +42,16 @@ test('stores without a name index raise the alarm even if no status request trig
   const { url, tree } = await smallS3({ storeOptions: { nameIndex: false } })
   const ready = async () => (await (await fetch(`${url}/-/ready`)).json()) as { alarms: string[] }
   await expect.poll(async () => (await ready()).alarms, { timeout: 60_000 }).toContain('BUCKET_UNLISTABLE')
+  const model = await readCluster(tree)
   const seen = {
     tree,
-    model: await readCluster(tree),
+    model,
+    figures: figuresIn(await queryStats(model.servers.values(), new AbortController().signal)),
     states: new Map(),
     queue: undefined,
     parked: new Map(),
   }
-  const { alarms } = await judgeHere(seen, new AbortController().signal)
+  const { alarms } = await judgeHere(seen)
   expect(alarms.map(({ code }) => code)).toContain('BUCKET_UNLISTABLE')
 })
 

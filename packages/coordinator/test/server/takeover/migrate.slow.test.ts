@@ -1,6 +1,13 @@
 // @module-tag redis
 // @module-tag zookeeper
-import { LocalQueue, openTree, readCluster, RedisQueue, type Task } from '@backpack/cluster-model'
+import {
+  LocalQueue,
+  openTree,
+  readCluster,
+  RedisQueue,
+  setRetention,
+  type Task,
+} from '@backpack/cluster-model'
 import { runCommand } from '@backpack/test-cluster/run-command'
 import { freePort } from '@backpack/test-cluster/servers/free-port'
 import { sharedServers } from '@backpack/test-cluster/shared-servers'
@@ -9,7 +16,7 @@ import { randomUUID } from 'node:crypto'
 import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { startServer } from './servers.js'
+import { editModel, startServer } from './servers.js'
 
 const servers = sharedServers({ redis: 1 })
 
@@ -67,6 +74,7 @@ test('the model and the whole queue move, also when the first attempt fails at i
   rmSync(obstacle, { recursive: true })
   await (await startServer({ directory, bucket: 'added-between' })).close()
   await fillQueue(directory)
+  await editModel(directory, (tree) => setRetention(tree, { keepDeletedMs: 60_000 }))
 
   const moved = await target.migrate(directory, store)
   expect(moved.stdout).toContain('1,200 tasks, 1 parked task and 1 repair mark')
@@ -74,6 +82,7 @@ test('the model and the whole queue move, also when the first attempt fails at i
   const model = await readCluster(tree)
   expect([...model.buckets.keys()]).toEqual(['photos', 'added-between'])
   expect(model.servers.get('1')).toMatchObject({ url: 'http://127.0.0.1:10002', localDirectory: undefined })
+  expect(model.retention).toMatchObject({ keepDeletedMs: 60_000 })
   expect(await tree.get('/migration')).toBeUndefined()
   await using queue = target.openQueue()
   const { total, needsRepair } = await queue.figures()

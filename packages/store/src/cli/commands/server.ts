@@ -72,6 +72,16 @@ export const startCommand: Command = {
     },
     ...imageOptions,
     ...storeOptions,
+    'keep-deleted': {
+      type: 'string',
+      describe:
+        'Keep deleted and overwritten objects for this long (12h, 30d), even on a full disk; it is remembered, and 0 clears it; default: in a new directory 7d, or at least 24h on a nearly full disk',
+    },
+    'erase-after': {
+      type: 'string',
+      describe:
+        'Erase the data of deleted and overwritten objects from the disks within this time (24h), which caps retention; it is remembered, and 0 clears it; default: when their volume is compacted',
+    },
     ...uploadOptions,
     ...logLevelOption('warn'),
   },

@@ -1,0 +1,39 @@
+// Recommends a retention setting, and finds the stores that cannot honour it. Pure.
+import type { Finding } from '@backpack/command-line'
+import {
+  describeDeviation,
+  describePeriods,
+  type RetentionStatus,
+  type StoreRetentionStatus,
+} from '../status/collect-retention.js'
+
+const check = 'retention'
+
+/** `program` is the command that the user typed. Another check reports the stores that are unreachable. */
+export function examineRetention(status: RetentionStatus, program: string): Finding[] {
+  const setting: Finding =
+    status.keepDeletedMs === null
+      ? {
+          check,
+          state: 'warn',
+          says: 'No retention is set for all copies, so a mistaken delete or overwrite can be final within an hour',
+          remedy: `Keep deleted and overwritten objects for 7 days: ${program} retention --default`,
+        }
+      : { check, state: 'ok', says: describePeriods(status) }
+  const stores = status.stores.flatMap((store): Finding[] => {
+    const says = describeDeviation(status, store)
+    const remedy = remedyFor(store, status)
+    return says === undefined || remedy === undefined ? [] : [{ check, state: 'warn', says, remedy }]
+  })
+  return [setting, ...stores]
+}
+
+/** Undefined if the store does at least what the setting asks for. */
+function remedyFor({ state, applied }: StoreRetentionStatus, setting: RetentionStatus): string | undefined {
+  if (state === 'unsupported') return 'Upgrade it'
+  if (state === 'behind')
+    return 'Coordinators deliver it within seconds. Check that an upgraded one is running, and look at its log'
+  return (applied?.keepDeletedMs ?? 0) < (setting.keepDeletedMs ?? 0)
+    ? 'Start it without --erase-after, or with a longer period'
+    : undefined
+}
