@@ -5,13 +5,17 @@ import { bucketCommands } from './bucket.js'
 import { keyCommands } from './key.js'
 import { repairCommand } from './repair.js'
 import { retentionCommand } from './retention.js'
+import { rewindCommand } from './rewind.js'
 import { statusCommand } from './status.js'
+import { trashCommands } from './trash.js'
 
 /** In the order of the help. */
 const sharedCommands: readonly (SharedCommand | SharedGroup)[] = [
   statusCommand,
   bucketCommands,
   keyCommands,
+  trashCommands,
+  rewindCommand,
   retentionCommand,
   repairCommand,
 ]

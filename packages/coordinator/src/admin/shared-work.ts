@@ -24,6 +24,8 @@ export const sharedWork: Readonly<Record<string, () => Promise<Work>>> = {
   'key create': async () => (await import('./run/key.js')).runKeyCreate,
   'key list': async () => (await import('./run/key.js')).runKeyList,
   'key revoke': async () => (await import('./run/key.js')).runKeyRevoke,
+  'trash list': async () => (await import('./run/trash-list.js')).runTrashList,
+  rewind: async () => (await import('./run/rewind.js')).runRewind,
 }
 
 export function loadSharedWork(name: string): Promise<Work> {

@@ -1,0 +1,45 @@
+import type { SharedCommand } from '../command.js'
+import { clusterSecretOption, jsonOption, redisAccessOptions } from '../shared-options.js'
+
+export const rewindCommand: SharedCommand = {
+  usage: 'rewind <folder>',
+  describe: 'Return a bucket or folder to its state at an earlier time',
+  positionals: {
+    folder: { type: 'string', describe: 'BUCKET, or BUCKET/PREFIX for the names that begin with PREFIX' },
+  },
+  options: {
+    to: {
+      type: 'string',
+      describe:
+        'The time (required): ISO 8601, a local time such as "2026-01-31 14:30", or a duration such as 2h',
+    },
+    yes: { type: 'boolean', default: false, describe: 'Make the changes; default: only print the plan' },
+    'delete-newer': {
+      type: 'boolean',
+      default: false,
+      describe: 'Also delete the objects that did not exist at that time',
+    },
+    'include-uncertain': {
+      type: 'boolean',
+      default: false,
+      describe: 'Where the history is incomplete, restore the newest surviving version from before that time',
+    },
+    as: {
+      type: 'string',
+      describe:
+        'The name under which a removed bucket returns; default: its own, or NAME-recovered if that is in use',
+    },
+    ...clusterSecretOption,
+    ...redisAccessOptions,
+    ...jsonOption,
+  },
+  examples: [
+    ['$0 rewind photos --to 2h', 'Show what a rewind by two hours would change'],
+    ['$0 rewind photos/2026/ --to "2026-01-31 14:30" --yes', 'Rewind one folder'],
+  ],
+  epilogue: [
+    'A rewind writes new versions, so another rewind can undo it. It leaves objects alone that are written while it runs, and you can interrupt and repeat it. A removed bucket returns as a private one.',
+    '',
+    'Exit code 3: the earlier state of some objects was unknown or no longer available.',
+  ].join('\n'),
+}

@@ -1,0 +1,215 @@
+import { processActor } from '@backpack/cluster-model'
+import {
+  CliError,
+  exitCodes,
+  formatBytes,
+  formatLocalTime,
+  parseArguments,
+  pastTimeArgument,
+  printJson,
+  printLine,
+  printNote,
+  Progress,
+} from '@backpack/command-line'
+import { codeOf, detailOf } from '@backpack/protocol'
+import * as z from 'zod'
+import type { Core, RewindOptions, RewindReport } from '../../core/index.js'
+import { auditedRewind } from '../../settings/audited-rewind.js'
+import { commandText, describeNamesakes, folderText } from '../history/command-text.js'
+import { findBucket, folderArgument, type FoundBucket } from '../history/find-bucket.js'
+import { describeGranting, describeRecovery, planRecovery, recover } from '../history/recover-bucket.js'
+import { renderPlan, renderResult } from '../history/render-rewind.js'
+import { coreShape, withCore } from '../with-core.js'
+
+/** Some objects could not be returned to their earlier state. */
+const incompleteExitCode = 3
+
+const schema = z.object({
+  folder: folderArgument,
+  to: pastTimeArgument,
+  yes: z.boolean(),
+  deleteNewer: z.boolean(),
+  includeUncertain: z.boolean(),
+  as: z.string().min(1, 'needs a name').optional(),
+  json: z.boolean(),
+  ...coreShape,
+})
+
+type RewindArguments = z.output<typeof schema>
+
+export async function runRewind(given: unknown, signal: AbortSignal): Promise<number> {
+  const args = parseArguments(schema, given)
+  try {
+    return await withCore(args, (core) => planAndRewind(core, args, signal), { signal })
+  } catch (error) {
+    throw codeOf(error) === 'HISTORY_INCOMPLETE' && args.deleteNewer ? incompleteHistory(error) : error
+  }
+}
+
+async function planAndRewind(core: Core, args: RewindArguments, signal: AbortSignal): Promise<number> {
+  const { to: toMs, yes, deleteNewer, includeUncertain, json } = args
+  const { prefix } = args.folder
+  const found = await findBucket(core.tree, args.folder.bucket, toMs)
+  checkBucket(found, args)
+  const recovery = found.removed && (await planRecovery(core, found.removed, args.as))
+  const name = recovery?.name ?? found.name
+  const folder = folderText(name, prefix)
+  const options = { prefix, toMs, deleteNewer, includeUncertain, signal }
+  const say = (lines: readonly string[]) => {
+    if (!json) for (const line of lines) printLine(line)
+  }
+  const about = { bucket: name, prefix, recovery: recovery ?? null }
+  const showPlan = (plan: RewindReport) => {
+    say(renderPlan(folder, plan))
+    if (json && (!yes || !plan.hasSpace)) printJson({ dryRun: true, ...about, ...reportJson(plan) })
+    if (!plan.hasSpace) throw noSpace(plan)
+  }
+
+  if (recovery !== undefined) say(describeRecovery(recovery, core.snapshot().buckets.has(found.name)))
+  if (!yes || recovery !== undefined) {
+    const bucket = recovery === undefined ? core.bucket(name) : core.removedBucket(recovery.removed)
+    const plan = await bucket.planRewind(options)
+    showPlan(plan)
+    if (!yes) {
+      const hasWork = recovery !== undefined || changesOf(plan) > 0
+      say(
+        hasWork
+          ? ['Nothing was changed. To rewind, run:', `  ${repeatText(args)}`]
+          : ['There is nothing to change.'],
+      )
+      return exitCodes.done
+    }
+  }
+  if (recovery !== undefined) await recover(core, recovery, signal)
+  try {
+    const result = await rewind(core, args, {
+      name,
+      options,
+      onPlan: recovery === undefined ? showPlan : undefined,
+    })
+    const undoToMs = changesOf(result) === 0 ? null : result.startedAtMs
+    if (json) printJson({ dryRun: false, ...about, ...reportJson(result), undoToMs })
+    say(renderResult(folder, result))
+    if (undoToMs !== null) say(describeUndo(args, folder, result))
+    return result.unknown + result.unavailable > 0 ? incompleteExitCode : exitCodes.done
+  } finally {
+    // A repeated command finds a bucket that exists, and so does not say this.
+    if (recovery !== undefined) for (const line of describeGranting(args, name)) printNote(line)
+  }
+}
+
+interface Rewind {
+  readonly name: string
+  readonly options: RewindOptions
+  readonly onPlan: ((plan: RewindReport) => void) | undefined
+}
+
+async function rewind(core: Core, args: RewindArguments, { name, options, onPlan }: Rewind) {
+  let progress: Progress | undefined
+  let shown = 0
+  try {
+    return await auditedRewind(
+      core.tree,
+      core.bucket(name),
+      { actor: processActor('command'), onWarning: (warning) => printNote(`Warning: ${warning}.`) },
+      {
+        ...options,
+        onPlan: (plan) => {
+          onPlan?.(plan)
+          progress = new Progress({ label: 'rewinding', total: changesOf(plan), enabled: !args.json })
+        },
+        onProgress: ({ done, total }) => {
+          progress?.setTotal(total)
+          progress?.advance(done - shown)
+          shown = done
+        },
+      },
+    )
+  } catch (error) {
+    progress?.stop()
+    if (progress !== undefined)
+      printNote(`The rewind is unfinished. To continue it, run:\n  ${repeatText(args)}`)
+    throw error
+  } finally {
+    progress?.stop()
+  }
+}
+
+function checkBucket({ name, createdAtMs, removed, namesakes }: FoundBucket, args: RewindArguments): void {
+  const { to: toMs, as } = args
+  const [created, wanted] = [createdAtMs, toMs].map((timeMs) => formatLocalTime(timeMs))
+  if (toMs < createdAtMs || (removed !== undefined && toMs >= removed.removedAtMs)) {
+    for (const line of describeNamesakes(args, namesakes)) printNote(line)
+    if (removed !== undefined) {
+      throw new CliError(
+        `Bucket ${name} did not exist at ${wanted}: it was created at ${created}, and removed at ${formatLocalTime(removed.removedAtMs)}.`,
+        {
+          advice: `To see when its objects were deleted: ${commandText(args, ['trash', 'list', removed.namespace])}`,
+        },
+      )
+    }
+    printNote(`Warning: Bucket ${name} was created at ${created}, after the chosen time.`)
+  }
+  if (removed === undefined && as !== undefined && as !== name)
+    throw new CliError(`Bucket ${name} exists, and --as only names a removed bucket.`)
+}
+
+function changesOf({ restored, reverted, deleted }: RewindReport): number {
+  return restored + reverted + deleted
+}
+
+function reportJson(report: RewindReport) {
+  return { ...report, completeSinceMs: report.completeSinceMs ?? null }
+}
+
+/** It has the absolute time, because a duration such as `2h` would mean a later time by then. */
+function repeatText(args: RewindArguments): string {
+  const { folder, to, deleteNewer, includeUncertain, as } = args
+  return commandText(args, [
+    ...['rewind', folderText(folder.bucket, folder.prefix), '--to', formatLocalTime(to)],
+    ...(deleteNewer ? ['--delete-newer'] : []),
+    ...(includeUncertain ? ['--include-uncertain'] : []),
+    ...(as === undefined ? [] : ['--as', as]),
+    '--yes',
+  ])
+}
+
+/** Restored objects did not exist when the rewind began, so only --delete-newer removes them again. */
+function describeUndo(
+  args: RewindArguments,
+  folder: string,
+  { startedAtMs, restored }: RewindReport,
+): string[] {
+  const words = [
+    'rewind',
+    folder,
+    '--to',
+    formatLocalTime(startedAtMs),
+    ...(restored > 0 ? ['--delete-newer'] : []),
+  ]
+  return ['To undo it, along with any later changes, plan this rewind:', `  ${commandText(args, words)}`]
+}
+
+function noSpace({ neededBytes, availableBytes }: RewindReport): CliError {
+  return new CliError(
+    `The rewind needs ${formatBytes(neededBytes)}, which does not fit into the ${formatBytes(availableBytes)} available. Nothing was changed.`,
+    {
+      advice:
+        'Add space, or rewind one folder at a time. Do not empty the trash of this bucket: the rewind reads from it.',
+    },
+  )
+}
+
+function incompleteHistory(cause: unknown): CliError {
+  const sinceMs = detailOf(cause, 'completeSinceMs')
+  const state = Number.isFinite(sinceMs)
+    ? `complete only since ${formatLocalTime(Number(sinceMs))}`
+    : 'incomplete'
+  return new CliError(
+    `--delete-newer could delete objects that existed at that time, because the history is ${state}.`,
+    {
+      advice: 'Leave the option out, or choose a later time.',
+      cause,
+    },
+  )
+}

@@ -1,0 +1,25 @@
+// A rewind with its record in the audit log, for the command and the console.
+import { type Actor, type ClusterTree, withAudit } from '@backpack/cluster-model'
+import type { CoreBucket, RewindCallbacks, RewindOptions, RewindReport } from '../core/index.js'
+
+export function auditedRewind(
+  tree: ClusterTree,
+  bucket: CoreBucket,
+  author: { readonly actor: Actor; readonly onWarning: (warning: string) => void },
+  options: RewindOptions & RewindCallbacks,
+): Promise<RewindReport> {
+  const { prefix, toMs, deleteNewer, includeUncertain } = options
+  const details = { prefix, to: new Date(toMs).toISOString(), deleteNewer, includeUncertain }
+  return withAudit(
+    tree,
+    { ...author, events: [{ action: 'rewind', bucket: bucket.name, details }] },
+    () => bucket.rewind(options),
+    ({ restored, reverted, deleted, unknown, unavailable }) => ({
+      restored,
+      reverted,
+      deleted,
+      unknown,
+      unavailable,
+    }),
+  )
+}
