@@ -77,6 +77,7 @@ export {
   redisAccessOptions,
   s3DomainOption,
   storeOptions,
+  requestLogOption,
   trustedProxyOption,
   uploadOptions,
   connectionsOption,

@@ -82,6 +82,15 @@ export const trustedProxyOption = {
   },
 } as const
 
+/** For every daemon that checks keys. */
+export const requestLogOption = {
+  'request-log': {
+    type: 'string',
+    describe:
+      'Append a line of JSON to this file for each request, with its key, operation, name, address and status; rotate it by renaming it',
+  },
+} as const
+
 /** For every daemon that serves photos. */
 export const connectionsOption = {
   'connections-max': {

@@ -1,6 +1,7 @@
 // The commands that `backpack` and `backpack-cluster` share. Each is declared once in this folder, and has its code in the table
 // admin/shared-work.ts of @backpack/coordinator. The programs add the options that locate the server or cluster, such as --file.
 import { type Command, type CommandGroup, nameOf, type SharedCommand, type SharedGroup } from '../command.js'
+import { auditCommand } from './audit.js'
 import { bucketCommands } from './bucket.js'
 import { keyCommands } from './key.js'
 import { repairCommand } from './repair.js'
@@ -17,6 +18,7 @@ const sharedCommands: readonly (SharedCommand | SharedGroup)[] = [
   trashCommands,
   rewindCommand,
   retentionCommand,
+  auditCommand,
   repairCommand,
 ]
 

@@ -7,6 +7,7 @@ import assert from 'node:assert'
 export const sharedWork: Readonly<Record<string, () => Promise<Work>>> = {
   status: async () => (await import('./run/status.js')).runStatus,
   retention: async () => (await import('./run/retention.js')).runRetention,
+  audit: async () => (await import('./run/audit.js')).runAudit,
   repair: async () => (await import('./run/repair.js')).runRepair,
   'bucket add': async () => (await import('./run/bucket-edits.js')).runBucketAdd,
   'bucket list': async () => (await import('./run/bucket.js')).runBucketList,

@@ -5,6 +5,7 @@ import {
   logLevelOption,
   type ProgramOfArguments,
   redisAccessOptions,
+  requestLogOption,
   s3DomainOption,
   trustedProxyOption,
 } from '@backpack/command-line'
@@ -37,6 +38,7 @@ export const backpackImages: ProgramOfArguments = {
     },
     ...s3DomainOption,
     ...trustedProxyOption,
+    ...requestLogOption,
     ...connectionsOption,
     ...clusterSecretOption,
     ...redisAccessOptions,

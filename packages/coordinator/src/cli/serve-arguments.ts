@@ -53,6 +53,7 @@ const optionsSchema = z.object({
   clusterSecretFile: pathArgument.optional(),
   ...redisAccessArguments,
   logLevel: logLevelArgument,
+  requestLog: pathArgument.optional(),
 })
 
 export const serveSchema = optionsSchema.superRefine(({ combined, tlsCert, tlsKey }, context) => {

@@ -35,6 +35,7 @@ export async function runServeImages(given: unknown, signal: AbortSignal): Promi
         images: { configFile },
         s3Domains: args.s3Domain,
         trustedProxies: args.trustedProxy,
+        requestLog: args.requestLog,
         limits: uploadLimitsOf(args),
         log,
       }),

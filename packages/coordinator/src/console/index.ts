@@ -5,8 +5,9 @@ import { CliError } from '@backpack/command-line'
 import { uncached } from '@backpack/protocol'
 import { logFailure, parseJson } from '@backpack/system'
 import { hash } from 'node:crypto'
-import { requireWaiting } from '../core/index.js'
+import { type LoggedRequest, requireWaiting } from '../core/index.js'
 import { denialOf, verifiedAnywhere } from '../api/auth/bucket-rights.js'
+import { senderOf } from '../api/auth/client-actor.js'
 import { readClaim, SignatureV4 } from '../api/auth/sigv4.js'
 import type { ConsoleContext } from '../api/combined/start-combined.js'
 import { ApiError, apiStatuses, asApiError } from '../api/common/api-error.js'
@@ -46,6 +47,8 @@ export async function handleConsoleRequest(
   request: ApiRequest,
 ): Promise<ApiResponse> {
   const { method } = request
+  const { requestLog } = context.core
+  const logged = requestLog && describeRequest(context, request)
   const { status, headers, body } = await respond(context, request).catch((thrown: unknown) => {
     const { apiCode, message } =
       thrown instanceof CliError ? new ApiError('InvalidArgument', thrown.message) : asApiError(thrown)
@@ -53,8 +56,30 @@ export async function handleConsoleRequest(
       logFailure(context.core.log, thrown, { method, target: request.target.split('?')[0] }, 'request failed')
     return jsonResponse(apiStatuses[apiCode], { error: message, code: apiCode })
   })
+  if (logged !== undefined) requestLog?.write({ ...logged, status })
   headers['Content-Length'] = String(Buffer.isBuffer(body) ? body.length : 0)
   return { status, headers, body: method === 'HEAD' ? undefined : body }
+}
+
+/** For the request log. Undefined unless the request is for an object, or may change something. */
+function describeRequest(
+  { core }: ConsoleContext,
+  request: ApiRequest,
+): Omit<LoggedRequest, 'status'> | undefined {
+  let described: ReturnType<typeof describeRequest>
+  try {
+    const target = parseTarget(request.target)
+    const operation = `${request.method} ${target.path}`
+    const [bucket, name] = [target.query.get('bucket'), target.query.get('key')]
+    if (!routes.has(operation.replace('/-/ui/', ''))) return undefined
+    if (request.method !== 'POST' && name === undefined) return undefined
+    described = { api: 'console', key: null, operation, bucket, name, address: request.client }
+    const claim = readClaim(request.headers, target, Date.now())
+    return { ...described, ...senderOf(core.snapshot(), claim && new SignatureV4(claim, request, target)) }
+  } catch {
+    // The target or the signature is malformed, which respond() reports.
+    return described
+  }
 }
 
 async function respond(context: ConsoleContext, request: ApiRequest): Promise<ApiResponse> {

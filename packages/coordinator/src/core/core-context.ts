@@ -12,6 +12,7 @@ import type { UploadCounters } from './receive/upload-counters.js'
 import type { Stragglers } from './nodes/node-health.js'
 import type { BlobMetadata } from '@backpack/protocol'
 import type { PlacementContext } from './placement/placement-context.js'
+import type { RequestLog } from './request-log.js'
 import type { ServedCounts } from './served-counts.js'
 import type { TrafficHistory } from './traffic-history.js'
 import type { UploadReceiver } from './receive/receive-upload.js'
@@ -76,6 +77,7 @@ export interface CoreContext extends ConsistencyContext, PlacementContext {
   readonly stragglers: Stragglers
   readonly alarms: AlarmWatch
   readonly receiver: UploadReceiver
+  readonly requestLog: RequestLog | undefined
   readonly served: ServedCounts
   readonly history: TrafficHistory
   readonly departures: Departures

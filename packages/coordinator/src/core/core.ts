@@ -1,6 +1,7 @@
 // The interface of the core: all that an adapter or the library class can do with a cluster. Nothing here checks who may do it.
 // Below the types, each member leads to the code that does the work.
 import {
+  type Actor,
   asNamedBucket,
   type ClusterSnapshot,
   type ClusterTree,
@@ -27,6 +28,7 @@ import type {
   WriteConditions,
 } from './bucket/objects/bucket.js'
 import type { ResolvedOptions } from './options.js'
+import type { RequestLog } from './request-log.js'
 import { loopbackNetworks, TrustedProxies } from './trusted-proxies.js'
 import { abortRuleOf, type Expiration, expirationOf } from './bucket/lifecycle/expiration.js'
 import { listTrash } from './bucket/history/list-trash.js'
@@ -119,6 +121,8 @@ export interface Core {
   readonly proxies: TrustedProxies
   readonly limits: CoordinatorLimits
   readonly log: DaemonLog
+  /** Undefined without the option `requestLog`. */
+  readonly requestLog: RequestLog | undefined
 }
 
 /** The blobs of one shard. Every call can throw NAME_INVALID, NAME_RESERVED, NAME_TOO_LONG, MODEL_MISSING and NODES_AWAY. */
@@ -162,7 +166,7 @@ export interface CoreBucket extends Omit<Bucket<BucketBody, InternalOptions>, 'g
   /** See verifyParts(). */
   verifyParts(options?: VerifyPartsOptions): Promise<PartsVerification>
   /** Removes the bucket from the model if it has no photos, and aborts its multipart uploads. */
-  remove(): Promise<BucketRemoval>
+  remove(actor?: Actor): Promise<BucketRemoval>
 }
 
 /** For adapters that pass on what a node says, or that show where a blob is. The name must have been checked. */
@@ -255,6 +259,7 @@ export function coreOf(
     proxies: new TrustedProxies([...loopbackNetworks, ...trustedProxies]),
     limits,
     log,
+    requestLog: context.requestLog,
   }
 }
 
@@ -438,7 +443,7 @@ class BucketPhotos implements CoreBucket {
     return verifyParts(this.#scope, options)
   }
 
-  remove() {
-    return removeIfEmpty(this.#scope)
+  remove(actor?: Actor) {
+    return removeIfEmpty(this.#scope, actor)
   }
 }

@@ -2,6 +2,7 @@
 // import at the file that has the export, so that a command loads no more of the core than it uses.
 export type { BodyReceiver, Core, CoreBucket, CoreShard } from './core.js'
 export { openCore } from './open-core.js'
+export type { LoggedRequest, RequestLog } from './request-log.js'
 export { loopbackNetworks, TrustedProxies } from './trusted-proxies.js'
 export { requireWaiting } from './consistency/write-deadline.js'
 

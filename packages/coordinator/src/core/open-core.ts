@@ -39,6 +39,7 @@ import { ReadRepair } from './queue/read-repair.js'
 import { bodyErrors, UploadReceiver } from './receive/receive-upload.js'
 import { guardSpool, isSpoolFull, prepareSpool } from './receive/spool-file.js'
 import { InFlight, UploadCounters } from './receive/upload-counters.js'
+import { RequestLog } from './request-log.js'
 import { ServedCounts } from './served-counts.js'
 import { BucketChecks } from './status/bucket-checks.js'
 import { StatsdReporter } from './status/statsd.js'
@@ -79,6 +80,9 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
     directStores: options.directStores,
   })
   const jobs = new Jobs(log, options.otherJobs)
+  const requestLog =
+    options.requestLog === undefined ? undefined : await RequestLog.open(options.requestLog, jobs)
+  closers.push(async () => requestLog?.close())
   const incompleteShards = await IncompleteShards.open({ tree, jobs })
   closers.push(() => incompleteShards.close())
   const incompleteNodes = new IncompleteNodes(tree)
@@ -165,6 +169,7 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
     alarms,
     receiver: new UploadReceiver({ limits, spoolDirectory, spoolSpace, bodies }),
     served: counters.served,
+    requestLog,
     history,
     departures: new Departures(limits),
     inFlight: new InFlight(),

@@ -80,6 +80,8 @@ export interface CoordinatorOptions {
   s3Domains?: readonly string[] | undefined
   /** Addresses and networks of reverse proxies on other machines, whose `X-Forwarded-For` identifies the client for per-client limits. Default: none. */
   trustedProxies?: readonly string[] | undefined
+  /** A file to which a line of JSON is appended for each request, with its key, operation, name, address and status. Default: none. */
+  requestLog?: string | undefined
   /** @internal The stores of this process, which are called without HTTP. */
   directStores?: DirectStores | undefined
   /** @internal False: never runs the jobs of the leader, such as lifecycle rules. Default: true. */
@@ -117,6 +119,7 @@ const optionsSchema = z.strictObject({
     .array(z.string().refine(isNetwork, `must be ${networkRule}`))
     .readonly()
     .default([]),
+  requestLog: z.string().min(1).optional(),
   limits: limitOverridesSchema(allLimits).default({}).transform(resolveLimits),
 } satisfies ShapeOf<CoordinatorOptions>)
 

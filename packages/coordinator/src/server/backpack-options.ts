@@ -51,6 +51,8 @@ export interface BackpackOptions {
   readonly store?: StoreSettings | undefined
   /** The same settings as in the image configuration file. */
   readonly images?: ImageOptions | undefined
+  /** A file to which a line of JSON is appended for each request, with its key, operation, name, address and status. Default: none. */
+  readonly requestLog?: string | undefined
   /** A logger with `info`, `warn` and `error`, such as pino. Default: no logging. */
   readonly log?: DaemonLog | undefined
 }

@@ -71,6 +71,7 @@ export interface ServerOptions {
   readonly images?: ImageOptions | undefined
   readonly s3Domains?: readonly string[] | undefined
   readonly trustedProxies?: readonly string[] | undefined
+  readonly requestLog?: string | undefined
   readonly limits?: Partial<CoordinatorLimits> | undefined
   readonly log: DaemonLog
   /** Receives warnings for the operator, which are also logged. */
@@ -179,6 +180,7 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
       limits,
       s3Domains,
       trustedProxies,
+      requestLog: options.requestLog,
       otherJobs,
       mayLead: !isCommand,
     })

@@ -59,6 +59,7 @@ const schema = z
     ...storeArguments,
     ...uploadArguments,
     logLevel: logLevelArgument,
+    requestLog: pathArgument.optional(),
   })
   .refine(
     ({ tlsCert, tlsKey }) => (tlsCert === undefined) === (tlsKey === undefined),
@@ -74,6 +75,7 @@ export async function runStart(given: unknown, signal: AbortSignal): Promise<num
     tls: certFile === undefined ? undefined : { certFile, keyFile },
     s3Domains: options.s3Domain,
     trustedProxies: options.trustedProxy,
+    requestLog: options.requestLog,
     allowForwarded: options.allowForwarded,
     disks: options.disk,
     replicas: options.replica,

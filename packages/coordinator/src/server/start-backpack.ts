@@ -42,6 +42,7 @@ const optionsSchema = z
     clusterSecret: clusterSecretSchema.optional(),
     store: z.custom<StoreSettings>(isObject).optional(),
     images: z.custom<ImageOptions>(isObject).optional(),
+    requestLog: text.optional(),
     log: z.custom<DaemonLog>(isObject, 'must have info, warn and error').default(silentLog),
   } satisfies ShapeOf<BackpackOptions>)
   .refine(

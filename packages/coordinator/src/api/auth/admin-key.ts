@@ -1,12 +1,14 @@
 // Decides whether a request for metrics or status comes from an administrator. The peer's address never counts: behind a proxy,
 // every request comes from this machine.
-import { aclFlags, type ShardAccess } from '@backpack/cluster-model'
-import { plainRights } from './plain-access.js'
+import { type AclEntry, aclFlags, type ShardAccess } from '@backpack/cluster-model'
+import { asSignature } from './client-actor.js'
+import { plainCredentials, plainRights } from './plain-access.js'
 import { codeOf, uncached } from '@backpack/protocol'
 import { hash, timingSafeEqual } from 'node:crypto'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { sendCode } from '../common/responses.js'
 import { readClaim, SignatureV4 } from './sigv4.js'
+import type { Signature } from './signature.js'
 import { isAdmin } from './bucket-rights.js'
 import { headersOf } from '../common/serve-http.js'
 import { ApiError } from '../common/api-error.js'
@@ -21,7 +23,7 @@ export function isHealthCheck(target: string): boolean {
 export function hasAdminKey(core: HostRules, request: IncomingMessage): boolean {
   const { adminAccess } = core.snapshot()
   if (typeof adminAccess === 'string') return false
-  const basic = /^basic +(\S+)$/i.exec(request.headers.authorization ?? '')?.[1]
+  const basic = basicOf(request)
   if (basic !== undefined) return !isSentForOtherOrigin(request) && isAdminPassword(adminAccess, basic)
   try {
     return plainRights(request)('admin', adminAccess) || hasAdminSigV4(core, request)
@@ -30,6 +32,28 @@ export function hasAdminKey(core: HostRules, request: IncomingMessage): boolean 
     if (error instanceof ApiError || codeOf(error) !== undefined) return false
     throw error
   }
+}
+
+/** For the request log: the credentials that hasAdminKey() accepts, whoever they belong to. Malformed ones are left out. */
+export function signaturesOf(request: IncomingMessage): (Signature | undefined)[] {
+  if (request.headers.authorization === undefined) return []
+  const basic = basicOf(request)
+  if (basic !== undefined) {
+    const [user = ''] = Buffer.from(basic, 'base64').toString().split(':', 1)
+    return [
+      {
+        claim: { user, isLink: false, payloadHash: '' },
+        isMadeWith: (token) => isPassword(basic, { user, token }),
+      },
+    ]
+  }
+  return [() => asSignature(plainCredentials(request)), () => sigV4Of(request)].map((read) => {
+    try {
+      return read()
+    } catch {
+      return undefined
+    }
+  })
 }
 
 /** Responds with 401 and returns false unless the request has an admin key. Keeps either response out of caches. */
@@ -56,20 +80,30 @@ function isSentForOtherOrigin({ method, headers }: IncomingMessage): boolean {
 
 /** An access key may contain colons, so every user of the list is compared. Then the time does not reveal who is listed, either. */
 function isAdminPassword({ users }: Exclude<ShardAccess, string>, encoded: string): boolean {
-  const given = hash('sha256', Buffer.from(encoded, 'base64'), 'buffer')
-  const matches = [...users.values()].filter(({ user, token }) =>
-    timingSafeEqual(given, hash('sha256', `${user}:${token.reveal()}`, 'buffer')),
-  )
+  const matches = [...users.values()].filter((entry) => isPassword(encoded, entry))
   // The token of `*` is usually a placeholder.
   return matches.some(({ user, flags }) => user !== '*' && (flags & aclFlags.admin) !== 0)
 }
 
+function basicOf({ headers }: IncomingMessage): string | undefined {
+  return /^basic +(\S+)$/i.exec(headers.authorization ?? '')?.[1]
+}
+
+function isPassword(encoded: string, { user, token }: Pick<AclEntry, 'user' | 'token'>): boolean {
+  const given = hash('sha256', Buffer.from(encoded, 'base64'), 'buffer')
+  return timingSafeEqual(given, hash('sha256', `${user}:${token.reveal()}`, 'buffer'))
+}
+
 function hasAdminSigV4(core: HostRules, request: IncomingMessage): boolean {
-  const headers = headersOf(request)
   // Such a signature was made for an object of that bucket.
-  if (bucketOfHost(core, headers.get('host')) !== undefined) return false
+  if (bucketOfHost(core, headersOf(request).get('host')) !== undefined) return false
+  const signature = sigV4Of(request)
+  return signature !== undefined && isAdmin(core.snapshot(), signature)
+}
+
+function sigV4Of(request: IncomingMessage): Signature | undefined {
+  const headers = headersOf(request)
   const target = parseTarget(request.url ?? '')
   const claim = readClaim(headers, target, Date.now())
-  const sent = { method: request.method ?? '', headers }
-  return claim !== undefined && isAdmin(core.snapshot(), new SignatureV4(claim, sent, target))
+  return claim && new SignatureV4(claim, { method: request.method ?? '', headers }, target)
 }

@@ -1,7 +1,9 @@
 // The sender of a request, as the audit log and the request log name it. Pure.
-import type { ClientActor, ClusterSnapshot } from '@backpack/cluster-model'
+import type { ClientActor, ClusterSnapshot, ShardAccess } from '@backpack/cluster-model'
+import type { LoggedRequest } from '../../core/index.js'
 import type { ApiRequest } from '../common/messages.js'
-import { isKnownKey, verifiedAnywhere } from './bucket-rights.js'
+import { isKnownKey, verifiedAnywhere, verifiedIn } from './bucket-rights.js'
+import type { Credentials } from './check-access.js'
 import type { Signature } from './signature.js'
 
 interface SignedCall {
@@ -10,18 +12,48 @@ interface SignedCall {
   readonly signature: Signature | undefined
 }
 
+export type Sender = Pick<LoggedRequest, 'key' | 'claimedKey' | 'presigned'>
+
 /** For the option `actor` of an edit. Call it before the edit, which may remove the key. */
 export function clientActor(via: ClientActor['via'], { core, request, signature }: SignedCall): ClientActor {
-  return { via, ...keyOf(core.snapshot(), signature), address: request.client }
+  const { key, claimedKey } = senderOf(core.snapshot(), signature)
+  return { via, key, claimedKey, address: request.client }
 }
 
-/** The name of an unknown key is left out: a client that has swapped its two credentials sends its secret in that place. */
-export function keyOf(
+/**
+ * The name of an unknown key is left out: a client that has swapped its two credentials sends its secret in that place. `likely` is
+ * searched first, which saves reading the lists of all buckets.
+ */
+export function senderOf(
   snapshot: ClusterSnapshot,
   signature: Signature | undefined,
-): Pick<ClientActor, 'key' | 'claimedKey'> {
+  likely: ShardAccess = 'open',
+): Sender {
   if (signature === undefined) return { key: null }
-  const { user } = signature.claim
-  if (verifiedAnywhere(snapshot, signature) !== undefined) return { key: user }
-  return isKnownKey(snapshot, user) ? { key: null, claimedKey: user } : { key: null }
+  const { user, isLink } = signature.claim
+  if ((verifiedIn(likely, signature) ?? verifiedAnywhere(snapshot, signature)) !== undefined)
+    return { key: user, presigned: isLink || undefined }
+  return { key: null, claimedKey: isKnownKey(snapshot, user) ? user : undefined }
+}
+
+/** For a request whose credentials can be read in several ways. */
+export function senderAmong(
+  snapshot: ClusterSnapshot,
+  signatures: readonly (Signature | undefined)[],
+): Sender {
+  const senders = signatures.map((signature) => senderOf(snapshot, signature))
+  return (
+    senders.find(({ key }) => key !== null) ?? senders.find(({ claimedKey }) => claimedKey) ?? { key: null }
+  )
+}
+
+/** The signature of the plain API or the gateway, in the form of those of S3. */
+export function asSignature({
+  user,
+  signature,
+  isLink = false,
+  isSignedWith,
+}: Credentials): Signature | undefined {
+  if (signature === undefined) return undefined
+  return { claim: { user, isLink, payloadHash: '' }, isMadeWith: isSignedWith }
 }

@@ -50,7 +50,7 @@ export function plainRights(request: IncomingMessage): (right: Right, access: Sh
   }
 }
 
-function plainCredentials(request: IncomingMessage): Credentials {
+export function plainCredentials(request: IncomingMessage): Credentials {
   return readCredentials(request, {
     path: `/${decodeTarget(request.url ?? '')}`,
     query: undefined,

@@ -75,6 +75,11 @@ export function parseTarget(target: string, hostBucket?: string): Target {
   return { rawPath, path, bucket, key, parameters, query, isQueryMalformed }
 }
 
+/** For a log: without the query, which may have a signature. Undefined for an absolute URL, which may have a password. */
+export function pathOf(target: string): string | undefined {
+  return target.startsWith('/') ? target.split('?', 1)[0] : undefined
+}
+
 export function invalidUri(): ApiError {
   return new ApiError('InvalidURI', "Couldn't parse the specified URI.")
 }

@@ -8,6 +8,7 @@ import { LiveConfig } from './config/live-config.js'
 import { ConnectionTraffic, RequestRates } from './request-rates.js'
 import { plainText } from './gateway-responses.js'
 import { handlerOf } from './gateway-request.js'
+import { logGatewayRequest } from './log-gateway-request.js'
 import { RecentErrors } from './recent-errors.js'
 import type { Core } from '../../core/index.js'
 import type { GatewaySettings } from './gateway-settings.js'
@@ -67,7 +68,8 @@ async function listenOn(core: Core, liveConfig: LiveConfig): Promise<GatewayList
   const traffic = new ConnectionTraffic()
   const clients = new ClientAddresses(() => config().trustedProxies)
   const recentErrors = new RecentErrors()
-  const app = await buildGateway({ core, config, liveConfig, rates, recentErrors, clients })
+  const context = { core, config, liveConfig, rates, recentErrors, clients }
+  const app = await buildGateway(context)
   const endpoints = endpointsOf(liveConfig)
   let unsubscribe: () => void = () => undefined
   const { server, ports, reload, drain } = await listen(app.routing, {
@@ -88,6 +90,7 @@ async function listenOn(core: Core, liveConfig: LiveConfig): Promise<GatewayList
     onConnection: (socket) => clients.note(socket),
     onRequest: (request, response) => {
       for (const [name, value] of config().headers) response.setHeader(name, value)
+      if (core.requestLog !== undefined) logGatewayRequest(context, core.requestLog, response)
       response.once('close', () => {
         rates.count(handlerOf(request.url ?? ''), response.statusCode, traffic.bytesOf(request))
       })

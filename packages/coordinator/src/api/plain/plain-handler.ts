@@ -15,13 +15,18 @@ import { KnownHeads, forwardRawRead } from '@backpack/store-client'
 import { asIn2013, type ReceivedBody } from '../../core/index.js'
 import { type FastPath, type FastPathHandler, ReadingClient } from '../common/fast-path.js'
 import { blobMissing, type JsonResponse, responseTo } from '../common/responses.js'
+import { logFastRequest } from './log-plain-request.js'
 import { responseOf } from './serve-photo.js'
+
+/** Writes the line of a request. Undefined unless the request log is on. */
+type LogLine = ReturnType<typeof logFastRequest> | undefined
 
 interface Read {
   readonly method: 'GET' | 'HEAD'
   readonly shard: Shard
   readonly name: string
   readonly request: Buffer
+  readonly log: LogLine
 }
 
 interface UploadHeaders {
@@ -42,6 +47,7 @@ interface Upload extends UploadHeaders {
   readonly arriving: FastPathBody | undefined
   /** Frees the memory. */
   readonly release: () => void
+  readonly log: LogLine
 }
 
 /** The request to the node needs a full HTTP client. */
@@ -90,9 +96,22 @@ export class PlainHandler implements FastPathHandler {
     if (shard?.access !== 'open' || address.includes('?')) return false
     const name = address.slice(colon + 1)
     if (!isValidName(name)) return false
-    const read: Read = { method, shard, name, request: Buffer.from(bytes) }
+    const read: Read = {
+      method,
+      shard,
+      name,
+      request: Buffer.from(bytes),
+      log: this.#logLineOf(connection, bytes),
+    }
     this.#fastPath.schedule(connection, () => void this.#forward(connection, read))
     return true
+  }
+
+  #logLineOf({ socket }: FastPathConnection, bytes: Buffer, shardId?: string): LogLine {
+    const { core } = this.#fastPath
+    return (
+      core.requestLog && logFastRequest(core, core.requestLog, { bytes, peer: socket.remoteAddress, shardId })
+    )
   }
 
   async #forward(connection: FastPathConnection, read: Read): Promise<void> {
@@ -121,6 +140,7 @@ export class PlainHandler implements FastPathHandler {
     if (failure !== undefined && !client.isGone())
       this.#fastPath.sendJson(connection, failure, { isHead: method === 'HEAD' })
     core.served.countPhotoResponse(method, failure?.status ?? client.status)
+    read.log?.(failure?.status ?? client.status)
     connections.finish(connection, undefined)
   }
 
@@ -150,6 +170,7 @@ export class PlainHandler implements FastPathHandler {
       requester: departures.ofSocket(connection.socket),
       bodyStart,
       release,
+      log: this.#logLineOf(connection, bytes, own.shardId),
       copies: own.copies,
       shardId: own.shardId,
       target: request.targetText(bytes),
@@ -193,7 +214,8 @@ export class PlainHandler implements FastPathHandler {
       core.receiver.buffers.giveBack(upload.request)
     } catch (thrown) {
       // The connection may have closed, or gone to node:http.
-      if (connection.body !== arriving || socket.destroyed) return
+      if (socket.destroyed) return upload.log?.(null)
+      if (connection.body !== arriving) return
       if (arriving?.isOver === false) {
         // node:http rejects it again, and decides what happens to the rest of the body.
         connection.body = undefined
@@ -206,6 +228,7 @@ export class PlainHandler implements FastPathHandler {
     } finally {
       upload.release()
     }
+    upload.log?.(response.status)
     if (socket.destroyed) return
     const closes = arriving?.isWhole === false
     core.served.responses.add('PUT', response.status)

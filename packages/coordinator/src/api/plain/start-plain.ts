@@ -13,6 +13,7 @@ import { type Listening, type ListenOptions, openPort } from '../common/open-por
 import { sendCode, sendThrown } from '../common/responses.js'
 import { headersOf } from '../common/serve-http.js'
 import type { StatusRoutes } from '../status/status-routes.js'
+import { logPlainRequest } from './log-plain-request.js'
 import { PlainHandler } from './plain-handler.js'
 import { servePhoto } from './serve-photo.js'
 import { serveUndelete, undeleteTarget } from './serve-undelete.js'
@@ -58,6 +59,8 @@ export async function startPlain(
 
   const handler: ListenHandler = (request, response) => {
     const { url = '' } = request
+    if (core.requestLog !== undefined && (url.startsWith(undeleteTarget) || !isReservedTarget(url)))
+      logPlainRequest(core, core.requestLog, response)
     const refusal =
       checksHost() && !isHealthCheck(url) ? keylessRefusalOf(keylessRules, headersOf(request)) : undefined
     if (refusal !== undefined) return sendThrown(response, new ClusterError('ACCESS_DENIED', refusal), log)

@@ -7,6 +7,7 @@ import { SignatureV4 } from '../auth/sigv4.js'
 import { clientOrigin } from '../common/forwarded.js'
 import type { ApiRequest, ApiResponse } from '../common/messages.js'
 import { encodePath, type Target } from '../common/target.js'
+import type { LoggedCall } from './logged-call.js'
 
 export interface Call {
   readonly core: Core
@@ -17,6 +18,8 @@ export interface Call {
   readonly signature: Signature | undefined
   /** The permission that the operation needs on the bucket. Undefined if it checks access itself. */
   readonly right: Right | undefined
+  /** Undefined unless the request log is on. */
+  readonly logged?: LoggedCall | undefined
 }
 
 /** Carries out another request, with the checks of its route. */

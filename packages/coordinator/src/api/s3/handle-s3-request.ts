@@ -21,6 +21,8 @@ import { checkVersionId } from './operations/conditions.js'
 import { copySourceHeader } from './operations/copy-object.js'
 import { getObject } from './operations/get-object.js'
 import { bodyOfPending, type PendingResponse } from './keep-alive.js'
+import { LoggedCall } from './logged-call.js'
+import { operationNameOf } from './operation-name.js'
 import { isSubresource, type Route, routeOf } from './routes.js'
 import { errorDocument, xmlType } from './xml.js'
 
@@ -64,12 +66,17 @@ export async function handleS3Request(
 ): Promise<ApiResponse> {
   const requestId = idPrefix + (++requests).toString(16)
   const snapshot = core.snapshot()
+  const logged = core.requestLog && new LoggedCall(core.requestLog, request, snapshot)
   let target: Target | undefined
   let response: PendingResponse
   try {
     target = parseTarget(request.target, bucketOfHost(core, request.headers.get('host')))
+    if (logged !== undefined) {
+      logged.target = target
+      logged.operation = operationNameOf(request, target)
+    }
     if (rejection !== undefined) throw rejection
-    response = await operate(core, request, target)
+    response = await operate(core, request, target, logged)
   } catch (thrown) {
     response = responseToFailure(thrown, { core, request, target, requestId })
   }
@@ -77,6 +84,8 @@ export async function handleS3Request(
     responseToFailure(thrown, { core, request, target, requestId }),
   )
   const { status, headers, body, sizeBytes } = response
+  if (pending === undefined) logged?.write(status)
+  else if (logged !== undefined) void pending.then((result) => logged.write(result.status))
   const isObject = headers['ETag'] !== undefined
   // An object determines its own cache lifetime.
   if (!isObject) headers['Cache-Control'] ??= uncached
@@ -105,7 +114,12 @@ export function mayUpload(core: Core, head: RequestHead): boolean {
   }
 }
 
-async function operate(core: Core, sent: ApiRequest, target: Target): Promise<ApiResponse> {
+async function operate(
+  core: Core,
+  sent: ApiRequest,
+  target: Target,
+  logged: LoggedCall | undefined,
+): Promise<ApiResponse> {
   const { method, headers } = sent
   if (method === 'OPTIONS') {
     const cors = core.snapshot().buckets.get(target.bucket)?.cors
@@ -114,13 +128,14 @@ async function operate(core: Core, sent: ApiRequest, target: Target): Promise<Ap
     return preflightResponse(cors, headers)
   }
   const signature = signatureOf(sent, target)
+  if (logged !== undefined) logged.signature = signature
   const route = routeOf(method, target)
   const [operation, right, body] = route
   // Third parties append arbitrary parameters to the URL of a public photo.
   if (target.isQueryMalformed && (signature !== undefined || operation !== getObject)) throw invalidUri()
   const request = signature?.claim.isLink === true ? withHeadersOfLink(sent, signature, target) : sent
   requirePathStyle(request, target)
-  const call: Call = { core, request, target, signature, right }
+  const call: Call = { core, request, target, signature, right, logged }
   // A form names its sender and its key in its body, so it is checked later, as the PutObject that it becomes.
   if (body === 'form') return await operation(call, perform)
   if (hasBody(request)) await checkBody(route, request)

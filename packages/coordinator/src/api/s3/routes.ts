@@ -113,6 +113,12 @@ export function isSubresource(name: string): boolean {
   return objectSubresources.has(name) || bucketSubresources.has(name)
 }
 
+/** The first one, if the request has several. */
+export function subresourceOf({ key, query }: Target): string | undefined {
+  const subresources = key === '' ? bucketSubresources : objectSubresources
+  return [...query.keys()].find((word) => subresources.has(word))
+}
+
 /** What to use in place of the features that are left out on purpose. */
 const alternatives: readonly (readonly [subresources: ReadonlySet<string>, advice: string])[] = [
   [
@@ -133,10 +139,7 @@ const alternatives: readonly (readonly [subresources: ReadonlySet<string>, advic
     words('replication'),
     'Every object is copied to all stores of its shard. For another site, use `backpack-cluster export`',
   ],
-  [
-    words('analytics logging metrics'),
-    'Use the Prometheus metrics at /-/metrics, or the access log of a proxy',
-  ],
+  [words('analytics logging metrics'), 'Use the Prometheus metrics at /-/metrics, or --request-log'],
   [
     words('default-storage-class intelligent-tiering restore'),
     'There is one storage class, and every object can be read at once',

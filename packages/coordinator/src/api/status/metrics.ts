@@ -35,6 +35,11 @@ export class CoordinatorMetrics {
       'Rejected connections since the start',
       served.connectionsRefused,
     )
+    this.#registry.total(
+      'request_log_lost_lines',
+      'Lines missing from the request log since the start',
+      this.#core.requestLog?.lostLines ?? 0,
+    )
     this.#registry.set('uploads_under_way', 'Uploads in progress', uploads.inFlight)
     this.#registry.total('files_uploaded', 'Successful uploads since the start', uploads.uploaded)
     this.#registry.total(

@@ -3,6 +3,7 @@ import {
   type Command,
   imageOptions,
   logLevelOption,
+  requestLogOption,
   s3DomainOption,
   trustedProxyOption,
   storeOptions,
@@ -64,6 +65,7 @@ export const startCommand: Command = {
     },
     ...s3DomainOption,
     ...trustedProxyOption,
+    ...requestLogOption,
     'allow-forwarded': {
       type: 'boolean',
       default: false,

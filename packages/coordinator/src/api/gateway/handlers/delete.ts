@@ -10,6 +10,7 @@ import type { Shard } from '@backpack/cluster-model'
 import { isExpected, logFailure } from '@backpack/system'
 import { FairShares, type Requester } from '@backpack/http-server'
 import { requireShard } from '../authorize.js'
+import { describeRequest } from '../log-gateway-request.js'
 import { parseJson, readBody, textOf } from './read-body.js'
 import type { Core } from '../../../core/index.js'
 
@@ -68,7 +69,13 @@ export const bulkDelete: FastifyPluginCallback<GatewayContext> = (app, context, 
         const exchange = { request: request.raw, response: reply.raw }
         const keys = parseKeys(await readBody(context, exchange, bodyBytesMax))
         request.raw.socket.setTimeout(0)
-        return await deleteAll(context.core, shard, { keys, requester, gone: disconnectSignal(reply) })
+        const logged = context.core.requestLog && describeRequest(context, reply.raw, request.originalUrl)
+        return await deleteAll(context.core, shard, {
+          keys,
+          requester,
+          gone: disconnectSignal(reply),
+          logged,
+        })
       } finally {
         inFlight.give(client)
       }
@@ -85,23 +92,34 @@ function parseKeys(body: Buffer): ReadonlySet<string> {
   throw new ClusterError('REQUEST_INVALID', `The body must be {"keys":[…]}, 1 to ${keysMax} of them`)
 }
 
+interface BulkDelete {
+  readonly keys: ReadonlySet<string>
+  readonly requester: Requester
+  readonly gone: AbortSignal
+  /** Undefined unless the request log is on. */
+  readonly logged: ReturnType<typeof describeRequest>
+}
+
 /** Returns the keys that were not deleted, with reasons. */
 async function deleteAll(
   core: Core,
   { id: shardId }: Shard,
-  { keys, requester, gone }: { keys: ReadonlySet<string>; requester: Requester; gone: AbortSignal },
+  { keys, requester, gone, logged }: BulkDelete,
 ): Promise<Record<string, string>> {
   const failed = new Map<string, string>()
   const failures: unknown[] = []
   const deleteOne = async (name: string) => {
     if (gone.aborted) return
+    const log = (status: number) => logged && core.requestLog?.write({ ...logged, name, status })
     try {
       const { outcome } = await core.shard(shardId, requester).delete(name)
       if (outcome !== 'deleted') failed.set(name, 'There is no blob of this key')
+      log(outcome === 'deleted' ? 200 : 404)
     } catch (error) {
       const response = gatewayErrorResponseOf(error)
       if (response.status >= 500) failures.push(error)
       failed.set(name, response.error)
+      log(response.status)
     }
   }
   await pMap(keys, deleteOne, { concurrency: deleteConcurrency })

@@ -2,9 +2,10 @@
 // link stays valid when variant parameters are added. They may also be covered by the signature. In a bucket with
 // `publicVariants`, such a signature, like no signature, gives at most a VariantReading.
 import type { PublicVariants, ShardAccess } from '@backpack/cluster-model'
-import { anybody, checkAccess, isPersonal, mayAccess } from '../../auth/check-access.js'
+import { anybody, checkAccess, type Credentials, isPersonal, mayAccess } from '../../auth/check-access.js'
 import { expiresHeader, readCredentials } from '../../auth/read-credentials.js'
 import { checkName, ClusterError, codeOf, messageOf } from '@backpack/protocol'
+import { asSignature, type Sender, senderAmong } from '../../auth/client-actor.js'
 import type { Signature } from '../../auth/signature.js'
 import { isLinkV2, linkParametersV2, readLinkV2 } from '../../auth/sigv2.js'
 import { readClaim, SignatureV4 } from '../../auth/sigv4.js'
@@ -87,8 +88,7 @@ export function checkReader(core: Core, config: ImageConfig, request: ImageReque
     isPersonal: isForSender,
     isSignedByKey,
   })
-  const bare = target.parameters.filter(([each]) => !isVariantParameter(each))
-  const asSent = target.parameters.filter(([each]) => each !== 's')
+  const { bare, asSent } = signableQueriesOf(target)
   const hasVariant = bare.length < asSent.length
   const signatureOver = shardId === undefined ? s3SignatureOf(request, target, asSent) : undefined
   // If the host names a bucket, S3 takes the whole path for a key in that bucket, and the image port does not.
@@ -100,13 +100,8 @@ export function checkReader(core: Core, config: ImageConfig, request: ImageReque
     const signature = readSignatureOver(query)
     return signature !== undefined && may(access, signature, 'read')
   }
-  const requesterOf = (query: Query) => {
-    const credentials = readCredentials(request.raw ?? headOf(request), {
-      path: request.s3Target === undefined ? target.path : `/${target.bucket}/${target.key}`,
-      query: query.length === 0 ? undefined : query,
-    })
-    return { credentials, right: 'read' } as const
-  }
+  const requesterOf = (query: Query) =>
+    ({ credentials: credentialsOver(query, request, target), right: 'read' }) as const
   const isAllowed = (query: Query) => mayAccess(access, requesterOf(query))
 
   function isSignedByKey(): boolean {
@@ -180,6 +175,36 @@ export function checkReader(core: Core, config: ImageConfig, request: ImageReque
   }
 }
 
+/** For the request log: who has signed the request in one of the ways that checkReader() knows. */
+export function readerOf(core: Core, request: ImageRequest, target: Target): Sender {
+  const { bare, asSent } = signableQueriesOf(target)
+  try {
+    const signatureOver = s3SignatureOf(request, target, asSent)
+    const signatures = [asSent, bare].map(
+      (query) => signatureOver?.(query) ?? asSignature(credentialsOver(query, request, target)),
+    )
+    return senderAmong(core.snapshot(), signatures)
+  } catch {
+    // The signature is malformed, or has expired.
+    return { key: null }
+  }
+}
+
+/** A signature covers the query with the parameters of the variant, or without them. */
+function signableQueriesOf({ parameters }: Target): { asSent: Query; bare: Query } {
+  return {
+    asSent: parameters.filter(([each]) => each !== 's'),
+    bare: parameters.filter(([each]) => !isVariantParameter(each)),
+  }
+}
+
+function credentialsOver(query: Query, request: ImageRequest, target: Target): Credentials {
+  return readCredentials(request.raw ?? headOf(request), {
+    path: request.s3Target === undefined ? target.path : `/${target.bucket}/${target.key}`,
+    query: query.length === 0 ? undefined : query,
+  })
+}
+
 function headOf({ method, headers }: ApiRequest): SentHead {
   const rawHeaders: string[] = []
   for (const [name, value] of headers) rawHeaders.push(name, value)
@@ -210,17 +235,27 @@ function s3SignatureOf(
       : new SignatureV4(claim, request, { ...target, parameters })
 }
 
-/** `/<bucket>/<name>` as in S3, `/<shard>:<name>` as at a coordinator, or `/get/<shard>/<name>` as at a gateway. */
-function addressOf(
+/** `/<bucket>/<name>` as in S3, `/<shard>:<name>` as at a coordinator, or `/get/<shard>/<name>` as at a gateway. Undefined for the first. */
+export function shardAddressOf(
   core: Core,
   { s3Target }: ImageRequest,
-  { path, bucket, key }: Target,
-): Address & { access: ShardAccess; hasPrivateOriginals: boolean } {
+  { path, bucket }: Target,
+): { shard: string; name: string } | undefined {
   const isBucket = s3Target !== undefined || core.snapshot().buckets.has(bucket)
-  const [, shardId, name = ''] = isBucket
+  const [, shard, name = ''] = isBucket
     ? []
     : (/^\/([^/:]+):(.*)$/s.exec(path) ?? /^\/get\/([^/]+)\/(.*)$/s.exec(path) ?? [])
-  if (shardId === undefined) {
+  return shard === undefined ? undefined : { shard, name }
+}
+
+function addressOf(
+  core: Core,
+  request: ImageRequest,
+  target: Target,
+): Address & { access: ShardAccess; hasPrivateOriginals: boolean } {
+  const { bucket, key } = target
+  const inShard = shardAddressOf(core, request, target)
+  if (inShard === undefined) {
     if (key === '')
       throw new ClusterError('BLOB_MISSING', 'The address of a photo is /<bucket>/<name> or /<shard>:<name>')
     const photos = core.bucket(bucket)
@@ -232,6 +267,7 @@ function addressOf(
       publicVariants: publicVariantsOf(model, key),
     }
   }
+  const { shard: shardId, name } = inShard
   checkName(name)
   const shard = core.shard(shardId).model()
   if (shard === undefined)

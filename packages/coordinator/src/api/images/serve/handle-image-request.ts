@@ -13,11 +13,11 @@ import assert from 'node:assert'
 import { addCorsHeaders, preflightResponse } from '../../auth/cors.js'
 import type { ResponseHeaders, ApiResponse, ApiRequest } from '../../common/messages.js'
 import { ApiError, apiStatuses } from '../../common/api-error.js'
-import { parseTarget, subdomainOf, type Target } from '../../common/target.js'
+import { parseTarget, pathOf, subdomainOf, type Target } from '../../common/target.js'
 import type { ImageContext } from '../open-images.js'
 import { keyOf } from '../variant-key.js'
 import type { Demand, VariantMaker, VariantPicture } from '../variant-maker.js'
-import { checkReader, type ImageRequest } from './check-reader.js'
+import { checkReader, type ImageRequest, readerOf, shardAddressOf } from './check-reader.js'
 import { type ResponseContext, originalResponse, variantResponse } from './image-responses.js'
 import type { Core, Original } from '../../../core/index.js'
 import { requestedHeaders } from './requested-headers.js'
@@ -27,6 +27,8 @@ import { svgFallbackHeaders } from './svg-fallback.js'
 
 /** The original may be replaced while its variant is being generated. */
 const triesMax = 3
+
+const operations: Readonly<Record<string, string>> = { GET: 'GetObject', HEAD: 'HeadObject' }
 
 const codesOfStatus: Readonly<Record<number, string>> = {
   403: 'ACCESS_DENIED',
@@ -59,6 +61,18 @@ export async function handleImageRequest(
       logFailure(core.log, error, { method, target: target?.rawPath }, 'request failed')
   }
   const { status, headers, body, sizeBytes } = response
+  core.requestLog?.write({
+    api: 'images',
+    operation: operations[method] ?? method,
+    ...(target === undefined
+      ? { key: null, path: pathOf(sent.target) }
+      : {
+          ...readerOf(core, request, target),
+          ...(shardAddressOf(core, request, target) ?? { bucket: target.bucket, name: target.key }),
+        }),
+    address: sent.client,
+    status,
+  })
   headers['x-content-type-options'] = 'nosniff'
   addCorsHeaders(headers, rulesOf(), request)
   if (status !== 304)

@@ -96,7 +96,7 @@ function alreadyExists({ signature }: Call, { name, access }: NamedBucket): ApiE
 export async function deleteBucket(call: Call): Promise<ApiResponse> {
   const photos = bucketOf(call)
   const { createdAtMs } = photos.model()
-  const outcome = await photos.remove()
+  const outcome = await photos.remove(clientActor('s3', call))
   if (outcome === 'not empty')
     throw new ApiError('BucketNotEmpty', 'The bucket you tried to delete is not empty', {
       BucketName: call.target.bucket,

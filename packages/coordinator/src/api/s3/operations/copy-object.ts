@@ -166,9 +166,10 @@ function directiveIn({ request }: Call, name: string): 'COPY' | 'REPLACE' {
   throw new ApiError('InvalidArgument', `${name} must be COPY or REPLACE`)
 }
 
-function sourceOf({ request }: Call): Target {
+function sourceOf({ request, logged }: Call): Target {
   const text = Buffer.from(request.headers.get(copySourceHeader) ?? '', 'latin1').toString()
   const source = parseTarget(text.replace(/^(?:\/|%2F)?/i, '/'))
+  if (logged !== undefined) logged.source = source
   if (
     source.key === '' ||
     source.isQueryMalformed ||

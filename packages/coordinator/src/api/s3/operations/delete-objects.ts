@@ -3,7 +3,7 @@
 import { childrenOf, meaningOf, quoteEtag, type XmlElement } from '@backpack/protocol'
 import { logFailure } from '@backpack/system'
 import pMap from 'p-map'
-import { asApiError, ApiError } from '../../common/api-error.js'
+import { apiStatuses, asApiError, ApiError } from '../../common/api-error.js'
 import type { ApiResponse } from '../../common/messages.js'
 import { documentOf } from '../body/payload.js'
 import { bucketOf, type Call } from '../call.js'
@@ -36,10 +36,12 @@ export async function deleteObjects(call: Call): Promise<ApiResponse> {
       if (hasOtherCondition)
         throw new ApiError('NotImplemented', 'Only the ETag condition is implemented for deletes')
       await bucketOf(call).delete(key, { ifMatch, comparesS3Etag: true })
+      call.logged?.write(204, key)
       return isQuiet ? '' : element('Deleted', named)
     } catch (thrown) {
       if (meaningOf(thrown).status >= 500) failure ??= thrown
       const { apiCode, message } = asApiError(thrown)
+      call.logged?.write(apiStatuses[apiCode], key)
       return element('Error', named, fields({ Code: apiCode, Message: message }))
     }
   }

@@ -99,6 +99,10 @@ async function uploadOfForm(call: Call, fields: FormFields, bytes: AsyncIterable
     signature,
     right: 'write',
   }
+  if (call.logged !== undefined) {
+    call.logged.target = upload.target
+    call.logged.signature = signature
+  }
   const { access, cors } = allowedBucket(upload)
   // A signed form comes from another site by design, and only the holder of a key can make one.
   if ((verifiedIn(access, signature) ?? verifiedAnywhere(core.snapshot(), signature)) === undefined)
