@@ -11,6 +11,7 @@ import type { Secret } from '@backpack/protocol'
 import { existsSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import * as z from 'zod'
+import { openServerTree } from '../server/server-tree.js'
 
 const defaultRoot = '/backpack'
 const modelFileName = 'cluster.json'
@@ -90,7 +91,7 @@ export async function withCluster<Result>(
       advice: '`backpack start <directory>` creates it. Give that directory with --file.',
     })
   }
-  const tree = await openTree(address)
+  const tree = await ('file' in address ? openServerTree(address.file) : openTree(address))
   try {
     return await work(tree, address)
   } finally {

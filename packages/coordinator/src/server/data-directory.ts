@@ -36,6 +36,9 @@ export const dataFiles = {
   modelCopy: 'model.json',
 } as const
 
+/** For locks, the queue and the model. Each store has ballast of its own. */
+export const ballastBytes = 8 * 1024 ** 2
+
 const addedSchema = z.object({ format: z.literal(1), places: z.array(z.string()) })
 
 /** `advice` says what to do. */

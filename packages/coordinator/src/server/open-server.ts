@@ -21,6 +21,7 @@ import { Coordinator } from '../coordinator.js'
 import type { ImageOptions, CoordinatorLimits } from '../core/index.js'
 import type { StoreSettings } from './backpack-options.js'
 import {
+  ballastBytes,
   dataFiles,
   describeFullDisk,
   keepClusterSecret,
@@ -39,8 +40,6 @@ import { readIdentity } from './takeover/server-identity.js'
 export const defaultBucket = 'photos'
 /** A store may have to build its name index first. */
 const surveyTimeoutMs = 30_000
-/** For locks, the queue and the model. Each store has ballast of its own. */
-const ballastBytes = 8 * 1024 ** 2
 /** The process ends too soon to remove a compacted volume later. */
 const commandSettings = { maintenance: false, compactGraceMs: 0 }
 

@@ -15,6 +15,7 @@ import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import * as z from 'zod'
 import { dataFiles, importStore } from '../data-directory.js'
+import { recordOrigin } from '../server-tree.js'
 import { exitCodeOfProblems, refuse, withAdvice } from './backup-internals.js'
 import { checkDestination, claimDirectory, entriesOf } from './claim-directory.js'
 import { readManifest, totalsOf, writeManifest } from './manifest.js'
@@ -89,6 +90,7 @@ async function restore(options: z.output<typeof schema>, signal: AbortSignal) {
     await writeModelForStores({ source: contents.model, target: join(directory, dataFiles.model), stores })
     await rm(join(directory, dataFiles.backup))
     await syncDirectory(directory)
+    await recordOrigin(directory, { action: 'restore', details: { configurationAsOf: contents.createdAt } })
     return { directory, createdAt: contents.createdAt, sizeBytes, damagedBytes, problems }
   } finally {
     progress.stop()

@@ -18,6 +18,7 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import * as z from 'zod'
 import { dataFiles, importStore, keepClusterSecret } from '../data-directory.js'
+import { recordOrigin } from '../server-tree.js'
 import { refuse, requireOwner } from './operator-messages.js'
 import type { ServerIdentity } from './server-identity.js'
 
@@ -39,6 +40,8 @@ export async function runTakeover(given: unknown, signal: AbortSignal): Promise<
   if (!dryRun) {
     await (isComplete ? store.historyBounds.noteAlone() : store.historyBounds.noteWiped())
     await takeOver(directory, copy, { shardId, storeUuid })
+    const details = { configurationAsOf: formatTime(copy.changedAtMs) }
+    await recordOrigin(directory, { action: 'takeover', details })
   }
   if (json) return printJson({ directory, modelChangedAtMs: copy.changedAtMs, isComplete, changed: !dryRun })
   printLine(`${directory} ${dryRun ? 'can become' : 'is now'} the data directory of a server.`)

@@ -150,7 +150,7 @@ test('a restored server has the keys and ETags, and nothing of the original mach
   await expect(serve({ directory: target })).rejects.toThrow('is a backup')
 
   const restored = await machine.restore()
-  expect(readdirSync(restored).sort()).toEqual(['cluster.json', 'store-1'])
+  expect(readdirSync(restored).sort()).toEqual(['cluster-audit-000001.jsonl', 'cluster.json', 'store-1'])
   expect([
     hasText(restored, machine.root),
     otherModes(restored, { directories: 0o700, files: 0o600 }),
