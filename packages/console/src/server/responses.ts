@@ -150,3 +150,30 @@ export interface Health {
   /** The oldest first. The last one is of this moment. */
   readonly history: readonly Sample[]
 }
+
+export interface TrashPage {
+  /** By name, and for each name the newest first. */
+  readonly entries: readonly {
+    readonly name: string
+    readonly version: string
+    readonly sizeBytes: number
+    readonly replacedAtMs: number
+    /** False if it was overwritten. */
+    readonly deleted: boolean
+    /** Absent: until its space is reclaimed. */
+    readonly restorableUntilMs?: number | undefined
+  }[]
+  /** Whether there are more, which a longer prefix or a later time would show. */
+  readonly isTruncated: boolean
+}
+
+/** The plan or the result of a rewind. */
+export interface RewindView {
+  readonly toMs: number
+  readonly restored: number
+  readonly reverted: number
+  readonly unchanged: number
+  readonly unknown: number
+  readonly unavailable: number
+  readonly neededBytes: number
+}

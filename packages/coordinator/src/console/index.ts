@@ -16,6 +16,7 @@ import { invalidUri, parseTarget } from '../api/common/target.js'
 import { consolePage, describeHealth } from '../api/status/console-page.js'
 import { changeSetting, describeSession, describeUsage } from './buckets.js'
 import { type ConsoleCall, maySeeHealth, requireAdmin } from './call.js'
+import { listTrash, planRewind, rewind } from './history.js'
 import { addKey, grantAccess, listKeys, removeKey } from './keys.js'
 import { findCopies, measureImage, restoreObject } from './objects.js'
 
@@ -32,6 +33,9 @@ const routes = new Map<string, (call: ConsoleCall) => unknown>([
   ['GET dimensions', measureImage],
   ['GET copies', findCopies],
   ['POST undelete', restoreObject],
+  ['POST trash', listTrash],
+  ['POST rewind-plan', planRewind],
+  ['POST rewind', rewind],
   [
     'GET health',
     (call) => {
