@@ -5,11 +5,15 @@ import { CliError } from '@backpack/command-line'
 import { codeOf, pathOfName, versionPattern } from '@backpack/protocol'
 import { drain, readDeferredJson, SentBody, StoreRequests } from '@backpack/store-client'
 import * as z from 'zod'
+import { parseBucketAddress } from '../core/index.js'
 import { signedFromModel } from './sign-from-model.js'
 
 const connectMs = 2_000
 /** A coordinator sends data every second while it works. */
 const silenceMsMax = 10_000
+
+export const trashAdvice =
+  '`backpack-cluster trash list BUCKET[/PREFIX]` shows what can be restored, and `backpack-cluster rewind` restores a whole folder.'
 
 const versionSchema = z.string().regex(versionPattern)
 
@@ -78,7 +82,7 @@ async function send<Schema extends z.ZodType>(
       { method, path: pathOfName(address), signal, ...withBody(signed, body) },
     )
     const { status, text } = await readDeferredJson(response)
-    if (status !== 200) throw refused(url, status, text)
+    if (status !== 200) throw refused(url, photo, { status, text })
     return schema.parse(JSON.parse(text))
   } finally {
     await requests.close()
@@ -114,7 +118,7 @@ function withBody(headers: Readonly<Record<string, string>>, text: string | unde
 
 const errorResponseSchema = z.object({ error: z.string(), code: z.string() })
 
-function refused(url: string, status: number, text: string): CliError {
+function refused(url: string, photo: string, { status, text }: { status: number; text: string }): CliError {
   const { error, code } = errorResponseSchema.safeParse(parseJson(text)).data ?? {
     error: `HTTP ${status}`,
     code: '',
@@ -126,5 +130,6 @@ function refused(url: string, status: number, text: string): CliError {
   }
   return new CliError(
     `The coordinator at ${url} rejected the request: ${error}${code === '' ? '' : ` (${code})`}`,
+    { advice: code === 'VERSION_GONE' && parseBucketAddress(photo) !== undefined ? trashAdvice : undefined },
   )
 }

@@ -76,6 +76,7 @@ test('restores a photo of a bucket, for users who may write to it', async () => 
   expect(await photos.head('a:b')).toBeUndefined()
   expect((await run('photos/a:b')).stdout).toMatch(/^a:b was restored on 2 of 2 nodes: 5 B/)
   expect(await photos.head('a:b')).toMatchObject({ sizeBytes: 5 })
+  expect((await run('photos/2026/')).stderr).toContain('trash list')
   expect((await run('other/a')).stderr).toContain('There is no bucket other.')
 })
 

@@ -55,7 +55,7 @@ export async function recover(
   signal: AbortSignal,
 ): Promise<void> {
   const actor = processActor('command')
-  if (replaces && (await core.bucket(name).remove()) !== 'removed') throw notEmpty(name)
+  if (replaces && (await core.bucket(name).remove(actor)) !== 'removed') throw notEmpty(name)
   const request = { removed, name, storeFeatures: await core.replicas.features() }
   const { warnings } = await recoverBucket(core.tree, request, { signal, actor })
   for (const warning of [...warnings, ...(await confirmEdits(core.tree, { signal }))])
