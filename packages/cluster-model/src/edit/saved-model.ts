@@ -6,7 +6,7 @@ import { readFileSync, statSync } from 'node:fs'
 import { ClusterError, codeOf, detailOf, hasPeriod } from '@backpack/protocol'
 import type { ClusterTree } from '../tree/cluster-tree.js'
 import { takeFileLock } from '../tree/file/file-lock.js'
-import { createNode, emptyContent, type TreeContent } from '../tree/file/content.js'
+import { emptyContent, type TreeContent, TreeDraft } from '../tree/file/content.js'
 import { fileBytesMax } from '../tree/file/format.js'
 import { TreeFile } from '../tree/file/tree-file.js'
 import { TreeProcesses } from '../tree/file/tree-processes.js'
@@ -138,10 +138,10 @@ export function loadModel(source: string | ModelNodes, checkJson?: JsonCheck) {
 }
 
 export function contentOf(nodes: Readonly<Record<string, string | Buffer>>): TreeContent {
-  let content = emptyContent
+  const draft = new TreeDraft(emptyContent)
   for (const [path, data] of Object.entries(nodes))
-    content = createNode(content, path, { data: Buffer.from(data), owner: undefined }).content
-  return content
+    draft.create(path, { data: Buffer.from(data), owner: undefined })
+  return draft.finish()
 }
 
 /** One atomic write, which is durable on return. */

@@ -1,4 +1,4 @@
-// The content of a tree's file, and how each operation changes it. The functions are pure, and the content is immutable.
+// The content of a tree's file, and how each operation changes it. There is no I/O here, and the content is immutable.
 import { checkPathBelowRoot, nameOf, parentOf, treeErrors } from '../tree-rules.js'
 
 export interface FileNode {
@@ -11,15 +11,10 @@ export interface FileNode {
 }
 
 export interface TreeContent {
-  /** Each change of the file adds one. */
+  /** Each change of a node adds one. */
   readonly revision: number
   /** By path. The root is always there. */
   readonly nodes: ReadonlyMap<string, FileNode>
-}
-
-export interface Changed<Result> {
-  readonly content: TreeContent
-  readonly result: Result
 }
 
 export const emptyContent: TreeContent = {
@@ -27,57 +22,79 @@ export const emptyContent: TreeContent = {
   nodes: new Map([['/', { data: Buffer.alloc(0), version: 0, created: 0, owner: undefined }]]),
 }
 
+/** The concurrent reads of one content share it. */
+const childrenByContent = new WeakMap<TreeContent, Map<string, string[]>>()
+
 /** Sorted names; undefined when there is no such node. */
-export function childrenOf({ nodes }: TreeContent, path: string): string[] | undefined {
-  if (!nodes.has(path)) return undefined
-  return [...nodes.keys()]
-    .filter((each) => each !== '/' && parentOf(each) === path)
-    .map(nameOf)
-    .sort()
+export function childrenOf(content: TreeContent, path: string): string[] | undefined {
+  if (!content.nodes.has(path)) return undefined
+  let byParent = childrenByContent.get(content)
+  if (byParent === undefined) {
+    byParent = new Map()
+    for (const each of content.nodes.keys()) {
+      if (each === '/') continue
+      const names = byParent.get(parentOf(each)) ?? []
+      byParent.set(parentOf(each), names)
+      names.push(nameOf(each))
+    }
+    childrenByContent.set(content, byParent)
+  }
+  return byParent.get(path)?.toSorted() ?? []
 }
 
 /** Leaves out the ephemeral nodes whose owner is gone. */
 export function withoutOwners(content: TreeContent, isGone: (owner: string) => boolean): TreeContent {
-  const entries = [...content.nodes]
-  const remaining = entries.filter(([, { owner }]) => owner === undefined || !isGone(owner))
-  return remaining.length === entries.length ? content : { ...content, nodes: new Map(remaining) }
+  const owners = new Set<string>()
+  for (const { owner } of content.nodes.values()) if (owner !== undefined) owners.add(owner)
+  const gone = new Set<string | undefined>([...owners].filter(isGone))
+  if (gone.size === 0) return content
+  return { ...content, nodes: new Map([...content.nodes].filter(([, { owner }]) => !gone.has(owner))) }
 }
 
-export function createNode(
-  content: TreeContent,
-  path: string,
-  { data, owner }: Pick<FileNode, 'data' | 'owner'>,
-): Changed<void> {
-  checkPathBelowRoot(path)
-  const parent = content.nodes.get(parentOf(path))
-  if (parent === undefined) throw treeErrors.missing(parentOf(path))
-  if (content.nodes.has(path)) throw treeErrors.exists(path)
-  if (parent.owner !== undefined) throw new TypeError(`${parentOf(path)} is ephemeral and has no children`)
-  const created = content.revision + 1
-  return { content: withNode(content, path, { data, version: 0, created, owner }), result: undefined }
-}
+/** A copy of a content that takes any number of changes. One that throws has changed nothing. */
+export class TreeDraft {
+  readonly #nodes: Map<string, FileNode>
+  #revision: number
 
-export function setNode(
-  content: TreeContent,
-  path: string,
-  { data, version }: Pick<FileNode, 'data' | 'version'>,
-): Changed<number> {
-  const node = content.nodes.get(path)
-  if (node === undefined) throw treeErrors.missing(path)
-  if (node.version !== version) throw treeErrors.mismatch(path)
-  const result = version + 1
-  return { content: withNode(content, path, { ...node, data, version: result }), result }
-}
+  constructor({ revision, nodes }: TreeContent) {
+    this.#nodes = new Map(nodes)
+    this.#revision = revision
+  }
 
-export function removeNode(content: TreeContent, path: string, version: number | undefined): Changed<void> {
-  checkPathBelowRoot(path)
-  const node = content.nodes.get(path)
-  if (node === undefined) throw treeErrors.missing(path)
-  if (version !== undefined && node.version !== version) throw treeErrors.mismatch(path)
-  if (childrenOf(content, path)?.length !== 0) throw treeErrors.notEmpty(path)
-  const nodes = new Map(content.nodes)
-  nodes.delete(path)
-  return { content: { revision: content.revision + 1, nodes }, result: undefined }
+  /** The draft must not be changed afterwards. */
+  finish(): TreeContent {
+    return { revision: this.#revision, nodes: this.#nodes }
+  }
+
+  create(path: string, { data, owner }: Pick<FileNode, 'data' | 'owner'>): void {
+    checkPathBelowRoot(path)
+    const parent = this.#nodes.get(parentOf(path))
+    if (parent === undefined) throw treeErrors.missing(parentOf(path))
+    if (this.#nodes.has(path)) throw treeErrors.exists(path)
+    if (parent.owner !== undefined) throw new TypeError(`${parentOf(path)} is ephemeral and has no children`)
+    this.#nodes.set(path, { data, version: 0, created: ++this.#revision, owner })
+  }
+
+  /** Returns the new version. */
+  set(path: string, { data, version }: Pick<FileNode, 'data' | 'version'>): number {
+    const node = this.#nodes.get(path)
+    if (node === undefined) throw treeErrors.missing(path)
+    if (node.version !== version) throw treeErrors.mismatch(path)
+    this.#nodes.set(path, { ...node, data, version: version + 1 })
+    this.#revision++
+    return version + 1
+  }
+
+  remove(path: string, version: number | undefined): void {
+    checkPathBelowRoot(path)
+    const node = this.#nodes.get(path)
+    if (node === undefined) throw treeErrors.missing(path)
+    if (version !== undefined && node.version !== version) throw treeErrors.mismatch(path)
+    for (const other of this.#nodes.keys())
+      if (other.length > path.length && other.startsWith(`${path}/`)) throw treeErrors.notEmpty(path)
+    this.#nodes.delete(path)
+    this.#revision++
+  }
 }
 
 /** The paths whose node has changed, and the paths whose children have changed. */
@@ -102,8 +119,4 @@ export function differences(
 /** Compares the data too, because a person may have edited the file. */
 function sameState(old: FileNode | undefined, now: FileNode | undefined): boolean {
   return old?.version === now?.version && old?.data.equals(now?.data ?? Buffer.alloc(0)) === true
-}
-
-function withNode({ revision, nodes }: TreeContent, path: string, node: FileNode): TreeContent {
-  return { revision: revision + 1, nodes: new Map(nodes).set(path, node) }
 }

@@ -3,19 +3,16 @@
 import { mkdir } from 'node:fs/promises'
 import { dirname, resolve } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
-import { ClusterError, isClusterError } from '@backpack/protocol'
+import { ClusterError, codeOf, isClusterError } from '@backpack/protocol'
 import { type Ballast, closeToOthers, isDiskFull, privateDirectoryMode, Sequence } from '@backpack/system'
 import type { ClusterTree, LogSegments, TreeNode, TreeState } from '../cluster-tree.js'
-import { takeFileLock } from './file-lock.js'
+import { type FileLock, takeFileLock } from './file-lock.js'
 import {
-  type Changed,
   childrenOf,
-  createNode,
   differences,
   emptyContent,
-  removeNode,
-  setNode,
   type TreeContent,
+  TreeDraft,
   withoutOwners,
 } from './content.js'
 import { segmentFiles } from './segment-files.js'
@@ -29,6 +26,13 @@ const pollMs = 200
 /** How many changes of this tree may wait. */
 const changesMax = 1_000
 
+type ChangeOutcome = { readonly result: unknown } | { readonly error: unknown }
+
+interface WaitingChange {
+  readonly plan: (draft: TreeDraft) => unknown
+  outcome?: ChangeOutcome
+}
+
 export class FileTree implements ClusterTree {
   readonly auditSegments?: LogSegments | undefined
   readonly #file: TreeFile
@@ -41,7 +45,8 @@ export class FileTree implements ClusterTree {
   #owner: TreeOwner | undefined
   #timer: NodeJS.Timeout | undefined
   readonly #changes = new Sequence()
-  #changesWaiting = 0
+  /** The changes that have no outcome yet, oldest first. */
+  readonly #waiting = new Set<WaitingChange>()
   #closing: Promise<void> | undefined
 
   private constructor(path: string, ballast: Ballast | undefined) {
@@ -86,22 +91,22 @@ export class FileTree implements ClusterTree {
     checkPath(path)
     checkData(path, data)
     const copy = Buffer.from(data)
-    return this.#change((content) => setNode(content, path, { data: copy, version }))
+    return this.#change((draft) => draft.set(path, { data: copy, version }))
   }
 
   async create(path: string, data: Buffer, options: { readonly ephemeral?: boolean } = {}): Promise<void> {
     checkPath(path)
     checkData(path, data)
     const copy = Buffer.from(data)
-    return this.#change((content) => {
+    return this.#change((draft) => {
       const owner = options.ephemeral === true ? this.#ownerIdentity() : undefined
-      return createNode(content, path, { data: copy, owner })
+      draft.create(path, { data: copy, owner })
     })
   }
 
   async remove(path: string, version?: number): Promise<void> {
     checkPath(path)
-    return this.#change((content) => removeNode(content, path, version))
+    return this.#change((draft) => draft.remove(path, version))
   }
 
   async children(path: string): Promise<string[] | undefined> {
@@ -194,46 +199,70 @@ export class FileTree implements ClusterTree {
     })
   }
 
-  /** Serializes changes. The lock keeps out other changes of this process as well. */
-  async #change<Result>(plan: (content: TreeContent) => Changed<Result>): Promise<Result> {
+  /**
+   * Serializes changes. Replacing the file takes two syncs, so the change whose turn has come takes all that wait behind it along.
+   * Those find their outcome when their own turn comes.
+   */
+  async #change<Result>(plan: (draft: TreeDraft) => Result): Promise<Result> {
     this.#throwIfClosed()
-    if (this.#changesWaiting >= changesMax) {
+    if (this.#waiting.size >= changesMax) {
       throw new ClusterError('TREE_AWAY', `${changesMax} changes of ${this.#file.path} are waiting already`)
     }
     const deadlineMs = performance.now() + operationMs
-    this.#changesWaiting++
-    try {
-      const change = () => this.#changeNow(plan, deadlineMs)
-      return await this.#changes.run(() => this.#ballast?.retry(change) ?? change())
-    } catch (cause) {
-      // Some file systems refuse even the empty file of a lock.
-      if (isClusterError(cause) || !isDiskFull(cause)) throw cause
-      throw new ClusterError('TREE_AWAY', `${this.#file.path} cannot be written: its disk is full`, { cause })
-    } finally {
-      this.#changesWaiting--
-    }
+    const change: WaitingChange = { plan }
+    this.#waiting.add(change)
+    const commit = () => this.#commitWaiting(deadlineMs)
+    await this.#changes.run(async () => {
+      try {
+        if (change.outcome === undefined) await (this.#ballast?.retry(commit) ?? commit())
+      } catch (error) {
+        change.outcome = { error }
+      }
+      this.#waiting.delete(change)
+    })
+    const outcome = change.outcome as ChangeOutcome
+    if ('result' in outcome) return outcome.result as Result
+    const { error: cause } = outcome
+    // Some file systems refuse even the empty file of a lock.
+    if (isClusterError(cause) || !isDiskFull(cause)) throw cause
+    throw new ClusterError('TREE_AWAY', `${this.#file.path} cannot be written: its disk is full`, { cause })
   }
 
-  async #changeNow<Result>(
-    plan: (content: TreeContent) => Changed<Result>,
-    deadlineMs: number,
-  ): Promise<Result> {
+  /** Gives all waiting changes an outcome. It throws only if the file is unchanged, and they can be tried again. */
+  async #commitWaiting(deadlineMs: number): Promise<void> {
     const lock = await takeFileLock(this.#processes, deadlineMs)
     try {
-      const { content, result } = plan(this.#visible(this.#readFile()))
-      await this.#file.replace(content, lock)
+      const before = this.#visible(this.#readFile())
+      const draft = new TreeDraft(before)
+      const changes = [...this.#waiting]
+      let outcomes = changes.map(({ plan }) => outcomeOf(plan, draft))
+      const content = draft.finish()
       try {
-        removeGoneOwners(this.#processes)
-        this.#processes.sweep()
+        if (content.revision !== before.revision) await this.#replace(content, lock)
       } catch (error) {
-        // The change is made, and must not be repeated with more room.
-        if (!isDiskFull(error)) throw error
+        if (isDiskFull(error) || codeOf(error) === 'NODE_TOO_LARGE') throw error
+        // The file may have the new content, so no change may be repeated. Even a refusal may rest on a change that was lost.
+        outcomes = changes.map(() => ({ error }))
       }
-      return result
+      for (const [at, change] of changes.entries()) {
+        change.outcome = outcomes[at] as ChangeOutcome
+        this.#waiting.delete(change)
+      }
     } finally {
       lock.release()
       // Listeners are notified of the change before the caller is. If the file cannot be read, the next reader gets the error.
       await this.#refreshes.next().catch(() => undefined)
+    }
+  }
+
+  async #replace(content: TreeContent, lock: FileLock): Promise<void> {
+    await this.#file.replace(content, lock)
+    try {
+      removeGoneOwners(this.#processes)
+      this.#processes.sweep()
+    } catch (error) {
+      // The change is made, and must not be repeated with more room.
+      if (!isDiskFull(error)) throw error
     }
   }
 
@@ -296,6 +325,16 @@ export class FileTree implements ClusterTree {
 
   #throwIfClosed(): void {
     if (this.#state === 'closed') throw treeErrors.closed()
+  }
+}
+
+function outcomeOf(plan: WaitingChange['plan'], draft: TreeDraft): ChangeOutcome {
+  try {
+    return { result: plan(draft) }
+  } catch (error) {
+    // The first ephemeral node needs a file for its owner, which may succeed with more room.
+    if (isDiskFull(error)) throw error
+    return { error }
   }
 }
 

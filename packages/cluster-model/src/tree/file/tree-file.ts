@@ -67,6 +67,10 @@ export class TreeFile {
         if (!lock.isHeld()) throw new Error('Another process took over the lock')
         fs.renameSync(lock.temporaryPath, this.path)
       })
+      // The next read finds these bytes, and need not parse them.
+      this.#content = content
+      this.#bytes = bytes
+      this.#seenSettled = false
       // The change is visible by now. Without its code, the error is not taken for a full disk, after which the change is repeated.
       await syncDirectory(dirname(this.path)).catch((error: Error) =>
         Promise.reject(new Error(error.message)),

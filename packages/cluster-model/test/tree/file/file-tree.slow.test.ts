@@ -1,6 +1,6 @@
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { until } from '@backpack/test-cluster/until'
-import {
+import fs, {
   chmodSync,
   existsSync,
   readdirSync,
@@ -11,7 +11,7 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { join } from 'node:path'
-import { afterEach, beforeEach, describe, expect, test } from 'vitest'
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { FileTree } from '../../../src/tree/file/file-tree.js'
 import { newIdentity } from '../../../src/tree/file/process-identity.js'
 import { operationMs } from '../../../src/tree/tree-rules.js'
@@ -80,6 +80,39 @@ describe('the file of a FileTree', () => {
     expect(Object.keys((JSON.parse(readFileSync(path, 'utf8')) as { nodes: object }).nodes)).not.toContain(
       '/daemons',
     )
+  })
+
+  test('is replaced once for concurrent changes, which succeed or fail in their order', async () => {
+    const tree = await open()
+    const rename = vi.spyOn(fs, 'renameSync')
+    onTestFinished(() => rename.mockRestore())
+    const results = await Promise.allSettled([
+      tree.create('/a', bytes('1')),
+      tree.create('/a', bytes('2')),
+      tree.set('/a', bytes('3'), 0),
+      tree.create('/a/b', bytes('4')),
+      tree.remove('/a'),
+    ])
+    expect(results).toMatchObject([
+      { status: 'fulfilled' },
+      { reason: { code: 'NODE_EXISTS' } },
+      { value: 1 },
+      { status: 'fulfilled' },
+      { reason: { code: 'NODE_NOT_EMPTY' } },
+    ])
+    expect(rename.mock.calls.filter(([, to]) => to === path)).toHaveLength(1)
+    expect(await textOf(await open(), '/a')).toBe('3')
+  })
+
+  test('if it cannot be replaced, fails every change that was to go into it', async () => {
+    const tree = await open()
+    const rename = vi.spyOn(fs, 'renameSync').mockImplementationOnce(() => {
+      throw new Error('I/O error')
+    })
+    onTestFinished(() => rename.mockRestore())
+    const results = await Promise.allSettled([tree.create('/a', bytes('1')), tree.create('/a', bytes('2'))])
+    expect(results).toMatchObject([{ reason: { code: 'TREE_AWAY' } }, { reason: { code: 'TREE_AWAY' } }])
+    expect(await tree.get('/a')).toBeUndefined()
   })
 
   test('has the written data when reopened', async () => {
