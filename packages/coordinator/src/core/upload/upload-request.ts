@@ -53,8 +53,12 @@ export type BucketWrite = {
       readonly newerThan: string | undefined
       readonly review: UnconditionalWrite
     }
-  /** An object with If-Match or If-None-Match. Its name is locked when the body has arrived. */
-  | { readonly kind: 'conditional'; readonly guard: ConditionalWrite }
+  /** An object with If-Match or If-None-Match, or one that a rewind restores. Its name is locked when the body has arrived. */
+  | {
+      readonly kind: 'conditional'
+      readonly guard: ConditionalWrite
+      readonly isRestored?: boolean | undefined
+    }
   /** An object that is written again with other tags. Its name is locked before the body is read from a store. */
   | { readonly kind: 'retag'; readonly guard: ConditionalWrite }
 )

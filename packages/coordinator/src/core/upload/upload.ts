@@ -46,8 +46,9 @@ export class Upload {
       await context.receiver.checkSpace(announcedBytes)
       chooseShard(context, placementOf(context, this.#request, announcedBytes))
     }
-    // A part is no image, and a retagged object has been measured already.
-    if (write.kind !== 'internal' && write.kind !== 'retag') this.#watcher = context.images.watcher
+    // A part is no image, and a retagged or restored object keeps the measurements that it had.
+    const isKnown = write.kind === 'retag' || (write.kind === 'conditional' && write.isRestored === true)
+    if (write.kind !== 'internal' && !isKnown) this.#watcher = context.images.watcher
   }
 
   /**

@@ -167,13 +167,7 @@ export async function completeUpload(
   const { client } = options
   const admission = await admitImage(scope, { body, sizeBytes, headers: begunOptions.headers, client })
   const contentType = admission?.image.type ?? begunOptions.contentType
-  const listBytes = Buffer.from(JSON.stringify(list))
-  const listId = hash('sha256', listBytes).slice(0, 32)
-  const { shardId: preferredShardId } = await uploadToBucket(
-    scope,
-    { name: folderOfUpload(scope, uploadId) + listPrefix + listId, body: listBytes },
-    { kind: 'internal', preferredShardId: shardOfParts(parts) },
-  )
+  const { listId, shardId: preferredShardId } = await writePartList(scope, uploadId, list)
   const pointer = { uploadId, listId, ...whole }
   const givenMetadata = {
     headers: { ...withoutReserved(begunOptions.headers), ...pointerHeader(pointer) },
@@ -208,6 +202,22 @@ export async function completeUpload(
   if (described === undefined) return photo
   watcher?.stored({ name: storedNameOf(scope, name), shardId: photo.shardId }, described.image, client)
   return { ...photo, image: described.image }
+}
+
+/** Stores the list with most of its parts, under the hash of its content. Throws like uploadToBucket(). */
+export async function writePartList(
+  scope: BucketWriteScope,
+  uploadId: string,
+  list: PartList,
+): Promise<{ listId: string; shardId: string; version: string }> {
+  const body = Buffer.from(JSON.stringify(list))
+  const listId = hash('sha256', body).slice(0, 32)
+  const { shardId, version } = await uploadToBucket(
+    scope,
+    { name: folderOfUpload(scope, uploadId) + listPrefix + listId, body },
+    { kind: 'internal', preferredShardId: shardOfParts(list.parts) },
+  )
+  return { listId, shardId, version }
 }
 
 /** Throws HEADERS_INVALID if it has passed: the photo would replace another one and be gone at once. */

@@ -28,7 +28,8 @@ const pageLinesMax = 1_000
 /** The maximum number of lookups in flight for one listing. */
 const lookupsMax = 8_000
 
-const textSchema = z
+/** A prefix, delimiter or name in the options of a call. */
+export const textSchema = z
   .string()
   .refine(
     (text) => text.isWellFormed() && Buffer.byteLength(text) <= 1_024,

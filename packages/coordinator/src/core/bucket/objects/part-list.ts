@@ -48,6 +48,10 @@ export async function readPartList(
 ): Promise<PartList> {
   const list = await readJson(scope, folderOfUpload(scope, uploadId) + listPrefix + listId)
   if (list === undefined) throw partMissing()
+  return parsePartList(list)
+}
+
+export function parsePartList(list: unknown): PartList {
   return listSchema.parse(list)
 }
 

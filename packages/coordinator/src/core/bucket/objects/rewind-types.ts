@@ -21,7 +21,9 @@ export interface RewindCallbacks {
   readonly onProgress?: ((progress: RewindProgress) => void) | undefined
 }
 
-/** How many objects have each outcome. A name that had no object at the time, and has none now, is not counted. */
+/**
+ * How many objects have each outcome. A name that had no object at the time, and has none now, is not counted. An object whose expiry has passed by now counts as none.
+ */
 export interface RewindCounts {
   /** They were deleted since, and come back. */
   readonly restored: number
@@ -37,8 +39,6 @@ export interface RewindCounts {
   readonly unknown: number
   /** Their earlier version, or a part of it, is damaged or no longer stored. They are left alone. */
   readonly unavailable: number
-  /** Their earlier version had an expiry that has passed by now. They are left alone. */
-  readonly expired: number
   /** Somebody else wrote or deleted them after the rewind began. They are left alone. */
   readonly skipped: number
 }

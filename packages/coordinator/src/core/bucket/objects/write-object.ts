@@ -1,5 +1,5 @@
 // The write of an object: look its name up → upload it (upload-to-bucket.ts) → confirm → remove what it has replaced.
-import { ConditionalWrite } from '../../consistency/conditional-write.js'
+import { type ConditionalOptions, ConditionalWrite } from '../../consistency/conditional-write.js'
 import { findName, type NameLookup } from '../../consistency/find-name.js'
 import { UnconditionalWrite } from '../../consistency/unconditional-write.js'
 import { type Admission, checkAnnounced, requireAdmitted } from './admit-image.js'
@@ -21,10 +21,16 @@ interface ObjectToWrite
 }
 
 interface PreparedWrite {
-  readonly object: ObjectToWrite
+  readonly object: Pick<ObjectToWrite, 'name' | 'preferredShardId'>
   readonly blob: BucketBlob
   /** What the bucket had under the name before the body arrived. */
   readonly before: NameLookup
+}
+
+interface GuardedWrite extends Omit<PreparedWrite, 'before'> {
+  readonly before?: NameLookup
+  /** See BucketWrite. */
+  readonly isRestored?: boolean
 }
 
 /** See Bucket.put(). */
@@ -55,7 +61,7 @@ export async function writeObject(
     needsAdmission: !isMultipart,
   }
   const receipt = await (isConditional
-    ? writeConditionally(scope, { object, blob, before }, conditions)
+    ? writeConditionally(scope, { object, blob, before }, (lookup) => checkConditions(lookup, conditions))
     : writeUnconditionally(scope, { object, blob, before }))
   const stored = listedPhotoOf(object.name, receipt.shardId, receipt)
   return receipt.image === undefined ? stored : { ...stored, image: receipt.image }
@@ -77,20 +83,19 @@ async function writeUnconditionally(
   return receipt
 }
 
-async function writeConditionally(
+/** `condition` throws if it does not hold. Without `before`, the object needs a `preferredShardId`. */
+export async function writeConditionally(
   scope: BucketWriteScope,
-  { object, blob, before }: PreparedWrite,
-  conditions: WriteConditions & InternalOptions,
+  { object, blob, before, isRestored }: GuardedWrite,
+  condition: ConditionalOptions['condition'],
 ): Promise<BucketReceipt> {
-  const guard = new ConditionalWrite(scope, {
-    name: blob.name,
-    condition: (lookup) => checkConditions(lookup, conditions),
-  })
+  const guard = new ConditionalWrite(scope, { name: blob.name, condition })
   // If the condition fails already, the client need not send its body.
-  guard.evaluate(before)
+  if (before !== undefined) guard.evaluate(before)
   try {
     const { preferredShardId } = object
-    const receipt = await uploadToBucket(scope, blob, { kind: 'conditional', preferredShardId, guard })
+    const write = { kind: 'conditional', preferredShardId, guard, isRestored } as const
+    const receipt = await uploadToBucket(scope, blob, write)
     releaseReplacedParts(scope, object.name, guard.lookup)
     try {
       await guard.confirm()

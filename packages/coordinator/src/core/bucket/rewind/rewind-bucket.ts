@@ -1,16 +1,138 @@
-import { ClusterError } from '@backpack/protocol'
+// A rewind reads the changes twice, so that its memory is bounded: once for the plan, and once to write. See docs/design/rewind.md.
+import { formatSize } from '@backpack/cluster-model'
+import { ClusterError, msOfVersion } from '@backpack/protocol'
+import { parseOptions } from '@backpack/system'
+import { setTimeout as delay } from 'node:timers/promises'
+import * as z from 'zod'
+import { bucketOf } from '../../consistency/current-bucket.js'
+import { holdTrash } from '../../trash/hold-trash.js'
 import type { BucketWriteScope } from '../objects/bucket-scope.js'
+import { textSchema } from '../objects/list-names.js'
+import { allowTags } from '../objects/retag-object.js'
 import type { RewindCallbacks, RewindOptions, RewindReport } from '../objects/rewind-types.js'
+import { applyChanges } from './apply-changes.js'
+import { decideObject, isWrite, type RewindRules } from './decide-object.js'
+import { historySource } from './history-source.js'
+import type { Changes, RewindSource } from './rewind-source.js'
+import { RewindTally } from './rewind-tally.js'
+import { SpaceBudget, type SpaceReport } from './space-budget.js'
+
+interface Rewind extends RewindOptions, RewindRules {
+  readonly source: RewindSource
+}
+
+const callbackSchema = z.custom((value) => typeof value === 'function', 'must be a function').optional()
+
+/** A misspelt `prefix` must not rewind the whole bucket, so unknown options are refused. */
+const optionsSchema = z.strictObject({
+  prefix: textSchema,
+  toMs: z.int().min(0),
+  deleteNewer: z.boolean().optional(),
+  includeUncertain: z.boolean().optional(),
+  signal: z.instanceof(AbortSignal).optional(),
+  onObject: callbackSchema,
+  onPlan: callbackSchema,
+  onProgress: callbackSchema,
+})
 
 /** See Bucket.planRewind(). */
-export function planRewind(_scope: BucketWriteScope, _options: RewindOptions): Promise<RewindReport> {
-  return Promise.reject(new ClusterError('HISTORY_INCOMPLETE', 'The stores report no history'))
+export async function planRewind(scope: BucketWriteScope, options: RewindOptions): Promise<RewindReport> {
+  return plan(scope, await begin(scope, options))
 }
 
 /** See Bucket.rewind(). */
-export function rewindBucket(
+export async function rewindBucket(
   scope: BucketWriteScope,
   options: RewindOptions & RewindCallbacks,
 ): Promise<RewindReport> {
-  return planRewind(scope, options)
+  const rewind = await begin(scope, options)
+  const hold = await holdTrash(scope.context, bucketOf(scope).shards)
+  try {
+    const planned = await plan(scope, { ...rewind, onObject: undefined })
+    await options.onPlan?.(planned)
+    if (!planned.hasSpace) throw lacksSpace(planned)
+    const total = planned.restored + planned.reverted + planned.deleted
+    if (planned.restored + planned.reverted > 0) await allowTags(scope)
+    await untilAfter(scope, planned.startedAtMs)
+    const changes = await readChanges(rewind)
+    const tally = new RewindTally(options.onObject)
+    await applyChanges(scope, changes, { ...rewind, onProgress: options.onProgress, total, tally })
+    return reportOf(rewind, { changes, tally, space: planned })
+  } finally {
+    await hold.release()
+  }
+}
+
+async function begin(scope: BucketWriteScope, options: RewindOptions): Promise<Rewind> {
+  const { toMs } = parseOptions(optionsSchema, options, ClusterError)
+  bucketOf(scope)
+  const startVersion = await scope.context.versions.next()
+  if (toMs > Math.max(Date.now(), msOfVersion(startVersion)))
+    throw new ClusterError('INVALID_OPTIONS', 'The time of a rewind must not be in the future', {
+      problems: ['toMs: must not be in the future'],
+    })
+  return { ...options, startVersion, source: historySource(scope, options) }
+}
+
+async function plan(scope: BucketWriteScope, rewind: Rewind): Promise<RewindReport> {
+  const [changes] = await Promise.all([readChanges(rewind), scope.context.nodeStats.pollNow()])
+  const tally = new RewindTally(rewind.onObject)
+  const budget = new SpaceBudget(scope)
+  for await (const change of changes) {
+    const outcome = decideObject(change, rewind)
+    tally.add(change.name, outcome)
+    if (isWrite(outcome) && typeof change.earlier !== 'string') budget.add(change, change.earlier)
+  }
+  requireCompleteToDelete(rewind, changes)
+  return reportOf(rewind, { changes, tally, space: budget.report })
+}
+
+async function readChanges(rewind: Rewind): Promise<Changes> {
+  rewind.signal?.throwIfAborted()
+  const changes = await rewind.source.changes()
+  requireCompleteToDelete(rewind, changes)
+  return changes
+}
+
+/** An object without a version from before the time may be newer, or its earlier versions may have been dropped. */
+function requireCompleteToDelete({ deleteNewer, toMs }: Rewind, { completeSinceMs }: Changes): void {
+  if (deleteNewer !== true || completeSinceMs <= toMs) return
+  const isKnown = Number.isFinite(completeSinceMs)
+  const why = isKnown
+    ? `is complete only since ${new Date(completeSinceMs).toISOString()}`
+    : 'is not known to be complete, because a store is unreachable or needs an upgrade'
+  const details = isKnown ? { completeSinceMs } : {}
+  throw new ClusterError('HISTORY_INCOMPLETE', `Newer objects cannot be deleted: the history ${why}`, details)
+}
+
+/** A rewind to `startedAtMs` keeps the writes of that millisecond, so this one must have none. */
+async function untilAfter({ context }: BucketWriteScope, startedAtMs: number): Promise<void> {
+  // The clock may have been set back, so the wait is bounded.
+  for (let tries = 0; tries < 5 && msOfVersion(await context.versions.next()) <= startedAtMs; tries++)
+    await delay(1)
+}
+
+function reportOf(
+  { toMs, startVersion }: Rewind,
+  { changes, tally, space }: { changes: Changes; tally: RewindTally; space: SpaceReport },
+): RewindReport {
+  const { neededBytes, availableBytes, hasSpace, shards } = space
+  return {
+    toMs,
+    startedAtMs: msOfVersion(startVersion),
+    completeSinceMs: Number.isFinite(changes.completeSinceMs) ? changes.completeSinceMs : undefined,
+    ...tally.counts,
+    unchanged: tally.counts.unchanged + changes.unchanged,
+    neededBytes,
+    availableBytes,
+    hasSpace,
+    shards,
+    sample: tally.sample,
+  }
+}
+
+function lacksSpace({ neededBytes, availableBytes }: SpaceReport): ClusterError {
+  const where = neededBytes > availableBytes ? '' : ', spread over shards that are too small for some objects'
+  const message = `The rewind needs ${formatSize(neededBytes)}, but only ${formatSize(availableBytes)} can be written${where}: add space, or rewind a smaller prefix`
+  return new ClusterError('OUT_OF_SPACE', message, { neededBytes, availableBytes })
 }
