@@ -37,7 +37,7 @@ export type UploadContext = Context & { uploads: number }
 export type ClusterContext = Context & { connections: number }
 export type Measure = (context: UploadContext & { names: number }, scope: Scope) => Promise<Line[]>
 export type MeasureCluster = (
-  context: ClusterContext & UploadContext & { refill: number },
+  context: ClusterContext & UploadContext & { refill: number; rewound: number },
   scope: Scope,
 ) => Promise<Line[]>
 

@@ -7,6 +7,7 @@ import { measureBuckets } from './buckets.mjs'
 import { loadOptions } from './options.mjs'
 import { measureRefill } from './refill.mjs'
 import { measureRest } from './rest.mjs'
+import { measureRewind } from './rewind.mjs'
 import { large, measureGets, measureLarge, measurePuts } from './rows.mjs'
 
 const footnote = `ours: through the coordinator; medians over the runs; ratio: median of the ratios of each round (A B C A B C …).
@@ -19,27 +20,30 @@ const rows = {
   refill: measureRefill,
   rest: measureRest,
   buckets: measureBuckets,
+  rewind: measureRewind,
 }
 const only = 'put,get,large,refill,buckets'
 const ownUsage = `
-  --only ROWS       some rows only (${only}); rest, an idle cluster, takes 3 minutes more
+  --only ROWS       some rows only (${only}); rest, an idle cluster, and rewind each take some minutes more
   --earlier DIR     compare with the cluster of this checkout, which must be built
   --uploads N       the most that one run stores (15000)
-  --refill N        photos that a lost node gets again; each takes 41 KB of disk (50000)`
+  --refill N        photos that a lost node gets again; each takes 41 KB of disk (50000)
+  --rewound N       photos that backpack rewind brings back; each takes 42 KB of disk (100000)`
 const { usage, flags, parse } = loadOptions('bench:cluster', ownUsage)
 
 await runBench({
   usage,
   footnote,
-  flags: { ...flags, only, earlier: undefined, uploads: '15000', refill: '50000' },
+  flags: { ...flags, only, earlier: undefined, uploads: '15000', refill: '50000', rewound: '100000' },
   parse: (values) => ({
     ...rowOptions(values, rows),
     uploads: wholeNumber(values, 'uploads', 1_000, runStride - 1),
     refill: wholeNumber(values, 'refill', 10_000, 1_000_000),
+    rewound: wholeNumber(values, 'rewound', 1_000, 1_000_000),
     ...parse(values),
   }),
   programs: () => ['wrk', 'redis', 'zookeeper'],
-  needs({ only, earlier, runs, blobs, uploads, refill }) {
+  needs({ only, earlier, runs, blobs, uploads, refill, rewound }) {
     const clusters = earlier === undefined ? 1 : 2
     /** Of the clusters and the lone store, which the proxy fills too. */
     const copies = 2 * clusters + 1
@@ -49,6 +53,7 @@ await runBench({
       get: copies * blobs * blobBytes,
       large: copies * (runs + 1) * large.count * large.photoBytes,
       refill: 2 * refill * blobBytes,
+      rewind: 2.1 * rewound * blobBytes,
     }
     return { memoryBytes: clusters * 1.5e9, diskBytes: 1e9 + Math.max(...only.map((key) => bytes[key] ?? 0)) }
   },

@@ -19,7 +19,7 @@ const drainSeconds = 20
 
 /**
  * A load for wrk. It ends after `seconds`, after `requestsMax`, or when every object is uploaded.
- * @param {string} work @param {Contender} contender @param {Objects} objects @param {Plan} plan
+ * @param {string} work @param {Pick<Contender, 'port' | 'role'>} contender @param {Objects} objects @param {Plan} plan
  */
 export function loadOf(work, { port, role }, { folder, bytes, first = 0, count }, plan) {
   const { mode, connections, seconds, requestsMax = mode === 'put' ? count : 1e9, seed = first } = plan
