@@ -23,7 +23,7 @@ RUN apt-get update \
   && rm -rf /var/lib/apt/lists/*
 COPY --from=build /opt/backpack /opt/backpack
 COPY docs/docker/health-check.mjs /opt/backpack/
-# BACKPACK_FILE tells backpack-cluster where the model is.
+# BACKPACK_FILE tells commands such as `backpack status` where the server is.
 ENV NODE_ENV=production PATH=/opt/backpack/bin:$PATH BACKPACK_FILE=/data/cluster.json
 RUN mkdir -m 700 /data && chown 1000:1000 /data
 # The user `node` of the base image, as a number so that Kubernetes can verify runAsNonRoot.

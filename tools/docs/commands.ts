@@ -1,5 +1,12 @@
 // The reference of the commands, from the definitions that yargs gets.
-import type { Command, ProgramOfArguments, ProgramOfCommands } from '@backpack/command-line'
+import {
+  clusterSecretOption,
+  type Command,
+  nameOf,
+  type ProgramOfArguments,
+  type ProgramOfCommands,
+  redisAccessOptions,
+} from '@backpack/command-line'
 import type { Options } from 'yargs'
 import { backpackCluster } from '../../packages/coordinator/src/admin/backpack-cluster.js'
 import { backpackCoordinator } from '../../packages/coordinator/src/cli/backpack-coordinator.js'
@@ -8,39 +15,85 @@ import { commandsOf2013 as coordinatorCommands } from '../../packages/coordinato
 import { backpackReplicator, pushCommand } from '../../packages/replicator/src/cli/backpack-replicator.js'
 import { backpack } from '../../packages/store/src/cli/backpack.js'
 import { commandsOf2013 as storeCommands } from '../../packages/store/src/cli/commands-2013.js'
+import { sharedCommands } from '../../packages/store/src/cli/commands/shared.js'
 import { code, fence, prose, table } from './markdown.js'
 
 export function renderCommands(): string[] {
   return [
-    ...[backpack, backpackCluster].flatMap(renderProgram),
+    ...renderBackpack(),
+    ...renderBackpackCluster(),
     ...[backpackCoordinator, backpackReplicator, backpackImages].flatMap(renderDaemon),
     '## Commands of the original Backpack',
     renderCommandsOf2013(),
   ]
 }
 
-function renderProgram(program: ProgramOfCommands): string[] {
-  const { name, about } = program
-  const commands = program.commands.flatMap((each) => {
-    if (!('commands' in each)) return each
-    return each.commands.map((inner) => ({ ...inner, usage: `${each.usage.split(' ')[0]} ${inner.usage}` }))
-  })
-  const index = commands.map((each) => {
-    const title = titleOf(each)
-    return [`[${code(title)}](#${name}-${title.replaceAll(' ', '-')})`, prose(each.describe)]
-  })
+function renderBackpack(): string[] {
+  const { name, about, commands, tools } = backpack
+  const toolsAt = tools === undefined ? commands.length : commands.indexOf(tools.first)
   return [
     `## ${name}`,
     prose(about),
-    table(['Command', 'Description'], index),
-    program.options === undefined ? '' : 'Every command accepts these options:',
-    ...renderDetails(name, program),
-    ...commands.flatMap((each) => [
-      `### ${name} ${titleOf(each)}`,
-      `${prose(each.describe)}.`,
-      fence('text', [`${name} ${each.usage} [options]`]),
-      ...renderDetails(name, each),
-    ]),
+    renderIndex(flatten(commands.slice(0, toolsAt)), () => name),
+    ...(tools === undefined
+      ? []
+      : [`${tools.heading}:`, renderIndex(flatten(commands.slice(toolsAt)), () => name)]),
+    ...renderDetails(name, backpack),
+    ...flatten(commands).flatMap((each) => renderCommand(name, each)),
+  ]
+}
+
+/** The commands that it shares with `backpack` are described there. */
+function renderBackpackCluster(): string[] {
+  const { name, about } = backpackCluster
+  const commands = flatten(backpackCluster.commands)
+  const sharedTitles = new Set(flatten(sharedCommands).map(titleOf))
+  const isShared = (command: Command) => sharedTitles.has(titleOf(command))
+  const clusterOnly = Object.entries({ ...clusterSecretOption, ...redisAccessOptions }).map(
+    ([option, each]) => [
+      ...rowOf(`--${option}`, each),
+      commands
+        .filter((command) => isShared(command) && option in (command.options ?? {}))
+        .map((command) => code(titleOf(command)))
+        .join(', '),
+    ],
+  )
+  return [
+    `## ${name}`,
+    prose(about),
+    renderIndex(commands, (command) => (isShared(command) ? backpack.name : name)),
+    'Every command accepts these options:',
+    ...renderDetails(name, backpackCluster),
+    'The commands that it shares with `backpack` are described there. Here, some of them also accept these options:',
+    table(['Option', 'Description', 'Default', 'Commands'], clusterOnly),
+    ...commands.filter((each) => !isShared(each)).flatMap((each) => renderCommand(name, each)),
+  ]
+}
+
+/** Replaces each group by its commands. */
+function flatten(commands: ProgramOfCommands['commands']): Command[] {
+  return commands.flatMap((each) =>
+    'commands' in each
+      ? each.commands.map((inner) => ({ ...inner, usage: `${nameOf(each)} ${inner.usage}` }))
+      : each,
+  )
+}
+
+/** `programOf` names the program whose section describes a command. */
+function renderIndex(commands: readonly Command[], programOf: (command: Command) => string): string {
+  const rows = commands.map((each) => {
+    const title = titleOf(each)
+    return [`[${code(title)}](#${programOf(each)}-${title.replaceAll(' ', '-')})`, prose(each.describe)]
+  })
+  return table(['Command', 'Description'], rows)
+}
+
+function renderCommand(program: string, command: Command): string[] {
+  return [
+    `### ${program} ${titleOf(command)}`,
+    `${prose(command.describe)}.`,
+    fence('text', [`${program} ${command.usage} [options]`]),
+    ...renderDetails(program, command),
   ]
 }
 

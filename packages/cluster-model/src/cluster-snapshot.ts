@@ -221,6 +221,11 @@ export function isOneProcess({ servers }: Pick<ClusterSnapshot, 'servers'>): boo
   return [...servers.values()].some(({ localDirectory }) => localDirectory !== undefined)
 }
 
+/** The program to name in advice about a command that both have, such as `key create`. */
+export function programFor(snapshot: Pick<ClusterSnapshot, 'servers'>): 'backpack' | 'backpack-cluster' {
+  return isOneProcess(snapshot) ? 'backpack' : 'backpack-cluster'
+}
+
 export interface ClusterSnapshot {
   readonly servers: ReadonlyMap<string, ServerNode>
   readonly shards: ReadonlyMap<string, Shard>

@@ -37,6 +37,7 @@ export {
   type DaemonEntry,
   type LifecycleRule,
   isOneProcess,
+  programFor,
   type NamedBucket,
   type QueueAddresses,
   reservedUser,

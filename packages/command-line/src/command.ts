@@ -68,6 +68,8 @@ interface AnyProgram {
 /** A program that has commands, such as `backpack serve` and `backpack get`. */
 export interface ProgramOfCommands extends AnyProgram {
   readonly commands: readonly (Command | CommandGroup)[]
+  /** `--help` lists the commands from `first` on under this heading, and the screen for beginners leaves out the rest of them. */
+  readonly tools?: { readonly heading: string; readonly first: Command }
 }
 
 /** A daemon. It takes the same arguments as in 2013, and options. */

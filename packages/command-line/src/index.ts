@@ -67,6 +67,7 @@ export { type CommandOf2013, runCommandOf2013, runProgram } from './run-program.
 export { bindSharedCommands } from './shared-commands/index.js'
 export {
   clusterSecretOption,
+  compactOptions,
   editOptions,
   fileOption,
   imageOptions,

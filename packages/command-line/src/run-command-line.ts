@@ -6,6 +6,7 @@ import {
   type Command,
   type CommandGroup,
   type Invocation,
+  nameOf,
   type ProgramOfArguments,
   type ProgramOfCommands,
   usageOf,
@@ -15,6 +16,7 @@ import { printLine, printNote, showName } from './output.js'
 import { runCommand } from './run-command.js'
 
 const widthMax = 100
+const helpWords = new Set<string | undefined>(['--help', '-h', 'help'])
 
 /** Runs the command that is named, and sets the process's exit code. */
 export async function runCommands(program: ProgramOfCommands, { args, version }: Invocation): Promise<void> {
@@ -31,6 +33,12 @@ export async function runCommands(program: ProgramOfCommands, { args, version }:
     .demandCommand(1, 'A command is missing.')
     .strict()
     .recommendCommands()
+  if (program.tools !== undefined && args.length === 1 && helpWords.has(args[0])) {
+    // yargs has no headings between commands. This one is indented, so that all commands stay in the section "Commands".
+    const firstLine = `\n  ${name} ${nameOf(program.tools.first)} `
+    const heading = `\n\n  ${program.tools.heading}:`
+    return printLine((await cli.getHelp()).replace(firstLine, heading + firstLine))
+  }
   try {
     await cli.parseAsync()
   } catch (error) {
@@ -161,5 +169,5 @@ function findCommand<Kind extends Command | CommandGroup>(
   commands: readonly Kind[],
   name: string | undefined,
 ): Kind | undefined {
-  return commands.find(({ usage }) => usage.split(' ')[0] === name)
+  return commands.find((command) => nameOf(command) === name)
 }

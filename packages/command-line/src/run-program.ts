@@ -6,8 +6,6 @@ import {
   type ProgramOfCommands,
   usageOf,
   type Step,
-  type Command,
-  type CommandGroup,
 } from './command.js'
 import { printLine, printNote } from './output.js'
 import { runCommand } from './run-command.js'
@@ -59,7 +57,7 @@ function introduce(program: ProgramOfCommands | ProgramOfArguments): void {
     printNote(`${name} <command>\n\n${about}`)
     printSteps(firstSteps)
     printNote('')
-    printCommands(name, program.commands)
+    printCommands(program)
   } else {
     printLine(usageOf(program))
     printNote(about)
@@ -137,8 +135,9 @@ function printSteps(steps: readonly Step[]): void {
   }
 }
 
-function printCommands(name: string, commands: readonly (Command | CommandGroup)[]): void {
-  const shown = commands.filter((command) => !('isRare' in command && command.isRare === true))
+function printCommands({ name, commands, tools }: ProgramOfCommands): void {
+  const everyday = tools === undefined ? commands : commands.slice(0, commands.indexOf(tools.first) + 1)
+  const shown = everyday.filter(({ isRare }) => isRare !== true)
   const width = Math.max(...shown.map(({ usage }) => usage.length))
   for (const { usage, describe } of shown) printNote(`  ${name} ${usage.padEnd(width)}  ${describe}`)
 }

@@ -24,6 +24,21 @@ export const quietOption = {
   quiet: { type: 'boolean', default: false, describe: 'Do not show progress' },
 } as const
 
+/** For every command that compacts stores. */
+export const compactOptions = {
+  'dry-run': { type: 'boolean', default: false, describe: 'Only report how much space would be reclaimed' },
+  'min-garbage': {
+    type: 'string',
+    default: '25',
+    describe: 'Skip volumes in which less than this percentage can be reclaimed',
+  },
+  'compact-rate': {
+    type: 'string',
+    describe:
+      'Throttle to this many bytes per second (500kb, 1gb); default: 32mb for a running store, otherwise unlimited',
+  },
+} as const
+
 /** The environment variable that holds the cluster secret if the option is not given. */
 export const clusterSecretVariable = 'BACKPACK_CLUSTER_SECRET'
 

@@ -100,7 +100,8 @@ function SignIn(): VNode {
       </Form>
       <p class="soft">
         Use an S3 key: the one in <code>BACKPACK_ACCESS_KEY</code>, or one from{' '}
-        <code>backpack-cluster key create</code>. The secret stays in this tab.
+        <code>backpack key create</code> (in a cluster, <code>backpack-cluster</code>). The secret stays in
+        this tab.
       </p>
     </section>
   )

@@ -1,6 +1,16 @@
 export { batchedBytesMax, recordOf, BatchedRequests } from './batches/batched-requests.js'
 export { type FetchedPhotos, type PhotoBatches } from './batches/photo-batches.js'
 export { requestBatched } from './batches/send-batch.js'
+export {
+  type CompactLine,
+  compactLine,
+  compactRequest,
+  type CompactRequest,
+  compactTarget,
+  type ReportedCompaction,
+  type ReportedProgress,
+  type ReportedVolume,
+} from './compact-lines.js'
 export type { StoreRequest } from './dispatch/exchange.js'
 export { WholeBody } from './dispatch/handlers.js'
 export { exactBody, SentBody } from './dispatch/sent-body.js'

@@ -11,6 +11,13 @@ export {
 } from './cli/import-advice.js'
 export { metadataOptions, treeOptions } from './cli/import-options.js'
 export { metadataArguments, metadataOf, nameEncodingArgument } from './cli/metadata-arguments.js'
+export {
+  compactAndReport,
+  compactArguments,
+  type CompactionReport,
+  type CompactionSettings,
+  printCompaction,
+} from './cli/report-compaction.js'
 export { Backoff } from './client/backoff.js'
 export {
   blobAddress,
@@ -21,6 +28,7 @@ export {
   showAddress,
 } from './client/blob-address.js'
 export { Daemon, errorBodyBytesMax, systemErrorOf } from './client/daemon.js'
+export { type CompactionOptions, requestCompaction } from './client/request-compaction.js'
 export { copy, copyConcurrency, type CopyResult, type CopySummary } from './copy.js'
 export { ExportList, type ListOptions, listPath } from './export-format/export-list.js'
 export { escapedSegments } from './export-format/export-path.js'

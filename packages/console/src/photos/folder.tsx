@@ -46,7 +46,7 @@ export function Folder({ bucket, route }: Props): VNode {
       ) : (
         <Empty icon="key" title="Your key cannot read this bucket">
           Sign in with one of its keys, or create one with{' '}
-          <code>backpack-cluster key create NAME --bucket {name}</code>.
+          <code>backpack key create NAME --bucket {name}</code> (in a cluster, <code>backpack-cluster</code>).
         </Empty>
       )}
     </>

@@ -4,7 +4,7 @@ import { nginxCommand } from './commands/nginx.js'
 import { doctorCommand, statsCommand, whyCommand } from './commands/inspect.js'
 import { initCommand, modelCommands } from './commands/model.js'
 import { queueCommands } from './commands/queue.js'
-import { checkCommand, undeleteCommand, signCommand } from './commands/photos.js'
+import { checkCommand, compactCommand, undeleteCommand, signCommand } from './commands/photos.js'
 import { serverCommands } from './commands/server.js'
 import { shardCommands } from './commands/shard.js'
 import { clusterOptions } from './commands/shared-options.js'
@@ -38,6 +38,7 @@ export const backpackCluster: ProgramOfCommands = {
     signCommand,
     queueCommands,
     modelCommands,
+    compactCommand,
     checkCommand,
     doctorCommand,
     statsCommand,

@@ -18,7 +18,7 @@ export const trashAdvice =
 const versionSchema = z.string().regex(versionPattern)
 
 /** A later release may add fields. */
-const listedSchema = z.looseObject({
+export const listedSchema = z.looseObject({
   versions: z.array(
     z.looseObject({
       version: versionSchema,
@@ -32,7 +32,7 @@ const listedSchema = z.looseObject({
   away: z.array(z.string()),
 })
 
-const undeletedSchema = z.looseObject({
+export const undeletedSchema = z.looseObject({
   shard: z.string(),
   version: versionSchema,
   sizeBytes: z.number(),

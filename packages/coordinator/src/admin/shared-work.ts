@@ -1,5 +1,5 @@
-// The code of the commands that `backpack` and `backpack-cluster` share. @backpack/command-line declares them in shared-commands/.
-// This file is an entry of the build, which `backpack` loads at run time.
+// The code of the commands that `backpack` and `backpack-cluster` share. @backpack/command-line declares them in shared-commands/, except
+// compact, doctor and undelete, to which `backpack` adds a form for a single store. `backpack` loads this entry of the build at run time.
 import type { Work } from '@backpack/command-line'
 import assert from 'node:assert'
 
@@ -9,6 +9,9 @@ export const sharedWork: Readonly<Record<string, () => Promise<Work>>> = {
   retention: async () => (await import('./run/retention.js')).runRetention,
   audit: async () => (await import('./run/audit.js')).runAudit,
   repair: async () => (await import('./run/repair.js')).runRepair,
+  compact: async () => (await import('./run/compact.js')).runCompact,
+  doctor: async () => (await import('./run/doctor.js')).runDoctor,
+  undelete: async () => (await import('./run/undelete.js')).runUndelete,
   'bucket add': async () => (await import('./run/bucket-edits.js')).runBucketAdd,
   'bucket list': async () => (await import('./run/bucket.js')).runBucketList,
   'bucket namespaces': async () => (await import('./run/bucket.js')).runBucketNamespaces,

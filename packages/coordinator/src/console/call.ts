@@ -1,5 +1,5 @@
 // The argument of every route of the console, and its permissions. All of them follow from the rights that S3 checks.
-import type { NamedBucket } from '@backpack/cluster-model'
+import { type NamedBucket, programFor } from '@backpack/cluster-model'
 import { checkRight, isAdmin, isProtected, may, type Right, verifiedIn } from '../api/auth/bucket-rights.js'
 import { keylessRefusalOf } from '../api/auth/keyless-guard.js'
 import { hasKeys, isSetupCode, setupCodeHeader } from '../api/auth/setup-code.js'
@@ -43,7 +43,7 @@ export function requireOwnAccess(call: ConsoleCall, name: string, access: 'read'
     return
   throw new ApiError(
     'AccessDenied',
-    `Your key cannot ${access} bucket ${name}, so it cannot let others do that: use backpack-cluster`,
+    `Your key cannot ${access} bucket ${name}, so it cannot let others do that: use the command ${programFor(call.core.snapshot())}`,
   )
 }
 

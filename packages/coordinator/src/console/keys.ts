@@ -1,5 +1,13 @@
 // Lists, creates and revokes keys. A key can pass on only the access that it has itself, so no admin gains access to objects here.
-import { aclFlags, allowUser, createKey, denyUser, generateToken, revokeKey } from '@backpack/cluster-model'
+import {
+  aclFlags,
+  allowUser,
+  createKey,
+  denyUser,
+  generateToken,
+  revokeKey,
+  programFor,
+} from '@backpack/cluster-model'
 import { parseArguments } from '@backpack/command-line'
 import type { CreatedKey, Key, Report } from '@backpack/console'
 import * as z from 'zod'
@@ -82,7 +90,7 @@ export function grantAccess(call: ConsoleCall): Promise<Report> {
   if (tokens.some((other) => other.reveal() !== token.reveal()))
     throw new ApiError(
       'InvalidArgument',
-      `Key ${user} has several secrets: use "backpack-cluster bucket allow"`,
+      `Key ${user} has several secrets: use "${programFor(core.snapshot())} bucket allow"`,
     )
   const flags = access === 'write' ? aclFlags.write : 0
   return confirmed(call, (options) => allowUser(core.tree, { name, user, token, flags }, options), entry)

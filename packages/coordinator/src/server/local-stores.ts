@@ -268,7 +268,10 @@ function localUrlAt(port: number): string {
 }
 
 /** An empty mount point looks like a new disk. So only a store that the model has never seen is created. */
-async function whyAbsent(path: string, { directory, storeUuid }: LocalStore): Promise<string | undefined> {
+export async function whyAbsent(
+  path: string,
+  { directory, storeUuid }: LocalStore,
+): Promise<string | undefined> {
   if (storeUuid === undefined)
     return isAbsolute(directory) && !existsSync(path) ? 'does not exist' : undefined
   const found = await readStoreIdentity(path)
@@ -279,7 +282,7 @@ async function whyAbsent(path: string, { directory, storeUuid }: LocalStore): Pr
 }
 
 /** A store keeps the space of one volume free for compaction, so a small disk needs small volumes. */
-async function volumeBytesFor(path: string): Promise<number> {
+export async function volumeBytesFor(path: string): Promise<number> {
   const { min, max, diskRatioMax } = volumeBytes
   const { totalBytes } = await spaceOf(path)
   return Math.floor(Math.min(max, Math.max(min, diskRatioMax * totalBytes)))

@@ -90,7 +90,7 @@ function refuseOpenServer(host: string, model: ClusterSnapshot | undefined): voi
   if (open.length === 0) return
   refuseStart(
     `Anyone who can reach ${host} could write to ${open.join(', ')}`,
-    `Give each bucket a key: backpack-cluster key create <name> --bucket ${open[0]}`,
+    `Give each bucket a key: backpack key create <name> --bucket ${open[0]}`,
   )
 }
 

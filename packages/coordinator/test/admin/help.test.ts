@@ -28,6 +28,7 @@ const commands = [
   'model save',
   'model restore',
   'repair',
+  'compact',
   'check',
   'status',
   'stats',

@@ -24,15 +24,10 @@ import { serveCommand } from './commands/serve.js'
 import { sharedCommands } from './commands/shared.js'
 import { uploadCommand } from './commands/upload.js'
 
-/** These run the whole server, with code from @backpack/coordinator. */
-export const serverCommands = [
-  startCommand,
-  ...sharedCommands,
-  backupCommand,
-  restoreCommand,
-  takeoverCommand,
-  migrateCommand,
-]
+const recoveryCommands = [backupCommand, restoreCommand, takeoverCommand, migrateCommand]
+
+/** These work only on a whole server, with code from @backpack/coordinator. */
+export const serverCommands = [startCommand, ...sharedCommands, ...recoveryCommands]
 
 export const backpack: ProgramOfCommands = {
   name: 'backpack',
@@ -48,7 +43,12 @@ export const backpack: ProgramOfCommands = {
     },
   ],
   commands: [
-    ...serverCommands,
+    startCommand,
+    ...sharedCommands,
+    compactCommand,
+    doctorCommand,
+    undeleteCommand,
+    ...recoveryCommands,
     serveCommand,
     uploadCommand,
     getCommand,
@@ -57,20 +57,18 @@ export const backpack: ProgramOfCommands = {
     volumesCommand,
     dumpIndexCommand,
     checkCommand,
-    doctorCommand,
     rebuildCommand,
-    compactCommand,
-    undeleteCommand,
     erasedCommand,
     holdCommand,
     importCommand,
     exportCommand,
   ],
+  tools: { heading: 'Tools for a single store', first: serveCommand },
   examples: [
     ['$0 start ./data', 'Serve S3 and resized images on http://127.0.0.1:12002'],
-    ['$0 serve ./data', 'Serve ./data on http://127.0.0.1:10001/'],
-    ['$0 upload *.jpg', 'Upload photos to it'],
-    ['$0 get cat.jpg --output cat.jpg', 'Download a photo'],
+    ['$0 key create app --bucket photos', 'Create a key on the server in ./data'],
+    ['$0 status --file /var/lib/backpack', 'Show the state of the server in another directory'],
+    ['$0 serve ./store', 'Serve a single store on http://127.0.0.1:10001/'],
   ],
   epilogue: [
     'As in 2013: backpack <path> <listen host> <listen port> [redis host] [redis port]',

@@ -1,5 +1,5 @@
 // Describes the commands of 2013, with their arguments and output. Their work is in run-2013/.
-import type { CommandOf2013 } from '@backpack/command-line'
+import { type CommandOf2013, nameOf } from '@backpack/command-line'
 import { showHost } from '@backpack/protocol'
 import { serverCommands } from './backpack.js'
 
@@ -79,10 +79,21 @@ export function fromArgumentsOf2013(args: readonly string[], commands: readonly 
   if (count < positionalsMin || count > positionalsMax) return [...args]
   if (path === undefined || host === undefined || port === undefined || commands.includes(path))
     return [...args]
-  // `backup <directory> <target>` has three arguments too, but the last one is not a port.
-  if (!/^\d+$/.test(port) && serverCommands.some(({ usage }) => usage.split(' ')[0] === path))
-    return [...args]
+  if (isServerCommand(path, host, port)) return [...args]
   const served = ['serve', path, '--host', host, '--port', port]
   const redis = redisHost === undefined ? [] : ['--redis', `${showHost(redisHost)}:${redisPort}`]
   return [...served, ...redis, ...args.slice(count)]
+}
+
+/**
+ * A directory of 2013 may have the name of a server's command, so the other words decide. `key create 8080` creates a key, and
+ * `backup ./data ./copy` has no port, but `key localhost 8080` and `status localhost 8080` serve directories.
+ */
+function isServerCommand(first: string, second: string, third: string): boolean {
+  const command = serverCommands.find((each) => nameOf(each) === first)
+  if (command === undefined) return false
+  return (
+    !/^\d+$/.test(third) ||
+    ('commands' in command && command.commands.some((each) => nameOf(each) === second))
+  )
 }

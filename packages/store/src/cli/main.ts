@@ -1,14 +1,14 @@
 // The files in bin/ call these functions.
-import { runCommandOf2013, runProgram } from '@backpack/command-line'
+import { nameOf, runCommandOf2013, runProgram } from '@backpack/command-line'
 import { backpack, serverCommands } from './backpack.js'
 import { commandsOf2013, fromArgumentsOf2013 } from './commands-2013.js'
 
 /** Runs `backpack` with `argv` (as process.argv) and sets the exit code. */
 export function runBackpack(argv: readonly string[], version: string): Promise<void> {
-  // A directory in a command line of 2013 may be called `backup`. The server's commands never have a port in third place.
+  // The names of the server's commands may also be directories in a command line of 2013.
   const names = backpack.commands
     .filter((command) => !serverCommands.some((each) => each === command))
-    .map(({ usage }) => usage.split(' ')[0] ?? '')
+    .map(nameOf)
   return runProgram(backpack, { args: fromArgumentsOf2013(argv.slice(2), names), version })
 }
 

@@ -1,4 +1,4 @@
-// Compacts a store and undeletes its blobs through its daemon.
+// Undeletes the blobs of a store through its daemon.
 import { checksumOfBytes, pathOfName, type Secret, versionPattern } from '@backpack/protocol'
 import { type NodeResponse, readDeferredJson, readText } from '@backpack/store-client'
 import { randomInt } from 'node:crypto'
@@ -8,10 +8,6 @@ import { Daemon, systemErrorOf } from '@backpack/transfer'
 import type { DeletedVersions } from '../maintenance/undelete/deleted-versions.js'
 import { formatVersion, nextVersion, parseVersion } from '../engine/volume/blob-version.js'
 import { explainUrl, errorResponseOf } from './explain-url.js'
-import { CliError } from '@backpack/command-line'
-import type { Readable } from 'node:stream'
-import type { CompactOptions, CompactResult } from '../maintenance/compact/compactor.js'
-import { type CompactLine, compactLine, type CompactRequest, compactTarget } from '../http/compact-lines.js'
 import * as z from 'zod'
 
 const errorResponseBytesMax = 64 * 1024
@@ -92,34 +88,6 @@ export function undeleteThrough(
   })
 }
 
-/** Like Store.compact(), with the errors of listThrough(). */
-export function compactThrough(
-  store: StoreAddress,
-  { signal, onProgress, onVolume, ...options }: CompactOptions,
-): Promise<CompactResult> {
-  const body = Buffer.from(JSON.stringify(options satisfies CompactRequest))
-  return withDaemon(store, signal, async (daemon) => {
-    const response = await daemon.request({
-      method: 'POST',
-      target: compactTarget,
-      headers: { 'Content-Type': 'application/json' },
-      body: { sizeBytes: body.length, open: () => body },
-      checksum: store.secret && (await checksumOfBytes(body)),
-      signal,
-    })
-    const ifUnknown = 'Compacting a running store requires version 1.1.0 or later.'
-    if (response.status !== 200)
-      throw errorResponseOf(response.status, await readText(response.body, errorResponseBytesMax), ifUnknown)
-    for await (const line of linesOf(response.body)) {
-      if ('progress' in line) onProgress?.(line.progress)
-      else if ('volume' in line) onVolume?.(line.volume)
-      else if ('result' in line) return line.result
-      else throw new CliError(`${line.error} (${line.code})`)
-    }
-    throw new CliError(`${store.url.origin} ended its response early. Run the same command again to resume.`)
-  })
-}
-
 function targetOf(name: string): string {
   return undeleteTarget + pathOfName(name).slice(1)
 }
@@ -142,13 +110,4 @@ async function resultOf(response: NodeResponse): Promise<unknown> {
   const { status, text } = await readDeferredJson(response)
   if (status === 200) return JSON.parse(text) as unknown
   throw errorResponseOf(status, text, 'Restoring deleted blobs requires a store of version 1.1.0 or later.')
-}
-
-async function* linesOf(body: Readable): AsyncGenerator<CompactLine, void, undefined> {
-  let rest = ''
-  for await (const text of body.setEncoding('utf8') as AsyncIterable<string>) {
-    const lines = (rest + text).split('\n')
-    rest = lines.pop() ?? ''
-    for (const line of lines) if (line !== '') yield compactLine.parse(JSON.parse(line))
-  }
 }

@@ -20,7 +20,7 @@ import { responseCatalogue, errorResponseOf, sendCode } from './response-codes.j
 import { registerBatchRoute } from './routes/batch-route.js'
 import { blobRoute, registerBlobRoutes, versionHeader } from './routes/blob-routes.js'
 import { isAboutBlobs, isReservedTarget, undeleteTarget } from './blob-target.js'
-import { compactTarget } from './compact-lines.js'
+import { compactTarget } from '@backpack/store-client'
 import { registerCompactRoute } from './routes/compact-route.js'
 import { registerDigestRoutes } from './routes/digest-routes.js'
 import { CallRequest } from './direct/call-streams.js'

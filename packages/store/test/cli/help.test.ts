@@ -2,8 +2,9 @@ import { runHosted } from '@backpack/test-cluster/command-host'
 import { expect, test } from 'vitest'
 import { backpack } from './backpack.js'
 
-const common = ['serve', 'upload', 'get', 'list', 'info', 'volumes', 'compact', 'undelete']
-const commands = [...common, 'dump-index', 'rebuild', 'erased', 'hold']
+const everyday = ['start', 'status', 'bucket', 'key', 'repair', 'compact', 'doctor']
+const tools = ['serve', 'upload', 'get', 'list', 'info', 'volumes', 'dump-index', 'rebuild', 'erased', 'hold']
+const commands = [...everyday, 'undelete', ...tools]
 const siblings = {
   'backpack-add': '<path> [redis host] [redis port]',
   'backpack-upload': '<host> <port> </path/to/file> <upload path>',
@@ -17,7 +18,7 @@ test('without arguments backpack prints its usage and exits 1', async () => {
   const { code, stderr, stdout } = await backpack([])
   expect(code).toBe(1)
   expect(stdout).toBe('')
-  for (const command of common) expect(stderr).toContain(`backpack ${command} `)
+  for (const command of [...everyday, 'serve']) expect(stderr).toContain(`backpack ${command} `)
 })
 
 test('--help names every command, has examples, the 2013 form and the exit codes', async () => {
@@ -27,6 +28,15 @@ test('--help names every command, has examples, the 2013 form and the exit codes
   expect(stdout).toMatch(/Examples:\n {2}backpack start/)
   expect(stdout).toContain('backpack <path> <listen host> <listen port> [redis host] [redis port]')
   expect(stdout).toContain('Exit codes: 0 success')
+})
+
+test('--help lists the everyday commands first, and the tools for a single store apart', async () => {
+  const [first, second] = (await backpack(['--help'])).stdout.split('\n  Tools for a single store:\n')
+  for (const command of everyday) expect(first).toContain(`\n  backpack ${command} `)
+  for (const command of tools) {
+    expect(first).not.toContain(`backpack ${command} `)
+    expect(second).toContain(`  backpack ${command} `)
+  }
 })
 
 test('the help of serve says what refusing reads needs', async () => {

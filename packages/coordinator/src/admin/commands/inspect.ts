@@ -1,5 +1,6 @@
 // The commands that only look at a cluster: doctor, stats and why.
 import { type Command, jsonOption, redisAccessOptions, clusterSecretOption } from '@backpack/command-line'
+import { loadSharedWork } from '../shared-work.js'
 
 export const doctorCommand: Command = {
   usage: 'doctor',
@@ -14,7 +15,7 @@ export const doctorCommand: Command = {
   ],
   epilogue:
     'Exit code 0: no check failed, although there may be warnings. Exit code 1: a check failed.\nThis command changes nothing. To see current activity, use status.',
-  load: async () => (await import('../run/doctor.js')).runDoctor,
+  load: () => loadSharedWork('doctor'),
 }
 
 export const statsCommand: Command = {

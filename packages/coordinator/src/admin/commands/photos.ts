@@ -1,5 +1,27 @@
-// The commands that act on photos: check, undelete and sign.
-import { clusterSecretOption, type Command, jsonOption, redisAccessOptions } from '@backpack/command-line'
+// The commands that act on photos: compact, check, undelete and sign.
+import {
+  clusterSecretOption,
+  type Command,
+  compactOptions,
+  quietOption,
+  jsonOption,
+  redisAccessOptions,
+} from '@backpack/command-line'
+import { loadSharedWork } from '../shared-work.js'
+
+export const compactCommand: Command = {
+  usage: 'compact',
+  describe: 'Reclaim the space of deleted objects',
+  isRare: true,
+  options: { ...compactOptions, ...clusterSecretOption, ...jsonOption, ...quietOption },
+  examples: [
+    ['$0 compact --dry-run', 'Show how much space each store would reclaim'],
+    ['$0 compact --min-garbage 5', 'Compact all stores, one after another'],
+  ],
+  epilogue:
+    'Exit code 1: damage was found, a volume was skipped for lack of disk space, or a store is unreachable.',
+  load: () => loadSharedWork('compact'),
+}
 
 export const checkCommand: Command = {
   usage: 'check',
@@ -57,7 +79,7 @@ export const undeleteCommand: Command = {
     '',
     'Exit code 1: there is nothing to restore, or some nodes are unreachable.',
   ].join('\n'),
-  load: async () => (await import('../run/undelete.js')).runUndelete,
+  load: () => loadSharedWork('undelete'),
 }
 
 export const signCommand: Command = {

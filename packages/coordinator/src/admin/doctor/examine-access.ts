@@ -1,5 +1,5 @@
 // Finds what can be written to without a secret. Each finding is only a warning: on a private network it may be intended.
-import { type ClusterSnapshot, isOneProcess, type ShardAccess } from '@backpack/cluster-model'
+import { type ClusterSnapshot, isOneProcess, type ShardAccess, programFor } from '@backpack/cluster-model'
 import type { Finding } from '@backpack/command-line'
 import { anySignal } from '@backpack/system'
 import { coordinatorUrls } from '../coordinator-urls.js'
@@ -32,15 +32,16 @@ function judgeAccess(snapshot: ClusterSnapshot, areShardsServed: boolean): Findi
   const { buckets, shards, adminAccess } = snapshot
   const findings: Finding[] = []
   const warn = (says: string, remedy: string) => findings.push({ check, state: 'warn', says, remedy })
-  const createKey = 'backpack-cluster key create NAME'
-  const importLists = 'backpack-cluster bucket import FILE'
+  const program = programFor(snapshot)
+  const createKey = `${program} key create NAME`
+  const importLists = `${program} bucket import FILE`
   for (const { name, access } of buckets.values()) {
     if (access === 'open')
       warn(`Everybody can read and write bucket ${name}`, `Close it: ${createKey} --bucket ${name}`)
     for (const user of unsignedUsersOf(access, 'write')) {
       warn(
         `Everybody can write to bucket ${name}, as user ${user} without a signature`,
-        `Remove the user: backpack-cluster bucket deny ${name} '${user}'`,
+        `Remove the user: ${program} bucket deny ${name} '${user}'`,
       )
     }
   }

@@ -1,5 +1,5 @@
 // The current problems of a cluster, as findings of `doctor`. `status` reports the same. Pure.
-import type { Finding } from '@backpack/command-line'
+import { type Finding, shellWord } from '@backpack/command-line'
 import type { AlarmCode } from '../../core/index.js'
 import type { ClusterStatus } from '../status/collect-status.js'
 
@@ -35,6 +35,16 @@ export function judgeCondition({
     return wrong.length > 0 ? wrong : [{ check, state: 'ok', says }]
   })
   return [...findings, judgeCopies(shards, servers), ...found('now', (code) => !known.has(code))]
+}
+
+/** The alarms of a stopped server would all have that one cause. */
+export function judgeStopped(directory: string, { problems, shards, servers }: ClusterStatus): Finding[] {
+  const says = 'The server is not running, so its replicas, queue and alarms were not checked'
+  return [
+    { check: 'server', state: 'warn', says, remedy: `Start it: backpack start ${shellWord(directory)}` },
+    ...problems.map((problem): Finding => ({ check: 'model', state: 'warn', says: problem })),
+    judgeCopies(shards, servers),
+  ]
 }
 
 function judgeCopies(shards: ClusterStatus['shards'], servers: ClusterStatus['servers']): Finding {

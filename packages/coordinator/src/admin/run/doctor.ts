@@ -9,25 +9,31 @@ import {
   readRedisAccess,
   redisAccessArguments,
 } from '@backpack/command-line'
+import { dirname } from 'node:path'
 import * as z from 'zod'
 import { clusterSecretOf, clusterShape, describeAddress, withWatch } from '../cluster-options.js'
 import { examineAccess } from '../doctor/examine-access.js'
+import { examineDisks, type ExamineStore } from '../doctor/examine-disks.js'
 import { examinePublic } from '../doctor/examine-public.js'
 import { examineRetention } from '../doctor/examine-retention.js'
 import { examineVariants } from '../doctor/examine-variants.js'
-import { judgeCondition } from '../doctor/judge-condition.js'
+import { judgeCondition, judgeStopped } from '../doctor/judge-condition.js'
 import { LazyQueue } from '../queue-access.js'
 import { collectStatus } from '../status/collect-status.js'
+import { stoppedDirectoryOf } from '../stopped-server.js'
 
 const schema = z.object({
   json: z.boolean(),
+  /** These two come from `backpack doctor`, whose JSON repeats its argument. */
+  directory: z.string().optional(),
+  examineStore: z.custom<ExamineStore>().optional(),
   clusterSecretFile: z.string().optional(),
   ...clusterShape,
   ...redisAccessArguments,
 })
 
 export async function runDoctor(given: unknown, signal: AbortSignal): Promise<number> {
-  const { json, ...args } = parseArguments(schema, given)
+  const { json, directory, examineStore, ...args } = parseArguments(schema, given)
   const secret = await clusterSecretOf(args)
   const access = await readRedisAccess(args)
   return withWatch(args, async (watch, tree, address) => {
@@ -40,24 +46,28 @@ export async function runDoctor(given: unknown, signal: AbortSignal): Promise<nu
         import('../../settings/examine-secret.js'),
         import('../doctor/examine-services.js'),
       ])
+      const program = args.program ?? 'backpack-cluster'
+      // For `backpack-cluster`, which monitoring scripts call, a stopped server is a failure.
+      const stopped = program === 'backpack' ? stoppedDirectoryOf(address, watch.snapshot) : undefined
       const openQueue = () => lazyQueue.open()
       const findings: Finding[] = (
         await Promise.all([
           collectStatus({ cluster, tree, watch, openQueue, signal }).then((status) => [
-            ...judgeCondition(status),
-            ...(status.retention
-              ? examineRetention(status.retention, args.program ?? 'backpack-cluster')
-              : []),
+            ...(stopped === undefined ? judgeCondition(status) : judgeStopped(stopped, status)),
+            ...(status.retention ? examineRetention(status.retention, program) : []),
           ]),
+          examineStore && 'file' in address
+            ? examineDisks(dirname(address.file), watch.snapshot, examineStore)
+            : [],
           examineAccess(watch.snapshot, signal),
           examinePublic(watch.snapshot, tree),
           examineVariants(watch.snapshot, signal),
-          examineSecret([...servers.values()], secret),
+          stopped === undefined ? examineSecret([...servers.values()], secret) : [],
           'zookeeper' in address ? examineZooKeeper(addressListSchema.parse(address.zookeeper)) : [],
           queue === undefined ? [] : examineQueue(queue, access),
         ])
       ).flat()
-      if (json) printJson({ cluster, ok: !hasFailed(findings), findings })
+      if (json) printJson({ cluster, directory, ok: !hasFailed(findings), findings })
       else printFindings(findings)
       return exitCodeOf(findings)
     } finally {

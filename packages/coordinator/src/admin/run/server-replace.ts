@@ -79,7 +79,7 @@ async function replaceLocalDisk(
   const report = await replaceDisk(tree, { id, directory }, options)
   return {
     ...report,
-    done: [...report.done, `Follow the copying: backpack-cluster repair --node ${id} --watch`],
+    done: [...report.done, `Follow the copying: backpack repair --node ${id} --watch`],
   }
 }
 

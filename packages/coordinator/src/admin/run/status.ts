@@ -1,10 +1,13 @@
+import type { ClusterSnapshot } from '@backpack/cluster-model'
 import { exitCodes, parseArguments, printJson, printLine, redisAccessArguments } from '@backpack/command-line'
+import { resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import * as z from 'zod'
 import { clusterShape, describeAddress, withWatch } from '../cluster-options.js'
 import { LazyQueue } from '../queue-access.js'
-import { type ClusterStatus, collectStatus } from '../status/collect-status.js'
-import { renderStatus } from '../status/render-status.js'
+import { collectStatus } from '../status/collect-status.js'
+import { renderStatus, renderStopped } from '../status/render-status.js'
+import { stoppedDirectoryOf } from '../stopped-server.js'
 
 const redrawMs = 2_000
 /** Overwrites the old screen and clears the rest. Clearing it first would flicker. */
@@ -23,17 +26,21 @@ export async function runStatus(given: unknown, signal: AbortSignal): Promise<nu
   const { watch: again, json, ...args } = parseArguments(schema, given)
   return withWatch(args, async (watch, tree, address) => {
     const queue = new LazyQueue(watch, args)
-    const collect = () => {
+    const show = async () => {
       const cluster = describeAddress(address)
-      return collectStatus({ cluster, tree, watch, openQueue: () => queue.open(), signal })
+      const status = await collectStatus({ cluster, tree, watch, openQueue: () => queue.open(), signal })
+      const directory = stoppedDirectoryOf(address, watch.snapshot)
+      if (json) return printJson({ ...status, ...(directory !== undefined && { isStopped: true }) })
+      const redraws = again && process.stdout.isTTY
+      const lines =
+        directory !== undefined && args.program === 'backpack'
+          ? renderStopped(status, { directory, absences: await findAbsences(directory, watch.snapshot) })
+          : renderStatus(status, { problemsFirst: redraws })
+      if (redraws) redraw(lines)
+      else for (const line of lines) printLine(line)
     }
     try {
-      const show = json ? printJson : again && process.stdout.isTTY ? redraw : print
-      if (!again) {
-        show(await collect())
-        return exitCodes.done
-      }
-      await repeat(async () => show(await collect()), signal)
+      await (again ? repeat(show, signal) : show())
       return exitCodes.done
     } finally {
       await queue.close()
@@ -53,11 +60,17 @@ async function repeat(work: () => Promise<void>, signal: AbortSignal): Promise<v
   }
 }
 
-function print(status: ClusterStatus): void {
-  for (const line of renderStatus(status)) printLine(line)
+async function findAbsences(directory: string, snapshot: ClusterSnapshot): Promise<Map<string, string>> {
+  const { localStoresIn, whyAbsent } = await import('../../server/local-stores.js')
+  const absences = new Map<string, string>()
+  for (const store of localStoresIn({ snapshot })) {
+    const absence = await whyAbsent(resolve(directory, store.directory), store)
+    if (absence !== undefined) absences.set(store.id, absence)
+  }
+  return absences
 }
 
-function redraw(status: ClusterStatus): void {
-  const lines = renderStatus(status, { problemsFirst: true }).slice(0, process.stdout.rows - 1)
+function redraw(all: readonly string[]): void {
+  const lines = all.slice(0, process.stdout.rows - 1)
   process.stdout.write(`${home}${lines.map((line) => `${line}${clearLine}\n`).join('')}${clearBelow}`)
 }

@@ -12,12 +12,21 @@ import {
   urlArgument,
   usageError,
 } from '@backpack/command-line'
-import { versionPattern } from '@backpack/protocol'
+import { pathOfName, versionPattern } from '@backpack/protocol'
 import * as z from 'zod'
 import { parseBucketAddress } from '../../core/index.js'
-import { type ListedPhoto, listVersions, undeletePhoto } from '../request-undelete.js'
-import { clusterShape, withCluster } from '../cluster-options.js'
+import {
+  type ListedPhoto,
+  listedSchema,
+  listVersions,
+  type UndeletedPhoto,
+  undeletedSchema,
+  undeletePhoto,
+  type UndeleteRequest,
+} from '../request-undelete.js'
+import { type ClusterArguments, clusterShape, withCluster } from '../cluster-options.js'
 import { requireCoordinators } from '../coordinator-urls.js'
+import { openIfStopped } from '../stopped-server.js'
 
 const schema = z.object({
   photo: z
@@ -44,16 +53,21 @@ export async function runUndelete(given: unknown, signal: AbortSignal): Promise<
   const [what, known] = bucketName === undefined ? ['shard', shards] : ['bucket', buckets]
   const access = known.get(id)?.access
   if (access === undefined) throw new CliError(`There is no ${what} ${showName(id)}.`)
-  const urls = requireCoordinators(snapshot, coordinator)
-  const request = { photo, access: requiresKeys ? adminAccess : access, urls, signal }
+  await using target =
+    (args.program === 'backpack' ? await inStoppedServer(photo, args, signal) : undefined) ??
+    (await throughCoordinator(
+      { photo, access: requiresKeys ? adminAccess : access, signal },
+      coordinator,
+      args,
+    ))
   if (list) {
-    const listed = await listVersions(request)
+    const listed = await target.list()
     if (json) printJson(listed)
     else for (const line of linesOf(name, listed)) printLine(line)
     if (listed.away.length > 0) printNote(`Unreachable nodes: ${listed.away.join(', ')}`)
     return
   }
-  const undeleted = await undeletePhoto(request, version)
+  const undeleted = await target.undelete(version)
   if (json) return printJson(undeleted)
   const { nodes } = undeleted
   const nodeCount = (shards.get(undeleted.shard)?.nodes ?? nodes).length
@@ -61,6 +75,42 @@ export async function runUndelete(given: unknown, signal: AbortSignal): Promise<
     `${showName(name)} was restored on ${nodes.length} of ${nodeCount} nodes: ${formatBytes(undeleted.sizeBytes)}, version ${undeleted.version}`,
   )
   if (nodes.length < nodeCount) printNote('The others receive it through the queue, usually within a second.')
+}
+
+interface UndeleteTarget extends AsyncDisposable {
+  list(): Promise<ListedPhoto>
+  undelete(version: string | undefined): Promise<UndeletedPhoto>
+}
+
+async function throughCoordinator(
+  given: Omit<UndeleteRequest, 'urls'>,
+  coordinator: URL | undefined,
+  args: ClusterArguments,
+): Promise<UndeleteTarget> {
+  // Read again, because a server may have finished starting meanwhile.
+  const request = { ...given, urls: requireCoordinators(await withCluster(args, readCluster), coordinator) }
+  return {
+    list: () => listVersions(request),
+    undelete: (version) => undeletePhoto(request, version),
+    [Symbol.asyncDispose]: () => Promise.resolve(),
+  }
+}
+
+/** Undefined unless the server is stopped. */
+async function inStoppedServer(
+  photo: string,
+  args: ClusterArguments,
+  signal: AbortSignal,
+): Promise<UndeleteTarget | undefined> {
+  const { listOf, photoAt, undelete } = await import('../../api/plain/serve-undelete.js')
+  const server = await openIfStopped(args, { signal })
+  if (server === undefined) return undefined
+  const requested = () => photoAt(server.coordinator.core, pathOfName(photo))
+  return {
+    list: async () => listedSchema.parse(await listOf(requested())),
+    undelete: async (version) => undeletedSchema.parse(await undelete(requested(), version)),
+    [Symbol.asyncDispose]: server.close,
+  }
 }
 
 function linesOf(name: string, { versions }: ListedPhoto): string[] {

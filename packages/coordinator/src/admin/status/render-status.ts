@@ -1,6 +1,6 @@
 // Turns the collected status into the lines of `status`. Pure functions.
 import type { DaemonEntry } from '@backpack/cluster-model'
-import { countOf, formatBytes, formatCount, formatTable, showName } from '@backpack/command-line'
+import { countOf, formatBytes, formatCount, formatTable, shellWord, showName } from '@backpack/command-line'
 import { describeVersion } from '../../package-version.js'
 import type { ShownAlarm } from './query-condition.js'
 import { renderRetention } from './collect-retention.js'
@@ -33,6 +33,32 @@ export function renderStatus(status: ClusterStatus, { problemsFirst = false } = 
     ...section('Queue', figures),
     ...section('Daemons', daemons.length === 0 ? ['none registered'] : renderDaemons(daemons, atMs)),
     ...(problemsFirst ? [] : problems),
+  ]
+}
+
+export interface StoppedServer {
+  readonly directory: string
+  /** Why a local store is not at its place, by server id. */
+  readonly absences: ReadonlyMap<string, string>
+}
+
+/** Leaves out the alarms, which would all have one cause. */
+export function renderStopped(status: ClusterStatus, { directory, absences }: StoppedServer): string[] {
+  const shards = status.shards.map((shard) => [shard.id, ...showUse(shard), shard.nodes.join(', ')])
+  const stores = status.servers.map(({ id, url, state, directory: path }) =>
+    path === undefined
+      ? `${id}  ${url} is ${state === 'down' ? 'unreachable' : 'running'}`
+      : `${id}  ${path} ${absences.get(id) ?? 'is present'}`,
+  )
+  return [
+    showName(`The server is not running. Start it: backpack start ${shellWord(directory)}`),
+    ...section(
+      'Shards, when it last ran',
+      formatTable(['shard', 'use', '>', '>used', '>size', 'stores'], shards),
+    ),
+    ...section('Stores', stores),
+    ...section('Retention', renderTrash(status)),
+    ...section('Problems', status.problems),
   ]
 }
 
@@ -83,10 +109,11 @@ function renderFailingJobs({ jobs, atMs }: ClusterStatus): string[] {
   })
 }
 
-function renderOrphans({ orphanedUploads = {} }: ClusterStatus): string[] {
+function renderOrphans({ orphanedUploads = {}, servers }: ClusterStatus): string[] {
+  const program = servers.some(({ directory }) => directory !== undefined) ? 'backpack' : 'backpack-cluster'
   return Object.entries(orphanedUploads).map(
     ([bucket, count]) =>
-      `${bucket}: ${countOf(count, 'upload')}; see \`backpack-cluster bucket orphans ${bucket}\``,
+      `${bucket}: ${countOf(count, 'upload')}; see \`${program} bucket orphans ${bucket}\``,
   )
 }
 

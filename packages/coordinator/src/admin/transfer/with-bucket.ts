@@ -1,6 +1,6 @@
 // An import or export is a coordinator of its own while it runs, so photos go straight to and from the stores. The queue of an embedded
 // cluster belongs to another process. To this coordinator that queue is unreachable: the coordinator makes every copy itself, or fails.
-import { readCluster } from '@backpack/cluster-model'
+import { readCluster, programFor } from '@backpack/cluster-model'
 import {
   CliError,
   durationArgument,
@@ -55,7 +55,7 @@ export async function withBucket<Result>(
   const withPhotos = async (core: Core) => {
     if (!(await readCluster(core.tree)).buckets.has(args.bucket)) {
       throw new CliError(`There is no bucket ${showName(args.bucket)}.`, {
-        advice: 'Create one with: backpack-cluster bucket add <name>',
+        advice: `Create one with: ${programFor(core.snapshot())} bucket add <name>`,
       })
     }
     const options = {

@@ -14,7 +14,7 @@ export interface KeylessRules {
 }
 
 const keyAdvice =
-  'create a key: set BACKPACK_ACCESS_KEY and BACKPACK_SECRET_KEY, or run `backpack-cluster key create`'
+  'create a key: set BACKPACK_ACCESS_KEY and BACKPACK_SECRET_KEY, or run `backpack key create`'
 
 const foreignHost =
   'Without an access key, only localhost, *.localhost and loopback addresses are accepted as Host. ' +

@@ -57,7 +57,8 @@ export async function serveUndelete(
   return sendWhenDone(core, response, undelete(allowedPhoto(), options.version))
 }
 
-function photoAt(core: Core, target: string, requester: Requester): RequestedPhoto {
+/** `target` is `/` and the percent-encoded address. */
+export function photoAt(core: Core, target: string, requester?: Requester): RequestedPhoto {
   const inBucket = parseBucketAddress(decodeTarget(target))
   if (inBucket !== undefined) {
     const { bucketName, name } = inBucket
@@ -69,7 +70,8 @@ function photoAt(core: Core, target: string, requester: Requester): RequestedPho
   return { address: { shard: shardId, name }, access, container: core.shard(shardId, requester) }
 }
 
-async function listOf({ address, container }: RequestedPhoto): Promise<object> {
+/** The body of the response to GET. */
+export async function listOf({ address, container }: RequestedPhoto): Promise<object> {
   const {
     present,
     versions,
@@ -85,7 +87,8 @@ async function listOf({ address, container }: RequestedPhoto): Promise<object> {
   }
 }
 
-async function undelete(
+/** Restores the photo, and returns the body of the response to POST. */
+export async function undelete(
   { address, container }: RequestedPhoto,
   version: string | undefined,
 ): Promise<object> {

@@ -223,6 +223,8 @@ const remedies: Partial<Record<AlarmCode, string>> = {
     'Enlarge the disks or delete photos. If the disks have more room than the shard, run `backpack-cluster shard resize`.',
   QUEUE_AWAY: `${start} If it is running, check that the disk of that directory is neither full nor failing.`,
   NO_REPLICATOR: start,
+  REPAIR_INCOMPLETE:
+    'Fix the cause that the message names, then run `backpack repair`. The server also retries automatically.',
   TASKS_LATE: 'See the log of `backpack start`, and check that its disks and replicas respond.',
   ZOOKEEPER_AWAY:
     'Check the disk of the data directory and its `cluster.json`. Until then `backpack start` uses the last configuration that it read.',

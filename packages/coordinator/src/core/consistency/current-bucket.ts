@@ -1,5 +1,5 @@
 // The bucket of a call, as the newest known configuration describes it.
-import type { NamedBucket, Shard } from '@backpack/cluster-model'
+import { type NamedBucket, programFor, type Shard } from '@backpack/cluster-model'
 import { ClusterError } from '@backpack/protocol'
 import type { ConsistencyScope } from './consistency-context.js'
 
@@ -10,7 +10,7 @@ export function bucketOf(scope: ConsistencyScope): NamedBucket {
   const { context, bucketName } = scope
   const bucket = scope.removed ?? context.watch.snapshot.buckets.get(bucketName)
   if (bucket === undefined) {
-    const message = `There is no bucket ${JSON.stringify(bucketName)}; \`backpack-cluster bucket add\` creates one`
+    const message = `There is no bucket ${JSON.stringify(bucketName)}; \`${programFor(context.watch.snapshot)} bucket add\` creates one`
     throw new ClusterError('BUCKET_UNKNOWN', message)
   }
   context.model.requireUnchanged(bucket)

@@ -1,7 +1,14 @@
 // The commands that read a store and change nothing.
-import { clusterSecretOption, type Command, quietOption, jsonOption } from '@backpack/command-line'
+import {
+  clusterSecretOption,
+  type Command,
+  fileOption,
+  quietOption,
+  jsonOption,
+} from '@backpack/command-line'
 import { defaultUrl } from '@backpack/transfer'
 import { keyMapOptions } from './serve.js'
+import { loadSharedWork, serverOrStore } from './shared.js'
 
 export const getCommand: Command = {
   usage: 'get <name>',
@@ -123,15 +130,16 @@ export const checkCommand: Command = {
 }
 
 export const doctorCommand: Command = {
-  usage: 'doctor <directory>',
-  describe: 'Check that this machine suits a store',
+  usage: 'doctor [directory]',
+  describe: 'Check for risks and suggest fixes',
   positionals: {
     directory: {
       type: 'string',
-      describe: 'The data directory; it need not exist, and the store may be running',
+      describe: 'The data directory of a server, or of a single store, which need not exist yet',
     },
   },
   options: {
+    ...fileOption,
     ...keyMapOptions,
     'reserve-bytes': {
       type: 'string',
@@ -141,12 +149,18 @@ export const doctorCommand: Command = {
     ...jsonOption,
   },
   examples: [
-    ['$0 doctor ./data', 'Disk, memory, limits, permissions and clock'],
-    ['$0 doctor ./data --redis 127.0.0.1:6379', 'Also check the Redis that holds the key map'],
+    ['$0 doctor', 'Check the disks, copies and access rules of the server in ./data, running or not'],
+    ['$0 doctor ./store', 'Check the disk, memory, limits, permissions and clock for a single store'],
+    ['$0 doctor ./store --redis 127.0.0.1:6379', 'Also check the Redis that holds the key map'],
   ],
   epilogue:
     'Exit code 0: all checks passed, possibly with warnings. 1: a check failed.\nTo measure sync latency, the command writes a small temporary file beside the data.',
-  load: async () => (await import('../run/doctor.js')).runDoctor,
+  load: () =>
+    serverOrStore({
+      server: async () => (await import('../run/doctor.js')).withStoreChecks(await loadSharedWork('doctor')),
+      store: async () => (await import('../run/doctor.js')).runDoctor,
+      defaultsToServer: true,
+    }),
 }
 
 export const erasedCommand: Command = {

@@ -1,38 +1,38 @@
 // The commands that repair a store, reclaim its space or restore its blobs.
-import { clusterSecretOption, type Command, jsonOption, quietOption } from '@backpack/command-line'
+import {
+  clusterSecretOption,
+  type Command,
+  compactOptions,
+  fileOption,
+  jsonOption,
+  quietOption,
+} from '@backpack/command-line'
 import { keyMapOptions } from './serve.js'
+import { loadSharedWork, serverOrStore } from './shared.js'
 import { defaultUrl } from '@backpack/transfer'
 
 export const compactCommand: Command = {
   usage: 'compact [directory]',
-  describe: 'Reclaim the space of deleted blobs',
+  describe: 'Reclaim the space of deleted objects',
   positionals: {
-    directory: { type: 'string', describe: 'The data directory of a stopped store' },
+    directory: { type: 'string', describe: 'The data directory of a server, or of a single stopped store' },
   },
   options: {
+    ...fileOption,
     url: {
       type: 'string',
       describe: 'Compact this running store instead of a data directory: http://host:port/',
     },
-    'dry-run': { type: 'boolean', default: false, describe: 'Only report how much space would be reclaimed' },
-    'min-garbage': {
-      type: 'string',
-      default: '25',
-      describe: 'Skip volumes in which less than this percentage can be reclaimed',
-    },
-    'compact-rate': {
-      type: 'string',
-      describe:
-        'Throttle to this many bytes per second (500kb, 1gb); default: 32mb for a running store, otherwise unlimited',
-    },
+    ...compactOptions,
     ...keyMapOptions,
     ...clusterSecretOption,
     ...jsonOption,
     ...quietOption,
   },
   examples: [
+    ['$0 compact', 'Compact every disk and replica of the server in ./data, running or not'],
     ['$0 compact ./data --dry-run', 'Show how much space would be reclaimed'],
-    ['$0 compact --url http://127.0.0.1:10001/', 'Compact a store while it runs'],
+    ['$0 compact --url http://127.0.0.1:10001/', 'Compact a single store while it runs'],
     [
       '$0 compact --compact-rate 1gb --url http://127.0.0.1:10001/',
       'Compact at full speed, which slows downloads',
@@ -43,9 +43,14 @@ export const compactCommand: Command = {
     '',
     'You can interrupt it and run it again without losing progress.',
     '',
-    'Exit code 1: damage was found, or a volume was skipped for lack of disk space.',
+    'Exit code 1: damage was found, a volume was skipped for lack of disk space, or a store is unreachable.',
   ].join('\n'),
-  load: async () => (await import('../run/compact.js')).runCompact,
+  load: () =>
+    serverOrStore({
+      server: () => loadSharedWork('compact'),
+      store: async () => (await import('../run/compact.js')).runCompact,
+      defaultsToServer: true,
+    }),
 }
 
 export const rebuildCommand: Command = {
@@ -62,13 +67,15 @@ export const rebuildCommand: Command = {
 
 export const undeleteCommand: Command = {
   usage: 'undelete <name> [directory]',
-  describe: 'Restore a deleted or overwritten blob',
+  describe: 'Restore a deleted or overwritten object',
+  isRare: true,
   positionals: {
-    name: { type: 'string', describe: 'The name of the blob' },
-    directory: { type: 'string', describe: 'The data directory of a stopped store' },
+    name: { type: 'string', describe: 'The name of the blob; for a server: <bucket>/<key>' },
+    directory: { type: 'string', describe: 'The data directory of a server, or of a single stopped store' },
   },
   options: {
-    url: { type: 'string', describe: `The URL of the store, if it is running; default: ${defaultUrl}` },
+    file: { type: 'string', describe: 'The data directory of `backpack start`' },
+    url: { type: 'string', describe: `The URL of a single store, if it is running; default: ${defaultUrl}` },
     list: { type: 'boolean', default: false, describe: 'Only list the versions that can be restored' },
     version: {
       type: 'string',
@@ -79,10 +86,11 @@ export const undeleteCommand: Command = {
     ...jsonOption,
   },
   examples: [
-    ['$0 undelete cat.jpg', 'Restore the previous version'],
+    ['$0 undelete photos/cat.jpg --file ./data', 'Restore the previous version on a server, running or not'],
+    ['$0 undelete cat.jpg', 'Restore the previous version in a single running store'],
     ['$0 undelete cat.jpg --list', 'List the available versions'],
     ['$0 undelete cat.jpg --version 019b7ca990700007', 'Restore a specific version'],
-    ['$0 undelete cat.jpg ./data', 'Restore in a stopped store'],
+    ['$0 undelete cat.jpg ./store', 'Restore in a single stopped store'],
   ],
   epilogue: [
     'The version that is replaced can be restored in the same way, so for an overwritten blob, repeating the command undoes it.',
@@ -93,7 +101,16 @@ export const undeleteCommand: Command = {
     '',
     'Exit code 1: there is nothing to restore, or the store rejected the request.',
   ].join('\n'),
-  load: async () => (await import('../run/undelete.js')).runUndelete,
+  load: () =>
+    serverOrStore({
+      server: async () => {
+        const work = await loadSharedWork('undelete')
+        return (given, signal) =>
+          work({ ...(given as object), photo: (given as { name: unknown }).name }, signal)
+      },
+      store: async () => (await import('../run/undelete.js')).runUndelete,
+      defaultsToServer: false,
+    }),
 }
 
 export const holdCommand: Command = {

@@ -4,9 +4,12 @@ import {
   clusterSecretOption,
   fileOption,
   redisAccessOptions,
+  usageError,
   type Work,
 } from '@backpack/command-line'
 import { importPackage } from '@backpack/system'
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
 
 /** A server has no Redis, and its directory contains the cluster secret. */
 const clusterOnlyOptions = { ...clusterSecretOption, ...redisAccessOptions }
@@ -25,7 +28,7 @@ interface SharedWorkModule {
 }
 
 /** Throws PACKAGE_MISSING. */
-async function loadSharedWork(name: string): Promise<Work> {
+export async function loadSharedWork(name: string): Promise<Work> {
   const from = ['store', import.meta.url] as const
   const module = await importPackage<SharedWorkModule>({
     from,
@@ -34,4 +37,31 @@ async function loadSharedWork(name: string): Promise<Work> {
   })
   const work = await module.loadSharedWork(name)
   return (given, signal) => work({ ...(given as object), program: 'backpack' }, signal)
+}
+
+interface Forms {
+  readonly server: () => Promise<Work>
+  readonly store: () => Promise<Work>
+  /** Whether a command line that names nothing means the server of BACKPACK_FILE or ./data. */
+  readonly defaultsToServer: boolean
+}
+
+/** The work of a command that has one form for a server and another for a single store. */
+export function serverOrStore({ server, store, defaultsToServer }: Forms): Promise<Work> {
+  return Promise.resolve(async (given, signal) => {
+    const { file, directory, url, redis } = given as Record<string, unknown>
+    const namesStore = directory !== undefined || url !== undefined || redis !== undefined
+    if (file !== undefined && namesStore)
+      throw usageError('file: names a server, so it cannot be combined with a directory, --url or --redis')
+    if (typeof directory === 'string' && url === undefined && redis === undefined && isServer(directory))
+      return (await server())({ ...(given as object), file: directory }, signal)
+    const hasDefault = () => Boolean(process.env['BACKPACK_FILE']) || existsSync(join('data', 'cluster.json'))
+    const isForServer = file !== undefined || (!namesStore && defaultsToServer && hasDefault())
+    return (await (isForServer ? server : store)())(given, signal)
+  })
+}
+
+/** After a takeover, a directory is both. As an argument it then means the store, and --file means the server. */
+function isServer(directory: string): boolean {
+  return existsSync(join(directory, 'cluster.json')) && !existsSync(join(directory, 'store.json'))
 }

@@ -7,6 +7,8 @@ import {
   printFindings,
   printJson,
   sizeArgument,
+  usageError,
+  type Work,
 } from '@backpack/command-line'
 import { keyMapArguments, keyMapOf } from '../key-map-arguments.js'
 import { resolveOptions, type StoreOptions } from '../../engine/options.js'
@@ -17,7 +19,7 @@ import { surveyDirectory, surveyPhotos } from '../doctor/survey-directory.js'
 import * as z from 'zod'
 
 const schema = z.object({
-  directory: pathArgument,
+  directory: pathArgument.optional(),
   json: z.boolean(),
   reserveBytes: sizeArgument.optional(),
   ...keyMapArguments,
@@ -25,17 +27,31 @@ const schema = z.object({
 
 export async function runDoctor(given: unknown): Promise<number> {
   const { directory, json, reserveBytes, ...redis } = parseArguments(schema, given)
+  if (directory === undefined)
+    throw usageError('directory: give a data directory, because there is no server in ./data')
   const findings = await examine({ path: directory, keyMap: await keyMapOf(redis), reserveBytes })
   if (json) printJson({ directory, ok: !hasFailed(findings), findings })
   else printFindings(findings)
   return exitCodeOf(findings)
 }
 
+/** Gives the `doctor` of a server, whose code is in @backpack/coordinator, the checks for each of its stores. */
+export function withStoreChecks(work: Work): Work {
+  return (given, signal) => {
+    const { reserveBytes } = parseArguments(schema.pick({ reserveBytes: true }), given)
+    const examineStore = (store: Pick<StoreOptions, 'path' | 'volumeBytesMax'>) =>
+      examine({ ...store, reserveBytes })
+    return work({ ...(given as object), examineStore }, signal)
+  }
+}
+
 /**
  * Runs all checks that decide whether a store can run in a directory. It needs no lock, and changes nothing there. Takes the
  * options with which the store is opened. Throws INVALID_OPTIONS.
  */
-async function examine(given: Pick<StoreOptions, 'path' | 'keyMap' | 'reserveBytes'>): Promise<Finding[]> {
+async function examine(
+  given: Pick<StoreOptions, 'path' | 'keyMap' | 'reserveBytes' | 'volumeBytesMax'>,
+): Promise<Finding[]> {
   const options = resolveOptions(given)
   const { path, keyMap, volumeBytesMax, reserveBytes } = options
   const place = await surveyDirectory(path)

@@ -1,6 +1,7 @@
 // POST /-/compact reclaims the space of deleted and overwritten blobs, and reports its progress in lines of JSON. It ends when its
 // client disconnects.
 import type { BodyReader } from '@backpack/http-server'
+import { type CompactLine, compactRequest, type CompactRequest, compactTarget } from '@backpack/store-client'
 import type { DaemonLog } from '@backpack/system'
 import type { FastifyInstance } from 'fastify'
 import { setTimeout as delay } from 'node:timers/promises'
@@ -8,7 +9,6 @@ import type { CompactedVolume, CompactProgress } from '../../maintenance/compact
 import { StoreError } from '../../errors.js'
 import type { Store } from '../../store.js'
 import { errorResponseOf } from '../response-codes.js'
-import { type CompactLine, compactRequest, type CompactRequest, compactTarget } from '../compact-lines.js'
 import { readOptions } from './read-options.js'
 import { sendLines } from './send-lines.js'
 

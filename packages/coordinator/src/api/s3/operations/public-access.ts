@@ -8,6 +8,7 @@ import {
   type NamedBucket,
   operatorAccessOf,
   type PublicGrants,
+  programFor,
 } from '@backpack/cluster-model'
 import { isUtf8 } from 'node:buffer'
 import { buffer } from 'node:stream/consumers'
@@ -82,7 +83,7 @@ export async function putBucketAcl(call: Call): Promise<ApiResponse> {
     throw new ApiError(
       'InvalidRequest',
       `The bucket cannot be ${acl}: it has no key, so anybody may read and write it. ` +
-        `First run \`backpack-cluster key create NAME --bucket ${call.target.bucket}\``,
+        `First run \`${programFor(call.core.snapshot())} key create NAME --bucket ${call.target.bucket}\``,
     )
   }
   const bucket = await setGrants(call, (present) => {
@@ -122,12 +123,12 @@ function presentAcl(bucket: NamedBucket, key: string): CannedAcl {
 }
 
 /** For a request that is meant to make the bucket private, and would change nothing. */
-function grantedByOperator({ target }: Call, access: AnonymousAccess): ApiError {
+function grantedByOperator({ core, target }: Call, access: AnonymousAccess): ApiError {
   const rights = access.writes ? 'write' : describePublicAccess(access).join(' and ')
   return new ApiError(
     'InvalidRequest',
     `Anybody may ${rights} because of \`bucket allow\`, the console or --public-read, which no policy or ACL overrides. ` +
-      `To end that, use the console or run \`backpack-cluster bucket deny ${target.bucket} '*'\``,
+      `To end that, use the console or run \`${programFor(core.snapshot())} bucket deny ${target.bucket} '*'\``,
   )
 }
 

@@ -222,6 +222,6 @@ function unsupported(what: string): ApiError {
   return new ApiError(
     'NotImplemented',
     `Backpack does not implement ${what}. A policy can allow the Principal "*" ${getObject} on a key or a prefix, ` +
-      `${listBucket} and ${getLocation}. For other access, use \`backpack-cluster key create\` or \`bucket allow\``,
+      `${listBucket} and ${getLocation}. For other access, use the command \`key create\` or \`bucket allow\``,
   )
 }

@@ -125,6 +125,6 @@ function unsupported(what: string): ApiError {
   return new ApiError(
     'NotImplemented',
     `Backpack does not implement ${what}. An ACL can be private, public-read or public-read-write. ` +
-      'To give one user access, use `backpack-cluster key create`',
+      'To give one user access, use the command `key create`',
   )
 }

@@ -1,0 +1,35 @@
+// Checks the disks of a server, for `backpack doctor`.
+import type { ClusterSnapshot } from '@backpack/cluster-model'
+import type { Finding } from '@backpack/command-line'
+import { resolve } from 'node:path'
+import { localStoresIn, volumeBytesFor, whyAbsent } from '../../server/local-stores.js'
+
+/** The checks of `backpack doctor` for a single store, which are in @backpack/store. */
+export type ExamineStore = (options: { path: string; volumeBytesMax: number }) => Promise<Finding[]>
+
+/** These have the same result for every store of a machine, as long as they pass. */
+const machineChecks = new Set(['open files', 'memory', 'clock'])
+
+export async function examineDisks(
+  directory: string,
+  snapshot: ClusterSnapshot,
+  examineStore: ExamineStore,
+): Promise<Finding[]> {
+  const findings: Finding[] = []
+  for (const store of localStoresIn({ snapshot })) {
+    const path = resolve(directory, store.directory)
+    const absence = await whyAbsent(path, store)
+    if (absence !== undefined) {
+      const remedy = `Mount the disk. If it is lost: backpack-cluster server replace ${store.id} <empty directory>`
+      findings.push({ check: 'disks', state: 'fail', says: `Store ${store.id}: ${path} ${absence}`, remedy })
+      continue
+    }
+    for (const finding of await examineStore({ path, volumeBytesMax: await volumeBytesFor(path) })) {
+      const { check, state, says } = finding
+      if (state === 'ok' && machineChecks.has(check) && findings.some((each) => each.check === check))
+        continue
+      findings.push({ ...finding, says: `Store ${store.id}: ${says}` })
+    }
+  }
+  return findings
+}

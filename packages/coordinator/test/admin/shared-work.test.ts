@@ -1,0 +1,12 @@
+import { bindSharedCommands } from '@backpack/command-line'
+import { expect, test } from 'vitest'
+import { sharedWork } from '../../src/admin/shared-work.js'
+
+test('every shared command has code, and all code has a command', () => {
+  const declared = ['compact', 'doctor', 'undelete']
+  bindSharedCommands((command, name) => {
+    declared.push(name)
+    return { ...command, load: () => Promise.reject(new Error('not loaded')) }
+  })
+  expect(Object.keys(sharedWork).sort()).toEqual(declared.sort())
+})
