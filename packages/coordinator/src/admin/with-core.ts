@@ -1,11 +1,21 @@
 // Opens a core for a command that works on the stores directly, as a coordinator does.
-import { closeAll, type Closer } from '@backpack/cluster-model'
+import { closeAll, type Closer, type ClusterTree, isOneProcess, readCluster } from '@backpack/cluster-model'
 import { pathArgument, readRedisAccess, redisAccessArguments } from '@backpack/command-line'
-import type * as z from 'zod'
+import { ClusterError, messageOf, type Secret } from '@backpack/protocol'
+import * as z from 'zod'
 import { inspectOnDemand } from '../api/images/inspect-on-demand.js'
 import type { ImageContext } from '../api/images/open-images.js'
-import { type CoordinatorOptions, type Core, openCore, resolveOptions } from '../core/index.js'
+import {
+  type CoordinatorOptions,
+  type Core,
+  openCore,
+  resolveOptions,
+  signTasks,
+  type TaskSink,
+} from '../core/index.js'
 import { clusterSecretOf, clusterShape, withCluster } from './cluster-options.js'
+import { coordinatorUrls } from './coordinator-urls.js'
+import { requestJson } from './request-json.js'
 import { openIfStopped } from './stopped-server.js'
 
 /** To be spread into the schema of the command. */
@@ -23,13 +33,16 @@ export type CoreArguments = z.output<z.ZodObject<typeof coreShape>>
 interface CoreOptions extends Pick<CoordinatorOptions, 'spoolDirectory' | 'limits'> {
   /** Ends the wait for a stopped server's directory and stores. */
   readonly signal?: AbortSignal | undefined
-  /** False: the stores of a stopped server are unreachable, as the commands of `backpack-cluster` 1.2.0 report them. Default: true. */
+  /**
+   * False for the commands that `backpack-cluster` had in 1.2.0: they fail on a stopped server, and on a running one their writes need every
+   * node of the shard. Default: true.
+   */
   readonly opensStopped?: boolean
 }
 
 /**
  * Calls `work` with a core for a cluster, a running server or a stopped one. A stopped server's stores, queue and replicator run in this
- * process until `work` ends. The queue of a running server is out of reach, so a write fails unless every node of its shard accepts it.
+ * process until `work` ends. A running server queues the copies that the command cannot make.
  */
 export async function withCore<Result>(
   args: CoreArguments,
@@ -38,7 +51,8 @@ export async function withCore<Result>(
 ): Promise<Result> {
   const allLimits = { ...limits, ...options.limits }
   const server = opensStopped ? await openIfStopped(args, { limits: allLimits, signal }) : undefined
-  if (server === undefined) return withOwnCore(args, work, { ...options, limits: allLimits })
+  if (server === undefined)
+    return withOwnCore(args, work, { ...options, limits: allLimits, usesServerQueue: opensStopped })
   try {
     return await work(server.coordinator.core)
   } finally {
@@ -49,15 +63,20 @@ export async function withCore<Result>(
 async function withOwnCore<Result>(
   args: CoreArguments,
   work: (core: Core) => Promise<Result>,
-  options: Pick<CoordinatorOptions, 'spoolDirectory' | 'limits'>,
+  {
+    usesServerQueue,
+    ...options
+  }: Pick<CoordinatorOptions, 'spoolDirectory' | 'limits'> & { usesServerQueue: boolean },
 ): Promise<Result> {
-  const clusterSecret = (await clusterSecretOf(args))?.revealAll()
+  const secret = await clusterSecretOf(args)
   const access = await readRedisAccess(args)
   const redis = { ...access, password: access.password?.reveal() }
   return withCluster(args, async (tree) => {
     const closers: Closer[] = []
     try {
-      const given = { ...options, cluster: tree, redis, clusterSecret }
+      const isServer = usesServerQueue && isOneProcess(await readCluster(tree))
+      const taskSink = isServer && secret !== undefined ? serverQueue(tree, secret) : undefined
+      const given = { ...options, cluster: tree, redis, clusterSecret: secret?.revealAll(), taskSink }
       const core = await openCore(resolveOptions(given), closers)
       let images: Promise<ImageContext> | undefined
       const openImages = async () =>
@@ -68,4 +87,21 @@ async function withOwnCore<Result>(
       await closeAll(closers)
     }
   })
+}
+
+/** Sends tasks to the queue in the process of a running server. One of 1.2.0 has no such route, so its queue counts as unreachable. */
+function serverQueue(tree: ClusterTree, secret: Secret): TaskSink {
+  return {
+    async push(tasks) {
+      try {
+        const snapshot = await readCluster(tree)
+        const [url] = coordinatorUrls(snapshot)
+        if (url === undefined) throw new Error('it is not running')
+        const request = { url, path: '/-/queue/tasks', body: signTasks(tasks, secret), signWith: snapshot }
+        await requestJson(z.object({}), { ...request, timeoutMs: limits.probeAnswerMs })
+      } catch (error) {
+        throw new ClusterError('QUEUE_AWAY', `The server did not queue the copies: ${messageOf(error)}`)
+      }
+    },
+  }
 }

@@ -60,6 +60,7 @@ import { ClusterStatus } from './status/cluster-status.js'
 import { handleDeletedVersions, handleUndelete, type UndeleteReceipt } from './delete/handle-undelete.js'
 import type { DeletedVersionsReport } from './delete/deleted-versions.js'
 import { type EmptiedTrash, emptyTrash, type EmptyTrashOptions } from './bucket/empty-trash.js'
+import { type SignedTasks, verifyTasks } from './queue/signed-tasks.js'
 import { handlePut, type PutRequest } from './upload/handle-put.js'
 import type { PutReceipt } from './upload/upload-request.js'
 import { bucketOf } from './consistency/current-bucket.js'
@@ -102,6 +103,8 @@ export interface Core {
   readonly deliverRetention: (signal?: AbortSignal) => Promise<UndeliveredStore[]>
   /** See emptyTrash(). It is for commands: no adapter may offer it to a key. */
   readonly emptyTrash: (options: EmptyTrashOptions) => Promise<EmptiedTrash>
+  /** Queues the tasks of a command. Throws ACCESS_DENIED, and like ReplicationQueue.push(). */
+  readonly queueTasks: (signed: SignedTasks) => Promise<void>
   readonly replicas: Replicas
   readonly variants: Variants
   /** Receives request bodies, within the limits that all listeners share. */
@@ -211,7 +214,7 @@ export type BodyReceiver = Pick<
 
 export function coreOf(
   context: CoreContext,
-  { s3Domains, trustedProxies }: ResolvedOptions,
+  { s3Domains, trustedProxies, clusterSecret }: ResolvedOptions,
   usage: Core['usage'],
 ): Core {
   const { tree, watch, nodes, health, receiver, served, limits, log } = context
@@ -228,6 +231,7 @@ export function coreOf(
     usage,
     deliverRetention: (signal) => deliverRetention(context, signal),
     emptyTrash: (options) => emptyTrash(context, options),
+    queueTasks: async (signed) => context.queue.queue.push(verifyTasks(signed, clusterSecret)),
     replicas: {
       forward: (blob, attempt) => readReplicas(context, blob, attempt),
       locate: (blob) => locateBlob(context, blob),

@@ -106,3 +106,7 @@ export {
   writeMd5,
 } from './bucket/objects/photo-of.js'
 export type { NodeTrash } from './bucket/empty-trash.js'
+
+// For a command that writes to a running server.
+export type { TaskSink } from './queue/queue-link.js'
+export { signTasks } from './queue/signed-tasks.js'

@@ -126,7 +126,7 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
     onRound,
   })
   const leases = new ReadLeases({ watch, nodes, limits, model })
-  const queueLink = new QueueLink(queue, { limits, log, leases })
+  const queueLink = new QueueLink(queue, { limits, log, leases, taskSink: options.taskSink })
   const alarms: AlarmWatch = new AlarmWatch({
     incompleteNodes,
     incompleteShards,

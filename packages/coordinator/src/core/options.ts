@@ -36,6 +36,7 @@ import {
   resolveLimits,
   unknownLimitsIn,
 } from './limits.js'
+import type { TaskSink } from './queue/queue-link.js'
 
 const statsdPort = 8125
 /** For large files: /tmp is in memory on many machines. */
@@ -86,6 +87,8 @@ export interface CoordinatorOptions {
   directStores?: DirectStores | undefined
   /** @internal False: never runs the jobs of the leader, such as lifecycle rules. Default: true. */
   mayLead?: boolean | undefined
+  /** @internal Receives new tasks in place of the queue. */
+  taskSink?: TaskSink | undefined
   /** Overrides limits and timeouts, each with a number of 0 or more. Unknown names are logged and ignored. */
   limits?: Partial<AllLimits> | undefined
 }
@@ -105,6 +108,7 @@ const optionsSchema = z.strictObject({
   log: z.custom<DaemonLog>(isObject, 'must have info, warn and error').default(silentLog),
   directStores: z.custom<DirectStores>(isObject).optional(),
   mayLead: z.boolean().default(true),
+  taskSink: z.custom<TaskSink>(isObject).optional(),
   random: z.custom<() => number>(isFunction).default(() => Math.random),
   freeSpaceLimits: z.custom<() => FreeSpaceLimits>(isFunction).default(() => () => noFreeSpaceLimits),
   statsEveryMs: z.custom<() => number>(isFunction).optional(),

@@ -257,10 +257,10 @@ async function findEarlierPhotos(
   const [own, second] = unused.filter(({ namespace }) => isNamespaceFor(name, namespace))
   const isLost = (await tree.get(treePaths.bucketsMap)) === undefined
   const taken = isLost && second === undefined ? own : undefined
-  const warnings = unused.filter((each) => each !== taken).map(describeUnused)
+  const warnings = unused.filter((each) => each !== taken).map((each) => describeUnused(each, snapshot))
   if (unlistedShards.length > 0)
     warnings.push(
-      `Bucket ${name} was created, but the stores did not list their names. If photos are missing, run: backpack-cluster bucket namespaces`,
+      `Bucket ${name} was created, but the stores did not list their names. If photos are missing, run: backpack bucket namespaces`,
     )
   if (taken === undefined) return { warnings }
   warnings.push(

@@ -87,6 +87,7 @@ export async function runStart(given: unknown, signal: AbortSignal): Promise<num
     access: await readAccess(options),
     clusterSecret: await readClusterSecret(options.clusterSecretFile),
     onNote: printNote,
+    signal,
     onFatal: (error: Error) => {
       log.fatal({ err: error }, 'the server cannot continue')
       printNote(`The server is stopping after a fatal error: ${error.message}`)

@@ -1,5 +1,5 @@
 // Finds the namespaces that the stores hold, and the bucket of each. After the cluster configuration was lost, some have none.
-import type { ClusterSnapshot } from '@backpack/cluster-model'
+import { type ClusterSnapshot, programFor } from '@backpack/cluster-model'
 import type { Secret } from '@backpack/protocol'
 import { HttpNodeClient, queryNamespaces } from '@backpack/store-client'
 
@@ -50,6 +50,6 @@ export async function surveyNamespaces(
 }
 
 /** A warning for a namespace that no bucket has. */
-export function describeUnused({ namespace, shards }: StoredNamespace): string {
-  return `The stores hold photos in the namespace ${namespace}, which no bucket has. To serve them: backpack-cluster bucket add NAME --namespace ${namespace} --shards ${shards.join(',')}`
+export function describeUnused({ namespace, shards }: StoredNamespace, snapshot: ClusterSnapshot): string {
+  return `The stores hold photos in the namespace ${namespace}, which no bucket has. To serve them: ${programFor(snapshot)} bucket add NAME --namespace ${namespace} --shards ${shards.join(',')}`
 }

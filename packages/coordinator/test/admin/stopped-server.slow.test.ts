@@ -1,6 +1,7 @@
 // The commands of `backpack` on a server's directory, while the server runs and while it is stopped.
 import { treePaths } from '@backpack/cluster-model'
 import type { Finding } from '@backpack/command-line'
+import { Secret } from '@backpack/protocol'
 import { runHosted } from '@backpack/test-cluster/command-host'
 import { runCommand, startCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
@@ -9,7 +10,11 @@ import { mkdirSync, readdirSync, readFileSync, renameSync, rmdirSync } from 'nod
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import type { StoreCompaction } from '../../src/admin/compact-stores.js'
+import { coordinatorUrls } from '../../src/admin/coordinator-urls.js'
 import { openIfStopped } from '../../src/admin/stopped-server.js'
+import { withCore } from '../../src/admin/with-core.js'
+import { signTasks } from '../../src/core/index.js'
+import { libraryBucket } from '../../src/library-bucket.js'
 import type { StoreSettings } from '../../src/server.js'
 import { keysOnDisk, started, startedCommand, untilCompared } from '../server/started.js'
 import { backpackCluster } from './backpack-cluster.js'
@@ -114,6 +119,33 @@ test('with a disk missing, commands say so, write nothing to its mount point, an
     'Copies still queued from the previous run: 1',
   )
   await expect.poll(() => keysOnDisk(b), { timeout: 60_000 }).toEqual(['gone', 'kept'])
+})
+
+test('a running server queues the copies that a command cannot make, and nobody else can add tasks', async () => {
+  const { directory, b, server, unmount } = await serverWithTrash()
+  await server.close()
+  unmount(b)
+  const { get } = await started({ directory, store: { reserveBytes: 0 } })
+  await withCore({ file: directory }, async (core) => {
+    await libraryBucket('photos', (operation) => operation(core.bucket('photos'))).put(
+      'new',
+      Buffer.from('new'),
+    )
+    const [url] = coordinatorUrls(core.snapshot())
+    const signed = signTasks([], new Secret('not the cluster secret'))
+    const headers = { 'content-type': 'application/json' }
+    for (const [body, status] of [
+      [signed, 403],
+      [{ tasks: [] }, 400],
+    ] as const)
+      expect(
+        (await fetch(`${url}/-/queue/tasks`, { method: 'POST', headers, body: JSON.stringify(body) })).status,
+      ).toBe(status)
+  })
+  expect(await get('/photos/new')).toBe('new')
+  const queued = async () =>
+    JSON.parse((await backpackCluster(['status', '--json', '--file', directory])).stdout) as unknown
+  await expect.poll(queued, { timeout: 60_000 }).toMatchObject({ queue: { figures: { total: 1 } } })
 })
 
 test('a command runs no destructive job, and changes no setting', async () => {

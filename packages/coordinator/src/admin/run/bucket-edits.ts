@@ -56,7 +56,10 @@ export async function runBucketAdd(given: unknown, signal: AbortSignal): Promise
         (each) =>
           each.bucket === undefined && each.namespace !== namespace && isNamespaceFor(name, each.namespace),
       )
-      return { ...report, warnings: [...report.warnings, ...hidden.map(describeUnused)] }
+      return {
+        ...report,
+        warnings: [...report.warnings, ...hidden.map((each) => describeUnused(each, snapshot))],
+      }
     },
   ])
 }

@@ -40,7 +40,9 @@ export async function runModelRestore(given: unknown, signal: AbortSignal): Prom
       // A bucket may have been created, or deleted and created again, since the file was saved.
       const snapshot = await readCluster(tree)
       const { namespaces, unlistedShards } = await surveyNamespaces(snapshot, { clusterSecret })
-      const warnings = namespaces.filter(({ bucket }) => bucket === undefined).map(describeUnused)
+      const warnings = namespaces
+        .filter(({ bucket }) => bucket === undefined)
+        .map((each) => describeUnused(each, snapshot))
       if (unlistedShards.length > 0 && snapshot.buckets.size > 0)
         warnings.push(
           `Shard ${unlistedShards.join(',')} did not list its names. Check later with "bucket namespaces" that all photos belong to a bucket`,

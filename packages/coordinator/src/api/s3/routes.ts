@@ -123,7 +123,7 @@ export function subresourceOf({ key, query }: Target): string | undefined {
 const alternatives: readonly (readonly [subresources: ReadonlySet<string>, advice: string])[] = [
   [
     words('versioning'),
-    'To recover deleted or overwritten objects, use --keep-deleted and `backpack-cluster undelete`',
+    'To recover deleted or overwritten objects, use the commands `trash list`, `rewind` and `undelete`',
   ],
   [
     words('object-lock retention legal-hold'),
@@ -132,7 +132,7 @@ const alternatives: readonly (readonly [subresources: ReadonlySet<string>, advic
   [words('encryption'), 'Encrypt the disks of the stores, or encrypt in the client'],
   [
     words('abac ownershipControls publicAccessBlock'),
-    'Access is granted by `backpack-cluster key create`, a bucket policy or a canned ACL',
+    'Access is granted by the command `key create`, a bucket policy or a canned ACL',
   ],
   [words('notification'), 'It sends no events. Let the application announce its uploads, or list the bucket'],
   [

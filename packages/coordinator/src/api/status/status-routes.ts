@@ -35,6 +35,7 @@ export interface StatusOptions {
 /** More than 1.6 KB for each id. One with the longest usual name has 1.2 KB. */
 const retryBytesMax = 16 * 1024 * 1024
 const retrySchema = z.strictObject({ ids: z.array(z.string().min(1)).max(10_000).optional() })
+const tasksSchema = z.strictObject({ tasks: z.string(), signature: z.string() })
 
 /** The default size of the upload. */
 const photoBytes = 64 * 1024
@@ -146,6 +147,14 @@ function registerRoutes(
     if (!parsed.success)
       return reply.code(400).send({ error: problemsOf(parsed.error, 'body').join('; '), code: 'BAD_REQUEST' })
     return { retried: await status.queue.retry(parsed.data.ids) }
+  })
+
+  app.post('/-/queue/tasks', { bodyLimit: retryBytesMax }, async (request, reply) => {
+    const parsed = tasksSchema.safeParse(request.body)
+    if (!parsed.success)
+      return reply.code(400).send({ error: problemsOf(parsed.error, 'body').join('; '), code: 'BAD_REQUEST' })
+    await core.queueTasks(parsed.data)
+    return {}
   })
 }
 

@@ -4,11 +4,15 @@ import { codeOf } from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
 import type { CoordinatorLimits } from '../limits.js'
 
+export type TaskSink = Pick<ReplicationQueue, 'push'>
+
 interface QueueLinkOptions {
   readonly limits: CoordinatorLimits
   readonly log: DaemonLog
   /** See ReadLeases.expiryFor(). */
   readonly leases?: { expiryFor(tasks: readonly Task[]): Promise<void> }
+  /** Receives new tasks in place of the queue. */
+  readonly taskSink?: TaskSink | undefined
 }
 
 export class QueueLink {
@@ -23,9 +27,9 @@ export class QueueLink {
   #pendingQuery: Promise<QueueFigures | undefined> | undefined
   #loggedUnreachable = false
 
-  constructor(queue: ReplicationQueue, { limits, log, leases }: QueueLinkOptions) {
+  constructor(queue: ReplicationQueue, { limits, log, leases, taskSink }: QueueLinkOptions) {
     this.queue = queue
-    this.#batches = new TaskBatches(queue, limits.pushesPerBatchMax)
+    this.#batches = new TaskBatches(taskSink ?? queue, limits.pushesPerBatchMax)
     this.#limits = limits
     this.#log = log
     this.#leases = leases
@@ -101,12 +105,12 @@ interface Waiting {
 
 /** Pushes the tasks of several uploads to the queue in batches. While one push is in flight, the next tasks are collected. */
 class TaskBatches {
-  readonly #queue: ReplicationQueue
+  readonly #queue: TaskSink
   readonly #pushesPerBatchMax: number
   #waiting: Waiting[] = []
   #pushing = false
 
-  constructor(queue: ReplicationQueue, pushesPerBatchMax: number) {
+  constructor(queue: TaskSink, pushesPerBatchMax: number) {
     this.#queue = queue
     this.#pushesPerBatchMax = pushesPerBatchMax
   }

@@ -111,7 +111,7 @@ function checkComplete(snapshot: SourceSnapshot, { force }: CopyOptions): void {
   if (gaps.length === 0 || force) return
   refuse(
     gaps.join('\n'),
-    'The previous backup is unchanged. Run the server with all its disks until `backpack-cluster status` shows that the queue is empty, or use --force to back up what is here.',
+    'The previous backup is unchanged. Run the server with all its disks until `backpack status` shows that the queue is empty, or use --force to back up what is here.',
   )
 }
 

@@ -107,7 +107,7 @@ export async function deleteBucket(call: Call): Promise<ApiResponse> {
   if (outcome === 'parts left')
     throw new ApiError(
       'SlowDown',
-      'The bucket has many unused parts: try again in a few minutes, or remove them with `backpack-cluster bucket orphans`',
+      'The bucket has many unused parts: try again in a few minutes, or remove them with the command `bucket orphans`',
     )
   await untilSeen(call, (bucket) => bucket?.createdAtMs !== createdAtMs)
   return { status: 204, headers: {} }
