@@ -66,6 +66,7 @@ async function completePublished(entry, moreSources) {
   const bundled = inputs.filter(([, { bytesInOutput }]) => bytesInOutput > 0).map(([file]) => resolve(file))
   writeFileSync('dist/THIRD-PARTY-LICENSES.txt', licencesOf([...bundled, ...moreSources]))
   copyFileSync(join(workspaceRoot, 'packages/command-line/src/launch.cjs'), 'dist/launch.cjs')
+  if (process.env['BACKPACK_SKIP_TYPES'] === '1') return
   const exported = JSON.stringify(readManifest('.').exports)
   await bundleDeclarations(Object.entries(entry).filter(([name]) => exported.includes(`dist/${name}.d.ts`)))
 }
