@@ -1,5 +1,6 @@
 // Servers on real file systems that another program has filled.
 // @module-tag linux
+import { readRetention } from '@backpack/cluster-model'
 import { startCommand } from '@backpack/test-cluster/run-command'
 import { canMount, fillDisk, mountSmallDisk } from '@backpack/test-cluster/small-disk'
 import { spawn } from 'node:child_process'
@@ -10,6 +11,7 @@ import sharp from 'sharp'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { s3Client } from './s3-client.js'
 import { startedCommand } from './started.js'
+import { editModel } from './takeover/servers.js'
 
 type Client = ReturnType<typeof s3Client>
 
@@ -119,7 +121,8 @@ describe.skipIf(!canMount())('on a disk that another program has filled', () => 
     for (const path of ballast) truncateSync(path)
     const free = fillDisk(disk.path)
 
-    const { anonymous } = await startedCommand([directory], { TMPDIR: temporary })
+    const { anonymous, message } = await startedCommand([directory, '--keep-deleted', '30d'], { TMPDIR: temporary })
+    expect(message).toMatch(/kept for 30 days[^]*is not saved yet/)
     await expectReads(anonymous, keys)
     const indexes = () => readdirSync(temporary).filter((name) => name.startsWith('backpack-names-'))
     expect(indexes()).toHaveLength(1)
@@ -131,6 +134,7 @@ describe.skipIf(!canMount())('on a disk that another program has filled', () => 
     await expectRecovery(anonymous)
     await expectDeletes(anonymous, keys)
     await expect.poll(indexes, patiently).toEqual([])
+    await expect.poll(() => editModel(directory, readRetention), patiently).toMatchObject({ yields: false })
   })
 
   test('a server whose data directory, and then one of two disks, is full serves reads and deletes', async () => {

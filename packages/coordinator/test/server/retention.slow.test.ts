@@ -71,6 +71,7 @@ test('a new server keeps deleted objects for 7 days, says so, and the command ch
       eraseAfterMs: null,
       stores: [{ state: 'current' }],
     },
+    history: { completeSinceMs: expect.any(Number) as number, emptiedAtMs: {} },
   })
   await stop()
   expect(formatsIn(directory)).toEqual([2, 2])
@@ -180,8 +181,7 @@ test('no S3 key shortens retention, not even an admin key in the console', async
     for (const target of ['/-/retention', '/-/ui/retention', '/photos?retention', '/photos?versioning'])
       for (const method of ['POST', 'PUT'])
         expect(await client.status(method, target, body), `${method} ${target}`).toBeGreaterThanOrEqual(400)
-  const change = JSON.stringify({ bucket: 'photos', setting: 'retention', value: shorter })
-  expect(await signed.status('POST', '/-/ui/setting', change)).toBe(400)
+  expect(await signed.status('POST', '/-/ui/setting?bucket=photos&name=retention', body)).toBe(400)
   const rule = `<Rule><Status>Enabled</Status><Filter/><NoncurrentVersionExpiration><NoncurrentDays>1</NoncurrentDays></NoncurrentVersionExpiration></Rule>`
   expect(
     await signed.status(

@@ -43,6 +43,24 @@ test('the setting survives a restart, and neither an older one nor none replaces
   expect([retention.keepDeletedMs, formatOf(path)]).toEqual([undefined, 1])
 })
 
+test('after a start, automatic compaction waits for the setting', async () => {
+  const path = temporaryDirectory()
+  const first = await openStore({ path })
+  await first.retention.offer(setting(1))
+  await first.put('a', Buffer.alloc(100_000, 'a'))
+  await first.delete('a')
+  await first.close()
+
+  const store = await openStore({ path, compactGarbageRatio: 0.25, compactIntervalMs: 10 })
+  const compaction = async () => (await store.stats()).jobs.find(({ name }) => name === 'compaction')
+  const attempts = new Set<number | undefined>()
+  await until(async () => attempts.add((await compaction())?.nextRunAtMs).size > 5, 'it was due several times')
+  await store.retention.offer(setting(2, { keepDeletedMs: dayMs }))
+  await until(async () => (await compaction())?.lastRunAtMs !== undefined, 'it has run')
+  await store.undelete('a')
+  expect((await store.get('a'))?.data).toHaveLength(100_000)
+})
+
 test('a setting that cannot be saved applies, and is saved by the next offer', async () => {
   const path = temporaryDirectory()
   const { retention } = await openStore({ path })

@@ -16,7 +16,9 @@ export function examineRetention(status: RetentionStatus, program: string): Find
       ? {
           check,
           state: 'warn',
-          says: 'No retention is set for all copies, so a mistaken delete or overwrite can be final within an hour',
+          says: status.stores.some(({ applied }) => (applied?.keepDeletedMs ?? null) !== null)
+            ? 'Retention is set only by options of the stores, so a new, restored or restarted store may lack it'
+            : 'No retention is set, so a mistaken delete or overwrite can be final within an hour',
           remedy: `Keep deleted and overwritten objects for 7 days: ${program} retention --default`,
         }
       : { check, state: 'ok', says: describePeriods(status) }

@@ -49,6 +49,27 @@ export async function queryCompleteSince(
   return completeSince({ shards, emptiedAtMs }, atMs)
 }
 
+/**
+ * Like queryCompleteSince(), for display only: it takes responses that the caller has already, by node id, and knows of a wiped store
+ * only once a replicator has recorded it. The history is complete at every time from the result on.
+ */
+export function completeSinceOfShards(
+  shards: readonly Shard[],
+  responses: ReadonlyMap<string, { readonly stats: unknown; readonly record: EpochRecord | undefined }>,
+  queue: QueueFigures | undefined,
+): number {
+  const histories = shards.map(({ nodes }) =>
+    nodes.map(({ id }): NodeHistory => {
+      const { stats, record } = responses.get(id) ?? {}
+      const hasLostData = (record?.problem ?? 'new') !== 'new'
+      const report = reportIn(stats, { record, isAlone: nodes.length === 1, hasLostData })
+      return { id, report, lagsFromMs: lagOf(id, queue, record) }
+    }),
+  )
+  const restoresMs = histories.flat().flatMap(({ report }) => report?.restored ?? []).map(({ untilMs }) => untilMs)
+  return Math.max(completeSince({ shards: histories, emptiedAtMs: 0 }, Date.now()), ...restoresMs)
+}
+
 async function queryReport(
   context: ConsistencyContext,
   node: ServerNode,
@@ -56,15 +77,22 @@ async function queryReport(
 ): Promise<NodeHistory['report']> {
   try {
     const { stats, hasLostData } = await queryDataLoss(context, node, record)
-    const report = statsSchema.safeParse(stats).data?.history
-    if (report === undefined || !hasLostData) return report
-    // No repair ever clears the record of a shard's only node. Its history begins when the loss was noticed.
-    if (!isAlone || record?.sinceMs === undefined || record.problem === 'misplaced') return undefined
-    return { ...report, keptSinceMs: Math.max(report.keptSinceMs, record.sinceMs) }
+    return reportIn(stats, { record, isAlone, hasLostData })
   } catch (error) {
     if (codeOf(error) === undefined) throw error
     return undefined
   }
+}
+
+function reportIn(
+  stats: unknown,
+  { record, isAlone, hasLostData }: { record: EpochRecord | undefined; isAlone: boolean; hasLostData: boolean },
+): NodeHistory['report'] {
+  const report = statsSchema.safeParse(stats).data?.history
+  if (report === undefined || !hasLostData) return report
+  // No repair ever clears the record of a shard's only node. Its history begins when the loss was noticed.
+  if (!isAlone || record?.sinceMs === undefined || record.problem === 'misplaced') return undefined
+  return { ...report, keptSinceMs: Math.max(report.keptSinceMs, record.sinceMs) }
 }
 
 /** See NodeHistory.lagsFromMs. A node that was never compared with its shard may lack anything. */
