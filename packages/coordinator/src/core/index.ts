@@ -84,6 +84,7 @@ export { type Alarm, type AlarmCode, severities, type Severity } from './alarms/
 export type { AlarmNews } from './alarms/alarm-watch.js'
 export { type ClusterCondition, judgeCluster, type ShownRepair } from './alarms/judge-cluster.js'
 export { countByTarget, type NodeFacts } from './alarms/cluster-facts.js'
+export { completeSinceOfShards } from './consistency/query-complete-since.js'
 export { figuresOf } from './nodes/node-figures.js'
 
 // The pure rules of placement, which the package exports

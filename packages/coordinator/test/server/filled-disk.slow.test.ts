@@ -121,7 +121,9 @@ describe.skipIf(!canMount())('on a disk that another program has filled', () => 
     for (const path of ballast) truncateSync(path)
     const free = fillDisk(disk.path)
 
-    const { anonymous, message } = await startedCommand([directory, '--keep-deleted', '30d'], { TMPDIR: temporary })
+    const { anonymous, message } = await startedCommand([directory, '--keep-deleted', '30d'], {
+      TMPDIR: temporary,
+    })
     expect(message).toMatch(/kept for 30 days[^]*is not saved yet/)
     await expectReads(anonymous, keys)
     const indexes = () => readdirSync(temporary).filter((name) => name.startsWith('backpack-names-'))

@@ -54,7 +54,10 @@ test('after a start, automatic compaction waits for the setting', async () => {
   const store = await openStore({ path, compactGarbageRatio: 0.25, compactIntervalMs: 10 })
   const compaction = async () => (await store.stats()).jobs.find(({ name }) => name === 'compaction')
   const attempts = new Set<number | undefined>()
-  await until(async () => attempts.add((await compaction())?.nextRunAtMs).size > 5, 'it was due several times')
+  await until(
+    async () => attempts.add((await compaction())?.nextRunAtMs).size > 5,
+    'it was due several times',
+  )
   await store.retention.offer(setting(2, { keepDeletedMs: dayMs }))
   await until(async () => (await compaction())?.lastRunAtMs !== undefined, 'it has run')
   await store.undelete('a')

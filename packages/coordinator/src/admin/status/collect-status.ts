@@ -3,6 +3,7 @@ import type { ClusterTree, ClusterWatch, DaemonEntry, QueueFigures } from '@back
 import { type ShownRepair, countByTarget } from '../../core/index.js'
 import { coordinatorUrls } from '../coordinator-urls.js'
 import type { QueueAccess } from '../queue-access.js'
+import type { HistoryStatus } from './collect-history.js'
 import { collectRetention, type RetentionStatus } from './collect-retention.js'
 import { queryCondition, type ShownAlarm } from './query-condition.js'
 import { queryJobs, type ShownJob } from './query-jobs.js'
@@ -16,6 +17,7 @@ export interface ClusterStatus {
   readonly shards: readonly ShardStatus[]
   readonly servers: readonly ServerStatus[]
   readonly retention?: RetentionStatus
+  readonly history?: HistoryStatus
   readonly queue: QueueStatus
   readonly daemons: readonly DaemonEntry[]
   /** The background jobs of all daemons that respond. */
@@ -93,6 +95,8 @@ export async function collectStatus({
   const condition =
     reported ??
     (await judgeHere({ tree, model: snapshot, states, figures: figuresIn(reports), queue: figures, parked }))
+  const { collectHistory } = await import('./collect-history.js')
+  const history = await collectHistory(tree, snapshot, { reports, queue: figures })
   const treeProblems =
     tree.state === 'connected'
       ? []
@@ -116,6 +120,7 @@ export async function collectStatus({
       directory: localDirectory,
     })),
     retention: collectRetention(snapshot, figuresIn(reports)),
+    history,
     queue,
     daemons,
     jobs,

@@ -1,6 +1,14 @@
 // Turns the collected status into the lines of `status`. Pure functions.
 import type { DaemonEntry } from '@backpack/cluster-model'
-import { countOf, formatBytes, formatCount, formatTable, shellWord, showName } from '@backpack/command-line'
+import {
+  countOf,
+  formatBytes,
+  formatCount,
+  formatLocalTime,
+  formatTable,
+  shellWord,
+  showName,
+} from '@backpack/command-line'
 import { describeVersion } from '../../package-version.js'
 import type { ShownAlarm } from './query-condition.js'
 import { renderRetention } from './collect-retention.js'
@@ -29,7 +37,7 @@ export function renderStatus(status: ClusterStatus, { problemsFirst = false } = 
     ...section('Servers in no shard', renderSpare(shards, servers)),
     ...section('Local stores', renderLocal(servers)),
     ...section('Copies', [renderCopies(status), ...shards.flatMap(renderRepair)]),
-    ...section('Retention', renderTrash(status)),
+    ...section('Retention', [...renderTrash(status), ...renderHistory(status)]),
     ...section('Queue', figures),
     ...section('Daemons', daemons.length === 0 ? ['none registered'] : renderDaemons(daemons, atMs)),
     ...(problemsFirst ? [] : problems),
@@ -80,6 +88,16 @@ function renderTrash({ retention }: ClusterStatus): string[] {
   const { trashBytes } = retention
   const size = trashBytes === null ? [] : [`Trash: ${formatBytes(trashBytes)} in each copy`]
   return [...renderRetention(retention), ...size]
+}
+
+function renderHistory({ history }: ClusterStatus): string[] {
+  if (history === undefined) return []
+  if (history.completeSinceMs === null) return ['History: unknown']
+  const emptied = Object.entries(history.emptiedAtMs).map(
+    ([bucket, atMs]) =>
+      `History of ${bucket}: complete since its trash was emptied at ${formatLocalTime(atMs)}`,
+  )
+  return [`History: complete since ${formatLocalTime(history.completeSinceMs)}`, ...emptied]
 }
 
 function renderRepair({ id, repair }: ShardStatus): string[] {

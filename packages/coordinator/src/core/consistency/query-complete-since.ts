@@ -66,7 +66,10 @@ export function completeSinceOfShards(
       return { id, report, lagsFromMs: lagOf(id, queue, record) }
     }),
   )
-  const restoresMs = histories.flat().flatMap(({ report }) => report?.restored ?? []).map(({ untilMs }) => untilMs)
+  const restoresMs = histories
+    .flat()
+    .flatMap(({ report }) => report?.restored ?? [])
+    .map(({ untilMs }) => untilMs)
   return Math.max(completeSince({ shards: histories, emptiedAtMs: 0 }, Date.now()), ...restoresMs)
 }
 
@@ -86,7 +89,11 @@ async function queryReport(
 
 function reportIn(
   stats: unknown,
-  { record, isAlone, hasLostData }: { record: EpochRecord | undefined; isAlone: boolean; hasLostData: boolean },
+  {
+    record,
+    isAlone,
+    hasLostData,
+  }: { record: EpochRecord | undefined; isAlone: boolean; hasLostData: boolean },
 ): NodeHistory['report'] {
   const report = statsSchema.safeParse(stats).data?.history
   if (report === undefined || !hasLostData) return report
