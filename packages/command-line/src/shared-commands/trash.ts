@@ -1,5 +1,5 @@
 import type { SharedCommand, SharedGroup } from '../command.js'
-import { clusterSecretOption, redisAccessOptions } from '../shared-options.js'
+import { clusterSecretOption, jsonOption, redisAccessOptions } from '../shared-options.js'
 
 const listCommand: SharedCommand = {
   usage: 'list <folder>',
@@ -24,9 +24,32 @@ const listCommand: SharedCommand = {
   epilogue: 'To undo a change and all later ones, pass its time to `rewind --to`.',
 }
 
+const emptyCommand: SharedCommand = {
+  usage: 'empty <bucket>',
+  describe: "Permanently discard a bucket's trash, and free its space",
+  positionals: {
+    bucket: { type: 'string', describe: 'The name of the bucket, even a removed one, or its namespace' },
+  },
+  options: {
+    yes: { type: 'boolean', default: false, describe: 'Empty it; by default, only show what would be freed' },
+    ...clusterSecretOption,
+    ...redisAccessOptions,
+    ...jsonOption,
+  },
+  examples: [
+    ['$0 trash empty photos', 'Show how much space the trash of a bucket takes'],
+    ['$0 trash empty photos --yes', 'Free that space'],
+  ],
+  epilogue: [
+    'Objects that were deleted or overwritten until now can no longer be restored, and the bucket cannot be rewound to an earlier time. The stores compact every volume that contains such an object.',
+    '',
+    'Exit code 1 can also mean that the trash is empty, but a store has not freed its space yet.',
+  ].join('\n'),
+}
+
 export const trashCommands: SharedGroup = {
   usage: 'trash',
   describe: 'List or free deleted and overwritten objects',
-  commands: [listCommand],
+  commands: [listCommand, emptyCommand],
   examples: [['$0 trash list photos --since 1d', 'Show what was deleted or overwritten since yesterday']],
 }

@@ -29,6 +29,7 @@ export const sharedWork: Readonly<Record<string, () => Promise<Work>>> = {
   'key list': async () => (await import('./run/key.js')).runKeyList,
   'key revoke': async () => (await import('./run/key.js')).runKeyRevoke,
   'trash list': async () => (await import('./run/trash-list.js')).runTrashList,
+  'trash empty': async () => (await import('./run/trash-empty.js')).runTrashEmpty,
   rewind: async () => (await import('./run/rewind.js')).runRewind,
 }
 

@@ -1,5 +1,6 @@
 // A server on a real file system that fills up and grows.
 // @module-tag linux
+import { runCommand } from '@backpack/test-cluster/run-command'
 import { canMount, fillDisk, mountSmallDisk } from '@backpack/test-cluster/small-disk'
 import { randomBytes } from 'node:crypto'
 import { join } from 'node:path'
@@ -66,18 +67,16 @@ describe.skipIf(!canMount())('on a full disk of 100 MB', () => {
     await expect.poll(() => status('PUT', '/photos/new', randomBytes(2_000_000)), patiently).toBe(200)
   })
 
-  test('the alarm names the retention that holds the space, and its remedy works', async () => {
+  test('the alarm names the trash that holds the space, and its remedy works', async () => {
     const directory = join(mountSmallDisk('100m').path, 'data')
     const first = await filled(directory, { keepDeletedMs: 7 * 24 * 3_600_000 })
     await first.deleteEvery(2)
     await expect
       .poll(first.critical, patiently)
-      .toEqual([
-        expect.stringMatching(/--keep-deleted retains 4\d.* MB .*restart `backpack start` with a shorter/),
-      ])
-    await first.close()
-    const { status } = await started({ directory, store: { keepDeletedMs: 1_000 } })
-    await expect.poll(() => status('PUT', '/photos/new', randomBytes(20_000_000)), patiently).toBe(200)
+      .toEqual([expect.stringMatching(/The trash holds 4\d.* MB .*`backpack trash empty BUCKET --yes`/)])
+    const emptied = await runCommand('backpack', ['trash', 'empty', 'photos', '--yes', '--file', directory])
+    expect(emptied).toMatchObject({ code: 0, stdout: expect.stringMatching(/freed 4\d.* MB/) as string })
+    await expect.poll(() => first.status('PUT', '/photos/new', randomBytes(20_000_000)), patiently).toBe(200)
   })
 
   test('the alarm and the job say that compaction lacks working space, until it has some', async () => {

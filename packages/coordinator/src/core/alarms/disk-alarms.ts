@@ -69,7 +69,7 @@ function holdersOf({ deletedSpace, usedBytes }: NodeFigures, command: StoreComma
     const yielding = yields === true && obstacle !== 'disabled'
     holders.push({
       sentence: `The trash holds ${formatBytes(retainedBytes)} of deleted and overwritten objects${yielding ? '. Its oldest part will be dropped, but not its last 24 hours' : ''}`,
-      remedy: `To discard them permanently, run \`${program} trash empty BUCKET --yes\`, or shorten the retention.`,
+      remedy: `To discard them permanently, run \`${program} trash empty BUCKET --yes\`, or shorten the retention with \`${program} retention\`.`,
     })
   }
   if (garbageBytes > mentionedRatio * usedBytes) {

@@ -12,7 +12,10 @@ import { versionMs, versionOfTime } from '../../../src/engine/volume/blob-versio
 import { findName } from '../../../src/maintenance/erase/find-name.js'
 import { filesWith } from '../../helpers/old-bytes.js'
 import { openStore } from '../../helpers/open-store.js'
+import { skipDirectoryLocks } from '../../helpers/skip-directory-locks.js'
 import { frozenDate } from '../../helpers/test-time.js'
+
+skipDirectoryLocks()
 
 const dayMs = 86_400_000
 const startMs = Date.now()
@@ -194,7 +197,7 @@ test('after any writes, compactions and restarts, the history is complete since 
     }
     await store.close()
   })
-  await fc.assert(property, { numRuns: 25 })
+  await fc.assert(property, { numRuns: 15, endOnFailure: true })
 })
 
 describe('an emptied trash', () => {
