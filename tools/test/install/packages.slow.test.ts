@@ -66,6 +66,7 @@ test.each([scoped.store, scoped.coordinator, scoped.replicator])('%s works alone
   if (name !== scoped.store) return
   expect(await project.run('backpack', 'start', '--help')).toContain('--tls-cert')
   await expectMissing(project, scoped.coordinator)
+  await expectMissing(project, scoped.coordinator, ['key', 'list'])
   await project.add(...specsOf(scoped).filter((spec) => spec.startsWith(`${scoped.coordinator}@`)))
   // An unrelated package must not be taken for the replicator.
   for (const folder of ['@backpack/replicator', 'backpack-replicator']) {
@@ -104,8 +105,12 @@ test('arethetypeswrong finds nothing', async () => {
   }
 })
 
-async function expectMissing(project: UserProject, name: string): Promise<void> {
-  const server = project.start('backpack', 'start', './data', '--port', '0')
+async function expectMissing(
+  project: UserProject,
+  name: string,
+  args = ['start', './data', '--port', '0'],
+): Promise<void> {
+  const server = project.start('backpack', ...args)
   await server.ended()
   expect([server.exitCode, server.stderr]).toEqual([1, expect.stringContaining(`${name} is not installed`)])
   expect(server.stderr).toContain('install all three tarballs')

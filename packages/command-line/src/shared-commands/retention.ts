@@ -3,12 +3,13 @@ import { editOptions } from '../shared-options.js'
 
 export const retentionCommand: SharedCommand = {
   usage: 'retention',
-  describe: 'Show or set how long deleted and overwritten objects are kept',
+  describe: 'Show or set how long the trash is kept',
   options: {
     default: {
       type: 'boolean',
       default: false,
-      describe: 'Keep them for 7 days, or at least 24 hours if a disk is nearly full',
+      describe:
+        'Keep deleted and overwritten objects for 7 days, or at least 24 hours if a disk is nearly full',
     },
     'keep-deleted': {
       type: 'string',

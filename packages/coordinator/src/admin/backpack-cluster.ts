@@ -17,7 +17,7 @@ export const backpackCluster: ProgramOfCommands = {
   firstSteps: [
     {
       say: 'For a server started with `backpack start ./data`:',
-      lines: ['backpack-cluster key create app --bucket photos --file ./data'],
+      lines: ['backpack-cluster server list --file ./data'],
     },
     {
       say: 'To try it, with ZooKeeper and Redis on this machine:',

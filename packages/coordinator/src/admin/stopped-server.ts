@@ -1,6 +1,6 @@
 // Opens a stopped server in the process of a command, so that the command works as it does while the server runs.
 import { type ClusterSnapshot, isOneProcess, type TreeAddress } from '@backpack/cluster-model'
-import { CliError, printNote, shellWord } from '@backpack/command-line'
+import { CliError, printNote, Progress, shellWord } from '@backpack/command-line'
 import { codeOf, detailOf } from '@backpack/protocol'
 import { anySignal, silentLog } from '@backpack/system'
 import { statSync } from 'node:fs'
@@ -13,9 +13,8 @@ import { type ClusterArguments, withWatch } from './cluster-options.js'
 
 /** Long enough to rebuild the name index of some million photos. The command then reports what is unavailable. */
 const readyMsMax = 300_000
-const silentMsMax = 3_000
 
-export interface StoppedServerOptions extends Pick<CoordinatorOptions, 'limits'> {
+interface StoppedServerOptions extends Pick<CoordinatorOptions, 'limits'> {
   readonly signal?: AbortSignal | undefined
 }
 
@@ -35,7 +34,7 @@ export function stoppedDirectoryOf(address: TreeAddress, snapshot: ClusterSnapsh
  * is starting or stopping. Throws CliError, and the errors of openServer().
  */
 export function openIfStopped(
-  args: ClusterArguments,
+  args: ClusterArguments & { readonly json?: boolean; readonly quiet?: boolean },
   options: StoppedServerOptions,
 ): Promise<OpenServer | undefined> {
   return withWatch(args, async (watch, _tree, address) => {
@@ -44,7 +43,7 @@ export function openIfStopped(
       const directory = stoppedDirectoryOf(address, watch.snapshot)
       if (directory === undefined) return undefined
       try {
-        return await open(directory, options)
+        return await open(directory, options, args.json !== true && args.quiet !== true)
       } catch (error) {
         if (codeOf(error) !== 'QUEUE_LOCKED') throw error
         const pid = String(detailOf(error, 'pid'))
@@ -59,14 +58,15 @@ export function openIfStopped(
   })
 }
 
-async function open(directory: string, { limits, signal }: StoppedServerOptions): Promise<OpenServer> {
+async function open(
+  directory: string,
+  { limits, signal }: StoppedServerOptions,
+  showsProgress: boolean,
+): Promise<OpenServer> {
   refuseOtherUser(directory)
   const { openServer } = await import('../server/open-server.js')
   const lock = lockForCommand(directory)
-  const slow = setTimeout(
-    () => printNote(`Opening the stores of the stopped server in ${directory}.`),
-    silentMsMax,
-  )
+  using _progress = new Progress({ label: `opening ${directory}`, enabled: showsProgress })
   let server: OpenServer | undefined
   const close = async () => {
     try {
@@ -85,8 +85,6 @@ async function open(directory: string, { limits, signal }: StoppedServerOptions)
   } catch (error) {
     await close()
     throw error
-  } finally {
-    clearTimeout(slow)
   }
 }
 

@@ -9,7 +9,7 @@ import { randomBytes } from 'node:crypto'
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import type { StoreCompaction } from '../../src/admin/compact-stores.js'
+import type { StoreCompaction } from '../../src/admin/run/compact.js'
 import { coordinatorUrls } from '../../src/admin/coordinator-urls.js'
 import { openIfStopped } from '../../src/admin/stopped-server.js'
 import { withCore } from '../../src/admin/with-core.js'
@@ -89,7 +89,7 @@ test('a stopped server gets keys, a repair and its object back, and none of it i
   expect(findings.filter(({ state, check }) => state === 'fail' && !/sync|space/.test(check))).toEqual([])
 
   // ./data is the default, whatever cluster the environment names.
-  const here = { cwd: root, env: { BACKPACK_ZOOKEEPER: 'ignored' } }
+  const here = { cwd: root, env: { BACKPACK_ZOOKEEPER: ':' } }
   expect((await runCommand('backpack', ['key', 'create', '8080', '--admin'], here)).code).toBe(0)
   expect((await backpack('key list')).stdout).toContain('8080')
   const status = await runCommand('backpack', ['status'], here)
@@ -206,7 +206,7 @@ test.each(['status', 'key list', 'repair', 'compact', 'doctor', 'undelete photos
 
 test.each([
   ['compact', 'x'],
-  ['compact', '--url', 'http://127.0.0.1:1/'],
+  ['compact', '--url', 'x'],
   ['doctor', 'x'],
   ['undelete', 'cat.jpg', 'x'],
 ])('%s with --file and a single store is refused', async (...args) => {

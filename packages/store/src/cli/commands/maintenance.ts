@@ -41,7 +41,7 @@ export const compactCommand: Command = {
   epilogue: [
     'Compaction moves the live blobs of a volume to another volume and removes the old one, so the disk needs free space for the live blobs of one volume. Downloads and uploads continue meanwhile.',
     '',
-    'You can interrupt it and run it again without losing progress.',
+    'You can interrupt it and run it again without losing progress. It leaves the trash that `backpack retention` keeps. If a stopped server last ran 1.2.0 or earlier, its --keep-deleted is unknown: start it once first.',
     '',
     'Exit code 1: damage was found, a volume was skipped for lack of disk space, or a store is unreachable.',
   ].join('\n'),
@@ -95,7 +95,7 @@ export const undeleteCommand: Command = {
   epilogue: [
     'The version that is replaced can be restored in the same way, so for an overwritten blob, repeating the command undoes it.',
     '',
-    'A store keeps deleted and overwritten blobs for the time set by `backpack serve --keep-deleted`, or otherwise until compaction reclaims their space.',
+    'A store keeps deleted and overwritten blobs for the time set by `backpack retention` or `backpack serve --keep-deleted`, or otherwise until compaction reclaims their space.',
     '',
     'In a cluster, use `backpack-cluster undelete`, which restores the blob on all nodes of its shard.',
     '',
