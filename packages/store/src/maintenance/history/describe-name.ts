@@ -28,11 +28,11 @@ export async function describeName(
     const record = records[at] as HistoryRecord
     while (records[end]?.version === record.version) end++
     const version = formatVersion(record.version)
-    if (record.tombstone || record.hasExpired) {
-      versions.push({ version, writtenAtMs: record.timeMs, deleted: true })
-      continue
-    }
-    const info = await readInfo(volumes, name, records.slice(at, end))
+    const blobs = records.slice(at, end).filter(({ tombstone, hasExpired }) => !tombstone && !hasExpired)
+    // A tombstone with the version of a blob has removed an orphan copy. Only the coordinator can tell which of them counts.
+    if (blobs[0] !== record) versions.push({ version, writtenAtMs: record.timeMs, deleted: true })
+    if (blobs.length === 0) continue
+    const info = await readInfo(volumes, name, blobs)
     if (info === 'moved') return info
     const replacedAtMs = versions.at(-1)?.writtenAtMs
     const atMs = writtenAtMs(versionMs(record.version), info?.headers)

@@ -164,6 +164,18 @@ test('new tags count from their own time, and the tombstone of a move from that 
   expect(summaryOf(await history(30))).toEqual([])
 })
 
+test('an expired blob counts as deleted, and an orphan copy is listed with its tombstone', async () => {
+  const { store, put, remove, history } = await historyStore()
+  await store.put(`${prefix}expired`, Buffer.from('gone'), {
+    version: versionAt(2),
+    expiresAtMs: startMs + 5_000,
+  })
+  await put('orphan', 2)
+  await remove('orphan', 2)
+  expect(summaryOf(await history(1))).toEqual(['expired: -2', 'orphan: -2 2'])
+  expect(await history(2)).toMatchObject({ names: [], older: 0 })
+})
+
 test('a version is read only if name, version and checksum match, also in the middle of a large one', async () => {
   const { path, put, remove, history, read } = await historyStore()
   const film = 'film'.repeat(700_000)

@@ -40,7 +40,7 @@ export function mergeVersions(
     (newest, { gapBefore = '' }) => (gapBefore > newest ? gapBefore : newest),
     '',
   )
-  const all = withoutMoves(copiesByVersion(sources)).map((copies) => versionOf(name, copies))
+  const all = withoutMoves(copiesByVersion(sources)).map((copies, at) => versionOf(name, copies, at === 0))
   const { at, isCertain } = findEarlier(all, sinceMs)
   const known = all.slice(0, at + 1)
   const firstLater = all.findLast(({ version }) => msOfVersion(version) > sinceMs)?.version ?? ''
@@ -77,9 +77,14 @@ function withoutMoves(versions: readonly [Copy, ...Copy[]][]): [Copy, ...Copy[]]
   })
 }
 
-function versionOf(name: string, all: readonly [Copy, ...Copy[]]): ObjectVersion {
+/**
+ * An upload that has moved on to another shard may leave a copy behind, which gets a tombstone of the same version (orphan-copies.ts).
+ * Nobody has deleted the object then, so that copy counts as a version until its successor.
+ */
+function versionOf(name: string, all: readonly [Copy, ...Copy[]], isCurrent: boolean): ObjectVersion {
   const { version } = all[0]
-  const isDeletion = all.some(({ deleted }) => deleted)
+  const isOrphan = !isCurrent && all.some(({ blob }) => blob !== undefined && blob.expiresAtMs === undefined)
+  const isDeletion = !isOrphan && all.some(({ deleted }) => deleted)
   const readable = isDeletion ? [] : all.filter(({ blob }) => blob !== undefined)
   const [first] = readable
   const blob = first?.blob && {

@@ -43,6 +43,12 @@ test.each([0, 8])('a move to another shard is no deletion, with a version that e
   expect(trashOf(object!, 50)).toMatchObject([{ replacedAtMs: 30, deleted: false, restorableUntilMs: 130 }])
 })
 
+test('the removal of an orphan copy is no deletion', () => {
+  const orphaned = [tombstone(30, -1), tombstone(20), put(20), put(10)]
+  expect(timesOf(merge(15, [orphaned, [tombstone(20)], [put(30)]]))).toEqual([30, 20, 10])
+  expect(timesOf(merge(15, [orphaned.slice(1)]))).toEqual([-20, 10])
+})
+
 test('new tags are a change at their own time, also in another shard, but leave nothing in the trash', () => {
   const nodes = [[tombstone(10, 1), put(10)], [put(10, 2, 30)]]
   expect(timesOf(merge(20, nodes))).toEqual([30, 10])
