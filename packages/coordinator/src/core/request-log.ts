@@ -1,7 +1,7 @@
 // The optional log of requests, as JSON lines: see docs/design/formats/audit-log.md. No request waits for it. Each batch opens the
 // file anew, so it can be rotated by renaming it, without a signal.
 import { ClusterError, messageOf } from '@backpack/protocol'
-import { appendLines, type Jobs, jsonLine, type PeriodicJob, privateFileMode } from '@backpack/system'
+import { appendLines, isDiskFull, type Jobs, jsonLine, type PeriodicJob, privateFileMode } from '@backpack/system'
 import { type FileHandle, open } from 'node:fs/promises'
 import { resolve } from 'node:path'
 
@@ -61,6 +61,8 @@ export class RequestLog {
     try {
       await (await openFile(path)).close()
     } catch (cause) {
+      // A server must start on a full disk. The job reports the failure.
+      if (isDiskFull(cause)) return new RequestLog(resolve(path), jobs)
       const problem = `The request log ${path} cannot be opened: ${messageOf(cause)}`
       throw new ClusterError('INVALID_OPTIONS', problem, { problems: [problem], cause })
     }
@@ -140,7 +142,7 @@ async function openFile(path: string): Promise<FileHandle> {
 }
 
 /** Cuts a text that is too long or ends with a signed query, and marks the cut with an ellipsis. */
-export function loggable(text: string | undefined): string | undefined {
+function loggable(text: string | undefined): string | undefined {
   if (text === undefined || text === '') return undefined
   const mark = text.search(queryStart)
   const isSigned = mark >= 0 && signingParameter.test(text.slice(mark))
