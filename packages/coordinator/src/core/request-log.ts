@@ -1,7 +1,14 @@
 // The optional log of requests, as JSON lines: see docs/design/formats/audit-log.md. No request waits for it. Each batch opens the
 // file anew, so it can be rotated by renaming it, without a signal.
 import { ClusterError, messageOf } from '@backpack/protocol'
-import { appendLines, isDiskFull, type Jobs, jsonLine, type PeriodicJob, privateFileMode } from '@backpack/system'
+import {
+  appendLines,
+  isDiskFull,
+  type Jobs,
+  jsonLine,
+  type PeriodicJob,
+  privateFileMode,
+} from '@backpack/system'
 import { type FileHandle, open } from 'node:fs/promises'
 import { resolve } from 'node:path'
 

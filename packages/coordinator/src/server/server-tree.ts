@@ -17,5 +17,7 @@ export async function openServerTree(path: string): Promise<FileTree> {
 export async function recordOrigin(directory: string, event: AuditEvent): Promise<void> {
   await using tree = await openServerTree(join(directory, dataFiles.model))
   const onWarning = (warning: string) => printNote(`Warning: ${warning}.`)
-  await withAudit(tree, { actor: processActor('command'), events: [event], onWarning }, () => Promise.resolve())
+  await withAudit(tree, { actor: processActor('command'), events: [event], onWarning }, () =>
+    Promise.resolve(),
+  )
 }

@@ -84,7 +84,11 @@ test('the owner of a server learns who changed what, and which key deleted an ob
   )
   expect(JSON.stringify(all) + requests.text()).not.toContain(key.secretAccessKey)
   const refused = await runCommand('backpack', ['audit', '--file', directory, '--since', 'yesterday'])
-  expect(refused).toMatchObject({ code: 2, stdout: '', stderr: expect.stringContaining('must be a time') as string })
+  expect(refused).toMatchObject({
+    code: 2,
+    stdout: '',
+    stderr: expect.stringContaining('must be a time') as string,
+  })
 })
 
 test.skipIf(!canMount())('on a full disk, a command revokes a key and records that', async () => {
