@@ -16,6 +16,7 @@ import { DropTarget } from './drop-target.js'
 import { Grid } from './grid.js'
 import { Listing } from './listing.js'
 import { objectChanges, restoreObject } from './object-changes.js'
+import { askToRewind } from './rewind-dialog.js'
 import { uploads } from './uploads.js'
 
 interface Props {
@@ -141,8 +142,7 @@ function Actions({ bucket, folder }: { bucket: string; folder: string }): VNode 
     ask(title, { action, onSubmit }, <Field label="Name" name="name" hint={hint} required />)
   }
   function askToRestore(): void {
-    const hint =
-      'Its exact name in this folder. Without --keep-deleted, this works only until its space is reclaimed.'
+    const hint = 'Its exact name in this folder. Rewind brings back many objects at once.'
     askForKey('Restore a deleted object', 'Restore', hint, (key) => restoreObject(bucket, key))
   }
   function askForFolder(): void {
@@ -152,6 +152,7 @@ function Actions({ bucket, folder }: { bucket: string; folder: string }): VNode 
   return (
     <div class="row">
       <Button label="Restore" onClick={askToRestore} />
+      <Button label="Rewind" onClick={() => askToRewind(bucket, folder)} />
       <Button label="New folder" onClick={askForFolder} />
       <Button kind="primary" icon="upload" label="Upload" onClick={() => picker.current?.click()} />
       <input ref={picker} type="file" multiple hidden onChange={upload} />

@@ -13,7 +13,7 @@ const connectMs = 2_000
 const silenceMsMax = 10_000
 
 export const trashAdvice =
-  '`backpack-cluster trash list BUCKET[/PREFIX]` shows what can be restored, and `backpack-cluster rewind` restores a whole folder.'
+  'The command `trash list BUCKET[/PREFIX]` shows what can be restored, and `rewind` restores a whole folder.'
 
 const versionSchema = z.string().regex(versionPattern)
 

@@ -12,13 +12,14 @@ import {
   urlArgument,
   usageError,
 } from '@backpack/command-line'
-import { pathOfName, versionPattern } from '@backpack/protocol'
+import { detailOf, messageOf, pathOfName, versionPattern } from '@backpack/protocol'
 import * as z from 'zod'
 import { parseBucketAddress } from '../../core/index.js'
 import {
   type ListedPhoto,
   listedSchema,
   listVersions,
+  trashAdvice,
   type UndeletedPhoto,
   undeletedSchema,
   undeletePhoto,
@@ -64,6 +65,7 @@ export async function runUndelete(given: unknown, signal: AbortSignal): Promise<
     const listed = await target.list()
     if (json) printJson(listed)
     else for (const line of linesOf(name, listed)) printLine(line)
+    if (!json && listed.versions.length === 0 && bucketName !== undefined) printNote(trashAdvice)
     if (listed.away.length > 0) printNote(`Unreachable nodes: ${listed.away.join(', ')}`)
     return
   }
@@ -106,9 +108,13 @@ async function inStoppedServer(
   const server = await openIfStopped(args, { signal })
   if (server === undefined) return undefined
   const requested = () => photoAt(server.coordinator.core, pathOfName(photo))
+  const addAdvice = (cause: unknown): never => {
+    if (detailOf(cause, 'code') !== 'VERSION_GONE' || parseBucketAddress(photo) === undefined) throw cause
+    throw new CliError(`${messageOf(cause)} (VERSION_GONE)`, { advice: trashAdvice, cause })
+  }
   return {
     list: async () => listedSchema.parse(await listOf(requested())),
-    undelete: async (version) => undeletedSchema.parse(await undelete(requested(), version)),
+    undelete: async (version) => undeletedSchema.parse(await undelete(requested(), version).catch(addAdvice)),
     [Symbol.asyncDispose]: server.close,
   }
 }
