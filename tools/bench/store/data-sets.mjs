@@ -42,10 +42,10 @@ export async function originalDirectory(context) {
 }
 
 /** A store of `count` blobs with index logs but no data. Returns its directory. @param {Context} context @param {number} count */
-export function indexDirectory(context, count, kind = 'index') {
+export function indexDirectory(context, count, kind = 'index', prefix = '') {
   return prepareOnce({ ...context, blobs: count }, kind, async (directory) => {
     const parts = loadEngineParts(await buildEngineParts(context.work))
-    writeIndexDirectory(parts, directory, count)
+    writeIndexDirectory(parts, directory, count, prefix)
   })
 }
 

@@ -16,6 +16,7 @@ import { measureMixed } from './rows/mixed-get.mjs'
 import { measureIndexedPuts, measurePages } from './rows/names.mjs'
 import { measureColdOpen, measureWarmOpen } from './rows/open-store.mjs'
 import { measureGroupCommit, measureUnsyncedPuts } from './rows/put.mjs'
+import { measureRewindPlan, plannedObjects } from './rows/rewind-plan.mjs'
 import { measureScan } from './rows/scan-store.mjs'
 import { measureTable } from './rows/table-memory.mjs'
 /** @import { Measure, ProgramName } from '../types.js' */
@@ -37,6 +38,7 @@ const rows = {
   open: { measure: measureWarmOpen },
   'open-cold': { measure: measureColdOpen },
   scan: { measure: measureScan },
+  'rewind-plan': { measure: measureRewindPlan },
   table: { measure: measureTable },
   redis: { measure: measureRedis, programs: ['redis'] },
 }
@@ -114,8 +116,9 @@ function needsOf({ only, blobs, uploads, names, runs }) {
   const locked = Math.max(2 * uses('hot', 'original'), uses('mixed', 'scan'))
   const uploaded = uses('put', 'sync', 'names-put') * 2 * (runs + 1) * uploads
   const [otherBytes, bytesPerName] = [1.5e9, 200]
+  const indexed = uses('names') * names + uses('rewind-plan') * plannedObjects
   return {
     memoryBytes: otherBytes + locked * blobs * blobBytes,
-    diskBytes: otherBytes + (dataSets * blobs + uploaded) * blobBytes + uses('names') * names * bytesPerName,
+    diskBytes: otherBytes + (dataSets * blobs + uploaded) * blobBytes + indexed * bytesPerName,
   }
 }

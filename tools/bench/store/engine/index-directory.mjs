@@ -11,15 +11,18 @@ const blockPayloadBytesMax = 2 ** 20
 const storeId = 1
 const nothing = Buffer.alloc(0)
 
-/** Writes blobs 0 … count − 1 of 20 KB. @param {typeof Parts} parts @param {string} directory @param {number} count */
-export function writeIndexDirectory(parts, directory, count) {
+/**
+ * Writes blobs 0 … count − 1 of 20 KB, whose names begin with `prefix`.
+ * @param {typeof Parts} parts @param {string} directory @param {number} count
+ */
+export function writeIndexDirectory(parts, directory, count, prefix = '') {
   mkdirSync(join(directory, 'volumes'), { recursive: true })
   for (let first = 0, volumeId = 1; first < count; volumeId++)
-    first = writeVolume(parts, { directory, volumeId, first, count })
+    first = writeVolume(parts, { directory, volumeId, first, count, prefix })
 }
 
-/** @param {typeof Parts} parts @param {{ directory: string, volumeId: number, first: number, count: number }} volume */
-function writeVolume(parts, { directory, volumeId, first, count }) {
+/** @param {typeof Parts} parts @param {{ directory: string, volumeId: number, first: number, count: number, prefix: string }} volume */
+function writeVolume(parts, { directory, volumeId, first, count, prefix }) {
   const format = /** @type {const} */ (2)
   const superblock = { format, volumeId, storeId, salt: randomBytes(16), createdAtMs: Date.now() }
   const indexFile = openSync(join(directory, 'volumes', parts.indexFileName(volumeId)), 'w')
@@ -35,7 +38,7 @@ function writeVolume(parts, { directory, volumeId, first, count }) {
     payloadBytes = 0
   }
   for (; number < count; number++) {
-    const name = Buffer.from(blobName(number), 'latin1')
+    const name = Buffer.from(prefix + blobName(number), 'latin1')
     const lengthBytes = parts.needleLength({
       name,
       contentType: nothing,
