@@ -3,7 +3,7 @@ import { clusterSecretOption, jsonOption, redisAccessOptions } from '../shared-o
 
 export const rewindCommand: SharedCommand = {
   usage: 'rewind <folder>',
-  describe: 'Return a bucket or folder to an earlier state',
+  describe: 'Return a bucket or folder to an earlier time',
   positionals: {
     folder: { type: 'string', describe: 'BUCKET, or BUCKET/PREFIX for the names that begin with PREFIX' },
   },

@@ -16,10 +16,6 @@ export const backpackCluster: ProgramOfCommands = {
   about: 'Manages a Backpack cluster: its servers, shards, buckets, keys and queue.',
   firstSteps: [
     {
-      say: 'For a server started with `backpack start ./data`:',
-      lines: ['backpack-cluster server list --file ./data'],
-    },
-    {
       say: 'To try it, with ZooKeeper and Redis on this machine:',
       lines: [
         'export BACKPACK_ZOOKEEPER=127.0.0.1:2181',

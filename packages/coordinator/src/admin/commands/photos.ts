@@ -48,6 +48,7 @@ export const checkCommand: Command = {
 export const undeleteCommand: Command = {
   usage: 'undelete <photo>',
   describe: 'Restore a deleted or overwritten photo',
+  isRare: true,
   positionals: {
     photo: { type: 'string', describe: 'The address of the photo: <bucket>/<name> or <shard>:<name>' },
   },
