@@ -28,6 +28,8 @@ const damagedRetryMs = 24 * 3_600_000
  * DISK_NEARLY_FULL at that ratio within seconds, so the alarm comes first. The trash then shrinks until `untilRatio` is available.
  */
 const yielding = { belowRatio: 0.05, untilRatio: 0.08, afterMs: 60_000, retryMs: 600_000 }
+/** The free space may have been measured this long ago, so before the trash last yielded. */
+const spaceAgeMsMax = 2_000
 
 export interface AutoCompactionContext {
   readonly compactor: Pick<Compactor, 'run' | 'isRunning' | 'lackingBytes'>
@@ -144,7 +146,7 @@ export class AutoCompaction {
       this.#yieldAtMs = undefined
       return 0
     }
-    this.#yieldAtMs ??= performance.now() + Math.min(everyMs, yielding.afterMs)
+    this.#yieldAtMs ??= performance.now() + Math.max(spaceAgeMsMax, Math.min(everyMs, yielding.afterMs))
     return performance.now() < this.#yieldAtMs ? 0 : yielding.untilRatio * capacityBytes - availableBytes
   }
 

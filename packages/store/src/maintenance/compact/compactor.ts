@@ -267,7 +267,10 @@ export class Compactor {
     const needsTimes = retention.keepDeletedMs !== undefined || retention.setting !== undefined
     if (needsTimes) await rules.times.scan(context, selected)
     let plan = await measure()
-    const lackingBytes = plan.reduce((bytes, use) => bytes - garbageOf(use), wantedBytes)
+    const retiredBytes = volumes
+      .all()
+      .reduce((sum, each) => sum + (retired.has(each) ? each.usedBytes : 0), 0)
+    const lackingBytes = plan.reduce((bytes, use) => bytes - garbageOf(use), wantedBytes - retiredBytes)
     if (wantedBytes > 0 && lackingBytes > 0) {
       await rules.yieldBytes(context, selected, lackingBytes)
       plan = await measure()

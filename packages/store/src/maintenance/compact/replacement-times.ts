@@ -71,13 +71,9 @@ export class ReplacementTimes {
     this.#timesIn(volumeId).movedOffsets.push(offsetBytes)
   }
 
-  /** Call it once for each volume. Throws the errors of the key map. Tests lower `needlesMin` to get several searches. */
-  async scan(
-    context: CurrentNeedlesContext,
-    volumes: readonly Volume[],
-    needlesMin = searched.needlesMin,
-  ): Promise<void> {
-    const needlesMax = Math.max(needlesMin, searched.share * context.keyMap.stats().names)
+  /** Call it once for each volume. Throws the errors of the key map. */
+  async scan(context: CurrentNeedlesContext, volumes: readonly Volume[]): Promise<void> {
+    const needlesMax = Math.max(searched.needlesMin, searched.share * context.keyMap.stats().names)
     const names: ReplacedNames = new Map()
     const needles: ReplacedNeedle[] = []
     const search = async () => {

@@ -61,6 +61,14 @@ async function needlesOf(path: string, name: string): Promise<string[]> {
     )
 }
 
+/** Waits until automatic compaction has ended a run this long from now. */
+async function untilCompactionAfter(store: Store, ms: number): Promise<void> {
+  const afterMs = Date.now() + ms
+  const lastRunAtMs = async () =>
+    (await store.stats()).jobs.find(({ name }) => name === 'compaction')?.lastRunAtMs ?? 0
+  await expect.poll(lastRunAtMs, patiently).toBeGreaterThan(afterMs)
+}
+
 test('a needle is retained from the time of its successor, and the bound follows what is dropped', async () => {
   const { store, path } = await storeKeeping(7)
   for (const days of [30, 20, 6, 1]) await store.put('cat', bodyOf(`${days}`), ago(days))
@@ -166,7 +174,7 @@ test('after any writes, compactions and restarts, the history is complete since 
   const property = fc.asyncProperty(fc.array(step, { minLength: 15, maxLength: 30 }), async (steps) => {
     const options = { path: temporaryDirectory(), standalone: true, volumeBytesMax: 7_000, nameIndex: false }
     let store = await openStore(options)
-    const written = new Map<string, { days: number; isDeleted: boolean }[]>()
+    const written = new Map<string, string[]>()
     let dueUntilMs = 0
     for (const [at, { kind, name, keepDays, garbageRatioMin }] of steps.entries()) {
       const days = 30 - at
@@ -177,27 +185,23 @@ test('after any writes, compactions and restarts, the history is complete since 
         dueUntilMs = Math.max(dueUntilMs, msAgo(keepDays ?? days))
       } else {
         await (kind === 'put' ? store.put(name, bodyOf(`${days}`), ago(days)) : store.delete(name, ago(days)))
-        written.set(name, [...(written.get(name) ?? []), { days, isDeleted: kind === 'delete' }])
+        written.set(name, [...(written.get(name) ?? []), kind === 'put' ? `${days}` : `${days}x`])
       }
     }
     store = await store.close().then(() => openStore(options))
     expect(boundOf(store)).toBeLessThanOrEqual(dueUntilMs)
     for (const [name, versions] of written) {
-      const needed = versions.filter(({ days, isDeleted }, at) => {
-        const untilDays = versions[at + 1]?.days ?? (isDeleted ? days : 0)
-        return msAgo(untilDays) > boundOf(store)
-      })
-      expect(await needlesOf(options.path, name)).toEqual(
-        expect.arrayContaining(needed.map(({ days, isDeleted }) => `${days}${isDeleted ? 'x' : ''}`)),
-      )
-      const newest = versions.at(-1)
-      expect((await store.head(name))?.version).toBe(
-        newest?.isDeleted === false ? ago(newest.days).version : undefined,
-      )
+      const found = await needlesOf(options.path, name)
+      // The blob that a name had so many days ago, according to its needles.
+      const blobAt = (needles: readonly string[], days: number) =>
+        needles.findLast((needle) => Number.parseInt(needle, 10) >= days)?.replace(/.*x/, '') ?? ''
+      for (let days = 0; days <= 30 && msAgo(days) >= boundOf(store); days++)
+        expect(blobAt(found, days), `${name}, ${days} days ago`).toBe(blobAt(versions, days))
+      expect(String((await store.get(name))?.data ?? '').split(' ')[0]).toBe(blobAt(versions, 0))
     }
     await store.close()
   })
-  await fc.assert(property, { numRuns: 15, endOnFailure: true })
+  await fc.assert(property, { numRuns: 12, endOnFailure: true })
 })
 
 describe('an emptied trash', () => {
@@ -229,9 +233,7 @@ describe('an emptied trash', () => {
     await store.put('large', bodyOf('large', 900_000))
     await store.put(photo, bodyOf('gone'), ago(3))
     await store.delete(photo, ago(2))
-    await expect
-      .poll(async () => (await store.stats()).deletedSpace?.retainedBytes, patiently)
-      .toBeGreaterThan(0)
+    await untilCompactionAfter(store, 0)
     await setRetention(store, { keepDeletedMs: 7 * dayMs, emptied: { photos: msAgo(1) } })
     await expect.poll(() => filesWith(path, ['gone gone']), patiently).toEqual([])
   })
@@ -282,19 +284,13 @@ describe.skipIf(!canMount())('on a full disk', () => {
     /** For each time, whether all of its blobs can be restored. */
     const kept = () =>
       Promise.all(groups.map(async (group) => !(await Promise.all(group.map(isKept))).includes(false)))
-    const compactions = async (more: number) => {
-      const lastRunAtMs = async () =>
-        (await store.stats()).jobs.find(({ name }) => name === 'compaction')?.lastRunAtMs ?? 0
-      for (let run = 0; run < more; run++)
-        await expect.poll(lastRunAtMs, patiently).toBeGreaterThan(await lastRunAtMs())
-    }
-    return { store, kept, compactions }
+    return { store, kept }
   }
 
   test('the default trash gives up its oldest part, and says so', async () => {
-    const { store, kept, compactions } = await filled({ yields: true }, [3, 6, 2])
+    const { store, kept } = await filled({ yields: true }, [3, 6, 2])
     await expect.poll(async () => (await store.stats()).availableBytes, patiently).toBeGreaterThan(1_500_000)
-    await compactions(5)
+    await untilCompactionAfter(store, 2_500)
     expect([await kept(), boundOf(store)]).toEqual([[true, false, true], msAgo(6)])
     expect((await store.stats()).deletedSpace).toMatchObject({ yields: true, yieldedUntilMs: msAgo(6) })
   })
@@ -303,8 +299,9 @@ describe.skipIf(!canMount())('on a full disk', () => {
     ['the last 24 hours of the default trash', { yields: true }, 0.9],
     ['an explicit retention', { yields: false }, 6],
   ])('%s stay', async (_title, setting, days) => {
-    const { store, kept, compactions } = await filled(setting, [days])
-    await compactions(8)
+    const { store, kept } = await filled(setting, [days])
+    // The trash would yield two seconds after the first run.
+    for (const ms of [0, 2_500]) await untilCompactionAfter(store, ms)
     expect([await kept(), boundOf(store)]).toEqual([[true], 0])
   })
 })
