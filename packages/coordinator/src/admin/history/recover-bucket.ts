@@ -1,6 +1,7 @@
 // Brings a removed bucket back, as the first step of its rewind.
 import { confirmEdits, processActor, recoverBucket, type RemovedBucket } from '@backpack/cluster-model'
 import { CliError, formatLocalTime, printNote } from '@backpack/command-line'
+import { isNamespaceFor } from '@backpack/protocol'
 import type { Core } from '../../core/index.js'
 import type { CoreArguments } from '../with-core.js'
 import { commandText } from './command-text.js'
@@ -27,7 +28,7 @@ export async function planRecovery(
 ): Promise<Recovery> {
   const { buckets } = core.snapshot()
   const name = wanted ?? freeName(removed.name, (each) => buckets.has(each))
-  const replaces = name === removed.name && buckets.has(name)
+  const replaces = buckets.has(name) && (name === removed.name || isNamespaceFor(name, removed.namespace))
   if (replaces && (await core.bucket(name).list({ limit: 1 })).photos.length > 0) throw notEmpty(name)
   const request = { removed, storeFeatures: await core.replicas.features() }
   const tried = replaces ? freeName(name, (each) => buckets.has(each)) : name
@@ -67,6 +68,8 @@ export function describeGranting(args: CoreArguments, name: string): string[] {
     `Bucket ${name} is private, and no key can use it yet. To create a key for it, or to admit one that you have:`,
     `  ${commandText(args, ['key', 'create', 'NAME', '--bucket', name])}`,
     `  ${commandText(args, ['bucket', 'allow', name, 'KEY', '--write', '--token-file', 'SECRET_FILE'])}`,
+    'To let anybody read its objects by name:',
+    `  ${commandText(args, ['bucket', 'allow', name, '*'])}`,
   ]
 }
 
