@@ -25,7 +25,7 @@ export interface StoreRetentionContext {
 export interface RetentionStats extends EffectiveRetention {
   /** Of the setting that is durable in the store. 0 if there is none. */
   readonly revision: number
-  /** Whether automatic compaction waits for a coordinator to confirm the setting. */
+  /** Whether the store asks for an offer: its setting is not confirmed, or could not be saved. */
   readonly isAwaited: boolean
 }
 
@@ -81,7 +81,8 @@ export class StoreRetention implements EffectiveRetention {
   }
 
   get stats(): RetentionStats {
-    return { ...this.#effective, revision: this.#savedRevision, isAwaited: this.isAwaited }
+    const isUnsaved = (this.#setting?.revision ?? 0) !== this.#savedRevision
+    return { ...this.#effective, revision: this.#savedRevision, isAwaited: this.isAwaited || isUnsaved }
   }
 
   /** What was deleted or overwritten in the namespace until this time is not retained. 0 if its trash was never emptied. */

@@ -70,7 +70,7 @@ test('a setting that cannot be saved applies, and is saved by the next offer', a
   const longer = setting(1, { keepDeletedMs: dayMs })
   renameSync(join(path, 'store.json'), join(path, 'away'))
   await expect(retention.offer(longer)).rejects.toMatchObject({ code: 'ENOENT' })
-  expect(retention.stats).toMatchObject({ keepDeletedMs: dayMs, revision: 0 })
+  expect(retention.stats).toMatchObject({ keepDeletedMs: dayMs, revision: 0, isAwaited: true })
   renameSync(join(path, 'away'), join(path, 'store.json'))
   await retention.offer(longer)
   expect(retention.stats.revision).toBe(1)
