@@ -2,7 +2,7 @@
 // such as an admin command beside the server. They see each other's changes when they read, and they poll for changes.
 import { mkdir } from 'node:fs/promises'
 import { dirname, resolve } from 'node:path'
-import { setImmediate } from 'node:timers/promises'
+import { setImmediate, setTimeout as delay } from 'node:timers/promises'
 import { ClusterError, codeOf, isClusterError } from '@backpack/protocol'
 import { type Ballast, closeToOthers, isDiskFull, privateDirectoryMode, Sequence } from '@backpack/system'
 import type { ClusterTree, LogSegments, TreeNode, TreeState } from '../cluster-tree.js'
@@ -25,6 +25,12 @@ import { checkData, checkPath, operationMs, treeErrors } from '../tree-rules.js'
 const pollMs = 200
 /** How many changes of this tree may wait. */
 const changesMax = 1_000
+/**
+ * A commit costs the same for one change as for hundreds. So while the tree holds this many locks, as during a rewind, each
+ * commit first waits a moment for more.
+ */
+const busyLocksMin = 64
+const lingerMs = 5
 
 type ChangeOutcome = { readonly result: unknown } | { readonly error: unknown }
 
@@ -230,6 +236,7 @@ export class FileTree implements ClusterTree {
 
   /** Gives all waiting changes an outcome. It throws only if the file is unchanged, and they can be tried again. */
   async #commitWaiting(deadlineMs: number): Promise<void> {
+    if (this.#isBusy) await delay(lingerMs)
     const lock = await takeFileLock(this.#processes, deadlineMs)
     try {
       const before = this.#visible(this.#readFile())
@@ -253,6 +260,12 @@ export class FileTree implements ClusterTree {
       // Listeners are notified of the change before the caller is. If the file cannot be read, the next reader gets the error.
       await this.#refreshes.next().catch(() => undefined)
     }
+  }
+
+  get #isBusy(): boolean {
+    let locks = 0
+    for (const { owner } of this.#view.nodes.values()) if (owner !== undefined) locks++
+    return locks >= busyLocksMin
   }
 
   async #replace(content: TreeContent, lock: FileLock): Promise<void> {
