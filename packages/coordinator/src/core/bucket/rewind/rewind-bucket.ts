@@ -1,7 +1,8 @@
 // A rewind reads the changes twice, so that its memory is bounded: once for the plan, and once to write. See docs/design/rewind.md.
 import { formatSize } from '@backpack/cluster-model'
 import { ClusterError, msOfVersion } from '@backpack/protocol'
-import { parseOptions } from '@backpack/system'
+import { anySignal, parseOptions } from '@backpack/system'
+import { setMaxListeners } from 'node:events'
 import { setTimeout as delay } from 'node:timers/promises'
 import * as z from 'zod'
 import { bucketOf } from '../../consistency/current-bucket.js'
@@ -71,7 +72,10 @@ async function begin(scope: BucketWriteScope, options: RewindOptions): Promise<R
     throw new ClusterError('INVALID_OPTIONS', 'The time of a rewind must not be in the future', {
       problems: ['toMs: must not be in the future'],
     })
-  return { ...options, startVersion, source: historySource(scope, options) }
+  // Every write in flight listens to it.
+  const signal = options.signal && anySignal([options.signal])
+  if (signal !== undefined) setMaxListeners(0, signal)
+  return { ...options, signal, startVersion, source: historySource(scope, { ...options, signal }) }
 }
 
 async function plan(scope: BucketWriteScope, rewind: Rewind): Promise<RewindReport> {
