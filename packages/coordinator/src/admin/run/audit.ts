@@ -72,7 +72,9 @@ function describeActor(actor: Actor): [who: string, from: string] {
 
 function describeChange(record: AuditRecord): string {
   const { action, key, bucket, shard, setting, before, after, details, result } = record
-  const subjects = [key && `key ${key}`, bucket && `bucket ${bucket}`, shard && `shard ${shard}`, setting]
+  const admins = /^(?:access|secret|setting)-/.test(action) && 'admins'
+  const place = (bucket && `bucket ${bucket}`) ?? (shard && `shard ${shard}`) ?? admins
+  const subjects = [key && `key ${key}`, place, setting]
   const subject = [action, subjects.filter(Boolean).join(', ')].join(' ').trimEnd()
   if (action === 'retention-changed') return `${subject}: ${describeRetention(after as RetentionPeriods)}`
   const isChange = action.endsWith('-changed') && (before ?? after) !== undefined
