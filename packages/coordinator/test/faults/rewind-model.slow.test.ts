@@ -63,11 +63,8 @@ class Scenario {
         () => this.#killRewind(),
         () => this.#refill(refilled),
       ]),
-      ...shuffled([
-        () => this.#outage(siblingOf(refilled)),
-        () => this.#refill(siblingOf(refilled)),
-        () => this.#dropTrash(random.pick(Object.values(shards))),
-      ]),
+      ...shuffled([() => this.#outage(siblingOf(refilled)), () => this.#refill(siblingOf(refilled))]),
+      () => this.#dropTrash(random.pick(Object.values(shards))),
     ]
     for (const fault of faults) {
       const before = await this.#bucket.mark()
@@ -78,8 +75,10 @@ class Scenario {
       await fault()
       await this.#bucket.mark()
       await this.#bucket.change(changesPerStep / 2)
-      for (const fromMs of [before.atMs, this.#certainty.sinceMs(), this.#certainty.sinceMs(), 0])
-        await this.#rewind(fromMs)
+      for (const fromMs of [before.atMs, this.#certainty.sinceMs(), 0]) await this.#rewind(fromMs)
+      const sinceMs = this.#certainty.sinceMs()
+      for (let count = 0; count < 2 && sinceMs > 0; count++)
+        await this.#bucket.rewind(this.#bucket.rewindBefore(sinceMs), { isCertain: false })
     }
   }
 

@@ -77,6 +77,11 @@ export class ReferenceBucket {
     return { to, prefix, deleteNewer: this.#random.chance(0.4) }
   }
 
+  /** Of the whole bucket, to a moment shortly before `untilMs`. A bound that is too early shows there. */
+  rewindBefore(untilMs: number): Rewind {
+    return { to: this.#random.pick(this.#moments.filter(({ atMs }) => atMs < untilMs).slice(-60)) }
+  }
+
   /**
    * Runs a rewind, and compares every object and every reported outcome with the reference. `isCertain`: the history must be complete
    * at that time. `isRepeated`: an interrupted rewind has done a part of the work.
@@ -119,7 +124,7 @@ export class ReferenceBucket {
 
   async #compare(what: string): Promise<void> {
     const found = await Promise.all(names.map(async (name) => [name, await this.#read(name)] as const))
-    expect(new Map(found.filter(([, object]) => object !== undefined)), what).toEqual(this.#objects)
+    expect(Object.fromEntries(found), what).toEqual(Object.fromEntries(this.#objects))
     const { photos } = await this.#photos().list()
     expect(photos.map(({ name }) => name).sort(), what).toEqual([...this.#objects.keys()].sort())
   }
