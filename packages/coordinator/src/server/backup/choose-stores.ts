@@ -1,6 +1,9 @@
 // Decides which local stores of a shard are backed up. Pure.
 import type { Backlog, PendingTask } from './read-backlog.js'
 
+/** Disks compact at different times, so their histories always differ a little. */
+const historyToleranceMs = 3_600_000
+
 export interface NodeState {
   readonly id: string
   /** A directory, or the URL of a replica. */
@@ -45,8 +48,9 @@ export function chooseStores(
   const sound = complete.filter(({ uuid }) => !suspect.has(uuid))
   // A disk that was refilled has every photo, but no trash. Changing to another disk would copy everything again.
   const sinceMs = ({ historySinceMs = Number.MAX_SAFE_INTEGER }: NodeState) => historySinceMs
+  const longEnoughMs = Math.min(...sound.map(sinceMs)) + historyToleranceMs
   const best =
-    sound.find(({ uuid }) => preferred.has(uuid)) ?? sound.toSorted((a, b) => sinceMs(a) - sinceMs(b))[0]
+    sound.find(({ uuid }) => preferred.has(uuid)) ?? sound.find((node) => sinceMs(node) <= longEnoughMs)
   const isDraining = nodes.some(({ isLeaving }) => isLeaving)
   if (best !== undefined && !isDraining) return { stores: [best], gap: undefined, isBest: true }
 

@@ -16,7 +16,7 @@ test('a backup takes the disk with the longest history, and a restore or takeove
   await machine.put({ a: 'a cat' }, { disks: machine.disks })
   const aloneMs = Date.now()
   await withBounds(second, (bounds) => bounds.noteMissed(['1'], 1_000, aloneMs))
-  await withBounds(first, (bounds) => bounds.noteDropped(aloneMs + 1))
+  await withBounds(first, (bounds) => bounds.noteDropped(aloneMs + 86_400_000))
 
   const beforeMs = Date.now()
   expect((await machine.backUp()).stores).toEqual([second])
