@@ -66,11 +66,6 @@ export class StoreClock {
     return Date.now() - Math.min(0, aheadMs)
   }
 
-  /** Whether the system clock is behind, so that the dates of new files are too early. */
-  get isBehind(): boolean {
-    return this.#aheadMs < 0
-  }
-
   get needsConfirmation(): boolean {
     return this.#aheadMs !== 0 || performance.now() - this.#confirmedAtMs > confirmEveryMs
   }
