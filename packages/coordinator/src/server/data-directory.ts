@@ -139,11 +139,15 @@ export function writeAddedPlaces(directory: string, places: readonly string[]): 
 }
 
 /** Undefined if there is no store. `uuid` is undefined for one of version 1.0, and if the file cannot be read. */
-export async function readStoreIdentity(path: string): Promise<{ uuid?: string | undefined } | undefined> {
+export async function readStoreIdentity(
+  path: string,
+): Promise<{ uuid?: string | undefined; createdAt?: string | undefined } | undefined> {
   const file = join(path, dataFiles.store)
   if (!existsSync(file)) return undefined
   try {
-    return z.object({ uuid: z.string().optional() }).parse(JSON.parse(await readFile(file, 'utf8')))
+    return z
+      .object({ uuid: z.string().optional(), createdAt: z.string().optional() })
+      .parse(JSON.parse(await readFile(file, 'utf8')))
   } catch {
     // Store.open() names the cause.
     return {}

@@ -159,7 +159,8 @@ async function describeNode(
     return { id, place: url, uuid: storeUuid, unavailable: 'is a replica', lineage: recorded }
   const identity = await readStoreIdentity(path)
   const uuid = storeUuid ?? identity?.uuid
-  const node = { id, place: path, uuid, lineage: recorded } as const
+  const createdAtMs = Date.parse(identity?.createdAt ?? '') || 0
+  const node = { id, place: path, uuid, lineage: recorded, createdAtMs } as const
   if (identity === undefined) return { ...node, unavailable: 'has no store' }
   if (identity.uuid === undefined)
     return { ...node, unavailable: 'has no readable UUID, which the server assigns when it starts' }

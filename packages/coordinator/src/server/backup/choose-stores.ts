@@ -14,6 +14,8 @@ export interface NodeState {
   /** 'compared': a repair has found it complete. 'behind': it was emptied, or came from a backup. */
   readonly lineage: 'compared' | 'new' | 'behind'
   readonly isLeaving: boolean
+  /** Its history is no older than this, even if it is complete from the start. */
+  readonly createdAtMs?: number | undefined
   /** Since when its history is complete without the other nodes. Undefined if it cannot tell. */
   readonly historySinceMs?: number | undefined
 }
@@ -47,7 +49,8 @@ export function chooseStores(
   const complete = available.filter((node) => isTracked(node) && tasksOf(node).length === 0)
   const sound = complete.filter(({ uuid }) => !suspect.has(uuid))
   // A disk that was refilled has every photo, but no trash. Changing to another disk would copy everything again.
-  const sinceMs = ({ historySinceMs = Number.MAX_SAFE_INTEGER }: NodeState) => historySinceMs
+  const sinceMs = ({ createdAtMs = 0, historySinceMs = Number.MAX_SAFE_INTEGER }: NodeState) =>
+    Math.max(createdAtMs, historySinceMs)
   const longEnoughMs = Math.min(...sound.map(sinceMs)) + historyToleranceMs
   const best =
     sound.find(({ uuid }) => preferred.has(uuid)) ?? sound.find((node) => sinceMs(node) <= longEnoughMs)
