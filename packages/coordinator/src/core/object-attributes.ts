@@ -44,6 +44,11 @@ export function s3ModifiedAtMs(photo: WithAttributes & { readonly modifiedAtMs: 
   return photo.attributes?.modifiedAtMs ?? photo.modifiedAtMs
 }
 
+/** The date in a listing, which shows an attribute exactly, and the time of a version in whole seconds. */
+export function s3ListedAtMs(photo: WithAttributes & { readonly modifiedAtMs: number }): number {
+  return photo.attributes?.modifiedAtMs ?? Math.floor(photo.modifiedAtMs / 1_000) * 1_000
+}
+
 /** The MD5 of the parts' MD5s, and their number. Undefined if a part was stored before its bucket had MD5 ETags. */
 export function multipartEtagOf(parts: readonly WithAttributes[]): string | undefined {
   const md5s = parts.map(({ attributes }) => attributes?.etag ?? '')

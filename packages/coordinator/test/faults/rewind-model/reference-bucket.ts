@@ -7,7 +7,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { expect } from 'vitest'
 import type { RewindCallbacks, RewindOptions } from '../../../src/core/bucket/objects/rewind-types.js'
 import type { CoreBucket } from '../../../src/core/core.js'
-import { s3EtagOf, s3ModifiedAtMs } from '../../../src/core/object-attributes.js'
+import { s3EtagOf, s3ListedAtMs } from '../../../src/core/object-attributes.js'
 
 interface ObjectState {
   readonly sha256: string
@@ -136,7 +136,7 @@ export class ReferenceBucket {
     return {
       sha256: hash('sha256', await buffer(body)),
       etag: s3EtagOf(photo),
-      modifiedAtMs: s3ModifiedAtMs(photo),
+      modifiedAtMs: s3ListedAtMs(photo),
       contentType: photo.contentType,
       headers: { ...photo.headers },
       tags: { ...photo.attributes?.tags },
@@ -158,7 +158,8 @@ export class ReferenceBucket {
       const put = (part: Buffer, at: number) => photos.uploads.putPart({ ...upload, number: at + 1 }, part)
       return photos.uploads.complete(upload, await Promise.all(parts.map(put)))
     }
-    const { modifiedAtMs, shardId } = await (partCount === 0 ? photos.put(name, bytes, options) : putParts())
+    const stored = await (partCount === 0 ? photos.put(name, bytes, options) : putParts())
+    const [modifiedAtMs, shardId] = [s3ListedAtMs(stored), stored.shardId]
     if (shardBefore !== undefined && shardBefore !== shardId) this.#count('moved')
     const md5s = Buffer.concat(parts.map((part) => hash('md5', part, 'buffer')))
     const etag = partCount === 0 ? `"${hash('md5', bytes)}"` : `"${hash('md5', md5s)}-${partCount}"`

@@ -1,7 +1,7 @@
 // Decides what a rewind does with one object. Pure.
 import { msOfVersion, sortedTags } from '@backpack/protocol'
 import { isDeepStrictEqual } from 'node:util'
-import { s3EtagOf, s3ModifiedAtMs } from '../../object-attributes.js'
+import { s3EtagOf, s3ListedAtMs } from '../../object-attributes.js'
 import type { Photo } from '../objects/bucket.js'
 import type { RewindOptions, RewindOutcome } from '../objects/rewind-types.js'
 import type { Change } from './rewind-source.js'
@@ -43,7 +43,7 @@ function outcomeAtRest(
 
 /** Whether `photo` is what a rewind writes to bring `earlier` back. */
 export function isRewoundTo(photo: Photo, earlier: Photo): boolean {
-  return photo.attributes?.modifiedAtMs === s3ModifiedAtMs(earlier) && isSame(photo, earlier)
+  return photo.attributes?.modifiedAtMs === s3ListedAtMs(earlier) && isSame(photo, earlier)
 }
 
 /**

@@ -2,7 +2,7 @@
 import { ClusterError } from '@backpack/protocol'
 import { findName, isLive, liveIn, type NameLookup } from '../../consistency/find-name.js'
 import { requireEveryShard } from '../../consistency/query-shards.js'
-import { s3EtagOf, s3ModifiedAtMs } from '../../object-attributes.js'
+import { s3EtagOf, s3ListedAtMs } from '../../object-attributes.js'
 import { markCompleted } from '../multipart/upload-markers.js'
 import { type BucketWriteScope, storedNameOf } from '../objects/bucket-scope.js'
 import type { PhotoBody } from '../objects/bucket.js'
@@ -49,7 +49,7 @@ export async function writeEarlier(
     // By default, the ETag and the date follow from the version, so they are pinned.
     attributes: {
       etag: s3EtagOf(earlier.photo).slice(1, -1),
-      modifiedAtMs: s3ModifiedAtMs(earlier.photo),
+      modifiedAtMs: s3ListedAtMs(earlier.photo),
       checksum: attributes?.checksum,
       tags: attributes?.tags,
     },

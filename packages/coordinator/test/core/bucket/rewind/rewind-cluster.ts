@@ -1,6 +1,7 @@
 import { until } from '@backpack/test-cluster/until'
 import { text } from 'node:stream/consumers'
-import { type CoreBucket, s3EtagOf, s3ModifiedAtMs } from '../../../../src/core/index.js'
+import { type CoreBucket, s3EtagOf } from '../../../../src/core/index.js'
+import { s3ListedAtMs } from '../../../../src/core/object-attributes.js'
 import { bucketCluster } from '../bucket-cluster.js'
 
 export const bytes = (content: string) => Buffer.from(content)
@@ -34,7 +35,7 @@ export async function stateOf(bucket: CoreBucket, name: string) {
   if (open === undefined) return undefined
   const { photo } = open
   const { contentType, headers, expiresAtMs, attributes: { checksum, tags } = {} } = photo
-  const [etag, modifiedAtMs] = [s3EtagOf(photo), s3ModifiedAtMs(photo)]
+  const [etag, modifiedAtMs] = [s3EtagOf(photo), s3ListedAtMs(photo)]
   return {
     text: await text(open.body),
     etag,
