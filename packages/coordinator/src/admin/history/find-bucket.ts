@@ -54,6 +54,6 @@ function unknownBucket(text: string, existing: readonly NamedBucket[]): CliError
   const names = existing.map(({ name }) => name).sort()
   const shown = names.length > namedMax ? [...names.slice(0, namedMax), '…'] : names
   return new CliError(`There is no bucket ${showName(text)}; there are ${shown.join(', ') || '(none)'}.`, {
-    advice: 'If it was removed without a record, `bucket namespaces` finds it in the stores.',
+    advice: 'If it was removed without a record, `audit` shows its namespace, for `bucket add --namespace`.',
   })
 }
