@@ -1,0 +1,25 @@
+// @module-tag chromium
+import { until } from '@backpack/test-cluster/until'
+import { expect, test } from 'vitest'
+import { checkPage, openConsole, tile } from './console-page.js'
+
+test('the dialog shows a plan, and then rewinds only the open folder', async () => {
+  const { page, ask, open, press, complaints } = await openConsole()
+  const names = ['pets/cat.txt', 'other.txt']
+  for (const name of names) await ask('PUT', `/photos/${name}`, { body: name })
+  // The field has whole seconds.
+  const toMs = Math.ceil(Date.now() / 1_000) * 1_000
+  await until(() => Date.now() > toMs, 'that second has begun')
+  for (const name of names) await ask('DELETE', `/photos/${name}`)
+  await open('#bucket=photos&folder=pets/')
+  await press('Rewind')
+  await page.getByLabel('Time').fill(new Date(toMs).toISOString().slice(0, 19).replace(/:00$/, ''))
+  await press('Show the plan')
+  await page.getByText('UTC: 1 restored, 0 reverted').waitFor()
+  await checkPage(page)
+  expect((await ask('HEAD', '/photos/pets/cat.txt')).status).toBe(404)
+  await press('Rewind')
+  await tile(page, 'cat.txt').waitFor()
+  expect((await ask('HEAD', '/photos/other.txt')).status).toBe(404)
+  expect(complaints).toEqual([])
+})
