@@ -116,8 +116,8 @@ export class Coordinator implements AsyncDisposable {
     return this.#core.served.allowsAnyVariant
   }
 
-  /** @internal For a command that has opened a stopped server. */
-  get core(): Core {
+  /** @internal For a command that has opened a stopped server. With its type, the declarations would publish the whole core. */
+  get core(): unknown {
     return this.#core
   }
 

@@ -5,7 +5,7 @@ import { codeOf, detailOf } from '@backpack/protocol'
 import { anySignal, silentLog } from '@backpack/system'
 import { statSync } from 'node:fs'
 import { basename, dirname } from 'node:path'
-import type { CoordinatorOptions } from '../core/index.js'
+import type { CoordinatorOptions, Core } from '../core/index.js'
 import { dataFiles } from '../server/data-directory.js'
 import { directoryWaitMs, lockForCommand, pauseBeforeRetry } from '../server/directory-lock.js'
 import type { OpenServer } from '../server/open-server.js'
@@ -16,6 +16,10 @@ const readyMsMax = 300_000
 
 interface StoppedServerOptions extends Pick<CoordinatorOptions, 'limits'> {
   readonly signal?: AbortSignal | undefined
+}
+
+interface StoppedServer extends OpenServer {
+  readonly core: Core
 }
 
 /** The data directory, if the configuration is that of a server which is not running. */
@@ -36,7 +40,7 @@ export function stoppedDirectoryOf(address: TreeAddress, snapshot: ClusterSnapsh
 export function openIfStopped(
   args: ClusterArguments & { readonly json?: boolean; readonly quiet?: boolean },
   options: StoppedServerOptions,
-): Promise<OpenServer | undefined> {
+): Promise<StoppedServer | undefined> {
   return withWatch(args, async (watch, _tree, address) => {
     const deadlineMs = performance.now() + directoryWaitMs
     for (let isFirst = true; ; isFirst = false) {
@@ -62,7 +66,7 @@ async function open(
   directory: string,
   { limits, signal }: StoppedServerOptions,
   showsProgress: boolean,
-): Promise<OpenServer> {
+): Promise<StoppedServer> {
   refuseOtherUser(directory)
   const { openServer } = await import('../server/open-server.js')
   const lock = lockForCommand(directory)
@@ -81,7 +85,7 @@ async function open(
     for (const { problem } of server.copies) if (problem !== undefined) printNote(`Warning: ${problem}.`)
     const deadline = anySignal([AbortSignal.timeout(readyMsMax), ...(signal ? [signal] : [])])
     await server.coordinator.whenReady({ signal: deadline }).catch(() => signal?.throwIfAborted())
-    return { ...server, close }
+    return { ...server, core: server.coordinator.core as Core, close }
   } catch (error) {
     await close()
     throw error

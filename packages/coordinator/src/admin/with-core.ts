@@ -54,7 +54,7 @@ export async function withCore<Result>(
   if (server === undefined)
     return withOwnCore(args, work, { ...options, limits: allLimits, usesServerQueue: opensStopped })
   try {
-    return await work(server.coordinator.core)
+    return await work(server.core)
   } finally {
     await server.close()
   }

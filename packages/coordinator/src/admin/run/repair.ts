@@ -40,7 +40,7 @@ export async function runRepair(given: unknown, signal: AbortSignal): Promise<nu
   if (server === undefined) return repair(args, undefined, signal)
   try {
     // The replicator runs in this process, so the command stays until the repair has ended.
-    return await repair(args, server.coordinator.core, signal)
+    return await repair(args, server.core, signal)
   } finally {
     await server.close()
   }

@@ -107,7 +107,7 @@ async function inStoppedServer(
   const { listOf, photoAt, undelete } = await import('../../api/plain/serve-undelete.js')
   const server = await openIfStopped(args, { signal })
   if (server === undefined) return undefined
-  const requested = () => photoAt(server.coordinator.core, pathOfName(photo))
+  const requested = () => photoAt(server.core, pathOfName(photo))
   const addAdvice = (cause: unknown): never => {
     if (detailOf(cause, 'code') !== 'VERSION_GONE' || parseBucketAddress(photo) === undefined) throw cause
     throw new CliError(`${messageOf(cause)} (VERSION_GONE)`, { advice: trashAdvice, cause })

@@ -1,4 +1,5 @@
 // The completeness of a bucket's history, as real stores and a replicator record it.
+import type { Core } from '../../../src/core/index.js'
 import { addBucket, addShard, epochRecordCodec, readIfValid, treePaths } from '@backpack/cluster-model'
 import { LocalCluster, type LocalClusterOptions, versionOf } from '@backpack/test-cluster/local-cluster'
 import { coordinate, patientLimits } from '@backpack/test-cluster/small-cluster'
@@ -15,7 +16,7 @@ async function start(options: LocalClusterOptions = {}) {
   const coordinator = await coordinate(cluster, { limits })
   const photos = coordinator.bucket('photos')
   const isUp = (id: string) =>
-    coordinator.core.status.figures().nodes.some((node) => node.id === id && node.isUp)
+    (coordinator.core as Core).status.figures().nodes.some((node) => node.id === id && node.isUp)
   const isRepaired = async (id: string) => {
     const record = await readIfValid(cluster.tree, `${treePaths.lineage}/${id}`, epochRecordCodec)
     return record?.run === cluster.store(id).store.lineage.report().run && record.problem === undefined
@@ -38,7 +39,7 @@ async function start(options: LocalClusterOptions = {}) {
       await cluster.drained()
     },
     isUp,
-    storedName: (name: string) => coordinator.core.bucket('photos').storedName(name),
+    storedName: (name: string) => (coordinator.core as Core).bucket('photos').storedName(name),
     sinceMs: async () => (await photos.listTrash()).completeSinceMs,
   }
 }

@@ -1,4 +1,5 @@
 // Every store of a cluster gets the retention setting.
+import type { Core } from '../../../src/core/index.js'
 import {
   addServer,
   changeRetention,
@@ -34,7 +35,7 @@ test('a store gets it when it is new, was down or was replaced', async () => {
   await cluster.node('12').stop()
   await setRetention(tree, { keepDeletedMs: 30 * dayMs })
   await recordEmptied(tree, { namespace: 'photos', atMs: 5 })
-  expect(await coordinator.core.deliverRetention()).toMatchObject([{ serverId: '12' }])
+  expect(await (coordinator.core as Core).deliverRetention()).toMatchObject([{ serverId: '12' }])
   expect(cluster.node('11').store.retention.emptiedAtMs('photos')).toBe(5)
   await cluster.node('12').restart()
   await cluster.node('11').restartEmpty()

@@ -4,6 +4,7 @@ import { appendFileSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
+import { historyMarkerName } from '../../../src/engine/recovery/open-directory.js'
 import { checkDirectory } from '../../../src/maintenance/check/check-directory.js'
 import { Store } from '../../../src/index.js'
 import { backpack } from '../../cli/backpack.js'
@@ -25,8 +26,8 @@ function oldVolumes(path: string): string[] {
 
 function magicsIn(path: string): string[] {
   const folder = join(path, 'volumes')
-  const names = readdirSync(folder).sort()
-  return names.map((name) => {
+  const names = readdirSync(folder).filter((name) => name !== historyMarkerName)
+  return names.sort().map((name) => {
     const bytes = readFileSync(join(folder, name))
     return name.endsWith('.index') ? bytes.toString('latin1', 0, 8) : `volume of format ${bytes[8]}`
   })

@@ -1,4 +1,5 @@
 import { until } from '@backpack/test-cluster/until'
+import type { Core } from '../../../../src/core/index.js'
 import { text } from 'node:stream/consumers'
 import { type CoreBucket, s3EtagOf } from '../../../../src/core/index.js'
 import { s3ListedAtMs } from '../../../../src/core/object-attributes.js'
@@ -9,7 +10,7 @@ export const bytes = (content: string) => Buffer.from(content)
 /** Like bucketCluster(). `bucket` is that of the core, which shows attributes. Stores keep their trash for a week by default. */
 export async function rewindCluster(plan: Parameters<typeof bucketCluster>[0] = {}) {
   const cluster = await bucketCluster({ storeOptions: { keepDeletedMs: 7 * 86_400_000 }, ...plan })
-  const bucket = cluster.coordinator.core.bucket('photos')
+  const bucket = (cluster.coordinator.core as Core).bucket('photos')
   return {
     ...cluster,
     bucket,
