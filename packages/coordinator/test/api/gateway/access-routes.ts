@@ -72,6 +72,14 @@ export const accessRoutes: Readonly<Record<string, AccessRoute>> = {
     body: () => '{}',
     contentType: 'application/json',
   },
+  // It needs the cluster secret, so even an administrator is rejected.
+  'plain /-/queue/tasks': {
+    path: () => '/-/queue/tasks',
+    effect: 'none',
+    admin: true,
+    body: () => JSON.stringify({ tasks: '[]', signature: 'none' }),
+    contentType: 'application/json',
+  },
   'plain /-/nothing': { path: () => '/-/nothing', effect: 'none', admin: true },
 }
 

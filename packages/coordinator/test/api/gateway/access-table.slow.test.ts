@@ -62,6 +62,7 @@ plain GET,HEAD /-/explain              200  200  200  200  200  200  200  200  2
 plain GET,HEAD /-/metrics              200  200  200  200  200  200  200  200  200  200  200  200
 plain GET,HEAD /-/queue/parked         200  200  200  200  200  200  200  200  200  200  200  200
 plain POST /-/queue/retry              403  403  403  403  403  403  200  403  403  403  403  403
+plain POST /-/queue/tasks              403  403  403  403  403  403  403  403  403  403  403  403
 plain GET,HEAD /-/nothing              404  404  404  404  404  404  404  404  404  404  404  404
 plain POST,PUT,DELETE /-/nothing       403  403  403  403  403  403  404  403  403  403  403  403
 `
@@ -241,8 +242,8 @@ test('every route responds to each signature as the table says; rejected request
 
 test('every route has rows in the table', async () => {
   const { gateway } = await sharedGateway()
-  // A row that rejects everybody belongs to a route that does not exist.
-  const ofRoutes = lines.filter(({ text }) => / [23]\d\d/.test(text))
+  // These statuses belong to a route that does not exist.
+  const ofRoutes = lines.filter(({ text }) => !/ 40[045]/.test(text))
   const listed = new Set(
     ofRoutes.flatMap(({ listener, methods, name }) =>
       methods.map((method) => `${listener} ${method} ${name}`),
