@@ -162,7 +162,7 @@ async function findNewCopies(snapshot: ClusterSnapshot, added: readonly string[]
   warnings.push(
     ...disks
       .filter(isOnRootDisk)
-      .map((disk) => `${disk} is on the root file system. Is a disk meant to be mounted there?`),
+      .map((disk) => `${disk} is on the root file system, so check whether a disk should be mounted there`),
   )
   const replicaUuids = await checkReplicas(replicas, snapshot, options)
   if (servers.length === 0 && disks.length === 0) {

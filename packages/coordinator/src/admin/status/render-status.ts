@@ -97,7 +97,8 @@ function renderHistory({ history }: ClusterStatus): string[] {
     ([bucket, atMs]) =>
       `History of ${bucket}: complete since its trash was emptied at ${formatLocalTime(atMs)}`,
   )
-  return [`History: complete since ${formatLocalTime(history.completeSinceMs)}`, ...emptied]
+  const since = history.completeSinceMs === 0 ? '' : ` since ${formatLocalTime(history.completeSinceMs)}`
+  return [`History: complete${since}`, ...emptied]
 }
 
 function renderRepair({ id, repair }: ShardStatus): string[] {
