@@ -70,6 +70,14 @@ export async function applyEdit<Model extends ClusterModel>(
     if (options.dryRun === true) {
       return report(edit.plan((await edit.read(tree)).model), false)
     }
+    // On a full disk, this process may have failed to release the lock of its last edit. An edit that changes nothing must not wait for it.
+    if ((await tree.get(treePaths.editLock))?.ephemeral === 'own') {
+      const plan = await edit
+        .read(tree)
+        .then(({ model }) => edit.plan(model))
+        .catch(() => undefined)
+      if (plan?.writes.length === 0) return report(plan, false)
+    }
     const lock = await takeEditLock(tree, { waitMs: options.waitMs ?? defaultWaitMs, signal: options.signal })
     try {
       return await applyUnderLock(tree, edit, options, progress)
