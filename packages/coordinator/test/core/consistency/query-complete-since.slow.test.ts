@@ -18,6 +18,9 @@ async function start(options: LocalClusterOptions = {}) {
   const isUp = (id: string) =>
     (coordinator.core as Core).status.figures().nodes.some((node) => node.id === id && node.isUp)
   const isRepaired = async (id: string) => {
+    // Until the leader has published the UUID of a wiped store, the store counts as replaced.
+    const { uuid } = cluster.store(id).store
+    if ((coordinator.snapshot.servers.get(id)?.storeUuid ?? uuid) !== uuid) return false
     const record = await readIfValid(cluster.tree, `${treePaths.lineage}/${id}`, epochRecordCodec)
     return record?.run === cluster.store(id).store.lineage.report().run && record.problem === undefined
   }
