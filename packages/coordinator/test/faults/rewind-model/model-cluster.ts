@@ -21,6 +21,7 @@ import { until } from '@backpack/test-cluster/until'
 import { existsSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished } from 'vitest'
+import type { Core } from '../../../src/core/index.js'
 import { Daemon } from '../../../../../test-cluster/src/cluster/daemon.js'
 
 export const shards = { '1': ['11', '12'], '2': ['21', '22'] }
@@ -50,7 +51,7 @@ export async function modelCluster(onLoss: (id: string) => void) {
   const { tree, treeFile } = cluster
   await addBucket(tree, { name: 'photos' })
   const spoolDirectory = temporaryDirectory()
-  const { core } = await coordinate(cluster, { spoolDirectory, limits })
+  const core = (await coordinate(cluster, { spoolDirectory, limits })).core as Core
   await cluster.replicate({
     repairEveryMs: weekMs,
     limits: { pauseMsMin: 20, pauseMsMax: 100, probeEveryMs: 20 },
@@ -64,6 +65,11 @@ export async function modelCluster(onLoss: (id: string) => void) {
   })
 
   const isRepaired = async (id: string) => {
+    // Until the leader has published the UUID of a wiped store, the store counts as replaced.
+    const { uuid } = JSON.parse(readFileSync(join(store(id).directory, 'store.json'), 'utf8')) as {
+      uuid: string
+    }
+    if ((core.snapshot().servers.get(id)?.storeUuid ?? uuid) !== uuid) return false
     const { run } = (await (await fetch(`${store(id).url}/-/lineage`)).json()) as { run: string }
     const record = await readIfValid(tree, `${treePaths.lineage}/${id}`, epochRecordCodec)
     return record?.run === run && record.problem === undefined
