@@ -15,7 +15,7 @@ import {
   TreeDraft,
   withoutOwners,
 } from './content.js'
-import { segmentFiles } from './segment-files.js'
+import { closeSegmentsToOthers, segmentFiles } from './segment-files.js'
 import { TreeFile } from './tree-file.js'
 import { TreeListeners } from '../tree-listeners.js'
 import { isOwnerGone, removeGoneOwners, TreeOwner, TreeProcesses } from './tree-processes.js'
@@ -150,6 +150,7 @@ export class FileTree implements ClusterTree {
       throw new ClusterError('TREE_AWAY', `${dirname(this.#file.path)} cannot be created`, { cause })
     }
     await closeToOthers(this.#file.path)
+    await closeSegmentsToOthers(this.#file.path)
     const found = this.#file.read()
     if (found === undefined) await this.#makeFile()
     else this.#view = this.#visible(found)

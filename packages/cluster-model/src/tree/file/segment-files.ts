@@ -2,7 +2,14 @@
 import { constants, statSync } from 'node:fs'
 import { type FileHandle, open, readdir, readFile, rm } from 'node:fs/promises'
 import { join, parse } from 'node:path'
-import { appendLines, type Ballast, ifMissing, privateFileMode, syncDirectory } from '@backpack/system'
+import {
+  appendLines,
+  type Ballast,
+  closeToOthers,
+  ifMissing,
+  privateFileMode,
+  syncDirectory,
+} from '@backpack/system'
 import type { LogSegments } from '../cluster-tree.js'
 import { segmentName } from '../log-segments.js'
 import { copyAccess } from './tree-file.js'
@@ -10,6 +17,13 @@ import { copyAccess } from './tree-file.js'
 const segmentBytes = 4 * 1024 ** 2
 /** A command that runs as root must not follow a link that the server's user has put there. */
 const appending = constants.O_RDWR | constants.O_APPEND | constants.O_NOFOLLOW
+
+/** For segments that were made readable to others, for example by a file copy. */
+export async function closeSegmentsToOthers(treePath: string): Promise<void> {
+  const { dir: directory, name } = parse(treePath)
+  for (const file of await readdir(directory).catch(() => []))
+    if (file.startsWith(`${name}-audit-`)) await closeToOthers(join(directory, file))
+}
 
 /** The operations throw the errors of the file system. Appends use `ballast` on a full disk. */
 export function segmentFiles(treePath: string, ballast?: Ballast): LogSegments {
