@@ -187,7 +187,7 @@ function boundsFile(context: StateFileContext): BoundsFile {
   return new StateFile(context, 'history.json', fileSchema)
 }
 
-/** The file says nothing about volumes that an earlier release has had open since, or that were copied here. */
+/** The file says nothing about volumes that 1.2.0 or older has had open since, or that were copied here. */
 function readTrusted(context: StateFileContext, copiesNow: Record<string, string>) {
   const state = existsSync(markerPath(context.path)) ? boundsFile(context).read() : undefined
   if (state === undefined) return undefined
