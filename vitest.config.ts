@@ -1,13 +1,15 @@
 // The projects `quick` (npm test) and `slow` (npm run test:full). With `--mode faults` the only project is `faults`, which runs
 // for hours. CONTRIBUTING.md has the rules.
 import { execFileSync } from 'node:child_process'
-import { defineConfig, type TestUserConfig } from 'vitest/config'
+import { defaultExclude, defineConfig, type TestUserConfig } from 'vitest/config'
 import { catalogue } from './tools/setup/programs.mjs'
 import { programTags } from './tools/testing/program-tags.js'
 import { SummaryReporter } from './tools/testing/summary-reporter.js'
 
 const minuteMs = 60_000
 const tests = '{packages/*,tools,test-cluster}/test/**'
+/** Without the defaults, the search follows every link in node_modules, which takes 20 s. */
+const notQuick = [...defaultExclude, '**/*.slow.test.ts']
 
 /** The mutation tests use these settings too. Timeouts only end tests that hang. */
 export const sharedSettings = {
@@ -37,7 +39,7 @@ export default defineConfig(({ mode }) => ({
             }),
           ]
         : [
-            project({ name: 'quick', include: [`${tests}/*.test.ts`], exclude: ['**/*.slow.test.ts'] }),
+            project({ name: 'quick', include: [`${tests}/*.test.ts`], exclude: notQuick }),
             project({ name: 'slow', include: [`${tests}/*.slow.test.ts`] }),
           ],
     globalSetup: 'tools/testing/global-setup.ts',

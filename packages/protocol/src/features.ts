@@ -11,6 +11,7 @@ export const supportedFeatures = [
   'public-access',
   'public-variants',
   'accepted-images',
+  'conditional-batches',
 ] as const
 
 export type Feature = (typeof supportedFeatures)[number]

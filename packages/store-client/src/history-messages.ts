@@ -61,3 +61,9 @@ export interface VersionAddress {
   readonly version: string
   readonly hint: string | undefined
 }
+
+export interface WantedBytes extends VersionAddress {
+  readonly start: number
+  /** With it, concurrent reads of small versions share their requests. */
+  readonly sizeBytes?: number
+}

@@ -75,8 +75,14 @@ export {
   writeModelCopy,
 } from './operations/model-copy.js'
 export { BatchSupport, needsUpgrade } from './operations/store-features.js'
-export type { HistoryEnd, HistoryPage, HistoryQuery, NameHistory, StoredVersion } from './history-messages.js'
-export { historyPageBytesMax, historyTargets } from './operations/store-history.js'
+export type {
+  HistoryEnd,
+  HistoryPage,
+  HistoryQuery,
+  NameHistory,
+  StoredVersion,
+} from './history-messages.js'
+export { historyPageBytesMax, historyTargets } from './history/store-history.js'
 export { StoredVariants } from './operations/stored-variants.js'
 export { queryNamespaces, queryStoreFeatures, type StoredNamespaces } from './operations/survey-stores.js'
 export type { DirectCall, DirectStore, DirectStores } from './transports/direct-transport.js'

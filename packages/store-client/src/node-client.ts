@@ -1,7 +1,7 @@
 // The interface to store nodes over HTTP, for coordinator and replicator. http-node-client.ts implements it.
 import type { BlobMetadata, BlobHeaders } from '@backpack/protocol'
 import type { Readable } from 'node:stream'
-import type { HistoryPage, HistoryQuery, VersionAddress } from './history-messages.js'
+import type { HistoryPage, HistoryQuery, VersionAddress, WantedBytes } from './history-messages.js'
 
 export interface StoreNode {
   readonly id: string
@@ -178,7 +178,7 @@ export interface NodeClient extends AsyncDisposable {
     page(node: StoreNode, query: HistoryQuery, signal?: AbortSignal): Promise<HistoryPage>
     read(
       node: StoreNode,
-      wanted: VersionAddress & { readonly start: number },
+      wanted: WantedBytes,
       signal?: AbortSignal,
     ): Promise<AsyncIterable<Buffer> | Iterable<Buffer> | undefined>
     find(node: StoreNode, wanted: VersionAddress, signal?: AbortSignal): Promise<string | undefined>

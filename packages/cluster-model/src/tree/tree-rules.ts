@@ -12,9 +12,8 @@ const refusedCharacters = /[\u0000-\u001f\u007f-\u009f\ud800-\uf8ff\ufff0-\uffff
 
 export function isPath(path: string): boolean {
   if (path === '/') return true
-  const [first, ...segments] = path.split('/')
-  const areNames = segments.length > 0 && segments.every((segment) => !['', '.', '..'].includes(segment))
-  return first === '' && areNames && path.length <= pathCharactersMax && !refusedCharacters.test(path)
+  const hasOnlyNames = path.startsWith('/') && !/\/\.{0,2}(?:\/|$)/.test(path)
+  return hasOnlyNames && path.length <= pathCharactersMax && !refusedCharacters.test(path)
 }
 
 /** Throws TypeError: our own code makes the paths, and ids are checked where they enter. */

@@ -3,7 +3,6 @@ import {
   aclFlags,
   allowUser,
   confirmEdits,
-  createKey,
   readCluster,
   setBucketSettings,
   treePaths,
@@ -26,14 +25,8 @@ const newKey = (accessKey: string, more = {}) =>
 async function protectedServer() {
   const buckets = { photos: { wendy: 2, rita: 0 }, site: { wendy: 2, '*': aclFlags.unsigned }, open: {} }
   const cluster = await smallS3({ combined: true, buckets })
-  const { tree, coordinator, ask } = cluster
-  await createKey(tree, {
-    accessKey: 'root',
-    secretKey: new Secret(tokenOf('root')),
-    buckets: [],
-    admin: true,
-  })
-  await until(() => coordinator.snapshot.adminAccess !== 'open', 'the key is known')
+  const { ask } = cluster
+  await cluster.addAdminKey()
   for (const bucket of Object.keys(buckets)) await ask(`PUT /${bucket}/empty`)
   return cluster
 }

@@ -1,10 +1,8 @@
 // The console's routes for the trash and for rewinds.
-import { aclFlags, createKey, readAuditLog, removeBucket } from '@backpack/cluster-model'
+import { aclFlags, readAuditLog, removeBucket } from '@backpack/cluster-model'
 import type { RewindView, TrashPage } from '@backpack/console'
-import { Secret } from '@backpack/protocol'
 import { until } from '@backpack/test-cluster/until'
 import { expect, test } from 'vitest'
-import { tokenOf } from '../api/s3/signing.js'
 import { anonymous, type Sent, smallS3 } from '../api/s3/small-s3.js'
 
 const routes = ['trash', 'rewind-plan', 'rewind']
@@ -18,14 +16,8 @@ async function serverWithTrash() {
     drop: { wendy: write, '*': write | unsigned },
   }
   const cluster = await smallS3({ combined: true, buckets })
-  const { tree, coordinator, ask } = cluster
-  await createKey(tree, {
-    accessKey: 'root',
-    secretKey: new Secret(tokenOf('root')),
-    buckets: [],
-    admin: true,
-  })
-  await until(() => coordinator.snapshot.adminAccess !== 'open', 'the key is known')
+  const { ask } = cluster
+  await cluster.addAdminKey()
   for (const bucket of ['photos', 'drop']) await ask(`PUT /${bucket}/secret.jpg`, { body: 'the photo' })
   const toMs = Date.now()
   await until(() => Date.now() > toMs, 'the clock has advanced')

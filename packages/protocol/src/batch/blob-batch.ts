@@ -13,6 +13,8 @@ export const batchRecordsMax = 1_000
 export const batchBlobBytesMax = 1024 * 1024
 /** The status of a photo in a request that stores it only if there is none of its name. */
 export const onlyNewStatus = 412
+/** The status of a photo in a request that has an expected version, like the fence of a conditional write. */
+const conditionalStatus = 409
 /** The status of a lookup's result whose data is a variant of the photo. */
 export const withVariantStatus = 203
 
@@ -38,7 +40,7 @@ export interface BatchRecord {
   readonly version?: bigint
   /** Seconds since 1970; 0: none. */
   readonly expirySeconds?: number
-  /** Reserved: always empty. */
+  /** Empty, except after withExpected(). */
   readonly namespace?: string
   readonly name?: string
   /** Printable ASCII. */
@@ -60,14 +62,23 @@ export interface EncodedBatch {
   readonly memory: Buffer
 }
 
+/** The version is in a field that earlier releases require to be empty, so they reject the record and do not ignore its condition. */
+export function withExpected<Record extends BatchRecord>(record: Record, expected: string): Record {
+  return { ...record, status: conditionalStatus, namespace: expected }
+}
+
+export function expectedIn({ status, namespace }: ReceivedRecord): string | undefined {
+  return status === conditionalStatus && /^[0-9a-f]{16}$/.test(namespace) ? namespace : undefined
+}
+
 /** How many bytes a record takes at most. */
 export function batchRecordBytes(record: BatchRecord): number {
   return headBytesOf(record) + (record.data?.length ?? 0)
 }
 
-function headBytesOf({ name = '', contentType = '', metadata }: BatchRecord): number {
+function headBytesOf({ namespace = '', name = '', contentType = '', metadata }: BatchRecord): number {
   // No character has more than three bytes for each unit of a string.
-  return headBytes + name.length * 3 + contentType.length + (metadata?.length ?? 0)
+  return headBytes + namespace.length + name.length * 3 + contentType.length + (metadata?.length ?? 0)
 }
 
 /** `buffers` provides the memory, and the caller returns it. Without it, the memory is newly allocated. */
@@ -110,7 +121,8 @@ export function finishHeads(memory: Buffer, count: number, end: number): Encoded
 
 function writeHead(bytes: Buffer, at: number, record: BatchRecord): number {
   const { version = 0n, data = nothing, metadata = nothing, contentType = '', name = '' } = record
-  const nameAt = at + headBytes
+  const namespaceLength = record.namespace ? bytes.write(record.namespace, at + headBytes, 'latin1') : 0
+  const nameAt = at + headBytes + namespaceLength
   const nameLength = bytes.write(name, nameAt, 'utf8')
   const typeAt = nameAt + nameLength
   bytes.writeBigUInt64LE(version, at)
@@ -120,7 +132,7 @@ function writeHead(bytes: Buffer, at: number, record: BatchRecord): number {
   bytes.writeUInt16LE(nameLength, at + 20)
   bytes.writeUInt16LE(metadata.length, at + 22)
   bytes.writeUInt8(contentType.length, at + 24)
-  bytes.writeUInt8(0, at + 25)
+  bytes.writeUInt8(namespaceLength, at + 25)
   bytes.writeUInt16LE(record.status ?? 0, at + 26)
   bytes.writeUInt16LE(record.place ?? 0, at + 28)
   bytes.writeUInt16LE(0, at + 30)

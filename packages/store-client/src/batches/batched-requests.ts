@@ -11,6 +11,7 @@ import {
   headersToStore,
   nameOfPath,
   versionPattern,
+  withExpected,
 } from '@backpack/protocol'
 import type { BatchSupport } from '../operations/store-features.js'
 import type { StoreNode, PutNodeOptions } from '../node-client.js'
@@ -31,6 +32,8 @@ const bytesMax = 2 * 1024 * 1024
 
 export interface FencedRecord extends BatchRecord {
   readonly fence?: Fence | undefined
+  /** The size of the data that the response will have. It counts towards the size of the batch. */
+  readonly responseBytes?: number
 }
 
 export interface BatchedRequest<Result> {
@@ -49,9 +52,12 @@ export type SendBatch<Result> = (
 
 type SupportCheck = Pick<BatchSupport, 'has' | 'refused'>
 
+/** For requests about buckets: every store that supports them accepts batches. */
+export const everyStore: SupportCheck = { has: () => true, refused: () => undefined }
+
 interface Waiting<Result> {
   readonly photo: BatchedRequest<Result>
-  readonly record: BatchRecord
+  readonly record: FencedRecord
   readonly resolve: (result: Result | Promise<Result>) => void
   readonly reject: (error: unknown) => void
 }
@@ -198,7 +204,7 @@ function takeBatch<Result>(queue: StoreQueue<Result>): Waiting<Result>[] {
   let bytes = 0
   let count = 0
   for (const { record } of queue.waiting) {
-    bytes += batchRecordBytes(record)
+    bytes += batchRecordBytes(record) + (record.responseBytes ?? 0)
     if (count > 0 && (bytes > bytesMax || count >= batchRecordsMax)) break
     count++
   }
@@ -218,7 +224,7 @@ export function recordOf(
   const name = path.includes('%') ? nameOfPath(path) : path.slice(1)
   const encoded = metadata === undefined ? noMetadata : encodeMetadata(metadata)
   if (name === undefined || encoded === undefined) return undefined
-  return {
+  const record = {
     name,
     version: version === undefined ? 0n : BigInt(`0x${version}`),
     contentType: contentType.trim(),
@@ -228,6 +234,7 @@ export function recordOf(
     metadata: encoded.lines,
     fence,
   }
+  return fence?.expected === undefined ? record : withExpected(record, fence.expected)
 }
 
 interface EncodedMetadata {

@@ -7,7 +7,7 @@ import {
   type ReceivedRecord,
   withVariantStatus,
 } from '@backpack/protocol'
-import { BatchedRequests, type FencedRecord, sameTurn } from './batched-requests.js'
+import { BatchedRequests, everyStore, type FencedRecord, sameTurn } from './batched-requests.js'
 import { errorIn } from '../node-responses.js'
 import type { HeadResult, NodeClient, StoreNode } from '../node-client.js'
 import { requestBatched } from './send-batch.js'
@@ -22,8 +22,6 @@ interface BlobFacts {
 }
 
 const missing: HeadResult = { outcome: 'missing' }
-/** Every store that supports buckets accepts batches. */
-const everyStore = { has: () => true, refused: () => undefined }
 
 export class NameLookups {
   readonly #requests: StoreRequests

@@ -41,7 +41,7 @@ interface StoreClock {
   readonly clock: string
   /** The store's time minus performance.now(). A slow response makes it too low, so deadlines are early rather than late. */
   readonly offsetMs: number
-  readonly takesTrailingMetadata: boolean
+  readonly features: ReadonlySet<string>
 }
 
 interface FencedWrite<Result> {
@@ -65,10 +65,13 @@ export class StoreFences {
   /** Call it as soon as a store's statistics have arrived. */
   noteStats({ url }: StoreNode, stats: unknown): void {
     const { fences, features = [] } = statsSchema.safeParse(stats).data ?? {}
-    const takesTrailingMetadata = features.includes('trailing-metadata' satisfies Feature)
     this.#clocks.set(
       url,
-      fences && { clock: fences.clock, offsetMs: fences.nowMs - performance.now(), takesTrailingMetadata },
+      fences && {
+        clock: fences.clock,
+        offsetMs: fences.nowMs - performance.now(),
+        features: new Set(features),
+      },
     )
     if (fences !== undefined && fences.model > (this.#options.model?.() ?? fences.model))
       this.#noteNewer(fences.model)
@@ -98,7 +101,9 @@ export class StoreFences {
       try {
         if (known === undefined) return await send(undefined, true)
         const deadline = { clock: known.clock, atMs: timeAt(known, deadlineMs) }
-        return await send({ model, deadline, expected }, sends === 1 && expected === undefined)
+        const fitsBatch =
+          expected === undefined || known.features.has('conditional-batches' satisfies Feature)
+        return await send({ model, deadline, expected }, sends === 1 && fitsBatch)
       } catch (error) {
         const code = codeOf(error) === 'NODE_REFUSED' ? detailOf(error, 'code') : undefined
         // A store that was downgraded does not include the fence in the text that it verifies.
@@ -111,7 +116,7 @@ export class StoreFences {
 
   /** False until the store's statistics have arrived. */
   takesTrailingMetadata({ url }: StoreNode): boolean {
-    return this.#clocks.get(url)?.takesTrailingMetadata === true
+    return this.#clocks.get(url)?.features.has('trailing-metadata' satisfies Feature) === true
   }
 
   /** The deadline that follows a body. Call it when the body has ended. */
@@ -148,7 +153,7 @@ export function deadlineExceeded(): ClusterError {
   return new ClusterError('DEADLINE_EXCEEDED', 'The write was not completed in time: try again')
 }
 
-/** The fence of a batch, which is out of date as soon as that of one record is. Conditional writes are not batched. */
+/** The fence of a batch, which is out of date as soon as that of one record is. An expected version is part of its record. */
 export function strictestOf(records: readonly { readonly fence?: Fence | undefined }[]): Fence | undefined {
   let model: Fence['model']
   let deadline: Fence['deadline']

@@ -7,6 +7,7 @@ import { until } from '@backpack/test-cluster/until'
 import { Readable } from 'node:stream'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { StoreFences } from '../../src/dispatch/store-fences.js'
+import { StoreRequests } from '../../src/dispatch/store-requests.js'
 import type { HttpNodeClient } from '../../src/http-node-client.js'
 import type { PutNodeOptions, StoreNode as Node } from '../../src/node-client.js'
 import { openClient } from '../open-client.js'
@@ -142,6 +143,23 @@ describe.each([
     expect(await write(second, noVersion)).toEqual(older)
     expect(await client.delete(node, path, second, undefined, { expected: noVersion })).toEqual(older)
     expect(await write(third, second)).toMatchObject({ outcome: 'stored', created: true })
+  })
+
+  test('conditional writes that share a batch each keep their own condition', async () => {
+    const { node, clientWith } = await setUp()
+    const client = await clientWith(1)
+    const paths = Array.from({ length: 10 }, (_, at) => `${path}${at}`)
+    for (const each of paths) await put(client, node, { version: second }, each)
+    await client.batches.knows(node)
+    const requests = vi.spyOn(StoreRequests.prototype, 'requestWhole')
+    onTestFinished(() => requests.mockRestore())
+    const writes = paths.map((each, at) =>
+      put(client, node, { version: third, fence: { expected: at % 2 === 0 ? first : second } }, each),
+    )
+    expect((await Promise.all(writes)).map(({ outcome }) => outcome)).toEqual(
+      paths.map((_, at) => (at % 2 === 0 ? 'older' : 'stored')),
+    )
+    expect(requests.mock.calls.map(([, { method }]) => method)).toEqual(['PUT', 'POST'])
   })
 })
 

@@ -27,10 +27,13 @@ const pollMs = 200
 const changesMax = 1_000
 /**
  * A commit costs the same for one change as for hundreds. So while the tree holds this many locks, as during a rewind, each
- * commit first waits a moment for more.
+ * commit first waits until no more changes arrive.
  */
 const busyLocksMin = 64
-const lingerMs = 5
+const lingerMs = 3
+const lingerMsMax = 50
+/** A busy tree is read thousands of times a second, and then checks only this often whether other processes are alive. */
+const aliveMs = 100
 
 type ChangeOutcome = { readonly result: unknown } | { readonly error: unknown }
 
@@ -49,6 +52,7 @@ export class FileTree implements ClusterTree {
   #view: TreeContent = emptyContent
   #state: TreeState = 'connected'
   #owner: TreeOwner | undefined
+  #alive = { owners: new Set<string>(), untilMs: 0 }
   #timer: NodeJS.Timeout | undefined
   readonly #changes = new Sequence()
   /** The changes that have no outcome yet, oldest first. */
@@ -201,9 +205,16 @@ export class FileTree implements ClusterTree {
   }
 
   #visible(content: TreeContent): TreeContent {
-    return withoutOwners(content, (owner) => {
-      return owner !== this.#owner?.identity && isOwnerGone(this.#processes, owner)
-    })
+    return withoutOwners(content, (owner) => owner !== this.#owner?.identity && this.#isGone(owner))
+  }
+
+  #isGone(owner: string): boolean {
+    const nowMs = performance.now()
+    if (nowMs > this.#alive.untilMs) this.#alive = { owners: new Set(), untilMs: nowMs + aliveMs }
+    if (this.#alive.owners.has(owner) && this.#isBusy) return false
+    const isGone = isOwnerGone(this.#processes, owner)
+    if (!isGone) this.#alive.owners.add(owner)
+    return isGone
   }
 
   /**
@@ -237,7 +248,7 @@ export class FileTree implements ClusterTree {
 
   /** Gives all waiting changes an outcome. It throws only if the file is unchanged, and they can be tried again. */
   async #commitWaiting(deadlineMs: number): Promise<void> {
-    if (this.#isBusy) await delay(lingerMs)
+    if (this.#isBusy) await this.#linger()
     const lock = await takeFileLock(this.#processes, deadlineMs)
     try {
       const before = this.#visible(this.#readFile())
@@ -260,6 +271,14 @@ export class FileTree implements ClusterTree {
       lock.release()
       // Listeners are notified of the change before the caller is. If the file cannot be read, the next reader gets the error.
       await this.#refreshes.next().catch(() => undefined)
+    }
+  }
+
+  async #linger(): Promise<void> {
+    const untilMs = performance.now() + lingerMsMax
+    for (let count = 0; this.#waiting.size > count && performance.now() < untilMs; ) {
+      count = this.#waiting.size
+      await delay(lingerMs)
     }
   }
 

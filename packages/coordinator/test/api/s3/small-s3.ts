@@ -1,5 +1,5 @@
 // A small cluster with buckets and an S3 listener, and a client that sends exactly what it is told.
-import { addBucket } from '@backpack/cluster-model'
+import { addBucket, createKey } from '@backpack/cluster-model'
 import { Secret } from '@backpack/protocol'
 import { requestOnce } from '@backpack/test-cluster/raw-http'
 import { until } from '@backpack/test-cluster/until'
@@ -66,6 +66,13 @@ export async function smallS3({ buckets = { photos: { wendy: 2 } }, fastLane = t
     }
   }
 
+  /** root is an admin without access to any bucket. */
+  async function addAdminKey(): Promise<void> {
+    const secretKey = new Secret(tokenOf('root'))
+    await createKey(tree, { accessKey: 'root', secretKey, buckets: [], admin: true })
+    await until(() => coordinator.snapshot.adminAccess !== 'open', 'the key is known')
+  }
+
   async function storedNames(): Promise<string[]> {
     const names: string[] = []
     for (const { store } of cluster.nodes.values())
@@ -75,7 +82,7 @@ export async function smallS3({ buckets = { photos: { wendy: 2 } }, fastLane = t
 
   const outcome = async (line: string, sent?: Sent) => (await ask(line, sent)).outcome
   const metrics = async () => (await fetch(`${cluster.url}/-/metrics`)).text()
-  return { ...cluster, s3, ask, outcome, storedNames, metrics }
+  return { ...cluster, s3, ask, outcome, addAdminKey, storedNames, metrics }
 }
 
 export const anonymous = { user: undefined }

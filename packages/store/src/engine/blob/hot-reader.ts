@@ -122,7 +122,7 @@ export class HotReader {
    */
   find(name: Buffer, { withData }: { withData: boolean }): FoundNeedle | undefined {
     const entry = this.#table.find(name)
-    if (entry === undefined || entry.tombstone) return undefined
+    if (entry === undefined) return undefined
     if (withData && isReadWhole(entry.lengthBytes)) return undefined
     const volume = this.#volumes.get(entry.volumeId)
     if (volume === undefined || !(entry.recent || this.#isRecentPlace(volume.file, entry))) return undefined

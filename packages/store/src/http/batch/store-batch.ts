@@ -5,6 +5,7 @@ import {
   type Fence,
   headersInLines,
   encodeBatch,
+  expectedIn,
   onlyNewStatus,
   type ReceivedRecord,
 } from '@backpack/protocol'
@@ -53,7 +54,8 @@ export async function storeBatch(
       work.done()
     }
     try {
-      const checkFence = store.fences.checkOf(fence, record.version)
+      const expected = expectedIn(record)
+      const checkFence = store.fences.checkOf(expected ? { ...fence, expected } : fence, record.version)
       store.batches.writes.put(record.name, record.data, optionsOf(record, isSigned, checkFence), onPut)
     } catch (error) {
       onPut(error, undefined)
@@ -72,7 +74,7 @@ function optionsOf(
 ): PutOptions {
   const { namespace, name, data, metadata, expirySeconds, checksum } = record
   const version = record.version === 0n ? undefined : record.version
-  if (namespace !== '')
+  if (namespace !== '' && expectedIn(record) === undefined)
     throw new StoreError('FORMAT_UNKNOWN', 'Only a newer release can store photos in a namespace')
   if (isSigned && version === undefined)
     throw new StoreError('VERSION_REQUIRED', 'A signed PUT of a blob must include its version')

@@ -3,11 +3,13 @@
 // batches go through batch-fast-path.ts instead.
 import { type BodyReader, clientOfAddress } from '@backpack/http-server'
 import { batchHeadTarget, batchReadTarget, batchTarget } from '@backpack/protocol'
+import { historyTargets } from '@backpack/store-client'
 import { type DaemonLog, ReusedBuffers } from '@backpack/system'
 import type { FastifyInstance } from 'fastify'
 import type { Store } from '../../store.js'
 import { announcedBatchBytes, receiveBatch } from '../batch/receive-batch.js'
 import { headBatch } from '../batch/head-batch.js'
+import { historyBatch } from '../batch/history-batch.js'
 import { readBatch } from '../batch/read-batch.js'
 import type { Permit, RequestAccess } from '../auth/request-access.js'
 import { fenceIn } from '../request-fence.js'
@@ -45,6 +47,7 @@ export function registerBatchRoute(app: FastifyInstance, { store, bodies, log, a
   for (const [target, read] of [
     [batchHeadTarget, headBatch],
     [batchReadTarget, readBatch],
+    [historyTargets.readBatch, historyBatch],
   ] as const)
     app.post(target, async (request, reply) => {
       access.requireReader()

@@ -1,6 +1,6 @@
 // The history of one store, through its routes and their client.
 import { formatVersion, Secret, taggedHeader } from '@backpack/protocol'
-import { type HistoryQuery, HttpNodeClient, type NameHistory } from '@backpack/store-client'
+import { type HistoryQuery, HttpNodeClient, type NameHistory, StoreRequests } from '@backpack/store-client'
 import { compactWithGarbage } from '@backpack/test-cluster/compact-with-garbage'
 import { printedRandom } from '@backpack/test-cluster/seeded-random'
 import { closeSync, openSync, writeSync } from 'node:fs'
@@ -218,6 +218,26 @@ test('what was replaced before the trash was emptied cannot be read, even with a
   ]
   expect(await Promise.all(reads)).toEqual(['cat 2', undefined, undefined])
 })
+
+test.each([{}, { clusterSecret: 'the secret of this cluster' }])(
+  'with %j, concurrent reads of small versions share a request, and a wrong hint fails alone',
+  async (options) => {
+    const { client, node, put, remove, history } = await historyStore(options)
+    const names = Array.from({ length: 20 }, (_, at) => `cat${at + 10}`)
+    for (const name of names) await put(name, 1).then(() => remove(name, 2))
+    const hints = (await history(0)).names.map(({ versions }) => versions[1]?.blob?.hint)
+    const requests = vi.spyOn(StoreRequests.prototype, 'request')
+    onTestFinished(() => requests.mockRestore())
+    const reads = names.map(async (name, at) => {
+      const wanted = { name: prefix + name, version: hexAt(1), hint: hints[at || 1], start: 0, sizeBytes: 7 }
+      return (await client.history.read(node, wanted)) as Buffer[] | undefined
+    })
+    expect((await Promise.all(reads)).map((chunks) => chunks?.join(''))).toEqual(
+      names.map((name, at) => (at === 0 ? undefined : `${name} 1`)),
+    )
+    expect(requests.mock.calls.map(([, { path }]) => path.split('?')[0])).toEqual(['/-/history/read'])
+  },
+)
 
 const targets = ['?since=0', '/find', '/read'].map((end) =>
   end.startsWith('?') ? `/-/history${end}` : `/-/history${end}?name=${prefix}cat&version=${hexAt(1)}`,

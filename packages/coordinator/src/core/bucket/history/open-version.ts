@@ -44,7 +44,7 @@ async function* readCopies(
       try {
         const find = () => nodes.history.find(node, { name, version, hint: known }, signal)
         const hint = searches ? await model.send(find) : known
-        const read = () => nodes.history.read(node, { name, version, hint, start }, signal)
+        const read = () => nodes.history.read(node, { name, version, hint, start, sizeBytes }, signal)
         for await (const chunk of (await model.send(read)) ?? []) {
           start += chunk.length
           checksum = crc32(chunk, checksum)

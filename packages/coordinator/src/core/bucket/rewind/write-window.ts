@@ -1,5 +1,5 @@
 /** Concurrent writes share their requests to the stores, their syncs and their changes of the configuration file. */
-const writesMax = 256
+const writesMax = 512
 const bytesMax = 64 * 1024 * 1024
 /** A larger object counts as this much, so that a few of them are copied at a time. */
 const objectBytesMax = bytesMax / 4

@@ -2,6 +2,14 @@
 import { ClusterError, detailOf, versionPattern } from '@backpack/protocol'
 import { parseJson } from '@backpack/system'
 import * as z from 'zod'
+import {
+  batchedBytesMax,
+  BatchedRequests,
+  everyStore,
+  type FencedRecord,
+  sameTurn,
+} from '../batches/batched-requests.js'
+import { requestBatched } from '../batches/send-batch.js'
 import { WholeBody } from '../dispatch/handlers.js'
 import type { StoreFences } from '../dispatch/store-fences.js'
 import type { StoreRequests } from '../dispatch/store-requests.js'
@@ -11,6 +19,7 @@ import type {
   HistoryQuery,
   NameHistory,
   VersionAddress,
+  WantedBytes,
 } from '../history-messages.js'
 import type { NodeResponse, StoreNode } from '../node-client.js'
 import { errorResponseOf, notAStore, readBytes, showNode } from '../node-responses.js'
@@ -18,6 +27,7 @@ import { errorResponseOf, notAStore, readBytes, showNode } from '../node-respons
 export const historyTargets = {
   page: '/-/history',
   read: '/-/history/read',
+  readBatch: '/-/blobs/history',
   find: '/-/history/find',
 } as const
 /** The most that a store allows for `bytesMax`. */
@@ -55,10 +65,17 @@ const endSchema = z.object({
 const foundSchema = z.object({ hint: z.string().optional() })
 const lineFeed = 0x0a
 
+type VersionBytes = AsyncIterable<Buffer> | Iterable<Buffer> | undefined
+
 /** Every call throws NODE_AWAY, NODE_REFUSED (also for a store of 1.2.0 or earlier), MODEL_OUTDATED and the signal's reason. */
 export class StoreHistoryClient {
   readonly #requests: StoreRequests
   readonly #fences: StoreFences
+  readonly #batched = new BatchedRequests(
+    everyStore,
+    (node, records) => this.#readBatch(node, records),
+    sameTurn,
+  )
 
   constructor(requests: StoreRequests, fences: StoreFences) {
     this.#requests = requests
@@ -82,11 +99,34 @@ export class StoreHistoryClient {
    * The bytes from `start` on, which the store has verified. Read them to the end, or leave the loop. Undefined if the version is not at
    * that location, or is damaged there.
    */
-  async read(
+  async read(node: StoreNode, wanted: WantedBytes, signal?: AbortSignal): Promise<VersionBytes> {
+    const { name, version, hint, start, sizeBytes = Number.POSITIVE_INFINITY } = wanted
+    const alone = () => this.#readAlone(node, wanted, signal)
+    if (hint === undefined || start > 0 || sizeBytes > batchedBytesMax) return alone()
+    const fence = this.#fences.ofRead(node, historyTargets.read)
+    const record = {
+      name,
+      version: BigInt(`0x${version}`),
+      contentType: hint,
+      responseBytes: sizeBytes,
+      fence,
+    }
+    const request = { recordOf: () => record, alone: () => Promise.resolve(undefined), signal }
+    const data = await this.#batched.request(node, request)
+    return data === undefined ? alone() : [data]
+  }
+
+  /** The data of each version, or undefined for one that must be requested on its own. */
+  async #readBatch(node: StoreNode, records: readonly FencedRecord[]) {
+    const results = await requestBatched(this.#requests, node, { target: historyTargets.readBatch, records })
+    return results?.map(({ status, data }) => (status === 200 ? data : undefined))
+  }
+
+  async #readAlone(
     node: StoreNode,
-    { name, version, hint, start }: VersionAddress & { readonly start: number },
-    signal?: AbortSignal,
-  ): Promise<AsyncIterable<Buffer> | Iterable<Buffer> | undefined> {
+    { name, version, hint, start }: WantedBytes,
+    signal: AbortSignal | undefined,
+  ): Promise<VersionBytes> {
     try {
       const target = targetOf(historyTargets.read, { name, version, hint, start })
       const { body } = await this.#post(node, target, signal, 'freely')
