@@ -2,6 +2,14 @@ export { adoptModelVersion, readModelVersion } from './model-version.js'
 export { type Actor, type ClientActor, processActor } from './audit/actor.js'
 export type { AuditEvent, AuditRecord } from './audit/audit-format.js'
 export { readAuditLog, withAudit } from './audit/audit-log.js'
+export {
+  type BackupRecord,
+  changeBackupRecords,
+  lastBackupAtMs,
+  lateBackupOf,
+  readBackupRecords,
+  withBackupRecord,
+} from './backup-records.js'
 export { setStoreUuid } from './store-uuid.js'
 export { type EpochProblem, judgeEpochs, lineageReportSchema } from './judge-epochs.js'
 export { claimIncomplete, markIncomplete, readIncomplete } from './incomplete-shards.js'
@@ -126,6 +134,7 @@ export { ZooKeeperTree } from './tree/zookeeper/zookeeper-tree.js'
 export { WatchedFolder } from './watch/watched-folder.js'
 export { treePaths } from './znode-paths.js'
 export {
+  bucketsMapCodec,
   epochRecordCodec,
   readIfValid,
   repairRequestCodec,

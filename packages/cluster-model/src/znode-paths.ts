@@ -24,6 +24,8 @@ export const treePaths = {
   bucketUsageRequest: '/bucket-usage-request',
   /** The latest upload with a private ACL that anybody could read, for each bucket that had one. */
   privateUploads: '/private-uploads',
+  /** When `backpack backup` last succeeded, for each target. */
+  backups: '/backups',
   /** Added to the version of /buckets-map to make the model version. */
   modelOffset: '/model-offset',
   /** How long stores keep deleted and overwritten objects. */

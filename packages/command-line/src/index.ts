@@ -66,6 +66,7 @@ export {
 export { type CommandOf2013, runCommandOf2013, runProgram } from './run-program.js'
 export { bindSharedCommands } from './shared-commands/index.js'
 export {
+  backupKeyOption,
   clusterSecretOption,
   compactOptions,
   editOptions,
@@ -77,6 +78,7 @@ export {
   quietOption,
   redisAccessOptions,
   s3DomainOption,
+  s3Options,
   storeOptions,
   requestLogOption,
   trustedProxyOption,

@@ -207,3 +207,18 @@ export const storeOptions = {
   },
   'blob-bytes-max': { type: 'string', describe: 'Reject blobs larger than this; default: 1gb' },
 } as const
+
+export const s3Options = {
+  's3-endpoint': {
+    type: 'string',
+    describe: 'The URL of the S3 service for an s3:// location [AWS_ENDPOINT_URL]',
+  },
+  's3-region': { type: 'string', describe: 'The region of the S3 service [AWS_REGION, else us-east-1]' },
+} as const
+
+export const backupKeyOption = {
+  'backup-key-file': {
+    type: 'string',
+    describe: 'A file with the key that encrypts a backup at an s3:// location [BACKPACK_BACKUP_KEY]',
+  },
+} as const

@@ -110,6 +110,7 @@ export {
   type BlobAddress,
   checkName,
   checkNameInBucket,
+  compareCodePoints,
   storedNameOfTarget,
   decodeTarget,
   nameOfTarget,

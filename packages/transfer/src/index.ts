@@ -12,6 +12,14 @@ export {
 export { metadataOptions, treeOptions } from './cli/import-options.js'
 export { metadataArguments, metadataOf, nameEncodingArgument } from './cli/metadata-arguments.js'
 export {
+  addressOf,
+  asFolder,
+  explainRemote,
+  s3Arguments,
+  type S3Folder,
+  s3FolderOf,
+} from './cli/remote-arguments.js'
+export {
   compactAndReport,
   compactArguments,
   type CompactionReport,

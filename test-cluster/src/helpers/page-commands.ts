@@ -26,7 +26,7 @@ export function readBlocks(name: string): PageSections {
 }
 
 /** The pages with operating procedures. Their headings are unique. */
-export const procedurePages = ['backup', 'recovery', 'capacity', 'upgrades'].map(
+export const procedurePages = ['backup', 'cluster-backup', 'recovery', 'capacity', 'upgrades'].map(
   (name) => `operations/${name}.md`,
 )
 
@@ -70,8 +70,9 @@ export interface PageSurroundings {
 export async function runAsTyped(command: string, { root, here, env }: PageSurroundings): Promise<string> {
   let text = command
     .replaceAll(
-      /^npx (backpack\S*) /gm,
-      (_, name: string) => `'${process.execPath}' '${builtCommand(name)}' `,
+      /^(?:npx )?(backpack[\w-]*) /gm,
+      (_, name: string) =>
+        `'${name === 'backpack-rsync' ? 'sh' : process.execPath}' '${builtCommand(name)}' `,
     )
     .replaceAll(/(?<= )\/(?=(?:var\/lib|backup|mnt|opt)\/)/g, `${root}/`)
   for (const [typed, meant] of here ?? []) text = text.replaceAll(typed, meant)

@@ -34,15 +34,10 @@ describe('in a cluster as on the page', { timeout: limitMs }, () => {
     await operated.close()
   })
 
-  /** Backs up the stores at these ports, and the model. */
-  async function backUp(ports: readonly number[]): Promise<void> {
-    if (ports.length > 0) await delay(copyAgeMs)
-    const save = (sections.get('Backing up a cluster') ?? []).lastIndexOf('mountpoint /backup/')
-    for (const port of ports) {
-      for (const command of (sections.get('Backing up a cluster') ?? []).slice(0, save))
-        await operated.runCommand(command.replaceAll('10001', String(port)))
-    }
-    expect(await operated.run('Backing up a cluster', save)).toBe('Saved 6 servers and 3 shards\n')
+  async function backUp({ withStores = true } = {}): Promise<void> {
+    if (withStores) await delay(copyAgeMs)
+    const printed = await operated.run('Backing up the stores', withStores ? 0 : -1)
+    expect(printed).toMatch(/^Saved 6 servers and 3 shards$/m)
   }
 
   test('the cluster is reported healthy', async () => {
@@ -142,7 +137,7 @@ describe('in a cluster as on the page', { timeout: limitMs }, () => {
 
   test('all ZooKeeper servers start empty, and get the model from its backup', async () => {
     const { cluster } = operated
-    await backUp([])
+    await backUp({ withStores: false })
     await Promise.all([1, 2, 3].map((id) => cluster.zookeeper(id).loseData()))
     expect(await operated.read(operated.photos.slice(0, 10))).toEqual([200])
     await Promise.all([1, 2, 3].map((id) => cluster.zookeeper(id).restart()))
@@ -155,7 +150,7 @@ describe('in a cluster as on the page', { timeout: limitMs }, () => {
   test('a node is restored from its backup', async () => {
     const { cluster } = operated
     const gone = await operated.uploadEverywhere('deleted-after-the-backup')
-    await backUp([10_001])
+    await backUp()
     for (const { shardId, name } of gone) {
       const path = `/${shardId}:${name}`
       expect((await cluster.request(cluster.coordinator(1), { method: 'DELETE', path })).status).toBe(204)
@@ -170,7 +165,7 @@ describe('in a cluster as on the page', { timeout: limitMs }, () => {
   test('the whole cluster is restored', async () => {
     const { cluster } = operated
     const gone = await operated.uploadEverywhere('deleted-after-the-backup-of-all')
-    await backUp([10_001, 10_002, 10_003])
+    await backUp()
     for (const { shardId, name } of gone) {
       const path = `/${shardId}:${name}`
       expect((await cluster.request(cluster.coordinator(1), { method: 'DELETE', path })).status).toBe(204)

@@ -7,6 +7,7 @@ import { blobBytes, runStride } from './blobs.mjs'
 import { fileSystemType } from './measure/machine-facts.mjs'
 import { measureRedis } from './redis-bytes.mjs'
 import { formatTable } from './report/table.mjs'
+import { backupBytes, measureBackup } from './rows/backup.mjs'
 import { measureColdGets } from './rows/cold-get.mjs'
 import { measureCompaction } from './rows/compact.mjs'
 import { measureAgainstEarlier } from './rows/earlier.mjs'
@@ -32,6 +33,7 @@ const rows = {
   'large-get': { measure: measureLargeGets, programs: ['nginx'] },
   'large-put': { measure: measureLargePuts, programs: ['nginx'] },
   compact: { measure: measureCompaction },
+  backup: { measure: measureBackup },
   earlier: { measure: measureAgainstEarlier },
   names: { measure: measurePages },
   'names-put': { measure: measureIndexedPuts },
@@ -119,6 +121,10 @@ function needsOf({ only, blobs, uploads, names, runs }) {
   const indexed = uses('names') * names + uses('rewind-plan') * plannedObjects
   return {
     memoryBytes: otherBytes + locked * blobs * blobBytes,
-    diskBytes: otherBytes + (dataSets * blobs + uploaded) * blobBytes + indexed * bytesPerName,
+    diskBytes:
+      otherBytes +
+      (dataSets * blobs + uploaded) * blobBytes +
+      indexed * bytesPerName +
+      uses('backup') * 2 * backupBytes,
   }
 }

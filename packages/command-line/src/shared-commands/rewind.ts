@@ -1,5 +1,11 @@
 import type { SharedCommand } from '../command.js'
-import { clusterSecretOption, jsonOption, redisAccessOptions } from '../shared-options.js'
+import {
+  backupKeyOption,
+  clusterSecretOption,
+  jsonOption,
+  redisAccessOptions,
+  s3Options,
+} from '../shared-options.js'
 
 export const rewindCommand: SharedCommand = {
   usage: 'rewind <folder>',
@@ -29,6 +35,12 @@ export const rewindCommand: SharedCommand = {
       describe:
         'The name under which a removed bucket returns; default: its own, or NAME-recovered if that is in use',
     },
+    'from-backup': {
+      type: 'string',
+      describe: 'Read the earlier objects from this target of `backpack backup`; default: from the trash',
+    },
+    ...backupKeyOption,
+    ...s3Options,
     ...clusterSecretOption,
     ...redisAccessOptions,
     ...jsonOption,
@@ -36,6 +48,7 @@ export const rewindCommand: SharedCommand = {
   examples: [
     ['$0 rewind photos --to 2h', 'Show what a rewind by two hours would change'],
     ['$0 rewind photos/2026/ --to "2026-01-31 14:30" --yes', 'Rewind one folder'],
+    ['$0 rewind photos/2026/ --to 20d --from-backup /backup/photos', 'Go back further than the trash'],
   ],
   epilogue: [
     'A rewind writes new versions, so another rewind can undo it. It leaves objects alone that are written while it runs, and you can interrupt and repeat it. A removed bucket returns as a private one.',

@@ -71,8 +71,9 @@ import { findOrphans, type OrphanedUpload, removeOrphan } from './bucket/multipa
 import { putInParts } from './bucket/multipart/put-in-parts.js'
 import { getPhoto, headPhoto, layoutOfPhoto, type PhotoLayout } from './bucket/objects/read-photo.js'
 import { allowTags, retagObject } from './bucket/objects/retag-object.js'
-import type { RewindCallbacks, RewindOptions } from './bucket/objects/rewind-types.js'
+import type { RewindCallbacks, RewindOptions, RewindReport } from './bucket/objects/rewind-types.js'
 import { planRewind, rewindBucket } from './bucket/rewind/rewind-bucket.js'
+import type { SavedBucket } from './bucket/rewind/saved-source.js'
 import { deletedVersionsOf, undeleteObject } from './bucket/undelete-object.js'
 import { completeUpload, listParts, putPart } from './bucket/multipart/upload-parts.js'
 import {
@@ -162,6 +163,9 @@ export interface CoreBucket extends Omit<Bucket<BucketBody, InternalOptions>, 'g
   abortRuleOf(name: string): string | undefined
   /** The options with which a multipart upload was begun. Throws UPLOAD_UNKNOWN. */
   uploadOptions(upload: UploadAddress): Promise<PhotoOptions & InternalOptions>
+  /** With `from`, the earlier state comes from that backup. */
+  planRewind(options: RewindOptions, from?: SavedBucket): Promise<RewindReport>
+  rewind(options: RewindOptions & RewindCallbacks, from?: SavedBucket): Promise<RewindReport>
   /** See findOrphans(). */
   orphans(signal?: AbortSignal): AsyncIterable<OrphanedUpload>
   /** See removeOrphan(). */
@@ -401,12 +405,12 @@ class BucketPhotos implements CoreBucket {
     return listTrash(this.#scope, options)
   }
 
-  planRewind(options: RewindOptions) {
-    return planRewind(this.#scope, options)
+  planRewind(options: RewindOptions, from?: SavedBucket) {
+    return planRewind(this.#scope, options, from)
   }
 
-  rewind(options: RewindOptions & RewindCallbacks) {
-    return rewindBucket(this.#scope, options)
+  rewind(options: RewindOptions & RewindCallbacks, from?: SavedBucket) {
+    return rewindBucket(this.#scope, options, from)
   }
 
   list(options: PageOptions = {}) {

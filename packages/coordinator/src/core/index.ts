@@ -57,6 +57,8 @@ export type {
   RewindReport,
   RewindSpace,
 } from './bucket/objects/rewind-types.js'
+export type { SavedBucket, SavedVersion } from './bucket/rewind/saved-source.js'
+export { gone } from './delete/deleted-versions.js'
 export type { PhotoLayout } from './bucket/objects/read-photo.js'
 export { isReservedHeader } from './bucket/objects/photo-of.js'
 export type { OrphanedUpload } from './bucket/multipart/orphaned-uploads.js'

@@ -19,6 +19,7 @@ import { join, resolve } from 'node:path'
 import { describeUnused, surveyNamespaces } from './survey-namespaces.js'
 import { Coordinator } from '../coordinator.js'
 import type { ImageOptions, CoordinatorLimits } from '../core/index.js'
+import { type BackupSchedule, scheduleBackup } from './backup/schedule.js'
 import type { StoreSettings } from './backpack-options.js'
 import {
   ballastBytes,
@@ -71,6 +72,7 @@ export interface ServerOptions {
   readonly s3Domains?: readonly string[] | undefined
   readonly trustedProxies?: readonly string[] | undefined
   readonly requestLog?: string | undefined
+  readonly backup?: BackupSchedule | undefined
   readonly limits?: Partial<CoordinatorLimits> | undefined
   readonly log: DaemonLog
   /** Receives warnings for the operator, which are also logged. */
@@ -188,6 +190,10 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
     if (!isCommand) stores.follow()
     if (!isTemporary) ballast.maintain(jobs, () => ballastBytes)
     closers.push(() => ballast.close())
+    const backup = isCommand
+      ? undefined
+      : await scheduleBackup(options.backup, { tree, jobs, onNote: options.onNote })
+    closers.push(async () => backup?.close())
 
     const copies = [...coordinator.snapshot.shards.values()]
       .flatMap(({ nodes }) => nodes)

@@ -29,6 +29,8 @@ import { pino } from 'pino'
 import * as z from 'zod'
 import { describeSetupCode } from '../api/auth/setup-code.js'
 import { allowListWarning } from '../api/images/allow-list-warning.js'
+import { scheduleOf } from './backup/schedule-arguments.js'
+import type { BackupSchedule } from './backup/schedule.js'
 import type { ServerAccess, ServerCopy } from './open-server.js'
 import { localUrlOf, type OnePortServer, openBucketsOf, serveOnePort } from './serve-one-port.js'
 
@@ -85,6 +87,7 @@ export async function runStart(given: unknown, signal: AbortSignal): Promise<num
     images: imageOptionsOf(options),
     limits: uploadLimitsOf(options),
     access: await readAccess(options),
+    backup: await scheduleOf(given, directory, signal),
     clusterSecret: await readClusterSecret(options.clusterSecretFile),
     onNote: printNote,
     signal,
@@ -111,7 +114,7 @@ export async function runStart(given: unknown, signal: AbortSignal): Promise<num
       () => false,
     )
     if (signal.aborted) return
-    announce(server, directory, options.allowForwarded || options.s3Domain.length > 0)
+    announce(server, settings, options.allowForwarded || options.s3Domain.length > 0)
     if (!isReady)
       printNote(
         'Not ready yet: a store is unreachable, or is building its name index. /-/ready reports when the server is ready.',
@@ -152,7 +155,7 @@ function readVariable(name: string, noun: string, bytesMin: number): Promise<Sec
 
 function announce(
   { url, plainUrl, setupCode, coordinator, copies, retention, warnings, queuedAtStart }: OnePortServer,
-  directory: string,
+  { directory, backup }: { directory: string; backup: BackupSchedule | undefined },
   servesOthers: boolean,
 ): void {
   const { snapshot } = coordinator
@@ -167,6 +170,10 @@ function announce(
     `${copies.length === 1 ? '1 copy' : `${copies.length} copies`} of each photo: ${copies.map(({ place }) => place).join(', ')}`,
   )
   printNote(`${describeRetention(retention)}.`)
+  if (backup !== undefined) {
+    const time = [backup.at.hour, backup.at.minute].map((part) => String(part).padStart(2, '0')).join(':')
+    printNote(`Backing up to ${backup.target} every day at ${time}.`)
+  }
   for (const { problem } of copies)
     if (problem !== undefined) printNote(`Warning: ${problem}. The other copies are served until it returns.`)
   if (shareDisk(copies))

@@ -1,19 +1,26 @@
 // A rewind with its record in the audit log, for the command and the console.
 import { type Actor, type ClusterTree, withAudit } from '@backpack/cluster-model'
-import type { CoreBucket, RewindCallbacks, RewindOptions, RewindReport } from '../core/index.js'
+import type { CoreBucket, RewindCallbacks, RewindOptions, RewindReport, SavedBucket } from '../core/index.js'
 
 export function auditedRewind(
   tree: ClusterTree,
   bucket: CoreBucket,
   author: { readonly actor: Actor; readonly onWarning: (warning: string) => void },
   options: RewindOptions & RewindCallbacks,
+  from?: SavedBucket,
 ): Promise<RewindReport> {
   const { prefix, toMs, deleteNewer, includeUncertain } = options
-  const details = { prefix, to: new Date(toMs).toISOString(), deleteNewer, includeUncertain }
+  const details = {
+    prefix,
+    to: new Date(toMs).toISOString(),
+    deleteNewer,
+    includeUncertain,
+    fromBackup: from && true,
+  }
   return withAudit(
     tree,
     { ...author, events: [{ action: 'rewind', bucket: bucket.name, details }] },
-    () => bucket.rewind(options),
+    () => bucket.rewind(options, from),
     ({ restored, reverted, deleted, unknown, unavailable }) => ({
       restored,
       reverted,

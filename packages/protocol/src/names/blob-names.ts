@@ -150,3 +150,10 @@ export function namespaceInName(storedName: string): string | undefined {
 export function namespaceInPath(path: string): string | undefined {
   return path.startsWith('/-/') ? namespaceInName(path.slice(1)) : undefined
 }
+
+/** The order of UTF-8 bytes. `<` would put an emoji before U+FFFF. */
+export function compareCodePoints(one: string, other: string): number {
+  let at = 0
+  while (at < one.length && one.charCodeAt(at) === other.charCodeAt(at)) at++
+  return (one.codePointAt(at) ?? -1) - (other.codePointAt(at) ?? -1)
+}

@@ -1,23 +1,22 @@
-// docs/operations/backup.md says that a store may run while rsync or restic copies its directory. Here it writes, deletes and compacts
+// docs/operations/cluster-backup.md says that a store may run while backpack-rsync or restic copies its directory. Here it writes, deletes and compacts
 // all the time, and creates and removes variants.
 // @module-tag restic
 // @module-tag rsync
-import { renameSync, rmSync } from 'node:fs'
+import { readFileSync, renameSync, rmSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
+import { builtCommand } from '@backpack/test-cluster/built-command'
 import { faultCount } from '@backpack/test-cluster/fault-count'
 import { expect, test } from 'vitest'
 import type { CheckReport, VolumeReport } from '../../src/maintenance/check/check-report.js'
 import { openStore } from '../helpers/open-store.js'
-import { Machine, sections } from './run-page.js'
+import { Machine } from './run-page.js'
 
 const harmless = /^the index log is missing; |^\d+\.volume is missing, though \d+\.index is there$/
 const ofNeedles =
   /^the file ends at |^\d+ bytes at \d+ are damaged|^\d+ records of the index log have no needle/
 const photosPerRound = 40
 const photo = (name: string) => Buffer.alloc(3_000, name)
-const [hold = '', rsync = '', release = '', check = ''] = (
-  sections.get('Backing up a single store') ?? []
-).slice(2)
+const copy = '/backup/backpack'
 
 /** Without those of needles after `storedBytes`, where the volume ended when the copy began. */
 function problemsBefore(
@@ -31,7 +30,7 @@ function problemsBefore(
 /** What `check` reports for the copy, without what the page calls harmless. */
 async function problemsOf(machine: Machine, storedBytes: ReadonlyMap<number, number>): Promise<string[]> {
   const printed = await machine
-    .runCommand(`${check} --json`)
+    .runCommand(`backpack check ${copy} --json`)
     .catch(({ stdout }: { stdout: string }) => stdout)
   const report = JSON.parse(printed) as CheckReport
   const problems = [
@@ -41,22 +40,32 @@ async function problemsOf(machine: Machine, storedBytes: ReadonlyMap<number, num
   return problems.filter((problem) => !harmless.test(problem))
 }
 
-/** Excludes what the page has rsync exclude, and restores the copy where rsync puts it. */
+/** Excludes what backpack-rsync excludes, and restores the copy where rsync puts it. */
 async function copyWithRestic(machine: Machine, isFirst: boolean): Promise<void> {
   const restic = 'RESTIC_PASSWORD=test restic --no-cache --repo /backup/restic'
-  const excluded = rsync
+  const excluded = readFileSync(builtCommand('backpack-rsync'), 'utf8')
     .match(/--exclude \S+/g)
     ?.join(' ')
     .replaceAll(/(?<=[ '])\//g, '')
   if (isFirst) await machine.runCommand(`${restic} init`)
+  await machine.runCommand('backpack hold /var/lib/backpack')
   await machine.runCommand(`${restic} backup ${excluded} /var/lib/backpack`)
+  await machine.runCommand('backpack hold /var/lib/backpack --release')
   await machine.runCommand(`${restic} restore latest --target /backup/restored`)
-  rmSync(machine.path('/backup/photos'), { recursive: true, force: true })
-  renameSync(
-    machine.path('/backup/restored') + machine.path('/var/lib/backpack'),
-    machine.path('/backup/photos'),
-  )
+  rmSync(machine.path(copy), { recursive: true, force: true })
+  renameSync(machine.path('/backup/restored') + machine.path('/var/lib/backpack'), machine.path(copy))
 }
+
+test('backpack-rsync refuses to restore over a running store, and to copy into a foreign directory', async () => {
+  const machine = new Machine()
+  await machine.start()
+  await machine.runCommand('backpack-rsync backup /var/lib/backpack /backup/')
+  await expect(machine.runCommand(`backpack-rsync restore ${copy} /var/lib/`)).rejects.toThrow('is running')
+  await machine.runCommand('mkdir /mnt/backpack && touch /mnt/backpack/mine')
+  await expect(machine.runCommand('backpack-rsync backup /var/lib/backpack /mnt/')).rejects.toThrow(
+    'neither empty nor',
+  )
+})
 
 test.for(['rsync', 'restic'])(
   'a copy of a busy store by %s has all that was stored before, and nothing that was deleted',
@@ -103,18 +112,18 @@ test.for(['rsync', 'restic'])(
           await store.delete(name)
           expected.set(name, undefined)
         }
-        await machine.runCommand(hold)
         const storedBytes = new Map((await store.stats()).volumes.map(({ id, sizeBytes }) => [id, sizeBytes]))
-        await (program === 'rsync' ? machine.runCommand(rsync) : copyWithRestic(machine, round === 0))
-        await machine.runCommand(release)
+        // The script also fails for the harmless findings of its check.
+        const script = 'backpack-rsync backup /var/lib/backpack /backup/ || test $? = 1'
+        await (program === 'rsync' ? machine.runCommand(script) : copyWithRestic(machine, round === 0))
         expect(await problemsOf(machine, storedBytes)).toEqual([])
         // The last copy is started as a store of its own.
         const readOnly = round < rounds - 1
-        const copy = await openStore({ path: machine.path('/backup/photos'), readOnly })
+        const copied = await openStore({ path: machine.path(copy), readOnly })
         for (const [name, data] of expected) {
-          expect((await copy.get(name))?.data.toString(), name).toBe(data?.toString())
+          expect((await copied.get(name))?.data.toString(), name).toBe(data?.toString())
         }
-        await copy.close()
+        await copied.close()
       }
     } finally {
       isBusy = false

@@ -2,7 +2,7 @@
 // @module-tag curl
 // @module-tag rsync
 import { findCommand } from '@backpack/test-cluster/page-commands'
-import { existsSync, readdirSync, readFileSync, renameSync, rmSync, symlinkSync } from 'node:fs'
+import { existsSync, renameSync, rmSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { flipBit, needlesOf, volumePath } from '../helpers/volume-on-disk.js'
@@ -43,14 +43,16 @@ test('the doctor checks the machine', async () => {
   expect(printed).toMatch(/^ok +permissions/m)
 })
 
-test('a backup of a running store can be restored, as a directory and as files', async () => {
+test('a backup of a running store can be restored', async () => {
   const machine = await startMachine()
-  expect(await machine.run('Backing up a single store')).toContain('no problems')
-  expect(readdirSync(machine.path('/backup/photos')).filter((name) => name.startsWith('lock'))).toEqual([])
-  expect(readFileSync(machine.path('/backup/files/pets/dog.jpg'), 'utf8')).toBe('the photo pets/dog.jpg')
+  expect(await machine.run('Backing up a single store')).toContain('Backed up')
   await put(machine, 'cat.jpg', 'a dog')
   await put(machine, 'later.jpg')
   await machine.run('Restoring a single store')
+  await machine.stop()
+  renameSync(machine.path('/var/lib/backpack'), machine.path('/var/lib/old'))
+  renameSync(machine.path('/var/lib/restored'), machine.path('/var/lib/backpack'))
+  await machine.start()
   expect(await contents(machine, [...photos, 'later.jpg'])).toEqual([...allPhotos, 404])
 })
 

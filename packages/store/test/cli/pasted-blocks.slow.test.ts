@@ -46,22 +46,15 @@ function filesIn(root: string): string[] {
 
 // The second column is a word of the block.
 test.each<[string, string, Failure]>([
-  ['Backing up a single store', 'rsync', { unmounted: store }],
-  ['Backing up a single store', 'rsync', { unmounted: '/backup' }],
-  ['Backing up a single store', 'rsync', { replaced: store }],
-  ['Backing up a single store', 'rsync', { failing: 'rsync' }],
-  ['Backing up a single store', 'export', { unmounted: '/backup' }],
-  ['Restoring a single store', 'rsync', { unmounted: backup }],
-  ['Restoring a single store', 'rsync', { unmounted: store }],
-  ['Restoring a single store', 'rsync', { failing: 'rsync' }],
-  ['Restoring a single store', 'rsync', { failing: 'systemctl' }],
   ['Moving a single store to a larger disk', 'rsync', { unmounted: store }],
   ['Moving a single store to a larger disk', 'rsync', { unmounted: '/mnt/larger' }],
   ['Moving a single store to a larger disk', 'systemctl start', { unmounted: store }],
   ['Rolling back a single store', 'export', { unmounted: '/backup' }],
-  ['Backing up a cluster', 'rsync', { unmounted: node1 }],
-  ['Backing up a cluster', 'rsync', { unmounted: '/backup' }],
-  ['Backing up a cluster', 'rsync', { replaced: node1 }],
+  ['Backing up the stores', 'rsync', { unmounted: node1 }],
+  ['Backing up the stores', 'rsync', { unmounted: '/backup' }],
+  ['Backing up the stores', 'rsync', { replaced: node1 }],
+  ['Backing up the stores', 'rsync', { unmounted: '/var/lib/backpack-store/10003' }],
+  ['Backing up a single store', 'backup', { unmounted: '/backup' }],
   ['Replacing a failed disk in a cluster', 'systemctl start', { unmounted: node4 }],
   ['Moving a cluster store to a larger disk', 'rsync', { unmounted: node4 }],
   ['Moving a cluster store to a larger disk', 'rsync', { unmounted: '/mnt/new' }],
@@ -80,7 +73,7 @@ test.each<[string, string, Failure]>([
     'systemctl() { echo "systemctl $1"; }',
     ...(failure.failing === undefined ? [] : [`${failure.failing}() { return 1; }`]),
     // There is no cluster here.
-    block?.replaceAll('npx backpack-cluster', 'true'),
+    block?.replaceAll(/(?:npx )?backpack-cluster/g, 'true'),
   ]
   const env = { UNMOUNTED: root + failure.unmounted }
   await expect(runAsTyped(script.join('\n'), { root, env })).rejects.toMatchObject({
@@ -91,7 +84,7 @@ test.each<[string, string, Failure]>([
 
 test('every block is one chain of commands for one place', () => {
   // Each daemon in the foreground gets its own terminal.
-  const startsDaemon = (block: string) => /^npx backpack (start|serve) /m.test(block)
+  const startsDaemon = (block: string) => /^(?:npx )?backpack (start|serve) /m.test(block)
   const chains = [...blocks.values()].flat().filter((block) => !startsDaemon(block))
   const steps = chains.flatMap((block) =>
     block

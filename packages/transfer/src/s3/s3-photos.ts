@@ -93,8 +93,10 @@ export class S3Photos implements PhotoService {
   }
 
   async get(name: string, options: GetOptions = {}): Promise<FoundPhoto | undefined> {
-    const { method = 'GET', signal = this.#options.signal, listed } = options
-    const request = { method, target: pathOf(name), signal, headers: { 'x-amz-checksum-mode': 'ENABLED' } }
+    const { method = 'GET', signal = this.#options.signal, listed, range } = options
+    const headers =
+      range === undefined ? { 'x-amz-checksum-mode': 'ENABLED' } : rangeHeader(range.start, range)
+    const request = { method, target: pathOf(name), signal, headers }
     const ask = () => this.#retried(signal, () => this.#send(request))
     try {
       let response = await ask()
@@ -108,13 +110,25 @@ export class S3Photos implements PhotoService {
       const properties = propertiesOfObject(name, response)
       if (method === 'HEAD') return { properties, body: response.body.resume() }
       const { body } = response
-      const resumed = Readable.from(this.#resumed(request, response), { objectMode: false })
+      const resumed = Readable.from(this.#resumed(request, response, range), { objectMode: false })
       // A generator that is destroyed before its first read does not run, and would leave the connection open.
       body.on('error', () => undefined)
       return { properties, body: resumed.once('close', () => body.destroy()) }
     } catch (error) {
       if (detailOf(error, 'status') === 404) return undefined
       throw error
+    }
+  }
+
+  /** The object may be missing. */
+  async delete(name: string, signal = this.#options.signal): Promise<void> {
+    try {
+      await this.#retried(signal, async () => {
+        const { body } = await this.#send({ method: 'DELETE', target: pathOf(name), signal })
+        await readText(body, errorBodyBytesMax)
+      })
+    } catch (error) {
+      if (!hasCode(error, 'NoSuchKey')) throw error
     }
   }
 
@@ -135,13 +149,17 @@ export class S3Photos implements PhotoService {
   }
 
   /** Yields the body, and requests the rest of the same object whenever the response breaks off. */
-  async *#resumed(request: DaemonRequest, first: NodeResponse): AsyncGenerator<Buffer, void, undefined> {
+  async *#resumed(
+    request: DaemonRequest,
+    first: NodeResponse,
+    wanted: GetOptions['range'],
+  ): AsyncGenerator<Buffer, void, undefined> {
     const { waitMs } = this.#options
     let backoff = new Backoff(waitMs, request.signal)
-    let doneBytes = 0
+    let doneBytes = wanted?.start ?? 0
     for (let response: NodeResponse | undefined = first; ; response = undefined) {
       try {
-        const range = doneBytes > 0 && { range: `bytes=${doneBytes}-` }
+        const range = doneBytes > 0 && rangeHeader(doneBytes, wanted)
         response ??= await this.#send({ ...request, headers: { ...request.headers, ...range } })
         // A service may ignore the range.
         let atBytes = Number(/^bytes (\d+)-/.exec(String(response.headers['content-range']))?.[1] ?? 0)
@@ -202,7 +220,8 @@ export class S3Photos implements PhotoService {
     const headers = { ...request.headers, ...signature }
     const response = await this.#daemon.request({ ...request, target, headers })
     this.#hasResponded = true
-    if (response.status === 200 || (response.status === 206 && 'range' in headers)) return response
+    const otherSuccess = 'range' in headers ? 206 : request.method === 'DELETE' ? 204 : 200
+    if (response.status === 200 || response.status === otherSuccess) return response
     throw await s3Error(response, await readText(response.body, errorBodyBytesMax))
   }
 }
@@ -213,6 +232,10 @@ function mayBeUnpacked({ headers }: NodeResponse, listed: ListingEntry | undefin
   if (length === undefined) return true
   if (listed === undefined || Number(length) === listed.sizeBytes) return false
   return etag === undefined || bareEtag(String(etag)) === bareEtag(listed.etag)
+}
+
+function rangeHeader(start: number, wanted: GetOptions['range']): Headers {
+  return { range: `bytes=${start}-${wanted?.end ?? ''}` }
 }
 
 function isSameObject(one: NodeResponse, other: NodeResponse): boolean {

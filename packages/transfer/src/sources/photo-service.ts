@@ -36,6 +36,8 @@ export interface GetOptions {
   readonly method?: 'GET' | 'HEAD'
   readonly signal?: AbortSignal
   readonly listed?: ListingEntry
+  /** Only for S3: the first and the last byte. If the service ignores it, the body continues beyond the last. */
+  readonly range?: { readonly start: number; readonly end: number } | undefined
 }
 
 export interface PhotoService {

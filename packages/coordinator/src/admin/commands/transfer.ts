@@ -4,6 +4,7 @@ import {
   jsonOption,
   quietOption,
   redisAccessOptions,
+  s3Options,
 } from '@backpack/command-line'
 import { listName, metadataOptions, ownFolder, treeOptions } from '@backpack/transfer'
 
@@ -38,11 +39,7 @@ const transferOptions = {
     default: '1m',
     describe: 'How long to retry while a store of the cluster or the S3 service is busy or unreachable',
   },
-  's3-endpoint': {
-    type: 'string',
-    describe: 'The URL of the S3 service for an s3:// location [AWS_ENDPOINT_URL]',
-  },
-  's3-region': { type: 'string', describe: 'The region of the S3 service [AWS_REGION, else us-east-1]' },
+  ...s3Options,
   'store-secret-file': {
     type: 'string',
     describe: 'A file that contains the secret of the store at an http:// location',

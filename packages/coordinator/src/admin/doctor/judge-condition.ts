@@ -25,7 +25,8 @@ export function judgeCondition({
   shards,
   servers,
 }: Pick<ClusterStatus, 'alarms' | 'shards' | 'servers'>): Finding[] {
-  const known = new Set<string>(checks.flatMap(([, codes]) => codes))
+  // examineBackups() reports a late backup, also for a stopped server.
+  const known = new Set<string>([...checks.flatMap(([, codes]) => codes), 'BACKUP_LATE'])
   const found = (check: string, isMeant: (code: string) => boolean) =>
     alarms.flatMap(({ code, severity, message: says, remedy }): Finding[] =>
       isMeant(code) ? [{ check, state: states[severity], says, remedy }] : [],
@@ -50,7 +51,7 @@ export function judgeStopped(directory: string, { problems, shards, servers }: C
 function judgeCopies(shards: ClusterStatus['shards'], servers: ClusterStatus['servers']): Finding {
   const check = 'copies'
   const remedy = servers.some(({ directory }) => directory !== undefined)
-    ? 'Give `backpack start` a --replica on another machine or a further --disk, and run `backpack backup` regularly'
+    ? 'Give `backpack start` a --replica on another machine or a further --disk'
     : 'Use shards of two stores, on two machines'
   const single = shards.filter(({ nodes }) => nodes.length < 2).map(({ id }) => id)
   if (single.length > 0) {

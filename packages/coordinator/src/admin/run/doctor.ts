@@ -13,6 +13,7 @@ import { dirname } from 'node:path'
 import * as z from 'zod'
 import { clusterSecretOf, clusterShape, describeAddress, withWatch } from '../cluster-options.js'
 import { examineAccess } from '../doctor/examine-access.js'
+import { examineBackups } from '../doctor/examine-backups.js'
 import { examineDisks, type ExamineStore } from '../doctor/examine-disks.js'
 import { examinePublic } from '../doctor/examine-public.js'
 import { examineRetention } from '../doctor/examine-retention.js'
@@ -55,6 +56,7 @@ export async function runDoctor(given: unknown, signal: AbortSignal): Promise<nu
           collectStatus({ cluster, tree, watch, openQueue, signal }).then((status) => [
             ...(stopped === undefined ? judgeCondition(status) : judgeStopped(stopped, status)),
             ...(status.retention ? examineRetention(status.retention, program) : []),
+            ...examineBackups(status),
           ]),
           examineStore && 'file' in address
             ? examineDisks(dirname(address.file), watch.snapshot, examineStore)

@@ -6,14 +6,18 @@ import {
   formatLocalTime,
   parseArguments,
   pastTimeArgument,
+  pathArgument,
   printJson,
   printLine,
   printNote,
   Progress,
+  usageError,
 } from '@backpack/command-line'
 import { codeOf, detailOf } from '@backpack/protocol'
 import * as z from 'zod'
 import type { Core, RewindOptions, RewindReport } from '../../core/index.js'
+import { type OpenSavedBucket, withSavedBucket } from '../../server/backup/names/saved-bucket.js'
+import { targetShape, withTarget } from '../../server/backup/open-target.js'
 import { auditedRewind } from '../../settings/audited-rewind.js'
 import { commandText, describeNamesakes, folderText } from '../history/command-text.js'
 import { findBucket, folderArgument, type FoundBucket } from '../history/find-bucket.js'
@@ -31,6 +35,8 @@ const schema = z.object({
   deleteNewer: z.boolean(),
   includeUncertain: z.boolean(),
   as: z.string().min(1, 'needs a name').optional(),
+  fromBackup: pathArgument.optional(),
+  ...targetShape,
   json: z.boolean(),
   ...coreShape,
 })
@@ -39,17 +45,39 @@ type RewindArguments = z.output<typeof schema>
 
 export async function runRewind(given: unknown, signal: AbortSignal): Promise<number> {
   const args = parseArguments(schema, given)
+  const { fromBackup, to: toMs } = args
+  if (fromBackup === undefined && (args.backupKeyFile ?? args.s3Endpoint ?? args.s3Region) !== undefined)
+    throw usageError('backup-key-file, s3-endpoint, s3-region: only with --from-backup')
+  const work = async (core: Core) => {
+    const found = await findBucket(core.tree, args.folder.bucket, toMs).catch((error: unknown) => {
+      if (fromBackup === undefined || !(error instanceof CliError)) throw error
+      const add = commandText(args, ['bucket', 'add', args.folder.bucket])
+      throw new CliError(error.message, { advice: `Create it first: ${add}` })
+    })
+    if (fromBackup === undefined) return planAndRewind(core, args, { found, signal })
+    let scans = 0
+    const onScan = () => {
+      if (scans++ === 0) printNote('The backup lacks a part of its name index, so its segments are read.')
+    }
+    const wanted = { ...found, toMs, signal, onScan }
+    return withTarget(fromBackup, { ...args, signal }, (target) =>
+      withSavedBucket(target, wanted, (from) => planAndRewind(core, args, { found, from, signal })),
+    )
+  }
   try {
-    return await withCore(args, (core) => planAndRewind(core, args, signal), { signal })
+    return await withCore(args, work, { signal })
   } catch (error) {
-    throw codeOf(error) === 'HISTORY_INCOMPLETE' && args.deleteNewer ? incompleteHistory(error) : error
+    throw codeOf(error) === 'HISTORY_INCOMPLETE' && args.deleteNewer ? incompleteHistory(error, args) : error
   }
 }
 
-async function planAndRewind(core: Core, args: RewindArguments, signal: AbortSignal): Promise<number> {
+async function planAndRewind(
+  core: Core,
+  args: RewindArguments,
+  { found, from, signal }: { found: FoundBucket; from?: OpenSavedBucket; signal: AbortSignal },
+): Promise<number> {
   const { to: toMs, yes, deleteNewer, includeUncertain, json } = args
   const { prefix } = args.folder
-  const found = await findBucket(core.tree, args.folder.bucket, toMs)
   checkBucket(found, args)
   const recovery = found.removed && (await planRecovery(core, found.removed, args.as))
   const name = recovery?.name ?? found.name
@@ -58,17 +86,18 @@ async function planAndRewind(core: Core, args: RewindArguments, signal: AbortSig
   const say = (lines: readonly string[]) => {
     if (!json) for (const line of lines) printLine(line)
   }
-  const about = { bucket: name, prefix, recovery: recovery ?? null }
+  const about = { bucket: name, prefix, recovery: recovery ?? null, backupAtMs: from?.createdAtMs }
   const showPlan = (plan: RewindReport) => {
-    say(renderPlan(folder, plan))
+    say([...renderPlan(folder, plan), ...(from === undefined ? [] : describeBackup(from, found, toMs))])
     if (json && (!yes || !plan.hasSpace)) printJson({ dryRun: true, ...about, ...reportJson(plan) })
     if (!plan.hasSpace) throw noSpace(plan)
   }
 
+  for (const problem of from?.problems ?? []) printNote(`Warning: ${problem}.`)
   if (recovery !== undefined) say(describeRecovery(recovery, core.snapshot().buckets.has(found.name)))
   if (!yes || recovery !== undefined) {
     const bucket = recovery === undefined ? core.bucket(name) : core.removedBucket(recovery.removed)
-    const plan = await bucket.planRewind(options)
+    const plan = await bucket.planRewind(options, from)
     showPlan(plan)
     if (!yes) {
       const hasWork = recovery !== undefined || changesOf(plan) > 0
@@ -85,6 +114,7 @@ async function planAndRewind(core: Core, args: RewindArguments, signal: AbortSig
     const result = await rewind(core, args, {
       name,
       options,
+      from,
       onPlan: recovery === undefined ? showPlan : undefined,
     })
     const undoToMs = changesOf(result) === 0 ? null : result.startedAtMs
@@ -101,10 +131,11 @@ async function planAndRewind(core: Core, args: RewindArguments, signal: AbortSig
 interface Rewind {
   readonly name: string
   readonly options: RewindOptions
+  readonly from: OpenSavedBucket | undefined
   readonly onPlan: ((plan: RewindReport) => void) | undefined
 }
 
-async function rewind(core: Core, args: RewindArguments, { name, options, onPlan }: Rewind) {
+async function rewind(core: Core, args: RewindArguments, { name, options, from, onPlan }: Rewind) {
   let progress: Progress | undefined
   let shown = 0
   try {
@@ -124,6 +155,7 @@ async function rewind(core: Core, args: RewindArguments, { name, options, onPlan
           shown = done
         },
       },
+      from,
     )
   } catch (error) {
     progress?.stop()
@@ -154,6 +186,18 @@ function checkBucket({ name, createdAtMs, removed, namesakes }: FoundBucket, arg
     throw new CliError(`Bucket ${name} exists, and --as only names a removed bucket.`)
 }
 
+function describeBackup(from: OpenSavedBucket, { name, namespace }: FoundBucket, toMs: number): string[] {
+  const gap = ' Changes between it and the chosen time may be missing from it.'
+  return [
+    `The source is the backup of ${formatLocalTime(from.createdAtMs)}.${from.createdAtMs === toMs ? '' : gap}`,
+    ...(from.namespace === namespace
+      ? []
+      : [
+          `Its bucket ${name} is not this one. The objects get the keys and the public access of the present bucket.`,
+        ]),
+  ]
+}
+
 function changesOf({ restored, reverted, deleted }: RewindReport): number {
   return restored + reverted + deleted
 }
@@ -165,11 +209,18 @@ function reportJson(report: RewindReport) {
 /** It has the absolute time, because a duration such as `2h` would mean a later time by then. */
 function repeatText(args: RewindArguments): string {
   const { folder, to, deleteNewer, includeUncertain, as } = args
+  const values = Object.entries({
+    as,
+    'from-backup': args.fromBackup,
+    'backup-key-file': args.backupKeyFile,
+    's3-endpoint': args.s3Endpoint,
+    's3-region': args.s3Region,
+  })
   return commandText(args, [
     ...['rewind', folderText(folder.bucket, folder.prefix), '--to', formatLocalTime(to)],
     ...(deleteNewer ? ['--delete-newer'] : []),
     ...(includeUncertain ? ['--include-uncertain'] : []),
-    ...(as === undefined ? [] : ['--as', as]),
+    ...values.flatMap(([name, value]) => (value === undefined ? [] : [`--${name}`, value])),
     '--yes',
   ])
 }
@@ -200,7 +251,16 @@ function noSpace({ neededBytes, availableBytes }: RewindReport): CliError {
   )
 }
 
-function incompleteHistory(cause: unknown): CliError {
+function incompleteHistory(cause: unknown, { fromBackup }: RewindArguments): CliError {
+  if (fromBackup !== undefined)
+    return new CliError(
+      '--delete-newer could delete objects that existed at that time, but are missing from the backup.',
+      {
+        advice:
+          'Leave the option out, or give the exact time of a complete generation, as `backpack restore --list` shows it.',
+        cause,
+      },
+    )
   const sinceMs = detailOf(cause, 'completeSinceMs')
   const state = Number.isFinite(sinceMs)
     ? `complete only since ${formatLocalTime(Number(sinceMs))}`

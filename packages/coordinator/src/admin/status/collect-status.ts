@@ -1,5 +1,13 @@
 // Collects everything that `status` shows. `status --json` prints the same object.
-import type { ClusterTree, ClusterWatch, DaemonEntry, QueueFigures } from '@backpack/cluster-model'
+import {
+  type BackupRecord,
+  type ClusterTree,
+  type ClusterWatch,
+  type DaemonEntry,
+  isOneProcess,
+  type QueueFigures,
+  readBackupRecords,
+} from '@backpack/cluster-model'
 import { type ShownRepair, countByTarget } from '../../core/index.js'
 import { coordinatorUrls } from '../coordinator-urls.js'
 import type { QueueAccess } from '../queue-access.js'
@@ -18,6 +26,8 @@ export interface ClusterStatus {
   readonly servers: readonly ServerStatus[]
   readonly retention?: RetentionStatus
   readonly history?: HistoryStatus
+  /** Only for a server: its targets, the latest first. */
+  readonly backups?: readonly BackupRecord[] | undefined
   readonly queue: QueueStatus
   readonly daemons: readonly DaemonEntry[]
   /** The background jobs of all daemons that respond. */
@@ -91,10 +101,19 @@ export async function collectStatus({
   )
   signal.throwIfAborted()
   const figures = 'error' in queue ? undefined : queue.figures
+  const backups = isOneProcess(snapshot) ? await readBackupRecords(tree).catch(() => undefined) : undefined
   const { judgeHere } = await import('./judge-here.js')
   const condition =
     reported ??
-    (await judgeHere({ tree, model: snapshot, states, figures: figuresIn(reports), queue: figures, parked }))
+    (await judgeHere({
+      tree,
+      model: snapshot,
+      states,
+      figures: figuresIn(reports),
+      queue: figures,
+      parked,
+      backups,
+    }))
   const { collectHistory } = await import('./collect-history.js')
   const history = await collectHistory(tree, snapshot, { reports, queue: figures })
   const treeProblems =
@@ -121,6 +140,7 @@ export async function collectStatus({
     })),
     retention: collectRetention(snapshot, figuresIn(reports)),
     history,
+    backups,
     queue,
     daemons,
     jobs,

@@ -1,5 +1,5 @@
 // The queue's figures in sentences.
-import type { QueueFigures } from '@backpack/cluster-model'
+import type { BackupRecord, QueueFigures } from '@backpack/cluster-model'
 import { countOf, formatCount } from '@backpack/command-line'
 
 const secondMs = 1_000
@@ -31,4 +31,16 @@ export function describeAge(ageMs: number): string {
   if (ageMs < hourMs) return `${Math.floor(ageMs / minuteMs)} min`
   if (ageMs < dayMs) return `${Math.floor(ageMs / hourMs)} h`
   return `${Math.floor(ageMs / dayMs)} d`
+}
+
+export function describeBackup(record: BackupRecord, atMs: number): string {
+  const { target, succeededAtMs, verifiedAtMs, generations, scheduledSinceMs } = record
+  const ago = (timeMs: number) => `${describeAge(Math.max(0, atMs - timeMs))} ago`
+  const facts = [
+    succeededAtMs === undefined ? 'no successful run yet' : `last backup ${ago(succeededAtMs)}`,
+    ...(verifiedAtMs === undefined ? [] : [`verified ${ago(verifiedAtMs)}`]),
+    ...(generations === undefined ? [] : [countOf(generations, 'generation')]),
+    ...(scheduledSinceMs === undefined ? [] : ['scheduled daily']),
+  ]
+  return `${target}: ${facts.join(', ')}`
 }

@@ -1,5 +1,6 @@
 // Works out what is wrong with the cluster when no coordinator can report it. When a problem began is then mostly unknown.
 import {
+  type BackupRecord,
   type ClusterSnapshot,
   type ClusterTree,
   epochRecordCodec,
@@ -20,6 +21,7 @@ export interface SeenCluster {
   /** Of the stores that responded, by server id. */
   readonly figures: ReadonlyMap<string, NodeFigures>
   readonly queue: QueueFigures | undefined
+  readonly backups: readonly BackupRecord[] | undefined
   /** How many parked copies each node waits for, by its id. */
   readonly parked: ReadonlyMap<string, number>
 }
@@ -31,6 +33,7 @@ export async function judgeHere({
   figures,
   queue,
   parked,
+  backups,
 }: SeenCluster): Promise<ShownCondition> {
   const notes = await readNotes(tree)
   const { alarms, underReplicated, copies, repairs } = judgeCluster({
@@ -39,6 +42,7 @@ export async function judgeHere({
     isTreeUnreachable: tree.state !== 'connected',
     queue,
     parked,
+    backups,
     node: (id): NodeFacts => {
       return { isUp: states.get(id) !== 'down', downSinceMs: undefined, figures: figures.get(id) }
     },

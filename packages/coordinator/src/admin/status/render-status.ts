@@ -13,7 +13,7 @@ import { describeVersion } from '../../package-version.js'
 import type { ShownAlarm } from './query-condition.js'
 import { renderRetention } from './collect-retention.js'
 import type { ClusterStatus, ServerStatus, ShardStatus } from './collect-status.js'
-import { describeAge, describeFigures } from './describe-figures.js'
+import { describeAge, describeBackup, describeFigures } from './describe-figures.js'
 
 const barCells = 20
 const uncheckedBuckets =
@@ -38,6 +38,7 @@ export function renderStatus(status: ClusterStatus, { problemsFirst = false } = 
     ...section('Local stores', renderLocal(servers)),
     ...section('Copies', [renderCopies(status), ...shards.flatMap(renderRepair)]),
     ...section('Retention', [...renderTrash(status), ...renderHistory(status)]),
+    ...section('Backups', renderBackups(status)),
     ...section('Queue', figures),
     ...section('Daemons', daemons.length === 0 ? ['none registered'] : renderDaemons(daemons, atMs)),
     ...(problemsFirst ? [] : problems),
@@ -66,6 +67,7 @@ export function renderStopped(status: ClusterStatus, { directory, absences }: St
     ),
     ...section('Stores', stores),
     ...section('Retention', renderTrash(status)),
+    ...section('Backups', renderBackups(status)),
     ...section('Problems', status.problems),
   ]
 }
@@ -99,6 +101,11 @@ function renderHistory({ history }: ClusterStatus): string[] {
   )
   const since = history.completeSinceMs === 0 ? '' : ` since ${formatLocalTime(history.completeSinceMs)}`
   return [`History: complete${since}`, ...emptied]
+}
+
+function renderBackups({ backups, atMs }: ClusterStatus): string[] {
+  if (backups?.length === 0) return ['none recorded']
+  return (backups ?? []).map((record) => describeBackup(record, atMs))
 }
 
 function renderRepair({ id, repair }: ShardStatus): string[] {

@@ -1,8 +1,15 @@
 // Reads where an import comes from and where an export goes: a directory, s3://bucket/folder, or the address of a store.
-import { CliError, pathArgument, readSecretFile, urlArgument, usageError } from '@backpack/command-line'
-import { nameOfPath, Secret } from '@backpack/protocol'
-import { connectionErrors, type S3Address, TransferError } from '@backpack/transfer'
-import * as z from 'zod'
+import { pathArgument, readSecretFile, usageError } from '@backpack/command-line'
+import { nameOfPath, type Secret } from '@backpack/protocol'
+import {
+  addressOf,
+  asFolder,
+  explainRemote,
+  type S3Address,
+  s3Arguments,
+  s3FolderOf,
+} from '@backpack/transfer'
+import type * as z from 'zod'
 
 /** `folder` is empty, or ends with a slash. */
 export type OtherSide =
@@ -16,11 +23,7 @@ export type OtherSide =
     }
 
 export const otherSideShape = {
-  s3Endpoint: z.string().optional(),
-  s3Region: z
-    .string()
-    .regex(/^[\w-]+$/, 'must be a region, such as eu-central-1')
-    .optional(),
+  ...s3Arguments,
   storeSecretFile: pathArgument.optional(),
 }
 
@@ -45,57 +48,15 @@ export async function otherSideOf(text: string, given: SideArguments): Promise<O
       folder: asFolder(nameOfPath(pathname) ?? pathname.slice(1)),
     }
   }
-  const [, bucket, folder = ''] = /^s3:\/\/([\w.-]+)(?:\/(.*))?$/s.exec(text) ?? []
-  if (bucket === undefined)
+  if (scheme !== 's3')
     throw usageError('Give a directory, s3://<bucket>/<folder>, or http://<host>:<port>/ of a store.')
-  return { kind: 's3', address: s3AddressOf(bucket, given), folder: asFolder(folder) }
-}
-
-/** There is no default endpoint, so that photos and keys go only to an explicitly given address. */
-function s3AddressOf(bucket: string, { s3Endpoint, s3Region }: SideArguments): S3Address {
-  const variable = (name: string) => process.env[`AWS_${name}`] || undefined
-  const endpoint = s3Endpoint ?? variable('ENDPOINT_URL_S3') ?? variable('ENDPOINT_URL')
-  if (endpoint === undefined)
-    throw usageError(
-      's3-endpoint: give the URL of the S3 service, such as https://s3.eu-central-1.amazonaws.com',
-    )
-  const [id, secret, token] = ['ACCESS_KEY_ID', 'SECRET_ACCESS_KEY', 'SESSION_TOKEN'].map(variable)
-  if ((id === undefined) !== (secret === undefined))
-    throw usageError('Set both AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or neither.')
-  return {
-    endpoint: addressOf(endpoint, 's3-endpoint:'),
-    region: s3Region ?? variable('REGION') ?? variable('DEFAULT_REGION') ?? 'us-east-1',
-    bucket,
-    key:
-      id && secret
-        ? { id, secret: new Secret(secret), token: token ? new Secret(token) : undefined }
-        : undefined,
-  }
-}
-
-function addressOf(text: string, what: string): URL {
-  const url = urlArgument.safeParse(text).data
-  if (url?.username === '' && url.password === '') return url
-  throw usageError(`${what} must be http://host:port or https://host, without a user or password`)
-}
-
-function asFolder(text: string): string {
-  return text === '' || text.endsWith('/') ? text : `${text}/`
-}
-
-const advice = {
-  s3: 'Check the bucket, --s3-endpoint, --s3-region, AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.',
-  store: 'Check that it is a running store. If it has a secret, give it with --store-secret-file.',
+  return { kind: 's3', ...(await s3FolderOf(text, given)) }
 }
 
 /** Names the remote service in the error, if the error came from there. */
 export function explainSide(error: unknown, side: OtherSide): unknown {
   if (side.kind === 'directory') return error
-  const { origin } = side.kind === 's3' ? side.address.endpoint : side.url
-  const { code = '', message } = error as NodeJS.ErrnoException
-  const options = { advice: advice[side.kind], cause: error }
-  if (error instanceof TransferError)
-    return new CliError(`${origin}: ${message}${message.includes(code) ? '' : ` (${code})`}`, options)
-  const isUnreachable = connectionErrors.has(code) || /CERT|SSL|TLS|LEAF|^HPE_|^UND_/.test(code)
-  return isUnreachable ? new CliError(`${origin} cannot be reached: ${message}`, options) : error
+  if (side.kind === 's3') return explainRemote(error, side.address.endpoint)
+  const advice = 'Check that it is a running store. If it has a secret, give it with --store-secret-file.'
+  return explainRemote(error, side.url, advice)
 }

@@ -149,7 +149,10 @@ export class CoordinatorMetrics {
   }
 }
 
-function setAlarms(registry: MetricsRegistry, { alarms, underReplicated, copies }: ClusterCondition): void {
+function setAlarms(
+  registry: MetricsRegistry,
+  { alarms, underReplicated, copies, lastBackupAtMs }: ClusterCondition,
+): void {
   const active = registry.labelled(
     'alarms',
     'Active alarms, one series each',
@@ -164,6 +167,11 @@ function setAlarms(registry: MetricsRegistry, { alarms, underReplicated, copies 
     'under_replicated_photos',
     'Photos that are missing from at least one store of their shard',
     underReplicated,
+  )
+  registry.set(
+    'backup_age_seconds',
+    'The age of the last successful backup of a server; missing if there was none',
+    lastBackupAtMs === undefined ? undefined : Math.round((Date.now() - lastBackupAtMs) / 1000),
   )
   const ofShards = registry.labelled(
     'shard_under_replicated_photos',

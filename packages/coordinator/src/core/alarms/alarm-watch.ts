@@ -2,9 +2,12 @@
 // had before their nodes became unreachable. Alarms only report: no read, write or deletion depends on them.
 import type { Jobs, PeriodicJob } from '@backpack/system'
 import {
+  type BackupRecord,
   type ClusterTree,
   type ClusterWatch,
+  isOneProcess,
   type QueueFigures,
+  readBackupRecords,
   type RepairState,
   repairStateCodec,
   treePaths,
@@ -45,6 +48,7 @@ export class AlarmWatch {
   #codes: readonly Alarm['code'][] = []
   #photos = new Map<string, number>()
   #parked: ReadonlyMap<string, number> = new Map()
+  #backups: readonly BackupRecord[] = []
   #parkedAtMs = Number.NEGATIVE_INFINITY
   readonly #job: PeriodicJob
 
@@ -112,7 +116,9 @@ export class AlarmWatch {
     const { tree, watch, health, nodeStats, incompleteNodes, incompleteShards, limits } = this.#context
     const [epochs, repairs] = await Promise.all([incompleteNodes.records(), this.#repairs.read()])
     const parked = await this.#countParked(figures)
+    if (isOneProcess(watch.snapshot)) this.#backups = await readBackupRecords(tree).catch(() => this.#backups)
     return {
+      backups: this.#backups,
       atMs: Date.now(),
       model: watch.snapshot,
       isTreeUnreachable: tree.state !== 'connected',

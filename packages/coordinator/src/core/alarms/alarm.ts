@@ -168,6 +168,12 @@ export const alarmKinds = {
     remedy:
       'Enlarge the disk, or free some space on it. The alarm ends a day after the trash was last shortened.',
   },
+  BACKUP_LATE: {
+    meaning: 'The last successful backup is more than 36 hours old',
+    severity: 'warning',
+    remedy:
+      'Run `backpack backup` by hand, and check the output of the server or of cron. For a longer interval, pass it `--late-after`.',
+  },
   ROOM_LOW: {
     meaning: 'The writable shards have less than 5 % of their capacity left',
     severity: 'warning',

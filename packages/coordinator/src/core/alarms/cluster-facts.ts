@@ -1,6 +1,7 @@
 // Everything that the alarms depend on: plain values of one moment. A coordinator has them anyway. `backpack-cluster status` requests
 // them if no coordinator responds.
 import type {
+  BackupRecord,
   ClusterSnapshot,
   EpochRecord,
   ParkedTask,
@@ -46,6 +47,8 @@ export interface ClusterFacts {
   /** The ids of the shards that missed a change of a bucket. */
   readonly incompleteShards: ReadonlySet<string>
   readonly buckets: readonly BucketFacts[]
+  /** Only a server has them. */
+  readonly backups?: readonly BackupRecord[] | undefined
   /** Of this coordinator. */
   readonly isSpoolFull?: boolean | undefined
   readonly clockDifferenceMsMax: number

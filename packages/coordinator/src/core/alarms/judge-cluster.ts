@@ -1,5 +1,12 @@
 // Works out what is wrong with a cluster. The command, the HTTP response, the metrics and the page all show this. Pure.
-import { isOneProcess, type RepairState, type QueueFigures, warnOfSharedHosts } from '@backpack/cluster-model'
+import {
+  isOneProcess,
+  lastBackupAtMs,
+  lateBackupOf,
+  type RepairState,
+  type QueueFigures,
+  warnOfSharedHosts,
+} from '@backpack/cluster-model'
 import { describeVersion } from '../../package-version.js'
 import { type Alarm, raise, sortAlarms, type AlarmCode } from './alarm.js'
 import { alarmsOfBuckets } from './bucket-alarms.js'
@@ -7,7 +14,7 @@ import type { ClusterFacts } from './cluster-facts.js'
 import { isFull } from './disk-alarms.js'
 import { copiesOf, type ShardCopies, sumOfMissing } from './missing-copies.js'
 import { alarmsOfNode } from './node-alarms.js'
-import { countOf, formatCount, formatBytes } from '@backpack/command-line'
+import { countOf, formatCount, formatBytes, formatTime } from '@backpack/command-line'
 
 export interface ClusterCondition {
   /** The worst first. */
@@ -18,6 +25,8 @@ export interface ClusterCondition {
   readonly copies: ReadonlyMap<string, ShardCopies>
   /** Repairs in progress, by shard id. */
   readonly repairs: ReadonlyMap<string, ShownRepair>
+  /** The time of the state that the last successful backup has saved. */
+  readonly lastBackupAtMs?: number | undefined
 }
 
 /** The progress of a shard's repair. */
@@ -51,12 +60,14 @@ export function judgeCluster(facts: ClusterFacts): ClusterCondition {
     ...alarmsOfRepairs(facts),
     ...alarmsOfQueue(facts),
     ...alarmsOfModel(facts),
+    ...alarmsOfBackup(facts),
   ])
   return {
     alarms: isOneProcess(facts.model) ? alarms.map((alarm) => withLocalRemedy(alarm, facts.model)) : alarms,
     underReplicated: sumOfMissing(copies.values()),
     copies,
     repairs: new Map([...facts.repairs].flatMap(([id, state]) => showRepair(id, state))),
+    lastBackupAtMs: lastBackupAtMs(facts.backups ?? []),
   }
 }
 
@@ -70,6 +81,18 @@ function alarmsOfSpool({ isSpoolFull = false, model }: ClusterFacts): Alarm[] {
     ? 'The disk of the data directory is full: large uploads fail, and so may changes of buckets and keys'
     : "The disk of a coordinator's spool directory is full: large uploads fail"
   return [{ ...raise('DISK_FULL', message), remedy: 'Free some space on that disk, or enlarge it.' }]
+}
+
+function alarmsOfBackup({ backups = [], atMs }: ClusterFacts): Alarm[] {
+  const late = lateBackupOf(backups, atMs)
+  if (late === undefined) return []
+  const { succeededAtMs, scheduledSinceMs } = late
+  const which = scheduledSinceMs === undefined ? 'backup' : 'backup to the target of --backup-to'
+  const message =
+    succeededAtMs === undefined
+      ? `No ${which} has succeeded yet`
+      : `The last successful ${which} is of ${formatTime(succeededAtMs)}`
+  return [raise('BACKUP_LATE', message)]
 }
 
 /** While a node is down, a repair cannot be complete, and the node has an alarm of its own. */

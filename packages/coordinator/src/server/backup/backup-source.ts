@@ -31,6 +31,8 @@ export interface SourceShard {
 export interface Source {
   readonly model: ModelNodes
   readonly shards: readonly SourceShard[]
+  /** The directory is that of `backpack serve`, so the model is empty. */
+  readonly isSingleStore?: true | undefined
 }
 
 export interface SourceSnapshot extends Source {
@@ -49,9 +51,10 @@ export interface SnapshotOptions extends Preferences {
   readonly signal: AbortSignal
 }
 
-/** Refuses anything but a server's directory with an available store for each shard. */
+/** Refuses anything but a single store, or a server's directory with an available store for each shard. */
 export async function readSource(directory: string): Promise<Source> {
   checkDirectory(directory)
+  if (!existsSync(join(directory, dataFiles.model))) return readSingleStore(directory)
   const tree = await FileTree.open({ path: join(directory, dataFiles.model) })
   try {
     const { servers, shards, problems } = await readCluster(tree)
@@ -94,7 +97,7 @@ export async function snapshotSource(directory: string, options: SnapshotOptions
   const deadlineMs = performance.now() + options.waitMs
   while (true) {
     const createdAt = new Date().toISOString()
-    const { model, shards: all } = await readSource(directory)
+    const { shards: all, ...source } = await readSource(directory)
     const paths = all.flatMap(({ nodes }) => nodes.flatMap((node) => (node.unavailable ? [] : [node.place])))
     // A task is queued before its request is acknowledged, and may be done at any time. So the queue counts before and after the snapshot.
     const before = await readBacklog(directory)
@@ -113,8 +116,8 @@ export async function snapshotSource(directory: string, options: SnapshotOptions
     const isGood = shards.every(({ isBest, gap }) => (wantsBest ? isBest : gap === undefined))
     if (isGood || performance.now() >= deadlineMs || !paths.some(internals.isStoreRunning))
       return {
+        ...source,
         createdAt,
-        model,
         shards,
         volumes: new Map(paths.map((path, at) => [path, snapshots[at] ?? []])),
       }
@@ -133,18 +136,24 @@ function checkDirectory(directory: string): void {
   if (has(dataFiles.migrated))
     refuse(
       `The cluster configuration of ${directory} has moved to ZooKeeper`,
-      'Back up a cluster with `backpack hold`, rsync and `backpack-cluster model save`.',
+      'Back up a cluster with `backpack-rsync` and `backpack-cluster model save`.',
     )
-  if (has(dataFiles.model)) return
-  if (has(dataFiles.store))
-    refuse(
-      `${directory} is a single store, not the data directory of a server`,
-      'Give the directory of `backpack start`. To copy a single store, see `backpack hold --help`.',
-    )
+  if (has(dataFiles.model) || has(dataFiles.store)) return
   refuse(
-    `${directory} is not the data directory of a server: it has no ${dataFiles.model}`,
+    `${directory} is neither a server nor a store: it has no ${dataFiles.model} or ${dataFiles.store}`,
     'Check the path, and that its disk is mounted. The previous backup is unchanged.',
   )
+}
+
+async function readSingleStore(directory: string): Promise<Source> {
+  const { uuid } = (await readStoreIdentity(directory)) ?? {}
+  if (uuid === undefined)
+    refuse(
+      `${directory} has no readable UUID`,
+      'Start the store once with `backpack serve`, which assigns it.',
+    )
+  const node = { id: '1', place: resolve(directory), uuid, unavailable: undefined, isLeaving: false }
+  return { model: {}, shards: [{ id: '1', nodes: [{ ...node, lineage: 'new' }] }], isSingleStore: true }
 }
 
 async function describeNode(

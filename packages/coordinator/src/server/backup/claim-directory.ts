@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readdirSync, realpathSync, statSync } from 'node
 import { basename, dirname, join, resolve, sep } from 'node:path'
 import { CliError } from '@backpack/command-line'
 import { dataFiles } from '../data-directory.js'
-import { refuse } from './backup-internals.js'
+import { type Claim, refuse } from './backup-internals.js'
 
 const lockPrefix = 'backup-lock'
 
@@ -20,16 +20,8 @@ const systemEntries = [
   'desktop.ini',
 ]
 
-export interface ClaimedDirectory {
-  /** Also aborts if another process took this one for dead. */
-  readonly signal: AbortSignal
-  /** Throws unless the lock is still held. Call it before a step that cannot be undone. */
-  readonly confirm: () => void
-  readonly release: () => void
-}
-
 /** Creates the directory if it is missing, makes it private, and keeps other backups and restores out of it. */
-export async function claimDirectory(directory: string, signal: AbortSignal): Promise<ClaimedDirectory> {
+export async function claimDirectory(directory: string, signal: AbortSignal): Promise<Claim> {
   if (!existsSync(directory)) {
     mkdirSync(directory, { mode: privateDirectoryMode, recursive: true })
     await syncDirectory(dirname(resolve(directory)))

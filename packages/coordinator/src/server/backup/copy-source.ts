@@ -1,5 +1,11 @@
 // Copies a server into the segment files of a backup, and decides whether the result may replace the previous backup.
-import { type BackupInternals, refuse, type SegmentFiles, type StoreCopier } from './backup-internals.js'
+import {
+  type BackupInternals,
+  refuse,
+  type SegmentFiles,
+  type SegmentNeedle,
+  type StoreCopier,
+} from './backup-internals.js'
 import { snapshotSource, type Source, type SourceSnapshot } from './backup-source.js'
 import type { NodeState } from './choose-stores.js'
 import { type BackupContents, segmentsOf, volumesOf } from './manifest.js'
@@ -20,6 +26,7 @@ export interface CopyOptions {
   /** Called before each pass with the bytes that it will read. */
   readonly onPass: (bytes: number) => void
   readonly onBytes: (bytes: number) => void
+  readonly onNeedles: (sha256: string, needles: readonly SegmentNeedle[]) => Promise<void>
 }
 
 export interface Copied {
@@ -36,7 +43,7 @@ const consequences = {
 }
 
 export async function copySource(options: CopyOptions): Promise<Copied> {
-  const { directory, internals, segments, previous, verify, onBytes } = options
+  const { directory, internals, segments, previous, verify, onBytes, onNeedles } = options
   const earlier = new Map(
     previous?.shards.flatMap(({ stores }) => stores.map((store) => [store.uuid, store.volumes])),
   )
@@ -63,6 +70,7 @@ export async function copySource(options: CopyOptions): Promise<Copied> {
             previous: earlier.get(uuid) ?? [],
             verify,
             onBytes,
+            onNeedles,
           })
         copiers.set(uuid, copier)
         return { uuid, copier, volumes: snapshot.volumes.get(place) ?? [] }
@@ -71,6 +79,7 @@ export async function copySource(options: CopyOptions): Promise<Copied> {
     let isDone = true
     for (const { uuid, copier, volumes } of work) {
       if (!(await copier.copy(volumes))) isDone = false
+      await segments.sync()
       if (suspect.has(uuid) || copier.problems.every(({ kind }) => kind === 'covered')) continue
       // Another disk may be intact.
       suspect.add(uuid)
@@ -87,14 +96,16 @@ export async function copySource(options: CopyOptions): Promise<Copied> {
 /** A server is recognised by its stores, also after a takeover. One whose stores are all new has none of the photos. */
 export function checkSameServer(
   directory: string,
-  { shards }: Source,
+  { shards, isSingleStore }: Source,
   previous: BackupContents | undefined,
 ): void {
   for (const { id, nodeUuids } of previous?.shards ?? []) {
     const nodes = shards.find((shard) => shard.id === id)?.nodes ?? []
-    if (nodes.some(({ uuid }) => uuid !== undefined && nodeUuids.includes(uuid))) continue
+    const hasStore = nodes.some(({ uuid }) => uuid !== undefined && nodeUuids.includes(uuid))
+    // One disk of a server lacks the buckets and keys, and must not replace the server's backup.
+    if (hasStore && (isSingleStore !== true || previous?.isSingleStore === true)) continue
     refuse(
-      `The target has the backup of another server: ${directory} has none of the stores of its shard ${id}`,
+      `The target has the backup of another server: ${directory} ${hasStore ? 'is only one of its stores' : `has none of the stores of its shard ${id}`}`,
       'If the server has lost its photos, restore this backup. A new or restored server needs a new target.',
     )
   }
@@ -173,12 +184,12 @@ function conclude(
       ? [`Damaged or missing files of the backup were copied again: ${brokenCount}. Check its disk`]
       : []),
   ]
-  const { createdAt, model } = snapshot
+  const { createdAt, model, isSingleStore } = snapshot
   const damage = found
     .filter(({ kind, isInBackup }) => isInBackup && kind === 'damaged')
     .map(({ text }) => text)
   return {
-    contents: { createdAt, model, shards, gaps, damage },
+    contents: { createdAt, model, shards, gaps, damage, isSingleStore },
     stores: chosen.map(({ place }) => place),
     problems,
   }

@@ -1,17 +1,19 @@
-// `backup.json`, which lists everything in a backup. docs/design/formats/backup.md is the specification.
-import { replacePrivateFile } from '@backpack/system'
+// A manifest, which lists everything in one state of a backup. docs/design/formats/backup.md is the specification.
+import { hasCode } from '@backpack/transfer'
 import { createHash } from 'node:crypto'
-import { readFile } from 'node:fs/promises'
-import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
 import * as z from 'zod'
 import { dataFiles } from '../data-directory.js'
-import { refuse } from './backup-internals.js'
+import { type BackupFiles, refuse } from './backup-internals.js'
+import { keepsHistory } from './keep-policy.js'
+import { DecryptionError } from './off-site/encryption.js'
 
 const format = 1
 /** Without a manifest the segments are useless, so there are two. */
-const spareManifest = 'backup.spare.json'
+export const spareManifest = 'backup.spare.json'
 
 const count = z.int().min(0)
+const sha256 = z.string().regex(/^[0-9a-f]{64}$/)
 
 const volumeSchema = z.object({
   id: z.int().min(1),
@@ -21,7 +23,7 @@ const volumeSchema = z.object({
     .array(
       z.object({
         sizeBytes: z.int().min(1),
-        sha256: z.string().regex(/^[0-9a-f]{64}$/),
+        sha256,
         needlesChecksum: count,
         damagedBytes: count,
       }),
@@ -33,20 +35,28 @@ const contentsSchema = z.object({
   createdAt: z.string(),
   model: z.record(z.string(), z.string()),
   shards: z.array(
-    z.object({
-      id: z.string(),
-      nodeUuids: z.array(z.string()),
-      stores: z.array(z.object({ uuid: z.string(), volumes: z.array(volumeSchema) })),
-      history: z
-        .object({
-          keptSinceMs: count,
-          restored: z.array(z.object({ fromMs: count, untilMs: count })).readonly(),
-        })
-        .optional(),
-    }),
+    z
+      .object({
+        id: z.string(),
+        nodeUuids: z.array(z.string()),
+        ownerUuids: z.array(z.string()).optional(),
+        stores: z.array(z.object({ uuid: z.string(), volumes: z.array(volumeSchema) })),
+        history: z
+          .object({
+            keptSinceMs: count,
+            restored: z.array(z.object({ fromMs: count, untilMs: count })).readonly(),
+          })
+          .optional(),
+      })
+      .transform(({ ownerUuids, ...shard }) => ({ ...shard, nodeUuids: ownerUuids ?? shard.nodeUuids })),
   ),
   gaps: z.array(z.string()),
   damage: z.array(z.string()).default([]),
+  isSingleStore: z.boolean().optional(),
+  keep: z.object({ daily: z.int().min(1), weekly: count, isChosen: z.boolean() }).optional(),
+  indexes: z.array(z.object({ sha256, sizeBytes: count, headerBytes: count })).optional(),
+  objects: count.optional(),
+  loss: z.object({ objects: count, atMs: count }).optional(),
 })
 
 const fileSchema = z.union([
@@ -66,28 +76,35 @@ export type Manifest =
   | { readonly state: 'empty' | 'restoring'; readonly contents?: undefined }
   | { readonly state: 'complete'; readonly contents: BackupContents }
 
-/** Undefined if the directory has none. `isSpare`: backup.json is damaged or missing. Refuses if both files are unusable. */
+/** Undefined if there is none. `isSpare`: backup.json is damaged or missing. Refuses if both files are unusable. */
 export async function readManifest(
-  directory: string,
+  files: BackupFiles,
 ): Promise<(Manifest & { isSpare: boolean }) | undefined> {
-  const main = await readManifestFile(join(directory, dataFiles.backup))
+  const main = await readManifestFile(files, dataFiles.backup)
   if (typeof main === 'object') return { ...main, isSpare: false }
-  const spare = await readManifestFile(join(directory, spareManifest))
+  const spare = await readManifestFile(files, spareManifest)
   if (typeof spare === 'object') return { ...spare, isSpare: true }
+  if (main === 'other-key' || spare === 'other-key')
+    refuse(
+      `The backup at ${files.nameOf('')} is encrypted with another key`,
+      'Nothing was changed. Give the key with which it was created.',
+    )
   if (main === 'missing') return undefined
   refuse(
-    `${join(directory, dataFiles.backup)} is damaged, or not the manifest of a backup`,
+    `${files.nameOf(dataFiles.backup)} is damaged, or not the manifest of a backup`,
     'Nothing was changed. Check the path, or use another directory.',
   )
 }
 
 /** Atomic, and durable when it resolves. */
-export function writeManifest(directory: string, manifest: Manifest): Promise<void> {
-  return replacePrivateFile(join(directory, dataFiles.backup), encode(manifest))
-}
-
-export function writeSpareManifest(directory: string, manifest: Manifest): Promise<void> {
-  return replacePrivateFile(join(directory, spareManifest), encode(manifest))
+export async function writeManifest(
+  files: BackupFiles,
+  manifest: Manifest,
+  path: string = dataFiles.backup,
+): Promise<void> {
+  const bytes = Buffer.from(encode(manifest))
+  await files.write(path, { sizeBytes: bytes.length, open: () => [bytes] })
+  await files.sync([path])
 }
 
 export function volumesOf(contents: Pick<BackupContents, 'shards'> | undefined) {
@@ -98,8 +115,13 @@ export function segmentsOf(contents: Pick<BackupContents, 'shards'> | undefined)
   return volumesOf(contents).flatMap(({ segments }) => segments)
 }
 
-export function hashesOf(contents: BackupContents | undefined): Set<string> {
-  return new Set(segmentsOf(contents).map(({ sha256 }) => sha256))
+/** The segments and the files of the name index. */
+function filesOf(contents: BackupContents | undefined): { sha256: string; sizeBytes: number }[] {
+  return [...segmentsOf(contents), ...(contents?.indexes ?? [])]
+}
+
+export function hashesOf(...states: readonly (BackupContents | undefined)[]): Set<string> {
+  return new Set(states.flatMap(filesOf).map(({ sha256 }) => sha256))
 }
 
 export function totalsOf(contents: BackupContents): { sizeBytes: number; damagedBytes: number } {
@@ -110,23 +132,36 @@ export function totalsOf(contents: BackupContents): { sizeBytes: number; damaged
   }
 }
 
-function encode({ state, contents }: Manifest): string {
+function encode({ state, contents: given }: Manifest): string {
+  const contents =
+    given && keepsHistory(given.keep) ? { ...given, shards: given.shards.map(hideUuids) } : given
   return `${JSON.stringify({ format, state, ...(contents && { sha256: checksumOf(contents), contents }) })}\n`
 }
 
-async function readManifestFile(path: string): Promise<Manifest | 'missing' | 'damaged'> {
+/**
+ * A backup by 1.2.0 would remove every segment that backup.json does not list, and so destroy the older generations. Without
+ * `nodeUuids`, it takes the target for that of another server, and refuses. It can still restore the latest state.
+ */
+function hideUuids({ nodeUuids, ...shard }: BackupContents['shards'][number]) {
+  return { ...shard, nodeUuids: [], ownerUuids: nodeUuids }
+}
+
+export async function readManifestFile(
+  files: BackupFiles,
+  path: string,
+): Promise<Manifest | 'missing' | 'damaged' | 'other-key'> {
   let json: { format?: unknown; contents?: unknown } | null
   try {
-    json = JSON.parse(await readFile(path, 'utf8')) as typeof json
+    json = JSON.parse(await text(files.read(path))) as typeof json
   } catch (error) {
-    const { code } = error as NodeJS.ErrnoException
-    if (code === 'ENOENT' || code === 'ENOTDIR') return 'missing'
-    if (error instanceof SyntaxError || code === 'EIO') return 'damaged'
+    if (error instanceof DecryptionError && error.isOtherKey) return 'other-key'
+    if (hasCode(error, 'ENOENT') || hasCode(error, 'ENOTDIR')) return 'missing'
+    if (error instanceof SyntaxError || files.isUnreadable(error)) return 'damaged'
     throw error
   }
   if (typeof json?.format === 'number' && json.format > format)
     refuse(
-      `${path} has format ${json.format}, and this release reads format ${format}`,
+      `${files.nameOf(path)} has format ${json.format}, and this release reads format ${format}`,
       'Install a newer release.',
     )
   const { data } = fileSchema.safeParse(json)

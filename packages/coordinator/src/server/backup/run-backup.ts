@@ -1,5 +1,7 @@
-// `backpack backup`. New segment files are written first, then the manifest is replaced, and only then are old files removed.
+// `backpack backup`: its arguments, what it prints, and the record that it leaves in the server's configuration.
+import { changeBackupRecords, withBackupRecord } from '@backpack/cluster-model'
 import {
+  countOf,
   durationArgument,
   exitCodes,
   formatBytes,
@@ -9,28 +11,30 @@ import {
   printLine,
   printNote,
   Progress,
+  sizeArgument,
 } from '@backpack/command-line'
+import { messageOf } from '@backpack/protocol'
+import { join } from 'node:path'
 import * as z from 'zod'
-import { exitCodeOfProblems, isDiskFull, refuse, type SegmentFiles, withAdvice } from './backup-internals.js'
-import { readSource } from './backup-source.js'
-import { checkDestination, type ClaimedDirectory, claimDirectory, entriesOf } from './claim-directory.js'
-import { checkSameServer, copySource } from './copy-source.js'
-import {
-  hashesOf,
-  readManifest,
-  segmentsOf,
-  totalsOf,
-  writeManifest,
-  writeSpareManifest,
-} from './manifest.js'
-import { importStore } from '../data-directory.js'
+import { dataFiles } from '../data-directory.js'
+import { openServerTree } from '../server-tree.js'
+import { backUp, type BackupResult } from './back-up.js'
+import { exitCodeOfProblems, withAdvice } from './backup-internals.js'
+import { keepArgument } from './keep-policy.js'
+import { totalsOf } from './manifest.js'
+import { type Target, targetShape, withTarget } from './open-target.js'
 
 const schema = z.object({
   directory: pathArgument,
   target: pathArgument,
+  keep: keepArgument.optional(),
   verify: z.boolean(),
   wait: durationArgument,
   force: z.boolean(),
+  requireExisting: z.boolean(),
+  rate: sizeArgument.optional(),
+  lateAfter: durationArgument.optional(),
+  ...targetShape,
   json: z.boolean(),
   quiet: z.boolean(),
 })
@@ -38,110 +42,86 @@ const schema = z.object({
 type Arguments = z.output<typeof schema>
 
 export async function runBackup(given: unknown, signal: AbortSignal): Promise<number> {
-  const options = parseArguments(schema, given)
-  const report = await backUp(options, signal).catch((error: unknown) => {
+  const args = parseArguments(schema, given)
+  const { directory, target, json } = args
+  // A server that has started this process ends it by closing the channel, also if the server is killed.
+  if (process.connected)
+    process.once('disconnect', () => process.kill(process.pid, 'SIGTERM')).channel?.unref()
+  const notes: string[] = []
+  const onNote = (note: string) => {
+    notes.push(note)
+    printNote(`${note}.`)
+  }
+  const { contents, problems, ...result } = await withTarget(target, { ...args, signal }, (opened) =>
+    backUpAndRecord(opened, args, onNote),
+  ).catch((error: unknown) => {
     throw withAdvice(
       error,
       'The target still has its last complete backup, if it had one. The next run resumes.',
     )
   })
-  const { target, sizeBytes, writtenBytes, freedBytes, damagedBytes, problems } = report
+  const { stores, generations, writtenBytes, freedBytes } = result
+  const { sizeBytes, damagedBytes } = totalsOf(contents)
   for (const problem of problems) printNote(`${problem}.`)
   if (damagedBytes > 0)
     printNote(
       `The backup has ${formatBytes(damagedBytes)} that are damaged in the source. \`backpack check <store>\` names the photos.`,
     )
-  if (options.json) printJson(report)
-  else {
+  if (json) {
+    const { createdAt, objects } = contents
+    printJson({
+      target,
+      createdAt,
+      stores,
+      sizeBytes,
+      damagedBytes,
+      writtenBytes,
+      freedBytes,
+      problems,
+      objects,
+      generations,
+      notes,
+    })
+  } else {
     const figures = `${formatBytes(sizeBytes)} in total, ${formatBytes(writtenBytes)} written and verified, ${formatBytes(freedBytes)} freed`
-    printLine(`Backed up ${options.directory} to ${target}: ${figures}.`)
+    printLine(
+      `Backed up ${directory} to ${target}: ${figures}. It has ${countOf(generations, 'generation')}.`,
+    )
   }
   return problems.length === 0 ? exitCodes.done : exitCodeOfProblems
 }
 
-async function backUp(options: Arguments, signal: AbortSignal) {
-  const { directory, target } = options
-  const { backupInternals: internals } = await importStore()
-  const source = await readSource(directory)
-  checkDestination(target, [
-    directory,
-    ...source.shards.flatMap(({ nodes }) => nodes.map(({ place }) => place)),
-  ])
-  checkSameServer(directory, source, (await readTarget(target))?.contents)
-  const claim = await claimDirectory(target, signal)
-  const segments = new internals.SegmentFiles(target, claim.signal)
-  const progress = new Progress({
-    label: 'copying',
-    unit: 'bytes',
-    enabled: !options.json && !options.quiet,
+async function backUpAndRecord(
+  target: Target,
+  args: Arguments,
+  onNote: (note: string) => void,
+): Promise<BackupResult> {
+  const isShown = !args.json && !args.quiet
+  using progress = new Progress({ label: 'copying', unit: 'bytes', enabled: isShown })
+  let reportsWait = isShown
+  const result = await backUp(target, {
+    ...{ ...args, waitMs: args.wait, bytesPerSecond: args.rate || undefined, progress, onNote },
+    onWait() {
+      if (reportsWait) printNote('Waiting for a local copy to catch up with the others.')
+      reportsWait = false
+    },
   })
-  try {
-    // Another run may have finished before the lock was taken.
-    const found = await readTarget(target)
-    const previous = found?.contents
-    if (found === undefined) await writeManifest(target, { state: 'empty' })
-    segments.findLeftovers(hashesOf(previous))
-    let doneBytes = 0
-    let shouldReportWait = !options.json && !options.quiet
-    const { contents, stores, problems } = await copySource({
-      ...{ ...options, internals, segments, previous, waitMs: options.wait, signal: claim.signal },
-      onWait() {
-        if (shouldReportWait) printNote('Waiting for a local copy to catch up with the others.')
-        shouldReportWait = false
-      },
-      onPass: (bytes) => progress.setTotal(doneBytes + bytes),
-      onBytes(bytes) {
-        doneBytes += bytes
-        progress.advance(bytes)
-      },
-    })
-    await segments.sync()
-    const missing = segmentsOf(contents).find((segment) => !segments.has(segment))
-    if (missing !== undefined)
-      refuse(
-        `${segments.pathOf(missing.sha256)} is missing, and cannot be copied again`,
-        'The manifest is unchanged. Back up to a new target, and keep this one for `backpack restore --skip-damaged`.',
-      )
-    claim.confirm()
-    await writeManifest(target, { state: 'complete', contents })
-    const freedBytes = await segments.removeAllBut(hashesOf(contents))
-    await writeSpareManifest(target, { state: 'complete', contents })
-    return {
-      ...{ target, createdAt: contents.createdAt, stores, ...totalsOf(contents) },
-      ...{ writtenBytes: segments.writtenBytes, freedBytes },
-      problems: [
-        ...problems,
-        ...(found?.isSpare ? ['The manifest was damaged, and has been replaced. Check its disk'] : []),
-      ],
-    }
-  } catch (error) {
-    if (!isDiskFull(error)) throw error
-    return await freeSpaceAndRefuse(target, { segments, claim })
-  } finally {
-    progress.stop()
-    claim.release()
-  }
-}
-
-async function readTarget(target: string) {
-  const manifest = await readManifest(target)
-  const [foreign] = manifest === undefined || manifest.state === 'restoring' ? entriesOf(target) : []
-  if (foreign !== undefined)
-    refuse(
-      `${target} is not a backup, and not empty: it has ${foreign}`,
-      'Give a new or empty directory as the target.',
+  if (result.contents.isSingleStore !== true)
+    await record(target, args, result).catch((error: unknown) =>
+      onNote(`The server could not record this backup, and may report it as late: ${messageOf(error)}`),
     )
-  return manifest
+  return result
 }
 
-async function freeSpaceAndRefuse(
-  target: string,
-  { segments, claim }: { segments: SegmentFiles; claim: ClaimedDirectory },
-): Promise<never> {
-  claim.confirm()
-  await segments.removeAllBut(hashesOf((await readManifest(target))?.contents))
-  refuse(
-    `The disk of ${target} is full`,
-    'It still has its last complete backup, if it had one. Free some space: old data is freed only after the new data is written.',
+async function record({ id }: Target, { directory, verify, lateAfter }: Arguments, result: BackupResult) {
+  const { contents, generations, isFirst } = result
+  const succeededAtMs = Date.parse(contents.createdAt)
+  await using tree = await openServerTree(join(directory, dataFiles.model))
+  await changeBackupRecords(tree, (records) =>
+    withBackupRecord(records, {
+      ...{ target: id, succeededAtMs, generations, lacksKeep: contents.keep === undefined },
+      ...((verify || isFirst) && { verifiedAtMs: succeededAtMs }),
+      ...(lateAfter !== undefined && { lateAfterMs: lateAfter }),
+    }),
   )
 }

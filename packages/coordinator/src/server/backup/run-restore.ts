@@ -5,24 +5,32 @@ import {
   exitCodes,
   formatBytes,
   parseArguments,
+  pastTimeArgument,
   pathArgument,
   printJson,
   printLine,
   printNote,
   Progress,
+  usageError,
 } from '@backpack/command-line'
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import * as z from 'zod'
-import { dataFiles, importStore } from '../data-directory.js'
+import { dataFiles } from '../data-directory.js'
 import { recordOrigin } from '../server-tree.js'
-import { exitCodeOfProblems, refuse, withAdvice } from './backup-internals.js'
+import { type BackupFiles, exitCodeOfProblems, refuse, withAdvice } from './backup-internals.js'
 import { checkDestination, claimDirectory, entriesOf } from './claim-directory.js'
+import { pickGeneration, readGenerations } from './generations.js'
+import { listGenerations } from './list-generations.js'
 import { readManifest, totalsOf, writeManifest } from './manifest.js'
+import { type Target, targetShape, withTarget } from './open-target.js'
 
 const schema = z.object({
   backup: pathArgument,
-  directory: pathArgument,
+  directory: pathArgument.optional(),
+  list: z.boolean(),
+  at: pastTimeArgument.optional(),
+  ...targetShape,
   skipDamaged: z.boolean(),
   json: z.boolean(),
   quiet: z.boolean(),
@@ -30,28 +38,42 @@ const schema = z.object({
 
 export async function runRestore(given: unknown, signal: AbortSignal): Promise<number> {
   const options = parseArguments(schema, given)
-  const report = await restore(options, signal).catch((error: unknown) => {
+  const { backup, directory, list } = options
+  if (list ? (directory ?? options.at) !== undefined : directory === undefined)
+    throw usageError('Give either a directory to restore to, or --list.')
+  if (directory === undefined)
+    return withTarget(backup, { ...options, signal }, (target) => listGenerations(target, options.json))
+  const report = await withTarget(backup, { ...options, signal }, (target) =>
+    restore(target, { ...options, directory }, signal),
+  ).catch((error: unknown) => {
     throw withAdvice(error, 'The restore is unfinished. Run the same command again when that is corrected.')
   })
-  const { directory, createdAt, sizeBytes, problems } = report
+  const { createdAt, sizeBytes, problems, isSingleStore } = report
   for (const problem of problems) printNote(`${problem}.`)
   if (options.json) printJson(report)
   else {
     printLine(`Restored the backup of ${createdAt} to ${directory}: ${formatBytes(sizeBytes)}, verified.`)
-    printLine(`Serve it with: backpack start ${directory}`)
+    printLine(`Serve it with: backpack ${isSingleStore ? 'serve' : 'start'} ${directory}`)
   }
   return problems.length === 0 ? exitCodes.done : exitCodeOfProblems
 }
 
-async function restore(options: z.output<typeof schema>, signal: AbortSignal) {
+async function restore(
+  target: Target,
+  options: z.output<typeof schema> & { directory: string },
+  signal: AbortSignal,
+) {
   const { backup, directory, skipDamaged } = options
-  const { backupInternals: internals } = await importStore()
-  const { contents, isSpare } = await readBackup(backup)
+  const { internals } = target
+  const { generations, problems: ofManifests } = await readGenerations(target)
+  const contents = pickGeneration(generations, options.at)
+  const { createdAt, isSingleStore } = contents
+  const files = internals.directoryFiles(directory)
   checkDestination(directory, [backup])
-  await findUnfinished(directory)
+  await findUnfinished(directory, files)
   const { sizeBytes, damagedBytes } = totalsOf(contents)
   const problems = [
-    ...(isSpare ? [`${join(backup, dataFiles.backup)} is damaged, so its spare copy was used`] : []),
+    ...ofManifests,
     ...contents.gaps.map((gap) => `The backup was made with --force. ${gap}`),
     ...contents.damage.map((text) => `When the backup was made, ${text}`),
     ...(damagedBytes > 0
@@ -70,14 +92,14 @@ async function restore(options: z.output<typeof schema>, signal: AbortSignal) {
   const enabled = !options.json && !options.quiet
   const progress = new Progress({ label: 'restoring', unit: 'bytes', total: sizeBytes, enabled })
   try {
-    const unfinished = await findUnfinished(directory)
-    await writeManifest(directory, { state: 'restoring' })
+    const unfinished = await findUnfinished(directory, files)
+    await writeManifest(files, { state: 'restoring' })
     for (const name of unfinished) await rm(join(directory, name), { recursive: true })
-    const segments = new internals.SegmentFiles(backup, claim.signal)
+    const segments = new internals.SegmentFiles(target.files, { signal: claim.signal })
     const stores: ShardStore[] = []
-    const backupMs = Date.parse(contents.createdAt)
+    const backupMs = Date.parse(createdAt)
     for (const [at, shard] of contents.shards.entries()) {
-      const name = `store-${at + 1}`
+      const name = isSingleStore ? '.' : `store-${at + 1}`
       const storeUuid = await internals.restoreStore(join(directory, name), {
         ...{ segments, signal: claim.signal, onBrokenSegment },
         volumes: shard.stores.flatMap(({ volumes }) => volumes),
@@ -87,39 +109,27 @@ async function restore(options: z.output<typeof schema>, signal: AbortSignal) {
       stores.push({ shardId: shard.id, directory: name, storeUuid })
     }
     claim.confirm()
-    await writeModelForStores({ source: contents.model, target: join(directory, dataFiles.model), stores })
+    if (!isSingleStore)
+      await writeModelForStores({ source: contents.model, target: join(directory, dataFiles.model), stores })
     await rm(join(directory, dataFiles.backup))
     await syncDirectory(directory)
-    await recordOrigin(directory, { action: 'restore', details: { configurationAsOf: contents.createdAt } })
-    return { directory, createdAt: contents.createdAt, sizeBytes, damagedBytes, problems }
+    if (!isSingleStore)
+      await recordOrigin(directory, { action: 'restore', details: { configurationAsOf: createdAt } })
+    return { directory, createdAt, sizeBytes, damagedBytes, problems, isSingleStore }
   } finally {
     progress.stop()
-    claim.release()
+    await claim.release()
   }
 }
 
-async function readBackup(backup: string) {
-  const manifest = await readManifest(backup)
-  if (manifest === undefined)
-    refuse(
-      `${backup} is not a backup: it has no ${dataFiles.backup}`,
-      'Check that its disk is mounted. The order is: backpack restore <backup> <directory>',
-    )
-  if (manifest.state === 'complete') return manifest
-  if (manifest.state === 'empty')
-    refuse(`The first backup to ${backup} has not finished`, 'Run `backpack backup` again: it resumes.')
-  refuse(
-    `${backup} is an unfinished restore, not a backup`,
-    `Run it again: backpack restore <backup> ${backup}`,
-  )
-}
-
 /** Returns what an interrupted restore has written. Refuses a directory with anything else. */
-async function findUnfinished(directory: string): Promise<string[]> {
+async function findUnfinished(directory: string, files: BackupFiles): Promise<string[]> {
   const entries = entriesOf(directory)
   const isUnfinished =
-    entries.includes(dataFiles.backup) && (await readManifest(directory))?.state === 'restoring'
-  const isOwn = (name: string) => /^store-\d+$/.test(name) || name.startsWith(dataFiles.model)
+    entries.includes(dataFiles.backup) && (await readManifest(files))?.state === 'restoring'
+  // A single store that has run since has further files.
+  const isOwn = (name: string) =>
+    /^(?:store-\d+|volumes|(?:store|history)\.json(?:\.tmp)?)$/.test(name) || name.startsWith(dataFiles.model)
   const foreign = entries.find((name) => !isUnfinished || !(isOwn(name) || name === dataFiles.backup))
   if (foreign !== undefined)
     refuse(

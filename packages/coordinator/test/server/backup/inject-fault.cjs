@@ -1,8 +1,9 @@
-// Preloaded into a command. It kills it just before its KILL_AT_STEP-th rename, removal or sync, or fails writes after FREE_BYTES.
+// Preloaded into a command. It kills it just before its KILL_AT_STEP-th rename, removal or sync, or fails writes that would
+// make DISK_PATH larger than DISK_BYTES, or sets its clock back by DAYS_AGO.
 const fs = require('node:fs')
 
 let stepsLeft = Number(process.env['KILL_AT_STEP'])
-let freeBytes = Number(process.env['FREE_BYTES'])
+const { DISK_PATH: diskPath = '', DISK_BYTES: diskBytes, DAYS_AGO: daysAgo } = process.env
 
 /**
  * @param {object} owner
@@ -21,10 +22,21 @@ intercept(fs.promises, 'rename', step)
 intercept(fs.promises, 'rm', step)
 intercept(fs, 'fdatasync', step)
 intercept(fs, 'write', (args) => {
-  freeBytes -= Buffer.isBuffer(args[1]) ? args[1].length : 0
-  if (!(freeBytes < 0)) return true
+  if (diskBytes === undefined || !Buffer.isBuffer(args[1])) return true
+  const sizes = fs
+    .readdirSync(diskPath, { recursive: true, encoding: 'utf8' })
+    .map((name) => fs.statSync(`${diskPath}/${name}`, { throwIfNoEntry: false })?.size ?? 0)
+  if (sizes.reduce((sum, size) => sum + size, args[1].length) <= Number(diskBytes)) return true
   const done = /** @type {(error: Error) => void} */ (args.at(-1))
   done(Object.assign(new Error('no space left on device'), { code: 'ENOSPC' }))
   return false
 })
+if (daysAgo !== undefined) {
+  const realNow = Date.now
+  Date.now = () => Math.round(realNow() - Number(daysAgo) * 86_400_000)
+  globalThis.Date = new Proxy(Date, {
+    construct: (real, args) =>
+      /** @type {object} */ (Reflect.construct(real, args.length === 0 ? [real.now()] : args)),
+  })
+}
 require('node:module').syncBuiltinESMExports()

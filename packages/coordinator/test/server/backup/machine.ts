@@ -1,4 +1,5 @@
 // A data directory, two disks and the target of a backup.
+import { Store } from '@backpack/store'
 import { type CommandOptions, runCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { createHash } from 'node:crypto'
@@ -14,12 +15,23 @@ export interface Report {
   readonly writtenBytes: number
   readonly freedBytes: number
   readonly problems: string[]
+  readonly notes: string[]
+  readonly createdAt: string
+  readonly generations: number
+  readonly objects: number
+}
+
+export interface Listed {
+  readonly createdAt: string
+  readonly isDamaged: boolean
+  readonly objects: number | null
+  readonly protectedUntil: string | null
 }
 
 /** The exit codes of `backpack backup` and `backpack restore`. With 'problems' the command has finished, and lists them. */
 const exitCodes = { success: 0, failure: 1, problems: 3 } as const
 
-interface RunOptions {
+interface RunOptions extends CommandOptions {
   readonly args?: readonly string[]
   /** Default: 'success'. */
   readonly endsWith?: keyof typeof exitCodes
@@ -66,10 +78,25 @@ export class Machine {
     return runCommand('backpack', ['backup', this.directory, this.target, ...args], options)
   }
 
-  async backUp({ args = [], endsWith = 'success' }: RunOptions = {}): Promise<Report> {
-    const result = await this.run(['--json', ...args])
+  async backUp({ args = [], endsWith = 'success', ...options }: RunOptions = {}): Promise<Report> {
+    const result = await this.run(['--json', ...args], options)
     expect(result.code, result.stderr).toBe(exitCodes[endsWith])
     return JSON.parse(result.stdout) as Report
+  }
+
+  async list(): Promise<Listed[]> {
+    const { stdout } = await runCommand('backpack', ['restore', this.target, '--list', '--json'])
+    return (JSON.parse(stdout) as { generations: Listed[] }).generations
+  }
+
+  /** Drops what was deleted or overwritten in the stopped server. */
+  async compact(): Promise<void> {
+    await using store = await Store.open({
+      path: join(this.directory, 'store-1'),
+      compactGraceMs: 0,
+      reserveBytes: 0,
+    })
+    await store.compact({ garbageRatioMin: 0 })
   }
 
   /** Expects a refusal that leaves the manifest and its segments as they are. */
@@ -80,9 +107,9 @@ export class Machine {
     expect(hashesBelow(this.target)).toMatchObject(before)
   }
 
-  async restore({ args = [], endsWith = 'success' }: RunOptions = {}): Promise<string> {
+  async restore({ args = [], endsWith = 'success', ...options }: RunOptions = {}): Promise<string> {
     const directory = temporaryDirectory()
-    const result = await runCommand('backpack', ['restore', this.target, directory, ...args])
+    const result = await runCommand('backpack', ['restore', this.target, directory, ...args], options)
     expect(result.code, result.stderr).toBe(exitCodes[endsWith])
     return directory
   }
@@ -123,7 +150,11 @@ export function unmount(disk: string): () => void {
   }
 }
 
-export function withFault(name: 'KILL_AT_STEP' | 'FREE_BYTES', value: number): CommandOptions {
+/** See inject-fault.cjs. */
+export function withFault(
+  faults: Partial<Record<'KILL_AT_STEP' | 'DISK_PATH' | 'DISK_BYTES' | 'DAYS_AGO', number | string>>,
+): CommandOptions {
   const preload = join(import.meta.dirname, 'inject-fault.cjs')
-  return { env: { NODE_OPTIONS: `--require "${preload}"`, [name]: String(value) } }
+  const variables = Object.entries(faults).map(([name, value]) => [name, String(value)] as const)
+  return { env: { NODE_OPTIONS: `--require "${preload}"`, ...Object.fromEntries(variables) } }
 }

@@ -97,9 +97,9 @@ test('a later run writes only what is new or erased, and frees what is gone', as
   )
   await machine.put(Object.fromEntries(photos))
   for (const path of filesBelow(directory)) utimesSync(path, 1, 1)
-  const source = hashesBelow(directory)
+  const source = hashesBelow(join(directory, 'store-1'))
   const first = await machine.backUp()
-  expect([first.writtenBytes, hashesBelow(directory)]).toEqual([first.sizeBytes, source])
+  expect([first.writtenBytes, hashesBelow(join(directory, 'store-1'))]).toEqual([first.sizeBytes, source])
   expect(await machine.backUp()).toMatchObject({ writtenBytes: 0, freedBytes: 0 })
 
   await machine.put({ new: 'new' })

@@ -1,6 +1,6 @@
 // Nothing damages the previous backup, and a restore never makes a partial server.
 import { ProcessLock } from '@backpack/system'
-import { Store } from '@backpack/store'
+import { backupInternals } from '@backpack/store'
 import { runCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import {
@@ -20,37 +20,28 @@ import { hashesOf, readManifest } from '../../../src/server/backup/manifest.js'
 import { sharedFixture } from '../../helpers/shared-fixture.js'
 import { damage, filesBelow, hashesBelow, Machine, serve, unmount, withFault } from './machine.js'
 
-async function compact({ directory }: Machine): Promise<void> {
-  await using store = await Store.open({
-    path: join(directory, 'store-1'),
-    compactGraceMs: 0,
-    reserveBytes: 0,
-  })
-  await store.compact({ garbageRatioMin: 0 })
-}
-
 test('a backup that is killed at any step leaves a complete one, and the next run finishes', async () => {
   const machine = new Machine()
   const { target } = machine
   await machine.put({ cat: 'old', dog: 'dog' })
   // By then the segment is written, and the manifest is not.
-  expect((await machine.run([], withFault('KILL_AT_STEP', 5))).code).toBe(null)
+  expect((await machine.run([], withFault({ KILL_AT_STEP: 7 }))).code).toBe(null)
   await expect(serve({ directory: target })).rejects.toThrow('is a backup')
   expect((await runCommand('backpack', ['restore', target, temporaryDirectory()])).stderr).toMatch(
     'has not finished',
   )
-  expect((await machine.backUp()).writtenBytes).toBe(0)
+  expect((await machine.backUp({ args: ['--keep', '1'] })).writtenBytes).toBe(0)
 
   const previous = temporaryDirectory()
   cpSync(target, previous, { recursive: true })
   await machine.put({ cat: 'new' })
-  await compact(machine)
+  await machine.compact()
   const seen = new Set<string>()
   for (let step = 1, code: number | null = null; code === null; step++) {
     rmSync(target, { recursive: true })
     cpSync(previous, target, { recursive: true })
-    ;({ code } = await machine.run([], withFault('KILL_AT_STEP', step)))
-    const wanted = [...hashesOf((await readManifest(target))?.contents)]
+    ;({ code } = await machine.run([], withFault({ KILL_AT_STEP: step })))
+    const wanted = [...hashesOf((await readManifest(backupInternals.directoryFiles(target)))?.contents)]
     expect(Object.values(hashesBelow(target))).toEqual(expect.arrayContaining(wanted))
     if (!seen.has(String(wanted)))
       expect(await machine.restoredObjects()).toEqual({ cat: seen.size === 0 ? 'old' : 'new', dog: 'dog' })
@@ -65,7 +56,7 @@ test('a restore that is killed at any step is not served, and can be repeated', 
   await machine.backUp()
   const directory = join(machine.root, 'restored')
   const restore = (step: number) =>
-    runCommand('backpack', ['restore', machine.target, directory], withFault('KILL_AT_STEP', step))
+    runCommand('backpack', ['restore', machine.target, directory], withFault({ KILL_AT_STEP: step }))
   let step = 2
   for (; (await restore(step)).code === null; step++)
     await expect(serve({ directory })).rejects.toThrow(/backup|restore/)
@@ -93,8 +84,8 @@ describe('beside an existing backup', () => {
 
   test.each<[string, (fixture: Fixture) => string, RegExp]>([
     ['another server', ({ other }) => other.directory, /backup of another server/],
-    ['an empty directory', () => temporaryDirectory(), /it has no cluster.json/],
-    ['a single store', ({ store }) => store, /is a single store/],
+    ['an empty directory', () => temporaryDirectory(), /it has no cluster.json or store.json/],
+    ['one of its stores', ({ store }) => store, /is only one of its stores/],
     ['the backup itself', ({ target }) => target, /is a backup, not a data directory/],
   ])('a backup of %s is refused', async (_source, sourceOf, message) => {
     const fixture = await shared()
@@ -199,7 +190,7 @@ test('damage in the source is reported, and never replaces an intact copy', asyn
   expect((await machine.backUp({ endsWith: 'problems' })).problems).toEqual([
     expect.stringContaining('keeps its intact copy'),
   ])
-  await compact(machine)
+  await machine.compact()
   await machine.expectRejection(/damaged bytes[^]*only intact copy/)
   expect(await machine.restoredObjects()).toEqual({ cat: 'a cat', dog: 'new' })
   expect((await machine.backUp({ args: ['--force'], endsWith: 'problems' })).problems).toEqual([
@@ -244,7 +235,7 @@ test('a full target keeps its backup, and gets its space back', async () => {
   await machine.backUp()
   const before = hashesBelow(machine.target)
   await machine.put({ first: 'a'.repeat(9e6), second: 'b'.repeat(9e6) })
-  const result = await machine.run([], withFault('FREE_BYTES', 12e6))
+  const result = await machine.run([], withFault({ DISK_PATH: machine.target, DISK_BYTES: 12e6 }))
   expect(result).toMatchObject({ code: 1, stderr: expect.stringContaining('is full') as unknown })
   expect(hashesBelow(machine.target)).toEqual(before)
 })

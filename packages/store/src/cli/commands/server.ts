@@ -1,10 +1,12 @@
 // The commands of the whole server. Their work is in @backpack/coordinator.
 import {
+  backupKeyOption,
   type Command,
   imageOptions,
   logLevelOption,
   requestLogOption,
   s3DomainOption,
+  s3Options,
   trustedProxyOption,
   storeOptions,
   uploadOptions,
@@ -84,6 +86,15 @@ export const startCommand: Command = {
       describe:
         'Erase the data of deleted and overwritten objects from the disks within this time (24h), which caps retention; it is remembered, and 0 clears it; default: when their volume is compacted',
     },
+    'backup-to': {
+      type: 'string',
+      describe: 'Back up every night to this directory or s3://bucket/folder, and verify the backup weekly',
+    },
+    'backup-at': { type: 'string', describe: 'The local time of the nightly backup; default: 03:15' },
+    'backup-keep': { type: 'string', describe: 'The generations to keep, as for `backpack backup --keep`' },
+    'backup-rate': { type: 'string', describe: 'The most that the backup copies in a second; default: 50mb' },
+    ...backupKeyOption,
+    ...s3Options,
     ...uploadOptions,
     ...logLevelOption('warn'),
   },
@@ -92,6 +103,7 @@ export const startCommand: Command = {
     ['$0 start /var/lib/backpack --host 0.0.0.0', 'Serve other machines, with the key in the environment'],
     ['$0 start ./data --disk /mnt/a --disk /mnt/b', 'Keep a copy on each of two disks'],
     ['$0 start ./data --replica http://two:10001', 'Keep a further copy on another machine'],
+    ['$0 start ./data --backup-to /backup/photos', 'Back up every night'],
   ],
   epilogue: [
     'Environment:',
@@ -109,14 +121,20 @@ export const backupCommand: Command = {
   positionals: {
     directory: {
       type: 'string',
-      describe: 'The data directory of `backpack start`; the server may be running',
+      describe: 'The directory of `backpack start` or `backpack serve`, which may be running',
     },
     target: {
       type: 'string',
-      describe: 'A new or empty directory, or the previous backup of this server; its parent must exist',
+      describe:
+        'A directory whose parent exists, or s3://bucket/folder: empty, or with earlier backups of this server',
     },
   },
   options: {
+    keep: {
+      type: 'string',
+      describe:
+        'The generations to keep, such as 14d,8w, or 1 for only the latest; the target remembers it; default for a new target: 7d,4w',
+    },
     verify: {
       type: 'boolean',
       default: false,
@@ -130,22 +148,40 @@ export const backupCommand: Command = {
     force: {
       type: 'boolean',
       default: false,
-      describe: 'Replace the previous backup even if the source is incomplete, damaged or older',
+      describe:
+        'Back up even if the source is incomplete, damaged or older, and do not keep the state before a large loss',
     },
+    'require-existing': {
+      type: 'boolean',
+      default: false,
+      describe: 'Fail if the target has no backup yet, as when its disk is not mounted',
+    },
+    rate: { type: 'string', describe: 'The most to copy in a second, such as 50mb; default: no limit' },
+    'late-after': {
+      type: 'string',
+      describe:
+        'The server raises an alarm when the backup is this old, or `never`; it is remembered; default: 36h',
+    },
+    ...backupKeyOption,
+    ...s3Options,
     ...jsonOption,
     ...quietOption,
   },
   examples: [
     ['$0 backup ./data /backup/photos', 'Copy what is new or changed since the last run'],
     ['$0 backup ./data /backup/photos --verify', 'Also check everything that was copied earlier'],
+    [
+      '$0 backup ./data s3://backups/photos --s3-endpoint https://s3.example.com --backup-key-file backup.key',
+      'Keep an encrypted backup off site',
+    ],
   ],
   epilogue:
-    'The backup has everything that was acknowledged before the command began. It contains the secret keys.\nExit code 0: done. 1: failed or refused; the previous backup is unchanged. 3: done, but damage or missing data was found.',
+    'The backup has everything that was acknowledged before the command began. It contains the secret keys.\nS3 credentials come from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or from the files that these variables name with the suffix _FILE.\nExit code 0: done. 1: failed or refused; the previous backup is unchanged. 3: done, but damage or missing data was found.',
   load: () => loadServerCommand('backup'),
 }
 
 export const restoreCommand: Command = {
-  usage: 'restore <backup> <directory>',
+  usage: 'restore <backup> [directory]',
   describe: 'Create a data directory from a backup',
   isRare: true,
   positionals: {
@@ -153,17 +189,29 @@ export const restoreCommand: Command = {
     directory: { type: 'string', describe: 'A new or empty directory; its parent must exist' },
   },
   options: {
+    list: { type: 'boolean', default: false, describe: 'Only list the generations of the backup' },
+    at: {
+      type: 'string',
+      describe:
+        'Restore the last generation until this time: ISO 8601, a local time, or 3d; default: the latest',
+    },
     'skip-damaged': {
       type: 'boolean',
       default: false,
       describe: 'If files of the backup are damaged or missing, restore the photos that are intact',
     },
+    ...backupKeyOption,
+    ...s3Options,
     ...jsonOption,
     ...quietOption,
   },
-  examples: [['$0 restore /backup/photos ./restored', 'Then serve it with `backpack start ./restored`']],
+  examples: [
+    ['$0 restore /backup/photos ./restored', 'Then serve it with `backpack start ./restored`'],
+    ['$0 restore /backup/photos --list', 'Show the generations'],
+    ['$0 restore /backup/photos ./restored --at 3d', 'Restore the state of three days ago'],
+  ],
   epilogue:
-    "The new directory has one copy of every photo, the buckets and the keys. It refers to none of the original's disks or replicas.\nExit code 0: done. 1: failed or refused. 3: done, but photos may be missing.",
+    "The new directory has one copy of every photo, the buckets and the keys. It refers to none of the original's disks or replicas.\nTo restore a bucket or folder into a running server, use `backpack rewind --from-backup`.\nExit code 0: done. 1: failed or refused. 3: done, but photos may be missing.",
   load: () => loadServerCommand('restore'),
 }
 

@@ -25,6 +25,8 @@ export type ScannedRegion =
   | {
       readonly kind: 'needle'
       readonly record: IndexRecord
+      /** Where its data begins in the volume. */
+      readonly dataOffsetBytes: number
       readonly contentType: string
       readonly metadata: Buffer
       /** The verified data, if it has at most 1 MiB. It shares memory with its neighbours. */
@@ -129,6 +131,7 @@ async function readNeedleAt(volume: VolumeFile, window: ScanWindow, position: nu
       detailsChecksum: detailsChecksum(metadata, header.expirySeconds),
       name,
     },
+    dataOffsetBytes: position + header.prefixBytes,
     contentType,
     metadata,
     data,

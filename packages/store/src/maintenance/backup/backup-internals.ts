@@ -2,6 +2,9 @@ import { silentLog } from '@backpack/system'
 import { nodeDiskFiles as files } from '../../engine/disk/disk-files.js'
 import { HistoryBounds } from '../../replication/history-bounds.js'
 import { DirectoryLock } from '../../engine/disk/directory-lock.js'
+import { readDeadline } from '../erase/deadline-file.js'
+import { directoryFiles } from './directory-files.js'
+import { needlesInSegment } from './needles-in-segment.js'
 import { restoreStore } from './restore-store.js'
 import { SegmentFiles } from './segment-files.js'
 import { snapshotVolumes } from './snapshot-volumes.js'
@@ -9,6 +12,9 @@ import { StoreCopier } from './store-copier.js'
 
 /** @internal For `backpack backup` and `backpack restore`, whose code is in @backpack/coordinator. It may change in any release. */
 export const backupInternals = {
+  directoryFiles,
+  needlesInSegment,
+  readErasureDeadline: readDeadline,
   SegmentFiles,
   StoreCopier,
   snapshotVolumes,

@@ -3,7 +3,13 @@
 import { StoreError } from '../../errors.js'
 import { superblockBytes } from '../../engine/volume/superblock.js'
 import type { Segment, SegmentFiles } from './segment-files.js'
-import { inspect, inspectCopy, type Inspection, type SourceVolume } from './source-volume.js'
+import {
+  inspect,
+  type Inspection,
+  inspectSegment,
+  type SegmentNeedle,
+  type SourceVolume,
+} from './source-volume.js'
 
 /** Erasing one photo makes the next run copy about this much. */
 const segmentBytes = 8 * 1024 * 1024
@@ -19,6 +25,8 @@ export interface SourceProblem {
   readonly text: string
 }
 
+export type OnNeedles = (sha256: string, needles: readonly SegmentNeedle[]) => Promise<void>
+
 export interface VolumeCopyOptions {
   readonly segments: SegmentFiles
   /** The segments that the backup has of this volume. */
@@ -28,6 +36,8 @@ export interface VolumeCopyOptions {
   readonly isIntact: (segment: Segment) => Promise<boolean>
   readonly onProblem: (problem: SourceProblem) => void
   readonly onErased: () => void
+  /** Called for each segment that was added. */
+  readonly onNeedles: OnNeedles
   readonly onBytes: (bytes: number) => void
 }
 
@@ -63,7 +73,7 @@ export async function copyVolume(source: SourceVolume, options: VolumeCopyOption
 async function updateSegment(
   source: SourceVolume,
   { offsetBytes, old }: { offsetBytes: number; old: Segment | undefined },
-  { segments, isIntact, onProblem, onErased }: VolumeCopyOptions,
+  { segments, isIntact, onProblem, onErased, onNeedles }: VolumeCopyOptions,
 ): Promise<Segment | undefined> {
   const { volume, limitBytes, isTruncated } = source
   const { file, path } = volume
@@ -89,12 +99,15 @@ async function updateSegment(
     if (endBytes === offsetBytes) return undefined
     const sizeBytes = endBytes - offsetBytes
     // The store may erase a needle while it is copied, which leaves its old header in front of zeros.
-    const sha256 = await segments.add({ file, offsetBytes, sizeBytes }, async (copy) => {
-      const inCopy = await inspectCopy(volume, { copy, fromBytes: offsetBytes, endBytes })
+    let needles: readonly SegmentNeedle[] = []
+    const sha256 = await segments.add({ file, offsetBytes, sizeBytes }, async (read) => {
+      const inCopy = await inspectSegment(volume, { read, fromBytes: offsetBytes, endBytes })
+      needles = inCopy.needles
       if (inCopy.hasErased) onErased()
       return inCopy.endBytes === endBytes && !differ(inCopy, found)
     })
     if (sha256 === undefined) continue
+    await onNeedles(sha256, needles)
     if (isWorse) onProblem({ kind: 'damaged', path, text })
     return { sizeBytes, sha256, needlesChecksum, damagedBytes }
   }

@@ -67,7 +67,7 @@ async function writeVolume(
         await writeFully(file, [chunk], offsetBytes + at)
         onBytes(chunk.length)
       })
-      if (!isVerified) onBrokenSegment(segments.pathOf(segment.sha256))
+      if (!isVerified) onBrokenSegment(segments.nameOf(segment.sha256))
       isIntact &&= isVerified && segment.damagedBytes === 0
       offsetBytes += segment.sizeBytes
     }

@@ -1,13 +1,18 @@
 // The segment files of a backup. Each is named after the SHA-256 of its bytes, so writing one never changes what a manifest refers to.
-import { privateDirectoryMode, makeDirectory } from '@backpack/system'
-import { createHash } from 'node:crypto'
-import { existsSync, readdirSync, statSync } from 'node:fs'
-import { dirname, join } from 'node:path'
-import { type DiskFile, type DiskFiles, nodeDiskFiles } from '../../engine/disk/disk-files.js'
-import { readFully, writeFully } from '../../engine/disk/whole-io.js'
-import { StoreError } from '../../errors.js'
+import { crc32 } from '@backpack/protocol'
+import { ReusedBuffers, Throttle } from '@backpack/system'
+import { createHash, hash, subtle } from 'node:crypto'
+import type { DiskFile } from '../../engine/disk/disk-files.js'
+import { readAt, readFully } from '../../engine/disk/whole-io.js'
+import type { BackupFiles, FileContent } from './backup-files.js'
 
-const bufferBytes = 1024 * 1024
+const chunkBytes = 1024 * 1024
+/** A segment up to this size is read once. A larger one, which ends with a large photo, is streamed. */
+const heldBytesMax = 16 * 1024 * 1024
+const writesMax = 4
+const folder = 'segments'
+/** With the temporary files of this release and of 1.2.0. */
+const ownPath = /^segments\/(?:([0-9a-f]{2})\/\1[0-9a-f]{62}(?:\.tmp)?|segment\.tmp)$/
 
 export interface FileRange {
   readonly file: DiskFile
@@ -15,8 +20,10 @@ export interface FileRange {
   readonly sizeBytes: number
 }
 
-type OnChunk = (chunk: Buffer, offsetInRange: number) => Promise<void>
-type SegmentFile = Pick<Segment, 'sha256' | 'sizeBytes'>
+/** Reads bytes of a segment, like DiskFile.read(). */
+export type ReadSegment = DiskFile['read']
+
+export type SegmentFile = Pick<Segment, 'sha256' | 'sizeBytes'>
 
 /** A range of a volume that begins and ends at a needle boundary. The first one follows the superblock, and there are no gaps. */
 export interface Segment {
@@ -39,142 +46,243 @@ export interface VolumeBackup {
   readonly segments: readonly Segment[]
 }
 
-/** Only one process may write, one segment at a time. */
+export interface SegmentFilesOptions {
+  readonly signal: AbortSignal
+  /** Limits the bytes that are copied, compared or verified. Default: no limit. */
+  readonly bytesPerSecond?: number | undefined
+}
+
+class SourceChanged extends Error {}
+
+/** Only one process may write. */
 export class SegmentFiles {
-  readonly #directory: string
+  readonly files: BackupFiles
   readonly #signal: AbortSignal
-  readonly #files: DiskFiles
-  readonly #buffer = Buffer.allocUnsafe(bufferBytes)
-  readonly #unsyncedFolders = new Set<string>()
-  /** Files that no manifest refers to: an interrupted run has left them. */
-  #leftovers = new Set<string>()
+  readonly #throttle: Throttle
+  readonly #buffers = new ReusedBuffers({ freeBytesMax: (writesMax + 1) * heldBytesMax })
+  /** By path. */
+  #sizes = new Map<string, number>()
+  readonly #damaged = new Set<string>()
+  readonly #writes = new Set<Promise<void>>()
+  #failure: { readonly error: unknown } | undefined
+  /** The hashes that add() and addBytes() have returned. */
+  readonly added = new Set<string>()
+  /** The hashes of the files that were written or read, and are intact. */
+  readonly verified = new Set<string>()
+  /** By add(). */
   writtenBytes = 0
 
-  /** `backup` is the directory of the backup. */
-  constructor(backup: string, signal: AbortSignal, files: DiskFiles = nodeDiskFiles) {
-    this.#directory = join(backup, 'segments')
+  constructor(files: BackupFiles, { signal, bytesPerSecond }: SegmentFilesOptions) {
+    this.files = files
     this.#signal = signal
-    this.#files = files
+    this.#throttle = new Throttle(bytesPerSecond, { burstMs: 1_000 })
   }
 
-  pathOf(sha256: string): string {
-    return join(this.#directory, sha256.slice(0, 2), sha256)
+  nameOf(sha256: string): string {
+    return this.files.nameOf(this.#pathOf(sha256))
   }
 
-  /** Lets add() resume an interrupted run. */
-  findLeftovers(referenced: ReadonlySet<string>): void {
-    this.#leftovers = new Set(this.#list().filter((sha256) => !referenced.has(sha256)))
+  /** Call it before has(). It also lets add() reuse the files of an interrupted run. */
+  async list(): Promise<void> {
+    this.#sizes = await this.files.list(folder)
   }
 
   /** Does not read the file. */
   has({ sha256, sizeBytes }: SegmentFile): boolean {
-    return statSync(this.pathOf(sha256), { throwIfNoEntry: false })?.size === sizeBytes
+    return this.#sizes.get(this.#pathOf(sha256)) === sizeBytes && !this.isDamaged(sha256)
   }
 
-  /** Returns false if the file is missing, unreadable or damaged. `onPiece` gets what could be read, before it is verified. */
-  async read({ sha256, sizeBytes }: SegmentFile, onChunk?: OnChunk): Promise<boolean> {
-    let file: DiskFile | undefined
+  /** From now on has() is false, so the file can be written again. */
+  noteDamage(sha256: string): void {
+    this.#damaged.add(sha256)
+  }
+
+  isDamaged(sha256: string): boolean {
+    return this.#damaged.has(sha256)
+  }
+
+  /** Returns false if the file is missing, unreadable or damaged. `onChunk` gets what could be read, before it is verified. */
+  async read(
+    segment: SegmentFile,
+    onChunk?: (chunk: Buffer, offsetBytes: number) => Promise<void>,
+  ): Promise<boolean> {
+    const digest = createHash('sha256')
+    let [doneBytes, isReadable] = [0, true]
     try {
-      file = await this.#files.open(this.pathOf(sha256), 'r')
-      return (await this.hash({ file, offsetBytes: 0, sizeBytes }, onChunk)) === sha256
+      for await (const chunk of this.readSlice(segment, 0, segment.sizeBytes)) {
+        digest.update(chunk)
+        await onChunk?.(chunk, doneBytes)
+        doneBytes += chunk.length
+      }
     } catch (error) {
-      const { code, syscall } = error as NodeJS.ErrnoException
-      if (code === 'ENOENT' || (code === 'EIO' && syscall === 'read')) return false
-      throw error
-    } finally {
-      await file?.close()
+      if (!this.files.isUnreadable(error)) throw error
+      isReadable = false
+    }
+    const isIntact = isReadable && digest.digest('hex') === segment.sha256
+    if (isIntact) this.verified.add(segment.sha256)
+    else this.noteDamage(segment.sha256)
+    return isIntact
+  }
+
+  /** The caller verifies the bytes. Throws like BackupFiles.read(). */
+  async *readSlice(segment: SegmentFile, offsetBytes: number, lengthBytes: number): AsyncGenerator<Buffer> {
+    const slice = { offsetBytes, lengthBytes, fileBytes: segment.sizeBytes }
+    for await (const chunk of this.files.read(this.#pathOf(segment.sha256), slice)) {
+      await this.#pace(chunk.length)
+      yield chunk
     }
   }
 
   /** If the file ends early, the hash is that of the bytes that it has. */
-  async hash({ file, offsetBytes, sizeBytes }: FileRange, onChunk?: OnChunk): Promise<string> {
-    const hash = createHash('sha256')
-    for (let done = 0; done < sizeBytes; done += bufferBytes) {
-      this.#signal.throwIfAborted()
-      const wanted = this.#buffer.subarray(0, sizeBytes - done)
-      const chunk = wanted.subarray(0, await readFully(file, wanted, offsetBytes + done))
-      hash.update(chunk)
-      await onChunk?.(chunk, done)
-    }
-    return hash.digest('hex')
+  async hash(range: FileRange): Promise<string> {
+    return (await this.#digestsOf(range)).sha256
   }
 
   /**
-   * Copies the range, syncs the copy and reads it back. Returns its hash, or undefined if `isValid` rejects the copy. Its name is durable
-   * after sync(). Throws WRITE_FAILED if other bytes are read back, and the errors of the disk.
+   * Copies the range, and returns its hash. Returns undefined if `isValid` rejects its bytes, or if they change meanwhile. The file may
+   * still be in flight: it is durable after sync(). Throws the errors of the source, and of this or an earlier write.
    */
-  async add(source: FileRange, isValid: (copy: DiskFile) => Promise<boolean>): Promise<string | undefined> {
-    const resumed = await this.#resume(source, isValid)
-    if (resumed !== undefined) return resumed
-    const files = this.#files
-    await makeDirectory(this.#directory, privateDirectoryMode, files)
-    await files.remove(this.#temporary)
-    const copy = await files.open(this.#temporary, 'wx+')
-    let sha256: string
-    try {
-      sha256 = await this.hash(source, (chunk, at) => writeFully(copy, [chunk], at))
-      await copy.dataSync()
-      if ((await this.hash({ ...source, file: copy, offsetBytes: 0 })) !== sha256)
-        throw new StoreError(
-          'WRITE_FAILED',
-          `${this.#temporary} differs from what was written; check its disk`,
-        )
-      if (!(await isValid(copy))) return undefined
-    } finally {
-      await copy.close()
-    }
-    const path = this.pathOf(sha256)
-    await makeDirectory(dirname(path), privateDirectoryMode, files)
-    await files.rename(this.#temporary, path)
-    this.#unsyncedFolders.add(dirname(path))
-    this.writtenBytes += source.sizeBytes
-    return sha256
+  async add(
+    source: FileRange,
+    isValid: (read: ReadSegment) => Promise<boolean>,
+  ): Promise<string | undefined> {
+    await this.#settle(writesMax - 1)
+    return source.sizeBytes <= heldBytesMax
+      ? this.#addHeld(source, isValid)
+      : this.#addStreamed(source, isValid)
+  }
+
+  /** For the other immutable files of a backup. */
+  async addBytes(bytes: Buffer): Promise<SegmentFile> {
+    const file = { sha256: hash('sha256', bytes), sizeBytes: bytes.length }
+    await this.#write(file, () => [bytes])
+    return file
+  }
+
+  /** Waits for the writes in flight. Never rejects. */
+  async idle(): Promise<void> {
+    await Promise.all(this.#writes)
   }
 
   async sync(): Promise<void> {
-    if (this.#unsyncedFolders.size === 0) return
-    for (const folder of [...this.#unsyncedFolders, this.#directory]) await this.#files.syncDirectory(folder)
-    this.#unsyncedFolders.clear()
+    await this.#settle(0)
+    await this.files.sync([...this.added].map((sha256) => this.#pathOf(sha256)))
   }
 
   /** Returns the bytes that were freed. Files with other names stay. */
-  async removeAllBut(referenced: ReadonlySet<string>): Promise<number> {
-    await this.#files.remove(this.#temporary)
+  async removeAllBut(referenced: Iterable<string>): Promise<number> {
+    const present = await this.files.list(folder)
+    const kept = new Set([...referenced].map((sha256) => this.#pathOf(sha256)))
+    // A write in flight has a temporary file.
+    const isKept = (path: string) => kept.has(path.replace(/\.tmp$/, ''))
     let freedBytes = 0
-    for (const sha256 of this.#list().filter((each) => !referenced.has(each))) {
+    for (const [path, sizeBytes] of present) {
+      if (!ownPath.test(path) || isKept(path)) continue
       this.#signal.throwIfAborted()
-      freedBytes += statSync(this.pathOf(sha256)).size
-      await this.#files.remove(this.pathOf(sha256))
+      this.#sizes.delete(path)
+      await this.files.remove(path)
+      freedBytes += sizeBytes
     }
     return freedBytes
   }
 
-  get #temporary(): string {
-    return join(this.#directory, 'segment.tmp')
+  async #addHeld(
+    { file, offsetBytes, sizeBytes }: FileRange,
+    isValid: (read: ReadSegment) => Promise<boolean>,
+  ) {
+    await this.#pace(sizeBytes)
+    const memory = this.#buffers.take(heldBytesMax)
+    const bytes = memory.subarray(0, await readFully(file, memory.subarray(0, sizeBytes), offsetBytes))
+    const read: ReadSegment = (buffer, position) => Promise.resolve(bytes.subarray(position).copy(buffer))
+    const [digest, isAccepted] = await Promise.all([subtle.digest('SHA-256', bytes), isValid(read)])
+    if (!isAccepted || bytes.length < sizeBytes) return undefined
+    const sha256 = Buffer.from(digest).toString('hex')
+    if (!this.has({ sha256, sizeBytes })) this.writtenBytes += sizeBytes
+    const write: Promise<void> = this.#write({ sha256, sizeBytes }, () => [bytes])
+      .then(() => this.#buffers.giveBack(memory))
+      .catch((error: unknown) => void (this.#failure ??= { error }))
+      .finally(() => this.#writes.delete(write))
+    this.#writes.add(write)
+    return sha256
   }
 
-  async #resume(source: FileRange, isValid: (copy: DiskFile) => Promise<boolean>) {
-    if (this.#leftovers.size === 0) return undefined
-    const sha256 = await this.hash(source)
-    if (!this.#leftovers.delete(sha256) || !(await this.read({ ...source, sha256 }))) return undefined
-    const copy = await this.#files.open(this.pathOf(sha256), 'r')
+  /**
+   * Reads the range three times: for its name, for `isValid`, and to write it. Erasure never restores bytes, so if the first and the
+   * last read are equal, `isValid` has seen what is written.
+   */
+  async #addStreamed(source: FileRange, isValid: (read: ReadSegment) => Promise<boolean>) {
+    const { file, offsetBytes, sizeBytes } = source
+    const { sha256, checksum } = await this.#digestsOf(source)
+    if (!(await isValid((buffer, position) => file.read(buffer, offsetBytes + position)))) return undefined
+    const isNew = !this.has({ sha256, sizeBytes })
     try {
-      this.#unsyncedFolders.add(dirname(this.pathOf(sha256)))
-      return (await isValid(copy)) ? sha256 : undefined
-    } finally {
-      await copy.close()
+      await this.#write({ sha256, sizeBytes }, () => unchangedChunks(source, checksum, this.#signal))
+    } catch (error) {
+      if (error instanceof SourceChanged) return undefined
+      throw error
     }
+    if (isNew) this.writtenBytes += sizeBytes
+    return sha256
   }
 
-  #list(): string[] {
-    if (!existsSync(this.#directory)) return []
-    return readdirSync(this.#directory, { withFileTypes: true })
-      .filter((entry) => entry.isDirectory() && /^[0-9a-f]{2}$/.test(entry.name))
-      .flatMap(({ name: folder }) =>
-        readdirSync(join(this.#directory, folder)).filter(
-          (name) => /^[0-9a-f]{64}$/.test(name) && name.startsWith(folder),
-        ),
-      )
+  async #write(file: SegmentFile, open: FileContent['open']): Promise<void> {
+    const { sha256, sizeBytes } = file
+    this.added.add(sha256)
+    if (this.has(file)) return
+    await this.files.write(this.#pathOf(sha256), { sizeBytes, open })
+    this.#sizes.set(this.#pathOf(sha256), sizeBytes)
+    this.#damaged.delete(sha256)
+    this.verified.add(sha256)
+  }
+
+  async #digestsOf({
+    file,
+    offsetBytes,
+    sizeBytes,
+  }: FileRange): Promise<{ sha256: string; checksum: number }> {
+    const digest = createHash('sha256')
+    const buffer = this.#buffers.take(chunkBytes)
+    let checksum = 0
+    for (let done = 0; done < sizeBytes; done += chunkBytes) {
+      const wanted = buffer.subarray(0, Math.min(chunkBytes, sizeBytes - done))
+      await this.#pace(wanted.length)
+      const chunk = wanted.subarray(0, await readFully(file, wanted, offsetBytes + done))
+      digest.update(chunk)
+      checksum = crc32(chunk, checksum)
+    }
+    this.#buffers.giveBack(buffer)
+    return { sha256: digest.digest('hex'), checksum }
+  }
+
+  async #settle(inFlightMax: number): Promise<void> {
+    while (this.#writes.size > inFlightMax) await Promise.race(this.#writes)
+    if (this.#failure !== undefined) throw this.#failure.error
+  }
+
+  async #pace(bytes: number): Promise<void> {
+    this.#signal.throwIfAborted()
+    await this.#throttle.take(bytes, this.#signal)
+  }
+
+  #pathOf(sha256: string): string {
+    const name = this.files.nameOfHash(sha256)
+    return `${folder}/${name.slice(0, 2)}/${name}`
+  }
+}
+
+/** Throws SourceChanged before the last chunk, so that no target takes the file for complete. */
+async function* unchangedChunks(
+  { file, offsetBytes, sizeBytes }: FileRange,
+  expected: number,
+  signal: AbortSignal,
+): AsyncGenerator<Buffer> {
+  let checksum = 0
+  for (let done = 0; done < sizeBytes; done += chunkBytes) {
+    signal.throwIfAborted()
+    const chunk = await readAt(file, offsetBytes + done, Math.min(chunkBytes, sizeBytes - done))
+    checksum = crc32(chunk, checksum)
+    if (done + chunkBytes >= sizeBytes && checksum !== expected) throw new SourceChanged()
+    yield chunk
   }
 }
 

@@ -1,12 +1,14 @@
 // A volume that is being backed up, opened for reading while its store may append to it, erase in it or remove it.
-import { crc32 } from '@backpack/protocol'
+import { crc32, formatVersion } from '@backpack/protocol'
 import { dirname, join } from 'node:path'
 import type { DiskFile, DiskFiles } from '../../engine/disk/disk-files.js'
 import { readSeal } from '../../engine/recovery/recover-volume.js'
 import { isErased } from '../../engine/volume/index-format.js'
 import { type IndexSurvey, surveyIndex } from '../../engine/volume/index-log-reader.js'
-import { scanVolume } from '../../engine/volume/scan-volume.js'
+import { needleKinds } from '../../engine/volume/needle-format.js'
+import { type ScannedRegion, scanVolume } from '../../engine/volume/scan-volume.js'
 import { indexFileName, sealFileName, VolumeFile } from '../../engine/volume/volume-file.js'
+import type { ReadSegment } from './segment-files.js'
 import type { VolumeSnapshot } from './snapshot-volumes.js'
 
 const pageBytes = 4096
@@ -26,6 +28,23 @@ export interface Inspection {
   readonly needlesChecksum: number
   readonly damagedBytes: number
   readonly hasErased: boolean
+}
+
+/** A needle in a segment, as the name index of a backup lists it. */
+export interface SegmentNeedle {
+  readonly name: string
+  /** Sixteen hex digits. */
+  readonly version: string
+  /** 'lost': it was erased, or has a later format. */
+  readonly kind: 'blob' | 'tombstone' | 'lost'
+  /** Of its data, from the start of the segment. */
+  readonly offsetBytes: number
+  readonly sizeBytes: number
+  readonly checksum: number
+  readonly contentType: string
+  /** The header lines, with a character for each byte. */
+  readonly metadata: string
+  readonly expirySeconds: number
 }
 
 export interface InspectedRange {
@@ -52,7 +71,11 @@ export async function openSourceVolume(snapshot: VolumeSnapshot, disk: DiskFiles
 }
 
 /** Verifies the checksums of every needle in the range. */
-export async function inspect(volume: VolumeFile, range: InspectedRange): Promise<Inspection> {
+export async function inspect(
+  volume: VolumeFile,
+  range: InspectedRange,
+  needles?: SegmentNeedle[],
+): Promise<Inspection> {
   const found = { endBytes: range.fromBytes, needlesChecksum: 0, damagedBytes: 0, hasErased: false }
   const fields = Buffer.alloc(12)
   for await (const region of scanVolume(volume, range)) {
@@ -62,6 +85,7 @@ export async function inspect(volume: VolumeFile, range: InspectedRange): Promis
       found.needlesChecksum = crc32(fields, found.needlesChecksum)
       found.hasErased ||= isErased(record)
       found.endBytes += record.lengthBytes
+      needles?.push(needleOf(region, range.fromBytes))
     } else {
       const lengthBytes =
         region.kind === 'damage' ? region.lengthBytes : await damageAt(volume, region.offsetBytes, range)
@@ -73,18 +97,36 @@ export async function inspect(volume: VolumeFile, range: InspectedRange): Promis
   return found
 }
 
-/** Inspects a file that has the bytes of `volume` from `fromBytes` to `endBytes`. */
-export function inspectCopy(
-  { path, superblock }: VolumeFile,
-  { copy, fromBytes, endBytes }: { copy: DiskFile; fromBytes: number; endBytes: number },
-): Promise<Inspection> {
+/** Inspects a segment, which has the bytes of the volume from `fromBytes` to `endBytes`. */
+export async function inspectSegment(
+  { path, superblock }: Pick<VolumeFile, 'path' | 'superblock'>,
+  { read, fromBytes, endBytes }: { read: ReadSegment; fromBytes: number; endBytes: number },
+): Promise<Inspection & { readonly needles: SegmentNeedle[] }> {
   const shifted = readOnly({
-    read: (buffer, position) => copy.read(buffer, position - fromBytes),
-    size: async () => fromBytes + (await copy.size()),
-    close: () => copy.close(),
+    read: (buffer, position) => read(buffer, position - fromBytes),
+    size: () => Promise.resolve(endBytes),
+    close: () => Promise.resolve(),
   })
   const range = { fromBytes, untilBytes: endBytes, limitBytes: endBytes, syncedBytes: endBytes }
-  return inspect(new VolumeFile(path, shifted, superblock), range)
+  const needles: SegmentNeedle[] = []
+  return { ...(await inspect(new VolumeFile(path, shifted, superblock), range, needles)), needles }
+}
+
+function needleOf(
+  { record, dataOffsetBytes, contentType, metadata }: Extract<ScannedRegion, { kind: 'needle' }>,
+  fromBytes: number,
+): SegmentNeedle {
+  return {
+    name: record.name.toString('utf8'),
+    version: formatVersion(record.version),
+    kind: record.tombstone ? 'tombstone' : record.kind === needleKinds.blob ? 'blob' : 'lost',
+    offsetBytes: dataOffsetBytes - fromBytes,
+    sizeBytes: record.dataLength,
+    checksum: record.dataChecksum,
+    contentType,
+    metadata: metadata.toString('latin1'),
+    expirySeconds: record.expirySeconds,
+  }
 }
 
 /** The length of the damage at a torn tail. 0 if the snapshot merely ends inside a needle. */

@@ -5,7 +5,7 @@ import { type DiskFiles, nodeDiskFiles } from '../../engine/disk/disk-files.js'
 import { StoreError } from '../../errors.js'
 import { decodeSuperblock, encodeSuperblock, superblockBytes } from '../../engine/volume/superblock.js'
 import { type Segment, segmentBytesOf, type VolumeBackup, type SegmentFiles } from './segment-files.js'
-import { copyVolume, type SourceProblem } from './copy-volume.js'
+import { copyVolume, type OnNeedles, type SourceProblem } from './copy-volume.js'
 import type { VolumeSnapshot } from './snapshot-volumes.js'
 import { openSourceVolume, type SourceVolume } from './source-volume.js'
 
@@ -17,6 +17,7 @@ export interface StoreCopierOptions {
   /** Rereads every volume and every segment, also if nothing suggests a change. */
   readonly verify: boolean
   readonly onBytes: (bytes: number) => void
+  readonly onNeedles: OnNeedles
   readonly files?: DiskFiles | undefined
 }
 

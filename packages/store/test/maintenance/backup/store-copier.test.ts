@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { Worker } from 'node:worker_threads'
 import { expect, onTestFinished, test } from 'vitest'
 import { type VolumeBackup, SegmentFiles } from '../../../src/maintenance/backup/segment-files.js'
+import { directoryFiles } from '../../../src/maintenance/backup/directory-files.js'
 import { restoreStore } from '../../../src/maintenance/backup/restore-store.js'
 import { snapshotVolumes } from '../../../src/maintenance/backup/snapshot-volumes.js'
 import { StoreCopier } from '../../../src/maintenance/backup/store-copier.js'
@@ -20,12 +21,21 @@ const photo = (text: string) => Buffer.alloc(20_000, text)
 async function setUp(options: Partial<StoreOptions> = {}, targetFiles?: DiskFiles) {
   const path = temporaryDirectory()
   const store = await openStore({ path, ...options })
-  const segments = new SegmentFiles(temporaryDirectory(), signal, targetFiles)
+  const segments = new SegmentFiles(directoryFiles(temporaryDirectory(), targetFiles), { signal })
   const copier = (previous: VolumeBackup[] = [], files?: DiskFiles) =>
-    new StoreCopier({ directory: path, segments, previous, verify: false, onBytes() {}, files })
+    new StoreCopier({
+      directory: path,
+      segments,
+      previous,
+      verify: false,
+      onBytes() {},
+      async onNeedles() {},
+      files,
+    })
   const snapshot = async () => (await snapshotVolumes([path]))[0]!
   async function restored({ volumes }: StoreCopier): Promise<Record<string, string>> {
     const directory = temporaryDirectory()
+    await segments.sync()
     await restoreStore(directory, { segments, volumes, signal, onBytes() {}, onBrokenSegment: expect.fail })
     const found: Record<string, string> = {}
     for await (const { info, data } of (await openStore({ path: directory })).scan({ withData: true }))
@@ -72,6 +82,21 @@ test('a needle that is half erased while it is copied is copied again', async ()
     const readBytes = await file.read(buffer, position)
     // The first read is the inspection, and the second the copy.
     if (buffer.length === sizeBytes && ++reads === 2) buffer.fill(0, 1_000)
+    return readBytes
+  })
+  const copy = copier([], files)
+  await copy.copy(await snapshot())
+  expect([await restored(copy), copy.problems, reads]).toEqual([{ cat: 'cat' }, [], 4])
+})
+
+test('a large photo that changes between its hash and its copy is copied again', async () => {
+  const { store, copier, snapshot, restored } = await setUp()
+  await store.put('cat', Buffer.alloc(17 * 2 ** 20, 'cat'))
+  let reads = 0
+  const files = withReads((file) => async (buffer, position) => {
+    const readBytes = await file.read(buffer, position)
+    // The hash and the copy read whole mebibytes.
+    if (buffer.length === 2 ** 20 && position === 64 && ++reads === 2) buffer.fill(0, 1_000)
     return readBytes
   })
   const copy = copier([], files)
@@ -140,9 +165,11 @@ test('a target that returns other bytes than it was given fails the copy', async
     buffer[0]! ^= 1
     return readBytes
   })
-  const { store, copier, snapshot } = await setUp({}, flipping)
+  const { store, copier, snapshot, restored } = await setUp({}, flipping)
   await store.put('cat', photo('cat'))
-  await expect(copier().copy(await snapshot())).rejects.toMatchObject({ code: 'WRITE_FAILED' })
+  const copy = copier()
+  await copy.copy(await snapshot())
+  await expect(restored(copy)).rejects.toMatchObject({ code: 'WRITE_FAILED' })
 })
 
 test('a snapshot never has a write without the one that came before it in another volume', async () => {

@@ -3,6 +3,7 @@ import type { ServerNode, Shard } from '@backpack/cluster-model'
 import {
   ClusterError,
   codeOf,
+  compareCodePoints,
   detailOf,
   emptiedAtMs,
   messageOf,
@@ -22,7 +23,6 @@ import { lookUp } from '../../consistency/find-name.js'
 import { isOutdated } from '../../consistency/model-version.js'
 import { queryCompleteSince } from '../../consistency/query-complete-since.js'
 import { type BucketWriteScope, prefixOf } from '../objects/bucket-scope.js'
-import { compareCodePoints } from '../objects/merge-pages.js'
 import type { History, HistoryOptions, ObjectHistory } from './history.js'
 import { mergeVersions, type NodeVersions } from './merge-versions.js'
 

@@ -1,6 +1,12 @@
 // Merges the pages of the nodes of a bucket over the range that all of them cover.
 import type { ServerNode, Shard } from '@backpack/cluster-model'
-import { entryOffsets, type PackedPage, unknownAttributes, versionInEntry } from '@backpack/protocol'
+import {
+  compareCodePoints,
+  entryOffsets,
+  type PackedPage,
+  unknownAttributes,
+  versionInEntry,
+} from '@backpack/protocol'
 import { bucketOf } from '../../consistency/current-bucket.js'
 import type { BucketScope } from './bucket-scope.js'
 import type { NodeResponse } from '../../consistency/query-shards.js'
@@ -132,14 +138,7 @@ export function hasAttributes(entry: string): boolean {
   return entry.length !== entryOffsets.attributes + 1 || !entry.endsWith(unknownAttributes)
 }
 
-/** The order of UTF-8 bytes. `<` would put an emoji before U+FFFF. */
-export function compareCodePoints(one: string, other: string): number {
-  let at = 0
-  while (at < one.length && one.charCodeAt(at) === other.charCodeAt(at)) at++
-  return (one.codePointAt(at) ?? -1) - (other.codePointAt(at) ?? -1)
-}
-
-/** The same order for names without surrogates, and faster. */
+/** The order of compareCodePoints() for names without surrogates, and faster. */
 function compareCodeUnits(one: string, other: string): number {
   if (one < other) return -1
   return one === other ? 0 : 1

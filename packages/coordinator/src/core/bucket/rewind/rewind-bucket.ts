@@ -16,6 +16,7 @@ import { decideObject, isWrite, type RewindRules } from './decide-object.js'
 import { historySource } from './history-source.js'
 import type { Changes, RewindSource } from './rewind-source.js'
 import { RewindTally } from './rewind-tally.js'
+import { type SavedBucket, savedSource } from './saved-source.js'
 import { SpaceBudget, type SpaceReport } from './space-budget.js'
 
 interface Rewind extends RewindOptions, RewindRules {
@@ -37,17 +38,22 @@ const optionsSchema = z.strictObject({
 })
 
 /** See Bucket.planRewind(). */
-export async function planRewind(scope: BucketWriteScope, options: RewindOptions): Promise<RewindReport> {
-  return plan(scope, await begin(scope, options))
+export async function planRewind(
+  scope: BucketWriteScope,
+  options: RewindOptions,
+  from?: SavedBucket,
+): Promise<RewindReport> {
+  return plan(scope, await begin(scope, options, from))
 }
 
 /** See Bucket.rewind(). */
 export async function rewindBucket(
   scope: BucketWriteScope,
   options: RewindOptions & RewindCallbacks,
+  from?: SavedBucket,
 ): Promise<RewindReport> {
-  const rewind = await begin(scope, options)
-  const hold = await holdTrash(scope.context, bucketOf(scope).shards)
+  const rewind = await begin(scope, options, from)
+  const hold = from === undefined ? await holdTrash(scope.context, bucketOf(scope).shards) : undefined
   try {
     const planned = await plan(scope, { ...rewind, onObject: undefined })
     await options.onPlan?.(planned)
@@ -60,11 +66,15 @@ export async function rewindBucket(
     await applyChanges(scope, changes, { ...rewind, onProgress: options.onProgress, total, tally })
     return reportOf(rewind, { changes, tally, space: planned })
   } finally {
-    await hold.release()
+    await hold?.release()
   }
 }
 
-async function begin(scope: BucketWriteScope, options: RewindOptions): Promise<Rewind> {
+async function begin(
+  scope: BucketWriteScope,
+  options: RewindOptions,
+  from: SavedBucket | undefined,
+): Promise<Rewind> {
   const { toMs } = parseOptions(optionsSchema, options, ClusterError)
   bucketOf(scope)
   const startVersion = await scope.context.versions.next()
@@ -75,7 +85,9 @@ async function begin(scope: BucketWriteScope, options: RewindOptions): Promise<R
   // Every write in flight listens to it.
   const signal = options.signal && anySignal([options.signal])
   if (signal !== undefined) setMaxListeners(0, signal)
-  return { ...options, signal, startVersion, source: historySource(scope, { ...options, signal }) }
+  const shared = { ...options, signal }
+  const source = from === undefined ? historySource(scope, shared) : savedSource(scope, from, shared)
+  return { ...shared, startVersion, source }
 }
 
 async function plan(scope: BucketWriteScope, rewind: Rewind): Promise<RewindReport> {

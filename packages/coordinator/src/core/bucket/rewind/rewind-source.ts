@@ -52,3 +52,28 @@ export interface SourceUpload {
   /** Its parts and lists, by their names in its folder. Those that the bucket still has may be left out. */
   readonly blobs: ReadonlyMap<string, SourceBlob>
 }
+
+/** Implements RewindSource.uploads() with one pass over the parts and lists that begin with a prefix, in the order of their names. */
+export async function* uploadsAmong(
+  uploadIds: readonly string[],
+  readParts: (prefix: string) => AsyncGenerator<{ name: string; blob: SourceBlob | undefined }>,
+): AsyncGenerator<SourceUpload> {
+  let prefix = uploadIds[0] ?? ''
+  while (uploadIds.at(-1)?.startsWith(prefix) === false) prefix = prefix.slice(0, -1)
+  const parts = readParts(prefix)
+  try {
+    let next = await parts.next()
+    for (const uploadId of uploadIds) {
+      const blobs = new Map<string, SourceBlob>()
+      // A 0 sorts directly after the slash.
+      for (; next.done !== true && next.value.name < `${uploadId}0`; next = await parts.next()) {
+        const { name, blob } = next.value
+        if (blob !== undefined && name.startsWith(`${uploadId}/`))
+          blobs.set(name.slice(uploadId.length + 1), blob)
+      }
+      yield { uploadId, blobs }
+    }
+  } finally {
+    await parts.return(undefined)
+  }
+}

@@ -1,0 +1,85 @@
+// The znode in which backups record their last success. It is no part of a saved model, so a restored server inherits none of it. See
+// docs/design/formats/backup.md.
+import { codeOf } from '@backpack/protocol'
+import { parseJson } from '@backpack/system'
+import * as z from 'zod'
+import type { ClusterTree } from './tree/cluster-tree.js'
+import { treePaths } from './znode-paths.js'
+
+const recordsMax = 8
+const attemptsMax = 5
+/** A nightly backup may take half a day. */
+const lateAfterMsDefault = 36 * 3_600_000
+
+const recordSchema = z.object({
+  /** An absolute path, or an S3 location with its endpoint. */
+  target: z.string(),
+  /** The time of the state that the last successful run has saved. */
+  succeededAtMs: z.number().optional(),
+  verifiedAtMs: z.number().optional(),
+  generations: z.number().optional(),
+  /** The target keeps only the latest state, although nobody has chosen that. */
+  lacksKeep: z.boolean().optional(),
+  /** 0: never. */
+  lateAfterMs: z.number().optional(),
+  /** Set while the server runs this backup itself. */
+  scheduledSinceMs: z.number().optional(),
+})
+const recordsSchema = z.object({ format: z.literal(1), targets: z.array(recordSchema) })
+
+export type BackupRecord = z.output<typeof recordSchema>
+
+/** The latest success comes first, after a schedule that has had none. Throws TREE_AWAY and TREE_CLOSED. */
+export async function readBackupRecords(tree: ClusterTree): Promise<BackupRecord[]> {
+  return recordsIn((await tree.get(treePaths.backups))?.data)
+}
+
+/** Writes nothing if `change` returns the same values. Throws the errors of the tree. */
+export async function changeBackupRecords(
+  tree: ClusterTree,
+  change: (records: readonly BackupRecord[]) => readonly BackupRecord[],
+): Promise<void> {
+  const rank = (record: BackupRecord) => record.succeededAtMs ?? Number.MAX_SAFE_INTEGER
+  for (let attempt = 1; ; attempt++) {
+    const node = await tree.get(treePaths.backups)
+    const present = recordsIn(node?.data)
+    const targets = change(present)
+      .toSorted((one, other) => rank(other) - rank(one))
+      .slice(0, recordsMax)
+    if (JSON.stringify(targets) === JSON.stringify(present)) return
+    const data = Buffer.from(JSON.stringify({ format: 1, targets }))
+    try {
+      if (node === undefined) await tree.create(treePaths.backups, data)
+      else await tree.set(treePaths.backups, data, node.version)
+      return
+    } catch (error) {
+      const isConflict = codeOf(error) === 'VERSION_MISMATCH' || codeOf(error) === 'NODE_EXISTS'
+      if (!isConflict || attempt === attemptsMax) throw error
+    }
+  }
+}
+
+/** Adds the record of the target if there is none. */
+export function withBackupRecord(records: readonly BackupRecord[], changed: BackupRecord): BackupRecord[] {
+  const old = records.find(({ target }) => target === changed.target)
+  return [{ ...old, ...changed }, ...records.filter((record) => record !== old)]
+}
+
+export function lastBackupAtMs(records: readonly BackupRecord[]): number | undefined {
+  return records.find(({ succeededAtMs }) => succeededAtMs !== undefined)?.succeededAtMs
+}
+
+/**
+ * The backup that is late, if any. The server's own schedule is judged alone. Otherwise only the latest backup counts, because targets
+ * may take turns, or have been given up.
+ */
+export function lateBackupOf(records: readonly BackupRecord[], nowMs: number): BackupRecord | undefined {
+  const record = records.find(({ scheduledSinceMs }) => scheduledSinceMs !== undefined) ?? records[0]
+  const { succeededAtMs, scheduledSinceMs, lateAfterMs = lateAfterMsDefault } = record ?? {}
+  const ageMs = nowMs - (succeededAtMs ?? scheduledSinceMs ?? nowMs)
+  return lateAfterMs > 0 && ageMs > lateAfterMs ? record : undefined
+}
+
+function recordsIn(data: Buffer | undefined): BackupRecord[] {
+  return recordsSchema.safeParse(data && parseJson(data.toString())).data?.targets ?? []
+}

@@ -1,0 +1,163 @@
+// A backup as the source of a rewind. The earlier state comes from the backup, and the present one from a listing of the bucket.
+import {
+  compareCodePoints,
+  msOfVersion,
+  type NamespaceKind,
+  noVersion,
+  writtenAtMs,
+} from '@backpack/protocol'
+import type { NodeBlob } from '@backpack/store-client'
+import { pMapIterable } from 'p-map'
+import { findName, liveIn, versionIn } from '../../consistency/find-name.js'
+import type { PhotoBody } from '../objects/bucket.js'
+import { type BucketWriteScope, prefixOf, storedNameOf } from '../objects/bucket-scope.js'
+import { walkNames } from '../objects/list-names.js'
+import { photoOf, pointerIn } from '../objects/photo-of.js'
+import type { RewindOptions } from '../objects/rewind-types.js'
+import {
+  type Change,
+  type CurrentVersion,
+  type RewindSource,
+  type SourceBlob,
+  uploadsAmong,
+} from './rewind-source.js'
+
+const lookupsAtOnce = 256
+
+export interface SavedBucket {
+  /** The time of the rewind if the backup has exactly that state, or else Infinity. */
+  readonly completeSinceMs: number
+  /** Yields names in the bucket, in the order of their UTF-8 bytes. */
+  names(kind: NamespaceKind, prefix: string): AsyncIterable<SavedName>
+}
+
+export interface SavedName {
+  readonly name: string
+  /** The newest first. */
+  readonly versions: readonly SavedVersion[]
+}
+
+export interface SavedVersion {
+  /** 'lost': it was erased before the backup. */
+  readonly kind: 'blob' | 'tombstone' | 'lost'
+  readonly shardId: string
+  readonly blob: NodeBlob
+  readonly open: () => Promise<PhotoBody>
+}
+
+interface Pair {
+  readonly name: string
+  /** The newest version that the backup has until the time. */
+  readonly saved: SavedVersion | undefined
+  /** The version that the bucket lists. */
+  readonly listed: string | undefined
+}
+
+export function savedSource(
+  scope: BucketWriteScope,
+  from: SavedBucket,
+  options: RewindOptions,
+): RewindSource {
+  return {
+    changes() {
+      let unchanged = 0
+      const compare = async (pair: Pair) => {
+        options.signal?.throwIfAborted()
+        const change = await changeOf(scope, pair, options.toMs)
+        if (change === undefined && pair.listed !== undefined) unchanged++
+        return change
+      }
+      return Promise.resolve({
+        completeSinceMs: from.completeSinceMs,
+        get unchanged() {
+          return unchanged
+        },
+        async *[Symbol.asyncIterator]() {
+          for await (const change of pMapIterable(pairsOf(scope, from, options), compare, {
+            concurrency: lookupsAtOnce,
+          }))
+            if (change !== undefined) yield change
+        },
+      })
+    },
+    uploads: (uploadIds) =>
+      uploadsAmong(uploadIds, async function* (prefix) {
+        for await (const { name, versions } of from.names('part', prefix)) {
+          const stored = versions.find(({ kind }) => kind === 'blob')
+          yield { name, blob: stored && blobOf(name, stored) }
+        }
+      }),
+  }
+}
+
+async function* pairsOf(
+  scope: BucketWriteScope,
+  from: SavedBucket,
+  { prefix = '', toMs }: RewindOptions,
+): AsyncGenerator<Pair, void, undefined> {
+  const namespace = prefixOf(scope, 'photo')
+  const listing = walkNames(scope, { prefix: namespace + prefix })
+  const nextListed = async () => {
+    const { value } = await listing.next()
+    return (
+      value && { name: value.name.slice(namespace.length), saved: undefined, listed: value.blob?.version }
+    )
+  }
+  let present = await nextListed()
+  for await (const { name, versions } of from.names('photo', prefix)) {
+    for (; present && compareCodePoints(present.name, name) < 0; present = await nextListed()) yield present
+    const saved = versions.find(({ blob }) => timeOf(blob) <= toMs)
+    yield { name, saved, listed: present?.name === name ? present.listed : undefined }
+    if (present?.name === name) present = await nextListed()
+  }
+  for (; present; present = await nextListed()) yield present
+}
+
+/**
+ * Undefined if the name is as it was at the time. The backup is usually older than that time, so a version that the bucket has from in
+ * between stays. Say the backup is of Monday, and the rewind is to Wednesday:
+ *
+ *   overwritten or deleted on Tuesday   the bucket has the state of Wednesday, and the backup an older one
+ *   overwritten or deleted on Friday    the backup's version comes back
+ */
+async function changeOf(
+  scope: BucketWriteScope,
+  { name, saved, listed }: Pair,
+  toMs: number,
+): Promise<Change | undefined> {
+  const earlier = earlierOf(name, saved)
+  if (listed === undefined ? earlier === 'absent' : listed === saved?.blob.version) return undefined
+  const current = await currentOf(scope, name)
+  if (current.writtenAtMs <= toMs && current.version >= (saved?.blob.version ?? '')) return undefined
+  return { name, current, earlier, isCertain: true }
+}
+
+function earlierOf(name: string, saved: SavedVersion | undefined): Change['earlier'] {
+  if (saved === undefined || saved.kind === 'tombstone' || (saved.blob.expiresAtMs ?? Infinity) <= Date.now())
+    return 'absent'
+  return saved.kind === 'lost' ? 'lost' : blobOf(name, saved)
+}
+
+async function currentOf(scope: BucketWriteScope, name: string): Promise<CurrentVersion> {
+  const lookup = await findName(scope, storedNameOf(scope, name), 'write')
+  const live = liveIn(lookup)
+  const version = lookup.newest?.version ?? noVersion
+  return {
+    version,
+    writtenAtMs: live === undefined ? msOfVersion(version) : timeOf(live.blob),
+    isDeletion: live === undefined,
+    photo: live && photoOf(name, live.shard.id, live.blob),
+    pointer: live && pointerIn(live.blob),
+    lacksCopy: lookup.responses.some(
+      ({ shard, result }) => shard === live?.shard && versionIn(result) < version,
+    ),
+  }
+}
+
+function blobOf(name: string, { shardId, blob, open }: SavedVersion): SourceBlob {
+  return { photo: photoOf(name, shardId, blob), pointer: pointerIn(blob), open }
+}
+
+function timeOf({ version, headers }: NodeBlob): number {
+  return writtenAtMs(msOfVersion(version), headers)
+}

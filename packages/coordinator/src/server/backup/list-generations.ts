@@ -1,0 +1,65 @@
+// `backpack restore --list`.
+import {
+  exitCodes,
+  formatBytes,
+  formatCount,
+  formatLocalTime,
+  formatTable,
+  printJson,
+  printLine,
+  printNote,
+} from '@backpack/command-line'
+import { exitCodeOfProblems } from './backup-internals.js'
+import { readGenerations } from './generations.js'
+import { isProtected, keepsHistory, periodMsOf } from './keep-policy.js'
+import { totalsOf } from './manifest.js'
+import type { Target } from './open-target.js'
+
+export async function listGenerations(target: Target, json: boolean): Promise<number> {
+  const { generations: found, problems } = await readGenerations(target)
+  const keep = found[0]?.contents?.keep
+  const generations = found.map((generation) => {
+    const { createdAtMs, lossAtMs = 0, contents } = generation
+    const isKept = keepsHistory(keep) && isProtected(generation, keep, Date.now())
+    return {
+      createdAt: new Date(createdAtMs).toISOString(),
+      isDamaged: contents === undefined,
+      objects: contents?.objects ?? null,
+      sizeBytes: contents === undefined ? null : totalsOf(contents).sizeBytes,
+      lostObjects: contents?.loss?.objects ?? null,
+      protectedUntil: isKept ? new Date(lossAtMs + periodMsOf(keep)).toISOString() : null,
+    }
+  })
+  for (const problem of problems) printNote(`${problem}.`)
+  if (json) {
+    printJson({
+      target: target.name,
+      keep: { daily: keep?.daily ?? 1, weekly: keep?.weekly ?? 0 },
+      generations,
+      problems,
+    })
+  } else {
+    const local = (time: string) => formatLocalTime(Date.parse(time))
+    const rows = generations.map(
+      ({ createdAt, isDamaged, objects, sizeBytes, lostObjects, protectedUntil }) => [
+        local(createdAt),
+        objects === null ? '' : formatCount(objects),
+        sizeBytes === null ? '' : formatBytes(sizeBytes),
+        [
+          ...(isDamaged ? ['DAMAGED'] : []),
+          ...(lostObjects === null ? [] : [`before the loss of ${formatCount(lostObjects)}`]),
+          ...(protectedUntil === null ? [] : [`kept until ${local(protectedUntil).slice(0, 10)}`]),
+        ].join(', '),
+      ],
+    )
+    for (const line of formatTable(['time', '>objects', '>size', ''], rows)) printLine(line)
+    printLine(
+      keepsHistory(keep)
+        ? `It keeps ${keep.daily} daily and ${keep.weekly} weekly generations.`
+        : 'It keeps only the latest state.',
+    )
+  }
+  return problems.length > 0 || generations.some(({ isDamaged }) => isDamaged)
+    ? exitCodeOfProblems
+    : exitCodes.done
+}

@@ -1,0 +1,161 @@
+// One file of the name index of a backup: the needles of some segments, in the order of their names. It is a header and blocks, each
+// compressed separately, so that a reader fetches only the blocks of its prefix. docs/design/formats/backup.md is the specification.
+import { compareCodePoints } from '@backpack/protocol'
+import { buffer } from 'node:stream/consumers'
+import { gunzipSync, gzipSync } from 'node:zlib'
+import * as z from 'zod'
+import { refuse, type SegmentFiles, type SegmentNeedle } from '../backup-internals.js'
+import type { BackupContents } from '../manifest.js'
+
+const format = 1
+const blockNeedles = 256
+
+const headerSchema = z.object({
+  format: z.number(),
+  needles: z.number(),
+  segments: z.array(z.string()),
+  /** The first name and the size of each. */
+  blocks: z.array(z.tuple([z.string(), z.int().min(1)])),
+})
+
+export type IndexFile = NonNullable<BackupContents['indexes']>[number]
+export type IndexHeader = z.output<typeof headerSchema>
+
+export interface IndexedNeedle extends SegmentNeedle {
+  /** The hash of its segment. */
+  readonly segment: string
+}
+
+type Row = [string, string, SegmentNeedle['kind'], number, number, number, number, string, string, number]
+
+/** The file has been marked as damaged, so the next NameIndex.cover() replaces it. */
+export class DamagedIndex extends Error {}
+
+/** `segments` may include some without needles. */
+export function encodeIndexFile(
+  segments: readonly string[],
+  needles: IndexedNeedle[],
+): { bytes: Buffer; headerBytes: number } {
+  const numbers = new Map(segments.map((sha256, at) => [sha256, at]))
+  const rowOf = (needle: IndexedNeedle): Row => {
+    const { name, version, kind, offsetBytes, sizeBytes, checksum, contentType, metadata, expirySeconds } =
+      needle
+    const segment = numbers.get(needle.segment) as number
+    return [
+      name,
+      version,
+      kind,
+      segment,
+      offsetBytes,
+      sizeBytes,
+      checksum,
+      contentType,
+      metadata,
+      expirySeconds,
+    ]
+  }
+  needles.sort((one, other) => compareCodePoints(one.name, other.name))
+  const header: IndexHeader = { format, needles: needles.length, segments: [...segments], blocks: [] }
+  const blocks: Buffer[] = []
+  for (let at = 0; at < needles.length; at += blockNeedles) {
+    const block = compress(needles.slice(at, at + blockNeedles).map(rowOf))
+    header.blocks.push([(needles[at] as IndexedNeedle).name, block.length])
+    blocks.push(block)
+  }
+  const headerBlock = compress(header)
+  return { bytes: Buffer.concat([headerBlock, ...blocks]), headerBytes: headerBlock.length }
+}
+
+/** Throws DamagedIndex. */
+export async function readIndexHeader(segments: SegmentFiles, file: IndexFile): Promise<IndexHeader> {
+  const json = decompress(segments, file, await readBytes(segments, file, 0, file.headerBytes))
+  if (((json as Partial<IndexHeader> | null)?.format ?? 0) > format)
+    refuse(`${segments.nameOf(file.sha256)} has a later format`, 'Install a newer release.')
+  return headerSchema.safeParse(json).data ?? noteDamage(segments, file)
+}
+
+export interface BlockQuery {
+  readonly header: IndexHeader
+  /** The blocks may also have other names. */
+  readonly prefix: string
+  /** How much one request reads, unless a block is larger. */
+  readonly readBytesMax: number
+}
+
+/** Yields the needles of each block. Throws DamagedIndex. */
+export async function* readIndexBlocks(
+  segments: SegmentFiles,
+  file: IndexFile,
+  { header, prefix, readBytesMax }: BlockQuery,
+): AsyncGenerator<IndexedNeedle[], void, undefined> {
+  const isBefore = ([name]: IndexHeader['blocks'][number]) => compareCodePoints(name, prefix) < 0
+  const first = Math.max(0, header.blocks.findLastIndex(isBefore))
+  const end = header.blocks.findLastIndex((block) => isBefore(block) || block[0].startsWith(prefix)) + 1
+  const sizes = header.blocks.map(([, sizeBytes]) => sizeBytes)
+  let offsetBytes = sizes.slice(0, first).reduce((sum, sizeBytes) => sum + sizeBytes, file.headerBytes)
+  let held: Buffer = Buffer.alloc(0)
+  const endBytes = sizes.slice(first, end).reduce((sum, sizeBytes) => sum + sizeBytes, offsetBytes)
+  for (const sizeBytes of sizes.slice(first, end)) {
+    const lengthBytes = Math.min(Math.max(sizeBytes, readBytesMax), endBytes - offsetBytes)
+    if (held.length < sizeBytes) held = await readBytes(segments, file, offsetBytes, lengthBytes)
+    const rows = decompress(segments, file, held.subarray(0, sizeBytes)) as Row[]
+    held = held.subarray(sizeBytes)
+    offsetBytes += sizeBytes
+    yield rows.map((row) => needleOf(row, header))
+  }
+}
+
+function needleOf(row: Row, { segments }: IndexHeader): IndexedNeedle {
+  const [
+    name,
+    version,
+    kind,
+    number,
+    offsetBytes,
+    sizeBytes,
+    checksum,
+    contentType,
+    metadata,
+    expirySeconds,
+  ] = row
+  const segment = segments[number] as string
+  return {
+    name,
+    version,
+    kind,
+    segment,
+    offsetBytes,
+    sizeBytes,
+    checksum,
+    contentType,
+    metadata,
+    expirySeconds,
+  }
+}
+
+async function readBytes(segments: SegmentFiles, file: IndexFile, offsetBytes: number, lengthBytes: number) {
+  try {
+    return await buffer(segments.readSlice(file, offsetBytes, lengthBytes))
+  } catch (error) {
+    if (!segments.files.isUnreadable(error)) throw error
+    return noteDamage(segments, file)
+  }
+}
+
+function compress(json: unknown): Buffer {
+  return gzipSync(JSON.stringify(json), { level: 1 })
+}
+
+/** gzip has a checksum. */
+function decompress(segments: SegmentFiles, file: IndexFile, bytes: Buffer): unknown {
+  try {
+    return JSON.parse(gunzipSync(bytes).toString('utf8'))
+  } catch {
+    return noteDamage(segments, file)
+  }
+}
+
+function noteDamage(segments: SegmentFiles, { sha256 }: IndexFile): never {
+  segments.noteDamage(sha256)
+  throw new DamagedIndex(`${segments.nameOf(sha256)} is damaged`)
+}

@@ -1,0 +1,184 @@
+// The name index of a backup. It is derived from the segments, so whatever is missing or damaged in it can be rebuilt from them.
+import { compareCodePoints } from '@backpack/protocol'
+import type { BackupInternals, SegmentFiles, SegmentNeedle } from '../backup-internals.js'
+import { type BackupContents, segmentsOf, volumesOf } from '../manifest.js'
+import {
+  DamagedIndex,
+  encodeIndexFile,
+  type IndexedNeedle,
+  type IndexFile,
+  type IndexHeader,
+  readIndexBlocks,
+  readIndexHeader,
+} from './index-file.js'
+
+/** About this much text makes a file, and is in memory until then. */
+const fileBytes = 12 * 1024 * 1024
+const needleBytes = 100
+/** Each run adds a small file, so they are merged when there are more than this. */
+const smallFilesMax = 16
+const smallNeedles = 10_000
+/** Shared by all files that are read at once. */
+const readBytesMax = 32 * 1024 * 1024
+const repairsMax = 100
+
+export interface IndexedName {
+  readonly name: string
+  /** The newest first. The files may have needles of other states too. */
+  readonly needles: readonly IndexedNeedle[]
+}
+
+interface Cursor {
+  readonly blocks: AsyncGenerator<IndexedNeedle[], void, undefined>
+  needles: readonly IndexedNeedle[]
+  at: number
+}
+
+export class NameIndex {
+  readonly #segments: SegmentFiles
+  readonly #internals: BackupInternals
+  readonly #headers = new Map<string, IndexHeader>()
+  readonly #written: IndexFile[] = []
+  #pending = { segments: new Set<string>(), needles: [] as IndexedNeedle[], bytes: 0 }
+  readonly #onScan: (() => void) | undefined
+
+  /** `onScan` is called before each segment that cover() has to read. */
+  constructor(segments: SegmentFiles, internals: BackupInternals, onScan?: () => void) {
+    this.#onScan = onScan
+    this.#segments = segments
+    this.#internals = internals
+  }
+
+  /** Takes all needles of a segment. */
+  async add(segment: string, needles: readonly SegmentNeedle[]): Promise<void> {
+    const pending = this.#pending
+    if (pending.segments.has(segment)) return
+    pending.segments.add(segment)
+    for (const needle of needles) {
+      pending.needles.push({ ...needle, segment })
+      pending.bytes += needleBytes + needle.name.length + needle.metadata.length
+    }
+    if (pending.bytes >= fileBytes) await this.#flush()
+  }
+
+  /**
+   * Returns files that list each segment of the state once, and no other: the metadata of an erased photo must not stay behind. It
+   * reuses `known` and the files that were written, and reads a segment only if none of them has it.
+   */
+  async cover(
+    state: BackupContents,
+    known: readonly IndexFile[],
+    { merges = false } = {},
+  ): Promise<IndexFile[]> {
+    await this.#flush()
+    const uncovered = new Set(segmentsOf(state).map(({ sha256 }) => sha256))
+    const found = await this.#withHeaders([...known, ...this.#written])
+    const small = found.filter(({ header }) => header.needles < smallNeedles)
+    const merged = new Set(merges && small.length > smallFilesMax ? small : [])
+    const files: IndexFile[] = []
+    for (const each of found) {
+      if (merged.has(each) || !each.header.segments.every((segment) => uncovered.has(segment))) continue
+      for (const segment of each.header.segments) uncovered.delete(segment)
+      files.push(each.file)
+    }
+    const writtenBefore = this.#written.length
+    for (const { file, header } of found) {
+      const wanted = header.segments.filter((segment) => uncovered.has(segment))
+      if (wanted.length === 0) continue
+      const bySegment = new Map(wanted.map((segment) => [segment, [] as IndexedNeedle[]]))
+      for await (const block of readIndexBlocks(this.#segments, file, { header, prefix: '', readBytesMax }))
+        for (const needle of block) bySegment.get(needle.segment)?.push(needle)
+      for (const [segment, needles] of bySegment)
+        if (uncovered.delete(segment)) await this.add(segment, needles)
+    }
+    for (const volume of volumesOf(state)) {
+      for (const [at, { sha256 }] of volume.segments.entries()) {
+        if (!uncovered.delete(sha256)) continue
+        this.#onScan?.()
+        await this.add(sha256, await this.#internals.needlesInSegment(this.#segments, volume, at))
+      }
+    }
+    await this.#flush()
+    return [...files, ...this.#written.slice(writtenBefore)]
+  }
+
+  /** Repeats `work`, which begins with cover(), whenever it meets a damaged file. */
+  async repairing<Result>(work: () => Promise<Result>): Promise<Result> {
+    for (let repairs = 0; ; repairs++) {
+      try {
+        return await work()
+      } catch (error) {
+        if (!(error instanceof DamagedIndex) || repairs === repairsMax) throw error
+      }
+    }
+  }
+
+  /** Merges the files in the order of the names. Throws DamagedIndex. */
+  async *names(files: readonly IndexFile[], prefix: string): AsyncGenerator<IndexedName, void, undefined> {
+    const found = await this.#withHeaders(files)
+    if (found.length < new Set(files.map(({ sha256 }) => sha256)).size) throw new DamagedIndex()
+    /** In descending order of their next names, so that the smallest is popped. */
+    const cursors: Cursor[] = []
+    const nameAt = ({ needles, at }: Cursor) => (needles[at] as IndexedNeedle).name
+    const insert = (cursor: Cursor) => {
+      let [low, high] = [0, cursors.length]
+      while (low < high) {
+        const middle = (low + high) >>> 1
+        if (compareCodePoints(nameAt(cursors[middle] as Cursor), nameAt(cursor)) > 0) low = middle + 1
+        else high = middle
+      }
+      cursors.splice(low, 0, cursor)
+    }
+    const refill = async ({ blocks }: Pick<Cursor, 'blocks'>) => {
+      for (let next = await blocks.next(); next.done !== true; next = await blocks.next()) {
+        const needles = next.value.filter(({ name }) => name.startsWith(prefix))
+        if (needles.length > 0) return insert({ blocks, needles, at: 0 })
+      }
+    }
+    const query = { prefix, readBytesMax: Math.ceil(readBytesMax / found.length) }
+    for (const { file, header } of found)
+      await refill({ blocks: readIndexBlocks(this.#segments, file, { ...query, header }) })
+    while (cursors.length > 0) {
+      const name = nameAt(cursors.at(-1) as Cursor)
+      const needles: IndexedNeedle[] = []
+      while (cursors.length > 0 && nameAt(cursors.at(-1) as Cursor) === name) {
+        const cursor = cursors.pop() as Cursor
+        needles.push(cursor.needles[cursor.at++] as IndexedNeedle)
+        if (cursor.at < cursor.needles.length) insert(cursor)
+        else await refill(cursor)
+      }
+      yield { name, needles: needles.sort(newestFirst) }
+    }
+  }
+
+  /** Leaves out duplicates and damaged files. */
+  async #withHeaders(files: readonly IndexFile[]): Promise<{ file: IndexFile; header: IndexHeader }[]> {
+    const found = []
+    for (const file of new Map(files.map((each) => [each.sha256, each])).values()) {
+      if (this.#segments.isDamaged(file.sha256)) continue
+      try {
+        const header = this.#headers.get(file.sha256) ?? (await readIndexHeader(this.#segments, file))
+        this.#headers.set(file.sha256, header)
+        found.push({ file, header })
+      } catch (error) {
+        if (!(error instanceof DamagedIndex)) throw error
+      }
+    }
+    return found
+  }
+
+  async #flush(): Promise<void> {
+    const { segments, needles } = this.#pending
+    if (segments.size === 0) return
+    this.#pending = { segments: new Set(), needles: [], bytes: 0 }
+    const { bytes, headerBytes } = encodeIndexFile([...segments], needles)
+    this.#written.push({ ...(await this.#segments.addBytes(bytes)), headerBytes })
+  }
+}
+
+/** As in a store, a tombstone wins over a blob of the same version. An intact copy comes before an erased one. */
+function newestFirst(one: IndexedNeedle, other: IndexedNeedle): number {
+  const kinds = ['tombstone', 'blob', 'lost']
+  if (one.version !== other.version) return one.version < other.version ? 1 : -1
+  return kinds.indexOf(one.kind) - kinds.indexOf(other.kind)
+}

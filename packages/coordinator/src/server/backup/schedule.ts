@@ -1,0 +1,134 @@
+// The nightly backup of `backpack start --backup-to`. It runs `backpack backup` as a child process, so that hashing and encryption do not
+// delay requests.
+import {
+  type BackupRecord,
+  changeBackupRecords,
+  type ClusterTree,
+  readBackupRecords,
+  withBackupRecord,
+} from '@backpack/cluster-model'
+import type { Jobs, PeriodicJob } from '@backpack/system'
+import { fork } from 'node:child_process'
+import { once } from 'node:events'
+import { constants, setPriority } from 'node:os'
+import { exitCodeOfProblems } from './backup-internals.js'
+
+const minuteMs = 60_000
+const hourMs = 60 * minuteMs
+/** Less than 7 days, so that it stays the same night of the week. */
+const verifyEveryMs = 6.5 * 24 * hourMs
+const retryMs = hourMs
+/** Timers stop while a machine is suspended, so the wall clock is checked this often. */
+const waitMsMax = 10 * minuteMs
+const firstWaitMs = 2_000
+const stopMsMax = 10_000
+const outputLengthMax = 4_000
+
+export interface BackupSchedule {
+  /** The ID of the target. */
+  readonly target: string
+  /** Local time. */
+  readonly at: { readonly hour: number; readonly minute: number }
+  /** The program `backpack`, and its arguments. */
+  readonly command: readonly [string, ...string[]]
+}
+
+interface ScheduleContext {
+  readonly tree: ClusterTree
+  readonly jobs: Jobs
+  readonly onNote: ((line: string) => void) | undefined
+}
+
+/** Records which target is scheduled, if any. The caller closes the job. */
+export async function scheduleBackup(
+  schedule: BackupSchedule | undefined,
+  { tree, jobs, onNote }: ScheduleContext,
+): Promise<PeriodicJob | undefined> {
+  // A server must start on a full disk.
+  await changeBackupRecords(tree, (records) => withSchedule(records, schedule?.target)).catch(() => undefined)
+  if (schedule === undefined) return undefined
+  let dueAtMs = Date.now() + firstWaitMs
+  /** Counts even if the command could not record it. */
+  let succeededAtMs = 0
+  return jobs.start({
+    name: 'backup',
+    failure: 'the scheduled backup has failed or found damage, and the log has the cause',
+    waitMs: () => Math.min(dueAtMs - Date.now(), waitMsMax),
+    async run(signal) {
+      const nowMs = Date.now()
+      if (nowMs < dueAtMs) return 'skipped'
+      dueAtMs = nowMs + retryMs
+      const record = (await readBackupRecords(tree)).find(({ target }) => target === schedule.target)
+      const lastMs = Math.max(succeededAtMs, record?.succeededAtMs ?? 0)
+      const { sinceMs, untilMs } = nightOf(nowMs, schedule.at)
+      const isDone = lastMs >= sinceMs && lastMs < untilMs
+      if (isDone) dueAtMs = untilMs
+      if (isDone) return 'skipped'
+      const verifies = lastMs > 0 && Math.abs(nowMs - (record?.verifiedAtMs ?? 0)) > verifyEveryMs
+      const flags = [...(lastMs > 0 ? ['--require-existing'] : []), ...(verifies ? ['--verify'] : [])]
+      const { code, output } = await runCommand(schedule.command, flags, signal)
+      for (const line of output.split('\n')) if (line !== '') onNote?.(`Backup: ${line}`)
+      const hasFinished = code === 0 || code === exitCodeOfProblems
+      if (hasFinished) succeededAtMs = nowMs
+      dueAtMs = hasFinished ? nightOf(Date.now(), schedule.at).untilMs : Date.now() + retryMs
+      if (code !== 0) throw new Error(output.trim() || `backpack backup ended with ${code ?? 'a signal'}`)
+      return undefined
+    },
+  })
+}
+
+/** The last scheduled time until now, and the next one. */
+export function nightOf(
+  nowMs: number,
+  { hour, minute }: BackupSchedule['at'],
+): { sinceMs: number; untilMs: number } {
+  const now = new Date(nowMs)
+  const onDay = (days: number) =>
+    new Date(now.getFullYear(), now.getMonth(), now.getDate() + days, hour, minute).getTime()
+  const days = onDay(0) <= nowMs ? 0 : -1
+  return { sinceMs: onDay(days), untilMs: onDay(days + 1) }
+}
+
+function withSchedule(records: readonly BackupRecord[], target: string | undefined): readonly BackupRecord[] {
+  const others = records
+    .map((record) => (record.target === target ? record : { ...record, scheduledSinceMs: undefined }))
+    .filter((record) => (record.succeededAtMs ?? record.scheduledSinceMs) !== undefined)
+  if (target === undefined || others.some(({ scheduledSinceMs }) => scheduledSinceMs !== undefined))
+    return others
+  return withBackupRecord(others, { target, scheduledSinceMs: Date.now() })
+}
+
+async function runCommand(
+  [program, ...args]: BackupSchedule['command'],
+  flags: readonly string[],
+  signal: AbortSignal,
+): Promise<{ code: number | null; output: string }> {
+  signal.throwIfAborted()
+  const child = fork(program, [...args, ...flags], { execArgv: [], stdio: ['ignore', 'pipe', 'pipe', 'ipc'] })
+  let output = ''
+  for (const stream of [child.stdout, child.stderr])
+    stream
+      ?.setEncoding('utf8')
+      .on('data', (text: string) => (output = (output + text).slice(-outputLengthMax)))
+  const stop = () => {
+    child.kill()
+    setTimeout(() => child.kill('SIGKILL'), stopMsMax).unref()
+  }
+  signal.addEventListener('abort', stop)
+  try {
+    if (child.pid !== undefined) lowerPriority(child.pid)
+    const [code] = (await once(child, 'close')) as [number | null]
+    signal.throwIfAborted()
+    return { code, output }
+  } finally {
+    signal.removeEventListener('abort', stop)
+  }
+}
+
+function lowerPriority(pid: number): void {
+  try {
+    setPriority(pid, constants.priority.PRIORITY_BELOW_NORMAL)
+  } catch {
+    // The server itself has a lower priority, or the process has ended.
+  }
+}
