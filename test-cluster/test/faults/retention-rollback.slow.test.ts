@@ -87,4 +87,19 @@ describe.runIf(fullFaults)('version 1.2.0', () => {
     expect(changed).toMatchObject({ code: 0, stderr: `Warning: ${warning}.\n` })
     expect((await runCommand('backpack', ['doctor', '--file', directory])).stdout).toContain(warning)
   })
+
+  test('refuses to back up to a target with generations, but restores its latest state', async () => {
+    const [directory, target] = [temporaryDirectory(), temporaryDirectory()]
+    const server = startFormer('start', directory, '--port', '0')
+    const [, url] = await server.output.printed(serving)
+    expect((await fetch(`${url}/photos/a`, { method: 'PUT', body: 'meow' })).status).toBe(200)
+    expect((await runCommand('backpack', ['backup', directory, target])).code).toBe(0)
+    expect(await startFormer('backup', directory, target).ended).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('another server') as unknown,
+    })
+    expect((await startFormer('restore', target, temporaryDirectory()).ended).code).toBe(0)
+    expect((await runCommand('backpack', ['backup', directory, target, '--keep', '1'])).code).toBe(0)
+    expect((await startFormer('backup', directory, target).ended).code).toBe(0)
+  })
 })

@@ -12,7 +12,7 @@ import { runProgram } from '../servers/child.mjs'
 /** @import { Measure } from '../../types.js' */
 
 const mebibyte = 2 ** 20
-export const backupBytes = 1024 * mebibyte
+export const backupBytes = 3072 * mebibyte
 const timeoutMs = 600_000
 const bin = join(workspaceRoot, 'packages/store/bin/backpack.cjs')
 const usageHook = fileURLToPath(new URL('../measure/report-usage.cjs', import.meta.url))
@@ -72,7 +72,7 @@ export async function measureBackup({ work, runs }, scope) {
   const smallPeakBytes = Math.max(...results.ours.map(({ peakBytes }) => peakBytes))
   const first = {
     key,
-    work: 'first backup of 1 GiB in photos of 200 KB',
+    work: 'first backup of 3 GiB in photos of 200 KB',
     unit: 'MB/s',
     field: 'megabytesPerSecond',
   }

@@ -1,9 +1,12 @@
 // `backpack rewind --from-backup`.
+import { Progress } from '@backpack/command-line'
 import { runCommand } from '@backpack/test-cluster/run-command'
 import { until } from '@backpack/test-cluster/until'
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { backUp } from '../../../src/server/backup/back-up.js'
+import { withTarget } from '../../../src/server/backup/open-target.js'
 import { damage, filesBelow, hashesBelow, Machine, serve } from './machine.js'
 
 async function now(): Promise<string> {
@@ -136,7 +139,20 @@ test('multipart objects and tags come back into another server, even if the name
 
 test('the small index files of many runs are merged', async () => {
   const { machine, put, send, rewind } = await running()
-  for (let run = 0; run < 18; run++) await put({ [run]: 'photo' }).then(() => machine.backUp())
+  const options = {
+    verify: false,
+    force: false,
+    requireExisting: false,
+    waitMs: 0,
+    bytesPerSecond: undefined,
+  }
+  const quiet = { progress: new Progress({ label: '', enabled: false }), onWait() {}, onNote() {} }
+  await withTarget(machine.target, { signal: new AbortController().signal }, async (target) => {
+    for (let run = 0; run < 18; run++)
+      await put({ [run]: 'photo' }).then(() =>
+        backUp(target, { directory: machine.directory, ...options, ...quiet }),
+      )
+  })
   expect(filesBelow(machine.target).filter((path) => readFileSync(path)[0] === 0x1f)).toHaveLength(2)
   const time = await now()
   for (const key of ['0', '17']) await send('DELETE', key)

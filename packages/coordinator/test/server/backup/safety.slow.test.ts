@@ -57,7 +57,8 @@ test('a restore that is killed at any step is not served, and can be repeated', 
   const directory = join(machine.root, 'restored')
   const restore = (step: number) =>
     runCommand('backpack', ['restore', machine.target, directory], withFault({ KILL_AT_STEP: step }))
-  let step = 2
+  // The first two steps write the file that marks the directory.
+  let step = 3
   for (; (await restore(step)).code === null; step++)
     await expect(serve({ directory })).rejects.toThrow(/backup|restore/)
   expect(step).toBeGreaterThan(6)

@@ -37,7 +37,7 @@ test('a server backs up when a night was missed, verifies weekly, and refuses a 
   await ageRecords(machine, 7)
   const mount = unmount(target)
   server = await start()
-  await server.command.printed(/Backup: Error: .* is empty, but should have an earlier backup/)
+  await server.command.printed(/Backup: .* is empty, but should have an earlier backup/)
   await server.command.printed(/Problem: The last successful backup to the target of --backup-to is of/)
   expect(await status(directory)).toMatch(/Failing jobs\n {2}backup of the coordinator/)
   await server.stop()

@@ -37,12 +37,15 @@ export type ScannedRegion =
   /** There are bytes from this offset on, but no valid needle. */
   | { readonly kind: 'torn'; readonly offsetBytes: number }
 
-/** Yields the regions in order of offset, from `fromBytes` up to `limitBytes`. The data of every needle is verified. */
+/**
+ * Yields the regions in order of offset, from `fromBytes` up to `limitBytes`. The data of every needle is verified. `held` are the
+ * bytes from `fromBytes` on, as far as the caller has read them.
+ */
 export async function* scanVolume(
   volume: VolumeFile,
-  { fromBytes, limitBytes }: { fromBytes: number; limitBytes: number },
+  { fromBytes, limitBytes, held }: { fromBytes: number; limitBytes: number; held?: Buffer | undefined },
 ): AsyncGenerator<ScannedRegion, void, undefined> {
-  const window = new ScanWindow(volume, limitBytes)
+  const window = new ScanWindow(volume, limitBytes, held && { start: fromBytes, bytes: held })
   let position = fromBytes
   let damagedFrom: number | undefined
   try {

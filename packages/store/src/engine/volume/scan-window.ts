@@ -24,7 +24,9 @@ export class ScanWindow {
   #start = 0
   #ahead: ReadAhead | undefined
 
-  constructor(volume: VolumeFile, limitBytes: number) {
+  /** `first` are bytes that the caller has read already. */
+  constructor(volume: VolumeFile, limitBytes: number, first?: { start: number; bytes: Buffer }) {
+    if (first !== undefined) [this.#start, this.#bytes] = [first.start, first.bytes]
     this.#volume = volume
     this.limitBytes = limitBytes
   }

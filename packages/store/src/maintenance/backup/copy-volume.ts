@@ -84,8 +84,24 @@ async function updateSegment(
   const syncedBytes = Math.max(source.syncedBytes, isOldInSource ? untilBytes : 0)
   const range = { fromBytes: offsetBytes, untilBytes, limitBytes, syncedBytes }
   for (let attempt = 1; attempt <= attemptsMax; attempt++) {
-    const found = await inspect(volume, range)
+    const held = await segments.hold({ file, offsetBytes, sizeBytes: Math.max(0, limitBytes - offsetBytes) })
+    let needles: SegmentNeedle[] = []
+    const found = await inspect(volume, { ...range, held }, needles)
     const { endBytes, needlesChecksum, damagedBytes } = found
+    const sizeBytes = endBytes - offsetBytes
+    // The usual case. Only at an erased needle does the inspection read the disk again, so it has verified exactly these bytes.
+    if (
+      old === undefined &&
+      damagedBytes === 0 &&
+      !found.hasErased &&
+      sizeBytes > 0 &&
+      sizeBytes <= held.length
+    ) {
+      const sha256 = await segments.addHeld(held.subarray(0, sizeBytes))
+      await onNeedles(sha256, needles)
+      return { sizeBytes, sha256, needlesChecksum, damagedBytes }
+    }
+    segments.release(held)
     const isWorse = damagedBytes > (old?.damagedBytes ?? 0)
     // An upload that was aborted during the inspection looks like damage, but only once.
     if (isWorse && attempt === 1) continue
@@ -97,9 +113,7 @@ async function updateSegment(
     if (old !== undefined && !isWorse && lacksNeedles(found, old))
       onProblem({ kind: 'reverted', path, text: `lacks data that it had after offset ${offsetBytes}` })
     if (endBytes === offsetBytes) return undefined
-    const sizeBytes = endBytes - offsetBytes
     // The store may erase a needle while it is copied, which leaves its old header in front of zeros.
-    let needles: readonly SegmentNeedle[] = []
     const sha256 = await segments.add({ file, offsetBytes, sizeBytes }, async (read) => {
       const inCopy = await inspectSegment(volume, { read, fromBytes: offsetBytes, endBytes })
       needles = inCopy.needles

@@ -17,10 +17,14 @@ export function directoryFiles(directory: string, disk: DiskFiles = nodeDiskFile
     nameOfHash: (sha256) => sha256,
     list: (folder) => Promise.resolve(new Map(filesBelow(directory, folder))),
     read: (path, slice) => readFile(disk, nameOf(path), slice),
-    write: (path, content) => writeFile(disk, nameOf(path), content),
+    async write(path, content) {
+      for (const folder of [dirname(dirname(path)), dirname(path)])
+        if (folder !== '.') await makeDirectory(nameOf(folder), privateDirectoryMode)
+      await writeFile(disk, nameOf(path), content)
+    },
     remove: (path) => disk.remove(nameOf(path)),
     async sync(paths) {
-      const folders = new Set([...paths].flatMap((path) => [dirname(path), dirname(dirname(path))]))
+      const folders = new Set([...paths].flatMap((path) => [dirname(path), dirname(dirname(path)), '.']))
       for (const folder of folders) await disk.syncDirectory(nameOf(folder))
     },
     isUnreadable(error) {
@@ -60,7 +64,6 @@ async function* readFile(
 /** Throws WRITE_FAILED if other bytes are read back, and the errors of the disk. */
 async function writeFile(disk: DiskFiles, path: string, content: FileContent): Promise<void> {
   const temporary = `${path}.tmp`
-  await makeDirectory(dirname(path), privateDirectoryMode, disk)
   if (existsSync(temporary)) await disk.remove(temporary)
   const file = await disk.open(temporary, 'wx+')
   try {

@@ -1,15 +1,16 @@
 // The segment files of a backup. Each is named after the SHA-256 of its bytes, so writing one never changes what a manifest refers to.
 import { crc32 } from '@backpack/protocol'
 import { ReusedBuffers, Throttle } from '@backpack/system'
-import { createHash, hash, subtle } from 'node:crypto'
+import { createHash, hash } from 'node:crypto'
 import type { DiskFile } from '../../engine/disk/disk-files.js'
 import { readAt, readFully } from '../../engine/disk/whole-io.js'
 import type { BackupFiles, FileContent } from './backup-files.js'
 
 const chunkBytes = 1024 * 1024
-/** A segment up to this size is read once. A larger one, which ends with a large photo, is streamed. */
+/** A larger segment, which ends with a large photo, is streamed. */
 const heldBytesMax = 16 * 1024 * 1024
-const writesMax = 4
+/** Node has four threads for files, and one must be free to read the next segment. */
+const writesMax = 3
 const folder = 'segments'
 /** With the temporary files of this release and of 1.2.0. */
 const ownPath = /^segments\/(?:([0-9a-f]{2})\/\1[0-9a-f]{62}(?:\.tmp)?|segment\.tmp)$/
@@ -65,11 +66,11 @@ export class SegmentFiles {
   readonly #damaged = new Set<string>()
   readonly #writes = new Set<Promise<void>>()
   #failure: { readonly error: unknown } | undefined
-  /** The hashes that add() and addBytes() have returned. */
+  /** The hashes of all added files. */
   readonly added = new Set<string>()
   /** The hashes of the files that were written or read, and are intact. */
   readonly verified = new Set<string>()
-  /** By add(). */
+  /** Without addBytes(). */
   writtenBytes = 0
 
   constructor(files: BackupFiles, { signal, bytesPerSecond }: SegmentFilesOptions) {
@@ -138,18 +139,53 @@ export class SegmentFiles {
     return (await this.#digestsOf(range)).sha256
   }
 
+  /** Reads the beginning of the range into memory, for addHeld(). Most segments fit. */
+  async hold({ file, offsetBytes, sizeBytes }: FileRange): Promise<Buffer> {
+    await this.#settle(writesMax - 1)
+    const memory = this.#buffers.take(heldBytesMax).subarray(0, sizeBytes)
+    return memory.subarray(0, await readFully(file, memory, offsetBytes))
+  }
+
+  /** For bytes of hold() that are not added. */
+  release(held: Buffer): void {
+    this.#buffers.giveBack(held)
+  }
+
+  /** Takes bytes of hold(), and returns their hash while they are still being written. A later call throws the error of that write. */
+  async addHeld(bytes: Buffer): Promise<string> {
+    const file = { sha256: hash('sha256', bytes), sizeBytes: bytes.length }
+    await this.#pace(bytes.length)
+    if (!this.has(file)) this.writtenBytes += bytes.length
+    const write: Promise<void> = this.#write(file, () => [bytes])
+      .then(() => this.release(bytes))
+      .catch((error: unknown) => void (this.#failure ??= { error }))
+      .finally(() => this.#writes.delete(write))
+    this.#writes.add(write)
+    return file.sha256
+  }
+
   /**
-   * Copies the range, and returns its hash. Returns undefined if `isValid` rejects its bytes, or if they change meanwhile. The file may
-   * still be in flight: it is durable after sync(). Throws the errors of the source, and of this or an earlier write.
+   * Copies a range of any size, and returns its hash. Returns undefined if `isValid` rejects its bytes, or if they change meanwhile.
+   *
+   * It reads the range three times: for its name, for `isValid`, and to write it. Erasure never restores bytes, so if the first and the
+   * last read are equal, `isValid` has seen what is written.
    */
   async add(
     source: FileRange,
     isValid: (read: ReadSegment) => Promise<boolean>,
   ): Promise<string | undefined> {
-    await this.#settle(writesMax - 1)
-    return source.sizeBytes <= heldBytesMax
-      ? this.#addHeld(source, isValid)
-      : this.#addStreamed(source, isValid)
+    const { file, offsetBytes, sizeBytes } = source
+    const { sha256, checksum } = await this.#digestsOf(source)
+    if (!(await isValid((buffer, position) => file.read(buffer, offsetBytes + position)))) return undefined
+    const isNew = !this.has({ sha256, sizeBytes })
+    try {
+      await this.#write({ sha256, sizeBytes }, () => unchangedChunks(source, checksum, this.#signal))
+    } catch (error) {
+      if (error instanceof SourceChanged) return undefined
+      throw error
+    }
+    if (isNew) this.writtenBytes += sizeBytes
+    return sha256
   }
 
   /** For the other immutable files of a backup. */
@@ -164,6 +200,7 @@ export class SegmentFiles {
     await Promise.all(this.#writes)
   }
 
+  /** Makes all added files durable. */
   async sync(): Promise<void> {
     await this.#settle(0)
     await this.files.sync([...this.added].map((sha256) => this.#pathOf(sha256)))
@@ -184,45 +221,6 @@ export class SegmentFiles {
       freedBytes += sizeBytes
     }
     return freedBytes
-  }
-
-  async #addHeld(
-    { file, offsetBytes, sizeBytes }: FileRange,
-    isValid: (read: ReadSegment) => Promise<boolean>,
-  ) {
-    await this.#pace(sizeBytes)
-    const memory = this.#buffers.take(heldBytesMax)
-    const bytes = memory.subarray(0, await readFully(file, memory.subarray(0, sizeBytes), offsetBytes))
-    const read: ReadSegment = (buffer, position) => Promise.resolve(bytes.subarray(position).copy(buffer))
-    const [digest, isAccepted] = await Promise.all([subtle.digest('SHA-256', bytes), isValid(read)])
-    if (!isAccepted || bytes.length < sizeBytes) return undefined
-    const sha256 = Buffer.from(digest).toString('hex')
-    if (!this.has({ sha256, sizeBytes })) this.writtenBytes += sizeBytes
-    const write: Promise<void> = this.#write({ sha256, sizeBytes }, () => [bytes])
-      .then(() => this.#buffers.giveBack(memory))
-      .catch((error: unknown) => void (this.#failure ??= { error }))
-      .finally(() => this.#writes.delete(write))
-    this.#writes.add(write)
-    return sha256
-  }
-
-  /**
-   * Reads the range three times: for its name, for `isValid`, and to write it. Erasure never restores bytes, so if the first and the
-   * last read are equal, `isValid` has seen what is written.
-   */
-  async #addStreamed(source: FileRange, isValid: (read: ReadSegment) => Promise<boolean>) {
-    const { file, offsetBytes, sizeBytes } = source
-    const { sha256, checksum } = await this.#digestsOf(source)
-    if (!(await isValid((buffer, position) => file.read(buffer, offsetBytes + position)))) return undefined
-    const isNew = !this.has({ sha256, sizeBytes })
-    try {
-      await this.#write({ sha256, sizeBytes }, () => unchangedChunks(source, checksum, this.#signal))
-    } catch (error) {
-      if (error instanceof SourceChanged) return undefined
-      throw error
-    }
-    if (isNew) this.writtenBytes += sizeBytes
-    return sha256
   }
 
   async #write(file: SegmentFile, open: FileContent['open']): Promise<void> {

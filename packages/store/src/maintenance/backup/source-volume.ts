@@ -54,6 +54,8 @@ export interface InspectedRange {
   readonly limitBytes: number
   /** An incomplete needle before this offset is damage. After it, it is an upload in progress. */
   readonly syncedBytes: number
+  /** See scanVolume(). */
+  readonly held?: Buffer
 }
 
 /** The caller closes `volume`. Throws ENOENT if it has been removed, VOLUME_UNREADABLE and FORMAT_UNKNOWN. */

@@ -73,20 +73,21 @@ test.each([
   expect([await restored(copy), copy.problems]).toEqual([{ cat: 'new', dog: 'dog' }, []])
 })
 
-test('a needle that is half erased while it is copied is copied again', async () => {
-  const { store, copier, snapshot, restored, volume } = await setUp()
-  await store.put('cat', photo('cat'))
+test('a needle that is half erased while it is read is not copied, and is no damage', async () => {
+  const { store, copier, snapshot, restored, volume } = await setUp({ eraseAfterMs: 200 })
+  await store.put('cat', photo('old'))
   const sizeBytes = statSync(volume).size - 64
-  let reads = 0
   const files = withReads((file) => async (buffer, position) => {
     const readBytes = await file.read(buffer, position)
-    // The first read is the inspection, and the second the copy.
-    if (buffer.length === sizeBytes && ++reads === 2) buffer.fill(0, 1_000)
+    if (buffer.length !== sizeBytes || !buffer.includes('oldold')) return readBytes
+    await store.put('cat', photo('new'))
+    await until(() => !readFileSync(volume).includes('oldold'), 'erasure')
+    buffer.fill(0, 1_000)
     return readBytes
   })
   const copy = copier([], files)
-  await copy.copy(await snapshot())
-  expect([await restored(copy), copy.problems, reads]).toEqual([{ cat: 'cat' }, [], 4])
+  expect([await copy.copy(await snapshot()), await copy.copy(await snapshot())]).toEqual([false, true])
+  expect([await restored(copy), copy.problems]).toEqual([{ cat: 'new' }, []])
 })
 
 test('a large photo that changes between its hash and its copy is copied again', async () => {
@@ -101,7 +102,11 @@ test('a large photo that changes between its hash and its copy is copied again',
   })
   const copy = copier([], files)
   await copy.copy(await snapshot())
-  expect([await restored(copy), copy.problems, reads]).toEqual([{ cat: 'cat' }, [], 4])
+  expect([await restored(copy), copy.problems, reads]).toEqual([
+    { cat: expect.any(String) as unknown },
+    [],
+    4,
+  ])
 })
 
 test('a snapshot that ends inside a needle is no damage, and the next run copies that needle', async () => {

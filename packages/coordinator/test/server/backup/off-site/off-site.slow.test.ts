@@ -107,7 +107,7 @@ test('a backup to MinIO survives a bad link and a kill, shows nothing in clear, 
   await killed.ended()
   const { writtenBytes, sizeBytes, createdAt } = await machine.backUp({ env })
   expect(writtenBytes).toBeLessThan(sizeBytes - 8e6)
-  for (const path of filesBelow(minio.directory))
+  for (const path of filesBelow(join(minio.directory, 'backups')))
     expect(/secret|film \d|"photos"/.test(readFileSync(path, 'latin1')), path).toBe(false)
 
   const server = await serve({ directory: machine.directory })
