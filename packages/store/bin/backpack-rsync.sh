@@ -88,6 +88,7 @@ case ${1-} in
   -h | --help) usage && exit 0 ;;
   --version) backpack --version && exit 0 ;;
   backup | restore) [ $# -ge 3 ] || { usage >&2 && exit 2; } ;;
+  '') usage >&2 && exit 1 ;;
   *) usage >&2 && exit 2 ;;
 esac
 action=$1

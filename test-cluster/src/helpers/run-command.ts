@@ -66,7 +66,8 @@ export class RunningCommand {
   readonly #ended: Promise<unknown[]>
 
   constructor(command: string, args: readonly string[], { env, ...options }: SpawnOptions) {
-    this.child = spawn(process.execPath, [builtCommand(command), ...args], {
+    const file = builtCommand(command)
+    this.child = spawn(file.endsWith('.sh') ? 'sh' : process.execPath, [file, ...args], {
       ...options,
       env: environmentOf({ env }),
     })

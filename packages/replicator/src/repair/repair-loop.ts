@@ -117,7 +117,9 @@ export class RepairLoop {
     await this.#followShards()
     const needing = await this.#nodesInNeed()
     const led = await this.#led()
-    const requested = await this.#requests.read(new Set(led.map(({ shard }) => shard.id)))
+    // A running repair may respond to its request just after that was read. Handling it again would replace the result.
+    const idle = led.filter(({ leadership }) => leadership.running === undefined)
+    const requested = await this.#requests.read(new Set(idle.map(({ shard }) => shard.id)))
     const incomplete = await readIncomplete(this.#options.tree)
     const hasMissed = ({ shard, leadership }: LedShard) =>
       incomplete.has(shard.id) ||

@@ -49,6 +49,7 @@ test('stores without a name index raise the alarm even if no status request trig
     figures: figuresIn(await queryStats(model.servers.values(), new AbortController().signal)),
     states: new Map(),
     queue: undefined,
+    backups: undefined,
     parked: new Map(),
   }
   const { alarms } = await judgeHere(seen)
