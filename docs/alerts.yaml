@@ -189,6 +189,14 @@ groups:
         annotations:
           summary: "A store has dropped the oldest part of its trash, because its disk was nearly full (node {{ $labels.node }} of shard {{ $labels.shard }})"
           description: "Enlarge the disk, or free some space on it. The alarm ends a day after the trash was last shortened."
+      - alert: BackpackBackupLate
+        expr: max(backpack_coordinator_alarms{code="BACKUP_LATE"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The last successful backup is more than 36 hours old"
+          description: "Run `backpack backup` by hand, and check the output of the server or of cron. For a longer interval, pass it `--late-after`."
       - alert: BackpackRoomLow
         expr: max(backpack_coordinator_alarms{code="ROOM_LOW"}) > 0
         for: 5m

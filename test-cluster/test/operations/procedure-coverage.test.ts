@@ -6,6 +6,7 @@ import { procedurePages, readPage } from '../../src/helpers/page-commands.js'
 
 const testFiles = [
   'packages/coordinator/test/core/consistency/lost-buckets.slow.test.ts',
+  'packages/coordinator/test/server/backup/off-site/off-site.slow.test.ts',
   'packages/coordinator/test/server/backup/round-trip.slow.test.ts',
   'packages/coordinator/test/server/copies.slow.test.ts',
   'packages/coordinator/test/server/takeover/growing.slow.test.ts',

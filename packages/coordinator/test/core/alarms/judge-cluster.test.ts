@@ -65,6 +65,7 @@ const cases: [string, string, string, ClusterFacts][] = [
   ['DISK_FULL', 'shard 1 node 2', 'The trash holds 1 GB', withTrash(0, {})],
   ['DISK_NEARLY_FULL', 'shard 1 node 2', 'not its last 24 hours', withTrash(2 ** 30, { yields: true })],
   ['TRASH_SHORTENED', 'shard 1 node 2', 'until 2026-01', withTrash(2 ** 40, { yieldedUntilMs: 1_768e9 })],
+  ['BACKUP_LATE', '', 'is of 1970', someFacts({ backups: [{ target: '/backup', succeededAtMs: 1 }] })],
   ['DISK_FULL', '', 'spool directory is full', someFacts({ isSpoolFull: true })],
   ['DISK_NEARLY_FULL', 'shard 1 node 2', '1 GB', someFacts({ nodes: { 2: { availableBytes: 2 ** 30 } } })],
   ['CLOCK_DIFFERS', 'shard 1 node 2', '6 s behind', someFacts({ nodes: { 2: { clockAheadMs: 6_000 } } })],

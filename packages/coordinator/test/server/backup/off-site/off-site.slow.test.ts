@@ -1,6 +1,6 @@
 // Backups to a real MinIO behind a link that is slow and breaks, and to another Backpack.
 // @module-tag minio
-import { findCommand, runAsTyped } from '@backpack/test-cluster/page-commands'
+import { readProcedures, runAsTyped } from '@backpack/test-cluster/page-commands'
 import { runCommand, startCommand } from '@backpack/test-cluster/run-command'
 import { freePort } from '@backpack/test-cluster/servers/free-port'
 import { TcpProxy } from '@backpack/test-cluster/tcp-proxy'
@@ -202,7 +202,7 @@ test('with another Backpack as the target, a wrong key, bucket or endpoint chang
     ['/etc/backpack/backup.key', 'backup.key'],
     ['https://s3.example.com', remote.url],
   ])
-  const typed = `${findCommand('operations/backup.md', 'backup /var/lib/backpack s3://')} --verify --json || test $? = 3`
+  const typed = `${readProcedures().get('Backing up off site')!.at(-1)} --verify --json || test $? = 3`
   const report = JSON.parse(await runAsTyped(typed, { root: machine.root, here, env: credentials })) as Report
   expect(report.problems).toEqual([expect.stringContaining('copied again: 1')])
   await machine.restore({ env })
