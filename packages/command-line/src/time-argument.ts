@@ -26,7 +26,7 @@ export const pastTimeArgument = z.string(forms).transform((text, context): numbe
 
 /** A duration counts back from `nowMs`. A time without a zone is local, and a date alone means its start. */
 export function parsePastTime(text: string, nowMs: number, offsetAt = localOffset): ParsedTime {
-  const agoMs = parseDuration(text.trim().replace(/ ago$/, ''))
+  const agoMs = text.trim() === 'now' ? 0 : parseDuration(text.trim().replace(/ ago$/, ''))
   const parsed = agoMs === undefined ? parseDateTime(text.trim(), offsetAt) : { timeMs: nowMs - agoMs }
   if ('problem' in parsed) return parsed
   if (parsed.timeMs < 0) return { problem: 'is before 1970' }

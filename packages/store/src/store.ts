@@ -1,4 +1,5 @@
 // The store. Its methods are in this order: open, put, get, delete, scan, list, close.
+import { stat } from 'node:fs/promises'
 import type { SpaceGuard } from '@backpack/system'
 import type { Readable } from 'node:stream'
 import { BlobHandle } from './engine/blob/blob-handle.js'
@@ -336,6 +337,11 @@ export class Store implements AsyncDisposable {
     if (measured) await this.#writers.maintenance.measure()
     const [space, finder, writers] = [this.#space, this.#finder, this.#writers]
     return collectStats(this.#context, { store: this, space, finder, writers })
+  }
+
+  /** @internal Identifies the file system on this machine. Undefined if the directory has gone. */
+  async device(): Promise<number | undefined> {
+    return (await stat(this.#context.options.path).catch(() => undefined))?.dev
   }
 
   /**

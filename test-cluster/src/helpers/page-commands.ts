@@ -26,7 +26,7 @@ export function readBlocks(name: string): PageSections {
 }
 
 /** The pages with operating procedures. Their headings are unique. */
-export const procedurePages = ['backup', 'cluster-backup', 'recovery', 'capacity', 'upgrades'].map(
+export const procedurePages = ['backup', 'cluster-backup', 'recovery', 'capacity', 'upgrades', 'cluster', 'single-store'].map(
   (name) => `operations/${name}.md`,
 )
 

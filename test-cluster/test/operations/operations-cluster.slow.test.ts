@@ -43,8 +43,8 @@ describe('in a cluster as on the page', { timeout: limitMs }, () => {
   test('the cluster is reported healthy', async () => {
     await operated.upload('first')
     await operated.expectAllWell()
-    const status = findCommand('operations/monitoring.md', 'npx backpack-cluster status')
-    const doctor = findCommand('operations/monitoring.md', 'npx backpack-cluster doctor')
+    const status = findCommand('operations/monitoring.md', 'backpack-cluster status')
+    const doctor = findCommand('operations/monitoring.md', 'backpack-cluster doctor')
     await expect.poll(() => operated.runCommand(status)).toContain('every photo has all its copies')
     await expect.poll(() => operated.runCommand(doctor)).toMatch(/^ok +model /m)
   })

@@ -9,6 +9,8 @@ const testFiles = [
   'packages/coordinator/test/server/backup/off-site/off-site.slow.test.ts',
   'packages/coordinator/test/server/backup/round-trip.slow.test.ts',
   'packages/coordinator/test/server/copies.slow.test.ts',
+  'packages/coordinator/test/server/disks/shards.slow.test.ts',
+  'packages/coordinator/test/server/disks/years.slow.test.ts',
   'packages/coordinator/test/server/takeover/growing.slow.test.ts',
   'packages/store/test/cli/operations-docs.slow.test.ts',
   'test-cluster/test/operations/operations-cluster.slow.test.ts',

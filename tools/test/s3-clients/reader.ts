@@ -16,7 +16,7 @@ const clientsPage = 'guides/s3-clients.md'
 const hostOnPage = '127.0.0.1:12002'
 /** A block whose first line is a comment that names a file. */
 const fileBlock = /^```(?!sh)\w+\n(?:\/\/|#|<%#) (?:~\/)?(\S+)(?: %>)?\n([^]*?)^```/gm
-const startLine = /^(.*)npx backpack (start.*)$/
+const startLine = /^(.*?)(?:npx )?backpack (start.*)$/
 /** No client may find the account or the settings of the user who runs the tests. */
 const foreignVariable = /^((AWS|RCLONE|RESTIC|S3CMD|XDG)_\w+|\w+_proxy)$/i
 

@@ -4,7 +4,8 @@ import { localDirectoryOf, localHost, type ServerEntry } from '../schema/znode-s
 import type { ClusterTree } from '../tree/cluster-tree.js'
 import { applyEdit, type EditReport } from './apply-edit.js'
 import { type InitialisedModel, readModel, requireInitialised } from './read-model.js'
-import { refuseTaken, writeServers } from './plans/servers.js'
+import { refuse } from './plans/edit-plan.js'
+import { localEntry, refuseTaken, requireAddress, writeServers } from './plans/servers.js'
 
 export interface LocalStore {
   readonly id: string
@@ -24,6 +25,27 @@ export function setLocalStores(tree: ClusterTree, stores: readonly LocalStore[])
       return [[id, entry] as const]
     }),
   )
+}
+
+export interface NewStore {
+  readonly id: string
+  /** An absolute directory, or a URL. */
+  readonly place: string
+  readonly isLocal: boolean
+  readonly storeUuid: string | undefined
+}
+
+/** Adds local stores and replicas in one write, but to no shard. Refuses an id that exists. */
+export function addStores(tree: ClusterTree, stores: readonly NewStore[]): Promise<EditReport> {
+  return editServers(tree, ({ servers }) => {
+    const all = new Map(servers)
+    return stores.map(({ id, place, isLocal, storeUuid }) => {
+      if (all.has(id)) refuse('Another command has added a store meanwhile: run this one again')
+      const entry = { ...(isLocal ? localEntry(all, place) : requireAddress(place)), store_uuid: storeUuid }
+      all.set(id, entry)
+      return [id, entry] as const
+    })
+  })
 }
 
 /**

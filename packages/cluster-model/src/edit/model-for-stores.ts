@@ -1,19 +1,19 @@
 // Builds the model of a new one-process server from a saved model, for `backpack restore` and `backpack takeover`.
 import { existsSync } from 'node:fs'
-import { localHost, type ServerEntry, type ShardEntry } from '../schema/znode-schemas.js'
+import type { ServerEntry, ShardEntry } from '../schema/znode-schemas.js'
 import { serversMapCodec, shardsMapCodec } from '../znode-codec.js'
 import { treePaths } from '../znode-paths.js'
 import { refuse } from './plans/edit-plan.js'
+import { localEntry } from './plans/servers.js'
 import { contentOf, loadModel, type ModelNodes, serverIdentityPath, writeTreeFile } from './saved-model.js'
-
-/** A server entry needs a port. The first start picks another one if this one is in use. */
-const firstPort = 61_001
 
 export interface ShardStore {
   readonly shardId: string
   /** Absolute, or relative to the directory of the new file. */
   readonly directory: string
   readonly storeUuid: string
+  /** Its server id. Default: its position, from 1. */
+  readonly id?: string | undefined
 }
 
 export interface ModelForStores {
@@ -21,7 +21,7 @@ export interface ModelForStores {
   readonly source: string | ModelNodes
   /** The file to create. Its directory must exist. */
   readonly target: string
-  /** Exactly one for each shard. They become the servers 1, 2 and so on. */
+  /** Exactly one for each shard. */
   readonly stores: readonly ShardStore[]
   /** The content of the znode that identifies the server. Without it, the server is unrelated to the source's. */
   readonly identity?: object | undefined
@@ -41,12 +41,11 @@ export async function writeModelForStores({
   const saved = loadModel(source)
   const servers = new Map<string, ServerEntry>()
   const shards = new Map<string, ShardEntry>()
-  for (const [at, { shardId, directory, storeUuid }] of stores.entries()) {
+  for (const [at, { shardId, directory, storeUuid, id = String(at + 1) }] of stores.entries()) {
     const shard = saved.shards.get(shardId)
     if (shard === undefined) refuse(`The model has no shard ${shardId}`)
     if (shards.has(shardId)) refuse(`Shard ${shardId} was given two stores`)
-    const [id, port] = [String(at + 1), firstPort + at]
-    servers.set(id, { host: localHost, port, store_uuid: storeUuid, local: { directory, port } })
+    servers.set(id, { ...localEntry(servers, directory), store_uuid: storeUuid })
     shards.set(shardId, { ...shard, nodes: [id], leaving: undefined })
   }
   const missing = [...saved.shards.keys()].filter((id) => !shards.has(id))

@@ -1,5 +1,6 @@
 // Finds the cluster for a command: by its options, else by environment variables, else the embedded cluster in ./data.
 import {
+  type ClusterSnapshot,
   type ClusterTree,
   openTree,
   type TreeAddress,
@@ -11,6 +12,7 @@ import type { Secret } from '@backpack/protocol'
 import { existsSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import * as z from 'zod'
+import { diskNamer } from '../server/disks/disk-names.js'
 import { openServerTree } from '../server/server-tree.js'
 
 const defaultRoot = '/backpack'
@@ -74,6 +76,14 @@ export async function clusterSecretOf(
   const address = clusterAddress(given)
   const file = 'file' in address ? join(dirname(address.file), 'cluster-secret') : undefined
   return file !== undefined && existsSync(file) ? readClusterSecret(file) : undefined
+}
+
+/** For `backpack`, which shows a store as a disk with its path. `backpack-cluster` keeps the ids, which its commands take. */
+export function storeNamer(given: ClusterArguments, snapshot: ClusterSnapshot): (message: string) => string {
+  const address = clusterAddress(given)
+  return given.program === 'backpack' && 'file' in address
+    ? diskNamer(snapshot, dirname(address.file))
+    : (message) => message
 }
 
 export function describeAddress(address: TreeAddress): string {

@@ -1,5 +1,6 @@
 // The code of the commands that `backpack` and `backpack-cluster` share. @backpack/command-line declares them in shared-commands/, except
-// compact, doctor and undelete, to which `backpack` adds a form for a single store. `backpack` loads this entry of the build at run time.
+// compact, doctor and undelete, to which `backpack` adds a form for a single store, and grow and disk, which only it has.
+// `backpack` loads this entry of the build at run time.
 import type { Work } from '@backpack/command-line'
 import assert from 'node:assert'
 
@@ -30,6 +31,11 @@ export const sharedWork: Readonly<Record<string, () => Promise<Work>>> = {
   'key revoke': async () => (await import('./run/key.js')).runKeyRevoke,
   'trash list': async () => (await import('./run/trash-list.js')).runTrashList,
   'trash empty': async () => (await import('./run/trash-empty.js')).runTrashEmpty,
+  grow: async () => (await import('./run/disk-add.js')).runGrow,
+  'disk list': async () => (await import('./run/disk-add.js')).runDiskList,
+  'disk add': async () => (await import('./run/disk-add.js')).runDiskAdd,
+  'disk replace': async () => (await import('./run/disk-replace.js')).runDiskReplace,
+  'disk remove': async () => (await import('./run/disk-replace.js')).runDiskRemove,
   rewind: async () => (await import('./run/rewind.js')).runRewind,
 }
 

@@ -113,3 +113,5 @@ export type { NodeTrash } from './bucket/empty-trash.js'
 // For a command that writes to a running server.
 export type { TaskSink } from './queue/queue-link.js'
 export { signTasks } from './queue/signed-tasks.js'
+export { shareRoom } from './nodes/share-room.js'
+export { canUploadElsewhere } from './alarms/disk-alarms.js'

@@ -10,7 +10,7 @@ import {
 } from '@backpack/system'
 import type * as StorePackage from '@backpack/store'
 import { randomBytes } from 'node:crypto'
-import { existsSync } from 'node:fs'
+import { existsSync, readdirSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import * as z from 'zod'
@@ -24,10 +24,14 @@ export const dataFiles = {
   clusterSecret: 'cluster-secret',
   /** The disks and replicas that options have ever added. */
   added: 'added.json',
+  /** Daily samples of the used space. */
+  growth: 'growth.json',
   /** Not `.ballast`: after a takeover, a store has the same directory. */
   ballast: '.server-ballast',
   /** Marks the target of `backpack backup`. */
   backup: 'backup.json',
+  /** The prefix of the lock file of a backup or restore. */
+  backupLock: 'backup-lock',
   /** Marks a directory whose model has moved to ZooKeeper. */
   migrated: 'migrated.json',
   /** In a store's directory: its identity. */
@@ -38,6 +42,18 @@ export const dataFiles = {
 
 /** For locks, the queue and the model. Each store has ballast of its own. */
 export const ballastBytes = 8 * 1024 ** 2
+
+/** What a new disk has, or what a file manager leaves in a folder that it has shown. */
+const systemEntries = [
+  'lost+found',
+  '.DS_Store',
+  '.fseventsd',
+  '.Spotlight-V100',
+  '.Trashes',
+  '$RECYCLE.BIN',
+  'System Volume Information',
+  'desktop.ini',
+]
 
 const addedSchema = z.object({ format: z.literal(1), places: z.array(z.string()) })
 
@@ -77,13 +93,22 @@ export async function prepareDirectory(directory: string): Promise<void> {
     refuseStart(
       `${directory} is a single store, and as a server it would look empty`,
       [
-        `Serve it as it is:   npx backpack serve ${directory}`,
+        `Serve it as it is:   backpack serve ${directory}`,
         `or make it the first store of a server:   mv ${directory} ${directory}-old && mkdir ${directory} && mv ${directory}-old ${join(directory, 'store-1')}`,
       ].join('\n'),
     )
   }
   await makeDirectory(directory, privateDirectoryMode)
   for (const own of [directory, join(directory, dataFiles.spool)]) await closeToOthers(own)
+}
+
+/** What is in the directory, apart from ballast, which `rm *` leaves, and the files of a run that was killed before its first manifest. */
+export function entriesOf(directory: string): string[] {
+  if (!existsSync(directory)) return []
+  const ignored = [...systemEntries, dataFiles.ballast, '.ballast', `${dataFiles.backup}.tmp`]
+  return readdirSync(directory).filter(
+    (name) => !ignored.includes(name) && !name.startsWith(`${dataFiles.backupLock}-`),
+  )
 }
 
 /** With a new model, its private photos would be in an open bucket. */

@@ -34,7 +34,7 @@ export interface LocalStoresOptions {
   readonly clusterSecret: Secret | undefined
   readonly isDevelopment: boolean
   readonly log: DaemonLog
-  /** Called when the last copy of a shard cannot go on. */
+  /** Called when the last store cannot go on. */
   readonly onFatal: (error: Error) => void
 }
 
@@ -225,13 +225,11 @@ export class LocalStores {
 
   #fail(id: string, error: Error): void {
     const { watch, isDevelopment, onFatal } = this.#options
-    const shard = [...watch.snapshot.shards.values()].find(({ nodes }) =>
-      nodes.some((node) => node.id === id),
-    )
-    const hasOtherCopy = shard?.nodes.some(
+    const nodes = [...watch.snapshot.shards.values()].flatMap((shard) => shard.nodes)
+    const hasOtherStore = nodes.some(
       (node) => node.id !== id && (node.localDirectory === undefined || this.#running.has(node.id)),
     )
-    if (isDevelopment || hasOtherCopy === false) onFatal(error)
+    if (isDevelopment || (!hasOtherStore && nodes.some((node) => node.id === id))) onFatal(error)
     this.#enqueue(async () => {
       this.#noteProblem(id, error.message, retryMs.missing)
       this.#followLater()
@@ -270,7 +268,7 @@ function localUrlAt(port: number): string {
 /** An empty mount point looks like a new disk. So only a store that the model has never seen is created. */
 export async function whyAbsent(
   path: string,
-  { directory, storeUuid }: LocalStore,
+  { directory, storeUuid }: Pick<LocalStore, 'directory' | 'storeUuid'>,
 ): Promise<string | undefined> {
   if (storeUuid === undefined)
     return isAbsolute(directory) && !existsSync(path) ? 'does not exist' : undefined

@@ -15,7 +15,7 @@ import {
 import { isNamespaceFor, type Retention, type Secret } from '@backpack/protocol'
 import { Ballast, type DaemonLog, importPackage, isDiskFull, Jobs } from '@backpack/system'
 import type * as ReplicatorPackage from '@backpack/replicator'
-import { join, resolve } from 'node:path'
+import { join } from 'node:path'
 import { describeUnused, surveyNamespaces } from './survey-namespaces.js'
 import { Coordinator } from '../coordinator.js'
 import type { ImageOptions, CoordinatorLimits } from '../core/index.js'
@@ -31,6 +31,8 @@ import {
   refuseStart,
 } from './data-directory.js'
 import { openLockedQueue, openQueueForServer } from './directory-lock.js'
+import { sampleGrowth } from './disks/growth.js'
+import { type Place, placeOf } from './disks/layout.js'
 import { LocalStores } from './local-stores.js'
 import { type CopyOptions, setUpCopies, startKnownCopies } from './set-up-copies.js'
 import { applyRetention, initRetention } from './set-up-retention.js'
@@ -60,6 +62,8 @@ export interface ServerOptions {
   readonly isCommand?: boolean | undefined
   readonly disks?: readonly string[] | undefined
   readonly replicas?: readonly string[] | undefined
+  /** The places of each further shard. */
+  readonly growth?: readonly (readonly string[])[] | undefined
   readonly storePort?: number | undefined
   readonly capacityBytes?: number | undefined
   readonly clusterSecret?: Secret | undefined
@@ -89,10 +93,8 @@ export interface ServerAccess {
   readonly publicRead: boolean
 }
 
-export interface ServerCopy {
-  /** A directory, or the URL of a replica. */
-  readonly place: string
-  readonly isLocal: boolean
+export interface ServerCopy extends Place {
+  readonly shard: string
   /** Why a local store does not run. */
   readonly problem: string | undefined
 }
@@ -101,6 +103,8 @@ export interface OpenServer {
   /** It has no listeners yet. */
   readonly coordinator: Coordinator
   readonly copies: readonly ServerCopy[]
+  /** The ids of the shards of which no copy could be opened. */
+  readonly lostShards: readonly string[]
   /** The setting at the start. */
   readonly retention: Retention | undefined
   /** How many copies were still to be made when the previous process ended. */
@@ -143,9 +147,9 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
     const settings = { ...options.store, ballast: !isTemporary, ...(isCommand && commandSettings) }
     const stores = new LocalStores({ ...shared, tree, watch, settings, firstPort: storePort, log, onFatal })
     closers.push(() => stores.close())
-    const { disks = [], replicas = [], capacityBytes } = options
+    const { disks = [], replicas = [], growth = [], capacityBytes } = options
     const version = await readIdentity(tree)
-    const copyOptions: CopyOptions = { ...shared, version, disks, replicas, storePort, capacityBytes }
+    const copyOptions: CopyOptions = { ...shared, version, disks, replicas, growth, storePort, capacityBytes }
     const warnings: string[] = []
     if (isCommand) await startKnownCopies(tree, stores)
     else {
@@ -195,13 +199,16 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
       : await scheduleBackup(options.backup, { tree, jobs, onNote: options.onNote })
     closers.push(async () => backup?.close())
 
-    const copies = [...coordinator.snapshot.shards.values()]
-      .flatMap(({ nodes }) => nodes)
-      .map(({ id, url, localDirectory }) => ({
-        place: localDirectory === undefined ? url : resolve(directory, localDirectory),
-        isLocal: localDirectory !== undefined,
-        problem: stores.problemOf(id),
-      }))
+    const sampling = isCommand || isTemporary ? undefined : sampleGrowth(directory, watch, jobs)
+    closers.push(async () => sampling?.close())
+
+    const shards = [...coordinator.snapshot.shards.values()]
+    const copies = shards.flatMap(({ id: shard, nodes }) =>
+      nodes.map((node) => ({ shard, ...placeOf(node, directory), problem: stores.problemOf(node.id) })),
+    )
+    const lostShards = shards.flatMap(({ id, nodes }) =>
+      nodes.every((node) => stores.problemOf(node.id) !== undefined) ? id : [],
+    )
     let closing: Promise<void> | undefined
     const close = () => (closing ??= closeEach(closers))
     // A program that embeds the server may only log the error, so the server also closes itself.
@@ -211,7 +218,7 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
         return close()
       })
       .catch((err: unknown) => log.error({ err }, 'the server could not be closed'))
-    return { coordinator, copies, retention, queuedAtStart, warnings, close }
+    return { coordinator, copies, lostShards, retention, queuedAtStart, warnings, close }
   } catch (error) {
     await closeEach(closers).catch((err: unknown) => log.error({ err }, 'the server could not be closed'))
     if (isDiskFull(error))

@@ -24,14 +24,16 @@ import {
 } from '@backpack/command-line'
 import { bucketNameRule, describeRetention, isBucketName, type Secret } from '@backpack/protocol'
 import { anySignal } from '@backpack/system'
-import { statSync } from 'node:fs'
 import { pino } from 'pino'
 import * as z from 'zod'
 import { describeSetupCode } from '../api/auth/setup-code.js'
 import { allowListWarning } from '../api/images/allow-list-warning.js'
 import { scheduleOf } from './backup/schedule-arguments.js'
 import type { BackupSchedule } from './backup/schedule.js'
-import type { ServerAccess, ServerCopy } from './open-server.js'
+import { warnOfSharedDevice } from './disks/check-places.js'
+import { diskNamer } from './disks/disk-names.js'
+import { describeCopies, layoutOf } from './disks/layout.js'
+import type { ServerAccess } from './open-server.js'
 import { localUrlOf, type OnePortServer, openBucketsOf, serveOnePort } from './serve-one-port.js'
 
 /** The start message waits this long for the server to become ready. */
@@ -54,6 +56,10 @@ const schema = z
     allowForwarded: z.boolean(),
     disk: repeatable,
     replica: repeatable,
+    grow: repeatable.refine(
+      (groups) => groups.every((group) => !group.split(',').includes('')),
+      'has an empty place',
+    ),
     clusterSecretFile: pathArgument.optional(),
     plainPort: listenPortArgument.optional(),
     storePort: listenPortArgument,
@@ -81,6 +87,7 @@ export async function runStart(given: unknown, signal: AbortSignal): Promise<num
     allowForwarded: options.allowForwarded,
     disks: options.disk,
     replicas: options.replica,
+    growth: options.grow.map((group) => group.split(',')),
     // The two periods go into the configuration, where `backpack retention` can change them later.
     store: { ...storeSettingsOf(options), keepDeletedMs: undefined, eraseAfterMs: undefined },
     retention: { keepDeletedMs: options.keepDeleted, eraseAfterMs: options.eraseAfter },
@@ -120,8 +127,9 @@ export async function runStart(given: unknown, signal: AbortSignal): Promise<num
         'Not ready yet: a store is unreachable, or is building its name index. /-/ready reports when the server is ready.',
       )
     server.coordinator.onAlarms(({ begun, ended }) => {
-      for (const { message, remedy } of begun) printNote(`Problem: ${showName(message)}. ${remedy}`)
-      for (const { message } of ended) printNote(`Resolved: ${showName(message)}.`)
+      const named = diskNamer(server.coordinator.snapshot, directory)
+      for (const { message, remedy } of begun) printNote(`Problem: ${showName(named(message))}. ${remedy}`)
+      for (const { message } of ended) printNote(`Resolved: ${showName(named(message))}.`)
     })
   }
 
@@ -154,10 +162,11 @@ function readVariable(name: string, noun: string, bytesMin: number): Promise<Sec
 }
 
 function announce(
-  { url, plainUrl, setupCode, coordinator, copies, retention, warnings, queuedAtStart }: OnePortServer,
+  server: OnePortServer,
   { directory, backup }: { directory: string; backup: BackupSchedule | undefined },
   servesOthers: boolean,
 ): void {
+  const { url, plainUrl, setupCode, coordinator, retention, warnings, queuedAtStart } = server
   const { snapshot } = coordinator
   const near = localUrlOf(url)
   const [bucket] = snapshot.buckets.keys()
@@ -166,18 +175,12 @@ function announce(
   printNote(
     `Buckets: ${[...snapshot.buckets.keys()].slice(0, 10).join(', ') || 'none'}${snapshot.buckets.size > 10 ? ', and more' : ''}`,
   )
-  printNote(
-    `${copies.length === 1 ? '1 copy' : `${copies.length} copies`} of each photo: ${copies.map(({ place }) => place).join(', ')}`,
-  )
+  announceCopies(server, directory)
   printNote(`${describeRetention(retention)}.`)
   if (backup !== undefined) {
     const time = [backup.at.hour, backup.at.minute].map((part) => String(part).padStart(2, '0')).join(':')
     printNote(`Backing up to ${backup.target} every day at ${time}.`)
   }
-  for (const { problem } of copies)
-    if (problem !== undefined) printNote(`Warning: ${problem}. The other copies are served until it returns.`)
-  if (shareDisk(copies))
-    printNote('Warning: some copies are on the same file system, so one failure can destroy them together.')
   if (queuedAtStart > 0) printNote(`Copies still queued from the previous run: ${queuedAtStart}`)
   for (const warning of warnings) printNote(`Warning: ${warning}.`)
   for (const each of snapshot.buckets.values()) {
@@ -203,9 +206,30 @@ function announce(
   printNote('Ctrl-C stops it.')
 }
 
-function shareDisk(copies: readonly ServerCopy[]): boolean {
-  const devices = copies
-    .filter(({ isLocal, problem }) => isLocal && problem === undefined)
-    .map(({ place }) => statSync(place).dev)
-  return new Set(devices).size < devices.length
+function announceCopies({ coordinator, copies, lostShards }: OnePortServer, directory: string): void {
+  const layout = layoutOf(coordinator.snapshot, directory)
+  const placesOf = (shard: string) =>
+    layout
+      .get(shard)
+      ?.map(({ place }) => place)
+      .join(', ')
+  const [only = ''] = layout.keys()
+  if (layout.size === 1) printNote(`${describeCopies(layout)}: ${placesOf(only)}`)
+  else {
+    printNote(`${describeCopies(layout)}, in ${layout.size} shards:`)
+    for (const shard of layout.keys()) printNote(`  Shard ${shard}: ${placesOf(shard)}`)
+  }
+  for (const { shard, problem } of copies) {
+    const rest = lostShards.includes(shard) ? '' : ' The other copies are served until it returns.'
+    if (problem !== undefined) printNote(`Warning: ${problem}.${rest}`)
+  }
+  for (const shard of lostShards)
+    printNote(
+      `Warning: no copy of shard ${shard} is available, so its photos and all listings fail with 503. Mount one of its disks. ` +
+        'If all are lost, run `backpack disk replace <disk> <empty directory> --force` for each, and then `backpack rewind BUCKET --to now --from-backup TARGET`.',
+    )
+  for (const shard of layout.keys()) {
+    const running = copies.filter((copy) => copy.shard === shard && copy.problem === undefined)
+    for (const warning of warnOfSharedDevice(running)) printNote(`Warning: ${warning}.`)
+  }
 }

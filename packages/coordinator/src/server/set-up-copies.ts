@@ -7,17 +7,11 @@ import {
   type ClusterSnapshot,
   type ClusterTree,
   type LocalStore,
-  parseServerUrl,
   readCluster,
   setLocalStores,
   setStoreUuid,
-  shardSizeCodec,
-  treePaths,
-  writeNode,
 } from '@backpack/cluster-model'
-import { messageOf, type Secret, urlOf } from '@backpack/protocol'
-import { HttpNodeClient, type ModelVersion } from '@backpack/store-client'
-import { existsSync, realpathSync, statSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import {
   dataFiles,
@@ -27,37 +21,93 @@ import {
   refuseStart,
   writeAddedPlaces,
 } from './data-directory.js'
+import { addDiskShard, applyPlaces, freeServerIds, planPlaces } from './disks/add-places.js'
+import {
+  checkDisks,
+  checkReplicas,
+  parsePlace,
+  type PlaceContext,
+  replicaUrlOf,
+  warnOfRootDisk,
+} from './disks/check-places.js'
+import { type Place, placeOf } from './disks/layout.js'
 import { type LocalStores, localStoresIn } from './local-stores.js'
-import { refuseForeignReplica } from './takeover/refuse-replaced.js'
 
 const shardId = '1'
-const replicaTimeoutMs = 10_000
 
-export interface CopyOptions {
-  readonly directory: string
+export interface CopyOptions extends PlaceContext {
   readonly disks: readonly string[]
   readonly replicas: readonly string[]
-  readonly clusterSecret: Secret | undefined
-  /** Undefined until the model was first copied to a store. */
-  readonly version: ModelVersion | undefined
+  /** The places of each further shard. */
+  readonly growth: readonly (readonly string[])[]
   readonly storePort: number
   /** Of a new shard. Undefined: it follows the disks. */
   readonly capacityBytes?: number | undefined
   readonly isDevelopment: boolean
 }
 
-/** Returns warnings. Throws START_REFUSED, before it changes the model, if an option cannot be applied or a shard has no copy left. */
+/** Returns warnings. Throws START_REFUSED, before it changes the model, if an option cannot be applied or no copy of any shard is left. */
 export async function setUpCopies(
   tree: ClusterTree,
   stores: LocalStores,
   options: CopyOptions,
 ): Promise<string[]> {
   await adoptEarlierStores(tree, options)
+  const growth = options.growth.map((group) => group.map(parsePlace))
+  const isNew =
+    (await readCluster(tree)).shards.size === 0 && options.disks.length + options.replicas.length === 0
+  // A new server without other copies needs no store in its data directory.
+  const first = isNew ? (growth.shift() ?? []) : []
+  const ofKind = (isLocal: boolean) => first.flatMap((each) => (each.isLocal === isLocal ? each.place : []))
+  const copies = {
+    disks: [...options.disks, ...ofKind(true)],
+    replicas: [...options.replicas, ...ofKind(false)],
+  }
+  const warnings = await setUpFirstShard(tree, stores, { ...options, ...copies })
+  for (const places of growth) warnings.push(...(await growOnce(tree, stores, places, options)))
+  return warnings
+}
+
+/** Adds a shard in these places, unless that was done before. Returns warnings. */
+async function growOnce(
+  tree: ClusterTree,
+  stores: LocalStores,
+  places: readonly Place[],
+  options: CopyOptions,
+): Promise<string[]> {
+  const { directory } = options
+  const [snapshot, added] = [await readCluster(tree), await readAddedPlaces(directory)]
+  const enabled = [...snapshot.shards.values()].filter(
+    ({ readOnly, currentBytes }) => !readOnly || currentBytes > 0,
+  )
+  const inUse = enabled.flatMap(({ nodes }) => nodes.map((node) => placeOf(node, directory).place))
+  const warnings: string[] = []
+  if (!places.every(({ place }) => inUse.includes(place) || added.includes(place))) {
+    const plan = await planPlaces(snapshot, { places, force: false }, options)
+    const start = async (ids: readonly string[]) => {
+      for (const store of localStoresIn({ snapshot: await readCluster(tree) }))
+        if (ids.includes(store.id) && !stores.running.some(({ id }) => id === store.id))
+          await stores.start(store)
+      await setLocalStores(tree, stores.running)
+    }
+    warnings.push(...(await applyPlaces(tree, plan, start)))
+    warnings.push(...warnOfRootDisk(places.flatMap(({ place, isLocal }) => (isLocal ? place : []))))
+  }
+  if (places.some(({ place }) => !added.includes(place)))
+    await writeAddedPlaces(directory, [...new Set([...added, ...places.map(({ place }) => place)])])
+  return warnings
+}
+
+async function setUpFirstShard(
+  tree: ClusterTree,
+  stores: LocalStores,
+  options: CopyOptions,
+): Promise<string[]> {
   const snapshot = await readCluster(tree)
   const added = await readAddedPlaces(options.directory)
   const { disks, replicas, replicaUuids, places, warnings } = await findNewCopies(snapshot, added, options)
   const known = localStoresIn({ snapshot })
-  const ids = freeIds(snapshot, disks.length + replicas.length)
+  const ids = await freeServerIds(tree, disks.length + replicas.length)
   const newStores = disks.map((directory, at) => ({
     id: ids[at] as string,
     directory,
@@ -65,7 +115,7 @@ export async function setUpCopies(
     storeUuid: undefined,
   }))
   for (const store of known) await startOrSkip(stores, store, options)
-  refuseShardsWithoutCopy(snapshot, stores)
+  refuseWithoutCopy(snapshot, stores)
   for (const store of newStores) await stores.start(store)
 
   // A server gets its UUID last. One without a UUID and a shard is left over from an interrupted start, and not one that was drained.
@@ -86,12 +136,12 @@ export async function setUpCopies(
   return warnings
 }
 
-/** Starts only the stores that exist, and records their ports. Throws START_REFUSED if a shard has no copy left. */
+/** Starts only the stores that exist, and records their ports. Throws START_REFUSED if no copy of any shard is left. */
 export async function startKnownCopies(tree: ClusterTree, stores: LocalStores): Promise<void> {
   const snapshot = await readCluster(tree)
   for (const store of localStoresIn({ snapshot }))
     if (store.storeUuid !== undefined) await startOrSkip(stores, store, { isDevelopment: false })
-  refuseShardsWithoutCopy(snapshot, stores)
+  refuseWithoutCopy(snapshot, stores)
   await setLocalStores(tree, stores.running)
 }
 
@@ -125,15 +175,14 @@ async function startOrSkip(
   }
 }
 
-function refuseShardsWithoutCopy({ shards }: ClusterSnapshot, stores: LocalStores): void {
-  for (const { nodes } of shards.values()) {
-    const problems = nodes.flatMap(({ id }) => stores.problemOf(id) ?? [])
-    if (problems.length === 0 || problems.length < nodes.length) continue
-    refuseStart(
-      `No copy of the photos is available: ${problems.join('; ')}`,
-      'Mount the disk. If it is lost, restore a backup: backpack restore --help',
-    )
-  }
+function refuseWithoutCopy({ shards }: ClusterSnapshot, stores: LocalStores): void {
+  const nodes = [...shards.values()].flatMap((shard) => shard.nodes)
+  const problems = nodes.flatMap(({ id }) => stores.problemOf(id) ?? [])
+  if (problems.length === 0 || problems.length < nodes.length) return
+  refuseStart(
+    `No copy of the photos is available: ${problems.join('; ')}`,
+    'Mount the disk. If it is lost, restore a backup: backpack restore --help',
+  )
 }
 
 async function findNewCopies(snapshot: ClusterSnapshot, added: readonly string[], options: CopyOptions) {
@@ -143,27 +192,16 @@ async function findNewCopies(snapshot: ClusterSnapshot, added: readonly string[]
     disks: [...new Set(options.disks.map((disk) => resolve(disk)))],
     replicas: [...new Set(options.replicas.map(replicaUrlOf))],
   }
-  const inModel = new Set(
-    servers.map(({ localDirectory, url }) =>
-      localDirectory === undefined ? url : resolve(directory, localDirectory),
-    ),
-  )
+  const inModel = new Set(servers.map((node) => placeOf(node, directory).place))
   const places = [...wanted.disks, ...wanted.replicas]
   const warnings = places
     .filter((place) => added.includes(place) && !inModel.has(place))
-    .map(
-      (place) =>
-        `${place} was replaced or removed with backpack-cluster, so its option has no effect. Remove the option`,
-    )
+    .map((place) => `${place} was replaced or removed, so its option has no effect. Remove the option`)
   const isNew = (place: string) => !inModel.has(place) && !added.includes(place)
   const [disks, replicas] = [wanted.disks.filter(isNew), wanted.replicas.filter(isNew)]
   if (disks.length + replicas.length > 0) refuseFurtherCopy(snapshot)
   checkDisks(disks, [directory, ...inModel])
-  warnings.push(
-    ...disks
-      .filter(isOnRootDisk)
-      .map((disk) => `${disk} is on the root file system, so check whether a disk should be mounted there`),
-  )
+  warnings.push(...warnOfRootDisk(disks))
   const replicaUuids = await checkReplicas(replicas, snapshot, options)
   if (servers.length === 0 && disks.length === 0) {
     disks.push(...(isDevelopment ? ['store-1', 'store-2'] : ['store-1']))
@@ -173,19 +211,12 @@ async function findNewCopies(snapshot: ClusterSnapshot, added: readonly string[]
   return { disks, replicas, replicaUuids, places, warnings }
 }
 
-function replicaUrlOf(text: string): string {
-  const address = parseServerUrl(text)
-  if (address === undefined)
-    refuseStart(`${text} is not the URL of a replica`, 'Give one such as http://two:10001.')
-  return urlOf(address)
-}
-
 function refuseFurtherCopy({ shards }: ClusterSnapshot): void {
   const shard = shards.get(shardId)
   if (shards.size > (shard === undefined ? 0 : 1))
     refuseStart(
       'This server has several shards, so an option cannot say which one gets the copy',
-      'Add it with `backpack-cluster server add` and `shard add --update`.',
+      'Start without the new option, and run: backpack disk add <directory or URL> --shard <shard>',
     )
   const [leaving] = shard?.leaving ?? []
   if (leaving !== undefined)
@@ -193,73 +224,6 @@ function refuseFurtherCopy({ shards }: ClusterSnapshot): void {
       `Server ${leaving.id} is being drained`,
       `Start without the new option, and finish with: backpack-cluster server drain ${leaving.id}`,
     )
-}
-
-/** `taken` are the paths that are in use already. */
-function checkDisks(disks: readonly string[], taken: readonly string[]): void {
-  const seen = new Map(taken.filter((path) => existsSync(path)).map((path) => [realpathSync(path), path]))
-  for (const disk of disks) {
-    if (statSync(disk, { throwIfNoEntry: false })?.isDirectory() !== true)
-      refuseStart(
-        `The disk ${disk} is not a directory`,
-        'Mount the disk, and create the directory. It is not created for you, because it might end up on the root file system.',
-      )
-    const twin = seen.get(realpathSync(disk))
-    if (twin !== undefined)
-      refuseStart(
-        `The disk ${disk} is the same directory as ${twin}`,
-        'Each copy needs an empty directory of its own.',
-      )
-    seen.set(realpathSync(disk), disk)
-    if (existsSync(join(disk, dataFiles.modelCopy))) refuseForeignCopy(disk)
-  }
-}
-
-function isOnRootDisk(path: string): boolean {
-  return statSync(path).dev === statSync('/').dev
-}
-
-/** Returns their UUIDs. A store without the secret would give the photos to everybody. */
-async function checkReplicas(
-  urls: readonly string[],
-  { servers }: ClusterSnapshot,
-  options: CopyOptions,
-): Promise<string[]> {
-  const uuids: string[] = []
-  if (urls.length === 0) return uuids
-  const secretFile = join(options.directory, dataFiles.clusterSecret)
-  const advice = `Copy ${secretFile} to that machine, and run there: backpack serve <directory> --host <address> --cluster-secret-file <copy> --refuse-unsigned-reads`
-  const seen = new Map([...servers.values()].map(({ storeUuid, url }) => [storeUuid, url]))
-  const client = new HttpNodeClient({ clusterSecret: options.clusterSecret })
-  try {
-    for (const url of urls) {
-      const uuid = await client
-        .identify({ id: 'replica', url }, AbortSignal.timeout(replicaTimeoutMs))
-        .catch((error: unknown) =>
-          refuseStart(
-            `The new replica ${url} is unreachable: ${messageOf((error as Error).cause ?? error)}`,
-            advice,
-          ),
-        )
-      if (uuid === undefined) refuseStart(`The new replica ${url} does not have the cluster secret`, advice)
-      if (seen.has(uuid))
-        refuseStart(
-          `${url} is the same store as ${seen.get(uuid)}`,
-          'To change its address: backpack-cluster server add <id> <url> --update',
-        )
-      seen.set(uuid, url)
-      uuids.push(uuid)
-      await refuseForeignReplica({ id: 'replica', url, storeUuid: uuid }, options)
-    }
-  } finally {
-    await client.close()
-  }
-  return uuids
-}
-
-function freeIds({ servers }: ClusterSnapshot, count: number): string[] {
-  const highest = Math.max(0, ...[...servers.keys()].map(Number).filter(Number.isSafeInteger))
-  return Array.from({ length: count }, (_, at) => String(highest + at + 1))
 }
 
 async function joinShard(
@@ -283,9 +247,8 @@ async function joinShard(
   // The two stores of development share a disk.
   const fitting = Math.floor((await stores.capacityBytes()) / (options.isDevelopment ? nodes.length : 1))
   const capacityBytes = shard?.capacityBytes ?? options.capacityBytes ?? Math.max(1, fitting)
-  if (shard === undefined && options.capacityBytes === undefined && !options.isDevelopment) {
-    const size = { capacity: capacityBytes, current: 0, follows_disks: true }
-    await writeNode(tree, treePaths.shardSize(shardId), shardSizeCodec.encode(size))
-  }
-  await addShard(tree, { id: shardId, nodes, capacityBytes, ifExists: 'update', writable: true })
+  const request = { id: shardId, nodes, capacityBytes, writable: true }
+  if (shard === undefined && options.capacityBytes === undefined && !options.isDevelopment)
+    await addDiskShard(tree, request)
+  else await addShard(tree, { ...request, ifExists: 'update' })
 }

@@ -98,7 +98,8 @@ export async function startBackpack(options: BackpackOptions = {}): Promise<Back
       onFatal: (err) => rest.log.error({ err }, 'the server cannot continue'),
     })
     for (const warning of server.warnings) rest.log.warn({}, warning)
-    await server.coordinator.whenReady({ signal: AbortSignal.timeout(readyMsMax) })
+    if (server.lostShards.length === 0)
+      await server.coordinator.whenReady({ signal: AbortSignal.timeout(readyMsMax) })
   } catch (error) {
     await close()
     throw error

@@ -126,7 +126,7 @@ test('the commands of the manual replace a failed disk, and decommission another
     for (const command of readProcedures().get(heading) ?? []) await runAsTyped(command, { root, here })
   }
   unmount(b)
-  await follow('Replacing a failed disk in a server')
+  await follow('Replacing a failed disk in a server', new Map([[join(root, 'mnt/b/backpack'), b]]))
   expect(await keysOnDisk(fresh)).toEqual(['1'])
   const here = new Map([
     ['drain 4', `drain 1 --copies 1 --file ${directory}`],

@@ -18,6 +18,7 @@ import {
   erasedCommand,
 } from './commands/inspection.js'
 import { compactCommand, rebuildCommand, undeleteCommand, holdCommand } from './commands/maintenance.js'
+import { diskCommands, growCommand } from './commands/disks.js'
 import { exportCommand } from './commands/export.js'
 import { importCommand } from './commands/import.js'
 import { serveCommand } from './commands/serve.js'
@@ -27,7 +28,13 @@ import { uploadCommand } from './commands/upload.js'
 const recoveryCommands = [backupCommand, restoreCommand, takeoverCommand, migrateCommand]
 
 /** These work only on a whole server, with code from @backpack/coordinator. */
-export const serverCommands = [startCommand, ...sharedCommands, ...recoveryCommands]
+export const serverCommands = [
+  startCommand,
+  ...sharedCommands,
+  growCommand,
+  diskCommands,
+  ...recoveryCommands,
+]
 
 export const backpack: ProgramOfCommands = {
   name: 'backpack',
@@ -48,6 +55,8 @@ export const backpack: ProgramOfCommands = {
     compactCommand,
     doctorCommand,
     undeleteCommand,
+    growCommand,
+    diskCommands,
     ...recoveryCommands,
     serveCommand,
     uploadCommand,

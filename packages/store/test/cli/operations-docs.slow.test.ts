@@ -38,7 +38,7 @@ test('the doctor checks the machine', async () => {
   const machine = await startMachine()
   // Whether something failed depends on this machine.
   const printed = await machine
-    .runCommand(findCommand('operations/monitoring.md', 'npx backpack doctor /var/lib/backpack'))
+    .runCommand(findCommand('operations/monitoring.md', 'backpack doctor /var/lib/backpack'))
     .catch((error: { stdout: string }) => error.stdout)
   expect(printed).toMatch(/^ok +permissions/m)
 })
@@ -63,7 +63,7 @@ test('a store with a full disk still serves and deletes', async () => {
   renameSync(machine.path('/var/lib/backpack'), full.path('/var/lib/backpack'))
   await full.start()
   expect(await put(full, 'more.jpg')).toBe(507)
-  await full.run('Freeing space on a full disk')
+  await full.run('Freeing space in a single store')
   expect(await contents(full)).toEqual(['the photo cat.jpg', 410, 'the photo pets/dog.jpg'])
 })
 

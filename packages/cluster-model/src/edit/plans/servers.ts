@@ -3,6 +3,7 @@ import { parseServerUrl } from '../../schema/addresses.js'
 import { type HostAndPort, showAddress, urlOf } from '@backpack/protocol'
 import {
   localDirectoryOf,
+  localHost,
   type ServersMap,
   type ShardsMap,
   type ServerEntry,
@@ -27,6 +28,8 @@ export interface ReplaceServerRequest {
   readonly id: string
   /** Where the new machine listens, such as `http://three:10001`. */
   readonly url: string
+  /** Also replaces the only copy of a shard. Default: false. */
+  readonly force?: boolean | undefined
 }
 
 export function planAddServer(model: ClusterModel, { id, url, ifExists }: AddServerRequest): EditPlan {
@@ -117,13 +120,13 @@ export function writeServers(servers: ServersMap): PlannedWrite {
   return { path: treePaths.serversMap, data: serversMapCodec.encode(servers) }
 }
 
-export function planReplaceServer(model: ClusterModel, { id, url }: ReplaceServerRequest): EditPlan {
+export function planReplaceServer(model: ClusterModel, { id, url, force }: ReplaceServerRequest): EditPlan {
   const { servers, shards } = requireInitialised(model)
   const present = requireServer(servers, id)
   const address = requireAddress(url)
   refuseTaken(servers, id, address)
   const [own] = shardsOf(id, shards)
-  if (own !== undefined && own[1].nodes.length === 1) {
+  if (own !== undefined && own[1].nodes.length === 1 && force !== true) {
     refuse(
       `Server ${id} has the only copy of shard ${own[0]}: there is nothing to copy to a new machine. ` +
         `Add it as another server of the shard, and then drain server ${id}`,
@@ -149,30 +152,43 @@ export interface ReplaceDiskRequest {
   readonly id: string
   /** Absolute. */
   readonly directory: string
+  /** Also replaces a replica, and the only copy of a shard. Default: false. */
+  readonly force?: boolean | undefined
 }
 
-export function planReplaceDisk(model: ClusterModel, { id, directory }: ReplaceDiskRequest): EditPlan {
+export function planReplaceDisk(model: ClusterModel, { id, directory, force }: ReplaceDiskRequest): EditPlan {
   const { servers, shards } = requireInitialised(model)
   const present = requireServer(servers, id)
   const before = localDirectoryOf(present)
-  if (before === undefined)
+  if (before === undefined && force !== true)
     refuse(
       `Server ${id} is not a disk of backpack start, but runs at ${urlOf(present)}: give the URL of its replacement`,
     )
   const [own] = shardsOf(id, shards)
-  if (own?.[1].nodes.length === 1) {
+  if (own?.[1].nodes.length === 1 && force !== true) {
     refuse(
       `Server ${id} has the only copy of shard ${own[0]}: there is nothing to copy to a new disk. ` +
-        `Add it with backpack start --disk ${directory}, and then drain server ${id}`,
+        `While the old disk works, use backpack disk replace`,
     )
   }
   const isSame = before === directory && present.store_uuid === undefined
-  const entry = { ...present, store_uuid: undefined, local: { directory, port: present.port } }
+  const entry =
+    before === undefined
+      ? localEntry(servers, directory)
+      : { ...present, store_uuid: undefined, local: { directory, port: present.port } }
   return {
     writes: isSame ? [] : [writeServers(new Map([...servers, [id, entry]]))],
     done: [`Server ${id} gets a new store in ${directory}, within seconds or at the next backpack start`],
     warnings: isSame ? [] : warnOfKeys(model, present),
   }
+}
+
+/** An entry needs a port that no other has. The server picks another one if this one is in use. */
+export function localEntry(servers: ServersMap, directory: string): ServerEntry {
+  const taken = new Set([...servers.values()].map(({ port }) => port))
+  let port = 61_001
+  while (taken.has(port)) port++
+  return { host: localHost, port, store_uuid: undefined, local: { directory, port } }
 }
 
 /** The new machine has another store, so what was recorded about the old one is dropped. */
@@ -197,7 +213,7 @@ export function planBeginDrain(model: ClusterModel, { id, copiesMin }: DrainRequ
   const others = shard.nodes.filter((node) => node !== id)
   if (others.length < copiesMin) {
     const howToAdd = hasLocalStores(model)
-      ? 'backpack start --disk <directory> or --replica <url>'
+      ? 'backpack disk add <directory or URL>'
       : `shard add ${shardId} ${[...shard.nodes, '<new>'].join(',')} <size> --update`
     const left = others.length === 1 ? '1 copy' : `${others.length} copies`
     const accept = others.length === 0 ? '' : `, or accept it with --copies ${others.length}`
@@ -234,6 +250,6 @@ function requireServer(servers: ServersMap, id: string): ServerEntry {
   return servers.get(id) ?? refuse(unknownServer(id, servers))
 }
 
-function requireAddress(url: string): HostAndPort {
+export function requireAddress(url: string): HostAndPort {
   return parseServerUrl(url) ?? refuse(`${url} is no address of a server: give one such as http://one:10001`)
 }

@@ -51,7 +51,7 @@ export function judgeStopped(directory: string, { problems, shards, servers }: C
 function judgeCopies(shards: ClusterStatus['shards'], servers: ClusterStatus['servers']): Finding {
   const check = 'copies'
   const remedy = servers.some(({ directory }) => directory !== undefined)
-    ? 'Give `backpack start` a --replica on another machine or a further --disk'
+    ? 'Add a copy on another machine: backpack disk add <URL of a `backpack serve`>'
     : 'Use shards of two stores, on two machines'
   const single = shards.filter(({ nodes }) => nodes.length < 2).map(({ id }) => id)
   if (single.length > 0) {

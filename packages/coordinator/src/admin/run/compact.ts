@@ -23,7 +23,7 @@ import {
   requestCompaction,
 } from '@backpack/transfer'
 import * as z from 'zod'
-import { clusterSecretOf, clusterShape, withCluster } from '../cluster-options.js'
+import { clusterSecretOf, clusterShape, storeNamer, withCluster } from '../cluster-options.js'
 import { openIfStopped } from '../stopped-server.js'
 
 const schema = z.object({ ...compactArguments, clusterSecretFile: pathArgument.optional(), ...clusterShape })
@@ -43,9 +43,10 @@ export async function runCompact(given: unknown, signal: AbortSignal): Promise<n
   const secret = await clusterSecretOf(args)
   const server = await openIfStopped(args, { signal })
   try {
-    const { servers } = await withCluster(args, readCluster)
+    const snapshot = await withCluster(args, readCluster)
+    const { servers } = snapshot
     if (servers.size === 0) throw new CliError('The cluster has no stores.')
-    const settings = { ...args, secret, isRunning: server === undefined }
+    const settings = { ...args, secret, isRunning: server === undefined, named: storeNamer(args, snapshot) }
     const stores = await compactStores(servers.values(), settings, signal)
     const regainedBytes = stores.reduce((sum, store) => sum + (store.regainedBytes ?? 0), 0)
     if (args.json) printJson({ stores, regainedBytes, interrupted: signal.aborted })
@@ -61,14 +62,18 @@ export async function runCompact(given: unknown, signal: AbortSignal): Promise<n
 /** Prints the result of each store unless `json` is set. A store that fails does not stop the others, but the signal does. */
 async function compactStores(
   stores: Iterable<ServerNode>,
-  { secret, ...settings }: CompactionSettings & { readonly secret: Secret | undefined },
+  {
+    secret,
+    named,
+    ...settings
+  }: CompactionSettings & { readonly secret: Secret | undefined; readonly named: (line: string) => string },
   signal: AbortSignal,
 ): Promise<StoreCompaction[]> {
   const results: StoreCompaction[] = []
   const errorOf = (status: number, text: string) => new Error(errorResponseText(status, text))
   for (const { id, url, localDirectory: directory } of stores) {
     if (signal.aborted) break
-    if (!settings.json) printLine(showName(`Store ${id} (${directory ?? url})`))
+    if (!settings.json) printLine(showName(named(`Store ${id} (${directory ?? url})`)))
     let report: CompactionReport | undefined
     const onReport = (latest: CompactionReport) => {
       report = latest
@@ -82,7 +87,7 @@ async function compactStores(
     } catch (thrown) {
       const isUnreachable = connectionErrors.has((thrown as NodeJS.ErrnoException).code ?? '')
       const error = `${isUnreachable ? 'The store is unreachable: ' : ''}${messageOf(thrown)}`
-      if (!settings.json) printNote(showName(`Store ${id} was not compacted. ${error}`))
+      if (!settings.json) printNote(showName(named(`Store ${id} was not compacted. ${error}`)))
       results.push({ id, url, directory, ok: false, ...report, error })
     }
   }

@@ -11,10 +11,11 @@ import {
 } from '@backpack/command-line'
 import { dirname } from 'node:path'
 import * as z from 'zod'
-import { clusterSecretOf, clusterShape, describeAddress, withWatch } from '../cluster-options.js'
+import { clusterSecretOf, clusterShape, describeAddress, storeNamer, withWatch } from '../cluster-options.js'
 import { examineAccess } from '../doctor/examine-access.js'
 import { examineBackups } from '../doctor/examine-backups.js'
 import { examineDisks, type ExamineStore } from '../doctor/examine-disks.js'
+import { examineLayout } from '../doctor/examine-layout.js'
 import { examinePublic } from '../doctor/examine-public.js'
 import { examineRetention } from '../doctor/examine-retention.js'
 import { examineVariants } from '../doctor/examine-variants.js'
@@ -57,6 +58,7 @@ export async function runDoctor(given: unknown, signal: AbortSignal): Promise<nu
             ...(stopped === undefined ? judgeCondition(status) : judgeStopped(stopped, status)),
             ...(status.retention ? examineRetention(status.retention, program) : []),
             ...examineBackups(status),
+            ...('file' in address ? examineLayout(watch.snapshot, dirname(address.file)) : []),
           ]),
           examineStore && 'file' in address
             ? examineDisks(dirname(address.file), watch.snapshot, examineStore)
@@ -69,8 +71,9 @@ export async function runDoctor(given: unknown, signal: AbortSignal): Promise<nu
           queue === undefined ? [] : examineQueue(queue, access),
         ])
       ).flat()
+      const named = storeNamer(args, watch.snapshot)
       if (json) printJson({ cluster, directory, ok: !hasFailed(findings), findings })
-      else printFindings(findings)
+      else printFindings(findings.map((finding) => ({ ...finding, says: named(finding.says) })))
       return exitCodeOf(findings)
     } finally {
       await lazyQueue.close()

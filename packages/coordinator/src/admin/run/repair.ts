@@ -9,7 +9,7 @@ import {
   showName,
 } from '@backpack/command-line'
 import type { Core } from '../../core/index.js'
-import { withCluster } from '../cluster-options.js'
+import { storeNamer, withCluster } from '../cluster-options.js'
 import { checkBuckets, damageAdvice, isSound, renderCheck } from '../repair/check-buckets.js'
 import { requireLeader } from '../repair/find-leader.js'
 import { type RequestedShard, followRepairs, type ShardRepairView } from '../repair/follow-repairs.js'
@@ -57,7 +57,7 @@ function repair(args: RepairArguments, ownCore: Core | undefined, signal: AbortS
     for (const shard of shards)
       requested.push({ shard, ...(await requestRepair(tree, { shard, node, dryRun })) })
     const views = await follow(tree, requested, { ...args, isHere: ownCore !== undefined }, signal)
-    const exitCode = report(views, args)
+    const exitCode = report(views, args, storeNamer(args, model))
     const buckets = [...model.buckets.values()].flatMap((bucket) =>
       bucket.shards.some(({ id }) => shards.includes(id)) ? bucket.name : [],
     )
@@ -143,12 +143,17 @@ async function follow(
   }
 }
 
-function report(views: readonly ShardRepairView[], { dryRun, json, program }: RepairArguments): number {
+function report(
+  views: readonly ShardRepairView[],
+  { dryRun, json, program }: RepairArguments,
+  named: (line: string) => string,
+): number {
   const running = views.filter(({ finished }) => !finished)
   for (const view of views) {
     const { shard, finished, result } = view
     if (json) printJson(finished ? { shard, finished, result } : view)
-    else if (finished) for (const line of renderResult(shard, result, dryRun)) printLine(line)
+    else if (finished)
+      for (const line of renderResult(shard, result, dryRun)) printLine(showName(named(line)))
     else printLine(renderProgress(view))
   }
   if (running.length > 0 && !json) {

@@ -40,20 +40,30 @@ export function runServerDrain(given: unknown, signal: AbortSignal): Promise<num
       return exitCodes.done
     }
     const context = { tree, shard: shard.id, signal, isQuiet: json }
-    const compared = await compare(context, dryRun)
     if (dryRun) {
+      const compared = await compare(context, true)
       const found = renderResult(shard.id, compared, true)
       printReport({ ...planned, done: [...planned.done, ...found] }, args)
       return (compared?.nodesEqual ?? compared?.equal) === true ? exitCodes.done : exitCodes.failed
     }
-    requireEqual(compared, id, shard.id)
-    const begun = await beginDrain(tree, { id, copiesMin }, { signal })
-    await sleep(uploadsMs, undefined, { signal })
-    requireEqual(await compare(context, false), id, shard.id)
-    const ended = await endDrain(tree, { id }, { signal })
+    const { begun, ended } = await drainServer(tree, { id, shard: shard.id, copiesMin }, context)
     printReport(reportOf({ id, isLocal }, begun, ended), args)
     return exitCodes.done
   })
+}
+
+/** Takes the server out of its shard when the others have all of its photos. Needs a replicator. Throws CliError. */
+export async function drainServer(
+  tree: ClusterTree,
+  { id, shard, copiesMin }: { id: string; shard: string; copiesMin: number },
+  { signal, isQuiet }: { signal: AbortSignal; isQuiet: boolean },
+): Promise<{ begun: EditReport; ended: EditReport }> {
+  const context = { tree, shard, signal, isQuiet }
+  requireEqual(await compare(context, false), id, shard)
+  const begun = await beginDrain(tree, { id, copiesMin }, { signal })
+  await sleep(uploadsMs, undefined, { signal })
+  requireEqual(await compare(context, false), id, shard)
+  return { begun, ended: await endDrain(tree, { id }, { signal }) }
 }
 
 /** The server has the only copy. So that it does not get even more photos, the shard takes no uploads until it has another server. */

@@ -1,5 +1,8 @@
 import {
   addShard,
+  type ClusterTree,
+  type EditOptions,
+  isOneProcess,
   readCluster,
   resizeShard,
   setMaxAge,
@@ -16,8 +19,9 @@ import {
   printJson,
   printLine,
 } from '@backpack/command-line'
+import { dirname } from 'node:path'
 import * as z from 'zod'
-import { clusterShape, withCluster } from '../cluster-options.js'
+import { clusterAddress, clusterShape, withCluster } from '../cluster-options.js'
 import { accessWord } from '../../settings/describe-access.js'
 import { editShape, runEdits } from '../run-edit.js'
 
@@ -35,7 +39,15 @@ const addSchema = z.object({
 export function runShardAdd(given: unknown, signal: AbortSignal): Promise<number | void> {
   const { id, nodes, size, update, ...args } = parseArguments(addSchema, given)
   const request = { id, nodes, capacityBytes: size, ifExists: update ? 'update' : 'refuse' } as const
-  return runEdits(args, signal, [(tree, options) => addShard(tree, request, options)])
+  const add = async (tree: ClusterTree, options: EditOptions) => {
+    const [address, before] = [clusterAddress(args), await readCluster(tree)]
+    const report = await addShard(tree, request, options)
+    if (!('file' in address) || !isOneProcess(before)) return report
+    const { warnOfShard } = await import('../disks/warn-of-shard.js')
+    const warnings = await warnOfShard(before, request, { directory: dirname(address.file), signal })
+    return { ...report, warnings: [...report.warnings, ...warnings] }
+  }
+  return runEdits(args, signal, [add])
 }
 
 const writableSchema = z.object({ ids: z.array(z.string()), ...editShape })

@@ -1,12 +1,16 @@
-import type { ClusterSnapshot } from '@backpack/cluster-model'
+import { isOneProcess } from '@backpack/cluster-model'
 import { exitCodes, parseArguments, printJson, printLine, redisAccessArguments } from '@backpack/command-line'
-import { resolve } from 'node:path'
+import { dirname } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import * as z from 'zod'
+import { diskNamer } from '../../server/disks/disk-names.js'
+import { type Forecast, forecastOf, readGrowth } from '../../server/disks/growth.js'
+import { describeCopies, layoutOf } from '../../server/disks/layout.js'
 import { clusterShape, describeAddress, withWatch } from '../cluster-options.js'
 import { LazyQueue } from '../queue-access.js'
-import { collectStatus } from '../status/collect-status.js'
-import { renderStatus, renderStopped } from '../status/render-status.js'
+import type { ServerView } from '../disks/survey-disks.js'
+import { type ClusterStatus, collectStatus } from '../status/collect-status.js'
+import { type OwnerView, renderStatus, renderStopped } from '../status/render-status.js'
 import { stoppedDirectoryOf } from '../stopped-server.js'
 
 const redrawMs = 2_000
@@ -28,14 +32,22 @@ export async function runStatus(given: unknown, signal: AbortSignal): Promise<nu
     const queue = new LazyQueue(watch, args)
     const show = async () => {
       const cluster = describeAddress(address)
-      const status = await collectStatus({ cluster, tree, watch, openQueue: () => queue.open(), signal })
-      const directory = stoppedDirectoryOf(address, watch.snapshot)
-      if (json) return printJson({ ...status, ...(directory !== undefined && { isStopped: true }) })
+      const collected = await collectStatus({ cluster, tree, watch, openQueue: () => queue.open(), signal })
+      const { snapshot } = watch
+      const directory = 'file' in address && isOneProcess(snapshot) ? dirname(address.file) : undefined
+      const forecast = directory === undefined ? undefined : await forecastFor(collected, directory)
+      const status = { ...collected, forecast }
+      const isRunning = stoppedDirectoryOf(address, snapshot) === undefined
+      if (json) return printJson({ ...status, ...(!isRunning && { isStopped: true }) })
+      const owner =
+        directory !== undefined && args.program === 'backpack'
+          ? await describeDisks({ snapshot, directory, isRunning, signal })
+          : undefined
       const redraws = again && process.stdout.isTTY
       const lines =
-        directory !== undefined && args.program === 'backpack'
-          ? renderStopped(status, { directory, absences: await findAbsences(directory, watch.snapshot) })
-          : renderStatus(status, { problemsFirst: redraws })
+        owner !== undefined && !isRunning
+          ? renderStopped(status, owner)
+          : renderStatus(status, { problemsFirst: redraws, owner })
       if (redraws) redraw(lines)
       else for (const line of lines) printLine(line)
     }
@@ -60,14 +72,29 @@ async function repeat(work: () => Promise<void>, signal: AbortSignal): Promise<v
   }
 }
 
-async function findAbsences(directory: string, snapshot: ClusterSnapshot): Promise<Map<string, string>> {
-  const { localStoresIn, whyAbsent } = await import('../../server/local-stores.js')
-  const absences = new Map<string, string>()
-  for (const store of localStoresIn({ snapshot })) {
-    const absence = await whyAbsent(resolve(directory, store.directory), store)
-    if (absence !== undefined) absences.set(store.id, absence)
+async function forecastFor(
+  { atMs, shards }: ClusterStatus,
+  directory: string,
+): Promise<Forecast | undefined> {
+  const sum = (bytes: readonly number[]) => bytes.reduce((total, each) => total + each, 0)
+  const usedBytes = sum(shards.map(({ currentBytes }) => currentBytes))
+  const roomBytes = sum(
+    shards.map(({ writable, capacityBytes, currentBytes }) =>
+      writable ? Math.max(0, (capacityBytes ?? 0) - currentBytes) : 0,
+    ),
+  )
+  return forecastOf(await readGrowth(directory), { atMs, usedBytes, capacityBytes: usedBytes + roomBytes })
+}
+
+async function describeDisks(server: ServerView): Promise<OwnerView> {
+  const { renderDisks, surveyDisks } = await import('../disks/survey-disks.js')
+  const { snapshot, directory } = server
+  return {
+    directory,
+    disks: renderDisks(await surveyDisks(server)),
+    copies: describeCopies(layoutOf(snapshot, directory)),
+    named: diskNamer(snapshot, directory),
   }
-  return absences
 }
 
 function redraw(all: readonly string[]): void {

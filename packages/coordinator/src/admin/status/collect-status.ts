@@ -9,6 +9,7 @@ import {
   readBackupRecords,
 } from '@backpack/cluster-model'
 import { type ShownRepair, countByTarget } from '../../core/index.js'
+import type { Forecast } from '../../server/disks/growth.js'
 import { coordinatorUrls } from '../coordinator-urls.js'
 import type { QueueAccess } from '../queue-access.js'
 import type { HistoryStatus } from './collect-history.js'
@@ -28,6 +29,8 @@ export interface ClusterStatus {
   readonly history?: HistoryStatus
   /** Only for a server: its targets, the latest first. */
   readonly backups?: readonly BackupRecord[] | undefined
+  /** Only for a server that was observed for a day. */
+  readonly forecast?: Forecast | undefined
   readonly queue: QueueStatus
   readonly daemons: readonly DaemonEntry[]
   /** The background jobs of all daemons that respond. */

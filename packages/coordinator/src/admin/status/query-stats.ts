@@ -1,6 +1,5 @@
 // Reads the statistics of the stores, which need no secret.
-import type { ServerNode } from '@backpack/cluster-model'
-import { HttpNodeClient } from '@backpack/store-client'
+import { HttpNodeClient, type StoreNode } from '@backpack/store-client'
 import { anySignal } from '@backpack/system'
 import { coordinatorLimits, figuresOf, type NodeFigures } from '../../core/index.js'
 
@@ -12,7 +11,7 @@ export interface StoreReport {
 
 /** By server id. A store that does not respond in time is left out. */
 export async function queryStats(
-  nodes: Iterable<ServerNode>,
+  nodes: Iterable<StoreNode>,
   signal: AbortSignal,
 ): Promise<ReadonlyMap<string, StoreReport>> {
   await using client = new HttpNodeClient()

@@ -16,60 +16,78 @@ import type { ClusterStatus, ServerStatus, ShardStatus } from './collect-status.
 import { describeAge, describeBackup, describeFigures } from './describe-figures.js'
 
 const barCells = 20
+const forecastDaysMax = 3_650
 const uncheckedBuckets =
   'No coordinator reported its alarms in time, so reads and listings of buckets were not tried'
 
+/** What `backpack status` shows the owner of a server instead of ids. */
+export interface OwnerView {
+  readonly directory: string
+  /** The lines of a table. */
+  readonly disks: readonly string[]
+  readonly copies: string
+  readonly named: (message: string) => string
+}
+
 /** `problemsFirst` is for a screen that may be too short for everything. */
-export function renderStatus(status: ClusterStatus, { problemsFirst = false } = {}): string[] {
+export function renderStatus(
+  status: ClusterStatus,
+  { problemsFirst = false, owner }: { problemsFirst?: boolean; owner?: OwnerView | undefined } = {},
+): string[] {
+  const named = (lines: readonly string[]) => lines.map((line) => owner?.named(line) ?? line)
   const { cluster, atMs, shards, servers, queue, daemons } = status
   const time = new Date(atMs).toISOString().slice(0, 19)
   const figures = 'error' in queue ? [queue.error] : [queue.where, ...describeFigures(queue.figures)]
   const problems = [
-    ...section('Problems', renderProblems(status)),
+    ...section('Problems', named(renderProblems(status))),
     ...section('Not checked', status.areCoordinatorsSilent === true ? [uncheckedBuckets] : []),
-    ...section('Failing jobs', renderFailingJobs(status)),
+    ...section('Failing jobs', named(renderFailingJobs(status))),
     ...section('Orphaned parts', renderOrphans(status)),
   ]
   return [
     `Cluster ${cluster} at ${time}Z`,
     ...(problemsFirst ? problems : []),
-    ...section('Shards', renderShards(shards, new Map(servers.map((server) => [server.id, server])))),
-    ...section('Servers in no shard', renderSpare(shards, servers)),
-    ...section('Local stores', renderLocal(servers)),
-    ...section('Copies', [renderCopies(status), ...shards.flatMap(renderRepair)]),
+    ...section('Shards', [...renderShards(shards, owner ? undefined : servers), ...renderForecast(status)]),
+    ...section('Disks', owner?.disks ?? []),
+    ...section('Servers in no shard', owner ? [] : renderSpare(shards, servers)),
+    ...section('Local stores', owner ? [] : renderLocal(servers)),
+    ...section('Copies', [
+      ...(owner ? [owner.copies] : []),
+      renderCopies(status),
+      ...shards.flatMap(renderRepair),
+    ]),
     ...section('Retention', [...renderTrash(status), ...renderHistory(status)]),
     ...section('Backups', renderBackups(status)),
-    ...section('Queue', figures),
+    ...section('Queue', named(figures)),
     ...section('Daemons', daemons.length === 0 ? ['none registered'] : renderDaemons(daemons, atMs)),
     ...(problemsFirst ? [] : problems),
   ]
 }
 
-export interface StoppedServer {
-  readonly directory: string
-  /** Why a local store is not at its place, by server id. */
-  readonly absences: ReadonlyMap<string, string>
-}
-
 /** Leaves out the alarms, which would all have one cause. */
-export function renderStopped(status: ClusterStatus, { directory, absences }: StoppedServer): string[] {
-  const shards = status.shards.map((shard) => [shard.id, ...showUse(shard), shard.nodes.join(', ')])
-  const stores = status.servers.map(({ id, url, state, directory: path }) =>
-    path === undefined
-      ? `${id}  ${url} is ${state === 'down' ? 'unreachable' : 'running'}`
-      : `${id}  ${path} ${absences.get(id) ?? 'is present'}`,
-  )
+export function renderStopped(status: ClusterStatus, { directory, disks, copies }: OwnerView): string[] {
   return [
     showName(`The server is not running. Start it: backpack start ${shellWord(directory)}`),
-    ...section(
-      'Shards, when it last ran',
-      formatTable(['shard', 'use', '>', '>used', '>size', 'stores'], shards),
-    ),
-    ...section('Stores', stores),
+    ...section('Shards, when it last ran', [...renderShards(status.shards), ...renderForecast(status)]),
+    ...section('Disks', disks),
+    ...section('Copies', [copies]),
     ...section('Retention', renderTrash(status)),
     ...section('Backups', renderBackups(status)),
     ...section('Problems', status.problems),
   ]
+}
+
+function renderForecast({ forecast, atMs }: ClusterStatus): string[] {
+  if (forecast === undefined) return []
+  const { observedDays, bytesPerDay, fullAtMs } = forecast
+  const period = `the last ${observedDays === 1 ? 'day' : `${observedDays} days`}`
+  if (fullAtMs === null) return [`No growth in ${period}`]
+  const days = Math.floor((fullAtMs - atMs) / 86_400_000)
+  const when =
+    days > forecastDaysMax
+      ? 'more than 10 years'
+      : `about ${countOf(days, 'day')}, on ${formatLocalTime(fullAtMs).slice(0, 10)}`
+  return [`Growing by ${formatBytes(bytesPerDay)} a day in ${period}: full in ${when}`]
 }
 
 function renderCopies({ underReplicated, shards, alarms }: ClusterStatus): string {
@@ -159,16 +177,24 @@ function section(title: string, lines: readonly string[]): string[] {
   return lines.length === 0 ? [] : ['', title, ...lines.map((line) => `  ${showName(line)}`)]
 }
 
-function renderShards(shards: readonly ShardStatus[], servers: ReadonlyMap<string, ServerStatus>): string[] {
+/** Without `servers`, the table has no column of nodes. */
+function renderShards(shards: readonly ShardStatus[], servers?: readonly ServerStatus[]): string[] {
   if (shards.length === 0) return ['none']
   const rows = shards.map((shard) => {
-    const nodes = shard.nodes.map((id) => showNode(servers.get(id), id)).join(', ')
-    return [shard.id, shard.writable ? 'rw' : 'r', ...showUse(shard), nodes]
+    const nodes = shard.nodes
+      .map((id) =>
+        showNode(
+          servers?.find((each) => each.id === id),
+          id,
+        ),
+      )
+      .join(', ')
+    return [shard.id, shard.writable ? 'rw' : 'r', ...showUse(shard), servers ? nodes : '']
   })
   const usedBytes = shards.reduce((sum, { currentBytes }) => sum + currentBytes, 0)
   const capacityBytes = shards.reduce((sum, shard) => sum + (shard.capacityBytes ?? 0), 0)
   const overall = ['all', '', ...showUse({ capacityBytes, currentBytes: usedBytes }), '']
-  return formatTable(['shard', '', 'use', '>', '>used', '>size', 'nodes'], [...rows, overall])
+  return formatTable(['shard', '', 'use', '>', '>used', '>size', servers ? 'nodes' : ''], [...rows, overall])
 }
 
 function showUse({

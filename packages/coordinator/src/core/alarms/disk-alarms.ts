@@ -1,7 +1,9 @@
 // Whether the disk of a node is full, what holds the space of its deleted photos, and how to get that back. Pure.
+import type { Shard } from '@backpack/cluster-model'
 import { formatBytes, formatTime } from '@backpack/command-line'
 import type { NodeFigures } from '../nodes/measurements.js'
 import { type Alarm, raise } from './alarm.js'
+import type { ClusterFacts } from './cluster-facts.js'
 
 /** A store's trash yields below the same ratio, a minute later. */
 const nearlyFullRatio = 0.05
@@ -13,6 +15,18 @@ const mentionedRatio = 0.001
 /** Whether so little room is left that uploads of photos fail. */
 export function isFull(roomBytes: number, capacityBytes: number): boolean {
   return roomBytes === 0 || roomBytes < Math.min(full.bytes, full.ratio * capacityBytes)
+}
+
+/** Whether every bucket of this shard has another shard that is not nearly full. */
+export function canUploadElsewhere(
+  { shards, buckets }: ClusterFacts['model'],
+  shardId: string | undefined,
+): boolean {
+  const hasRoom = ({ id, readOnly, capacityBytes = 0, currentBytes }: Shard) =>
+    id !== shardId && !readOnly && capacityBytes - currentBytes > nearlyFullRatio * capacityBytes
+  const groups = [...(buckets?.values() ?? [])].map((bucket) => bucket.shards)
+  const own = groups.filter((group) => group.some(({ id }) => id === shardId))
+  return [[...shards.values()], ...own].every((group) => group.some(hasRoom))
 }
 
 interface Holder {
@@ -27,16 +41,25 @@ interface About {
 
 type StoreCommand = 'backpack start' | 'backpack serve'
 
-/** `command` is the one that runs the store. */
-export function alarmsOfDisk(about: About, figures: NodeFigures, command: StoreCommand): Alarm[] {
-  const alarms = alarmsOfSpace(about, figures, command)
+export interface DiskSetting {
+  /** The one that runs the store. */
+  readonly command: StoreCommand
+  /** Whether the store belongs to a one-process server. */
+  readonly isServer: boolean
+  /** Whether uploads go to another shard of the server when this one is full. */
+  readonly hasRoomElsewhere: boolean
+}
+
+export function alarmsOfDisk(about: About, figures: NodeFigures, setting: DiskSetting): Alarm[] {
+  const alarms = alarmsOfSpace(about, figures, setting)
   const untilMs = figures.deletedSpace?.yieldedUntilMs
   if (untilMs === undefined) return alarms
   const message = `Node ${about.node} has dropped objects that were deleted or overwritten until ${formatTime(untilMs)}, because its disk was nearly full`
   return [...alarms, raise('TRASH_SHORTENED', message, about)]
 }
 
-function alarmsOfSpace(about: About, figures: NodeFigures, command: StoreCommand): Alarm[] {
+function alarmsOfSpace(about: About, figures: NodeFigures, setting: DiskSetting): Alarm[] {
+  const { command, isServer, hasRoomElsewhere } = setting
   const { availableBytes, usedBytes } = figures
   if (availableBytes === undefined) return []
   const capacityBytes = usedBytes + availableBytes
@@ -51,20 +74,31 @@ function alarmsOfSpace(about: About, figures: NodeFigures, command: StoreCommand
         : `nearly full: ${left}`
   const holders = holdersOf(figures, command)
   const message = [`The disk of node ${about.node} is ${state}`, ...holders.map(({ sentence }) => sentence)]
-  const alarm = raise(isCritical ? 'DISK_FULL' : 'DISK_NEARLY_FULL', message.join('. '), about)
-  const usual =
-    command === 'backpack start'
-      ? 'Delete photos, free some space on the disk, or enlarge it. `backpack start` still serves reads and deletes.'
-      : alarm.remedy
+  // The older disks of a server that has grown are full. That matters only if their trash is about to yield.
+  if (hasRoomElsewhere && !(figures.deletedSpace?.yields === true && hasTrash(figures))) return []
+  const alarm = raise(
+    isCritical && !hasRoomElsewhere ? 'DISK_FULL' : 'DISK_NEARLY_FULL',
+    message.join('. '),
+    about,
+  )
+  const usual = isServer
+    ? 'Add disks with `backpack grow`, delete photos, or enlarge the disk. `backpack start` still serves reads and deletes.'
+    : alarm.remedy
+  const otherwise = isServer ? 'Or add disks with `backpack grow`.' : 'Or enlarge the disk.'
   const remedies = holders.map(({ remedy }) => remedy)
-  return [{ ...alarm, remedy: remedies.length === 0 ? usual : `${remedies.join(' ')} Or enlarge the disk.` }]
+  return [{ ...alarm, remedy: remedies.length === 0 ? usual : `${remedies.join(' ')} ${otherwise}` }]
 }
 
-function holdersOf({ deletedSpace, usedBytes }: NodeFigures, command: StoreCommand): Holder[] {
+function hasTrash({ deletedSpace, usedBytes }: NodeFigures): boolean {
+  return (deletedSpace?.retainedBytes ?? 0) > mentionedRatio * usedBytes
+}
+
+function holdersOf(figures: NodeFigures, command: StoreCommand): Holder[] {
+  const { deletedSpace, usedBytes } = figures
   if (deletedSpace === undefined) return []
   const { retainedBytes, garbageBytes, yields, obstacle } = deletedSpace
   const holders: Holder[] = []
-  if (retainedBytes > mentionedRatio * usedBytes) {
+  if (hasTrash(figures)) {
     const program = command === 'backpack start' ? 'backpack' : 'backpack-cluster'
     const yielding = yields === true && obstacle !== 'disabled'
     holders.push({

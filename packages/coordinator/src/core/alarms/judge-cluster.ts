@@ -233,17 +233,17 @@ function alarmsOfVersions({ model: { servers, daemons }, node }: ClusterFacts): 
 }
 
 const start = 'Run `backpack start` with the data directory.'
-const replace = 'run `backpack-cluster server replace <id> <empty directory>`'
+const replace = 'run `backpack disk replace <disk> <empty directory>`'
 
 /** The remedies for a one-process server, which has neither Redis nor ZooKeeper, and no daemons to start one by one. */
 const remedies: Partial<Record<AlarmCode, string>> = {
-  SHARD_AWAY: `${start} If it is running, check that its disks are mounted and its replicas are reachable.`,
+  SHARD_AWAY: `${start} If it is running, check that its disks are mounted and its replicas are reachable. If all are lost, ${replace} with --force, and then \`backpack rewind --from-backup\`.`,
   NODE_DOWN: `${start} If it is running, check that the disk is mounted: its log has the cause. If the disk is lost, ${replace}.`,
   NODE_MISPLACED: `Mount the disks where they belong, or ${replace}.`,
   NODE_NOT_READY: 'Wait, if `backpack start` is starting or stopping. Otherwise see its log.',
   VOLUME_SEALED: `Check the disk soon, with \`dmesg\` and \`smartctl\`. If it fails, ${replace}.`,
   ROOM_LOW:
-    'Enlarge the disks or delete photos. If the disks have more room than the shard, run `backpack-cluster shard resize`.',
+    'Add disks with `backpack grow`, or delete photos. If the disks have more room than the shard, run `backpack-cluster shard resize`.',
   QUEUE_AWAY: `${start} If it is running, check that the disk of that directory is neither full nor failing.`,
   NO_REPLICATOR: start,
   REPAIR_INCOMPLETE:
@@ -259,9 +259,12 @@ const messages: Partial<Record<AlarmCode, string>> = {
   QUEUE_AWAY: 'The queue is unavailable: uploads need all nodes of a shard',
 }
 
-/** An alarm about a replica stays as it is, because that store runs by itself. */
+/** A replica runs by itself, so most of its alarms stay as they are. */
 function withLocalRemedy(alarm: Alarm, { servers }: ClusterFacts['model']): Alarm {
   const { code, node, message, remedy } = alarm
-  if (node !== undefined && servers.get(node)?.localDirectory === undefined) return alarm
+  if (node !== undefined && servers.get(node)?.localDirectory === undefined) {
+    const restart = `Start its \`backpack serve\`, and check the network. If it is lost, run \`backpack disk replace <URL> <new place>\`.`
+    return code === 'NODE_DOWN' ? { ...alarm, remedy: restart } : alarm
+  }
   return { ...alarm, message: messages[code] ?? message, remedy: remedies[code] ?? remedy }
 }

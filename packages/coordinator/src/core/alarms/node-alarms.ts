@@ -1,10 +1,10 @@
 // What is wrong with single nodes. Pure.
-import { type EpochRecord, type ServerNode, unverifiedProblem } from '@backpack/cluster-model'
+import { type EpochRecord, isOneProcess, type ServerNode, unverifiedProblem } from '@backpack/cluster-model'
 import { countOf, formatCount } from '@backpack/command-line'
 import type { NodeFigures } from '../nodes/measurements.js'
 import { type Alarm, raise } from './alarm.js'
 import type { ClusterFacts } from './cluster-facts.js'
-import { alarmsOfDisk } from './disk-alarms.js'
+import { alarmsOfDisk, canUploadElsewhere } from './disk-alarms.js'
 import type { ShardCopies } from './missing-copies.js'
 
 const minuteMs = 60_000
@@ -51,7 +51,10 @@ function alarmsOfFigures({ name, ...about }: About, figures: NodeFigures, facts:
     alarms.push(raise('PHOTOS_DAMAGED', `${name} has ${photos}`, about))
   }
   const isLocal = facts.model.servers.get(about.node)?.localDirectory !== undefined
-  alarms.push(...alarmsOfDisk(about, figures, isLocal ? 'backpack start' : 'backpack serve'))
+  const isServer = isOneProcess(facts.model)
+  const hasRoomElsewhere = isServer && canUploadElsewhere(facts.model, about.shard)
+  const command = isLocal ? 'backpack start' : 'backpack serve'
+  alarms.push(...alarmsOfDisk(about, figures, { command, isServer, hasRoomElsewhere }))
   if (Math.abs(clockAheadMs) > facts.clockDifferenceMsMax) {
     const seconds = formatCount(Math.round(Math.abs(clockAheadMs) / 1_000))
     const where = clockAheadMs > 0 ? 'behind' : 'ahead of'

@@ -9,6 +9,8 @@ export interface NodeFigures {
   readonly usedBytes: number
   /** How much the node's disk can take until its reserve is reached. Undefined if the node does not report it. */
   readonly availableBytes: number | undefined
+  /** Identifies the file system on the node's machine. Undefined up to 1.2.0. */
+  readonly device?: number | undefined
   /** What deleted photos occupy, and why compaction does not reclaim it. Undefined up to 1.2.0. */
   readonly deletedSpace?:
     | {

@@ -10,6 +10,7 @@ const statsSchema = z.object({
   uuid: z.string().regex(storeUuidPattern).optional().catch(undefined),
   usedBytes: count.min(0),
   availableBytes: count.min(0).nullish(),
+  device: z.number().optional().catch(undefined),
   deletedSpace: z
     .object({
       retainedBytes: count,
@@ -67,6 +68,7 @@ export function figuresOf(stats: unknown, queriedAtMs: number): NodeFigures | un
   return {
     usedBytes,
     availableBytes: availableBytes ?? undefined,
+    device: parsed.data.device,
     deletedSpace: parsed.data.deletedSpace,
     retention: parsed.data.retention,
     blobs,

@@ -9,6 +9,7 @@ import {
 } from '@backpack/cluster-model'
 import type { Leadership } from '../leadership.js'
 import type { NodeFigures } from './measurements.js'
+import { shareRoom } from './share-room.js'
 import type { DaemonLog } from '@backpack/system'
 
 /**
@@ -44,13 +45,14 @@ export class ShardSizes {
     const last = this.#last
     const present = new Map<string, number>()
     this.#last = present
+    const rooms = roomsOf([...watch.snapshot.shards.values()], responded)
     for (const shard of watch.snapshot.shards.values()) {
       const known = shard.nodes.flatMap(({ id }) => responded.get(id)?.usedBytes ?? [])
       if (known.length === 0 || signal.aborted) continue
       const currentBytes = Math.max(...known)
       present.set(shard.id, currentBytes)
       const isNoticeable = Math.abs(currentBytes - shard.currentBytes) >= noticeableRatio * shard.currentBytes
-      const capacityBytes = changedCapacityOf(shard, responded)
+      const capacityBytes = changedCapacityOf(shard, currentBytes, rooms.get(shard.id))
       if (!isNoticeable && last.get(shard.id) !== currentBytes && capacityBytes === undefined) continue
       try {
         await this.#publishOne(shard, { currentBytes, capacityBytes })
@@ -78,17 +80,26 @@ export class ShardSizes {
   }
 }
 
-/** Undefined if the capacity is fixed, or close enough to what the smallest disk can hold. */
-function changedCapacityOf(shard: Shard, responded: ReadonlyMap<string, NodeFigures>): number | undefined {
-  if (shard.followsDisks !== true) return undefined
-  const figures = shard.nodes.flatMap(({ id }) => responded.get(id) ?? [])
-  const rooms = figures.flatMap(({ availableBytes }) => availableBytes ?? [])
-  if (rooms.length === 0) return undefined
-  const roomBytes = Math.min(...rooms)
-  const capacityBytes = Math.max(
-    1,
-    Math.floor(roomBytes + Math.max(...figures.map(({ usedBytes }) => usedBytes))),
-  )
+/** What each shard whose capacity follows its disks can still take. */
+function roomsOf(shards: readonly Shard[], responded: ReadonlyMap<string, NodeFigures>): Map<string, number> {
+  const copiesOf = ({ nodes }: Shard) =>
+    nodes.flatMap(({ id, host, localDirectory }) => {
+      const { availableBytes, device } = responded.get(id) ?? {}
+      const fileSystem = device === undefined ? id : `${localDirectory === undefined ? host : ''}:${device}`
+      return availableBytes === undefined ? [] : { fileSystem, availableBytes }
+    })
+  const following = shards.filter(({ followsDisks }) => followsDisks === true)
+  return shareRoom(new Map(following.map((shard) => [shard.id, copiesOf(shard)])))
+}
+
+/** Undefined if the capacity is fixed, or close enough to what the disks can hold. */
+function changedCapacityOf(
+  shard: Shard,
+  usedBytes: number,
+  roomBytes: number | undefined,
+): number | undefined {
+  if (roomBytes === undefined) return undefined
+  const capacityBytes = Math.max(1, Math.floor(roomBytes + usedBytes))
   return Math.abs(capacityBytes - (shard.capacityBytes ?? 0)) > noticeableRoomRatio * roomBytes
     ? capacityBytes
     : undefined

@@ -16,7 +16,7 @@ import { dataFiles, readStoreIdentity } from '../data-directory.js'
 import { type BackupInternals, refuse, type VolumeSnapshots } from './backup-internals.js'
 import { type Choice, chooseStores, type NodeState, type Preferences } from './choose-stores.js'
 import { readBacklog } from './read-backlog.js'
-import { readEpochRecord } from '../takeover/server-identity.js'
+import { readEpochRecord, readIdentity } from '../takeover/server-identity.js'
 
 const pollMs = 250
 const ownEpochsSchema = z
@@ -31,6 +31,8 @@ export interface SourceShard {
 export interface Source {
   readonly model: ModelNodes
   readonly shards: readonly SourceShard[]
+  /** Stays the same when disks are replaced, and after a takeover. */
+  readonly serverId?: string | undefined
   /** The directory is that of `backpack serve`, so the model is empty. */
   readonly isSingleStore?: true | undefined
 }
@@ -81,11 +83,15 @@ export async function readSource(directory: string): Promise<Source> {
       if (nodes.every(({ unavailable }) => unavailable !== undefined))
         refuse(
           `Shard ${id} has no copy on this machine: ${nodes.map((node) => `${node.place} ${node.unavailable}`).join('; ')}`,
-          'Mount its disk, or give it a local copy with `backpack start --disk`. The previous backup is unchanged.',
+          'Mount its disk, or give it a local copy with `backpack disk add`. The previous backup is unchanged.',
         )
       found.push({ id, nodes })
     }
-    return { model: await readModelNodes(tree), shards: found }
+    return {
+      model: await readModelNodes(tree),
+      shards: found,
+      serverId: (await readIdentity(tree))?.history[0],
+    }
   } finally {
     await tree.close()
   }

@@ -1,24 +1,12 @@
 // The directory that a backup or a restore writes to.
 import { anySignal, closeToOthers, privateDirectoryMode, ProcessLock, syncDirectory } from '@backpack/system'
-import { existsSync, mkdirSync, readdirSync, realpathSync, statSync } from 'node:fs'
+import { existsSync, mkdirSync, realpathSync, statSync } from 'node:fs'
 import { basename, dirname, join, resolve, sep } from 'node:path'
 import { CliError } from '@backpack/command-line'
 import { dataFiles } from '../data-directory.js'
 import { type Claim, refuse } from './backup-internals.js'
 
-const lockPrefix = 'backup-lock'
-
-/** What a new disk has, or what a file manager leaves in a folder that it has shown. */
-const systemEntries = [
-  'lost+found',
-  '.DS_Store',
-  '.fseventsd',
-  '.Spotlight-V100',
-  '.Trashes',
-  '$RECYCLE.BIN',
-  'System Volume Information',
-  'desktop.ini',
-]
+const lockPrefix = dataFiles.backupLock
 
 /** Creates the directory if it is missing, makes it private, and keeps other backups and restores out of it. */
 export async function claimDirectory(directory: string, signal: AbortSignal): Promise<Claim> {
@@ -44,15 +32,6 @@ export async function claimDirectory(directory: string, signal: AbortSignal): Pr
     both.throwIfAborted()
   }
   return { signal: both, confirm, release: () => lock.release() }
-}
-
-/** What is in the directory, apart from ballast, which `rm *` leaves, and the files of a run that was killed before its first manifest. */
-export function entriesOf(directory: string): string[] {
-  if (!existsSync(directory)) return []
-  const ignored = [...systemEntries, dataFiles.ballast, '.ballast', `${dataFiles.backup}.tmp`]
-  return readdirSync(directory).filter(
-    (name) => !ignored.includes(name) && !name.startsWith(`${lockPrefix}-`),
-  )
 }
 
 /** Refuses a path that cannot become a directory, or that overlaps one of the sources. Changes nothing. */

@@ -8,6 +8,7 @@ import {
 } from './backup-internals.js'
 import { snapshotSource, type Source, type SourceSnapshot } from './backup-source.js'
 import type { NodeState } from './choose-stores.js'
+import { keepsHistory } from './keep-policy.js'
 import { type BackupContents, segmentsOf, volumesOf } from './manifest.js'
 
 /** Each pass copies only what arrived during the one before, so two are usual. */
@@ -93,12 +94,16 @@ export async function copySource(options: CopyOptions): Promise<Copied> {
   )
 }
 
-/** A server is recognised by its stores, also after a takeover. One whose stores are all new has none of the photos. */
+/**
+ * A server is recognised by its stores, also after a takeover. If those of a shard are all new, it may have lost its photos. So its
+ * identity is enough only for a target whose generations keep them.
+ */
 export function checkSameServer(
   directory: string,
-  { shards, isSingleStore }: Source,
+  { shards, isSingleStore, serverId }: Source,
   previous: BackupContents | undefined,
 ): void {
+  if (serverId !== undefined && serverId === previous?.serverId && keepsHistory(previous.keep)) return
   for (const { id, nodeUuids } of previous?.shards ?? []) {
     const nodes = shards.find((shard) => shard.id === id)?.nodes ?? []
     const hasStore = nodes.some(({ uuid }) => uuid !== undefined && nodeUuids.includes(uuid))
@@ -184,12 +189,12 @@ function conclude(
       ? [`Damaged or missing files of the backup were copied again: ${brokenCount}. Check its disk`]
       : []),
   ]
-  const { createdAt, model, isSingleStore } = snapshot
+  const { createdAt, model, isSingleStore, serverId } = snapshot
   const damage = found
     .filter(({ kind, isInBackup }) => isInBackup && kind === 'damaged')
     .map(({ text }) => text)
   return {
-    contents: { createdAt, model, shards, gaps, damage, isSingleStore },
+    contents: { createdAt, model, shards, gaps, damage, isSingleStore, serverId },
     stores: chosen.map(({ place }) => place),
     problems,
   }

@@ -52,6 +52,7 @@ const contentsSchema = z.object({
   ),
   gaps: z.array(z.string()),
   damage: z.array(z.string()).default([]),
+  serverId: z.string().optional(),
   isSingleStore: z.boolean().optional(),
   keep: z.object({ daily: z.int().min(1), weekly: count, isChosen: z.boolean() }).optional(),
   indexes: z.array(z.object({ sha256, sizeBytes: count, headerBytes: count })).optional(),
@@ -124,7 +125,10 @@ export function hashesOf(...states: readonly (BackupContents | undefined)[]): Se
   return new Set(states.flatMap(filesOf).map(({ sha256 }) => sha256))
 }
 
-export function totalsOf(contents: BackupContents): { sizeBytes: number; damagedBytes: number } {
+export function totalsOf(contents: Pick<BackupContents, 'shards'>): {
+  sizeBytes: number
+  damagedBytes: number
+} {
   const segments = segmentsOf(contents)
   return {
     sizeBytes: segments.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0),

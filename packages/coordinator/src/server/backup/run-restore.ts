@@ -1,5 +1,5 @@
 // `backpack restore`. Until it has finished, the new directory has a `backup.json`, which makes `backpack start` refuse it.
-import { syncDirectory } from '@backpack/system'
+import { anySignal, spaceOf, syncDirectory } from '@backpack/system'
 import { type ShardStore, writeModelForStores } from '@backpack/cluster-model'
 import {
   exitCodes,
@@ -14,20 +14,22 @@ import {
   usageError,
 } from '@backpack/command-line'
 import { rm } from 'node:fs/promises'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import * as z from 'zod'
-import { dataFiles } from '../data-directory.js'
+import { dataFiles, entriesOf } from '../data-directory.js'
+import { checkDisks } from '../disks/check-places.js'
 import { recordOrigin } from '../server-tree.js'
-import { type BackupFiles, exitCodeOfProblems, refuse, withAdvice } from './backup-internals.js'
-import { checkDestination, claimDirectory, entriesOf } from './claim-directory.js'
+import { type BackupFiles, type Claim, exitCodeOfProblems, refuse, withAdvice } from './backup-internals.js'
+import { checkDestination, claimDirectory } from './claim-directory.js'
 import { pickGeneration, readGenerations } from './generations.js'
 import { listGenerations } from './list-generations.js'
-import { readManifest, totalsOf, writeManifest } from './manifest.js'
+import { type BackupContents, readManifest, totalsOf, writeManifest } from './manifest.js'
 import { type Target, targetShape, withTarget } from './open-target.js'
 
 const schema = z.object({
   backup: pathArgument,
   directory: pathArgument.optional(),
+  disk: z.preprocess((given) => [given ?? []].flat(), z.array(pathArgument)),
   list: z.boolean(),
   at: pastTimeArgument.optional(),
   ...targetShape,
@@ -68,9 +70,14 @@ async function restore(
   const { generations, problems: ofManifests } = await readGenerations(target)
   const contents = pickGeneration(generations, options.at)
   const { createdAt, isSingleStore } = contents
-  const files = internals.directoryFiles(directory)
-  checkDestination(directory, [backup])
-  await findUnfinished(directory, files)
+  const disks = options.disk.map((disk) => resolve(disk))
+  if (isSingleStore && disks.length > 0) throw usageError('disk: the backup is that of a single store')
+  checkDisks(disks, [directory])
+  const destinations = [directory, ...disks].map((path) => ({ path, files: internals.directoryFiles(path) }))
+  for (const { path, files } of destinations) {
+    checkDestination(path, [backup])
+    await findUnfinished(path, files)
+  }
   const { sizeBytes, damagedBytes } = totalsOf(contents)
   const problems = [
     ...ofManifests,
@@ -88,38 +95,68 @@ async function restore(
       )
     problems.push(`${path} is damaged or missing; its intact photos were restored`)
   }
-  const claim = await claimDirectory(directory, signal)
+  const claims: Claim[] = []
   const enabled = !options.json && !options.quiet
   const progress = new Progress({ label: 'restoring', unit: 'bytes', total: sizeBytes, enabled })
   try {
-    const unfinished = await findUnfinished(directory, files)
-    await writeManifest(files, { state: 'restoring' })
-    for (const name of unfinished) await rm(join(directory, name), { recursive: true })
-    const segments = new internals.SegmentFiles(target.files, { signal: claim.signal })
+    for (const { path, files } of destinations) {
+      claims.push(await claimDirectory(path, signal))
+      const unfinished = await findUnfinished(path, files)
+      await writeManifest(files, { state: 'restoring' })
+      for (const name of unfinished) await rm(join(path, name), { recursive: true })
+    }
+    const claimed = anySignal(claims.map((claim) => claim.signal))
+    const diskOfShard = await spreadShards(contents, disks)
+    const segments = new internals.SegmentFiles(target.files, { signal: claimed })
     const stores: ShardStore[] = []
     const backupMs = Date.parse(createdAt)
     for (const [at, shard] of contents.shards.entries()) {
-      const name = isSingleStore ? '.' : `store-${at + 1}`
-      const storeUuid = await internals.restoreStore(join(directory, name), {
-        ...{ segments, signal: claim.signal, onBrokenSegment },
+      const name = isSingleStore ? '.' : join(diskOfShard.get(shard.id) ?? '', `store-${at + 1}`)
+      const storeUuid = await internals.restoreStore(resolve(directory, name), {
+        ...{ segments, signal: claimed, onBrokenSegment },
         volumes: shard.stores.flatMap(({ volumes }) => volumes),
         history: contents.damage.length === 0 && shard.history ? { ...shard.history, backupMs } : undefined,
         onBytes: (bytes) => progress.advance(bytes / 2),
       })
       stores.push({ shardId: shard.id, directory: name, storeUuid })
     }
-    claim.confirm()
+    for (const claim of claims) claim.confirm()
     if (!isSingleStore)
       await writeModelForStores({ source: contents.model, target: join(directory, dataFiles.model), stores })
-    await rm(join(directory, dataFiles.backup))
-    await syncDirectory(directory)
+    // The data directory comes last. A disk in use must not look unfinished, or another restore would erase it.
+    for (const { path } of destinations.toReversed()) {
+      await rm(join(path, dataFiles.backup))
+      await syncDirectory(path)
+    }
     if (!isSingleStore)
       await recordOrigin(directory, { action: 'restore', details: { configurationAsOf: createdAt } })
     return { directory, createdAt, sizeBytes, damagedBytes, problems, isSingleStore }
   } finally {
     progress.stop()
-    await claim.release()
+    for (const claim of claims) await claim.release()
   }
+}
+
+/** The disk of each shard: the largest shard first, each on the disk with the most room left. Empty without disks. */
+async function spreadShards(
+  { shards }: BackupContents,
+  disks: readonly string[],
+): Promise<Map<string, string>> {
+  const rooms = await Promise.all(disks.map(async (path) => ({ path, ...(await spaceOf(path)) })))
+  const sizes = shards.map((shard) => ({ id: shard.id, ...totalsOf({ shards: [shard] }) }))
+  const chosen = new Map<string, string>()
+  for (const { id, sizeBytes } of sizes.sort((one, other) => other.sizeBytes - one.sizeBytes)) {
+    const [disk] = rooms.sort((one, other) => other.freeBytes - one.freeBytes)
+    if (disk === undefined) break
+    if (disk.freeBytes < sizeBytes)
+      refuse(
+        `No disk has room for the ${formatBytes(sizeBytes)} of shard ${id}`,
+        'A shard cannot be divided. Give a further or larger --disk.',
+      )
+    disk.freeBytes -= sizeBytes
+    chosen.set(id, disk.path)
+  }
+  return chosen
 }
 
 /** Returns what an interrupted restore has written. Refuses a directory with anything else. */

@@ -3,7 +3,6 @@ import { type ClusterSnapshot, type ModelNodes, parseServerUrl, treePaths } from
 import { shellWord, usageError } from '@backpack/command-line'
 import { type HostAndPort, isReachable, urlOf } from '@backpack/protocol'
 import { resolve } from 'node:path'
-import {} from './operator-messages.js'
 
 export interface MovedStore extends HostAndPort {
   readonly id: string
@@ -11,7 +10,7 @@ export interface MovedStore extends HostAndPort {
   readonly storeUuid: string | undefined
 }
 
-/** `given` are the values of --store: `ID=URL`, or only the URL if there is one local store. Throws a usage error. */
+/** `given` are the values of --store: `PATH=URL`, `ID=URL`, or only the URL if there is one local store. Throws a usage error. */
 export function placeStores(
   { servers }: ClusterSnapshot,
   directory: string,
@@ -35,10 +34,11 @@ export function placeStores(
     [...servers.values()].flatMap(({ url, localDirectory }) => (localDirectory === undefined ? [url] : [])),
   )
   for (const text of given) {
-    const [, id = local.length === 1 ? local[0]?.id : undefined, url = ''] =
-      /^(?:([\w-]+)=)?(.*)$/s.exec(text) ?? []
+    const [, name = local.length === 1 ? local[0]?.id : undefined, url = ''] =
+      /^(?:([^=]+)=)?(.*)$/s.exec(text) ?? []
+    const id = local.find((each) => each.id === name || each.path === resolve(name ?? ''))?.id
     const address = parseServerUrl(url)
-    if (id === undefined || !local.some((each) => each.id === id)) throw fail(`${text} names no local store`)
+    if (id === undefined) throw fail(`${text} names no local store`)
     if (address === undefined || address.tls === true || ['0.0.0.0', '::'].includes(address.host))
       throw fail(`${url} is not http://host:port with the name of a machine`)
     if (addresses.has(id)) throw fail(`store ${id} is given twice`)

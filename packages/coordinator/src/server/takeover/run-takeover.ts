@@ -1,5 +1,13 @@
-// `backpack takeover`: turns a store with a copy of the model into the data directory of a new server.
-import { loadModel, type ModelNodes, writeModelForStores } from '@backpack/cluster-model'
+// `backpack takeover`: turns a store with a copy of the model into the data directory of a new server, with a further store for each other
+// shard.
+import {
+  closeAll,
+  type Closer,
+  loadModel,
+  type ModelNodes,
+  type ShardStore,
+  writeModelForStores,
+} from '@backpack/cluster-model'
 import {
   formatTime,
   parseArguments,
@@ -10,47 +18,82 @@ import {
   Progress,
   shellWord,
 } from '@backpack/command-line'
-import { detailOf, Secret } from '@backpack/protocol'
+import { detailOf, Secret, urlOf } from '@backpack/protocol'
 import type * as StorePackage from '@backpack/store'
-import { type ModelCopy, modelCopyFile, readModelCopy, writeModelCopy } from '@backpack/store-client'
+import {
+  compareVersions,
+  type ModelCopy,
+  modelCopyFile,
+  readModelCopy,
+  writeModelCopy,
+} from '@backpack/store-client'
 import { randomBytes, randomUUID } from 'node:crypto'
 import { existsSync } from 'node:fs'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import * as z from 'zod'
 import { dataFiles, importStore, keepClusterSecret } from '../data-directory.js'
 import { recordOrigin } from '../server-tree.js'
 import { refuse, requireOwner } from './operator-messages.js'
 import type { ServerIdentity } from './server-identity.js'
 
-const schema = z.object({ directory: pathArgument, dryRun: z.boolean(), json: z.boolean() })
+const schema = z.object({
+  directory: pathArgument,
+  others: z.array(pathArgument).default([]),
+  dryRun: z.boolean(),
+  json: z.boolean(),
+})
+
+interface OpenStore {
+  readonly directory: string
+  readonly store: StorePackage.Store
+  readonly copy: UsableCopy
+}
+
+interface PlacedStore extends ShardStore {
+  readonly store: StorePackage.Store
+  readonly isComplete: boolean
+}
 
 export async function runTakeover(given: unknown, signal: AbortSignal): Promise<void> {
-  const { directory, dryRun, json } = parseArguments(schema, given)
-  await requireCopy(directory)
-  if (!dryRun) requireOwner(directory)
-  await using store = await openStopped(directory, { readOnly: dryRun })
-  // The copy may have changed until the store was locked.
-  const copy = await requireCopy(directory)
-  const storeUuid = store.uuid ?? ''
-  const { shardId, copies } = findShard(copy.nodes, { directory, storeUuid })
-  const { node, isUnverified } = store.lineage.report()
-  const isComplete =
-    !copy.incompleteStores.includes(storeUuid) && !isUnverified && (copies === 1 || node !== undefined)
-  signal.throwIfAborted()
-  if (!dryRun) {
-    await (isComplete ? store.historyBounds.noteAlone() : store.historyBounds.noteWiped())
-    await takeOver(directory, copy, { shardId, storeUuid })
-    const details = { configurationAsOf: formatTime(copy.changedAtMs) }
-    await recordOrigin(directory, { action: 'takeover', details })
+  const { directory, others, dryRun, json } = parseArguments(schema, given)
+  const directories = [directory, ...others]
+  for (const each of directories) {
+    await requireCopy(each)
+    if (!dryRun) requireOwner(each)
   }
-  if (json) return printJson({ directory, modelChangedAtMs: copy.changedAtMs, isComplete, changed: !dryRun })
+  const opened: OpenStore[] = []
+  const closers: Closer[] = []
+  try {
+    for (const each of directories) {
+      const store = await openStopped(each, { readOnly: dryRun })
+      closers.push(() => store.close())
+      // The copy may have changed until the store was locked.
+      opened.push({ directory: each, store, copy: await requireCopy(each) })
+    }
+    const copy = newestCopy(opened)
+    const stores = placeInShards(copy, opened)
+    signal.throwIfAborted()
+    if (!dryRun) await takeOver(directory, copy, stores)
+    const isComplete = stores.every((store) => store.isComplete)
+    if (json) printJson({ directory, modelChangedAtMs: copy.changedAtMs, isComplete, changed: !dryRun })
+    else report(directory, copy, { stores, dryRun })
+  } finally {
+    await closeAll(closers)
+  }
+}
+
+function report(
+  directory: string,
+  { changedAtMs }: UsableCopy,
+  { stores, dryRun }: { stores: readonly PlacedStore[]; dryRun: boolean },
+): void {
   printLine(`${directory} ${dryRun ? 'can become' : 'is now'} the data directory of a server.`)
   printLine(
-    `Its buckets and keys are as of ${formatTime(copy.changedAtMs)}. If a key was revoked after that, revoke it again.`,
+    `Its buckets and keys are as of ${formatTime(changedAtMs)}. If a key was revoked after that, revoke it again.`,
   )
-  if (!isComplete)
+  for (const store of stores.filter(({ isComplete }) => !isComplete))
     printNote(
-      'Warning: this store was still being filled or compared, so it may lack photos. Keep the other disks and the backup.',
+      `Warning: ${stores.length === 1 ? 'this store' : store.directory} was still being filled or compared, so it may lack photos. Keep the other disks and the backup.`,
     )
   if (dryRun) return
   printLine(
@@ -61,12 +104,10 @@ export async function runTakeover(given: unknown, signal: AbortSignal): Promise<
   )
 }
 
-/** The last write is the one that counts. After a kill before it, the command can be repeated. */
-async function takeOver(
-  directory: string,
-  copy: UsableCopy,
-  store: { shardId: string; storeUuid: string },
-): Promise<void> {
+/** The write of the configuration is the one that counts. After a kill before it, the command can be repeated. */
+async function takeOver(directory: string, copy: UsableCopy, placed: readonly PlacedStore[]): Promise<void> {
+  for (const { store, isComplete } of placed)
+    await (isComplete ? store.historyBounds.noteAlone() : store.historyBounds.noteWiped())
   const identity: ServerIdentity = {
     history: [...copy.history, randomUUID()],
     sequence: 0,
@@ -75,15 +116,30 @@ async function takeOver(
     retiredSecrets: [...new Set([...copy.retiredSecrets, ...copy.secrets])],
   }
   // From here on, the old server and its secret are refused.
-  await writeModelCopy(directory, { ...copy, ...identity })
+  for (const store of placed) await writeModelCopy(store.directory, { ...copy, ...identity })
   await keepClusterSecret(directory, new Secret(randomBytes(32).toString('hex')))
-  const stores = [{ ...store, directory: '.' }]
+  // A store remembers its id. With several shards, another store under that id would make it look misplaced.
+  const stores = placed.map(({ shardId, storeUuid, id, directory: path }, at) => ({
+    ...{ shardId, storeUuid, id: placed.length > 1 ? id : undefined },
+    directory: at === 0 ? '.' : resolve(path),
+  }))
   await writeModelForStores({
     source: copy.nodes,
     target: join(directory, dataFiles.model),
     stores,
     identity,
   })
+  const details = { configurationAsOf: formatTime(copy.changedAtMs) }
+  await recordOrigin(directory, { action: 'takeover', details })
+}
+
+function newestCopy(stores: readonly OpenStore[]): UsableCopy {
+  return stores.reduce((newest, next) => {
+    const order = compareVersions(next.copy, newest.copy)
+    if (order === 'foreign')
+      refuse(`${next.directory} and ${newest.directory} belong to different servers`, 'Check the paths.')
+    return order === 'newer' || order === 'superseding' ? next : newest
+  }).copy
 }
 
 type UsableCopy = ModelCopy & { readonly nodes: ModelNodes }
@@ -115,27 +171,51 @@ async function requireCopy(directory: string): Promise<UsableCopy> {
   if (nodes === null)
     refuse(
       `The server of ${directory} has moved to ZooKeeper`,
-      'Run backpack-coordinator on another machine instead: see docs/operations/recovery.md.',
+      'Run backpack-coordinator on another machine instead: see docs/operations/cluster.md.',
     )
   return { ...copy, nodes }
 }
 
-function findShard(nodes: ModelNodes, { directory, storeUuid }: { directory: string; storeUuid: string }) {
+/** Refuses unless there is exactly one store for each shard. */
+function placeInShards({ nodes, incompleteStores }: UsableCopy, opened: readonly OpenStore[]): PlacedStore[] {
   const { servers, shards } = loadModel(nodes)
   const advice = 'Restore a backup instead: backpack restore --help'
-  const [shardId, shard] =
-    [...shards].find(([, { nodes, leaving = [] }]) =>
-      [...nodes, ...leaving].some((id) => servers.get(id)?.store_uuid === storeUuid),
-    ) ?? []
-  if (shardId === undefined || shard === undefined)
-    refuse(`${directory} is in no shard of its server, so it has not received its photos`, advice)
-  const others = [...shards.keys()].filter((id) => id !== shardId)
-  if (others.length > 0)
-    refuse(
-      `${directory} has only shard ${shardId}, and the server also has shard ${others.join(', ')}`,
-      advice,
-    )
-  return { shardId, copies: shard.nodes.length }
+  const placed = new Map<string, PlacedStore>()
+  for (const { directory, store } of opened) {
+    const storeUuid = store.uuid ?? ''
+    const [id = ''] = [...servers].find(([, server]) => server.store_uuid === storeUuid) ?? []
+    const [shardId, shard] =
+      [...shards].find(([, { nodes, leaving = [] }]) => [...nodes, ...leaving].includes(id)) ?? []
+    if (shardId === undefined || shard === undefined)
+      refuse(`${directory} is in no shard of its server, so it has not received its photos`, advice)
+    const twin = placed.get(shardId)
+    if (twin !== undefined)
+      refuse(
+        `${twin.directory} and ${directory} both have shard ${shardId}`,
+        'Give one directory for each shard.',
+      )
+    const { node, isUnverified } = store.lineage.report()
+    const isComplete =
+      !incompleteStores.includes(storeUuid) &&
+      !isUnverified &&
+      (shard.nodes.length === 1 || node !== undefined)
+    placed.set(shardId, { id, shardId, directory, storeUuid, store, isComplete })
+  }
+  const missing = [...shards].filter(([id]) => !placed.has(id))
+  if (missing.length === 0) return [...placed.values()]
+  const places = missing.map(([id, shard]) => {
+    const entries = shard.nodes.flatMap((node) => servers.get(node) ?? [])
+    return `  shard ${id}: ${entries.map((entry) => entry.local?.directory ?? urlOf(entry)).join(', ')}`
+  })
+  const given = opened.map(({ directory }) => directory).join(' and ')
+  refuse(
+    `${given} ${opened.length === 1 ? 'has' : 'have'} only shard ${[...placed.keys()].join(', ')}, and the server also has shard ${missing.map(([id]) => id).join(', ')}`,
+    [
+      'Add a directory for each other shard. Their copies were:',
+      ...places,
+      'If a shard has none left, restore a backup: backpack restore --help',
+    ].join('\n'),
+  )
 }
 
 /** The lock of a store that is opened for writing keeps `backpack serve` out. */

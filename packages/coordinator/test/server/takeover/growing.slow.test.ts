@@ -71,10 +71,10 @@ test('the page leads from one machine to a cluster, and every URL, ETag and key 
   /** A daemon replaces the one of its kind on that machine. */
   async function runLine(line: string, name: Name, env: Record<string, string> = {}): Promise<string> {
     const text = translate(line, name)
-    const [, daemon] = /^npx backpack[ -](start|serve|coordinator|replicator) /.exec(text) ?? []
+    const [, daemon] = /^backpack[ -](start|serve|coordinator|replicator) /.exec(text) ?? []
     if (daemon === undefined) return runAsTyped(text, { root: machines[name].root, here: new Map(), env })
     await stop(name, daemon)
-    const [, command = '', ...args] = text.split(' ')
+    const [command = '', ...args] = text.split(' ')
     const running = startCommand(command, args, { env })
     machines[name].daemons.set(daemon, running)
     if (command === 'backpack') await running.printed(/Ctrl-C stops it/)
@@ -144,7 +144,7 @@ test('the page leads from one machine to a cluster, and every URL, ETag and key 
   await runLine(sections.get('Backing up a server')!.at(-1)!, 'two')
 
   // The old services start again on both machines.
-  const [, , oldServe = '', , oldStart = ''] = sections.get('Adding a machine to a server')!.slice(2)
+  const [, oldStart = '', , , oldServe = ''] = sections.get('Adding a machine to a server')!
   await stop('two', 'start')
   await expect(runLine(oldServe, 'two')).rejects.toThrow('is the data directory of a server since')
   const newStart = sections.get('Failing over to a replica')!.at(-1)!
@@ -167,7 +167,7 @@ test('the page leads from one machine to a cluster, and every URL, ETag and key 
   const heading = 'Migrating a server to a cluster'
   const printed = await run(heading, { to: 2 })
   const commands = [...printed.matchAll(/^ {2}(backpack.*)/gm)].map(([, line]) =>
-    translate(`npx ${line}`, 'two'),
+    translate(line!, 'two'),
   )
   expect(commands).toEqual(
     sections

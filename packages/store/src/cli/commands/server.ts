@@ -54,6 +54,11 @@ export const startCommand: Command = {
       describe:
         'Keep a copy on the `backpack serve` at this URL, which must have the cluster secret; can be repeated',
     },
+    grow: {
+      type: 'string',
+      describe:
+        'Add space once, like `backpack grow`: a shard with a copy in each of these places, separated by commas; can be repeated',
+    },
     'cluster-secret-file': {
       type: 'string',
       describe:
@@ -103,6 +108,7 @@ export const startCommand: Command = {
     ['$0 start /var/lib/backpack --host 0.0.0.0', 'Serve other machines, with the key in the environment'],
     ['$0 start ./data --disk /mnt/a --disk /mnt/b', 'Keep a copy on each of two disks'],
     ['$0 start ./data --replica http://two:10001', 'Keep a further copy on another machine'],
+    ['$0 start ./data --grow /mnt/a,/mnt/b --grow /mnt/c,/mnt/d', 'Use the space of two pairs of disks'],
     ['$0 start ./data --backup-to /backup/photos', 'Back up every night'],
   ],
   epilogue: [
@@ -195,6 +201,11 @@ export const restoreCommand: Command = {
       describe:
         'Restore the last generation until this time: ISO 8601, a local time, or 3d; default: the latest',
     },
+    disk: {
+      type: 'string',
+      describe:
+        'Put the photos into this empty directory instead; repeat it to spread the shards over several disks',
+    },
     'skip-damaged': {
       type: 'boolean',
       default: false,
@@ -216,13 +227,17 @@ export const restoreCommand: Command = {
 }
 
 export const takeoverCommand: Command = {
-  usage: 'takeover <directory>',
+  usage: 'takeover <directory> [others..]',
   describe: 'Promote a replica or disk of a lost server to be the server',
   isRare: true,
   positionals: {
     directory: {
       type: 'string',
       describe: 'The directory of the stopped `backpack serve`, or a directory that was given to --disk',
+    },
+    others: {
+      type: 'string',
+      describe: 'If the server had several shards, a directory for each of the others',
     },
   },
   options: {
@@ -259,7 +274,7 @@ export const migrateCommand: Command = {
     store: {
       type: 'string',
       describe:
-        'The URL at which `backpack serve` will serve the local store; with several stores, repeat it as ID=URL',
+        'The URL at which `backpack serve` will serve the local store; with several stores, repeat it as PATH=URL or ID=URL',
     },
     ...redisAccessOptions,
     'dry-run': { type: 'boolean', default: false, describe: 'Check everything, and move nothing' },

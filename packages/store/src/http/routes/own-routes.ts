@@ -50,6 +50,8 @@ export function registerOwnRoutes(
       damagedBlobs: damaged,
       recovery: store.recovery,
       ready: isReady(),
+      // Stores on one file system share its free space.
+      device: await store.device(),
       clockMs: Date.now(),
       fences: store.fences.report(),
       passedMs: store.clock.passedMs,

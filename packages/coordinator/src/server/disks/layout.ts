@@ -1,0 +1,92 @@
+// Where a server keeps the copies of each shard, and which failures that survives. Pure.
+import type { ClusterSnapshot, ServerNode } from '@backpack/cluster-model'
+import { resolve } from 'node:path'
+
+export interface Place {
+  /** An absolute directory, or the URL of a replica. */
+  readonly place: string
+  readonly isLocal: boolean
+}
+
+/** The copies by shard id. */
+export type Layout = ReadonlyMap<string, readonly Place[]>
+
+/** `directory` is the data directory. */
+export function placeOf({ localDirectory, url }: ServerNode, directory: string): Place {
+  return localDirectory === undefined
+    ? { place: url, isLocal: false }
+    : { place: resolve(directory, localDirectory), isLocal: true }
+}
+
+export function layoutOf({ shards }: Pick<ClusterSnapshot, 'shards'>, directory: string): Layout {
+  return new Map([...shards].map(([id, { nodes }]) => [id, nodes.map((node) => placeOf(node, directory))]))
+}
+
+export function withShard(layout: Layout, id: string, copies: readonly Place[]): Layout {
+  return new Map([...layout, [id, copies]])
+}
+
+/** Of the weakest shard. */
+export function copiesIn(layout: Layout): number {
+  return layout.size === 0 ? 0 : Math.min(...[...layout.values()].map((copies) => copies.length))
+}
+
+/** Such as `2 copies of each photo`, or `At least 1 copy of each photo` if the shards differ. */
+export function describeCopies(layout: Layout): string {
+  const count = copiesIn(layout)
+  const isEven = [...layout.values()].every((copies) => copies.length === count)
+  return `${isEven ? '' : 'At least '}${countCopies(count)} of each photo`
+}
+
+/** The other machines that have a copy of every shard, and so can take over. */
+export function takeoverHostsIn(layout: Layout): string[] {
+  const [first = [], ...others] = [...layout.values()].map(hostsOf)
+  return first.filter((host) => others.every((hosts) => hosts.includes(host)))
+}
+
+/** What would work no longer, or less well, if shard `id` had these copies. In sentences. */
+export function findWeakenings(before: Layout, id: string, copies: readonly Place[]): string[] {
+  const others = new Map([...before].filter(([other]) => other !== id))
+  const present = before.get(id)
+  const found: string[] = []
+  if (copies.length < (present?.length ?? Number.POSITIVE_INFINITY)) {
+    const subject = `Shard ${id} would have ${countCopies(copies.length)}`
+    if (copies.length < copiesIn(others)) found.push(`${subject}, and the others have ${copiesIn(others)}`)
+    else if (present !== undefined && copies.length === 1) found.push(subject)
+  }
+  if (!hasLocal(copies) && (present === undefined || hasLocal(present)))
+    found.push(`Shard ${id} would have no copy on this machine, so backups would fail`)
+  const hosts = takeoverHostsIn(before)
+  if (hosts.length > 0 && takeoverHostsIn(withShard(before, id, copies)).length === 0)
+    found.push(`Shard ${id} would have no copy on ${hosts.join(' or ')}, so no machine could take over`)
+  return found
+}
+
+/** What is weak about an existing layout, with the command that corrects it. */
+export function findWeaknesses(layout: Layout): { says: string; remedy: string }[] {
+  const most = Math.max(0, ...[...layout.values()].map((copies) => copies.length))
+  const [host] = takeoverHostsIn(layout).length > 0 ? [] : [...layout.values()].flatMap(hostsOf)
+  return [...layout].flatMap(([id, copies]) => {
+    const weakness = (says: string, place: string) => ({
+      says: `Shard ${id} has ${says}`,
+      remedy: `Add one: backpack disk add ${place} --shard ${id}`,
+    })
+    if (!hasLocal(copies)) return weakness('no copy on this machine, so backups fail', '<directory>')
+    if (host !== undefined && !hostsOf(copies).includes(host))
+      return weakness(`no copy on ${host}, so no machine can take over`, `http://${host}:<port>`)
+    if (copies.length === most) return []
+    return weakness(`${countCopies(copies.length)}, and another has ${most}`, '<directory or URL>')
+  })
+}
+
+function countCopies(count: number): string {
+  return count === 1 ? '1 copy' : `${count} copies`
+}
+
+function hasLocal(copies: readonly Place[]): boolean {
+  return copies.some(({ isLocal }) => isLocal)
+}
+
+function hostsOf(copies: readonly Place[]): string[] {
+  return [...new Set(copies.flatMap(({ place, isLocal }) => (isLocal ? [] : new URL(place).hostname)))]
+}

@@ -1,0 +1,94 @@
+// The commands for the disks of a server. Their work is in @backpack/coordinator.
+import { type Command, type CommandGroup, fileOption, jsonOption } from '@backpack/command-line'
+import { loadSharedWork } from './shared.js'
+
+const placeHelp = 'An empty directory, or the URL of an empty `backpack serve` that has the cluster secret'
+const diskHelp = 'Its path or URL, as `backpack disk list` shows it'
+
+const changeOptions = {
+  ...fileOption,
+  'dry-run': { type: 'boolean', default: false, describe: 'Check everything, and change nothing' },
+  ...jsonOption,
+} as const
+
+function forceOption(describe: string) {
+  return { force: { type: 'boolean', default: false, describe } } as const
+}
+
+export const growCommand: Command = {
+  usage: 'grow <places..>',
+  describe: 'Add space: a new shard with a copy in each place',
+  positionals: { places: { type: 'string', describe: placeHelp } },
+  options: {
+    ...changeOptions,
+    ...forceOption('Accept fewer copies than the other shards have, or the loss of takeover or backups'),
+  },
+  examples: [
+    ['$0 grow /mnt/c/backpack /mnt/d/backpack', 'Add a pair of disks'],
+    ['$0 grow /mnt/c/backpack http://two:10002', 'Add one disk on each of two machines'],
+  ],
+  epilogue: 'The server may be running. A shard cannot be removed later, but its disks can be replaced.',
+  load: () => loadSharedWork('grow'),
+}
+
+export const diskCommands: CommandGroup = {
+  usage: 'disk',
+  describe: 'List, add, replace and remove disks and replicas',
+  examples: [
+    ['$0 disk list', 'Show the disks of the server in ./data'],
+    ['$0 disk replace /mnt/b/backpack /mnt/new/backpack', 'Replace a failed or small disk'],
+  ],
+  commands: [
+    {
+      usage: 'list',
+      describe: 'List the disks and replicas, with their shards and space',
+      options: { ...fileOption, ...jsonOption },
+      examples: [['$0 disk list', 'Show the disks of the server in ./data']],
+      load: () => loadSharedWork('disk list'),
+    },
+    {
+      usage: 'add <place>',
+      describe: 'Add a further copy of a shard; for more space, use `backpack grow`',
+      positionals: { place: { type: 'string', describe: placeHelp } },
+      options: {
+        shard: { type: 'string', describe: 'The shard that gets the copy; required if there are several' },
+        ...changeOptions,
+      },
+      examples: [
+        ['$0 disk add /mnt/b/backpack', 'Keep a second copy'],
+        ['$0 disk add http://two:10002 --shard 2', 'Keep a copy of shard 2 on another machine'],
+      ],
+      load: () => loadSharedWork('disk add'),
+    },
+    {
+      usage: 'replace <disk> <place>',
+      describe: 'Move a copy to another place, or replace a failed disk',
+      positionals: {
+        disk: { type: 'string', describe: diskHelp },
+        place: { type: 'string', describe: placeHelp },
+      },
+      options: {
+        ...changeOptions,
+        ...forceOption('Accept the loss of takeover or backups, or replace the last copy of a lost shard'),
+      },
+      examples: [['$0 disk replace /mnt/a/backpack /mnt/large/1', 'Retire a small disk']],
+      epilogue:
+        'If the old disk works, the command ends when the new one has all of its photos. It can be interrupted and repeated.',
+      load: () => loadSharedWork('disk replace'),
+    },
+    {
+      usage: 'remove <disk>',
+      describe: 'Remove a copy, once the others have all of its photos',
+      positionals: { disk: { type: 'string', describe: diskHelp } },
+      options: {
+        ...changeOptions,
+        ...forceOption(
+          'Accept one copy or fewer than the other shards have, the loss of takeover or backups, or an unavailable disk',
+        ),
+      },
+      examples: [['$0 disk remove /mnt/b/backpack', 'Remove one of three copies']],
+      epilogue: 'No file is deleted.',
+      load: () => loadSharedWork('disk remove'),
+    },
+  ],
+}
