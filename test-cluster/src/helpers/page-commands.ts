@@ -26,9 +26,15 @@ export function readBlocks(name: string): PageSections {
 }
 
 /** The pages with operating procedures. Their headings are unique. */
-export const procedurePages = ['backup', 'cluster-backup', 'recovery', 'capacity', 'upgrades', 'cluster', 'single-store'].map(
-  (name) => `operations/${name}.md`,
-)
+export const procedurePages = [
+  'backup',
+  'cluster-backup',
+  'recovery',
+  'capacity',
+  'upgrades',
+  'cluster',
+  'single-store',
+].map((name) => `operations/${name}.md`)
 
 /** Like readPage(), for all of `procedurePages`. */
 export function readProcedures(): PageSections {

@@ -8,6 +8,7 @@ import { loadOptions } from './options.mjs'
 import { measureRefill } from './refill.mjs'
 import { measureRest } from './rest.mjs'
 import { measureRewind } from './rewind.mjs'
+import { measureShards, shardedPhotos } from './shards.mjs'
 import { large, measureGets, measureLarge, measurePuts } from './rows.mjs'
 
 const footnote = `ours: through the coordinator; medians over the runs; ratio: median of the ratios of each round (A B C A B C …).
@@ -21,10 +22,11 @@ const rows = {
   rest: measureRest,
   buckets: measureBuckets,
   rewind: measureRewind,
+  shards: measureShards,
 }
 const only = 'put,get,large,refill,buckets'
 const ownUsage = `
-  --only ROWS       some rows only (${only}); rest, an idle cluster, and rewind each take some minutes more
+  --only ROWS       some rows only (${only}); rest, an idle cluster, rewind and shards each take some minutes more
   --earlier DIR     compare with the cluster of this checkout, which must be built
   --uploads N       the most that one run stores (15000)
   --refill N        photos that a lost node gets again; each takes 41 KB of disk (50000)
@@ -53,6 +55,7 @@ await runBench({
       get: copies * blobs * blobBytes,
       large: copies * (runs + 1) * large.count * large.photoBytes,
       refill: 2 * refill * blobBytes,
+      shards: 4.2 * (runs + 1) * shardedPhotos * blobBytes,
       rewind: 2.1 * rewound * blobBytes,
     }
     return { memoryBytes: clusters * 1.5e9, diskBytes: 1e9 + Math.max(...only.map((key) => bytes[key] ?? 0)) }

@@ -24,12 +24,15 @@ export const startCluster =
     return { port, pids: [...coordinator.pids, ...base.pids] }
   }
 
-/** `backpack start` with one copy. @type {Start} */
-export async function startOneProcess({ work, checkout }, scope) {
+/**
+ * `backpack start`, with one copy unless `options` add more.
+ * @param {Parameters<Start>[0] & { options?: readonly string[] }} settings @param {Parameters<Start>[1]} scope
+ */
+export async function startOneProcess({ work, checkout, options = [] }, scope) {
   const port = await freePort()
   const args = [join(checkout, 'packages/store/bin/backpack.cjs'), 'start', work, '--port', String(port)]
   const env = { BACKPACK_ACCESS_KEY: user, BACKPACK_SECRET_KEY: token, BACKPACK_BUCKET: bucket }
-  const child = startServer(process.execPath, args, { env })
+  const child = startServer(process.execPath, [...args, ...options], { env })
   return scope.use(untilListening(child, { port, label: 'backpack start' }))
 }
 

@@ -24,6 +24,7 @@ import {
 import { addDiskShard, applyPlaces, freeServerIds, planPlaces } from './disks/add-places.js'
 import {
   checkDisks,
+  checkEmptyPlaces,
   checkReplicas,
   parsePlace,
   type PlaceContext,
@@ -54,10 +55,12 @@ export async function setUpCopies(
 ): Promise<string[]> {
   await adoptEarlierStores(tree, options)
   const growth = options.growth.map((group) => group.map(parsePlace))
+  const snapshot = await readCluster(tree)
   const isNew =
-    (await readCluster(tree)).shards.size === 0 && options.disks.length + options.replicas.length === 0
+    snapshot.shards.size === 0 && options.disks.length + options.replicas.length === 0
   // A new server without other copies needs no store in its data directory.
   const first = isNew ? (growth.shift() ?? []) : []
+  await checkEmptyPlaces(first, snapshot, options)
   const ofKind = (isLocal: boolean) => first.flatMap((each) => (each.isLocal === isLocal ? each.place : []))
   const copies = {
     disks: [...options.disks, ...ofKind(true)],

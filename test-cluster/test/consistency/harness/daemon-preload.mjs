@@ -31,12 +31,17 @@ async function apply(file) {
   shiftClock(() => settings.clockOffsetMs)
   const { proxyPorts, zookeeper, sessionTimeoutMs, limits } = settings
   if (proxyPorts !== undefined) redirect(proxyPorts)
-  if (zookeeper === undefined) return
+  if (limits === undefined) return
   // The command has no flags for these options. It shares this class with the library.
-  const { Coordinator, openTree } = await import(pathToFileURL(join(program, '../../dist/index.js')).href)
+  const { Coordinator, openTree } = await import(
+    pathToFileURL(join(program, '../../../coordinator/dist/index.js')).href
+  )
   const open = Coordinator.open.bind(Coordinator)
   Coordinator.open = async (/** @type {{ cluster: object, limits: object }} */ options) => {
-    const cluster = await openTree({ ...options.cluster, zookeeper }, { sessionTimeoutMs })
+    const cluster =
+      zookeeper === undefined
+        ? options.cluster
+        : await openTree({ ...options.cluster, zookeeper }, { sessionTimeoutMs })
     return open({ ...options, cluster, limits: { ...options.limits, ...limits } })
   }
 }

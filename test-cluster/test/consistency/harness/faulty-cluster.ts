@@ -97,6 +97,10 @@ export class FaultyCluster implements AsyncDisposable {
     return found(this.cluster.s3Urls.get(coordinator), `coordinator ${coordinator}`)
   }
 
+  exited(): string[] {
+    return this.cluster.members.flatMap(({ name, running }) => (running ? [] : name))
+  }
+
   /** The offset also applies after a restart. */
   setClock({ name }: Daemon, clockOffsetMs: number): void {
     writeSettings(this.directory, name, { ...this.#settings.get(name), clockOffsetMs })

@@ -1,4 +1,4 @@
-// One run on a new cluster: clients work while faults come and go, then the cluster rests, and the history is checked.
+// One run on a new cluster or server: clients work while faults come and go, then it rests, and the history is checked.
 import { range } from '../../../src/cluster/cluster-layout.js'
 import { pollUntil } from '../../../src/cluster/poll-until.js'
 import { SeededRandom } from '../../../src/helpers/seeded-random.js'
@@ -7,14 +7,15 @@ import { passed } from '../../helpers/at-once.js'
 import { checkHistory, type Verdict } from '../checker/check-history.js'
 import type { History } from '../checker/history.js'
 import { coordinatorIds, FaultyCluster } from './faulty-cluster.js'
-import { type FaultKind, faultWeights, Nemesis } from './nemesis.js'
+import { FaultyServer, type ServerFaultKind } from './faulty-server.js'
+import { type FaultKind, faultWeights, Nemesis, type PlannedFault } from './nemesis.js'
 import { keysOf, Workload } from './workload.js'
 import type { VolumeWatch } from './volume-watch.js'
 
-export interface RunOptions {
+export interface RunOptions<Kind = FaultKind> {
   /** Decides the faults. Their timing, and so the requests, differ from run to run. */
   readonly seed: number
-  readonly faults: readonly FaultKind[]
+  readonly faults: readonly Kind[]
   /** A fault waits until clients have completed this many operations for each earlier one. */
   readonly operationsPerFault: number
   /** Has other builds of the daemons. */
@@ -36,11 +37,19 @@ const overlappingMax = 4
 const restingMs = 30_000
 
 export function drawFaults(random: SeededRandom, count: number): FaultKind[] {
-  const weights = Object.entries(faultWeights) as [FaultKind, number][]
+  return drawWeighted(faultWeights, random, count)
+}
+
+export function drawWeighted<Kind extends string>(
+  kinds: Record<Kind, number>,
+  random: SeededRandom,
+  count: number,
+): Kind[] {
+  const weights = Object.entries(kinds) as [Kind, number][]
   const total = weights.reduce((sum, [, weight]) => sum + weight, 0)
   return range(count).flatMap(() => {
     let draw = random.next() * total
-    return weights.find(([, weight]) => (draw -= weight) <= 0)?.[0] ?? 'pause a store'
+    return weights.find(([, weight]) => (draw -= weight) <= 0)?.[0] ?? []
   })
 }
 
@@ -50,6 +59,26 @@ export async function runHistory(options: RunOptions): Promise<RunReport> {
   await using faulty = await FaultyCluster.start(bucketCount, workspace)
   const workload = new Workload(faulty, new SeededRandom(seed + 1))
   const nemesis = new Nemesis(faulty, workload, new SeededRandom(seed))
+  return await runWith({ faulty, workload, nemesis }, options)
+}
+
+export async function runServerHistory(options: RunOptions<ServerFaultKind>): Promise<RunReport> {
+  await using faulty = await FaultyServer.start(new SeededRandom(options.seed))
+  const workload = new Workload(faulty, new SeededRandom(options.seed + 1))
+  return await runWith({ faulty, workload, nemesis: faulty }, options)
+}
+
+interface Target<Kind> {
+  readonly faulty: Pick<FaultyCluster, 'buckets' | 'volumes' | 'exited'>
+  readonly workload: Workload
+  readonly nemesis: Pick<Nemesis, 'bucket' | 'log' | 'shards'> & { plan(kind: Kind): PlannedFault }
+}
+
+async function runWith<Kind>(
+  { faulty, workload, nemesis }: Target<Kind>,
+  options: RunOptions<Kind>,
+): Promise<RunReport> {
+  const { seed } = options
   let isOver = false
   let exemptObjects = 0
   const clients = range(clientCount).map(async (number) => {
@@ -64,7 +93,7 @@ export async function runHistory(options: RunOptions): Promise<RunReport> {
     await workload.close()
   }
   const { operations, problems, completed, outcomes } = workload
-  for (const { name, running } of faulty.cluster.members) if (!running) problems.push(`${name} has exited`)
+  for (const name of faulty.exited()) problems.push(`${name} has exited`)
   const history = {
     operations,
     replicas: faulty.volumes.replicas,
@@ -76,10 +105,10 @@ export async function runHistory(options: RunOptions): Promise<RunReport> {
   return { ...verdict, violations, exemptObjects, completed, history, outcomes }
 }
 
-async function injectFaults(
-  nemesis: Nemesis,
+async function injectFaults<Kind>(
+  nemesis: Target<Kind>['nemesis'],
   workload: Workload,
-  { seed, faults, operationsPerFault }: RunOptions,
+  { seed, faults, operationsPerFault }: RunOptions<Kind>,
 ): Promise<void> {
   const random = new SeededRandom(seed + 2)
   const active = new Map<Promise<unknown>, readonly string[]>()

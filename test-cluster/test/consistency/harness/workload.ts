@@ -16,6 +16,9 @@ export interface Client {
   readonly timeoutMs: number
 }
 
+/** A cluster or a server. */
+export type Observed = Pick<FaultyCluster, 'volumes' | 's3Url' | 'observe'>
+
 export type Condition = 'none' | 'absent' | 'unchanged'
 
 interface Exchange extends Pick<Operation, 'coordinator' | 'startMs' | 'endMs'> {
@@ -58,7 +61,7 @@ export class Workload {
   readonly outcomes: Record<string, number> = {}
   /** Operations with a definite result. A listing counts once. */
   completed = 0
-  readonly #faulty: FaultyCluster
+  readonly #faulty: Observed
   readonly #random: SeededRandom
   readonly #agent = new Agent()
   /** What a client last saw of each key. */
@@ -67,7 +70,7 @@ export class Workload {
   readonly #written = new Map<string, string>()
   #lastId = 0
 
-  constructor(faulty: FaultyCluster, random: SeededRandom) {
+  constructor(faulty: Observed, random: SeededRandom) {
     this.#faulty = faulty
     this.#random = random
   }

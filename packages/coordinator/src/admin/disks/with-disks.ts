@@ -4,6 +4,7 @@ import {
   type ClusterWatch,
   confirmEdits,
   isOneProcess,
+  readCluster,
   type ServerNode,
 } from '@backpack/cluster-model'
 import { CliError, formatBytes, printJson, printLine, printNote, showName } from '@backpack/command-line'
@@ -27,7 +28,7 @@ import { readIdentity } from '../../server/takeover/server-identity.js'
 import { type ClusterArguments, clusterSecretOf, withWatch } from '../cluster-options.js'
 import { editShape } from '../run-edit.js'
 import { queryCondition } from '../status/query-condition.js'
-import { queryNodes } from '../status/query-nodes.js'
+import { queryStats } from '../status/query-stats.js'
 import { stoppedDirectoryOf } from '../stopped-server.js'
 import { type ServerView, spaceIn, surveyDisks } from './survey-disks.js'
 
@@ -87,12 +88,18 @@ export async function whenRunning(
   if (!isRunning) return
   const deadlineMs = performance.now() + startMsMax
   for (;;) {
+    const { servers } = await readCluster(tree)
+    const nodes = ids.flatMap((id) => servers.get(id) ?? [])
     await confirmEdits(tree, { signal })
-    const nodes = ids.flatMap((id) => watch.snapshot.servers.get(id) ?? [])
-    const states = await queryNodes(nodes, signal)
+    const reports = await queryStats(nodes, signal)
+    // The store that is being replaced may still respond at the address.
+    const isOpen = (id: string) => {
+      const { storeUuid, isReady } = reports.get(id)?.figures ?? {}
+      return isReady === true && storeUuid === servers.get(id)?.storeUuid
+    }
     const { alarms = [] } = (await queryCondition(watch.snapshot, signal)) ?? {}
     const isDown = (id: string) => alarms.some(({ code, node }) => code === 'NODE_DOWN' && node === id)
-    const late = ids.filter((id) => states.get(id) !== 'up' || isDown(id))
+    const late = ids.filter((id) => !isOpen(id) || isDown(id))
     if (late.length === 0) return
     if (performance.now() > deadlineMs) {
       const places = nodes.flatMap((node) => (late.includes(node.id) ? placeOf(node, directory).place : []))

@@ -39,6 +39,8 @@ interface OldDisk {
   /** Undefined if it has left already. */
   readonly shard: Shard | undefined
   readonly works: boolean
+  /** Its store does not respond, but is not known to be gone. */
+  readonly isUnreachable: boolean
   /** The ids of the shard's other copies that work. */
   readonly survivors: readonly string[]
 }
@@ -53,6 +55,7 @@ async function examine(context: DiskContext, text: string): Promise<OldDisk> {
     place: placeOf(node, context.directory).place,
     shard: context.snapshot.shards.get(disk?.shard ?? ''),
     works: disk !== undefined && isAvailable(disk),
+    isUnreachable: disk?.state === 'unreachable',
     survivors: others.flatMap((each) => (isAvailable(each) ? (each.id ?? []) : [])),
   }
 }
@@ -102,7 +105,7 @@ async function replaceWorking(
 /** The new store gets the id of the failed one, and with it the copies that are queued for that. */
 async function replaceFailed(
   context: DiskContext,
-  { node, place, shard, survivors }: OldDisk & { readonly shard: Shard },
+  { node, place, shard, survivors, isUnreachable }: OldDisk & { readonly shard: Shard },
   next: Place,
   args: DiskArguments,
 ): Promise<void> {
@@ -113,6 +116,10 @@ async function replaceFailed(
       advice:
         'Mount one of its disks. If all are lost, repeat this with --force, and then restore the photos: backpack rewind BUCKET --to now --from-backup TARGET',
     })
+  if (isUnreachable && !args.force)
+    throw new CliError(`${place} does not respond, and may have photos that no other copy has.`, {
+      advice: 'If it can be started again, do that first. If it has failed, repeat this with --force.',
+    })
   // The new disk may be mounted where the old one was.
   const without = {
     ...snapshot,
@@ -120,6 +127,10 @@ async function replaceFailed(
     shards: new Map([...snapshot.shards, [shard.id, withoutNode(shard, node)]]),
   }
   const plan = await planPlaces(without, { places: [next], shard, force: true }, context)
+  if (plan.places.some(({ id }) => id !== undefined))
+    throw new CliError(`${next.place} was left over by an interrupted command.`, {
+      advice: `Remove it first: backpack disk remove ${shellWord(next.place)}`,
+    })
   const before = layoutOf(snapshot, context.directory)
   acceptWeakenings(findWeakenings(before, shard.id, plan.after.get(shard.id) ?? []), args.force)
   if (!isLost) await requireRoom(context, next, shard)

@@ -263,7 +263,7 @@ const messages: Partial<Record<AlarmCode, string>> = {
 function withLocalRemedy(alarm: Alarm, { servers }: ClusterFacts['model']): Alarm {
   const { code, node, message, remedy } = alarm
   if (node !== undefined && servers.get(node)?.localDirectory === undefined) {
-    const restart = `Start its \`backpack serve\`, and check the network. If it is lost, run \`backpack disk replace <URL> <new place>\`.`
+    const restart = `Start its \`backpack serve\`, and check the network. If it is lost, run \`backpack disk replace <URL> <new place> --force\`.`
     return code === 'NODE_DOWN' ? { ...alarm, remedy: restart } : alarm
   }
   return { ...alarm, message: messages[code] ?? message, remedy: remedies[code] ?? remedy }

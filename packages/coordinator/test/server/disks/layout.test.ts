@@ -48,7 +48,8 @@ test('a shard whose other disk is full leaves its share to the others', () => {
 test('the forecast uses one sample a day, of the last four weeks', async () => {
   const directory = temporaryDirectory()
   const usedAt = (day: number) => (day < 10 ? 0 : 100 * day)
-  for (let day = 0; day <= 40; day += 0.5) await recordGrowth(directory, { atMs: day * dayMs, usedBytes: usedAt(day) })
+  for (let day = 0; day <= 40; day += 0.5)
+    await recordGrowth(directory, { atMs: day * dayMs, usedBytes: usedAt(day) })
   const samples = await readGrowth(directory)
   expect(samples).toHaveLength(29)
   const now = { atMs: 40 * dayMs, usedBytes: 4_000, capacityBytes: 5_000 }

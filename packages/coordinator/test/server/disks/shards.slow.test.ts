@@ -55,7 +55,13 @@ function readAll({ get }: Server): Promise<(string | number)[]> {
 
 test('grow refuses what would weaken the server or is not empty, and changes nothing', async () => {
   const { directory, disk, run, succeed, start, list } = machine()
-  const [a, b, c, d, used] = ['a', 'b', 'c', 'd', 'used'].map(disk) as [string, string, string, string, string]
+  const [a, b, c, d, used] = ['a', 'b', 'c', 'd', 'used'].map(disk) as [
+    string,
+    string,
+    string,
+    string,
+    string,
+  ]
   await (await start(['--disk', a, '--disk', b])).stop()
   writeFileSync(join(used, 'notes.txt'), '')
   const model = readFileSync(join(directory, 'cluster.json'))
@@ -156,7 +162,9 @@ test.runIf(canMount())('the space of a disk with two shards is counted once', as
   await succeed('grow', second)
   expect((await list()).capacityBytes / capacityBytes).toBeCloseTo(1, 1)
   const published = async () => {
-    const { shards } = JSON.parse(await succeed('status', '--json')) as { shards: { capacityBytes: number }[] }
+    const { shards } = JSON.parse(await succeed('status', '--json')) as {
+      shards: { capacityBytes: number }[]
+    }
     return shards.reduce((sum, shard) => sum + shard.capacityBytes, 0) / capacityBytes
   }
   await expect.poll(published, patiently).toBeCloseTo(1, 1)

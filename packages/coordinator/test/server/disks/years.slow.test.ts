@@ -86,7 +86,8 @@ test.runIf(canMount())(
     const roots = { one: temporaryDirectory(), two: temporaryDirectory() }
     const backup = temporaryDirectory()
     for (const root of Object.values(roots)) {
-      for (const folder of ['etc/backpack', 'var/lib', 'mnt']) mkdirSync(join(root, folder), { recursive: true })
+      for (const folder of ['etc/backpack', 'var/lib', 'mnt'])
+        mkdirSync(join(root, folder), { recursive: true })
       symlinkSync(backup, join(root, 'backup'))
     }
     const ports = new Map<string, number>()
@@ -153,7 +154,10 @@ test.runIf(canMount())(
       const before = load.requests
       await until(() => load.requests > before + 20, 'the load goes on')
       await load.stop()
-      expect(load.failures.splice(0).filter((failure) => !allowed.test(failure)), name).toEqual([])
+      expect(
+        load.failures.splice(0).filter((failure) => !allowed.test(failure)),
+        name,
+      ).toEqual([])
       await rcloneCheck()
       if (name !== 'migrate') await follow('Backing up a server')
     }
@@ -175,7 +179,9 @@ test.runIf(canMount())(
       await expect(growTo('')).rejects.toThrow(/would have 2 copies[^]*no machine could take over/)
       const serve = sections.get('Adding a machine to a server')!.find((line) => line.includes(' serve '))!
       await type(serve.replace('lib/backpack', `lib/backpack-${port}`).replace('10001', port), 'two')
-      expect(await growTo(` http://two:${port}`)).toMatch(/After: .* 3 copies of each photo\. \S+ can take over/)
+      expect(await growTo(` http://two:${port}`)).toMatch(
+        /After: .* 3 copies of each photo\. \S+ can take over/,
+      )
       await until(async () => (await load.put(randomBytes(500_000))) === 200, 'the new space is used')
     }
 

@@ -166,9 +166,7 @@ test('the page leads from one machine to a cluster, and every URL, ETag and key 
   await stop('two', 'start')
   const heading = 'Migrating a server to a cluster'
   const printed = await run(heading, { to: 2 })
-  const commands = [...printed.matchAll(/^ {2}(backpack.*)/gm)].map(([, line]) =>
-    translate(line!, 'two'),
-  )
+  const commands = [...printed.matchAll(/^ {2}(backpack.*)/gm)].map(([, line]) => translate(line!, 'two'))
   expect(commands).toEqual(
     sections
       .get(heading)!

@@ -1,0 +1,275 @@
+// `backpack start` with several shards, and the faults that can befall it. Its first two shards each have a disk and a replica behind a
+// proxy, and those that it grows by have two disks.
+import { mkdirSync, renameSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import { pollUntil } from '../../../src/cluster/poll-until.js'
+import { PartitionProxy } from '../../../src/helpers/partition-proxy.js'
+import { runCommand, type RunningCommand, startCommand } from '../../../src/helpers/run-command.js'
+import type { SeededRandom } from '../../../src/helpers/seeded-random.js'
+import { temporaryDirectory } from '../../../src/helpers/temporary-directory.js'
+import { freePort } from '../../../src/servers/free-port.js'
+import { passed } from '../../helpers/at-once.js'
+import type { Fault } from '../checker/history.js'
+import { limits } from './faulty-cluster.js'
+import type { PlannedFault } from './nemesis.js'
+import { VolumeWatch } from './volume-watch.js'
+
+export const serverFaultWeights = {
+  'pause a replica': 20,
+  'cut a link to a replica': 30,
+  'pause the server': 12,
+  'disable a shard': 14,
+  'kill a replica': 5,
+  'kill the server': 5,
+  'wipe a replica': 1.5,
+  'start without a disk': 3,
+  'start without a shard': 2,
+  grow: 1.5,
+  'replace a disk': 1,
+}
+
+export type ServerFaultKind = keyof typeof serverFaultWeights
+
+const replicaIds = [2, 4]
+const shardsMax = 5
+const env = { BACKPACK_CLUSTER_SECRET: 'the secret of a faulty server' }
+const storeOptions = ['--reserve-bytes', '0', '--compact-garbage', '0']
+
+export class FaultyServer implements AsyncDisposable {
+  readonly bucket = 'photos'
+  readonly buckets = [this.bucket]
+  readonly log: Fault[] = []
+  /** The nodes that each shard has ever had. */
+  readonly shards = [
+    [1, 2],
+    [3, 4],
+  ]
+  readonly #root = temporaryDirectory()
+  /** By node, of those that are in a shard now. */
+  readonly #directories = new Map<number, string>()
+  readonly volumes = new VolumeWatch(this.#directories)
+  readonly #random: SeededRandom
+  readonly #ports = new Map<string, number>()
+  readonly #processes = new Map<string, RunningCommand>()
+  readonly #links = new Map<number, PartitionProxy>()
+  readonly #startedAtMs = performance.now()
+  #lastNode = 0
+
+  private constructor(random: SeededRandom) {
+    this.#random = random
+  }
+
+  static async start(random: SeededRandom): Promise<FaultyServer> {
+    const server = new FaultyServer(random)
+    writeFileSync(join(server.#root, 'server.json'), JSON.stringify({ clockOffsetMs: 0, limits }))
+    const growth: string[] = []
+    for (const id of replicaIds) {
+      const disk = server.#newDisk()
+      server.#newDisk()
+      const link = await PartitionProxy.start(await server.#launch(`replica ${id}`))
+      server.#links.set(id, link)
+      growth.push('--grow', `${disk},http://${link.address}`)
+    }
+    await server.#launch('server', growth)
+    await server.#command('repair', '--watch')
+    return server
+  }
+
+  observe(): number {
+    const nowMs = performance.now() - this.#startedAtMs
+    this.volumes.scan(nowMs)
+    return nowMs
+  }
+
+  s3Url(): string {
+    return `http://127.0.0.1:${this.#ports.get('server')}`
+  }
+
+  exited(): string[] {
+    return [...this.#processes].flatMap(([name, { child }]) =>
+      (child.exitCode ?? child.signalCode) === null ? [] : name,
+    )
+  }
+
+  plan(kind: ServerFaultKind): PlannedFault {
+    const random = this.#random
+    const [node, shardDraw] = [random.pick(replicaIds), random.next()]
+    const replica = `replica ${node}`
+    const lastsMs = random.chance(0.1) ? 1_600 : random.between(30, 400)
+    const partition = random.pick(['both ways', 'requests lost', 'answers lost', 'refused'] as const)
+    const shardAt = () => Math.floor(shardDraw * this.shards.length)
+    const ofReplica = { label: `${kind}: ${node}`, nodes: [node] }
+    const ofServer = { label: kind, zookeeper: 'is unreachable' } as const
+    const planned = (
+      claims: string[],
+      fault: Omit<Fault, 'startMs' | 'endMs'>,
+      work: () => Promise<unknown>,
+    ) => ({
+      claims,
+      run: () => this.#logged(fault, work),
+    })
+    switch (kind) {
+      case 'pause a replica':
+        return planned([replica], ofReplica, () => this.#pause(replica, lastsMs))
+      case 'pause the server':
+        return planned(['server'], ofServer, () => this.#pause('server', lastsMs))
+      case 'kill a replica':
+        return planned([replica], ofReplica, () => this.#restart(replica))
+      case 'kill the server':
+        return planned(['server'], ofServer, () => this.#restart('server'))
+      case 'wipe a replica':
+        return planned([replica], ofReplica, () => this.#restart(replica, () => this.#wipe(node)))
+      case 'cut a link to a replica':
+        return planned([`link ${node}`], ofReplica, async () => {
+          this.#links.get(node)?.set(partition)
+          await passed(lastsMs)
+          this.#links.get(node)?.set('none')
+        })
+      case 'disable a shard':
+        return planned(['model'], { label: kind }, async () => {
+          const id = String(shardAt() + 1)
+          await this.#command('shard', 'disable', id)
+          await passed(lastsMs)
+          await this.#command('shard', 'enable', id)
+        })
+      case 'start without a disk':
+        return {
+          claims: ['server'],
+          run: () => this.#startWithout(this.#disksOf(shardAt()).slice(0, 1), lastsMs),
+        }
+      case 'start without a shard':
+        return {
+          claims: ['server'],
+          run: () => this.#startWithout(this.#disksOf(this.shards.length - 1), lastsMs),
+        }
+      case 'grow':
+        return planned(['server', 'model'], { label: kind }, () => this.#grow())
+      case 'replace a disk': {
+        // The command refuses unless the shard's copies can be compared.
+        const claims = ['server', 'model', ...replicaIds.flatMap((id) => [`replica ${id}`, `link ${id}`])]
+        return planned(claims, { label: kind }, () => this.#replaceDisk(shardAt()))
+      }
+    }
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    for (const name of this.#processes.keys()) await this.#kill(name)
+    for (const link of this.#links.values()) link.close()
+    this.volumes.close()
+  }
+
+  async #logged(fault: Omit<Fault, 'startMs' | 'endMs'>, work: () => Promise<unknown>): Promise<void> {
+    const startMs = this.observe()
+    await work()
+    this.log.push({ ...fault, startMs, endMs: this.observe() })
+  }
+
+  /** The server numbers its stores in the same order. */
+  #newDisk(): string {
+    const path = this.#pathOf(++this.#lastNode)
+    mkdirSync(path)
+    this.#directories.set(this.#lastNode, path)
+    return path
+  }
+
+  #pathOf(node: number): string {
+    return join(this.#root, `store-${node}`)
+  }
+
+  #disksOf(shardAt: number): number[] {
+    return (this.shards[shardAt] ?? []).filter((id) => this.#directories.has(id) && !replicaIds.includes(id))
+  }
+
+  /** Returns the port. */
+  async #launch(name: string, options: readonly string[] = []): Promise<number> {
+    const port = this.#ports.get(name) ?? (await freePort())
+    this.#ports.set(name, port)
+    const preload = pathToFileURL(join(import.meta.dirname, 'daemon-preload.mjs')).href
+    const settings = { NODE_OPTIONS: `--import=${preload}`, BACKPACK_TEST_SETTINGS: this.#root }
+    const args =
+      name === 'server'
+        ? ['start', join(this.#root, name)]
+        : ['serve', this.#pathOf(Number(name.split(' ')[1]))]
+    const running = startCommand('backpack', [...args, '--port', String(port), ...storeOptions, ...options], {
+      env: { ...env, ...settings },
+    })
+    this.#processes.set(name, running)
+    await running.printed(/^Serving /m)
+    return port
+  }
+
+  async #command(...args: string[]): Promise<string> {
+    const program = args[0] === 'shard' ? 'backpack-cluster' : 'backpack'
+    const { code, stdout, stderr } = await runCommand(program, [
+      ...args,
+      '--file',
+      join(this.#root, 'server'),
+    ])
+    if (code !== 0) throw new Error(`${args.join(' ')} failed: ${stdout}${stderr}`)
+    return stdout
+  }
+
+  async #pause(name: string, forMs: number): Promise<void> {
+    this.#processes.get(name)?.kill('SIGSTOP')
+    await passed(forMs)
+    this.#processes.get(name)?.kill('SIGCONT')
+  }
+
+  async #kill(name: string): Promise<void> {
+    this.#processes.get(name)?.kill('SIGKILL')
+    await this.#processes.get(name)?.ended()
+  }
+
+  async #restart(name: string, meanwhile?: () => void): Promise<void> {
+    await this.#kill(name)
+    meanwhile?.()
+    await this.#launch(name)
+  }
+
+  #wipe(node: number): void {
+    this.volumes.forget(node, this.observe())
+    renameSync(this.#pathOf(node), `${this.#pathOf(node)}-wiped-${this.log.length}`)
+  }
+
+  #startWithout(nodes: readonly number[], forMs: number): Promise<void> {
+    const paths = nodes.map((node) => this.#pathOf(node))
+    return this.#logged({ label: `disk ${nodes.join(', ')} is not mounted`, nodes }, async () => {
+      const unmount = () => {
+        this.observe()
+        for (const path of paths) renameSync(path, `${path}-unmounted`)
+      }
+      const killed = { label: 'the server is killed', zookeeper: 'is unreachable' } as const
+      await this.#logged(killed, () => this.#restart('server', unmount))
+      await passed(forMs)
+      for (const path of paths) renameSync(`${path}-unmounted`, path)
+      await this.#untilUp(nodes)
+    })
+  }
+
+  async #untilUp(nodes: readonly number[]): Promise<void> {
+    const areUp = async () => {
+      const { servers } = (await (await fetch(`${this.s3Url()}/-/cluster`)).json()) as {
+        servers: { id: string; up: boolean }[]
+      }
+      return nodes.every((node) => servers.some(({ id, up }) => up && id === String(node)))
+    }
+    await pollUntil(areUp, `store ${nodes.join(', ')} is up`)
+  }
+
+  async #grow(): Promise<void> {
+    if (this.shards.length === shardsMax) return
+    await this.#command('grow', this.#newDisk(), this.#newDisk(), '--force')
+    this.shards.push([this.#lastNode - 1, this.#lastNode])
+  }
+
+  async #replaceDisk(shardAt: number): Promise<void> {
+    const [old = 0] = this.#disksOf(shardAt)
+    await this.#untilUp([...this.#directories.keys()])
+    const path = this.#newDisk()
+    this.shards[shardAt]?.push(this.#lastNode)
+    await this.#command('disk', 'replace', this.#pathOf(old), path)
+    this.volumes.forget(old, this.observe())
+    this.#directories.delete(old)
+  }
+}

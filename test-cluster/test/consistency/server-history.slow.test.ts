@@ -1,0 +1,34 @@
+// S3 clients use `backpack start` while it grows, its disks are replaced or missing, and it and its replicas are killed, paused and cut off.
+// Each key must be linearizable. README.md describes the checker.
+import { expect, test } from 'vitest'
+import { faultCount } from '../../src/helpers/fault-count.js'
+import { printedRandom } from '../../src/helpers/seeded-random.js'
+import { type ServerFaultKind, serverFaultWeights } from './harness/faulty-server.js'
+import { drawWeighted, runServerHistory } from './harness/run-history.js'
+
+const faultsPerRun = 100
+const operationsPerFault = 350
+const everyKind = Object.keys(serverFaultWeights) as ServerFaultKind[]
+
+test('every key of a server with several shards is linearizable under faults', async () => {
+  const random = printedRandom('server history')
+  const count = faultCount('faults', { short: 14, full: 300 })
+  const total = { completed: 0, steps: 0, exemptOperations: 0 }
+  for (let done = 0; done < count; done += faultsPerRun) {
+    const first: ServerFaultKind[] = ['grow', ...everyKind]
+    const drawn = drawWeighted(serverFaultWeights, random, Math.min(faultsPerRun, count) - first.length)
+    const seed = random.between(0, 2 ** 31)
+    const report = await runServerHistory({ seed, faults: [...first, ...drawn], operationsPerFault })
+    total.completed += report.completed
+    total.steps += report.history.operations.length
+    total.exemptOperations += report.exemptOperations
+    console.log(`${done + first.length + drawn.length} faults, ${report.violations.length} violations`, total)
+    expect(
+      report.violations.length,
+      `Seed ${random.seed}\n${report.violations.slice(0, 3).join('\n\n')}\n`,
+    ).toBe(0)
+  }
+  expect(total.completed).toBeGreaterThanOrEqual(count * operationsPerFault)
+  // A checker that exempts much proves little.
+  expect(total.exemptOperations).toBeLessThan(total.steps / 3)
+})
