@@ -56,8 +56,7 @@ export async function setUpCopies(
   await adoptEarlierStores(tree, options)
   const growth = options.growth.map((group) => group.map(parsePlace))
   const snapshot = await readCluster(tree)
-  const isNew =
-    snapshot.shards.size === 0 && options.disks.length + options.replicas.length === 0
+  const isNew = snapshot.shards.size === 0 && options.disks.length + options.replicas.length === 0
   // A new server without other copies needs no store in its data directory.
   const first = isNew ? (growth.shift() ?? []) : []
   await checkEmptyPlaces(first, snapshot, options)

@@ -19,12 +19,6 @@ const noticeableRatio = 0.01
 /** A capacity that follows the disks is published when the room that it leaves differs by this fraction. */
 const noticeableRoomRatio = 0.05
 
-/**
- * Uploads leave this much of a shard with several copies unused. Disks never fill at exactly the same moment, and the last photos that one
- * of them rejected would lack their copy for as long as the shard stays full. It is less than the room at which DISK_FULL begins.
- */
-const headroom = { ratio: 0.015, bytesMax: 32 * 1024 ** 2 }
-
 export interface SizesContext {
   readonly tree: ClusterTree
   readonly watch: ClusterWatch
@@ -105,9 +99,7 @@ function changedCapacityOf(
   roomBytes: number | undefined,
 ): number | undefined {
   if (roomBytes === undefined) return undefined
-  const allBytes = usedBytes + roomBytes
-  const headroomBytes = shard.nodes.length > 1 ? Math.min(headroom.bytesMax, headroom.ratio * allBytes) : 0
-  const capacityBytes = Math.max(1, Math.floor(allBytes - headroomBytes))
+  const capacityBytes = Math.max(1, Math.floor(roomBytes + usedBytes))
   return Math.abs(capacityBytes - (shard.capacityBytes ?? 0)) > noticeableRoomRatio * roomBytes
     ? capacityBytes
     : undefined

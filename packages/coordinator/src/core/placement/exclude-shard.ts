@@ -21,6 +21,12 @@ export interface Exclusion {
   readonly reason: string
 }
 
+/**
+ * Uploads leave this much free on the disks of a server's shard with several copies. Disks never fill at exactly the same moment, and the
+ * photos that one of them rejected would lack a copy for as long as the shard stays full. DISK_FULL begins earlier.
+ */
+const headroom = { ratio: 0.015, bytesMax: 32 * 1024 ** 2 }
+
 const spaceCodes: ReadonlySet<ExclusionCode> = new Set([
   'no-room',
   'hard-limit',
@@ -76,12 +82,16 @@ export function exclusionOf(
 
 /** Every node gets a copy, so one node that cannot take it excludes the shard. */
 function exclusionByNodes(
-  { id, nodes, blobsMax }: Shard,
+  { id, nodes, blobsMax, followsDisks, capacityBytes = 0 }: Shard,
   { node: measured, inFlightBytes, inFlightUploads }: Measurements,
   sizeBytes: number,
 ): Exclusion | undefined {
   const inFlightCount = inFlightUploads.get(id) ?? 0
-  const neededBytes = sizeBytes + (inFlightBytes.get(id) ?? 0)
+  const headroomBytes =
+    followsDisks === true && nodes.length > 1
+      ? Math.min(headroom.bytesMax, headroom.ratio * capacityBytes)
+      : 0
+  const neededBytes = sizeBytes + (inFlightBytes.get(id) ?? 0) + headroomBytes
   for (const node of nodes) {
     const figures = measured(node.id).figures
     if (figures === undefined) continue

@@ -69,7 +69,9 @@ export const diskCommands: CommandGroup = {
       },
       options: {
         ...changeOptions,
-        ...forceOption('Accept the loss of takeover or backups, or replace a disk that does not respond, or the last copy of a lost shard'),
+        ...forceOption(
+          'Accept the loss of takeover or backups, or replace a disk that does not respond, or the last copy of a lost shard',
+        ),
       },
       examples: [['$0 disk replace /mnt/a/backpack /mnt/large/1', 'Retire a small disk']],
       epilogue:
