@@ -126,7 +126,7 @@ export class HttpNodeClient implements NodeClient {
     this.#batched = new BatchedRequests(this.#batchSupport, (node, records) =>
       sendBatch(batches, node, records),
     )
-    this.#lookups = new NameLookups(batches, this, fences)
+    this.#lookups = new NameLookups(batches, this, fences, directStores)
     this.#fences = fences
     this.#clusterSecret = clusterSecret
   }

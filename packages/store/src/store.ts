@@ -52,6 +52,9 @@ import { StoreHistory } from './maintenance/history/store-history.js'
 import type { UndeleteOptions } from './maintenance/undelete/undeleter.js'
 import type { NeedleLocation } from './engine/volume/needle-location.js'
 
+/** A server asks all of its stores for the same name in a row. */
+let lastLookup: { name: string | undefined; bytes: Buffer } = { name: undefined, bytes: Buffer.alloc(0) }
+
 export class Store implements AsyncDisposable {
   /** What recovery did to each volume when the store was opened. */
   readonly recovery: readonly RecoveryReport[]
@@ -231,6 +234,13 @@ export class Store implements AsyncDisposable {
     this.#state.requireReadable()
     const nameBytes = encodeName(name)
     return this.hotReader?.find(nameBytes, { withData: false }) ?? this.#findCold(nameBytes, false)
+  }
+
+  /** @internal Whether the key map in memory shows that there is no needle of this name. Throws like findNeedle(). */
+  lacks(name: string): boolean {
+    this.#state.requireReadable()
+    if (lastLookup.name !== name) lastLookup = { name, bytes: encodeName(name) }
+    return this.#finder.isUnknown(lastLookup.bytes)
   }
 
   async #findCold(name: Buffer, withData: boolean): Promise<FoundNeedle | undefined> {

@@ -1,4 +1,5 @@
 // Looks up a name on stores. Most of them do not have it, and that result costs far less in a batch than as the response to a HEAD.
+// A store of this process reports it without any request.
 import {
   batchHeadTarget,
   formatVersion,
@@ -13,6 +14,7 @@ import type { HeadResult, NodeClient, StoreNode } from '../node-client.js'
 import { requestBatched } from './send-batch.js'
 import type { StoreFences } from '../dispatch/store-fences.js'
 import type { StoreRequests } from '../dispatch/store-requests.js'
+import { type DirectStores, directStoreOf } from '../transports/direct-transport.js'
 
 interface BlobFacts {
   readonly sizeBytes: number
@@ -22,26 +24,31 @@ interface BlobFacts {
 }
 
 const missing: HeadResult = { outcome: 'missing' }
+const knownMissing = Promise.resolve(missing)
 
 export class NameLookups {
   readonly #requests: StoreRequests
   readonly #client: Pick<NodeClient, 'head'>
   readonly #fences: StoreFences
+  readonly #directStores: DirectStores | undefined
   readonly #batched = new BatchedRequests(everyStore, (node, records) => this.#send(node, records), sameTurn)
 
-  constructor(requests: StoreRequests, client: Pick<NodeClient, 'head'>, fences: StoreFences) {
+  constructor(
+    requests: StoreRequests,
+    client: Pick<NodeClient, 'head'>,
+    fences: StoreFences,
+    directStores?: DirectStores,
+  ) {
+    this.#directStores = directStores
     this.#fences = fences
     this.#requests = requests
     this.#client = client
   }
 
   lookUp(node: StoreNode, name: string, variantKey = ''): Promise<HeadResult> {
-    const record = {
-      name,
-      contentType: variantKey,
-      checksum: 0,
-      fence: this.#fences.ofRead(node, `/${name}`),
-    }
+    const fence = this.#fences.ofRead(node, `/${name}`)
+    if (directStoreOf(this.#directStores, node)?.lacks(name, fence) === true) return knownMissing
+    const record = { name, contentType: variantKey, checksum: 0, fence }
     const alone = () => this.#lookUpAlone(node, record)
     return this.#batched.request(node, { recordOf: () => record, alone, signal: undefined })
   }

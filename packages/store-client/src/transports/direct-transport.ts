@@ -1,6 +1,6 @@
 // The transport to a store of this process. A request is a method call: no socket, no HTTP syntax and no signature. The store runs it
 // through the same handlers as a request from its port.
-import { trimHeaderValue } from '@backpack/protocol'
+import { type Fence, trimHeaderValue } from '@backpack/protocol'
 import { ReusedBuffers } from '@backpack/system'
 import {
   isSendableHeader,
@@ -19,6 +19,8 @@ export interface DirectStore {
   readonly storeUuid: string | undefined
   /** False once the store's port accepts no connections. */
   readonly isOpen: boolean
+  /** True only if a lookup of the name with this fence would find nothing now. False says nothing. */
+  lacks(name: string, fence: Fence | undefined): boolean
   /** Must not respond before it returns. */
   serve(call: DirectCall): void
 }
@@ -47,6 +49,22 @@ export interface DirectCall {
   fail(error: unknown): void
 }
 
+interface StoreAddress {
+  readonly url: string
+  readonly storeUuid?: string | undefined
+}
+
+/** Undefined unless the node is an open store of this process. */
+export function directStoreOf(
+  stores: DirectStores | undefined,
+  { url, storeUuid }: StoreAddress,
+): DirectStore | undefined {
+  const store = stores?.get(url)
+  return store?.isOpen === true && (storeUuid === undefined || storeUuid === store.storeUuid)
+    ? store
+    : undefined
+}
+
 export class DirectTransport implements Transport {
   readonly #stores: DirectStores
   readonly #calls = new Set<Call>()
@@ -56,9 +74,8 @@ export class DirectTransport implements Transport {
   }
 
   /** Any other request goes to the node's address, where a closed store is unreachable and another store refuses the signature. */
-  reaches({ url, storeUuid }: { readonly url: string; readonly storeUuid?: string | undefined }): boolean {
-    const store = this.#stores.get(url)
-    return store?.isOpen === true && (storeUuid === undefined || storeUuid === store.storeUuid)
+  reaches(node: StoreAddress): boolean {
+    return directStoreOf(this.#stores, node) !== undefined
   }
 
   send(url: string, request: TransportRequest, handler: TransportHandler): RequestController | undefined {

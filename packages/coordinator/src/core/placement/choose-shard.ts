@@ -47,7 +47,7 @@ export function chooseShard(context: PlacementContext, request: PlacementRequest
   // If not all copies can be made now, and nobody would make them later, nothing is stored.
   const wouldLackCopies = choice.among === 'any' && context.queue.isUnreachable
   if (pick !== undefined && !wouldLackCopies) {
-    if (isShared && choice.among === 'whole') context.sharedDraw.note(pick.id)
+    if (isShared && choice.among === 'whole') context.sharedDraw.note(pick.id, choice.candidates.length)
     return pick
   }
   if (tried.size > 0) return undefined

@@ -6,6 +6,8 @@ export interface DrawLimits {
   readonly sameShardUploadsMax: number
 }
 
+const turnsMax = 16
+
 export class SharedDraw {
   readonly #limits: DrawLimits
   #shardId = ''
@@ -23,10 +25,11 @@ export class SharedDraw {
     return this.#shardId
   }
 
-  /** Begins a group, with one upload in it. */
-  note(shardId: string): void {
+  /** Begins a group, with one upload in it. The more `shardCount` shards take turns, the longer it lasts, or their batches would shrink. */
+  note(shardId: string, shardCount = 1): void {
     this.#shardId = shardId
-    this.#untilMs = performance.now() + this.#limits.sameShardMs
+    this.#untilMs =
+      performance.now() + this.#limits.sameShardMs * Math.min(turnsMax, Math.max(1, 2 * (shardCount - 2)))
     this.#left = this.#limits.sameShardUploadsMax - 1
   }
 }

@@ -2,11 +2,13 @@
 // admitRequest() and the engine's calls with the fast path. Every other call goes to the routes. A call gets the same checks, metrics
 // and log lines as a request from the port. Only the signature is left out, because whoever holds this object also holds the store.
 import { faultOfHead, faultStatuses } from '@backpack/http-server'
+import type { Fence } from '@backpack/protocol'
 import type { DirectCall, DirectStore } from '@backpack/store-client'
 import { type DaemonLog, within } from '@backpack/system'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { HotReader } from '../../engine/blob/hot-reader.js'
 import type { Store } from '../../store.js'
+import { admitRequest } from '../admit-request.js'
 import type { RequestAccess } from '../auth/request-access.js'
 import { FastPathResponse } from '../fast-path/fast-path-response.js'
 import type { HttpLimits } from '../http-limits.js'
@@ -49,6 +51,17 @@ export class DirectCalls implements DirectStore {
     }
     this.#reads = reader && new DirectReads({ ...shared, reader })
     this.#writes = reader && new DirectWrites(shared)
+  }
+
+  lacks(name: string, fence: Fence | undefined): boolean {
+    const { store } = this.#context
+    // The same two admissions as for a batch of lookups, which also reports any error.
+    if (admitRequest(store, 'batch read', fence) !== 'admitted') return false
+    try {
+      return admitRequest(store, 'read', undefined) === 'admitted' && store.lacks(name)
+    } catch {
+      return false
+    }
   }
 
   serve(call: DirectCall): void {
