@@ -1,5 +1,5 @@
 // Looks up a name on stores. Most of them do not have it, and that result costs far less in a batch than as the response to a HEAD.
-// A store of this process reports it without any request.
+// If this process has many stores, each reports it without any request.
 import {
   batchHeadTarget,
   formatVersion,
@@ -24,6 +24,8 @@ interface BlobFacts {
 }
 
 const missing: HeadResult = { outcome: 'missing' }
+/** With fewer, asking directly is no faster than a batch. */
+const manyStores = 3
 const knownMissing = Promise.resolve(missing)
 
 export class NameLookups {
@@ -47,7 +49,8 @@ export class NameLookups {
 
   lookUp(node: StoreNode, name: string, variantKey = ''): Promise<HeadResult> {
     const fence = this.#fences.ofRead(node, `/${name}`)
-    if (directStoreOf(this.#directStores, node)?.lacks(name, fence) === true) return knownMissing
+    const hasMany = (this.#directStores?.size ?? 0) >= manyStores
+    if (hasMany && directStoreOf(this.#directStores, node)?.lacks(name, fence) === true) return knownMissing
     const record = { name, contentType: variantKey, checksum: 0, fence }
     const alone = () => this.#lookUpAlone(node, record)
     return this.#batched.request(node, { recordOf: () => record, alone, signal: undefined })
