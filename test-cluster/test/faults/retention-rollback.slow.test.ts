@@ -102,4 +102,17 @@ describe.runIf(fullFaults)('version 1.2.0', () => {
     expect((await runCommand('backpack', ['backup', directory, target, '--keep', '1'])).code).toBe(0)
     expect((await startFormer('backup', directory, target).ended).code).toBe(0)
   })
+
+  test('serves a server that has grown', async () => {
+    const directory = temporaryDirectory()
+    const growth = [1, 2].flatMap(() => ['--grow', temporaryDirectory()])
+    const server = startCommand('backpack', ['start', directory, '--port', '0', '--keep-deleted', '0', ...growth])
+    const [, url] = await server.printed(serving)
+    const names = Array.from({ length: 50 }, (_, at) => `photo-${at}`)
+    for (const name of names) await fetch(`${url}/photos/${name}`, { method: 'PUT', body: name })
+    server.kill('SIGTERM')
+    await server.ended()
+    const [, formerUrl] = await startFormer('start', directory, '--port', '0').output.printed(serving)
+    for (const name of names) expect(await (await fetch(`${formerUrl}/photos/${name}`)).text()).toBe(name)
+  })
 })

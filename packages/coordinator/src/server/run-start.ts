@@ -213,10 +213,11 @@ function announceCopies({ coordinator, copies, lostShards }: OnePortServer, dire
       .get(shard)
       ?.map(({ place }) => place)
       .join(', ')
+  const missing = copies.flatMap(({ place, problem }) => (problem === undefined ? [] : place))
   const [only = ''] = layout.keys()
-  if (layout.size === 1) printNote(`${describeCopies(layout)}: ${placesOf(only)}`)
+  if (layout.size === 1) printNote(`${describeCopies(layout, missing)}: ${placesOf(only)}`)
   else {
-    printNote(`${describeCopies(layout)}, in ${layout.size} shards:`)
+    printNote(`${describeCopies(layout, missing)}, in ${layout.size} shards:`)
     for (const shard of layout.keys()) printNote(`  Shard ${shard}: ${placesOf(shard)}`)
   }
   for (const { shard, problem } of copies) {

@@ -14,6 +14,8 @@ export interface Disk extends Place {
   readonly shard: string | null
   /** 'present': a local disk of a stopped server. 'missing': a local disk without its store. */
   readonly state: 'up' | 'present' | 'missing' | 'unreachable'
+  /** Why it is missing. */
+  readonly problem?: string | undefined
   readonly isLeaving: boolean
   /** Null if unknown. */
   readonly usedBytes: number | null
@@ -55,8 +57,8 @@ export async function surveyDisks(
       const fileSystem = device === undefined ? place : `${new URL(place).hostname}:${device}`
       return { ...disk, state: 'up', usedBytes, availableBytes, fileSystem }
     }
-    if ((await whyAbsent(place, { directory: place, storeUuid: node?.storeUuid })) !== undefined)
-      return { ...disk, state: 'missing' }
+    const problem = await whyAbsent(place, { directory: place, storeUuid: node?.storeUuid })
+    if (problem !== undefined) return { ...disk, state: 'missing', problem }
     const fileSystem = String(statSync(place).dev)
     if (usedBytes !== undefined) return { ...disk, state: 'up', usedBytes, availableBytes, fileSystem }
     if (isRunning && node) return { ...disk, state: 'unreachable' }
@@ -68,6 +70,10 @@ export async function surveyDisks(
 
 export function isAvailable({ state }: Pick<Disk, 'state'>): boolean {
   return state === 'up' || state === 'present'
+}
+
+export function unavailableIn(disks: readonly Disk[]): string[] {
+  return disks.flatMap((disk) => (isAvailable(disk) ? [] : disk.place))
 }
 
 /** What the server holds, and what it could hold in this layout. Copies do not count. */
@@ -107,5 +113,6 @@ export function renderDisks(disks: readonly Disk[]): string[] {
       const shown = `${isAvailable(disk) ? state : state.toUpperCase()}${isLeaving ? ', leaving' : ''}`
       return [shard ?? 'none', place, shown, show(usedBytes), show(availableBytes)]
     })
-  return formatTable(['shard', 'disk', 'state', '>used', '>free'], rows)
+  const problems = disks.flatMap(({ place, problem }) => (problem === undefined ? [] : `${place} ${problem}`))
+  return [...formatTable(['shard', 'disk', 'state', '>used', '>free'], rows), ...problems]
 }

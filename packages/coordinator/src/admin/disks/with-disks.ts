@@ -30,7 +30,7 @@ import { editShape } from '../run-edit.js'
 import { queryCondition } from '../status/query-condition.js'
 import { queryStats } from '../status/query-stats.js'
 import { stoppedDirectoryOf } from '../stopped-server.js'
-import { type ServerView, spaceIn, surveyDisks } from './survey-disks.js'
+import { type Disk, type ServerView, spaceIn, surveyDisks, unavailableIn } from './survey-disks.js'
 
 const startMsMax = 60_000
 const pollMs = 200
@@ -133,7 +133,7 @@ export async function compareLayouts(server: ServerView, after: Layout): Promise
   const disks = await surveyDisks(server, [...after.values()].flat())
   const [old, next] = [before, after].map((layout) => {
     const summary = summarise(layout, spaceIn(layout, disks, server.snapshot))
-    return { summary, line: describeLayout(layout, summary) }
+    return { summary, line: describeLayout(layout, summary, disks) }
   }) as [{ summary: LayoutSummary; line: string }, { summary: LayoutSummary; line: string }]
   return { before: old.summary, after: next.summary, lines: [`Before: ${old.line}`, `After:  ${next.line}`] }
 }
@@ -145,10 +145,10 @@ export function summarise(
   return { ...space, copies: copiesIn(layout), takeoverHosts: takeoverHostsIn(layout) }
 }
 
-export function describeLayout(layout: Layout, summary: LayoutSummary): string {
+export function describeLayout(layout: Layout, summary: LayoutSummary, disks: readonly Disk[]): string {
   const { usedBytes, capacityBytes, takeoverHosts } = summary
   const takeover = takeoverHosts.length === 0 ? '' : ` ${takeoverHosts.join(' or ')} can take over.`
-  return `${formatBytes(usedBytes)} of ${formatBytes(capacityBytes)} used. ${describeCopies(layout)}.${takeover}`
+  return `${formatBytes(usedBytes)} of ${formatBytes(capacityBytes)} used. ${describeCopies(layout, unavailableIn(disks))}.${takeover}`
 }
 
 interface Outcome {

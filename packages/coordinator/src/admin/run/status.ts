@@ -87,12 +87,13 @@ async function forecastFor(
 }
 
 async function describeDisks(server: ServerView): Promise<OwnerView> {
-  const { renderDisks, surveyDisks } = await import('../disks/survey-disks.js')
+  const { renderDisks, surveyDisks, unavailableIn } = await import('../disks/survey-disks.js')
   const { snapshot, directory } = server
+  const disks = await surveyDisks(server)
   return {
     directory,
-    disks: renderDisks(await surveyDisks(server)),
-    copies: describeCopies(layoutOf(snapshot, directory)),
+    disks: renderDisks(disks),
+    copies: describeCopies(layoutOf(snapshot, directory), unavailableIn(disks)),
     named: diskNamer(snapshot, directory),
   }
 }

@@ -17,7 +17,9 @@ export function diskNamer(
       if (node === undefined) return text
       const { place, isLocal } = placeOf(node, directory)
       const nouns = isLocal ? (['Disk', 'disk'] as const) : (['Replica', 'replica'] as const)
-      const isRepeated = details === ` (${node.localDirectory ?? node.url})`
-      return `${nouns[/^[A-Z]/.test(text) ? 0 : 1]} ${place}${isRepeated ? '' : details}`
+      const noun = nouns[/^[A-Z]/.test(text) ? 0 : 1]
+      // The message may be about the disk that this one has replaced.
+      if (details.startsWith(' (/')) return `${noun} ${details.slice(2, -1)}`
+      return `${noun} ${place}${details === ` (${node.localDirectory ?? node.url})` ? '' : details}`
     })
 }

@@ -31,11 +31,16 @@ export function copiesIn(layout: Layout): number {
   return layout.size === 0 ? 0 : Math.min(...[...layout.values()].map((copies) => copies.length))
 }
 
-/** Such as `2 copies of each photo`, or `At least 1 copy of each photo` if the shards differ. */
-export function describeCopies(layout: Layout): string {
+/** Such as `2 copies of each photo`, or `At least 1 copy of each photo` if the shards differ. `unavailable` are places. */
+export function describeCopies(layout: Layout, unavailable: readonly string[] = []): string {
   const count = copiesIn(layout)
   const isEven = [...layout.values()].every((copies) => copies.length === count)
-  return `${isEven ? '' : 'At least '}${countCopies(count)} of each photo`
+  const reduced = [...layout].flatMap(([id, copies]) => {
+    const available = copies.filter(({ place }) => !unavailable.includes(place)).length
+    return available < count ? `${available} in shard ${id}` : []
+  })
+  const exception = reduced.length === 0 ? '' : ` (available now: ${reduced.join(', ')})`
+  return `${isEven ? '' : 'At least '}${countCopies(count)} of each photo${exception}`
 }
 
 /** The other machines that have a copy of every shard, and so can take over. */

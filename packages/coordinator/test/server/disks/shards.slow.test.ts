@@ -119,7 +119,7 @@ test('a server without one of its shards serves the rest, and gets the photos ba
   renameSync(c, `${c}-lost`)
 
   const server = await start()
-  expect(server.message).toContain('no copy of shard 2 is available')
+  expect(server.message).toMatch(/available now: 0 in shard 2[^]*no copy of shard 2 is available/)
   const read = await readAll(server)
   expect(new Set(read.map((result, at) => (result === names[at] ? 'read' : result)))).toEqual(
     new Set(['read', 503]),
