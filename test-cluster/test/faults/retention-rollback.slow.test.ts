@@ -82,7 +82,7 @@ describe.runIf(fullFaults)('version 1.2.0', () => {
     await startCommand('backpack', ['start', directory, '--port', '0', '--replica', url, ...secret]).printed(
       serving,
     )
-    const warning = 'Server 2 runs 1.2.0 or earlier, and ignores the setting'
+    const warning = `Replica ${url} runs 1.2.0 or earlier, and ignores the setting`
     const changed = await runCommand('backpack', ['retention', '--keep-deleted', '30d', '--file', directory])
     expect(changed).toMatchObject({ code: 0, stderr: `Warning: ${warning}.\n` })
     expect((await runCommand('backpack', ['doctor', '--file', directory])).stdout).toContain(warning)

@@ -124,7 +124,7 @@ test('the console reports the page, problems as they arise, and when they are re
   const [, page = ''] = await server.printed(/Console: (\S+)/, limitMs)
   expect(await (await fetch(page)).text()).toContain('<title>Backpack cluster</title>')
   await fetch(`${url}large`, { method: 'PUT', body: 'x'.repeat(99_000) })
-  await server.printed(/Problem: The writable shards have room for .* more\. Enlarge/, limitMs)
+  await server.printed(/Problem: The writable shards have room for .* more\. Add disks/, limitMs)
   const tree = await openTree({ file: join(directory, 'cluster.json') })
   onTestFinished(() => tree.close())
   await resizeShard(tree, { id: '1', capacityBytes: 2 ** 30 })

@@ -4,7 +4,7 @@ import { durationArgument, parseArguments, printJson, printLine, showName } from
 import { defaultRetention, messageOf, type Retention } from '@backpack/protocol'
 import { setTimeout as sleep } from 'node:timers/promises'
 import * as z from 'zod'
-import { type ClusterArguments, withWatch } from '../cluster-options.js'
+import { type ClusterArguments, storeNamer, withWatch } from '../cluster-options.js'
 import { editShape, printReport } from '../run-edit.js'
 import { collectRetention, describeDeviation, renderRetention } from '../status/collect-retention.js'
 import { figuresIn, queryStats } from '../status/query-stats.js'
@@ -43,7 +43,7 @@ export async function runRetention(given: unknown, signal: AbortSignal): Promise
     const { dryRun } = args
     const report = await setRetention(tree, change, { dryRun, signal, actor: processActor('command') })
     const warnings = dryRun ? [] : await awaitStores(args, watch, await readRetention(tree), signal)
-    printReport({ ...report, warnings: [...report.warnings, ...warnings] }, args)
+    printReport({ ...report, warnings: [...report.warnings, ...warnings.map(storeNamer(args, watch.snapshot))] }, args)
   })
 }
 
