@@ -1,13 +1,13 @@
 // S3 clients use `backpack start` while it grows, its disks are replaced or missing, and it and its replicas are killed, paused and cut off.
 // Each key must be linearizable. README.md describes the checker.
 import { expect, test } from 'vitest'
-import { faultCount } from '../../src/helpers/fault-count.js'
+import { faultCount, fullFaults } from '../../src/helpers/fault-count.js'
 import { printedRandom } from '../../src/helpers/seeded-random.js'
 import { type ServerFaultKind, serverFaultWeights } from './harness/faulty-server.js'
 import { drawWeighted, runServerHistory } from './harness/run-history.js'
 
 const faultsPerRun = 100
-const operationsPerFault = 350
+const operationsPerFault = fullFaults ? 350 : 100
 const everyKind = Object.keys(serverFaultWeights) as ServerFaultKind[]
 
 test('every key of a server with several shards is linearizable under faults', async () => {

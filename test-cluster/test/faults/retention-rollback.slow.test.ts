@@ -106,7 +106,15 @@ describe.runIf(fullFaults)('version 1.2.0', () => {
   test('serves a server that has grown', async () => {
     const directory = temporaryDirectory()
     const growth = [1, 2].flatMap(() => ['--grow', temporaryDirectory()])
-    const server = startCommand('backpack', ['start', directory, '--port', '0', '--keep-deleted', '0', ...growth])
+    const server = startCommand('backpack', [
+      'start',
+      directory,
+      '--port',
+      '0',
+      '--keep-deleted',
+      '0',
+      ...growth,
+    ])
     const [, url] = await server.printed(serving)
     const names = Array.from({ length: 50 }, (_, at) => `photo-${at}`)
     for (const name of names) await fetch(`${url}/photos/${name}`, { method: 'PUT', body: name })

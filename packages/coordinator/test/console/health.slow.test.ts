@@ -57,7 +57,7 @@ test('the first page shows a critical alarm, and leads to its remedy', async () 
   await page.setViewportSize({ width: 390, height: 800 })
   await checkPage(page)
   await page.getByRole('link', { name: 'Show remedy' }).click()
-  await page.getByRole('listitem').filter({ hasText: 'Delete photos, free some space' }).waitFor()
+  await page.getByRole('listitem').filter({ hasText: 'backpack grow' }).waitFor()
   expect(complaints).toEqual([])
 })
 

@@ -97,6 +97,7 @@ export function runDiskList(given: unknown, signal: AbortSignal): Promise<void> 
     const disks = await surveyDisks(context)
     const summary = summarise(layout, spaceIn(layout, disks, context.snapshot))
     if (args.json) return printJson({ disks, ...summary })
-    for (const line of [...renderDisks(disks), describeLayout(layout, summary, disks)]) printLine(showName(line))
+    for (const line of [...renderDisks(disks), describeLayout(layout, summary, disks)])
+      printLine(showName(line))
   })
 }

@@ -43,7 +43,10 @@ export async function runRetention(given: unknown, signal: AbortSignal): Promise
     const { dryRun } = args
     const report = await setRetention(tree, change, { dryRun, signal, actor: processActor('command') })
     const warnings = dryRun ? [] : await awaitStores(args, watch, await readRetention(tree), signal)
-    printReport({ ...report, warnings: [...report.warnings, ...warnings.map(storeNamer(args, watch.snapshot))] }, args)
+    printReport(
+      { ...report, warnings: [...report.warnings, ...warnings.map(storeNamer(args, watch.snapshot))] },
+      args,
+    )
   })
 }
 

@@ -34,7 +34,7 @@ test('commands name a namespace that no bucket has, and `bucket add --namespace`
   for (const { stderr } of [restored, added]) expect(stderr).toContain(`--namespace ${namespace} --shards 1`)
   for (const command of readPage('operations/cluster.md').get('Recovering a bucket') ?? []) {
     const typed = command.replace(/photos\.\.\w+/, namespace).replace('--shards 1,2', '--shards 1')
-    expect(await run(...typed.split(' ').slice(2))).toMatchObject({ code: 0 })
+    expect(await run(...typed.split(' ').slice(1))).toMatchObject({ code: 0 })
   }
   await until(() => coordinator.snapshot.buckets.has('photos'), 'the bucket is known')
   expect((await ask('GET /photos/a', { user: undefined })).text).toBe('kept')

@@ -33,6 +33,7 @@ export const growCommand: Command = {
 
 export const diskCommands: CommandGroup = {
   usage: 'disk',
+  isRare: true,
   describe: 'List, add, replace and remove disks and replicas',
   examples: [
     ['$0 disk list', 'Show the disks of the server in ./data'],
