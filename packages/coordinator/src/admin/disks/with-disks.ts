@@ -6,6 +6,7 @@ import {
   isOneProcess,
   readCluster,
   type ServerNode,
+  type Shard,
 } from '@backpack/cluster-model'
 import { CliError, formatBytes, printJson, printLine, printNote, showName } from '@backpack/command-line'
 import { realpathSync, existsSync } from 'node:fs'
@@ -77,6 +78,15 @@ export function findDisk({ snapshot, directory }: ServerView, text: string): Ser
   if (found !== undefined) return found
   throw new CliError(`${showName(place)} is not a disk of this server.`, {
     advice: `It has: ${nodes.map((node) => showName(placeOf(node, directory).place)).join(', ')}`,
+  })
+}
+
+/** A change of the shard's copies would drop a store that is still being drained, and may have the only copy of a photo. */
+export function refuseUnfinishedDrain({ id, leaving = [] }: Shard, exceptId?: string): void {
+  const other = leaving.find((node) => node.id !== exceptId)
+  if (other === undefined) return
+  throw new CliError(`Store ${other.id} is still leaving shard ${id}.`, {
+    advice: 'Finish that first: run `backpack disk remove` for it.',
   })
 }
 

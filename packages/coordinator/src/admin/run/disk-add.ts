@@ -20,6 +20,7 @@ import {
   type DiskContext,
   diskShape,
   printChange,
+  refuseUnfinishedDrain,
   summarise,
   whenRunning,
   withDisks,
@@ -80,11 +81,7 @@ function chooseShard({ snapshot: { shards } }: DiskContext, id: string | undefin
         advice: `Say which one gets the copy with --shard: ${[...shards.keys()].join(', ')}. For more space instead of a copy, use \`backpack grow\`.`,
       },
     )
-  const [leaving] = shard.leaving ?? []
-  if (leaving !== undefined)
-    throw new CliError(`Store ${leaving.id} is still leaving shard ${shard.id}.`, {
-      advice: 'Finish that first: repeat the `backpack disk` command that was interrupted.',
-    })
+  refuseUnfinishedDrain(shard)
   return shard
 }
 

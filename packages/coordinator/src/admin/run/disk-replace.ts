@@ -22,6 +22,7 @@ import {
   diskShape,
   findDisk,
   printChange,
+  refuseUnfinishedDrain,
   whenRunning,
   withDisks,
 } from '../disks/with-disks.js'
@@ -50,10 +51,12 @@ async function examine(context: DiskContext, text: string): Promise<OldDisk> {
   const disks = await surveyDisks(context)
   const disk = disks.find(({ id }) => id === node.id)
   const others = disks.filter((each) => each !== disk && each.shard === disk?.shard && !each.isLeaving)
+  const shard = context.snapshot.shards.get(disk?.shard ?? '')
+  if (shard !== undefined) refuseUnfinishedDrain(shard, node.id)
   return {
     node,
     place: placeOf(node, context.directory).place,
-    shard: context.snapshot.shards.get(disk?.shard ?? ''),
+    shard,
     works: disk !== undefined && isAvailable(disk),
     isUnreachable: disk?.state === 'unreachable',
     survivors: others.flatMap((each) => (isAvailable(each) ? (each.id ?? []) : [])),
@@ -73,6 +76,7 @@ export function runDiskReplace(given: unknown, signal: AbortSignal): Promise<voi
         advice: `Remove it: backpack disk remove ${shellWord(old.place)}`,
       })
     if (isAdded) return remove(context, old, args)
+    refuseUnfinishedDrain(shard)
     return (old.works ? replaceWorking : replaceFailed)(context, { ...old, shard }, next, args)
   })
 }

@@ -41,7 +41,7 @@ const schema = z.object({
 export async function runRestore(given: unknown, signal: AbortSignal): Promise<number> {
   const options = parseArguments(schema, given)
   const { backup, directory, list } = options
-  if (list ? (directory ?? options.at) !== undefined : directory === undefined)
+  if (list ? (directory ?? options.at ?? options.disk[0]) !== undefined : directory === undefined)
     throw usageError('Give either a directory to restore to, or --list.')
   if (directory === undefined)
     return withTarget(backup, { ...options, signal }, (target) => listGenerations(target, options.json))

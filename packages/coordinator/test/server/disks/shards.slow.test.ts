@@ -1,4 +1,5 @@
 // `backpack grow` and `backpack disk` as their user runs them, and a server with several shards.
+import { beginDrain } from '@backpack/cluster-model'
 import { readProcedures, runAsTyped } from '@backpack/test-cluster/page-commands'
 import { runCommand, startCommand } from '@backpack/test-cluster/run-command'
 import { canMount, mountSmallDisk } from '@backpack/test-cluster/small-disk'
@@ -8,6 +9,7 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { recordGrowth } from '../../../src/server/disks/growth.js'
 import { s3Client } from '../s3-client.js'
+import { editModel } from '../takeover/servers.js'
 
 const patiently = { timeout: 60_000, interval: 500 }
 const names = Array.from({ length: 60 }, (_, at) => `photo-${at}`).sort()
@@ -178,4 +180,19 @@ test('shard add warns of a shard that weakens the server, or has old photos', as
   const { code, stderr } = await admin('shard', 'add', '2', '3', '1gb')
   expect(code).toBe(0)
   expect(stderr).toMatch(/Shard 2 has 1 copy, and the others have 2[^]*is not empty/)
+})
+
+test('the copies of a shard do not change until an interrupted removal is finished', async () => {
+  const { directory, disk, run, succeed, start, list } = machine()
+  const [a, b, c] = [disk('a'), disk('b'), disk('c')]
+  await (await start(['--disk', a, '--disk', b, '--disk', c])).stop()
+  await editModel(directory, (tree) => beginDrain(tree, { id: '3', copiesMin: 2 }))
+  for (const args of [
+    ['replace', a, disk('d')],
+    ['replace', c, disk('d')],
+    ['remove', b, '--force'],
+  ])
+    expect((await run('disk', ...args)).stderr).toContain(`Disk ${c} is still leaving shard 1`)
+  await succeed('disk', 'remove', c)
+  expect((await list()).disks.map(({ place }) => place)).toEqual([a, b])
 })
