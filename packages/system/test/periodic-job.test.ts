@@ -1,7 +1,17 @@
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
 import { type JobOptions, Jobs } from '../src/periodic-job.js'
 
-beforeEach(() => void vi.useFakeTimers({ now: 0 }))
+// Test files share their process, so what an earlier one has left running may set timers too. Those stay real, and are not counted.
+beforeEach(() => {
+  const real = { setTimeout, setInterval }
+  vi.useFakeTimers({ now: 0, shouldClearNativeTimers: true })
+  for (const name of ['setTimeout', 'setInterval'] as const) {
+    const fake = globalThis[name]
+    const isOwn = () => /(?:periodic-job|share-tick)/.test(new Error().stack?.split('\n')[3] ?? '')
+    const choose = (...args: [() => void, number]) => (isOwn() ? fake : real[name])(...args)
+    Object.assign(globalThis, { [name]: Object.assign(choose, fake) })
+  }
+})
 afterEach(() => void vi.useRealTimers())
 
 function start(options: Omit<JobOptions, 'name' | 'failure'>) {

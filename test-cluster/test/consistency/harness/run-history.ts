@@ -112,8 +112,13 @@ async function injectFaults<Kind>(
 ): Promise<void> {
   const random = new SeededRandom(seed + 2)
   const active = new Map<Promise<unknown>, readonly string[]>()
-  const untilCompleted = (count: number) =>
-    until(() => workload.completed >= count * operationsPerFault, 'clients complete operations')
+  // After a long burst, the clients owe the operations of many faults. The deadline is for those of one, and so detects a stall.
+  async function untilCompleted(count: number): Promise<void> {
+    while (workload.completed < count * operationsPerFault) {
+      const goal = Math.min(count * operationsPerFault, workload.completed + operationsPerFault)
+      await until(() => workload.completed >= goal, 'clients complete operations')
+    }
+  }
   for (const [at, kind] of faults.entries()) {
     const { claims, run } = nemesis.plan(kind)
     // Faults come in bursts: clients are slow during a fault, so waiting for them would keep faults apart.

@@ -216,11 +216,14 @@ test('an interrupted rewind prints the command that completes it', async () => {
   cluster.proxy('1').faults.onResponse = (chunk) => {
     // Only the reading of the old version is that large.
     readBytes += chunk.length
-    if (readBytes > 1_000_000 && !command.child.killed) command.kill('SIGINT')
-    return chunk
+    if (readBytes <= 1_000_000) return chunk
+    if (!command.child.killed) command.kill('SIGINT')
+    // The rest never arrives, so the rewind cannot finish before it has noticed the signal.
+    return Buffer.alloc(0)
   }
   const { code, stderr } = await command.ended()
   expect(code).toBe(130)
+  cluster.proxy('1').faults = {}
   expect((await run(...suggested(stderr))).code).toBe(0)
   expect(await names()).toEqual(['a'])
 })
