@@ -116,6 +116,7 @@ export const catalogue = {
       'caddy',
       'chromium',
       'curl',
+      'firefox-esr',
       'openssl',
       'rclone',
       'restic',

@@ -49,7 +49,7 @@ const siblingsAllowed = new Map([
 
 /** All else that image processing may import. Nothing in the list speaks HTTP or opens a connection. */
 const imageLibraries = new Set([
-  ...['bmp-ts', 'file-type', 'jxl-oxide-wasm', 'sharp', 'thumbhash'],
+  ...['bmp-ts', 'exif-reader', 'file-type', 'jxl-oxide-wasm', 'sharp', 'thumbhash'],
   ...[
     'buffer',
     'child_process',

@@ -14,6 +14,7 @@ import { KeyList } from './keys/key-list.js'
 import { Folder } from './photos/folder.js'
 import { UploadPanel } from './photos/upload-panel.js'
 import { currentRoute, navigate, type Route } from './route.js'
+import { Tasks } from './selection/tasks.js'
 import { signedInKey } from './server/requests.js'
 import { currentSession, explainSignOut, refreshSession, sessionState, signIn, signOut } from './session.js'
 
@@ -38,6 +39,7 @@ export function App(): VNode {
       <TopBar>{session && !isSigningIn && <Menu view={route.view} />}</TopBar>
       <aside class="corner" aria-label="Activity">
         <Notices />
+        <Tasks />
         <UploadPanel />
       </aside>
       <main>
@@ -75,7 +77,8 @@ function View({ route }: { route: Route }): VNode {
   if (route.bucket === undefined) return <BucketList />
   const bucket = currentSession().buckets.find(({ name }) => name === route.bucket)
   if (bucket && route.view === 'settings') return <BucketSettings key={bucket.name} bucket={bucket} />
-  if (bucket) return <Folder key={`${bucket.name}/${route.folder ?? ''}`} bucket={bucket} route={route} />
+  if (bucket)
+    return <Folder key={`${route.view} ${bucket.name}/${route.folder ?? ''}`} bucket={bucket} route={route} />
   return (
     <>
       <Heading title="Bucket not found" />

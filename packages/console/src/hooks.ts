@@ -65,6 +65,19 @@ export function useChanges(target: EventTarget, type = 'change'): void {
   useEvent(target, type, () => setCount((before) => before + 1))
 }
 
+export function isTyping({ target }: Event): boolean {
+  return (target as Element).matches('input:not([type=checkbox]), textarea, select')
+}
+
+const unfinished = new Set<object>()
+
+/** The browser asks before it closes the page while any work is running. */
+export function warnOfLeaving(work: object, isRunning: boolean): void {
+  if (isRunning) unfinished.add(work)
+  else unfinished.delete(work)
+  onbeforeunload = unfinished.size > 0 ? (event) => event.preventDefault() : null
+}
+
 /** A value that outlives the views. Dispatches `change`. */
 export class Shared<Value> extends EventTarget {
   value: Value

@@ -6,6 +6,10 @@ export interface Route {
   /** Empty, or with a final slash. */
   readonly folder?: string | undefined
   readonly search?: string | undefined
+  /** See `orders`. Default: by name. */
+  readonly order?: string | undefined
+  /** `list`. Default: a grid. */
+  readonly layout?: string | undefined
   /** The key of the object whose details are open. */
   readonly object?: string | undefined
 }

@@ -1,6 +1,6 @@
 // Nothing here may import render/ or decode/: they load sharp, which belongs in the child processes.
 export { declaredFrames } from './containers/declared-frames.js'
-export type { Header, ImageFacts, Picture } from './job.js'
+export type { Capture, Header, ImageFacts, Picture } from './job.js'
 export { timerMsMax } from './limits.js'
 export type { Priority, Waiter } from './pool/job-queue.js'
 export type { Worker } from './pool/worker.js'

@@ -4,8 +4,11 @@ import type { Variant } from './variant.js'
 
 export interface Job {
   readonly original: Buffer
-  /** A variant yields a Picture, and 'facts' the ImageFacts. 'header' yields the Header, decodes nothing and ignores the pixel limits. */
-  readonly output: Variant | 'facts' | 'header'
+  /**
+   * A variant yields a Picture, and 'facts' the ImageFacts. 'header' yields the Header, and 'capture' the Capture with it. These two decode
+   * nothing, and ignore the pixel limits.
+   */
+  readonly output: Variant | 'facts' | 'header' | 'capture'
   readonly limits: Limits
   /** Whether `addedPixelsMax` applies. */
   readonly limitsEnlargement?: boolean | undefined
@@ -29,6 +32,15 @@ export interface ImageFacts {
   readonly type: string
   /** In Base64. */
   readonly thumbhash: string
+}
+
+/** What the metadata says about the taking of a photo. */
+export interface Capture {
+  /** By the camera's clock, which has no zone: `2026-05-01T14:30:00`. */
+  readonly takenAt?: string | undefined
+  readonly camera?: string | undefined
+  /** Undefined if the metadata cannot be read. */
+  readonly hasPosition: boolean | undefined
 }
 
 export interface Header {

@@ -12,7 +12,7 @@ interface DialogProps {
   readonly onClose?: () => void
   /** Buttons beside the title. */
   readonly tools?: ComponentChildren
-  readonly kind?: 'wide'
+  readonly kind?: 'viewer' | 'viewer bare'
   readonly onKeyDown?: (event: KeyboardEvent) => void
   readonly children?: ComponentChildren
 }

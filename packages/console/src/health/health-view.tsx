@@ -1,14 +1,17 @@
-// Problems, shards, traffic, daemons and background jobs, refreshed every two seconds.
+// Problems, whether the photos are safe, traffic, shards, and the internals.
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { Badge, Button, Failure, Heading } from '../components/layout.js'
 import { countOf, formatBytes, formatDuration, formatNumber, formatTime } from '../format.js'
 import { useLoad } from '../hooks.js'
 import { getJson } from '../server/requests.js'
-import type { Alarm, Health, Job, Sample, ShardHealth } from '../server/responses.js'
+import type { Alarm, Health, Job, Safety, Sample, ShardHealth } from '../server/responses.js'
 import { Chart, type Point } from './chart.js'
+import { adviceIn, SafetyCards } from './safety.js'
 
 const everyMs = 2_000
+/** This request queries every store. */
+const safetyEveryMs = 10_000
 const timeoutMs = 5_000
 /** Rates are means over at least this time. */
 const rateMsMin = 5_000
@@ -17,6 +20,8 @@ export function HealthView(): VNode {
   const [isPaused, setPaused] = useState(false)
   const load = (signal: AbortSignal) => getJson<Health>('health', { signal, timeoutMs })
   const { value: health, error, isLoading } = useLoad(load, isPaused ? undefined : everyMs)
+  const loadSafety = (signal: AbortSignal) => getJson<Safety>('safety', { signal })
+  const safety = useLoad(loadSafety, isPaused ? undefined : safetyEveryMs)
   const problems = health?.alarms.filter(({ severity }) => severity !== 'info').length ?? 0
   const time = health && new Date(health.atMs).toLocaleTimeString()
   return (
@@ -27,19 +32,36 @@ export function HealthView(): VNode {
       </Heading>
       {isLoading && <p class="soft">Loading …</p>}
       <Failure message={error && time ? `${error} Showing data from ${time}.` : error} />
-      {health !== undefined && <Cluster health={health} problems={problems} />}
+      <Failure message={error === undefined ? safety.error : undefined} />
+      {health !== undefined && <Cluster health={health} safety={safety.value} problems={problems} />}
     </>
   )
 }
 
-function Cluster({ health, problems }: { health: Health; problems: number }): VNode {
+function Cluster({
+  health,
+  safety,
+  problems,
+}: {
+  health: Health
+  safety: Safety | undefined
+  problems: number
+}): VNode {
   const { alarms, shards, daemons, jobs, underReplicated, atMs } = health
   const copies = underReplicated ? `, ${countOf(underReplicated, 'photo')} with too few copies` : ''
-  const kind = problems === 0 && copies === '' ? 'good' : (alarms[0]?.severity ?? 'warning')
+  const risks = safety && adviceIn(safety).length
+  const worst = problems > 0 ? alarms[0]?.severity : undefined
+  const kind = worst ?? (copies !== '' || risks ? 'warning' : safety ? 'good' : 'info')
+  const calm =
+    risks === 0 ? 'No problems' : `No alarms${risks ? `, but ${countOf(risks, 'warning')} below` : ''}`
+  const failing = jobs.filter((job) => job.failing)
+  const jobsTable = (label: string, shown: readonly Job[]) => (
+    <Table label={label} rows={shown.map((job) => jobRow(job, atMs))} />
+  )
   return (
     <div class="health">
       <p class={`message ${kind}`} role="status">
-        {(problems === 0 ? 'No problems' : countOf(problems, 'problem')) + copies}
+        {(problems === 0 ? calm : countOf(problems, 'problem')) + copies}
       </p>
       {alarms.length > 0 && (
         <ul class="stack" aria-label="Problems">
@@ -48,6 +70,8 @@ function Cluster({ health, problems }: { health: Health; problems: number }): VN
           ))}
         </ul>
       )}
+      {safety && <SafetyCards safety={safety} />}
+      {failing.length > 0 && [<h2>Failing jobs</h2>, jobsTable('Failing jobs', failing)]}
       <h2>Traffic</h2>
       <Traffic health={health} />
       <h2>Shards</h2>
@@ -56,10 +80,11 @@ function Cluster({ health, problems }: { health: Health; problems: number }): VN
           <ShardItem key={shard.id} shard={shard} health={health} />
         ))}
       </ul>
-      <h2>Daemons</h2>
-      <Table label="Daemons" rows={daemons.map((daemon) => daemonRow(daemon, atMs))} />
-      <h2>Background jobs of this process</h2>
-      <Table label="Background jobs" rows={jobs.map((job) => jobRow(job, atMs))} />
+      <details>
+        <summary>Daemons and background jobs</summary>
+        <Table label="Daemons" rows={daemons.map((daemon) => daemonRow(daemon, atMs))} />
+        {jobsTable('Background jobs', jobs)}
+      </details>
     </div>
   )
 }
@@ -129,7 +154,7 @@ function ShardItem({ shard, health: { servers, alarms } }: { shard: ShardHealth;
     ...nodes.map((node) => [node, ...stateOf(node)]),
     ...leaving.map((node) => [node, 'leaving', 'info']),
   ]
-  const complete = photos === null ? 'All copies exist' : `${countOf(photos, 'photo')}, fully replicated`
+  const complete = `${photos === null ? 'Photos' : countOf(photos, 'photo')}, with ${nodes.length === 1 ? '1 copy' : `${nodes.length} copies`} each`
   const short = underReplicated === null ? 'An unknown number of photos' : countOf(underReplicated, 'photo')
   const rest = repair?.restMs === undefined ? '' : `, about ${formatDuration(repair.restMs)} left`
   return (
@@ -139,15 +164,15 @@ function ShardItem({ shard, health: { servers, alarms } }: { shard: ShardHealth;
       <p>{used}</p>
       {underReplicated === 0 && <p class="soft">{complete}</p>}
       {underReplicated !== 0 && <p class="warning">{short} with too few copies</p>}
-      {repair?.phase === 'comparing' && <p>Its nodes are being compared</p>}
+      {repair?.phase === 'comparing' && <p>Its copies are being compared</p>}
       {repair?.phase === 'copying' && (
         <p>
           Being repaired: {formatNumber(repair.done)} of {formatNumber(repair.total)} copies made{rest}
         </p>
       )}
-      <ul class="row nodes" aria-label={`Nodes of shard ${id}`}>
+      <ul class="row nodes" aria-label={`Copies of shard ${id}`}>
         {states.map(([node, state, kind]) => (
-          <li class={`badge ${kind}`}>{`Node ${node}: ${state}`}</li>
+          <li class={`badge ${kind}`}>{`${servers.find((server) => server.id === node)?.name}: ${state}`}</li>
         ))}
       </ul>
     </li>

@@ -1,134 +1,98 @@
-// One object: its picture, its facts, its links, and the button that deletes it.
+// The facts of an object, its links, its earlier versions, and the buttons that download and delete it.
 import type { VNode } from 'preact'
 import { useMemo } from 'preact/hooks'
-import { ask, Dialog } from '../components/dialog.js'
-import { Badge, Button, Empty, Failure } from '../components/layout.js'
-import { formatBytes, formatName, formatNumber, formatTime } from '../format.js'
-import { useLoad } from '../hooks.js'
-import { currentRoute, navigate } from '../route.js'
-import { type Headers, headObject, mayBeImage } from '../server/objects.js'
-import type { Entry } from '../server/page.js'
+import { Badge, Button } from '../components/layout.js'
+import { formatBytes, formatNumber, formatTime } from '../format.js'
+import { type Loaded, useLoad } from '../hooks.js'
+import { currentRoute } from '../route.js'
+import { askToDelete } from '../selection/selection-dialogs.js'
+import { type Headers, mayBeImage } from '../server/objects.js'
 import { getJson, linkTo } from '../server/requests.js'
-import type { BucketView, Copies, Dimensions } from '../server/responses.js'
+import type { BucketView, Copies, ImageDetails } from '../server/responses.js'
 import { pathOf } from '../server/signing.js'
 import { currentSession } from '../session.js'
+import { EarlierVersions } from './versions.js'
 import { Links } from './links.js'
-import { deleteObject } from './object-changes.js'
-import { Picture } from './picture.js'
 
 interface Props {
   readonly bucket: BucketView
   readonly objectKey: string
+  readonly headers: Headers
   readonly onClose: () => void
+  readonly onRestored: () => void
 }
 
-type Fact = VNode | string | null
-
-const previewWidth = 1600
 const downloadLinkSeconds = 3_600
 const nodeKinds = { stored: 'good', outdated: 'warning', missing: 'warning', unreachable: 'critical' }
 const storedHeader =
   /^(?:x-amz-meta-(?!image-(?:width|height|type|thumbhash)$)|cache-control$|content-(?:disposition|encoding|language)$)/
 
-export function Details({ entries, ...props }: Props & { entries: readonly Entry[] }): VNode {
-  const { objectKey, onClose } = props
-  const keys = entries.flatMap(({ key, object }) => (object ? key : []))
-  const at = keys.indexOf(objectKey)
-  const show = (object: string) => navigate({ ...currentRoute(), object }, { replace: true })
-  const [previous, next] = [keys[at - 1], keys[at + 1]].map((key) =>
-    at < 0 || key === undefined ? undefined : () => show(key),
-  )
-  function onKeyDown({ key, altKey, metaKey, target }: KeyboardEvent): void {
-    if (altKey || metaKey || (target as Element).matches('textarea, select')) return
-    if (key === 'ArrowLeft') previous?.()
-    if (key === 'ArrowRight') next?.()
-  }
-  const tools = (
-    <div class="row tools">
-      <Button kind="plain" icon="previous" label="Previous" onClick={previous} />
-      <Button kind="plain" icon="next" label="Next" onClick={next} />
-      <Button kind="plain" icon="close" label="Close" onClick={onClose} />
-    </div>
-  )
-  return (
-    <Dialog title={formatName(objectKey)} kind="wide" tools={tools} onClose={onClose} onKeyDown={onKeyDown}>
-      <Body key={objectKey} {...props} />
-    </Dialog>
-  )
-}
-
-function Body(props: Props): VNode {
-  const { bucket, objectKey } = props
-  const load = (signal: AbortSignal) => headObject(bucket.name, objectKey, signal)
-  const { value: headers, error, isLoading, reload } = useLoad(load)
-  const path = pathOf(bucket.name, objectKey)
-  const download = useMemo(() => linkTo(path, {}, downloadLinkSeconds), [])
-  if (error !== undefined) return <Failure message={error} onRetry={reload} />
-  if (isLoading) return <div class="details" />
-  if (headers === undefined)
-    return (
-      <Empty icon="file" title="This object does not exist">
-        It may have been deleted, or have expired.
-      </Empty>
-    )
-  return (
-    <div class="details">
-      <div class="frame">
-        <Picture path={path} headers={headers} width={previewWidth} alt={objectKey} />
-      </div>
-      <div class="stack">
-        <Facts {...props} headers={headers} />
-        <Links bucket={bucket} objectKey={objectKey} isImage={mayBeImage(headers)} />
-        <div class="row actions">
-          {bucket.mayWrite && <Button kind="critical" label="Delete" onClick={() => askToDelete(props)} />}
-          <a class="button" href={download} download={objectKey.split('/').at(-1)}>
-            Download
-          </a>
-        </div>
-      </div>
-    </div>
-  )
-}
-
-function askToDelete({ bucket, objectKey, onClose }: Props): void {
-  async function onSubmit(): Promise<void> {
-    await deleteObject(bucket.name, objectKey)
-    if (currentRoute().object === objectKey) onClose()
-  }
-  ask('Delete this object?', { action: 'Delete', kind: 'destructive', onSubmit }, [
-    <strong>{formatName(objectKey)}</strong>,
-    <p class="soft">You can undo this until its space is reclaimed.</p>,
-  ])
-}
-
-function Facts({ bucket, objectKey, headers }: Props & { headers: Headers }): VNode {
-  /** Null if there is nothing to show. */
-  function useFact<Value>(route: string, isWanted: boolean, show: (value: Value) => Fact): Fact {
+export function Details({ bucket, objectKey, headers, onClose, onRestored }: Props): VNode {
+  /** Null if it is not wanted, or there is none. */
+  function useDetail<Value>(route: string, isWanted: boolean): Loaded<Value | null> {
     const query = { bucket: bucket.name, key: objectKey }
-    const { value, error = '…' } = useLoad(async (signal) =>
+    const loaded = useLoad(async (signal) =>
       isWanted ? getJson<Value | null>(route, { query, signal }) : null,
     )
-    return value ? show(value) : isWanted && value === undefined ? error : null
+    return isWanted ? loaded : { ...loaded, value: null, isLoading: false }
   }
-  const showSize = ({ width, height }: Dimensions) => `${formatNumber(width)} × ${formatNumber(height)}`
+  const image = useDetail<ImageDetails>('image', mayBeImage(headers))
+  const copies = useDetail<Copies>('copies', currentSession().maySeeHealth)
+  const download = useMemo(() => linkTo(pathOf(bucket.name, objectKey), {}, downloadLinkSeconds), [])
+  function remove(): void {
+    const object = { sizeBytes: 0, etag: '', modifiedAtMs: 0 }
+    const target = { bucket: bucket.name, folder: '', entries: [{ key: objectKey, object }] }
+    askToDelete(target, () => void (currentRoute().object === objectKey && onClose()))
+  }
+  return (
+    <div class="stack">
+      <Facts headers={headers} image={image} copies={copies} />
+      <Links bucket={bucket} objectKey={objectKey} headers={headers} image={image} />
+      {bucket.mayWrite && <EarlierVersions bucket={bucket.name} name={objectKey} onRestored={onRestored} />}
+      <div class="row actions">
+        {bucket.mayWrite && <Button kind="critical" label="Delete" onClick={remove} />}
+        <a class="button" href={download} download={objectKey.split('/').at(-1)}>
+          Download
+        </a>
+      </div>
+    </div>
+  )
+}
+
+function Facts(props: {
+  headers: Headers
+  image: Loaded<ImageDetails | null>
+  copies: Loaded<Copies | null>
+}): VNode {
+  const { headers, image, copies } = props
+  function factOf<Value>(
+    { value, error = '…' }: Loaded<Value | null>,
+    show: (value: Value) => VNode | string,
+  ) {
+    return value ? show(value) : value === undefined && error
+  }
+  const { takenAt, camera, hasPosition } = image.value ?? {}
   const stored = [...headers].filter(([name]) => storedHeader.test(name))
   const facts = [
-    ['Dimensions', useFact('dimensions', mayBeImage(headers), showSize)],
+    // Without a zone, it is read and shown as local time, and so stays what the camera's clock showed.
+    ['Taken', takenAt && formatTime(takenAt)],
+    ['Camera', camera],
+    ['Position', hasPosition && <span class="warning">The original contains a GPS position</span>],
+    ['Dimensions', factOf(image, ({ width, height }) => `${formatNumber(width)} × ${formatNumber(height)}`)],
     ['Size', formatBytes(Number(headers.get('content-length')))],
-    ['Type', headers.get('content-type') ?? null],
+    ['Type', headers.get('content-type')],
     ['Modified', formatTime(headers.get('last-modified') ?? '')],
     ['Expiry', expiryOf(headers)],
-    ['Copies', useFact('copies', currentSession().maySeeHealth, showCopies)],
+    ['Copies', factOf(copies, showCopies)],
     ['ETag', <code>{headers.get('etag')?.replaceAll('"', '')}</code>],
     ...stored.map(([name, value]) => [name.replace('x-amz-meta-', ''), value]),
   ]
-  return <dl>{facts.map(([name, value]) => value !== null && [<dt>{name}</dt>, <dd>{value}</dd>])}</dl>
+  const shown = facts.filter(([, value]) => value !== undefined && value !== false)
+  return <dl>{shown.map(([name, value]) => [<dt>{name}</dt>, <dd>{value}</dd>])}</dl>
 }
 
 function showCopies({ shard, nodes }: Copies): VNode {
-  const badges = nodes.map(({ id, state }) => (
-    <Badge kind={nodeKinds[state]} label={`Node ${id}: ${state}`} />
-  ))
+  const badges = nodes.map(({ name, state }) => <Badge kind={nodeKinds[state]} label={`${name}: ${state}`} />)
   return (
     <span class="row">
       Shard {shard} {badges}

@@ -2,9 +2,8 @@
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { Icon } from '../components/layout.js'
-import { notify } from '../components/notices.js'
 import { useEvent } from '../hooks.js'
-import { type NewUpload, unreadableText, uploads, uploadsMax } from './uploads.js'
+import { isSystemName, type NewUpload, unreadableText, uploads, uploadsMax } from './uploads.js'
 
 type Dropped = FileSystemEntry | File
 
@@ -22,9 +21,7 @@ export function DropTarget({ bucket, folder }: { bucket: string; folder: string 
     // The items are valid only during the event.
     const items = [...(event.dataTransfer?.items ?? [])]
     const dropped = items.flatMap((item) => item.webkitGetAsEntry() ?? item.getAsFile() ?? [])
-    void collectFiles(dropped, bucket, folder).then((found) =>
-      found.length > 0 ? uploads.add(found) : notify('There are no files to upload'),
-    )
+    void collectFiles(dropped, bucket, folder).then(({ found, skipped }) => uploads.add(found, skipped))
   })
   if (depth === 0) return null
   return (
@@ -36,10 +33,16 @@ export function DropTarget({ bucket, folder }: { bucket: string; folder: string 
 }
 
 /** Stops when it has more than can be uploaded. An entry that cannot be read has an error instead of a file. */
-async function collectFiles(dropped: Dropped[], bucket: string, folder: string): Promise<NewUpload[]> {
+async function collectFiles(
+  dropped: Dropped[],
+  bucket: string,
+  folder: string,
+): Promise<{ found: NewUpload[]; skipped: number }> {
   const found: NewUpload[] = []
+  let skipped = 0
   async function visit(entry: Dropped, prefix: string): Promise<void> {
     if (found.length > uploadsMax) return
+    if (isSystemName(entry.name)) return void skipped++
     const key = prefix + entry.name
     // Chromium has no name for an entry whose name is not UTF-8. Reading such a folder would list its parent again.
     if (entry.name === '') found.push({ bucket, key: `${prefix}…`, error: notUtf8Text })
@@ -55,5 +58,5 @@ async function collectFiles(dropped: Dropped[], bucket: string, folder: string):
       for (const child of children) await visit(child, `${key}/`)
   }
   for (const entry of dropped) await visit(entry, folder)
-  return found
+  return { found, skipped }
 }

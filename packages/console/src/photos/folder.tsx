@@ -2,22 +2,25 @@
 import type { VNode } from 'preact'
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks'
 import { Exposure } from '../buckets/bucket-list.js'
-import { ask } from '../components/dialog.js'
-import { Field } from '../components/form.js'
 import { Button, Empty, Failure, focusHeading, Heading, Link } from '../components/layout.js'
-import { formatName } from '../format.js'
+import { formatName, formatNumber } from '../format.js'
 import { useChanges, useEvent } from '../hooks.js'
 import { currentRoute, navigate, type Route } from '../route.js'
+import { downloadAll } from '../selection/operations.js'
+import { Selected } from '../selection/selected.js'
+import { SelectionBar } from '../selection/selection-bar.js'
+import { askToDelete, askToMove, askToRename } from '../selection/selection-dialogs.js'
 import { listPage } from '../server/objects.js'
 import type { BucketView } from '../server/responses.js'
 import { refreshSession } from '../session.js'
-import { Details } from './details.js'
+import { Trash } from './trash.js'
 import { DropTarget } from './drop-target.js'
+import { FolderActions } from './folder-actions.js'
+import { FolderQuery, orders, wholeFolderMax } from './folder-query.js'
 import { Grid } from './grid.js'
 import { Listing } from './listing.js'
-import { objectChanges, restoreObject } from './object-changes.js'
-import { askToRewind } from './rewind-dialog.js'
-import { uploads } from './uploads.js'
+import { objectChanges } from '../server/object-changes.js'
+import { Viewer } from './viewer.js'
 
 interface Props {
   readonly bucket: BucketView
@@ -28,12 +31,18 @@ const searchAfterMs = 200
 const retryEveryMs = 5_000
 
 export function Folder({ bucket, route }: Props): VNode {
-  const { name, mayList, mayManage } = bucket
+  const { name, mayList, mayWrite, mayManage } = bucket
   const { folder = '' } = route
-  const parts = folder.split('/').slice(0, -1)
+  const isTrash = route.view === 'trash' && mayWrite
+  const parts = [...folder.split('/').slice(0, -1), ...(isTrash ? ['Trash'] : [])]
   const title = formatName(parts.at(-1) ?? name)
   const parents = [name, ...parts].slice(0, -1).map((part, depth) => {
-    const to = { bucket: name, folder: [...parts.slice(0, depth), ''].join('/') }
+    const to = {
+      bucket: name,
+      order: route.order,
+      layout: route.layout,
+      folder: [...parts.slice(0, depth), ''].join('/'),
+    }
     return [<Link to={to} label={formatName(part)} />, ' / ']
   })
   return (
@@ -42,7 +51,9 @@ export function Folder({ bucket, route }: Props): VNode {
         <Exposure bucket={bucket} />
         {mayManage && <Link to={{ view: 'settings', bucket: name }} label="Settings" kind="button" />}
       </Heading>
-      {mayList ? (
+      {isTrash ? (
+        <Trash bucket={name} route={route} />
+      ) : mayList ? (
         <Contents bucket={bucket} route={route} />
       ) : (
         <Empty icon="key" title="Your key cannot read this bucket">
@@ -56,10 +67,16 @@ export function Folder({ bucket, route }: Props): VNode {
 
 function Contents({ bucket, route }: Props): VNode {
   const { name, mayWrite } = bucket
-  const { folder = '', search = '', object } = route
-  const listing = useMemo(() => new Listing((token) => listPage(name, folder + search, token)), [search])
+  const { folder = '', search = '', order = '', object } = route
+  const query = useMemo(() => new FolderQuery(folder, (prefix, token) => listPage(name, prefix, token)), [])
+  const listing = useMemo(() => new Listing((token) => query.page({ search, order }, token)), [search, order])
+  // What a new search hides must not stay selected.
+  const selected = useMemo(() => new Selected(), [search])
   useChanges(listing)
-  const reload = () => void listing.reload()
+  function reload(): void {
+    query.forget()
+    void listing.reload()
+  }
   useEvent(objectChanges, 'change', reload)
   useEffect(() => {
     if (listing.error === undefined) return undefined
@@ -87,14 +104,22 @@ function Contents({ bucket, route }: Props): VNode {
     <>
       <div class="row toolbar">
         <Search search={search} />
-        {mayWrite && <Actions bucket={name} folder={folder} />}
+        <Arrangement route={route} />
+        {mayWrite && <FolderActions bucket={name} folder={folder} />}
       </div>
+      {query.isTooLarge && search + order !== '' && (
+        <p class="message info" role="status">
+          This folder has more than {formatNumber(wholeFolderMax)} entries. It is sorted by name, and the
+          search goes by prefix only: it matches the start of names, and is case-sensitive.
+        </p>
+      )}
+      <Actions bucket={bucket} route={route} listing={listing} selected={selected} />
       {listing.hasEarlier && (
         <Button kind="to-start" label="Back to the start" onClick={() => void toStart()} />
       )}
       {isEmpty && search !== '' && (
-        <Empty icon="photo" title={`No name begins with “${search}”`}>
-          The search is case-sensitive, and looks only at the start of names in this folder.
+        <Empty icon="photo" title={`No name ${query.isTooLarge ? 'begins with' : 'contains'} “${search}”`}>
+          The search looks only at this folder.
         </Empty>
       )}
       {isEmpty && search === '' && (
@@ -102,15 +127,63 @@ function Contents({ bucket, route }: Props): VNode {
           {mayWrite && 'Drop photos or folders here, or choose Upload.'}
         </Empty>
       )}
-      <Grid key={search} listing={listing} route={route} />
+      <Grid key={`${order} ${search}`} listing={listing} route={route} selected={selected} />
       <div class="at-bottom">
         <Failure message={listing.error} onRetry={reload} />
       </div>
       {listing.error === undefined && listing.hasLater && <p class="soft centred">Loading …</p>}
       {mayWrite && <DropTarget bucket={name} folder={folder} />}
       {object !== undefined && (
-        <Details bucket={bucket} objectKey={object} entries={listing.entries} onClose={closeDetails} />
+        <Viewer bucket={bucket} objectKey={object} entries={listing.entries} onClose={closeDetails} />
       )}
+    </>
+  )
+}
+
+function Actions({
+  bucket,
+  route,
+  listing,
+  selected,
+}: Props & { listing: Listing; selected: Selected }): VNode {
+  useChanges(selected)
+  const { folder = '', search = '' } = route
+  const entries = selected.isAll ? [{ key: folder + search }] : [...selected.entries.values()]
+  const target = { bucket: bucket.name, folder, entries }
+  const clear = () => selected.clear()
+  const remove = bucket.mayWrite ? () => askToDelete(target, clear) : undefined
+  return (
+    <SelectionBar selected={selected} listing={listing} onDelete={remove}>
+      <Button label="Download" onClick={() => downloadAll(target)} />
+      {remove && selected.entries.size === 1 && (
+        <Button label="Rename" onClick={() => askToRename(target, clear)} />
+      )}
+      {remove && <Button label="Move" onClick={() => askToMove(target, clear)} />}
+      {remove && <Button kind="critical" label="Delete" onClick={remove} />}
+    </SelectionBar>
+  )
+}
+
+function Arrangement({ route }: { route: Route }): VNode {
+  const change = (changed: Route) => navigate({ ...currentRoute(), ...changed }, { replace: true })
+  const other = route.layout === 'list' ? 'grid' : 'list'
+  return (
+    <>
+      <select
+        aria-label="Order"
+        value={route.order ?? ''}
+        onChange={(event) => change({ order: event.currentTarget.value })}
+      >
+        {Object.entries(orders).map(([value, label]) => (
+          <option value={value}>{label}</option>
+        ))}
+      </select>
+      <Button
+        kind="plain"
+        icon={other}
+        label={`Show as a ${other}`}
+        onClick={() => change({ layout: other === 'list' ? other : undefined })}
+      />
     </>
   )
 }
@@ -125,37 +198,8 @@ function Search({ search }: { search: string }): VNode {
     const timer = text === sent.current ? undefined : setTimeout(send, searchAfterMs)
     return () => clearTimeout(timer)
   }, [text])
-  const label = 'Search by the start of a name'
+  const label = 'Search'
   const onInput = ({ currentTarget }: { currentTarget: HTMLInputElement }) => setText(currentTarget.value)
   const names = { 'aria-label': label, placeholder: label }
   return <input class="grow" type="search" autocapitalize="none" value={text} onInput={onInput} {...names} />
-}
-
-function Actions({ bucket, folder }: { bucket: string; folder: string }): VNode {
-  const picker = useRef<HTMLInputElement>(null)
-  function upload({ currentTarget: input }: { currentTarget: HTMLInputElement }): void {
-    uploads.add([...(input.files ?? [])].map((file) => ({ bucket, key: folder + file.name, file })))
-    input.value = ''
-  }
-  function askForKey(title: string, action: string, hint: string, use: (key: string) => Promise<void>): void {
-    const onSubmit = (form: FormData) => use(folder + (form.get('name') as string))
-    ask(title, { action, onSubmit }, <Field label="Name" name="name" hint={hint} required />)
-  }
-  function askToRestore(): void {
-    const hint = 'Its exact name in this folder. Rewind brings back many objects at once.'
-    askForKey('Restore a deleted object', 'Restore', hint, (key) => restoreObject(bucket, key))
-  }
-  function askForFolder(): void {
-    const open = async (key: string) => navigate({ bucket, folder: key.replace(/\/?$/, '/') })
-    askForKey('New folder', 'Open', 'A folder exists as long as it has an object.', open)
-  }
-  return (
-    <div class="row">
-      <Button label="Restore" onClick={askToRestore} />
-      <Button label="Rewind" onClick={() => askToRewind(bucket, folder)} />
-      <Button label="New folder" onClick={askForFolder} />
-      <Button kind="primary" icon="upload" label="Upload" onClick={() => picker.current?.click()} />
-      <input ref={picker} type="file" multiple hidden onChange={upload} />
-    </div>
-  )
 }

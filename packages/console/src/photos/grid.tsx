@@ -4,28 +4,41 @@ import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { focusHeading } from '../components/layout.js'
 import { useChanges, useEvent } from '../hooks.js'
 import type { Route } from '../route.js'
+import type { Selected } from '../selection/selected.js'
+import type { Entry } from '../server/page.js'
 import type { Listing } from './listing.js'
 import { Tile } from './tile.js'
 
 const tileWidthMin = 150
 const tileWidthShare = 1 / 7
-const gap = 12
+const tileGap = 12
 const captionHeight = 46
+const listRowHeight = 52
 const extraRows = 2
 /** How many entries before the end of what is loaded the next page is requested. */
 const reserve = 150
 
-export function Grid({ listing, route }: { listing: Listing; route: Route }): VNode {
+interface Props {
+  readonly listing: Listing
+  readonly route: Route
+  readonly selected: Selected
+}
+
+export function Grid({ listing, route, selected }: Props): VNode {
+  useChanges(selected)
+  const isList = route.layout === 'list'
+  const gap = isList ? 0 : tileGap
   const list = useRef<HTMLUListElement>(null)
   const [width, setWidth] = useState(0)
   // Positions and rows are counted from the start of the folder. The element begins with the first row that is loaded.
   const [topPosition, setTopPosition] = useState(0)
   const { entries, offset } = listing
-  const columns = Math.max(
-    2,
-    Math.floor((width + gap) / (Math.max(tileWidthMin, width * tileWidthShare) + gap)),
-  )
-  const rowHeight = Math.round(((width + gap) / columns - gap) * 0.75) + captionHeight + gap
+  const columns = isList
+    ? 1
+    : Math.max(2, Math.floor((width + gap) / (Math.max(tileWidthMin, width * tileWidthShare) + gap)))
+  const rowHeight = isList
+    ? listRowHeight
+    : Math.round(((width + gap) / columns - gap) * 0.75) + captionHeight + gap
   const [firstRow, topRow] = [Math.floor(offset / columns), Math.floor(topPosition / columns)]
   const rows = Math.ceil((offset + entries.length) / columns) - firstRow
   const start = Math.max(offset, (topRow - extraRows) * columns)
@@ -79,12 +92,22 @@ export function Grid({ listing, route }: { listing: Listing; route: Route }): VN
     else if (listing.hasEarlier && start - reserve < offset) void listing.loadEarlier()
   }, [entries, start, end])
 
-  function moveFocus(event: KeyboardEvent): void {
+  function onKeyDown(event: KeyboardEvent): void {
+    const item = (event.target as HTMLElement).closest<HTMLElement>('[data-position]')
+    const position = Number(item?.dataset['position'])
+    const entry = entries[position - offset] as Entry
+    if (event.key === ' ' && event.target instanceof HTMLAnchorElement) {
+      event.preventDefault()
+      selected[event.shiftKey ? 'extend' : 'toggle'](entry, entries)
+    }
     const step = { ArrowLeft: -1, ArrowRight: 1, ArrowUp: -columns, ArrowDown: columns }[event.key]
     if (step === undefined || event.altKey || event.metaKey) return
     event.preventDefault()
-    const links = [...(list.current?.querySelectorAll('a') ?? [])]
-    links[links.indexOf(event.target as HTMLAnchorElement) + step]?.focus()
+    list.current?.querySelector<HTMLElement>(`[data-position="${position + step}"] a`)?.focus()
+    const reached = entries[position + step - offset]
+    if (!event.shiftKey || reached === undefined) return
+    if (!selected.has(entry)) selected.toggle(entry, entries)
+    selected.extend(reached, entries)
   }
 
   const style = {
@@ -95,7 +118,13 @@ export function Grid({ listing, route }: { listing: Listing; route: Route }): VN
     paddingTop: `${Math.min(rows, Math.floor(start / columns) - firstRow) * rowHeight}px`,
   }
   return (
-    <ul ref={list} class="tiles" style={style} aria-label="Folders and objects" onKeyDown={moveFocus}>
+    <ul
+      ref={list}
+      class={`tiles ${isList ? 'list' : ''} ${selected.isEmpty ? '' : 'selecting'}`}
+      style={style}
+      aria-label="Folders and objects"
+      onKeyDown={onKeyDown}
+    >
       {width > 0 &&
         entries.slice(start - offset, Math.max(0, end - offset)).map((entry, at) => (
           <li
@@ -103,7 +132,7 @@ export function Grid({ listing, route }: { listing: Listing; route: Route }): VN
             data-position={start + at}
             style={{ gridColumn: `${((start + at) % columns) + 1}` }}
           >
-            <Tile entry={entry} route={route} />
+            <Tile entry={entry} route={route} selected={selected} loaded={entries} />
           </li>
         ))}
     </ul>

@@ -1,44 +1,101 @@
-// The addresses of an object, to copy.
+// The addresses of an object, to copy. A variant comes first, because it has no metadata.
 import type { VNode } from 'preact'
 import { useMemo, useState } from 'preact/hooks'
 import { CopyField } from '../components/copy-field.js'
+import { Button } from '../components/layout.js'
+import { formatNumber } from '../format.js'
+import type { Loaded } from '../hooks.js'
+import { type Headers, isVideo, mayBeImage } from '../server/objects.js'
 import { linkTo, signedInKey } from '../server/requests.js'
-import type { BucketView } from '../server/responses.js'
-import { pathOf } from '../server/signing.js'
+import type { BucketView, ImageDetails } from '../server/responses.js'
+import { pathOf, targetOf } from '../server/signing.js'
 import { currentSession } from '../session.js'
 
+interface Props {
+  readonly bucket: BucketView
+  readonly objectKey: string
+  readonly headers: Headers
+  readonly image: Loaded<ImageDetails | null>
+}
+
 const usualWidths = [400, 800, 1600]
+const sharedWidthMax = 2_048
 const lifetimes = { 3600: '1 hour', 86400: '1 day', 604800: '7 days' }
 
-export function Links(props: { bucket: BucketView; objectKey: string; isImage: boolean }): VNode {
-  const { bucket, objectKey, isImage } = props
+export function Links({ bucket, objectKey, headers, image }: Props): VNode {
   const { imageWidths = usualWidths } = currentSession()
-  const [seconds, setSeconds] = useState(3_600)
-  const path = pathOf(bucket.name, objectKey)
-  const presigned = useMemo(() => linkTo(path, {}, seconds), [seconds])
-  const url = location.origin + path
   const matches = (pattern: string) =>
     pattern.endsWith('*') ? objectKey.startsWith(pattern.slice(0, -1)) : objectKey === pattern
   const isPublic = bucket.isOpen || bucket.publicObjects.some(matches)
   const { widths: listed = [], prefixes = [] } = bucket.publicVariants ?? {}
   const hasPublicWidths =
     listed.length > 0 && (prefixes.length === 0 || prefixes.some((each) => objectKey.startsWith(each)))
-  const widths = (hasPublicWidths ? listed : imageWidths).toSorted((one, other) => one - other)
-  const sources = widths.map((width) => `${url}?w=${width} ${width}w`)
+  const allowed = image.value === null ? [] : hasPublicWidths ? listed : imageWidths
+  const widths = allowed.toSorted((one, other) => other - one)
+  // 0 stands for the original.
+  const [chosen, setChosen] = useState<number>()
+  const width = chosen ?? widths.find((each) => each <= sharedWidthMax) ?? widths.at(-1) ?? 0
+  const [isConfirmed, setConfirmed] = useState(false)
+  const hasPosition = image.value?.hasPosition
+  const isUnknown = hasPosition === undefined && (isVideo(headers) || mayBeImage(headers))
+  const path = pathOf(bucket.name, objectKey)
+  const isWithheld = width === 0 && (image.isLoading || (hasPosition === true && !isConfirmed))
+  return (
+    <>
+      {widths.length > 0 && (
+        <label class="field">
+          <span>Share</span>
+          <select value={width} onChange={(event) => setChosen(Number(event.currentTarget.value))}>
+            {widths.map((each) => (
+              <option value={each}>{formatNumber(each)} pixels wide, without metadata</option>
+            ))}
+            <option value={0}>The original, with its metadata</option>
+          </select>
+        </label>
+      )}
+      {width === 0 && hasPosition === true && (
+        <p class="message warning" role="alert">
+          Whoever gets the original can see where it was taken.
+          {!isConfirmed && <Button label="Link it anyway" onClick={() => setConfirmed(true)} />}
+        </p>
+      )}
+      {width === 0 && isUnknown && !image.isLoading && (
+        <p class="message warning">This file may contain the position where it was taken.</p>
+      )}
+      {width > 0 && hasPosition === true && isPublic && (
+        <p class="message warning">
+          The original is public too: whoever shortens the link gets its position.
+        </p>
+      )}
+      {!isWithheld && (
+        <Addresses
+          path={path}
+          width={width}
+          widths={widths}
+          isPublic={isPublic || (width > 0 && hasPublicWidths)}
+        />
+      )}
+    </>
+  )
+}
+
+function Addresses(props: {
+  path: string
+  width: number
+  widths: readonly number[]
+  isPublic: boolean
+}): VNode {
+  const { path, width, widths, isPublic } = props
+  const [seconds, setSeconds] = useState(3_600)
+  const query = { w: width === 0 ? undefined : String(width) }
+  // The signature covers the width, so the link cannot be turned into one for the original.
+  const presigned = useMemo(() => linkTo(path, query, seconds), [width, seconds])
+  const url = location.origin + path
+  const sources = widths.toReversed().map((each) => `${url}?w=${each} ${each}w`)
   // The URL is percent-encoded, so it has no character that could end an attribute.
   const snippet = `<img src="${url}?w=${widths[widths.length >> 1]}" srcset="${sources.join(', ')}" sizes="100vw" alt="">`
   return (
     <>
-      <CopyField label="URL" text={url}>
-        {!isPublic && <small>The object is private, so requests need a signature.</small>}
-      </CopyField>
-      {isImage && widths.length > 0 && (
-        <CopyField label="HTML with srcset" text={snippet}>
-          {!isPublic && !hasPublicWidths && (
-            <small>It works once the object or these variants are public.</small>
-          )}
-        </CopyField>
-      )}
       {signedInKey() !== undefined && (
         <CopyField label="Presigned link" text={presigned}>
           <label class="row soft">
@@ -51,6 +108,10 @@ export function Links(props: { bucket: BucketView; objectKey: string; isImage: b
           </label>
         </CopyField>
       )}
+      <CopyField label="URL" text={location.origin + targetOf(path, query)}>
+        {!isPublic && <small>It is private, so requests need a signature.</small>}
+      </CopyField>
+      {width > 0 && <CopyField label="HTML with srcset" text={snippet} />}
     </>
   )
 }

@@ -13,6 +13,8 @@ interface PictureProps {
   readonly alt: string
 }
 
+/** A tile that only passes by sends no request. */
+export const settleMs = 100
 /** An image that is this many times as high as wide is not fitted into its frame. */
 const longRatio = 3
 

@@ -3,17 +3,13 @@ import { ask } from '../components/dialog.js'
 import { Field, textIn } from '../components/form.js'
 import { notify } from '../components/notices.js'
 import { countOf, formatBytes, formatName, formatNumber } from '../format.js'
-import { postJson } from '../server/requests.js'
+import { postSearch } from '../server/requests.js'
 import type { RewindView } from '../server/responses.js'
-import { announceChange } from './object-changes.js'
-
-/** Longer than the server allows a rewind. */
-const timeoutMs = 16 * 60_000
+import { announceChange } from '../server/object-changes.js'
 
 export function askToRewind(bucket: string, prefix: string): void {
   const title = `Rewind ${formatName(prefix || bucket)}`
-  const send = (route: string, toMs: number) =>
-    postJson<RewindView>(route, { prefix, toMs }, { query: { bucket }, timeoutMs })
+  const send = (route: string, toMs: number) => postSearch<RewindView>(route, bucket, { prefix, toMs })
 
   async function showPlan(form: FormData): Promise<void> {
     const time = new Date(textIn(form, 'time'))

@@ -1,41 +1,79 @@
 import type { VNode } from 'preact'
 import { Icon } from '../components/layout.js'
-import { formatBytes, formatName } from '../format.js'
+import { formatBytes, formatName, formatTime } from '../format.js'
 import { useLoad } from '../hooks.js'
 import { hrefOf, type Route } from '../route.js'
-import { type Headers, headObject, isFolderMarker } from '../server/objects.js'
+import type { Selected } from '../selection/selected.js'
+import { type Headers, headObject, isFolderMarker, isVideo } from '../server/objects.js'
 import type { Entry } from '../server/page.js'
+import { pause } from '../server/requests.js'
 import { pathOf } from '../server/signing.js'
-import { Picture } from './picture.js'
+import { Preview } from './preview.js'
+import { Picture, settleMs } from './picture.js'
 
 const thumbnailWidth = 400
-/** A tile that only passes by sends no request. */
-const settleMs = 100
 
-export function Tile({ entry, route }: { entry: Entry; route: Route }): VNode {
-  const { key, object } = entry
-  const { bucket = '', folder = '' } = route
-  const name = isFolderMarker(entry)
-    ? '(folder marker)'
-    : formatName(key.slice(folder.length, object ? undefined : -1))
-  const href = hrefOf(object ? { ...route, object: key } : { bucket, folder: key })
+interface Props {
+  readonly entry: Entry
+  readonly route: Route
+  readonly selected: Selected
+  /** The entries in memory, for a range. */
+  readonly loaded: readonly Entry[]
+}
+
+export function Tile({ entry, route, selected, loaded }: Props): VNode {
+  const { key, object, deleted } = entry
+  const { bucket = '', folder = '', order, layout } = route
+  const name =
+    isFolderMarker(entry) && key === folder
+      ? '(folder marker)'
+      : formatName(key.slice(folder.length, object ? undefined : -1))
+  const href = hrefOf(
+    deleted ? route : object ? { ...route, object: key } : { bucket, folder: key, order, layout },
+  )
+  const select = ({ shiftKey }: MouseEvent) => selected[shiftKey ? 'extend' : 'toggle'](entry, loaded)
+  // Once something is selected, a click selects. Enter, which is a click without a count, still opens.
+  function onClick(event: MouseEvent): void {
+    const { shiftKey, ctrlKey, metaKey, detail } = event
+    if (!(deleted || shiftKey || ctrlKey || metaKey || (detail > 0 && !selected.isEmpty))) return
+    event.preventDefault()
+    select(event)
+  }
+  const picture = deleted ? (
+    <Preview key={deleted.version} bucket={bucket} version={deleted} />
+  ) : (
+    object && <Thumbnail key={object.etag} bucket={bucket} objectKey={key} />
+  )
   return (
-    <a class="tile" href={href} title={name} draggable={false}>
-      <span class={object ? 'frame' : 'frame folder'}>
-        {object ? <Thumbnail key={object.etag} bucket={bucket} objectKey={key} /> : <Icon name="folder" />}
-      </span>
-      <span class="name">{name}</span> <small>{object ? formatBytes(object.sizeBytes) : 'Folder'}</small>
-    </a>
+    <>
+      <input
+        type="checkbox"
+        aria-label={`Select ${name}`}
+        tabIndex={-1}
+        checked={selected.has(entry)}
+        onClick={select}
+      />
+      <a class="tile" href={href} title={name} draggable={false} onClick={onClick}>
+        <span class={object ? 'frame' : 'frame folder'}>{picture ?? <Icon name="folder" />}</span>
+        <span class="name">{name}</span>{' '}
+        {!deleted && <small>{object ? formatBytes(object.sizeBytes) : 'Folder'}</small>}
+        {(deleted || layout === 'list') && (
+          <small class="date">{object && formatTime(deleted?.replacedAtMs ?? object.modifiedAtMs)}</small>
+        )}
+        {selected.has(entry) && <span class="unseen">, selected</span>}
+      </a>
+    </>
   )
 }
 
 /** A listing has neither content types nor placeholders, so the headers come first. */
 function Thumbnail({ bucket, objectKey }: { bucket: string; objectKey: string }): VNode | null {
   async function load(signal: AbortSignal): Promise<Headers | undefined> {
-    await new Promise((resolve) => setTimeout(resolve, settleMs))
+    await pause(settleMs)
     return signal.aborted ? undefined : headObject(bucket, objectKey, signal)
   }
   const { value: headers, isLoading } = useLoad(load)
   if (headers === undefined) return isLoading ? null : <Icon name="file" />
+  if (isVideo(headers)) return <Icon name="video" />
   return <Picture path={pathOf(bucket, objectKey)} headers={headers} width={thumbnailWidth} alt="" />
 }

@@ -8,7 +8,7 @@ const problemsShownMax = 20
 
 export function UploadPanel(): VNode | null {
   useChanges(uploads)
-  const { all, isBusy } = uploads
+  const { all, isBusy, skipped } = uploads
   if (all.length === 0) return null
   const inState = (wanted: Upload['state']) => all.filter(({ state }) => state === wanted)
   const [done, existing, failed] = [inState('done'), inState('exists'), inState('failed')]
@@ -33,6 +33,7 @@ export function UploadPanel(): VNode | null {
       {isBusy && (
         <small>{`${done.length} done · ${formatBytes(sentBytes)} of ${formatBytes(totalBytes)}`}</small>
       )}
+      {skipped > 0 && <small>Skipped {countOf(skipped, 'system file')}</small>}
       {problems.length > 0 && <Problems problems={problems} />}
       <div class="row actions">
         {failed.some(({ file }) => file !== undefined) && (

@@ -1,10 +1,11 @@
 // The queue of uploads. It outlives the view in which they were added.
-import { notify } from '../components/notices.js'
+import { notify, shownMs } from '../components/notices.js'
 import { countOf, formatNumber, messageOf } from '../format.js'
+import { retryAfterMs, warnOfLeaving } from '../hooks.js'
 import { headObject } from '../server/objects.js'
-import { send } from '../server/requests.js'
+import { pause, RequestError, send, type Sent } from '../server/requests.js'
 import { pathOf } from '../server/signing.js'
-import { announceChange } from './object-changes.js'
+import { announceChange } from '../server/object-changes.js'
 
 export interface NewUpload {
   readonly bucket: string
@@ -17,6 +18,8 @@ export interface NewUpload {
 export interface Upload extends NewUpload {
   state: 'waiting' | 'sending' | 'done' | 'exists' | 'failed'
   sentBytes: number
+  /** The ETag of the object that was found under its name. Only that one is replaced, and only on request. */
+  found?: string | undefined
   mayReplace?: boolean
 }
 
@@ -27,23 +30,37 @@ const concurrency = 3
 const keyBytesMax = 1_024
 const announceEveryMs = 3_000
 
+/** What macOS, Windows and NAS systems leave in folders. */
+const systemName =
+  /^(?:\.DS_Store|\._.*|__MACOSX|\.Spotlight-V100|\.Trashes|\.fseventsd|\.localized|Thumbs\.db|desktop\.ini|\$RECYCLE\.BIN|System Volume Information|@eaDir)$/i
+
+export function isSystemName(name: string): boolean {
+  return systemName.test(name)
+}
+
 /** Dispatches `change`. */
 class Uploads extends EventTarget {
   all: readonly Upload[] = []
   #controller = new AbortController()
   #announcedAtMs = 0
+  #closeTimer: number | undefined
+  /** How many system files and folders were left out. */
+  skipped = 0
 
   get isBusy(): boolean {
     return this.all.some(({ state }) => state === 'waiting' || state === 'sending')
   }
 
-  add(added: readonly NewUpload[]): void {
+  add(added: readonly NewUpload[], skipped: number): void {
+    if (added.length === 0)
+      return notify(`There are no files to upload${skipped > 0 ? ', apart from system files' : ''}`)
     const paths = new Set(added.map(({ bucket, key }) => `${bucket}/${key}`))
     const isObsolete = ({ state, bucket, key }: Upload) => state === 'done' || paths.has(`${bucket}/${key}`)
     const kept = this.isBusy ? this.all : this.all.filter((each) => !isObsolete(each))
     const limit = `The console uploads at most ${formatNumber(uploadsMax)} files at a time.`
     if (kept.length + added.length > uploadsMax)
       return notify(`${limit} For more, use backpack-cluster import.`, { isError: true })
+    this.skipped = skipped + (this.isBusy ? this.skipped : 0)
     this.all = [...kept, ...added.map((each): Upload => ({ ...each, state: 'waiting', sentBytes: 0 }))]
     this.#advance()
   }
@@ -74,12 +91,15 @@ class Uploads extends EventTarget {
       sending.push(upload)
       void this.#send(upload)
     }
-    onbeforeunload = this.isBusy ? (event) => event.preventDefault() : null
+    warnOfLeaving(this, this.isBusy)
+    clearTimeout(this.#closeTimer)
+    if (this.all.length > 0 && this.all.every(({ state }) => state === 'done'))
+      this.#closeTimer = setTimeout(() => this.clear(), shownMs)
     this.dispatchEvent(new Event('change'))
   }
 
   async #send(upload: Upload): Promise<void> {
-    const { bucket, key, file } = upload
+    const { key, file } = upload
     const { signal } = this.#controller
     const onProgress = (sentBytes: number) => {
       upload.sentBytes = sentBytes
@@ -96,10 +116,7 @@ class Uploads extends EventTarget {
         .slice(0, 1)
         .arrayBuffer()
         .catch(() => Promise.reject(new Error(unreadableText)))
-      // If-None-Match would close the gap between these requests, but it fails while a store is unreachable.
-      const exists = upload.mayReplace !== true && (await headObject(bucket, key, signal)) !== undefined
-      if (!exists) await send('PUT', pathOf(bucket, key), { body: file, signal, onProgress })
-      upload.state = exists ? 'exists' : 'done'
+      upload.state = await withRetries(() => put(upload, { body: file, signal, onProgress }), signal)
     } catch (error) {
       upload.state = 'failed'
       upload.error = messageOf(error)
@@ -109,6 +126,35 @@ class Uploads extends EventTarget {
     this.#announcedAtMs = Date.now()
     announceChange()
   }
+}
+
+/** The write is conditional, so it never replaces an upload that arrives at the same time. */
+async function put(upload: Upload, sent: Sent & { signal: AbortSignal }): Promise<'done' | 'exists'> {
+  const { bucket, key, found, mayReplace } = upload
+  // This spares the body if the name is taken.
+  const etag = (await headObject(bucket, key, sent.signal))?.get('etag')
+  if (etag !== undefined && (mayReplace !== true || etag !== found)) {
+    Object.assign(upload, { found: etag, mayReplace: false })
+    return 'exists'
+  }
+  const headers = etag === undefined ? { 'x-backpack-if-none-match': '*' } : { 'x-backpack-if-match': etag }
+  await send('PUT', pathOf(bucket, key), { ...sent, headers })
+  return 'done'
+}
+
+/** Repeats after a lost connection, an error of the server, and a conflict with another write. */
+async function withRetries<Result>(work: () => Promise<Result>, signal: AbortSignal): Promise<Result> {
+  for (const afterMs of retryAfterMs.slice(0, 2)) {
+    try {
+      return await work()
+    } catch (error) {
+      const mayPass =
+        error instanceof RequestError && [0, 409, 412, 500, 502, 503, 504].includes(error.status)
+      if (!mayPass || signal.aborted) throw error
+      await pause(afterMs)
+    }
+  }
+  return work()
 }
 
 export const uploads = new Uploads()

@@ -8,14 +8,20 @@ const imageLinkSeconds = 900
 
 export type Headers = ReadonlyMap<string, string>
 
-export async function listPage(bucket: string, prefix: string, token: string | undefined): Promise<Page> {
+/** `isDeep` lists every object below the prefix, and no folders. */
+export async function listPage(
+  bucket: string,
+  prefix: string,
+  token: string | undefined,
+  { isDeep = false } = {},
+): Promise<Page> {
   const query = {
     'list-type': '2',
     // XML cannot contain every character that a key can.
     'encoding-type': 'url',
     'max-keys': String(pageSize),
     'continuation-token': token,
-    delimiter: '/',
+    delimiter: isDeep ? undefined : '/',
     prefix,
   }
   const { responseXML: xml } = await send('GET', `/${bucket}`, { query })
@@ -27,11 +33,15 @@ export async function listPage(bucket: string, prefix: string, token: string | u
   }))
   const objects = [...xml.querySelectorAll('Contents')].map((each) => ({
     key: decode(textOf(each, 'Key')),
-    object: { sizeBytes: Number(textOf(each, 'Size')), etag: textOf(each, 'ETag') },
+    object: {
+      sizeBytes: Number(textOf(each, 'Size')),
+      etag: textOf(each, 'ETag'),
+      modifiedAtMs: Date.parse(textOf(each, 'LastModified')),
+    },
   }))
   const all = [...folders, ...objects]
   // A marker is shown only when it is alone, so that the empty folder can be deleted.
-  const entries = all.length === 1 ? all : all.filter((entry) => !isFolderMarker(entry))
+  const entries = isDeep || all.length === 1 ? all : all.filter((entry) => !isFolderMarker(entry))
   return { entries, next: textOf(xml, 'NextContinuationToken') || undefined }
 }
 
@@ -74,6 +84,10 @@ function asText(value: string): string {
 export function mayBeImage(headers: Headers): boolean {
   const type = headers.get('content-type') ?? ''
   return /^image\/|\/octet-stream/i.test(type) && headers.get('content-length') !== '0'
+}
+
+export function isVideo(headers: Headers): boolean {
+  return /^video\//i.test(headers.get('content-type') ?? '')
 }
 
 /** The smallest allowed variant of at least this width, else the largest one, else the original. */

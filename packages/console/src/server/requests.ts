@@ -18,6 +18,8 @@ export interface Sent {
   readonly credentials?: Credentials
   readonly query?: Query
   readonly body?: string | Blob
+  /** They are not signed. */
+  readonly headers?: Readonly<Record<string, string>>
   readonly signal?: AbortSignal | undefined
   /** How long the request may make no progress. */
   readonly timeoutMs?: number
@@ -26,6 +28,9 @@ export interface Sent {
 
 const storageKey = 'backpack-key'
 const defaultTimeoutMs = 60_000
+/** Longer than the server allows a search or a rewind. */
+export const longTimeoutMs = 16 * 60_000
+const turnMsMax = 60_000
 
 let credentials = JSON.parse(sessionStorage.getItem(storageKey) ?? 'null') as Credentials | null
 /** Signatures use the server's time, so that they work whatever the browser's clock says. */
@@ -49,8 +54,8 @@ export function setCredentials(given: Credentials | null): void {
 }
 
 /** For images and links, which cannot have headers. Without a key it has no signature. */
-export function linkTo(path: string, query: Query, seconds: number): string {
-  const request = { method: 'GET', host: location.host, path, query, nowMs: serverTimeMs() }
+export function linkTo(path: string, query: Query, seconds: number, method = 'GET'): string {
+  const request = { method, host: location.host, path, query, nowMs: serverTimeMs() }
   const target = credentials === null ? targetOf(path, query) : presignedTarget(credentials, request, seconds)
   return location.origin + target
 }
@@ -79,6 +84,29 @@ export async function postJson<Result>(route: string, value: object, sent: Sent 
   return JSON.parse(response.responseText) as Result
 }
 
+/** For the routes that search the history of a bucket. It has one search at a time, so this waits for its turn. */
+export async function postSearch<Result>(
+  route: string,
+  bucket: string,
+  value: object,
+  signal?: AbortSignal,
+): Promise<Result> {
+  const untilMs = performance.now() + turnMsMax
+  while (true) {
+    try {
+      return await postJson<Result>(route, value, { query: { bucket }, signal, timeoutMs: longTimeoutMs })
+    } catch (error) {
+      if (!(error instanceof RequestError && error.code === 'SlowDown') || performance.now() > untilMs)
+        throw error
+      await pause(250 + 500 * Math.random())
+    }
+  }
+}
+
+export function pause(ms: number): Promise<void> {
+  return new Promise((resolve) => setTimeout(resolve, ms))
+}
+
 /** Only XMLHttpRequest reports the progress of an upload. */
 function exchange(method: string, path: string, sent: Sent): Promise<XMLHttpRequest> {
   const { query = {}, body = '', signal, timeoutMs = defaultTimeoutMs, onProgress } = sent
@@ -86,6 +114,7 @@ function exchange(method: string, path: string, sent: Sent): Promise<XMLHttpRequ
   request.open(method, location.origin + targetOf(path, query))
   // An upload would store this header with its object.
   if (method === 'GET' || method === 'HEAD') request.setRequestHeader('cache-control', 'no-cache')
+  for (const [name, value] of Object.entries(sent.headers ?? {})) request.setRequestHeader(name, value)
   const signer = sent.credentials ?? credentials
   if (signer === null && method === 'POST' && setupCode.value !== '')
     request.setRequestHeader('x-backpack-setup-code', setupCode.value)

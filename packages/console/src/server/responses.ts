@@ -69,15 +69,20 @@ export interface CreatedKey extends Report {
   readonly secretKey: string
 }
 
-export interface Dimensions {
+export interface ImageDetails {
   readonly width: number
   readonly height: number
+  /** By the camera's clock, without a zone. */
+  readonly takenAt?: string | undefined
+  readonly camera?: string | undefined
+  /** Absent if the metadata cannot be read. */
+  readonly hasPosition?: boolean | undefined
 }
 
 export interface Copies {
   readonly shard: string
   readonly nodes: readonly {
-    readonly id: string
+    readonly name: string
     readonly state: 'stored' | 'outdated' | 'missing' | 'unreachable'
   }[]
 }
@@ -135,7 +140,7 @@ export interface Health {
   readonly alarms: readonly Alarm[]
   readonly underReplicated: number | null
   readonly shards: readonly ShardHealth[]
-  readonly servers: readonly { readonly id: string; readonly up: boolean }[]
+  readonly servers: readonly { readonly id: string; readonly name: string; readonly up: boolean }[]
   readonly queue: {
     readonly figures: { readonly total: number; readonly parked: number; readonly oldestAgeMs: number } | null
   }
@@ -151,20 +156,122 @@ export interface Health {
   readonly history: readonly Sample[]
 }
 
+/** A warning, and the command that resolves it. */
+export interface Advice {
+  readonly says: string
+  readonly command: string
+}
+
+export interface DiskView {
+  /** A directory, or the URL of a store. */
+  readonly place: string
+  readonly shard: string
+  readonly isUp: boolean
+  readonly usedBytes?: number | undefined
+  readonly availableBytes?: number | undefined
+}
+
+/** The sentences have no full stop. */
+export interface Safety {
+  readonly atMs: number
+  readonly copies: { readonly count: string; readonly loss: string; readonly advice: readonly Advice[] }
+  /** A cluster does not record its backups. */
+  readonly backups?:
+    | {
+        readonly targets: readonly {
+          readonly target: string
+          readonly succeededAtMs?: number | undefined
+          readonly verifiedAtMs?: number | undefined
+        }[]
+        readonly advice: readonly Advice[]
+      }
+    | undefined
+  readonly history: {
+    /** The earliest time that a rewind can reach. 0: any. Null: unknown. */
+    readonly sinceMs: number | null
+    /** False if compaction may drop the history at any moment. */
+    readonly isKept: boolean
+    readonly retention: string
+    /** The buckets whose history begins later. */
+    readonly emptied: readonly { readonly bucket: string; readonly atMs: number }[]
+    readonly advice: readonly Advice[]
+  }
+  readonly space: {
+    readonly disks: readonly DiskView[]
+    /** Null during the first day. A cluster has none. */
+    readonly forecast?: { readonly bytesPerDay: number; readonly fullAtMs: number | null } | null | undefined
+    readonly advice: readonly Advice[]
+  }
+}
+
+/** Objects, and everything that begins with the prefixes. Both are relative to the folder. */
+export interface Selection {
+  readonly folder: string
+  readonly keys: readonly string[]
+  readonly prefixes: readonly string[]
+}
+
+/** Why an object was left as it is. */
+export interface Problem {
+  readonly key: string
+  readonly message: string
+}
+
+export interface DeletedBatch {
+  readonly count: number
+  readonly problems: readonly Problem[]
+  /** The period of the deletions, by the clock of versions. */
+  readonly fromMs: number
+  readonly untilMs: number
+}
+
+export interface Move {
+  readonly key: string
+  readonly to: string
+  /** If given, only this version is moved. */
+  readonly etag?: string | undefined
+}
+
+export interface MovedBatch {
+  /** For each object that was moved, the move that takes it back. */
+  readonly reversals: readonly Move[]
+  readonly problems: readonly Problem[]
+}
+
+export interface Restored {
+  readonly count: number
+  /** How many were waiting when this request began. */
+  readonly total: number
+  readonly isComplete: boolean
+  /** The first of `problemCount`. The last response has those of all earlier ones, too. */
+  readonly problems: readonly Problem[]
+  readonly problemCount: number
+}
+
+export interface EarlierVersion {
+  readonly name: string
+  readonly version: string
+  readonly sizeBytes: number
+  readonly modifiedAtMs: number
+  readonly replacedAtMs: number
+  /** False if it was overwritten. */
+  readonly deleted: boolean
+  /** Absent: until its space is reclaimed. */
+  readonly restorableUntilMs?: number | undefined
+}
+
 export interface TrashPage {
-  /** By name, and for each name the newest first. */
-  readonly entries: readonly {
-    readonly name: string
-    readonly version: string
-    readonly sizeBytes: number
-    readonly replacedAtMs: number
-    /** False if it was overwritten. */
-    readonly deleted: boolean
-    /** Absent: until its space is reclaimed. */
-    readonly restorableUntilMs?: number | undefined
-  }[]
-  /** Whether there are more, which a longer prefix or a later time would show. */
-  readonly isTruncated: boolean
+  /** The latest deletion first. */
+  readonly entries: readonly EarlierVersion[]
+  /** Of all pages. */
+  readonly total: number
+  readonly hasMore: boolean
+}
+
+export interface Versions {
+  readonly current?: string | undefined
+  /** The newest first. */
+  readonly earlier: readonly EarlierVersion[]
 }
 
 /** The plan or the result of a rewind. */

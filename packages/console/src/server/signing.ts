@@ -110,6 +110,6 @@ function scopeOf(request: SignedRequest): string {
   return `${timeOf(request).slice(0, 8)}/us-east-1/s3/aws4_request`
 }
 
-function hashOf(text: string): string {
+export function hashOf(text: string): string {
   return bytesToHex(sha256(utf8ToBytes(text)))
 }

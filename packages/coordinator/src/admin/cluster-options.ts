@@ -12,7 +12,7 @@ import type { Secret } from '@backpack/protocol'
 import { existsSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import * as z from 'zod'
-import { diskNamer } from '../server/disks/disk-names.js'
+import { diskNamer } from '../disks/disk-names.js'
 import { openServerTree } from '../server/server-tree.js'
 
 const defaultRoot = '/backpack'

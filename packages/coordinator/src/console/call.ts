@@ -7,6 +7,7 @@ import type { Signature } from '../api/auth/signature.js'
 import type { ConsoleContext } from '../api/combined/start-combined.js'
 import { ApiError } from '../api/common/api-error.js'
 import type { ApiRequest } from '../api/common/messages.js'
+import type { LoggedRequest } from '../core/index.js'
 
 export interface ConsoleCall extends ConsoleContext {
   readonly request: ApiRequest
@@ -15,6 +16,16 @@ export interface ConsoleCall extends ConsoleContext {
   readonly query: ReadonlyMap<string, string>
   /** The parsed body of a POST. */
   readonly body: unknown
+  /** The line of the request in the request log. Undefined if there is no log. */
+  readonly logged: Omit<LoggedRequest, 'status'> | undefined
+}
+
+/** A request for many objects gets a line for each of them. */
+export function logObject(
+  { core, logged }: ConsoleCall,
+  object: Pick<LoggedRequest, 'name' | 'source' | 'status'> & { readonly operation?: string },
+): void {
+  if (logged !== undefined) core.requestLog?.write({ ...logged, ...object })
 }
 
 /** Throws like checkRight(). As in S3, a bucket without keys is refused to a request that does not come from this machine. */

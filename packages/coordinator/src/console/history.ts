@@ -1,6 +1,6 @@
-// The trash of a bucket, and its rewind. A removed bucket is unknown here, even to admins: only the command brings one back.
+// The access to a bucket's history, and its rewind. A removed bucket is unknown here, even to admins: only the command brings one back.
 import { parseArguments } from '@backpack/command-line'
-import type { RewindView, TrashPage } from '@backpack/console'
+import type { RewindView } from '@backpack/console'
 import * as z from 'zod'
 import { verifiedIn } from '../api/auth/bucket-rights.js'
 import { clientActor } from '../api/auth/client-actor.js'
@@ -9,14 +9,12 @@ import type { Core, CoreBucket, RewindReport } from '../core/index.js'
 import { auditedRewind } from '../settings/audited-rewind.js'
 import { allowedBucket, type ConsoleCall } from './call.js'
 
-const entriesMax = 1_000
 /** Each call makes the stores scan their indexes, and a rewind keeps them from dropping trash. */
-const bucketsAtOnceMax = 4
+const callsAtOnceMax = 4
 const callMsMax = 15 * 60_000
 const clientCheckMs = 250
 
-/** The buckets for which a call is running. */
-const busyBuckets = new WeakMap<Core, Set<string>>()
+const runningCalls = new WeakMap<Core, Set<string>>()
 
 const prefix = z.string().max(1_024).default('')
 const pastMs = z
@@ -24,24 +22,12 @@ const pastMs = z
   .min(0)
   .refine((timeMs) => timeMs <= Date.now(), 'is in the future')
 
-const trashSchema = z.strictObject({ prefix, sinceMs: pastMs.optional() })
 const rewindSchema = z.strictObject({
   prefix,
   toMs: pastMs,
   deleteNewer: z.boolean().default(false),
   includeUncertain: z.boolean().default(false),
 })
-
-export function listTrash(call: ConsoleCall): Promise<TrashPage> {
-  return withHistory(call, trashSchema, async (bucket, options) => {
-    const entries = []
-    for await (const entry of await bucket.listTrash(options)) {
-      if (entries.length === entriesMax) return { entries, isTruncated: true }
-      entries.push(entry)
-    }
-    return { entries, isTruncated: false }
-  })
-}
 
 export function planRewind(call: ConsoleCall): Promise<RewindView> {
   return withHistory(call, rewindSchema, async (bucket, options) => viewOf(await bucket.planRewind(options)))
@@ -57,21 +43,31 @@ export function rewind(call: ConsoleCall): Promise<RewindView> {
   })
 }
 
-/** Checks the access and the body, and runs `work` until the client leaves or the time is up. */
-async function withHistory<Options extends object, Result>(
+/** Checks the access and the body. */
+export function allowedHistory<Options>(
   call: ConsoleCall,
   schema: z.ZodType<Options>,
-  work: (bucket: CoreBucket, options: Options & { signal: AbortSignal }) => Promise<Result>,
-): Promise<Result> {
+): { bucket: CoreBucket; options: Options } {
   const { name, access } = allowedBucket(call, 'write')
   // Where anybody may upload, strangers must not see or bring back what the owner has deleted.
   if (access !== 'open' && verifiedIn(access, call.signature) === undefined)
     throw new ApiError('AccessDenied', `This requires a key that may write to bucket ${name}`)
-  const options = parseArguments(schema, call.body)
-  const busy = busyBuckets.get(call.core) ?? new Set()
-  if (busy.has(name) || busy.size >= bucketsAtOnceMax)
+  return { bucket: call.core.bucket(name), options: parseArguments(schema, call.body) }
+}
+
+/** Like allowedHistory(), and runs `work` until the client leaves or the time is up. A bucket has one call of each `kind` at a time. */
+export async function withHistory<Options extends object, Result>(
+  call: ConsoleCall,
+  schema: z.ZodType<Options>,
+  work: (bucket: CoreBucket, options: Options & { signal: AbortSignal }) => Promise<Result>,
+  kind: 'searches' | 'previews' = 'searches',
+): Promise<Result> {
+  const { bucket, options } = allowedHistory(call, schema)
+  const name = `${kind} ${bucket.name}`
+  const running = runningCalls.get(call.core) ?? new Set()
+  if (running.has(name) || running.size >= callsAtOnceMax)
     throw new ApiError('SlowDown', 'Another search of the trash or rewind is running: try again later')
-  busyBuckets.set(call.core, busy.add(name))
+  runningCalls.set(call.core, running.add(name))
   const controller = new AbortController()
   const untilMs = performance.now() + callMsMax
   const check = async () => {
@@ -85,10 +81,10 @@ async function withHistory<Options extends object, Result>(
   }
   const timer = setInterval(() => void check(), clientCheckMs)
   try {
-    return await work(call.core.bucket(name), { ...options, signal: controller.signal })
+    return await work(bucket, { ...options, signal: controller.signal })
   } finally {
     clearInterval(timer)
-    busy.delete(name)
+    running.delete(name)
   }
 }
 

@@ -5,7 +5,8 @@ import { CliError } from '@backpack/command-line'
 import { uncached } from '@backpack/protocol'
 import { logFailure, parseJson } from '@backpack/system'
 import { hash } from 'node:crypto'
-import { type LoggedRequest, requireWaiting } from '../core/index.js'
+import { Readable } from 'node:stream'
+import { type Core, type LoggedRequest, requireWaiting } from '../core/index.js'
 import { denialOf, verifiedAnywhere } from '../api/auth/bucket-rights.js'
 import { senderOf } from '../api/auth/client-actor.js'
 import { readClaim, SignatureV4 } from '../api/auth/sigv4.js'
@@ -14,13 +15,20 @@ import { ApiError, apiStatuses, asApiError } from '../api/common/api-error.js'
 import type { ApiRequest, ApiResponse } from '../api/common/messages.js'
 import { invalidUri, parseTarget } from '../api/common/target.js'
 import { consolePage, describeHealth } from '../api/status/console-page.js'
+import { describeSafety } from '../api/status/describe-safety.js'
+import { sendArchive } from './archive.js'
+import { deleteBatch, moveBatch } from './batches.js'
 import { changeSetting, describeSession, describeUsage } from './buckets.js'
-import { type ConsoleCall, maySeeHealth, requireAdmin } from './call.js'
-import { listTrash, planRewind, rewind } from './history.js'
+import { allowedBucket, type ConsoleCall, maySeeHealth, requireAdmin } from './call.js'
+import { planRewind, rewind } from './history.js'
 import { addKey, grantAccess, listKeys, removeKey } from './keys.js'
-import { findCopies, measureImage, restoreObject } from './objects.js'
+import { describeImage, findCopies } from './objects.js'
+import { listTrash, listVersions, previewVersion, restoreDeleted, restoreVersion } from './trash.js'
 
 const bodyBytesMax = 64 * 1024
+/** For the routes whose body names many objects. */
+const listBytesMax = 2 * 1024 * 1024
+const listRoutes = new Set(['POST delete', 'POST move', 'POST restore', 'POST archive'])
 
 const routes = new Map<string, (call: ConsoleCall) => unknown>([
   ['GET session', describeSession],
@@ -30,20 +38,28 @@ const routes = new Map<string, (call: ConsoleCall) => unknown>([
   ['POST keys', addKey],
   ['POST revoke', removeKey],
   ['POST grant', grantAccess],
-  ['GET dimensions', measureImage],
+  ['GET image', describeImage],
   ['GET copies', findCopies],
-  ['POST undelete', restoreObject],
+  ['POST delete', deleteBatch],
+  ['POST move', moveBatch],
+  ['POST archive', sendArchive],
   ['POST trash', listTrash],
+  ['POST versions', listVersions],
+  ['POST preview', previewVersion],
+  ['POST restore', restoreDeleted],
+  ['POST restore-version', restoreVersion],
   ['POST rewind-plan', planRewind],
   ['POST rewind', rewind],
-  [
-    'GET health',
-    (call) => {
-      requireAdmin(maySeeHealth(call))
-      return describeHealth(call.core)
-    },
-  ],
+  ['GET health', forAdmins(describeHealth)],
+  ['GET safety', forAdmins(describeSafety)],
 ])
+
+function forAdmins(describe: (core: Core) => unknown): (call: ConsoleCall) => unknown {
+  return (call) => {
+    requireAdmin(maySeeHealth(call))
+    return describe(call.core)
+  }
+}
 
 /** Never rejects. */
 export async function handleConsoleRequest(
@@ -53,15 +69,18 @@ export async function handleConsoleRequest(
   const { method } = request
   const { requestLog } = context.core
   const logged = requestLog && describeRequest(context, request)
-  const { status, headers, body } = await respond(context, request).catch((thrown: unknown) => {
+  const { status, headers, body } = await respond(context, request, logged).catch((thrown: unknown) => {
     const { apiCode, message } =
       thrown instanceof CliError ? new ApiError('InvalidArgument', thrown.message) : asApiError(thrown)
     if (apiStatuses[apiCode] >= 500)
       logFailure(context.core.log, thrown, { method, target: request.target.split('?')[0] }, 'request failed')
+    // The response to a form is shown to the user as it is.
+    if (request.target.startsWith('/-/ui/archive'))
+      return responseOf(apiStatuses[apiCode], 'text/plain', message)
     return jsonResponse(apiStatuses[apiCode], { error: message, code: apiCode })
   })
   if (logged !== undefined) requestLog?.write({ ...logged, status })
-  headers['Content-Length'] = String(Buffer.isBuffer(body) ? body.length : 0)
+  if (!(body instanceof Readable)) headers['Content-Length'] = String(Buffer.isBuffer(body) ? body.length : 0)
   return { status, headers, body: method === 'HEAD' ? undefined : body }
 }
 
@@ -86,49 +105,72 @@ function describeRequest(
   }
 }
 
-async function respond(context: ConsoleContext, request: ApiRequest): Promise<ApiResponse> {
+async function respond(
+  context: ConsoleContext,
+  request: ApiRequest,
+  logged: ConsoleCall['logged'],
+): Promise<ApiResponse> {
   const { method, headers } = request
   const target = parseTarget(request.target)
   if (target.path === '/-/ui' && (method === 'GET' || method === 'HEAD'))
     return consolePage('all', headers.get('accept-encoding'))
   if (target.path === '/-/ui/' && method === 'GET') return { status: 302, headers: { Location: '../ui' } }
-  const route = routes.get(`${method} ${target.path.slice('/-/ui/'.length)}`)
+  const name = `${method} ${target.path.slice('/-/ui/'.length)}`
+  const route = routes.get(name)
   if (route === undefined) throw new ApiError('MethodNotAllowed', 'The console has no such route')
   if (target.isQueryMalformed) throw invalidUri()
   const claim = readClaim(headers, target, Date.now())
-  if (claim?.isLink === true) throw new ApiError('AccessDenied', 'The console accepts no presigned links')
-  const body = method === 'POST' ? await readBody(request, claim?.payloadHash) : undefined
-  if (method === 'POST') await requireWaiting(request.requester)
+  const isForm = route === sendArchive
+  if (claim?.isLink === true && !isForm)
+    throw new ApiError('AccessDenied', 'The console accepts no presigned links')
   const signature = claim && new SignatureV4(claim, request, target)
+  const call = { ...context, request, signature, query: target.query, body: undefined, logged }
+  // Only those who may use the bucket can make the server hold a large body.
+  if (listRoutes.has(name)) allowedBucket(call, 'list')
+  let body: unknown
+  if (method === 'POST') {
+    const bytes = await readBody(request, listRoutes.has(name) ? listBytesMax : bodyBytesMax)
+    body = isForm
+      ? parseBody(
+          new URLSearchParams(bytes.toString()).get('selection') ?? '',
+          target.query.get('sha256') ?? '',
+        )
+      : parseBody(bytes, claim?.payloadHash)
+    await requireWaiting(request.requester)
+  }
   const snapshot = context.core.snapshot()
   if (signature !== undefined && verifiedAnywhere(snapshot, signature) === undefined)
     throw denialOf(snapshot, signature)
-  return jsonResponse(200, await route({ ...context, request, signature, query: target.query, body }))
+  return isForm ? sendArchive({ ...call, body }) : jsonResponse(200, await route({ ...call, body }))
+}
+
+async function readBody({ headers, body }: ApiRequest, bytesMax: number): Promise<Buffer> {
+  if (!(Number(headers.get('content-length')) <= bytesMax))
+    throw new ApiError('MaxMessageLengthExceeded', `The body needs a Content-Length of at most ${bytesMax}`)
+  const parts: Buffer[] = []
+  for await (const part of body.parts()) parts.push(Buffer.from(part))
+  return Buffer.concat(parts)
 }
 
 /** `signedHash` is undefined for an anonymous request. */
-async function readBody({ headers, body }: ApiRequest, signedHash: string | undefined): Promise<unknown> {
-  if (!(Number(headers.get('content-length')) <= bodyBytesMax))
-    throw new ApiError(
-      'MaxMessageLengthExceeded',
-      `The body needs a Content-Length of at most ${bodyBytesMax}`,
-    )
-  const parts: Buffer[] = []
-  for await (const part of body.parts()) parts.push(Buffer.from(part))
-  const bytes = Buffer.concat(parts)
-  if (signedHash !== undefined && signedHash !== hash('sha256', bytes))
+function parseBody(json: Buffer | string, signedHash: string | undefined): unknown {
+  if (signedHash !== undefined && signedHash !== hash('sha256', json))
     throw new ApiError('XAmzContentSHA256Mismatch', 'The signature must cover the SHA-256 of the body')
-  const value = parseJson(bytes.toString())
+  const value = parseJson(json.toString())
   if (typeof value !== 'object' || value === null)
     throw new ApiError('InvalidArgument', 'The body must be a JSON object')
   return value
 }
 
 function jsonResponse(status: number, value: unknown): ApiResponse {
+  return responseOf(status, 'application/json', JSON.stringify(value ?? null))
+}
+
+function responseOf(status: number, type: string, text: string): ApiResponse {
   const headers = {
-    'Content-Type': 'application/json; charset=utf-8',
+    'Content-Type': `${type}; charset=utf-8`,
     'Cache-Control': uncached,
     'X-Content-Type-Options': 'nosniff',
   }
-  return { status, headers, body: Buffer.from(JSON.stringify(value ?? null)) }
+  return { status, headers, body: Buffer.from(text) }
 }

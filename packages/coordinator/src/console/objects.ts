@@ -1,14 +1,13 @@
-// What the console shows of an object beyond its headers, and the undoing of a delete.
-import type { Copies, Dimensions } from '@backpack/console'
+// What the console shows of an object beyond its headers.
+import type { Copies, ImageDetails } from '@backpack/console'
 import type { Original, ReplicaState } from '../core/index.js'
-import type { Right } from '../api/auth/bucket-rights.js'
-import { ApiError } from '../api/common/api-error.js'
+import { diskNamerOf } from '../api/status/describe-safety.js'
 import { allowedBucket, type ConsoleCall, maySeeHealth, requireAdmin } from './call.js'
 
 /** Undefined if the object is not an image. */
-export async function measureImage(call: ConsoleCall): Promise<Dimensions | undefined> {
+export async function describeImage(call: ConsoleCall): Promise<ImageDetails | undefined> {
   const original = await findOriginal(call)
-  return (await call.images()).measure(original, call.request)
+  return (await call.images()).describe(original, call.request)
 }
 
 /** Only administrators learn about nodes. */
@@ -20,26 +19,14 @@ export async function findCopies(call: ConsoleCall): Promise<Copies> {
     return 'unreachable' in replica ? 'unreachable' : 'missing'
   }
   const replicas = await call.core.replicas.inspect({ shard, name: photo.name })
+  const named = diskNamerOf(call.core)
   return {
     shard: shard.id,
-    nodes: replicas.map((replica) => ({ id: replica.node.id, state: stateOf(replica) })),
+    nodes: replicas.map((replica) => ({ name: named(`Node ${replica.node.id}`), state: stateOf(replica) })),
   }
 }
 
-/** Restores only a deleted object. Otherwise a late or repeated undo would replace a newer upload. */
-export async function restoreObject(call: ConsoleCall): Promise<void> {
-  const { bucket, key } = allowedObject(call, 'write')
-  if ((await bucket.head(key)) !== undefined)
-    throw new ApiError('OperationAborted', 'An object of this name exists, so nothing was restored')
-  await bucket.undelete(key)
-}
-
 function findOriginal(call: ConsoleCall): Promise<Original> {
-  const { bucket, key } = allowedObject(call, 'list')
-  return call.core.variants.findOriginal({ name: bucket.storedName(key) })
-}
-
-function allowedObject(call: ConsoleCall, right: Right) {
-  const { name } = allowedBucket(call, right)
-  return { bucket: call.core.bucket(name, call.request.requester), key: call.query.get('key') ?? '' }
+  const bucket = call.core.bucket(allowedBucket(call, 'list').name)
+  return call.core.variants.findOriginal({ name: bucket.storedName(call.query.get('key') ?? '') })
 }

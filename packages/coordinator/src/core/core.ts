@@ -12,7 +12,7 @@ import {
 } from '@backpack/cluster-model'
 import { type NodeBlob, queryStoreFeatures, type ReadEnd, type StoredVariant } from '@backpack/store-client'
 import type { Departures, Requester } from '@backpack/http-server'
-import type { Tags } from '@backpack/protocol'
+import { msOfVersion, type Tags } from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
 import type {
   Bucket,
@@ -72,8 +72,10 @@ import { putInParts } from './bucket/multipart/put-in-parts.js'
 import { getPhoto, headPhoto, layoutOfPhoto, type PhotoLayout } from './bucket/objects/read-photo.js'
 import { allowTags, retagObject } from './bucket/objects/retag-object.js'
 import type { RewindCallbacks, RewindOptions, RewindReport } from './bucket/objects/rewind-types.js'
-import { planRewind, rewindBucket } from './bucket/rewind/rewind-bucket.js'
-import type { SavedBucket } from './bucket/rewind/saved-source.js'
+import type { History, HistoryOptions, ObjectVersion } from './bucket/history/history.js'
+import { readHistory } from './bucket/history/read-history.js'
+import { readEarlier } from './bucket/rewind/read-earlier.js'
+import { planRewind, rewindBucket, type RewindOrigin } from './bucket/rewind/rewind-bucket.js'
 import { deletedVersionsOf, undeleteObject } from './bucket/undelete-object.js'
 import { completeUpload, listParts, putPart } from './bucket/multipart/upload-parts.js'
 import {
@@ -163,9 +165,14 @@ export interface CoreBucket extends Omit<Bucket<BucketBody, InternalOptions>, 'g
   abortRuleOf(name: string): string | undefined
   /** The options with which a multipart upload was begun. Throws UPLOAD_UNKNOWN. */
   uploadOptions(upload: UploadAddress): Promise<PhotoOptions & InternalOptions>
-  /** With `from`, the earlier state comes from that backup. */
-  planRewind(options: RewindOptions, from?: SavedBucket): Promise<RewindReport>
-  rewind(options: RewindOptions & RewindCallbacks, from?: SavedBucket): Promise<RewindReport>
+  /** See readHistory(). */
+  history(options: HistoryOptions): Promise<History>
+  /** See readEarlier(). */
+  readEarlier(version: ObjectVersion, signal?: AbortSignal): AsyncIterable<Uint8Array>
+  /** The time of the versions that are written now, which the system clock may lag behind. */
+  versionTimeMs(): Promise<number>
+  planRewind(options: RewindOptions, from?: RewindOrigin): Promise<RewindReport>
+  rewind(options: RewindOptions & RewindCallbacks, from?: RewindOrigin): Promise<RewindReport>
   /** See findOrphans(). */
   orphans(signal?: AbortSignal): AsyncIterable<OrphanedUpload>
   /** See removeOrphan(). */
@@ -405,11 +412,23 @@ class BucketPhotos implements CoreBucket {
     return listTrash(this.#scope, options)
   }
 
-  planRewind(options: RewindOptions, from?: SavedBucket) {
+  history(options: HistoryOptions) {
+    return readHistory(this.#scope, options)
+  }
+
+  readEarlier(version: ObjectVersion, signal?: AbortSignal) {
+    return readEarlier(this.#scope, version, signal)
+  }
+
+  async versionTimeMs() {
+    return msOfVersion(await this.#scope.context.versions.next())
+  }
+
+  planRewind(options: RewindOptions, from?: RewindOrigin) {
     return planRewind(this.#scope, options, from)
   }
 
-  rewind(options: RewindOptions & RewindCallbacks, from?: SavedBucket) {
+  rewind(options: RewindOptions & RewindCallbacks, from?: RewindOrigin) {
     return rewindBucket(this.#scope, options, from)
   }
 

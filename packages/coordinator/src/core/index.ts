@@ -115,3 +115,8 @@ export type { TaskSink } from './queue/queue-link.js'
 export { signTasks } from './queue/signed-tasks.js'
 export { shareRoom } from './nodes/share-room.js'
 export { canUploadElsewhere } from './alarms/disk-alarms.js'
+
+// The history of a bucket, for the console
+export type { ObjectHistory, ObjectVersion } from './bucket/history/history.js'
+export { trashOf } from './bucket/history/list-trash.js'
+export type { ChooseVersion } from './bucket/rewind/history-source.js'

@@ -14,6 +14,7 @@ import { existsSync, readdirSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import * as z from 'zod'
+import { growthFile } from '../disks/growth.js'
 
 export const dataFiles = {
   model: 'cluster.json',
@@ -25,7 +26,7 @@ export const dataFiles = {
   /** The disks and replicas that options have ever added. */
   added: 'added.json',
   /** Daily samples of the used space. */
-  growth: 'growth.json',
+  growth: growthFile,
   /** Not `.ballast`: after a takeover, a store has the same directory. */
   ballast: '.server-ballast',
   /** Marks the target of `backpack backup`. */

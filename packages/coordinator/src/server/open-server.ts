@@ -31,8 +31,8 @@ import {
   refuseStart,
 } from './data-directory.js'
 import { openLockedQueue, openQueueForServer } from './directory-lock.js'
-import { sampleGrowth } from './disks/growth.js'
-import { type Place, placeOf } from './disks/layout.js'
+import { sampleGrowth } from '../disks/growth.js'
+import { type Place, placeOf } from '../disks/layout.js'
 import { LocalStores } from './local-stores.js'
 import { type CopyOptions, setUpCopies, startKnownCopies } from './set-up-copies.js'
 import { applyRetention, initRetention } from './set-up-retention.js'

@@ -31,7 +31,7 @@ import {
   replicaUrlOf,
   warnOfRootDisk,
 } from './disks/check-places.js'
-import { type Place, placeOf } from './disks/layout.js'
+import { type Place, placeOf } from '../disks/layout.js'
 import { type LocalStores, localStoresIn } from './local-stores.js'
 
 const shardId = '1'

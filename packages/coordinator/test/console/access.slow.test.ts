@@ -42,7 +42,7 @@ describe('on a server with an admin key', () => {
     { user: 'root', expiresIn: 60 },
   ]
 
-  // A POST has a body that is refused once access is granted: with 400, or 409 because the object exists.
+  // A POST has a body that is refused with 400 once access is granted.
   test.each([
     ['GET session', '200 200 200 200 403 403'],
     ['GET health', '403 403 403 200 403 403'],
@@ -54,11 +54,17 @@ describe('on a server with an admin key', () => {
     ['POST setting?bucket=photos&name=allow', '403 403 403 400 403 403'],
     ['POST setting?bucket=photos&name=variants', '403 403 403 403 403 403'],
     ['POST setting?bucket=open&name=variants', '403 403 403 400 403 403'],
-    ['GET dimensions?bucket=photos&key=empty', '403 200 200 403 403 403'],
-    ['GET dimensions?bucket=site&key=empty', '403 403 200 403 403 403'],
+    ['GET image?bucket=photos&key=empty', '403 200 200 403 403 403'],
+    ['GET image?bucket=site&key=empty', '403 403 200 403 403 403'],
     ['GET copies?bucket=photos&key=empty', '403 403 403 403 403 403'],
     ['GET copies?bucket=open&key=empty', '403 403 403 200 403 403'],
-    ['POST undelete?bucket=photos&key=empty', '403 403 409 403 403 403'],
+    ['GET safety', '403 403 403 200 403 403'],
+    ...['delete', 'move', 'restore', 'restore-version', 'versions', 'preview'].map((route) => [
+      `POST ${route}?bucket=photos`,
+      '403 403 400 403 403 403',
+    ]),
+    ['POST archive?bucket=photos', '403 400 400 403 403 403'],
+    ['POST archive?bucket=site', '403 403 400 403 403 403'],
   ])('%s', async (route, expected) => {
     const { outcome } = await shared()
     const body = route.startsWith('POST') ? json({}) : {}
@@ -120,8 +126,8 @@ describe('on a server with an admin key', () => {
     ['revoke', { accessKey: 'backpack-cluster' }, 'reserved'],
     ['grant?bucket=open', { accessKey: '*', access: 'write' }, 'no key'],
     ['grant?bucket=open', { accessKey: 'backpack-cluster', access: 'read' }, 'no key'],
-    ['undelete?bucket=open&key=never', {}, 'to restore'],
-    ['undelete?bucket=open', {}, 'name'],
+    ['delete?bucket=open', { keys: 'empty' }, 'keys'],
+    ['move?bucket=open', { moves: [{ key: 'empty' }] }, 'moves'],
   ])('POST %s with %j is refused, and changes nothing', async (route, body, message) => {
     const { ask, tree } = await shared()
     const lists = () => Promise.all([tree.get(treePaths.bucketsMap), tree.get(treePaths.adminAcl)])
@@ -136,7 +142,9 @@ describe('on a server with an admin key', () => {
     const sent = { ...anonymous, headers: { host: 'photos.example' } }
     expect(JSON.parse((await ask('GET /-/ui/session', sent)).text)).toMatchObject({ buckets: [] })
     expect((await ask('GET /-/ui/usage', sent)).text).toBe('[]')
-    expect(await outcome('POST /-/ui/undelete?bucket=open&key=empty', { ...sent, ...json({}) })).toBe('403')
+    expect(await outcome('POST /-/ui/delete?bucket=open', { ...sent, ...json({ keys: ['empty'] }) })).toBe(
+      '403',
+    )
   })
 
   test('a signature covers the body, which is bounded', async () => {
@@ -154,12 +162,12 @@ describe('on a server with an admin key', () => {
     expect(coordinator.snapshot.buckets.get('photos')?.publicAccess).toBeUndefined()
   })
 
-  test('the page needs no key, and has at most 100 KB', async () => {
+  test('the page needs no key, and has less than 60 KB gzipped', async () => {
     const { body, headers } = await (await shared()).ask('GET /-/ui', {
       ...anonymous,
       headers: { 'accept-encoding': 'gzip, br' },
     })
-    expect(body.length).toBeLessThan(100_000)
+    expect(body.length).toBeLessThan(60_000)
     expect(gunzipSync(body).toString()).toContain('<body data-views="all">')
     expect(headers['content-security-policy']).toMatch(/script-src 'sha256-[^' ]+';/)
   })

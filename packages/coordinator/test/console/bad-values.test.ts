@@ -24,7 +24,9 @@ test('a value of the wrong shape is a client error in every field of every setti
     'keys?': 'accessKey buckets',
     'revoke?': 'accessKey',
     'grant?': 'accessKey',
-    'undelete?key=empty': 'version',
+    'delete?': 'keys',
+    'move?': 'moves',
+    'restore?': 'selection',
   }
   for (const value of [`${'['.repeat(30_000)}${']'.repeat(30_000)}`, '{"toString":1}', '[{"toString":1}]'])
     for (const [route, names] of Object.entries(fields))

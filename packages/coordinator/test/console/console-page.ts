@@ -2,6 +2,7 @@
 import { openBrowser } from '@backpack/test-cluster/browser'
 import { requestOnce } from '@backpack/test-cluster/raw-http'
 import axe from 'axe-core'
+import { execFileSync } from 'node:child_process'
 import sharp from 'sharp'
 import { expect, onTestFinished } from 'vitest'
 import { type BackpackOptions, startBackpack } from '../../src/server.js'
@@ -12,14 +13,16 @@ export type Page = Awaited<ReturnType<Awaited<ReturnType<typeof openBrowser>>['n
 export const admin = { accessKey: 'root', secretKey: tokenOf('root') }
 
 /** A `host` resolves to the server, and is not a secure context. */
-export async function openConsole(options: BackpackOptions = {}, host = '127.0.0.1') {
+export async function openConsole(options: BackpackOptions = {}, host = '127.0.0.1', launch = openBrowser) {
   const server = await startBackpack(options)
   onTestFinished(() => server.close())
   const { port } = new URL(server.url)
   const origin = `http://${host}:${port}`
-  const browser = await openBrowser(['console.test'])
+  const browser = await launch(['console.test'])
   const viewport = { width: 1_280, height: 800 }
-  const page = await (await browser.newContext({ viewport, locale: 'en-US', timezoneId: 'UTC' })).newPage()
+  const page = await (
+    await browser.newContext({ viewport, locale: 'en-US', timezoneId: 'UTC', hasTouch: host !== '127.0.0.1' })
+  ).newPage()
   page.setDefaultTimeout(120_000)
   /** Script errors, policy violations, dialogs and requests to other origins. */
   const complaints: string[] = []
@@ -59,13 +62,14 @@ export async function openConsole(options: BackpackOptions = {}, host = '127.0.0
   const open = (fragment = '') => page.goto(`${origin}/-/ui${fragment}`)
   /** The topmost dialog is the last in the document. */
   const press = (name: string) => page.getByRole('button', { name, exact: true }).last().click()
-  return { page, origin, setupCode: server.setupCode ?? '', complaints, ask, signIn, open, press }
+  return { page, server, origin, setupCode: server.setupCode ?? '', complaints, ask, signIn, open, press }
 }
 
 /** At the current size, in both colour schemes: axe-core finds no violation, and the page is not wider than the window. */
 export async function checkPage(page: Page): Promise<void> {
-  // A notice that expires during the check would leave axe-core with a detached element.
-  await expect.poll(() => page.locator('[data-notice]').count()).toBe(0)
+  // What disappears during the check would leave axe-core with a detached element.
+  const passing = page.locator('[data-notice]:not(.critical), .uploads:not(:has(ul)), .task')
+  await expect.poll(() => passing.count()).toBe(0)
   await page.evaluate(`${axe.source}; 0`)
   for (const colorScheme of ['dark', 'light'] as const) {
     await page.emulateMedia({ colorScheme })
@@ -77,6 +81,35 @@ export async function checkPage(page: Page): Promise<void> {
 
 export function tile(page: Page, name: string): ReturnType<Page['getByTitle']> {
   return page.getByTitle(name, { exact: true })
+}
+
+/** Waits for a notice. Dismisses it, or presses its other button. */
+export async function answerNotice(page: Page, text: string, button = 'Dismiss'): Promise<void> {
+  await page.locator('[data-notice]').filter({ hasText: text }).getByRole('button', { name: button }).click()
+}
+
+export function namesOn(page: Page): Promise<string[]> {
+  return page.locator('.tile .name').allTextContents()
+}
+
+/** As the operating system does it, so that folders arrive as folders. */
+export async function drop(page: Page, files: string[]): Promise<void> {
+  const session = await page.context().newCDPSession(page)
+  const event = { x: 300, y: 400, data: { items: [], files, dragOperationsMask: 1 } }
+  for (const type of ['dragEnter', 'dragOver'] as const)
+    await session.send('Input.dispatchDragEvent', { type, ...event })
+  await page.getByText('Drop to upload').waitFor()
+  await session.send('Input.dispatchDragEvent', { type: 'drop', ...event })
+}
+
+/** The contents by path, as Python's zipfile reads them, with their checksums verified. */
+export function unzip(file: string): Record<string, string> {
+  const script = `import json, sys, zipfile
+z = zipfile.ZipFile(sys.argv[1])
+print(json.dumps({n: z.read(n).decode('latin1') for n in z.namelist()}))`
+  return JSON.parse(
+    execFileSync('python3', ['-c', script, file], { encoding: 'utf8', maxBuffer: 2 ** 28 }),
+  ) as Record<string, string>
 }
 
 export function waitForFocus(locator: ReturnType<Page['locator']>): Promise<void> {

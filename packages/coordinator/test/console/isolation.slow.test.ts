@@ -21,6 +21,7 @@ test('an uploaded SVG or page does not run in the console, or with its origin in
   ] as const) {
     await open(`#bucket=photos&object=${key}`)
     await page.getByRole('dialog').locator(shown).waitFor()
+    if (key === 'a.svg') await page.getByLabel('Share').selectOption('The original, with its metadata')
     const link = await page.getByRole('textbox', { name: 'Presigned link' }).inputValue()
     expect((await page.goto(link))?.status()).toBe(200)
     expect(await page.evaluate('origin')).toBe('null')

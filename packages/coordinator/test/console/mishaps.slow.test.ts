@@ -59,7 +59,7 @@ test('of two files with one name, the second does not replace the first', async 
     mimeType: 'text/plain',
     buffer: Buffer.from(text),
   }))
-  await page.locator('input[type=file]').setInputFiles(files)
+  await page.locator('input[type=file]').first().setInputFiles(files)
   const status = await page.getByText(/^Uploaded/).textContent()
   const { headers } = await ask('HEAD', '/photos/a.txt')
   expect([status, headers.get('content-length')]).toEqual(['Uploaded 1 of 2 files', '0'])

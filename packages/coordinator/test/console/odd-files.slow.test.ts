@@ -4,17 +4,7 @@ import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { openConsole, type Page } from './console-page.js'
-
-/** As the operating system does it, so that folders arrive as folders. */
-async function drop(page: Page, files: string[]): Promise<void> {
-  const session = await page.context().newCDPSession(page)
-  const event = { x: 300, y: 400, data: { items: [], files, dragOperationsMask: 1 } }
-  for (const type of ['dragEnter', 'dragOver'] as const)
-    await session.send('Input.dispatchDragEvent', { type, ...event })
-  await page.getByText('Drop to upload').waitFor()
-  await session.send('Input.dispatchDragEvent', { type: 'drop', ...event })
-}
+import { drop, openConsole } from './console-page.js'
 
 test('the odd entries of a dropped folder are listed, and the other files are uploaded', async () => {
   const { page, ask, open } = await openConsole()
@@ -22,7 +12,15 @@ test('the odd entries of a dropped folder are listed, and the other files are up
   const latin1 = (name: string) => Buffer.from(join(folder, name), 'latin1')
   const deep = join(...Array<string>(5).fill('x'.repeat(250)))
   for (const name of ['sub/caf\xe9', deep]) mkdirSync(latin1(name), { recursive: true })
-  for (const name of ['a.txt', 'caf\xe9.txt', 'sub/caf\xe9/b.txt', 'sub/c.txt', 'z.txt', `${deep}/long.txt`])
+  for (const name of [
+    'a.txt',
+    '.DS_Store',
+    'caf\xe9.txt',
+    'sub/caf\xe9/b.txt',
+    'sub/c.txt',
+    'z.txt',
+    `${deep}/long.txt`,
+  ])
     writeFileSync(latin1(name), 'x')
   symlinkSync('nowhere', join(folder, 'dangling'))
   await open('#bucket=photos')
@@ -31,6 +29,7 @@ test('the odd entries of a dropped folder are listed, and the other files are up
   await drop(page, [folder])
 
   await page.getByText('Uploaded 2 of 6 files').waitFor()
+  await page.getByText('Skipped 1 system file').waitFor()
   const problems = page.getByRole('list', { name: 'Files that were not uploaded' }).getByRole('listitem')
   expect((await problems.allTextContents()).sort()).toEqual([
     expect.stringMatching(/^d\/sub\/…: A name in this folder is not UTF-8/),

@@ -49,7 +49,7 @@ test('only a key that may write to the bucket sees its trash and rewinds it', as
     }
   }
   const page = JSON.parse((await post('trash', 'photos')).text) as TrashPage
-  expect(page).toMatchObject({ entries: [{ name: 'secret.jpg', deleted: true }], isTruncated: false })
+  expect(page).toMatchObject({ entries: [{ name: 'secret.jpg', deleted: true }], hasMore: false })
   const plan = JSON.parse((await post('rewind-plan', 'photos')).text) as RewindView
   expect(plan.restored).toBe(1)
   expect(JSON.stringify(plan)).not.toMatch(/shard|availableBytes/)
@@ -75,13 +75,26 @@ test('a wrong body is refused, and a removed bucket is unknown by name and by na
         expect((await post(route, bucket, { user })).outcome).toBe('404')
 })
 
-test('a listing ends after 1,000 versions, and a bucket has one search at a time', async () => {
+test('the trash comes in pages of 1,000, the latest deletion first, and a bucket has one search at a time', async () => {
   const { post, coordinator } = await serverWithTrash()
   const photos = coordinator.bucket('photos')
+  const cycle = (name: string) => photos.put(name, Buffer.from(name)).then(() => photos.delete(name))
   for (let round = 0; round < 11; round++)
-    await Promise.all(Array.from({ length: 100 }, (_, at) => photos.put(`${at}`, Buffer.from(`${round}`))))
+    await Promise.all(Array.from({ length: 100 }, (_, at) => cycle(`${at}.${round}`)))
   const responses = await Promise.all(Array.from({ length: 8 }, () => post('trash', 'photos')))
   expect(new Set(responses.map(({ outcome }) => outcome))).toEqual(new Set(['200', '503']))
-  const { entries, isTruncated } = JSON.parse((await post('trash', 'photos')).text) as TrashPage
-  expect([entries.length, isTruncated]).toEqual([1_000, true])
+  const first = JSON.parse((await post('trash', 'photos')).text) as TrashPage
+  expect([first.entries.length, first.total, first.hasMore]).toEqual([1_000, 1_101, true])
+  const { name, replacedAtMs } = first.entries.at(-1)!
+  const second = JSON.parse(
+    (await post('trash', 'photos', {}, { after: { name, replacedAtMs } })).text,
+  ) as TrashPage
+  const all = [...first.entries, ...second.entries]
+  expect([new Set(all.map((each) => each.name)).size, all.at(-1)?.name, second.hasMore]).toEqual([
+    1_101,
+    'secret.jpg',
+    false,
+  ])
+  const timesMs = all.map((each) => each.replacedAtMs)
+  expect(timesMs).toEqual(timesMs.toSorted((one, other) => other - one))
 })

@@ -63,6 +63,7 @@ test('scrolling shows every object in order, in both directions, with few tiles 
   await page.getByText('Delete this object?').waitFor()
   await press('Delete')
   await waitForFocus(tile(page, nameOf(top + 7)))
+  await page.getByText('Deleted 1 object.').waitFor()
   await page.keyboard.press('Control+z')
   await tile(page, nameOf(top + 6)).waitFor()
   await press('Back to the start')

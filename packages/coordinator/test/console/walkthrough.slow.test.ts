@@ -5,21 +5,20 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import sharp from 'sharp'
 import { expect, test } from 'vitest'
-import { admin, checkPage, openConsole, type Page, photo, tile, waitForFocus } from './console-page.js'
+import {
+  admin,
+  answerNotice,
+  checkPage,
+  drop,
+  openConsole,
+  photo,
+  tile,
+  waitForFocus,
+} from './console-page.js'
 
 const markup = `<img src=x onerror=alert(1)>"'&amp;.jpg`
 const hostileNames = [markup, '100% a+b #1?w=2;.jpg', 'ünï 猫 \u202egpj.jpg', 'back\\slash.jpg']
 const encoded = (key: string) => encodeURIComponent(key).replaceAll('%2F', '/')
-
-/** As the operating system does it, so that folders arrive as folders. */
-async function drop(page: Page, files: string[]): Promise<void> {
-  const session = await page.context().newCDPSession(page)
-  const event = { x: 300, y: 400, data: { items: [], files, dragOperationsMask: 1 } }
-  for (const type of ['dragEnter', 'dragOver'] as const)
-    await session.send('Input.dispatchDragEvent', { type, ...event })
-  await page.getByText('Drop to upload').waitFor()
-  await session.send('Input.dispatchDragEvent', { type: 'drop', ...event })
-}
 
 test.each([
   ['a desk', { width: 1_280, height: 800 }, '127.0.0.1'],
@@ -60,7 +59,6 @@ test.each([
       ])
     }
     await checkPage(page)
-    await press('Close')
 
     await tile(page, '<b>2026').click()
     await tile(page, 'may').click()
@@ -74,7 +72,7 @@ test.each([
     await tile(page, markup).click()
     const details = page.getByRole('dialog', { name: markup })
     await details.getByText('640 × 480').waitFor()
-    await details.getByText('Node 1: stored').waitFor()
+    await details.getByText(/^Disk \/.+: stored$/).waitFor()
     await details.locator('img.loaded').waitFor()
     await checkPage(page)
     const local = (url: string) =>
@@ -95,7 +93,7 @@ test.each([
     await press('Delete')
     await tile(page, markup).waitFor({ state: 'detached' })
     expect((await ask('HEAD', `/trips/${encoded(markup)}`)).status).toBe(404)
-    await page.getByRole('button', { name: 'Undo' }).click()
+    await answerNotice(page, 'Deleted 1 object.', 'Undo')
     await tile(page, markup).locator('img.loaded').waitFor()
     expect((await ask('GET', `/trips/${encoded(markup)}`)).body).toEqual(body)
 
@@ -128,7 +126,8 @@ test.each([
     await page.getByRole('link', { name: 'Buckets' }).click()
     await page.getByRole('link', { name: /^trips/ }).click()
     await tile(page, markup).locator('img.loaded').waitFor()
-    expect(await page.getByRole('button').allTextContents()).toEqual(['Sign out'])
+    expect((await page.getByRole('button').allTextContents()).filter(Boolean)).toEqual(['Sign out'])
+    expect(await page.getByRole('link', { name: 'Trash' }).count()).toBe(0)
     expect(await page.getByRole('navigation').textContent()).toBe('Buckets')
 
     await press('Sign out')
@@ -142,6 +141,7 @@ test.each([
     expect(await statusOf('GET')).toBe(403)
 
     await page.getByRole('link', { name: 'Health' }).click()
+    await page.getByText('Daemons and background jobs').click()
     await page.getByRole('row', { name: /^node-statistics ok/ }).waitFor()
     await checkPage(page)
     expect(complaints).toEqual([])
@@ -177,7 +177,7 @@ test('the keyboard reaches a photo, its neighbour and its metadata, and a name w
     await ask('PUT', `/photos/${key}`, { body: await photo(), headers })
   await open('#bucket=photos&folder=a/../')
   await tile(page, '..').locator('img.loaded').waitFor()
-  await page.getByRole('button', { name: 'Upload' }).focus()
+  await page.getByRole('button', { name: 'Upload', exact: true }).focus()
   for (const key of ['Tab', 'ArrowRight', 'Enter']) await page.keyboard.press(key)
   await page.getByRole('dialog', { name: 'a/../b' }).getByText(headers['x-amz-meta-note']).waitFor()
   await page.getByText('Jun 15, 2035').waitFor()
@@ -195,9 +195,8 @@ test('the keyboard reaches a photo, its neighbour and its metadata, and a name w
     404, 200,
   ])
 
-  await page.getByRole('button', { name: 'Restore' }).click()
-  await page.getByLabel('Name', { exact: true }).fill('b')
-  await page.keyboard.press('Enter')
+  await page.getByText('Deleted 1 object.').waitFor()
+  await page.keyboard.press('Control+z')
   await tile(page, 'b').waitFor()
   expect(complaints).toEqual([])
 })
@@ -211,10 +210,13 @@ test('an upload replaces an object only on request, and a refusal names its caus
   })
   await open('#bucket=photos')
   const buffer = await photo()
-  await page.locator('input[type=file]').setInputFiles([
-    { name: 'cat.jpg', mimeType: 'image/jpeg', buffer },
-    { name: 'notes.txt', mimeType: 'text/plain', buffer: Buffer.from('text') },
-  ])
+  await page
+    .locator('input[type=file]')
+    .first()
+    .setInputFiles([
+      { name: 'cat.jpg', mimeType: 'image/jpeg', buffer },
+      { name: 'notes.txt', mimeType: 'text/plain', buffer: Buffer.from('text') },
+    ])
   await page.getByText('Uploaded 0 of 2 files').waitFor()
   await page.getByText('accepts only image/jpeg').waitFor()
   await checkPage(page)

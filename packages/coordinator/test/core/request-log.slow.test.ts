@@ -91,7 +91,7 @@ describe.each([true, false])('with the fast path %s, the request log has', (fast
     const body = formOf([...Object.entries(fields), ['file', 'bytes', 'f.txt']])
     await outcome('POST /photos', { ...anonymous, body, headers: { 'content-type': formType } })
     const headers = { 'x-backpack-setup-code': tokenOf('the setup') }
-    await outcome('POST /-/ui/undelete?bucket=photos&key=a', { user: 'rita', body: '{}', headers })
+    await outcome('POST /-/ui/restore?bucket=photos&key=a', { user: 'rita', body: '{}', headers })
     await file.expectNew(
       line('PutObject', 'a', 200, { presigned: true }),
       line('GetObject', 'a', 200, { presigned: true }),
@@ -99,7 +99,7 @@ describe.each([true, false])('with the fast path %s, the request log has', (fast
       line('GetObject', 'a', 403, { api: 'images', key: null, claimedKey: 'wendy' }),
       line('GetObject', 'a…', 403, { key: null }),
       line('PostObject', 'f', 204, { presigned: true }),
-      line('POST /-/ui/undelete', 'a', 403, { api: 'console', key: 'rita' }),
+      line('POST /-/ui/restore', 'a', 403, { api: 'console', key: 'rita' }),
     )
     expect(file.text()).not.toMatch(secrets)
   })

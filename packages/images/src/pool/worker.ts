@@ -3,7 +3,7 @@ import { ClusterError, shortageError } from '@backpack/protocol'
 import { forkWorker } from '@backpack/system'
 import type { ChildProcess } from 'node:child_process'
 import type { Duplex } from 'node:stream'
-import type { Header, ImageFacts, Job, JobOutput, Picture } from '../job.js'
+import type { Capture, Header, ImageFacts, Job, JobOutput, Picture } from '../job.js'
 import { timerMsMax } from '../limits.js'
 import type { JobMessage, JobResult, TimeExtension } from './messages.js'
 import type { Variant } from '../variant.js'
@@ -39,6 +39,7 @@ export class Worker {
   run(job: Job & { readonly output: Variant }): Promise<Picture>
   run(job: Job & { readonly output: 'facts' }): Promise<ImageFacts>
   run(job: Job & { readonly output: 'header' }): Promise<Header>
+  run(job: Job & { readonly output: 'capture' }): Promise<Header & Capture>
   run(job: Job): Promise<JobOutput>
   async run(job: Job): Promise<JobOutput> {
     const { original, ...rest } = job

@@ -2,6 +2,7 @@
 import type { Sharp } from 'sharp'
 import { rgbaToThumbHash } from 'thumbhash'
 import type { Variant } from '../variant.js'
+import { captureIn } from './capture.js'
 import { copyrightIn } from './copyright.js'
 import { openSource } from '../decode/open-source.js'
 import { fromPixels } from '../decode/pixels.js'
@@ -29,6 +30,7 @@ export async function render(job: Job, extendTime: (factor: number) => void): Pr
   const source = await openSource(original, limits)
   const { header, metadata, timeFactor = 1 } = source
   if (output === 'header') return header
+  if (output === 'capture') return { ...header, ...captureIn(original, metadata) }
   const plan = planPicture(header, output === 'facts' ? thumbhashVariant : output, limits)
   if (limitsEnlargement === true) checkEnlargement(header, plan, limits)
   if (timeFactor > 1) extendTime(timeFactor)

@@ -66,6 +66,11 @@ export class FileTree implements ClusterTree {
     this.#processes = new TreeProcesses(path)
   }
 
+  /** The JSON file. */
+  get path(): string {
+    return this.#file.path
+  }
+
   /**
    * `path` is the JSON file. It and its directory are created when missing. Throws TREE_DAMAGED when the file is not a tree,
    * TREE_AWAY when it cannot be read or written. Changes use `ballast` on a full disk.

@@ -4,7 +4,7 @@ import { formatBytes, formatTable } from '@backpack/command-line'
 import { statSync } from 'node:fs'
 import { shareRoom } from '../../core/index.js'
 import { roomOf } from '../../server/disks/add-places.js'
-import { type Layout, type Place, placeOf } from '../../server/disks/layout.js'
+import { type Layout, type Place, placeOf } from '../../disks/layout.js'
 import { whyAbsent } from '../../server/local-stores.js'
 import { queryStats } from '../status/query-stats.js'
 

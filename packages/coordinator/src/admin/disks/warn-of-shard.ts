@@ -2,7 +2,7 @@
 import type { ClusterSnapshot } from '@backpack/cluster-model'
 import { acceptWeakenings } from '../../server/disks/add-places.js'
 import { hasVolumes, warnOfSharedDevice } from '../../server/disks/check-places.js'
-import { findWeakenings, layoutOf, placeOf } from '../../server/disks/layout.js'
+import { findWeakenings, layoutOf, placeOf } from '../../disks/layout.js'
 import { queryStats } from '../status/query-stats.js'
 
 export async function warnOfShard(

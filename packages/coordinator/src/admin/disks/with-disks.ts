@@ -15,7 +15,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import * as z from 'zod'
 import { dataFiles } from '../../server/data-directory.js'
 import { parsePlace, type PlaceContext } from '../../server/disks/check-places.js'
-import { diskNamer } from '../../server/disks/disk-names.js'
+import { diskNamer } from '../../disks/disk-names.js'
 import {
   copiesIn,
   describeCopies,
@@ -23,7 +23,7 @@ import {
   layoutOf,
   placeOf,
   takeoverHostsIn,
-} from '../../server/disks/layout.js'
+} from '../../disks/layout.js'
 import { requireOwner } from '../../server/takeover/operator-messages.js'
 import { readIdentity } from '../../server/takeover/server-identity.js'
 import { type ClusterArguments, clusterSecretOf, withWatch } from '../cluster-options.js'

@@ -2,7 +2,7 @@
 import { type ClusterSnapshot, isOneProcess } from '@backpack/cluster-model'
 import type { Finding } from '@backpack/command-line'
 import { warnOfSharedDevice } from '../../server/disks/check-places.js'
-import { findWeaknesses, layoutOf } from '../../server/disks/layout.js'
+import { findWeaknesses, layoutOf } from '../../disks/layout.js'
 
 export function examineLayout(snapshot: ClusterSnapshot, directory: string): Finding[] {
   if (!isOneProcess(snapshot)) return []

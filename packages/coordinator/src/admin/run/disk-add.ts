@@ -11,7 +11,7 @@ import {
 import * as z from 'zod'
 import { applyPlaces, type PlaceRequest, planPlaces } from '../../server/disks/add-places.js'
 import { parsePlace } from '../../server/disks/check-places.js'
-import { layoutOf } from '../../server/disks/layout.js'
+import { layoutOf } from '../../disks/layout.js'
 import { clusterShape } from '../cluster-options.js'
 import { renderDisks, spaceIn, surveyDisks } from '../disks/survey-disks.js'
 import {

@@ -13,8 +13,8 @@ import { CliError, parseArguments, pathArgument, shellWord } from '@backpack/com
 import * as z from 'zod'
 import { acceptWeakenings, applyPlaces, planPlaces } from '../../server/disks/add-places.js'
 import { parsePlace } from '../../server/disks/check-places.js'
-import { diskNamer } from '../../server/disks/disk-names.js'
-import { findWeakenings, layoutOf, type Place, placeOf, withShard } from '../../server/disks/layout.js'
+import { diskNamer } from '../../disks/disk-names.js'
+import { findWeakenings, layoutOf, type Place, placeOf, withShard } from '../../disks/layout.js'
 import { isAvailable, surveyDisks } from '../disks/survey-disks.js'
 import {
   compareLayouts,

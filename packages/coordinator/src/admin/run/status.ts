@@ -3,13 +3,13 @@ import { exitCodes, parseArguments, printJson, printLine, redisAccessArguments }
 import { dirname } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import * as z from 'zod'
-import { diskNamer } from '../../server/disks/disk-names.js'
-import { type Forecast, forecastOf, readGrowth } from '../../server/disks/growth.js'
-import { describeCopies, layoutOf } from '../../server/disks/layout.js'
+import { diskNamer } from '../../disks/disk-names.js'
+import { forecastFor } from '../../disks/growth.js'
+import { describeCopies, layoutOf } from '../../disks/layout.js'
 import { clusterShape, describeAddress, withWatch } from '../cluster-options.js'
 import { LazyQueue } from '../queue-access.js'
 import type { ServerView } from '../disks/survey-disks.js'
-import { type ClusterStatus, collectStatus } from '../status/collect-status.js'
+import { collectStatus } from '../status/collect-status.js'
 import { type OwnerView, renderStatus, renderStopped } from '../status/render-status.js'
 import { stoppedDirectoryOf } from '../stopped-server.js'
 
@@ -35,7 +35,8 @@ export async function runStatus(given: unknown, signal: AbortSignal): Promise<nu
       const collected = await collectStatus({ cluster, tree, watch, openQueue: () => queue.open(), signal })
       const { snapshot } = watch
       const directory = 'file' in address && isOneProcess(snapshot) ? dirname(address.file) : undefined
-      const forecast = directory === undefined ? undefined : await forecastFor(collected, directory)
+      const forecast =
+        directory === undefined ? undefined : await forecastFor(directory, collected.atMs, collected.shards)
       const status = { ...collected, forecast }
       const isRunning = stoppedDirectoryOf(address, snapshot) === undefined
       if (json) return printJson({ ...status, ...(!isRunning && { isStopped: true }) })
@@ -70,20 +71,6 @@ async function repeat(work: () => Promise<void>, signal: AbortSignal): Promise<v
   } catch (error) {
     if (!signal.aborted) throw error
   }
-}
-
-async function forecastFor(
-  { atMs, shards }: ClusterStatus,
-  directory: string,
-): Promise<Forecast | undefined> {
-  const sum = (bytes: readonly number[]) => bytes.reduce((total, each) => total + each, 0)
-  const usedBytes = sum(shards.map(({ currentBytes }) => currentBytes))
-  const roomBytes = sum(
-    shards.map(({ writable, capacityBytes, currentBytes }) =>
-      writable ? Math.max(0, (capacityBytes ?? 0) - currentBytes) : 0,
-    ),
-  )
-  return forecastOf(await readGrowth(directory), { atMs, usedBytes, capacityBytes: usedBytes + roomBytes })
 }
 
 async function describeDisks(server: ServerView): Promise<OwnerView> {

@@ -9,7 +9,7 @@ import {
   readBackupRecords,
 } from '@backpack/cluster-model'
 import { type ShownRepair, countByTarget } from '../../core/index.js'
-import type { Forecast } from '../../server/disks/growth.js'
+import type { Forecast } from '../../disks/growth.js'
 import { coordinatorUrls } from '../coordinator-urls.js'
 import type { QueueAccess } from '../queue-access.js'
 import type { HistoryStatus } from './collect-history.js'

@@ -7,6 +7,7 @@ import { readFile } from 'node:fs/promises'
 import { gzipSync } from 'node:zlib'
 import type { Core } from '../../core/index.js'
 import type { ApiResponse } from '../common/messages.js'
+import { diskNamerOf } from './describe-safety.js'
 
 /** A port without S3 shows only the health of the cluster. */
 type Views = 'all' | 'health'
@@ -40,8 +41,15 @@ export async function consolePage(views: Views, acceptEncoding = ''): Promise<Ap
 }
 
 /** The response to `GET /-/ui/health`. */
-export async function describeHealth({ status }: Core): Promise<Health> {
-  return { ...(await status.describe()), history: status.history() }
+export async function describeHealth(core: Core): Promise<Health> {
+  const described = await core.status.describe()
+  const named = diskNamerOf(core)
+  return {
+    ...described,
+    alarms: described.alarms.map((alarm) => ({ ...alarm, message: named(alarm.message) })),
+    servers: described.servers.map(({ id, up }) => ({ id, up, name: named(`Node ${id}`) })),
+    history: core.status.history(),
+  }
 }
 
 async function readPage(views: Views): Promise<Page | undefined> {
@@ -55,8 +63,9 @@ async function readPage(views: Views): Promise<Page | undefined> {
     `script-src ${hashOf(text, 'script')}`,
     "connect-src 'self'",
     "img-src 'self' data:",
+    "media-src 'self'",
     "base-uri 'none'",
-    "form-action 'none'",
+    "form-action 'self'",
     "frame-ancestors 'none'",
   ].join('; ')
   return { html: Buffer.from(text), compressed: gzipSync(text), policy }

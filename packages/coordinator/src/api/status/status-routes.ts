@@ -8,6 +8,7 @@ import { withoutSignature } from '../common/without-signature.js'
 import type { FastifyInstance } from 'fastify'
 import type { IncomingMessage, Server, ServerResponse } from 'node:http'
 import { consolePage, describeHealth } from './console-page.js'
+import { describeSafety } from './describe-safety.js'
 import { CoordinatorMetrics } from './metrics.js'
 import { hasAdminKey } from '../auth/admin-key.js'
 import type { Core } from '../../core/index.js'
@@ -128,6 +129,7 @@ function registerRoutes(
   })
 
   app.get('/-/ui/health', () => describeHealth(core))
+  app.get('/-/ui/safety', () => describeSafety(core))
 
   app.get('/-/metrics', async (_request, reply) => {
     reply.header('Content-Type', metrics.contentType)

@@ -1,6 +1,8 @@
 // What the core knows about the cluster and about itself, for status routes and metrics.
 import type { QueueFigures, ReplicationQueue, ClusterSnapshot } from '@backpack/cluster-model'
 import type { AlarmWatch } from '../alarms/alarm-watch.js'
+import { completeSinceOfShards } from '../consistency/query-complete-since.js'
+import type { NodeFigures } from '../nodes/measurements.js'
 import type { CoreContext } from '../core-context.js'
 import type { PlacementContext } from '../placement/placement-context.js'
 import { weighShards, measurementsOf } from '../placement/choose-shard.js'
@@ -13,7 +15,15 @@ type StatusContext = ReadinessContext &
   PlacementContext &
   Pick<
     CoreContext,
-    'alarms' | 'uploads' | 'receiver' | 'served' | 'history' | 'copies' | 'jobs' | 'orphanedUploads'
+    | 'alarms'
+    | 'uploads'
+    | 'receiver'
+    | 'served'
+    | 'history'
+    | 'copies'
+    | 'jobs'
+    | 'orphanedUploads'
+    | 'incompleteNodes'
   >
 
 interface ClusterSizes {
@@ -61,6 +71,23 @@ export class ClusterStatus {
   /** The response to `GET /-/cluster`: the model, with what is known about the nodes and the queue. */
   describe() {
     return describeCluster(this.#context)
+  }
+
+  /** The latest figures of a node. Undefined if it has not reported any for a while. */
+  nodeFigures(id: string): NodeFigures | undefined {
+    return this.#context.nodeStats.of(id)
+  }
+
+  /** See completeSinceOfShards(). It queries every node that is up. Throws the errors of the tree. */
+  async historyCompleteSinceMs(): Promise<number> {
+    const { watch, nodes, isUp, queue, incompleteNodes } = this.#context
+    const { servers, shards } = watch.snapshot
+    const [records, figures] = await Promise.all([incompleteNodes.records(), queue.figures()])
+    const responses = [...servers.values()].filter(isUp).map(async (node) => {
+      const stats = await nodes.getJson(node, '/-/stats').catch(() => undefined)
+      return [node.id, { stats, record: records.get(node.id) }] as const
+    })
+    return completeSinceOfShards([...shards.values()], new Map(await Promise.all(responses)), figures)
   }
 
   /** The last hour, up to this moment. */

@@ -24,7 +24,7 @@ import {
   warnOfRootDisk,
   warnOfSharedDevice,
 } from './check-places.js'
-import { findWeakenings, type Layout, layoutOf, type Place, withShard } from './layout.js'
+import { findWeakenings, type Layout, layoutOf, type Place, withShard } from '../../disks/layout.js'
 
 /** Besides one volume, a store keeps this fraction of its disk free. */
 const reserveRatio = 0.02

@@ -6,7 +6,7 @@ import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs'
 import { join, resolve, sep } from 'node:path'
 import { dataFiles, entriesOf, refuseForeignCopy, refuseStart } from '../data-directory.js'
 import { refuseForeignReplica } from '../takeover/refuse-replaced.js'
-import { type Place, placeOf } from './layout.js'
+import { type Place, placeOf } from '../../disks/layout.js'
 
 const replicaTimeoutMs = 10_000
 

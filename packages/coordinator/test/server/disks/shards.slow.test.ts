@@ -7,7 +7,7 @@ import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { recordGrowth } from '../../../src/server/disks/growth.js'
+import { recordGrowth } from '../../../src/disks/growth.js'
 import { s3Client } from '../s3-client.js'
 import { editModel } from '../takeover/servers.js'
 

@@ -1,6 +1,6 @@
 // Serves the images of one listener, within a memory limit for slow clients, and counts the responses.
 import { ResponseCounts, FairShares } from '@backpack/http-server'
-import type { Header } from '@backpack/images'
+import type { Capture, Header, Picture, Worker } from '@backpack/images'
 import { ClusterError, codeOf } from '@backpack/protocol'
 import { lazily } from '@backpack/system'
 import type { ServerResponse } from 'node:http'
@@ -12,10 +12,12 @@ import { readOriginal } from '../read-original.js'
 import { handleImageRequest, imageErrorResponse } from './handle-image-request.js'
 import type { ImageRequest } from './check-reader.js'
 import type { ImageMetrics } from './image-metrics.js'
-import type { Core, Original } from '../../../core/index.js'
+import type { Core, ImageLimits, Original } from '../../../core/index.js'
 
 /** The memory limit for variants that wait for slow clients. */
 const responseBytesMax = 256 * 1024 ** 2
+
+type ImageInput = Pick<Original, 'photo' | 'open'>
 
 export class ImageService {
   readonly responses = new ResponseCounts()
@@ -38,32 +40,35 @@ export class ImageService {
   }
 
   /** Upright. Undefined if it is too large, not an image, or gone. Throws like VariantMaker.get(). */
-  async measure(
-    original: Original,
+  describe(input: ImageInput, request: ApiRequest): Promise<(Header & Capture) | undefined> {
+    return this.#process(input, request, (worker, job) => worker.run({ ...job, output: 'capture' }))
+  }
+
+  /** A WebP that is neither stored nor cached. Otherwise like describe(). */
+  preview(input: ImageInput, width: number, request: ApiRequest): Promise<Picture | undefined> {
+    const sides = { width, height: width }
+    const output = { ...sides, fit: 'max', quality: undefined, format: 'webp', negotiates: true } as const
+    return this.#process(input, request, (worker, job) => worker.run({ ...job, output }))
+  }
+
+  async #process<Result>(
+    input: ImageInput,
     { client, hasEnded }: ApiRequest,
-  ): Promise<Pick<Header, 'width' | 'height'> | undefined> {
-    const {
-      config: { limits },
-      pool,
-    } = this.#images
-    const { sizeBytes, name } = original.photo
+    run: (worker: Worker, job: { original: Buffer; limits: ImageLimits }) => Promise<Result>,
+  ): Promise<Result | undefined> {
+    const { config, pool } = this.#images
+    const { limits } = config
+    const { sizeBytes, name, shardId } = input.photo
     if (sizeBytes === 0 || sizeBytes > limits.originalBytesMax) return undefined
     const priority = {
       isUrgent: true,
       waiters: [{ client, isGone: hasEnded }],
-      photoId: `${original.shard.id} ${name}`,
+      photoId: `${shardId} ${name}`,
     }
     try {
       return await pool.run(priority, async (worker) => {
-        const body = await original.open()
-        if (body === undefined) return undefined
-        const job = {
-          original: await readOriginal(worker, body, sizeBytes),
-          output: 'header',
-          limits,
-        } as const
-        const { width, height } = await worker.run(job)
-        return { width, height }
+        const body = await input.open()
+        return body && run(worker, { original: await readOriginal(worker, body, sizeBytes), limits })
       })
     } catch (error) {
       if (codeOf(error) === 'IMAGE_UNSUPPORTED' || codeOf(error) === 'IMAGE_TOO_LARGE') return undefined

@@ -14,11 +14,12 @@ function etagsIn(header: string | undefined): string[] | undefined {
   return header?.split(',').map(quoteEtag)
 }
 
+/** A browser adds Cache-Control to a request with a standard condition, and an upload would store it. So pages have other names for them. */
 export function writeConditionsOf(headers: RequestHeaders): WriteConditions & InternalOptions {
   return {
     comparesS3Etag: true,
-    ifMatch: etagsIn(headers.get('if-match'))?.join(','),
-    ifNoneMatch: etagsIn(headers.get('if-none-match'))?.join(','),
+    ifMatch: etagsIn(headers.get('if-match') ?? headers.get('x-backpack-if-match'))?.join(','),
+    ifNoneMatch: etagsIn(headers.get('if-none-match') ?? headers.get('x-backpack-if-none-match'))?.join(','),
   }
 }
 

@@ -18,7 +18,8 @@ export function decideObject(change: Change, rules: RewindRules): RewindOutcome 
   // write cannot protect them, because it accepts the version on that page.
   const { version, writtenAtMs } = change.current
   const isAfterStart = version > rules.startVersion || writtenAtMs > msOfVersion(rules.startVersion)
-  return isAfterStart && (isWrite(outcome) || outcome === 'unknown') ? 'skipped' : outcome
+  const stays = isAfterStart || change.isProtected === true
+  return stays && (isWrite(outcome) || outcome === 'unknown') ? 'skipped' : outcome
 }
 
 export function isWrite(outcome: RewindOutcome | undefined): outcome is 'restored' | 'reverted' | 'deleted' {

@@ -7,7 +7,19 @@ import type { BucketWriteScope } from '../objects/bucket-scope.js'
 import type { RewindOptions } from '../objects/rewind-types.js'
 import { type Change, type RewindSource, type SourceBlob, uploadsAmong } from './rewind-source.js'
 
-export function historySource(scope: BucketWriteScope, options: RewindOptions): RewindSource {
+/**
+ * Picks the version that an object returns to, instead of the one at the time of the rewind. Undefined leaves the object out. Unless
+ * `mayReplace` is set, an object that differs from that version counts as skipped. It is called for the plan, and again for the writes.
+ */
+export type ChooseVersion = (
+  object: ObjectHistory,
+) => { readonly version: ObjectVersion; readonly mayReplace: boolean } | undefined
+
+export function historySource(
+  scope: BucketWriteScope,
+  options: Pick<RewindOptions, 'prefix' | 'toMs' | 'includeUncertain' | 'signal'>,
+  choose?: ChooseVersion,
+): RewindSource {
   const { prefix, toMs, signal } = options
   return {
     async changes() {
@@ -20,7 +32,14 @@ export function historySource(scope: BucketWriteScope, options: RewindOptions): 
           return history.unchanged
         },
         async *[Symbol.asyncIterator]() {
-          for await (const object of history) yield changeOf(scope, object, signal)
+          for await (const object of history) {
+            const chosen = choose?.(object)
+            if (choose === undefined) yield changeOf(scope, object, signal)
+            else if (chosen !== undefined) {
+              const change = changeOf(scope, { ...object, earlier: chosen.version, isComplete: true }, signal)
+              yield { ...change, isProtected: !chosen.mayReplace }
+            }
+          }
         },
       }
     },

@@ -36,7 +36,7 @@ interface WantedBlob {
   readonly isInUse: boolean
 }
 
-interface FoundBlob extends Pick<SourceBlob, 'photo' | 'open'> {
+export interface FoundBlob extends Pick<SourceBlob, 'photo' | 'open'> {
   /** Whether it need not be written. */
   readonly isInPlace: boolean
 }
@@ -93,7 +93,10 @@ export async function restoreMultipart(
 }
 
 /** A part or list, from the bucket if it is still there, or else from the source. Throws gone() and NODES_AWAY. */
-async function findBlob(scope: BucketWriteScope, { upload, id, isInUse }: WantedBlob): Promise<FoundBlob> {
+export async function findBlob(
+  scope: BucketWriteScope,
+  { upload, id, isInUse }: WantedBlob,
+): Promise<FoundBlob> {
   const name = folderOfUpload(scope, upload.uploadId) + id
   const lookup = await findName(scope, name, 'write')
   const live = liveIn(lookup)
@@ -119,7 +122,7 @@ async function findBlob(scope: BucketWriteScope, { upload, id, isInUse }: Wanted
   }
 }
 
-async function readList({ open }: FoundBlob): Promise<PartList> {
+export async function readList({ open }: FoundBlob): Promise<PartList> {
   const body = await open()
   return parsePartList(
     body instanceof Uint8Array ? JSON.parse(Buffer.from(body).toString()) : await json(body),

@@ -13,11 +13,14 @@ import { allowTags } from '../objects/retag-object.js'
 import type { RewindCallbacks, RewindOptions, RewindReport } from '../objects/rewind-types.js'
 import { applyChanges } from './apply-changes.js'
 import { decideObject, isWrite, type RewindRules } from './decide-object.js'
-import { historySource } from './history-source.js'
+import { type ChooseVersion, historySource } from './history-source.js'
 import type { Changes, RewindSource } from './rewind-source.js'
 import { RewindTally } from './rewind-tally.js'
 import { type SavedBucket, savedSource } from './saved-source.js'
 import { SpaceBudget, type SpaceReport } from './space-budget.js'
+
+/** A backup, or chosen versions of the bucket's own history. Default: its state at the time. */
+export type RewindOrigin = SavedBucket | ChooseVersion
 
 interface Rewind extends RewindOptions, RewindRules {
   readonly source: RewindSource
@@ -41,7 +44,7 @@ const optionsSchema = z.strictObject({
 export async function planRewind(
   scope: BucketWriteScope,
   options: RewindOptions,
-  from?: SavedBucket,
+  from?: RewindOrigin,
 ): Promise<RewindReport> {
   return plan(scope, await begin(scope, options, from))
 }
@@ -50,10 +53,10 @@ export async function planRewind(
 export async function rewindBucket(
   scope: BucketWriteScope,
   options: RewindOptions & RewindCallbacks,
-  from?: SavedBucket,
+  from?: RewindOrigin,
 ): Promise<RewindReport> {
   const rewind = await begin(scope, options, from)
-  const hold = from === undefined ? await holdTrash(scope.context, bucketOf(scope).shards) : undefined
+  const hold = typeof from === 'object' ? undefined : await holdTrash(scope.context, bucketOf(scope).shards)
   try {
     const planned = await plan(scope, { ...rewind, onObject: undefined })
     await options.onPlan?.(planned)
@@ -73,7 +76,7 @@ export async function rewindBucket(
 async function begin(
   scope: BucketWriteScope,
   options: RewindOptions,
-  from: SavedBucket | undefined,
+  from: RewindOrigin | undefined,
 ): Promise<Rewind> {
   const { toMs } = parseOptions(optionsSchema, options, ClusterError)
   bucketOf(scope)
@@ -86,7 +89,8 @@ async function begin(
   const signal = options.signal && anySignal([options.signal])
   if (signal !== undefined) setMaxListeners(0, signal)
   const shared = { ...options, signal }
-  const source = from === undefined ? historySource(scope, shared) : savedSource(scope, from, shared)
+  const source =
+    typeof from === 'object' ? savedSource(scope, from, shared) : historySource(scope, shared, from)
   return { ...shared, startVersion, source }
 }
 

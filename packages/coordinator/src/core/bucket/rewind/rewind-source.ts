@@ -24,6 +24,8 @@ export interface Change {
   readonly earlier: SourceBlob | 'absent' | 'lost'
   /** If false, `earlier` is only the newest state that has survived from before the time. */
   readonly isCertain: boolean
+  /** Whether the current version must not be replaced, although it is older than the rewind. */
+  readonly isProtected?: boolean | undefined
 }
 
 export interface CurrentVersion {

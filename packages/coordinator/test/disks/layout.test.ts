@@ -1,9 +1,9 @@
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { expect, test } from 'vitest'
-import { shareRoom } from '../../../src/core/index.js'
-import { parsePlace } from '../../../src/server/disks/check-places.js'
-import { forecastOf, readGrowth, recordGrowth } from '../../../src/server/disks/growth.js'
-import { findWeakenings, findWeaknesses } from '../../../src/server/disks/layout.js'
+import { shareRoom } from '../../src/core/index.js'
+import { parsePlace } from '../../src/server/disks/check-places.js'
+import { forecastOf, readGrowth, recordGrowth } from '../../src/disks/growth.js'
+import { findWeakenings, findWeaknesses } from '../../src/disks/layout.js'
 
 const dayMs = 86_400_000
 const places = (text: string) => text.split(' ').map(parsePlace)

@@ -4,8 +4,9 @@ import { isDiskFull, type Jobs, parseJson, type PeriodicJob, replacePrivateFile 
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import * as z from 'zod'
-import { dataFiles } from '../data-directory.js'
 
+/** In the data directory. */
+export const growthFile = 'growth.json'
 const dayMs = 86_400_000
 const periodMs = 28 * dayMs
 const checkEveryMs = 600_000
@@ -42,9 +43,29 @@ export function forecastOf(
   return { observedDays: Math.floor(observedDays), bytesPerDay, fullAtMs }
 }
 
+interface ShardSize {
+  readonly writable: boolean
+  readonly capacityBytes?: number | null | undefined
+  readonly currentBytes: number
+}
+
+/** Like forecastOf(), with the samples of a data directory. */
+export async function forecastFor(
+  directory: string,
+  atMs: number,
+  shards: readonly ShardSize[],
+): Promise<Forecast | undefined> {
+  let [usedBytes, capacityBytes] = [0, 0]
+  for (const { writable, currentBytes, ...shard } of shards) {
+    usedBytes += currentBytes
+    capacityBytes += writable ? Math.max(currentBytes, shard.capacityBytes ?? 0) : currentBytes
+  }
+  return forecastOf(await readGrowth(directory), { atMs, usedBytes, capacityBytes })
+}
+
 /** A missing or damaged file has no samples. */
 export async function readGrowth(directory: string): Promise<GrowthSample[]> {
-  const text = await readFile(join(directory, dataFiles.growth), 'utf8').catch(() => '')
+  const text = await readFile(join(directory, growthFile), 'utf8').catch(() => '')
   return fileSchema.safeParse(parseJson(text)).data?.samples ?? []
 }
 
@@ -55,7 +76,7 @@ export async function recordGrowth(directory: string, sample: GrowthSample): Pro
   )
   if (recent.some(({ atMs }) => atMs > sample.atMs - dayMs)) return
   const file = { format: 1, samples: [...recent, sample] }
-  await replacePrivateFile(join(directory, dataFiles.growth), `${JSON.stringify(file)}\n`)
+  await replacePrivateFile(join(directory, growthFile), `${JSON.stringify(file)}\n`)
 }
 
 export function sampleGrowth(directory: string, watch: ClusterWatch, jobs: Jobs): PeriodicJob {

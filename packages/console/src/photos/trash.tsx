@@ -1,0 +1,73 @@
+// What was deleted in a folder and below it, the latest first.
+import type { VNode } from 'preact'
+import { useMemo, useState } from 'preact/hooks'
+import { Button, Empty, Failure } from '../components/layout.js'
+import { countOf } from '../format.js'
+import { useChanges, useEvent } from '../hooks.js'
+import { Grid } from './grid.js'
+import { Listing } from './listing.js'
+import { objectChanges } from '../server/object-changes.js'
+import { askToRewind } from './rewind-dialog.js'
+import type { Route } from '../route.js'
+import { restoreAll } from '../selection/operations.js'
+import { Selected } from '../selection/selected.js'
+import { SelectionBar } from '../selection/selection-bar.js'
+import type { Entry, Page } from '../server/page.js'
+import { postSearch } from '../server/requests.js'
+import type { EarlierVersion, TrashPage } from '../server/responses.js'
+
+export function Trash({ bucket, route }: { bucket: string; route: Route }): VNode {
+  const { folder = '' } = route
+  const [count, setCount] = useState<number>()
+  async function fetchPage(token: string | undefined): Promise<Page> {
+    const after = token && (JSON.parse(token) as object)
+    const { entries, total, hasMore } = await postSearch<TrashPage>('trash', bucket, {
+      prefix: folder,
+      after,
+    })
+    setCount(total)
+    const { name, replacedAtMs } = entries.at(-1) ?? {}
+    return {
+      entries: entries.map(entryOf),
+      next: hasMore ? JSON.stringify({ name, replacedAtMs }) : undefined,
+    }
+  }
+  const [listing, selected] = useMemo(() => [new Listing(fetchPage), new Selected()] as const, [])
+  useChanges(listing)
+  const reload = () => void listing.reload('from the start')
+  useEvent(objectChanges, 'change', reload)
+  function restore(): void {
+    const entries = selected.isAll ? [{ key: folder }] : [...selected.entries.values()]
+    const timesMs = entries.map(({ deleted }: Entry) => deleted?.replacedAtMs ?? 0)
+    restoreAll({ bucket, folder, entries }, { fromMs: Math.min(...timesMs) })
+    selected.clear()
+  }
+  return (
+    <>
+      <div class="row toolbar">
+        <p class="grow soft">
+          {count !== undefined && `${countOf(count, 'deleted object')} here and in the folders below`}
+        </p>
+        <Button label="Rewind this folder" onClick={() => askToRewind(bucket, folder)} />
+      </div>
+      <SelectionBar selected={selected} listing={listing}>
+        <Button kind="primary" label="Restore" onClick={restore} />
+      </SelectionBar>
+      {count === 0 && (
+        <Empty icon="trash" title="The trash is empty">
+          An object that was overwritten has its earlier versions in its details.
+        </Empty>
+      )}
+      <Grid listing={listing} route={route} selected={selected} />
+      <div class="at-bottom">
+        <Failure message={listing.error} onRetry={reload} />
+      </div>
+      {listing.error === undefined && listing.hasLater && <p class="soft centred">Searching …</p>}
+    </>
+  )
+}
+
+function entryOf(deleted: EarlierVersion): Entry {
+  const { name: key, version: etag, sizeBytes, modifiedAtMs } = deleted
+  return { key, object: { etag, sizeBytes, modifiedAtMs }, deleted }
+}

@@ -1,0 +1,68 @@
+// Asks before a selection is deleted, moved or renamed.
+import { ask } from '../components/dialog.js'
+import { Field } from '../components/form.js'
+import { countOf, formatName } from '../format.js'
+import { deleteAll, moveAll, type Target } from './operations.js'
+
+/** `onStart` is called when the user has confirmed. */
+export function askToDelete(target: Target, onStart: () => void): void {
+  const { entries } = target
+  async function onSubmit(): Promise<void> {
+    deleteAll(target)
+    onStart()
+  }
+  const title = entries.length === 1 && entries[0]?.object ? 'Delete this object?' : 'Delete these objects?'
+  ask(title, { action: 'Delete', kind: 'destructive', onSubmit }, [
+    <strong>{describe(target)}</strong>,
+    <p class="soft">You can undo this, or use the trash for as long as the server keeps deleted objects.</p>,
+  ])
+}
+
+export function askToMove(target: Target, onStart: () => void): void {
+  const { folder, entries } = target
+  async function onSubmit(form: FormData): Promise<void> {
+    const typed = (form.get('folder') as string).replace(/^\/+/, '')
+    const to = typed === '' ? '' : typed.replace(/\/?$/, '/')
+    if (to === folder) throw new Error('They are in this folder already')
+    if (entries.some(({ key, object }) => !object && to.startsWith(key)))
+      throw new Error('A folder cannot move into itself')
+    moveAll(target, folder, to)
+    onStart()
+  }
+  const hint =
+    'Such as 2026/may. Empty for the top of the bucket. An object whose new name exists stays where it is.'
+  ask('Move', { action: 'Move', onSubmit }, [
+    <strong>{describe(target)}</strong>,
+    <Field label="To folder" name="folder" defaultValue={folder} hint={hint} />,
+  ])
+}
+
+/** For one object or folder. */
+export function askToRename(target: Target, onStart: () => void): void {
+  const { folder } = target
+  const { key = '', object } = target.entries[0] ?? {}
+  const slash = object ? '' : '/'
+  const present = key.slice(folder.length, key.length - slash.length)
+  async function onSubmit(form: FormData): Promise<void> {
+    const name = form.get('name') as string
+    if (name.includes('/')) throw new Error('A name has no slash. Use Move to change the folder')
+    if (name !== present) moveAll(target, key, folder + name + slash)
+    onStart()
+  }
+  ask(
+    'Rename',
+    { action: 'Rename', onSubmit },
+    <Field label="New name" name="name" defaultValue={present} required />,
+  )
+}
+
+function describe({ bucket, entries }: Target): string {
+  const [first] = entries
+  if (entries.length === 1 && first) {
+    const start = first.key === '' || first.key.endsWith('/') ? 'in' : 'that begins with'
+    return first.object ? formatName(first.key) : `Everything ${start} ${bucket}/${first.key}`
+  }
+  const folders = entries.filter(({ object }) => !object).length
+  const objects = countOf(entries.length - folders, 'object')
+  return folders === 0 ? objects : `${objects}, and everything in ${countOf(folders, 'folder')}`
+}

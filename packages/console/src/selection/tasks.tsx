@@ -1,0 +1,100 @@
+// Work on many objects, with its progress in the corner of the window. It outlives the view in which it began.
+import type { VNode } from 'preact'
+import { Button, focusHeading } from '../components/layout.js'
+import { notify } from '../components/notices.js'
+import { countOf, formatName, formatNumber, messageOf } from '../format.js'
+import { Shared, useChanges, warnOfLeaving } from '../hooks.js'
+import { announceChange } from '../server/object-changes.js'
+import type { Problem } from '../server/responses.js'
+
+const problemsKeptMax = 1_000
+const tasks = new Shared<readonly Task[]>([])
+
+const verbs = {
+  delete: ['Deleting', 'Deleted'],
+  move: ['Moving', 'Moved'],
+  restore: ['Restoring', 'Restored'],
+} as const
+
+export class Task {
+  readonly verb: keyof typeof verbs
+  /** Undefined while the objects are being counted. */
+  total: number | undefined
+  done = 0
+  problems: readonly Problem[] = []
+  problemCount = 0
+  /** The work ends after the request in flight, so that an undo knows all that was done. */
+  isCancelled = false
+  undo: (() => void) | undefined
+
+  constructor(verb: Task['verb']) {
+    this.verb = verb
+  }
+
+  advance(done: number, problems: readonly Problem[] = []): void {
+    this.done += done
+    this.problemCount += problems.length
+    this.problems = [...this.problems, ...problems].slice(0, problemsKeptMax)
+    tasks.set(tasks.value)
+  }
+}
+
+/** Ends with a notice that says what was done, names what was not, and offers the undo. */
+export function startTask(verb: Task['verb'], work: (task: Task) => Promise<void>): void {
+  const task = new Task(verb)
+  tasks.set([...tasks.value, task])
+  warnOfLeaving(task, true)
+  void work(task)
+    .then(() => '', messageOf)
+    .then((error) => {
+      const { done, problems, problemCount, isCancelled, undo } = task
+      if (document.activeElement?.closest('.task')) focusHeading()
+      tasks.set(tasks.value.filter((each) => each !== task))
+      warnOfLeaving(task, false)
+      const sentences = [
+        isCancelled && 'Cancelled.',
+        `${verbs[verb][1]} ${countOf(done, 'object')}.`,
+        problemCount > 0 && `Could not ${verb} ${formatNumber(problemCount)}.`,
+        error,
+      ]
+      notify(sentences.filter(Boolean).join(' '), {
+        undo,
+        isError: problemCount > 0 || error !== '',
+        lines: problems.map(({ key, message }) => `${formatName(key)}: ${messageOf(message)}`),
+      })
+      announceChange()
+    })
+}
+
+export function Tasks(): VNode {
+  useChanges(tasks)
+  return <>{tasks.value.map(progressOf)}</>
+}
+
+function progressOf(task: Task): VNode {
+  const { verb, total, done, problemCount, isCancelled } = task
+  const [doing] = verbs[verb]
+  const cancel = () => {
+    task.isCancelled = true
+    task.advance(0)
+  }
+  return (
+    <section class="card stack task" aria-label={`${doing} ${tasks.value.indexOf(task) + 1}`}>
+      <div class="row">
+        <strong class="grow" role="status">
+          {isCancelled
+            ? 'Cancelling'
+            : total === undefined
+              ? 'Counting'
+              : `${doing} ${countOf(total, 'object')}`}
+        </strong>
+        <Button label="Cancel" onClick={isCancelled ? undefined : cancel} />
+      </div>
+      <progress
+        aria-label="Progress"
+        {...(total !== undefined && { max: total || 1, value: done + problemCount })}
+      />
+      <small>{formatNumber(done)} done</small>
+    </section>
+  )
+}

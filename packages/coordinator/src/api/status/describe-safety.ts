@@ -1,0 +1,122 @@
+// Answers the questions at the top of the console's health page: copies, backups, how far back a rewind reaches, and space.
+import { FileTree, isOneProcess, lateBackupOf, readBackupRecords } from '@backpack/cluster-model'
+import { shellWord } from '@backpack/command-line'
+import type { Advice, DiskView, Safety } from '@backpack/console'
+import { describeRetention, effectiveRetention, mayBeEmptiedAtMs } from '@backpack/protocol'
+import { dirname, resolve } from 'node:path'
+import type { Core } from '../../core/index.js'
+import { diskNamer } from '../../disks/disk-names.js'
+import { forecastFor } from '../../disks/growth.js'
+import { describeCopies, findWeaknesses, layoutOf, placeOf } from '../../disks/layout.js'
+import { findWorstLoss } from '../../disks/worst-loss.js'
+
+/** The advice to add space comes this long before the forecast says that it runs out. */
+const growAheadMs = 60 * 86_400_000
+
+/** The data directory. Undefined for a cluster. */
+function directoryOf({ tree, snapshot }: Core): string | undefined {
+  return tree instanceof FileTree && isOneProcess(snapshot()) ? resolve(dirname(tree.path)) : undefined
+}
+
+/** See diskNamer(). */
+export function diskNamerOf(core: Core): (message: string) => string {
+  return diskNamer(core.snapshot(), directoryOf(core) ?? '')
+}
+
+/** The response to `GET /-/ui/safety`. Throws the errors of the tree. */
+export async function describeSafety(core: Core): Promise<Safety> {
+  const directory = directoryOf(core)
+  const [copies, backups, history] = await Promise.all([
+    describeShards(core, directory),
+    directory === undefined ? undefined : describeBackups(core, directory),
+    describeHistory(core, directory),
+  ])
+  return { atMs: Date.now(), ...copies, backups, history }
+}
+
+async function describeShards(
+  core: Core,
+  directory: string | undefined,
+): Promise<Pick<Safety, 'copies' | 'space'>> {
+  const snapshot = core.snapshot()
+  const { servers } = await core.status.describe()
+  const shards = [...snapshot.shards.values()]
+  const disks = shards.flatMap(({ id, nodes }) =>
+    nodes.map((node) => {
+      const isUp = servers.some((server) => server.id === node.id && server.up)
+      const { usedBytes, availableBytes, device } = (isUp && core.status.nodeFigures(node.id)) || {}
+      return { ...placeOf(node, directory ?? ''), shard: id, isUp, usedBytes, availableBytes, device }
+    }),
+  )
+  const layout = layoutOf(snapshot, directory ?? '')
+  const unavailable = disks.flatMap(({ place, isUp }) => (isUp ? [] : place))
+  const { says, weakness } = findWorstLoss(disks)
+  const advice: Advice[] = []
+  if (weakness !== undefined && directory !== undefined) {
+    const place = weakness.needs === 'disk' ? '/mnt/b/backpack' : 'http://two:10001'
+    const shard = shards.length > 1 ? ` --shard ${weakness.shard}` : ''
+    advice.push({
+      says: `Add a copy on another ${weakness.needs}`,
+      command: onServer(`disk add ${place}${shard}`, directory),
+    })
+  }
+  for (const found of directory === undefined ? [] : findWeaknesses(layout))
+    advice.push({ says: found.says, command: onServer(found.remedy.replace(/^.*?backpack /, ''), directory) })
+  const atMs = Date.now()
+  const sizes = shards.map((shard) => ({ ...shard, writable: !shard.readOnly }))
+  const forecast = directory === undefined ? undefined : await forecastFor(directory, atMs, sizes)
+  const isSoonFull = (forecast?.fullAtMs ?? Number.POSITIVE_INFINITY) < atMs + growAheadMs
+  const grow = {
+    says: 'Add space before it runs out',
+    command: onServer('grow /mnt/c/backpack /mnt/d/backpack', directory),
+  }
+  return {
+    copies: { count: describeCopies(layout, unavailable), loss: says, advice },
+    space: {
+      disks: disks.map(({ isLocal: _, device: __, ...disk }): DiskView => disk),
+      forecast: directory === undefined ? undefined : (forecast ?? null),
+      advice: isSoonFull ? [grow] : [],
+    },
+  }
+}
+
+async function describeBackups({ tree }: Core, directory: string): Promise<Safety['backups']> {
+  const targets = await readBackupRecords(tree)
+  const late = lateBackupOf(targets, Date.now())
+  const schedule = `backpack start ${shellWord(directory)} --backup-to /backup/photos`
+  const advice: Advice[] = []
+  if (targets.length === 0) advice.push({ says: 'Back up every night', command: schedule })
+  if (late !== undefined)
+    advice.push({
+      says: 'The backup is late. Run it by hand to see why',
+      command: `backpack backup ${shellWord(directory)} ${shellWord(late.target.replace(/^(s3:\S+) .*/, '$1'))}`,
+    })
+  return { targets, advice }
+}
+
+async function describeHistory(core: Core, directory: string | undefined): Promise<Safety['history']> {
+  const completeSinceMs = await core.status.historyCompleteSinceMs()
+  const snapshot = core.snapshot()
+  const { retention, buckets } = snapshot
+  const { keepDeletedMs } = effectiveRetention(retention)
+  // Older versions may still be on disk, but compaction can drop them at any moment.
+  const sinceMs = Math.max(completeSinceMs, keepDeletedMs === undefined ? 0 : Date.now() - keepDeletedMs)
+  const emptied = [...buckets.values()]
+    .map(({ name, namespace }) => ({ bucket: name, atMs: mayBeEmptiedAtMs(retention, namespace) }))
+    .filter(({ atMs }) => atMs > sinceMs)
+  const command =
+    directory === undefined
+      ? 'backpack-cluster retention --default'
+      : onServer('retention --default', directory)
+  return {
+    sinceMs: Number.isFinite(sinceMs) ? sinceMs : null,
+    isKept: keepDeletedMs !== undefined,
+    retention: describeRetention(retention),
+    emptied,
+    advice: keepDeletedMs === undefined ? [{ says: 'Keep deleted photos for 7 days', command }] : [],
+  }
+}
+
+function onServer(command: string, directory = ''): string {
+  return `backpack ${command} --file ${shellWord(directory)}`
+}

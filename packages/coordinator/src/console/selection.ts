@@ -1,0 +1,30 @@
+// The objects and folders that the user has selected. Pure.
+import type { Selection } from '@backpack/console'
+import * as z from 'zod'
+
+const entriesMax = 10_000
+
+export const nameSchema = z.string().max(1_024)
+const namesSchema = z.array(nameSchema).max(entriesMax)
+
+export const selectionSchema = z.strictObject({
+  folder: nameSchema,
+  keys: namesSchema,
+  prefixes: namesSchema,
+})
+
+export function matcherOf({ folder, keys, prefixes }: Selection): (name: string) => boolean {
+  const [exact, starts] = [new Set(keys), new Set(prefixes)]
+  const lengths = [...new Set(prefixes.map(({ length }) => length))]
+  return (name) => {
+    const rest = name.slice(folder.length)
+    return (
+      name.startsWith(folder) && (exact.has(rest) || lengths.some((end) => starts.has(rest.slice(0, end))))
+    )
+  }
+}
+
+/** The narrowest prefix that is certain to contain the selection. */
+export function prefixOf({ folder, keys, prefixes }: Selection): string {
+  return keys.length + prefixes.length === 1 ? folder + (keys[0] ?? prefixes[0]) : folder
+}

@@ -1,0 +1,99 @@
+// @module-tag chromium
+import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
+import { mkdirSync, renameSync } from 'node:fs'
+import { join } from 'node:path'
+import pMap from 'p-map'
+import { expect, test } from 'vitest'
+import { startBackpack } from '../../src/server.js'
+import { answerNotice, namesOn, openConsole, photo, tile } from './console-page.js'
+
+const count = 10_000
+
+test('a folder of 10,000 photos is searched, deleted and restored from the page, and a delete can be cancelled', async () => {
+  const { page, origin, ask, open, press, complaints } = await openConsole({
+    store: { keepDeletedMs: 86_400_000 },
+  })
+  const body = await photo(16, 16)
+  const put = (name: string) => ask('PUT', `/photos/big/${name}`, { body })
+  const names = Array.from({ length: count }, (_, at) => `IMG_${10_000 + at}.jpg`)
+  await pMap(names, put, { concurrency: 16 })
+  async function stored(after = ''): Promise<string[]> {
+    const text = await (await fetch(`${origin}/photos?prefix=big/&marker=${after}`)).text()
+    const keys = text.match(/(?<=<Key>big\/)[^<]*/g) ?? []
+    return keys.length === 0 ? [] : [...keys, ...(await stored(`big/${keys.at(-1)}`))]
+  }
+  async function deleteFolder(): Promise<void> {
+    await page.getByLabel('Select big').click()
+    await press('Delete')
+    await page.getByText('Everything in photos/big/').waitFor()
+    await press('Delete')
+    await page.getByText('Deleting 10,000 objects').waitFor()
+  }
+
+  await open('#bucket=photos&folder=big/&search=9999.')
+  await expect.poll(() => namesOn(page)).toEqual(['IMG_19999.jpg'])
+  await put('one%20more')
+  await page.reload()
+  await page.getByText('the search goes by prefix only').waitFor()
+  await page.getByRole('searchbox').fill('IMG_19999')
+  await expect.poll(() => namesOn(page)).toEqual(['IMG_19999.jpg'])
+  await ask('DELETE', '/photos/big/one%20more')
+
+  await open('#bucket=photos')
+  let release = () => {}
+  const released = new Promise<void>((resolve) => (release = resolve))
+  await page.route('**/-/ui/delete?*', (route) => released.then(() => route.continue()), { times: 1 })
+  const sending = page.waitForRequest('**/-/ui/delete?*')
+  await deleteFolder()
+  await sending
+  await press('Cancel')
+  release()
+  await page.getByText('Cancelled. Deleted 200 objects.').waitFor()
+  await answerNotice(page, 'Cancelled.', 'Undo')
+  await page.getByText('Restored 200 objects.').waitFor()
+  expect(await stored()).toEqual(names)
+
+  await deleteFolder()
+  await answerNotice(page, 'Deleted 10,000 objects.')
+  expect(await stored()).toEqual([])
+  await page.getByRole('link', { name: 'Trash' }).click()
+  await page.getByText('10,001 deleted objects').waitFor()
+  await page.locator('img.loaded').first().waitFor()
+  await page.keyboard.press('Control+a')
+  await press('Restore')
+  await page.getByText('Restored 10,001 objects.').waitFor({ timeout: 300_000 })
+  expect(await stored()).toEqual([...names, 'one more'])
+  expect(complaints).toEqual([])
+})
+
+test('with one of two disks missing, the console browses, uploads and deletes, and names the disk', async () => {
+  const [directory, disk] = [temporaryDirectory(), join(temporaryDirectory(), 'disk')]
+  mkdirSync(disk)
+  const buffer = await photo()
+  const first = await startBackpack({ directory, disks: [join(temporaryDirectory()), disk] })
+  for (const name of ['trip/a.jpg', 'trip/b.jpg'])
+    await fetch(`${first.url}/photos/${name}`, { method: 'PUT', body: buffer })
+  await first.close()
+  renameSync(disk, `${disk}-unmounted`)
+  const { page, open, press, complaints } = await openConsole({ directory })
+  await open('#bucket=photos')
+  await tile(page, 'trip').click()
+  await tile(page, 'a.jpg').locator('img.loaded').waitFor()
+  await page
+    .locator('input[type=file]')
+    .first()
+    .setInputFiles({ name: 'c.jpg', mimeType: 'image/jpeg', buffer })
+  await tile(page, 'c.jpg').locator('img.loaded').waitFor()
+  await tile(page, 'b.jpg').click()
+  await page.getByText(`Disk ${disk}: unreachable`).waitFor()
+  await page.getByText('640 × 480').waitFor()
+  await press('Delete')
+  await page.getByText('Delete this object?').waitFor()
+  await press('Delete')
+  await answerNotice(page, 'Deleted 1 object.', 'Undo')
+  await page.getByText('Restored 1 object.').waitFor()
+  await page.getByRole('link', { name: 'Health' }).click()
+  await page.getByText('2 copies of each photo (available now: 1 in shard 1)').waitFor()
+  await page.getByRole('list', { name: 'Disks' }).getByText(`${disk} unavailable`).waitFor()
+  expect(complaints).toEqual([])
+})
