@@ -18,7 +18,7 @@ export interface Sent {
   readonly credentials?: Credentials
   readonly query?: Query
   readonly body?: string | Blob
-  /** They are not signed. */
+  /** Only for those that begin with `x-backpack-`. */
   readonly headers?: Readonly<Record<string, string>>
   readonly signal?: AbortSignal | undefined
   /** How long the request may make no progress. */
@@ -119,7 +119,7 @@ function exchange(method: string, path: string, sent: Sent): Promise<XMLHttpRequ
   if (signer === null && method === 'POST' && setupCode.value !== '')
     request.setRequestHeader('x-backpack-setup-code', setupCode.value)
   if (signer !== null) {
-    const signed = { method, host: location.host, path, query, nowMs: serverTimeMs() }
+    const signed = { method, host: location.host, path, query, nowMs: serverTimeMs(), headers: sent.headers }
     const headers = signedHeaders(signer, signed, typeof body === 'string' ? body : undefined)
     for (const [name, value] of Object.entries(headers)) request.setRequestHeader(name, value)
   }

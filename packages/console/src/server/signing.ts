@@ -17,6 +17,8 @@ export interface SignedRequest {
   readonly path: string
   readonly query: Query
   readonly nowMs: number
+  /** Sent by the caller. Their names must be sorted, and come after `x-amz-date`. */
+  readonly headers?: Readonly<Record<string, string>> | undefined
 }
 
 const algorithm = 'AWS4-HMAC-SHA256'
@@ -49,7 +51,7 @@ export function signedHeaders(
 ): Record<string, string> {
   const payloadHash = body === undefined ? unsignedPayload : hashOf(body)
   const headers = { 'x-amz-content-sha256': payloadHash, 'x-amz-date': timeOf(request) }
-  const signed = { host: request.host, ...headers }
+  const signed = { host: request.host, ...headers, ...request.headers }
   const fields = [
     `Credential=${credentials.accessKey}/${scopeOf(request)}`,
     `SignedHeaders=${Object.keys(signed).join(';')}`,

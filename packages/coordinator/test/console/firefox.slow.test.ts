@@ -2,7 +2,7 @@
 import { openFirefox } from '@backpack/test-cluster/browser'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
 import { admin, answerNotice, namesOn, openConsole, photo, tile, unzip } from './console-page.js'
 
@@ -27,7 +27,10 @@ test('in Firefox: sign in, upload, view, download, move, delete, restore from th
   await tile(page, 'b.jpg').click({ modifiers: ['Shift'] })
   const downloading = page.waitForEvent('download')
   await press('Download')
-  expect(Object.keys(unzip(await (await downloading).path()))).toEqual(['a.jpg', 'b.jpg'])
+  const download = await downloading
+  // Firefox saves it under its own name, and not under the one that Playwright expects.
+  const archive = join(dirname(await download.path()), download.suggestedFilename())
+  expect(Object.keys(unzip(archive))).toEqual(['a.jpg', 'b.jpg'])
   await press('Move')
   await page.getByLabel('To folder').fill('best')
   await press('Move')
