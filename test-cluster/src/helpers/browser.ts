@@ -14,9 +14,14 @@ export function launchBrowser(hosts: readonly string[] = []): Promise<Browser> {
   })
 }
 
-/** The system's Firefox, through WebDriver BiDi. It is closed when the test ends. */
-export async function openFirefox(): Promise<Browser> {
-  const browser = await firefox.launch({ channel: 'moz-firefox', executablePath: pathOf('firefox-esr') })
+/** The system's Firefox, through WebDriver BiDi. It saves files in `downloads`, and is closed when the test ends. */
+export async function openFirefox(downloads: string): Promise<Browser> {
+  const firefoxUserPrefs = { 'browser.download.folderList': 2, 'browser.download.dir': downloads }
+  const browser = await firefox.launch({
+    channel: 'moz-firefox',
+    executablePath: pathOf('firefox-esr'),
+    firefoxUserPrefs,
+  })
   onTestFinished(() => browser.close())
   return browser as unknown as Browser
 }

@@ -2,12 +2,15 @@
 import { openFirefox } from '@backpack/test-cluster/browser'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { writeFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { admin, answerNotice, namesOn, openConsole, photo, tile, unzip } from './console-page.js'
 
 test('in Firefox: sign in, upload, view, download, move, delete, restore from the trash, and see the health', async () => {
-  const { page, ask, open, signIn, press } = await openConsole(admin, '127.0.0.1', openFirefox)
+  const downloads = temporaryDirectory()
+  const { page, ask, open, signIn, press } = await openConsole(admin, '127.0.0.1', () =>
+    openFirefox(downloads),
+  )
   const errors: string[] = []
   page.on('pageerror', ({ message }) => errors.push(message))
   const body = await photo()
@@ -25,12 +28,8 @@ test('in Firefox: sign in, upload, view, download, move, delete, restore from th
 
   await page.getByLabel('Select a.jpg').click()
   await tile(page, 'b.jpg').click({ modifiers: ['Shift'] })
-  const downloading = page.waitForEvent('download')
   await press('Download')
-  const download = await downloading
-  // Firefox saves it under its own name, and not under the one that Playwright expects.
-  const archive = join(dirname(await download.path()), download.suggestedFilename())
-  expect(Object.keys(unzip(archive))).toEqual(['a.jpg', 'b.jpg'])
+  await expect.poll(() => Object.keys(unzip(join(downloads, 'photos.zip')))).toEqual(['a.jpg', 'b.jpg'])
   await press('Move')
   await page.getByLabel('To folder').fill('best')
   await press('Move')
