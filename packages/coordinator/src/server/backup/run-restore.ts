@@ -13,6 +13,7 @@ import {
   Progress,
   usageError,
 } from '@backpack/command-line'
+import { statSync } from 'node:fs'
 import { rm } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import * as z from 'zod'
@@ -142,7 +143,15 @@ async function spreadShards(
   { shards }: BackupContents,
   disks: readonly string[],
 ): Promise<Map<string, string>> {
-  const rooms = await Promise.all(disks.map(async (path) => ({ path, ...(await spaceOf(path)) })))
+  // Directories on one file system get one measurement. Otherwise the writes of other programs would decide between them.
+  const measured = new Map<number | string, number>()
+  const rooms: { path: string; freeBytes: number }[] = []
+  for (const path of disks) {
+    const device = statSync(path, { throwIfNoEntry: false })?.dev ?? path
+    const freeBytes = measured.get(device) ?? (await spaceOf(path)).freeBytes
+    measured.set(device, freeBytes)
+    rooms.push({ path, freeBytes })
+  }
   const sizes = shards.map((shard) => ({ id: shard.id, ...totalsOf({ shards: [shard] }) }))
   const chosen = new Map<string, string>()
   for (const { id, sizeBytes } of sizes.sort((one, other) => other.sizeBytes - one.sizeBytes)) {
