@@ -235,3 +235,13 @@ test('a ZIP file has the selection under safe names, and its signature covers th
     'sub/large': large,
   })
 })
+
+test('the conditions that web pages send are checked by an upload, and refused by a change of tags', async () => {
+  const { outcome, put, read } = await server()
+  await put('a', 'first')
+  for (const headers of [{ 'x-backpack-if-none-match': '*' }, { 'x-backpack-if-match': '"other"' }]) {
+    expect((await put('a', 'second', headers)).outcome).toBe('412 PreconditionFailed')
+    expect(await outcome('DELETE /photos/a?tagging', { headers })).toBe('501 NotImplemented')
+  }
+  expect(await read('a')).toBe('first')
+})

@@ -62,7 +62,8 @@ async function setObjectTags(call: Call, tags: Tags | undefined): Promise<void> 
 }
 
 function refuseConditions({ request: { headers } }: Call): void {
-  const name = ['if-match', 'if-none-match'].find((each) => headers.has(each))
+  const conditions = ['if-match', 'if-none-match', 'x-backpack-if-match', 'x-backpack-if-none-match']
+  const name = conditions.find((each) => headers.has(each))
   if (name !== undefined)
     throw new ApiError('NotImplemented', 'Tags cannot be changed conditionally', { Header: name })
 }
