@@ -58,6 +58,7 @@ plain GET,HEAD /-/ready                200  200  200  200  200  200  200  200  2
 plain GET,HEAD /-/cluster              200  200  200  200  200  200  200  200  200  200  200  200
 plain GET,HEAD /-/ui                   200  200  200  200  200  200  200  200  200  200  200  200
 plain GET,HEAD /-/ui/health            200  200  200  200  200  200  200  200  200  200  200  200
+plain GET,HEAD /-/ui/safety            200  200  200  200  200  200  200  200  200  200  200  200
 plain GET,HEAD /-/explain              200  200  200  200  200  200  200  200  200  200  200  200
 plain GET,HEAD /-/metrics              200  200  200  200  200  200  200  200  200  200  200  200
 plain GET,HEAD /-/queue/parked         200  200  200  200  200  200  200  200  200  200  200  200
