@@ -62,6 +62,7 @@ export const accessRoutes: Readonly<Record<string, AccessRoute>> = {
   'plain /-/cluster': { path: () => '/-/cluster', effect: 'none' },
   'plain /-/ui': { path: () => '/-/ui', effect: 'none' },
   'plain /-/ui/health': { path: () => '/-/ui/health', effect: 'none' },
+  'plain /-/ui/safety': { path: () => '/-/ui/safety', effect: 'none' },
   'plain /-/explain': { path: () => '/-/explain', effect: 'none' },
   'plain /-/metrics': { path: () => '/-/metrics', effect: 'none' },
   'plain /-/queue/parked': { path: () => '/-/queue/parked', effect: 'none' },
