@@ -1,4 +1,4 @@
-// The HTTP server of every daemon. A connection passes the connection limit, then TLS or the fast path, then node:http and the
+// The HTTP server of every daemon. A connection passes the connection limit, then TLS and the fast path, then node:http and the
 // request rules. The handler gets only the requests that were admitted.
 import { shortageError, uncached, urlOf } from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
@@ -31,7 +31,7 @@ export interface ListenerOptions extends Pick<OverloadContext, 'onRefused' | 'is
   readonly limits: ServerLimits
   readonly log: DaemonLog
   readonly rules?: Partial<ListenerRules>
-  /** Creates the fast path, in which connections without TLS begin. */
+  /** Creates the fast path, in which connections begin. */
   readonly fastPath?: ((context: { server: Server; rules: RequestRules }) => FastPath) | undefined
   /** Called for each connection that node:http gets. */
   readonly onConnection?: (socket: Socket) => void
@@ -104,13 +104,11 @@ export async function listen(handler: ListenHandler, options: ListenerOptions): 
   const secured: TlsListener[] = []
 
   async function open({ host, port, tls }: Endpoint): Promise<number> {
-    if (tls === undefined) {
-      const enter = fastPath && ((accepted: Socket) => fastPath.accept(accepted))
-      return counted.listen({ host, port, ...(enter && { enter, paused: true }) })
-    }
+    const enter = fastPath && ((accepted: Socket) => fastPath.accept(accepted))
+    if (tls === undefined) return counted.listen({ host, port, ...(enter && { enter, paused: true }) })
     const secure = await (await import('./tls/tls-listener.js')).TlsListener.open({ ...tls, limits, log })
     secured.push(secure)
-    return counted.listen({ host, port, wrap: (accepted, proceed) => secure.wrap(accepted, proceed) })
+    return counted.listen({ host, port, wrap: secure.wrap.bind(secure), ...(enter && { enter }) })
   }
 
   async function end(): Promise<void> {

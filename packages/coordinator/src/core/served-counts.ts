@@ -7,6 +7,8 @@ export class ServedCounts {
   /** Where this coordinator serves S3 now, as an error message names it. */
   readonly s3Endpoints = new Set<string>()
   connectionsRefused = 0
+  /** The requests for S3 and images that did not need node:http. */
+  fastPathRequests = 0
   /** Photos, or ranges of them, that were sent since the start. */
   filesRead = 0
   /** The same for the image server, whose responses are not in the other counts. */

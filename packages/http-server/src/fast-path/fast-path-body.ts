@@ -1,12 +1,15 @@
 // The body of a PUT that arrives in several chunks on a fast path connection. The chunks are read directly into position after the
 // request head, so they need not be concatenated.
 import type { BodyReader, BodyWatch } from '../bodies/body-reader.js'
+import type { ChunkedBody } from './chunked-body.js'
 
 export interface FastPathBodyContext {
   readonly readInto: (place: Buffer | undefined) => void
   readonly bodies: BodyReader
   /** The buffer for the whole request. */
   readonly request: Buffer
+  /** For a chunked body. Then `request` is larger than needed. */
+  readonly chunked?: ChunkedBody | undefined
   /** How many bytes of the request have already arrived. */
   readonly receivedBytes: number
   /** Receives each chunk, in order. */
@@ -54,6 +57,16 @@ export class FastPathBody {
   }
 
   get isWhole(): boolean {
+    return this.#context.chunked === undefined ? this.#isFull : this.#context.chunked.state === 'whole'
+  }
+
+  /** Whether node:http must take over at once. */
+  get isUnusual(): boolean {
+    const state = this.#context.chunked?.state
+    return state === 'unusual' || (state === 'partial' && this.#isFull)
+  }
+
+  get #isFull(): boolean {
     return this.#receivedBytes === this.#context.request.length
   }
 
@@ -63,8 +76,9 @@ export class FastPathBody {
     this.#receivedBytes += bytes.length
     this.#watch.add(bytes.length)
     this.#context.onPart(bytes)
+    this.#context.chunked?.scan(this.received)
     if (this.isWhole) this.stop()
-    else this.#readOn()
+    else if (!this.isUnusual) this.#readOn()
   }
 
   stop(error?: Error): void {

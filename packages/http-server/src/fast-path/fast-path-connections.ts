@@ -20,6 +20,8 @@ export interface FastPathConnectionsContext {
 export interface FastPathConnection {
   readonly socket: Socket
   readonly reading: SharedRead
+  /** TLS reports every write as complete only in a later phase of the event loop. */
+  readonly isTls: boolean
   readonly onEnd: () => void
   /** Since when the connection has been waiting for a request, or for its client to read a response. */
   sinceMs: number
@@ -56,7 +58,7 @@ export class FastPathConnections {
     return this.#connections.get(socket)?.busy !== true && socket.writableLength === 0
   }
 
-  /** Takes a new, paused connection. Returns the socket that the connection uses from now on. */
+  /** Takes a new connection, which is paused unless it has TLS. Returns the socket that the connection uses from now on. */
   accept(accepted: Socket): Socket {
     const reading = readShared(accepted, {
       onBytes: (bytes) => {
@@ -67,6 +69,7 @@ export class FastPathConnections {
         }
         body.add(bytes)
         if (body.isWhole) reading.hold()
+        else if (body.isUnusual) this.#handOverPartialBody(connection)
       },
       // node:http reports the error for a truncated body.
       onEnding: () => this.#handOverPartialBody(connection),
@@ -75,6 +78,7 @@ export class FastPathConnections {
     const connection: FastPathConnection = {
       socket,
       reading,
+      isTls: 'encrypted' in socket,
       onEnd: () => socket.end(),
       sinceMs: Date.now(),
       requests: 0,
@@ -93,13 +97,13 @@ export class FastPathConnections {
   }
 
   /** Writes a response. `onFlushed` is called when the kernel has it, or the client is gone. */
-  write(connection: FastPathConnection, response: Buffer, onFlushed?: () => void): void {
+  write(connection: FastPathConnection, response: Buffer, onFlushed?: (error?: Error | null) => void): void {
     const { socket } = connection
     connection.sinceMs = this.#nowMs
     connection.requests++
     socket.write(response, onFlushed)
     // A slow client may go on as long as it reads at all. node:net watches that with this timeout.
-    if (socket.writableLength > 0) socket.setTimeout(this.#context.limits.stalledMs)
+    if (!connection.isTls && socket.writableLength > 0) socket.setTimeout(this.#context.limits.stalledMs)
   }
 
   /**
@@ -129,9 +133,8 @@ export class FastPathConnections {
     socket.off('timeout', destroyQuietly)
     socket.off('end', connection.onEnd)
     socket.pause()
+    connection.reading.end(bytes)
     this.#context.server.emit('connection', socket)
-    socket.unshift(bytes)
-    connection.reading.end()
     socket.resume()
   }
 
@@ -149,9 +152,11 @@ export class FastPathConnections {
     const { limits } = this.#context
     const isCrowded = this.#connections.size > (limits.slowClientsMax ?? 0)
     for (const connection of this.#connections.values()) {
+      const { socket, isTls } = connection
+      if (isTls && socket.writableLength > 0 && !socket.timeout) socket.setTimeout(limits.stalledMs)
       // The timeout of the socket still closes it if the client reads nothing.
-      if (!isCrowded && connection.socket.writableLength > 0 && connection.socket.timeout) continue
-      if (isOverdue(connection, this.#nowMs, limits)) connection.socket.destroy()
+      if (!isCrowded && socket.writableLength > 0 && socket.timeout) continue
+      if (isOverdue(connection, this.#nowMs, limits)) socket.destroy()
       else if (connection.body?.isOverdue(this.#nowMs) === true) this.#handOverPartialBody(connection)
     }
   }

@@ -27,6 +27,7 @@ const versionEnd = Buffer.from(' HTTP/1.1\r\n')
 const linesPattern = /^(?:[\w-]+:[\t -~\x80-\xff]*\r\n)+$/
 const asciiLinesPattern = /^(?:[\w-]+:[ -~]*\r\n)+$/
 
+/** For a chunked body, `bodyBytes` is an upper bound. */
 export class FastPathHead<Headers extends { readonly bodyBytes: number }> {
   method: NonNullable<ReturnType<typeof methodOf>> = 'GET'
   targetStart = 0

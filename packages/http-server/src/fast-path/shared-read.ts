@@ -1,6 +1,7 @@
 // Reads from all sockets into one shared buffer. A new buffer of 64 KiB for every read would cost about as much as the response. Node
 // has this feature (`onread`) only for sockets that a program makes itself, not for those that a server accepts. So the accepted
-// connection moves to a socket that is made here. If this Node does not allow that, reading works in the usual way.
+// connection moves to a socket that is made here. A TLS socket cannot be moved, so its chunks are read from the stream, and copied where
+// they belong. The same happens if this Node does not allow the move.
 import { Socket } from 'node:net'
 import { noteEnded } from '../connections/connection-times.js'
 
@@ -18,55 +19,35 @@ export interface SharedRead {
   /** The socket to use from now on. */
   readonly socket: Socket
   /**
-   * Reads what comes next into `place`, until this is called again. Undefined stands for the shared buffer. The method is missing if
-   * this Node does not allow it. A `place` of less than 64 KiB must extend to the end of the request.
+   * Reads what comes next into `place`, until this is called again. Undefined stands for the shared buffer. A `place` of less than 64 KiB
+   * must extend to the end of the request.
    */
-  readonly readInto: ((place: Buffer | undefined) => void) | undefined
+  readonly readInto: (place: Buffer | undefined) => void
   /**
    * Holds further input, including the client's half-close, until release(). The socket is not paused for that, which would cost two
    * system calls each time. It is paused only when data arrives.
    */
   hold(): void
   release(): void
-  /** Makes the socket an ordinary stream. Everything that was held or arrives from now on comes as 'data'. */
-  end(): void
+  /** Makes the paused socket an ordinary stream. `unserved`, what was held and what arrives from now on come as 'data'. */
+  end(unserved: Buffer): void
 }
 
 export interface ReadHandlers {
   /** Gets everything that arrives. Bytes in the shared buffer are valid only during the call. */
   onBytes(bytes: Buffer): void
-  /** The client has ended its side, and the stream does not know it yet. It is called only if there is readInto(). */
+  /** The client has ended its side, and the stream does not know it yet. */
   onEnding(): void
 }
 
-/** The accepted socket must be paused. */
+/** An accepted socket without TLS must be paused. */
 export function readShared(accepted: Socket, handlers: ReadHandlers): SharedRead {
-  const from = accepted as unknown as SocketInternals
-  const { _handle: handle, _server: server } = from
-  if (typeof handle?.useUserBuffer !== 'function') return readAsStream(accepted, handlers)
-  from._handle = null
-  from._server = null
-  const reading = new OwnReading(handle, handlers)
-  const { socket } = reading
-  Object.assign(socket, { _server: server })
-  socket.once('close', () => accepted.destroy())
-  socket.resume()
+  const reading = new Reading(accepted, handlers)
+  reading.socket.resume()
   return reading
 }
 
-function readAsStream(socket: Socket, { onBytes }: ReadHandlers): SharedRead {
-  socket.on('data', onBytes)
-  socket.resume()
-  return {
-    socket,
-    readInto: undefined,
-    hold: () => void socket.pause(),
-    release: () => void socket.resume(),
-    end: () => void socket.off('data', onBytes),
-  }
-}
-
-class OwnReading implements SharedRead {
+class Reading implements SharedRead {
   readonly socket: Socket
   readonly #handlers: ReadHandlers
   #target: Buffer = shared
@@ -76,14 +57,35 @@ class OwnReading implements SharedRead {
   #held: Buffer | undefined
   #hasEnded = false
 
-  constructor(handle: unknown, handlers: ReadHandlers) {
+  constructor(accepted: Socket, handlers: ReadHandlers) {
     this.#handlers = handlers
+    this.socket = this.#move(accepted) ?? this.#readStream(accepted)
+  }
+
+  #move(accepted: Socket): Socket | undefined {
+    const from = accepted as unknown as SocketInternals
+    const { _handle: handle, _server: server } = from
+    if ('encrypted' in accepted || typeof handle?.useUserBuffer !== 'function') return undefined
+    from._handle = null
+    from._server = null
     const onread = {
       /** node:net calls this before the first read and after each one. */
       buffer: () => this.#target,
       callback: (length: number, buffer: Buffer) => this.#onBytes(buffer.subarray(0, length), buffer),
     }
-    this.socket = new OwnSocket({ handle, allowHalfOpen: true, onread }, () => this.#mayEnd())
+    const socket = new OwnSocket({ handle, allowHalfOpen: true, onread }, () => this.#mayEnd())
+    Object.assign(socket, { _server: server })
+    return socket.once('close', () => accepted.destroy())
+  }
+
+  #readStream(socket: Socket): Socket {
+    const push = socket.push.bind(socket)
+    socket.push = (chunk, encoding) => (chunk !== null || this.#mayEnd()) && push(chunk, encoding)
+    return socket.on('data', this.#onData)
+  }
+
+  readonly #onData = (chunk: Buffer): void => {
+    if (!this.#onBytes(chunk, shared)) this.socket.pause()
   }
 
   readonly readInto = (place: Buffer = shared): void => {
@@ -98,17 +100,20 @@ class OwnReading implements SharedRead {
     this.#isHolding = false
     // Deferred to a later iteration of the event loop, as if just read, so that one client cannot keep the others waiting.
     if (this.#held !== undefined) setImmediate(() => this.#deliverHeld())
-    else if (this.#hasEnded) this.#end()
+    else if (this.#hasEnded && this.socket.readableLength === 0) this.#end()
     else this.socket.resume()
   }
 
-  end(): void {
+  end(unserved: Buffer): void {
     const bytes = this.#held
     this.#target = shared
     this.#isOrdinary = true
     this.#isHolding = false
     this.#held = undefined
-    if (bytes !== undefined) this.socket.push(bytes)
+    this.socket.off('data', this.#onData)
+    // The stream of a TLS socket may have later chunks already.
+    const all = Buffer.concat(bytes === undefined ? [unserved] : [unserved, bytes])
+    if (all.length > 0) this.socket.unshift(all)
     if (this.#hasEnded) this.#end()
   }
 
@@ -144,9 +149,12 @@ class OwnReading implements SharedRead {
   /** Whether the stream may know now that the client has ended its side. */
   #mayEnd(): boolean {
     noteEnded(this.socket)
-    if (this.#isHolding) this.#hasEnded = true
-    else if (!this.#isOrdinary) this.#handlers.onEnding()
-    return !this.#isHolding
+    if (this.#isOrdinary) return true
+    // TLS decrypts all that it has read, even after a pause. So its end can come while earlier bytes are still waiting.
+    this.#hasEnded = this.#isHolding || this.#held !== undefined || this.socket.readableLength > 0
+    if (this.#hasEnded) return false
+    this.#handlers.onEnding()
+    return true
   }
 
   #end(): void {

@@ -132,7 +132,7 @@ export async function startCombined(
     tls: tls && { files: () => tls, watchesFiles: true },
     rules: { ...xmlForm, judgesWrites: (request) => apiOf(core, headOf(request)) === 's3' },
     fastPath:
-      fastLane && !tls ? fastPathWith(core, (fastPath) => new ApiHandler(fastPath, route)) : undefined,
+      fastLane ? fastPathWith(core, (fastPath) => new ApiHandler(fastPath, route)) : undefined,
     onDrain: () => s3Endpoints.delete(endpoint),
     onClosed: () => status?.close(),
   })

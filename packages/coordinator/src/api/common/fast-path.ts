@@ -1,6 +1,7 @@
 // The fast path serves common requests directly on the socket, and writes the same responses as node:http. Each API has a handler that
 // takes a request or declines it. Then the connection and its bytes are handed over to node:http for good.
 import {
+  ChunkedBody,
   clientOfAddress,
   FastPathBody,
   type FastPathConnection,
@@ -17,9 +18,9 @@ import { forwardBody, type RawClient, sinkOf, WholeBody } from '@backpack/store-
 import { type Server, STATUS_CODES } from 'node:http'
 import { Readable } from 'node:stream'
 import { type Core, UploadMoved } from '../../core/index.js'
-import type { ApiRequest, ApiResponse, HeldBytes, RequestHeaders } from './messages.js'
+import type { ApiRequest, ApiResponse, HeldBytes } from './messages.js'
 import type { JsonResponse } from './responses.js'
-import { logBrokenResponse } from './serve-http.js'
+import { continued, logBrokenResponse } from './serve-http.js'
 
 export interface FastPathHandler {
   /** Returns false if node:http must handle the request. The next read overwrites `bytes`. */
@@ -29,7 +30,10 @@ export interface FastPathHandler {
 export interface Api {
   /** Never rejects. */
   readonly respond: (request: ApiRequest) => Promise<ApiResponse>
-  /** Whether this is an upload that its sender may make. Only then is a large body read before respond(). Default: no. */
+  /**
+   * Whether this is an upload that its sender may make. Only then is a large or chunked body read before respond(), or
+   * `100 Continue` sent. Default: no.
+   */
   readonly mayUpload?: (head: RequestHead) => boolean
 }
 
@@ -38,21 +42,22 @@ export type ApiRouter = (head: RequestHead, hasBody: boolean) => Api | undefined
 
 export type RequestHead = Pick<ApiRequest, 'method' | 'target' | 'headers'>
 type RoutedHead = RequestHead & { readonly api: Api; readonly client: string }
+type AcceptedHeaders = NonNullable<ReturnType<typeof acceptHeaders>>
 type HandlerFactory = (fastPath: FastPath) => FastPathHandler
 
 /** For a body that ApiHandler receives. A slower one goes to node:http, where it holds memory only if its sender may write. */
 const bodyMsMax = 250
 /** The parser reserves memory for heads of this size. */
 const headBytesMax = 64 * 1024
+/** What a chunked upload may have beyond the size of its object: both framings, and the trailer. */
+const framing = { bytes: 1024, ratio: 1 / 32 }
 const nothing: HeldBytes = { bytes: Buffer.alloc(0), release: () => undefined }
 /** These headers affect the connection, or how the body is read. */
 const forNodeHttp: ReadonlySet<string> = new Set([
   'content-digest',
   'digest',
-  'expect',
   'proxy-connection',
   'repr-digest',
-  'transfer-encoding',
   'upgrade',
 ])
 
@@ -65,7 +70,7 @@ export class FastPath {
   readonly core: Core
   readonly connections: FastPathConnections
   readonly #rules: RequestRules
-  readonly #memory = new ReusedBuffers({ freeBytesMax: 1024 * 1024 })
+  readonly #memory = new ReusedBuffers({ freeBytesMax: 8 * 1024 * 1024, freeMax: 64 })
   readonly #keepAlive: string
   #second = 0
   #date = ''
@@ -104,11 +109,12 @@ export class FastPath {
     request: Buffer,
     receivedBytes: number,
     untilMs: number,
+    chunked?: ChunkedBody,
   ): FastPathBody {
-    const { readInto = ignore } = connection.reading
+    const { readInto } = connection.reading
     const { bodies } = this.core.receiver
     connection.busy = true
-    connection.body = new FastPathBody({ request, receivedBytes, readInto, bodies, onPart: ignore, untilMs })
+    connection.body = new FastPathBody({ request, chunked, receivedBytes, readInto, bodies, onPart: ignore, untilMs })
     return connection.body
   }
 
@@ -123,8 +129,12 @@ export class FastPath {
     bytes.write(head, 'latin1')
     if (body instanceof WholeBody) body.moveTo(bytes, head.length)
     else body?.copy(bytes, head.length)
-    this.connections.write(connection, bytes, onSent)
-    if (connection.socket.writableLength === 0) this.#memory.giveBack(bytes)
+    const onEncrypted = (error?: Error | null) => {
+      if (!error && !connection.socket.destroyed) this.#memory.giveBack(bytes)
+      onSent?.()
+    }
+    this.connections.write(connection, bytes, connection.isTls ? onEncrypted : onSent)
+    if (!connection.isTls && connection.socket.writableLength === 0) this.#memory.giveBack(bytes)
   }
 
   /** With `closes`, the response announces the end of the connection. */
@@ -166,7 +176,7 @@ export class FastPath {
 export class ApiHandler implements FastPathHandler {
   readonly #fastPath: FastPath
   readonly #route: ApiRouter
-  readonly #head: FastPathHead<{ readonly headers: RequestHeaders; readonly bodyBytes: number }>
+  readonly #head: FastPathHead<AcceptedHeaders>
 
   constructor(fastPath: FastPath, route: ApiRouter) {
     const { headerBytesMax, headersCountMax } = fastPath.core.limits
@@ -180,9 +190,9 @@ export class ApiHandler implements FastPathHandler {
   }
 
   take(connection: FastPathConnection, bytes: Buffer): boolean {
-    const { receiver, proxies, limits } = this.#fastPath.core
+    const { proxies } = this.#fastPath.core
     const parser = this.#head
-    if (connection.reading.readInto === undefined || !parser.readRequestLine(bytes)) return false
+    if (!parser.readRequestLine(bytes)) return false
     const parsed = parser.readHeaders(bytes)
     if (parsed === undefined) return false
     const [method, target, headers] = [parser.method, parser.targetText(bytes), parsed.headers]
@@ -190,40 +200,52 @@ export class ApiHandler implements FastPathHandler {
     if (api === undefined) return false
     const client = proxies.clientOf(connection.socket.remoteAddress, headers.get('x-forwarded-for'))
     const head = { method, target, headers, api, client }
-    if (parsed.bodyBytes === 0) {
-      this.#schedule(connection, head, nothing)
-      return true
-    }
-    if (parsed.bodyBytes > limits.memoryBodyBytesMax && api.mayUpload?.(head) !== true) return false
-    const release = receiver.tryHold(client, parsed.bodyBytes)
+    if (parsed.bodyBytes > 0) return this.#takeWithBody(connection, bytes, head, parsed)
+    this.#schedule(connection, head, nothing)
+    return true
+  }
+
+  #takeWithBody(
+    connection: FastPathConnection,
+    bytes: Buffer,
+    head: RoutedHead,
+    { bodyBytes, isChunked, expectsContinue }: AcceptedHeaders,
+  ): boolean {
+    const { receiver, limits } = this.#fastPath.core
+    const { bodyStart, missingBytes, method } = this.#head
+    const needsPermission = expectsContinue || isChunked || bodyBytes > limits.memoryBodyBytesMax
+    if (needsPermission && head.api.mayUpload?.(head) !== true) return false
+    const chunked = isChunked ? new ChunkedBody(bodyStart) : undefined
+    chunked?.scan(bytes)
+    const isWhole = chunked === undefined ? missingBytes === 0 : chunked.state === 'whole'
+    if (!isWhole && (chunked?.state === 'unusual' || missingBytes === 0)) return false
+    const release = receiver.tryHold(head.client, bodyBytes)
     if (release === undefined) return false
-    const wholeBytes = parser.bodyStart + parsed.bodyBytes
-    const request = receiver.buffers.tryTake(wholeBytes, { mayReuse: parser.method === 'PUT' })
+    const request = receiver.buffers.tryTake(bodyStart + bodyBytes, { mayReuse: method === 'PUT' })
     if (request === undefined) {
       release()
       return false
     }
     request.set(bytes)
-    const held = { bytes: request.subarray(parser.bodyStart), release }
-    if (parser.missingBytes === 0) this.#schedule(connection, head, held)
+    const schedule = () =>
+      this.#schedule(connection, head, { bytes: chunked?.decode(request) ?? request.subarray(bodyStart), release })
+    if (expectsContinue) {
+      connection.socket.write('HTTP/1.1 100 Continue\r\n\r\n')
+      continued.add(connection.socket)
+    }
+    if (isWhole) schedule()
     else {
-      const body = this.#fastPath.receive(connection, request, bytes.length, Date.now() + bodyMsMax)
-      void this.#scheduleWhenWhole(connection, body, head, held)
+      const body = this.#fastPath.receive(connection, request, bytes.length, Date.now() + bodyMsMax, chunked)
+      void body.whole.catch(release).then(() => this.#afterBody(connection, body, schedule))
     }
     return true
   }
 
-  async #scheduleWhenWhole(
-    connection: FastPathConnection,
-    body: FastPathBody,
-    head: RoutedHead,
-    held: HeldBytes,
-  ): Promise<void> {
-    await body.whole.catch(held.release)
+  #afterBody(connection: FastPathConnection, body: FastPathBody, schedule: () => void): void {
     // It may have gone to node:http meanwhile.
     if (connection.body !== body) return
     connection.body = undefined
-    if (body.isWhole) this.#schedule(connection, head, held)
+    if (body.isWhole) schedule()
     else this.#fastPath.connections.finish(connection, body.received)
   }
 
@@ -232,6 +254,7 @@ export class ApiHandler implements FastPathHandler {
     { method, target, headers, api, client }: RoutedHead,
     held: HeldBytes,
   ): void {
+    continued.delete(connection.socket)
     const body = { hold: () => Promise.resolve(held), parts: () => Readable.from([held.bytes]) }
     const isRead = method === 'GET' || method === 'HEAD'
     const requester = isRead ? undefined : this.#fastPath.core.departures.ofSocket(connection.socket)
@@ -240,6 +263,7 @@ export class ApiHandler implements FastPathHandler {
       target,
       headers,
       client,
+      isTls: connection.isTls,
       body,
       requester,
       hasEnded: () => hasEnded(connection.socket),
@@ -254,6 +278,7 @@ export class ApiHandler implements FastPathHandler {
     held: HeldBytes,
   ): Promise<void> {
     const fastPath = this.#fastPath
+    fastPath.core.served.fastPathRequests++
     const response = await api.respond(request)
     held.release()
     if (response.status === 200) fastPath.core.receiver.buffers.giveBack(held.bytes)
@@ -354,8 +379,14 @@ function acceptHeaders(lines: readonly HeaderLine[]) {
   }
   if (lines.length > headers.size || !headers.has('host')) return undefined
   if ((headers.get('connection')?.toLowerCase() ?? 'keep-alive') !== 'keep-alive') return undefined
-  const length = headers.get('content-length') ?? '0'
-  return /^\d{1,8}$/.test(length) ? { headers, bodyBytes: Number(length) } : undefined
+  const expectsContinue = headers.has('expect')
+  if (expectsContinue && headers.get('expect')?.toLowerCase() !== '100-continue') return undefined
+  const isChunked = headers.has('transfer-encoding')
+  if (isChunked && (headers.get('transfer-encoding') !== 'chunked' || headers.has('content-length'))) return undefined
+  const length = isChunked ? headers.get('x-amz-decoded-content-length') : (headers.get('content-length') ?? '0')
+  if (!/^\d{1,8}$/.test(length ?? '')) return undefined
+  const bodyBytes = isChunked ? Math.ceil(Number(length) * (1 + framing.ratio)) + framing.bytes : Number(length)
+  return expectsContinue && bodyBytes === 0 ? undefined : { headers, bodyBytes, isChunked, expectsContinue }
 }
 
 function ignore(): void {}

@@ -4,6 +4,7 @@ import { announcedBytes } from '@backpack/protocol'
 import { forwardBody, sinkOf, WholeBody } from '@backpack/store-client'
 import { logFailure } from '@backpack/system'
 import type { IncomingMessage, ServerResponse } from 'node:http'
+import type { Socket } from 'node:net'
 import { Readable } from 'node:stream'
 import type { Core } from '../../core/index.js'
 import type { RequestBody, RequestHeaders, ApiResponse, ApiRequest } from './messages.js'
@@ -13,6 +14,9 @@ import type { RequestBody, RequestHeaders, ApiResponse, ApiRequest } from './mes
  * that read above the minimum rate.
  */
 const writeBytesMax = 64 * 1024
+
+/** The connections whose current request has had its `100 Continue` from the fast path, which may still hand it over. */
+export const continued = new WeakSet<Socket>()
 
 /** Rejects only if `responseOf` does. */
 export async function serveHttp(
@@ -97,10 +101,11 @@ export function headersOf({ rawHeaders }: IncomingMessage): RequestHeaders {
 
 function bodyOf({ receiver, limits }: Core, response: ServerResponse, client: string): RequestBody {
   const request = response.req
+  const hasContinued = continued.delete(request.socket)
   const begin = () => {
     // In S3 this header covers the body without its framing, so the body reader must not check it.
     request.headers['content-md5'] = undefined
-    if (expectsContinue(request)) response.writeContinue()
+    if (expectsContinue(request) && !hasContinued) response.writeContinue()
   }
   return {
     hold() {

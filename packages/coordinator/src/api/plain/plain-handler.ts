@@ -151,7 +151,6 @@ export class PlainHandler implements FastPathHandler {
     const name = request.nameText()
     if (name === undefined || !isValidName(name) || own === undefined || !this.#isOpenTo(own.shardId))
       return false
-    if (missingBytes > 0 && connection.reading.readInto === undefined) return false
     const client = clientOfAddress(connection.socket.remoteAddress)
     const release = receiver.tryHold(client, bodyBytes)
     if (release === undefined) return false

@@ -36,6 +36,11 @@ export class CoordinatorMetrics {
       served.connectionsRefused,
     )
     this.#registry.total(
+      'fast_path_requests',
+      'Requests for S3 and images since the start that were served without node:http',
+      served.fastPathRequests,
+    )
+    this.#registry.total(
       'request_log_lost_lines',
       'Lines missing from the request log since the start',
       this.#core.requestLog?.lostLines ?? 0,

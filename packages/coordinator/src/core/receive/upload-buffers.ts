@@ -34,6 +34,7 @@ export class UploadBuffers {
    * come from take() is ignored.
    */
   giveBack(bytes: Buffer): void {
-    if (this.#lent.delete(bytes.buffer)) this.#reused.giveBack(bytes)
+    // A chunked body may be much smaller than its buffer.
+    if (bytes.length > batchedBytesMax && this.#lent.delete(bytes.buffer)) this.#reused.giveBack(bytes)
   }
 }

@@ -147,10 +147,10 @@ export class BatchFastPath {
     arriving.receivedBytes += Math.min(bytes.length, missingBytes)
     const at = arriving.receivedBytes
     if (at < sizeBytes) {
-      readInto?.(buffer.subarray(at, Math.min(sizeBytes, at + readBytesMax)))
+      readInto(buffer.subarray(at, Math.min(sizeBytes, at + readBytesMax)))
       return
     }
-    readInto?.(undefined)
+    readInto(undefined)
     this.#arriving.delete(connection)
     if (socket.timeout) socket.setTimeout(0)
     connection.reading.hold()

@@ -84,7 +84,7 @@ export class FastPathUploads {
     const { readInto } = connection.reading
     const client = clientOfAddress(socket.remoteAddress)
     const isLarge = bodyBytes > wholeChecksumBytesMax
-    if (readInto === undefined || !hasRoomFor(store, bodyBytes, client)) return false
+    if (!hasRoomFor(store, bodyBytes, client)) return false
     const whole = this.#copy(bytes, bodyStart + bodyBytes)
     const sums = new BodySums()
     const check = seal && new MacCheck(seal)
