@@ -6,7 +6,8 @@ import { startBase } from '../cluster/daemons.mjs'
 import { bucket, token, user } from '../gateway/system.mjs'
 import { range } from '../lists.mjs'
 import { startBackpack } from '../store/servers/backpack.mjs'
-import { freePort, startServer, untilListening } from '../store/servers/child.mjs'
+import { freePort, startServer, waitUntilReady } from '../store/servers/child.mjs'
+import { makeCertificate } from './certificate.mjs'
 /** @import { Start } from './contenders.mjs' */
 
 /** A cluster whose shards have two stores each, and whose daemons sign their requests. @param {number} shardCount @returns {Start} */
@@ -33,8 +34,23 @@ export async function startOneProcess({ work, checkout, options = [] }, scope) {
   const args = [join(checkout, 'packages/store/bin/backpack.cjs'), 'start', work, '--port', String(port)]
   const env = { BACKPACK_ACCESS_KEY: user, BACKPACK_SECRET_KEY: token, BACKPACK_BUCKET: bucket }
   const child = startServer(process.execPath, [...args, ...options], { env })
-  return scope.use(untilListening(child, { port, label: 'backpack start' }))
+  scope.defer(child.stop)
+  const label = 'backpack start'
+  await waitUntilReady(child, label, async () => child.output().includes('Ctrl-C stops it'))
+  return { port, pids: [child.pid], label }
 }
+
+/** @param {{ isTls: boolean, workers?: string | undefined }} settings @returns {Start} */
+export const startWith =
+  ({ isTls, workers }) =>
+  async ({ work, checkout }, scope) => {
+    const options = workers === undefined ? [] : ['--workers', workers]
+    if (isTls) {
+      const { certFile, keyFile } = await makeCertificate(work)
+      options.push('--tls-cert', certFile, '--tls-key', keyFile)
+    }
+    return startOneProcess({ work: join(work, 'data'), checkout, options }, scope)
+  }
 
 /** One store with its own API, which has no signatures, MD5 sums or listings. @type {Start} */
 export const startBareStore = ({ work, checkout }, scope) =>

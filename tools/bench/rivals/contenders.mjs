@@ -1,15 +1,16 @@
 // The servers that are compared.
 import { join } from 'node:path'
 import { workspaceRoot } from '../../setup/commands.mjs'
-import { startBareStore, startCluster, startOneProcess } from './backpack.mjs'
+import { startBareStore, startCluster, startWith } from './backpack.mjs'
 import { startGarage } from './garage.mjs'
-import { startSeaweedFs } from './seaweedfs.mjs'
+import { startSeaweedFs, startWeedServer } from './seaweedfs.mjs'
 /** @import { ProgramName, Scope } from '../types.js' */
 
 /**
  * Starts a server with an empty, private bucket. `pids` are all its daemons. Only Backpack comes from `checkout`.
  * @typedef {(place: { work: string, checkout: string }, scope: Scope) => Promise<{ port: number, pids: number[] }>} Start
- * @typedef {{ label: string, role: 'ours' | 'rival' | 'bare', copies: number, memoryBytes: number, programs: ProgramName[], start: Start }} Kind
+ * A contender takes part in the rows of its `group`, and the others in those of the clusters.
+ * @typedef {{ label: string, group?: 'http' | 'https', workers?: string | undefined, role: 'ours' | 'rival' | 'bare', copies: number, memoryBytes: number, programs: ProgramName[], start: Start }} Kind
  * @typedef {Kind & Awaited<ReturnType<Start>> & { folder: string }} Contender
  */
 
@@ -43,22 +44,46 @@ export const kinds = {
     programs: ['garage'],
     start: startGarage,
   },
-  start: {
-    label: 'backpack start',
-    role: 'ours',
-    copies: 1,
-    memoryBytes: 0.4e9,
-    programs: [],
-    start: startOneProcess,
-  },
+  ...serverKinds('http', ''),
+  ...serverKinds('https', '-tls'),
   store: {
     label: 'a bare store',
+    group: 'http',
     role: 'bare',
     copies: 1,
     memoryBytes: 0.1e9,
     programs: [],
     start: startBareStore,
   },
+}
+
+/** The single servers, with one copy. @param {'http' | 'https'} group @param {string} suffix @returns {Record<string, Kind>} */
+function serverKinds(group, suffix) {
+  const isTls = group === 'https'
+  /** @type {Pick<Kind, 'group' | 'copies' | 'programs'>} */
+  const shared = { group, copies: 1, programs: ['openssl'] }
+  /** @param {number} memoryBytes @param {string} [workers] @returns {Kind} */
+  const ours = (memoryBytes, workers) => ({
+    ...shared,
+    label: workers === undefined ? 'backpack start' : `--workers ${workers}`,
+    role: 'ours',
+    workers,
+    memoryBytes,
+    start: startWith({ isTls, workers }),
+  })
+  return {
+    [`start${suffix}`]: ours(0.2e9),
+    [`auto${suffix}`]: ours(0.4e9, 'auto'),
+    [`eight${suffix}`]: ours(1e9, '8'),
+    [`weed${suffix}`]: {
+      ...shared,
+      label: 'weed server',
+      role: 'rival',
+      memoryBytes: 0.7e9,
+      programs: ['openssl', 'seaweedfs'],
+      start: startWeedServer({ isTls }),
+    },
+  }
 }
 
 /** The key of the same contender from the checkout of --earlier. @param {string} key */
@@ -76,7 +101,7 @@ export async function startContenders({ work, earlier }, chosen, scope) {
   }
   for (const [key, kind] of chosen) {
     await add(key, kind, workspaceRoot)
-    if (earlier !== undefined && kind.role === 'ours')
+    if (earlier !== undefined && kind.role === 'ours' && kind.workers === undefined)
       await add(earlierKey(key), { ...kind, label: `${kind.label}, earlier` }, earlier)
   }
   return contenders

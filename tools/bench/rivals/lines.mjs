@@ -6,8 +6,9 @@ import { earlierKey, kinds } from './contenders.mjs'
 /** @import { Line, Runs } from '../types.js' */
 
 const goals = { rival: 1.25, bare: { most: 2 } }
+const projectedCores = 8
 
-/** @param {string} key @param {import('./rows.mjs').Row} row @param {Record<string, Runs<'perSecond' | 'cpuUs'>>} all */
+/** @param {string} key @param {import('./rows.mjs').Row} row @param {Record<string, Runs<'perSecond' | 'cpuUs' | 'busiestUs'>>} all */
 export function linesOf(key, row, all) {
   const measured = Object.entries(kinds).flatMap(([name, kind]) => {
     const runs = all[name]
@@ -18,12 +19,12 @@ export function linesOf(key, row, all) {
   return measured.flatMap(({ name, label, role, runs: ours }) => {
     const heading = { key, work: `${row.work}: ${label}` }
     const notes = [`${Math.round(medianOf(ours, 'cpuUs'))} ${cpu.unit}`]
+    if (row.group !== undefined) notes.push(...projectionOf(ours, role === 'rival'))
     /** @type {Line[]} */
     const lines = []
     if (role === 'ours' && better !== undefined) {
-      // With one copy against two, the ratio is no goal.
-      const goal =
-        required(kinds[name]).copies === better.copies ? { least: row.least ?? goals.rival } : undefined
+      // More workers than cores only show how the work is shared.
+      const goal = required(kinds[name]).workers === '8' ? undefined : { least: row.least ?? goals.rival }
       lines.push(compare({ ...heading, ...speed, goal }, { ours, theirs: better.runs }, better.label, notes))
     } else
       lines.push(
@@ -39,4 +40,15 @@ export function linesOf(key, row, all) {
         lines.push(compare({ ...heading, ...figure }, { ours, theirs: earlier }, 'the other checkout'))
     return lines
   })
+}
+
+/**
+ * The rate at which either all cores or the busiest thread would be saturated. Go moves work between its threads, so none of them limits it.
+ * @param {Runs<'cpuUs' | 'busiestUs'>} runs @param {boolean} sharesThreads
+ */
+function projectionOf(runs, sharesThreads) {
+  const [totalUs, busiestUs] = [medianOf(runs, 'cpuUs'), medianOf(runs, 'busiestUs')]
+  const perSecond = 1e6 / Math.max(totalUs / projectedCores, sharesThreads ? 0 : busiestUs)
+  const share = sharesThreads ? [] : [`${Math.round((100 * busiestUs) / totalUs)} % on the busiest thread`]
+  return [...share, `projection for ${projectedCores} cores: ${Math.round(perSecond)}/s`]
 }

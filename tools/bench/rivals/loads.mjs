@@ -19,9 +19,9 @@ const drainSeconds = 20
 
 /**
  * A load for wrk. It ends after `seconds`, after `requestsMax`, or when every object is uploaded.
- * @param {string} work @param {Pick<Contender, 'port' | 'role'>} contender @param {Objects} objects @param {Plan} plan
+ * @param {string} work @param {Pick<Contender, 'port' | 'role' | 'group'>} contender @param {Objects} objects @param {Plan} plan
  */
-export function loadOf(work, { port, role }, { folder, bytes, first = 0, count }, plan) {
+export function loadOf(work, { port, role, group }, { folder, bytes, first = 0, count }, plan) {
   const { mode, connections, seconds, requestsMax = mode === 'put' ? count : 1e9, seed = first } = plan
   // Names are in no order, so that neighbours in a listing were not uploaded together.
   const names = range(count, first).map((number) => `${folder}/${hash('md5', `${number}`).slice(0, 16)}.jpg`)
@@ -41,6 +41,7 @@ export function loadOf(work, { port, role }, { folder, bytes, first = 0, count }
   return /** @type {const} */ ({
     script: 'wrk-checked.lua',
     connections,
+    isTls: group === 'https',
     seconds: seconds + drainSeconds,
     bytesPerAnswerMin: mode === 'download' ? bytes : 0,
     args,

@@ -1,9 +1,10 @@
 // `npm run bench:rivals`: compares Backpack with SeaweedFS and Garage through S3, with presigned links.
+import { readFileSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
 import { required, sum } from '../lists.mjs'
 import { rowOptions, runBench, wholeNumber } from '../run-bench.mjs'
 import { withScope } from '../scope.mjs'
-import { readCpu } from '../store/measure/process-cpu.mjs'
+import { processTree, readCpu } from '../store/measure/process-cpu.mjs'
 import { kinds, startContenders } from './contenders.mjs'
 import { linesOf } from './lines.mjs'
 import { pageKeys } from './loads.mjs'
@@ -18,21 +19,25 @@ const flags = {
   runs: '2',
   seconds: '2',
   names: '20000',
+  'rest-seconds': '0',
 }
 
 const usage = `Usage: npm run bench:rivals -- [options]
 SeaweedFS (weed) and Garage come from PATH, or else micromamba installs them from conda-forge.
   --only ROWS       some rows only (all: ${flags.only})
   --contenders LIST some contenders only (all: ${flags.contenders}): clusters of
-                    one and of three shards, the rivals, backpack start, and a bare store
+                    one and of three shards and their rivals; backpack start with 1, auto and 8 workers and
+                    weed server, each also with TLS; and a bare store
   --earlier DIR     also run the Backpack of this checkout, which must be built
   --runs N          rounds; a figure is the median over them (${flags.runs})
   --seconds N       length of one run; uploads also end after a fixed number (${flags.seconds})
-  --names N         objects in the listed folder (${flags.names})`
+  --names N         objects in the listed folder (${flags.names})
+  --rest-seconds N  also print the memory at the start, after the load, and N seconds later (0: no)`
 
-const footnote = `The clusters and the rivals keep two copies, backpack start and the bare store one. Only Backpack syncs them.
+const footnote = `The clusters and their rivals keep two copies, and the servers of the HTTP and HTTPS rows one. Only Backpack syncs them.
 Medians over the runs; ratio: median of the ratios of each round (A B C A B C …) to the rival with the higher median.
-CPU is user and system time of all daemons by /proc, until they are quiet again, divided by requests.`
+CPU is user and system time of all daemons by /proc, until they are quiet again, divided by requests.
+A projection is not measured: it assumes the same CPU per request on 8 cores, and clients on other machines.`
 
 await runBench({
   usage,
@@ -49,12 +54,16 @@ await runBench({
       runs: wholeNumber(values, 'runs', 1, 40),
       seconds: wholeNumber(values, 'seconds', 1, 60),
       names: wholeNumber(values, 'names', 2 * pageKeys, 200_000),
+      restSeconds: wholeNumber(values, 'rest-seconds', 0, 600),
     }
   },
   programs: ({ contenders }) => ['wrk', ...contenders.flatMap((key) => required(kinds[key]).programs)],
   needs(options) {
     const all = options.contenders.map((key) => required(kinds[key]))
     const running = [...all, ...all.filter(({ role }) => role === 'ours' && options.earlier !== undefined)]
+    const stageMemory = stagesOf(options).map((own) =>
+      sum(running.filter((kind) => own.some(({ row }) => takesPart(kind, row))).map(({ memoryBytes }) => memoryBytes)),
+    )
     const stageBytes = stagesOf(options).map((own) =>
       sum(
         own.map(
@@ -65,7 +74,7 @@ await runBench({
       ),
     )
     return {
-      memoryBytes: sum(running.map(({ memoryBytes }) => memoryBytes)),
+      memoryBytes: Math.max(...stageMemory),
       diskBytes: 0.5e9 + Math.max(...stageBytes),
     }
   },
@@ -76,11 +85,18 @@ await runBench({
       const needed = Object.entries(kinds).filter(
         ([key, kind]) => context.contenders.includes(key) && own.some(({ row }) => takesPart(kind, row)),
       )
+      if (needed.length === 0) continue
       await withScope(async (scope) => {
         context.say(`\n• Starting ${needed.map(([, { label }]) => label).join(', ')}`)
         const contenders = await startContenders(context, needed, scope)
         const measure = rowMeter(context, contenders)
+        const sayMemory = (/** @type {string} */ when) =>
+          context.restSeconds > 0 && context.say(`  memory ${when}: ${memoryOf(Object.values(contenders))}`)
+        sayMemory('at the start')
         for (const { key, row } of own) lines.push(...linesOf(key, row, await measure(row)))
+        sayMemory('after the load')
+        await delay(context.restSeconds * 1000)
+        sayMemory(`${context.restSeconds} s later`)
         if (needed.length > 1)
           context.say(`  idle, of a core: ${await idleShares(Object.values(contenders))}`)
       })
@@ -97,6 +113,15 @@ function stagesOf({ only, names }) {
   })
   const stages = new Set(chosen.map(({ row }) => stageOf(row)))
   return [...stages].map((stage) => chosen.filter(({ row }) => stageOf(row) === stage))
+}
+
+/** The proportional set size of all daemons, which counts shared pages once. @param {Contender[]} contenders */
+function memoryOf(contenders) {
+  const kibOf = (/** @type {number} */ pid) =>
+    Number(/^Pss: +(\d+)/m.exec(readFileSync(`/proc/${pid}/smaps_rollup`, 'latin1'))?.[1] ?? 0)
+  return contenders
+    .map(({ label, pids }) => `${label} ${Math.round(sum(processTree(pids).map(kibOf)) / 1024)} MiB`)
+    .join(', ')
 }
 
 /** What the contenders take from the one that is measured. @param {Contender[]} contenders */

@@ -6,7 +6,7 @@ import { blobBytes } from '../store/blobs.mjs'
 import { runWrk, wrkFaultReason } from '../store/load/wrk.mjs'
 import { interleave } from '../store/measure/interleave.mjs'
 import { syncDisks } from '../store/measure/memory.mjs'
-import { readCpu, readCpuByProgram } from '../store/measure/process-cpu.mjs'
+import { readCpu, readCpuByProgram, readCpuByThread } from '../store/measure/process-cpu.mjs'
 import { measureLoad } from '../store/measure/run-load.mjs'
 import { loadOf } from './loads.mjs'
 /** @import { Contender } from './contenders.mjs' */
@@ -14,7 +14,7 @@ import { loadOf } from './loads.mjs'
 
 /**
  * `count` objects are read, or at most so many are uploaded in a run. `warmUp` requests come first, for Node's compiler.
- * @typedef {Objects & Pick<Plan, 'mode' | 'connections'> & { work: string, warmUp: number, least?: number }} Row
+ * @typedef {Objects & Pick<Plan, 'mode' | 'connections'> & { work: string, warmUp: number, least?: number, group?: Contender['group'] }} Row
  * @typedef {import('../types.js').Session & { runs: number, seconds: number, names: number }} Context
  */
 
@@ -35,8 +35,8 @@ export const rows = {
   'put-serial': { ...put, work: 'PUT 20 KB, one by one', connections: 1, count: 2_000 },
   get: { ...get, work: 'GET 20 KB, 32 at once', connections: 32 },
   'get-serial': { ...get, work: 'GET 20 KB, one by one', connections: 1 },
-  'large-put': { ...large, work: 'PUT 2 MB, 8 at once', mode: 'put', count: 100, warmUp: 100, least: 1 },
-  'large-get': { ...large, work: 'GET 2 MB, 8 at once', mode: 'download', count: 100, warmUp: 2_000 },
+  'large-put': { ...large, work: 'PUT 2 MB, 8 at once', mode: 'put', count: 100, warmUp: 100 },
+  'large-get': { ...large, work: 'GET 2 MB, 8 at once', mode: 'download', count: 100, warmUp: 2_000, least: 1 },
   list: {
     work: 'a page of 1,000 names, 8 at once',
     mode: 'list',
@@ -46,10 +46,24 @@ export const rows = {
     count: 20_000,
     warmUp: 3_000,
   },
+  ...serverRows('http'),
+  ...serverRows('https'),
+}
+
+/** @param {'http' | 'https'} group @returns {Record<string, Row>} */
+function serverRows(group) {
+  const scheme = group.toUpperCase()
+  const medium = { group, folder: 'medium', bytes: 200 * 1024, connections: 32, count: 1_000 }
+  return {
+    [`${group}-get`]: { ...get, group, work: `${scheme} GET 20 KB`, connections: 32, least: 2 },
+    [`${group}-get-200`]: { ...medium, work: `${scheme} GET 200 KB`, mode: 'download', warmUp: 4_000 },
+    [`${group}-put-200`]: { ...medium, work: `${scheme} PUT 200 KB`, mode: 'put', warmUp: 1_000 },
+    [`${group}-crowd`]: { ...get, group, work: `${scheme} GET 20 KB, 4,000 connections`, connections: 4_000 },
+  }
 }
 
 /** Rows with the same value share their servers. Uploads are removed with them, which bounds the disk space. @param {Row} row */
-export const stageOf = (row) => (row.mode === 'put' ? row.folder : 'reads')
+export const stageOf = (row) => `${row.group} ${row.mode === 'put' ? row.folder : 'reads'}`
 
 /** In one copy. @param {Row} row @param {number} runs */
 export const bytesStoredMax = ({ mode, bytes, count, warmUp }, runs) =>
@@ -95,7 +109,8 @@ export function rowMeter(context, all) {
       mode: row.mode,
       connections: row.connections,
       seconds: warmUpSecondsMax[contender.role],
-      requestsMax: row.warmUp,
+      // Each worker compiles for itself.
+      requestsMax: row.warmUp * (contender.workers === undefined ? 1 : 4),
     }
     await run(contender, nextLoad(contender, row.mode === 'put' ? { ...row, count: row.warmUp } : row, plan))
     await untilQuiet(contender)
@@ -104,14 +119,18 @@ export function rowMeter(context, all) {
   /** @param {Contender} contender @param {Row} row @param {number} round */
   async function measureRun(contender, row, round) {
     const { mode, connections } = row
-    const plan = { mode, connections, seconds, ...(mode !== 'put' && { seed: round + 1 }) }
+    // Thousands of handshakes take seconds.
+    const plan = { mode, connections, seconds: connections > 1_000 ? 4 * seconds : seconds, ...(mode !== 'put' && { seed: round + 1 }) }
     /** @type {Record<string, number>} */
     let before = {}
+    /** @type {Record<string, number>} */
+    let threadsBefore = {}
     const prepare = async () => {
       const { args } = nextLoad(contender, row, plan)
       // What a rival has left unsynced would slow the syncs of the next contender.
       if (mode === 'put') syncDisks()
       before = readCpuByProgram(contender.pids)
+      threadsBefore = readCpuByThread(contender.pids)
       return [...args]
     }
     const load = loadOf(work, contender, { ...row, count: 0 }, plan)
@@ -129,7 +148,12 @@ export function rowMeter(context, all) {
     say(
       `  ${contender.label}: ${Math.round(measured.perSecond)}/s, ${Math.round(measured.cpuUs)} µs (${shares})`,
     )
-    return { ...measured, programs }
+    const threadsUs = Object.entries(readCpuByThread(contender.pids))
+      .map(([name, us]) => (us - (threadsBefore[name] ?? 0)) / measured.requests)
+      .sort((one, other) => other - one)
+    const busyUs = threadsUs.filter((us) => us >= measured.cpuUs / 100).map(Math.round)
+    if (row.group !== undefined) say(`    by thread: ${busyUs.join(', ')}`)
+    return { ...measured, programs, busiestUs: threadsUs[0] ?? 0 }
   }
 
   return async (/** @type {Row} */ row) => {
@@ -153,8 +177,8 @@ export function rowMeter(context, all) {
   }
 }
 
-/** @param {Pick<Contender, 'role'>} contender @param {Row} row */
-export const takesPart = ({ role }, row) => role !== 'bare' || row.bytes === blobBytes
+/** @param {Pick<Contender, 'role' | 'group'>} contender @param {Row} row */
+export const takesPart = ({ role, group }, row) => group === row.group && (role !== 'bare' || row.bytes === blobBytes)
 
 /** Returns the number of requests. @param {Contender} contender @param {ReturnType<typeof loadOf>} load */
 async function run({ port, label }, load) {

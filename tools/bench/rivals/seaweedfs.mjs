@@ -1,4 +1,4 @@
-// SeaweedFS with two copies: a master, two volume servers, and a filer with S3. All listen on loopback only, without telemetry.
+// SeaweedFS as a cluster and as one process. All its servers listen on loopback only, without telemetry.
 import { randomInt } from 'node:crypto'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -8,6 +8,9 @@ import { bucket, token, user } from '../gateway/system.mjs'
 import { required } from '../lists.mjs'
 import { probe } from '../store/load/http-client.mjs'
 import { freePort, startServer, untilListening, waitUntilReady } from '../store/servers/child.mjs'
+import { makeCertificate } from './certificate.mjs'
+/** @import { Child } from '../store/servers/child.mjs' */
+/** @import { Start } from './contenders.mjs' */
 
 /** Each server has its gRPC port this far above its HTTP port. */
 const grpcOffset = 10_000
@@ -15,7 +18,7 @@ const grpcOffset = 10_000
 const volumeCount = 6
 const portAttemptsMax = 100
 
-/** @type {import('./contenders.mjs').Start} */
+/** Two copies: a master, two volume servers, and a filer with S3. @type {Start} */
 export async function startSeaweedFs({ work }, scope) {
   /** @type {number[]} */
   const pids = []
@@ -47,41 +50,62 @@ export async function startSeaweedFs({ work }, scope) {
   const master = `-master=127.0.0.1:${masterPort}`
   for (const name of ['volume-1', 'volume-2'])
     await start('volume', 'healthz', master, `-dir=${folder(name)}`, '-max=32')
-  // Uploads fail while a new master creates volumes on demand, so they are created first.
-  const grow = `vol/grow?collection=${bucket}&count=${volumeCount}`
-  await waitUntilReady(
-    masterChild,
-    'the volumes of weed',
-    async () => (await probe(masterPort, grow)).status === 200,
-  )
-  const configPath = join(work, 's3.json')
-  const credentials = [{ accessKey: user, secretKey: token }]
-  writeFileSync(
-    configPath,
-    JSON.stringify({ identities: [{ name: 'bench', credentials, actions: ['Admin'] }] }),
-  )
+  await createVolumes(masterChild, masterPort)
   const port = await freePortPair()
-  const s3 = ['-s3', `-s3.port=${port}`, '-s3.port.iceberg=0', `-s3.config=${configPath}`]
-  const sockets = [`-localSocket=${join(work, 'filer.sock')}`, `-s3.localSocket=${join(work, 's3.sock')}`]
   const filer = await start(
     'filer',
     'healthz',
     master,
     `-defaultStoreDir=${folder('filer')}`,
-    ...s3,
-    ...sockets,
+    `-localSocket=${join(work, 'filer.sock')}`,
+    ...s3Flags(work, port),
   )
+  await createBucket(filer.child, port)
+  return { port, pids }
+}
+
+/** One copy: `weed server -s3`. @param {{ isTls: boolean }} settings @returns {Start} */
+export const startWeedServer =
+  ({ isTls }) =>
+  async ({ work }, scope) => {
+    const [masterPort, port, tlsPort] = [await freePortPair(), await freePortPair(), await freePort()]
+    const { certFile, keyFile } = await makeCertificate(work)
+    const child = startServer(required(findProgram('weed')), [
+      ...['-logtostderr=true', 'server', '-ip=127.0.0.1', '-ip.bind=127.0.0.1', `-dir=${work}`],
+      ...[`-master.port=${masterPort}`, '-master.peers=none', '-master.telemetry=false'],
+      ...[`-volume.port=${await freePortPair()}`, '-volume.max=32', `-filer.port=${await freePortPair()}`],
+      `-filer.localSocket=${join(work, 'filer.sock')}`,
+      ...s3Flags(work, port),
+      ...(isTls ? [`-s3.port.https=${tlsPort}`, `-s3.cert.file=${certFile}`, `-s3.key.file=${keyFile}`] : []),
+    ])
+    scope.defer(child.kill)
+    await createVolumes(child, masterPort)
+    await createBucket(child, port)
+    return { port: isTls ? tlsPort : port, pids: [child.pid] }
+  }
+
+/** Uploads fail while a new master creates volumes on demand. @param {Child} child @param {number} masterPort */
+function createVolumes(child, masterPort) {
+  const grow = `vol/grow?collection=${bucket}&count=${volumeCount}`
+  return waitUntilReady(child, 'the volumes of weed', async () => (await probe(masterPort, grow)).status === 200)
+}
+
+/** @param {string} work @param {number} port */
+function s3Flags(work, port) {
+  const configPath = join(work, 's3.json')
+  const credentials = [{ accessKey: user, secretKey: token }]
+  writeFileSync(configPath, JSON.stringify({ identities: [{ name: 'bench', credentials, actions: ['Admin'] }] }))
+  const socket = `-s3.localSocket=${join(work, 's3.sock')}`
+  return ['-s3', `-s3.port=${port}`, '-s3.port.iceberg=0', `-s3.config=${configPath}`, socket]
+}
+
+/** @param {Child} child @param {number} port */
+async function createBucket(child, port) {
   /** @param {string} path @param {string} body */
   const put = async (path, body) =>
-    (
-      await fetch(`http://127.0.0.1:${port}${presign({ port, method: 'PUT', path })}`, {
-        method: 'PUT',
-        body,
-      })
-    ).ok
-  await waitUntilReady(filer.child, 'the S3 port of weed', () => put(`/${bucket}`, ''))
-  await waitUntilReady(filer.child, 'the bucket of weed', () => put(`/${bucket}/first`, 'first'))
-  return { port, pids }
+    (await fetch(`http://127.0.0.1:${port}${presign({ port, method: 'PUT', path })}`, { method: 'PUT', body })).ok
+  await waitUntilReady(child, 'the S3 port of weed', () => put(`/${bucket}`, ''))
+  await waitUntilReady(child, 'the bucket of weed', () => put(`/${bucket}/first`, 'first'))
 }
 
 /** Both ports lie below those that the system gives to outgoing connections. */

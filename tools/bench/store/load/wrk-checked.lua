@@ -46,7 +46,7 @@ end
 function request()
   -- wrk only inspects the first request, and does not send it.
   if sent == 0 then ends_at = now() + seconds end
-  if sent > 0 and is_over() then return response and "" or no_more_requests() end
+  if sent > 0 and is_over() then return response and no_request or no_more_requests() end
   sent = sent + 1
   if mode ~= "put" then return heads[math.random(#heads)] end
   local stamp = string.format("%08x%08x", seed, sent)

@@ -10,6 +10,9 @@ local only_thread
 --- The responses that a script found to be wrong.
 wrong = 0
 
+--- For a connection that has no more requests. TLS cannot write an empty one, so it gets one that never ends.
+no_request = wrk.scheme == "https" and "GET /" or ""
+
 function setup(thread)
   only_thread = thread
 end
@@ -24,7 +27,7 @@ end
 --- Ends the run, and returns a request that sends nothing.
 function no_more_requests()
   end_run()
-  return ""
+  return no_request
 end
 
 --- The bodies in a file, or none for "-".

@@ -9,16 +9,17 @@ const settleMs = 30_000
  * @property {'wrk-get.lua' | 'wrk-put.lua' | 'wrk-targets.lua' | 'wrk-checked.lua'} script
  * @property {number} connections
  * @property {number} seconds a script may end the run earlier
+ * @property {boolean | undefined} [isTls] the certificate is not verified
  * @property {string | undefined} [prefix] stands before each name
  * @property {(string | number)[]} [args] of the script, after the prefix
  */
 
 /** @param {number} port @param {Load} load */
-export async function runWrk(port, { script, connections, seconds, prefix = '', args = [] }) {
+export async function runWrk(port, { script, connections, seconds, isTls, prefix = '', args = [] }) {
   const scriptPath = fileURLToPath(new URL(script, import.meta.url))
   const host = `127.0.0.1:${port}`
   const options = ['-t1', `-c${connections}`, `-d${seconds}s`, '--timeout', '10s', '-s', scriptPath]
-  const whole = [...options, `http://${host}/`, '--', host, prefix, ...args].map(String)
+  const whole = [...options, `${isTls ? 'https' : 'http'}://${host}/`, '--', host, prefix, ...args].map(String)
   const output = await runProgram('wrk', whole, seconds * 1000 + settleMs)
   const match = /^RESULT (\{.*\})$/m.exec(output)?.[1]
   if (match === undefined) throw new Error(`wrk printed no result:\n${output}`)

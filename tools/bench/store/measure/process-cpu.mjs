@@ -33,11 +33,28 @@ export function readCpuByProgram(rootPids) {
   return programs
 }
 
+/** The CPU time of each thread of these process trees in µs, by `<program> <pid>/<thread id>`. @param {number[]} rootPids */
+export function readCpuByThread(rootPids) {
+  /** @type {Record<string, number>} */
+  const threads = {}
+  for (const pid of processTree(rootPids)) {
+    const program = programOf(pid)
+    for (const task of readdirSync(`/proc/${pid}/task`)) {
+      try {
+        threads[`${program} ${pid}/${task}`] = statTicks(`/proc/${pid}/task/${task}/stat`) * usPerTick
+      } catch {
+        // The thread has just ended.
+      }
+    }
+  }
+  return threads
+}
+
 /** A short name, such as `backpack serve` or `java`. @param {number} pid */
 export function programOf(pid) {
   const words = readFileSync(`/proc/${pid}/cmdline`, 'utf8').split(/[\0 ]/)
   const program = basename(words.find((word) => /\.[cm]?js$/.test(word)) ?? words[0] ?? '')
-  const command = words.find((word) => /^(serve|start|master|volume|filer)$/.test(word))
+  const command = words.find((word) => /^(serve|server|start|master|volume|filer)$/.test(word))
   return [program.replace(/\.[cm]?js$/, ''), command].filter(Boolean).join(' ')
 }
 
