@@ -6,6 +6,7 @@ export default tsupPreset(
     index: 'src/index.ts',
     client: 'src/client.ts',
     server: 'src/server.ts',
+    worker: 'src/workers/main.ts',
     'image-child': '../images/src/child/main.ts',
     'cli/shared-work': 'src/admin/shared-work.ts',
     'cli/main': 'src/cli/main.ts',

@@ -86,3 +86,4 @@ export {
   connectionsOption,
 } from './shared-options.js'
 export { formatLocalTime, pastTimeArgument } from './time-argument.js'
+export { workerCountOf, workersArgument, workersOption } from './workers-argument.js'

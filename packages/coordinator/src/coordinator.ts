@@ -9,6 +9,7 @@ import {
 } from '@backpack/cluster-model'
 import { type BlobHeaders, ClusterError, metadataOfOptions, isReachable } from '@backpack/protocol'
 import type { NodeBlob } from '@backpack/store-client'
+import type { CombinedParts } from './api/combined/start-combined.js'
 import type { CombinedListening, CombinedOptions, Listening, ListenOptions } from './api/common/open-port.js'
 import { type GatewaySettings, withSettings } from './api/gateway/gateway-settings.js'
 import type { GatewayListening } from './api/gateway/start-gateway.js'
@@ -222,18 +223,13 @@ export class Coordinator implements AsyncDisposable {
   listenCombined(options: CombinedOptions): Promise<CombinedListening> {
     return this.#start(async () => {
       const { startCombined } = await import('./api/combined/start-combined.js')
-      const loadConsole = lazily(() => import('./console/index.js'))
-      return startCombined(
-        this.#core,
-        {
-          openImages: () => this.#openImages({}),
-          otherMetrics: () => this.#otherMetrics(),
-          respondForConsole: async (context, request) =>
-            (await loadConsole()).handleConsoleRequest(context, request),
-        },
-        options,
-      )
+      return startCombined(this.#core, await this.#combinedParts(), options)
     })
+  }
+
+  /** @internal For listeners in other processes. `start` gets the parts of a combined port. */
+  listenWith<Started extends Listening>(start: (parts: unknown) => Promise<Started>): Promise<Started> {
+    return this.#start(async () => start(await this.#combinedParts()))
   }
 
   /** Resolves when every shard serves reads and listings. Rejects with the reason of the signal, or with COORDINATOR_CLOSED. */
@@ -264,6 +260,19 @@ export class Coordinator implements AsyncDisposable {
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.close()
+  }
+
+  async #combinedParts(): Promise<CombinedParts> {
+    const { openServerPages } = await import('./api/combined/server-pages.js')
+    const loadConsole = lazily(() => import('./console/index.js'))
+    return {
+      openImages: () => this.#openImages({}),
+      openPages: (context) =>
+        openServerPages(context, {
+          otherMetrics: () => this.#otherMetrics(),
+          respondForConsole: async (own, request) => (await loadConsole()).handleConsoleRequest(own, request),
+        }),
+    }
   }
 
   #listenPlain(options: ListenOptions, kind: { readonly servesPhotos: boolean }): Promise<Listening> {

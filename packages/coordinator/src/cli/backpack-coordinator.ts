@@ -9,6 +9,7 @@ import {
   s3DomainOption,
   trustedProxyOption,
   uploadOptions,
+  workersOption,
 } from '@backpack/command-line'
 
 export const backpackCoordinator: ProgramOfArguments = {
@@ -79,6 +80,7 @@ export const backpackCoordinator: ProgramOfArguments = {
     'tls-key': { type: 'string', describe: 'The PEM file with the private key of --tls-cert' },
     ...s3DomainOption,
     ...trustedProxyOption,
+    ...workersOption,
     ...requestLogOption,
     ...imageOptions,
     ...uploadOptions,

@@ -10,6 +10,7 @@ import {
   uploadArguments,
   sizeArgument,
   wholeNumberArgument,
+  workersArgument,
 } from '@backpack/command-line'
 import { parseListenAddress } from '../api/common/listen-address.js'
 import * as z from 'zod'
@@ -52,17 +53,24 @@ const optionsSchema = z.object({
   ...uploadArguments,
   clusterSecretFile: pathArgument.optional(),
   ...redisAccessArguments,
+  workers: workersArgument,
   logLevel: logLevelArgument,
   requestLog: pathArgument.optional(),
 })
 
-export const serveSchema = optionsSchema.superRefine(({ combined, tlsCert, tlsKey }, context) => {
-  const refuse = (option: string, message: string) =>
-    context.addIssue({ code: 'custom', path: [option], message })
-  if (tlsCert === undefined && tlsKey !== undefined) refuse('tlsKey', 'needs --tls-cert')
-  if (tlsCert !== undefined && tlsKey === undefined) refuse('tlsCert', 'needs --tls-key')
-  if (tlsCert !== undefined && combined === undefined)
-    refuse('tlsCert', 'needs --combined: the other ports have no HTTPS')
-})
+export const serveSchema = optionsSchema.superRefine(
+  ({ combined, s3, config, workers = '1', tlsCert, tlsKey }, context) => {
+    const refuse = (option: string, message: string) =>
+      context.addIssue({ code: 'custom', path: [option], message })
+    if (tlsCert === undefined && tlsKey !== undefined) refuse('tlsKey', 'needs --tls-cert')
+    if (tlsCert !== undefined && tlsKey === undefined) refuse('tlsCert', 'needs --tls-key')
+    if (tlsCert !== undefined && combined === undefined)
+      refuse('tlsCert', 'needs --combined: the other ports have no HTTPS')
+    if (workers !== '1' && combined === undefined && s3 === undefined)
+      refuse('workers', 'needs --combined or --s3: the plain API is served by one process')
+    if (workers !== '1' && config !== undefined)
+      refuse('workers', 'cannot be used with --config: run the gateway in a coordinator of its own')
+  },
+)
 
 export type ServeArguments = z.output<typeof serveSchema>

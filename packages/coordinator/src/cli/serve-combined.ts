@@ -18,9 +18,9 @@ export class CombinedCommand {
   }
 
   /** Returns the URL. Throws CliError if the certificate or the address is unusable. */
-  async listen(coordinator: Coordinator): Promise<string> {
+  async listen(start: (options: CombinedOptions) => Promise<CombinedListening>): Promise<string> {
     try {
-      this.#listening = await coordinator.listenCombined(this.#options)
+      this.#listening = await start(this.#options)
       return this.#listening.url
     } catch (cause) {
       if (codeOf(cause) !== 'INVALID_OPTIONS') throw listenError(cause, this.#options)

@@ -10,12 +10,13 @@ import {
   runDaemon,
   untilCluster,
   uploadLimitsOf,
+  workerCountOf,
 } from '@backpack/command-line'
 import { isReachable, codeOf, type Secret } from '@backpack/protocol'
 import type { RedisAccess } from '@backpack/system'
 import { pino } from 'pino'
 import { Coordinator } from '../coordinator.js'
-import type { Listening, ListenOptions } from '../api/common/open-port.js'
+import type { CombinedOptions, Listening, ListenOptions } from '../api/common/open-port.js'
 import type { ServeArguments } from './serve-arguments.js'
 import { CombinedCommand } from './serve-combined.js'
 import { GatewayCommand } from './serve-gateway.js'
@@ -38,29 +39,54 @@ export async function serveCoordinator(settings: DaemonSettings, signal: AbortSi
   const { tlsCert: certFile, tlsKey: keyFile } = settings
   const tls = certFile === undefined || keyFile === undefined ? undefined : { certFile, keyFile }
   const combined = settings.combined && new CombinedCommand({ ...settings.combined, tls })
+  const workers = workerCountOf(settings.workers)
+  const cluster = { zookeeper: zkServers, root: zkRoot }
+  const options = {
+    copies,
+    images: imageOptionsOf(settings),
+    limits: uploadLimitsOf(settings),
+    ...(clusterSecret === undefined ? {} : { clusterSecret: clusterSecret.revealAll() }),
+    ...(spool === undefined ? {} : { spoolDirectory: spool }),
+    spoolReserveBytes,
+    s3Domains: settings.s3Domain,
+    trustedProxies: settings.trustedProxy,
+    requestLog: settings.requestLog,
+    ...(statsd === undefined ? {} : { statsd }),
+  }
+
+  async function listenForBuckets(coordinator: Coordinator) {
+    const { s3 } = settings
+    if (workers === 1) {
+      const s3Url = s3 && (await listen(s3, (address) => coordinator.listenS3(address))).url
+      return { s3Url, combinedUrl: await combined?.listen((address) => coordinator.listenCombined(address)) }
+    }
+    const { serveWithWorkers } = await import('../workers/serve-with-workers.js')
+    let s3Url: string | undefined
+    const start = async (address?: CombinedOptions) => {
+      const listening = await serveWithWorkers(coordinator, workers, {
+        cluster,
+        options,
+        s3,
+        combined: address,
+      }).catch((cause: unknown) => {
+        throw s3 !== undefined && (address === undefined || (cause as { port?: number }).port === s3.port)
+          ? listenError(cause, s3)
+          : cause
+      })
+      s3Url = listening.s3Url
+      return listening
+    }
+    const combinedUrl = combined === undefined ? void (await start()) : await combined.listen(start)
+    return { s3Url, combinedUrl }
+  }
+
   const lifecycle: DaemonLifecycle<Coordinator> = {
     log,
     finishing: 'finishing the requests in progress',
-    open: () =>
-      open({
-        cluster: { zookeeper: zkServers, root: zkRoot },
-        copies,
-        log,
-        redis: { ...redis, password: redis.password?.reveal() },
-        images: imageOptionsOf(settings),
-        limits: uploadLimitsOf(settings),
-        ...(clusterSecret === undefined ? {} : { clusterSecret: clusterSecret.revealAll() }),
-        ...(spool === undefined ? {} : { spoolDirectory: spool }),
-        spoolReserveBytes,
-        s3Domains: settings.s3Domain,
-        trustedProxies: settings.trustedProxy,
-        requestLog: settings.requestLog,
-        ...(statsd === undefined ? {} : { statsd }),
-      }),
+    open: () => open({ ...options, cluster, log, redis: { ...redis, password: redis.password?.reveal() } }),
     async serve(coordinator) {
       await gateway?.listen(coordinator, { host, port })
-      const s3 = settings.s3 && (await listen(settings.s3, (address) => coordinator.listenS3(address)))
-      const combinedUrl = await combined?.listen(coordinator)
+      const { s3Url, combinedUrl } = await listenForBuckets(coordinator)
       const { url } = await listen({ host, port }, (address) => coordinator.listen(address))
       await untilCluster(coordinator, settings, signal)
       if (signal.aborted) return
@@ -69,7 +95,7 @@ export async function serveCoordinator(settings: DaemonSettings, signal: AbortSi
       // write, because log lines go to the same output and could come between them.
       const lines = [
         `coordinator is ready!\nListening to ${url}`,
-        s3 && `S3: ${s3.url}`,
+        s3Url && `S3: ${s3Url}`,
         combinedUrl && `S3 and images: ${combinedUrl}`,
       ]
       printLine(lines.filter((line) => line !== undefined).join('\n'))

@@ -4,7 +4,7 @@ import { checkRight, isAdmin, isProtected, may, type Right, verifiedIn } from '.
 import { keylessRefusalOf } from '../api/auth/keyless-guard.js'
 import { hasKeys, isSetupCode, setupCodeHeader } from '../api/auth/setup-code.js'
 import type { Signature } from '../api/auth/signature.js'
-import type { ConsoleContext } from '../api/combined/start-combined.js'
+import type { ConsoleContext } from '../api/combined/server-pages.js'
 import { ApiError } from '../api/common/api-error.js'
 import type { ApiRequest } from '../api/common/messages.js'
 import type { LoggedRequest } from '../core/index.js'

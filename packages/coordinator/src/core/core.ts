@@ -126,6 +126,8 @@ export interface Core {
   /** Proxies on this machine, and those of the option `trustedProxies`. */
   readonly proxies: TrustedProxies
   readonly limits: CoordinatorLimits
+  /** Whether other processes serve the same ports. */
+  readonly isWorker: boolean
   readonly log: DaemonLog
   /** Undefined without the option `requestLog`. */
   readonly requestLog: RequestLog | undefined
@@ -225,7 +227,7 @@ export type BodyReceiver = Pick<
 
 export function coreOf(
   context: CoreContext,
-  { s3Domains, trustedProxies, clusterSecret }: ResolvedOptions,
+  { s3Domains, trustedProxies, clusterSecret, isWorker }: ResolvedOptions,
   usage: Core['usage'],
 ): Core {
   const { tree, watch, nodes, health, receiver, served, limits, log } = context
@@ -273,6 +275,7 @@ export function coreOf(
     s3Domains,
     proxies: new TrustedProxies([...loopbackNetworks, ...trustedProxies]),
     limits,
+    isWorker,
     log,
     requestLog: context.requestLog,
   }

@@ -52,6 +52,8 @@ export const coordinatorLimits = {
   readRepairAfterMs: 5_000,
   /** How much of a response may be buffered for a slow client. Beyond this the node has to wait (backpressure). */
   answerBufferBytesMax: 128 * 1024,
+  /** The memory for image variants that wait for slow clients. */
+  imageResponseBytesMax: 256 * mebibyte,
   /** How many uploads can push their tasks to the queue in one batch. */
   pushesPerBatchMax: 256,
   /** After the queue has accepted nothing, it counts as unreachable for this long. */

@@ -104,9 +104,10 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
     signs: clusterSecret !== undefined,
   })
   const onRound: StatsContext['onRound'] = (responded) => {
+    incompleteNodes.refresh()
+    if (options.isWorker) return
     retention.noteRound(responded)
     history.note()
-    incompleteNodes.refresh()
     alarms.evaluateSoon()
   }
   const clock = new ClusterClock({ watch, limits, poll: (): Promise<void> => nodeStats.pollNow() })
@@ -211,14 +212,14 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
     () => bucketChecks.close(),
   )
   if (statsd !== undefined) {
-    const reporter = new StatsdReporter(context, statsd)
+    const reporter = new StatsdReporter(context, statsd, { sendsGauges: !options.isWorker })
     closers.push(() => reporter.close())
   }
   return coreOf(context, options, () => usage.read())
 }
 
 function startNodeStats(
-  { limits, log, statsEveryMs = () => limits.sizesEveryMs }: ResolvedOptions,
+  { limits, log, isWorker, statsEveryMs = () => limits.sizesEveryMs }: ResolvedOptions,
   { clock, versions, watch, nodes, health, writes, leadership, sizes, uuids, jobs, onRound }: StatsContext,
 ): NodeStats {
   const clocks = new ClockCheck({ log, differenceMsMax: limits.clockDifferenceMsMax })
@@ -236,7 +237,7 @@ function startNodeStats(
       clocks.note(responded)
       versions.observe([...responded.values()].map(({ highestVersionMs = 0 }) => highestVersionMs))
       onRound(responded)
-      void publishDigests({ watch, nodes, health, limits }, responded)
+      if (!isWorker) void publishDigests({ watch, nodes, health, limits }, responded)
       if (!leadership.isLeader) return
       await sizes.publish(responded, signal)
       await uuids.publish(responded, signal)

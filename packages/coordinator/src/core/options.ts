@@ -87,6 +87,8 @@ export interface CoordinatorOptions {
   directStores?: DirectStores | undefined
   /** @internal False: never runs the jobs of the leader, such as lifecycle rules. Default: true. */
   mayLead?: boolean | undefined
+  /** @internal True in a worker, whose parent evaluates the alarms and informs the stores and statsd. Default: false. */
+  isWorker?: boolean | undefined
   /** @internal Receives new tasks in place of the queue. */
   taskSink?: TaskSink | undefined
   /** Overrides limits and timeouts, each with a number of 0 or more. Unknown names are logged and ignored. */
@@ -108,6 +110,7 @@ const optionsSchema = z.strictObject({
   log: z.custom<DaemonLog>(isObject, 'must have info, warn and error').default(silentLog),
   directStores: z.custom<DirectStores>(isObject).optional(),
   mayLead: z.boolean().default(true),
+  isWorker: z.boolean().default(false),
   taskSink: z.custom<TaskSink>(isObject).optional(),
   random: z.custom<() => number>(isFunction).default(() => Math.random),
   freeSpaceLimits: z.custom<() => FreeSpaceLimits>(isFunction).default(() => () => noFreeSpaceLimits),

@@ -52,6 +52,7 @@ export class RequestLog {
   #queuedLength = 0
   /** How many of the lost lines the file mentions. */
   #reportedLines = 0
+  #takenLines = 0
 
   private constructor(path: string, jobs: Jobs) {
     this.#path = path
@@ -102,6 +103,13 @@ export class RequestLog {
     })
     if (this.#queued.push(line) === 1) this.#job.runWithin(batchMs)
     this.#queuedLength += line.length
+  }
+
+  /** Returns how many lines were lost since the previous call. */
+  takeLostLines(): number {
+    const lost = this.lostLines - this.#takenLines
+    this.#takenLines = this.lostLines
+    return lost
   }
 
   /** Writes what is queued. Idempotent. */

@@ -1,7 +1,30 @@
 // What the plain listener and the one for S3 have served together, for the metrics.
 import { ResponseCounts } from '@backpack/http-server'
 
+/** What a worker has in use. */
+interface Gauges {
+  readonly connections: number
+  readonly uploads: number
+  readonly bodyMemoryBytes: number
+  readonly spoolFiles: number
+}
+
+interface Workers {
+  readonly count: number
+  readonly group: {
+    readonly restarts: number
+    /** Brings the counts up to date. Never rejects. */
+    collect(): Promise<void>
+  }
+}
+
 export class ServedCounts {
+  /** Undefined if this process serves all requests itself. */
+  workers: Workers | undefined
+  /** By pid. */
+  readonly workerGauges = new Map<number, Gauges>()
+  /** The lines that workers could not write to the request log. */
+  lostLinesOfWorkers = 0
   readonly responses = new ResponseCounts()
   readonly listeners = new Set<{ readonly connections: number }>()
   /** Where this coordinator serves S3 now, as an error message names it. */
@@ -23,7 +46,21 @@ export class ServedCounts {
   }
 
   get connections(): number {
-    return [...this.listeners].reduce((sum, { connections }) => sum + connections, 0)
+    return [...this.listeners].reduce(
+      (sum, { connections }) => sum + connections,
+      this.workerTotals.connections,
+    )
+  }
+
+  get workerTotals(): Gauges {
+    const sum = (name: keyof Gauges) =>
+      [...this.workerGauges.values()].reduce((total, each) => total + each[name], 0)
+    return {
+      connections: sum('connections'),
+      uploads: sum('uploads'),
+      bodyMemoryBytes: sum('bodyMemoryBytes'),
+      spoolFiles: sum('spoolFiles'),
+    }
   }
 
   countPhotoResponse(method: string, status: number, isPhoto = true): void {

@@ -2,6 +2,7 @@
 import type { ClusterWatch } from '@backpack/cluster-model'
 import type { UploadCounters } from './receive/upload-counters.js'
 import type { ServedCounts } from './served-counts.js'
+import { ThreadSaturation } from './thread-saturation.js'
 
 interface Counters {
   readonly watch: ClusterWatch
@@ -21,6 +22,7 @@ const everyMs = 10_000
 const spanMs = 3_600_000
 
 export class TrafficHistory {
+  readonly saturation = new ThreadSaturation()
   readonly #counters: Counters
   #samples: TrafficSample[] = []
 
@@ -31,7 +33,9 @@ export class TrafficHistory {
   /** Takes a sample if one is due. */
   note(): void {
     const nowMs = Date.now()
-    if (Math.abs(nowMs - (this.#samples.at(-1)?.atMs ?? 0)) >= everyMs) this.#samples = this.read()
+    if (Math.abs(nowMs - (this.#samples.at(-1)?.atMs ?? 0)) < everyMs) return
+    this.#samples = this.read()
+    this.saturation.note()
   }
 
   /** Ends with a sample of this moment. If the clock was set back, the later samples are left out. */

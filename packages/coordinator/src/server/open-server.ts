@@ -19,6 +19,7 @@ import { join } from 'node:path'
 import { describeUnused, surveyNamespaces } from './survey-namespaces.js'
 import { Coordinator } from '../coordinator.js'
 import type { ImageOptions, CoordinatorLimits } from '../core/index.js'
+import type { WorkerSettings } from '../workers/messages.js'
 import { type BackupSchedule, scheduleBackup } from './backup/schedule.js'
 import type { StoreSettings } from './backpack-options.js'
 import {
@@ -102,6 +103,8 @@ export interface ServerCopy extends Place {
 export interface OpenServer {
   /** It has no listeners yet. */
   readonly coordinator: Coordinator
+  /** What another process needs to serve the same stores. */
+  readonly workerSettings: WorkerSettings
   readonly copies: readonly ServerCopy[]
   /** The ids of the shards of which no copy could be opened. */
   readonly lostShards: readonly string[]
@@ -178,17 +181,20 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
     const { images, limits, s3Domains, trustedProxies } = options
     const spoolDirectory = join(directory, dataFiles.spool)
     const otherJobs = () => [...jobs.status(), ...replicator.jobs]
-    const coordinator = await Coordinator.open({
-      ...daemon,
+    const serving = {
       spoolDirectory,
       images,
       limits,
       s3Domains,
       trustedProxies,
       requestLog: options.requestLog,
-      otherJobs,
-      mayLead: !isCommand,
-    })
+    }
+    const coordinator = await Coordinator.open({ ...daemon, ...serving, otherJobs, mayLead: !isCommand })
+    const workerSettings = {
+      cluster: { file: tree.path },
+      ballast: { path: join(directory, dataFiles.ballast), sizeBytes: ballastBytes },
+      options: { ...serving, clusterSecret: daemon.clusterSecret },
+    }
     closers.push(() => coordinator.close())
     coordinator.exportMetrics(async () => [...(await stores.metrics()), await replicator.metrics()])
     if (!isCommand) stores.follow()
@@ -218,7 +224,7 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
         return close()
       })
       .catch((err: unknown) => log.error({ err }, 'the server could not be closed'))
-    return { coordinator, copies, lostShards, retention, queuedAtStart, warnings, close }
+    return { coordinator, workerSettings, copies, lostShards, retention, queuedAtStart, warnings, close }
   } catch (error) {
     await closeEach(closers).catch((err: unknown) => log.error({ err }, 'the server could not be closed'))
     if (isDiskFull(error))

@@ -21,6 +21,8 @@ import {
   uploadArguments,
   uploadLimitsOf,
   usageError,
+  workerCountOf,
+  workersArgument,
 } from '@backpack/command-line'
 import { bucketNameRule, describeRetention, isBucketName, type Secret } from '@backpack/protocol'
 import { anySignal } from '@backpack/system'
@@ -66,6 +68,7 @@ const schema = z
     ...imageArguments,
     ...storeArguments,
     ...uploadArguments,
+    workers: workersArgument,
     logLevel: logLevelArgument,
     requestLog: pathArgument.optional(),
   })
@@ -81,6 +84,7 @@ export async function runStart(given: unknown, signal: AbortSignal): Promise<num
   const settings = {
     ...{ directory, host, port, plainPort, storePort, log },
     tls: certFile === undefined ? undefined : { certFile, keyFile },
+    workers: workerCountOf(options.workers),
     s3Domains: options.s3Domain,
     trustedProxies: options.trustedProxy,
     requestLog: options.requestLog,
@@ -163,7 +167,7 @@ function readVariable(name: string, noun: string, bytesMin: number): Promise<Sec
 
 function announce(
   server: OnePortServer,
-  { directory, backup }: { directory: string; backup: BackupSchedule | undefined },
+  { directory, backup, workers }: { directory: string; workers: number; backup: BackupSchedule | undefined },
   servesOthers: boolean,
 ): void {
   const { url, plainUrl, setupCode, coordinator, retention, warnings, queuedAtStart } = server
@@ -172,6 +176,7 @@ function announce(
   const [bucket] = snapshot.buckets.keys()
   const open = openBucketsOf(snapshot)
   printNote(`Serving ${directory} at ${url} (S3 and resized images)`)
+  if (workers > 1) printNote(`Workers: ${workers}`)
   printNote(
     `Buckets: ${[...snapshot.buckets.keys()].slice(0, 10).join(', ') || 'none'}${snapshot.buckets.size > 10 ? ', and more' : ''}`,
   )

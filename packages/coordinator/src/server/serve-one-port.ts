@@ -13,6 +13,8 @@ export interface OnePortOptions extends ServerOptions {
   readonly host: string
   readonly port: number
   readonly tls?: { readonly certFile: string; readonly keyFile: string } | undefined
+  /** How many processes serve the port. Default: 1, which is this one. */
+  readonly workers?: number | undefined
   /** Undefined: the plain API is off. */
   readonly plainPort?: number | undefined
   /** Serves what needs no key also if a proxy forwards it for a client on another machine. Default: false. */
@@ -30,7 +32,7 @@ export interface OnePortServer extends OpenServer {
 
 /** Resolves when the ports are open, which can be before the server is ready. Throws the errors of openServer() and listen(2). */
 export async function serveOnePort(options: OnePortOptions): Promise<OnePortServer> {
-  const { directory, host, port, tls, plainPort, access } = options
+  const { directory, host, port, tls, plainPort, access, workers = 1 } = options
   if (isReachable(host) && access?.key === undefined) refuseOpenServer(host, await readModel(directory))
   if (!existsSync(join(directory, dataFiles.model))) await checkEndpoint(options)
   const server = await openServer(options)
@@ -39,13 +41,14 @@ export async function serveOnePort(options: OnePortOptions): Promise<OnePortServ
     // The key of the options may have been revoked.
     if (isReachable(host)) refuseOpenServer(host, coordinator.snapshot)
     const guard = { localHostsOnly: true, localClientsOnly: options.allowForwarded !== true }
-    const combined = await coordinator.listenCombined({
-      host,
-      port,
-      ...guard,
-      strictImages: true,
-      ...(tls && { tls }),
-    })
+    const address = { host, port, ...guard, strictImages: true, ...(tls && { tls }) }
+    const combined =
+      workers === 1
+        ? await coordinator.listenCombined(address)
+        : await (await import('../workers/serve-with-workers.js')).serveWithWorkers(coordinator, workers, {
+            ...server.workerSettings,
+            combined: address,
+          })
     const plain =
       plainPort === undefined ? undefined : await coordinator.listen({ host, port: plainPort, ...guard })
     if (plain === undefined) await coordinator.listenAdmin({ host: localHost, port: 0, ...guard })

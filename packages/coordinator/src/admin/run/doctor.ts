@@ -18,6 +18,7 @@ import { examineDisks, type ExamineStore } from '../doctor/examine-disks.js'
 import { examineLayout } from '../doctor/examine-layout.js'
 import { examinePublic } from '../doctor/examine-public.js'
 import { examineRetention } from '../doctor/examine-retention.js'
+import { examineLoad } from '../doctor/examine-load.js'
 import { examineVariants } from '../doctor/examine-variants.js'
 import { judgeCondition, judgeStopped } from '../doctor/judge-condition.js'
 import { LazyQueue } from '../queue-access.js'
@@ -65,7 +66,9 @@ export async function runDoctor(given: unknown, signal: AbortSignal): Promise<nu
             : [],
           examineAccess(watch.snapshot, signal),
           examinePublic(watch.snapshot, tree),
-          examineVariants(watch.snapshot, signal),
+          Promise.all([examineVariants(watch.snapshot, signal), examineLoad(watch.snapshot, signal)]).then(
+            (found) => found.flat(),
+          ),
           stopped === undefined ? examineSecret([...servers.values()], secret) : [],
           'zookeeper' in address ? examineZooKeeper(addressListSchema.parse(address.zookeeper)) : [],
           queue === undefined ? [] : examineQueue(queue, access),

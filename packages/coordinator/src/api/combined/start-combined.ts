@@ -8,33 +8,21 @@ import type { Core } from '../../core/index.js'
 import { isHealthCheck, requireAdminKey } from '../auth/admin-key.js'
 import { isProtected } from '../auth/bucket-rights.js'
 import { keylessRefusalOf, type KeylessRules } from '../auth/keyless-guard.js'
-import { generateSetupCode } from '../auth/setup-code.js'
 import { ApiError } from '../common/api-error.js'
 import { type Api, ApiHandler, fastPathWith, type RequestHead } from '../common/fast-path.js'
-import type { ApiRequest, ApiResponse } from '../common/messages.js'
 import { type CombinedListening, type CombinedOptions, openPort } from '../common/open-port.js'
 import { sendCode, sendJson, sendThrown, sendWrongMethod } from '../common/responses.js'
 import { headersOf, serveHttp } from '../common/serve-http.js'
 import { bucketOfHost, parseTarget, type Target } from '../common/target.js'
 import { type ImageContext, type ImageService, isImageParameter, openImageService } from '../images/index.js'
 import { endpointOf, handleS3Request, isObjectRead, s3Api, xmlForm } from '../s3/index.js'
-import { mergeMetrics } from '../status/merge-metrics.js'
-import type { StatusRoutes } from '../status/status-routes.js'
+import type { PagesContext, ServerPages, StatusPath } from './server-pages.js'
 
-/** What the console needs of the port that serves it. */
-export interface ConsoleContext {
-  readonly core: Core
-  readonly keylessRules: KeylessRules
-  readonly setupCode: string
-  readonly images: () => Promise<ImageService>
-}
-
-interface CombinedParts {
+export interface CombinedParts {
   readonly openImages: () => Promise<ImageContext>
-  /** Of the stores and the replicator in this process, in the text format of Prometheus. */
-  readonly otherMetrics?: () => Promise<readonly string[]>
-  /** For /-/ui and the routes below it. They check their own access. */
-  readonly respondForConsole: (context: ConsoleContext, request: ApiRequest) => Promise<ApiResponse>
+  /** Called when the image service has been opened. */
+  readonly onImages?: (service: ImageService) => void
+  readonly openPages: (context: PagesContext) => ServerPages
 }
 
 /** A `Target` stands for a resized image. */
@@ -49,35 +37,36 @@ const statusPaths: ReadonlySet<string> = new Set(['/-/live', '/-/ready', '/-/met
 /** `mc ready` and the probes of deployments that were set up for MinIO request these. */
 const minioHealthCheck = /^\/minio\/health\/(live|ready|cluster(?:\/read)?)(?:\?|$)/
 
+/** Everything but the port. A parent of workers needs no more. */
+export function prepareCombined(
+  core: Core,
+  { openImages, onImages, openPages }: CombinedParts,
+  { localHostsOnly = true, localClientsOnly = false, strictImages = false }: Partial<CombinedOptions>,
+) {
+  const keylessRules = { localHostsOnly, localClientsOnly, s3Domains: core.s3Domains }
+  let opened: ImageService | undefined
+  const imageService = lazily(async () => {
+    opened = await openImageService(core, await openImages(), { strict: strictImages })
+    onImages?.(opened)
+    return opened
+  })
+  const pages = openPages({ core, keylessRules, images: imageService })
+  return { keylessRules, imageService, openedImages: () => opened, pages }
+}
+
 /** Resolves when the port is open. Rejects with the error of listen(2), or with INVALID_OPTIONS for an unusable certificate. */
 export async function startCombined(
   core: Core,
-  { openImages, otherMetrics, respondForConsole }: CombinedParts,
+  parts: CombinedParts,
   options: CombinedOptions,
 ): Promise<CombinedListening> {
-  const { host, port, tls, fastLane = true, strictImages = false } = options
-  const { localHostsOnly = true, localClientsOnly = false } = options
-  const { log, s3Domains } = core
-  const keylessRules = { localHostsOnly, localClientsOnly, s3Domains }
-  const setupCode = generateSetupCode()
+  const { host, port, tls, fastLane = true } = options
+  const { log } = core
+  const { keylessRules, imageService, openedImages, pages } = prepareCombined(core, parts, options)
   const { s3Endpoints } = core.served
   const s3 = s3Api(core)
-  let openedImages: ImageService | undefined
-  let status: StatusRoutes | undefined
   let endpoint = ''
   core.served.servesVariants = true
-
-  const imageService = lazily(
-    async () => (openedImages = await openImageService(core, await openImages(), { strict: strictImages })),
-  )
-  const moreMetrics = async () => {
-    const { text } = await (await imageService()).renderMetrics({ withProcess: false })
-    return `\n${mergeMetrics([text, ...((await otherMetrics?.()) ?? [])])}`
-  }
-  const openStatus = lazily(async (draining: () => boolean) => {
-    const { openStatusRoutes } = await import('../status/status-routes.js')
-    return (status = await openStatusRoutes(core, { draining, moreMetrics }))
-  })
 
   async function serveStatus(response: ServerResponse, isDraining: () => boolean): Promise<void> {
     const { method, url = '', headers } = response.req
@@ -93,11 +82,16 @@ export async function startCombined(
       const ready = !isDraining() && (await core.status.readiness.isReady()) && !isDraining()
       return sendJson(response, ready ? 200 : 503, { ready }, ready ? {} : { 'Retry-After': '1' })
     }
-    const routes = await openStatus(isDraining)
-    routes.serve(response.req, response)
+    try {
+      const { contentType, text } = await pages.renderStatus(path as StatusPath)
+      response
+        .writeHead(200, { 'Content-Type': contentType, 'Content-Length': Buffer.byteLength(text) })
+        .end(text)
+    } catch (error) {
+      sendThrown(response, error, log)
+    }
+    core.served.responses.add(method, response.statusCode)
   }
-
-  const consoleContext = { core, keylessRules, setupCode, images: imageService }
 
   const handler: ListenHandler = async (request, response, listener) => {
     const head = headOf(request)
@@ -111,7 +105,7 @@ export async function startCombined(
     }
     if (api === 's3') return serveHttp(core, response, s3.respond)
     if (api === 'status') return serveStatus(response, () => listener.isDraining)
-    if (api === 'console') return serveHttp(core, response, (sent) => respondForConsole(consoleContext, sent))
+    if (api === 'console') return serveHttp(core, response, (sent) => pages.respondForConsole(sent))
     return (await imageService()).serve(response, api)
   }
 
@@ -122,7 +116,7 @@ export async function startCombined(
     if (api === 's3') return s3
     if (hasBody) return undefined
     // Until the service has opened, node:http takes the requests, and reports a failure to open it.
-    const service = openedImages
+    const service = openedImages()
     return service && { respond: (request) => service.respond(request, api) }
   }
 
@@ -131,17 +125,15 @@ export async function startCombined(
     port,
     tls: tls && { files: () => tls, watchesFiles: true },
     rules: { ...xmlForm, judgesWrites: (request) => apiOf(core, headOf(request)) === 's3' },
-    fastPath:
-      fastLane ? fastPathWith(core, (fastPath) => new ApiHandler(fastPath, route)) : undefined,
+    fastPath: fastLane ? fastPathWith(core, (fastPath) => new ApiHandler(fastPath, route)) : undefined,
     onDrain: () => s3Endpoints.delete(endpoint),
-    onClosed: () => status?.close(),
   })
   endpoint = endpointOf(host, listening)
   // Error messages name the first endpoint.
   const endpoints = [endpoint, ...s3Endpoints]
   s3Endpoints.clear()
   for (const each of endpoints) s3Endpoints.add(each)
-  return { ...listening, setupCode }
+  return { ...listening, setupCode: pages.setupCode }
 }
 
 function headOf(request: IncomingMessage): RequestHead {

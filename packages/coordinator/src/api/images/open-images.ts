@@ -20,23 +20,26 @@ import { type BlobMetadata, ClusterError, headersToStore } from '@backpack/proto
 /** Many clients send no content type for an image, or a wrong one. But none sends one of these. */
 const otherType = /^(?:video|audio|font)\/|^application\/(?:pdf|json|zip)\b/i
 
+export type ImagePool = Pick<WorkerPool, 'run' | 'schedule' | 'close' | 'counts' | 'waiting'>
+
 /** What the image server and the uploads of one coordinator share. */
 export interface ImageContext {
   readonly config: ImageConfig
-  readonly pool: WorkerPool
+  readonly pool: ImagePool
   readonly maker: VariantMaker
 }
 
-/** Throws INVALID_OPTIONS. */
+/** Without `given`, it has image processes of its own. Throws INVALID_OPTIONS. */
 export async function openImages(
   core: Core,
   options: ImageOptions,
   closers: Closer[],
+  given?: ImagePool,
 ): Promise<ImageContext> {
   const config = await readImageConfig(options)
   for (const warning of config.warnings) core.log.warn({ file: options.configFile }, warning)
   core.served.restrictsVariants = config.widths !== undefined
-  const pool = new WorkerPool(config.limits, findChildProgram)
+  const pool = given ?? new WorkerPool(config.limits, findChildProgram)
   closers.push(() => pool.close())
   const images = { config, pool, maker: new VariantMaker(core, pool, config.limits) }
   if (config.describe || config.presets.length > 0) core.variants.watchUploads(watchUploads(core, images))

@@ -50,12 +50,12 @@ const exifNames: ReadonlyMap<string, string> = new Map([
 export class VariantMaker {
   readonly counts = { made: 0, found: 0, failed: 0 }
   readonly #core: Core
-  readonly #pool: WorkerPool
+  readonly #pool: Pick<WorkerPool, 'run' | 'schedule'>
   readonly #limits: ImageLimits
   readonly #inFlight = new Map<string, { priority: Priority; picture: Promise<VariantPicture | undefined> }>()
   readonly #failures = new Map<string, Failure>()
 
-  constructor(core: Core, pool: WorkerPool, limits: ImageLimits) {
+  constructor(core: Core, pool: Pick<WorkerPool, 'run' | 'schedule'>, limits: ImageLimits) {
     this.#core = core
     this.#pool = pool
     this.#limits = limits

@@ -1,6 +1,7 @@
 // Edits the bucket of a request in the cluster model, so that the client's next request sees the change.
 import {
   changePublicGrants,
+  confirmEdits,
   type PublicGrants,
   readCluster,
   type BucketSettings,
@@ -59,4 +60,6 @@ export async function untilSeen(
   const untilMs = performance.now() + waitMsMax
   while (!isEdited(core.snapshot().buckets.get(target.bucket)) && performance.now() < untilMs)
     await delay(pollMs)
+  // That request may reach another worker.
+  for (const warning of core.isWorker ? await confirmEdits(core.tree) : []) core.log.warn({}, warning)
 }

@@ -50,7 +50,7 @@ export async function startS3(
 }
 
 /** Where a listener serves S3, as an error message names it. */
-export function endpointOf(host: string, { url, port }: Listening): string {
+export function endpointOf(host: string, { url, port }: Pick<Listening, 'url' | 'port'>): string {
   if (host !== '0.0.0.0' && host !== '::') return url.slice(0, -1)
   return `port ${port} of this host${url.startsWith('https:') ? ', with HTTPS' : ''}`
 }

@@ -17,6 +17,7 @@ export class CoordinatorMetrics {
   }
 
   async render(): Promise<string> {
+    await this.#core.served.workers?.group.collect()
     this.#registry.setRequests(this.#core.served.responses)
     const figures = this.#core.status.figures()
     this.#setOwn(figures)
@@ -29,6 +30,11 @@ export class CoordinatorMetrics {
 
   #setOwn({ uploads, bodyMemoryBytes, spoolFiles }: Figures): void {
     const { served } = this.#core
+    this.#registry.total(
+      'worker_restarts',
+      'Workers that were replaced since the start',
+      served.workers?.group.restarts ?? 0,
+    )
     this.#registry.set('connections', 'Open connections', served.connections)
     this.#registry.total(
       'connections_refused',
@@ -43,7 +49,7 @@ export class CoordinatorMetrics {
     this.#registry.total(
       'request_log_lost_lines',
       'Lines missing from the request log since the start',
-      this.#core.requestLog?.lostLines ?? 0,
+      (this.#core.requestLog?.lostLines ?? 0) + served.lostLinesOfWorkers,
     )
     this.#registry.set('uploads_under_way', 'Uploads in progress', uploads.inFlight)
     this.#registry.total('files_uploaded', 'Successful uploads since the start', uploads.uploaded)

@@ -8,6 +8,7 @@ import { withoutSignature } from '../common/without-signature.js'
 import type { FastifyInstance } from 'fastify'
 import type { IncomingMessage, Server, ServerResponse } from 'node:http'
 import { consolePage, describeHealth } from './console-page.js'
+import { describeCluster } from './describe-cluster.js'
 import { describeSafety } from './describe-safety.js'
 import { CoordinatorMetrics } from './metrics.js'
 import { hasAdminKey } from '../auth/admin-key.js'
@@ -29,8 +30,6 @@ export interface StatusRoutes {
 
 export interface StatusOptions {
   readonly draining: () => boolean
-  /** Further metrics, in the text format of Prometheus. */
-  readonly moreMetrics?: () => Promise<string>
 }
 
 /** More than 1.6 KB for each id. One with the longest usual name has 1.2 KB. */
@@ -84,11 +83,7 @@ export function buildApp(core: Core, options: StatusOptions): FastifyInstance<Se
   return app
 }
 
-function registerRoutes(
-  app: FastifyInstance<Server>,
-  core: Core,
-  { draining, moreMetrics }: StatusOptions,
-): void {
+function registerRoutes(app: FastifyInstance<Server>, core: Core, { draining }: StatusOptions): void {
   const { status } = core
   const metrics = new CoordinatorMetrics(core)
   /** Whether the server requires keys, and the request has that of an administrator. */
@@ -118,10 +113,7 @@ function registerRoutes(
 
   registerExplainRoute(app, core)
 
-  app.get('/-/cluster', async () => ({
-    ...(await status.describe()),
-    allowsAnyVariant: core.served.allowsAnyVariant,
-  }))
+  app.get('/-/cluster', () => describeCluster(core))
 
   app.get('/-/ui', async (request, reply) => {
     const page = await consolePage('health', request.headers['accept-encoding'])
@@ -133,7 +125,7 @@ function registerRoutes(
 
   app.get('/-/metrics', async (_request, reply) => {
     reply.header('Content-Type', metrics.contentType)
-    return reply.send((await metrics.render()) + ((await moreMetrics?.()) ?? ''))
+    return reply.send(await metrics.render())
   })
 
   app.get('/-/queue/parked', async ({ raw }, reply) => {

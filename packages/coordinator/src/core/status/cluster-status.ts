@@ -44,12 +44,15 @@ export class ClusterStatus {
   readonly alarms: Pick<AlarmWatch, 'codes' | 'look' | 'onChanges'>
   /** For its parked tasks. */
   readonly queue: ReplicationQueue
+  /** The counts of workers are added here. */
+  readonly uploads: CoreContext['uploads']
   readonly #context: StatusContext
 
   constructor(context: StatusContext) {
     this.readiness = new Readiness(context)
     this.alarms = context.alarms
     this.queue = context.queue.queue
+    this.uploads = context.uploads
     this.#context = context
   }
 
@@ -95,6 +98,11 @@ export class ClusterStatus {
     return this.#context.history.read()
   }
 
+  /** For how long in the last hour this thread was the limit while other cores were idle. */
+  get saturatedSeconds(): number {
+    return this.#context.history.saturation.seconds
+  }
+
   /** The response to `GET /stats`. `startedAtMs` is on the clock of performance.now(). */
   statsOf2013(startedAtMs: number) {
     return statsOf2013(this.#context, startedAtMs)
@@ -107,13 +115,14 @@ export class ClusterStatus {
 
   /** Counters since the start, and current values. */
   figures() {
-    const { watch, uploads, receiver, inFlight, writes, isUp } = this.#context
+    const { watch, uploads, receiver, inFlight, writes, isUp, served } = this.#context
+    const { workerTotals } = served
     const { snapshot } = watch
     const measurements = measurementsOf(this.#context)
     const { uploaded, uploadedBytes, failed, refused, directCopies, queuedCopies } = uploads
     return {
       uploads: {
-        inFlight: uploads.inFlight,
+        inFlight: uploads.inFlight + workerTotals.uploads,
         uploaded,
         uploadedBytes,
         failed,
@@ -121,8 +130,8 @@ export class ClusterStatus {
         directCopies,
         queuedCopies,
       },
-      bodyMemoryBytes: receiver.memoryBytes,
-      spoolFiles: receiver.spoolFiles,
+      bodyMemoryBytes: receiver.memoryBytes + workerTotals.bodyMemoryBytes,
+      spoolFiles: receiver.spoolFiles + workerTotals.spoolFiles,
       sizes: sizesOf(snapshot),
       inFlightBytesByShard: inFlight.bytesByShard,
       nodes: [...snapshot.servers.values()].map((node) => ({
@@ -153,7 +162,11 @@ async function describeCluster({
   orphanedUploads,
 }: StatusContext) {
   const { snapshot } = watch
-  const [figures, condition] = await Promise.all([queue.figures(), alarms.look()])
+  const [figures, condition] = await Promise.all([
+    queue.figures(),
+    alarms.look(),
+    served.workers?.group.collect(),
+  ])
   return {
     atMs: Date.now(),
     alarms: condition.alarms,

@@ -30,11 +30,11 @@ export interface StatsdAddress {
 export class StatsdReporter {
   readonly #context: StatsdContext
   readonly #client: StatsD
-  readonly #job: PeriodicJob
+  readonly #job: PeriodicJob | undefined
   /** Only the first failure is a warning. */
   #isMissed = false
 
-  constructor(context: StatsdContext, { host, port }: StatsdAddress) {
+  constructor(context: StatsdContext, { host, port }: StatsdAddress, { sendsGauges = true } = {}) {
     this.#context = context
     // Without `cacheDns`: that takes an IPv6 address for a name that has both, and its socket can send only to IPv4.
     this.#client = new StatsD({
@@ -49,6 +49,7 @@ export class StatsdReporter {
       },
     })
     context.uploads.onEnd = (end, tookMs) => this.#count(end, tookMs)
+    if (!sendsGauges) return
     this.#job = context.jobs.start({
       name: 'statsd',
       failure: 'the gauges were not sent to statsd',
@@ -60,7 +61,7 @@ export class StatsdReporter {
 
   /** Sends the metrics that are still waiting. Never rejects. */
   async close(): Promise<void> {
-    await this.#job.close()
+    await this.#job?.close()
     this.#context.uploads.onEnd = undefined
     return new Promise((resolve) => this.#client.close(() => resolve()))
   }

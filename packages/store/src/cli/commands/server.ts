@@ -5,6 +5,7 @@ import {
   imageOptions,
   logLevelOption,
   requestLogOption,
+  workersOption,
   s3DomainOption,
   s3Options,
   trustedProxyOption,
@@ -72,6 +73,7 @@ export const startCommand: Command = {
     },
     ...s3DomainOption,
     ...trustedProxyOption,
+    ...workersOption,
     ...requestLogOption,
     'allow-forwarded': {
       type: 'boolean',

@@ -14,9 +14,6 @@ import type { ImageRequest } from './check-reader.js'
 import type { ImageMetrics } from './image-metrics.js'
 import type { Core, ImageLimits, Original } from '../../../core/index.js'
 
-/** The memory limit for variants that wait for slow clients. */
-const responseBytesMax = 256 * 1024 ** 2
-
 type ImageInput = Pick<Original, 'photo' | 'open'>
 
 export class ImageService {
@@ -31,7 +28,14 @@ export class ImageService {
   constructor(core: Core, images: ImageContext) {
     this.#images = images
     this.#core = core
-    this.#memory = new FairShares({ max: responseBytesMax, spareRatio: core.limits.spareRatio })
+    this.#memory = new FairShares({
+      max: core.limits.imageResponseBytesMax,
+      spareRatio: core.limits.spareRatio,
+    })
+  }
+
+  get variantCounts(): ImageContext['maker']['counts'] {
+    return this.#images.maker.counts
   }
 
   /** The widths that the configuration allows. Undefined: any. */

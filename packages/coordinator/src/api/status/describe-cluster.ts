@@ -1,0 +1,11 @@
+import type { Core } from '../../core/index.js'
+
+/** The response to `GET /-/cluster`. */
+export async function describeCluster({ status, served }: Core) {
+  return {
+    ...(await status.describe()),
+    allowsAnyVariant: served.allowsAnyVariant,
+    /** Of this coordinator. */
+    load: { workers: served.workers?.count ?? 1, saturatedSeconds: status.saturatedSeconds },
+  }
+}

@@ -1,0 +1,135 @@
+// Serves the S3 port and the combined port of a coordinator from several processes. See docs/design/workers.md.
+import { readCertificate } from '@backpack/http-server'
+import { ClusterError, messageOf, urlOf } from '@backpack/protocol'
+import type { DaemonLog } from '@backpack/system'
+import { once } from 'node:events'
+import { type AddressInfo, createServer } from 'node:net'
+import { type CombinedParts, prepareCombined } from '../api/combined/start-combined.js'
+import type { CombinedListening, ListenOptions } from '../api/common/open-port.js'
+import { endpointOf } from '../api/s3/index.js'
+import type { Coordinator } from '../coordinator.js'
+import type { CoordinatorLimits, Core } from '../core/index.js'
+import { addCounts } from './counts.js'
+import type { WorkerSettings } from './messages.js'
+import { lendImageProcesses } from './shared-images.js'
+import { servePages } from './shared-pages.js'
+import { type Attendant, WorkerGroup, type WorkerGroupOptions } from './worker-group.js'
+
+/** Each worker gets an equal part of these. */
+const dividedLimits = [
+  'bodyMemoryBytesMax',
+  'connectionsMax',
+  'imageResponseBytesMax',
+  'nodeConnectionsMax',
+  'sentEarlyMax',
+  'slowClientsMax',
+  'storingMax',
+  'uploadsMax',
+] as const
+
+/** A line that another worker has logged within this time is left out. */
+const repeatMs = 5_000
+const linesRememberedMax = 1_000
+
+/** `url` and `port` are those of the combined port, if there is one. */
+export interface WorkersListening extends CombinedListening {
+  readonly s3Url: string | undefined
+}
+
+/** Resolves when all workers serve. Rejects like Coordinator.listenCombined() and WorkerGroup.start(). close() of the coordinator drains them. */
+export function serveWithWorkers(
+  coordinator: Coordinator,
+  count: number,
+  settings: WorkerSettings,
+): Promise<WorkersListening> {
+  return coordinator.listenWith((parts) =>
+    start(coordinator.core as Core, parts as CombinedParts, count, settings),
+  )
+}
+
+async function start(
+  core: Core,
+  parts: CombinedParts,
+  count: number,
+  given: WorkerSettings,
+): Promise<WorkersListening> {
+  const { limits, served, status, log } = core
+  const tls = given.combined?.tls
+  if (tls !== undefined)
+    await readCertificate(tls).catch((cause: unknown) => {
+      throw new ClusterError('INVALID_OPTIONS', messageOf(cause), { cause })
+    })
+  const [combined, s3] = await Promise.all([withPort(given.combined), withPort(given.s3)])
+  const options = { ...given.options, limits: { ...limits, ...shareOf(limits, count) } }
+  const { pages, imageService } = prepareCombined(core, parts, combined ?? {})
+  served.servesVariants ||= combined !== undefined
+  const logOnce = withoutRepeats(log)
+
+  const attend: WorkerGroupOptions['attend'] = (worker, pid): Attendant => {
+    const shared = servePages(() => pages, worker)
+    return {
+      api: {
+        ...shared.api,
+        ...lendImageProcesses(async () => (await parts.openImages()).pool, worker),
+        settings: () => ({ ...given, options, combined, s3 }),
+        push: (tasks) => status.queue.push(tasks),
+        figures: () => status.queue.figures(),
+        log: (level, details, message) => logOnce(level, pid, details, message),
+      },
+      onCounts(counts) {
+        served.workerGauges.set(pid, counts.gauges)
+        return addCounts(core, imageService, counts)
+      },
+      onExit() {
+        served.workerGauges.delete(pid)
+        shared.close()
+      },
+    }
+  }
+  const group = new WorkerGroup({ count, attend, drainMs: limits.drainMs, log })
+  await group.start()
+  served.workers = { count, group }
+
+  const [own, other] = [combined, s3].map(
+    (address) =>
+      address && {
+        ...address,
+        url: `${urlOf({ ...address, tls: address === combined && tls !== undefined })}/`,
+      },
+  )
+  for (const each of [own, other]) if (each !== undefined) served.s3Endpoints.add(endpointOf(each.host, each))
+  const { url = '', port = 0 } = own ?? other ?? {}
+  let draining: Promise<void> | undefined
+  const drain = () => (draining ??= group.drain())
+  return { url, port, s3Url: other?.url, setupCode: pages.setupCode, reload: () => group.reload(), drain }
+}
+
+/** Chooses the port for 0, so that it outlasts the workers. Rejects with the error of listen(2). */
+async function withPort<Address extends ListenOptions>(
+  address: Address | undefined,
+): Promise<Address | undefined> {
+  if (address === undefined) return undefined
+  const probe = createServer((socket) => socket.destroy()).listen({ host: address.host, port: address.port })
+  await once(probe, 'listening')
+  const { port } = probe.address() as AddressInfo
+  await once(probe.close(), 'close')
+  return { ...address, port }
+}
+
+function shareOf(limits: CoordinatorLimits, count: number): Partial<CoordinatorLimits> {
+  return Object.fromEntries(dividedLimits.map((name) => [name, Math.ceil(limits[name] / count)]))
+}
+
+/** Every worker notices the same events, such as a new certificate. */
+function withoutRepeats(log: DaemonLog) {
+  const lines = new Map<string, { readonly worker: number; readonly atMs: number }>()
+  return (level: keyof DaemonLog, worker: number, details: object, message: string): void => {
+    const key =
+      message + JSON.stringify(details, (name, value: unknown) => (name === 'stack' ? undefined : value))
+    const last = lines.get(key)
+    if (last !== undefined && last.worker !== worker && performance.now() - last.atMs < repeatMs) return
+    if (lines.size >= linesRememberedMax) lines.clear()
+    lines.set(key, { worker, atMs: performance.now() })
+    log[level]({ worker, ...details }, message)
+  }
+}
