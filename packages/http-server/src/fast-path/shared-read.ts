@@ -1,7 +1,7 @@
 // Reads from all sockets into one shared buffer. A new buffer of 64 KiB for every read would cost about as much as the response. Node
 // has this feature (`onread`) only for sockets that a program makes itself, not for those that a server accepts. So the accepted
-// connection moves to a socket that is made here. A TLS socket cannot be moved, so its chunks are read from the stream, and copied where
-// they belong. The same happens if this Node does not allow the move.
+// connection moves to a socket that is made here. A TLS socket cannot be moved, so it gets the feature in place. If this Node allows neither,
+// chunks are read from the stream, and copied where they belong.
 import { Socket } from 'node:net'
 import { noteEnded } from '../connections/connection-times.js'
 
@@ -10,7 +10,7 @@ const sharedBytes = 64 * 1024
 const shared = Buffer.allocUnsafeSlow(sharedBytes)
 
 interface SocketInternals {
-  _handle: { useUserBuffer?: unknown } | null
+  _handle: { useUserBuffer?: (buffer: Buffer) => void } | null
   /** The server that counts the socket as one of its connections until it closes. */
   _server: unknown
 }
@@ -59,7 +59,7 @@ class Reading implements SharedRead {
 
   constructor(accepted: Socket, handlers: ReadHandlers) {
     this.#handlers = handlers
-    this.socket = this.#move(accepted) ?? this.#readStream(accepted)
+    this.socket = this.#move(accepted) ?? this.#readInPlace(accepted)
   }
 
   #move(accepted: Socket): Socket | undefined {
@@ -78,10 +78,17 @@ class Reading implements SharedRead {
     return socket.once('close', () => accepted.destroy())
   }
 
-  #readStream(socket: Socket): Socket {
+  #readInPlace(socket: Socket): Socket {
     const push = socket.push.bind(socket)
     socket.push = (chunk, encoding) => (chunk !== null || this.#mayEnd()) && push(chunk, encoding)
-    return socket.on('data', this.#onData)
+    const { _handle: handle } = socket as unknown as SocketInternals
+    const symbols = Object.getOwnPropertySymbols(socket)
+    const [buffer, callback] = ['kBuffer', 'kBufferCb'].map((name) => symbols.find(({ description }) => description === name))
+    if (buffer === undefined || callback === undefined || handle?.useUserBuffer === undefined || socket.readableLength > 0)
+      return socket.on('data', this.#onData)
+    handle.useUserBuffer(shared)
+    const onRead = (length: number) => this.#onBytes(shared.subarray(0, length), shared)
+    return Object.assign(socket, { [buffer]: shared, [callback]: onRead })
   }
 
   readonly #onData = (chunk: Buffer): void => {
@@ -120,8 +127,9 @@ class Reading implements SharedRead {
   /** Returns false if nothing more may be read now. */
   #onBytes(bytes: Buffer, memory: Buffer): boolean {
     if (this.#isOrdinary) return this.socket.push(Buffer.from(bytes))
-    if (this.#isHolding) {
-      this.#held = Buffer.from(bytes)
+    // TLS delivers all that it has read from the connection, even after a pause.
+    if (this.#isHolding || this.#held !== undefined) {
+      this.#held = Buffer.concat(this.#held === undefined ? [bytes] : [this.#held, bytes])
       return false
     }
     if (memory !== this.#target && this.#target !== shared) return this.#moveToTarget(bytes)
@@ -150,7 +158,7 @@ class Reading implements SharedRead {
   #mayEnd(): boolean {
     noteEnded(this.socket)
     if (this.#isOrdinary) return true
-    // TLS decrypts all that it has read, even after a pause. So its end can come while earlier bytes are still waiting.
+    // With TLS, the end can come while earlier bytes are still waiting.
     this.#hasEnded = this.#isHolding || this.#held !== undefined || this.socket.readableLength > 0
     if (this.#hasEnded) return false
     this.#handlers.onEnding()
