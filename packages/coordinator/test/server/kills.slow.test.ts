@@ -20,8 +20,8 @@ test('nothing that was acknowledged is lost, on either disk', { timeout: 1_800_0
   const root = temporaryDirectory()
   const disks = [join(root, 'a'), join(root, 'b')]
   for (const disk of disks) mkdirSync(disk)
-  const start = () =>
-    startedCommand([join(root, 'data'), ...disks.flatMap((disk) => ['--disk', disk])], keyVariables)
+  const start = (...options: string[]) =>
+    startedCommand([join(root, 'data'), ...disks.flatMap((disk) => ['--disk', disk]), ...options], keyVariables)
   /** What each key may be: the result of its last acknowledged request, or of a later one that the kill cut off. */
   const allowed = new Map<string, (string | number)[]>()
   let acknowledged = 0
@@ -56,7 +56,7 @@ test('nothing that was acknowledged is lost, on either disk', { timeout: 1_800_0
 
   const touched = new Set<string>()
   for (let kill = 0; kill < kills; kill++) {
-    const { command, signed } = await start()
+    const { command, signed } = await start('--workers', kill % 4 === 3 ? '2' : '1')
     await check(signed, touched)
     touched.clear()
     const goal = acknowledged + random.between(1, 60)

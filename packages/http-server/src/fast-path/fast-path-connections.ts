@@ -23,6 +23,8 @@ export interface FastPathConnection {
   /** TLS reports every write as complete only in a later phase of the event loop. */
   readonly isTls: boolean
   readonly onEnd: () => void
+  /** With TLS, how many writes are not yet reported as complete. */
+  pendingWrites: number
   /** Since when the connection has been waiting for a request, or for its client to read a response. */
   sinceMs: number
   requests: number
@@ -58,6 +60,11 @@ export class FastPathConnections {
     return this.#connections.get(socket)?.busy !== true && socket.writableLength === 0
   }
 
+  /** Whether the client has not read its earlier responses. With TLS, its next request can arrive before the last write is reported. */
+  isBehind({ socket, isTls, pendingWrites }: FastPathConnection): boolean {
+    return isTls ? pendingWrites > 1 : socket.writableLength > 0
+  }
+
   /** Takes a new connection, which is paused unless it has TLS. Returns the socket that the connection uses from now on. */
   accept(accepted: Socket): Socket {
     const reading = readShared(accepted, {
@@ -82,6 +89,7 @@ export class FastPathConnections {
       onEnd: () => socket.end(),
       sinceMs: Date.now(),
       requests: 0,
+      pendingWrites: 0,
       busy: false,
       body: undefined,
     }
@@ -101,9 +109,17 @@ export class FastPathConnections {
     const { socket } = connection
     connection.sinceMs = this.#nowMs
     connection.requests++
+    if (connection.isTls) {
+      connection.pendingWrites++
+      socket.write(response, (error) => {
+        connection.pendingWrites--
+        onFlushed?.(error)
+      })
+      return
+    }
     socket.write(response, onFlushed)
     // A slow client may go on as long as it reads at all. node:net watches that with this timeout.
-    if (!connection.isTls && socket.writableLength > 0) socket.setTimeout(this.#context.limits.stalledMs)
+    if (socket.writableLength > 0) socket.setTimeout(this.#context.limits.stalledMs)
   }
 
   /**

@@ -4,6 +4,7 @@ import { mkdirSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { pollUntil } from '../../../src/cluster/poll-until.js'
+import { childrenRunning } from '../../../src/helpers/child-programs.js'
 import { PartitionProxy } from '../../../src/helpers/partition-proxy.js'
 import { runCommand, type RunningCommand, startCommand } from '../../../src/helpers/run-command.js'
 import type { SeededRandom } from '../../../src/helpers/seeded-random.js'
@@ -22,6 +23,8 @@ export const serverFaultWeights = {
   'disable a shard': 14,
   'kill a replica': 5,
   'kill the server': 5,
+  'pause a worker': 10,
+  'kill a worker': 5,
   'wipe a replica': 1.5,
   'start without a disk': 3,
   'start without a shard': 2,
@@ -55,6 +58,7 @@ export class FaultyServer implements AsyncDisposable {
   readonly #links = new Map<number, PartitionProxy>()
   readonly #startedAtMs = performance.now()
   #lastNode = 0
+  #starts = 0
 
   private constructor(random: SeededRandom) {
     this.#random = random
@@ -118,6 +122,10 @@ export class FaultyServer implements AsyncDisposable {
         return planned([replica], ofReplica, () => this.#restart(replica))
       case 'kill the server':
         return planned(['server'], ofServer, () => this.#restart('server'))
+      case 'pause a worker':
+        return planned(['server'], ofServer, () => this.#signalWorker('SIGSTOP', lastsMs))
+      case 'kill a worker':
+        return planned(['server'], ofServer, () => this.#signalWorker('SIGKILL', lastsMs))
       case 'wipe a replica':
         return planned([replica], ofReplica, () => this.#restart(replica, () => this.#wipe(node)))
       case 'cut a link to a replica':
@@ -189,7 +197,7 @@ export class FaultyServer implements AsyncDisposable {
     const settings = { NODE_OPTIONS: `--import=${preload}`, BACKPACK_TEST_SETTINGS: this.#root }
     const args =
       name === 'server'
-        ? ['start', join(this.#root, name)]
+        ? ['start', join(this.#root, name), '--workers', this.#starts++ % 2 === 0 ? '2' : '1']
         : ['serve', this.#pathOf(Number(name.split(' ')[1]))]
     const running = startCommand('backpack', [...args, '--port', String(port), ...storeOptions, ...options], {
       env: { ...env, ...settings },
@@ -214,6 +222,21 @@ export class FaultyServer implements AsyncDisposable {
     this.#processes.get(name)?.kill('SIGSTOP')
     await passed(forMs)
     this.#processes.get(name)?.kill('SIGCONT')
+  }
+
+  /** Every second start of the server has workers. */
+  async #signalWorker(signal: 'SIGSTOP' | 'SIGKILL', forMs: number): Promise<void> {
+    const workers = () => childrenRunning(this.#processes.get('server')?.pid ?? 0, 'worker.js')
+    if (workers().length === 0) await this.#restart('server')
+    const pid = this.#random.pick(workers())
+    process.kill(pid, signal)
+    await passed(forMs)
+    if (signal === 'SIGSTOP') process.kill(pid, 'SIGCONT')
+    else await pollUntil(async () => /^backpack_coordinator_worker_restarts\S* [1-9]/m.test(await this.#metrics()), 'a new worker')
+  }
+
+  #metrics(): Promise<string> {
+    return fetch(`${this.s3Url()}/-/metrics`).then((response) => response.text()).catch(() => '')
   }
 
   async #kill(name: string): Promise<void> {

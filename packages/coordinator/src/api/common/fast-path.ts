@@ -84,7 +84,7 @@ export class FastPath {
       server,
       limits,
       onBytes: (connection, bytes) => {
-        const isReady = !this.connections.isDraining && connection.socket.writableLength === 0
+        const isReady = !this.connections.isDraining && !this.connections.isBehind(connection)
         if (!(isReady && handler.take(connection, bytes)))
           this.connections.handOver(connection, Buffer.from(bytes))
       },

@@ -95,3 +95,17 @@ test('a head that arrives in two parts is served by node:http', async () => {
   connection.socket.write(request.slice(5))
   await connection.expect(200)
 })
+
+test('clients that send each request as soon as they have a response stay on the fast path', async () => {
+  const { open, fastRequests } = await server()
+  const [clients, requests] = [32, 50]
+  const run = async () => {
+    const { socket } = await open()
+    for (let count = 0; count < requests; count++) {
+      socket.write(head('HEAD /photos/missing'))
+      await once(socket, 'data')
+    }
+  }
+  await Promise.all(Array.from({ length: clients }, run))
+  expect(await fastRequests()).toBe(clients * requests)
+})
