@@ -62,7 +62,11 @@ await runBench({
     const all = options.contenders.map((key) => required(kinds[key]))
     const running = [...all, ...all.filter(({ role }) => role === 'ours' && options.earlier !== undefined)]
     const stageMemory = stagesOf(options).map((own) =>
-      sum(running.filter((kind) => own.some(({ row }) => takesPart(kind, row))).map(({ memoryBytes }) => memoryBytes)),
+      sum(
+        running
+          .filter((kind) => own.some(({ row }) => takesPart(kind, row)))
+          .map(({ memoryBytes }) => memoryBytes),
+      ),
     )
     const stageBytes = stagesOf(options).map((own) =>
       sum(

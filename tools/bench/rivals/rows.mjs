@@ -36,7 +36,14 @@ export const rows = {
   get: { ...get, work: 'GET 20 KB, 32 at once', connections: 32 },
   'get-serial': { ...get, work: 'GET 20 KB, one by one', connections: 1 },
   'large-put': { ...large, work: 'PUT 2 MB, 8 at once', mode: 'put', count: 100, warmUp: 100 },
-  'large-get': { ...large, work: 'GET 2 MB, 8 at once', mode: 'download', count: 100, warmUp: 2_000, least: 1 },
+  'large-get': {
+    ...large,
+    work: 'GET 2 MB, 8 at once',
+    mode: 'download',
+    count: 100,
+    warmUp: 2_000,
+    least: 1,
+  },
   list: {
     work: 'a page of 1,000 names, 8 at once',
     mode: 'list',
@@ -120,7 +127,12 @@ export function rowMeter(context, all) {
   async function measureRun(contender, row, round) {
     const { mode, connections } = row
     // Thousands of handshakes take seconds.
-    const plan = { mode, connections, seconds: connections > 1_000 ? 4 * seconds : seconds, ...(mode !== 'put' && { seed: round + 1 }) }
+    const plan = {
+      mode,
+      connections,
+      seconds: connections > 1_000 ? 4 * seconds : seconds,
+      ...(mode !== 'put' && { seed: round + 1 }),
+    }
     /** @type {Record<string, number>} */
     let before = {}
     /** @type {Record<string, number>} */
@@ -178,7 +190,8 @@ export function rowMeter(context, all) {
 }
 
 /** @param {Pick<Contender, 'role' | 'group'>} contender @param {Row} row */
-export const takesPart = ({ role, group }, row) => group === row.group && (role !== 'bare' || row.bytes === blobBytes)
+export const takesPart = ({ role, group }, row) =>
+  group === row.group && (role !== 'bare' || row.bytes === blobBytes)
 
 /** Returns the number of requests. @param {Contender} contender @param {ReturnType<typeof loadOf>} load */
 async function run({ port, label }, load) {

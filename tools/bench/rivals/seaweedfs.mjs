@@ -87,14 +87,21 @@ export const startWeedServer =
 /** Uploads fail while a new master creates volumes on demand. @param {Child} child @param {number} masterPort */
 function createVolumes(child, masterPort) {
   const grow = `vol/grow?collection=${bucket}&count=${volumeCount}`
-  return waitUntilReady(child, 'the volumes of weed', async () => (await probe(masterPort, grow)).status === 200)
+  return waitUntilReady(
+    child,
+    'the volumes of weed',
+    async () => (await probe(masterPort, grow)).status === 200,
+  )
 }
 
 /** @param {string} work @param {number} port */
 function s3Flags(work, port) {
   const configPath = join(work, 's3.json')
   const credentials = [{ accessKey: user, secretKey: token }]
-  writeFileSync(configPath, JSON.stringify({ identities: [{ name: 'bench', credentials, actions: ['Admin'] }] }))
+  writeFileSync(
+    configPath,
+    JSON.stringify({ identities: [{ name: 'bench', credentials, actions: ['Admin'] }] }),
+  )
   const socket = `-s3.localSocket=${join(work, 's3.sock')}`
   return ['-s3', `-s3.port=${port}`, '-s3.port.iceberg=0', `-s3.config=${configPath}`, socket]
 }
@@ -103,7 +110,12 @@ function s3Flags(work, port) {
 async function createBucket(child, port) {
   /** @param {string} path @param {string} body */
   const put = async (path, body) =>
-    (await fetch(`http://127.0.0.1:${port}${presign({ port, method: 'PUT', path })}`, { method: 'PUT', body })).ok
+    (
+      await fetch(`http://127.0.0.1:${port}${presign({ port, method: 'PUT', path })}`, {
+        method: 'PUT',
+        body,
+      })
+    ).ok
   await waitUntilReady(child, 'the S3 port of weed', () => put(`/${bucket}`, ''))
   await waitUntilReady(child, 'the bucket of weed', () => put(`/${bucket}/first`, 'first'))
 }

@@ -120,13 +120,22 @@ describe('the daemon', () => {
     const { place } = await cluster()
     const ports = ['--combined', '127.0.0.1:0', '--s3', '127.0.0.1:0']
     const { daemon } = await started([...place, '127.0.0.1', '0', ...ports, '--workers', '2'])
-    const found = await daemon.printed(/Listening to \S+:(\d+)\/\nS3: \S+:(\d+)\/\nS3 and images: \S+:(\d+)\/\n/)
+    const found = await daemon.printed(
+      /Listening to \S+:(\d+)\/\nS3: \S+:(\d+)\/\nS3 and images: \S+:(\d+)\/\n/,
+    )
     const [plain, s3, combined] = found.slice(1).map(Number) as [number, number, number]
     expect((await send(s3, 'PUT', '/photos')).status).toBe(200)
-    await expect.poll(async () => (await send(combined, 'PUT', '/photos/cat', { body: 'meow' })).status).toBe(200)
+    await expect
+      .poll(async () => (await send(combined, 'PUT', '/photos/cat', { body: 'meow' })).status)
+      .toBe(200)
     expect((await send(s3, 'GET', '/photos/cat')).body.toString()).toBe('meow')
-    expect(jsonOf(await send(plain, 'GET', '/-/cluster'))).toMatchObject({ traffic: { uploads: 1, reads: 1 }, load: { workers: 2 } })
-    expect((await runHosted(bin, [...place, '127.0.0.1', '0', '--workers', '2'])).stderr).toContain('needs --combined or --s3')
+    expect(jsonOf(await send(plain, 'GET', '/-/cluster'))).toMatchObject({
+      traffic: { uploads: 1, reads: 1 },
+      load: { workers: 2 },
+    })
+    expect((await runHosted(bin, [...place, '127.0.0.1', '0', '--workers', '2'])).stderr).toContain(
+      'needs --combined or --s3',
+    )
   })
 
   test('refuses an unusable certificate, and reloads a good one on SIGHUP', async () => {

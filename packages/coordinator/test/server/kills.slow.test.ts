@@ -21,7 +21,10 @@ test('nothing that was acknowledged is lost, on either disk', { timeout: 1_800_0
   const disks = [join(root, 'a'), join(root, 'b')]
   for (const disk of disks) mkdirSync(disk)
   const start = (...options: string[]) =>
-    startedCommand([join(root, 'data'), ...disks.flatMap((disk) => ['--disk', disk]), ...options], keyVariables)
+    startedCommand(
+      [join(root, 'data'), ...disks.flatMap((disk) => ['--disk', disk]), ...options],
+      keyVariables,
+    )
   /** What each key may be: the result of its last acknowledged request, or of a later one that the kill cut off. */
   const allowed = new Map<string, (string | number)[]>()
   let acknowledged = 0

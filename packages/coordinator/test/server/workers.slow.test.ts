@@ -24,12 +24,19 @@ const svg = '<svg xmlns="http://www.w3.org/2000/svg" width="80" height="60"/>'
 
 async function server(options: string[] = [], credentials?: Credentials) {
   const directory = temporaryDirectory()
-  const started = await startedCommand([directory, '--workers', String(count), ...options], credentials && keyVariables)
+  const started = await startedCommand(
+    [directory, '--workers', String(count), ...options],
+    credentials && keyVariables,
+  )
   const { protocol, hostname, port, host } = new URL(started.url)
   const begin = (method: string, path: string, body?: string | Buffer, signer = credentials) => {
-    const headers = signer && aws4.sign({ method, path, host, service: 's3', ...(body && { body }) }, signer).headers
+    const headers =
+      signer && aws4.sign({ method, path, host, service: 's3', ...(body && { body }) }, signer).headers
     const address = { hostname, port, method, path, agent: false, rejectUnauthorized: false }
-    return (protocol === 'https:' ? httpsRequest : httpRequest)({ ...address, headers: { ...headers, connection: 'keep-alive' } })
+    return (protocol === 'https:' ? httpsRequest : httpRequest)({
+      ...address,
+      headers: { ...headers, connection: 'keep-alive' },
+    })
   }
   const send = async (...request: Parameters<typeof begin>) => {
     const [response] = (await once(begin(...request).end(request[2]), 'response')) as [IncomingMessage]
@@ -39,8 +46,11 @@ async function server(options: string[] = [], credentials?: Credentials) {
     socket.destroy()
     return { status: response.statusCode, body, text: String(body), name }
   }
-  const onEach = (...request: Parameters<typeof begin>) => Promise.all(Array.from({ length: 2 * count }, () => send(...request)))
-  const statuses = async (...request: Parameters<typeof begin>) => [...new Set((await onEach(...request)).map(({ status }) => status))]
+  const onEach = (...request: Parameters<typeof begin>) =>
+    Promise.all(Array.from({ length: 2 * count }, () => send(...request)))
+  const statuses = async (...request: Parameters<typeof begin>) => [
+    ...new Set((await onEach(...request)).map(({ status }) => status)),
+  ]
   const metric = async (name: string) =>
     Number(new RegExp(`^backpack_${name}\\S* (\\S+)$`, 'm').exec((await send('GET', '/-/metrics')).text)?.[1])
   const workers = () => childrenRunning(started.command.pid, 'worker.js')
@@ -67,11 +77,22 @@ test('a bucket, an object and a revoked key are seen by all workers before the r
     expect((await send('PUT', '/one/a', `v${version}`)).status).toBe(200)
     expect(new Set((await onEach('GET', '/one/a')).map(({ text }) => text))).toEqual(new Set([`v${version}`]))
   }
-  const created = await runCommand('backpack', ['key', 'create', 'other', '--bucket', 'one', '--json', '--file', directory])
+  const created = await runCommand('backpack', [
+    'key',
+    'create',
+    'other',
+    '--bucket',
+    'one',
+    '--json',
+    '--file',
+    directory,
+  ])
   const secretAccessKey = /"secret\w*": ?"([^"]+)"/.exec(created.stdout)![1]!
   const other = { accessKeyId: 'other', secretAccessKey }
   expect(await statuses('GET', '/one/a', undefined, other)).toEqual([200])
-  expect(await runCommand('backpack', ['key', 'revoke', 'other', '--file', directory])).toMatchObject({ code: 0 })
+  expect(await runCommand('backpack', ['key', 'revoke', 'other', '--file', directory])).toMatchObject({
+    code: 0,
+  })
   expect(await statuses('GET', '/one/a', undefined, other)).toEqual([403])
 })
 
@@ -81,7 +102,10 @@ test('metrics, the request log, image processes and the console belong to the se
   const photo = randomBytes(3_000_000)
   expect(await statuses('PUT', '/photos/large', photo)).toEqual([200])
   expect(await statuses('GET', '/photos/large')).toEqual([200])
-  expect([await metric('coordinator_files_uploaded'), await metric('coordinator_files_read')]).toEqual([2 * count, 2 * count])
+  expect([await metric('coordinator_files_uploaded'), await metric('coordinator_files_read')]).toEqual([
+    2 * count,
+    2 * count,
+  ])
   await expect.poll(() => readFileSync(logPath, 'utf8').match(/PutObject/g)?.length).toBe(2 * count)
 
   await send('PUT', '/photos/a.svg', svg)
@@ -142,7 +166,12 @@ test('a worker queues the copy for a missing disk through its parent', async () 
 
 test('all workers reload the certificate, and finish their requests when the whole group is signalled', async () => {
   const files = makeCertificate(temporaryDirectory(), 'first')
-  const { command, port, begin, onEach, workers } = await server(['--tls-cert', files.certFile, '--tls-key', files.keyFile])
+  const { command, port, begin, onEach, workers } = await server([
+    '--tls-cert',
+    files.certFile,
+    '--tls-key',
+    files.keyFile,
+  ])
   const names = async () => [...new Set((await onEach('GET', '/-/live')).map(({ name }) => name))]
   expect(await names()).toEqual(['first'])
   const next = makeCertificate(temporaryDirectory(), 'second')
@@ -151,14 +180,19 @@ test('all workers reload the certificate, and finish their requests when the who
   command.kill('SIGHUP')
   await expect.poll(names, patiently).toEqual(['second'])
 
-  const upload = begin('PUT', '/photos/slow').setHeader('content-length', 4).setHeader('expect', '100-continue')
+  const upload = begin('PUT', '/photos/slow')
+    .setHeader('content-length', 4)
+    .setHeader('expect', '100-continue')
   upload.flushHeaders()
   await once(upload, 'continue')
   const pids = workers()
   for (const pid of [...pids, command.pid]) process.kill(pid, 'SIGTERM')
   const isRefused = () => {
     const socket = connect(port, '127.0.0.1')
-    return once(socket, 'connect').then(() => !socket.destroy(), () => true)
+    return once(socket, 'connect').then(
+      () => !socket.destroy(),
+      () => true,
+    )
   }
   await expect.poll(isRefused, patiently).toBe(true)
   const [response] = (await once(upload.end('meow'), 'response')) as [IncomingMessage]
@@ -171,7 +205,8 @@ test('a port that is in use is reported as it is without workers', async () => {
   const { directory, stop } = await server()
   await stop()
   const { port } = new URL((await startedCommand([temporaryDirectory()])).url)
-  const start = (...options: string[]) => runCommand('backpack', ['start', directory, '--port', port, ...options])
+  const start = (...options: string[]) =>
+    runCommand('backpack', ['start', directory, '--port', port, ...options])
   const { code, stderr } = await start()
   expect(await start('--workers', '2')).toMatchObject({ code, stderr })
 })

@@ -83,8 +83,15 @@ class Reading implements SharedRead {
     socket.push = (chunk, encoding) => (chunk !== null || this.#mayEnd()) && push(chunk, encoding)
     const { _handle: handle } = socket as unknown as SocketInternals
     const symbols = Object.getOwnPropertySymbols(socket)
-    const [buffer, callback] = ['kBuffer', 'kBufferCb'].map((name) => symbols.find(({ description }) => description === name))
-    if (buffer === undefined || callback === undefined || handle?.useUserBuffer === undefined || socket.readableLength > 0)
+    const [buffer, callback] = ['kBuffer', 'kBufferCb'].map((name) =>
+      symbols.find(({ description }) => description === name),
+    )
+    if (
+      buffer === undefined ||
+      callback === undefined ||
+      handle?.useUserBuffer === undefined ||
+      socket.readableLength > 0
+    )
       return socket.on('data', this.#onData)
     handle.useUserBuffer(shared)
     const onRead = (length: number) => this.#onBytes(shared.subarray(0, length), shared)

@@ -232,11 +232,17 @@ export class FaultyServer implements AsyncDisposable {
     process.kill(pid, signal)
     await passed(forMs)
     if (signal === 'SIGSTOP') process.kill(pid, 'SIGCONT')
-    else await pollUntil(async () => /^backpack_coordinator_worker_restarts\S* [1-9]/m.test(await this.#metrics()), 'a new worker')
+    else
+      await pollUntil(
+        async () => /^backpack_coordinator_worker_restarts\S* [1-9]/m.test(await this.#metrics()),
+        'a new worker',
+      )
   }
 
   #metrics(): Promise<string> {
-    return fetch(`${this.s3Url()}/-/metrics`).then((response) => response.text()).catch(() => '')
+    return fetch(`${this.s3Url()}/-/metrics`)
+      .then((response) => response.text())
+      .catch(() => '')
   }
 
   async #kill(name: string): Promise<void> {

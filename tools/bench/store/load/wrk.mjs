@@ -19,7 +19,9 @@ export async function runWrk(port, { script, connections, seconds, isTls, prefix
   const scriptPath = fileURLToPath(new URL(script, import.meta.url))
   const host = `127.0.0.1:${port}`
   const options = ['-t1', `-c${connections}`, `-d${seconds}s`, '--timeout', '10s', '-s', scriptPath]
-  const whole = [...options, `${isTls ? 'https' : 'http'}://${host}/`, '--', host, prefix, ...args].map(String)
+  const whole = [...options, `${isTls ? 'https' : 'http'}://${host}/`, '--', host, prefix, ...args].map(
+    String,
+  )
   const output = await runProgram('wrk', whole, seconds * 1000 + settleMs)
   const match = /^RESULT (\{.*\})$/m.exec(output)?.[1]
   if (match === undefined) throw new Error(`wrk printed no result:\n${output}`)

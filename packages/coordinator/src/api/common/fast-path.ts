@@ -114,7 +114,15 @@ export class FastPath {
     const { readInto } = connection.reading
     const { bodies } = this.core.receiver
     connection.busy = true
-    connection.body = new FastPathBody({ request, chunked, receivedBytes, readInto, bodies, onPart: ignore, untilMs })
+    connection.body = new FastPathBody({
+      request,
+      chunked,
+      receivedBytes,
+      readInto,
+      bodies,
+      onPart: ignore,
+      untilMs,
+    })
     return connection.body
   }
 
@@ -228,7 +236,10 @@ export class ApiHandler implements FastPathHandler {
     }
     request.set(bytes)
     const schedule = () =>
-      this.#schedule(connection, head, { bytes: chunked?.decode(request) ?? request.subarray(bodyStart), release })
+      this.#schedule(connection, head, {
+        bytes: chunked?.decode(request) ?? request.subarray(bodyStart),
+        release,
+      })
     if (expectsContinue) {
       connection.socket.write('HTTP/1.1 100 Continue\r\n\r\n')
       continued.add(connection.socket)
@@ -382,10 +393,15 @@ function acceptHeaders(lines: readonly HeaderLine[]) {
   const expectsContinue = headers.has('expect')
   if (expectsContinue && headers.get('expect')?.toLowerCase() !== '100-continue') return undefined
   const isChunked = headers.has('transfer-encoding')
-  if (isChunked && (headers.get('transfer-encoding') !== 'chunked' || headers.has('content-length'))) return undefined
-  const length = isChunked ? headers.get('x-amz-decoded-content-length') : (headers.get('content-length') ?? '0')
+  if (isChunked && (headers.get('transfer-encoding') !== 'chunked' || headers.has('content-length')))
+    return undefined
+  const length = isChunked
+    ? headers.get('x-amz-decoded-content-length')
+    : (headers.get('content-length') ?? '0')
   if (!/^\d{1,8}$/.test(length ?? '')) return undefined
-  const bodyBytes = isChunked ? Math.ceil(Number(length) * (1 + framing.ratio)) + framing.bytes : Number(length)
+  const bodyBytes = isChunked
+    ? Math.ceil(Number(length) * (1 + framing.ratio)) + framing.bytes
+    : Number(length)
   return expectsContinue && bodyBytes === 0 ? undefined : { headers, bodyBytes, isChunked, expectsContinue }
 }
 

@@ -6,15 +6,20 @@ import { once } from 'node:events'
 import { connect } from 'node:tls'
 import { crc32 } from 'node:zlib'
 import { expect, onTestFinished, test } from 'vitest'
-import { started } from '../../server/started.js'
+import { startedCommand } from '../../server/started.js'
 
-const head = (line: string, ...headers: string[]) => [`${line} HTTP/1.1`, 'Host: localhost', ...headers, '', ''].join('\r\n')
-const put = (name: string, data: string) => head(`PUT /photos/${name}`, `Content-Length: ${data.length}`) + data
+const head = (line: string, ...headers: string[]) =>
+  [`${line} HTTP/1.1`, 'Host: localhost', ...headers, '', ''].join('\r\n')
+const put = (name: string, data: string) =>
+  head(`PUT /photos/${name}`, `Content-Length: ${data.length}`) + data
 const chunk = (data: string) => `${data.length.toString(16)}\r\n${data}\r\n`
 const patiently = { timeout: 20_000 }
 
+/** In its own process, so that requests arrive in every phase of its event loop. */
 async function server() {
-  const port = Number(new URL((await started({ tls: makeCertificate(temporaryDirectory(), 'site') })).url).port)
+  const { certFile, keyFile } = makeCertificate(temporaryDirectory(), 'site')
+  const { url } = await startedCommand([temporaryDirectory(), '--tls-cert', certFile, '--tls-key', keyFile])
+  const port = Number(new URL(url).port)
   const open = async () => {
     const socket = connect({ host: '127.0.0.1', port, rejectUnauthorized: false })
     onTestFinished(() => void socket.destroy())
@@ -22,7 +27,11 @@ async function server() {
     socket.setEncoding('latin1').on('data', (more: string) => (text += more))
     await once(socket, 'secureConnect')
     const statuses = () => [...text.matchAll(/HTTP\/1\.1 (\d{3}) /g)].map(([, status]) => Number(status))
-    return { socket, text: () => text, expect: (...all: number[]) => expect.poll(statuses, patiently).toEqual(all) }
+    return {
+      socket,
+      text: () => text,
+      expect: (...all: number[]) => expect.poll(statuses, patiently).toEqual(all),
+    }
   }
   const get = async (path: string) => {
     const { socket, text } = await open()
@@ -30,16 +39,26 @@ async function server() {
     await once(socket, 'end')
     return text().slice(text().indexOf('\r\n\r\n') + 4)
   }
-  const fastRequests = async () => Number(/^backpack_coordinator_fast_path_requests\S* (\d+)/m.exec(await get('/-/metrics'))![1])
+  const fastRequests = async () =>
+    Number(/^backpack_coordinator_fast_path_requests\S* (\d+)/m.exec(await get('/-/metrics'))![1])
   return { open, get, fastRequests }
 }
 
 /** As boto3 sends it. */
 function withTrailer(name: string, data: string, checked = data) {
   const checksum = Buffer.from(crc32(checked).toString(16).padStart(8, '0'), 'hex').toString('base64')
-  const framing = ['Transfer-Encoding: chunked', 'Content-Encoding: aws-chunked', `X-Amz-Decoded-Content-Length: ${data.length}`]
+  const framing = [
+    'Transfer-Encoding: chunked',
+    'Content-Encoding: aws-chunked',
+    `X-Amz-Decoded-Content-Length: ${data.length}`,
+  ]
   return {
-    head: head(`PUT /photos/${name}`, 'Expect: 100-continue', 'X-Amz-Trailer: x-amz-checksum-crc32', ...framing),
+    head: head(
+      `PUT /photos/${name}`,
+      'Expect: 100-continue',
+      'X-Amz-Trailer: x-amz-checksum-crc32',
+      ...framing,
+    ),
     body: chunk(chunk(data)) + chunk(`0\r\nx-amz-checksum-crc32:${checksum}\r\n\r\n`) + chunk(''),
   }
 }
@@ -75,16 +94,19 @@ test('a slow upload gets one 100 Continue, and a refused one none', async () => 
   await refused.expect(404)
 })
 
-test.each([10, 16_000, 70_000, 300_000])('pipelined requests of %i bytes are answered in order after a half-close', async (size) => {
-  const { open, get } = await server()
-  const connection = await open()
-  const data = ['a', 'b', 'c'].map((letter) => ''.padEnd(size, `${letter}12345`))
-  // Each write is a TLS record of its own, and all may arrive in one read.
-  for (const [at, each] of data.entries()) connection.socket.write(put(`p${at}`, each))
-  connection.socket.end(head('GET /photos/p2'))
-  await connection.expect(200, 200, 200, 200)
-  for (const [at, each] of data.entries()) expect(await get(`/photos/p${at}`)).toBe(each)
-})
+test.each([10, 16_000, 70_000, 300_000])(
+  'pipelined requests of %i bytes are answered in order after a half-close',
+  async (size) => {
+    const { open, get } = await server()
+    const connection = await open()
+    const data = ['a', 'b', 'c'].map((letter) => ''.padEnd(size, `${letter}12345`))
+    // Each write is a TLS record of its own, and all may arrive in one read.
+    for (const [at, each] of data.entries()) connection.socket.write(put(`p${at}`, each))
+    connection.socket.end(head('GET /photos/p2'))
+    await connection.expect(200, 200, 200, 200)
+    for (const [at, each] of data.entries()) expect(await get(`/photos/p${at}`)).toBe(each)
+  },
+)
 
 test('a head that arrives in two parts is served by node:http', async () => {
   const { open, fastRequests } = await server()
