@@ -4,7 +4,16 @@ import type { Scope } from './scope.mjs'
 export type { Scope }
 export type Say = (text: string) => void
 export type Pool = readonly Buffer[]
-export type ProgramName = 'redis' | 'zookeeper' | 'nginx' | 'wrk' | 'vmtouch' | 'seaweedfs' | 'garage' | 'ipx'
+export type ProgramName =
+  | 'redis'
+  | 'zookeeper'
+  | 'nginx'
+  | 'openssl'
+  | 'wrk'
+  | 'vmtouch'
+  | 'seaweedfs'
+  | 'garage'
+  | 'ipx'
 export type Flags = Record<string, string | undefined>
 export type Stoppable = { stop(): Promise<unknown> }
 export type Server = Stoppable & { port: number; pids: number[]; label: string }
