@@ -31,7 +31,7 @@ export class CoordinatorMetrics {
   #setOwn({ uploads, bodyMemoryBytes, spoolFiles }: Figures): void {
     const { served } = this.#core
     this.#registry.total(
-      'worker_restarts',
+      'worker_restarts_total',
       'Workers that were replaced since the start',
       served.workers?.group.restarts ?? 0,
     )
@@ -42,7 +42,7 @@ export class CoordinatorMetrics {
       served.connectionsRefused,
     )
     this.#registry.total(
-      'fast_path_requests',
+      'fast_path_requests_total',
       'Requests for S3 and images since the start that were served without node:http',
       served.fastPathRequests,
     )
