@@ -211,11 +211,13 @@ function checkCopies({ folder, copies, label }, bytes) {
 }
 
 /** Waits for the work that follows the responses, such as copies and indexes. @param {Contender} contender */
-async function untilQuiet({ pids }, delayMs = 0) {
+async function untilQuiet({ pids, role, label }, delayMs = 0) {
   await delay(delayMs)
   for (let window = 0; window < quiet.windowsMax; window++) {
     const beforeUs = readCpu(pids).totalUs
     await delay(quiet.windowMs)
     if (readCpu(pids).totalUs - beforeUs <= quiet.cpuUsMax) return
   }
+  if (role === 'rival')
+    process.stderr.write(`  Warning: ${label} stays busy without requests, which distorts all figures\n`)
 }

@@ -28,6 +28,7 @@ test('nothing that was acknowledged is lost, on either disk', { timeout: 1_800_0
   /** What each key may be: the result of its last acknowledged request, or of a later one that the kill cut off. */
   const allowed = new Map<string, (string | number)[]>()
   let acknowledged = 0
+  let isKilled = false
 
   /** Each writer has its own keys, so that the requests for one key have an order. */
   async function write(client: Client, writer: number, touched: Set<string>): Promise<void> {
@@ -40,7 +41,8 @@ test('nothing that was acknowledged is lost, on either disk', { timeout: 1_800_0
       const status = await client
         .status(body ? 'PUT' : 'DELETE', `/photos/${key}`, body)
         .catch(() => undefined)
-      if (status === undefined) return
+      // A worker can notice that the stores are gone before it notices that its parent is.
+      if (status === undefined || (status === 503 && isKilled)) return
       expect(status).toBe(body ? 200 : 204)
       allowed.set(key, [body ?? missing])
       acknowledged++
@@ -67,8 +69,10 @@ test('nothing that was acknowledged is lost, on either disk', { timeout: 1_800_0
       Array.from({ length: writers }, (_, writer) => write(signed, writer, touched)),
     )
     await Promise.race([writing, until(() => acknowledged >= goal, 'requests are acknowledged', 60_000)])
+    isKilled = true
     command.child.kill('SIGKILL')
     await Promise.all([writing, command.ended()])
+    isKilled = false
   }
 
   const last = await start()
