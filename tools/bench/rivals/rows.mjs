@@ -117,7 +117,7 @@ export function rowMeter(context, all) {
       connections: row.connections,
       seconds: warmUpSecondsMax[contender.role],
       // Each worker compiles for itself.
-      requestsMax: row.warmUp * (contender.workers === undefined ? 1 : 4),
+      requestsMax: row.warmUp * (contender.workers === undefined || row.mode === 'put' ? 1 : 4),
     }
     await run(contender, nextLoad(contender, row.mode === 'put' ? { ...row, count: row.warmUp } : row, plan))
     await untilQuiet(contender)
