@@ -18,7 +18,9 @@ const settleMs = 30_000
 export async function runWrk(port, { script, connections, seconds, isTls, prefix = '', args = [] }) {
   const scriptPath = fileURLToPath(new URL(script, import.meta.url))
   const host = `127.0.0.1:${port}`
-  const options = ['-t1', `-c${connections}`, `-d${seconds}s`, '--timeout', '10s', '-s', scriptPath]
+  // With thousands of connections, each request waits for thousands of others.
+  const timeout = connections > 1_000 ? '60s' : '10s'
+  const options = ['-t1', `-c${connections}`, `-d${seconds}s`, '--timeout', timeout, '-s', scriptPath]
   const whole = [...options, `${isTls ? 'https' : 'http'}://${host}/`, '--', host, prefix, ...args].map(
     String,
   )
