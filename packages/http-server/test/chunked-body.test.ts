@@ -26,6 +26,7 @@ test.each([
   ['a trailer', '1\r\nx\r\n0\r\nA: b\r\n\r\n'],
   ['a further request', '1\r\nx\r\n0\r\n\r\nGET'],
   ['a wrong size', '1\r\nxy\r\n0\r\n\r\n'],
+  ['a body of very many chunks', `${'1\r\nx\r\n'.repeat(20_000)}0\r\n\r\n`],
   ['a sign', '+1\r\nx\r\n0\r\n\r\n'],
   ['no size', '\r\nx\r\n0\r\n\r\n'],
   ['nine digits', '000000001\r\nx\r\n0\r\n\r\n'],

@@ -4,7 +4,8 @@ import { cpus } from 'node:os'
 
 const spanMs = 3_600_000
 const busyRatioMin = 0.9
-const idleCoresMin = 1
+/** More than a machine with two cores can have, where `--workers auto` starts none. */
+const idleCoresMin = 1.5
 
 /** All are totals since some start. */
 export interface CpuSample {

@@ -13,7 +13,7 @@ function minuteAt({ active = 1, cpu = 1.1, idle = 6, cores = 8 }) {
 test('only a busy thread beside a core that it may use counts, and for an hour', () => {
   const saturation = minuteAt({})
   expect(saturation.seconds).toBe(60)
-  for (const rates of [{ active: 0.7 }, { cpu: 0.1 }, { idle: 0.5 }, { cores: 1 }])
+  for (const rates of [{ active: 0.7 }, { cpu: 0.1 }, { idle: 0.5 }, { cpu: 0.95, cores: 2 }])
     expect(minuteAt(rates).seconds).toBe(0)
   saturation.note({ atMs: 3_700_000, activeMs: 60_000, cpuMs: 66_000, idleMs: 9e6 })
   expect(saturation.seconds).toBe(0)

@@ -3,6 +3,8 @@
 
 const lineEnd = Buffer.from('\r\n')
 const sizeDigitsMax = 8
+/** Each chunk takes memory until the body is whole. */
+const chunksMax = 16_384
 const sizePattern = /^[0-9a-f]{1,8}$/i
 
 export class ChunkedBody {
@@ -41,7 +43,7 @@ export class ChunkedBody {
     const digits = line.indexOf(lineEnd)
     if (digits < 0 && line.length < sizeDigitsMax + lineEnd.length) return false
     const text = line.toString('latin1', 0, Math.max(digits, 0))
-    if (!sizePattern.test(text)) return this.#refuse()
+    if (!sizePattern.test(text) || this.#chunks.length >= chunksMax) return this.#refuse()
     const size = Number.parseInt(text, 16)
     const start = this.#at + digits + lineEnd.length
     const end = start + size + lineEnd.length
