@@ -84,6 +84,7 @@ export {
   trustedProxyOption,
   uploadOptions,
   connectionsOption,
+  workersOption,
 } from './shared-options.js'
 export { formatLocalTime, pastTimeArgument } from './time-argument.js'
-export { workerCountOf, workersArgument, workersOption } from './workers-argument.js'
+export { workerCountOf, workersArgument } from './workers-argument.js'

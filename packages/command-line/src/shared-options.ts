@@ -222,3 +222,12 @@ export const backupKeyOption = {
     describe: 'A file with the key that encrypts a backup at an s3:// location [BACKPACK_BACKUP_KEY]',
   },
 } as const
+
+export const workersMax = 64
+
+export const workersOption = {
+  workers: {
+    type: 'string',
+    describe: `The number of processes that serve S3 and images, from 1 to ${workersMax}, or auto for the cores and memory that may be used; default: 1`,
+  },
+} as const

@@ -1,18 +1,11 @@
-// The option --workers.
+// The value of --workers. The option itself is in shared-options.ts, which does not load zod.
 import { usableCores, usableMemoryBytes } from '@backpack/system'
 import * as z from 'zod'
+import { workersMax } from './shared-options.js'
 
-const workersMax = 64
 /** What a worker may need under load. Together they get a quarter of the memory: the stores and the page cache need the rest. */
 const workerBytes = 200 * 1024 ** 2
 const memoryRatio = 1 / 4
-
-export const workersOption = {
-  workers: {
-    type: 'string',
-    describe: `The number of processes that serve S3 and images, from 1 to ${workersMax}, or auto for the cores and memory that may be used; default: 1`,
-  },
-} as const
 
 export const workersArgument = z
   .string()

@@ -127,7 +127,7 @@ test('a server without one of its shards serves the rest, and gets the photos ba
     new Set(['read', 503]),
   )
   expect(await server.status('PUT', '/photos/later', 'later')).toBe(200)
-  expect(await succeed('status')).toContain(`Disk ${c} is unreachable`)
+  await expect.poll(() => succeed('status'), patiently).toContain(`Disk ${c} is unreachable`)
   expect((await run('disk', 'replace', c, disk('new'))).stderr).toContain('repeat this with --force')
   for (const line of readProcedures().get('Recovering a lost shard')!) await runAsTyped(line, { root })
   expect(await readAll(server)).toEqual(names)
