@@ -12,9 +12,9 @@ import {
 import { StreamedBody } from './streamed-body.js'
 
 const readAheadBytes = 64 * 1024
-/** A larger body is passed on as it arrives. A stream buffers about as much anyway. */
-const wholeBodyBytesMax = 128 * 1024
-const bodyBuffers = new ReusedBuffers({ freeBytesMax: 2 * 1024 * 1024, freeMax: 16 })
+/** A larger body is passed on as it arrives. */
+const wholeBodyBytesMax = 256 * 1024
+const bodyBuffers = new ReusedBuffers({ freeBytesMax: 8 * 1024 * 1024, freeMax: 32 })
 export const batchBuffers = new ReusedBuffers()
 const noHeaders = {}
 const noop = (): void => undefined
@@ -54,7 +54,7 @@ export class StreamHandler implements ResponseHandler {
       return bytes
     }
     const body = new StreamedBody({
-      highWaterMark: this.#buffersSmall ? wholeBodyBytesMax : readAheadBytes,
+      highWaterMark: this.#buffersSmall ? 2 * readAheadBytes : readAheadBytes,
       onClose: (error) => {
         if (!this.#hasEnded) controller.abort(error ?? new Error('The response was not read to its end'))
       },

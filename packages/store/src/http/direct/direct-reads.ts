@@ -1,8 +1,12 @@
-// Serves a direct GET or HEAD of a small, live blob as the fast path does. Everything else, including every error, is left to the
-// routes.
+// Serves a direct GET or HEAD of a small, live blob as the fast path does, and a GET of a recent blob that has no chunks. Everything
+// else, including every error, is left to the routes.
 import { type Fence, fenceHeader, parseFence } from '@backpack/protocol'
 import type { DirectCall } from '@backpack/store-client'
-import { type HotReader, hotNeedleBytesMax } from '../../engine/blob/hot-reader.js'
+import type { NamePlace } from '../../engine/blob/hot-chunks.js'
+import type { HotReader } from '../../engine/blob/hot-reader.js'
+import { scheduleLargeRead } from '../../engine/disk/long-reads.js'
+import type { TableEntry } from '../../engine/key-map/table-segments.js'
+import { wholeChecksumBytesMax } from '../../engine/volume/needle-format.js'
 import type { Store } from '../../store.js'
 import { admitRequest } from '../admit-request.js'
 import { decodeTarget, isReservedTarget } from '../blob-target.js'
@@ -24,9 +28,11 @@ export interface DirectReadsContext {
   readonly respond: Respond
 }
 
+/** All stores share it, because a response is copied out of it at once. */
+const scratch = Buffer.allocUnsafeSlow(headRoomBytes + wholeChecksumBytesMax)
+
 export class DirectReads {
   readonly #context: DirectReadsContext
-  readonly #scratch = Buffer.allocUnsafeSlow(headRoomBytes + hotNeedleBytesMax)
 
   constructor(context: DirectReadsContext) {
     this.#context = context
@@ -39,15 +45,36 @@ export class DirectReads {
     if (text === undefined) return false
     const name = Buffer.from(text)
     const startedAtMs = performance.now()
-    const bytes = this.#scratch
-    const header = reader.read(name, { start: 0, end: name.length }, bytes, headRoomBytes)
-    if (header !== undefined) {
-      this.#send(call, { bytes, header }, startedAtMs)
-      return true
-    }
-    if (!reader.isSmall(name)) return false
-    void this.#serveCold(call, name, startedAtMs)
+    const place = { bytes: name, start: 0, end: name.length }
+    const header = reader.read(name, place, scratch, headRoomBytes)
+    if (header !== undefined) this.#send(call, { bytes: scratch, header }, startedAtMs)
+    else if (reader.isSmall(name)) void this.#serveCold(call, name, startedAtMs)
+    else if (call.method === 'GET' && this.#findWhole(place) !== undefined)
+      scheduleLargeRead(() => this.#serveWhole(call, place, startedAtMs))
+    else return false
     return true
+  }
+
+  #findWhole(name: NamePlace): TableEntry | undefined {
+    const entry = this.#context.reader.chunks.find(name)
+    return entry !== undefined && entry.lengthBytes <= wholeChecksumBytesMax ? entry : undefined
+  }
+
+  /** The call may have waited for its turn, so it is admitted and looked up again. Its copy of the blob counts as a download. */
+  #serveWhole(call: DirectCall, name: NamePlace, startedAtMs: number): void {
+    const { reader, route, store } = this.#context
+    const entry = !call.isOver && this.#mayServe(call) ? this.#findWhole(name) : undefined
+    const header = entry && reader.chunks.readFirst(entry, name, scratch, headRoomBytes)?.header
+    if (header === undefined || !store.downloads.tryHold(header.dataLength)) {
+      route(call)
+      return
+    }
+    const { onOver } = call
+    call.onOver = () => {
+      store.downloads.release(header.dataLength)
+      onOver()
+    }
+    this.#send(call, { bytes: scratch, header }, startedAtMs)
   }
 
   #mayServe({ headers }: DirectCall): boolean {
