@@ -1,5 +1,8 @@
 // Pools the memory of uploads, batches and responses for reuse. If each took new memory, the garbage collector would cost more than
-// everything else that happens to the bytes.
+// everything else that happens to the bytes. A pool that is not used for some seconds lets go of its memory.
+
+/** V8 shrinks its heap 8 s after a load has ended. By then, the buffers must be garbage. */
+const idleMs = 3_000
 
 export interface ReusedBuffersOptions {
   /** At most this much memory is pooled, */
@@ -14,6 +17,8 @@ export class ReusedBuffers {
   /** By the logarithm of their size. */
   readonly #free = Array.from({ length: 32 }, (): ArrayBufferLike[] => [])
   #freeBytes = 0
+  #wasUsed = false
+  #timer: NodeJS.Timeout | undefined
 
   /** The defaults are for batches of some megabytes. */
   constructor({ freeBytesMax = 32 * 1024 * 1024, freeMax = 4 }: ReusedBuffersOptions = {}) {
@@ -36,6 +41,18 @@ export class ReusedBuffers {
     if (this.#freeBytes + memory.byteLength > this.#freeBytesMax) return
     free.push(memory)
     this.#freeBytes += memory.byteLength
+    this.#wasUsed = true
+    this.#timer ??= setInterval(() => this.#emptyIfIdle(), idleMs).unref()
+  }
+
+  #emptyIfIdle(): void {
+    if (!this.#wasUsed) {
+      for (const free of this.#free) free.length = 0
+      this.#freeBytes = 0
+      clearInterval(this.#timer)
+      this.#timer = undefined
+    }
+    this.#wasUsed = false
   }
 }
 

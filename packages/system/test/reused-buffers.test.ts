@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { ReusedBuffers } from '../src/index.js'
 
 test('released memory is reused for the next buffer of a similar size', () => {
@@ -11,6 +11,22 @@ test('released memory is reused for the next buffer of a similar size', () => {
   expect(third.buffer).toBe(first.buffer)
   expect(third).toHaveLength(17_000)
   expect(second.equals(Buffer.alloc(20_000, 2))).toBe(true)
+})
+
+test('a pool keeps its memory while it is used, and lets go of it afterwards', () => {
+  vi.useFakeTimers()
+  onTestFinished(() => void vi.useRealTimers())
+  const buffers = new ReusedBuffers()
+  const first = buffers.take(20_000)
+  for (let second = 0; second < 20; second++) {
+    buffers.giveBack(first)
+    vi.advanceTimersByTime(1_000)
+    expect(buffers.take(20_000).buffer).toBe(first.buffer)
+  }
+  buffers.giveBack(first)
+  vi.advanceTimersByTime(7_000)
+  expect(buffers.take(20_000).buffer).not.toBe(first.buffer)
+  expect(vi.getTimerCount()).toBe(0)
 })
 
 test('small buffers share no memory', () => {

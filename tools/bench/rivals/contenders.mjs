@@ -9,8 +9,8 @@ import { startSeaweedFs, startWeedServer } from './seaweedfs.mjs'
 /**
  * Starts a server with an empty, private bucket. `pids` are all its daemons. Only Backpack comes from `checkout`.
  * @typedef {(place: { work: string, checkout: string }, scope: Scope) => Promise<{ port: number, pids: number[] }>} Start
- * A contender takes part in the rows of its `group`, and the others in those of the clusters.
- * @typedef {{ label: string, group?: 'http' | 'https', workers?: string | undefined, role: 'ours' | 'rival' | 'bare', copies: number, memoryBytes: number, programs: ProgramName[], start: Start }} Kind
+ * A contender takes part in the rows of its `group`, and the others in those of the clusters. `parts` share its requests.
+ * @typedef {{ label: string, group?: 'http' | 'https', workers?: string | undefined, parts?: number, role: 'ours' | 'rival' | 'bare', copies: number, memoryBytes: number, programs: ProgramName[], start: Start }} Kind
  * @typedef {Kind & Awaited<ReturnType<Start>> & { folder: string }} Contender
  */
 
@@ -22,6 +22,7 @@ export const kinds = {
   one: { label: 'one shard', role: 'ours', copies: 2, memoryBytes: 0.7e9, programs, start: startCluster(1) },
   three: {
     label: 'three shards',
+    parts: 3,
     role: 'ours',
     copies: 2,
     memoryBytes: 1.2e9,
@@ -68,6 +69,7 @@ function serverKinds(group, suffix) {
     label: workers === undefined ? 'backpack start' : `--workers ${workers}`,
     role: 'ours',
     workers,
+    parts: Number(workers) || 1,
     memoryBytes,
     start: startWith({ isTls, workers }),
   })

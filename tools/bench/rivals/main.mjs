@@ -8,10 +8,11 @@ import { processTree, readCpu } from '../store/measure/process-cpu.mjs'
 import { kinds, startContenders } from './contenders.mjs'
 import { linesOf } from './lines.mjs'
 import { pageKeys } from './loads.mjs'
-import { bytesStoredMax, rowMeter, rows, stageOf, takesPart } from './rows.mjs'
+import { BusyRival, bytesStoredMax, rowMeter, rows, stageOf, takesPart } from './rows.mjs'
 /** @import { Contender } from './contenders.mjs' */
 
 const idleMs = 2_000
+const attemptsMax = 4
 const flags = {
   only: Object.keys(rows).join(','),
   contenders: Object.keys(kinds).join(','),
@@ -70,10 +71,10 @@ await runBench({
     )
     const stageBytes = stagesOf(options).map((own) =>
       sum(
-        own.map(
-          ({ row }) =>
-            bytesStoredMax(row, options.runs) *
-            sum(running.filter((kind) => takesPart(kind, row)).map(({ copies }) => copies)),
+        own.flatMap(({ row }) =>
+          running
+            .filter((kind) => takesPart(kind, row))
+            .map((kind) => bytesStoredMax(row, kind, options.runs)),
         ),
       ),
     )
@@ -90,20 +91,33 @@ await runBench({
         ([key, kind]) => context.contenders.includes(key) && own.some(({ row }) => takesPart(kind, row)),
       )
       if (needed.length === 0) continue
-      await withScope(async (scope) => {
+      /** @param {import('../types.js').Scope} scope */
+      const measureStage = async (scope) => {
         context.say(`\n• Starting ${needed.map(([, { label }]) => label).join(', ')}`)
         const contenders = await startContenders(context, needed, scope)
         const measure = rowMeter(context, contenders)
         const sayMemory = (/** @type {string} */ when) =>
           context.restSeconds > 0 && context.say(`  memory ${when}: ${memoryOf(Object.values(contenders))}`)
         sayMemory('at the start')
-        for (const { key, row } of own) lines.push(...linesOf(key, row, await measure(row)))
+        /** @type {typeof lines} */
+        const measured = []
+        for (const { key, row } of own) measured.push(...linesOf(key, row, await measure(row)))
         sayMemory('after the load')
         await delay(context.restSeconds * 1000)
         sayMemory(`${context.restSeconds} s later`)
         if (needed.length > 1)
           context.say(`  idle, of a core: ${await idleShares(Object.values(contenders))}`)
-      })
+        return measured
+      }
+      for (let attempt = 1; ; attempt++) {
+        try {
+          lines.push(...(await withScope(measureStage)))
+          break
+        } catch (error) {
+          if (!(error instanceof BusyRival) || attempt === attemptsMax) throw error
+          context.say(`  ${error.message}; starting again`)
+        }
+      }
     }
     return { lines: context.only.flatMap((key) => lines.filter((line) => line.key === key)) }
   },

@@ -9,7 +9,7 @@ import { syncDisks } from '../store/measure/memory.mjs'
 import { readCpu, readCpuByProgram, readCpuByThread } from '../store/measure/process-cpu.mjs'
 import { measureLoad } from '../store/measure/run-load.mjs'
 import { loadOf } from './loads.mjs'
-/** @import { Contender } from './contenders.mjs' */
+/** @import { Contender, Kind } from './contenders.mjs' */
 /** @import { Objects, Plan } from './loads.mjs' */
 
 /**
@@ -72,17 +72,24 @@ function serverRows(group) {
 /** Rows with the same value share their servers. Uploads are removed with them, which bounds the disk space. @param {Row} row */
 export const stageOf = (row) => `${row.group} ${row.mode === 'put' ? row.folder : 'reads'}`
 
-/** In one copy. @param {Row} row @param {number} runs */
-export const bytesStoredMax = ({ mode, bytes, count, warmUp }, runs) =>
-  bytes * (mode === 'put' ? warmUp + runs * count : count)
+/** Each worker and each store compiles for itself, and gets only a part of the requests. @param {Row} row @param {Kind} kind */
+const warmUpOf = ({ warmUp, mode, bytes }, { parts = 1 }) =>
+  warmUp * (mode === 'put' && bytes > blobBytes ? Math.min(parts, 3) : parts)
+
+/** @param {Row} row @param {Kind} kind @param {number} runs */
+export const bytesStoredMax = (row, kind, runs) =>
+  kind.copies * row.bytes * (row.mode === 'put' ? warmUpOf(row, kind) + runs * row.count : row.count)
 
 /** The rivals are compiled ahead of time, and only need their caches and connections. */
-const warmUpSecondsMax = { ours: 15, bare: 15, rival: 1 }
+const warmUpSecondsMax = { ours: 30, bare: 15, rival: 1 }
 const fillSecondsMax = 300
 const commandMs = 60_000
 /** A store writes its index up to a second after an upload. */
 const indexDelayMs = 1_100
 const quiet = { windowMs: 100, cpuUsMax: 10_000, windowsMax: 50 }
+
+/** With TLS, `weed server` sometimes begins to use all cores for nothing. Its figures would flatter Backpack. */
+export class BusyRival extends Error {}
 
 /** Returns a function that measures a row on these servers. @param {Context} context @param {Record<string, Contender>} all */
 export function rowMeter(context, all) {
@@ -116,10 +123,10 @@ export function rowMeter(context, all) {
       mode: row.mode,
       connections: row.connections,
       seconds: warmUpSecondsMax[contender.role],
-      // Each worker compiles for itself.
-      requestsMax: row.warmUp * (contender.workers === undefined || row.mode === 'put' ? 1 : 4),
+      requestsMax: warmUpOf(row, contender),
     }
-    await run(contender, nextLoad(contender, row.mode === 'put' ? { ...row, count: row.warmUp } : row, plan))
+    const objects = row.mode === 'put' ? { ...row, count: plan.requestsMax } : row
+    await run(contender, nextLoad(contender, objects, plan))
     await untilQuiet(contender)
   }
 
@@ -211,13 +218,14 @@ function checkCopies({ folder, copies, label }, bytes) {
 }
 
 /** Waits for the work that follows the responses, such as copies and indexes. @param {Contender} contender */
-async function untilQuiet({ pids, role, label }, delayMs = 0) {
+async function untilQuiet({ pids, role, label, group }, delayMs = 0) {
   await delay(delayMs)
   for (let window = 0; window < quiet.windowsMax; window++) {
     const beforeUs = readCpu(pids).totalUs
     await delay(quiet.windowMs)
     if (readCpu(pids).totalUs - beforeUs <= quiet.cpuUsMax) return
   }
+  if (role === 'rival' && group !== undefined) throw new BusyRival(`${label} stays busy without requests`)
   if (role === 'rival')
     process.stderr.write(`  Warning: ${label} stays busy without requests, which distorts all figures\n`)
 }

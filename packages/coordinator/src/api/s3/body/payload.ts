@@ -219,8 +219,7 @@ class Payload {
       const data = this.#dataIn(slice)
       end += data === slice ? data.length : data.copy(bytes, end)
     }
-    // A batch may still hold a small body when `bytes` are reused.
-    return end > batchedBytesMax ? bytes.subarray(0, end) : Buffer.from(bytes.subarray(0, end))
+    return bytes.subarray(0, end)
   }
 
   async *#chunks(): AsyncGenerator<Buffer> {
