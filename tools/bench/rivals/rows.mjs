@@ -137,7 +137,7 @@ export function rowMeter(context, all) {
     const plan = {
       mode,
       connections,
-      seconds: connections > 1_000 ? 4 * seconds : seconds,
+      seconds: connections > 1_000 ? (row.group === 'https' ? 10 : 4) * seconds : seconds,
       ...(mode !== 'put' && { seed: round + 1 }),
     }
     /** @type {Record<string, number>} */

@@ -151,6 +151,17 @@ test('a killed worker is replaced while the others serve, and a killed parent le
   await expect.poll(() => last.filter(isRunning), patiently).toEqual([])
 })
 
+test('a worker that does not respond is killed and replaced', { timeout: 180_000 }, async () => {
+  const { command, send, statuses, workers } = await server()
+  await send('PUT', '/photos/a', 'meow')
+  const [pid] = workers() as [number]
+  process.kill(pid, 'SIGSTOP')
+  await expect.poll(() => isRunning(pid), { timeout: 120_000, interval: 500 }).toBe(false)
+  await command.printed(/has not responded for a minute/)
+  await expect.poll(workers, patiently).toHaveLength(count)
+  expect(await statuses('GET', '/photos/a')).toEqual([200])
+})
+
 test('a worker queues the copy for a missing disk through its parent', async () => {
   const disks = ['a', 'b'].map((name) => join(temporaryDirectory(), name))
   for (const disk of disks) mkdirSync(disk)

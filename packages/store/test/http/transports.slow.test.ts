@@ -12,9 +12,10 @@ import { flipBit, volumePath } from '../helpers/volume-on-disk.js'
 
 const secret = 'the secret of this cluster'
 const small = randomBytes(20_000)
+const unchunked = randomBytes(200_000)
 const medium = randomBytes(300_000)
 const large = randomBytes(2_500_000)
-const sizes = [small, medium, large].map((data) => ({ sizeBytes: data.length, data }))
+const sizes = [small, unchunked, medium, large].map((data) => ({ sizeBytes: data.length, data }))
 const withHeaders = [
   { [attributeHeaders.etag]: 'd41d8cd98f00b204e9800998ecf8427e' },
   { 'cache-control': 'max-age=5', 'x-amz-meta-place': 'Zürich' },
@@ -102,6 +103,16 @@ describe.each(['socket', 'direct'])('over the %s transport', (transport) => {
       }
     },
   )
+
+  test('gives each of many concurrent readers its own photo', async () => {
+    const { put, read } = await start()
+    const photos = Array.from({ length: 12 }, (_, at) => randomBytes(70_000 + 17_000 * at))
+    await Promise.all(photos.map((data, at) => put(`/${at}`, data)))
+    for (let round = 0; round < 2; round++) {
+      const results = await Promise.all(photos.map((_, at) => read(`/${at}`)))
+      expect(results.map(checksumOf)).toEqual(photos.map(checksumOf))
+    }
+  })
 
   test('serves ranges and conditions', async () => {
     const { put, get, read } = await start()
@@ -220,6 +231,7 @@ describe.each(['socket', 'direct'])('over the %s transport', (transport) => {
     const { daemon, node, client, read } = await start()
     for (const [name, data] of [
       ['small', small],
+      ['unchunked', unchunked],
       ['large', large],
     ] as const) {
       const { location } = await daemon.store.put(name, data)
@@ -230,7 +242,8 @@ describe.each(['socket', 'direct'])('over the %s transport', (transport) => {
         1,
       )
     }
-    await expect(client.get(node, '/small')).rejects.toMatchObject(refused(500, 'BLOB_DAMAGED'))
+    for (const path of ['/small', '/unchunked'])
+      await expect(client.get(node, path)).rejects.toMatchObject(refused(500, 'BLOB_DAMAGED'))
     await expect(read('/large')).rejects.toMatchObject({ code: 'NODE_AWAY' })
   })
 

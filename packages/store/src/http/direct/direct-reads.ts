@@ -1,4 +1,4 @@
-// Serves a direct GET or HEAD of a small, live blob as the fast path does, and a GET of a recent blob that has no chunks. Everything
+// Serves a direct GET or HEAD of a small, live blob as the fast path does, and a GET of a recent blob of up to 256 KiB. Everything
 // else, including every error, is left to the routes.
 import { type Fence, fenceHeader, parseFence } from '@backpack/protocol'
 import type { DirectCall } from '@backpack/store-client'
@@ -6,7 +6,6 @@ import type { NamePlace } from '../../engine/blob/hot-chunks.js'
 import type { HotReader } from '../../engine/blob/hot-reader.js'
 import { scheduleLargeRead } from '../../engine/disk/long-reads.js'
 import type { TableEntry } from '../../engine/key-map/table-segments.js'
-import { wholeChecksumBytesMax } from '../../engine/volume/needle-format.js'
 import type { Store } from '../../store.js'
 import { admitRequest } from '../admit-request.js'
 import { decodeTarget, isReservedTarget } from '../blob-target.js'
@@ -28,8 +27,10 @@ export interface DirectReadsContext {
   readonly respond: Respond
 }
 
+/** The caller gets a copy, which does not count towards the store's memory for downloads. */
+const needleBytesMax = 256 * 1024
 /** All stores share it, because a response is copied out of it at once. */
-const scratch = Buffer.allocUnsafeSlow(headRoomBytes + wholeChecksumBytesMax)
+const scratch = Buffer.allocUnsafeSlow(headRoomBytes + needleBytesMax)
 
 export class DirectReads {
   readonly #context: DirectReadsContext
@@ -57,24 +58,16 @@ export class DirectReads {
 
   #findWhole(name: NamePlace): TableEntry | undefined {
     const entry = this.#context.reader.chunks.find(name)
-    return entry !== undefined && entry.lengthBytes <= wholeChecksumBytesMax ? entry : undefined
+    return entry !== undefined && entry.lengthBytes <= needleBytesMax ? entry : undefined
   }
 
-  /** The call may have waited for its turn, so it is admitted and looked up again. Its copy of the blob counts as a download. */
+  /** The call may have waited for its turn, so it is admitted and looked up again. */
   #serveWhole(call: DirectCall, name: NamePlace, startedAtMs: number): void {
-    const { reader, route, store } = this.#context
+    const { reader, route } = this.#context
     const entry = !call.isOver && this.#mayServe(call) ? this.#findWhole(name) : undefined
     const header = entry && reader.chunks.readFirst(entry, name, scratch, headRoomBytes)?.header
-    if (header === undefined || !store.downloads.tryHold(header.dataLength)) {
-      route(call)
-      return
-    }
-    const { onOver } = call
-    call.onOver = () => {
-      store.downloads.release(header.dataLength)
-      onOver()
-    }
-    this.#send(call, { bytes: scratch, header }, startedAtMs)
+    if (header === undefined) route(call)
+    else this.#send(call, { bytes: scratch, header }, startedAtMs)
   }
 
   #mayServe({ headers }: DirectCall): boolean {
