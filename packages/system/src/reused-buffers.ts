@@ -1,7 +1,7 @@
 // Pools the memory of uploads, batches and responses for reuse. If each took new memory, the garbage collector would cost more than
 // everything else that happens to the bytes. A pool that is not used for some seconds lets go of its memory.
 
-/** V8 shrinks its heap 8 s after a load has ended. By then, the buffers must be garbage. */
+/** Short, so that the buffers are garbage when V8 next shrinks an idle heap. */
 const idleMs = 3_000
 
 export interface ReusedBuffersOptions {

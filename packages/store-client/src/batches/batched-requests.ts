@@ -26,7 +26,7 @@ const nothing = Buffer.alloc(0)
 /** While the store processes one request, the next one is in transit. */
 const inFlightMax = 2
 /** When this many stores have requests, each gets one at a time. The others hide the round trip, and larger batches cost less per photo. */
-const manyStores = 4
+const oneInFlightFromStores = 4
 /** One more request is sent after this time if none has completed: a connection may be dead. */
 const stallTimeoutMs = 250
 /** A batch of this size keeps neither side busy for long. */
@@ -151,7 +151,7 @@ export class BatchedRequests<Result> {
   /** Requests that arrive in the same iteration of the event loop are batched. */
   #sendSoon(queue: StoreQueue<Result>): void {
     if (queue.isSending) return
-    const isBusy = queue.inFlight >= (this.#queues.size < manyStores ? inFlightMax : 1)
+    const isBusy = queue.inFlight >= (this.#queues.size < oneInFlightFromStores ? inFlightMax : 1)
     const { requestsMin, waitMs } = this.#linger ?? sameTurn
     if (isBusy || queue.waiting.length < requestsMin) {
       const sendNext = () => {
