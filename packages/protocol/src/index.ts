@@ -198,6 +198,7 @@ export {
   daemonSignatureHeader,
 } from './signatures/daemon-signature.js'
 export { derivedKey, isSignatureOf, signText } from './signatures/hmac.js'
+export { HmacKey } from './signatures/hmac-key.js'
 export { Secret, secretMask } from './signatures/secret.js'
 export { formEncode, percentEncode, signedText } from './signatures/signed-text.js'
 export { childrenOf, childText, parseXmlDocument, type XmlElement } from './xml.js'

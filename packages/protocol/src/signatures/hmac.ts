@@ -1,28 +1,24 @@
 // HMAC-SHA512 in lower-case hex. The comparison takes constant time, so the time does not tell how much of a guess was right.
-import { createHmac, createSecretKey, type KeyObject, timingSafeEqual } from 'node:crypto'
+import { HmacKey } from './hmac-key.js'
 import { Secret } from './secret.js'
 
 const derivedKeys = new WeakMap<Secret, Map<string, Secret>>()
-const signaturePattern = /^[0-9a-f]{128}$/i
-/** Caches the key object of each secret, because making one costs as much as signing with it. */
-const keys = new WeakMap<Secret, KeyObject>()
+const keys = new WeakMap<Secret, HmacKey>()
 
 /** 128 lower-case hex digits. */
 export function signText(key: Secret, text: string): string {
-  return createHmac('sha512', keyOf(key)).update(text).digest('hex')
+  return keyOf(key).sign(text)
 }
 
 /** Whether `signature` (128 hex digits) belongs to the text. The check takes as long for a wrong one as for the right one. */
 export function isSignatureOf(key: Secret, text: string, signature: string): boolean {
-  if (!signaturePattern.test(signature)) return false
-  const right = Buffer.from(signText(key, text), 'latin1')
-  return timingSafeEqual(right, Buffer.from(signature.toLowerCase(), 'latin1'))
+  return keyOf(key).hasSigned(text, signature.toLowerCase())
 }
 
-function keyOf(secret: Secret): KeyObject {
+function keyOf(secret: Secret): HmacKey {
   let key = keys.get(secret)
   if (key === undefined) {
-    key = createSecretKey(Buffer.from(secret.reveal()))
+    key = new HmacKey('sha512', Buffer.from(secret.reveal()))
     keys.set(secret, key)
   }
   return key

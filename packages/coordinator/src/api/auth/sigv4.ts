@@ -1,10 +1,9 @@
 // Reads and verifies AWS Signature Version 4: of a request, of the chunks and the trailer of its body, and of a form's policy. Pure.
-import { parseHttpDate, percentEncode, type Secret, trimHeaderValue } from '@backpack/protocol'
+import { HmacKey, parseHttpDate, percentEncode, type Secret, trimHeaderValue } from '@backpack/protocol'
 import { createHmac, hash } from 'node:crypto'
 import { ApiError, type ApiCode } from '../common/api-error.js'
 import { type ApiRequest, asHeaderValue, isHeaderLine, type RequestHeaders } from '../common/messages.js'
 import { encodePath, type Target } from '../common/target.js'
-import { HmacKey } from './hmac-key.js'
 import {
   headerNotSigned,
   isForeignAuthorization,
@@ -197,7 +196,7 @@ function signingKey(token: Secret, scope: string): HmacKey {
   if (known !== undefined) return known
   let bytes: Buffer = Buffer.from(`AWS4${token.reveal()}`)
   for (const step of scope.split('/')) bytes = createHmac('sha256', bytes).update(step).digest()
-  const key = new HmacKey(bytes)
+  const key = new HmacKey('sha256', bytes)
   if (keys.size >= keysPerTokenMax) keys.clear()
   signingKeys.set(token, keys.set(scope, key))
   return key
