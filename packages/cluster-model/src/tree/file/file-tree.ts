@@ -50,6 +50,9 @@ export class FileTree implements ClusterTree {
   readonly #listeners = new TreeListeners()
   readonly #refreshes = new SerialReads(() => this.#refresh())
   #view: TreeContent = emptyContent
+  /** The file's content at the last refresh. */
+  #refreshed: TreeContent | undefined
+  #pollsSinceRefresh = 0
   #state: TreeState = 'connected'
   #owner: TreeOwner | undefined
   #alive = { owners: new Set<string>(), untilMs: 0 }
@@ -164,10 +167,22 @@ export class FileTree implements ClusterTree {
     if (found === undefined) await this.#makeFile()
     else this.#view = this.#visible(found)
     await this.#refreshes.next()
-    this.#timer = setInterval(() => {
-      // The state shows the problem, and the next reader gets the error.
-      this.#refreshes.next().catch(() => undefined)
-    }, pollMs).unref()
+    // The state shows a problem, and the next reader gets the error.
+    this.#timer = setInterval(() => void this.#poll().catch(() => undefined), pollMs).unref()
+  }
+
+  /** A refresh checks whether each other process is alive. With N others, only every Nth poll of an unchanged file does so. */
+  async #poll(): Promise<void> {
+    const isDue = ++this.#pollsSinceRefresh >= this.#alive.owners.size
+    if (isDue || !this.#isUnchanged()) await this.#refreshes.next()
+  }
+
+  #isUnchanged(): boolean {
+    try {
+      return this.#state === 'connected' && this.#file.read() === this.#refreshed
+    } catch {
+      return false
+    }
   }
 
   async #makeFile(): Promise<void> {
@@ -189,7 +204,9 @@ export class FileTree implements ClusterTree {
     // A caller may read in a loop until something changes. It must leave time for that change.
     await setImmediate()
     try {
-      const view = this.#visible(this.#readFile())
+      this.#refreshed = this.#readFile()
+      this.#pollsSinceRefresh = 0
+      const view = this.#visible(this.#refreshed)
       const { nodes, children } = differences(this.#view, view)
       this.#view = view
       const reconnected = this.#setState('connected')

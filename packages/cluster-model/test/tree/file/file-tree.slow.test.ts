@@ -285,6 +285,32 @@ describe('several processes on one file', () => {
     expect(filesBeside()).toEqual(['cluster.json'])
   })
 
+  test('an idle tree checks about one owner for each poll, and still notices a killed one', async () => {
+    const trees: FileTree[] = []
+    for (let at = 0; at < 8; at++) {
+      const tree = await open()
+      await tree.create(`/present-${at}`, bytes(''), { ephemeral: true })
+      trees.push(tree)
+    }
+    const child = await startChild()
+    await child.create('/child', '', { ephemeral: true })
+    for (const tree of trees) expect(await tree.get('/child')).toBeDefined()
+    const count = counter()
+    trees[0]?.watchNode('/child', count.tell)
+
+    const stat = vi.spyOn(fs, 'statSync')
+    onTestFinished(() => stat.mockRestore())
+    const statsOf = (matches: (file: string) => boolean) =>
+      stat.mock.calls.filter(([file]) => matches(String(file))).length
+    await until(() => statsOf((file) => file === path) >= 80, 'each tree has polled about ten times')
+    expect(statsOf((file) => file.startsWith(`${path}.owner-`))).toBeLessThan(
+      2 * statsOf((file) => file === path),
+    )
+
+    await child.kill()
+    await until(() => count.told > 0, 'the watcher notices the killed owner')
+  })
+
   test('a reader concurrent with a writer never sees a partial file', async () => {
     const [tree, other] = [await open(), await open()]
     await tree.create('/queue', bytes(''))
