@@ -178,10 +178,12 @@ export function rowMeter(context, all) {
   return async (/** @type {Row} */ row) => {
     say(`\n• ${row.work}`)
     const entries = Object.entries(all).filter(([, contender]) => takesPart(contender, row))
-    for (const [, contender] of entries) {
-      if (row.mode !== 'put' && !filledFolders.has(row.folder)) await fill(contender, row)
-      await warmUp(contender, row)
+    const contenders = entries.map(([, contender]) => contender)
+    if (row.mode !== 'put' && !filledFolders.has(row.folder)) {
+      for (const contender of contenders) await fill(contender, row)
+      syncDisks()
     }
+    for (const contender of inWarmUpOrder(contenders)) await warmUp(contender, row)
     syncDisks()
     filledFolders.add(row.folder)
     const measured = await interleave(Object.fromEntries(entries), { runs }, (contender, round) =>
@@ -194,6 +196,15 @@ export function rowMeter(context, all) {
     }
     return measured
   }
+}
+
+/**
+ * V8 discards compiled code in an idle process. So the rivals come first, and then the longest warm-up: no Backpack waits long for its run.
+ * @param {Contender[]} contenders
+ */
+function inWarmUpOrder(contenders) {
+  const rankOf = (/** @type {Contender} */ { role, parts = 1 }) => (role === 'rival' ? 0 : 1 / parts)
+  return contenders.toSorted((one, other) => rankOf(one) - rankOf(other))
 }
 
 /** @param {Pick<Contender, 'role' | 'group'>} contender @param {Row} row */
