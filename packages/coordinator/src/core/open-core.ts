@@ -75,6 +75,8 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
     connectionsPerNodeMax: limits.nodeConnectionsMax,
     connectMs: limits.connectMs,
     silenceMsMax: limits.readSilenceMsMax,
+    // Each read takes a connection. Workers together would open them faster than a busy store accepts them, and time out.
+    slotsPerNode: options.isWorker ? Math.ceil(limits.nodeConnectionsMax / 8) : undefined,
     clusterSecret,
     fences,
     directStores: options.directStores,

@@ -33,6 +33,8 @@ export interface StoreRequest extends TransportRequest {
 
 /** How many further periods of silence a request may wait for a node that is busy with others. */
 const busyPeriodsMax = 14
+/** A response gives up its slot after this much, or when its handler pauses it, so that downloads cannot hold all slots. */
+const slotBytesMax = 256 * 1024
 
 /**
  * The handler's errors are NODE_AWAY, NODE_REFUSED (a request that cannot be sent), the reason of an abort, and the error of the body's
@@ -46,7 +48,8 @@ export class Exchange implements TransportHandler, RequestController {
   readonly #handler: ResponseHandler
   readonly #silenceMsMax: number
   readonly #load: NodeLoad | undefined
-  readonly #sentAtMs = performance.now()
+  /** Undefined until the request has a slot. */
+  #sentAtMs: number | undefined
   #busyPeriods = 0
   #signed: TransportRequest
   #transports: readonly Transport[] | undefined
@@ -54,6 +57,8 @@ export class Exchange implements TransportHandler, RequestController {
   #controller: RequestController | undefined
   #timer: NodeJS.Timeout | undefined
   #overdue: NodeJS.Immediate | undefined
+  #hasEntered = false
+  #receivedBytes = 0
   #isPaused = false
   #isOver = false
 
@@ -79,7 +84,27 @@ export class Exchange implements TransportHandler, RequestController {
     if (this.#isOver) return
     this.#signed = signed
     this.#transports = transports
-    this.#sendOnNext(undefined)
+    this.#hasEntered = true
+    if (this.#load === undefined) this.onSlot()
+    else this.#load.enter(this)
+    // The wait for a slot ends in a timeout if the node responds to no other request.
+    if (this.#sentAtMs === undefined) this.onProgress(true)
+  }
+
+  onSlot(): void {
+    this.#sentAtMs = performance.now()
+    try {
+      this.#sendOnNext(undefined)
+    } catch (error) {
+      // The caller may be another request, which has just ended.
+      this.abort(error)
+    }
+  }
+
+  #leave(): void {
+    if (!this.#hasEntered) return
+    this.#hasEntered = false
+    this.#load?.leave(this)
   }
 
   #sendOnNext(cause: Error | undefined): void {
@@ -137,18 +162,24 @@ export class Exchange implements TransportHandler, RequestController {
     exchange.#timer = undefined
     exchange.#overdue = setImmediate(() => {
       const silenceMs = exchange.#silenceMsMax * ++exchange.#busyPeriods
-      const isBusy = exchange.#load?.isBusy(exchange.#silenceMsMax) === true
-      if (isBusy && exchange.#busyPeriods <= busyPeriodsMax) exchange.onProgress(true)
+      if (exchange.#isNodeBusy() && exchange.#busyPeriods <= busyPeriodsMax) exchange.onProgress(true)
       else exchange.abort(nodeUnreachable(exchange.node, `it sent no data for ${silenceMs} ms`))
     })
   }
 
-  /** A prompt response says nothing about the requests that wait: a store with a hung disk still responds from memory. */
+  #isNodeBusy(): boolean {
+    if (this.#load === undefined) return false
+    if (this.#sentAtMs !== undefined) return this.#load.isBusy(this.#silenceMsMax)
+    return performance.now() - this.#load.respondedAtMs < this.#silenceMsMax
+  }
+
+  /** A prompt response says nothing about the other sent requests: a store with a hung disk still responds from memory. */
   #noteHead(): void {
     this.#busyPeriods = 0
+    if (this.#load === undefined || this.#sentAtMs === undefined) return
     const nowMs = performance.now()
-    if (this.#load !== undefined && nowMs - this.#sentAtMs >= this.#silenceMsMax / 2)
-      this.#load.heardAtMs = nowMs
+    this.#load.respondedAtMs = nowMs
+    if (nowMs - this.#sentAtMs >= this.#silenceMsMax / 2) this.#load.heardAtMs = nowMs
   }
 
   onKnownHead(chunk: ResponseChunk): RecognizedHead | undefined {
@@ -166,7 +197,10 @@ export class Exchange implements TransportHandler, RequestController {
 
   onData(chunk: ResponseChunk): boolean {
     this.#busyPeriods = 0
+    this.#receivedBytes += chunk.end - chunk.start
+    if (this.#receivedBytes > slotBytesMax) this.#leave()
     if (this.#isOver || this.#handler.onData(chunk)) return true
+    this.#leave()
     this.#isPaused = true
     this.onProgress(false)
     return false
@@ -198,6 +232,7 @@ export class Exchange implements TransportHandler, RequestController {
   #end(): void {
     this.#isOver = true
     if (this.#load !== undefined) this.#load.requests--
+    this.#leave()
     this.onProgress(false)
     this.request.body?.destroy()
     this.request.signal?.removeEventListener('abort', this)

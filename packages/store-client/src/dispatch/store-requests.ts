@@ -39,6 +39,8 @@ const unbound: StoreIdentity = {}
 export interface StoreRequestsOptions extends ConnectionLimits {
   /** How long a node may be silent while the client is waiting for it. */
   readonly silenceMsMax: number
+  /** How many requests a node gets at once, apart from long or paused downloads. Further ones are sent later. Default: no limit. */
+  readonly slotsPerNode?: number | undefined
   /** Signs every request. Stores can require that. */
   readonly clusterSecret?: Secret | undefined
   readonly fences?: StoreFences | undefined
@@ -57,18 +59,21 @@ export class StoreRequests {
   /** By the address of the node. */
   readonly #loads = new Map<string, NodeLoad>()
   readonly #silenceMsMax: number
+  readonly #slotsPerNode: number | undefined
   readonly #clusterSecret: Secret | undefined
   readonly #fences: StoreFences | undefined
   /** Node keeps a list for each length of timer. Without this entry it would build and drop that of the deadlines for every request. */
   readonly #timerListKeeper: NodeJS.Timeout
   #closed = false
 
-  constructor({ silenceMsMax, clusterSecret, fences, directStores, ...limits }: StoreRequestsOptions) {
+  constructor(options: StoreRequestsOptions) {
+    const { silenceMsMax, slotsPerNode, clusterSecret, fences, directStores, ...limits } = options
     this.#direct = directStores === undefined ? [] : [new DirectTransport(directStores)]
     this.#undiciOnly = [new UndiciTransport(limits)]
     this.#allTransports = [new SocketTransport(limits), ...this.#undiciOnly]
     this.#identities = new StoreIdentities({ connectMs: limits.connectMs, silenceMsMax })
     this.#silenceMsMax = silenceMsMax
+    this.#slotsPerNode = slotsPerNode
     this.#clusterSecret = clusterSecret
     this.#fences = fences
     this.#timerListKeeper = setInterval(noop, silenceMsMax).unref()
@@ -77,7 +82,7 @@ export class StoreRequests {
   /** Never throws. The handler gets the errors of an Exchange, possibly before this returns. */
   dispatch(node: StoreNode, request: StoreRequest, handler: ResponseHandler): RequestController {
     let load = this.#loads.get(node.url)
-    if (load === undefined) this.#loads.set(node.url, (load = new NodeLoad()))
+    if (load === undefined) this.#loads.set(node.url, (load = new NodeLoad(this.#slotsPerNode)))
     const exchange = new Exchange(node, request, handler, this.#silenceMsMax, load)
     const { path, signal } = request
     try {

@@ -20,6 +20,7 @@ import type { DaemonMetrics } from '../metrics.js'
 import type { RequestLog } from '../request-log.js'
 import type { Permit, RequestAccess } from '../auth/request-access.js'
 import { NamesFastPath } from './names-fast-path.js'
+import { ReadPacing } from './read-pacing.js'
 import { StoreRequest } from './store-request.js'
 
 const headBytesMax = 4096
@@ -49,6 +50,7 @@ export class FastPath {
   readonly #context: FastPathContext
   readonly #connections: FastPathConnections
   readonly #request = new StoreRequest()
+  readonly #pacing = new ReadPacing()
   readonly #batches: BatchFastPath
   readonly #names: NamesFastPath
   readonly #uploads: FastPathUploads
@@ -108,6 +110,7 @@ export class FastPath {
 
   /** Takes a new, paused connection. Returns the socket that the connection uses from now on. */
   accept(accepted: Socket): Socket {
+    this.#pacing.onAccepted()
     return this.#connections.accept(accepted)
   }
 
@@ -154,6 +157,7 @@ export class FastPath {
     // If the kernel has taken everything, the scratch buffer is free again. Otherwise it now belongs to the socket.
     if (socket.writableLength > 0) this.#scratch = Buffer.allocUnsafeSlow(scratch.length)
     if (method === 'GET') store.gets.add(header.dataLength, performance.now() - startedAtMs)
+    this.#pacing.onServed(socket)
   }
 
   /** Returns undefined if node:http must validate the request and report the error. */
