@@ -7,10 +7,11 @@ import { ServerProcess } from '@backpack/test-cluster/servers/server-process'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { copyFileSync, readFileSync, rmSync } from 'node:fs'
 import { createRequire } from 'node:module'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { expect, onTestFinished } from 'vitest'
 import { workspaceRoot } from '../../setup/commands.mjs'
 import { s3ClientsFolder } from '../../setup/programs.mjs'
+import { findTool } from '../../setup/workspace.mjs'
 import type { ServedRepository } from './served-repository.js'
 import { photo } from './server-round-trip.js'
 import type { UserProject } from './user-project.js'
@@ -38,7 +39,11 @@ export async function followReadmeInClone({ url }: ServedRepository): Promise<vo
   const command = isTaken
     ? start.replace('start', `start -- --port 0 --s3-port ${port} --store-port 0`)
     : start
-  const server = new ServerProcess('sh', ['-ec', command], { cwd })
+  // On another file system pnpm would begin a new store, download every package, compile the ZooKeeper client, and leave it all behind.
+  const store = await runProgram(findTool('pnpm'), ['store', 'path'], { cwd: workspaceRoot })
+  expect(store).toMatchObject({ exitCode: 0 })
+  const env = { ...process.env, npm_config_store_dir: dirname(store.stdout.trim()) }
+  const server = new ServerProcess('sh', ['-ec', command], { cwd, env })
   onTestFinished(() => server.stop())
   await server.printed(/Ctrl-C stops it/, cloneStartMs)
 
