@@ -1,5 +1,6 @@
 // The earlier states of a backup: which stay, which go, and that each listed one can be restored.
 import { Store } from '@backpack/store'
+import { faultCount } from '@backpack/test-cluster/fault-count'
 import { runCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { hash } from 'node:crypto'
@@ -146,12 +147,17 @@ test('a kill at any step of a run that prunes leaves every listed generation res
   const previous = temporaryDirectory()
   cpSync(target, previous, { recursive: true })
   const seen = new Set<string>()
+  const restoreEvery = faultCount('steps between restores of an unchanged list', { short: 4, full: 1 })
+  let listedBefore = 0
   for (let step = 1, code: number | null = null; code === null; step++) {
     rmSync(target, { recursive: true })
     cpSync(previous, target, { recursive: true })
     ;({ code } = await machine.run([], withFault({ KILL_AT_STEP: step })))
+    const listed = await machine.list()
+    if (code === null && listed.length === listedBefore && step % restoreEvery !== 0) continue
+    listedBefore = listed.length
     const days = []
-    for (const { createdAt } of await machine.list()) {
+    for (const { createdAt } of listed) {
       await using store = await Store.open({
         path: join(await machine.restore(at(createdAt)), 'store-1'),
         readOnly: true,
