@@ -1,4 +1,4 @@
-// zookeeper-contract.test.ts runs the same suite with the client that is chosen by default.
+// zookeeper-contract.slow.test.ts runs the same suite with the client that is chosen by default.
 // @module-tag zookeeper
 import { describe } from 'vitest'
 import { describeContract } from '../describe-contract.js'
