@@ -8,6 +8,9 @@ import { type Layout, type Place, placeOf } from '../../disks/layout.js'
 import { whyAbsent } from '../../server/local-stores.js'
 import { queryStats } from '../status/query-stats.js'
 
+/** The commands treat a store that does not respond as failed, so a busy one must have enough time. */
+export const diskResponseMs = 10_000
+
 export interface Disk extends Place {
   /** Its server id in `backpack-cluster`. Null before it is added. */
   readonly id: string | null
@@ -34,6 +37,7 @@ export interface ServerView {
 export async function surveyDisks(
   { snapshot, directory, isRunning, signal }: ServerView,
   planned: readonly Place[] = [],
+  responseMs: number = diskResponseMs,
 ): Promise<Disk[]> {
   const known = [...snapshot.servers.values()].map((node) => ({ node, ...placeOf(node, directory) }))
   const all: (Place & { node?: ServerNode })[] = [
@@ -43,7 +47,7 @@ export async function surveyDisks(
   const queried = all.flatMap(({ node, place, isLocal }) =>
     isLocal && !(isRunning && node) ? [] : { id: place, url: node?.url ?? place },
   )
-  const reports = await queryStats(queried, signal)
+  const reports = await queryStats(queried, signal, responseMs)
   const describe = async ({ node, place, isLocal }: (typeof all)[number]): Promise<Disk> => {
     const shard = [...snapshot.shards.values()].find(({ nodes, leaving = [] }) =>
       [...nodes, ...leaving].some(({ id }) => id === node?.id),

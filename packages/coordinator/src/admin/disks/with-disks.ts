@@ -31,7 +31,14 @@ import { editShape } from '../run-edit.js'
 import { queryCondition } from '../status/query-condition.js'
 import { queryStats } from '../status/query-stats.js'
 import { stoppedDirectoryOf } from '../stopped-server.js'
-import { type Disk, type ServerView, spaceIn, surveyDisks, unavailableIn } from './survey-disks.js'
+import {
+  type Disk,
+  diskResponseMs,
+  type ServerView,
+  spaceIn,
+  surveyDisks,
+  unavailableIn,
+} from './survey-disks.js'
 
 const startMsMax = 60_000
 const pollMs = 200
@@ -101,7 +108,7 @@ export async function whenRunning(
     const { servers } = await readCluster(tree)
     const nodes = ids.flatMap((id) => servers.get(id) ?? [])
     await confirmEdits(tree, { signal })
-    const reports = await queryStats(nodes, signal)
+    const reports = await queryStats(nodes, signal, diskResponseMs)
     // The store that is being replaced may still respond at the address.
     const isOpen = (id: string) => {
       const { storeUuid, isReady } = reports.get(id)?.figures ?? {}

@@ -76,7 +76,7 @@ async function repeat(work: () => Promise<void>, signal: AbortSignal): Promise<v
 async function describeDisks(server: ServerView): Promise<OwnerView> {
   const { renderDisks, surveyDisks, unavailableIn } = await import('../disks/survey-disks.js')
   const { snapshot, directory } = server
-  const disks = await surveyDisks(server)
+  const disks = await surveyDisks(server, [], redrawMs)
   return {
     directory,
     disks: renderDisks(disks),

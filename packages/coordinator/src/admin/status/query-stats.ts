@@ -13,9 +13,10 @@ export interface StoreReport {
 export async function queryStats(
   nodes: Iterable<StoreNode>,
   signal: AbortSignal,
+  timeoutMs: number = coordinatorLimits.statsAnswerMs,
 ): Promise<ReadonlyMap<string, StoreReport>> {
-  await using client = new HttpNodeClient()
-  const deadline = anySignal([signal, AbortSignal.timeout(coordinatorLimits.statsAnswerMs)])
+  await using client = new HttpNodeClient({ connectMs: timeoutMs, idleMs: timeoutMs })
+  const deadline = anySignal([signal, AbortSignal.timeout(timeoutMs)])
   const pending = [...nodes].map(async (node): Promise<[string, StoreReport][]> => {
     const requestedAtMs = Date.now()
     try {
