@@ -214,8 +214,10 @@ export class FaultyServer implements AsyncDisposable {
       '--file',
       join(this.#root, 'server'),
     ])
-    if (code !== 0) throw new Error(`${args.join(' ')} failed: ${stdout}${stderr}`)
-    return stdout
+    if (code === 0) return stdout
+    const server = this.#processes.get('server')
+    const output = `${server?.stdout}${server?.stderr}`.slice(-20_000)
+    throw new Error(`${args.join(' ')} failed: ${stdout}${stderr}\nThe server printed:\n${output}`)
   }
 
   async #pause(name: string, forMs: number): Promise<void> {

@@ -65,17 +65,19 @@ export async function runHistory(options: RunOptions): Promise<RunReport> {
 export async function runServerHistory(options: RunOptions<ServerFaultKind>): Promise<RunReport> {
   await using faulty = await FaultyServer.start(new SeededRandom(options.seed))
   const workload = new Workload(faulty, new SeededRandom(options.seed + 1))
-  return await runWith({ faulty, workload, nemesis: faulty }, options)
+  return await runWith({ faulty, workload, nemesis: faulty, timeoutMsMax: 16 * clientTimeoutMs }, options)
 }
 
 interface Target<Kind> {
   readonly faulty: Pick<FaultyCluster, 'buckets' | 'volumes' | 'exited'>
   readonly workload: Workload
   readonly nemesis: Pick<Nemesis, 'bucket' | 'log' | 'shards'> & { plan(kind: Kind): PlannedFault }
+  /** Clients wait up to this long after timeouts, so that the requests that they abandon do not pile up on a busy machine. */
+  readonly timeoutMsMax?: number
 }
 
 async function runWith<Kind>(
-  { faulty, workload, nemesis }: Target<Kind>,
+  { faulty, workload, nemesis, timeoutMsMax = clientTimeoutMs }: Target<Kind>,
   options: RunOptions<Kind>,
 ): Promise<RunReport> {
   const { seed } = options
@@ -83,7 +85,12 @@ async function runWith<Kind>(
   let exemptObjects = 0
   const clients = range(clientCount).map(async (number) => {
     const coordinator = 1 + (number % coordinatorIds.length)
-    while (!isOver) await workload.step({ coordinator, bucket: nemesis.bucket, timeoutMs: clientTimeoutMs })
+    for (let timeoutMs = clientTimeoutMs; !isOver; ) {
+      const startMs = performance.now()
+      await workload.step({ coordinator, bucket: nemesis.bucket, timeoutMs })
+      const factor = performance.now() - startMs >= timeoutMs ? 2 : 0.9
+      timeoutMs = Math.min(timeoutMsMax, Math.max(clientTimeoutMs, Math.round(factor * timeoutMs)))
+    }
   })
   try {
     await injectFaults(nemesis, workload, options).finally(() => (isOver = true))
