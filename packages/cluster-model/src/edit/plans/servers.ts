@@ -1,4 +1,5 @@
 // Plans for adding, removing, replacing and draining servers. Pure.
+import { createHash } from 'node:crypto'
 import { parseServerUrl } from '../../schema/addresses.js'
 import { type HostAndPort, showAddress, urlOf } from '@backpack/protocol'
 import {
@@ -183,10 +184,13 @@ export function planReplaceDisk(model: ClusterModel, { id, directory, force }: R
   }
 }
 
-/** An entry needs a port that no other has. The server picks another one if this one is in use. */
+/**
+ * An entry needs a port that no other has. The server picks another one if this one is in use. It depends on the directory, so that the
+ * store of another server on the machine is unlikely to respond in place of a missing disk.
+ */
 export function localEntry(servers: ServersMap, directory: string): ServerEntry {
   const taken = new Set([...servers.values()].map(({ port }) => port))
-  let port = 61_001
+  let port = 61_001 + (createHash('sha256').update(directory).digest().readUInt16BE() % 4_000)
   while (taken.has(port)) port++
   return { host: localHost, port, store_uuid: undefined, local: { directory, port } }
 }
