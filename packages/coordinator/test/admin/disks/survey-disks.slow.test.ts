@@ -18,6 +18,7 @@ test('a busy store that needs three seconds to respond is up', async () => {
   const place = `http://127.0.0.1:${await listenOnFreePort(slowLink)}`
   const snapshot = { servers: new Map(), shards: new Map() } as unknown as ClusterSnapshot
   const view = { snapshot, directory: '.', isRunning: true, signal: new AbortController().signal }
-  const disks = await surveyDisks(view, [{ place, isLocal: false }]).finally(() => daemon.drain())
+  const disks = await surveyDisks(view, [{ place, isLocal: false }])
+  await daemon.drain()
   expect(disks).toMatchObject([{ state: 'up' }])
 })
