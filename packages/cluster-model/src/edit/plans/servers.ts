@@ -185,8 +185,8 @@ export function planReplaceDisk(model: ClusterModel, { id, directory, force }: R
 }
 
 /**
- * An entry needs a port that no other has. The server picks another one if this one is in use. It depends on the directory, so that the
- * store of another server on the machine is unlikely to respond in place of a missing disk.
+ * An entry needs a port that no other has. The server picks another one if this one is in use. The port depends on the directory, so that
+ * the store of another server on the machine is unlikely to respond in place of a missing disk.
  */
 export function localEntry(servers: ServersMap, directory: string): ServerEntry {
   const taken = new Set([...servers.values()].map(({ port }) => port))
