@@ -1,6 +1,7 @@
 // Lets an admin command wait until the running daemons use what it has written. Each daemon holds an ephemeral child of
 // /model-readers. The command creates `<that name>.<random>` beside it, and the daemon removes this request once its snapshot has
 // every earlier change. That needs no route to the daemon, and a command that is killed leaves nothing behind.
+import { within } from '@backpack/system'
 import { randomBytes } from 'node:crypto'
 import { hostname } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -77,7 +78,7 @@ export async function serveConfirmations(
   const node = keepNode(tree, `${folder}/${own}`, data)
   await node.tried()
   // An edit that ended before the node existed did not wait for this daemon.
-  if (node.held()) await Promise.race([watch.catchUp(), sleep(defaultTimeoutMs, undefined, { ref: false })])
+  if (node.held()) await within(defaultTimeoutMs, watch.catchUp())
   return () => {
     stopWatching()
     return node.release()

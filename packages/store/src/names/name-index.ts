@@ -2,7 +2,7 @@
 // docs/design/formats/names.md.
 import { FairShares } from '@backpack/http-server'
 import { messageOf } from '@backpack/protocol'
-import { findBuiltFile, type SpaceGuard } from '@backpack/system'
+import { findBuiltFile, type SpaceGuard, within } from '@backpack/system'
 import { existsSync } from 'node:fs'
 import { rm } from 'node:fs/promises'
 import { setTimeout } from 'node:timers/promises'
@@ -128,8 +128,7 @@ export class NameIndex implements NameLists {
   async stats(): Promise<NameIndexStats> {
     const worker = this.#worker
     // Monitoring must get a response even if LevelDB hangs.
-    if (worker !== undefined)
-      return Promise.race([this.#follow(), setTimeout(statusMsMax, worker.status, { ref: false })])
+    if (worker !== undefined) return (await within(statusMsMax, this.#follow())) ?? worker.status
     if (this.#missing === undefined && this.#starting !== undefined) return { state: 'making', progress: 0 }
     return { state: 'off', reason: this.#missing ?? 'it is built at the first listing' }
   }
@@ -138,7 +137,7 @@ export class NameIndex implements NameLists {
   async catchUp(): Promise<void> {
     if (this.#worker === undefined) return
     const listing = this.lines({ limit: 1 }).catch(() => undefined)
-    await Promise.race([listing, setTimeout(catchUpMsMax, undefined, { ref: false })])
+    await within(catchUpMsMax, listing)
   }
 
   /** Call it when an index log has grown. */

@@ -1,7 +1,6 @@
 // The worker of the name index, as the store sees it.
-import { forkWorker } from '@backpack/system'
+import { forkWorker, within } from '@backpack/system'
 import type { ChildProcess } from 'node:child_process'
-import { setTimeout as delay } from 'node:timers/promises'
 import type { NamesStatus } from './name-keeper.js'
 import type { KnownVolume } from './name-folder.js'
 import type { PageQuery } from './name-page.js'
@@ -110,7 +109,7 @@ export class NamesWorker {
     this.#isEnding = true
     const closed = this.request({ kind: 'close' }).catch(() => undefined)
     // What is left undone is done after the next start.
-    await Promise.race([closed, delay(closeMsMax, undefined, { ref: false })])
+    await within(closeMsMax, closed)
     this.#child.kill('SIGKILL')
     await this.#ended
   }

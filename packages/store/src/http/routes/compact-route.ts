@@ -2,9 +2,8 @@
 // client disconnects.
 import type { BodyReader } from '@backpack/http-server'
 import { type CompactLine, compactRequest, type CompactRequest, compactTarget } from '@backpack/store-client'
-import type { DaemonLog } from '@backpack/system'
+import { type DaemonLog, within } from '@backpack/system'
 import type { FastifyInstance } from 'fastify'
-import { setTimeout as delay } from 'node:timers/promises'
 import type { CompactedVolume, CompactProgress } from '../../maintenance/compact/compactor.js'
 import { StoreError } from '../../errors.js'
 import type { Store } from '../../store.js'
@@ -49,7 +48,7 @@ async function* compactInLines(
   )
   try {
     for (let isFirst = true; ; isFirst = false) {
-      const end = await Promise.race([ended, delay(lineEveryMs, undefined, { ref: false })])
+      const end = await within(lineEveryMs, ended)
       if (end !== undefined && 'error' in end && isFirst) throw end.error
       const lines: CompactLine[] = volumes.map((volume) => ({ volume }))
       if (progress !== undefined) lines.push({ progress })
