@@ -67,6 +67,7 @@ async function serve(): Promise<void> {
   inspectOnDemand(core, openImages)
   let images: ImageService | undefined
   const onImages = (service: ImageService) => (images = service)
+  await parent.call('releasePorts')
   const secured: CombinedListening | undefined =
     combined && (await startCombined(core, { openImages, onImages, openPages: () => pages }, combined))
   const listeners: (Listening | undefined)[] = [secured, s3 && (await startS3(core, s3))]

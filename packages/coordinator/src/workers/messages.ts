@@ -35,6 +35,8 @@ export interface ParentApi
     PagesParentApi {
   /** A worker calls it first, and ready() when its ports are open. */
   settings(): WorkerSettings
+  /** The parent occupies the ports until the first worker calls this, just before it listens. */
+  releasePorts(): Promise<void>
   ready(failure?: string): void
   log(level: keyof DaemonLog, details: object, message: string): void
 }

@@ -2,15 +2,14 @@
 import { readCertificate } from '@backpack/http-server'
 import { ClusterError, messageOf, urlOf } from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
-import { once } from 'node:events'
-import { type AddressInfo, createServer } from 'node:net'
 import { type CombinedParts, prepareCombined } from '../api/combined/start-combined.js'
-import type { CombinedListening, ListenOptions } from '../api/common/open-port.js'
+import type { CombinedListening } from '../api/common/open-port.js'
 import { endpointOf } from '../api/s3/index.js'
 import type { Coordinator } from '../coordinator.js'
 import type { CoordinatorLimits, Core } from '../core/index.js'
 import { addCounts } from './counts.js'
 import type { WorkerSettings } from './messages.js'
+import { ReservedPorts } from './reserved-ports.js'
 import { lendImageProcesses } from './shared-images.js'
 import { servePages } from './shared-pages.js'
 import { type Attendant, WorkerGroup, type WorkerGroupOptions } from './worker-group.js'
@@ -59,7 +58,8 @@ async function start(
     await readCertificate(tls).catch((cause: unknown) => {
       throw new ClusterError('INVALID_OPTIONS', messageOf(cause), { cause })
     })
-  const [combined, s3] = await Promise.all([withPort(given.combined), withPort(given.s3)])
+  await using ports = new ReservedPorts()
+  const [combined, s3] = [await ports.reserve(given.combined), await ports.reserve(given.s3)]
   const options = { ...given.options, limits: { ...limits, ...shareOf(limits, count) } }
   const { pages, imageService } = prepareCombined(core, parts, combined ?? {})
   served.servesVariants ||= combined !== undefined
@@ -72,6 +72,7 @@ async function start(
         ...shared.api,
         ...lendImageProcesses(async () => (await parts.openImages()).pool, worker),
         settings: () => ({ ...given, options, combined, s3 }),
+        releasePorts: () => ports.release(),
         push: (tasks) => status.queue.push(tasks),
         figures: () => status.queue.figures(),
         log: (level, details, message) => logOnce(level, pid, details, message),
@@ -102,18 +103,6 @@ async function start(
   let draining: Promise<void> | undefined
   const drain = () => (draining ??= group.drain())
   return { url, port, s3Url: other?.url, setupCode: pages.setupCode, reload: () => group.reload(), drain }
-}
-
-/** Chooses the port for 0, so that it outlasts the workers. Rejects with the error of listen(2). */
-async function withPort<Address extends ListenOptions>(
-  address: Address | undefined,
-): Promise<Address | undefined> {
-  if (address === undefined) return undefined
-  const probe = createServer((socket) => socket.destroy()).listen({ host: address.host, port: address.port })
-  await once(probe, 'listening')
-  const { port } = probe.address() as AddressInfo
-  await once(probe.close(), 'close')
-  return { ...address, port }
 }
 
 function shareOf(limits: CoordinatorLimits, count: number): Partial<CoordinatorLimits> {
