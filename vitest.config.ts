@@ -1,15 +1,18 @@
-// The projects `quick` (npm test) and `slow` (npm run test:full). With `--mode faults` the only project is `faults`, which runs
-// for hours. CONTRIBUTING.md has the rules.
+// Each project is a stage of a test command, and the stages run one after the other. CONTRIBUTING.md says which command runs what.
 import { execFileSync } from 'node:child_process'
 import { defaultExclude, defineConfig, type TestUserConfig } from 'vitest/config'
 import { catalogue } from './tools/setup/programs.mjs'
+import { LongFilesFirst } from './tools/testing/long-files-first.js'
 import { programTags } from './tools/testing/program-tags.js'
 import { SummaryReporter } from './tools/testing/summary-reporter.js'
 
 const minuteMs = 60_000
 const tests = '{packages/*,tools,test-cluster}/test/**'
 /** Without the defaults, the search follows every link in node_modules, which takes 20 s. */
-const notQuick = [...defaultExclude, '**/*.slow.test.ts']
+const notQuick = [...defaultExclude, '**/*.{slow,timed,release}.test.ts']
+/** More than the usual two cores, because tests wait for servers more than they compute. */
+const sharingWorkers = 5
+const fixedSeed = { BACKPACK_TEST_SEED: process.env['BACKPACK_TEST_SEED'] ?? '1' }
 
 /** The mutation tests use these settings too. Timeouts only end tests that hang. */
 export const sharedSettings = {
@@ -27,24 +30,9 @@ export const sharedSettings = {
 
 export default defineConfig(({ mode }) => ({
   test: {
-    projects:
-      mode === 'faults'
-        ? [
-            project({
-              name: 'faults',
-              include: [`${tests}/faults/**/*.test.ts`, ...filesWithLongCounts()],
-              env: { BACKPACK_FAULTS_FULL: '1' },
-              testTimeout: 120 * minuteMs,
-              hookTimeout: 10 * minuteMs,
-            }),
-          ]
-        : [
-            project({ name: 'quick', include: [`${tests}/*.test.ts`], exclude: notQuick }),
-            project({ name: 'slow', include: [`${tests}/*.slow.test.ts`] }),
-          ],
+    projects: stagesOf(mode).map(project),
     globalSetup: 'tools/testing/global-setup.ts',
-    // Twice the usual two cores, because tests wait for servers as much as they compute.
-    maxWorkers: 4,
+    sequence: { sequencer: LongFilesFirst },
     reporters: ['default', new SummaryReporter()],
     // Long runs print their seeds and counts.
     silent: mode === 'faults' ? false : 'passed-only',
@@ -52,10 +40,52 @@ export default defineConfig(({ mode }) => ({
   },
 }))
 
-function project(settings: TestUserConfig) {
-  const env = { BACKPACK_TEST_SEED: process.env['BACKPACK_TEST_SEED'] ?? '1' }
-  const setupFiles = ['tools/testing/file-setup.ts']
-  return { plugins: [programTags], test: { ...sharedSettings, env, setupFiles, ...settings } }
+function stagesOf(mode: string): TestUserConfig[] {
+  if (mode === 'faults') {
+    return [
+      {
+        name: 'faults',
+        include: [`${tests}/faults/**/*.test.ts`, ...filesWithLongCounts()],
+        env: { BACKPACK_FAULTS_FULL: '1' },
+        testTimeout: 120 * minuteMs,
+        hookTimeout: 10 * minuteMs,
+      },
+    ]
+  }
+  if (mode === 'release') {
+    const testTimeout = 30 * minuteMs
+    return [
+      { name: 'release', include: [`${tests}/*.release.test.ts`], testTimeout },
+      {
+        name: 'histories',
+        include: ['test-cluster/test/consistency/*history.timed.test.ts'],
+        env: { ...fixedSeed, BACKPACK_FAULTS_RELEASE: '1' },
+        maxWorkers: 1,
+        testTimeout,
+      },
+      {
+        name: 'overloaded',
+        include: ['{test-cluster/test,packages/coordinator/test/server}/**/*.slow.test.ts'],
+        maxWorkers: 2 * sharingWorkers,
+        testTimeout,
+      },
+    ]
+  }
+  return [
+    { name: 'quick', include: [`${tests}/*.test.ts`], exclude: notQuick },
+    { name: 'slow', include: [`${tests}/*.slow.test.ts`] },
+    { name: 'timed', include: [`${tests}/*.timed.test.ts`], maxWorkers: 1 },
+  ]
+}
+
+function project(stage: TestUserConfig, position: number) {
+  const defaults = {
+    env: fixedSeed,
+    setupFiles: ['tools/testing/file-setup.ts'],
+    maxWorkers: sharingWorkers,
+    sequence: { groupOrder: position + 1 },
+  }
+  return { plugins: [programTags], test: { ...sharedSettings, ...defaults, ...stage } }
 }
 
 function filesWithLongCounts(): string[] {

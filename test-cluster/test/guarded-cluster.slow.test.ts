@@ -6,11 +6,11 @@
 // @module-tag zookeeper
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Browser, Page } from 'playwright-core'
+import type { Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { pollUntil } from '../src/cluster/poll-until.js'
 import { workspaceFolder } from '../src/cluster/workspace-programs.js'
-import { launchBrowser } from '../src/helpers/browser.js'
+import { openBrowser } from '../src/helpers/browser.js'
 import { GuardedCluster, guardedShard } from './helpers/guarded-cluster.js'
 
 const photoPath = join(workspaceFolder(), 'packages/store/test/fixtures/images/animals/clown_loach_01.jpg')
@@ -19,24 +19,21 @@ const photo = readFileSync(photoPath)
 const clusterSecret = 'correct horse battery staple'
 
 let guarded: GuardedCluster
-let browser: Browser
 
 beforeAll(async () => {
   guarded = await GuardedCluster.start(
     { headers: { 'Access-Control-Allow-Origin': '*' } },
     { clusterSecret, shardCount: 2 },
   )
-  browser = await launchBrowser()
 })
 
 afterAll(async () => {
-  await browser?.close()
   await guarded?.close()
 })
 
-/** In a fresh browser without any state. */
+/** In a context without any state. */
 async function withPage<Result>(use: (page: Page) => Promise<Result>): Promise<Result> {
-  const context = await browser.newContext()
+  const context = await (await openBrowser()).newContext()
   try {
     return await use(await context.newPage())
   } finally {

@@ -5,6 +5,7 @@ import { existsSync, statSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { condaPrefixOf, findProgram, run, workspaceRoot } from './commands.mjs'
 import { step } from './console.mjs'
+import { builtMarker, lastRelease, releases } from './releases.mjs'
 import { SetupError } from './setup-error.mjs'
 
 /**
@@ -29,6 +30,12 @@ export const pythonPackages = join(s3ClientsFolder, 'site-packages')
 /** By the names that test files use as tags. @type {Readonly<Record<string, Program>>} */
 export const catalogue = {
   linux: { isThere: () => process.platform === 'linux', elsewhere: 'Linux' },
+  // Other systems lock a file when they open it. See tools/testing/hide-flock.ts.
+  flock: {
+    isThere: () => process.platform !== 'linux' || !isMissing('flock'),
+    debian: () => ['util-linux'],
+    elsewhere: 'flock on PATH',
+  },
   redis: {
     commands: ['redis-server'],
     elsewhere: 'Redis 7 or newer (macOS: brew install redis; Fedora: dnf install redis)',
@@ -111,6 +118,8 @@ export const catalogue = {
   minio: fromCondaForge('minio', 'minio-server'),
   seaweedfs: fromCondaForge('weed', 'seaweedfs'),
   garage: fromCondaForge('garage', 'garage'),
+  'last-release': fromHistory(lastRelease),
+  ...Object.fromEntries(Object.keys(releases).map((version) => [`release-${version}`, fromHistory(version)])),
   ...Object.fromEntries(
     [
       'caddy',
@@ -154,6 +163,15 @@ function fromCondaForge(command, name) {
   }
 }
 
+/** A release of Backpack. Its programs are in releaseFolder(). @param {string} version @returns {Program} */
+function fromHistory(version) {
+  return {
+    isThere: () => existsSync(builtMarker(version)),
+    setup: ['node', 'tools/setup/build-release.mjs', version],
+    elsewhere: `a clone whose history has version ${version} (git fetch --unshallow)`,
+  }
+}
+
 /** Version 2. Version managers of Python often put version 1 on PATH, ahead of Debian's. */
 export function findAwsCli() {
   return ['/usr/bin/aws', findProgram('aws')].find(
@@ -180,11 +198,18 @@ export async function installPrograms(names) {
     const command = [...asRoot, 'sh', join(workspaceRoot, 'tools/setup/install-debian.sh'), ...packages]
     await attempt(`Installing Debian's ${packages.join(', ')} (no service is started)`, command)
   }
-  for (const name of findMissing(names)) {
+  const setUp = async (/** @type {string} */ name) => {
     const { setup = [] } = programOf(name)
     const canSetUp = setup[0] !== undefined && !isMissing(setup[0]) && debianPackages(name).length === 0
     if (canSetUp) await attempt(`Setting up ${name}`, setup)
   }
+  // Those that use the same installer run one after the other, because they share its cache.
+  const missing = findMissing(names)
+  const installerOf = (/** @type {string} */ name) => programOf(name).setup?.[0]
+  const setUpAll = async (/** @type {string | undefined} */ installer) => {
+    for (const name of missing.filter((each) => installerOf(each) === installer)) await setUp(name)
+  }
+  await Promise.all([...new Set(missing.map(installerOf))].map(setUpAll))
   return findMissing(names)
 }
 

@@ -11,5 +11,8 @@ test('where Redis cannot be installed, a run skips its files, says how to enable
   expect(output).toContain(`could not be installed:\n  ${withRedis} (redis)\n`)
   expect(output).toContain('sudo apt-get install --no-install-recommends redis-server\n')
   expect(output).toMatch(/^Total time: .*\n[1-9]\d* passed, 0 failed$/m)
+  expect(output).toMatch(
+    /Stage: quick\n.*In total.*\n\| +[\d.]+ s +[\d.]+ s +0 {2}packages\/protocol\/test\//,
+  )
   expect(exitCode).toBe(0)
 })

@@ -1,8 +1,12 @@
 // Runs in the worker before each test file.
 import { configureGlobal } from 'fast-check'
 import { delimiter, join } from 'node:path'
-import { expect } from 'vitest'
+import { afterAll, expect } from 'vitest'
+import { WorkerWatch } from '../../test-cluster/src/helpers/worker-watch.js'
 import { catalogue } from '../setup/programs.mjs'
+import { measureCost } from './file-cost.js'
+import { hideFlock } from './hide-flock.js'
+import { requireNoLeftovers } from './leftovers.js'
 import { programsOf } from './program-tags.js'
 
 const { BACKPACK_TEST_SEED: seed, BACKPACK_UNTAGGED: untagged = '', PATH = '' } = process.env
@@ -17,6 +21,20 @@ process.env['PATH'] = [...hidden.map((name) => join(untagged, name)), ...folders
 
 // With this variable, each start of Node takes more than twice the CPU time. Only the files that install packages need it.
 const certificates = (process.env['BACKPACK_TEST_CA_CERTS'] ??= process.env['NODE_EXTRA_CA_CERTS'] ?? '')
-const installs = /tools\/test\/install\/|test-cluster\/test\/faults\//.test(testPath)
+const installs = testPath.includes('tools/test/install/')
 if (installs && certificates !== '') process.env['NODE_EXTRA_CA_CERTS'] = certificates
 else delete process.env['NODE_EXTRA_CA_CERTS']
+
+const watch = WorkerWatch.get()
+const showFlock = tags.includes('flock') ? undefined : hideFlock()
+const finishMeasuring = measureCost(watch)
+
+// The first hook that is registered runs last, after the file has cleaned up.
+afterAll(async ({}, file) => {
+  try {
+    await requireNoLeftovers(watch)
+  } finally {
+    showFlock?.()
+    file.meta.cost = finishMeasuring()
+  }
+})

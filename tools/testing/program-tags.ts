@@ -3,8 +3,8 @@ import { readFileSync } from 'node:fs'
 import type { Plugin } from 'vitest/config'
 import { findMissing } from '../setup/programs.mjs'
 
-/** What `npm test` may need. Files with other programs belong to `npm run test:full`. */
-const quickPrograms = ['linux', 'redis', 'zookeeper']
+/** What `npm test` may need. Files with other programs belong to a later stage. */
+const quickPrograms = ['flock', 'linux', 'redis', 'zookeeper']
 const isMissing = new Map<string, boolean>()
 
 export function programsOf(file: string): string[] {
@@ -26,7 +26,7 @@ export const programTags: Plugin = {
   transform(_code, file) {
     if (!file.endsWith('.test.ts')) return undefined
     const others = programsOf(file).filter((name) => !quickPrograms.includes(name))
-    if (others.length > 0 && !file.endsWith('.slow.test.ts')) {
+    if (others.length > 0 && !/\.(?:slow|timed|release)\.test\.ts$/.test(file)) {
       throw new Error(`${file} needs ${others.join(', ')}, so its name must end with .slow.test.ts`)
     }
     const missing = missingProgramsOf(file).join(', ')

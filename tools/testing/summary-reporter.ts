@@ -1,18 +1,38 @@
-// Ends every run with what was skipped, the quick files that are too slow, the total time and `N passed, N failed`.
+// Ends every run with what was skipped, the cost of each stage, the total time and `N passed, N failed`.
 import { relative } from 'node:path'
 import type { Reporter, TestModule } from 'vitest/node'
 import { workspaceRoot } from '../setup/commands.mjs'
 import { formatDuration } from '../setup/console.mjs'
 import { howToInstall } from '../setup/programs.mjs'
+import { costTable, type StageCost } from './cost-table.js'
+import { endedChildrenCpuMs, treeCpuMs } from './process-tree.mjs'
 import { missingProgramsOf } from './program-tags.js'
 
-const quickFileMsMax = 10_000
+/** A point in the run: the time, and the CPU time that vitest's own process has used until then. */
+interface Moment {
+  readonly atMs: number
+  readonly cpuMs: number
+}
 
 export class SummaryReporter implements Reporter {
   #startedAtMs = Number(process.env['BACKPACK_STARTED_AT_MS'] ?? Date.now())
+  #setup: StageCost | undefined
+  /** By the name of the project. Projects run one after the other. */
+  readonly #stages = new Map<string, { readonly start: Moment; end: Moment }>()
 
   onWatcherRerun(): void {
     this.#startedAtMs = Date.now()
+    this.#stages.clear()
+  }
+
+  onTestModuleQueued({ project }: TestModule): void {
+    if (this.#stages.size === 0) this.#setup = this.#measureSetup()
+    if (!this.#stages.has(project.name)) this.#stages.set(project.name, { start: now(), end: now() })
+  }
+
+  onTestModuleEnd({ project }: TestModule): void {
+    const stage = this.#stages.get(project.name)
+    if (stage !== undefined) stage.end = now()
   }
 
   onTestRunEnd(modules: readonly TestModule[], unhandledErrors: readonly unknown[]): void {
@@ -23,11 +43,29 @@ export class SummaryReporter implements Reporter {
     const errors = [...unhandledErrors, ...suites.flatMap((suite) => suite.errors())]
     const lines = [
       ...describeSkipped(modules),
-      ...describeSlow(modules),
+      ...this.#measureStages(modules).flatMap(costTable),
       `Total time: ${formatDuration(Date.now() - this.#startedAtMs)}`,
       `${count('passed')} passed, ${count('failed') + errors.length} failed`,
     ]
     console.log(lines.join('\n'))
+  }
+
+  /** The installation, the build and the checks are the ended children of tools/bootstrap.mjs, if that has started vitest. */
+  #measureSetup(): StageCost {
+    const bootstrapMs = 'BACKPACK_STARTED_AT_MS' in process.env ? endedChildrenCpuMs(process.ppid) : 0
+    const wallMs = Date.now() - this.#startedAtMs
+    return { name: 'setup', wallMs, otherCpuMs: bootstrapMs + treeCpuMs(), files: [] }
+  }
+
+  #measureStages(modules: readonly TestModule[]): StageCost[] {
+    const stages = [...this.#stages].map(([name, { start, end }]) => {
+      const files = modules.flatMap((module) => {
+        const { cost } = module.meta()
+        return module.project.name === name && cost !== undefined ? [{ ...cost, path: pathOf(module) }] : []
+      })
+      return { name, wallMs: end.atMs - start.atMs, otherCpuMs: end.cpuMs - start.cpuMs, files }
+    })
+    return this.#setup === undefined ? stages : [this.#setup, ...stages]
   }
 }
 
@@ -42,20 +80,9 @@ function describeSkipped(modules: readonly TestModule[]): string[] {
   ]
 }
 
-function describeSlow(modules: readonly TestModule[]): string[] {
-  const slow = modules
-    .filter((module) => module.project.name === 'quick' && durationMsOf(module) > quickFileMsMax)
-    .sort((one, other) => durationMsOf(other) - durationMsOf(one))
-  if (slow.length === 0) return []
-  return [
-    `Quick files that took over ${quickFileMsMax / 1000} s (if they do on a quiet machine, name them .slow.test.ts):`,
-    ...slow.map((module) => `  ${formatDuration(durationMsOf(module))}  ${pathOf(module)}`),
-  ]
-}
-
-/** Without its imports, which the first file of a worker loads for all that follow. */
-function durationMsOf(module: TestModule): number {
-  return module.diagnostic().duration
+function now(): Moment {
+  const { user, system } = process.cpuUsage()
+  return { atMs: performance.now(), cpuMs: (user + system) / 1000 }
 }
 
 function pathOf({ moduleId }: TestModule): string {

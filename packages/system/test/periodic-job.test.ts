@@ -1,17 +1,7 @@
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
 import { type JobOptions, Jobs } from '../src/periodic-job.js'
 
-// Test files share their process, so what an earlier one has left running may set timers too. Those stay real, and are not counted.
-beforeEach(() => {
-  const real = { setTimeout, setInterval }
-  vi.useFakeTimers({ now: 0, shouldClearNativeTimers: true })
-  for (const name of ['setTimeout', 'setInterval'] as const) {
-    const fake = globalThis[name]
-    const isOwn = () => /(?:periodic-job|share-tick)/.test(new Error().stack?.split('\n')[3] ?? '')
-    const choose = (...args: [() => void, number]) => (isOwn() ? fake : real[name])(...args)
-    Object.assign(globalThis, { [name]: Object.assign(choose, fake) })
-  }
-})
+beforeEach(() => void vi.useFakeTimers({ now: 0, shouldClearNativeTimers: true }))
 afterEach(() => void vi.useRealTimers())
 
 function start(options: Omit<JobOptions, 'name' | 'failure'>) {

@@ -1,3 +1,4 @@
+// @module-tag flock
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import fs from 'node:fs'
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest'

@@ -4,13 +4,62 @@ import { type Browser, chromium } from 'playwright-core'
 // Later versions send a command that Firefox ESR does not know.
 import { firefox } from 'playwright-core-firefox'
 import { onTestFinished } from 'vitest'
+import { WorkerWatch } from './worker-watch.js'
 
-/** The caller closes it. `hosts` are names that resolve to 127.0.0.1 in this browser. */
-export function launchBrowser(hosts: readonly string[] = []): Promise<Browser> {
-  const rules = hosts.map((host) => `MAP ${host} 127.0.0.1`).join(', ')
+/**
+ * For each new window, Chromium would load its address bar as two pages, which takes five times the CPU time of the window. This
+ * argument replaces that of Playwright, so it repeats Playwright's features after its own.
+ */
+const disabledFeatures = [
+  'WebUIOmniboxPopup',
+  'WebUIOmniboxAimPopup',
+  'WebUIOmniboxFullPopup',
+  'PreloadTopChromeWebUI',
+  'SpareRendererForSitePerProcess',
+  'AimEnabled',
+  'AvoidCorsURLLoaderRestartOnRedirect',
+  'AvoidUnnecessaryBeforeUnloadCheckSync',
+  'DestroyProfileOnBrowserClose',
+  'HttpsFirstBalancedModeAutoEnable',
+  'HttpsUpgrades',
+  'LensOverlay',
+  'MediaRouter',
+  'NetworkTimeServiceQuerying',
+  'OptimizationHints',
+  'PaintHolding',
+  'PreconnectToSearch',
+  'ThirdPartyStoragePartitioning',
+]
+
+let shared: Browser | undefined
+
+/**
+ * The Chromium that all tests of this worker share. Each newContext() and newPage() has its own cookies, cache and connections, and is
+ * closed when the test ends. Names that end with `.example` or `.test` resolve to 127.0.0.1.
+ */
+export async function openBrowser(): Promise<Pick<Browser, 'newContext' | 'newPage'>> {
+  const browser = shared?.isConnected() === true ? shared : await WorkerWatch.get().share(launchChromium)
+  shared = browser
+  onTestFinished(async () => {
+    for (const context of browser.contexts()) await context.close()
+  })
+  return browser
+}
+
+/** It exits when the pipe from this process closes. */
+function launchChromium(): Promise<Browser> {
   return chromium.launch({
     executablePath: pathOf('chromium'),
-    args: rules === '' ? [] : [`--host-resolver-rules=${rules}`],
+    args: [
+      '--host-resolver-rules=MAP *.example 127.0.0.1, MAP *.test 127.0.0.1',
+      `--disable-features=${disabledFeatures.join()}`,
+      // Without a GPU, Chromium would emulate one.
+      '--disable-gpu',
+    ],
+    // Tests emit signals in the worker, and vitest ends it with one.
+    handleSIGHUP: false,
+    handleSIGINT: false,
+    handleSIGTERM: false,
   })
 }
 
@@ -28,11 +77,4 @@ export async function openFirefox(downloads: string): Promise<Browser> {
 
 function pathOf(command: string): string {
   return execFileSync('sh', ['-c', `command -v ${command}`], { encoding: 'utf8' }).trim()
-}
-
-/** Like launchBrowser(), but it is closed when the test ends. */
-export async function openBrowser(hosts: readonly string[] = []): Promise<Browser> {
-  const browser = await launchBrowser(hosts)
-  onTestFinished(() => browser.close())
-  return browser
 }

@@ -9,23 +9,29 @@ import {
   runCommand,
   withoutProgress,
 } from './run-command.js'
+import { WorkerWatch } from './worker-watch.js'
+
+/** Only guards against a command that hangs. */
+const commandMsMax = 180_000
 
 let host: LineProcess | undefined
 let isBusy = false
 
 /**
  * For commands that end by themselves and print text. While one runs, others get their own processes, so that they really run at
- * the same time.
+ * the same time. So does a command with NODE_OPTIONS, which apply only to a new process.
  */
 export async function runHosted(
   command: string,
   args: readonly string[],
   { input = '', ...options }: CommandOptions & { readonly input?: string | Buffer | undefined } = {},
 ): Promise<CommandResult> {
-  if (isBusy) return runCommand(command, args, { input, ...options })
+  if (isBusy || options.env?.['NODE_OPTIONS'] !== undefined)
+    return runCommand(command, args, { input, ...options })
   isBusy = true
+  const timer = setTimeout(() => host?.signal('SIGKILL'), commandMsMax)
   try {
-    host ??= new LineProcess(process.execPath, [join(import.meta.dirname, 'command-host-process.mjs')])
+    host ??= await WorkerWatch.get().share(startHost)
     const { stderr, ...result } = await host.call<CommandResult>({
       path: builtCommand(command),
       args,
@@ -39,6 +45,11 @@ export async function runHosted(
     host = undefined
     throw error
   } finally {
+    clearTimeout(timer)
     isBusy = false
   }
+}
+
+function startHost(): LineProcess {
+  return new LineProcess(process.execPath, [join(import.meta.dirname, 'command-host-process.mjs')])
 }

@@ -5,10 +5,14 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { workspaceFolder } from '../cluster/workspace-programs.js'
 import { builtCommand } from './built-command.js'
+import { runHosted } from './command-host.js'
 import { environmentOf } from './run-command.js'
 
 /** Only guards against hangs. */
 const commandMsMax = 180_000
+
+/** One of our commands, with words that mean nothing special to a shell, and maybe a comment. It needs no process of its own. */
+const plainCommand = /^(?:npx )?(backpack(?!-rsync)[\w-]*)( [\w@%+=:,./ -]*?)(?: +#.*)?$/
 
 /** The commands of each section, by its heading. */
 export type PageSections = ReadonlyMap<string, readonly string[]>
@@ -74,14 +78,22 @@ export interface PageSurroundings {
 
 /** Resolves with what it printed. Rejects when it fails; then the error has `code`, `stdout` and `stderr`. */
 export async function runAsTyped(command: string, { root, here, env }: PageSurroundings): Promise<string> {
-  let text = command
-    .replaceAll(
-      /^(?:npx )?(backpack[\w-]*) /gm,
-      (_, name: string) =>
-        `'${name === 'backpack-rsync' ? 'sh' : process.execPath}' '${builtCommand(name)}' `,
-    )
-    .replaceAll(/(?<= )\/(?=(?:var\/lib|backup|mnt|opt)\/)/g, `${root}/`)
-  for (const [typed, meant] of here ?? []) text = text.replaceAll(typed, meant)
+  const localize = (text: string) => {
+    let local = text.replaceAll(/(?<= )\/(?=(?:var\/lib|backup|mnt|opt)\/)/g, `${root}/`)
+    for (const [typed, meant] of here ?? []) local = local.replaceAll(typed, meant)
+    return local
+  }
+  const [, name, words = ''] = plainCommand.exec(localize(command)) ?? []
+  if (name !== undefined) {
+    const result = await runHosted(name, words.split(' ').filter(Boolean), { cwd: root, env: env ?? {} })
+    if (result.code === 0) return result.stdout
+    throw Object.assign(new Error(`${command} failed:\n${result.stderr}${result.stdout}`), result)
+  }
+  const text = localize(command).replaceAll(
+    /^(?:npx )?(backpack[\w-]*) /gm,
+    (_, program: string) =>
+      `'${program === 'backpack-rsync' ? 'sh' : process.execPath}' '${builtCommand(program)}' `,
+  )
   const options = { cwd: root, env: environmentOf({ env }), timeout: commandMsMax }
   try {
     return (await promisify(execFile)('sh', ['-c', `${mountpoint}\n${text}`], options)).stdout

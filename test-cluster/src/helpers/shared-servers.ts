@@ -1,16 +1,38 @@
+// ZooKeeper takes longer to start than most tests take, so the files of one worker use the same server, one after the other.
 import { afterAll, beforeAll } from 'vitest'
+import { type ClusterTree, openTree } from '../../../packages/cluster-model/src/index.js'
 import { RedisProcess } from '../servers/redis-process.js'
 import { ZooKeeperEnsemble } from '../servers/zookeeper-ensemble.js'
+import { WorkerWatch } from './worker-watch.js'
 
-/** One ZooKeeper and some Redis servers for all tests of a file, as options of a LocalCluster. Call it at the top of the file. */
+let shared: ZooKeeperEnsemble | undefined
+
+/** This worker's ZooKeeper, from which all znodes were removed. Do not close it. A test that kills or freezes a server starts its own. */
+export async function emptyZooKeeper(): Promise<ZooKeeperEnsemble> {
+  if (shared === undefined) return (shared = await WorkerWatch.get().share(() => ZooKeeperEnsemble.start()))
+  await using tree = await openTree(
+    { zookeeper: shared.connectString, root: '/' },
+    { sessionTimeoutMs: 10_000 },
+  )
+  for (const name of (await tree.children('/')) ?? [])
+    if (name !== 'zookeeper') await removeAll(tree, `/${name}`)
+  return shared
+}
+
+/** An empty ZooKeeper and some Redis servers for all tests of a file, as options of a LocalCluster. Call it at the top of the file. */
 export function sharedServers({ redis }: { redis: number }) {
   const servers = {} as { zooKeeper: ZooKeeperEnsemble; redis: RedisProcess[] }
   beforeAll(async () => {
-    servers.zooKeeper = await ZooKeeperEnsemble.start()
+    servers.zooKeeper = await emptyZooKeeper()
     servers.redis = await Promise.all(Array.from({ length: redis }, () => RedisProcess.start()))
   })
   afterAll(async () => {
-    await Promise.all([servers.zooKeeper, ...servers.redis].map((server) => server.close()))
+    await Promise.all(servers.redis.map((server) => server.close()))
   })
   return servers
+}
+
+async function removeAll(tree: ClusterTree, path: string): Promise<void> {
+  await Promise.all(((await tree.children(path)) ?? []).map((name) => removeAll(tree, `${path}/${name}`)))
+  await tree.remove(path)
 }

@@ -10,11 +10,11 @@ const testFiles = [
   'packages/coordinator/test/server/backup/round-trip.slow.test.ts',
   'packages/coordinator/test/server/copies.slow.test.ts',
   'packages/coordinator/test/server/disks/shards.slow.test.ts',
-  'packages/coordinator/test/server/disks/years.slow.test.ts',
+  'packages/coordinator/test/server/disks/years.release.test.ts',
   'packages/coordinator/test/server/takeover/growing.slow.test.ts',
   'packages/store/test/cli/operations-docs.slow.test.ts',
   'test-cluster/test/operations/operations-cluster.slow.test.ts',
-  'tools/test/s3-clients/programs.slow.test.ts',
+  'tools/test/s3-clients/programs.release.test.ts',
 ]
 
 test('each procedure with commands has a unique heading, and a test that runs it', () => {

@@ -1,8 +1,9 @@
+// @module-tag flock
 // @module-tag linux
 import type { AuditRecord } from '@backpack/cluster-model'
-import { runCommand } from '@backpack/test-cluster/run-command'
 import { canMount, fillDisk, mountSmallDisk } from '@backpack/test-cluster/small-disk'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
+import { runHosted } from '@backpack/test-cluster/command-host'
 import { statSync } from 'node:fs'
 import { hostname, userInfo } from 'node:os'
 import { join } from 'node:path'
@@ -11,7 +12,7 @@ import { requestLogFile } from '../helpers/request-log-file.js'
 import { key, keyVariables, started, startedCommand } from '../server/started.js'
 
 async function audit(directory: string, ...args: string[]): Promise<AuditRecord[]> {
-  const { stdout, code } = await runCommand('backpack', ['audit', '--file', directory, '--json', ...args])
+  const { stdout, code } = await runHosted('backpack', ['audit', '--file', directory, '--json', ...args])
   expect(code).toBe(0)
   return stdout.split('\n').flatMap((line) => (line === '' ? [] : (JSON.parse(line) as AuditRecord)))
 }
@@ -44,7 +45,7 @@ test('the owner of a server learns who changed what, and which key deleted an ob
   await expect.poll(() => signed.status('DELETE', '/other'), { timeout: 60_000, interval: 200 }).toBe(204)
   await stop()
   const env = { SUDO_USER: 'olga', SSH_CONNECTION: '192.0.2.7 50000 192.0.2.1 22' }
-  await runCommand('backpack', ['key', 'revoke', 'app', '--file', directory], { env })
+  await runHosted('backpack', ['key', 'revoke', 'app', '--file', directory], { env })
 
   const all = await audit(directory)
   const local = { user: userInfo().username, host: hostname() }
@@ -74,7 +75,7 @@ test('the owner of a server learns who changed what, and which key deleted an ob
   expect(await audit(directory, '--key', 'spare', '--bucket', 'photos')).toMatchObject([
     { action: 'access-granted', after: 'read', outcome: 'done' },
   ])
-  const { stdout } = await runCommand('backpack-cluster', ['audit', '--file', directory])
+  const { stdout } = await runHosted('backpack-cluster', ['audit', '--file', directory])
   expect(stdout).toMatch(
     /key app +s3, 127\.0\.0\.1 +setting-changed bucket other, lifecycle: none -> .*a\\u009b2Jb/,
   )
@@ -83,7 +84,7 @@ test('the owner of a server learns who changed what, and which key deleted an ob
     expect.objectContaining({ key: 'app', operation: 'DeleteObject', name: 'cat.jpg', status: 204 }),
   )
   expect(JSON.stringify(all) + requests.text()).not.toContain(key.secretAccessKey)
-  const refused = await runCommand('backpack', ['audit', '--file', directory, '--since', 'yesterday'])
+  const refused = await runHosted('backpack', ['audit', '--file', directory, '--since', 'yesterday'])
   expect(refused).toMatchObject({
     code: 2,
     stdout: '',
@@ -100,7 +101,7 @@ test.skipIf(!canMount())('on a full disk, a command revokes a key and records th
   await expect.poll(ballastBytes, { timeout: 60_000 }).toBe(1024 ** 2)
   fillDisk(disk.path)
   expect(await server.status('GET', '/photos/a')).toBe(404)
-  expect(await runCommand('backpack', ['key', 'revoke', 'app', '--file', directory])).toMatchObject({
+  expect(await runHosted('backpack', ['key', 'revoke', 'app', '--file', directory])).toMatchObject({
     code: 0,
   })
   await expect.poll(() => server.status('GET', '/photos/a'), { timeout: 60_000 }).toBe(403)

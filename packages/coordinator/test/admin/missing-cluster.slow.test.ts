@@ -2,16 +2,16 @@
 // @module-tag zookeeper
 import { startCommand } from '@backpack/test-cluster/run-command'
 import { freePort } from '@backpack/test-cluster/servers/free-port'
-import { ZooKeeperEnsemble } from '@backpack/test-cluster/servers/zookeeper-ensemble'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import type { ZooKeeperEnsemble } from '@backpack/test-cluster/servers/zookeeper-ensemble'
+import { emptyZooKeeper } from '@backpack/test-cluster/shared-servers'
+import { beforeAll, expect, test } from 'vitest'
 import { backpackCluster } from './backpack-cluster.js'
 
 let zooKeeper: ZooKeeperEnsemble
 
 beforeAll(async () => {
-  zooKeeper = await ZooKeeperEnsemble.start()
+  zooKeeper = await emptyZooKeeper()
 })
-afterAll(() => zooKeeper.close())
 
 const run = (root: string, ...args: string[]) =>
   backpackCluster([...args, '--zookeeper', zooKeeper.connectString, '--root', root])

@@ -3,8 +3,9 @@ import { treePaths } from '@backpack/cluster-model'
 import type { Finding } from '@backpack/command-line'
 import { Secret } from '@backpack/protocol'
 import { runHosted } from '@backpack/test-cluster/command-host'
-import { runCommand, startCommand } from '@backpack/test-cluster/run-command'
+import { startCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
+import { untilSettled } from '@backpack/test-cluster/until-settled'
 import { randomBytes } from 'node:crypto'
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmdirSync } from 'node:fs'
 import { join } from 'node:path'
@@ -16,7 +17,7 @@ import { withCore } from '../../src/admin/with-core.js'
 import { signTasks } from '../../src/core/index.js'
 import { libraryBucket } from '../../src/library-bucket.js'
 import type { StoreSettings } from '../../src/server.js'
-import { keysOnDisk, started, startedCommand, untilCompared } from '../server/started.js'
+import { keysOnDisk, started, startedCommand } from '../server/started.js'
 import { backpackCluster } from './backpack-cluster.js'
 
 const photoBytes = 200_000
@@ -31,7 +32,7 @@ async function serverWithTrash(store: StoreSettings = {}) {
   expect(await server.status('PUT', '/photos/kept', 'kept')).toBe(200)
   expect(await server.status('PUT', '/photos/gone', randomBytes(photoBytes))).toBe(200)
   expect(await server.status('DELETE', '/photos/gone')).toBe(204)
-  await untilCompared(directory)
+  await untilSettled(directory)
   const backpack = (words: string) => runHosted('backpack', [...words.split(' '), '--file', directory])
   const json = async <Result>(words: string) => {
     const { code, stdout, stderr } = await backpack(`${words} --json`)
@@ -90,9 +91,9 @@ test('a stopped server gets keys, a repair and its object back, and none of it i
 
   // ./data is the default, whatever cluster the environment names.
   const here = { cwd: root, env: { BACKPACK_ZOOKEEPER: ':' } }
-  expect((await runCommand('backpack', ['key', 'create', '8080', '--admin'], here)).code).toBe(0)
+  expect((await runHosted('backpack', ['key', 'create', '8080', '--admin'], here)).code).toBe(0)
   expect((await backpack('key list')).stdout).toContain('8080')
-  const status = await runCommand('backpack', ['status'], here)
+  const status = await runHosted('backpack', ['status'], here)
   expect(status).toMatchObject({ code: 0, stdout: expect.stringContaining('backpack start data') as string })
   expect(status.stdout).not.toMatch(/CRITICAL|DOWN/)
   expect((await backpackCluster(['status', '--file', directory])).stdout).toContain('CRITICAL')

@@ -1,6 +1,6 @@
 // `backpack trash empty` on a running and on a stopped server.
-import { runCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
+import { runHosted } from '@backpack/test-cluster/command-host'
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
@@ -18,7 +18,7 @@ function onDisk(directory: string, ...texts: string[]): string[] {
 
 test("it frees one bucket's trash with the parts of its objects, and later that of a removed bucket", async () => {
   const directory = join(temporaryDirectory(), 'data')
-  const backpack = (...args: string[]) => runCommand('backpack', [...args, '--file', directory])
+  const backpack = (...args: string[]) => runHosted('backpack', [...args, '--file', directory])
   const { request, status, get, close } = await started({ directory, store: { keepDeletedMs: 86_400_000 } })
   await status('PUT', '/other')
   for (const path of ['/photos/stays', '/photos/deleted', '/other/spared'])

@@ -5,7 +5,8 @@ import { type CommandResult } from '@backpack/test-cluster/run-command'
 import { RedisQueue } from '@backpack/cluster-model'
 import { freePort } from '@backpack/test-cluster/servers/free-port'
 import { RedisProcess } from '@backpack/test-cluster/servers/redis-process'
-import { ZooKeeperEnsemble } from '@backpack/test-cluster/servers/zookeeper-ensemble'
+import type { ZooKeeperEnsemble } from '@backpack/test-cluster/servers/zookeeper-ensemble'
+import { emptyZooKeeper } from '@backpack/test-cluster/shared-servers'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { backpackCluster } from './backpack-cluster.js'
 
@@ -15,16 +16,13 @@ let zooKeeper: ZooKeeperEnsemble
 let redis: RedisProcess
 
 beforeAll(async () => {
-  zooKeeper = await ZooKeeperEnsemble.start()
+  zooKeeper = await emptyZooKeeper()
   redis = await RedisProcess.start()
   const dead = `127.0.0.1:${await freePort()}`
   const { stdout } = await run('init', `${redis.address},${dead}`)
   expect(stdout).toBe('Servers map initialized\nShards map initialized\nQueue initialized\n')
 })
-afterAll(async () => {
-  await redis.close()
-  await zooKeeper.close()
-})
+afterAll(() => redis.close())
 
 function run(...args: string[]): Promise<CommandResult> {
   return backpackCluster(args, {

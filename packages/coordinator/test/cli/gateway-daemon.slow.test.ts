@@ -7,7 +7,8 @@ import { runHosted } from '@backpack/test-cluster/command-host'
 import { type RunningCommand, runCommand, startCommand } from '@backpack/test-cluster/run-command'
 import { freePort } from '@backpack/test-cluster/servers/free-port'
 import { RedisProcess } from '@backpack/test-cluster/servers/redis-process'
-import { ZooKeeperEnsemble } from '@backpack/test-cluster/servers/zookeeper-ensemble'
+import type { ZooKeeperEnsemble } from '@backpack/test-cluster/servers/zookeeper-ensemble'
+import { emptyZooKeeper } from '@backpack/test-cluster/shared-servers'
 import { symlinkSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
@@ -24,16 +25,13 @@ let place: string[] = []
 let configFile = ''
 
 beforeAll(async () => {
-  zooKeeper = await ZooKeeperEnsemble.start()
+  zooKeeper = await emptyZooKeeper()
   redis = await RedisProcess.start()
   place = [zooKeeper.connectString, '/gateway']
   const done = await runHosted(`${bin}-init`, [...place, 'queue', redis.address])
   expect(done.code, done.stderr).toBe(0)
 })
-afterAll(async () => {
-  await redis.close()
-  await zooKeeper.close()
-})
+afterAll(() => redis.close())
 
 /** The file is a symlink: the watcher misses changes to its target, so only SIGHUP loads them. */
 let target = ''

@@ -6,21 +6,21 @@ import { runHosted } from '@backpack/test-cluster/command-host'
 import { type GuardedRedis, startGuardedRedis } from '@backpack/test-cluster/guarded-redis'
 import { jsonOf, send } from '@backpack/test-cluster/http-request'
 import { type RunningCommand, startCommand } from '@backpack/test-cluster/run-command'
-import { ZooKeeperEnsemble } from '@backpack/test-cluster/servers/zookeeper-ensemble'
+import type { ZooKeeperEnsemble } from '@backpack/test-cluster/servers/zookeeper-ensemble'
+import { emptyZooKeeper } from '@backpack/test-cluster/shared-servers'
 import { StoreNode } from '@backpack/test-cluster/store-node'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { until } from '@backpack/test-cluster/until'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { beforeAll, expect, test } from 'vitest'
 
 let zooKeeper: ZooKeeperEnsemble
 let roots = 0
 
 beforeAll(async () => {
-  zooKeeper = await ZooKeeperEnsemble.start()
+  zooKeeper = await emptyZooKeeper()
 })
-afterAll(() => zooKeeper.close())
 
 /** A shard of two stores. Returns the first two arguments of every daemon. */
 async function cluster(redisPort: number): Promise<{ place: string[]; nodes: StoreNode[] }> {

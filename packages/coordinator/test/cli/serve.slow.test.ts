@@ -8,7 +8,8 @@ import { StoreNode } from '@backpack/test-cluster/store-node'
 import { runHosted } from '@backpack/test-cluster/command-host'
 import { type RunningCommand, runCommand, startCommand } from '@backpack/test-cluster/run-command'
 import { RedisProcess } from '@backpack/test-cluster/servers/redis-process'
-import { ZooKeeperEnsemble } from '@backpack/test-cluster/servers/zookeeper-ensemble'
+import type { ZooKeeperEnsemble } from '@backpack/test-cluster/servers/zookeeper-ensemble'
+import { emptyZooKeeper } from '@backpack/test-cluster/shared-servers'
 import { makeCertificate } from '@backpack/test-cluster/make-certificate'
 import { once } from 'node:events'
 import { renameSync, symlinkSync } from 'node:fs'
@@ -28,13 +29,10 @@ let redis: RedisProcess
 let roots = 0
 
 beforeAll(async () => {
-  zooKeeper = await ZooKeeperEnsemble.start()
+  zooKeeper = await emptyZooKeeper()
   redis = await RedisProcess.start()
 })
-afterAll(async () => {
-  await redis.close()
-  await zooKeeper.close()
-})
+afterAll(() => redis.close())
 
 /** A separate root with one shard of two stores; returns the leading arguments. */
 async function cluster(): Promise<{ place: string[]; nodes: StoreNode[] }> {

@@ -18,7 +18,7 @@ export async function openConsole(options: BackpackOptions = {}, host = '127.0.0
   onTestFinished(() => server.close())
   const { port } = new URL(server.url)
   const origin = `http://${host}:${port}`
-  const browser = await launch(['console.test'])
+  const browser = await launch()
   const viewport = { width: 1_280, height: 800 }
   const page = await (
     await browser.newContext({ viewport, locale: 'en-US', timezoneId: 'UTC', hasTouch: host !== '127.0.0.1' })
@@ -70,10 +70,14 @@ export async function checkPage(page: Page): Promise<void> {
   // What disappears during the check would leave axe-core with a detached element.
   const passing = page.locator('[data-notice]:not(.critical), .uploads:not(:has(ul)), .task')
   await expect.poll(() => passing.count()).toBe(0)
-  await page.evaluate(`${axe.source}; 0`)
-  for (const colorScheme of ['dark', 'light'] as const) {
+  if (await page.evaluate("typeof axe === 'undefined'")) await page.evaluate(`${axe.source}; 0`)
+  // The schemes differ only in their colours, so the other rules run once.
+  for (const [colorScheme, options] of [
+    ['dark', "{ runOnly: ['cat.color'] }"],
+    ['light', '{}'],
+  ] as const) {
     await page.emulateMedia({ colorScheme })
-    const { violations } = await page.evaluate<axe.AxeResults>('axe.run()')
+    const { violations } = await page.evaluate<axe.AxeResults>(`axe.run(document, ${options})`)
     expect(violations.map(({ id, nodes }) => `${id}: ${nodes.map(({ html }) => html).join()}`)).toEqual([])
   }
   await expect.poll(() => page.evaluate('document.documentElement.scrollWidth <= innerWidth')).toBe(true)

@@ -2,15 +2,14 @@
 // @module-tag zookeeper
 import { addBucket, openTree, readModelNodes, restoreModel, treePaths } from '@backpack/cluster-model'
 import type { CreatedKey, Usage } from '@backpack/console'
-import { ZooKeeperEnsemble } from '@backpack/test-cluster/servers/zookeeper-ensemble'
+import { emptyZooKeeper } from '@backpack/test-cluster/shared-servers'
 import { coordinate } from '@backpack/test-cluster/small-cluster'
 import { until } from '@backpack/test-cluster/until'
 import { expect, onTestFinished, test } from 'vitest'
 import { anonymous, type Sent, smallS3 } from '../api/s3/small-s3.js'
 
 test('edits apply on every coordinator, and the counts survive their leader', async () => {
-  const zooKeeper = await ZooKeeperEnsemble.start()
-  onTestFinished(() => zooKeeper.close())
+  const zooKeeper = await emptyZooKeeper()
   const {
     ask,
     outcome,

@@ -27,7 +27,7 @@ test('no node or tier serves a variant of a deleted photo, except the cache unti
   onTestFinished(() => requests.close())
   const kept = new StoredVariants(requests)
   const photo = await jpegOf(120, 80)
-  const paths: string[] = []
+  const goneByPath = new Map<string, number>()
   const live = async (number: number) => {
     const inBucket = number % 2 === 0
     const key = String(number)
@@ -50,13 +50,12 @@ test('no node or tier serves a variant of a deleted photo, except the cache unti
     expect(after.map(({ status }) => status)).toEqual([gone, gone, gone])
     for (const { status } of await meanwhile) expect([200, gone]).toContain(status)
     expect(await Promise.all(['w=10', 'w=20', 'w=30'].map(holders))).toEqual([0, 0, 0])
-    paths.push(path)
+    goneByPath.set(path, gone)
   }
   for (let first = 0; first < count; first += atOnce)
     await Promise.all(Array.from({ length: atOnce }, (_, at) => live(first + at)))
   // This is the guaranteed time.
   await setTimeout(cacheValidSeconds * 1000)
-  for (const path of paths)
-    for (const size of ['w=10', 'w=30'])
-      expect([404, 410]).toContain((await cached(`${path}?${size}`)).status)
+  for (const [path, gone] of goneByPath)
+    for (const size of ['w=10', 'w=30']) expect((await cached(`${path}?${size}`)).status).toBe(gone)
 })

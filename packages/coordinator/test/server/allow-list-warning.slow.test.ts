@@ -1,5 +1,5 @@
-import { runCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
+import { runHosted } from '@backpack/test-cluster/command-host'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
@@ -15,7 +15,7 @@ test.for([
   const [directory, file] = [temporaryDirectory(), join(temporaryDirectory(), 'images.yaml')]
   writeFileSync(file, config)
   const { message } = await startedCommand([directory, ...args, '--images-config', file], keyVariables)
-  const { stdout } = await runCommand('backpack-cluster', [
+  const { stdout } = await runHosted('backpack-cluster', [
     'doctor',
     '--file',
     join(directory, 'cluster.json'),

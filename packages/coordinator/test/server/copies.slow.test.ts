@@ -3,13 +3,14 @@ import { openTree, readCluster, replaceServer } from '@backpack/cluster-model'
 import { silentLog } from '@backpack/system'
 import { startDaemon, Store } from '@backpack/store'
 import { readProcedures, runAsTyped } from '@backpack/test-cluster/page-commands'
-import { runCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
+import { runHosted } from '@backpack/test-cluster/command-host'
+import { untilSettled } from '@backpack/test-cluster/until-settled'
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { startBackpack } from '../../src/server.js'
-import { keysOnDisk, started, untilCompared } from './started.js'
+import { keysOnDisk, started } from './started.js'
 
 const clusterSecret = 'the secret of this cluster'
 const patiently = { timeout: 60_000, interval: 200 }
@@ -76,7 +77,7 @@ test('an unmounted disk is not written to, and catches up when it returns', asyn
   const options = { directory, disks: [a, b] }
   const first = await started(options)
   expect(await first.status('PUT', '/photos/1', 'one')).toBe(200)
-  await untilCompared(directory)
+  await untilSettled(directory)
   await first.close()
   expect(existsSync(join(directory, 'store-1'))).toBe(false)
 
@@ -93,7 +94,7 @@ test('a disk that disappears while the server runs is closed, and taken back whe
   const { directory, a, b } = machine()
   const { status, get, keys } = await started({ directory, disks: [a, b] })
   expect(await status('PUT', '/photos/1', 'one')).toBe(200)
-  await untilCompared(directory)
+  await untilSettled(directory)
 
   unmount(a)
   expect(await status('PUT', '/photos/2', 'two')).toBe(200)
@@ -109,7 +110,7 @@ test('a new disk at the place of a lost one is filled after server replace', asy
   const { directory, a, b } = machine()
   expect(await (await started({ directory, disks: [a, b] })).status('PUT', '/photos/1', 'one')).toBe(200)
   unmount(b)
-  const replaced = await runCommand('backpack-cluster', ['server', 'replace', '2', b, '--file', directory])
+  const replaced = await runHosted('backpack-cluster', ['server', 'replace', '2', b, '--file', directory])
   expect(replaced.code, replaced.stderr).toBe(0)
   await expect.poll(() => keysOnDisk(b), patiently).toEqual(['1'])
 })

@@ -1,4 +1,5 @@
 // Servers on real file systems that another program has filled.
+// @module-tag flock
 // @module-tag linux
 import { readRetention } from '@backpack/cluster-model'
 import { startCommand } from '@backpack/test-cluster/run-command'

@@ -1,13 +1,13 @@
 import { readRemovedBuckets } from '@backpack/cluster-model'
-import { runCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { until } from '@backpack/test-cluster/until'
+import { runHosted } from '@backpack/test-cluster/command-host'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { editModel, s3, startServer, untilCopyHas } from './takeover/servers.js'
 
 async function backpack(...args: string[]): Promise<string> {
-  const { code, stdout, stderr } = await runCommand('backpack', args)
+  const { code, stdout, stderr } = await runHosted('backpack', args)
   expect(code, stdout + stderr).toBe(0)
   return stdout
 }

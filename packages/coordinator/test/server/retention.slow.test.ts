@@ -3,8 +3,8 @@ import { initCluster, openTree, readRetention, restoreModel, saveModel } from '@
 import { defaultRetention, Secret, signDaemonRequest } from '@backpack/protocol'
 import { Store } from '@backpack/store'
 import { silentLog } from '@backpack/system'
-import { runCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
+import { runHosted } from '@backpack/test-cluster/command-host'
 import { mkdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { crc32 } from 'node:zlib'
@@ -25,7 +25,7 @@ const dayMs = 86_400_000
 const newDirectory = () => join(temporaryDirectory(), 'data')
 
 async function backpack(...args: string[]) {
-  const result = await runCommand('backpack', args)
+  const result = await runHosted('backpack', args)
   expect(result.code, result.stderr).toBe(0)
   return result
 }
@@ -81,12 +81,12 @@ test('a new server keeps deleted objects for 7 days, says so, and the command ch
     ['--keep-deleted', '2d', '--erase-after', '1d'],
     ['--default', '--keep-deleted', '1d'],
   ])
-    expect((await runCommand('backpack', ['retention', ...args, ...file])).code).toBe(2)
+    expect((await runHosted('backpack', ['retention', ...args, ...file])).code).toBe(2)
   await backpack('retention', '--keep-deleted', '0', '--dry-run', ...file)
   expect((await backpack('retention', ...file)).stdout).toContain('for 30 days')
   await backpack('retention', '--keep-deleted', '0', ...file)
   expect(formatsIn(directory)).toEqual([1, 1])
-  expect((await runCommand('backpack', ['doctor', ...file])).stdout).toContain('backpack retention --default')
+  expect((await runHosted('backpack', ['doctor', ...file])).stdout).toContain('backpack retention --default')
   expect(await startOnce(directory)).not.toHaveProperty('keepDeletedMs')
 })
 

@@ -1,7 +1,8 @@
 // A server on a real file system that fills up and grows.
+// @module-tag flock
 // @module-tag linux
-import { runCommand } from '@backpack/test-cluster/run-command'
 import { canMount, fillDisk, mountSmallDisk } from '@backpack/test-cluster/small-disk'
+import { runHosted } from '@backpack/test-cluster/command-host'
 import { randomBytes } from 'node:crypto'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
@@ -74,7 +75,7 @@ describe.skipIf(!canMount())('on a full disk of 100 MB', () => {
     await expect
       .poll(first.critical, patiently)
       .toEqual([expect.stringMatching(/The trash holds 4\d.* MB .*`backpack trash empty BUCKET --yes`/)])
-    const emptied = await runCommand('backpack', ['trash', 'empty', 'photos', '--yes', '--file', directory])
+    const emptied = await runHosted('backpack', ['trash', 'empty', 'photos', '--yes', '--file', directory])
     expect(emptied).toMatchObject({ code: 0, stdout: expect.stringMatching(/freed 4\d.* MB/) as string })
     await expect.poll(() => first.status('PUT', '/photos/new', randomBytes(20_000_000)), patiently).toBe(200)
   })

@@ -1,9 +1,6 @@
 // Servers that end with the test.
-import { FileTree, treePaths } from '@backpack/cluster-model'
 import { startCommand } from '@backpack/test-cluster/run-command'
-import { until } from '@backpack/test-cluster/until'
 import { Store } from '@backpack/store'
-import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
 import { type BackpackOptions, startBackpack } from '../../src/server.js'
 import { type Credentials, s3Client } from './s3-client.js'
@@ -34,13 +31,4 @@ export async function keysOnDisk(path: string): Promise<string[]> {
   const keys: string[] = []
   for await (const { info } of store.scan()) keys.push(info.name.replace(/^-\/b\/photos(?:\.\.\w+)?\//, ''))
   return keys.sort()
-}
-
-/** Until the two stores of a new server have been compared, neither can stand in for the other. */
-export async function untilCompared(directory: string): Promise<void> {
-  await using tree = await FileTree.open({ path: join(directory, 'cluster.json') })
-  for (const id of [1, 2]) {
-    const record = async () => String((await tree.get(`${treePaths.lineage}/${id}`))?.data)
-    await until(async () => /^(?!.*problem).*"run"/.test(await record()), 'the comparison')
-  }
 }

@@ -3,8 +3,8 @@ import { DeadlineClock, deadlineMs } from '@backpack/test-cluster/deadline-clock
 import { Secret } from '@backpack/protocol'
 import { StoreNode } from '@backpack/test-cluster/store-node'
 import { until } from '@backpack/test-cluster/until'
-import { request as httpRequest } from 'node:http'
-import { expect, test } from 'vitest'
+import { Agent, request as httpRequest } from 'node:http'
+import { afterEach, expect, test } from 'vitest'
 import type { HttpNodeClient } from '../../src/http-node-client.js'
 import type { StoreNode as Node } from '../../src/node-client.js'
 import { httpNode, socketNode } from '../listening-node.js'
@@ -13,6 +13,10 @@ import { openClient } from '../open-client.js'
 const version = '0196f0a1b2c30001'
 const names = Array.from({ length: 100 }, (_, at) => `ü/${at}`)
 const wanted = names.map((name) => ({ name, version }))
+
+/** For the requests that proxies pass on. */
+const agent = new Agent({ keepAlive: true })
+afterEach(() => agent.destroy())
 
 const bodyOf = (at: number) => Buffer.alloc(at * 900, `${at} `)
 
@@ -55,7 +59,7 @@ test('a proxy may send a chunked response', async () => {
   const [source, target] = [await filledStore(), await StoreNode.start()]
   const proxy = await httpNode((incoming, response) => {
     const { method, url: path, headers } = incoming
-    const onward = httpRequest(source.url, { method, path, headers }, (reply) => {
+    const onward = httpRequest(source.url, { method, path, headers, agent }, (reply) => {
       const { 'content-length': _, ...kept } = reply.headers
       response.writeHead(reply.statusCode ?? 500, kept)
       reply.pipe(response)
@@ -78,7 +82,7 @@ test('a connection that the node has closed is replaced', async () => {
     }
     used.add(incoming.socket)
     const { method, url: path, headers } = incoming
-    const onward = httpRequest(source.url, { method, path, headers }, (reply) => {
+    const onward = httpRequest(source.url, { method, path, headers, agent }, (reply) => {
       response.writeHead(reply.statusCode ?? 500, reply.headers)
       reply.pipe(response)
     })

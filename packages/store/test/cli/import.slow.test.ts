@@ -118,7 +118,8 @@ test('photos keep the times of their files, unless the name was used later', asy
   expect(put.status).toBe(201)
   expect((await fetch(`${url}a.txt`, { method: 'DELETE' })).status).toBe(204)
   expect(await backpack(['import', root, '--url', url])).toMatchObject({ code: 0, stderr: '' })
-  const timeOf = async (name: string) => (await fetch(`${url}${name}`)).headers.get('last-modified')
+  const timeOf = async (name: string) =>
+    (await fetch(`${url}${name}`, { method: 'HEAD' })).headers.get('last-modified')
   expect(await timeOf('pets/1.jpg')).toBe(taken.toUTCString())
   expect(await timeOf('large.bin')).toBe(taken.toUTCString())
   expect(Date.parse((await timeOf('a.txt')) ?? '')).toBeGreaterThanOrEqual(startedAtMs)

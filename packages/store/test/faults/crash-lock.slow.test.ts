@@ -1,4 +1,5 @@
 // A process killed while it takes the directory's lock leaves nothing that keeps the next one out.
+// @module-tag flock
 import { readdirSync, utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'

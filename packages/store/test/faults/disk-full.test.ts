@@ -1,4 +1,5 @@
 // A full disk stops puts and nothing else: stored blobs are served, and puts work again once there is space.
+// @module-tag flock
 // @module-tag linux
 import { historyMarkerName } from '../../src/engine/recovery/open-directory.js'
 import { canMount, fillDisk, mountSmallDisk } from '@backpack/test-cluster/small-disk'

@@ -1,4 +1,5 @@
 // One writer per directory: a second one is told who holds it, and a writer that was killed holds nothing.
+// @module-tag flock
 import { readdirSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'

@@ -34,11 +34,9 @@ export async function runDaemon({ storeOptions, ...options }: RunOptions = {}): 
   const path = storeOptions?.path ?? temporaryDirectory()
   const store =
     options.store ?? (await Store.open({ reserveBytes: 0, compactGraceMs: 0, ...storeOptions, path }))
+  onTestFinished(() => store.close())
   const daemon = await startDaemon({ host: '127.0.0.1', port: 0, log: silentLog, ...options, store })
-  onTestFinished(async () => {
-    await daemon.drain()
-    await store.close()
-  })
+  onTestFinished(() => daemon.drain())
   return { ...daemon, store, path }
 }
 

@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { crc32 } from 'node:zlib'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import type { Store } from '../../src/index.js'
 import {
@@ -212,6 +212,7 @@ test('an error after which nothing could be stored ends the import at once', asy
   const daemon = await runDaemon()
   await daemon.drain()
   const target = new HttpTarget(new URL(daemon.url), { connectionsMax: copyConcurrency })
+  onTestFinished(() => target.close())
   await expect(runToEnd(new DirectorySource(root), target)).rejects.toMatchObject({ code: 'ECONNREFUSED' })
 })
 

@@ -1,4 +1,5 @@
 // A local queue and other processes: exclusive access, and the state after a kill or a failed disk write.
+// @module-tag flock
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

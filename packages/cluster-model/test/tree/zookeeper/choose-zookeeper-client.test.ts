@@ -20,7 +20,7 @@ test('an unknown value is refused with a list of the valid ones', async () => {
   })
 })
 
-// tools/test/install/node-versions.slow.test.ts provokes the first three with real installations.
+// tools/test/install/node-versions.release.test.ts provokes the first three with real installations.
 test.each([
   ['ERR_MODULE_NOT_FOUND', "Cannot find package 'zookeeper'", /is not installed.*g\+\+/],
   [

@@ -3,7 +3,8 @@
 // @module-tag zookeeper
 import { freePort } from '@backpack/test-cluster/servers/free-port'
 import { RedisProcess } from '@backpack/test-cluster/servers/redis-process'
-import { ZooKeeperEnsemble } from '@backpack/test-cluster/servers/zookeeper-ensemble'
+import type { ZooKeeperEnsemble } from '@backpack/test-cluster/servers/zookeeper-ensemble'
+import { emptyZooKeeper } from '@backpack/test-cluster/shared-servers'
 import { StoreNode } from '@backpack/test-cluster/store-node'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { judgeCondition } from '../../../src/admin/doctor/judge-condition.js'
@@ -23,13 +24,10 @@ let zooKeeper: ZooKeeperEnsemble
 let redis: RedisProcess
 
 beforeAll(async () => {
-  zooKeeper = await ZooKeeperEnsemble.start()
+  zooKeeper = await emptyZooKeeper()
   redis = await RedisProcess.start()
 })
-afterAll(async () => {
-  await redis.close()
-  await zooKeeper.close()
-})
+afterAll(() => redis.close())
 
 test('each line gives the problem and its remedy; a script gets the same', async () => {
   const env = { BACKPACK_ZOOKEEPER: zooKeeper.connectString, BACKPACK_ROOT: '/photos' }

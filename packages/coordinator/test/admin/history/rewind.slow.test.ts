@@ -1,11 +1,11 @@
-// The commands `rewind` and `trash list`. tools/test/s3-clients/rewind.slow.test.ts runs them on a server.
+// The commands `rewind` and `trash list`. tools/test/s3-clients/rewind.release.test.ts runs them on a server.
 // @module-tag zookeeper
 // @module-tag redis
 import { addBucket, readCluster, readModelNodes, removeBucket, treePaths } from '@backpack/cluster-model'
 import { LocalCluster, type LocalClusterOptions } from '@backpack/test-cluster/local-cluster'
 import { startCommand } from '@backpack/test-cluster/run-command'
 import { RedisProcess } from '@backpack/test-cluster/servers/redis-process'
-import { ZooKeeperEnsemble } from '@backpack/test-cluster/servers/zookeeper-ensemble'
+import { emptyZooKeeper } from '@backpack/test-cluster/shared-servers'
 import { coordinate } from '@backpack/test-cluster/small-cluster'
 import { until } from '@backpack/test-cluster/until'
 import { expect, onTestFinished, test } from 'vitest'
@@ -229,8 +229,8 @@ test('an interrupted rewind prints the command that completes it', async () => {
 })
 
 test('in a cluster with ZooKeeper and two shards, 90 photos return after a deletion and after the removal of their bucket', async () => {
-  const [zooKeeper, redis] = await Promise.all([ZooKeeperEnsemble.start(), RedisProcess.start()])
-  onTestFinished(async () => void (await Promise.all([zooKeeper.close(), redis.close()])))
+  const [zooKeeper, redis] = await Promise.all([emptyZooKeeper(), RedisProcess.start()])
+  onTestFinished(() => redis.close())
   const shards = { 1: ['1', '2'], 2: ['3', '4'] }
   const { cluster, run, bucket, untilKnown, remove, put, compact } = await photoCluster({
     zooKeeper,

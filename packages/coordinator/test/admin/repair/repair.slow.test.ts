@@ -1,15 +1,15 @@
 // `backpack-cluster repair` with a real replicator, on a model in a file and one in ZooKeeper.
 // @module-tag zookeeper
-import { ZooKeeperEnsemble } from '@backpack/test-cluster/servers/zookeeper-ensemble'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import type { ZooKeeperEnsemble } from '@backpack/test-cluster/servers/zookeeper-ensemble'
+import { emptyZooKeeper } from '@backpack/test-cluster/shared-servers'
+import { beforeAll, describe, expect, test } from 'vitest'
 import { startCluster } from '../cli-cluster.js'
 
 let zooKeeper: ZooKeeperEnsemble
 
 beforeAll(async () => {
-  zooKeeper = await ZooKeeperEnsemble.start()
+  zooKeeper = await emptyZooKeeper()
 })
-afterAll(() => zooKeeper.close())
 
 describe.each(['file', 'zookeeper'] as const)('with the model in a %s', (kind) => {
   test('reports the differences, repairs them, and reports that the nodes are equal', async () => {

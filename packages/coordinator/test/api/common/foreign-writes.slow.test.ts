@@ -22,7 +22,7 @@ describe('Chromium', () => {
       const gateway = await smallGateway({ nodesPerShard: [1] })
       const { gatewayPort } = gateway
       expect((await send(gatewayPort, 'PUT', '/upload/1/kept', { body: 'kept' })).status).toBe(200)
-      const browser = await openBrowser(['other.example', 'photos.example'])
+      const browser = await openBrowser()
       const elsewhere = await listenOnFreePort(
         createServer((_request, response) => {
           response.setHeader('Content-Type', 'text/html').end('<!doctype html><body>')
@@ -47,7 +47,7 @@ describe('Chromium', () => {
 
   it('uploads for a page of the gateway itself', async () => {
     const gateway = await smallGateway({ nodesPerShard: [1] })
-    const browser = await openBrowser(['photos.example'])
+    const browser = await openBrowser()
     const page = await browser.newPage()
     for (const host of ['127.0.0.1', 'photos.example']) {
       await page.goto(`http://${host}:${gateway.gatewayPort}/ping/`)

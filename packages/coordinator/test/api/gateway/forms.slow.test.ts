@@ -19,7 +19,7 @@ it('curl -F and a page in Chromium upload a photo', async () => {
   const target = `${gateway.gatewayUrl}/upload/1/curl`
   await promisify(execFile)('curl', ['-sS', '--fail', '-F', `photo=@${path}`, target])
   expect((await gateway.node('11').read('curl'))?.equals(photo)).toBe(true)
-  const page = await (await openBrowser([])).newPage()
+  const page = await (await openBrowser()).newPage()
   await page.goto(`${gateway.gatewayUrl}/ping/`)
   const upload = `(async () => {
     const form = new FormData()

@@ -1,7 +1,7 @@
 import { derivedKey, Secret, signedText, signText } from '@backpack/protocol'
 import { describe, expect, it } from 'vitest'
 import { send } from '@backpack/test-cluster/http-request'
-import { until } from '@backpack/test-cluster/until'
+import { untilSettled } from '@backpack/test-cluster/until-settled'
 import { type SmallGateway, smallGateway } from './small-gateway.js'
 import { sharedFixture } from '../../helpers/shared-fixture.js'
 
@@ -55,8 +55,7 @@ describe('a redirect', () => {
     const gateway = await smallGateway({ proxy })
     await put(gateway, '12')
     const uuid = gateway.node('12').store.uuid ?? ''
-    const known = () => gateway.coordinator.snapshot.servers.get('12')?.storeUuid === uuid
-    await until(known, 'the gateway knows which store it is')
+    await untilSettled(gateway)
     const key = derivedKey(new Secret(token), 'link', uuid)
     for (const method of ['GET', 'HEAD']) {
       const beforeSeconds = Math.floor(Date.now() / 1000)

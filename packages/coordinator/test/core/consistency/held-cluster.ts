@@ -113,7 +113,7 @@ class TreeLink {
           tree[name](path, () => (this.#state === 'connected' ? changed() : this.#missed.add(changed)))
       if (typeof value !== 'function') return value
       return (...args: unknown[]): unknown => {
-        if (this.#state === 'cut' && name !== 'onState')
+        if (this.#state === 'cut' && tree.state !== 'closed' && name !== 'onState')
           return Promise.reject(new ClusterError('TREE_AWAY', 'The link is cut'))
         if (args[0] === treePaths.bucketsMap) this.set('connected')
         return Reflect.apply(value, tree, args)

@@ -4,6 +4,7 @@ import { readPage } from '@backpack/test-cluster/page-commands'
 import { startCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { until } from '@backpack/test-cluster/until'
+import { untilSettled } from '@backpack/test-cluster/until-settled'
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
@@ -19,9 +20,7 @@ test('commands name a namespace that no bucket has, and `bucket add --namespace`
   const { namespace } = coordinator.snapshot.buckets.get('photos')!
   await removeBucket(tree, { name: 'photos' })
   // Otherwise the servers could change after the save, and the restore would be refused for that reason.
-  const hasUuids = () =>
-    [...coordinator.snapshot.servers.values()].every(({ storeUuid }) => storeUuid !== undefined)
-  await until(hasUuids, 'the UUIDs of the stores are published')
+  await untilSettled({ tree, coordinator })
   const saved = join(temporaryDirectory(), 'model.json')
   await saveModel(tree, saved)
   await tree.remove(treePaths.bucketsMap)

@@ -1,9 +1,10 @@
 // The completeness of a bucket's history, as real stores and a replicator record it.
 import type { Core } from '../../../src/core/index.js'
-import { addBucket, addShard, epochRecordCodec, readIfValid, treePaths } from '@backpack/cluster-model'
+import { addBucket, addShard } from '@backpack/cluster-model'
 import { LocalCluster, type LocalClusterOptions, versionOf } from '@backpack/test-cluster/local-cluster'
 import { coordinate, patientLimits } from '@backpack/test-cluster/small-cluster'
 import { until } from '@backpack/test-cluster/until'
+import { untilSettled } from '@backpack/test-cluster/until-settled'
 import { msOfVersion } from '@backpack/protocol'
 import { expect, test } from 'vitest'
 
@@ -17,13 +18,6 @@ async function start(options: LocalClusterOptions = {}) {
   const photos = coordinator.bucket('photos')
   const isUp = (id: string) =>
     (coordinator.core as Core).status.figures().nodes.some((node) => node.id === id && node.isUp)
-  const isRepaired = async (id: string) => {
-    // Until the leader has published the UUID of a wiped store, the store counts as replaced.
-    const { uuid } = cluster.store(id).store
-    if ((coordinator.snapshot.servers.get(id)?.storeUuid ?? uuid) !== uuid) return false
-    const record = await readIfValid(cluster.tree, `${treePaths.lineage}/${id}`, epochRecordCodec)
-    return record?.run === cluster.store(id).store.lineage.report().run && record.problem === undefined
-  }
   return {
     cluster,
     write: async (...names: string[]) => {
@@ -38,8 +32,8 @@ async function start(options: LocalClusterOptions = {}) {
         repairLimits: { lookEveryMs: 50, retryMsMin: 50, retryMsMax: 200 },
       }),
     settle: async (...ids: string[]) => {
-      for (const id of ids) await until(async () => isUp(id) && (await isRepaired(id)), `${id} is repaired`)
-      await cluster.drained()
+      await untilSettled({ tree: cluster.tree, queue: cluster.queue, coordinator }, ids)
+      await until(() => ids.every(isUp), 'the coordinator sees the stores')
     },
     isUp,
     storedName: (name: string) => (coordinator.core as Core).bucket('photos').storedName(name),

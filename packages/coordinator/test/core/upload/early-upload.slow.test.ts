@@ -10,6 +10,7 @@ import { patternBytes } from '@backpack/test-cluster/pattern-bytes'
 import { until } from '@backpack/test-cluster/until'
 import { TcpProxy } from '@backpack/test-cluster/tcp-proxy'
 import { StoreNode, type StoreNodeOptions } from '@backpack/test-cluster/store-node'
+import { untilSettled } from '@backpack/test-cluster/until-settled'
 import { expect, test } from 'vitest'
 import { aclLine, authorizationOf, smallGateway } from '../../api/gateway/small-gateway.js'
 import { falseNode } from '../../helpers/false-node.js'
@@ -88,10 +89,7 @@ test('nodes do the same with a cluster secret, and get nothing of a photo that i
     otherNodes: { 11: watched.url },
     options: { clusterSecret },
   })
-  await until(
-    () => cluster.coordinator.snapshot.servers.get('11')?.storeUuid !== undefined,
-    'the store is known',
-  )
+  await untilSettled(cluster)
   const upload = beginUpload(cluster.port, '/a')
   await watched.untilHalf()
   expect((await endOf(upload)).statusCode).toBe(200)
@@ -258,12 +256,12 @@ test('an object with an MD5 ETag is streamed too, except to a store that takes n
 test('trailing metadata is streamed with a cluster secret, too', async () => {
   const clusterSecret = 'the secret of this cluster'
   const watched = await watchedStore('11', { clusterSecret })
-  const { ask, s3, coordinator } = await smallS3({
+  const { ask, s3, tree, coordinator } = await smallS3({
     otherNodes: { 11: watched.url },
     options: { clusterSecret },
     buckets: { photos: {} },
   })
-  await until(() => coordinator.snapshot.servers.get('11')?.storeUuid !== undefined, 'the store is known')
+  await untilSettled({ tree, coordinator })
   await ask('PUT /photos/first', { body: 'first', user: undefined })
   const upload = beginUpload(s3.port, '/photos/a')
   await watched.untilHalf()

@@ -1,13 +1,11 @@
 // Two shards of two stores, each store in its own process so that it can be killed. The coordinator and the replicator run here.
 import {
   addBucket,
-  epochRecordCodec,
   readIfValid,
   repairRequestCodec,
   requestRepair,
   setRetention,
   setShardWritable,
-  treePaths,
 } from '@backpack/cluster-model'
 import { silentLog } from '@backpack/system'
 import { builtCommand } from '@backpack/test-cluster/built-command'
@@ -18,6 +16,7 @@ import { freePort } from '@backpack/test-cluster/servers/free-port'
 import { coordinate, patientLimits } from '@backpack/test-cluster/small-cluster'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { until } from '@backpack/test-cluster/until'
+import { untilSettled } from '@backpack/test-cluster/until-settled'
 import { existsSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished } from 'vitest'
@@ -48,10 +47,11 @@ export async function modelCluster(onLoss: (id: string) => void) {
     shards,
     otherNodes: Object.fromEntries(nodeIds.map((id) => [id, store(id).url])),
   })
-  const { tree, treeFile } = cluster
+  const { tree, treeFile, queue } = cluster
   await addBucket(tree, { name: 'photos' })
   const spoolDirectory = temporaryDirectory()
-  const core = (await coordinate(cluster, { spoolDirectory, limits })).core as Core
+  const coordinator = await coordinate(cluster, { spoolDirectory, limits })
+  const core = coordinator.core as Core
   await cluster.replicate({
     repairEveryMs: weekMs,
     limits: { pauseMsMin: 20, pauseMsMax: 100, probeEveryMs: 20 },
@@ -64,17 +64,6 @@ export async function modelCluster(onLoss: (id: string) => void) {
     },
   })
 
-  const isRepaired = async (id: string) => {
-    // Until the leader has published the UUID of a wiped store, the store counts as replaced.
-    const { uuid } = JSON.parse(readFileSync(join(store(id).directory, 'store.json'), 'utf8')) as {
-      uuid: string
-    }
-    if ((core.snapshot().servers.get(id)?.storeUuid ?? uuid) !== uuid) return false
-    const { run } = (await (await fetch(`${store(id).url}/-/lineage`)).json()) as { run: string }
-    const record = await readIfValid(tree, `${treePaths.lineage}/${id}`, epochRecordCodec)
-    return record?.run === run && record.problem === undefined
-  }
-
   const retain = async (keepDeletedMs: number) => {
     await setRetention(tree, { keepDeletedMs })
     expect(await core.deliverRetention()).toEqual([])
@@ -82,10 +71,9 @@ export async function modelCluster(onLoss: (id: string) => void) {
 
   /** Resolves when every node is up, has been judged by the replicator, and has its copies. */
   const settle = async () => {
-    for (const id of nodeIds) await until(() => isRepaired(id), `node ${id} is repaired`)
+    await untilSettled({ tree, queue, coordinator })
     const isKnown = async () => (await core.status.describe()).servers.every(({ up }) => up)
     await until(isKnown, 'the coordinator sees all nodes')
-    await cluster.drained()
     await retain(weekMs)
   }
 

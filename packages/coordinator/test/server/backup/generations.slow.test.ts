@@ -1,8 +1,8 @@
 // The earlier states of a backup: which stay, which go, and that each listed one can be restored.
 import { Store } from '@backpack/store'
 import { faultCount } from '@backpack/test-cluster/fault-count'
-import { runCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
+import { runHosted } from '@backpack/test-cluster/command-host'
 import { hash } from 'node:crypto'
 import { cpSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -25,7 +25,7 @@ test('after every photo is deleted, the trash emptied and the next backup run, b
   const machine = new Machine()
   const { directory, target } = machine
   const { url } = await startedCommand([directory])
-  const backpack = (...args: string[]) => runCommand('backpack', [...args, '--file', directory])
+  const backpack = (...args: string[]) => runHosted('backpack', [...args, '--file', directory])
   const all = photos(90, 20_000)
   const describe = () =>
     Promise.all(
@@ -50,7 +50,7 @@ test('after every photo is deleted, the trash emptied and the next backup run, b
     expect.stringMatching(/90 of 90 objects were deleted.* is kept until/),
   ])
   await machine.backUp()
-  expect((await runCommand('backpack', ['restore', target, '--list'])).stdout).toMatch(
+  expect((await runHosted('backpack', ['restore', target, '--list'])).stdout).toMatch(
     /^time +objects +size\n\S+ +0 .*\n\S+ +90 +1\.7 MB +before the loss of 90, kept until \S+\nIt keeps 7 daily and 4 weekly/,
   )
   expect(await machine.restoredObjects(at(createdAt))).toEqual(all)
@@ -74,7 +74,7 @@ test('generations share their segments, the target remembers --keep, and --at pi
     ['80h', 1],
     ['tomorrow', 2],
   ] as const)
-    expect((await runCommand('backpack', ['restore', machine.target, directory, '--at', time])).code).toBe(
+    expect((await runHosted('backpack', ['restore', machine.target, directory, '--at', time])).code).toBe(
       code,
     )
   expect(readdirSync(machine.root)).not.toContain('new')
@@ -180,7 +180,7 @@ test('a damaged generation is reported and refused, and affects no other', async
   const [oldest = '', middle = ''] = filesBelow(join(machine.target, 'generations')).sort()
   writeFileSync(middle, readFileSync(middle, 'utf8').replace('"id":', '"id":1'))
   expect((await machine.list()).map(({ isDamaged }) => isDamaged)).toEqual([false, true, false])
-  const refused = await runCommand('backpack', [
+  const refused = await runHosted('backpack', [
     'restore',
     machine.target,
     temporaryDirectory(),
@@ -224,7 +224,7 @@ test('a target of 1.2.0 keeps one state until it gets --keep', async () => {
     objects: 3,
     notes: [expect.stringContaining('pass --keep 7d,4w')],
   })
-  expect((await runCommand('backpack', ['doctor', machine.directory])).stdout).toMatch(
+  expect((await runHosted('backpack', ['doctor', machine.directory])).stdout).toMatch(
     /^warn +backup .*only the latest/m,
   )
 
@@ -247,7 +247,7 @@ test('a server that erases keeps one state, and --keep says how much longer eras
   await machine.put(photos(3))
   await machine.backUp(daysAgo(2))
   expect((await machine.backUp(daysAgo(1))).generations).toBe(2)
-  await runCommand('backpack', ['retention', '--erase-after', '24h', '--file', machine.directory])
+  await runHosted('backpack', ['retention', '--erase-after', '24h', '--file', machine.directory])
   expect(await machine.backUp(daysAgo(1))).toMatchObject({
     generations: 1,
     notes: [expect.stringContaining('--erase-after')],
@@ -270,9 +270,9 @@ test('a single store is backed up while it runs, and restored as a store', async
   }
   const path = join(machine.root, 'restored')
   const args = ['restore', machine.target, path, '--at', (await machine.list())[1]!.createdAt]
-  expect((await runCommand('backpack', args, withFault({ KILL_AT_STEP: 3 }))).code).toBe(null)
+  expect((await runHosted('backpack', args, withFault({ KILL_AT_STEP: 3 }))).code).toBe(null)
   await expect(Store.open({ path })).rejects.toMatchObject({ code: 'DIRECTORY_NOT_EMPTY' })
-  expect((await runCommand('backpack', args)).stdout).toContain(`backpack serve ${path}`)
+  expect((await runHosted('backpack', args)).stdout).toContain(`backpack serve ${path}`)
   await using restored = await Store.open({ path })
   expect(String((await restored.get('cat'))?.data)).toBe('meow')
 })

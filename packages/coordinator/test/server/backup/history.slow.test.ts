@@ -1,6 +1,6 @@
 // What a backup, a restore and a takeover make of the bounds of history.
 import { Store } from '@backpack/store'
-import { runCommand } from '@backpack/test-cluster/run-command'
+import { runHosted } from '@backpack/test-cluster/command-host'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { Machine } from './machine.js'
@@ -26,7 +26,7 @@ test('a backup takes the disk with the longest history, and a restore or takeove
   const { fromMs, untilMs } = restored.restored[0]!
   expect([beforeMs <= fromMs, fromMs <= betweenMs, betweenMs <= untilMs]).toEqual([true, true, true])
 
-  expect((await runCommand('backpack', ['takeover', second])).code).toBe(0)
+  expect((await runHosted('backpack', ['takeover', second])).code).toBe(0)
   expect(await withBounds(second, (bounds) => bounds.report())).toEqual({
     keptSinceMs: aloneMs,
     missed: {},

@@ -1,13 +1,14 @@
 // A data directory, two disks and the target of a backup.
 import { Store } from '@backpack/store'
-import { type CommandOptions, runCommand } from '@backpack/test-cluster/run-command'
+import { type CommandOptions } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
+import { runHosted } from '@backpack/test-cluster/command-host'
+import { untilSettled } from '@backpack/test-cluster/until-settled'
 import { createHash } from 'node:crypto'
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmdirSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished } from 'vitest'
 import { type BackpackOptions, startBackpack } from '../../../src/server.js'
-import { untilCompared } from '../started.js'
 
 export interface Report {
   readonly stores: string[]
@@ -70,12 +71,12 @@ export class Machine {
   async put(objects: Record<string, string>, options: BackpackOptions = {}): Promise<void> {
     const server = await serve({ directory: this.directory, ...options })
     for (const [key, body] of Object.entries(objects)) await server.send('PUT', key, body)
-    if (options.disks ?? options.replicas) await untilCompared(this.directory)
+    if (options.disks ?? options.replicas) await untilSettled(this.directory)
     await server.close()
   }
 
   run(args: readonly string[] = [], options?: CommandOptions) {
-    return runCommand('backpack', ['backup', this.directory, this.target, ...args], options)
+    return runHosted('backpack', ['backup', this.directory, this.target, ...args], options)
   }
 
   async backUp({ args = [], endsWith = 'success', ...options }: RunOptions = {}): Promise<Report> {
@@ -85,7 +86,7 @@ export class Machine {
   }
 
   async list(): Promise<Listed[]> {
-    const { stdout } = await runCommand('backpack', ['restore', this.target, '--list', '--json'])
+    const { stdout } = await runHosted('backpack', ['restore', this.target, '--list', '--json'])
     return (JSON.parse(stdout) as { generations: Listed[] }).generations
   }
 
@@ -102,14 +103,14 @@ export class Machine {
   /** Expects a refusal that leaves the manifest and its segments as they are. */
   async expectRejection(message: RegExp, directory = this.directory): Promise<void> {
     const before = hashesBelow(this.target)
-    const result = await runCommand('backpack', ['backup', directory, this.target])
+    const result = await runHosted('backpack', ['backup', directory, this.target])
     expect(result).toMatchObject({ code: 1, stdout: '', stderr: expect.stringMatching(message) as unknown })
     expect(hashesBelow(this.target)).toMatchObject(before)
   }
 
   async restore({ args = [], endsWith = 'success', ...options }: RunOptions = {}): Promise<string> {
     const directory = temporaryDirectory()
-    const result = await runCommand('backpack', ['restore', this.target, directory, ...args], options)
+    const result = await runHosted('backpack', ['restore', this.target, directory, ...args], options)
     expect(result.code, result.stderr).toBe(exitCodes[endsWith])
     return directory
   }

@@ -1,7 +1,7 @@
 // `backpack rewind --from-backup`.
 import { Progress } from '@backpack/command-line'
-import { runCommand } from '@backpack/test-cluster/run-command'
 import { until } from '@backpack/test-cluster/until'
+import { runHosted } from '@backpack/test-cluster/command-host'
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
@@ -18,7 +18,7 @@ async function now(): Promise<string> {
 async function running(machine = new Machine()) {
   const server = await serve({ directory: machine.directory })
   const run = (folder: string, to: string, ...args: string[]) =>
-    runCommand('backpack', [
+    runHosted('backpack', [
       'rewind',
       folder,
       '--to',

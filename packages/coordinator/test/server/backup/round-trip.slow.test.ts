@@ -4,15 +4,15 @@ import { silentLog } from '@backpack/system'
 import { Store } from '@backpack/store'
 import { otherModes } from '@backpack/test-cluster/modes-below'
 import { readBlocks, runAsTyped } from '@backpack/test-cluster/page-commands'
-import { runCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { until } from '@backpack/test-cluster/until'
+import { runHosted } from '@backpack/test-cluster/command-host'
+import { untilSettled } from '@backpack/test-cluster/until-settled'
 import aws4 from 'aws4'
 import { mkdirSync, readdirSync, readFileSync, statSync, utimesSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { openServer } from '../../../src/server.js'
-import { untilCompared } from '../started.js'
 import { filesBelow, hashesBelow, Machine, serve } from './machine.js'
 
 const hasText = (directory: string, text: string) =>
@@ -21,9 +21,10 @@ const hasText = (directory: string, text: string) =>
 test('backups under uploads, overwrites, deletes, compaction and erasure have everything acknowledged', async () => {
   const machine = new Machine()
   const { directory, disks } = machine
-  const store = { eraseAfterMs: 2_000, compactGraceMs: 0 }
+  // An automatic compaction would make the store refuse those of this test.
+  const store = { eraseAfterMs: 2_000, compactGraceMs: 0, compactGarbageRatio: undefined }
   const { send } = await serve({ directory, disks, store })
-  await untilCompared(directory)
+  await untilSettled(directory)
   const bodyOf = (round: number, sizeBytes: number) => `${round} `.padEnd(sizeBytes, 'x')
   const acknowledged = new Map<string, number>()
   const deleted = new Set<string>()
@@ -52,9 +53,8 @@ test('backups under uploads, overwrites, deletes, compaction and erasure have ev
       '--cluster-secret-file',
       join(directory, 'cluster-secret'),
     ]
-    const { code, stderr } = await runCommand('backpack', ['compact', ...args])
-    // The automatic compaction may be running.
-    if (!stderr.includes('STORE_BUSY')) expect(code, stderr).toBe(0)
+    const { code, stderr } = await runHosted('backpack', ['compact', ...args])
+    expect(code, stderr).toBe(0)
   }
   const load = Promise.all([
     repeat('small', (round) => send('PUT', 'small', bodyOf(round, 9_000))),
@@ -188,7 +188,7 @@ test('a directory of npm start with a second shard is backed up once for each sh
 test('a backup of format 1 is restored', async () => {
   const directory = temporaryDirectory()
   const backup = join(import.meta.dirname, '../../fixtures/backup-of-format-1')
-  expect(await runCommand('backpack', ['restore', backup, directory])).toMatchObject({ code: 0, stderr: '' })
+  expect(await runHosted('backpack', ['restore', backup, directory])).toMatchObject({ code: 0, stderr: '' })
   expect(await (await serve({ directory })).objects()).toEqual({ 'hi.txt': 'hello' })
 })
 

@@ -1,8 +1,8 @@
 // Nothing damages the previous backup, and a restore never makes a partial server.
 import { ProcessLock } from '@backpack/system'
 import { backupInternals } from '@backpack/store'
-import { runCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
+import { runHosted } from '@backpack/test-cluster/command-host'
 import {
   cpSync,
   existsSync,
@@ -27,7 +27,7 @@ test('a backup that is killed at any step leaves a complete one, and the next ru
   // By then the segment is written, and the manifest is not.
   expect((await machine.run([], withFault({ KILL_AT_STEP: 7 }))).code).toBe(null)
   await expect(serve({ directory: target })).rejects.toThrow('is a backup')
-  expect((await runCommand('backpack', ['restore', target, temporaryDirectory()])).stderr).toMatch(
+  expect((await runHosted('backpack', ['restore', target, temporaryDirectory()])).stderr).toMatch(
     'has not finished',
   )
   expect((await machine.backUp({ args: ['--keep', '1'] })).writtenBytes).toBe(0)
@@ -56,7 +56,7 @@ test('a restore that is killed at any step is not served, and can be repeated', 
   await machine.backUp()
   const directory = join(machine.root, 'restored')
   const restore = (step: number) =>
-    runCommand('backpack', ['restore', machine.target, directory], withFault({ KILL_AT_STEP: step }))
+    runHosted('backpack', ['restore', machine.target, directory], withFault({ KILL_AT_STEP: step }))
   // The first two steps write the file that marks the directory.
   let step = 3
   for (; (await restore(step)).code === null; step++)
@@ -152,7 +152,7 @@ describe('beside an existing backup', () => {
   ])('%s is refused, and creates nothing', async (_command, argumentsOf, message) => {
     const fixture = await shared()
     const before = readdirSync(fixture.root, { recursive: true })
-    expect(await runCommand('backpack', argumentsOf(fixture))).toMatchObject({
+    expect(await runHosted('backpack', argumentsOf(fixture))).toMatchObject({
       code: 1,
       stderr: expect.stringContaining(message) as unknown,
     })
@@ -163,7 +163,7 @@ describe('beside an existing backup', () => {
     const { target } = await shared()
     const wiped = temporaryDirectory()
     writeFileSync(join(wiped, '.server-ballast'), 'x')
-    expect(await runCommand('backpack', ['restore', target, wiped])).toMatchObject({ code: 0 })
+    expect(await runHosted('backpack', ['restore', target, wiped])).toMatchObject({ code: 0 })
   })
 
   test('a backup keeps the files that a user has put into its target', async () => {

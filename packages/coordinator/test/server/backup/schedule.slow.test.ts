@@ -2,6 +2,7 @@
 import { changeBackupRecords, FileTree } from '@backpack/cluster-model'
 import { runCommand } from '@backpack/test-cluster/run-command'
 import { until } from '@backpack/test-cluster/until'
+import { runHosted } from '@backpack/test-cluster/command-host'
 import { existsSync, mkdirSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
@@ -10,7 +11,7 @@ import { damage, Machine, unmount, withFault } from './machine.js'
 
 const dayMs = 86_400_000
 const status = async (directory: string) =>
-  (await runCommand('backpack', ['status', '--file', directory])).stdout
+  (await runHosted('backpack', ['status', '--file', directory])).stdout
 
 async function ageRecords({ directory }: Machine, days: number): Promise<void> {
   await using tree = await FileTree.open({ path: join(directory, 'cluster.json') })
@@ -50,7 +51,7 @@ test('a server backs up when a night was missed, verifies weekly, and refuses a 
     /Backup: Damaged or missing files of the backup were copied again: 1[^]*Backed up/,
   )
   await server.stop()
-  expect((await runCommand('backpack', ['restore', target, '--list'])).stdout).toContain(
+  expect((await runHosted('backpack', ['restore', target, '--list'])).stdout).toContain(
     '3 daily and 0 weekly',
   )
 })
@@ -59,7 +60,7 @@ test('a backup that cron started shows in status, metrics and doctor, and raises
   const machine = new Machine()
   const { directory } = machine
   const { url, command } = await startedCommand([directory])
-  const doctor = async () => (await runCommand('backpack', ['doctor', directory])).stdout
+  const doctor = async () => (await runHosted('backpack', ['doctor', directory])).stdout
   const metrics = async () => (await fetch(`${url}/-/metrics`)).text()
   expect(await doctor()).toMatch(/^warn +backup +No backup/m)
   await machine.backUp(withFault({ DAYS_AGO: 2 }))

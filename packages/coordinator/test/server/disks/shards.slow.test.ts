@@ -1,9 +1,11 @@
 // `backpack grow` and `backpack disk` as their user runs them, and a server with several shards.
+// @module-tag flock
 import { beginDrain } from '@backpack/cluster-model'
 import { readProcedures, runAsTyped } from '@backpack/test-cluster/page-commands'
-import { runCommand, startCommand } from '@backpack/test-cluster/run-command'
+import { startCommand } from '@backpack/test-cluster/run-command'
 import { canMount, mountSmallDisk } from '@backpack/test-cluster/small-disk'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
+import { runHosted } from '@backpack/test-cluster/command-host'
 import { mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
@@ -23,7 +25,7 @@ function machine() {
     mkdirSync(path, { recursive: true })
     return path
   }
-  const run = (...args: string[]) => runCommand('backpack', args, { env: { BACKPACK_FILE: directory } })
+  const run = (...args: string[]) => runHosted('backpack', args, { env: { BACKPACK_FILE: directory } })
   const succeed = async (...args: string[]) => {
     const { code, stdout, stderr } = await run(...args)
     expect(code, stderr).toBe(0)
@@ -175,7 +177,7 @@ test.runIf(canMount())('the space of a disk with two shards is counted once', as
 test('shard add warns of a shard that weakens the server, or has old photos', async () => {
   const { directory, disk, start } = machine()
   await upload(await start(['a', 'b', 'c'].flatMap((name) => ['--disk', disk(name)])))
-  const admin = (...args: string[]) => runCommand('backpack-cluster', [...args, '--file', directory])
+  const admin = (...args: string[]) => runHosted('backpack-cluster', [...args, '--file', directory])
   await admin('shard', 'add', '1', '1,2', '1gb', '--update')
   const { code, stderr } = await admin('shard', 'add', '2', '3', '1gb')
   expect(code).toBe(0)

@@ -8,10 +8,10 @@ import {
   setRetention,
   type Task,
 } from '@backpack/cluster-model'
-import { runCommand } from '@backpack/test-cluster/run-command'
 import { freePort } from '@backpack/test-cluster/servers/free-port'
 import { sharedServers } from '@backpack/test-cluster/shared-servers'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
+import { runHosted } from '@backpack/test-cluster/command-host'
 import { randomUUID } from 'node:crypto'
 import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
@@ -36,7 +36,7 @@ function destination() {
       const given = Object.entries({ ...defaults, ...options }).map(
         ([option, value]) => `--${option}=${value}`,
       )
-      return runCommand('backpack', ['migrate', directory, ...given, ...args])
+      return runHosted('backpack', ['migrate', directory, ...given, ...args])
     },
   }
 }
@@ -90,7 +90,7 @@ test('the model and the whole queue move, also when the first attempt fails at i
   expect(await queue.parked(5)).toMatchObject([{ task: { path: '/parked' }, reason: 'no node has it' }])
 
   await expect(startServer({ directory })).rejects.toThrow('has moved to ZooKeeper')
-  expect((await runCommand('backpack', ['takeover', join(directory, 'store-1')])).stderr).toContain(
+  expect((await runHosted('backpack', ['takeover', join(directory, 'store-1')])).stderr).toContain(
     'has moved to ZooKeeper',
   )
   expect((await target.migrate(directory, store)).stdout).toBe(moved.stdout)

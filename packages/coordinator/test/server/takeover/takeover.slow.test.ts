@@ -3,6 +3,7 @@ import { writeModelCopy } from '@backpack/store-client'
 import { runCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { until } from '@backpack/test-cluster/until'
+import { runHosted } from '@backpack/test-cluster/command-host'
 import { randomUUID } from 'node:crypto'
 import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -18,7 +19,7 @@ import {
   untilFilled,
 } from './servers.js'
 
-const takeover = (...args: string[]) => runCommand('backpack', ['takeover', ...args])
+const takeover = (...args: string[]) => runHosted('backpack', ['takeover', ...args])
 const secretOf = (directory: string) => readFileSync(join(directory, 'cluster-secret'), 'utf8').trim()
 const replaced = 'was replaced by `backpack takeover`'
 

@@ -192,7 +192,8 @@ describe.each(httpPaths)('in the $httpPath', ({ fastLane }) => {
       }
       expect(await send(forge(data), tag)).toBe(403)
       expect(await send(data, macOfBody(secret, data).slice(-tag.length))).toBe(403)
-      expect([403, 411]).toContain(await send(data, ''))
+      // A body that is shorter than a MAC has no valid length.
+      expect(await send(data, '')).toBe(data.length < tag.length ? 411 : 403)
       expect(await send(body, tag, { method: 'POST', target: '/-/blobs' })).toBe(403)
       expect(await store.get(name)).toBeUndefined()
       expect(await send(data, tag)).toBe(201)

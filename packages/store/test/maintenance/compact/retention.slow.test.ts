@@ -1,4 +1,5 @@
 // Compaction keeps the history that the retention setting asks for, and raises the store's bound before it drops any.
+// @module-tag flock
 // @module-tag linux
 import { type Retention, taggedHeader } from '@backpack/protocol'
 import { canMount, mountSmallDisk } from '@backpack/test-cluster/small-disk'

@@ -7,7 +7,6 @@ import {
   type DigestEntry,
   type DigestListOptions,
   type Store,
-  StoreError,
   type StoreOptions,
 } from '../../../src/index.js'
 import { openStore } from '../../helpers/open-store.js'
@@ -40,17 +39,6 @@ async function listOf(store: Store, options: Partial<DigestListOptions> = {}): P
   const everything = { beforeMs: always, bucket: '0-0', to: '99999999-15' }
   const pages = await all(store.digestBucket({ ...everything, ...options }))
   return pages.flat().sort((a, b) => (a.name < b.name ? -1 : 1))
-}
-
-/** On a busy machine the digests queued before it may take longer than its wait timeout. */
-async function whenFree<T>(request: () => Promise<T>): Promise<T> {
-  while (true) {
-    try {
-      return await request()
-    } catch (error) {
-      if (!(error instanceof StoreError) || error.code !== 'STORE_BUSY') throw error
-    }
-  }
 }
 
 function counts(digest: readonly DigestBucket[]): { live: number; tombstones: number } {
@@ -165,7 +153,8 @@ test('a range of buckets is listed including both bounds', async () => {
 test('the parts of a listing add up to the full listing', async () => {
   const store = await openStore()
   await fill(store, names)
-  const parts = await Promise.all([0, 1, 2].map((part) => whenFree(() => listOf(store, { part, parts: 3 }))))
+  const parts: DigestEntry[][] = []
+  for (const part of [0, 1, 2]) parts.push(await listOf(store, { part, parts: 3 }))
   expect(Math.min(...parts.map(({ length }) => length))).toBeGreaterThan(50)
   expect(parts.flat().sort((a, b) => (a.name < b.name ? -1 : 1))).toEqual(await listOf(store))
 })

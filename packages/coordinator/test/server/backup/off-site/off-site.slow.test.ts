@@ -1,11 +1,12 @@
 // Backups to a real MinIO behind a link that is slow and breaks, and to another Backpack.
 // @module-tag minio
 import { readProcedures, runAsTyped } from '@backpack/test-cluster/page-commands'
-import { runCommand, startCommand } from '@backpack/test-cluster/run-command'
+import { startCommand } from '@backpack/test-cluster/run-command'
 import { freePort } from '@backpack/test-cluster/servers/free-port'
 import { TcpProxy } from '@backpack/test-cluster/tcp-proxy'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { until } from '@backpack/test-cluster/until'
+import { runHosted } from '@backpack/test-cluster/command-host'
 import { spawn } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
@@ -99,10 +100,12 @@ test('a backup to MinIO survives a bad link and a kill, shows nothing in clear, 
   await killed.printed(/Without its key, nothing can be restored/)
   expect((await machine.run([], { env })).stderr).toContain(`Process ${killed.pid} is writing to`)
   const client = s3Client(`http://127.0.0.1:${minio.port}`, key)
-  await until(
-    async () => (await client.keys('backups')).some((name) => name.includes('/segments/')),
-    'a segment is uploaded',
-  )
+  // A small segment may arrive before the first full one.
+  const hasFullSegment = async () => {
+    const sizes = String(await client.get('/backups')).matchAll(/<Size>(\d+)</g)
+    return [...sizes].some(([, bytes]) => Number(bytes) > 8e6)
+  }
+  await until(hasFullSegment, 'a full segment is uploaded')
   killed.kill('SIGKILL')
   await killed.ended()
   const { writtenBytes, sizeBytes, createdAt } = await machine.backUp({ env })
@@ -115,7 +118,7 @@ test('a backup to MinIO survives a bad link and a kill, shows nothing in clear, 
   expect(await machine.backUp({ env, args: ['--verify'] })).toMatchObject({ generations: 2, problems: [] })
   const rewind = ['rewind', 'photos/secret', '--to', createdAt, '--from-backup', machine.target, '--yes']
   const bytesBefore = link.passedBytes
-  expect(await runCommand('backpack', [...rewind, '--file', machine.directory], { env })).toMatchObject({
+  expect(await runHosted('backpack', [...rewind, '--file', machine.directory], { env })).toMatchObject({
     code: 0,
   })
   expect(await server.objects()).toEqual({ 'secret-name.jpg': 'secret content' })
@@ -126,7 +129,7 @@ test('a backup to MinIO survives a bad link and a kill, shows nothing in clear, 
   const files = { AWS_ACCESS_KEY_ID_FILE: key.accessKeyId, AWS_SECRET_ACCESS_KEY_FILE: key.secretAccessKey }
   for (const [name, text] of Object.entries({ ...files, key: `\ufeff${env.BACKPACK_BACKUP_KEY}` }))
     writeFileSync(join(elsewhere, name), `${text}\r\n`, { mode: 0o600 })
-  const restored = await runCommand(
+  const restored = await runHosted(
     'backpack',
     [
       'restore',
@@ -174,7 +177,7 @@ test('with another Backpack as the target, a wrong key, bucket or endpoint chang
       ['backup', machine.directory, machine.target],
       ['restore', machine.target, join(machine.root, 'new')],
     ])
-      expect(await runCommand('backpack', args, { env: { ...env, ...changed } })).toMatchObject({
+      expect(await runHosted('backpack', args, { env: { ...env, ...changed } })).toMatchObject({
         code,
         stderr: expect.stringContaining(message) as unknown,
       })
@@ -182,7 +185,7 @@ test('with another Backpack as the target, a wrong key, bucket or endpoint chang
     ['s3://missing/a', 'NoSuchBucket'],
     ['s3://backups', 'is not a backup, and not empty'],
   ] as const)
-    expect((await runCommand('backpack', ['backup', machine.directory, target], { env })).stderr).toContain(
+    expect((await runHosted('backpack', ['backup', machine.directory, target], { env })).stderr).toContain(
       message,
     )
   expect(await listing()).toBe(before)

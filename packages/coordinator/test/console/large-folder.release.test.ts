@@ -1,11 +1,7 @@
 // @module-tag chromium
-import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
-import { mkdirSync, renameSync } from 'node:fs'
-import { join } from 'node:path'
 import pMap from 'p-map'
 import { expect, test } from 'vitest'
-import { startBackpack } from '../../src/server.js'
-import { answerNotice, namesOn, openConsole, photo, tile } from './console-page.js'
+import { answerNotice, namesOn, openConsole, photo } from './console-page.js'
 
 const count = 10_000
 
@@ -63,37 +59,5 @@ test('a folder of 10,000 photos is searched, deleted and restored from the page,
   await press('Restore')
   await page.getByText('Restored 10,001 objects.').waitFor({ timeout: 300_000 })
   expect(await stored()).toEqual([...names, 'one more'])
-  expect(complaints).toEqual([])
-})
-
-test('with one of two disks missing, the console browses, uploads and deletes, and names the disk', async () => {
-  const [directory, disk] = [temporaryDirectory(), join(temporaryDirectory(), 'disk')]
-  mkdirSync(disk)
-  const buffer = await photo()
-  const first = await startBackpack({ directory, disks: [join(temporaryDirectory()), disk] })
-  for (const name of ['trip/a.jpg', 'trip/b.jpg'])
-    await fetch(`${first.url}/photos/${name}`, { method: 'PUT', body: buffer })
-  await first.close()
-  renameSync(disk, `${disk}-unmounted`)
-  const { page, open, press, complaints } = await openConsole({ directory })
-  await open('#bucket=photos')
-  await tile(page, 'trip').click()
-  await tile(page, 'a.jpg').locator('img.loaded').waitFor()
-  await page
-    .locator('input[type=file]')
-    .first()
-    .setInputFiles({ name: 'c.jpg', mimeType: 'image/jpeg', buffer })
-  await tile(page, 'c.jpg').locator('img.loaded').waitFor()
-  await tile(page, 'b.jpg').click()
-  await page.getByText(`Disk ${disk}: unreachable`).waitFor()
-  await page.getByText('640 × 480').waitFor()
-  await press('Delete')
-  await page.getByText('Delete this object?').waitFor()
-  await press('Delete')
-  await answerNotice(page, 'Deleted 1 object.', 'Undo')
-  await page.getByText('Restored 1 object.').waitFor()
-  await page.getByRole('link', { name: 'Health' }).click()
-  await page.getByText('2 copies of each photo (available now: 1 in shard 1)').waitFor()
-  await page.getByRole('list', { name: 'Disks' }).getByText(`${disk} unavailable`).waitFor()
   expect(complaints).toEqual([])
 })

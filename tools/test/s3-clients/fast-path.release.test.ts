@@ -5,7 +5,7 @@
 // @module-tag openssl
 // @module-tag rclone
 // @module-tag s3-clients
-import { launchBrowser } from '@backpack/test-cluster/browser'
+import { openBrowser } from '@backpack/test-cluster/browser'
 import { makeCertificate } from '@backpack/test-cluster/make-certificate'
 import { startCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
@@ -14,7 +14,7 @@ import { randomBytes } from 'node:crypto'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { findProgram } from '../../setup/commands.mjs'
 import { python, pythonPackages, s3ClientsFolder } from '../../setup/programs.mjs'
 
@@ -101,8 +101,7 @@ test('real clients use the fast path over HTTPS', async () => {
       await rclone('check', '--download', files, ':s3:photos')
     },
     async Chromium() {
-      const browser = await launchBrowser()
-      onTestFinished(() => browser.close())
+      const browser = await openBrowser()
       const page = await browser.newPage({ ignoreHTTPSErrors: true })
       await page.setContent(names.map((name) => `<img src="${url}/photos/${name}">`).join(''))
       await page.goto(`${url}/photos/missing`)

@@ -1,25 +1,23 @@
 // Version 1.2.0 cannot honour a stored retention setting, so it must refuse the data until the setting is cleared.
+// @module-tag release-1.2.0
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { releaseFolder } from '../../../tools/setup/releases.mjs'
 import { findProgram } from '../../src/cluster/workspace-programs.js'
-import { fullFaults } from '../../src/helpers/fault-count.js'
 import { environmentOf, runCommand, startCommand } from '../../src/helpers/run-command.js'
 import { temporaryDirectory } from '../../src/helpers/temporary-directory.js'
 import { ProcessOutput } from '../../src/servers/process-output.js'
-import { buildRelease } from './build-release.js'
 
-const release = '48caf70'
-const buildMsMax = 30 * 60_000
 const serving = /Serving \S+ at (\S+)[^]*Ctrl-C stops it/
 
-describe.runIf(fullFaults)('version 1.2.0', () => {
+describe('version 1.2.0', () => {
   let program = ''
   beforeAll(() => {
-    program = findProgram('backpack', buildRelease(release)).path
-  }, buildMsMax)
+    program = findProgram('backpack', releaseFolder('1.2.0')).path
+  })
 
   function startFormer(...args: string[]) {
     const child = spawn(process.execPath, [program, ...args], { env: environmentOf({}) })

@@ -1,30 +1,27 @@
 // A 1.0.0 cluster is upgraded daemon by daemon, in two orders, under load, and rolled back. Nothing is rejected or lost.
 // @module-tag redis
+// @module-tag release-1.0.0
 // @module-tag zookeeper
 import { rmSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { releaseFolder } from '../../../tools/setup/releases.mjs'
 import { TestCluster } from '../../src/cluster/test-cluster.js'
-import { fullFaults } from '../../src/helpers/fault-count.js'
 import { until } from '../../src/helpers/until.js'
-import { buildRelease } from './build-release.js'
 
-const firstRelease = '1a623c9'
-const buildMs = 30 * 60_000
 const limitMs = 10 * 60_000
 
-// Building 1.0.0 takes minutes and needs the history of the repository.
-describe.runIf(fullFaults)('a 1.0.0 cluster', () => {
+describe('a 1.0.0 cluster', () => {
   let cluster: TestCluster
   const shardOf = new Map<string, string>()
 
   beforeAll(async () => {
-    const formerWorkspace = buildRelease(firstRelease)
+    const formerWorkspace = releaseFolder('1.0.0')
     cluster = await TestCluster.start({
       formerWorkspace,
       clusterSecret: 'the secret of this cluster',
       replicatorArguments: ['--repair-every', '5s'],
     })
-  }, buildMs)
+  })
 
   afterAll(async () => {
     await cluster.close()

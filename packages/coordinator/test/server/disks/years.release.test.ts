@@ -1,3 +1,4 @@
+// @module-tag flock
 // @module-tag rclone
 // @module-tag redis
 // @module-tag zookeeper

@@ -1,22 +1,15 @@
-// The history checker is only as good as the bugs it finds. The short form checks only that they still apply to the source.
+// The history checker is only as good as the bugs it finds.
 // @module-tag redis
 // @module-tag zookeeper
 import { expect, test } from 'vitest'
-import { faultCount } from '../../src/helpers/fault-count.js'
-import { requireFitting } from '../../src/helpers/mutants.js'
 import { buildMutant } from './harness/build-mutant.js'
 import { runHistory } from './harness/run-history.js'
 import { mutants } from './mutants.js'
 
 /** Timing also decides, so one run may miss what the next one finds. */
 const seeds = [1, 2, 3]
-const count = faultCount('mutants of buckets', { short: 0, full: mutants.length })
 
-test('every mutant applies to the source', () => {
-  for (const mutant of mutants) requireFitting(mutant)
-})
-
-test.each(mutants.slice(0, count))('the checker finds a cluster that $title', async (mutant) => {
+test.each(mutants)('the checker finds a cluster that $title', async (mutant) => {
   const workspace = await buildMutant(mutant)
   let found: string | undefined
   for (const seed of seeds) {

@@ -1,6 +1,5 @@
 // The packages of `npm run pack`, installed together and alone, by their own names and without the scope.
 // @module-tag s3-clients
-import { fullFaults } from '@backpack/test-cluster/fault-count'
 import { runProgram } from '@backpack/test-cluster/servers/run-program'
 import { commonTemporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { existsSync, mkdirSync } from 'node:fs'
@@ -34,12 +33,8 @@ test.each([
   { manager: pnpm10, names: scoped },
   { manager: yarn1, names: plain },
   { manager: yarn4Modules, names: plain },
-  ...(fullFaults
-    ? [
-        { manager: npm10, names: scoped },
-        { manager: pnpm10, names: plain },
-      ]
-    : []),
+  { manager: npm10, names: scoped },
+  { manager: pnpm10, names: plain },
 ])('$manager.title installs $names.store and the others together', async (example) => {
   const project = await UserProject.create(example)
   await project.add(...specsOf(example.names))

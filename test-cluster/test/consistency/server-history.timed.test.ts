@@ -12,7 +12,7 @@ const everyKind = Object.keys(serverFaultWeights) as ServerFaultKind[]
 
 test('every key of a server with several shards is linearizable under faults', async () => {
   const random = printedRandom('server history')
-  const count = faultCount('faults', { short: 14, full: 300 })
+  const count = faultCount('faults', { short: 14, release: 60, full: 300 })
   const total = { completed: 0, steps: 0, exemptOperations: 0 }
   for (let done = 0; done < count; done += faultsPerRun) {
     const first: ServerFaultKind[] = ['grow', ...everyKind]

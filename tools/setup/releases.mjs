@@ -1,0 +1,24 @@
+// The released versions, which the tests of upgrades and rollbacks build from the history of this repository.
+
+import { join } from 'node:path'
+import { workspaceRoot } from './commands.mjs'
+
+/** The commit of each release, oldest first. Add a line after each release. @type {Readonly<Record<string, string>>} */
+export const releases = {
+  '1.0.0': '1a623c9',
+  '1.1.0': '30f405a',
+  '1.2.0': '48caf70',
+  '1.3.0': 'dc579e1',
+}
+
+export const lastRelease = Object.keys(releases).at(-1) ?? ''
+
+/** The checkout of a release. Below node_modules, the build of 1.2.0 would take its own packages for dependencies. @param {string} version */
+export function releaseFolder(version) {
+  return join(workspaceRoot, '.cache', `release-${version}`)
+}
+
+/** The file that exists once the build of a release is complete. @param {string} version */
+export function builtMarker(version) {
+  return join(releaseFolder(version), '.git', 'built')
+}

@@ -1,0 +1,36 @@
+// Installs Backpack from the address of its repository, with other package managers and versions of Node than readme.slow.test.ts.
+// @module-tag chromium
+// @module-tag curl
+// @module-tag openssl
+// @module-tag s3-clients
+import { delimiter, join } from 'node:path'
+import { expect, test } from 'vitest'
+import { npm10, npm11, npm12, pnpm10, yarn1 } from './package-managers.js'
+import { tryRootPackage } from './root-package.js'
+import { compilers, installNode, programsWithout } from './program-path.js'
+import { followReadmeInClone } from './readme.js'
+import { serveRepository } from './served-repository.js'
+import { UserProject } from './user-project.js'
+
+const repository = serveRepository()
+
+test('in a fresh clone, npm start takes a photo, resizes it and shows it in the console', () =>
+  followReadmeInClone(repository))
+
+test.each([pnpm10, npm10, yarn1])('$title installs every library and command', async (manager) => {
+  const project = await UserProject.create({ manager })
+  await project.addRepository(repository)
+  await tryRootPackage(project)
+})
+
+test.each([npm12, npm11])(
+  'on Node 26 and without a compiler $title installs all but the ZooKeeper client',
+  async (manager) => {
+    const path = [join(await installNode(26), 'bin'), programsWithout(compilers)].join(delimiter)
+    const project = await UserProject.create({ manager, path })
+    await project.addRepository(repository)
+    await tryRootPackage(project)
+    expect(await project.runModule('version.mjs', 'console.log(process.version)')).toMatch(/^v26\./)
+    await expect(project.runModule('client.cjs', "require('zookeeper')")).rejects.toThrow('zookeeper')
+  },
+)
