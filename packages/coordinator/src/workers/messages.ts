@@ -35,7 +35,7 @@ export interface ParentApi
     PagesParentApi {
   /** A worker calls it first, and ready() when its ports are open. */
   settings(): WorkerSettings
-  /** The parent occupies the ports until the first worker calls this, just before it listens. */
+  /** The parent occupies the ports that it has chosen until the first worker calls this, just before it listens. */
   releasePorts(): Promise<void>
   ready(failure?: string): void
   log(level: keyof DaemonLog, details: object, message: string): void

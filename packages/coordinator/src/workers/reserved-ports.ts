@@ -1,5 +1,5 @@
-// Occupies the ports of the workers while they start. That takes a second or more, in which the system could give a port that was
-// chosen for 0 to another socket.
+// Occupies the ports that were chosen for 0 while the workers start. That takes a second or more, in which the system could give them
+// to other sockets.
 import { once } from 'node:events'
 import { type AddressInfo, createServer, type Server } from 'node:net'
 import type { ListenOptions } from '../api/common/open-port.js'
@@ -16,8 +16,11 @@ export class ReservedPorts implements AsyncDisposable {
       port: address.port,
     })
     await once(server, 'listening')
-    this.#servers.push(server)
-    return { ...address, port: (server.address() as AddressInfo).port }
+    const { port } = server.address() as AddressInfo
+    // A given port is only checked. If it accepted connections, a probe would take the server for ready.
+    if (address.port === 0) this.#servers.push(server)
+    else await once(server.close(), 'close')
+    return { ...address, port }
   }
 
   /** Resolves when the ports are free. Idempotent. */

@@ -2,21 +2,19 @@
 // @module-tag openssl
 import { childrenRunning } from '@backpack/test-cluster/child-programs'
 import { makeCertificate } from '@backpack/test-cluster/make-certificate'
-import { runCommand, startCommand } from '@backpack/test-cluster/run-command'
+import { runCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
-import { until } from '@backpack/test-cluster/until'
-import { freePort } from '@backpack/test-cluster/servers/free-port'
 import aws4 from 'aws4'
 import { hash, randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { copyFileSync, mkdirSync, readFileSync, renameSync } from 'node:fs'
 import { type IncomingMessage, request as httpRequest } from 'node:http'
 import { request as httpsRequest } from 'node:https'
-import { connect, createServer } from 'node:net'
+import { connect } from 'node:net'
 import { join } from 'node:path'
 import { buffer } from 'node:stream/consumers'
 import type { TLSSocket } from 'node:tls'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
 import type { Credentials } from './s3-client.js'
 import { key, keyVariables, startedCommand } from './started.js'
 
@@ -222,22 +220,4 @@ test('a port that is in use is reported as it is without workers', async () => {
     runCommand('backpack', ['start', directory, '--port', port, ...options])
   const { code, stderr } = await start()
   expect(await start('--workers', '2')).toMatchObject({ code, stderr })
-})
-
-test('no other program gets the port while the workers start', async () => {
-  const port = await freePort()
-  const command = startCommand('backpack', [
-    'start',
-    temporaryDirectory(),
-    '--port',
-    String(port),
-    '--workers',
-    '2',
-  ])
-  await until(() => childrenRunning(command.pid, 'worker.js').length > 0, 'a worker is starting')
-  const other = createServer().listen(port, '127.0.0.1')
-  onTestFinished(() => void other.close())
-  await expect(once(other, 'listening')).rejects.toMatchObject({ code: 'EADDRINUSE' })
-  await command.printed(/Ctrl-C stops it/)
-  expect((await fetch(`http://127.0.0.1:${port}/-/ready`)).status).toBe(200)
 })
