@@ -47,6 +47,7 @@ function stagesOf(mode: string): TestUserConfig[] {
         name: 'faults',
         include: [`${tests}/faults/**/*.test.ts`, ...filesWithLongCounts()],
         env: { BACKPACK_FAULTS_FULL: '1' },
+        maxWorkers: 4,
         testTimeout: 120 * minuteMs,
         hookTimeout: 10 * minuteMs,
       },
@@ -54,11 +55,17 @@ function stagesOf(mode: string): TestUserConfig[] {
   }
   if (mode === 'release') {
     const testTimeout = 30 * minuteMs
+    const histories = 'test-cluster/test/consistency'
     return [
-      { name: 'release', include: [`${tests}/*.release.test.ts`], testTimeout },
+      {
+        name: 'release',
+        include: [`${tests}/*.release.test.ts`],
+        exclude: [...defaultExclude, `${histories}/**`],
+        testTimeout,
+      },
       {
         name: 'histories',
-        include: ['test-cluster/test/consistency/*history.timed.test.ts'],
+        include: [`${histories}/*history.timed.test.ts`, `${histories}/*.release.test.ts`],
         env: { ...fixedSeed, BACKPACK_FAULTS_RELEASE: '1' },
         maxWorkers: 1,
         testTimeout,

@@ -5,7 +5,7 @@ import { afterAll, expect } from 'vitest'
 import { WorkerWatch } from '../../test-cluster/src/helpers/worker-watch.js'
 import { catalogue } from '../setup/programs.mjs'
 import { measureCost } from './file-cost.js'
-import { hideFlock } from './hide-flock.js'
+import { setFlockHidden } from './hide-flock.js'
 import { requireNoLeftovers } from './leftovers.js'
 import { programsOf } from './program-tags.js'
 
@@ -26,7 +26,9 @@ if (installs && certificates !== '') process.env['NODE_EXTRA_CA_CERTS'] = certif
 else delete process.env['NODE_EXTRA_CA_CERTS']
 
 const watch = WorkerWatch.get()
-const showFlock = tags.includes('flock') ? undefined : hideFlock()
+// The hook below does not run for a file that is skipped, fails to load, or fails in a hook of its own.
+watch.forget()
+setFlockHidden(!tags.includes('flock'))
 const finishMeasuring = measureCost(watch)
 
 // The first hook that is registered runs last, after the file has cleaned up.
@@ -34,7 +36,6 @@ afterAll(async ({}, file) => {
   try {
     await requireNoLeftovers(watch)
   } finally {
-    showFlock?.()
     file.meta.cost = finishMeasuring()
   }
 })

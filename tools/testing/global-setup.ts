@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { TestProject } from 'vitest/node'
 import { TemporaryDirectory } from '../../test-cluster/src/servers/temporary-directory.js'
-import { catalogue, installPrograms } from '../setup/programs.mjs'
+import { catalogue, ensurePrograms, installPrograms } from '../setup/programs.mjs'
 import { buildWorkspace } from '../setup/workspace.mjs'
 import { programsOf } from './program-tags.js'
 
@@ -15,7 +15,9 @@ const memoryFolder = '/dev/shm'
 const memoryBytesMin = 2 * 1024 ** 3
 
 export async function setup(project: TestProject): Promise<() => void> {
-  await installPrograms(project.vitest.state.getPaths().flatMap(programsOf))
+  // The check before a release must not pass by skipping files.
+  const install = project.vitest.config.mode === 'release' ? ensurePrograms : installPrograms
+  await install(project.vitest.state.getPaths().flatMap(programsOf))
   await buildWorkspace()
   project.onTestsRerun(async () => void (await buildWorkspace()))
   process.env['TMPDIR'] = hasRoomInMemory() ? memoryFolder : tmpdir()

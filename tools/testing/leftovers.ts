@@ -13,7 +13,6 @@ export async function requireNoLeftovers(watch: WorkerWatch): Promise<void> {
   vi.useRealTimers()
   await until(() => watch.leftovers().length === 0, 'all is closed', closingMsMax).catch(() => undefined)
   const leftovers = [...(hasFakeTimers ? ['Fake timers'] : []), ...watch.leftovers()]
-  watch.forget()
   if (leftovers.length === 0) return
   const shown = leftovers.slice(0, shownMax).join('\n\n').replaceAll('    at ', '    from ')
   throw new Error(`The file must stop what it starts, but has left ${leftovers.length} behind:\n\n${shown}`)

@@ -4,6 +4,7 @@ import { type Browser, chromium } from 'playwright-core'
 // Later versions send a command that Firefox ESR does not know.
 import { firefox } from 'playwright-core-firefox'
 import { onTestFinished } from 'vitest'
+import { requireTag } from './require-tag.js'
 import { WorkerWatch } from './worker-watch.js'
 
 /**
@@ -38,6 +39,7 @@ let shared: Browser | undefined
  * closed when the test ends. Names that end with `.example` or `.test` resolve to 127.0.0.1.
  */
 export async function openBrowser(): Promise<Pick<Browser, 'newContext' | 'newPage'>> {
+  requireTag('chromium')
   const browser = shared?.isConnected() === true ? shared : await WorkerWatch.get().share(launchChromium)
   shared = browser
   onTestFinished(async () => {

@@ -58,17 +58,11 @@ export function mutate({ title, edits }: Omit<Mutant, 'suite'>, path: string, so
   return mutated
 }
 
-/** Lets each suite meet its mutant. Returns those that were not found. `config` is a vitest configuration with mutantPlugin(). */
-export async function missedMutants(mutants: readonly Mutant[], config: string): Promise<string[]> {
-  const missed: string[] = []
-  for (const mutant of mutants) {
-    let reason: string | undefined
-    for (const seed of seeds) reason ??= await meet(mutant, config, seed)
-    console.log(`a program that ${mutant.title}: ${reason ?? 'not found'}`)
-    if (reason === undefined) missed.push(mutant.title)
-  }
-  console.log(`${mutants.length - missed.length} of ${mutants.length} found`)
-  return missed
+/** Returns how the mutant's suite fails, or undefined if it passes with every seed. `config` is a vitest configuration with mutantPlugin(). */
+export async function findMutant(mutant: Mutant, config: string): Promise<string | undefined> {
+  let reason: string | undefined
+  for (const seed of seeds) reason ??= await meet(mutant, config, seed)
+  return reason
 }
 
 /** Returns why the short form of a suite fails, or undefined if it passes. */

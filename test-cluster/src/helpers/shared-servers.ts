@@ -3,12 +3,14 @@ import { afterAll, beforeAll } from 'vitest'
 import { type ClusterTree, openTree } from '../../../packages/cluster-model/src/index.js'
 import { RedisProcess } from '../servers/redis-process.js'
 import { ZooKeeperEnsemble } from '../servers/zookeeper-ensemble.js'
+import { requireTag } from './require-tag.js'
 import { WorkerWatch } from './worker-watch.js'
 
 let shared: ZooKeeperEnsemble | undefined
 
 /** This worker's ZooKeeper, from which all znodes were removed. Do not close it. A test that kills or freezes a server starts its own. */
 export async function emptyZooKeeper(): Promise<ZooKeeperEnsemble> {
+  requireTag('zookeeper')
   if (shared === undefined) return (shared = await WorkerWatch.get().share(() => ZooKeeperEnsemble.start()))
   await using tree = await openTree(
     { zookeeper: shared.connectString, root: '/' },

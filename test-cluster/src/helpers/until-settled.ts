@@ -71,7 +71,9 @@ async function requireSettled(
       if (record?.run !== run || record.problem !== undefined) throw new Error(`Store ${id} is not compared`)
     }
   }
-  const tasks = hasReplicator ? ((await queue?.figures())?.total ?? 0) : 0
-  if (tasks > 0) throw new Error(`The queue has ${tasks} tasks`)
+  if (!hasReplicator || queue === undefined) return true
+  const { total, servers, serversUp } = await queue.figures()
+  if (serversUp < servers) throw new Error('A server of the queue is unreachable')
+  if (total > 0) throw new Error(`The queue has ${total} tasks`)
   return true
 }

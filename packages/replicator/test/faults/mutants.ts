@@ -1,7 +1,6 @@
 // Bugs of a cluster that the suites of its packages must find.
 import type { Mutant } from '@backpack/test-cluster/mutants'
 
-/** The short form runs only the first one. Its suite fails at once, while others wait for a timeout. */
 export const mutants: readonly Mutant[] = [
   {
     title: 'leaves tombstones out of digests',

@@ -119,13 +119,13 @@ describe.each(httpPaths)('through the $httpPath', ({ fastLane }) => {
   test('an idle connection is closed to make room for a new one', async () => {
     const { port, store } = await run(fastLane, { connectionsMax: 2 })
     await store.put('plain', Buffer.from('hello'))
-    for (let count = 0; count < 5; count++) {
-      const kept = await RawConnection.open(port)
-      await until(async () => (await tryGet(port)) === 200, 'there is room')
-      kept.write(get('/plain'))
-      // It was accepted, was evicted itself, or arrived while there was no room.
-      expect([200, undefined, 503]).toContain((await kept.read())?.status)
+    const idle = [await RawConnection.open(port), await RawConnection.open(port)]
+    for (const connection of idle) {
+      connection.write(get('/plain'))
+      expect((await connection.read())?.status).toBe(200)
     }
+    await until(async () => (await tryGet(port)) === 200, 'there is room')
+    await Promise.any(idle.map((connection) => connection.ended()))
   })
 
   test('an upload that is silent for long gets 408', async () => {

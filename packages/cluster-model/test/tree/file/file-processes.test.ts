@@ -1,4 +1,5 @@
 // The file of a tree and the processes that write to it: copies, containers, power cuts, and 1.0.0 processes.
+// @module-tag flock
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import {
   cpSync,
