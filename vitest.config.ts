@@ -55,6 +55,7 @@ function stagesOf(mode: string): TestUserConfig[] {
   }
   if (mode === 'release') {
     const testTimeout = 30 * minuteMs
+    const releaseCounts = { ...fixedSeed, BACKPACK_FAULTS_RELEASE: '1' }
     const histories = 'test-cluster/test/consistency'
     return [
       {
@@ -66,13 +67,14 @@ function stagesOf(mode: string): TestUserConfig[] {
       {
         name: 'histories',
         include: [`${histories}/*history.timed.test.ts`, `${histories}/*.release.test.ts`],
-        env: { ...fixedSeed, BACKPACK_FAULTS_RELEASE: '1' },
+        env: releaseCounts,
         maxWorkers: 1,
         testTimeout,
       },
       {
         name: 'overloaded',
         include: ['{test-cluster/test,packages/coordinator/test/server}/**/*.slow.test.ts'],
+        env: releaseCounts,
         maxWorkers: 2 * sharingWorkers,
         testTimeout,
       },

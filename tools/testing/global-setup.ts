@@ -16,7 +16,8 @@ const memoryBytesMin = 2 * 1024 ** 3
 
 export async function setup(project: TestProject): Promise<() => void> {
   // The check before a release must not pass by skipping files.
-  const install = project.vitest.config.mode === 'release' ? ensurePrograms : installPrograms
+  const isRelease = project.vitest.projects.some(({ name }) => name === 'release')
+  const install = isRelease ? ensurePrograms : installPrograms
   await install(project.vitest.state.getPaths().flatMap(programsOf))
   await buildWorkspace()
   project.onTestsRerun(async () => void (await buildWorkspace()))

@@ -11,7 +11,10 @@ const longFiles = [
   '/server/workers.',
   '/server/small-disk.',
   '/zookeeper-model.',
-  '/console/scrolling.',
+  '/server/kills.',
+  '/server/disks/years.',
+  '/server/backup/schedule.',
+  '/console/large-folder.',
   '/faults/rewind-model.',
 ]
 

@@ -4,7 +4,7 @@ export const fullFaults = process.env['BACKPACK_FAULTS_FULL'] === '1'
 interface Counts {
   /** For continuous integration. */
   readonly short: number
-  /** For the stage `histories` of `npm run test:release`, which runs the files that vitest.config.ts lists. */
+  /** For the stages `histories` and `overloaded` of `npm run test:release`. Default: the short count. */
   readonly release?: number
   /** For `npm run test:faults`. */
   readonly full: number

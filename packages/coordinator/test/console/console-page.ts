@@ -73,7 +73,7 @@ export async function checkPage(page: Page): Promise<void> {
   if (await page.evaluate("typeof axe === 'undefined'")) await page.evaluate(`${axe.source}; 0`)
   // The schemes differ only in their colours, so the other rules run once.
   for (const [colorScheme, options] of [
-    ['dark', "{ runOnly: ['cat.color'] }"],
+    ['dark', "{ runOnly: ['color-contrast', 'link-in-text-block'] }"],
     ['light', '{}'],
   ] as const) {
     await page.emulateMedia({ colorScheme })
