@@ -1,4 +1,4 @@
-// `node tools/setup/build-release.mjs VERSION` checks out a release below .cache, and builds it as its README says.
+// `node tools/setup/build-release.mjs VERSION` checks out a release in the user's cache directory, and builds it as its README says.
 
 import { rmSync, writeFileSync } from 'node:fs'
 import { mustRun } from './commands.mjs'

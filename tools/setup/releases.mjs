@@ -1,7 +1,7 @@
 // The released versions, which the tests of upgrades and rollbacks build from the history of this repository.
 
+import { homedir } from 'node:os'
 import { join } from 'node:path'
-import { workspaceRoot } from './commands.mjs'
 
 /** The commit of each release, oldest first. Add a line after each release. @type {Readonly<Record<string, string>>} */
 export const releases = {
@@ -13,9 +13,16 @@ export const releases = {
 
 export const lastRelease = Object.keys(releases).at(-1) ?? ''
 
-/** The checkout of a release. Below node_modules, the build of 1.2.0 would take its own packages for dependencies. @param {string} version */
+/**
+ * The checkout of a release. It is outside this workspace, because a build below it can resolve imports to today's packages.
+ * @param {string} version
+ */
 export function releaseFolder(version) {
-  return join(workspaceRoot, '.cache', `release-${version}`)
+  return join(
+    process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache'),
+    'backpack',
+    `release-${releases[version]}`,
+  )
 }
 
 /** The file that exists once the build of a release is complete. @param {string} version */
