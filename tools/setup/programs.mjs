@@ -119,7 +119,9 @@ export const catalogue = {
   seaweedfs: fromCondaForge('weed', 'seaweedfs'),
   garage: fromCondaForge('garage', 'garage'),
   'last-release': fromHistory(lastRelease),
-  ...Object.fromEntries(Object.keys(releases).map((version) => [`release-${version}`, fromHistory(version)])),
+  ...Object.fromEntries(
+    Object.keys(releases).map((version) => [`release-${version.replaceAll('.', '-')}`, fromHistory(version)]),
+  ),
   ...Object.fromEntries(
     [
       'caddy',

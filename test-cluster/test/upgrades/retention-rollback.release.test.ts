@@ -1,5 +1,5 @@
 // Version 1.2.0 cannot honour a stored retention setting, so it must refuse the data until the setting is cleared.
-// @module-tag release-1.2.0
+// @module-tag release-1-2-0
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
