@@ -136,6 +136,21 @@ test('while a photo cannot be copied, the nodes are not told that they are equal
   await until(() => loop.tombstonesStay['1'] === undefined, 'nothing is in the way')
 })
 
+// The test above has new nodes, whose first comparison comes before any regular round.
+test('when a copy fails in a regular round, the time before which tombstones may be dropped stands still', async () => {
+  const nodes = await startNodes(2)
+  const safeTimes = () => nodes.map(({ store }) => store.tombstones.safeBeforeMs)
+  const { start, openTree } = await begin(nodes)
+  const { loop, reports } = start(await openTree(), { repairEveryMs: 50, copyTask: async () => 'failed' })
+  const failedRounds = () => reports.filter(({ failed }) => failed > 0).length
+  await until(() => safeTimes().every((ms) => ms > 0), 'both know a time')
+  await nodes[0]!.store.put('a', Buffer.from('photo'), { version: hoursAgo(1) })
+  await until(() => failedRounds() > 0, 'a round has failed')
+  const [before, rounds] = [safeTimes(), failedRounds()]
+  await until(() => failedRounds() >= rounds + 2, 'further rounds have failed')
+  expect([safeTimes(), loop.tombstonesStay]).toEqual([before, { '1': 'copies that failed: 1' }])
+})
+
 test('of two replicators one repairs a shard, and the other when the first is gone', async () => {
   const nodes = await startNodes(2)
   const { start, openTree } = await begin(nodes)
