@@ -8,7 +8,7 @@ import { expect, test } from 'vitest'
 import { workspaceFolder } from '../../src/cluster/workspace-programs.js'
 import { faultCount, fullFaults } from '../../src/helpers/fault-count.js'
 import { printedRandom } from '../../src/helpers/seeded-random.js'
-import { type FaultKind, faultWeights } from './harness/nemesis.js'
+import { type FaultKind, faultWeights } from './harness/fault-kinds.js'
 import { drawFaults, runHistory, type RunReport } from './harness/run-history.js'
 
 const faultsPerRun = 125

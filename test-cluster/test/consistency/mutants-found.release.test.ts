@@ -21,6 +21,10 @@ test.each(mutants)('the checker finds a cluster that $title', async (mutant) => 
     found = violations.find((text) => mutant.symptom.test(text))
     if (found !== undefined) break
   }
-  console.log(found)
-  expect(found).toBeDefined()
+  expect(found, 'a violation with the symptom of the mutant').toBeDefined()
+})
+
+test('without a mutant, the fault that no random history has causes no violation', async () => {
+  const faults = Array.from({ length: 6 }, () => 'overtake a conditional write' as const)
+  expect((await runHistory({ seed: 1, faults, operationsPerFault: 50 })).violations).toEqual([])
 })

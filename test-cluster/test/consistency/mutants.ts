@@ -1,6 +1,6 @@
 // Safeguards of buckets whose removal the history checker must detect.
 import type { Mutant } from '../../src/helpers/mutants.js'
-import type { FaultKind } from './harness/nemesis.js'
+import type { FaultKind } from './harness/fault-kinds.js'
 import type { RunOptions } from './harness/run-history.js'
 
 export interface HistoryMutant extends Omit<Mutant, 'suite'>, Omit<RunOptions, 'seed' | 'workspace'> {
@@ -15,9 +15,9 @@ const staleRead = /is not linearizable at \S+ ms \((?:GET|HEAD|source of a copy)
 export const mutants: readonly HistoryMutant[] = [
   {
     title: 'ignores the fences of writes',
-    // Locks still serialise conditional writes, so it takes a race with an unconditional one. All nodes stay reachable.
-    faults: repeated(12, 'pause the replicator'),
-    operationsPerFault: 400,
+    // Locks still serialise conditional writes, so it takes a race with an unconditional one.
+    faults: repeated(6, 'overtake a conditional write'),
+    operationsPerFault: 50,
     symptom: /is not linearizable.*"is":[^,]+,"(?:writes|mayWrite)"/s,
     edits: [
       {

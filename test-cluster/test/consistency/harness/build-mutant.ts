@@ -1,4 +1,4 @@
-import { build, type Plugin } from 'esbuild'
+import { build, type Plugin, stop } from 'esbuild'
 import { cpSync, readFileSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { workspaceFolder } from '../../../src/cluster/workspace-programs.js'
@@ -48,5 +48,7 @@ export async function buildMutant(mutant: Omit<Mutant, 'suite'>): Promise<string
       plugins: [plugin],
     })
   }
+  // Otherwise the process of esbuild would stay.
+  await stop()
   return workspace
 }

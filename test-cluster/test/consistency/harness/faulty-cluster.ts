@@ -2,6 +2,7 @@
 import { mkdirSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
+import { openTree, readCluster } from '../../../../packages/cluster-model/src/index.js'
 import { range } from '../../../src/cluster/cluster-layout.js'
 import { found } from '../../../src/cluster/cluster-processes.js'
 import type { Daemon } from '../../../src/cluster/daemon.js'
@@ -9,6 +10,7 @@ import { pollUntil } from '../../../src/cluster/poll-until.js'
 import { TestCluster } from '../../../src/cluster/test-cluster.js'
 import { PartitionProxy } from '../../../src/helpers/partition-proxy.js'
 import { temporaryDirectory } from '../../../src/helpers/temporary-directory.js'
+import { untilSettled } from '../../../src/helpers/until-settled.js'
 import { VolumeWatch } from './volume-watch.js'
 
 export const coordinatorIds = [1, 2]
@@ -95,6 +97,16 @@ export class FaultyCluster implements AsyncDisposable {
 
   s3Url(coordinator: number): string {
     return found(this.cluster.s3Urls.get(coordinator), `coordinator ${coordinator}`)
+  }
+
+  /** Resolves when the replicator has a session, and has compared the nodes of this shard. */
+  async untilCompared(shardId: string): Promise<void> {
+    const { zookeeperServers: zookeeper, root } = this.cluster
+    await using tree = await openTree({ zookeeper, root }, { sessionTimeoutMs: 10_000 })
+    const isRegistered = async () =>
+      (await readCluster(tree)).daemons.some(({ kind }) => kind === 'replicator')
+    await pollUntil(isRegistered, 'the replicator has a session')
+    await untilSettled({ tree }, this.cluster.nodesOf(shardId).map(String))
   }
 
   exited(): string[] {

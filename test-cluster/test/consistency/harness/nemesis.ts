@@ -8,35 +8,9 @@ import type { SeededRandom } from '../../../src/helpers/seeded-random.js'
 import { passed } from '../../helpers/at-once.js'
 import type { Fault } from '../checker/history.js'
 import { recordSpreadsMs } from '../checker/safeguards.js'
+import type { FaultKind } from './fault-kinds.js'
 import { coordinatorIds, type FaultyCluster, limits, sessionTimeoutMs } from './faulty-cluster.js'
-import { type Client, keysOf, type Workload } from './workload.js'
-
-/** How often each kind is drawn. Those that start a process or wait for a session to end are rare. */
-export const faultWeights = {
-  'pause a store': 18,
-  'cut a link to a store': 22,
-  'cut off a shard': 5,
-  'pause a coordinator': 8,
-  'pause the replicator': 6,
-  'pause a machine': 4,
-  'cut a link to ZooKeeper': 4,
-  'shift a clock': 12,
-  'drain a shard': 6,
-  'pause a conditional write': 4,
-  'overwrite under a lease': 2,
-  'split the shards': 2,
-  'alternate between shards': 1,
-  'add a shard': 1.5,
-  'kill a store': 3,
-  'kill a coordinator': 1.5,
-  'kill the replicator': 1,
-  'wipe a store': 0.7,
-  'restore a store': 0.5,
-  'empty and restore a shard': 0.5,
-  'restore an old configuration': 0.5,
-}
-
-export type FaultKind = keyof typeof faultWeights
+import { type Client, type Condition, keysOf, type Workload } from './workload.js'
 
 export interface PlannedFault {
   /** The names of what no other fault may touch meanwhile. */
@@ -181,6 +155,8 @@ export class Nemesis {
         const nodeAt = nodes.indexOf(node)
         return { claims: timelineClaims, run: () => this.#overwriteUnderLease(id, nodeAt) }
       }
+      case 'overtake a conditional write':
+        return { claims: timelineClaims, run: () => this.#overtakeConditionalWrite(id) }
       case 'split the shards':
         return { claims: timelineClaims, run: () => this.#splitShards(id) }
       case 'alternate between shards':
@@ -345,6 +321,42 @@ export class Nemesis {
     )
   }
 
+  /**
+   * An unconditional write has the lower version, but arrives between the last check of a conditional write and its effect. Only the
+   * fence of the stores can then reject the conditional one.
+   */
+  #overtakeConditionalWrite(id: number): Promise<void> {
+    const workload = this.#workload
+    return this.#withoutReplication(id, async ({ keys: [key = ''], writer, other }) => {
+      const finishUnconditional = await this.#holdWrite(writer, key, 'none')
+      const finishConditional = await this.#holdWrite(other, key, 'unchanged')
+      await finishUnconditional()
+      await workload.read(writer, key)
+      await finishConditional()
+      await workload.read(writer, key)
+    })
+  }
+
+  /** Resolves when the coordinator has sent the write, which the links hold back. Returns a function that lets it finish. */
+  async #holdWrite(client: Client, key: string, condition: Condition): Promise<() => Promise<unknown>> {
+    const proxies = [...this.#faulty.linksOf(client.coordinator).stores.values()]
+    const value = this.#workload.nextId()
+    const held = new Promise<void>((resolve) => {
+      const holdAll = () => {
+        for (const proxy of proxies) proxy.set('requests lost')
+        resolve()
+      }
+      for (const proxy of proxies) proxy.onRequest = (bytes) => void (bytes.includes(value) && holdAll())
+    })
+    const written = this.#workload.put(client, key, condition, value)
+    await Promise.race([held, written])
+    for (const proxy of proxies) proxy.onRequest = undefined
+    return () => {
+      for (const proxy of proxies) proxy.set('none')
+      return written
+    }
+  }
+
   /** Each coordinator reaches another node of every shard, and both replace the same objects conditionally. Only one may succeed. */
   #splitShards(id: number): Promise<void> {
     const workload = this.#workload
@@ -411,15 +423,16 @@ export class Nemesis {
     const { cluster, firstModelPath, buckets } = this.#faulty
     const nodes = ['2', '3'].flatMap((shardId) => cluster.nodesOf(shardId))
     await this.#spreadObjects()
-    // A sweep looks only at uploads that can no longer be open.
-    const swept = passed(limits.partUploadMs + limits.partsGraceMs + sweptMs)
+    // A sweep looks only at uploads that can no longer be open, and only after the replicator has compared the nodes again.
+    const uploadsEnded = passed(limits.partUploadMs + limits.partsGraceMs)
     await this.#logged(
       { label: 'an old configuration is restored', nodes, zookeeper: 'loses its data' },
       async () => {
         await cluster.zookeeper(1).loseData()
         await cluster.zookeeper(1).restart()
         await cluster.admin('model', 'restore', firstModelPath)
-        await Promise.all([passed(sessionEndMs), swept])
+        await Promise.all([passed(sessionEndMs), uploadsEnded, this.#faulty.untilCompared('1')])
+        await passed(2 * sweptMs)
         for (let at = 0; at < this.#shardsAdded; at++)
           await cluster.admin('bucket', 'grow', buckets[Math.floor(at / 2)] ?? '', String(2 + (at % 2)))
         // A coordinator that shows a later change has read the restored configuration.
