@@ -13,7 +13,6 @@ const longFiles = [
   '/zookeeper-model.',
   '/server/kills.',
   '/server/disks/years.',
-  '/server/backup/schedule.',
   '/console/large-folder.',
   '/faults/rewind-model.',
 ]

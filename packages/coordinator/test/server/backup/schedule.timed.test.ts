@@ -1,4 +1,5 @@
 // The nightly backup of `backpack start`, and how a server reports the age of its backups.
+// The scheduled backup runs at a low priority, so it gets almost no CPU time beside other tests.
 import { changeBackupRecords, FileTree } from '@backpack/cluster-model'
 import { runCommand } from '@backpack/test-cluster/run-command'
 import { until } from '@backpack/test-cluster/until'
