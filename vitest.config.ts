@@ -10,8 +10,8 @@ const minuteMs = 60_000
 const tests = '{packages/*,tools,test-cluster}/test/**'
 /** Without the defaults, the search follows every link in node_modules, which takes 20 s. */
 const notQuick = [...defaultExclude, '**/*.{slow,timed,release}.test.ts']
-/** More than the usual two cores, because tests wait for servers more than they compute. */
-const sharingWorkers = 5
+/** Twice the usual two cores, because tests wait for servers as much as they compute. */
+const sharingWorkers = 4
 const fixedSeed = { BACKPACK_TEST_SEED: process.env['BACKPACK_TEST_SEED'] ?? '1' }
 
 /** The mutation tests use these settings too. Timeouts only end tests that hang. */
@@ -47,7 +47,6 @@ function stagesOf(mode: string): TestUserConfig[] {
         name: 'faults',
         include: [`${tests}/faults/**/*.test.ts`, ...filesWithLongCounts()],
         env: { BACKPACK_FAULTS_FULL: '1' },
-        maxWorkers: 4,
         testTimeout: 120 * minuteMs,
         hookTimeout: 10 * minuteMs,
       },

@@ -52,21 +52,23 @@ describe('an upload', () => {
   })
 
   test.each([
-    ['in memory', 100_000],
-    ['in a file', 3 * mebibyte],
-  ])('whose client disconnects midway leaves nothing (%s)', async (_, sizeBytes) => {
+    ['in memory', 100_000, 'uploads_under_way'],
+    // A large body begins in memory on the fast path, and begins again in a file when it is late.
+    ['in a file', 3 * mebibyte, 'spool_files'],
+  ])('whose client disconnects midway leaves nothing (%s)', async (_, sizeBytes, gauge) => {
     const cluster = await run()
-    for (const leave of ['close', 'reset', 'end'] as const) {
+    for (const [earlier, leave] of (['close', 'reset', 'end'] as const).entries()) {
       const { socket, write } = await RawConnection.open(cluster.port).then((connection) => ({
         socket: connection.socket,
         write: connection.write.bind(connection),
       }))
       write(request('PUT', `/${leave}`, `Content-Length: ${sizeBytes}`))
       write(Buffer.alloc(sizeBytes / 2, leave))
-      await until(async () => (await metric(cluster, 'uploads_under_way')) === 1, 'it has begun')
+      await until(async () => (await metric(cluster, gauge)) === 1, 'it has begun')
       if (leave === 'close') socket.destroy()
       else if (leave === 'reset') socket.resetAndDestroy()
       else socket.end()
+      await expect.poll(() => metric(cluster, 'files_refused')).toBe(earlier + 1)
       await until(async () => (await metric(cluster, 'uploads_under_way')) === 0, 'it has ended')
       await expect.poll(() => metric(cluster, 'body_memory_bytes')).toBe(0)
       await expect.poll(() => metric(cluster, 'spool_files')).toBe(0)
@@ -74,7 +76,6 @@ describe('an upload', () => {
       expect(await cluster.node('11').read(leave)).toBeUndefined()
       socket.destroy()
     }
-    expect(await metric(cluster, 'files_refused')).toBe(3)
     expect(await dueTasks(cluster.queue)).toEqual([])
   })
 

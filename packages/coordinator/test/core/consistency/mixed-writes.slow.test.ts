@@ -58,8 +58,10 @@ test.each(Object.keys(writes))(
     const holding = held.hold('11', '12')
     const conditional = other.status('PUT a', ifOld, 'conditional')
     const release = await holding
-    // The second node stays behind.
-    void held.hold('12').then((lose) => lose('lose'))
+    // The second node stays behind, even if a probe finds it healthy before the write is sent again.
+    void (async () => {
+      while (true) (await held.hold('12'))('lose')
+    })()
     toFirst()
     toSecond('lose')
     expect(await acknowledged).toBe(true)
