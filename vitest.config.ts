@@ -10,8 +10,9 @@ const minuteMs = 60_000
 const tests = '{packages/*,tools,test-cluster}/test/**'
 /** Without the defaults, the search follows every link in node_modules, which takes 20 s. */
 const notQuick = [...defaultExclude, '**/*.{slow,timed,release}.test.ts']
-/** Twice the usual two cores, because tests wait for servers as much as they compute. */
-const sharingWorkers = 4
+/** Tests wait for servers more than they compute, so it takes this many files to keep two cores busy. */
+const sharingWorkers = 5
+const overloadedWorkers = 8
 const fixedSeed = { BACKPACK_TEST_SEED: process.env['BACKPACK_TEST_SEED'] ?? '1' }
 
 /** The mutation tests use these settings too. Timeouts only end tests that hang. */
@@ -74,7 +75,7 @@ function stagesOf(mode: string): TestUserConfig[] {
         name: 'overloaded',
         include: ['{test-cluster/test,packages/coordinator/test/server}/**/*.slow.test.ts'],
         env: releaseCounts,
-        maxWorkers: 2 * sharingWorkers,
+        maxWorkers: overloadedWorkers,
         testTimeout,
       },
     ]

@@ -15,6 +15,7 @@ const longFiles = [
   '/server/disks/years.',
   '/console/large-folder.',
   '/faults/rewind-model.',
+  '/operations/operations-cluster.',
 ]
 
 export class LongFilesFirst extends BaseSequencer {

@@ -22,6 +22,7 @@ const { stdin, stdout } = process
 
 const requireFile = createRequire(import.meta.url)
 const pollMs = 1
+requireFile('./shifted-clock.cjs')
 
 /** @param {Order} order */
 async function run({ path, args, env, cwd, input }) {

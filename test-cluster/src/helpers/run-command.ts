@@ -1,18 +1,24 @@
 // Runs the built commands of this workspace as users do, each in its own process.
 import { type ChildProcess, spawn, type SpawnOptions } from 'node:child_process'
 import { once } from 'node:events'
+import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
 import { ProcessOutput } from '../servers/process-output.js'
 import { builtCommand } from './built-command.js'
 
 /** Only guards against hangs. */
 const limitMs = 180_000
+const shiftedClock = join(import.meta.dirname, 'shifted-clock.cjs')
 
 export interface CommandOptions {
   /** Added to the environment of the tests. From that, variables that begin with BACKPACK_ are not passed on. */
   readonly env?: Readonly<Record<string, string>>
   readonly cwd?: string
+  /** How far the command's system clock is ahead. It may be negative. */
+  readonly clockAheadMs?: number
 }
+
+type SpawnedOptions = SpawnOptions & Pick<CommandOptions, 'clockAheadMs'>
 
 export interface CommandResult {
   /** Null when a signal ended it. */
@@ -30,9 +36,10 @@ export function withoutProgress(stderr: string): string {
 }
 
 /** The environment of a command. */
-export function environmentOf({ env }: { readonly env?: NodeJS.ProcessEnv | undefined }): NodeJS.ProcessEnv {
+export function environmentOf({ env, clockAheadMs }: SpawnedOptions): NodeJS.ProcessEnv {
   const inherited = Object.entries(process.env).filter(([name]) => !name.startsWith('BACKPACK_'))
-  return { ...Object.fromEntries(inherited), ...env }
+  const clock = clockAheadMs !== undefined && { TEST_CLOCK_AHEAD_MS: String(clockAheadMs) }
+  return { ...Object.fromEntries(inherited), ...env, ...clock }
 }
 
 /** Runs a command such as `backpack-coordinator-init` to its end. */
@@ -65,11 +72,12 @@ export class RunningCommand {
   readonly #output: ProcessOutput
   readonly #ended: Promise<unknown[]>
 
-  constructor(command: string, args: readonly string[], { env, ...options }: SpawnOptions) {
+  constructor(command: string, args: readonly string[], options: SpawnedOptions) {
     const file = builtCommand(command)
-    this.child = spawn(file.endsWith('.sh') ? 'sh' : process.execPath, [file, ...args], {
+    const preload = options.clockAheadMs === undefined ? [] : ['--require', shiftedClock]
+    this.child = spawn(file.endsWith('.sh') ? 'sh' : process.execPath, [...preload, file, ...args], {
       ...options,
-      env: environmentOf({ env }),
+      env: environmentOf(options),
     })
     this.#ended = once(this.child, 'close')
     this.#output = new ProcessOutput(this.child)

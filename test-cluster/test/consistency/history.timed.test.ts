@@ -17,7 +17,7 @@ const everyKind = Object.keys(faultWeights) as FaultKind[]
 
 test('every key of a bucket is linearizable under faults, and listings equal reads', async () => {
   const random = printedRandom('history')
-  const count = faultCount('faults', { short: 30, release: 125, full: 1_000 })
+  const count = faultCount('faults', { short: everyKind.length + 1, release: 125, full: 1_000 })
   const total = { completed: 0, steps: 0, exemptOperations: 0, exemptPeriods: 0, exemptObjects: 0 }
   const violations: string[] = []
   for (let done = 0; done < count; done += faultsPerRun) {

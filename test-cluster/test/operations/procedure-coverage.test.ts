@@ -13,7 +13,7 @@ const testFiles = [
   'packages/coordinator/test/server/disks/years.release.test.ts',
   'packages/coordinator/test/server/takeover/growing.slow.test.ts',
   'packages/store/test/cli/operations-docs.slow.test.ts',
-  'test-cluster/test/operations/operations-cluster.slow.test.ts',
+  'test-cluster/test/operations/operations-cluster.release.test.ts',
   'tools/test/s3-clients/programs.release.test.ts',
 ]
 

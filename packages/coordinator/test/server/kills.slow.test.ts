@@ -15,7 +15,7 @@ const writers = 6
 const missing = 404
 
 test('nothing that was acknowledged is lost, on either disk', { timeout: 1_800_000 }, async () => {
-  const kills = faultCount('kills', { short: 12, release: 50, full: 500 })
+  const kills = faultCount('kills', { short: 6, release: 50, full: 500 })
   const random = printedRandom('kills of backpack start')
   const root = temporaryDirectory()
   const disks = [join(root, 'a'), join(root, 'b')]

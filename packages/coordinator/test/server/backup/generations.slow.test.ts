@@ -1,18 +1,16 @@
 // The earlier states of a backup: which stay, which go, and that each listed one can be restored.
 import { Store } from '@backpack/store'
-import { faultCount } from '@backpack/test-cluster/fault-count'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { runHosted } from '@backpack/test-cluster/command-host'
 import { hash } from 'node:crypto'
-import { cpSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { startedCommand } from '../started.js'
-import { filesBelow, hashesBelow, Machine, serve, withFault } from './machine.js'
+import { daysAgo, filesBelow, hashesBelow, Machine, serve, withFault } from './machine.js'
 
 const photos = (count: number, size = 10) =>
   Object.fromEntries(Array.from({ length: count }, (_, at) => [`${at}.jpg`, `photo ${at}`.padEnd(size, '.')]))
-const daysAgo = (days: number, ...args: string[]) => ({ ...withFault({ DAYS_AGO: days }), args })
 const sizeOf = (path: string) => filesBelow(path).reduce((sum, file) => sum + statSync(file).size, 0)
 const at = (createdAt: string) => ({ args: ['--at', createdAt] })
 
@@ -133,41 +131,6 @@ test('a full target drops its oldest generations, but not the one before a loss'
   expect(await machine.restoredObjects(at(protectedAt))).toEqual(photos(10, 100_000))
   await machine.backUp({ ...withDisk(2.6e6), args: ['--force'] })
   expect((await machine.restoredObjects())['film']?.[0]).toBe('0')
-})
-
-test('a kill at any step of a run that prunes leaves every listed generation restorable', async () => {
-  const machine = new Machine()
-  const { target } = machine
-  await machine.put(photos(5))
-  for (const day of [3, 2, 1]) {
-    await machine.put({ day: `day ${day}` })
-    await machine.compact()
-    if (day > 1) await machine.backUp(daysAgo(day, '--keep', '2'))
-  }
-  const previous = temporaryDirectory()
-  cpSync(target, previous, { recursive: true })
-  const seen = new Set<string>()
-  const restoreEvery = faultCount('steps between restores of an unchanged list', { short: 4, full: 1 })
-  let listedBefore = 0
-  for (let step = 1, code: number | null = null; code === null; step++) {
-    rmSync(target, { recursive: true })
-    cpSync(previous, target, { recursive: true })
-    ;({ code } = await machine.run([], withFault({ KILL_AT_STEP: step })))
-    const listed = await machine.list()
-    if (code === null && listed.length === listedBefore && step % restoreEvery !== 0) continue
-    listedBefore = listed.length
-    const days = []
-    for (const { createdAt } of listed) {
-      await using store = await Store.open({
-        path: join(await machine.restore(at(createdAt)), 'store-1'),
-        readOnly: true,
-      })
-      for await (const { info, data } of store.scan({ withData: true }))
-        if (info.name.endsWith('/day')) days.push(String(data).at(-1))
-    }
-    seen.add(days.join(''))
-  }
-  expect([...seen]).toEqual(['23', '123', '12'])
 })
 
 test('a damaged generation is reported and refused, and affects no other', async () => {

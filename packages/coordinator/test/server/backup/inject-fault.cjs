@@ -1,9 +1,9 @@
 // Preloaded into a command. It kills it just before its KILL_AT_STEP-th rename, removal or sync, or fails writes that would
-// make DISK_PATH larger than DISK_BYTES, or sets its clock back by DAYS_AGO.
+// make DISK_PATH larger than DISK_BYTES.
 const fs = require('node:fs')
 
 let stepsLeft = Number(process.env['KILL_AT_STEP'])
-const { DISK_PATH: diskPath = '', DISK_BYTES: diskBytes, DAYS_AGO: daysAgo } = process.env
+const { DISK_PATH: diskPath = '', DISK_BYTES: diskBytes } = process.env
 
 /**
  * @param {object} owner
@@ -31,12 +31,4 @@ intercept(fs, 'write', (args) => {
   done(Object.assign(new Error('no space left on device'), { code: 'ENOSPC' }))
   return false
 })
-if (daysAgo !== undefined) {
-  const realNow = Date.now
-  Date.now = () => Math.round(realNow() - Number(daysAgo) * 86_400_000)
-  globalThis.Date = new Proxy(Date, {
-    construct: (real, args) =>
-      /** @type {object} */ (Reflect.construct(real, args.length === 0 ? [real.now()] : args)),
-  })
-}
 require('node:module').syncBuiltinESMExports()

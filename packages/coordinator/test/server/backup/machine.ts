@@ -151,9 +151,14 @@ export function unmount(disk: string): () => void {
   }
 }
 
+/** Options for a backup that ran so many days ago. */
+export function daysAgo(days: number, ...args: string[]): RunOptions {
+  return { clockAheadMs: -days * 86_400_000, args }
+}
+
 /** See inject-fault.cjs. */
 export function withFault(
-  faults: Partial<Record<'KILL_AT_STEP' | 'DISK_PATH' | 'DISK_BYTES' | 'DAYS_AGO', number | string>>,
+  faults: Partial<Record<'KILL_AT_STEP' | 'DISK_PATH' | 'DISK_BYTES', number | string>>,
 ): CommandOptions {
   const preload = join(import.meta.dirname, 'inject-fault.cjs')
   const variables = Object.entries(faults).map(([name, value]) => [name, String(value)] as const)

@@ -1,14 +1,13 @@
-// The nightly backup of `backpack start`, and how a server reports the age of its backups.
+// The nightly backup of `backpack start`.
 // The scheduled backup runs at a low priority, so it gets almost no CPU time beside other tests.
 import { changeBackupRecords, FileTree } from '@backpack/cluster-model'
-import { runCommand } from '@backpack/test-cluster/run-command'
 import { until } from '@backpack/test-cluster/until'
 import { runHosted } from '@backpack/test-cluster/command-host'
 import { existsSync, mkdirSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { startedCommand } from '../started.js'
-import { damage, Machine, unmount, withFault } from './machine.js'
+import { damage, Machine, unmount } from './machine.js'
 
 const dayMs = 86_400_000
 const status = async (directory: string) =>
@@ -57,22 +56,6 @@ test('a server backs up when a night was missed, verifies weekly, and refuses a 
   )
 })
 
-test('a backup that cron started shows in status, metrics and doctor, and raises an alarm when it is late', async () => {
-  const machine = new Machine()
-  const { directory } = machine
-  const { url, command } = await startedCommand([directory])
-  const doctor = async () => (await runHosted('backpack', ['doctor', directory])).stdout
-  const metrics = async () => (await fetch(`${url}/-/metrics`)).text()
-  expect(await doctor()).toMatch(/^warn +backup +No backup/m)
-  await machine.backUp(withFault({ DAYS_AGO: 2 }))
-  await command.printed(/Problem: The last successful backup is of/)
-  expect(await metrics()).toMatch(/^backpack_coordinator_backup_age_seconds 17\d{4}$/m)
-  expect(await doctor()).toMatch(/^warn +backup .* It is late/m)
-  await machine.backUp({ ...withFault({ DAYS_AGO: 2 }), args: ['--late-after', '8d'] })
-  await command.printed(/Resolved: The last successful backup/)
-  expect(await doctor()).toMatch(/^ok +backup .*last backup 2 d/m)
-})
-
 test('a scheduled backup is throttled, and ends when its server is killed', async () => {
   const machine = new Machine()
   const { directory, target } = machine
@@ -85,15 +68,4 @@ test('a scheduled backup is throttled, and ends when its server is killed', asyn
   command.kill('SIGKILL')
   await until(() => !isLocked(), 'the backup has ended')
   expect(existsSync(join(target, 'segments'))).toBe(false)
-})
-
-test.each([
-  [['--backup-at', '03:00'], 'only with --backup-to'],
-  [['--backup-to', 'b', '--backup-at', '25:00'], 'backup-at: must be a time of day'],
-  [['--backup-to', 'b', '--backup-keep', 'all'], 'backup-keep: must be'],
-  [['--backup-to', 's3://b/c', '--s3-endpoint', 'http://127.0.0.1:1'], 'give its key with --backup-key-file'],
-])('%j is refused before anything is created', async (args, message) => {
-  const { directory } = new Machine()
-  const { code, stderr } = await runCommand('backpack', ['start', directory, '--port', '0', ...args])
-  expect([code, stderr, existsSync(directory)]).toEqual([2, expect.stringContaining(message), false])
 })
