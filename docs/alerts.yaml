@@ -197,6 +197,30 @@ groups:
         annotations:
           summary: "The last successful backup is more than 36 hours old"
           description: "Run `backpack backup` by hand, and check the output of the server or of cron. For a longer interval, pass it `--late-after`."
+      - alert: BackpackObjectsVanished
+        expr: max(backpack_coordinator_alarms{code="OBJECTS_VANISHED"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Objects have vanished from the server without having been deleted, and only a backup has them"
+          description: "Restore them for each bucket with `backpack rewind BUCKET --to now --from-backup TARGET`, and back up again. To give them up, run `backpack backup` with `--release`."
+      - alert: BackpackErasureLate
+        expr: max(backpack_coordinator_alarms{code="ERASURE_LATE"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Deleted objects may not be erased within the period of --erase-after"
+          description: "Fix the cause that the message names: erasure then continues by itself. Wipe or destroy a disk that does not return. `backpack erased` shows what remains of an object."
+      - alert: BackpackTimeInFuture
+        expr: max(backpack_coordinator_alarms{code="TIME_IN_FUTURE"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A change is dated in the future, so the clock is wrong or has been"
+          description: "Check the clock, and synchronise it with NTP. If it is right, the alarm ends at that time. Until then, take the times for a rewind from `trash list`."
       - alert: BackpackRoomLow
         expr: max(backpack_coordinator_alarms{code="ROOM_LOW"}) > 0
         for: 5m

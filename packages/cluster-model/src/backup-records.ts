@@ -11,6 +11,9 @@ const attemptsMax = 5
 /** A nightly backup may take half a day. */
 const lateAfterMsDefault = 36 * 3_600_000
 
+/** A time that is further ahead comes from a wrong clock. */
+const aheadMsMax = 300_000
+
 const recordSchema = z.object({
   /** An absolute path, or an S3 location with its endpoint. */
   target: z.string(),
@@ -20,6 +23,8 @@ const recordSchema = z.object({
   generations: z.number().optional(),
   /** The target keeps only the latest state, although nobody has chosen that. */
   lacksKeep: z.boolean().optional(),
+  /** How many objects have vanished from the server, and are only in generations that the target holds for them. */
+  vanishedObjects: z.number().optional(),
   /** 0: never. */
   lateAfterMs: z.number().optional(),
   /** Set while the server runs this backup itself. */
@@ -39,7 +44,9 @@ export async function changeBackupRecords(
   tree: ClusterTree,
   change: (records: readonly BackupRecord[]) => readonly BackupRecord[],
 ): Promise<void> {
-  const rank = (record: BackupRecord) => record.succeededAtMs ?? Number.MAX_SAFE_INTEGER
+  const nowMs = Date.now()
+  const rank = ({ succeededAtMs }: BackupRecord) =>
+    isInFuture(succeededAtMs, nowMs) ? 0 : (succeededAtMs ?? Number.MAX_SAFE_INTEGER)
   for (let attempt = 1; ; attempt++) {
     const node = await tree.get(treePaths.backups)
     const present = recordsIn(node?.data)
@@ -76,8 +83,13 @@ export function lastBackupAtMs(records: readonly BackupRecord[]): number | undef
 export function lateBackupOf(records: readonly BackupRecord[], nowMs: number): BackupRecord | undefined {
   const record = records.find(({ scheduledSinceMs }) => scheduledSinceMs !== undefined) ?? records[0]
   const { succeededAtMs, scheduledSinceMs, lateAfterMs = lateAfterMsDefault } = record ?? {}
-  const ageMs = nowMs - (succeededAtMs ?? scheduledSinceMs ?? nowMs)
-  return lateAfterMs > 0 && ageMs > lateAfterMs ? record : undefined
+  const sinceMs = succeededAtMs ?? scheduledSinceMs ?? nowMs
+  // A backup that is dated in the future may be of any age.
+  return lateAfterMs > 0 && (nowMs - sinceMs > lateAfterMs || isInFuture(sinceMs, nowMs)) ? record : undefined
+}
+
+export function isInFuture(timeMs: number | undefined, nowMs: number): boolean {
+  return timeMs !== undefined && timeMs > nowMs + aheadMsMax
 }
 
 function recordsIn(data: Buffer | undefined): BackupRecord[] {

@@ -5,6 +5,7 @@ export { readAuditLog, withAudit } from './audit/audit-log.js'
 export {
   type BackupRecord,
   changeBackupRecords,
+  isInFuture,
   lastBackupAtMs,
   lateBackupOf,
   readBackupRecords,
@@ -26,8 +27,14 @@ export {
 } from './anonymous-access.js'
 export { operatorAccessOf } from './public-grants.js'
 export { readPrivateUploads, recordPrivateUpload } from './private-uploads.js'
-export { adoptRetention, readRetention, recordEmptied, setRetention } from './edit/edit-retention.js'
-export { changeRetention, type RetentionChange } from './edit/plans/retention.js'
+export {
+  adoptRetention,
+  lowerEmptied,
+  readRetention,
+  recordEmptied,
+  setRetention,
+} from './edit/edit-retention.js'
+export { changeRetention, describeShortening, type RetentionChange } from './edit/plans/retention.js'
 export { asNamedBucket, readRemovedBuckets, type RemovedBucket } from './removed-buckets.js'
 export { confirmEdits } from './watch/confirm-edits.js'
 export {

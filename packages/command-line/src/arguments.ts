@@ -38,6 +38,7 @@ export const urlArgument = z
   .url({ protocol: /^https?$/, error: 'must be a URL such as http://127.0.0.1:10001' })
   .transform((text) => new URL(text))
 
+const unitlessRateMin = 10_000
 const message = 'must be a duration such as 30m, 6h or 1d'
 
 /** In ms. `0` and `never` give 0. */
@@ -48,6 +49,24 @@ export const durationArgument = z.string().transform((text, context): number => 
   context.issues.push({ code: 'custom', message, input: text })
   return z.NEVER
 })
+
+/** How long something is kept. Elsewhere `never` means 0, which here would keep nothing at all. */
+export const keepingArgument = z
+  .string()
+  .refine(
+    (text) => text !== 'never',
+    '`never` is ambiguous: give a period such as 3650d to keep them, or 0 to keep nothing',
+  )
+  .pipe(durationArgument)
+
+/** Bytes a second. Other programs take a small number for KiB or MB. */
+export const rateArgument = z
+  .string()
+  .refine(
+    (text) => !(Number(text) > 0 && Number(text) < unitlessRateMin),
+    'needs a unit, such as 500kb or 50mb',
+  )
+  .pipe(sizeArgument)
 
 /** Returns the checked arguments, without options that the schema does not name. Throws CliError with all problems. */
 export function parseArguments<Schema extends z.ZodType>(schema: Schema, given: unknown): z.output<Schema> {

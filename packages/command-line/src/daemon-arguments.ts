@@ -1,7 +1,13 @@
 // Checks the options that daemons share, for their stores, uploads and images, and gives the library options that they stand for.
 import { isNetwork, isS3Domain, networkRule, s3DomainRule } from '@backpack/protocol'
 import * as z from 'zod'
-import { sizeArgument, wholeNumberArgument, durationArgument, pathArgument } from './arguments.js'
+import {
+  sizeArgument,
+  wholeNumberArgument,
+  durationArgument,
+  keepingArgument,
+  pathArgument,
+} from './arguments.js'
 import { usageError } from './cli-error.js'
 import { s3DomainVariable } from './shared-options.js'
 
@@ -13,7 +19,7 @@ export const storeArguments = {
   sizesBytesMax: sizeArgument.optional(),
   compactGarbage: wholeNumberArgument({ min: 0, max: 100 }),
   compactGrace: durationArgument,
-  keepDeleted: durationArgument.optional(),
+  keepDeleted: keepingArgument.optional(),
   eraseAfter: durationArgument.optional(),
   scrubDays: wholeNumberArgument({ min: 0, max: 3650 }),
   batchBlobsMax: wholeNumberArgument({ min: 1, max: 4096 }).optional(),

@@ -1,16 +1,16 @@
-// yargs loses a lone `-`. It also reads arguments after `--` as options when it fills positionals. So these arguments get a mark
+// yargs loses a lone `-`, and takes `-2h` for the options -2 and -h. It also reads arguments after `--` as options when it fills positionals. So these arguments get a mark
 // before yargs sees them, and lose it afterwards. The mark is a character that no argument of a process can contain.
 
 const mark = '\u0000'
 const depthMax = 8
 
-/** Returns the arguments for yargs. A lone `-` and options after `--` are marked. */
+/** Returns the arguments for yargs. A lone `-`, negative durations and options after `--` are marked. */
 export function markDashes(args: readonly string[]): string[] {
   const separator = args.indexOf('--')
   const before = separator === -1 ? args : args.slice(0, separator)
   const behind = separator === -1 ? [] : args.slice(separator + 1)
   return [
-    ...before.map((each) => (each === '-' ? mark + each : each)),
+    ...before.map((each) => (/^-(?:\d.*[a-z])?$/i.test(each) ? mark + each : each)),
     ...behind.map((each) => (each.startsWith('-') ? mark + each : each)),
   ]
 }

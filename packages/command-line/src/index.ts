@@ -1,11 +1,13 @@
 export {
   capacityArgument,
   durationArgument,
+  keepingArgument,
   listenPortArgument,
   logLevelArgument,
   parseArguments,
   pathArgument,
   portArgument,
+  rateArgument,
   sizeArgument,
   urlArgument,
   wholeNumberArgument,
@@ -31,6 +33,7 @@ export {
   uploadArguments,
   uploadLimitsOf,
 } from './daemon-arguments.js'
+export { confirm } from './confirm.js'
 export { exitCodeOf, type Finding, hasFailed, printFindings } from './findings.js'
 export {
   countOf,
@@ -86,5 +89,11 @@ export {
   connectionsOption,
   workersOption,
 } from './shared-options.js'
-export { formatLocalTime, pastTimeArgument } from './time-argument.js'
+export {
+  formatLocalTime,
+  describeFuture,
+  pastTimeArgument,
+  timeArgument,
+  untilTimeArgument,
+} from './time-argument.js'
 export { workerCountOf, workersArgument } from './workers-argument.js'

@@ -17,22 +17,43 @@ const forms = 'must be a time such as 2026-01-31T14:30:00Z, a local time such as
 const localOffset: ZoneOffset = (timeMs) => -new Date(timeMs).getTimezoneOffset()
 
 /** In ms since 1970. */
-export const pastTimeArgument = z.string(forms).transform((text, context): number => {
-  const parsed = parsePastTime(text, Date.now())
-  if ('timeMs' in parsed) return parsed.timeMs
-  context.issues.push({ code: 'custom', message: parsed.problem, input: text })
-  return z.NEVER
+export const pastTimeArgument = argumentBy((text) => parsePastTime(text, Date.now()))
+
+/** For a caller that knows better than the clock which times have passed. */
+export const timeArgument = argumentBy((text) => parseTime(text, Date.now(), localOffset))
+
+/** The last moment that is written like this time: `11:01` includes 11:01:56.495. It may be in the future, like a date from a wrong clock. */
+export const untilTimeArgument = argumentBy((text) => {
+  const parsed = parseTime(text, Date.now(), localOffset)
+  const [, , , , hour, , second, fraction] = timePattern.exec(text.trim()) ?? []
+  if ('problem' in parsed || hour === undefined || fraction !== undefined) return parsed
+  return { timeMs: parsed.timeMs + (second === undefined ? minuteMs : 1_000) - 1 }
 })
+
+function argumentBy(parse: (text: string) => ParsedTime) {
+  return z.string(forms).transform((text, context): number => {
+    const parsed = parse(text)
+    if ('timeMs' in parsed) return parsed.timeMs
+    context.issues.push({ code: 'custom', message: parsed.problem, input: text })
+    return z.NEVER
+  })
+}
 
 /** A duration counts back from `nowMs`. A time without a zone is local, and a date alone means its start. */
 export function parsePastTime(text: string, nowMs: number, offsetAt = localOffset): ParsedTime {
-  const agoMs = text.trim() === 'now' ? 0 : parseDuration(text.trim().replace(/ ago$/, ''))
+  const parsed = parseTime(text, nowMs, offsetAt)
+  if ('problem' in parsed || parsed.timeMs <= nowMs) return parsed
+  return { problem: describeFuture(parsed.timeMs, nowMs, offsetAt) }
+}
+
+export function describeFuture(timeMs: number, nowMs: number, offsetAt = localOffset): string {
+  return `${formatLocalTime(timeMs, offsetAt)} is in the future; it is now ${formatLocalTime(nowMs, offsetAt)}`
+}
+
+function parseTime(text: string, nowMs: number, offsetAt: ZoneOffset): ParsedTime {
+  const agoMs = text.trim() === 'now' ? 0 : parseDuration(text.trim().replace(/^-| ago$/, ''))
   const parsed = agoMs === undefined ? parseDateTime(text.trim(), offsetAt) : { timeMs: nowMs - agoMs }
-  if ('problem' in parsed) return parsed
-  if (parsed.timeMs < 0) return { problem: 'is before 1970' }
-  if (parsed.timeMs <= nowMs) return parsed
-  const [given, now] = [parsed.timeMs, nowMs].map((timeMs) => formatLocalTime(timeMs, offsetAt))
-  return { problem: `${given} is in the future; it is now ${now}` }
+  return 'timeMs' in parsed && parsed.timeMs < 0 ? { problem: 'is before 1970' } : parsed
 }
 
 /** ISO 8601 with the local offset, which parsePastTime() reads back exactly: `2026-01-31T14:30:00.250+01:00`. */

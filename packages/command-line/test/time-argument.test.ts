@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { formatLocalTime, parsePastTime, type ZoneOffset } from '../src/time-argument.js'
+import { formatLocalTime, parsePastTime, type ZoneOffset, untilTimeArgument } from '../src/time-argument.js'
 
 const nowMs = Date.parse('2026-12-01T12:00:00Z')
 const [summerMs, winterMs] = [Date.parse('2026-03-29T01:00:00Z'), Date.parse('2026-10-25T01:00:00Z')]
@@ -38,7 +38,7 @@ test.each([
   ['2026-12-01T12:00:00.001Z', 'is in the future; it is now 2026-12-01T13:00:00+01:00'],
   ['0026-07-01', 'before 1970'],
   ['99999d', 'before 1970'],
-  ...['', '2', '-2h', '2H', 'yesterday', '01/07/2026', '14:30', '1782900000', '2026-07-01 10:00 CET'].map(
+  ...['', '2', '+2h', '2H', 'yesterday', '01/07/2026', '14:30', '1782900000', '2026-07-01 10:00 CET'].map(
     (text) => [text, 'must be a time such as'],
   ),
 ])('%j is rejected: %s', (text, problem) => {
@@ -83,4 +83,16 @@ test('a mistyped time is rejected or lies in the past, and no problem repeats co
     }),
     runs,
   )
+})
+
+test('a period with a minus sign means the same as one without', () => {
+  expect(parsePastTime('-2h', nowMs, berlin)).toEqual({ timeMs: nowMs - 7_200_000 })
+})
+
+test.each([
+  ['2026-01-31T11:01+01:00', '2026-01-31T10:01:59.999Z'],
+  ['2026-01-31T11:01:56+01:00', '2026-01-31T10:01:56.999Z'],
+  ['2026-01-31T11:01:56.495+01:00', '2026-01-31T10:01:56.495Z'],
+])('until %s includes %s', (text, last) => {
+  expect(untilTimeArgument.parse(text)).toBe(Date.parse(last))
 })

@@ -47,6 +47,8 @@ export interface HistoryEnd {
   /** How many blobs with the prefix exist and have a version up to `sinceMs`, in all pages together. */
   readonly older?: number | undefined
   readonly keepDeletedMs?: number | undefined
+  /** The store retains what was replaced after this time. Missing without a trash, and up to 1.3.0. */
+  readonly dueUntilMs?: number | undefined
   /** Whether an index log is damaged, so that versions may be missing. */
   readonly isDamaged: boolean
 }

@@ -1,4 +1,5 @@
 // Opens the components of a store in order: the lock, the identity, the recovered volumes, the key map.
+import { hasPeriod } from '@backpack/protocol'
 import {
   type Ballast,
   isDiskFull,
@@ -103,8 +104,12 @@ async function openComponents(options: ResolvedOptions, ballast: Ballast): Promi
         isInCluster: !standalone && (identity.retention !== undefined || lineage.report().node !== undefined),
         save: (setting) => writeRetention(path, { files, hashKey: identity.hashKey }, setting),
       })
-      const clock = new StoreClock({ files, path, log, standalone, writable, jobs })
       // Loading the key map has found the highest version.
+      const clock = new StoreClock({
+        ...{ files, path, log, standalone, writable, jobs },
+        lastWriteMs: volumes.highestVersionMs || undefined,
+        hasPeriod: () => hasPeriod(retention),
+      })
       const bounded = { files, path, log, volumes, volumeFiles, clock, writable, isNew }
       const history = await HistoryBounds.open(bounded).catch(async (error: unknown) => {
         await Promise.all([clock.close(), keyMap.close()])

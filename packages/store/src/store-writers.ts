@@ -110,7 +110,7 @@ export class StoreWriters {
     this.all = [small, large, ...tailWriters, moved, trashed]
     this.#log = log
     this.#sizes = context.sizes
-    const blobs = new BlobWriter({ finder, small, large, space, storeId, tombstones })
+    const blobs = new BlobWriter({ finder, small, large, space, storeId, clock, tombstones })
     this.blobs = blobs
     this.batches = {
       writes: new BatchWrites({ ...context, blobs }),

@@ -13,28 +13,52 @@ export function systemOriginMs(): number {
   return Date.now() - performance.now()
 }
 
-/** The uptime at which performance.now() was 0. It grows while the machine is suspended. NaN if the system withholds its uptime. */
-function uptimeOriginMs(): number {
+/** The time since the machine has booted, including suspensions. NaN if the system withholds it. */
+export function uptimeMs(): number {
   try {
-    return os.uptime() * 1_000 - performance.now()
+    return os.uptime() * 1_000
   } catch {
     return Number.NaN
   }
 }
 
-export class SteadyClock {
-  #originMs = systemOriginMs()
-  #isSet = false
+/** The uptime at which performance.now() was 0. It grows while the machine is suspended. */
+function uptimeOriginMs(): number {
+  return uptimeMs() - performance.now()
+}
+
+/** The time that really passes: that of performance.now(), and the suspensions of the machine, during which that clock stops. */
+export class ElapsedTime {
   #uptimeOriginMs = uptimeOriginMs()
   /** systemOriginMs() at the last check for a suspension. */
-  #checkedOriginMs = this.#originMs
+  #checkedOriginMs = systemOriginMs()
+  #suspendedMs = 0
+
+  /** Reading the uptime is slow, so it is read only after the system clock has moved. */
+  get nowMs(): number {
+    const originMs = systemOriginMs()
+    if (Math.abs(originMs - this.#checkedOriginMs) > uptimePrecisionMs) {
+      this.#checkedOriginMs = originMs
+      const suspendedMs = uptimeOriginMs() - this.#uptimeOriginMs
+      if (suspendedMs > uptimePrecisionMs) {
+        this.#suspendedMs += suspendedMs
+        this.#uptimeOriginMs += suspendedMs
+      }
+    }
+    return performance.now() + this.#suspendedMs
+  }
+}
+
+export class SteadyClock {
+  #elapsed = new ElapsedTime()
+  #originMs = systemOriginMs()
+  #isSet = false
   /** On the clock of performance.now(). */
   #jumpedAtMs: number | undefined
 
   /** How far the system clock is ahead of this one. Below 0 if it is behind, and 0 if they agree. */
   get aheadMs(): number {
-    const originMs = systemOriginMs()
-    this.#addSuspension(originMs)
+    const originMs = Date.now() - this.#elapsed.nowMs
     if (!this.#isSet && performance.now() - (this.#jumpedAtMs ?? Number.POSITIVE_INFINITY) >= acceptAfterMs)
       this.#originMs = originMs
     if (Math.abs(originMs - this.#originMs) <= differenceMsMax) {
@@ -47,20 +71,9 @@ export class SteadyClock {
 
   /** Sets the time, in ms since 1970, from a source that is trusted more than the system clock. No jump is accepted after that. */
   set(nowMs: number): void {
+    this.#elapsed = new ElapsedTime()
     this.#originMs = nowMs - performance.now()
-    this.#uptimeOriginMs = uptimeOriginMs()
     this.#isSet = true
-  }
-
-  /** The monotonic clock stops during a suspension. Reading the uptime is slow, so it is read only after the system clock has moved. */
-  #addSuspension(originMs: number): void {
-    if (Math.abs(originMs - this.#checkedOriginMs) <= uptimePrecisionMs) return
-    this.#checkedOriginMs = originMs
-    const suspendedMs = uptimeOriginMs() - this.#uptimeOriginMs
-    if (suspendedMs > uptimePrecisionMs) {
-      this.#originMs += suspendedMs
-      this.#uptimeOriginMs += suspendedMs
-    }
   }
 }
 

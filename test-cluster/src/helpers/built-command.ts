@@ -1,6 +1,7 @@
+import { isAbsolute } from 'node:path'
 import { findProgram } from '../cluster/workspace-programs.js'
 
-/** The file of a command such as `backpack`, to be run with node. */
+/** The file of a command such as `backpack`, to be run with node. A path, such as that of a released version, stays as it is. */
 export function builtCommand(command: string): string {
-  return findProgram(command).path
+  return isAbsolute(command) ? command : findProgram(command).path
 }

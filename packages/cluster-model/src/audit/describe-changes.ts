@@ -81,7 +81,8 @@ function changesOfRetention(from: Fields, to: Fields, owners: ReadonlyMap<string
   if (!isDeepStrictEqual(before, after)) events.push({ action: 'retention-changed', before, after })
   const emptiedBefore = fieldsSchema.parse(from['emptied'])
   for (const [namespace, untilMs] of Object.entries(fieldsSchema.parse(to['emptied']))) {
-    if (emptiedBefore[namespace] === untilMs) continue
+    // A time that has become earlier was corrected.
+    if (Number(emptiedBefore[namespace]) >= Number(untilMs)) continue
     const owner = [...owners.values()].find(
       ({ place, settings }) => (settings['namespace'] ?? place.bucket) === namespace,
     )

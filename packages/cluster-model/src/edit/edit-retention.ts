@@ -5,7 +5,12 @@ import { retentionCodec } from '../znode-codec.js'
 import { treePaths } from '../znode-paths.js'
 import { editBy } from './apply-edit.js'
 import type { EditPlan } from './plans/edit-plan.js'
-import { planAdoptRetention, planRecordEmptied, planSetRetention } from './plans/retention.js'
+import {
+  planAdoptRetention,
+  planLowerEmptied,
+  planRecordEmptied,
+  planSetRetention,
+} from './plans/retention.js'
 import { readModel, requireInitialised } from './read-model.js'
 
 /** Changes the periods. */
@@ -13,6 +18,9 @@ export const setRetention = editRetentionBy(planSetRetention)
 
 /** Lets the stores drop the trash of one namespace. An earlier time than the recorded one changes nothing. */
 export const recordEmptied = editRetentionBy(planRecordEmptied)
+
+/** Corrects the times at which a trash was emptied, if they are in the future. */
+export const lowerEmptied = editRetentionBy(planLowerEmptied)
 
 /** Call it with the setting of a store that has refused the configuration's as older. */
 export const adoptRetention = editRetentionBy(planAdoptRetention)

@@ -25,6 +25,11 @@ export const rewindCommand: SharedCommand = {
       default: false,
       describe: 'Also delete the objects that did not exist at that time',
     },
+    'restore-newer': {
+      type: 'boolean',
+      default: false,
+      describe: 'Also restore the objects that were created after that time and deleted since',
+    },
     'include-uncertain': {
       type: 'boolean',
       default: false,
@@ -39,6 +44,12 @@ export const rewindCommand: SharedCommand = {
       type: 'string',
       describe: 'Read the earlier objects from this target of `backpack backup`; default: from the trash',
     },
+    verify: {
+      type: 'boolean',
+      default: false,
+      describe:
+        'With --from-backup, read every object to find damage; default: only those that are known to be damaged',
+    },
     ...backupKeyOption,
     ...s3Options,
     ...clusterSecretOption,
@@ -47,6 +58,7 @@ export const rewindCommand: SharedCommand = {
   },
   examples: [
     ['$0 rewind photos --to 2h', 'Show what a rewind by two hours would change'],
+    ['$0 rewind photos --to 2h --restore-newer --yes', 'Undo every deletion of the last two hours'],
     ['$0 rewind photos/2026/ --to "2026-01-31 14:30" --yes', 'Rewind one folder'],
     ['$0 rewind photos/2026/ --to 20d --from-backup /backup/photos', 'Go back further than the trash'],
   ],

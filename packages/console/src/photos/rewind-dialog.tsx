@@ -16,13 +16,15 @@ export function askToRewind(bucket: string, prefix: string): void {
     const plan = await send('rewind-plan', time.getTime())
     const when = time.toLocaleString(undefined, { dateStyle: 'medium', timeStyle: 'long' })
     if (plan.restored + plan.reverted === 0)
-      throw new Error(`There is nothing to bring back from ${when}. ${describeLost(plan)}`.trim())
+      throw new Error(
+        `There is nothing to bring back from ${when}. ${describeLost(plan)} ${describeNewer(plan)}`.trim(),
+      )
     ask(
       title,
       { action: 'Rewind', onSubmit: () => rewind(plan.toMs) },
       <p>
         To {when}: {describeChanges(plan)}, {formatNumber(plan.unchanged)} unchanged. This needs{' '}
-        {formatBytes(plan.neededBytes)}. {describeLost(plan)}
+        {formatBytes(plan.neededBytes)}. {describeLost(plan)} {describeNewer(plan)}
       </p>,
     )
   }
@@ -49,4 +51,9 @@ function describeChanges({ restored, reverted }: RewindView): string {
 function describeLost({ unknown, unavailable }: RewindView): string {
   const count = unknown + unavailable
   return count === 0 ? '' : `The earlier state of ${countOf(count, 'object')} is unknown or no longer stored.`
+}
+
+function describeNewer({ newerDeleted }: RewindView): string {
+  if (newerDeleted === 0) return ''
+  return `Created and deleted since then: ${countOf(newerDeleted, 'object')}. Restore those from the trash.`
 }

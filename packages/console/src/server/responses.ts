@@ -282,5 +282,6 @@ export interface RewindView {
   readonly unchanged: number
   readonly unknown: number
   readonly unavailable: number
+  readonly newerDeleted: number
   readonly neededBytes: number
 }

@@ -1,5 +1,5 @@
 // The code of the commands that `backpack` and `backpack-cluster` share. @backpack/command-line declares them in shared-commands/, except
-// compact, doctor and undelete, to which `backpack` adds a form for a single store, and grow and disk, which only it has.
+// compact, doctor and undelete, to which `backpack` adds a form for a single store, and erased, grow and disk, which only it has.
 // `backpack` loads this entry of the build at run time.
 import type { Work } from '@backpack/command-line'
 import assert from 'node:assert'
@@ -31,6 +31,7 @@ export const sharedWork: Readonly<Record<string, () => Promise<Work>>> = {
   'key revoke': async () => (await import('./run/key.js')).runKeyRevoke,
   'trash list': async () => (await import('./run/trash-list.js')).runTrashList,
   'trash empty': async () => (await import('./run/trash-empty.js')).runTrashEmpty,
+  erased: async () => (await import('./run/erased.js')).runErased,
   grow: async () => (await import('./run/disk-add.js')).runGrow,
   'disk list': async () => (await import('./run/disk-add.js')).runDiskList,
   'disk add': async () => (await import('./run/disk-add.js')).runDiskAdd,

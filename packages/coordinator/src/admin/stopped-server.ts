@@ -84,7 +84,7 @@ async function open(
     server = await openServer({ directory, isCommand: true, limits, log: silentLog, onFatal })
     for (const { problem } of server.copies) if (problem !== undefined) printNote(`Warning: ${problem}.`)
     const deadline = anySignal([AbortSignal.timeout(readyMsMax), ...(signal ? [signal] : [])])
-    if (server.lostShards.length === 0)
+    if (server.canBecomeReady)
       await server.coordinator.whenReady({ signal: deadline }).catch(() => signal?.throwIfAborted())
     return { ...server, core: server.coordinator.core as Core, close }
   } catch (error) {

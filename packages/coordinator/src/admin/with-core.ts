@@ -77,7 +77,7 @@ async function withOwnCore<Result>(
       const isServer = usesServerQueue && isOneProcess(await readCluster(tree))
       const taskSink = isServer && secret !== undefined ? serverQueue(tree, secret) : undefined
       const given = { ...options, cluster: tree, redis, clusterSecret: secret?.revealAll(), taskSink }
-      const core = await openCore(resolveOptions(given), closers)
+      const core = await openCore(resolveOptions({ ...given, isCommand: true }), closers)
       let images: Promise<ImageContext> | undefined
       const openImages = async () =>
         (await import('../api/images/open-images.js')).openImages(core, {}, closers)

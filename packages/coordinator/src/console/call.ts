@@ -16,6 +16,8 @@ export interface ConsoleCall extends ConsoleContext {
   readonly query: ReadonlyMap<string, string>
   /** The parsed body of a POST. */
   readonly body: unknown
+  /** The checks of access to objects that have passed. They are repeated if the configuration changes. */
+  readonly passedChecks: Map<string, () => unknown>
   /** The line of the request in the request log. Undefined if there is no log. */
   readonly logged: Omit<LoggedRequest, 'status'> | undefined
 }
@@ -37,6 +39,8 @@ export function allowedBucket(
   const bucket = checkRight(call.core.snapshot(), call.signature, name, right)
   const refusal = refusalOf(call, bucket)
   if (refusal !== undefined) throw new ApiError('AccessDenied', refusal)
+  // Whoever manages a bucket may remove it, or their own key.
+  if (right !== 'manage') call.passedChecks.set(`${right} ${name}`, () => allowedBucket(call, right, name))
   return bucket
 }
 

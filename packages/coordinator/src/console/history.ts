@@ -5,7 +5,7 @@ import * as z from 'zod'
 import { verifiedIn } from '../api/auth/bucket-rights.js'
 import { clientActor } from '../api/auth/client-actor.js'
 import { ApiError } from '../api/common/api-error.js'
-import type { Core, CoreBucket, RewindReport } from '../core/index.js'
+import type { Core, CoreBucket, RewindOptions, RewindReport } from '../core/index.js'
 import { auditedRewind } from '../settings/audited-rewind.js'
 import { allowedBucket, type ConsoleCall } from './call.js'
 
@@ -26,11 +26,14 @@ const rewindSchema = z.strictObject({
   prefix,
   toMs: pastMs,
   deleteNewer: z.boolean().default(false),
+  restoreNewer: z.boolean().default(false),
   includeUncertain: z.boolean().default(false),
 })
 
 export function planRewind(call: ConsoleCall): Promise<RewindView> {
-  return withHistory(call, rewindSchema, async (bucket, options) => viewOf(await bucket.planRewind(options)))
+  return withHistory(call, rewindSchema, async (bucket, options) =>
+    viewOf(options, await bucket.planRewind(await inVersionTime(call, options))),
+  )
 }
 
 export function rewind(call: ConsoleCall): Promise<RewindView> {
@@ -38,7 +41,13 @@ export function rewind(call: ConsoleCall): Promise<RewindView> {
   return withHistory(call, rewindSchema, async (bucket, options) => {
     const onWarning = (warning: string) => log.warn({ bucket: bucket.name }, warning)
     return viewOf(
-      await auditedRewind(tree, bucket, { actor: clientActor('console', call), onWarning }, options),
+      options,
+      await auditedRewind(
+        tree,
+        bucket,
+        { actor: clientActor('console', call), onWarning },
+        await inVersionTime(call, options),
+      ),
     )
   })
 }
@@ -89,6 +98,13 @@ export async function withHistory<Options extends object, Result>(
 }
 
 /** Only administrators learn about shards and their space. */
-function viewOf({ shards: _, availableBytes: __, ...view }: RewindReport): RewindView {
-  return view
+function viewOf(
+  { toMs }: RewindOptions,
+  { shards: _, availableBytes: __, ...view }: RewindReport,
+): RewindView {
+  return { ...view, toMs }
+}
+
+async function inVersionTime({ core }: ConsoleCall, options: RewindOptions): Promise<RewindOptions> {
+  return { ...options, toMs: (await core.versionTimes()).versionMsAt(options.toMs) }
 }

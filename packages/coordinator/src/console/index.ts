@@ -7,6 +7,7 @@ import { logFailure, parseJson } from '@backpack/system'
 import { hash } from 'node:crypto'
 import { Readable } from 'node:stream'
 import { type Core, type LoggedRequest, requireWaiting } from '../core/index.js'
+import { checkedAgain, ifAuthorized } from '../api/auth/authorize-again.js'
 import { denialOf, verifiedAnywhere } from '../api/auth/bucket-rights.js'
 import { senderOf } from '../api/auth/client-actor.js'
 import { readClaim, SignatureV4 } from '../api/auth/sigv4.js'
@@ -124,7 +125,17 @@ async function respond(
   if (claim?.isLink === true && !isForm)
     throw new ApiError('AccessDenied', 'The console accepts no presigned links')
   const signature = claim && new SignatureV4(claim, request, target)
-  const call = { ...context, request, signature, query: target.query, body: undefined, logged }
+  const call = {
+    ...context,
+    request,
+    signature,
+    query: target.query,
+    body: undefined,
+    logged,
+    passedChecks: new Map<string, () => unknown>(),
+  }
+  const authorize = checkedAgain(context.core, () => [...call.passedChecks.values()].map((check) => check()))
+  if (request.requester !== undefined) request.requester.authorize = authorize
   // Only those who may use the bucket can make the server hold a large body.
   if (listRoutes.has(name)) allowedBucket(call, 'list')
   let body: unknown
@@ -141,7 +152,8 @@ async function respond(
   const snapshot = context.core.snapshot()
   if (signature !== undefined && verifiedAnywhere(snapshot, signature) === undefined)
     throw denialOf(snapshot, signature)
-  return isForm ? sendArchive({ ...call, body }) : jsonResponse(200, await route({ ...call, body }))
+  if (isForm) return sendArchive({ ...call, body })
+  return ifAuthorized(jsonResponse(200, await route({ ...call, body })), authorize)
 }
 
 async function readBody({ headers, body }: ApiRequest, bytesMax: number): Promise<Buffer> {

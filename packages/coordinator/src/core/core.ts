@@ -38,6 +38,7 @@ import type { BucketBody } from './bucket/objects/upload-to-bucket.js'
 import { deleteObject } from './bucket/objects/delete-object.js'
 import { metadataOfPhoto, type LinePage } from './bucket/objects/photo-of.js'
 import { writeObject } from './bucket/objects/write-object.js'
+import type { VersionTimes } from './clock/version-times.js'
 import type { CoreContext, ImageInspector, UploadWatcher } from './core-context.js'
 import { handleDelete, type DeleteReceipt } from './delete/handle-delete.js'
 import type { CoordinatorLimits } from './limits.js'
@@ -104,6 +105,8 @@ export interface Core {
   readonly usage: () => Promise<ReadonlyMap<string, BucketUsage>>
   /** Sends the retention setting to all stores now, and returns those that lack it. Throws the errors of the tree. */
   readonly deliverRetention: (signal?: AbortSignal) => Promise<UndeliveredStore[]>
+  /** See VersionClock.times(). */
+  readonly versionTimes: () => Promise<VersionTimes>
   /** See emptyTrash(). It is for commands: no adapter may offer it to a key. */
   readonly emptyTrash: (options: EmptyTrashOptions) => Promise<EmptiedTrash>
   /** Queues the tasks of a command. Throws ACCESS_DENIED, and like ReplicationQueue.push(). */
@@ -243,6 +246,7 @@ export function coreOf(
       }),
     usage,
     deliverRetention: (signal) => deliverRetention(context, signal),
+    versionTimes: () => context.versions.times(),
     emptyTrash: (options) => emptyTrash(context, options),
     queueTasks: async (signed) => context.queue.queue.push(verifyTasks(signed, clusterSecret)),
     replicas: {

@@ -82,7 +82,7 @@ export { type FormFile, isForm, openForm } from './receive/form-file.js'
 export { UploadMoved } from './receive/upload-counters.js'
 
 // Alarms. `backpack-cluster status` evaluates them itself if no coordinator responds.
-export { type Alarm, type AlarmCode, severities, type Severity } from './alarms/alarm.js'
+export { type Alarm, type AlarmCode, alarmKinds, severities, type Severity } from './alarms/alarm.js'
 export type { AlarmNews } from './alarms/alarm-watch.js'
 export { type ClusterCondition, judgeCluster, type ShownRepair } from './alarms/judge-cluster.js'
 export { countByTarget, type NodeFacts } from './alarms/cluster-facts.js'

@@ -108,7 +108,8 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
   const onRound: StatsContext['onRound'] = (responded) => {
     incompleteNodes.refresh()
     if (options.isWorker) return
-    retention.noteRound(responded)
+    retention.noteRound(responded, versions.timeMs - versions.largeLeadMs)
+    maintenance.noteRound()
     history.note()
     alarms.evaluateSoon()
   }
@@ -134,6 +135,7 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
     incompleteNodes,
     incompleteShards,
     isSpoolFull: () => isSpoolFull(spoolSpace),
+    arePartsOverdue: (): boolean => maintenance.isOverdue,
     checkBuckets: (occasion) => bucketChecks.read(occasion),
     tree,
     watch,
@@ -221,7 +223,7 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
 }
 
 function startNodeStats(
-  { limits, log, isWorker, statsEveryMs = () => limits.sizesEveryMs }: ResolvedOptions,
+  { limits, log, isWorker, isCommand, statsEveryMs = () => limits.sizesEveryMs }: ResolvedOptions,
   { clock, versions, watch, nodes, health, writes, leadership, sizes, uuids, jobs, onRound }: StatsContext,
 ): NodeStats {
   const clocks = new ClockCheck({ log, differenceMsMax: limits.clockDifferenceMsMax })
@@ -232,6 +234,8 @@ function startNodeStats(
     clock,
     limits,
     jobs,
+    // A process that starts after a jump would take the wrong clock for a steady one.
+    sendsTime: !isWorker && !isCommand,
     // The leader publishes the sizes for all coordinators, so its own configuration must not delay them.
     everyMs: () => (leadership.isLeader ? Math.min(limits.sizesEveryMs, statsEveryMs()) : statsEveryMs()),
     onRound: async (responded, signal) => {

@@ -89,6 +89,8 @@ export interface CoordinatorOptions {
   mayLead?: boolean | undefined
   /** @internal True in a worker, whose parent evaluates the alarms and informs the stores and statsd. Default: false. */
   isWorker?: boolean | undefined
+  /** @internal True in a command, which has not seen what the clock showed before, and so must not confirm it to the stores. Default: false. */
+  isCommand?: boolean | undefined
   /** @internal Receives new tasks in place of the queue. */
   taskSink?: TaskSink | undefined
   /** Overrides limits and timeouts, each with a number of 0 or more. Unknown names are logged and ignored. */
@@ -111,6 +113,7 @@ const optionsSchema = z.strictObject({
   directStores: z.custom<DirectStores>(isObject).optional(),
   mayLead: z.boolean().default(true),
   isWorker: z.boolean().default(false),
+  isCommand: z.boolean().default(false),
   taskSink: z.custom<TaskSink>(isObject).optional(),
   random: z.custom<() => number>(isFunction).default(() => Math.random),
   freeSpaceLimits: z.custom<() => FreeSpaceLimits>(isFunction).default(() => () => noFreeSpaceLimits),

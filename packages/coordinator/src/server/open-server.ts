@@ -1,5 +1,6 @@
 // A whole cluster in one process: local stores, a coordinator and a replicator, with the model in a file and the queue in a log.
 import {
+  type ServerNode,
   closeAll,
   type Closer,
   type ClusterTree,
@@ -18,7 +19,7 @@ import type * as ReplicatorPackage from '@backpack/replicator'
 import { join } from 'node:path'
 import { describeUnused, surveyNamespaces } from './survey-namespaces.js'
 import { Coordinator } from '../coordinator.js'
-import type { ImageOptions, CoordinatorLimits } from '../core/index.js'
+import type { Core, ImageOptions, CoordinatorLimits } from '../core/index.js'
 import type { WorkerSettings } from '../workers/messages.js'
 import { type BackupSchedule, scheduleBackup } from './backup/schedule.js'
 import type { StoreSettings } from './backpack-options.js'
@@ -108,6 +109,8 @@ export interface OpenServer {
   readonly copies: readonly ServerCopy[]
   /** The ids of the shards of which no copy could be opened. */
   readonly lostShards: readonly string[]
+  /** False if the server cannot become ready until a missing disk returns. */
+  readonly canBecomeReady: boolean
   /** The setting at the start. */
   readonly retention: Retention | undefined
   /** How many copies were still to be made when the previous process ended. */
@@ -215,6 +218,10 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
     const lostShards = shards.flatMap(({ id, nodes }) =>
       nodes.every((node) => stores.problemOf(node.id) !== undefined) ? id : [],
     )
+    const { readiness } = (coordinator.core as Core).status
+    const isClosed = ({ id, localDirectory }: ServerNode) =>
+      localDirectory !== undefined && !stores.running.some((store) => store.id === id)
+    const canBecomeReady = await readiness.isPossibleWithout(isClosed)
     let closing: Promise<void> | undefined
     const close = () => (closing ??= closeEach(closers))
     // A program that embeds the server may only log the error, so the server also closes itself.
@@ -224,7 +231,17 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
         return close()
       })
       .catch((err: unknown) => log.error({ err }, 'the server could not be closed'))
-    return { coordinator, workerSettings, copies, lostShards, retention, queuedAtStart, warnings, close }
+    return {
+      coordinator,
+      workerSettings,
+      copies,
+      lostShards,
+      canBecomeReady,
+      retention,
+      queuedAtStart,
+      warnings,
+      close,
+    }
   } catch (error) {
     await closeEach(closers).catch((err: unknown) => log.error({ err }, 'the server could not be closed'))
     if (isDiskFull(error))

@@ -3,6 +3,7 @@ import {
   adoptRetention,
   changeRetention,
   type ClusterTree,
+  describeShortening,
   processActor,
   readCluster,
   readRetention,
@@ -64,5 +65,6 @@ export async function applyRetention(
     warnings = ['The disk is full, so the retention applies to the local stores, but is not saved yet']
   }
   await stores.offerRetention(retention)
-  return { retention, warnings }
+  const shortening = hasChange ? describeShortening(newest, change) : undefined
+  return { retention, warnings: shortening === undefined ? warnings : [shortening, ...warnings] }
 }

@@ -98,8 +98,7 @@ export async function startBackpack(options: BackpackOptions = {}): Promise<Back
       onFatal: (err) => rest.log.error({ err }, 'the server cannot continue'),
     })
     for (const warning of server.warnings) rest.log.warn({}, warning)
-    if (server.lostShards.length === 0)
-      await server.coordinator.whenReady({ signal: AbortSignal.timeout(readyMsMax) })
+    if (server.canBecomeReady) await server.coordinator.whenReady({ signal: AbortSignal.timeout(readyMsMax) })
   } catch (error) {
     await close()
     throw error

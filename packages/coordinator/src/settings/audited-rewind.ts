@@ -9,11 +9,12 @@ export function auditedRewind(
   options: RewindOptions & RewindCallbacks,
   from?: SavedBucket,
 ): Promise<RewindReport> {
-  const { prefix, toMs, deleteNewer, includeUncertain } = options
+  const { prefix, toMs, deleteNewer, restoreNewer, includeUncertain } = options
   const details = {
     prefix,
     to: new Date(toMs).toISOString(),
     deleteNewer,
+    restoreNewer: restoreNewer || undefined,
     includeUncertain,
     fromBackup: from && true,
   }

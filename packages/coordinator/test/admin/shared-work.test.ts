@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { sharedWork } from '../../src/admin/shared-work.js'
 
 /** Only `backpack` declares these. */
-const serverOnly = ['grow', 'disk add', 'disk list', 'disk remove', 'disk replace']
+const serverOnly = ['erased', 'grow', 'disk add', 'disk list', 'disk remove', 'disk replace']
 
 test('every shared command has code, and all code has a command', () => {
   const declared = ['compact', 'doctor', 'undelete']

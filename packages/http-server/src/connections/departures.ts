@@ -96,6 +96,8 @@ export class Requester {
   readonly #socket: Socket
   readonly #begunAtMs: number
   #receivedAtMs: number
+  /** Throws unless the client still has the right to its request. The adapter that has first checked that sets it. */
+  authorize: (() => void) | undefined
 
   constructor(departures: Departures, socket: Socket, begunAtMs: number) {
     this.#departures = departures

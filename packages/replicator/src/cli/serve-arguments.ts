@@ -5,7 +5,7 @@ import {
   logLevelArgument,
   pathArgument,
   redisAccessArguments,
-  sizeArgument,
+  rateArgument,
   wholeNumberArgument,
 } from '@backpack/command-line'
 import * as z from 'zod'
@@ -16,7 +16,7 @@ export const serveSchema = z.object({
   zkServers: z.string().min(1, 'must be host:port, or several separated by commas'),
   zkRoot: z.string().startsWith('/', 'must begin with a slash'),
   concurrency: wholeNumberArgument({ min: 1, max: concurrencyMax }).optional(),
-  bandwidth: sizeArgument.refine((sizeBytes) => sizeBytes > 0, 'must be more than 0').optional(),
+  bandwidth: rateArgument.refine((sizeBytes) => sizeBytes > 0, 'must be more than 0').optional(),
   host: z.string().min(1, 'must be an address or host name'),
   port: listenPortArgument.optional(),
   repairEvery: durationArgument.optional(),

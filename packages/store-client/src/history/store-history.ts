@@ -60,6 +60,7 @@ const endSchema = z.object({
   next: z.string().optional(),
   older: z.number().optional(),
   keepDeletedMs: z.number().optional(),
+  dueUntilMs: z.number().optional(),
   isDamaged: z.boolean(),
 }) satisfies z.ZodType<HistoryEnd>
 const foundSchema = z.object({ hint: z.string().optional() })

@@ -2,6 +2,7 @@
 // the cluster's time, which coordinators send, or has jumped ahead in a store that never got one.
 import { type Jobs, type PeriodicJob, SteadyClock, within } from '@backpack/system'
 import * as z from 'zod'
+import { ClockHistory } from './clock-history.js'
 import { StateFile, type StateFileContext } from './disk/state-file.js'
 
 const fileSchema = z.object({
@@ -22,10 +23,16 @@ export interface StoreClockContext extends StateFileContext {
   readonly standalone: boolean
   readonly writable: boolean
   readonly jobs: Jobs
+  /** The time in the highest version. Undefined for an empty store. */
+  readonly lastWriteMs: number | undefined
+  /** Whether the store has a trash or erases. Otherwise only a store of a cluster saves the history of its clock. */
+  readonly hasPeriod: () => boolean
 }
 
 export class StoreClock {
   #steady = new SteadyClock()
+  readonly #history: ClockHistory
+  readonly #hasPeriod: () => boolean
   readonly #file: StateFile<z.infer<typeof fileSchema>>
   readonly #job: PeriodicJob | undefined
   #shouldSave = false
@@ -37,6 +44,8 @@ export class StoreClock {
 
   constructor(context: StoreClockContext) {
     this.#file = new StateFile(context, 'clock.json', fileSchema)
+    this.#history = new ClockHistory(context, context.lastWriteMs)
+    this.#hasPeriod = context.hasPeriod
     const saved = context.standalone ? undefined : this.#file.read()
     // The clock may have changed while the store was stopped. Until a coordinator confirms it, only the saved time is certain.
     if (saved !== undefined) {
@@ -66,6 +75,25 @@ export class StoreClock {
     return Date.now() - Math.min(0, aheadMs)
   }
 
+  /** What is dated until the result is at least `periodMs` old, both by the clock and by the time that has really passed. */
+  dueUntilMs(periodMs: number): number {
+    this.observe()
+    return Math.min(this.passedMs - periodMs, this.#history.lowestWithin(periodMs))
+  }
+
+  /** For erasure, which must keep its deadline even if the clock has jumped. */
+  get history(): Pick<ClockHistory, 'hasJumpedWithin' | 'hasShown'> {
+    this.observe()
+    return this.#history
+  }
+
+  /** Call it for each overwrite and deletion, so that the history has every time by which one was dated. */
+  observe(): void {
+    if (!this.#history.observe()) return
+    this.#savedAtMs = Number.NEGATIVE_INFINITY
+    void this.#job?.runNow()
+  }
+
   get needsConfirmation(): boolean {
     return this.#aheadMs !== 0 || performance.now() - this.#confirmedAtMs > confirmEveryMs
   }
@@ -79,7 +107,8 @@ export class StoreClock {
   async confirm(nowMs: number): Promise<void> {
     this.#steady.set(nowMs)
     // The file must not go on saying that the time is unconfirmed.
-    if (this.#unconfirmedSinceMs !== undefined) this.#savedAtMs = Number.NEGATIVE_INFINITY
+    if (this.#unconfirmedSinceMs !== undefined || !this.#shouldSave)
+      this.#savedAtMs = Number.NEGATIVE_INFINITY
     this.#unconfirmedSinceMs = undefined
     this.#usesSavedTime = false
     this.#shouldSave = true
@@ -117,13 +146,16 @@ export class StoreClock {
   }
 
   async #save(): Promise<void> {
-    if (!this.#shouldSave) return
+    if (!this.#shouldSave && !this.#hasPeriod()) return
     this.#savedAtMs = performance.now()
+    await this.#history.save()
+    if (!this.#shouldSave) return
     const state = { format: 1, passedMs: this.passedMs, unconfirmedMs: this.#unconfirmedMs } as const
     await this.#file.tryWrite(state, "the cluster's time could not be saved, and will be lost on restart")
   }
 
   async #check(): Promise<void> {
+    this.observe()
     if (performance.now() - this.#savedAtMs > saveEveryMs) await this.#save()
     const aheadMs = this.#aheadMs
     if (aheadMs !== 0) throw new Error(`The system clock may be ${aheadMs > 0 ? 'ahead' : 'behind'}`)

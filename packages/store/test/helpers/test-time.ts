@@ -1,4 +1,5 @@
 // Control over time until the end of the current test. Timers from node:timers/promises are not affected.
+import os from 'node:os'
 import { onTestFinished, vi } from 'vitest'
 
 const faked = {
@@ -12,7 +13,15 @@ export function skippableTime(...kinds: readonly (keyof typeof faked)[]): (ms: n
   const toFake = kinds.flatMap((kind) => [...faked[kind]])
   vi.useFakeTimers({ toFake, shouldAdvanceTime: true, advanceTimeDelta: 5 })
   onTestFinished(() => void vi.useRealTimers())
-  return async (ms) => void (await vi.advanceTimersByTimeAsync(ms))
+  // A store that is closed meanwhile learns from the uptime how much time has passed.
+  const { uptime } = os
+  let skippedMs = 0
+  if (kinds.includes('clock')) os.uptime = () => uptime() + skippedMs / 1_000
+  onTestFinished(() => void (os.uptime = uptime))
+  return async (ms) => {
+    await vi.advanceTimersByTimeAsync(ms)
+    skippedMs += ms
+  }
 }
 
 /** Stops Date. The returned function moves it, and vi.useRealTimers() restores it. */

@@ -5,7 +5,7 @@ import {
   printLine,
   printNote,
   Progress,
-  sizeArgument,
+  rateArgument,
   wholeNumberArgument,
 } from '@backpack/command-line'
 import type { ReportedCompaction, ReportedVolume } from '@backpack/store-client'
@@ -19,7 +19,7 @@ const servedRate = 32 * 1024 * 1024
 export const compactArguments = {
   dryRun: z.boolean(),
   minGarbage: wholeNumberArgument({ min: 0, max: 100 }),
-  compactRate: sizeArgument.refine((bytes) => bytes > 0, 'must be more than 0').optional(),
+  compactRate: rateArgument.refine((bytes) => bytes > 0, 'must be more than 0').optional(),
   json: z.boolean(),
   quiet: z.boolean(),
 }

@@ -39,6 +39,8 @@ export class S3Photos implements PhotoService {
   readonly #daemon: Daemon
   /** Until then, a failure to connect is most likely a wrong endpoint. */
   #hasResponded = false
+  /** Whether an upload has shown that the bucket keeps versions. Deleting an object then removes no data. */
+  isVersioned = false
 
   constructor(address: S3Address, options: S3PhotosOptions) {
     const { connectionsMax } = options
@@ -81,6 +83,7 @@ export class S3Photos implements PhotoService {
       this.#retried(request.signal, async () => {
         const response = await this.#send({ ...request, method: 'PUT', target: pathOf(name) }, signedAs)
         await readText(response.body, errorBodyBytesMax)
+        this.isVersioned ||= (response.headers['x-amz-version-id'] ?? 'null') !== 'null'
         return propertiesOfObject(name, response)
       })
     try {

@@ -1,5 +1,6 @@
 // Plans the changes of the retention setting. Pure, except that the first setting gets a random origin.
 import {
+  describePeriod,
   describeRetention,
   effectiveRetention,
   emptiedAtMs,
@@ -49,6 +50,21 @@ export function changeRetention(
   return isSame ? present : revise(present, { keepDeletedMs, yields, eraseAfterMs }, nowMs)
 }
 
+/** A sentence without a full stop, if the change makes the stores drop deleted objects sooner. */
+export function describeShortening(
+  present: Retention | undefined,
+  change: RetentionChange,
+): string | undefined {
+  const [beforeMs = 0, afterMs = 0] = [present, changeRetention(present, change, 0)].map(
+    (setting) => effectiveRetention(setting).keepDeletedMs,
+  )
+  if (afterMs >= beforeMs) return undefined
+  const from = `This shortens the retention from ${describePeriod(beforeMs)}`
+  return afterMs === 0
+    ? `${from} to nothing, so the whole trash is discarded`
+    : `${from} to ${describePeriod(afterMs)}, so what was deleted or overwritten before that is discarded`
+}
+
 export function planSetRetention(
   present: Retention | undefined,
   change: RetentionChange,
@@ -75,6 +91,24 @@ export function planRecordEmptied(
   if (atMs <= emptiedAtMs(present, namespace)) return { writes: [], ...report }
   const emptied = { ...present?.emptied, [namespace]: atMs }
   return { writes: [writeOf(revise(present, prune(present, emptied, nowMs), nowMs))], ...report }
+}
+
+/** Replaces the times after `afterMs`, which come from a clock that was ahead. */
+export function planLowerEmptied(
+  present: Retention | undefined,
+  { afterMs, toMs }: { readonly afterMs: number; readonly toMs: number },
+  nowMs: number,
+): EditPlan {
+  const ahead = Object.entries(present?.emptied ?? {}).filter(([, atMs]) => atMs > afterMs)
+  const emptied = {
+    ...present?.emptied,
+    ...Object.fromEntries(ahead.map(([namespace]) => [namespace, toMs])),
+  }
+  return {
+    writes: ahead.length === 0 ? [] : [writeOf(revise(present, { emptied }, nowMs))],
+    done: [],
+    warnings: [],
+  }
 }
 
 /**

@@ -1,6 +1,7 @@
 // Whether a server is backed up, and with history. Pure.
 import { lateBackupOf } from '@backpack/cluster-model'
 import type { Finding } from '@backpack/command-line'
+import { alarmKinds } from '../../core/index.js'
 import type { ClusterStatus } from '../status/collect-status.js'
 import { describeBackup } from '../status/describe-figures.js'
 
@@ -15,6 +16,8 @@ export function examineBackups({ backups, atMs }: ClusterStatus): Finding[] {
   const late = lateBackupOf(backups, atMs)
   return backups.map((record): Finding => {
     const says = describeBackup(record, atMs)
+    if ((record.vanishedObjects ?? 0) > 0)
+      return { check, state: 'warn', says, remedy: alarmKinds.OBJECTS_VANISHED.remedy }
     if (record === late)
       return {
         check,

@@ -13,7 +13,7 @@ const checks: readonly (readonly [string, readonly AlarmCode[], string])[] = [
   ],
   ['stores', ['NODE_DOWN', 'NODE_NOT_READY'], 'Every store is reachable'],
   ['machines', ['COPIES_TOGETHER'], 'Copies of a photo are on different machines where possible'],
-  ['clocks', ['CLOCK_DIFFERS'], 'The clocks of the stores are synchronised'],
+  ['clocks', ['CLOCK_DIFFERS', 'TIME_IN_FUTURE'], 'The clocks of the stores are synchronised'],
   ['replicators', ['NO_REPLICATOR'], 'Missing copies are being replicated'],
   ['releases', ['VERSIONS_MIXED'], 'All daemons of each kind run the same version'],
 ]
@@ -25,8 +25,8 @@ export function judgeCondition({
   shards,
   servers,
 }: Pick<ClusterStatus, 'alarms' | 'shards' | 'servers'>): Finding[] {
-  // examineBackups() reports a late backup, also for a stopped server.
-  const known = new Set<string>([...checks.flatMap(([, codes]) => codes), 'BACKUP_LATE'])
+  // examineBackups() reports the alarms of backups, also for a stopped server.
+  const known = new Set<string>([...checks.flatMap(([, codes]) => codes), 'BACKUP_LATE', 'OBJECTS_VANISHED'])
   const found = (check: string, isMeant: (code: string) => boolean) =>
     alarms.flatMap(({ code, severity, message: says, remedy }): Finding[] =>
       isMeant(code) ? [{ check, state: states[severity], says, remedy }] : [],

@@ -1,11 +1,11 @@
 // The plan and the result of a rewind, as text. Pure, except for the time zone.
-import { formatBytes, formatCount, formatLocalTime, showName } from '@backpack/command-line'
+import { countOf, formatBytes, formatCount, formatLocalTime, showName } from '@backpack/command-line'
 import type { RewindReport } from '../../core/index.js'
 
 const namesMax = 3
 
 const meanings = {
-  restored: 'deleted since then',
+  restored: 'deleted, lost or damaged since then',
   reverted: 'overwritten or tagged since then',
   unchanged: 'the same as then',
   unknown: 'changed, but the history is incomplete; left alone',
@@ -25,6 +25,7 @@ export function renderPlan(folder: string, plan: RewindReport): string[] {
   return [
     `Plan to rewind ${showName(folder)} to ${formatLocalTime(toMs)} (time zone ${timeZone}):`,
     ...renderCounts(plan),
+    ...describeNewerDeleted(plan),
     `Space needed: ${formatBytes(neededBytes)}, of ${formatBytes(availableBytes)} available.`,
     ...(plan.unknown === 0 ? [] : [describeUnknown(plan)]),
   ]
@@ -35,7 +36,15 @@ export function renderResult(folder: string, result: RewindReport): string[] {
   const outcomes = outcomesOf(result).filter((outcome) => result[outcome] > 0 || outcome === 'restored')
   const counts = outcomes.map((outcome) => `${formatCount(result[outcome])} ${outcome}`)
   const summary = `Rewound ${showName(folder)}: ${counts.join(', ')}.`
-  return result.unavailable + result.skipped === 0 ? [summary] : [summary, ...renderCounts(result)]
+  const details = result.unavailable + result.skipped === 0 ? [] : renderCounts(result)
+  return [summary, ...details, ...describeNewerDeleted(result)]
+}
+
+function describeNewerDeleted({ newerDeleted }: RewindReport): string[] {
+  if (newerDeleted === 0) return []
+  return [
+    `Created and deleted since then: ${countOf(newerDeleted, 'object')}. To restore those too, add --restore-newer.`,
+  ]
 }
 
 function outcomesOf(report: RewindReport): Outcome[] {

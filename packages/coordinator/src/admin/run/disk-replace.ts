@@ -16,6 +16,7 @@ import { parsePlace } from '../../server/disks/check-places.js'
 import { diskNamer } from '../../disks/disk-names.js'
 import { findWeakenings, layoutOf, type Place, placeOf, withShard } from '../../disks/layout.js'
 import { isAvailable, surveyDisks } from '../disks/survey-disks.js'
+import { describeLack, warnOfTrash } from '../disks/what-only-disk-has.js'
 import {
   compareLayouts,
   type DiskContext,
@@ -44,6 +45,9 @@ interface OldDisk {
   readonly isUnreachable: boolean
   /** The ids of the shard's other copies that work. */
   readonly survivors: readonly string[]
+  /** What they lack without it, if it does not work. */
+  readonly lack: string | undefined
+  readonly warnings: readonly string[]
 }
 
 async function examine(context: DiskContext, text: string): Promise<OldDisk> {
@@ -53,13 +57,19 @@ async function examine(context: DiskContext, text: string): Promise<OldDisk> {
   const others = disks.filter((each) => each !== disk && each.shard === disk?.shard && !each.isLeaving)
   const shard = context.snapshot.shards.get(disk?.shard ?? '')
   if (shard !== undefined) refuseUnfinishedDrain(shard, node.id)
+  const works = disk !== undefined && isAvailable(disk)
+  const survivors = others.flatMap((each) => (isAvailable(each) ? (each.id ?? []) : []))
+  const isLeftAlone = shard !== undefined && !works && survivors.length > 0
+  const hasTrash = shard !== undefined && (works || survivors.length > 0)
   return {
     node,
     place: placeOf(node, context.directory).place,
     shard,
-    works: disk !== undefined && isAvailable(disk),
+    works,
     isUnreachable: disk?.state === 'unreachable',
-    survivors: others.flatMap((each) => (isAvailable(each) ? (each.id ?? []) : [])),
+    survivors,
+    lack: isLeftAlone ? await describeLack(context, shard, survivors) : undefined,
+    warnings: hasTrash ? await warnOfTrash(context, { shard, leavingId: node.id, survivors }) : [],
   }
 }
 
@@ -97,7 +107,7 @@ async function replaceWorking(
   const plan = await planPlaces(snapshot, request, context)
   await requireRoom(context, next, old.shard)
   const change = await compareLayouts(context, plan.after)
-  const warnings = [...plan.warnings]
+  const warnings = [...plan.warnings, ...old.warnings]
   if (!args.dryRun) {
     await applyPlaces(tree, plan, (ids) => whenRunning(context, ids))
     warnings.push(...(await retire(context, old, args)))
@@ -109,7 +119,7 @@ async function replaceWorking(
 /** The new store gets the id of the failed one, and with it the copies that are queued for that. */
 async function replaceFailed(
   context: DiskContext,
-  { node, place, shard, survivors, isUnreachable }: OldDisk & { readonly shard: Shard },
+  { node, place, shard, survivors, isUnreachable, lack, ...old }: OldDisk & { readonly shard: Shard },
   next: Place,
   args: DiskArguments,
 ): Promise<void> {
@@ -123,6 +133,11 @@ async function replaceFailed(
   if (isUnreachable && !args.force)
     throw new CliError(`${place} does not respond, and may have photos that no other copy has.`, {
       advice: 'If it can be started again, do that first. If it has failed, repeat this with --force.',
+    })
+  if (lack !== undefined && !args.force)
+    throw new CliError(`${place} has changes that no other copy has: ${lack}.`, {
+      advice:
+        'Mount it, and wait for `backpack repair --watch`. If it is lost, repeat this with --force, and then restore what the backup has: backpack rewind BUCKET --to now --from-backup TARGET',
     })
   // The new disk may be mounted where the old one was.
   const without = {
@@ -156,21 +171,30 @@ async function replaceFailed(
         `${next.place} has replaced ${place}. It is filled ${isRunning ? 'in the background' : 'when the server starts'}.`,
         'To wait until it is complete: backpack repair --watch',
       ]
-  const warnings = [...plan.warnings, ...report.warnings.filter((text) => text.includes('secret keys'))]
+  const warnings = [
+    ...(lack === undefined ? [] : [`The changes that only ${place} has are given up: ${lack}`]),
+    ...plan.warnings,
+    ...old.warnings,
+    ...report.warnings.filter((text) => text.includes('secret keys')),
+  ]
   printChange(change, { shard: shard.id, done, warnings }, args)
 }
 
 async function remove(context: DiskContext, old: OldDisk, args: DiskArguments): Promise<void> {
-  const { shard, place, works, survivors } = old
+  const { shard, place, works, survivors, lack } = old
   const before = layoutOf(context.snapshot, context.directory)
   const copies = before.get(shard?.id ?? '')?.filter((copy) => copy.place !== place) ?? []
-  const warnings: string[] = []
+  const warnings = [...old.warnings]
   if (shard !== undefined) {
     if (survivors.length === 0)
       throw new CliError(`No other copy of shard ${shard.id} is available, so ${place} cannot be removed.`, {
         advice: `Photos never move between shards. To retire the disk: backpack disk replace ${shellWord(place)} <empty directory>`,
       })
-    const risks = works ? [] : [`${place} is unavailable, and may have photos that no other copy has`]
+    const risk =
+      lack === undefined
+        ? 'may have photos that no other copy has'
+        : `has changes that no other copy has: ${lack}`
+    const risks = works ? [] : [`${place} is unavailable, and ${risk}`]
     warnings.push(...acceptWeakenings([...risks, ...findWeakenings(before, shard.id, copies)], args.force))
   }
   const change = await compareLayouts(context, shard ? withShard(before, shard.id, copies) : before)

@@ -1,7 +1,26 @@
 // `retention`: shows the setting, or changes it and waits until the stores have it.
-import { type ClusterWatch, processActor, readRetention, setRetention } from '@backpack/cluster-model'
-import { durationArgument, parseArguments, printJson, printLine, showName } from '@backpack/command-line'
-import { defaultRetention, messageOf, type Retention } from '@backpack/protocol'
+import {
+  changeRetention,
+  type ClusterWatch,
+  describeShortening,
+  type RetentionChange,
+  processActor,
+  readRetention,
+  setRetention,
+} from '@backpack/cluster-model'
+import {
+  CliError,
+  confirm,
+  countOf,
+  formatBytes,
+  keepingArgument,
+  durationArgument,
+  parseArguments,
+  printJson,
+  printLine,
+  showName,
+} from '@backpack/command-line'
+import { defaultRetention, effectiveRetention, messageOf, type Retention } from '@backpack/protocol'
 import { setTimeout as sleep } from 'node:timers/promises'
 import * as z from 'zod'
 import { type ClusterArguments, storeNamer, withWatch } from '../cluster-options.js'
@@ -9,6 +28,7 @@ import { editShape, printReport } from '../run-edit.js'
 import { collectRetention, describeDeviation, renderRetention } from '../status/collect-retention.js'
 import { figuresIn, queryStats } from '../status/query-stats.js'
 import { openIfStopped } from '../stopped-server.js'
+import { withCore } from '../with-core.js'
 
 const waitMsMax = 20_000
 const pollMs = 200
@@ -16,8 +36,9 @@ const pollMs = 200
 const schema = z
   .object({
     default: z.boolean(),
-    keepDeleted: durationArgument.optional(),
+    keepDeleted: keepingArgument.optional(),
     eraseAfter: durationArgument.optional(),
+    yes: z.boolean().default(false),
     ...editShape,
   })
   .refine(
@@ -41,13 +62,54 @@ export async function runRetention(given: unknown, signal: AbortSignal): Promise
       return
     }
     const { dryRun } = args
+    const loss = await describeLoss(args, { present: await readRetention(tree), change }, signal)
+    const asks = loss !== undefined && !dryRun && !args.yes && !args.json
+    const answer = asks ? await confirm(`${loss}. Continue?`, signal) : undefined
+    if (answer === false) throw new CliError('Nothing was changed.')
+    const unasked = loss === undefined || answer === true ? [] : [loss]
     const report = await setRetention(tree, change, { dryRun, signal, actor: processActor('command') })
     const warnings = dryRun ? [] : await awaitStores(args, watch, await readRetention(tree), signal)
     printReport(
-      { ...report, warnings: [...report.warnings, ...warnings.map(storeNamer(args, watch.snapshot))] },
+      {
+        ...report,
+        warnings: [...unasked, ...report.warnings, ...warnings.map(storeNamer(args, watch.snapshot))],
+      },
       args,
     )
   })
+}
+
+/** What the change discards, as a sentence without a full stop. Undefined unless it shortens the retention. */
+async function describeLoss(
+  args: ClusterArguments,
+  { present, change }: { readonly present: Retention | undefined; readonly change: RetentionChange },
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  const shortening = describeShortening(present, change)
+  if (shortening === undefined) return undefined
+  const { keepDeletedMs = 0 } = effectiveRetention(changeRetention(present, change, 0))
+  const untilMs = keepDeletedMs === 0 ? Infinity : Date.now() - keepDeletedMs
+  let [versions, sizeBytes] = [0, 0]
+  try {
+    await withCore(
+      args,
+      async (core) => {
+        for (const name of core.snapshot().buckets.keys()) {
+          for await (const entry of await core.bucket(name).listTrash({ signal })) {
+            if (entry.replacedAtMs > untilMs) continue
+            versions++
+            sizeBytes += entry.sizeBytes
+          }
+        }
+      },
+      { signal },
+    )
+  } catch {
+    // A full disk or a store that is down must not prevent the change.
+    signal.throwIfAborted()
+    return `${shortening}. The trash could not be counted`
+  }
+  return `${shortening}: at present ${countOf(versions, 'version')}, ${formatBytes(sizeBytes)}`
 }
 
 async function queryRetention(

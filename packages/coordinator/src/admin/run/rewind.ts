@@ -5,7 +5,8 @@ import {
   formatBytes,
   formatLocalTime,
   parseArguments,
-  pastTimeArgument,
+  describeFuture,
+  timeArgument,
   pathArgument,
   printJson,
   printLine,
@@ -17,7 +18,7 @@ import { codeOf, detailOf } from '@backpack/protocol'
 import * as z from 'zod'
 import type { Core, RewindOptions, RewindReport } from '../../core/index.js'
 import { type OpenSavedBucket, withSavedBucket } from '../../server/backup/names/saved-bucket.js'
-import { targetShape, withTarget } from '../../server/backup/open-target.js'
+import { targetShape, targetWords, withTarget } from '../../server/backup/open-target.js'
 import { auditedRewind } from '../../settings/audited-rewind.js'
 import { commandText, describeNamesakes, folderText } from '../history/command-text.js'
 import { findBucket, folderArgument, type FoundBucket } from '../history/find-bucket.js'
@@ -30,10 +31,12 @@ const incompleteExitCode = 3
 
 const schema = z.object({
   folder: folderArgument,
-  to: pastTimeArgument,
+  to: timeArgument,
   yes: z.boolean(),
   deleteNewer: z.boolean(),
+  restoreNewer: z.boolean().default(false),
   includeUncertain: z.boolean(),
+  verify: z.boolean().default(false),
   as: z.string().min(1, 'needs a name').optional(),
   fromBackup: pathArgument.optional(),
   ...targetShape,
@@ -41,27 +44,38 @@ const schema = z.object({
   ...coreShape,
 })
 
-type RewindArguments = z.output<typeof schema>
+/** `isNow`: --to is `now`, which for a backup means its latest state, whatever the clock has shown. */
+type RewindArguments = z.output<typeof schema> & { readonly isNow: boolean }
 
 export async function runRewind(given: unknown, signal: AbortSignal): Promise<number> {
-  const args = parseArguments(schema, given)
+  const args = { ...parseArguments(schema, given), isNow: (given as { to: string }).to.trim() === 'now' }
   const { fromBackup, to: toMs } = args
   if (fromBackup === undefined && (args.backupKeyFile ?? args.s3Endpoint ?? args.s3Region) !== undefined)
     throw usageError('backup-key-file, s3-endpoint, s3-region: only with --from-backup')
+  if (fromBackup === undefined && args.verify) throw usageError('verify: only with --from-backup')
+  if (args.deleteNewer && args.restoreNewer)
+    throw usageError('Give --delete-newer or --restore-newer, not both.')
   const work = async (core: Core) => {
-    const found = await findBucket(core.tree, args.folder.bucket, toMs).catch((error: unknown) => {
-      if (fromBackup === undefined || !(error instanceof CliError)) throw error
-      const add = commandText(args, ['bucket', 'add', args.folder.bucket])
-      throw new CliError(error.message, { advice: `Create it first: ${add}` })
-    })
+    // After a clock that was ahead, `trash list` shows times in the future.
+    if (toMs > Math.max(Date.now(), (await core.versionTimes()).latestMs))
+      throw usageError(`to: ${describeFuture(toMs, Date.now())}`)
+    const found = await findBucket(core.tree, args.folder.bucket, args.isNow ? Infinity : toMs).catch(
+      (error: unknown) => {
+        if (fromBackup === undefined || !(error instanceof CliError)) throw error
+        const add = commandText(args, ['bucket', 'add', args.folder.bucket])
+        throw new CliError(error.message, { advice: `Create it first: ${add}` })
+      },
+    )
     if (fromBackup === undefined) return planAndRewind(core, args, { found, signal })
     let scans = 0
     const onScan = () => {
       if (scans++ === 0) printNote('The backup lacks a part of its name index, so its segments are read.')
     }
-    const wanted = { ...found, toMs, signal, onScan }
+    const wanted = { ...found, toMs: args.isNow ? Infinity : toMs, signal, onScan }
     return withTarget(fromBackup, { ...args, signal }, (target) =>
-      withSavedBucket(target, wanted, (from) => planAndRewind(core, args, { found, from, signal })),
+      withSavedBucket(target, wanted, (saved) =>
+        planAndRewind(core, args, { found, from: { ...saved, verifies: args.verify }, signal }),
+      ),
     )
   }
   try {
@@ -76,18 +90,32 @@ async function planAndRewind(
   args: RewindArguments,
   { found, from, signal }: { found: FoundBucket; from?: OpenSavedBucket; signal: AbortSignal },
 ): Promise<number> {
-  const { to: toMs, yes, deleteNewer, includeUncertain, json } = args
+  const { to: toMs, yes, deleteNewer, restoreNewer, includeUncertain, json } = args
+  const times = await core.versionTimes()
+  const inClockTime = (report: RewindReport) => ({
+    ...report,
+    toMs,
+    startedAtMs: times.clockMsOf(report.startedAtMs),
+  })
   const { prefix } = args.folder
   checkBucket(found, args)
   const recovery = found.removed && (await planRecovery(core, found.removed, args.as))
   const name = recovery?.name ?? found.name
   const folder = folderText(name, prefix)
-  const options = { prefix, toMs, deleteNewer, includeUncertain, signal }
+  const options = {
+    prefix,
+    toMs: times.versionMsAt(toMs),
+    deleteNewer,
+    restoreNewer,
+    includeUncertain,
+    signal,
+  }
   const say = (lines: readonly string[]) => {
     if (!json) for (const line of lines) printLine(line)
   }
   const about = { bucket: name, prefix, recovery: recovery ?? null, backupAtMs: from?.createdAtMs }
-  const showPlan = (plan: RewindReport) => {
+  const showPlan = (planned: RewindReport) => {
+    const plan = inClockTime(planned)
     say([...renderPlan(folder, plan), ...(from === undefined ? [] : describeBackup(from, found, toMs))])
     if (json && (!yes || !plan.hasSpace)) printJson({ dryRun: true, ...about, ...reportJson(plan) })
     if (!plan.hasSpace) throw noSpace(plan)
@@ -111,12 +139,8 @@ async function planAndRewind(
   }
   if (recovery !== undefined) await recover(core, recovery, signal)
   try {
-    const result = await rewind(core, args, {
-      name,
-      options,
-      from,
-      onPlan: recovery === undefined ? showPlan : undefined,
-    })
+    const onPlan = recovery === undefined ? showPlan : undefined
+    const result = inClockTime(await rewind(core, args, { name, options, from, onPlan }))
     const undoToMs = changesOf(result) === 0 ? null : result.startedAtMs
     if (json) printJson({ dryRun: false, ...about, ...reportJson(result), undoToMs })
     say(renderResult(folder, result))
@@ -170,7 +194,7 @@ async function rewind(core: Core, args: RewindArguments, { name, options, from, 
 function checkBucket({ name, createdAtMs, removed, namesakes }: FoundBucket, args: RewindArguments): void {
   const { to: toMs, as } = args
   const [created, wanted] = [createdAtMs, toMs].map((timeMs) => formatLocalTime(timeMs))
-  if (toMs < createdAtMs || (removed !== undefined && toMs >= removed.removedAtMs)) {
+  if ((toMs < createdAtMs && !args.isNow) || (removed !== undefined && toMs >= removed.removedAtMs)) {
     for (const line of describeNamesakes(args, namesakes)) printNote(line)
     if (removed !== undefined) {
       throw new CliError(
@@ -208,19 +232,16 @@ function reportJson(report: RewindReport) {
 
 /** It has the absolute time, because a duration such as `2h` would mean a later time by then. */
 function repeatText(args: RewindArguments): string {
-  const { folder, to, deleteNewer, includeUncertain, as } = args
-  const values = Object.entries({
-    as,
-    'from-backup': args.fromBackup,
-    'backup-key-file': args.backupKeyFile,
-    's3-endpoint': args.s3Endpoint,
-    's3-region': args.s3Region,
-  })
+  const { folder, to, deleteNewer, restoreNewer, includeUncertain, verify, as, fromBackup } = args
+  const time = args.isNow && fromBackup !== undefined ? 'now' : formatLocalTime(to)
   return commandText(args, [
-    ...['rewind', folderText(folder.bucket, folder.prefix), '--to', formatLocalTime(to)],
+    ...['rewind', folderText(folder.bucket, folder.prefix), '--to', time],
     ...(deleteNewer ? ['--delete-newer'] : []),
+    ...(restoreNewer ? ['--restore-newer'] : []),
     ...(includeUncertain ? ['--include-uncertain'] : []),
-    ...values.flatMap(([name, value]) => (value === undefined ? [] : [`--${name}`, value])),
+    ...(verify ? ['--verify'] : []),
+    ...(as === undefined ? [] : ['--as', as]),
+    ...(fromBackup === undefined ? [] : ['--from-backup', fromBackup, ...targetWords(args)]),
     '--yes',
   ])
 }

@@ -13,6 +13,8 @@ import { anySignal } from '@backpack/system'
 import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { type ClusterArguments, clusterAddress, clusterSecretOf } from '../cluster-options.js'
+import { whyAbsent } from '../../server/local-stores.js'
+import { describeLack } from '../disks/what-only-disk-has.js'
 import { readLeader } from '../repair/find-leader.js'
 import { editShape, runEdits } from '../run-edit.js'
 import { HttpNodeClient, type StoreNode } from '@backpack/store-client'
@@ -76,11 +78,36 @@ async function replaceLocalDisk(
         advice: 'Each copy needs a directory of its own.',
       })
   }
+  await refuseLastCurrentCopy(tree, id, base)
   const report = await replaceDisk(tree, { id, directory }, options)
   return {
     ...report,
     done: [...report.done, `Follow the copying: backpack repair --node ${id} --watch`],
   }
+}
+
+/** This command swaps the disk at once, without copying from it. */
+async function refuseLastCurrentCopy(tree: ClusterTree, id: string, directory: string): Promise<void> {
+  const snapshot = await readCluster(tree)
+  const shard = [...snapshot.shards.values()].find(({ nodes }) => nodes.some((node) => node.id === id))
+  if (shard === undefined || shard.nodes.length === 1) return
+  const working: string[] = []
+  for (const { id: each, localDirectory, storeUuid } of shard.nodes) {
+    const store = localDirectory === undefined ? undefined : { directory: localDirectory, storeUuid }
+    if (!store || (await whyAbsent(resolve(directory, store.directory), store)) === undefined)
+      working.push(each)
+  }
+  const survivors = working.filter((each) => each !== id)
+  if (working.length === 0) return
+  const lack =
+    survivors.length === 0
+      ? 'the other disks are missing'
+      : await describeLack({ tree, snapshot, directory }, shard, survivors)
+  if (lack === undefined) return
+  throw new CliError(`Server ${id} has changes that no other copy has: ${lack}.`, {
+    advice:
+      'Use `backpack disk replace`, which copies from a disk that works, and has --force for one that is lost.',
+  })
 }
 
 async function replace(

@@ -33,10 +33,12 @@ export async function runTrashList(given: unknown, signal: AbortSignal): Promise
       if (removed !== undefined)
         printNote(`Bucket ${name} was removed at ${formatLocalTime(removed.removedAtMs)}.`)
       const bucket = removed === undefined ? core.bucket(name) : core.removedBucket(removed)
-      const trash = await bucket.listTrash({ prefix, sinceMs, signal })
+      const times = await core.versionTimes()
+      const trash = await bucket.listTrash({ prefix, sinceMs: sinceMs && times.versionMsAt(sinceMs), signal })
       const total = { versions: 0, sizeBytes: 0 }
       async function* lines() {
-        for await (const entry of trash) {
+        for await (const found of trash) {
+          const entry = { ...found, replacedAtMs: times.clockMsOf(found.replacedAtMs) }
           if (!json && total.versions === 0) yield row(['change', 'time', 'restorable until', 'size', 'name'])
           total.versions++
           total.sizeBytes += entry.sizeBytes

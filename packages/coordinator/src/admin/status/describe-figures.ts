@@ -1,5 +1,5 @@
 // The queue's figures in sentences.
-import type { BackupRecord, QueueFigures } from '@backpack/cluster-model'
+import { type BackupRecord, isInFuture, type QueueFigures } from '@backpack/cluster-model'
 import { countOf, formatCount } from '@backpack/command-line'
 
 const secondMs = 1_000
@@ -34,13 +34,17 @@ export function describeAge(ageMs: number): string {
 }
 
 export function describeBackup(record: BackupRecord, atMs: number): string {
-  const { target, succeededAtMs, verifiedAtMs, generations, scheduledSinceMs } = record
-  const ago = (timeMs: number) => `${describeAge(Math.max(0, atMs - timeMs))} ago`
+  const { target, succeededAtMs, verifiedAtMs, generations, scheduledSinceMs, vanishedObjects = 0 } = record
+  const ago = (timeMs: number) =>
+    isInFuture(timeMs, atMs)
+      ? `${describeAge(timeMs - atMs)} in the future`
+      : `${describeAge(Math.max(0, atMs - timeMs))} ago`
   const facts = [
     succeededAtMs === undefined ? 'no successful run yet' : `last backup ${ago(succeededAtMs)}`,
     ...(verifiedAtMs === undefined ? [] : [`verified ${ago(verifiedAtMs)}`]),
     ...(generations === undefined ? [] : [countOf(generations, 'generation')]),
     ...(scheduledSinceMs === undefined ? [] : ['scheduled daily']),
+    ...(vanishedObjects === 0 ? [] : [`the ONLY COPY of ${countOf(vanishedObjects, 'object')}`]),
   ]
   return `${target}: ${facts.join(', ')}`
 }

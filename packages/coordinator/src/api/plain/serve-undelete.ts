@@ -13,6 +13,7 @@ import { logFailure, parseJson, problemsOf } from '@backpack/system'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import * as z from 'zod'
 import { type Core, type CoreShard, parseBucketAddress } from '../../core/index.js'
+import { checkedAgain } from '../auth/authorize-again.js'
 import { checkPlainAccess } from '../auth/plain-access.js'
 import { sendCode, sendJson, sendWrongMethod } from '../common/responses.js'
 
@@ -48,7 +49,9 @@ export async function serveUndelete(
     return photo
   }
   const photo = allowedPhoto()
-  if (method === 'GET') return sendWhenDone(core, response, listOf(photo))
+  const authorize = checkedAgain(core, allowedPhoto)
+  if (method === 'GET') return sendWhenDone(core, response, listOf(photo).finally(authorize))
+  requester.authorize = authorize
   refuseConditions(request.headers)
   if (expectsContinue(request)) response.writeContinue()
   const options = readOptions(await textOf(request))

@@ -4,6 +4,7 @@ import { codeOf, detailOf, meaningOf, missingCacheControl, uncached } from '@bac
 import { logFailure } from '@backpack/system'
 import { randomBytes } from 'node:crypto'
 import { type Core, requireWaiting } from '../../core/index.js'
+import { checkedAgain, ifAuthorized } from '../auth/authorize-again.js'
 import { noSuchBucket } from '../auth/bucket-rights.js'
 import { addCorsHeaders, preflightResponse, refuseForeignPage } from '../auth/cors.js'
 import { isForeignAuthorization, type Signature } from '../auth/signature.js'
@@ -159,6 +160,18 @@ async function perform(
   }
   refuseObjectLock(request, target)
   checkVersionId(target.query.get('versionId') || undefined)
+  if (right === undefined) return await operation(call, perform)
+  const authorize = checkedAgain(core, () => allowedBucket(call))
+  if (method === 'GET' || method === 'HEAD') {
+    try {
+      return ifAuthorized(await operation(call, perform), authorize)
+    } catch (error) {
+      // An error also tells something, such as that a name does not exist.
+      authorize()
+      throw error
+    }
+  }
+  if (right === 'write' && request.requester !== undefined) request.requester.authorize = authorize
   return await operation(call, perform)
 }
 

@@ -33,6 +33,7 @@ export interface AlarmWatchContext {
   /** See BucketChecks.read(). */
   readonly checkBuckets: (occasion: 'request' | 'background') => Promise<readonly BucketFacts[]>
   readonly isSpoolFull?: () => Promise<boolean>
+  readonly arePartsOverdue?: () => boolean
   readonly queue: QueueLink
   readonly limits: CoordinatorLimits
   readonly jobs: Jobs
@@ -132,6 +133,7 @@ export class AlarmWatch {
       repairs,
       incompleteShards: incompleteShards.ids,
       isSpoolFull: await this.#context.isSpoolFull?.(),
+      arePartsOverdue: this.#context.arePartsOverdue?.(),
       photosBefore: this.#photos,
       clockDifferenceMsMax: limits.clockDifferenceMsMax,
     }

@@ -174,6 +174,24 @@ export const alarmKinds = {
     remedy:
       'Run `backpack backup` by hand, and check the output of the server or of cron. For a longer interval, pass it `--late-after`.',
   },
+  OBJECTS_VANISHED: {
+    meaning: 'Objects have vanished from the server without having been deleted, and only a backup has them',
+    severity: 'warning',
+    remedy:
+      'Restore them for each bucket with `backpack rewind BUCKET --to now --from-backup TARGET`, and back up again. To give them up, run `backpack backup` with `--release`.',
+  },
+  ERASURE_LATE: {
+    meaning: 'Deleted objects may not be erased within the period of --erase-after',
+    severity: 'warning',
+    remedy:
+      'Fix the cause that the message names: erasure then continues by itself. Wipe or destroy a disk that does not return. `backpack erased` shows what remains of an object.',
+  },
+  TIME_IN_FUTURE: {
+    meaning: 'A change is dated in the future, so the clock is wrong or has been',
+    severity: 'warning',
+    remedy:
+      'Check the clock, and synchronise it with NTP. If it is right, the alarm ends at that time. Until then, take the times for a rewind from `trash list`.',
+  },
   ROOM_LOW: {
     meaning: 'The writable shards have less than 5 % of their capacity left',
     severity: 'warning',

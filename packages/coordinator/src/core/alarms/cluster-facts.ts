@@ -31,7 +31,7 @@ export interface BucketFacts {
 export interface ClusterFacts {
   readonly atMs: number
   readonly model: Pick<ClusterSnapshot, 'servers' | 'shards' | 'daemons' | 'problems'> &
-    Partial<Pick<ClusterSnapshot, 'buckets'>>
+    Partial<Pick<ClusterSnapshot, 'buckets' | 'retention'>>
   readonly isTreeUnreachable: boolean
   /** Undefined if no server of the queue responds. */
   readonly queue: QueueFigures | undefined
@@ -51,6 +51,8 @@ export interface ClusterFacts {
   readonly backups?: readonly BackupRecord[] | undefined
   /** Of this coordinator. */
   readonly isSpoolFull?: boolean | undefined
+  /** See PartsMaintenance.isOverdue. */
+  readonly arePartsOverdue?: boolean | undefined
   readonly clockDifferenceMsMax: number
 }
 

@@ -1,5 +1,6 @@
 // Works out what is wrong with a cluster. The command, the HTTP response, the metrics and the page all show this. Pure.
 import {
+  isInFuture,
   isOneProcess,
   lastBackupAtMs,
   lateBackupOf,
@@ -61,6 +62,9 @@ export function judgeCluster(facts: ClusterFacts): ClusterCondition {
     ...alarmsOfQueue(facts),
     ...alarmsOfModel(facts),
     ...alarmsOfBackup(facts),
+    ...alarmsOfVanished(facts),
+    ...alarmsOfErasure(facts),
+    ...alarmsOfTimes(facts),
   ])
   return {
     alarms: isOneProcess(facts.model) ? alarms.map((alarm) => withLocalRemedy(alarm, facts.model)) : alarms,
@@ -91,8 +95,37 @@ function alarmsOfBackup({ backups = [], atMs }: ClusterFacts): Alarm[] {
   const message =
     succeededAtMs === undefined
       ? `No ${which} has succeeded yet`
-      : `The last successful ${which} is of ${formatTime(succeededAtMs)}`
+      : `The last successful ${which} is of ${formatTime(succeededAtMs)}${succeededAtMs > atMs ? ', which is in the future' : ''}`
   return [raise('BACKUP_LATE', message)]
+}
+
+function alarmsOfVanished({ backups = [] }: ClusterFacts): Alarm[] {
+  const count = Math.max(0, ...backups.map(({ vanishedObjects = 0 }) => vanishedObjects))
+  const message = `The last backup found that the server lacks ${countOf(count, 'object')} that nobody has deleted`
+  return count === 0 ? [] : [raise('OBJECTS_VANISHED', message)]
+}
+
+function alarmsOfErasure({ model, node, arePartsOverdue = false }: ClusterFacts): Alarm[] {
+  const ofNodes = [...model.servers.keys()].flatMap((id) => {
+    const { isUp, figures } = node(id)
+    if (!isUp && model.retention?.eraseAfterMs !== undefined)
+      return raise('ERASURE_LATE', `Node ${id} is unreachable, so it keeps what is deleted`, { node: id })
+    return figures?.isErasureFailing === true
+      ? raise('ERASURE_LATE', `Erasure fails on node ${id}, and its log has the cause`, { node: id })
+      : []
+  })
+  const message = 'The parts of deleted multipart objects are not removed in time, and the log has the cause'
+  return arePartsOverdue ? [...ofNodes, raise('ERASURE_LATE', message)] : ofNodes
+}
+
+/** A store whose own clock is later than this one has an alarm for that. */
+function alarmsOfTimes({ model, node, atMs }: ClusterFacts): Alarm[] {
+  const timesMs = [...model.servers.keys()].flatMap((id) => {
+    const { highestVersionMs = 0, clockMs = 0 } = node(id).figures ?? {}
+    return isInFuture(highestVersionMs, Math.max(atMs, clockMs)) ? highestVersionMs : []
+  })
+  if (timesMs.length === 0) return []
+  return [raise('TIME_IN_FUTURE', `The latest change is dated ${formatTime(Math.max(...timesMs))}`)]
 }
 
 /** While a node is down, a repair cannot be complete, and the node has an alarm of its own. */

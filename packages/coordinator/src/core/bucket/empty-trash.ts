@@ -76,7 +76,7 @@ export async function emptyTrash(
   if (dryRun) return { emptiedAtMs: undefined, nodes: measured, mayLeaveParts, warnings: [] }
 
   // Stores compare this time with versions, so it comes from their clock.
-  const emptiedAtMs = msOfVersion(await versions.next())
+  const emptiedAtMs = msOfVersion(await versions.next()) - versions.largeLeadMs
   const { warnings } = await recordEmptied(tree, { namespace, bucket: name, atMs: emptiedAtMs }, options)
   const lacking = await deliverRetention(context, signal)
   onRecorded?.()

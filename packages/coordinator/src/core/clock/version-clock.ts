@@ -11,6 +11,7 @@ import { type DaemonLog, within } from '@backpack/system'
 import { randomInt } from 'node:crypto'
 import type { AllLimits } from '../limits.js'
 import type { ClusterClock } from './cluster-clock.js'
+import { VersionTimes } from './version-times.js'
 
 const tailBits = 16n
 /** The first version of a millisecond has a random tail below this. The rest is room for further ones. */
@@ -84,6 +85,26 @@ export class VersionClock {
     // The tree was unreachable.
     const isDue = this.#sharedText === undefined || this.#isUnshared
     if (isDue && this.#context.tree.state === 'connected') void this.#sync()
+  }
+
+  /** The time that a version would get now, unless its name has a later one. */
+  get timeMs(): number {
+    return this.#timeMs(this.#nowMs())
+  }
+
+  /** How far that time is ahead only because a node is unreachable. Stores date such a version by their own clock. */
+  get largeLeadMs(): number {
+    const nowMs = this.#nowMs()
+    const leadMs = this.#timeMs(nowMs) - nowMs
+    return leadMs > this.#context.limits.versionLeadMsMax ? leadMs : 0
+  }
+
+  /** Converts between the times of versions and those of the clock. */
+  async times(): Promise<VersionTimes> {
+    const nowMs = msOfVersion(await this.next())
+    const lead = decode(Buffer.from(this.#sharedText ?? ''))
+    const leadMsMax = this.#context.limits.versionLeadMsMax
+    return new VersionTimes({ lead, leadMsMax, latestMs: Math.max(nowMs, this.#storedMs) })
   }
 
   /** Idempotent. */
@@ -166,7 +187,11 @@ export class VersionClock {
     if (shared !== undefined && node?.data.toString() !== this.#sharedText) {
       // News counts from now, not from the writer's time. Otherwise coordinators whose times differ would keep raising each other.
       const atMs = this.#sharedText === undefined ? shared.atMs : nowMs
-      this.#raise(2 * shared.versionMs - atMs, nowMs, 0)
+      const sharedUntilMs = 2 * shared.versionMs - atMs
+      this.#raise(sharedUntilMs, nowMs, 0)
+      // A new process finds the same lead in the stores. The record stays, because it also tells when that lead began.
+      if (this.#sharedText === undefined && this.#aheadUntilMs <= sharedUntilMs + 2 * slackMs)
+        this.#isUnshared = false
     }
     this.#sharedText = node?.data.toString() ?? ''
     const untilMs = this.#aheadUntilMs

@@ -20,6 +20,7 @@ import {
   type EpochRecord,
   judgeEpochs,
   lineageReportSchema,
+  type QueueFigures,
   readIncomplete,
   type ServerNode,
   type Shard,
@@ -81,6 +82,30 @@ export type DeletionLevel = keyof typeof checksOfLevel
 /** Throws NODES_AWAY unless the bucket is complete enough for this kind of deletion, and like bucketOf(). */
 export async function requireComplete(scope: ConsistencyScope, level: DeletionLevel): Promise<void> {
   for (const check of checksOfLevel[level]) await check(scope)
+}
+
+/**
+ * For the parts of a deleted object that must be erased while a node does not respond. That node may have the only copy of an undelete,
+ * but the others then have a task for it. So those that have responded stand in for it if nothing is queued or parked for them. Throws
+ * NODES_AWAY.
+ */
+export async function requireCaughtUp(
+  scope: ConsistencyScope & {
+    readonly context: { readonly queue: { queryFigures(): Promise<QueueFigures | undefined> } }
+  },
+  responded: readonly ServerNode[],
+): Promise<void> {
+  const { queue, incompleteNodes } = scope.context
+  const hasResponded = ({ id }: ServerNode) => responded.some((node) => node.id === id)
+  const reduced = bucketOf(scope).shards.filter(({ nodes }) => !nodes.every(hasResponded))
+  if (reduced.length === 0) return
+  const { byTarget, needsRepair = {}, parked = 0, servers, serversUp } = (await queue.queryFigures()) ?? {}
+  for (const { id, nodes } of reduced) {
+    if (byTarget === undefined || parked > 0 || serversUp !== servers) throw incompleteError(`Shard ${id}`)
+    for (const node of nodes.filter(hasResponded))
+      if ((byTarget[node.id] ?? 0) > 0 || node.id in needsRepair || (await incompleteNodes.has(node.id)))
+        throw incompleteError(`Node ${node.id}`)
+  }
 }
 
 async function requireConfirmedClock({ context }: ConsistencyScope): Promise<void> {

@@ -95,9 +95,9 @@ export class ModelVersion {
 
   /**
    * Sends a request to one store, and again if its model version was outdated. The model may have changed by the end, so a caller
-   * that needs every shard must check that. Throws like catchUp().
+   * that needs every shard must check that. `mayRepeat` is asked with the new model, which may have revoked a key. Throws like catchUp().
    */
-  async send<Result>(request: () => Promise<Result>): Promise<Result> {
+  async send<Result>(request: () => Promise<Result>, mayRepeat?: () => boolean): Promise<Result> {
     for (let tries = 1; ; tries++) {
       try {
         return await request()
@@ -105,6 +105,7 @@ export class ModelVersion {
         if (!isOutdated(error) || tries === triesMax) throw error
       }
       await this.catchUp()
+      if (mayRepeat?.() === false) throw outdated(undefined)
     }
   }
 

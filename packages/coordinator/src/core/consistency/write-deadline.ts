@@ -67,6 +67,16 @@ export class WriteDeadline {
     await requireWaiting(this.#requester)
   }
 
+  /** False if the client has lost the right to this write. check() then throws the reason. */
+  readonly isAuthorized = (): boolean => {
+    try {
+      this.#requester?.authorize?.()
+      return true
+    } catch {
+      return false
+    }
+  }
+
   /** Like check(), for a version that no node has been sent yet. If it fails, a conditional write with this `plan` removes its intent. */
   async checkUnsent(plan: WritePlan | undefined, beforeSend?: BeforeSend): Promise<void> {
     try {
@@ -79,9 +89,9 @@ export class WriteDeadline {
   }
 }
 
-/** Rejects with DEADLINE_EXCEEDED if the client has given up. */
+/** Rejects with DEADLINE_EXCEEDED if the client has given up, and with the adapter's error if it has lost its right. */
 export async function requireWaiting(requester: Requester | undefined): Promise<void> {
-  if ((await requester?.hasLeft()) !== true) return
+  if ((await requester?.hasLeft()) !== true) return requester?.authorize?.()
   throw new ClusterError(
     'DEADLINE_EXCEEDED',
     'The client closed its connection while the request was waiting',

@@ -79,7 +79,9 @@ export async function writeTombstones(
     let fullNodes = 0
     const onError = (error: unknown) => void (isRefusalOfFullDisk(error) && fullNodes++)
     const results = await Promise.all(
-      queried.map((node) => deleteAt(context, node, path, version, fence, onError)),
+      queried.map((node) =>
+        deleteAt(context, node, path, version, { fence, onError, mayRepeat: deadline.isAuthorized }),
+      ),
     )
     if (fullNodes > 0 && fullNodes === queried.length) {
       const message = `The disks of shard ${shardId} have no room to record the delete: free some space on them`
@@ -149,21 +151,27 @@ async function findPresent(
   return undefined
 }
 
+interface DeleteOptions {
+  readonly fence?: WriteFence
+  readonly onError?: (error: unknown) => void
+  /** See ModelVersion.send(). */
+  readonly mayRepeat?: () => boolean
+}
+
 /** Undefined when the node is unreachable or fails. */
 export function deleteAt(
   context: DeleteContext,
   node: ServerNode,
   path: string,
   version: string,
-  fence?: WriteFence,
-  onError?: (error: unknown) => void,
+  { fence, onError, mayRepeat }: DeleteOptions = {},
 ): Promise<DeleteNodeResult | undefined> {
   const send = () =>
     context.nodes.delete(node, path, version, undefined, fence).catch((error: unknown) => {
       onError?.(error)
       throw error
     })
-  return tryNode(context, node, () => context.model.send(send), 'a delete failed on a node')
+  return tryNode(context, node, () => context.model.send(send, mayRepeat), 'a delete failed on a node')
 }
 
 /** Throws QUEUE_AWAY. */

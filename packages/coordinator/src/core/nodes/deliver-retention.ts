@@ -4,6 +4,7 @@ import {
   adoptRetention,
   type ClusterTree,
   type ClusterWatch,
+  lowerEmptied,
   readRetention,
   type ServerNode,
 } from '@backpack/cluster-model'
@@ -55,6 +56,9 @@ export class RetentionDelivery {
   readonly #context: DeliveryContext & { readonly signs: boolean }
   readonly #job: PeriodicJob
   #responded: ReadonlyMap<string, NodeFigures> = new Map()
+  /** When a poll last found no time in the future, on the clock of performance.now(). */
+  #checkedAtMs = performance.now()
+  #lowering: Parameters<typeof lowerEmptied>[1] | undefined
 
   /** `signs`: whether there is a cluster secret. */
   constructor(context: DeliveryContext & { readonly jobs: Jobs; readonly signs: boolean }) {
@@ -66,14 +70,29 @@ export class RetentionDelivery {
     })
   }
 
-  /** Call it after each poll, with the figures by node id. */
-  noteRound(responded: ReadonlyMap<string, NodeFigures>): void {
+  /** Call it after each poll, with the figures by node id, and the time that a version would get now. */
+  noteRound(responded: ReadonlyMap<string, NodeFigures>, versionTimeMs: number): void {
     this.#responded = responded
-    if (this.#job.status.failing || this.#due().length > 0) void this.#job.runNow()
+    this.#checkEmptied(versionTimeMs)
+    if (this.#job.status.failing || this.#lowering !== undefined || this.#due().length > 0)
+      void this.#job.runNow()
   }
 
   close(): Promise<void> {
     return this.#job.close()
+  }
+
+  /**
+   * A trash that was emptied while the clock was ahead would keep nothing until that date. The clock may have been corrected at any
+   * moment since the last check, so the trash counts as emptied then, and keeps what was deleted since.
+   */
+  #checkEmptied(versionTimeMs: number): void {
+    const { watch, limits } = this.#context
+    const afterMs = versionTimeMs + limits.clockDifferenceMsMax
+    const isAhead = Object.values(watch.snapshot.retention?.emptied ?? {}).some((atMs) => atMs > afterMs)
+    if (!isAhead) this.#checkedAtMs = performance.now()
+    const toMs = Math.floor(versionTimeMs - (performance.now() - this.#checkedAtMs))
+    this.#lowering = isAhead ? { afterMs, toMs } : undefined
   }
 
   /** A store of 1.2.0 reports no retention, and is left alone. */
@@ -86,6 +105,7 @@ export class RetentionDelivery {
   }
 
   async #run(signal: AbortSignal): Promise<void> {
+    if (this.#lowering !== undefined) await lowerEmptied(this.#context.tree, this.#lowering, { signal })
     const deliver = (node: ServerNode) =>
       this.#deliver(node, signal).catch((error: unknown) => {
         if (!signal.aborted) this.#job.noteFailure(error, { server: node.id })

@@ -48,6 +48,8 @@ export interface NodeFigures {
   readonly sealedVolumes?: number | undefined
   /** Photos that are known to be damaged. */
   readonly damagedBlobs?: number | undefined
+  /** Undefined unless the node erases. */
+  readonly isErasureFailing?: boolean | undefined
   /** Undefined for a 1.0.0 store. */
   readonly packageVersion?: string | undefined
 }

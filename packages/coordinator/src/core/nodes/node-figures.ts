@@ -53,6 +53,10 @@ const statsSchema = z.object({
     .object({ count: count.min(0) })
     .optional()
     .catch(undefined),
+  jobs: z
+    .array(z.object({ name: z.string(), failing: z.boolean() }))
+    .optional()
+    .catch(undefined),
   packageVersion: z.string().max(64).optional().catch(undefined),
 })
 
@@ -82,6 +86,7 @@ export function figuresOf(stats: unknown, queriedAtMs: number): NodeFigures | un
     refusesListings: parsed.data.refusesListings,
     sealedVolumes: parsed.data.volumes?.filter(({ sealed }) => sealed).length,
     damagedBlobs: parsed.data.damagedBlobs?.count,
+    isErasureFailing: parsed.data.jobs?.find(({ name }) => name === 'erasure')?.failing,
     packageVersion,
   }
 }

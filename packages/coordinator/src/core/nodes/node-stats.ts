@@ -17,6 +17,8 @@ export interface NodeStatsContext {
   readonly clock: ClusterClock
   readonly limits: CoordinatorLimits
   readonly jobs: Jobs
+  /** Whether the stores get the cluster's time from this process. */
+  readonly sendsTime: boolean
   /** The time between two rounds, in ms. Called before each round. */
   readonly everyMs: () => number
   /** Called after each round with the responses, by node id. Must not throw. */
@@ -143,8 +145,8 @@ export class NodeStats {
 
   /** A store that does not get the time asks again in the next round. */
   async #sendTime(asking: readonly ServerNode[]): Promise<void> {
-    const { nodes, clock, limits } = this.#context
-    if (!clock.agrees || asking.length === 0) return
+    const { nodes, clock, limits, sendsTime } = this.#context
+    if (!sendsTime || !clock.agrees || asking.length === 0) return
     const signal = anySignal([AbortSignal.timeout(limits.statsAnswerMs), this.#job.signal])
     const target = `/-/clock?now=${clock.nowMs()}`
     await Promise.allSettled(asking.map((node) => nodes.post(node, target, signal)))

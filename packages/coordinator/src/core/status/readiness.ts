@@ -36,6 +36,17 @@ export class Readiness {
     return last.problem === undefined
   }
 
+  /** False if a shard cannot be listed until one of the absent nodes returns, because it has no other, or only incomplete ones. */
+  async isPossibleWithout(isAbsent: (node: ServerNode) => boolean): Promise<boolean> {
+    const { watch, incompleteNodes } = this.#context
+    for (const { nodes } of watch.snapshot.shards.values()) {
+      const present = nodes.filter((node) => !isAbsent(node))
+      if (present.length === nodes.length) continue
+      if ((await Promise.all(present.map(({ id }) => incompleteNodes.has(id)))).every(Boolean)) return false
+    }
+    return true
+  }
+
   /** Rejects with the reason of the signal. */
   async wait(signal: AbortSignal): Promise<void> {
     signal.throwIfAborted()

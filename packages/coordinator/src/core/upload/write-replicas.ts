@@ -287,7 +287,9 @@ async function sendTo(
   const startedAtMs = performance.now()
   let error: unknown
   try {
-    const result = await queryNode(health, node, () => model.send(() => nodes.put(node, path, body, options)))
+    const result = await queryNode(health, node, () =>
+      model.send(() => nodes.put(node, path, body, options), blob.deadline.isAuthorized),
+    )
     if (result.outcome === 'older') return { node, outcome: 'older', version: result.version }
     if (result.created) {
       const nowMs = performance.now()

@@ -1,11 +1,14 @@
 // One run of a backup: copy → index → keep the previous state as a generation → replace the manifest → remove what has expired.
-import { countOf, formatCount, formatLocalTime, type Progress } from '@backpack/command-line'
-import { isDiskFull, Sequence } from '@backpack/system'
-import { type BackupFiles, type Claim, refuse, type SegmentFiles } from './backup-internals.js'
+import { countOf, formatBytes, formatCount, formatLocalTime, type Progress } from '@backpack/command-line'
+import { isInFuture } from '@backpack/cluster-model'
+import { isDiskFull } from '@backpack/system'
+import { isDeepStrictEqual } from 'node:util'
+import { type Claim, refuse, type SegmentFiles } from './backup-internals.js'
 import { readSource, type Source } from './backup-source.js'
 import { checkSameServer, copySource } from './copy-source.js'
+import { indexAndCompare, type LossContext, withoutReturned } from './find-losses.js'
 import { type Generation, generationOf, readEarlierGenerations } from './generations.js'
-import { defaultKeep, isLargeLoss, type Keep, keepsHistory, periodMsOf } from './keep-policy.js'
+import { defaultKeep, type Keep, keepsHistory, periodMsOf } from './keep-policy.js'
 import {
   type BackupContents,
   hashesOf,
@@ -14,16 +17,18 @@ import {
   spareManifest,
   writeManifest,
 } from './manifest.js'
-import { countObjects } from './names/count-objects.js'
 import { NameIndex } from './names/name-index.js'
 import type { Target } from './open-target.js'
 import { Pruner } from './prune.js'
+import { TargetSpace } from './target-space.js'
 
 export interface BackupOptions {
   readonly directory: string
   readonly keep?: Keep | undefined
   readonly verify: boolean
   readonly force: boolean
+  /** Gives up the objects that have vanished from the server. */
+  readonly release?: boolean
   readonly requireExisting: boolean
   readonly waitMs: number
   readonly bytesPerSecond: number | undefined
@@ -39,6 +44,8 @@ export interface BackupResult {
   readonly isFirst: boolean
   /** Including the latest state. */
   readonly generations: number
+  /** The generations with objects that have vanished from the server. */
+  readonly held: readonly Generation[]
   readonly writtenBytes: number
   readonly freedBytes: number
   readonly problems: readonly string[]
@@ -46,6 +53,8 @@ export interface BackupResult {
 
 interface Run extends BackupOptions {
   readonly target: Target
+  readonly source: Source
+  readonly space: TargetSpace
   readonly claim: Claim
   readonly segments: SegmentFiles
   readonly pruner: Pruner
@@ -53,7 +62,7 @@ interface Run extends BackupOptions {
 }
 
 export async function backUp(target: Target, options: BackupOptions): Promise<BackupResult> {
-  const { directory, force, bytesPerSecond, onNote } = options
+  const { directory, force, release = false, bytesPerSecond, onNote } = options
   const source = await readSource(directory)
   target.check([directory, ...source.shards.flatMap(({ nodes }) => nodes.map(({ place }) => place))])
   checkSameServer(directory, source, (await readTarget(target, options))?.contents)
@@ -63,10 +72,28 @@ export async function backUp(target: Target, options: BackupOptions): Promise<Ba
     const found = await readTarget(target, options)
     const previous = found?.contents
     const keep = chooseKeep(target, { source, previous }, options)
-    const files = guarded(target.files, claim, () => pruner.makeRoom(previous))
+    const space = new TargetSpace({ target, claim, previous, force, run: () => run })
+    const { files } = space
     const segments = new target.internals.SegmentFiles(files, { signal: claim.signal, bytesPerSecond })
-    const pruner: Pruner = new Pruner(await readEarlierGenerations(files), { segments, keep, force, onNote })
-    const run = { ...options, keep, target, claim, segments, pruner, previous }
+    const clocks = localStoresOf(source).map(target.internals.readClockHistory)
+    const dueUntilMs = (periodMs: number) => Math.min(...clocks.map((clock) => clock.lowestWithin(periodMs)))
+    const pruner = new Pruner(await readEarlierGenerations(files), {
+      segments,
+      keep,
+      force,
+      release,
+      dueUntilMs,
+      onNote,
+    })
+    const run: Run = { ...options, keep, target, source, space, claim, segments, pruner, previous }
+    if (isInFuture(previous && Date.parse(previous.createdAt), Date.now()))
+      onNote(
+        `The previous backup is dated ${formatLocalTime(Date.parse(previous?.createdAt ?? ''))}, which is in the future. Check the clock: generations are chosen by their dates`,
+      )
+    if (target.isVersioned())
+      onNote(
+        'The bucket keeps the versions of deleted objects, so it keeps erased photos too, and grows without a limit. Unless it has one, add a lifecycle rule that expires noncurrent versions',
+      )
     try {
       if (found === undefined) await writeManifest(files, { state: 'empty' })
       if (previous === undefined && target.isOffSite)
@@ -112,11 +139,7 @@ function chooseKeep(
 ): Keep | undefined {
   const erases =
     source.model['/retention']?.includes('"eraseAfterMs"') === true ||
-    source.shards.some(({ nodes }) =>
-      nodes.some(
-        ({ place, unavailable }) => !unavailable && internals.readErasureDeadline(place) !== undefined,
-      ),
-    )
+    localStoresOf(source).some((path) => internals.readErasureDeadline(path) !== undefined)
   const wanted = given ?? (previous === undefined ? defaultKeep : previous.keep)
   const keep = erases && wanted?.isChosen !== true ? undefined : wanted
   if (keep === undefined)
@@ -130,41 +153,22 @@ function chooseKeep(
   return keep
 }
 
-/** Confirms the lock before each change, and repeats a write for as long as `makeRoom` frees some space. */
-function guarded(files: BackupFiles, claim: Claim, makeRoom: () => Promise<boolean>): BackupFiles {
-  const attempts = new Sequence()
-  let freedCount = 0
-  return {
-    ...files,
-    async write(path, content) {
-      while (true) {
-        claim.confirm()
-        const freedBefore = freedCount
-        try {
-          return await files.write(path, content)
-        } catch (error) {
-          // Concurrent writes fail together, and must not each cost a generation.
-          const hasRoom = async () => freedCount > freedBefore || ((await makeRoom()) && ++freedCount > 0)
-          if (!isDiskFull(error) || !(await attempts.run(hasRoom))) throw error
-        }
-      }
-    },
-    remove(path) {
-      claim.confirm()
-      return files.remove(path)
-    },
-  }
+function localStoresOf({ shards }: Source): string[] {
+  return shards.flatMap(({ nodes }) => nodes.flatMap(({ place, unavailable }) => (unavailable ? [] : place)))
 }
 
 async function copyAndCommit(run: Run): Promise<BackupResult> {
-  const { target, claim, segments, pruner, previous, keep, progress } = run
+  const { target, space, claim, segments, pruner, previous, keep, progress } = run
   const { files } = segments
   const index = new NameIndex(segments, target.internals)
   await segments.list()
   let doneBytes = 0
   const { stores, problems, ...copied } = await copySource({
     ...{ ...run, internals: target.internals, signal: claim.signal },
-    onPass: (bytes) => progress.setTotal(doneBytes + bytes),
+    onPass({ toRead, toAdd }) {
+      progress.setTotal(doneBytes + toRead)
+      space.plannedBytes = segments.addedBytes + toAdd
+    },
     onBytes(bytes) {
       doneBytes += bytes
       progress.advance(bytes)
@@ -177,48 +181,55 @@ async function copyAndCommit(run: Run): Promise<BackupResult> {
       `${segments.nameOf(missing.sha256)} is missing, and cannot be copied again`,
       'The manifest is unchanged. Back up to a new target, and keep this one for `backpack restore --skip-damaged`.',
     )
-  const { contents, retired } = await addIndexes(run, index, { ...copied.contents, keep })
+  space.plannedBytes = 0
+  const context = { ...run, internals: target.internals, index }
+  const indexed = await indexAndCompare(context, { ...copied.contents, keep })
+  const createdAtMs = Date.parse(indexed.contents.createdAt)
+  const reviewed = await reviewHeld(context, indexed.contents)
+  const retired = indexed.retired && releasedIfWanted(run, generationOf(indexed.retired))
   await segments.sync()
-  if (retired !== undefined && pruner.retire(generationOf(retired), Date.parse(contents.createdAt)))
-    await writeManifest(files, { state: 'complete', contents: retired }, generationOf(retired).path)
+  if (retired !== undefined && pruner.retire(retired, createdAtMs)) await writeGeneration(run, retired)
+  for (const generation of reviewed) pruner.replace(generation)
+  const kept = pruner.keptBeside(createdAtMs)
+  const contents = { ...indexed.contents, earlierCount: kept.length }
   await writeManifest(files, { state: 'complete', contents })
-  await pruner.removeExpired(contents)
+  // An object that has returned is safe only now.
+  for (const generation of reviewed) if (kept.includes(generation)) await writeGeneration(run, generation)
+  await pruner.removeAllBut(kept, contents)
   await writeManifest(files, { state: 'complete', contents }, spareManifest)
   if (keepsHistory(keep))
     for (const generation of pruner.protected) run.onNote(describeProtected(generation, keep))
   return {
     ...{ contents, stores, isFirst: previous === undefined, generations: pruner.earlier.length + 1 },
-    ...{ writtenBytes: segments.writtenBytes, freedBytes: pruner.freedBytes },
+    ...{ held: pruner.held, writtenBytes: segments.writtenBytes, freedBytes: pruner.freedBytes },
     problems: [...problems, ...(await checkGenerations(run, contents))],
   }
 }
 
-/** `retired` is the previous state as a generation. Undefined if the target keeps none. */
-async function addIndexes(
-  { segments, previous, keep, verify, force }: Run,
-  index: NameIndex,
-  copied: BackupContents,
-): Promise<{ contents: BackupContents; retired: BackupContents | undefined }> {
-  const known = previous?.indexes ?? []
-  for (const file of known)
-    if (!segments.has(file) || (verify && !(await segments.read(file)))) segments.noteDamage(file.sha256)
-  const kept = keepsHistory(keep) ? previous : undefined
-  const hashes = (state: BackupContents | undefined) => String(segmentsOf(state).map(({ sha256 }) => sha256))
-  if (previous?.indexes && known.every((file) => segments.has(file)) && hashes(previous) === hashes(copied))
-    return { contents: { ...copied, indexes: known, objects: previous.objects }, retired: kept }
-  return index.repairing(async () => {
-    const earlier = kept && { ...kept, indexes: await index.cover(kept, known) }
-    const later = {
-      ...copied,
-      indexes: await index.cover(copied, earlier?.indexes ?? known, { merges: true }),
-    }
-    const { before, after, lost } = await countObjects(index, earlier, later)
-    const loss = isLargeLoss(lost, before) && !force ? { objects: lost, atMs: Date.now() } : undefined
-    return {
-      contents: { ...later, objects: after },
-      retired: earlier && { ...earlier, objects: before, loss },
-    }
-  })
+/** Returns the held generations whose manifests must change. */
+async function reviewHeld(run: Run & LossContext, latest: BackupContents): Promise<Generation[]> {
+  const changed: Generation[] = []
+  for (const { contents } of run.pruner.held) {
+    // After a kill, the previous state may have a manifest already. It is compared anew.
+    if (contents === undefined || contents.createdAt === run.previous?.createdAt) continue
+    const generation = releasedIfWanted(run, await withoutReturned(run, contents, latest))
+    if (!isDeepStrictEqual(generation.contents?.vanished, contents.vanished)) changed.push(generation)
+  }
+  return changed
+}
+
+function releasedIfWanted({ release, onNote }: Run, generation: Generation): Generation {
+  const { contents, createdAtMs } = generation
+  if (!release || contents?.vanished === undefined) return generation
+  const { objects, sizeBytes } = contents.vanished
+  onNote(
+    `Released ${countOf(objects, 'vanished object')} (${formatBytes(sizeBytes)}). They are lost for good when the generation of ${formatLocalTime(createdAtMs)} is removed`,
+  )
+  return generationOf({ ...contents, vanished: undefined })
+}
+
+async function writeGeneration({ segments }: Run, { contents, path }: Generation): Promise<void> {
+  if (contents !== undefined) await writeManifest(segments.files, { state: 'complete', contents }, path)
 }
 
 function describeProtected({ createdAtMs, lossAtMs = 0, contents }: Generation, keep: Keep): string {
@@ -254,12 +265,16 @@ async function checkGenerations(
   return problems
 }
 
-async function freeSpaceAndRefuse({ target, pruner }: Run): Promise<never> {
+async function freeSpaceAndRefuse({ target, pruner, space }: Run): Promise<never> {
   await pruner.removeUnused(hashesOf((await readManifest(target.files))?.contents))
-  const held =
-    pruner.protected.length > 0
-      ? ' It also keeps the state before a large loss, unless you pass --force.'
-      : ''
+  const held = [
+    space.obstacle,
+    pruner.protected.length > 0 && 'It also keeps the state before a large loss, unless you pass --force.',
+    pruner.held.length > 0 &&
+      'It also keeps objects that have vanished from the server, unless you pass --release.',
+  ]
+    .map((sentence) => (sentence ? ` ${sentence}` : ''))
+    .join('')
   refuse(
     `${target.isOffSite ? 'The bucket' : 'The disk'} of ${target.name} is full`,
     `It still has its last complete backup, if it had one.${held} Free some space: that state is freed only after the new one is written.`,

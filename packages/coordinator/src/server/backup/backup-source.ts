@@ -5,6 +5,7 @@ import {
   type ModelNodes,
   readCluster,
   readModelNodes,
+  readRemovedBuckets,
   type ServerNode,
 } from '@backpack/cluster-model'
 import { existsSync } from 'node:fs'
@@ -33,6 +34,8 @@ export interface Source {
   readonly shards: readonly SourceShard[]
   /** Stays the same when disks are replaced, and after a takeover. */
   readonly serverId?: string | undefined
+  /** Of the buckets that were removed, as far as they have a record. */
+  readonly removedNamespaces?: ReadonlySet<string> | undefined
   /** The directory is that of `backpack serve`, so the model is empty. */
   readonly isSingleStore?: true | undefined
 }
@@ -59,7 +62,7 @@ export async function readSource(directory: string): Promise<Source> {
   if (!existsSync(join(directory, dataFiles.model))) return readSingleStore(directory)
   const tree = await FileTree.open({ path: join(directory, dataFiles.model) })
   try {
-    const { servers, shards, problems } = await readCluster(tree)
+    const { servers, shards, buckets, problems } = await readCluster(tree)
     if (problems.length > 0)
       refuse(
         `The cluster configuration of ${directory} is invalid: ${problems.join('; ')}`,
@@ -87,7 +90,10 @@ export async function readSource(directory: string): Promise<Source> {
         )
       found.push({ id, nodes })
     }
+    const removedNamespaces = new Set((await readRemovedBuckets(tree)).map(({ namespace }) => namespace))
+    for (const { namespace } of buckets.values()) removedNamespaces.delete(namespace)
     return {
+      removedNamespaces,
       model: await readModelNodes(tree),
       shards: found,
       serverId: (await readIdentity(tree))?.history[0],

@@ -24,8 +24,8 @@ export interface CopyOptions {
   readonly waitMs: number
   readonly signal: AbortSignal
   readonly onWait: () => void
-  /** Called before each pass with the bytes that it will read. */
-  readonly onPass: (bytes: number) => void
+  /** Called before each pass with the bytes that it will read, and those that it will add to the target. */
+  readonly onPass: (bytes: { readonly toRead: number; readonly toAdd: number }) => void
   readonly onBytes: (bytes: number) => void
   readonly onNeedles: (sha256: string, needles: readonly SegmentNeedle[]) => Promise<void>
 }
@@ -76,7 +76,10 @@ export async function copySource(options: CopyOptions): Promise<Copied> {
         copiers.set(uuid, copier)
         return { uuid, copier, volumes: snapshot.volumes.get(place) ?? [] }
       })
-    options.onPass(work.reduce((sum, { copier, volumes }) => sum + copier.bytesToRead(volumes), 0))
+    options.onPass({
+      toRead: work.reduce((sum, { copier, volumes }) => sum + copier.bytesToRead(volumes), 0),
+      toAdd: work.reduce((sum, { copier, volumes }) => sum + copier.bytesToAdd(volumes), 0),
+    })
     let isDone = true
     for (const { uuid, copier, volumes } of work) {
       if (!(await copier.copy(volumes))) isDone = false

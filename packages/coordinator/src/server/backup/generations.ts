@@ -73,13 +73,19 @@ export async function readGenerations(
   refuse(`${name} is an unfinished restore, not a backup`, `Run it again: backpack restore <backup> ${name}`)
 }
 
-/** The last state until the time, or the latest of all. A damaged one is refused, and never replaced by another in silence. */
+/** The newest first. The order of the runs is another one if a clock was wrong. */
+export function byTime(generations: readonly Generation[]): Generation[] {
+  return generations.toSorted((one, other) => other.createdAtMs - one.createdAtMs)
+}
+
+/** The last state until the time, or that of the last run. A damaged one is refused, and never replaced by another in silence. */
 export function pickGeneration(generations: readonly Generation[], atMs = Infinity): BackupContents {
-  const picked = generations.find(({ createdAtMs }) => createdAtMs <= atMs)
+  const dated = byTime(generations)
+  const picked = atMs === Infinity ? generations[0] : dated.find(({ createdAtMs }) => createdAtMs <= atMs)
   const advice = 'Choose another time. `backpack restore --list` shows the generations.'
   if (picked === undefined)
     refuse(
-      `The backup has no state until ${formatLocalTime(atMs)}: its oldest is of ${formatLocalTime(generations.at(-1)?.createdAtMs ?? 0)}`,
+      `The backup has no state until ${formatLocalTime(atMs)}: its oldest is of ${formatLocalTime(dated.at(-1)?.createdAtMs ?? 0)}`,
       advice,
     )
   return (

@@ -72,6 +72,30 @@ export function chooseKept<State extends Dated>(
   return kept
 }
 
+/**
+ * The states that stay whatever the dates of later ones are: the last of each day and of each week, until they are nearly as old as
+ * chooseKept() lets them become. With a correct clock, that keeps them all too. `dueUntilMs` is as in PruneOptions.
+ */
+export function chooseYoung<State extends Dated>(
+  states: readonly State[],
+  { daily, weekly }: Keep,
+  dueUntilMs: (periodMs: number) => number,
+): Set<State> {
+  const young = new Set<State>()
+  for (const [periodOf, days] of [
+    [dayOf, daily - 1],
+    [weekOf, 7 * Math.max(0, weekly - 1)],
+  ] as const) {
+    const [seen, untilMs] = [new Set<number>(), dueUntilMs(days * dayMs)]
+    for (const state of states) {
+      const period = periodOf(state.createdAtMs)
+      if (!seen.has(period) && days > 0 && state.createdAtMs > untilMs) young.add(state)
+      seen.add(period)
+    }
+  }
+  return young
+}
+
 function dayOf(timeMs: number): number {
   return Math.floor((timeMs - new Date(timeMs).getTimezoneOffset() * 60_000) / dayMs)
 }

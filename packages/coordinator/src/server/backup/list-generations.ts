@@ -1,5 +1,6 @@
 // `backpack restore --list`.
 import {
+  countOf,
   exitCodes,
   formatBytes,
   formatCount,
@@ -27,6 +28,7 @@ export async function listGenerations(target: Target, json: boolean): Promise<nu
       objects: contents?.objects ?? null,
       sizeBytes: contents === undefined ? null : totalsOf(contents).sizeBytes,
       lostObjects: contents?.loss?.objects ?? null,
+      vanishedObjects: contents?.vanished?.objects ?? null,
       protectedUntil: isKept ? new Date(lossAtMs + periodMsOf(keep)).toISOString() : null,
     }
   })
@@ -41,7 +43,7 @@ export async function listGenerations(target: Target, json: boolean): Promise<nu
   } else {
     const local = (time: string) => formatLocalTime(Date.parse(time))
     const rows = generations.map(
-      ({ createdAt, isDamaged, objects, sizeBytes, lostObjects, protectedUntil }) => [
+      ({ createdAt, isDamaged, objects, sizeBytes, lostObjects, vanishedObjects, protectedUntil }) => [
         local(createdAt),
         objects === null ? '' : formatCount(objects),
         sizeBytes === null ? '' : formatBytes(sizeBytes),
@@ -49,6 +51,9 @@ export async function listGenerations(target: Target, json: boolean): Promise<nu
           ...(isDamaged ? ['DAMAGED'] : []),
           ...(lostObjects === null ? [] : [`before the loss of ${formatCount(lostObjects)}`]),
           ...(protectedUntil === null ? [] : [`kept until ${local(protectedUntil).slice(0, 10)}`]),
+          ...(vanishedObjects === null
+            ? []
+            : [`has ${countOf(vanishedObjects, 'object')} that the server has lost`]),
         ].join(', '),
       ],
     )

@@ -1,4 +1,5 @@
 // A manifest, which lists everything in one state of a backup. docs/design/formats/backup.md is the specification.
+import { bucketsMapCodec, treePaths } from '@backpack/cluster-model'
 import { hasCode } from '@backpack/transfer'
 import { createHash } from 'node:crypto'
 import { text } from 'node:stream/consumers'
@@ -9,11 +10,15 @@ import { keepsHistory } from './keep-policy.js'
 import { DecryptionError } from './off-site/encryption.js'
 
 const format = 1
+/** Of a generation with vanished objects. Version 1.3.0 would remove it, and refuses the target because of this number. */
+const heldFormat = 2
 /** Without a manifest the segments are useless, so there are two. */
 export const spareManifest = 'backup.spare.json'
 
 const count = z.int().min(0)
 const sha256 = z.string().regex(/^[0-9a-f]{64}$/)
+
+const indexesSchema = z.array(z.object({ sha256, sizeBytes: count, headerBytes: count }))
 
 const volumeSchema = z.object({
   id: z.int().min(1),
@@ -55,15 +60,19 @@ const contentsSchema = z.object({
   serverId: z.string().optional(),
   isSingleStore: z.boolean().optional(),
   keep: z.object({ daily: z.int().min(1), weekly: count, isChosen: z.boolean() }).optional(),
-  indexes: z.array(z.object({ sha256, sizeBytes: count, headerBytes: count })).optional(),
+  indexes: indexesSchema.optional(),
   objects: count.optional(),
   loss: z.object({ objects: count, atMs: count }).optional(),
+  vanished: z
+    .object({ objects: count, sizeBytes: count, buckets: z.array(z.string()), indexes: indexesSchema })
+    .optional(),
+  earlierCount: count.optional(),
 })
 
 const fileSchema = z.union([
   z.object({ format: z.literal(format), state: z.enum(['empty', 'restoring']) }),
   z.object({
-    format: z.literal(format),
+    format: z.literal([format, heldFormat]),
     state: z.literal('complete'),
     sha256: z.string(),
     contents: contentsSchema,
@@ -71,6 +80,9 @@ const fileSchema = z.union([
 ])
 
 export type BackupContents = z.output<typeof contentsSchema>
+
+/** The objects of a state that the server has lost since, without a deletion. `indexes` lists their needles. */
+export type Vanished = NonNullable<BackupContents['vanished']>
 
 /** 'empty': the first backup has not finished. 'restoring': this is no backup, but the directory of an unfinished restore. */
 export type Manifest =
@@ -117,12 +129,19 @@ export function segmentsOf(contents: Pick<BackupContents, 'shards'> | undefined)
 }
 
 /** The segments and the files of the name index. */
-function filesOf(contents: BackupContents | undefined): { sha256: string; sizeBytes: number }[] {
-  return [...segmentsOf(contents), ...(contents?.indexes ?? [])]
+export function filesOf(contents: BackupContents | undefined): { sha256: string; sizeBytes: number }[] {
+  return [...segmentsOf(contents), ...(contents?.indexes ?? []), ...(contents?.vanished?.indexes ?? [])]
 }
 
 export function hashesOf(...states: readonly (BackupContents | undefined)[]): Set<string> {
   return new Set(states.flatMap(filesOf).map(({ sha256 }) => sha256))
+}
+
+export function bucketsOf({ model }: BackupContents): { name: string; namespace: string }[] {
+  const text = model[treePaths.bucketsMap]
+  const entries =
+    text === undefined ? [] : [...bucketsMapCodec.decode(treePaths.bucketsMap, Buffer.from(text))]
+  return entries.map(([name, { namespace = name }]) => ({ name, namespace }))
 }
 
 export function totalsOf(contents: Pick<BackupContents, 'shards'>): {
@@ -137,9 +156,10 @@ export function totalsOf(contents: Pick<BackupContents, 'shards'>): {
 }
 
 function encode({ state, contents: given }: Manifest): string {
-  const contents =
-    given && keepsHistory(given.keep) ? { ...given, shards: given.shards.map(hideUuids) } : given
-  return `${JSON.stringify({ format, state, ...(contents && { sha256: checksumOf(contents), contents }) })}\n`
+  const hasGenerations = keepsHistory(given?.keep) || (given?.earlierCount ?? 0) > 0
+  const contents = given && hasGenerations ? { ...given, shards: given.shards.map(hideUuids) } : given
+  const head = { format: given?.vanished === undefined ? format : heldFormat, state }
+  return `${JSON.stringify({ ...head, ...(contents && { sha256: checksumOf(contents), contents }) })}\n`
 }
 
 /**
@@ -163,9 +183,10 @@ export async function readManifestFile(
     if (error instanceof SyntaxError || files.isUnreadable(error)) return 'damaged'
     throw error
   }
-  if (typeof json?.format === 'number' && json.format > format)
+  const highest = path.startsWith('generations/') ? heldFormat : format
+  if (typeof json?.format === 'number' && json.format > highest)
     refuse(
-      `${files.nameOf(path)} has format ${json.format}, and this release reads format ${format}`,
+      `${files.nameOf(path)} has format ${json.format}, and this release reads format ${highest}`,
       'Install a newer release.',
     )
   const { data } = fileSchema.safeParse(json)

@@ -1,5 +1,6 @@
 // Opens the place of a backup, for the commands that write or read it.
 import { pathArgument, readSecretOf, usageError } from '@backpack/command-line'
+import { spaceOf } from '@backpack/system'
 import { explainRemote, s3Arguments, s3FolderOf, S3Photos } from '@backpack/transfer'
 import { resolve } from 'node:path'
 import type * as z from 'zod'
@@ -20,6 +21,12 @@ export const targetShape = { backupKeyFile: pathArgument.optional(), ...s3Argume
 
 export type TargetArguments = z.output<z.ZodObject<typeof targetShape>>
 
+/** The options again, for another command on the same target. */
+export function targetWords({ backupKeyFile, s3Endpoint, s3Region }: TargetArguments): string[] {
+  const options = { 'backup-key-file': backupKeyFile, 's3-endpoint': s3Endpoint, 's3-region': s3Region }
+  return Object.entries(options).flatMap(([name, value]) => (value === undefined ? [] : [`--${name}`, value]))
+}
+
 export interface Target {
   /** As the user gave it. */
   readonly name: string
@@ -30,6 +37,10 @@ export interface Target {
   readonly files: BackupFiles
   /** Some entry that it has, apart from locks. Undefined if it is empty. */
   readonly anyEntry: () => Promise<string | undefined>
+  /** Undefined for a bucket. */
+  readonly freeBytes: () => Promise<number | undefined>
+  /** Whether it is a bucket that keeps the versions of deleted objects. Known once it is claimed. */
+  readonly isVersioned: () => boolean
   /** Refuses a target that cannot be created, or overlaps one of these directories. */
   readonly check: (sources: readonly string[]) => void
   /** Creates it if it is missing, and keeps other backups out of it. */
@@ -51,6 +62,8 @@ export async function withTarget<Result>(
     return work({
       ...{ name, id: resolve(name), isOffSite: false, internals, files: internals.directoryFiles(name) },
       anyEntry: () => Promise.resolve(entriesOf(name)[0]),
+      freeBytes: async () => (await spaceOf(name)).freeBytes,
+      isVersioned: () => false,
       check: (sources) => checkDestination(name, sources),
       claim: () => claimDirectory(name, signal),
     })
@@ -71,6 +84,8 @@ export async function withTarget<Result>(
         }
         return undefined
       },
+      freeBytes: () => Promise.resolve(undefined),
+      isVersioned: () => objects.isVersioned,
       check: () => undefined,
       claim: () => claimFolder(place),
     })

@@ -3,14 +3,18 @@
 import { formatLocalTime } from '@backpack/command-line'
 import type { SegmentFiles } from './backup-internals.js'
 import type { Generation } from './generations.js'
-import { chooseKept, isProtected, type Keep, keepsHistory, periodMsOf } from './keep-policy.js'
-import { type BackupContents, hashesOf } from './manifest.js'
+import { chooseKept, chooseYoung, isProtected, type Keep, keepsHistory, periodMsOf } from './keep-policy.js'
+import { type BackupContents, filesOf, hashesOf } from './manifest.js'
 
 export interface PruneOptions {
   readonly segments: SegmentFiles
   readonly keep: Keep | undefined
-  /** No generation is protected. */
+  /** No generation is protected because of a large loss. */
   readonly force: boolean
+  /** A generation with vanished objects may be removed to make room. */
+  readonly release: boolean
+  /** What is dated until the result is at least this old, also by the time that has really passed on the server. */
+  readonly dueUntilMs: (periodMs: number) => number
   readonly onNote: (note: string) => void
 }
 
@@ -29,8 +33,19 @@ export class Pruner {
     return this.#earlier
   }
 
+  /** Those before a large loss. */
   get protected(): Generation[] {
     return this.#earlier.filter((generation) => this.#isProtected(generation))
+  }
+
+  /** Those with objects that have vanished from the server. They stay until these are back, or the owner releases them. */
+  get held(): Generation[] {
+    return this.#earlier.filter(isHeld)
+  }
+
+  /** For a generation whose manifest has changed. */
+  replace(generation: Generation): void {
+    this.#earlier = this.#earlier.map((each) => (each.path === generation.path ? generation : each))
   }
 
   /** Whether the previous state stays when a state of this time is added. If so, it is among the earlier generations from now on. */
@@ -39,69 +54,75 @@ export class Pruner {
     const isKept = this.#keptAmong([previous, ...others], createdAtMs).includes(previous)
     if (isKept) this.#earlier = [previous, ...others]
     // A killed run may have written its manifest already.
-    else this.#earlier = this.#earlier.map((each) => (each.path === previous.path ? previous : each))
+    else this.replace(previous)
     return isKept
   }
 
+  /** The earlier generations that stay when a state of this time is added. */
+  keptBeside(createdAtMs: number): Generation[] {
+    return this.#keptAmong(this.#earlier, createdAtMs)
+  }
+
   /** Call it when `latest` is committed. */
-  async removeExpired(latest: BackupContents): Promise<void> {
-    const kept = this.#keptAmong(this.#earlier, Date.parse(latest.createdAt))
+  async removeAllBut(kept: readonly Generation[], latest: BackupContents): Promise<void> {
     await this.#remove(this.#earlier.filter((generation) => !kept.includes(generation)))
     await this.removeUnused(hashesOf(latest))
   }
 
-  /** A damaged manifest may list any segment, so none is removed while there is one. */
-  async removeUnused(inUse: Iterable<string>): Promise<void> {
-    if (this.#earlier.some(({ contents }) => contents === undefined)) return
+  /** Returns the bytes that it has deleted. A damaged manifest may list any segment, so none is removed while there is one. */
+  async removeUnused(inUse: Iterable<string>): Promise<number> {
+    if (this.#earlier.some(isDamaged)) return 0
     const ofEarlier = hashesOf(...this.#earlier.map(({ contents }) => contents))
-    this.freedBytes += await this.#options.segments.removeAllBut([...inUse, ...ofEarlier])
+    const deletedBytes = await this.#options.segments.removeAllBut([...inUse, ...ofEarlier])
+    this.freedBytes += deletedBytes
+    return deletedBytes
   }
 
   /**
-   * For a full target: removes leftovers, or else as few of the oldest generations as it takes to free anything. Returns false if that
-   * is not possible. The previous state and the files of this run always stay.
+   * For a full target: removes as few of the oldest generations as it takes to delete anything, and returns the bytes. It removes none
+   * unless all that may go have `neededBytes` together. The files in `inUse` stay.
    */
-  async makeRoom(previous: BackupContents | undefined): Promise<boolean> {
-    const inUse = () => [...hashesOf(previous), ...this.#options.segments.added]
-    const freedBefore = this.freedBytes
-    await this.removeUnused(inUse())
-    if (this.freedBytes > freedBefore) return true
-    const isDamaged = ({ contents }: Generation) => contents === undefined
-    const candidates = this.#earlier.filter((each) => !this.#isProtected(each)).reverse()
-    const dropped = candidates.filter(isDamaged)
-    const usedCount = () => {
+  async removeOldest(inUse: readonly string[], neededBytes: number): Promise<number | undefined> {
+    const mayGo = (each: Generation) => !this.#isProtected(each) && (this.#options.release || !isHeld(each))
+    const candidates = this.#earlier.filter(mayGo).reverse()
+    const freedBy = (dropped: readonly Generation[]) => {
       const left = this.#earlier.filter((generation) => !dropped.includes(generation))
-      return new Set([...inUse(), ...hashesOf(...left.map(({ contents }) => contents))]).size
+      const used = new Set([...inUse, ...hashesOf(...left.map(({ contents }) => contents))])
+      const files = dropped
+        .flatMap(({ contents }) => filesOf(contents))
+        .filter(({ sha256 }) => !used.has(sha256))
+      const sizes = new Map(files.map(({ sha256, sizeBytes }) => [sha256, sizeBytes]))
+      return [...sizes.values()].reduce((sum, sizeBytes) => sum + sizeBytes, 0)
     }
+    const dropped = candidates.filter(isDamaged)
     if (dropped.length === 0) {
-      const before = usedCount()
-      for (const candidate of candidates) if (usedCount() === before) dropped.push(candidate)
-      if (usedCount() === before) return false
+      if (freedBy(candidates) < Math.max(1, neededBytes)) return undefined
+      for (const candidate of candidates) if (freedBy(dropped) === 0) dropped.push(candidate)
     }
     await this.#remove(dropped)
     for (const { createdAtMs } of dropped)
       this.#options.onNote(
         `The target is full, so the generation of ${formatLocalTime(createdAtMs)} was removed`,
       )
-    await this.removeUnused(inUse())
-    return true
+    return this.removeUnused(inUse)
   }
 
   #keptAmong(earlier: readonly Generation[], latestMs: number): Generation[] {
-    const { keep, force } = this.#options
-    if (!keepsHistory(keep)) return []
-    const intact = earlier.filter(({ contents }) => contents !== undefined)
-    const chosen = chooseKept([{ createdAtMs: latestMs }, ...intact], keep)
+    const { keep, force, dueUntilMs } = this.#options
+    if (!keepsHistory(keep)) return earlier.filter(isHeld)
+    const states = [{ createdAtMs: latestMs }, ...earlier.filter((each) => !isDamaged(each))]
+    const chosen = new Set([...chooseKept(states, keep), ...chooseYoung(states, keep, dueUntilMs)])
     return earlier.filter((generation) =>
-      generation.contents === undefined
-        ? !force && latestMs < generation.createdAtMs + periodMsOf(keep)
-        : chosen.has(generation) || this.#isProtected(generation),
+      isDamaged(generation)
+        ? !force && generation.createdAtMs > dueUntilMs(periodMsOf(keep))
+        : chosen.has(generation) || this.#isProtected(generation) || isHeld(generation),
     )
   }
 
   #isProtected(generation: Generation): boolean {
-    const { keep, force } = this.#options
-    return !force && keepsHistory(keep) && isProtected(generation, keep, Date.now())
+    const { keep, force, dueUntilMs } = this.#options
+    if (force || !keepsHistory(keep)) return false
+    return isProtected(generation, keep, dueUntilMs(periodMsOf(keep)) + periodMsOf(keep))
   }
 
   async #remove(generations: readonly Generation[]): Promise<void> {
@@ -110,4 +131,12 @@ export class Pruner {
     await files.sync(generations.map(({ path }) => path))
     this.#earlier = this.#earlier.filter((generation) => !generations.includes(generation))
   }
+}
+
+function isDamaged({ contents }: Generation): boolean {
+  return contents === undefined
+}
+
+function isHeld({ contents }: Generation): boolean {
+  return contents?.vanished !== undefined
 }

@@ -11,7 +11,10 @@ import {
   printLine,
   printNote,
   Progress,
-  sizeArgument,
+  rateArgument,
+  shellWord,
+  showName,
+  formatLocalTime,
 } from '@backpack/command-line'
 import { messageOf } from '@backpack/protocol'
 import { join } from 'node:path'
@@ -20,9 +23,10 @@ import { dataFiles } from '../data-directory.js'
 import { openServerTree } from '../server-tree.js'
 import { backUp, type BackupResult } from './back-up.js'
 import { exitCodeOfProblems, withAdvice } from './backup-internals.js'
+import type { Generation } from './generations.js'
 import { keepArgument } from './keep-policy.js'
 import { totalsOf } from './manifest.js'
-import { type Target, targetShape, withTarget } from './open-target.js'
+import { type Target, targetShape, targetWords, withTarget } from './open-target.js'
 
 const schema = z.object({
   directory: pathArgument,
@@ -31,8 +35,9 @@ const schema = z.object({
   verify: z.boolean(),
   wait: durationArgument,
   force: z.boolean(),
+  release: z.boolean().default(false),
   requireExisting: z.boolean(),
-  rate: sizeArgument.optional(),
+  rate: rateArgument.optional(),
   lateAfter: durationArgument.optional(),
   ...targetShape,
   json: z.boolean(),
@@ -52,7 +57,7 @@ export async function runBackup(given: unknown, signal: AbortSignal): Promise<nu
     notes.push(note)
     printNote(`${note}.`)
   }
-  const { contents, problems, ...result } = await withTarget(target, { ...args, signal }, (opened) =>
+  const { contents, held, ...result } = await withTarget(target, { ...args, signal }, (opened) =>
     backUpAndRecord(opened, args, onNote),
   ).catch((error: unknown) => {
     throw withAdvice(
@@ -62,6 +67,7 @@ export async function runBackup(given: unknown, signal: AbortSignal): Promise<nu
   })
   const { stores, generations, writtenBytes, freedBytes } = result
   const { sizeBytes, damagedBytes } = totalsOf(contents)
+  const problems = [...result.problems, ...held.map((generation) => describeHeld(generation, args))]
   for (const problem of problems) printNote(`${problem}.`)
   if (damagedBytes > 0)
     printNote(
@@ -79,6 +85,7 @@ export async function runBackup(given: unknown, signal: AbortSignal): Promise<nu
       freedBytes,
       problems,
       objects,
+      vanishedObjects: countVanished(held),
       generations,
       notes,
     })
@@ -89,6 +96,27 @@ export async function runBackup(given: unknown, signal: AbortSignal): Promise<nu
     )
   }
   return problems.length === 0 ? exitCodes.done : exitCodeOfProblems
+}
+
+function countVanished(held: readonly Generation[]): number {
+  return held.reduce((sum, { contents }) => sum + (contents?.vanished?.objects ?? 0), 0)
+}
+
+function describeHeld({ createdAtMs, contents }: Generation, args: Arguments): string {
+  const { objects = 0, sizeBytes = 0, buckets = [] } = contents?.vanished ?? {}
+  const { directory, target } = args
+  const time = formatLocalTime(createdAtMs)
+  const command = (words: readonly string[]) =>
+    `  ${showName(['backpack', ...words, ...targetWords(args)].map(shellWord).join(' '))}`
+  const rewind = (bucket: string) =>
+    command(['rewind', bucket, '--to', 'now', '--from-backup', target, '--file', directory, '--yes'])
+  return [
+    `The source lacks ${countOf(objects, 'object')} (${formatBytes(sizeBytes)}) that nobody has deleted. The generation of ${time} has them, and stays until they are back. To restore them:`,
+    ...(buckets.length > 0
+      ? buckets.map(rewind)
+      : [command(['restore', target, 'NEW-DIRECTORY', '--at', time])]),
+    'To give them up instead, back up once with --release',
+  ].join('\n')
 }
 
 async function backUpAndRecord(
@@ -114,12 +142,13 @@ async function backUpAndRecord(
 }
 
 async function record({ id }: Target, { directory, verify, lateAfter }: Arguments, result: BackupResult) {
-  const { contents, generations, isFirst } = result
+  const { contents, generations, held, isFirst } = result
   const succeededAtMs = Date.parse(contents.createdAt)
   await using tree = await openServerTree(join(directory, dataFiles.model))
   await changeBackupRecords(tree, (records) =>
     withBackupRecord(records, {
       ...{ target: id, succeededAtMs, generations, lacksKeep: contents.keep === undefined },
+      vanishedObjects: countVanished(held) || undefined,
       ...((verify || isFirst) && { verifiedAtMs: succeededAtMs }),
       ...(lateAfter !== undefined && { lateAfterMs: lateAfter }),
     }),

@@ -1,11 +1,14 @@
 // `backpack restore`. Until it has finished, the new directory has a `backup.json`, which makes `backpack start` refuse it.
 import { anySignal, spaceOf, syncDirectory } from '@backpack/system'
-import { type ShardStore, writeModelForStores } from '@backpack/cluster-model'
+import { isInFuture, type ShardStore, writeModelForStores } from '@backpack/cluster-model'
 import {
+  describeFuture,
   exitCodes,
   formatBytes,
   parseArguments,
-  pastTimeArgument,
+  untilTimeArgument,
+  formatLocalTime,
+  countOf,
   pathArgument,
   printJson,
   printLine,
@@ -22,7 +25,7 @@ import { checkDisks } from '../disks/check-places.js'
 import { recordOrigin } from '../server-tree.js'
 import { type BackupFiles, type Claim, exitCodeOfProblems, refuse, withAdvice } from './backup-internals.js'
 import { checkDestination, claimDirectory } from './claim-directory.js'
-import { pickGeneration, readGenerations } from './generations.js'
+import { type Generation, pickGeneration, readGenerations } from './generations.js'
 import { listGenerations } from './list-generations.js'
 import { type BackupContents, readManifest, totalsOf, writeManifest } from './manifest.js'
 import { type Target, targetShape, withTarget } from './open-target.js'
@@ -32,7 +35,7 @@ const schema = z.object({
   directory: pathArgument.optional(),
   disk: z.preprocess((given) => [given ?? []].flat(), z.array(pathArgument)),
   list: z.boolean(),
-  at: pastTimeArgument.optional(),
+  at: untilTimeArgument.optional(),
   ...targetShape,
   skipDamaged: z.boolean(),
   json: z.boolean(),
@@ -55,7 +58,9 @@ export async function runRestore(given: unknown, signal: AbortSignal): Promise<n
   for (const problem of problems) printNote(`${problem}.`)
   if (options.json) printJson(report)
   else {
-    printLine(`Restored the backup of ${createdAt} to ${directory}: ${formatBytes(sizeBytes)}, verified.`)
+    printLine(
+      `Restored the backup of ${formatLocalTime(Date.parse(createdAt))} to ${directory}: ${formatBytes(sizeBytes)}, verified.`,
+    )
     printLine(`Serve it with: backpack ${isSingleStore ? 'serve' : 'start'} ${directory}`)
   }
   return problems.length === 0 ? exitCodes.done : exitCodeOfProblems
@@ -69,7 +74,14 @@ async function restore(
   const { backup, directory, skipDamaged } = options
   const { internals } = target
   const { generations, problems: ofManifests } = await readGenerations(target)
-  const contents = pickGeneration(generations, options.at)
+  const { at: atMs = Infinity } = options
+  // A minute that has begun is not in the future.
+  if (
+    atMs !== Infinity &&
+    isInFuture(atMs, Math.max(Date.now(), ...generations.map(({ createdAtMs }) => createdAtMs)))
+  )
+    throw usageError(`at: ${describeFuture(atMs, Date.now())}`)
+  const contents = pickGeneration(generations, atMs)
   const { createdAt, isSingleStore } = contents
   const disks = options.disk.map((disk) => resolve(disk))
   if (isSingleStore && disks.length > 0) throw usageError('disk: the backup is that of a single store')
@@ -82,6 +94,7 @@ async function restore(
   const { sizeBytes, damagedBytes } = totalsOf(contents)
   const problems = [
     ...ofManifests,
+    ...describeHeld(generations, contents),
     ...contents.gaps.map((gap) => `The backup was made with --force. ${gap}`),
     ...contents.damage.map((text) => `When the backup was made, ${text}`),
     ...(damagedBytes > 0
@@ -136,6 +149,16 @@ async function restore(
     progress.stop()
     for (const claim of claims) await claim.release()
   }
+}
+
+/** Objects that had vanished from the server by the time of this state are only in earlier generations. */
+function describeHeld(generations: readonly Generation[], picked: BackupContents): string[] {
+  const earlier = generations.slice(generations.findIndex(({ contents }) => contents === picked) + 1)
+  return earlier.flatMap(({ createdAtMs, contents }) =>
+    contents?.vanished === undefined
+      ? []
+      : `This state lacks ${countOf(contents.vanished.objects, 'object')} of the generation of ${formatLocalTime(createdAtMs)} that nobody has deleted. Add them with \`backpack rewind BUCKET --to now --from-backup\``,
+  )
 }
 
 /** The disk of each shard: the largest shard first, each on the disk with the most room left. Empty without disks. */

@@ -1,5 +1,5 @@
 // The options of `backpack start` for its nightly backup.
-import { parseArguments, pathArgument, sizeArgument, usageError } from '@backpack/command-line'
+import { parseArguments, pathArgument, rateArgument, usageError } from '@backpack/command-line'
 import { resolve } from 'node:path'
 import * as z from 'zod'
 import { keepArgument } from './keep-policy.js'
@@ -19,7 +19,7 @@ const schema = z.object({
     .regex(/^(?:[01]?\d|2[0-3]):[0-5]\d$/, 'must be a time of day such as 03:15')
     .optional(),
   backupKeep: textOf(keepArgument).optional(),
-  backupRate: textOf(sizeArgument).optional(),
+  backupRate: textOf(rateArgument).optional(),
   ...targetShape,
 })
 

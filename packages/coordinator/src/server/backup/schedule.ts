@@ -4,10 +4,11 @@ import {
   type BackupRecord,
   changeBackupRecords,
   type ClusterTree,
+  isInFuture,
   readBackupRecords,
   withBackupRecord,
 } from '@backpack/cluster-model'
-import type { Jobs, PeriodicJob } from '@backpack/system'
+import { ElapsedTime, type Jobs, type PeriodicJob } from '@backpack/system'
 import { fork } from 'node:child_process'
 import { once } from 'node:events'
 import { constants, setPriority } from 'node:os'
@@ -18,8 +19,8 @@ const hourMs = 60 * minuteMs
 /** Less than 7 days, so that it stays the same night of the week. */
 const verifyEveryMs = 6.5 * 24 * hourMs
 const retryMs = hourMs
-/** Timers stop while a machine is suspended, so the wall clock is checked this often. */
-const waitMsMax = 10 * minuteMs
+/** Timers stop while a machine is suspended, and the clock may jump, so it is checked this often. */
+const waitMsMax = minuteMs
 const firstWaitMs = 2_000
 const stopMsMax = 10_000
 const outputLengthMax = 4_000
@@ -47,30 +48,37 @@ export async function scheduleBackup(
   // A server must start on a full disk.
   await changeBackupRecords(tree, (records) => withSchedule(records, schedule?.target)).catch(() => undefined)
   if (schedule === undefined) return undefined
-  let dueAtMs = Date.now() + firstWaitMs
+  const elapsed = new ElapsedTime()
+  let retryAtMs = elapsed.nowMs + firstWaitMs
   /** Counts even if the command could not record it. */
   let succeededAtMs = 0
   return jobs.start({
     name: 'backup',
     failure: 'the scheduled backup has failed or found damage, and the log has the cause',
-    waitMs: () => Math.min(dueAtMs - Date.now(), waitMsMax),
+    waitMs() {
+      const retryInMs = retryAtMs - elapsed.nowMs
+      return Math.min(
+        retryInMs > 0 ? retryInMs : nightOf(Date.now(), schedule.at).untilMs - Date.now(),
+        waitMsMax,
+      )
+    },
     async run(signal) {
+      if (elapsed.nowMs < retryAtMs) return 'skipped'
       const nowMs = Date.now()
-      if (nowMs < dueAtMs) return 'skipped'
-      dueAtMs = nowMs + retryMs
       const record = (await readBackupRecords(tree)).find(({ target }) => target === schedule.target)
-      const lastMs = Math.max(succeededAtMs, record?.succeededAtMs ?? 0)
-      const { sinceMs, untilMs } = nightOf(nowMs, schedule.at)
-      const isDone = lastMs >= sinceMs && lastMs < untilMs
-      if (isDone) dueAtMs = untilMs
-      if (isDone) return 'skipped'
+      const successes = [succeededAtMs, record?.succeededAtMs ?? 0]
+      const { sinceMs } = nightOf(nowMs, schedule.at)
+      // A backup that is dated in the future was made with a wrong clock, and does not count for this night.
+      if (successes.some((atMs) => atMs >= sinceMs && !isInFuture(atMs, nowMs))) return 'skipped'
+      retryAtMs = elapsed.nowMs + retryMs
+      const lastMs = Math.max(...successes)
       const verifies = lastMs > 0 && Math.abs(nowMs - (record?.verifiedAtMs ?? 0)) > verifyEveryMs
       const flags = [...(lastMs > 0 ? ['--require-existing'] : []), ...(verifies ? ['--verify'] : [])]
       const { code, output } = await runCommand(schedule.command, flags, signal)
       for (const line of output.split('\n')) if (line !== '') onNote?.(`Backup: ${line}`)
       const hasFinished = code === 0 || code === exitCodeOfProblems
-      if (hasFinished) succeededAtMs = nowMs
-      dueAtMs = hasFinished ? nightOf(Date.now(), schedule.at).untilMs : Date.now() + retryMs
+      if (hasFinished) succeededAtMs = Date.now()
+      retryAtMs = elapsed.nowMs + (hasFinished ? 0 : retryMs)
       if (code !== 0) throw new Error(output.trim() || `backpack backup ended with ${code ?? 'a signal'}`)
       return undefined
     },

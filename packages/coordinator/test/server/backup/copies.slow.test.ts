@@ -33,6 +33,7 @@ test('a disk that lags is never taken alone', async () => {
   mount = unmount(b)
   expect((await machine.backUp({ args: ['--force'], endsWith: 'problems' })).problems).toEqual([
     expect.stringContaining('lacks 1 queued'),
+    expect.stringContaining('lacks 1 object'),
   ])
   expect(await machine.restoredObjects({ endsWith: 'problems' })).toEqual({ both: 'newer', onA: 'a' })
 
@@ -91,7 +92,7 @@ test('a store that went back in time does not replace the backup', async () => {
   await machine.put({ fox: 'a longer needle in the place of the dog' })
   await machine.expectRejection(/lacks data that it had/)
   await machine.backUp({ args: ['--force'], endsWith: 'problems' })
-  expect(Object.keys(await machine.restoredObjects())).toEqual(['cat', 'fox'])
+  expect(Object.keys(await machine.restoredObjects({ endsWith: 'problems' }))).toEqual(['cat', 'fox'])
   rmSync(volumes, { recursive: true })
   await machine.expectRejection(/lacks volume 1\nShard 1 is empty/)
 })

@@ -196,8 +196,9 @@ test('damage in the source is reported, and never replaces an intact copy', asyn
   expect(await machine.restoredObjects()).toEqual({ cat: 'a cat', dog: 'new' })
   expect((await machine.backUp({ args: ['--force'], endsWith: 'problems' })).problems).toEqual([
     expect.stringContaining('no intact copy'),
+    expect.stringContaining('lacks 1 object'),
   ])
-  expect(await machine.run()).toMatchObject({
+  expect(await machine.run(['--release'])).toMatchObject({
     code: 0,
     stderr: expect.stringContaining('damaged in the source') as unknown,
   })

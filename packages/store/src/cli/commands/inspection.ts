@@ -168,18 +168,28 @@ export const erasedCommand: Command = {
   describe: 'Prove that the bytes of a deleted blob are gone from the disk',
   isRare: true,
   positionals: {
-    directory: { type: 'string', describe: 'The data directory; the store may be running' },
-    name: { type: 'string', describe: 'The name of the blob, plain or as in its URL' },
+    directory: {
+      type: 'string',
+      describe: 'The data directory of a server or a store, which may be running',
+    },
+    name: { type: 'string', describe: 'BUCKET/KEY, the name of a blob, or its URL' },
   },
   options: { ...jsonOption },
   examples: [
-    ['$0 erased ./data cat.jpg', 'Look for old bytes of cat.jpg'],
-    ['$0 erased ./data cat.jpg --json', 'Print JSON, with every location'],
+    ['$0 erased ./data photos/cat.jpg', 'Look for old bytes on every disk of a server'],
+    ['$0 erased ./store cat.jpg', 'Look in a single store'],
+    ['$0 erased ./store cat.jpg --json', 'Print JSON, with every location'],
   ],
   epilogue: [
-    'The command reads every location on the disk that has held a blob of this name. `backpack serve --erase-after` overwrites these locations within the given time. The name itself remains until compaction removes the volume.',
+    'The command reads every location on the disk that has held a blob of this name, or one of its parts. `--erase-after` overwrites these locations within the given time. The name itself remains until compaction removes the volume.',
     '',
-    'Exit code 0: no data remains, or only the current blob. 1: old data remains, or damaged parts of volumes may contain some.',
+    'Exit code 0: no data remains, or only the current blob. 1: old data remains, a disk or a damaged part of a volume may contain some, or the name begins with no known bucket.',
   ].join('\n'),
-  load: async () => (await import('../run/erased.js')).runErased,
+  load: () =>
+    serverOrStore({
+      server: async () => (await import('../run/erased.js')).withDiskSearch(await loadSharedWork('erased')),
+      store: async () => (await import('../run/erased.js')).runErased,
+      defaultsToServer: false,
+      prefersServer: true,
+    }),
 }

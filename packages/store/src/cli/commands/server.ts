@@ -159,6 +159,12 @@ export const backupCommand: Command = {
       describe:
         'Back up even if the source is incomplete, damaged or older, and do not keep the state before a large loss',
     },
+    release: {
+      type: 'boolean',
+      default: false,
+      describe:
+        'Give up the objects that have vanished from the server without a deletion; default: their generation stays',
+    },
     'require-existing': {
       type: 'boolean',
       default: false,

@@ -9,8 +9,11 @@ import {
   printLine,
   Progress,
   showName,
+  type Work,
 } from '@backpack/command-line'
-import { findName, type NameOnDisk, type NeedleOnDisk } from '../../maintenance/erase/find-name.js'
+import type { NeedleOnDisk } from '../../maintenance/erase/find-name.js'
+import { findObject } from '../../maintenance/erase/find-object.js'
+import { MeantNames } from '../../maintenance/erase/meant-names.js'
 import { formatVersion, versionMs } from '../../engine/volume/blob-version.js'
 import { encodeName } from '../../engine/volume/blob-name.js'
 import * as z from 'zod'
@@ -24,34 +27,65 @@ const meanings: Record<NeedleOnDisk['state'], string> = {
   old: 'OLD BYTES',
 }
 
-export async function runErased(given: unknown, signal: AbortSignal): Promise<number> {
-  const { directory, name, json } = parseArguments(schema, given)
-  const names = spellingsOf(name)
-  const progress = new Progress({ label: 'searching volumes', enabled: !json })
-  let found: NameOnDisk
-  try {
-    found = await findName(directory, names, {
-      signal,
-      onVolumes: (count) => progress.setTotal(count),
-      onVolume: () => progress.advance(),
-    })
-  } finally {
-    progress.stop()
-  }
-  const old = found.needles.filter(({ state }) => state === 'old')
-  const isErased = old.length === 0 && found.unknownBytes === 0
-  if (json)
-    printJson({
-      name,
-      erased: isErased,
-      unknownBytes: found.unknownBytes,
-      needles: found.needles.map(toPlain),
-    })
-  else print(name, found, old)
-  return isErased ? exitCodes.done : exitCodes.failed
+interface Places {
+  readonly directories: readonly string[]
+  /** The disks and replicas of a server that cannot be read here. */
+  readonly unread: readonly string[]
+  /** Of a server's buckets. Undefined for a single store. */
+  readonly namespaces?: readonly string[]
+  readonly shards?: readonly string[]
 }
 
-function toPlain({ version, goneByMs, ...needle }: NeedleOnDisk): object {
+export function runErased(given: unknown, signal: AbortSignal): Promise<number> {
+  return examine(given, { directories: [parseArguments(schema, given).directory], unread: [] }, signal)
+}
+
+/** `work` finds the disks of a server, and passes them to `examineDisks`. */
+export function withDiskSearch(work: Work): Work {
+  return (given, signal) =>
+    work({ ...(given as object), examineDisks: (places: Places) => examine(given, places, signal) }, signal)
+}
+
+async function examine(given: unknown, places: Places, signal: AbortSignal): Promise<number> {
+  const { name, json } = parseArguments(schema, given)
+  // Throws NAME_INVALID and NAME_TOO_LONG. The URL of a valid name may be longer.
+  if (!name.includes('/')) encodeName(name)
+  const meant = new MeantNames(name)
+  const progress = new Progress({ label: 'searching volumes', enabled: !json })
+  let volumes = 0
+  const { needles, unknownBytes, unownedBytes, ...found } = await findObject(places.directories, meant, {
+    signal,
+    onVolumes: (count) => progress.setTotal((volumes += count)),
+    onVolume: () => progress.advance(),
+  }).finally(() => progress.stop())
+  const namespaces = [...found.namespaces, ...(places.namespaces ?? [])]
+  // Where there are buckets, a name that matches nothing may only have the wrong form.
+  const understood =
+    needles.length > 0 || namespaces.length === 0 || meant.namesObjectIn(namespaces, places.shards)
+  const old = needles.filter(({ state }) => state === 'old')
+  const doubts = [
+    old.length > 0 && adviceFor(old),
+    unknownBytes > 0 &&
+      `${formatCount(unknownBytes)} bytes in damaged parts of volumes may belong to any blob. \`backpack check\` shows where. A store with --erase-after overwrites them.`,
+    unownedBytes > 0 &&
+      `${formatCount(unownedBytes)} bytes are parts of multipart uploads that no longer name their object, so they may belong to this one.`,
+    !understood &&
+      'This proves nothing, because it is not the name of one object in a known bucket. Give it as BUCKET/KEY, as its URL, or as SHARD:NAME if it is outside of buckets.',
+    ...places.unread.map((place) =>
+      /^https?:/.test(place)
+        ? `The replica ${showName(place)} was not examined. Run this command on its machine too.`
+        : `The disk ${showName(place)} is missing, and may still have the data. Mount it, and repeat this command.`,
+    ),
+  ].filter((doubt) => doubt !== false)
+  const erased = doubts.length === 0
+  const { unread } = places
+  if (json)
+    printJson({ name, erased, understood, unknownBytes, unownedBytes, unread, needles: needles.map(toPlain) })
+  else print(name, needles, doubts)
+  return erased ? exitCodes.done : exitCodes.failed
+}
+
+function toPlain({ version, goneByMs, start: _start, ...needle }: NeedleOnDisk): object {
   const goneBy = goneByMs === undefined ? undefined : new Date(goneByMs).toISOString()
   return { ...needle, version: formatVersion(version), storedAt: storedAt(version), goneBy }
 }
@@ -60,23 +94,21 @@ function storedAt(version: bigint): string {
   return new Date(versionMs(version)).toISOString()
 }
 
-function print(name: string, { needles, unknownBytes }: NameOnDisk, old: readonly NeedleOnDisk[]): void {
-  if (needles.length === 0) printLine(`No volume contains the name ${showName(name)}.`)
-  else {
-    const headings = ['>volume', '>offset', '>bytes', 'stored at', 'on the disk']
-    for (const line of formatTable(
-      headings,
-      needles.map((needle) => describe(needle, name)),
-    ))
-      printLine(line)
-  }
-  if (old.length > 0) printLine(adviceFor(old))
-  if (unknownBytes > 0) {
+function print(name: string, needles: readonly NeedleOnDisk[], doubts: readonly string[]): void {
+  if (needles.length === 0)
     printLine(
-      `${formatCount(unknownBytes)} bytes in damaged parts of volumes may belong to any blob. \`backpack check\` shows where. A store with --erase-after overwrites them.`,
+      `No volume contains the name ${showName(name)}. Check its spelling: only the exact name is found.`,
     )
+  const disks = new Set(needles.map(({ directory }) => directory))
+  for (const directory of disks) {
+    const onDisk = needles.filter((needle) => needle.directory === directory)
+    if (disks.size > 1) printLine(`${showName(directory)}:`)
+    const headings = ['>volume', '>offset', '>bytes', 'stored at', 'on the disk']
+    const rows = onDisk.map((needle) => describe(needle, name))
+    for (const line of formatTable(headings, rows)) printLine(line)
   }
-  if (old.length === 0 && unknownBytes === 0 && needles.length > 0) {
+  for (const doubt of doubts) printLine(doubt)
+  if (doubts.length === 0 && needles.length > 0) {
     const hasPresent = needles.some(({ state }) => state === 'present')
     printLine(hasPresent ? 'Only the current blob is on the disk.' : 'None of its data remains on the disk.')
   }
@@ -93,6 +125,8 @@ function describe(needle: NeedleOnDisk, name: string): string[] {
 function adviceFor(old: readonly NeedleOnDisk[]): string {
   const times = old.map(({ goneByMs }) => goneByMs)
   const what = `Old bytes are left in ${countOf(old.length, 'place')}.`
+  if (old.some(({ name, goneByMs }) => goneByMs === undefined && name.startsWith('-/')))
+    return `${what} With \`backpack retention --erase-after 24h\`, they are overwritten within this time.`
   if (times.includes(undefined)) {
     return `${what} Serve the directory with --erase-after 24h, and they are overwritten within this time.`
   }
@@ -101,31 +135,4 @@ function adviceFor(old: readonly NeedleOnDisk[]): string {
   return latestMs > Date.now()
     ? `${what} The store overwrites them by ${latest}, if it is running.`
     : `${what} The store should have overwritten them by ${latest}. If it has run since then, its log says why it could not.`
-}
-
-/**
- * People know a blob by its URL, and type its name on another system than the one that stored it. Returns the names that
- * somebody may mean: as given, percent-decoded as in a URL, and with composed or decomposed accents. The first is the name as
- * given. Throws NAME_INVALID and NAME_TOO_LONG.
- */
-function spellingsOf(name: string): Buffer[] {
-  const plain = [name, decoded(name)].flatMap((text) => [text, text.replace(/^\//, '')])
-  const others = plain.flatMap((text) => [text, text.normalize('NFC'), text.normalize('NFD')])
-  return [encodeName(name), ...[...new Set(others)].filter((other) => other !== name).flatMap(encodedIfValid)]
-}
-
-function decoded(name: string): string {
-  try {
-    return decodeURIComponent(name)
-  } catch {
-    return name
-  }
-}
-
-function encodedIfValid(name: string): Buffer[] {
-  try {
-    return [encodeName(name)]
-  } catch {
-    return []
-  }
 }

@@ -59,6 +59,7 @@ export interface BlobWriterContext {
   readonly large: VolumeWriter
   readonly space: SpaceGuard
   readonly storeId: number
+  readonly clock: { observe(): void }
   readonly tombstones: { isKnownToAll(version: bigint): boolean }
 }
 
@@ -107,6 +108,7 @@ export class BlobWriter {
     const { name: nameBytes, contentType, metadata, expirySeconds } = encoded
     const present = await this.#context.finder.present(nameBytes)
     checkPreconditions(present, options)
+    if (present !== undefined) this.#context.clock.observe()
     const version = options.version ?? this.#nextVersion(present)
     const { dataLength, dataChecksum, data } = body
     const metadataChecksum = detailsChecksum(metadata, expirySeconds)
@@ -180,6 +182,7 @@ export class BlobWriter {
     } else if (options.version === undefined && !present.live) {
       return new Deletion('gone', present.rank.version)
     }
+    this.#context.clock.observe()
     const version = options.version ?? this.#nextVersion(present)
     const order = BlobFinder.compare(
       { version, tombstone: true, dataChecksum: 0, detailsChecksum: 0 },

@@ -1,5 +1,7 @@
 import { silentLog } from '@backpack/system'
+import { ClockHistory } from '../../engine/clock-history.js'
 import { nodeDiskFiles as files } from '../../engine/disk/disk-files.js'
+import { Tombstones } from '../../replication/digest/tombstones.js'
 import { HistoryBounds } from '../../replication/history-bounds.js'
 import { DirectoryLock } from '../../engine/disk/directory-lock.js'
 import { readDeadline } from '../erase/deadline-file.js'
@@ -20,5 +22,9 @@ export const backupInternals = {
   snapshotVolumes,
   restoreStore,
   readOwnHistory: (path: string) => HistoryBounds.readOwn({ files, path, log: silentLog }),
+  readClockHistory: (path: string): Pick<ClockHistory, 'lowestWithin'> =>
+    new ClockHistory({ files, path, log: silentLog }),
+  readTombstoneTime: (path: string): number =>
+    new Tombstones({ files, path, log: silentLog, standalone: false }).safeBeforeMs,
   isStoreRunning: (directory: string): boolean => DirectoryLock.ownerOf(directory) !== undefined,
 }

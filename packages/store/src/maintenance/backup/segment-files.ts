@@ -68,6 +68,8 @@ export class SegmentFiles {
   #failure: { readonly error: unknown } | undefined
   /** The hashes of all added files. */
   readonly added = new Set<string>()
+  /** Their size, including those that the target had already. */
+  addedBytes = 0
   /** The hashes of the files that were written or read, and are intact. */
   readonly verified = new Set<string>()
   /** Without addBytes(). */
@@ -226,6 +228,7 @@ export class SegmentFiles {
   async #write(file: SegmentFile, open: FileContent['open']): Promise<void> {
     const { sha256, sizeBytes } = file
     this.added.add(sha256)
+    this.addedBytes += sizeBytes
     if (this.has(file)) return
     await this.files.write(this.#pathOf(sha256), { sizeBytes, open })
     this.#sizes.set(this.#pathOf(sha256), sizeBytes)

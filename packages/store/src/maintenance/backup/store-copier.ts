@@ -55,6 +55,15 @@ export class StoreCopier {
     return snapshot.reduce((sum, volume) => sum + bytesOf(volume), 0)
   }
 
+  /** How much the volumes have grown since they were copied. */
+  bytesToAdd(snapshot: readonly VolumeSnapshot[]): number {
+    const bytesOf = ({ id, sizeBytes = 0 }: VolumeSnapshot) => {
+      const old = this.#volumes.get(id)
+      return Math.max(0, sizeBytes - superblockBytes - (old === undefined ? 0 : segmentBytesOf(old)))
+    }
+    return snapshot.reduce((sum, volume) => sum + bytesOf(volume), 0)
+  }
+
   /** Returns false if the copy is complete only after another pass with a later snapshot. Throws what copyVolume() throws. */
   async copy(snapshot: readonly VolumeSnapshot[]): Promise<boolean> {
     this.#isOvertaken = false

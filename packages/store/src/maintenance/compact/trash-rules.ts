@@ -21,12 +21,12 @@ export type Fate = 'retained' | 'due' | 'emptied' | 'void'
 
 export interface TrashRulesContext {
   readonly retention: Pick<StoreRetention, 'keepDeletedMs' | 'yields' | 'guaranteedMs' | 'emptiedAtMs'>
-  readonly clock: Pick<StoreClock, 'passedMs'>
+  readonly clock: Pick<StoreClock, 'dueUntilMs'>
 }
 
 /** What was replaced until this time need not be retained, in ms since 1970. Infinity if there is no trash. */
 export function dueUntilMs({ retention: { keepDeletedMs }, clock }: TrashRulesContext): number {
-  return keepDeletedMs === undefined ? Number.POSITIVE_INFINITY : clock.passedMs - keepDeletedMs
+  return keepDeletedMs === undefined ? Number.POSITIVE_INFINITY : clock.dueUntilMs(keepDeletedMs)
 }
 
 export function namespaceAt({ bytes, nameStart, nameEnd }: IndexCursor): string | undefined {
@@ -54,7 +54,8 @@ export class TrashRules {
     if (replacedAtMs <= dueUntilMs(this.#context)) return 'due'
     const hasYielded =
       retention.yields &&
-      replacedAtMs <= Math.min(this.#yieldsUntilMs, clock.passedMs - retention.guaranteedMs)
+      replacedAtMs <= this.#yieldsUntilMs &&
+      replacedAtMs <= clock.dueUntilMs(retention.guaranteedMs)
     return hasYielded ? 'due' : 'retained'
   }
 

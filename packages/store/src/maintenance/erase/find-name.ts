@@ -1,4 +1,4 @@
-// Looks for a name in all volumes of a directory, whether a store runs there or not, and reads what the disk has at the location of
+// Looks for names in all volumes of some directories, whether a store runs there or not, and reads what the disk has at the location of
 // each of its needles. It opens all files only for reading.
 import fs from 'node:fs/promises'
 import { join } from 'node:path'
@@ -22,7 +22,10 @@ import type { Volume } from '../../engine/volume/volume.js'
 import { deletedAtMs } from './erasure-times.js'
 import { readDeadline } from './deadline-file.js'
 
+const startBytesMax = 32 * 1024
+
 export interface NeedleOnDisk {
+  readonly directory: string
   readonly name: string
   /** Set if it is a variant of the blob. Then the volume is one in `sizes/`. */
   readonly isSize?: true
@@ -39,6 +42,8 @@ export interface NeedleOnDisk {
   readonly state: 'present' | 'deleted' | 'erased' | 'old'
   /** Until when the store promises to overwrite old bytes, in ms since 1970. Undefined if it promises nothing. */
   readonly goneByMs: number | undefined
+  /** With `keepsStart`: its header, its metadata and the beginning of its data, as text. */
+  readonly start?: string | undefined
 }
 
 export interface NameOnDisk {
@@ -50,55 +55,64 @@ export interface NameOnDisk {
 interface FoundRecord extends IndexRecord {
   readonly volumeId: number
   readonly hasBytes: boolean
-  readonly isSize?: boolean
+  readonly start: string | undefined
+}
+
+interface PlacedRecord extends FoundRecord {
+  readonly isSize: boolean
+  readonly isDamaged: boolean
+  readonly directory: string
+  readonly eraseAfterMs: number | undefined
 }
 
 export interface FindOptions {
   readonly signal: AbortSignal
-  /** Called when the number of volumes is known, or has changed. */
+  /** Called when more volumes have to be read. */
   readonly onVolumes: (count: number) => void
   /** Called for each volume that was read. */
   readonly onVolume: () => void
 }
 
-/** Throws FORMAT_UNKNOWN if `directory` is not a store, VOLUME_UNREADABLE and the reason of the signal. */
-export async function findName(
-  directory: string,
-  names: readonly Buffer[],
-  options: FindOptions,
-): Promise<NameOnDisk> {
-  const log = silentLog
-  await readIdentity(directory, { files: nodeDiskFiles, writable: false, log })
-  const blobs = await searchFolder(volumesDirectory(directory), names, options)
-  const onVolumes = (count: number) => options.onVolumes(blobs.length + count)
-  const variants =
-    (await searchFolder(variantsDirectory(directory), names, { ...options, onVolumes }).catch(ifMissing)) ??
-    []
-  const damaged = DamagedNeedles.open({ files: nodeDiskFiles, path: directory, writable: false, log })
-  const all = [...blobs, ...variants]
-  const records = [
-    ...blobs.flatMap((found) => found.records),
-    ...variants.flatMap((found) => found.records.map((record) => ({ ...record, isSize: true }))),
-  ]
-  const eraseAfterMs = readDeadline(directory)
-  return {
-    needles: names.flatMap((name) =>
-      judge(
-        records.filter((record) => record.name.equals(name)),
-        { damaged, eraseAfterMs },
-      ),
-    ),
-    unknownBytes: all.reduce((sum, { unknownBytes }) => sum + unknownBytes, 0),
-  }
+interface Search extends FindOptions {
+  readonly isWanted: (name: string) => boolean
+  readonly keepsStart?: boolean
 }
 
-async function searchFolder(folder: string, names: readonly Buffer[], options: FindOptions) {
+/**
+ * The directories are judged together: what one has as the current blob is old if another has its tombstone. Throws FORMAT_UNKNOWN if one is
+ * not a store, VOLUME_UNREADABLE and the reason of the signal.
+ */
+export async function findNames(directories: readonly string[], search: Search): Promise<NameOnDisk> {
+  const byName = new Map<string, PlacedRecord[]>()
+  let unknownBytes = 0
+  for (const directory of directories) {
+    const access = { files: nodeDiskFiles, writable: false, log: silentLog }
+    await readIdentity(directory, access)
+    const blobs = await searchFolder(volumesDirectory(directory), search)
+    const variants = (await searchFolder(variantsDirectory(directory), search).catch(ifMissing)) ?? []
+    const damaged = DamagedNeedles.open({ ...access, path: directory })
+    const eraseAfterMs = readDeadline(directory)
+    for (const volume of [...blobs, ...variants]) {
+      const isSize = variants.includes(volume)
+      unknownBytes += volume.unknownBytes
+      for (const record of volume.records) {
+        const name = record.name.toString('latin1')
+        const records = byName.get(name) ?? []
+        records.push({ ...record, isSize, isDamaged: damaged.has(record), directory, eraseAfterMs })
+        byName.set(name, records)
+      }
+    }
+  }
+  return { needles: [...byName.values()].flatMap(judge), unknownBytes }
+}
+
+async function searchFolder(folder: string, options: Search) {
   const byVolume = new Map<string, { records: FoundRecord[]; unknownBytes: number }>()
   // Meanwhile compaction may move needles to new volumes.
   for (let left = await volumesIn(folder); left.length > 0; ) {
-    options.onVolumes(byVolume.size + left.length)
+    options.onVolumes(left.length)
     for (const fileName of left) {
-      const found = await searchVolume(join(folder, fileName), names, options.signal).catch(ifMissing)
+      const found = await searchVolume(join(folder, fileName), options).catch(ifMissing)
       byVolume.set(fileName, found ?? { records: [], unknownBytes: 0 })
       options.onVolume()
     }
@@ -115,7 +129,7 @@ async function volumesIn(folder: string): Promise<string[]> {
   return names.filter((_, at) => born[at])
 }
 
-async function searchVolume(path: string, names: readonly Buffer[], signal: AbortSignal) {
+async function searchVolume(path: string, { signal, isWanted, keepsStart }: Search) {
   const options = { files: nodeDiskFiles, writable: false, log: silentLog }
   const { volume } = await recoverVolume(path, options)
   try {
@@ -126,22 +140,11 @@ async function searchVolume(path: string, names: readonly Buffer[], signal: Abor
     }
     const records: FoundRecord[] = []
     let unknownBytes = await bytesAfterSeal(volume, read)
-    const isWanted = ({
-      damage,
-      bytes,
-      nameStart,
-      nameEnd,
-    }: {
-      damage: boolean
-      bytes: Buffer
-      nameStart: number
-      nameEnd: number
-    }) =>
-      damage ||
-      names.some(
-        (name) => name.length === nameEnd - nameStart && name.compare(bytes, nameStart, nameEnd) === 0,
-      )
-    for await (const record of volume.index.records(isWanted)) {
+    const wanted = volume.index.records(
+      ({ damage, bytes, nameStart, nameEnd }) =>
+        damage || isWanted(bytes.toString('utf8', nameStart, nameEnd)),
+    )
+    for await (const record of wanted) {
       const { offsetBytes, lengthBytes, damage } = record
       if (damage) {
         if (!(await isOnlyZeros({ offsetBytes, endBytes: offsetBytes + lengthBytes }, read)))
@@ -149,7 +152,11 @@ async function searchVolume(path: string, names: readonly Buffer[], signal: Abor
         continue
       }
       const hasBytes = await hasOldBytes(record, { seed: volume.file.seed, offsetBytes }, read)
-      records.push({ ...record, volumeId: volume.id, hasBytes })
+      const start =
+        keepsStart === true && hasBytes
+          ? await read(offsetBytes, Math.min(lengthBytes, startBytesMax))
+          : undefined
+      records.push({ ...record, volumeId: volume.id, hasBytes, start: start?.toString() })
     }
     return { records, unknownBytes }
   } finally {
@@ -167,24 +174,22 @@ async function bytesAfterSeal(
   return (await isOnlyZeros(range, read)) ? 0 : range.endBytes - range.offsetBytes
 }
 
-function belongsTo(record: FoundRecord, newest: FoundRecord): boolean {
-  if (record.isSize === true) return record.version === newest.version && !newest.tombstone
+function belongsTo(record: PlacedRecord, newest: PlacedRecord): boolean {
+  if (record.isSize) return record.version === newest.version && !newest.tombstone
   return compareRank(record, newest) === 0
 }
 
 /** `records` are those of one name. */
-function judge(
-  records: readonly FoundRecord[],
-  { damaged, eraseAfterMs }: { damaged: DamagedNeedles; eraseAfterMs: number | undefined },
-): NeedleOnDisk[] {
-  const source = { isDamaged: (place: FoundRecord) => damaged.has(place) }
-  let newest: FoundRecord | undefined
+function judge(records: readonly PlacedRecord[]): NeedleOnDisk[] {
+  const source = { isDamaged: (place: PlacedRecord) => place.isDamaged }
+  let newest: PlacedRecord | undefined
   for (const record of records) {
-    if (record.isSize === true || isErased(record) || !record.hasBytes) continue
+    if (record.isSize || isErased(record) || !record.hasBytes) continue
     if (newest === undefined || replacesNeedle(source, record, newest)) newest = record
   }
   return records.map((record) => {
     const { volumeId, offsetBytes, lengthBytes, version, tombstone, expirySeconds, hasBytes } = record
+    const { directory, eraseAfterMs, start } = record
     const isPresent = newest !== undefined && belongsTo(record, newest) && !hasExpired(expirySeconds)
     const state = !hasBytes ? 'erased' : tombstone ? 'deleted' : isPresent ? 'present' : 'old'
     // A needle whose deletion time is unknown counts from when it was stored.
@@ -193,8 +198,10 @@ function judge(
         ? Math.max(deletedAtMs(record, newest), versionMs(version)) + eraseAfterMs
         : undefined
     return {
+      directory,
+      start,
       name: record.name.toString('utf8'),
-      ...(record.isSize === true && { isSize: true as const }),
+      ...(record.isSize && { isSize: true as const }),
       volumeId,
       offsetBytes,
       lengthBytes,

@@ -52,6 +52,8 @@ export class VolumeErasure {
   #dueAtMs = Number.NEGATIVE_INFINITY
   /** The offsets of needles that are erased, though the index log does not say so yet. */
   readonly #done = new Set<number>()
+  /** By offset: when garbage that is dated in the future was first seen, as in performance.now(). */
+  readonly #seenAtMs = new Map<number, number>()
   #doneBytes = 0
   #recordAtMs = Number.POSITIVE_INFINITY
   #isCut = false
@@ -84,7 +86,7 @@ export class VolumeErasure {
     this.#scannedAtMs = performance.now()
     this.#scannedBytes = file.committedBytes
     this.#dueAtMs = Number.NEGATIVE_INFINITY
-    const round = new Round(this.#overwriter.isPossible ? ageMs : moveAgeMs, this.#context.clock)
+    const round = new Round(this.#overwriter.isPossible ? ageMs : moveAgeMs, this.#context)
     try {
       await this.#eraseAll(round)
       if (this.#overwriter.isWritable) await this.#eraseDamage(round)
@@ -181,7 +183,12 @@ export class VolumeErasure {
         const syncedBytes = volumes.get(present.entry.volumeId)?.file.syncedBytes ?? 0
         if (present.entry.offsetBytes >= syncedBytes) return round.wait(Date.now())
         const sinceMs = deletionTimes.note(place, deletedAtMs(needle, present.rank, clock.latestMs))
-        if (!round.isOld(sinceMs)) return false
+        const datedMs = deletedAtMs(needle, present.rank, Number.POSITIVE_INFINITY)
+        const seenAtMs =
+          this.#seenAtMs.get(offsetBytes) ?? (sinceMs > clock.passedMs ? performance.now() : undefined)
+        if (seenAtMs !== undefined) this.#seenAtMs.set(offsetBytes, seenAtMs)
+        if (!round.isOld(sinceMs) && !round.isReallyOld([sinceMs, datedMs], seenAtMs)) return false
+        this.#seenAtMs.delete(offsetBytes)
         // The history loses nothing if the tombstone of an expired blob has its version.
         if (present.rank.version !== version) await history.noteDropped(round.boundFor(sinceMs))
       }
@@ -229,13 +236,17 @@ class Round implements ErasureResult {
   readonly #clock: StoreClock
   /** What had been garbage for long enough when the round began. */
   readonly #oldUntilMs: number
+  /** Set while the clock is not trusted, or has jumped so recently that it may have dated garbage that is still there. */
+  readonly #jumpedWithinMs: number | undefined
   needles = 0
   bytes = 0
   mustMove = false
   dueAtMs = Number.POSITIVE_INFINITY
 
-  constructor(ageMs: number, clock: StoreClock) {
+  constructor(ageMs: number, { clock, eraseAfterMs }: Pick<ErasureContext, 'clock' | 'eraseAfterMs'>) {
     this.#clock = clock
+    const isDoubtful = Date.now() > clock.passedMs || clock.history.hasJumpedWithin(2 * eraseAfterMs)
+    this.#jumpedWithinMs = isDoubtful ? 2 * eraseAfterMs : undefined
     this.#oldUntilMs = clock.passedMs - ageMs
     this.#ageMs = ageMs
   }
@@ -249,6 +260,7 @@ class Round implements ErasureResult {
     if (isCurrent && expirySeconds === 0) return false
     if (this.#clock.hasCertainlyExpired(expirySeconds) || isErased(cursor)) return true
     if (isCurrent) return this.wait(expirySeconds * 1000)
+    if (this.#jumpedWithinMs !== undefined) return true
     if (deletedAtMs !== undefined && deletedAtMs <= Date.now()) return this.isOld(deletedAtMs)
     // It cannot have been replaced before it was stored.
     return versionMs > Date.now() || this.isOld(versionMs)
@@ -258,6 +270,19 @@ class Round implements ErasureResult {
   isOld(sinceMs: number): boolean {
     const dueAtMs = sinceMs + this.#ageMs
     return dueAtMs <= this.#clock.passedMs || this.wait(dueAtMs)
+  }
+
+  /** Like isOld(), by the time that has really passed since `seenAtMs`, or since the clock showed one of these times. */
+  isReallyOld(timesMs: readonly number[], seenAtMs: number | undefined): boolean {
+    const seenForMs = seenAtMs === undefined ? undefined : performance.now() - seenAtMs
+    if (
+      seenForMs !== undefined &&
+      (seenForMs >= this.#ageMs || this.wait(Date.now() - seenForMs + this.#ageMs))
+    )
+      return true
+    if (this.#jumpedWithinMs === undefined) return false
+    const period = { fromAgoMs: this.#jumpedWithinMs, untilAgoMs: this.#ageMs }
+    return timesMs.some((timeMs) => this.#clock.history.hasShown(timeMs, period)) || this.wait(Date.now())
   }
 
   /** A bound for the history that covers a needle that has been garbage since then, and its neighbours in time. */

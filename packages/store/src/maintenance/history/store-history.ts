@@ -6,6 +6,7 @@ import { BlobHandle } from '../../engine/blob/blob-handle.js'
 import { infoOfNeedle } from '../../engine/blob/blob-info.js'
 import type { DownloadMemory } from '../../engine/blob/download-memory.js'
 import { openReplaced } from '../../engine/blob/open-replaced.js'
+import type { StoreClock } from '../../engine/store-clock.js'
 import type { StoreRetention } from '../../engine/store-retention.js'
 import { encodeName } from '../../engine/volume/blob-name.js'
 import { versionMs } from '../../engine/volume/blob-version.js'
@@ -26,6 +27,7 @@ const needlesAtOnce = 128
 export interface StoreHistoryContext extends LogScanContext {
   readonly finder: BlobFinder
   readonly retention: StoreRetention
+  readonly clock: Pick<StoreClock, 'dueUntilMs'>
   readonly downloads: DownloadMemory
 }
 
@@ -107,15 +109,17 @@ export class StoreHistory {
   }
 
   async *#lines(query: HistoryQuery, throwIfStopped: () => void): AsyncGenerator<Buffer, void, undefined> {
-    const { volumes, retention } = this.#context
+    const { volumes, retention, clock } = this.#context
     const { sinceMs, bytesMax } = query
     const scannedAtMs = Date.now()
     const scan = findChanges(this.#context, query, throwIfStopped)
     this.#scans.add(scan)
     const { names, older, next } = await scan.finally(() => this.#scans.delete(scan))
     const isDamaged = volumes.all().some(({ index }) => index.isDamaged)
+    const { keepDeletedMs } = retention
+    const dueUntilMs = keepDeletedMs === undefined ? undefined : clock.dueUntilMs(keepDeletedMs)
     const endOf = (after: string | undefined) =>
-      lineOf({ next: after, older, keepDeletedMs: retention.keepDeletedMs, isDamaged } satisfies HistoryEnd)
+      lineOf({ next: after, older, keepDeletedMs, dueUntilMs, isDamaged } satisfies HistoryEnd)
     const describe = (changed: ChangedName) => {
       const emptiedAtMs = retention.emptiedAtMs(namespaceInName(changed.name.toString('utf8')))
       return describeName({ volumes, sinceMs, scannedAtMs, emptiedAtMs }, changed)

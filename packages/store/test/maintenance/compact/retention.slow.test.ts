@@ -10,11 +10,11 @@ import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import type { Store, StoreOptions } from '../../../src/index.js'
 import { versionMs, versionOfTime } from '../../../src/engine/volume/blob-version.js'
-import { findName } from '../../../src/maintenance/erase/find-name.js'
+import { findNames } from '../../../src/maintenance/erase/find-name.js'
 import { filesWith } from '../../helpers/old-bytes.js'
 import { openStore } from '../../helpers/open-store.js'
 import { skipDirectoryLocks } from '../../helpers/skip-directory-locks.js'
-import { frozenDate } from '../../helpers/test-time.js'
+import { frozenDate, skippableTime } from '../../helpers/test-time.js'
 
 skipDirectoryLocks()
 
@@ -49,7 +49,8 @@ async function storeKeeping(days: number | undefined, options: Partial<StoreOpti
 
 /** The needles of a name on disk, by their age in days, the oldest first. Tombstones are marked with a cross. */
 async function needlesOf(path: string, name: string): Promise<string[]> {
-  const { needles } = await findName(path, [Buffer.from(name)], {
+  const { needles } = await findNames([path], {
+    isWanted: (each) => each === name,
     signal,
     onVolumes: () => {},
     onVolume: () => {},
@@ -143,14 +144,14 @@ test('the needle that a change of tags replaced is retained from the time of tha
 })
 
 test('a successor from a wrong clock does not keep a needle until its time', async () => {
-  const advance = frozenDate()
+  const skip = skippableTime('clock')
   const { store, path } = await storeKeeping(1, { standalone: true })
   await store.put('cat', bodyOf('1'), ago(5))
   await store.put('cat', bodyOf('2'), ago(-365))
   await store.compact(all)
   expect(await needlesOf(path, 'cat')).toEqual(['5', '-365'])
   await store.close()
-  advance(2 * dayMs)
+  await skip(2 * dayMs)
   await (await openStore({ path })).compact(all)
   expect(await needlesOf(path, 'cat')).toEqual(['-365'])
 })

@@ -2,13 +2,13 @@
 // @module-tag redis
 import { readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { thrownBy } from '@backpack/test-cluster/thrown-by'
 import type { Store, StoreOptions } from '../../../src/index.js'
 import { openStore } from '../../helpers/open-store.js'
 import { patientRedis, startRedis } from '../../helpers/redis-server.js'
-import { frozenDate } from '../../helpers/test-time.js'
+import { frozenDate, skippableTime } from '../../helpers/test-time.js'
 
 const all = { garbageRatioMin: 0.01 }
 const bodyOf = (text: string) => Buffer.alloc(5_000, `${text} `)
@@ -60,12 +60,12 @@ test.each(['table', 'redis'])(
 
 test('the space of photos in the trash is reclaimed after their retention time', async () => {
   const path = temporaryDirectory()
-  const advance = frozenDate()
-  const store = await changedStore({ path, keepDeletedMs: 2_000 })
+  const skip = skippableTime('clock')
+  const store = await changedStore({ path, keepDeletedMs: 3_600_000 })
   await store.put('20', bodyOf('20'))
   expect((await store.compact({ garbageRatioMin: 0.000_1 })).regainedBytes).toBeLessThan(6_000)
   expect(bytesOnDisk(path)).toBeGreaterThan(film.length)
-  advance(2_500)
+  await skip(3_610_000)
   await store.compact(all)
   expect(bytesOnDisk(path)).toBeLessThan(90_000)
   expect((await thrownBy(store.undelete('1'))).code).toBe('VERSION_GONE')
@@ -93,4 +93,29 @@ test('without a trash, compaction keeps nothing', async () => {
   await store.compact(all)
   expect(bytesOnDisk(path)).toBeLessThan(120_000)
   expect((await thrownBy(store.undelete('1'))).code).toBe('VERSION_GONE')
+})
+
+test.each([
+  ['is ahead during a restart', 0, 30],
+  ['was behind at the deletion', -30, 0],
+])('the trash stays for its real period if the clock %s', async (_when, daysAtDeletion, daysLater) => {
+  const dayMs = 86_400_000
+  const skip = skippableTime('clock')
+  const options = { path: temporaryDirectory(), keepDeletedMs: 7 * dayMs, standalone: true }
+  const startMs = Date.now()
+  vi.setSystemTime(startMs + 2 * daysAtDeletion * dayMs)
+  const store = await openStore(options)
+  for (const name of ['cat', 'dog']) await store.put(name, film)
+  vi.setSystemTime(startMs + daysAtDeletion * dayMs)
+  await store.delete('cat')
+  await store.delete('dog')
+  await store.close()
+
+  vi.setSystemTime(startMs + daysLater * dayMs)
+  const again = await openStore(options)
+  await again.compact(all)
+  await again.undelete('cat')
+  await skip(7.1 * dayMs)
+  await again.compact(all)
+  expect((await thrownBy(again.undelete('dog'))).code).toBe('VERSION_GONE')
 })

@@ -10,6 +10,7 @@ import {
 } from '@backpack/protocol'
 import { logFailure } from '@backpack/system'
 import assert from 'node:assert'
+import { checkedAgain, ifAuthorized } from '../../auth/authorize-again.js'
 import { addCorsHeaders, preflightResponse } from '../../auth/cors.js'
 import type { ResponseHeaders, ApiResponse, ApiRequest } from '../../common/messages.js'
 import { ApiError, apiStatuses } from '../../common/api-error.js'
@@ -86,6 +87,13 @@ async function read(
   { request, target }: { request: ImageRequest; target: Target },
 ): Promise<ApiResponse> {
   const claimed = checkReader(core, images.config, request, target)
+  const authorize = checkedAgain(core, () => {
+    if (checkReader(core, images.config, request, target).right !== claimed.right)
+      throw new ClusterError(
+        'COORDINATOR_BUSY',
+        'The access to the photo has changed during the read: try again',
+      )
+  })
   const reading = claimed.confirm === undefined ? claimed : await claimed.confirm()
   const parsed = parseRepeatedQuery(target)
   const requested = parseRequest(images.config, target, parsed)
@@ -118,7 +126,7 @@ async function read(
         : await serve(images, responseContext, choice && { choice, isStillThere })
     if (response === undefined) continue
     Object.assign(response.headers, ignoredHeader(target, parsed, asked?.ignored))
-    return response
+    return ifAuthorized(response, authorize)
   }
   throw new ClusterError(
     'COORDINATOR_BUSY',

@@ -153,6 +153,8 @@ async function copyFrom<Stored extends Copy>(
   // The body can fail before the upload reads it. The upload still learns of that.
   open.body.on('error', () => undefined)
   try {
+    // The read may have shown that the configuration has changed.
+    checkRight(core.snapshot(), signature, source.bucket, 'getObject', source.key)
     if (isUnchanged(open.photo, request.headers, `${copySourceHeader}-`)) throw conditionFailed()
     return await store(open)
   } finally {

@@ -64,4 +64,6 @@ export interface VersionCopy {
   readonly hint: string | undefined
   /** How long the node retains replaced versions. Undefined: until their space is reclaimed. */
   readonly keepDeletedMs: number | undefined
+  /** The node retains what was replaced after this time, even if the clock says that its period is over. */
+  readonly dueUntilMs?: number | undefined
 }

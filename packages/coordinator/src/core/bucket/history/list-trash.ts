@@ -30,9 +30,10 @@ export function trashOf({ name, versions }: ObjectHistory, nowMs: number): Trash
     const isRetagged = !next.isDeletion && next.version.startsWith(version.slice(0, 12))
     if (isRetagged && (next.photo ?? photo).checksum === photo.checksum) continue
     const keepMs = Math.max(...copies.map(({ keepDeletedMs }) => keepDeletedMs ?? 0))
-    const restorableUntilMs = keepMs === 0 ? undefined : next.writtenAtMs + keepMs
-    // It is still on disk only because its volume has not been compacted yet.
-    if (restorableUntilMs !== undefined && restorableUntilMs <= nowMs) continue
+    const isOver = keepMs > 0 && next.writtenAtMs + keepMs <= nowMs
+    // Such a version is still on disk only because its volume has not been compacted yet, unless the clock has jumped.
+    if (isOver && copies.every(({ dueUntilMs = nowMs }) => next.writtenAtMs <= dueUntilMs)) continue
+    const restorableUntilMs = keepMs === 0 || isOver ? undefined : next.writtenAtMs + keepMs
     const { sizeBytes, modifiedAtMs } = photo
     const replacement = { replacedAtMs: next.writtenAtMs, deleted: next.isDeletion, restorableUntilMs }
     entries.push({ name, version, sizeBytes, modifiedAtMs, ...replacement })

@@ -15,6 +15,7 @@ export interface NodeVersions extends NameHistory {
   readonly node: ServerNode
   readonly shardId: string
   readonly keepDeletedMs: number | undefined
+  readonly dueUntilMs?: number | undefined
 }
 
 export interface MergeOptions {
@@ -100,11 +101,12 @@ function versionOf(name: string, all: readonly [Copy, ...Copy[]], isCurrent: boo
     isDeletion,
     photo: first && blob && photoOf(name, first.source.shardId, blob),
     pointer: blob && pointerIn(blob),
-    copies: readable.map(({ source: { node, name, keepDeletedMs }, blob }) => ({
+    copies: readable.map(({ source: { node, name, keepDeletedMs, dueUntilMs }, blob }) => ({
       node,
       name,
       hint: blob?.hint,
       keepDeletedMs,
+      dueUntilMs,
     })),
     precedesGap: false,
   }

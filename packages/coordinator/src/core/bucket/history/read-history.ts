@@ -237,6 +237,7 @@ class MergedHistory implements History {
         node,
         shardId: shard.id,
         keepDeletedMs: page?.keepDeletedMs,
+        dueUntilMs: page?.dueUntilMs,
       }
     })
     const object = mergeVersions(sources, {

@@ -6,9 +6,9 @@
 // name now has version 8, which does not use it. Without such evidence the upload is an orphan, which only an operator's command
 // removes. See docs/design/protocol.md#when-data-may-be-deleted.
 import { msOfVersion } from '@backpack/protocol'
-import { requireComplete } from '../../consistency/completeness.js'
+import { requireCaughtUp, requireComplete } from '../../consistency/completeness.js'
 import { type BucketWriteScope, folderOfUpload, storedNameOf } from '../objects/bucket-scope.js'
-import { requireEveryNode } from '../../consistency/query-shards.js'
+import { requireEveryNode, requireEveryShard } from '../../consistency/query-shards.js'
 import type { UploadAddress } from '../objects/bucket.js'
 import { findName, isLive, type LiveNeedle, type Needle } from '../../consistency/find-name.js'
 import { walkNames } from '../objects/list-names.js'
@@ -26,6 +26,8 @@ export interface KnownUpload {
   readonly replaced?: string | undefined
   /** The version that an undelete gave its list before it failed to restore the photo. */
   readonly listVersion?: string | undefined
+  /** An erasure deadline cannot wait for a node or for the clock. Only the verdict 'replaced' is reliable then. */
+  readonly isUrgent?: boolean | undefined
 }
 
 export type Verdict = { readonly name: string | undefined } & (
@@ -60,6 +62,7 @@ interface Evidence {
 
 /** Throws NODES_AWAY while a node of the bucket is unreachable, and like requireComplete(). */
 export async function judgeUpload(scope: BucketWriteScope, known: KnownUpload): Promise<Verdict> {
+  if (known.isUrgent === true) return findVerdict(scope, known)
   await requireComplete(scope, 'part cleanup')
   const verdict = await findVerdict(scope, known)
   // A clock may have jumped meanwhile, or a node may have been replaced.
@@ -70,16 +73,16 @@ export async function judgeUpload(scope: BucketWriteScope, known: KnownUpload): 
 async function findVerdict(scope: BucketWriteScope, known: KnownUpload): Promise<Verdict> {
   const { uploadId } = known
   const { partUploadMs, partsGraceMs } = scope.context.limits
-  const folder = await readFolder(scope, uploadId)
+  const folder = await readFolder(scope, known)
   const [anyId] = folder.keys()
   const name = known.name ?? (anyId && (await readMarker(scope, uploadId, anyId))?.name)
   const isOld = Date.now() > msOfVersion(uploadId) + partUploadMs + partsGraceMs
   if (name === undefined) return { name, kind: isOld ? 'orphan' : 'recent' }
   const upload = { ...known, name }
-  const record = await findSurely(scope, recordNameOf(scope, upload))
+  const record = await findSurely(scope, recordNameOf(scope, upload), known)
   if (isLive(record)) return { name, kind: 'open' }
   const evidence = { upload, folder, record }
-  const newest = await findSurely(scope, storedNameOf(scope, name))
+  const newest = await findSurely(scope, storedNameOf(scope, name), known)
   if (isLive(newest) && pointerIn(newest.blob)?.uploadId === uploadId) return usedBy(scope, evidence, newest)
   const version = newest && (await replacedVersion(scope, evidence, newest))
   if (version !== undefined) return { name, kind: 'replaced', version }
@@ -87,10 +90,11 @@ async function findVerdict(scope: BucketWriteScope, known: KnownUpload): Promise
   return { name, kind: isOld ? 'orphan' : 'recent' }
 }
 
-async function readFolder(scope: BucketWriteScope, uploadId: string): Promise<Folder> {
+async function readFolder(scope: BucketWriteScope, { uploadId, isUrgent }: KnownUpload): Promise<Folder> {
   const prefix = folderOfUpload(scope, uploadId)
   const folder = new Map<string, string>()
-  for await (const { name, blob } of walkNames(scope, { prefix: prefix + listPrefix, needs: 'every node' }))
+  const needs = isUrgent === true ? 'every shard' : 'every node'
+  for await (const { name, blob } of walkNames(scope, { prefix: prefix + listPrefix, needs }))
     if (blob !== undefined) folder.set(name.slice(prefix.length), blob.version)
   return folder
 }
@@ -120,7 +124,7 @@ async function usedBy(
 /** The last version of the upload's photo, if `newest` proves that it is gone. */
 async function replacedVersion(
   scope: BucketWriteScope,
-  { upload: { uploadId, replaced, listVersion = '' }, folder }: Evidence,
+  { upload: { uploadId, replaced, listVersion = '', isUrgent }, folder }: Evidence,
   newest: Needle,
 ): Promise<string | undefined> {
   const marked = [...folder.keys()].filter((id) => id.startsWith(completedPrefix))
@@ -134,6 +138,7 @@ async function replacedVersion(
   if (newest.version > version && (isLive(newest) || msOfVersion(newest.version) > msOfVersion(version)))
     return version
   // An expired needle keeps its version. The clock of its store alone proves nothing.
+  if (isUrgent === true && !scope.context.clock.agrees) return undefined
   const marker = await readMarker(scope, uploadId, completedPrefix + version)
   return !isLive(newest) && (marker?.expiresAtMs ?? Number.POSITIVE_INFINITY) < Date.now()
     ? version
@@ -151,7 +156,7 @@ async function replacedVersion(
 async function isAbandoned(scope: BucketWriteScope, { upload, folder, record }: Evidence): Promise<boolean> {
   // A coordinator of 1.1.0 completes an upload without removing the marker, but it writes a list.
   if (record === undefined || listsIn(folder).length > 0) return false
-  const begun = await findSurely(scope, folderOfUpload(scope, upload.uploadId) + begunMarker)
+  const begun = await findSurely(scope, folderOfUpload(scope, upload.uploadId) + begunMarker, upload)
   // An upload that began under 1.1.0 has no marker. An intent to complete it would have left a tombstone beside its record.
   if (begun === undefined) return upload.isAborted === true
   if (!isLive(begun) || begun.shard.id !== record.shard.id) return false
@@ -162,8 +167,18 @@ async function isAbandoned(scope: BucketWriteScope, { upload, folder, record }: 
   return Date.now() > expiresAtMs + scope.context.limits.partsGraceMs
 }
 
-async function findSurely(scope: BucketWriteScope, name: string): Promise<Needle | undefined> {
+async function findSurely(
+  scope: BucketWriteScope,
+  name: string,
+  { isUrgent }: KnownUpload,
+): Promise<Needle | undefined> {
   const lookup = await findName(scope, name)
-  requireEveryNode(lookup)
+  if (isUrgent === true) {
+    requireEveryShard(lookup)
+    await requireCaughtUp(
+      scope,
+      lookup.responses.map(({ node }) => node),
+    )
+  } else requireEveryNode(lookup)
   return lookup.newest
 }

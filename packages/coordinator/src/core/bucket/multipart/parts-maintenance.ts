@@ -1,7 +1,11 @@
 // Decides when parts are checked: some minutes after their photo or upload is gone, and in a slow sweep. The sweep finds what was
 // abandoned, has expired, or was forgotten because a coordinator stopped. It also counts the orphans, which only a command removes.
+//
+// The stores erase a part only some time after it was removed, so with an erasure period all of this must happen within a fraction of
+// that period. A further search then goes through all uploads, and waits neither for a node that is down nor for the clock.
 import type { PeriodicJob } from '@backpack/system'
-import { codeOf, formatVersion, msOfVersion } from '@backpack/protocol'
+import { codeOf, effectiveRetention, formatVersion, msOfVersion } from '@backpack/protocol'
+import { pMapIterable } from 'p-map'
 import { requireComplete } from '../../consistency/completeness.js'
 import type { CoreContext, PartsOwner } from '../../core-context.js'
 import type { BucketWriteContext, BucketWriteScope } from '../objects/bucket-scope.js'
@@ -9,18 +13,22 @@ import type { KnownUpload, Verdict } from './judge-upload.js'
 import { removeUnusedParts, uploadIdsOf } from './remove-parts.js'
 import { markCompleted } from './upload-markers.js'
 
-type MaintenanceContext = BucketWriteContext & Pick<CoreContext, 'orphanedUploads'>
+type MaintenanceContext = BucketWriteContext & Pick<CoreContext, 'orphanedUploads' | 'nodeStats'>
 
 const waitingMax = 100_000
 const triesMax = 12
 /** A sweep rechecks at most this many multipart photos that earlier sweeps have seen. */
 const revisitedMax = 20_000
 const ticksPerGrace = 5
+/** Fractions of the time between the end of the retention and the erasure deadline. The stores leave three eighths of it unused. */
+const erasureRatios = { grace: 1 / 16, searchEvery: 1 / 8, overdue: 5 / 16 }
+const tickMsMin = 50
+const searchedAtOnce = 8
 
 interface Waiting extends KnownUpload {
   readonly bucket: string
   /** On the clock of performance.now(). */
-  readonly dueAtMs: number
+  readonly releasedAtMs: number
   readonly tries: number
 }
 
@@ -40,6 +48,10 @@ export class PartsMaintenance {
   readonly #progress = new Map<string, Progress>()
   readonly #job: PeriodicJob
   #sweptAtMs = performance.now()
+  /** The search for parts that must be erased: when it last began, and when the last one began that has reached its end. */
+  #searchedAtMs = Number.NEGATIVE_INFINITY
+  #completeAtMs = performance.now()
+  readonly #search: PeriodicJob
 
   constructor(context: MaintenanceContext) {
     this.#context = context
@@ -49,6 +61,23 @@ export class PartsMaintenance {
       everyMs: context.limits.partsGraceMs / ticksPerGrace,
       run: () => this.#run(),
     })
+    this.#search = context.jobs.start({
+      name: 'part-erasure',
+      failure: 'the parts of deleted objects may be erased too late',
+      run: () => this.#searchAll(),
+    })
+  }
+
+  /** Whether parts may outlast the erasure period of their object. Only the leader knows. */
+  get isOverdue(): boolean {
+    return performance.now() - this.#completeAtMs > erasureRatios.overdue * this.#erasureMs
+  }
+
+  /** Call it after each poll of the stores, which report their erasure periods. */
+  noteRound(): void {
+    const erasureMs = this.#erasureMs
+    if (erasureMs === Infinity || !this.#context.leadership.isLeader) this.#completeAtMs = performance.now()
+    else if (!this.#search.status.running) this.#search.runWithin(this.#searchDueInMs)
   }
 
   release(owner: PartsOwner): void {
@@ -56,19 +85,70 @@ export class PartsMaintenance {
   }
 
   /** Idempotent. */
-  close(): Promise<void> {
-    return this.#job.close()
+  async close(): Promise<void> {
+    await Promise.all([this.#job.close(), this.#search.close()])
   }
 
-  #enqueue(upload: Omit<Waiting, 'dueAtMs'>): void {
-    const dueAtMs = performance.now() + this.#context.limits.partsGraceMs
-    if (this.#waiting.length < waitingMax && upload.tries < triesMax)
-      this.#waiting.push({ ...upload, dueAtMs })
+  /** The shortest time that a store has between the end of its retention and its erasure deadline. Infinity if none erases. */
+  get #erasureMs(): number {
+    const { watch, nodeStats } = this.#context
+    const ofStores = [...watch.snapshot.servers.keys()].map((id) => nodeStats.of(id)?.retention)
+    const periods = [effectiveRetention(watch.snapshot.retention), ...ofStores]
+    return Math.min(...periods.map((each) => (each?.eraseAfterMs ?? Infinity) - (each?.keepDeletedMs ?? 0)))
+  }
+
+  get #graceMs(): number {
+    return Math.min(this.#context.limits.partsGraceMs, erasureRatios.grace * this.#erasureMs)
+  }
+
+  get #searchDueInMs(): number {
+    const everyMs = Math.min(
+      this.#context.limits.partsSweepEveryMs,
+      erasureRatios.searchEvery * this.#erasureMs,
+    )
+    return Math.max(tickMsMin, this.#searchedAtMs + everyMs - performance.now())
+  }
+
+  #enqueue(upload: Omit<Waiting, 'releasedAtMs'>): void {
+    if (this.#waiting.length >= waitingMax || upload.tries >= triesMax) return
+    this.#waiting.push({ ...upload, releasedAtMs: performance.now() })
+    if (this.#erasureMs !== Infinity) this.#runWhenDue()
+  }
+
+  #runWhenDue(): void {
+    const [first] = this.#waiting
+    if (first !== undefined)
+      this.#job.runWithin(Math.max(tickMsMin, first.releasedAtMs + this.#graceMs - performance.now()))
+  }
+
+  async #searchAll(): Promise<'skipped' | void> {
+    const context = this.#context
+    if (this.#erasureMs === Infinity || !context.leadership.isLeader) return 'skipped'
+    const startedAtMs = (this.#searchedAtMs = performance.now())
+    let isComplete = true
+    const onFailure = (err: unknown) => {
+      if (codeOf(err) === 'BUCKET_UNKNOWN' || this.#search.signal.aborted) return
+      isComplete = false
+      this.#search.noteFailure(err)
+    }
+    for (const bucketName of context.watch.snapshot.buckets.keys())
+      await this.#searchBucket({ context, bucketName }, onFailure).catch(onFailure)
+    if (isComplete) this.#completeAtMs = startedAtMs
+    this.#search.runWithin(this.#searchDueInMs)
+  }
+
+  async #searchBucket(scope: BucketWriteScope, onFailure: (error: unknown) => void): Promise<void> {
+    const check = (uploadId: string) => this.#check(scope, { uploadId, isUrgent: true }).catch(onFailure)
+    for await (const _done of pMapIterable(uploadIdsOf(scope, '', 'every shard'), check, {
+      concurrency: searchedAtOnce,
+    }))
+      if (this.#search.signal.aborted) return
   }
 
   async #run(): Promise<'skipped' | void> {
     const context = this.#context
-    const due = this.#waiting.findLastIndex(({ dueAtMs }) => dueAtMs <= performance.now()) + 1
+    const dueUntilMs = performance.now() - this.#graceMs
+    const due = this.#waiting.findLastIndex(({ releasedAtMs }) => releasedAtMs <= dueUntilMs) + 1
     for (const upload of this.#waiting.splice(0, due)) {
       if (this.#job.signal.aborted) return
       const isDone = await this.#check({ context, bucketName: upload.bucket }, upload).then(
@@ -77,6 +157,7 @@ export class PartsMaintenance {
       )
       if (!isDone) this.#enqueue({ ...upload, tries: upload.tries + 1 })
     }
+    if (this.#erasureMs !== Infinity) this.#runWhenDue()
     const { buckets } = context.watch.snapshot
     for (const name of this.#progress.keys()) {
       if (this.#context.leadership.isLeader && buckets.has(name)) continue
@@ -94,13 +175,20 @@ export class PartsMaintenance {
   }
 
   async #check(scope: BucketWriteScope, upload: KnownUpload): Promise<Verdict['kind']> {
-    const { uploadId } = upload
+    const { uploadId, isUrgent } = upload
     const verdict = await removeUnusedParts(scope, upload)
     const { kind, name } = verdict
     if (name === undefined) return kind
     // The grace period begins now: a version does not tell when its needle was written.
     if (kind === 'replaced' && verdict.version !== upload.replaced)
-      this.release({ bucket: scope.bucketName, name, uploadId, replaced: verdict.version })
+      this.#enqueue({
+        bucket: scope.bucketName,
+        name,
+        uploadId,
+        replaced: verdict.version,
+        isUrgent,
+        tries: 0,
+      })
     // The photo was undeleted, its completion was interrupted, or 1.1.0 wrote it.
     if (kind === 'used' && !verdict.isMarked) {
       const { shard, version, blob } = verdict.photo

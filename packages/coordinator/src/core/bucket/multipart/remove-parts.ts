@@ -10,6 +10,7 @@ import { removeOlderCopies } from '../objects/remove-replaced.js'
 /** Returns the last verdict. Throws like judgeUpload(), and what locks, listings and deletes throw. */
 export function removeUnusedParts(scope: BucketWriteScope, upload: KnownUpload): Promise<Verdict> {
   return removeParts(scope, upload, (verdict, id) => {
+    if (upload.isUrgent === true && verdict.kind !== 'replaced') return false
     if (verdict.kind === 'used') return !verdict.ids.has(id)
     // Reads may be in flight until a grace period after this coordinator has seen the replacement.
     if (verdict.kind === 'replaced') return verdict.version === upload.replaced
@@ -56,10 +57,14 @@ export function lockParts(scope: BucketWriteScope, uploadId: string): Promise<Tr
   return lockName(scope, folderOfUpload(scope, uploadId))
 }
 
-/** The ids of the uploads that have a folder, oldest first. Throws NODES_AWAY unless all nodes respond. */
-export async function* uploadIdsOf(scope: BucketWriteScope, afterId = ''): AsyncGenerator<string> {
+/** The ids of the uploads that have a folder, oldest first. Throws NODES_AWAY unless it gets what it `needs`. */
+export async function* uploadIdsOf(
+  scope: BucketWriteScope,
+  afterId = '',
+  needs: 'every node' | 'every shard' = 'every node',
+): AsyncGenerator<string> {
   const prefix = prefixOf(scope, 'part')
   const after = afterId && folderOfUpload(scope, afterId)
-  for await (const { name } of walkNames(scope, { prefix, delimiter: '/', after, needs: 'every node' }))
+  for await (const { name } of walkNames(scope, { prefix, delimiter: '/', after, needs }))
     yield name.slice(prefix.length, -1)
 }

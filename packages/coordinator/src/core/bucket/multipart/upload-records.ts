@@ -105,6 +105,7 @@ export async function requireOpen(scope: BucketWriteScope, upload: UploadAddress
 export async function abortUpload(scope: BucketWriteScope, upload: UploadAddress): Promise<void> {
   const { name, uploadId } = upload
   const record = await requireOpen(scope, upload)
+  scope.requester?.authorize?.()
   await deleteBlob(scope, recordNameOf(scope, upload), record)
   scope.context.releaseParts({ bucket: scope.bucketName, name, uploadId, isAborted: true })
   await tryWriteMarker(scope, upload, { id: abortedMarker, shardId: record.shard.id })

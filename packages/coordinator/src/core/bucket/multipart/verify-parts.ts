@@ -122,7 +122,8 @@ function findList(scope: BucketScope, pointer: Pick<PartsPointer, 'uploadId' | '
   })
 }
 
-async function isWhole(scope: BucketScope, pointer: PartsPointer): Promise<boolean> {
+/** Whether the list and every part exist. Throws NODES_AWAY. */
+export async function isWhole(scope: BucketScope, pointer: PartsPointer): Promise<boolean> {
   const list = await findList(scope, pointer)
   if (list === undefined) return false
   const folder = folderOfUpload(scope, pointer.uploadId)

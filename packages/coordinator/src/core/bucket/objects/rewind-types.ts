@@ -7,6 +7,8 @@ export interface RewindOptions {
   readonly toMs: number
   /** Whether to delete the objects that did not exist at that time. It needs a history that is complete then. Default: no. */
   readonly deleteNewer?: boolean | undefined
+  /** Whether to restore the objects that were created after that time and deleted since, each with its last version. Default: no. */
+  readonly restoreNewer?: boolean | undefined
   /** Whether an object that would be `unknown` gets its newest surviving version from before that time. Default: no. */
   readonly includeUncertain?: boolean | undefined
   readonly signal?: AbortSignal | undefined
@@ -25,7 +27,7 @@ export interface RewindCallbacks {
  * How many objects have each outcome. A name that had no object at the time, and has none now, is not counted. An object whose expiry has passed by now counts as none.
  */
 export interface RewindCounts {
-  /** They were deleted since, and come back. */
+  /** They were deleted since, and come back. A rewind from a backup also restores those that are damaged. */
   readonly restored: number
   /** They were overwritten or tagged since, and get their earlier content and metadata. */
   readonly reverted: number
@@ -60,6 +62,8 @@ export interface RewindSpace {
 /** What a rewind would do, or has done. The space is always that of the plan, summed over the shards of the bucket. */
 export interface RewindReport extends RewindCounts, RewindSpace {
   readonly toMs: number
+  /** How many objects were created after the time and deleted since. They stay deleted, unless `restoreNewer` is set. */
+  readonly newerDeleted: number
   /** When the call began, by the clock of versions. A rewind to this time undoes the rewind. */
   readonly startedAtMs: number
   /** The history is complete from this time on. Undefined if it is not known to be complete at any time. */

@@ -61,7 +61,7 @@ export async function applyChanges(scope: BucketWriteScope, changes: Changes, ru
       const { earlier } = change
       const outcome = decideObject(change, run)
       if (!isWrite(outcome)) {
-        tally.add(change.name, outcome)
+        tally.addChange(change, outcome)
       } else if (typeof earlier !== 'string' && earlier.pointer !== undefined) {
         multiparts.set(earlier.pointer.uploadId, change as MultipartRestoration)
         if (multiparts.size === multipartBatchMax) await restoreMultiparts()
@@ -92,7 +92,7 @@ async function attempt(
     try {
       await whileOpen(scope, write)
       if (typeof earlier === 'string') return 'deleted'
-      return current.isDeletion ? 'restored' : 'reverted'
+      return current.isDeletion || current.isDamaged === true ? 'restored' : 'reverted'
     } catch (error) {
       signal?.throwIfAborted()
       if (codeOf(error) === 'PRECONDITION_FAILED') return 'skipped'

@@ -9,6 +9,8 @@ import type { Change } from './rewind-source.js'
 export interface RewindRules extends Pick<RewindOptions, 'deleteNewer' | 'includeUncertain'> {
   /** Taken from the version clock when the rewind began. */
   readonly startVersion: string
+  /** Whether this time is too far ahead for a write of the present. It then comes from a wrong clock. */
+  readonly isAhead?: ((timeMs: number) => boolean) | undefined
 }
 
 /** Undefined if the name had no object then, and has none now. */
@@ -18,7 +20,9 @@ export function decideObject(change: Change, rules: RewindRules): RewindOutcome 
   // write cannot protect them, because it accepts the version on that page.
   const { version, writtenAtMs } = change.current
   const isAfterStart = version > rules.startVersion || writtenAtMs > msOfVersion(rules.startVersion)
-  const stays = isAfterStart || change.isProtected === true
+  // A clock that was ahead has dated it. That is reason enough to repair it, but does not show that it is newer.
+  const isMisdated = rules.isAhead?.(writtenAtMs) === true && outcome !== 'deleted'
+  const stays = (isAfterStart && !isMisdated) || change.isProtected === true
   return stays && (isWrite(outcome) || outcome === 'unknown') ? 'skipped' : outcome
 }
 
@@ -36,7 +40,7 @@ function outcomeAtRest(
     if (current.isDeletion) return undefined
     return deleteNewer === true ? 'deleted' : 'newer'
   }
-  if (current.isDeletion) return 'restored'
+  if (current.isDeletion || current.isDamaged === true) return 'restored'
   if (current.photo === undefined || !isSame(current.photo, earlier.photo)) return 'reverted'
   // A rewind that was killed may have reached only one node, and queued no copy for the others.
   return current.lacksCopy && isRewoundTo(current.photo, earlier.photo) ? 'reverted' : 'unchanged'
@@ -51,7 +55,7 @@ export function isRewoundTo(photo: Photo, earlier: Photo): boolean {
  * Compares all but the date. Size and CRC-32 are easy to forge, so the ETag for S3 must match too: it is an MD5, or it was kept from the
  * very same bytes.
  */
-function isSame(one: Photo, other: Photo): boolean {
+export function isSame(one: Photo, other: Photo): boolean {
   return (
     one.sizeBytes === other.sizeBytes &&
     one.checksum === other.checksum &&

@@ -60,17 +60,19 @@ export function historySource(
 
 function changeOf(
   scope: BucketWriteScope,
-  { name, versions: [newest], earlier, isComplete }: ObjectHistory,
+  { name, versions, earlier, isComplete }: ObjectHistory,
   signal: AbortSignal | undefined,
 ): Change {
-  const { version, writtenAtMs, isDeletion, photo, pointer, copies } = newest
+  const { version, writtenAtMs, isDeletion, photo, pointer, copies } = versions[0]
+  const wasAbsent = earlier === undefined || earlier.isDeletion
+  const last = wasAbsent && isDeletion ? versions.find((each) => !each.isDeletion) : undefined
   const nodes = bucketOf(scope).shards.find(({ id }) => id === photo?.shardId)?.nodes ?? []
   const lacksCopy = copies.length < nodes.filter(scope.context.isUp).length
   return {
     name,
     current: { version, writtenAtMs, isDeletion, photo, pointer, lacksCopy },
-    earlier:
-      earlier === undefined || earlier.isDeletion ? 'absent' : (blobOf(scope, earlier, signal) ?? 'lost'),
+    earlier: wasAbsent ? 'absent' : (blobOf(scope, earlier, signal) ?? 'lost'),
+    newer: last && blobOf(scope, last, signal),
     isCertain: isComplete,
   }
 }

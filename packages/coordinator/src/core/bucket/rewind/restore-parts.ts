@@ -22,6 +22,7 @@ import { listPrefix, type PartList, parsePartList } from '../objects/part-list.j
 import { type PartsPointer, photoOf } from '../objects/photo-of.js'
 import { removeOlderCopies } from '../objects/remove-replaced.js'
 import { uploadToBucket } from '../objects/upload-to-bucket.js'
+import { isReadable } from './find-damage.js'
 import { requireUnchanged, type Restoration, writeEarlier } from './restore-object.js'
 import type { SourceBlob, SourceUpload } from './rewind-source.js'
 
@@ -55,8 +56,11 @@ export async function restoreMultipart(
   const lock = await lockParts(scope, uploadId)
   try {
     requireUnchanged(object, await lookUp())
-    const find = (id: string) =>
-      findBlob(scope, { upload, id, isInUse: current.pointer?.uploadId === uploadId })
+    const find = async (id: string): Promise<FoundBlob> => {
+      const blob = await findBlob(scope, { upload, id, isInUse: current.pointer?.uploadId === uploadId })
+      const saved = current.isDamaged === true && blob.isInPlace ? upload.blobs.get(id) : undefined
+      return saved === undefined || (await isReadable(blob.open)) ? blob : { ...saved, isInPlace: false }
+    }
     const list = await readList(await find(listPrefix + earlier.pointer.listId))
     const found = []
     for (const part of list.parts) found.push({ part, blob: await find(part.id) })

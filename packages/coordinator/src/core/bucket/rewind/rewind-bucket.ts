@@ -29,16 +29,22 @@ interface Rewind extends RewindOptions, RewindRules {
 const callbackSchema = z.custom((value) => typeof value === 'function', 'must be a function').optional()
 
 /** A misspelt `prefix` must not rewind the whole bucket, so unknown options are refused. */
-const optionsSchema = z.strictObject({
-  prefix: textSchema,
-  toMs: z.int().min(0),
-  deleteNewer: z.boolean().optional(),
-  includeUncertain: z.boolean().optional(),
-  signal: z.instanceof(AbortSignal).optional(),
-  onObject: callbackSchema,
-  onPlan: callbackSchema,
-  onProgress: callbackSchema,
-})
+const optionsSchema = z
+  .strictObject({
+    prefix: textSchema,
+    toMs: z.int().min(0),
+    deleteNewer: z.boolean().optional(),
+    restoreNewer: z.boolean().optional(),
+    includeUncertain: z.boolean().optional(),
+    signal: z.instanceof(AbortSignal).optional(),
+    onObject: callbackSchema,
+    onPlan: callbackSchema,
+    onProgress: callbackSchema,
+  })
+  .refine(
+    ({ deleteNewer, restoreNewer }) => !(deleteNewer && restoreNewer),
+    'deleteNewer and restoreNewer exclude each other',
+  )
 
 /** See Bucket.planRewind(). */
 export async function planRewind(
@@ -81,7 +87,8 @@ async function begin(
   const { toMs } = parseOptions(optionsSchema, options, ClusterError)
   bucketOf(scope)
   const startVersion = await scope.context.versions.next()
-  if (toMs > Math.max(Date.now(), msOfVersion(startVersion)))
+  const { versions, limits } = scope.context
+  if (toMs > Math.max(Date.now(), msOfVersion(startVersion), (await versions.times()).latestMs))
     throw new ClusterError('INVALID_OPTIONS', 'The time of a rewind must not be in the future', {
       problems: ['toMs: must not be in the future'],
     })
@@ -91,7 +98,9 @@ async function begin(
   const shared = { ...options, signal }
   const source =
     typeof from === 'object' ? savedSource(scope, from, shared) : historySource(scope, shared, from)
-  return { ...shared, startVersion, source }
+  const isAhead = (timeMs: number) =>
+    timeMs > Math.max(versions.timeMs, msOfVersion(startVersion)) + limits.versionLeadMsMax
+  return { ...shared, startVersion, isAhead, source }
 }
 
 async function plan(scope: BucketWriteScope, rewind: Rewind): Promise<RewindReport> {
@@ -100,7 +109,7 @@ async function plan(scope: BucketWriteScope, rewind: Rewind): Promise<RewindRepo
   const budget = new SpaceBudget(scope)
   for await (const change of changes) {
     const outcome = decideObject(change, rewind)
-    tally.add(change.name, outcome)
+    tally.addChange(change, outcome)
     if (isWrite(outcome) && typeof change.earlier !== 'string') budget.add(change, change.earlier)
   }
   requireCompleteToDelete(rewind, changes)
@@ -111,7 +120,23 @@ async function readChanges(rewind: Rewind): Promise<Changes> {
   rewind.signal?.throwIfAborted()
   const changes = await rewind.source.changes()
   requireCompleteToDelete(rewind, changes)
-  return changes
+  return rewind.restoreNewer === true ? withNewer(changes) : changes
+}
+
+/** An object that was created and deleted after the time returns as if it had existed then. */
+function withNewer(changes: Changes): Changes {
+  return {
+    get completeSinceMs() {
+      return changes.completeSinceMs
+    },
+    get unchanged() {
+      return changes.unchanged
+    },
+    async *[Symbol.asyncIterator]() {
+      for await (const change of changes)
+        yield change.newer === undefined ? change : { ...change, earlier: change.newer, isCertain: true }
+    },
+  }
 }
 
 /** An object without a version from before the time may be newer, or its earlier versions may have been dropped. */
@@ -139,6 +164,7 @@ function reportOf(
   const { neededBytes, availableBytes, hasSpace, shards } = space
   return {
     toMs,
+    newerDeleted: tally.newerDeleted,
     startedAtMs: msOfVersion(startVersion),
     completeSinceMs: Number.isFinite(changes.completeSinceMs) ? changes.completeSinceMs : undefined,
     ...tally.counts,

@@ -24,6 +24,8 @@ export interface Change {
   readonly earlier: SourceBlob | 'absent' | 'lost'
   /** If false, `earlier` is only the newest state that has survived from before the time. */
   readonly isCertain: boolean
+  /** The last content of an object that was created after the time, and is deleted now. */
+  readonly newer?: SourceBlob | undefined
   /** Whether the current version must not be replaced, although it is older than the rewind. */
   readonly isProtected?: boolean | undefined
 }
@@ -38,6 +40,8 @@ export interface CurrentVersion {
   readonly pointer: PartsPointer | undefined
   /** Whether a node of its shard lacks it, although that node is up. */
   readonly lacksCopy: boolean
+  /** Whether it is listed, but cannot be read to its end. Only a rewind from a backup checks that. */
+  readonly isDamaged?: boolean | undefined
 }
 
 /** An object, a part or a part list. */

@@ -1,4 +1,5 @@
 import type { RewindObject, RewindOptions, RewindOutcome } from '../objects/rewind-types.js'
+import type { Change } from './rewind-source.js'
 
 const namesPerOutcomeMax = 20
 
@@ -14,6 +15,7 @@ export class RewindTally {
     unavailable: 0,
     skipped: 0,
   }
+  newerDeleted = 0
   readonly #sample: RewindObject[] = []
   readonly #onObject: RewindOptions['onObject']
 
@@ -25,6 +27,11 @@ export class RewindTally {
     return this.#sample.toSorted((one, other) =>
       Buffer.compare(Buffer.from(one.name), Buffer.from(other.name)),
     )
+  }
+
+  addChange({ name, newer }: Change, outcome: RewindOutcome | undefined): void {
+    if (outcome === undefined && newer !== undefined) this.newerDeleted++
+    this.add(name, outcome)
   }
 
   add(name: string, outcome: RewindOutcome | undefined): void {

@@ -71,7 +71,8 @@ function bytesToWrite({ name, current }: Change, { photo, pointer }: SourceBlob)
   const ownBytes = needleBytes + Buffer.byteLength(metadata)
   if (pointer === undefined) return ownBytes + photo.sizeBytes
   // Parts that no object uses count even if they are still there, because they may be removed at any moment.
-  const partsBytes = current.pointer?.uploadId === pointer.uploadId ? 0 : photo.sizeBytes
+  const partsBytes =
+    current.pointer?.uploadId === pointer.uploadId && current.isDamaged !== true ? 0 : photo.sizeBytes
   return ownBytes + uploadBytes + Math.ceil(partsBytes * (1 + partsRatio))
 }
 

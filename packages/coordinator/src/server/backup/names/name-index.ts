@@ -102,6 +102,13 @@ export class NameIndex {
     return [...files, ...this.#written.slice(writtenBefore)]
   }
 
+  /** The list of the state's vanished objects. If that is damaged, all of its objects have to stand in. */
+  async filesOfVanished(state: BackupContents): Promise<readonly IndexFile[]> {
+    const files = state.vanished?.indexes ?? []
+    const isIntact = (await this.#withHeaders(files)).length === files.length
+    return isIntact ? files : this.cover(state, state.indexes ?? [])
+  }
+
   /** Repeats `work`, which begins with cover(), whenever it meets a damaged file. */
   async repairing<Result>(work: () => Promise<Result>): Promise<Result> {
     for (let repairs = 0; ; repairs++) {

@@ -1,14 +1,13 @@
 // A bucket in a backup, as a rewind reads it.
-import { bucketsMapCodec, treePaths } from '@backpack/cluster-model'
 import { formatLocalTime } from '@backpack/command-line'
 import { crc32, formatChecksum, headersInLines, namespaceOf } from '@backpack/protocol'
 import { buffer } from 'node:stream/consumers'
 import { gone, type SavedBucket, type SavedVersion } from '../../../core/index.js'
 import { type BackupFiles, refuse, type SegmentFiles } from '../backup-internals.js'
-import { pickGeneration, readGenerations } from '../generations.js'
-import { type BackupContents, volumesOf } from '../manifest.js'
+import { byTime, pickGeneration, readGenerations } from '../generations.js'
+import { type BackupContents, bucketsOf, volumesOf } from '../manifest.js'
 import type { Target } from '../open-target.js'
-import type { IndexedNeedle } from './index-file.js'
+import type { IndexedNeedle, IndexFile } from './index-file.js'
 import { NameIndex } from './name-index.js'
 
 const bufferedBytesMax = 1024 * 1024
@@ -16,6 +15,7 @@ const bufferedBytesMax = 1024 * 1024
 export interface WantedBucket {
   readonly name: string
   readonly namespace: string
+  /** Infinity: the latest state, whatever its date is. */
   readonly toMs: number
   readonly signal: AbortSignal
   /** Called for each segment that must be read because the name index lacks it. */
@@ -30,7 +30,8 @@ export interface OpenSavedBucket extends SavedBucket {
 }
 
 /**
- * Reads the last generation until the time, and also the next one: that has the objects which were uploaded between the two times.
+ * Reads the last generation until the time, and the later ones: they have the objects which were uploaded between the two times. Of an
+ * earlier generation, only the objects count that have vanished from the server. The others were deleted, if the later ones lack them.
  * `work` is repeated if the index turns out to be damaged.
  */
 export async function withSavedBucket<Result>(
@@ -42,9 +43,12 @@ export async function withSavedBucket<Result>(
   const { generations, problems } = await readGenerations(target)
   const before = pickGeneration(generations, toMs)
   const createdAtMs = Date.parse(before.createdAt)
-  const next =
-    createdAtMs === toMs ? undefined : generations.findLast((each) => each.createdAtMs > toMs)?.contents
-  const states = next === undefined ? [before] : [before, next]
+  const intact = byTime(generations).flatMap(({ contents }) => contents ?? [])
+  const later = intact.filter(({ createdAt }) => Date.parse(createdAt) > toMs).reverse()
+  const held = intact.filter(
+    (state) => state !== before && !later.includes(state) && state.vanished !== undefined,
+  )
+  const states = [before, ...later, ...held]
   const namespace = namespaceIn(states, wanted)
   const segments = new target.internals.SegmentFiles(writingToMemory(target.files), { signal })
   const index = new NameIndex(segments, target.internals, wanted.onScan)
@@ -78,13 +82,21 @@ export async function withSavedBucket<Result>(
   }
   const isExact = createdAtMs === toMs && before.gaps.length + before.damage.length === 0
   return index.repairing(async () => {
-    const files = [...(await index.cover(before, before.indexes ?? []))]
-    if (next !== undefined) files.push(...(await index.cover(next, [...(next.indexes ?? []), ...files])))
+    const [files, ofObjects]: [IndexFile[], IndexFile[]] = [[], []]
+    for (const state of states) {
+      const own = await index.cover(state, [...(state.indexes ?? []), ...files])
+      files.push(...own)
+      ofObjects.push(...(held.includes(state) ? await index.filesOfVanished(state) : own))
+    }
     return work({
       ...{ namespace, createdAtMs, problems, completeSinceMs: isExact ? toMs : Infinity },
+      isLatest: toMs === Infinity,
       async *names(kind, prefix) {
         const start = namespaceOf({ namespace }, kind)
-        for await (const { name, needles } of index.names(files, start + prefix))
+        for await (const { name, needles } of index.names(
+          kind === 'photo' ? ofObjects : files,
+          start + prefix,
+        ))
           yield { name: name.slice(start.length), versions: needles.flatMap(versionOf) }
       },
     })
@@ -93,12 +105,7 @@ export async function withSavedBucket<Result>(
 
 /** The bucket with the same namespace, or else the one with the same name, as in the backup of another server. */
 function namespaceIn(states: readonly BackupContents[], { name, namespace }: WantedBucket): string {
-  const buckets = states.flatMap(({ model }) => {
-    const text = model[treePaths.bucketsMap]
-    const entries =
-      text === undefined ? [] : [...bucketsMapCodec.decode(treePaths.bucketsMap, Buffer.from(text))]
-    return entries.map(([each, entry]) => ({ name: each, namespace: entry.namespace ?? each }))
-  })
+  const buckets = states.flatMap(bucketsOf)
   const found =
     buckets.find((each) => each.namespace === namespace) ?? buckets.find((each) => each.name === name)
   return (

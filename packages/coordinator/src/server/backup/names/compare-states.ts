@@ -1,0 +1,121 @@
+// Compares two states of a backup by their name indexes. A deletion leaves a tombstone, so an object that is merely absent from the later
+// state, or has an older version there, has vanished: the server has lost it.
+import { namespaceInName, photoNamespacesPrefix } from '@backpack/protocol'
+import type { SegmentFiles } from '../backup-internals.js'
+import { type BackupContents, bucketsOf, segmentsOf, type Vanished } from '../manifest.js'
+import { encodeIndexFile, type IndexedNeedle, type IndexFile } from './index-file.js'
+import type { NameIndex } from './name-index.js'
+
+const needlesPerFileMax = 50_000
+const bucketsMax = 20
+/** The groups are the upload, and the part or list in its folder. Markers have a further dot. */
+const partPattern = /^-\/p\/[^/]+\/([^/]+)\/(?!list\.state\.)(.*)$/
+/** The needle of a multipart object is empty. The groups are its upload, its list, its size and its checksum. */
+const pointerPattern = /backpack-parts: (\S+) (\S+) (\d+) (.*)/
+
+export interface Comparison {
+  readonly before: number
+  readonly after: number
+  /** Objects of the earlier state that were deleted, or replaced by other bytes. Those that have expired by their own time do not count. */
+  readonly lost: number
+  readonly vanished: Vanished | undefined
+}
+
+export interface ComparedStates {
+  /** Both have their `indexes`. Those of the earlier state may list only some of its needles. */
+  readonly earlier: BackupContents | undefined
+  readonly later: BackupContents
+  /** Whether the needle may have been deleted, although no tombstone is left. */
+  readonly mayBeDeleted: (needle: IndexedNeedle) => boolean
+}
+
+/** Writes the list of what has vanished to `segments`. Throws DamagedIndex. */
+export async function compareStates(
+  { index, segments }: { readonly index: NameIndex; readonly segments: SegmentFiles },
+  { earlier, later, mayBeDeleted }: ComparedStates,
+): Promise<Comparison> {
+  const [ofEarlier, ofLater] = [earlier, later].map(
+    (state) => new Set(segmentsOf(state).map(({ sha256 }) => sha256)),
+  )
+  const nowSeconds = Date.now() / 1000
+  const ifLive = (needle: IndexedNeedle | undefined) =>
+    needle?.kind === 'blob' && (needle.expirySeconds === 0 || needle.expirySeconds > nowSeconds)
+      ? needle
+      : undefined
+  const counts = { before: 0, after: 0, lost: 0 }
+  const vanished = new VanishedList(segments)
+  /** The lists of the multipart objects of the later state, by upload. The names of objects come before those of parts. */
+  const lists = new Map<string, string>()
+  for await (const { name, needles } of index.names(
+    [...(earlier?.indexes ?? []), ...(later.indexes ?? [])],
+    '',
+  )) {
+    const newest = needles.find(({ segment }) => ofLater?.has(segment))
+    const [before, after] = [ifLive(needles.find(({ segment }) => ofEarlier?.has(segment))), ifLive(newest)]
+    const hasVanished =
+      before !== undefined && (newest?.version ?? '') < before.version && !mayBeDeleted(before)
+    if (name.startsWith('-/') && !name.startsWith(photoNamespacesPrefix)) {
+      const [, uploadId = '', id = ''] = (hasVanished && partPattern.exec(name)) || []
+      const isUsed = id.startsWith('list.') ? id === `list.${lists.get(uploadId)}` : lists.has(uploadId)
+      if (hasVanished && isUsed && after === undefined) await vanished.add(before, uploadId)
+      continue
+    }
+    const [, uploadId, listId] = pointerPattern.exec(after?.metadata ?? '') ?? []
+    if (uploadId !== undefined && listId !== undefined) lists.set(uploadId, listId)
+    if (after !== undefined) counts.after++
+    if (before === undefined) continue
+    counts.before++
+    if (hasVanished) await vanished.add(before, name)
+    else if (after === undefined || (after !== before && contentOf(after) !== contentOf(before)))
+      counts.lost++
+  }
+  return { ...counts, vanished: earlier && (await vanished.finish(earlier)) }
+}
+
+function contentOf({ sizeBytes, checksum, metadata }: IndexedNeedle): string {
+  return pointerPattern.exec(metadata)?.slice(3).join(' ') ?? `${sizeBytes} ${checksum}`
+}
+
+class VanishedList {
+  readonly #segments: SegmentFiles
+  readonly #indexes: IndexFile[] = []
+  readonly #namespaces = new Set<string | undefined>()
+  #needles: IndexedNeedle[] = []
+  #lastObject: string | undefined
+  #objects = 0
+  #sizeBytes = 0
+
+  constructor(segments: SegmentFiles) {
+    this.#segments = segments
+  }
+
+  /** `object` is the same for all parts of one upload. */
+  async add(needle: IndexedNeedle, object: string): Promise<void> {
+    if (object !== this.#lastObject) this.#objects++
+    this.#lastObject = object
+    this.#sizeBytes += Number(pointerPattern.exec(needle.metadata)?.[3] ?? needle.sizeBytes)
+    this.#namespaces.add(namespaceInName(needle.name))
+    if (this.#needles.push(needle) === needlesPerFileMax) await this.#flush()
+  }
+
+  async finish(state: BackupContents): Promise<Vanished | undefined> {
+    if (this.#objects === 0) return undefined
+    await this.#flush()
+    const buckets = bucketsOf(state).flatMap(({ name, namespace }) =>
+      this.#namespaces.has(namespace) ? name : [],
+    )
+    const figures = { objects: this.#objects, sizeBytes: this.#sizeBytes }
+    return { ...figures, buckets: buckets.slice(0, bucketsMax), indexes: this.#indexes }
+  }
+
+  async #flush(): Promise<void> {
+    const needles = this.#needles
+    if (needles.length === 0) return
+    this.#needles = []
+    const { bytes, headerBytes } = encodeIndexFile(
+      [...new Set(needles.map(({ segment }) => segment))],
+      needles,
+    )
+    this.#indexes.push({ ...(await this.#segments.addBytes(bytes)), headerBytes })
+  }
+}

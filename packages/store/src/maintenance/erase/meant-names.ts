@@ -1,0 +1,61 @@
+// Which stored names somebody may mean. People know an object by its URL, or by its bucket and key, and type that on another system than the
+// one that stored it. Pure.
+import { isBucketName, isNamespaceFor, namespaceInName } from '@backpack/protocol'
+
+export class MeantNames {
+  /** As given, percent-decoded, without the host, and with composed or decomposed accents. */
+  readonly #spellings: ReadonlySet<string>
+  /** What is left of the spellings without a bucket or shard in front. */
+  readonly #keys: readonly { readonly bucket: string; readonly key: string }[]
+  readonly #inShards: readonly string[]
+
+  constructor(text: string) {
+    const path = text.replace(/^(?:https?:\/\/[^/]*|s3:\/)\//, '')
+    const paths = [text, path.replace(/^\//, '')].flatMap((each) => [each, each.replace(/[?#].*/s, '')])
+    const plain = paths.flatMap((each) => [each, decoded(each), decoded(each.replaceAll('+', ' '))])
+    const spellings = plain.flatMap((each) => [each, each.normalize('NFC'), each.normalize('NFD')])
+    this.#spellings = new Set(spellings)
+    this.#inShards = spellings.flatMap((each) => /^\d+:(.+)/s.exec(each)?.[1] ?? [])
+    this.#keys = spellings.flatMap((each) => {
+      const [, bucket = '', key = ''] = /^([^/]+)\/(.+)/s.exec(each) ?? []
+      return isBucketName(bucket) ? { bucket, key } : []
+    })
+  }
+
+  /** A key without a bucket matches in every bucket. */
+  matches(storedName: string): boolean {
+    if (this.#spellings.has(storedName)) return true
+    const namespace = namespaceInName(storedName)
+    if (namespace === undefined) return this.#inShards.includes(storedName)
+    const prefix = `-/b/${namespace}/`
+    return storedName.startsWith(prefix) && this.matchesKey(namespace, storedName.slice(prefix.length))
+  }
+
+  matchesKey(namespace: string, key: string): boolean {
+    return (
+      this.#spellings.has(key) ||
+      this.#spellings.has(`-/b/${namespace}/${key}`) ||
+      this.#keys.some((each) => each.key === key && isNamespaceFor(each.bucket, namespace))
+    )
+  }
+
+  /** Whether the text names one object in a shard, or in a bucket with one of these namespaces. A folder or a pattern does not. */
+  namesObjectIn(namespaces: readonly string[], shards: readonly string[] | undefined): boolean {
+    const [text = ''] = this.#spellings
+    if (text.endsWith('/') || text.includes('*')) return false
+    const isInShard =
+      this.#inShards.length > 0 && (shards?.some((id) => new RegExp(`(?:^|/)${id}:`).test(text)) ?? true)
+    const isNamed = (namespace: string) =>
+      this.#keys.some(({ bucket }) => isNamespaceFor(bucket, namespace)) ||
+      [...this.#spellings].some((each) => namespaceInName(each) === namespace)
+    return isInShard || namespaces.some(isNamed)
+  }
+}
+
+function decoded(name: string): string {
+  try {
+    return decodeURIComponent(name)
+  } catch {
+    return name
+  }
+}
