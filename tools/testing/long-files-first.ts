@@ -4,6 +4,7 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node'
 /** The files that take the most wall time, according to the tables at the end of a run. */
 const longFiles = [
   'tools/test/install/',
+  '/faults/owner/',
   'test-cluster/test/upgrades/',
   '/faults/partitions.',
   '/faults/mutants-found.',

@@ -1,0 +1,31 @@
+// The model test of an owner's years: uploads, accidents and commands in generated orders. CONTRIBUTING.md says how to repeat a failure.
+import { faultCount } from '@backpack/test-cluster/fault-count'
+import { join } from 'node:path'
+import { afterAll, expect, test } from 'vitest'
+import { play } from './play.js'
+import { generate, shrink } from './sequences.js'
+import { Build } from './site.js'
+
+const { BACKPACK_TEST_SEED, BACKPACK_MODEL_BUILD, BACKPACK_MODEL_SEEDS, BACKPACK_MODEL_SHRINK_MS } =
+  process.env
+const build = new Build(BACKPACK_MODEL_BUILD ?? join(import.meta.dirname, '../../../../..'))
+const count = faultCount('sequences', { short: 10, full: 200 })
+const seeds =
+  BACKPACK_MODEL_SEEDS?.split(',').map(Number) ??
+  Array.from({ length: count }, (_, at) => Number(BACKPACK_TEST_SEED ?? 1) + at)
+
+afterAll(() => build.kill())
+
+test.each(seeds)('the sequence of seed %i loses nothing, recovers, erases and warns', async (seed) => {
+  const sequence = generate(seed)
+  let failure = await play(build, sequence)
+  const rule = failure?.message.split(':')[0]
+  const failsAlike = async (candidate: typeof sequence) => {
+    const found = await play(build, candidate)
+    if (found?.message.split(':')[0] !== rule) return false
+    failure = found
+    return true
+  }
+  if (failure !== undefined) await shrink(sequence, failsAlike, Number(BACKPACK_MODEL_SHRINK_MS ?? 180_000))
+  expect(failure?.message, `\n${failure?.transcript}\n`).toBeUndefined()
+})

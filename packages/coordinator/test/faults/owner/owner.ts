@@ -1,0 +1,312 @@
+// The steps of a sequence. Each does what an owner or an accident would do, and tells the reference.
+import { existsSync, readdirSync } from 'node:fs'
+import { Reference } from './reference.js'
+import type { Sequence, StepName } from './sequences.js'
+import { contentOf, type Disk, type Site, versionsIn } from './site.js'
+
+export const keys = ['a', 'b', 'c', 'd', 'e', 'f']
+/** Objects that never change. With them, a loss is too small for the protection against mass deletions. */
+const otherKeys = Array.from({ length: 30 }, (_, at) => `other-${at}`)
+
+/** What a step was allowed to destroy. */
+export type Permission = 'anything' | 'trash' | void
+
+/** The message begins with the rule that was broken. */
+export class Violation extends Error {}
+
+function pick<Item>(items: readonly Item[], choice: number): Item | undefined {
+  return items[choice % items.length]
+}
+
+export class Owner implements Record<StepName, (choice: number) => Promise<Permission>> {
+  readonly reference = new Reference()
+  readonly site: Site
+  /** The real time of the last backup of this server. */
+  backedUpAtMs: number | undefined
+  /** What the clock showed at each upload. */
+  readonly #times: string[] = []
+  #oldDirectory: string | undefined
+
+  constructor(site: Site) {
+    this.site = site
+  }
+
+  get usedTargets(): string[] {
+    return this.site.targets.filter(
+      (target) => existsSync(`${target}/backup.json`) && readdirSync(target).length > 1,
+    )
+  }
+
+  get #present(): Disk[] {
+    return this.site.disks.filter((disk) => !this.site.missing.includes(disk))
+  }
+
+  /** The disk that has the data directory fails only with its machine. */
+  get #fallible(): Disk[] {
+    return this.#present.filter(({ place }) => place !== this.site.directory)
+  }
+
+  async begin({ copies, shards }: Sequence): Promise<void> {
+    const { site } = this
+    await site.start({ disks: Array.from({ length: copies }, () => site.newDirectory('disk')) })
+    await site.admin('retention', '--keep-deleted', '7d')
+    await site.readDisks()
+    for (const key of [...otherKeys, ...keys.slice(0, 3)]) await this.#upload(key, false)
+    site.transcript.splice(
+      -otherKeys.length - 3,
+      otherKeys.length,
+      `# ${otherKeys.length} other objects are uploaded`,
+    )
+    if (shards === 1) return
+    await this.grow()
+    for (const key of ['grown-1', 'grown-2', 'grown-3']) await this.#upload(key, key === 'grown-3')
+  }
+
+  /** The version that a read returns, or else its status. */
+  async read(key: string): Promise<number | string> {
+    const { status, text } = await this.site.send('GET', key)
+    return status === 200 ? Number(/\d+/.exec(text)?.[0]) : `status ${status}`
+  }
+
+  async put(choice: number) {
+    if (!(await this.site.start())) return
+    await this.#upload(pick(keys, choice)!, choice % 5 < 2)
+    // A new name may go to another shard.
+    await this.#upload(`new-${this.reference.keyOf.length}`, choice % 7 === 0)
+    this.#times.push(new Date(this.site.realMs + this.site.clockErrorMs).toISOString())
+  }
+
+  async delete(choice: number) {
+    const key = pick(
+      keys.filter((each) => this.reference.live.has(each)),
+      choice,
+    )
+    if (key === undefined || !(await this.site.start())) return
+    const { status } = await this.site.send('DELETE', key)
+    this.#noteChange(`curl -X DELETE $url/photos/${key}`, status, key, undefined)
+  }
+
+  /** The other disks are mounted again. */
+  async unmount(choice: number) {
+    const disk = pick(this.#fallible, choice)
+    await this.site.mountAll()
+    if (disk) await this.site.unmount(disk)
+  }
+
+  mount() {
+    return this.site.mountAll()
+  }
+
+  async lose(choice: number): Promise<Permission> {
+    const disk = pick(this.#fallible, choice)
+    if (disk && this.site.missing.length === 0) await this.site.lose(disk)
+    return 'anything'
+  }
+
+  async snapshot(choice: number): Promise<Permission> {
+    const disk = pick(this.#fallible, choice >> 3)
+    if (disk) await this.site.snapshotOrRevert(disk)
+    return 'anything'
+  }
+
+  async rot(choice: number): Promise<Permission> {
+    const [disk, id] = [pick(this.#present, choice >> 3), this.reference.live.get(pick(keys, choice)!)]
+    if (disk && id !== undefined) await this.site.rot(disk, contentOf(id))
+    return 'anything'
+  }
+
+  kill() {
+    return this.site.stop({ kills: true })
+  }
+
+  stop() {
+    return this.site.stop()
+  }
+
+  clock(choice: number) {
+    return this.site.setClock(this.site.clockErrorMs === 0 ? pick([30, 30, -30], choice)! : 0)
+  }
+
+  wait(choice: number) {
+    return this.site.wait(pick([1, 2, 3, 8, 40], choice)!)
+  }
+
+  async backup() {
+    const { code } = await this.site.run('backup', this.site.directory, this.site.target, '--wait', '2s')
+    if (code === 0 || code === 3) this.backedUpAtMs = this.site.realMs
+  }
+
+  /** The machine is lost with all disks. */
+  async restore(): Promise<Permission> {
+    const { site } = this
+    if (!this.usedTargets.includes(site.target)) return
+    await site.stop()
+    const directory = site.newDirectory('data')
+    const { code } = await site.run('restore', site.target, directory, '--skip-damaged')
+    if (code !== 0 && code !== 3) throw new Violation('Recovery: the backup cannot be restored')
+    site.targets.push(site.newDirectory('backup'))
+    await this.#moveTo(directory)
+    return 'anything'
+  }
+
+  /** The machine is lost with all disks but one of each shard. */
+  async takeover(choice: number): Promise<Permission> {
+    const { site } = this
+    await site.stop()
+    await site.mountAll()
+    const shards = [...new Set(site.disks.map(({ shard }) => shard))]
+    const left = shards.flatMap(
+      (id) =>
+        pick(
+          this.#fallible.filter(({ shard }) => shard === id),
+          choice,
+        )?.place ?? [],
+    )
+    if (left.length < shards.length || (await site.run('takeover', ...left)).code !== 0) return
+    await this.#moveTo(left[0]!)
+    return 'anything'
+  }
+
+  /** The replaced machine boots, and its cron job runs. */
+  async oldServer() {
+    const { site } = this
+    const directory = this.#oldDirectory
+    if (directory === undefined) return
+    await site.stop()
+    await site.start({ directory })
+    await site.run('backup', directory, site.target, '--wait', '2s')
+    await site.stop()
+  }
+
+  async grow() {
+    const { site } = this
+    if (site.disks.length > 3) return
+    const copies = site.disks.filter(({ shard }) => shard === site.disks[0]?.shard)
+    await site.admin('grow', ...copies.map(() => site.newDirectory('disk')))
+    await site.readDisks()
+  }
+
+  async addDisk(choice: number) {
+    const { site } = this
+    if (site.disks.length > 3) return
+    await site.admin('disk', 'add', site.newDirectory('disk'), '--shard', pick(site.disks, choice)!.shard)
+    await site.readDisks()
+  }
+
+  async removeDisk(choice: number): Promise<Permission> {
+    const { stderr } = await this.site.admin('disk', 'remove', pick(this.site.disks, choice)!.place)
+    await this.site.readDisks()
+    if (/Warning: .*trash/.test(stderr)) return 'trash'
+  }
+
+  /** Prefers a missing disk. Only for one that is gone for good does the owner add --force. */
+  async replace(choice: number): Promise<Permission> {
+    const { site } = this
+    // Replacing a disk that works takes ten seconds.
+    if (site.missing.length === 0 && choice % 5 > 0) return
+    const { place } = pick(site.missing, choice) ?? pick(site.disks, choice)!
+    const isLost = site.missing.length > 0 && !existsSync(`${place}.unmounted`)
+    const args = ['disk', 'replace', place, site.newDirectory('disk')]
+    const { code, stderr } = await site.admin(...args)
+    if (code !== 0 && isLost) await site.admin(...args, '--force')
+    await site.readDisks()
+    if (/Warning: .*trash/.test(stderr)) return 'trash'
+  }
+
+  async retention(choice: number) {
+    const days = pick([2, 7, 30], choice)!
+    if ((await this.site.admin('retention', '--keep-deleted', `${days}d`)).code === 0)
+      this.reference.keepDays(days)
+  }
+
+  async emptyTrash() {
+    // It exits with 1 if a disk has not freed its space yet.
+    const { stdout } = await this.site.admin('trash', 'empty', 'photos', '--yes')
+    if (stdout.includes('Emptied the trash')) this.reference.trash.clear()
+  }
+
+  async listTrash() {
+    await this.site.admin('trash', 'list', 'photos')
+  }
+
+  async compact() {
+    await this.site.admin('compact', '--min-garbage', '0')
+  }
+
+  rewind(choice: number) {
+    return this.#rewind('--to', pick(this.#times, choice) ?? '1h')
+  }
+
+  async rewindFromBackup(choice: number) {
+    const target = this.usedTargets.at(-1)
+    if (target !== undefined)
+      await this.#rewind('--to', pick(['now', ...this.#times], choice)!, '--from-backup', target)
+  }
+
+  async erased(choice: number) {
+    const key = pick(keys, choice)!
+    const { site, reference } = this
+    const { code } = await site.run('erased', site.directory, `photos/${key}`)
+    const left = [...versionsIn(site.disks.map(({ place }) => place))].filter(
+      (id) => reference.keyOf[id] === key,
+    )
+    if (code !== 0 || left.length === 0 || !(await site.start())) return
+    const current = await this.read(key)
+    const old = left.filter((id) => id !== current)
+    if (old.length > 0)
+      throw new Violation(`Erasure: \`erased\` has certified ${key}, but version ${old.join()} is on a disk`)
+  }
+
+  /** The checks read the output. */
+  async status() {
+    await this.site.start()
+  }
+
+  /** Whatever a rewind changes was asked for. */
+  async #rewind(...args: string[]): Promise<void> {
+    const { site, reference } = this
+    if (!(await site.start())) return
+    const all = [...new Set(reference.keyOf)].filter((key) => !otherKeys.includes(key))
+    const before = await Promise.all(all.map((key) => this.read(key)))
+    await site.admin('rewind', 'photos', ...args, '--yes')
+    for (const [at, key] of all.entries()) {
+      const after = await this.read(key)
+      if (typeof after === 'number' && after !== before[at]) reference.change(key, after, site.realMs)
+    }
+  }
+
+  async #moveTo(directory: string): Promise<void> {
+    this.#oldDirectory = this.site.directory
+    this.site.directory = directory
+    this.backedUpAtMs = undefined
+    await this.site.readDisks()
+  }
+
+  async #upload(key: string, isMultipart: boolean): Promise<void> {
+    const id = this.reference.newVersion(key)
+    const body = contentOf(id)
+    const { status } = await (isMultipart ? this.#uploadInParts(key, body) : this.site.send('PUT', key, body))
+    this.#noteChange(
+      `curl -X PUT -d '${body}' $url/photos/${key}${isMultipart ? '  # multipart' : ''}`,
+      status,
+      key,
+      id,
+    )
+  }
+
+  async #uploadInParts(key: string, body: string): Promise<{ status: number }> {
+    const { site } = this
+    const uploadId = /<UploadId>(\w+)/.exec((await site.send('POST', `${key}?uploads`)).text)?.[1]
+    const { etag } = await site.send('PUT', `${key}?partNumber=1&uploadId=${uploadId}`, body)
+    const list = `<CompleteMultipartUpload><Part><PartNumber>1</PartNumber><ETag>${etag}</ETag></Part></CompleteMultipartUpload>`
+    const { status, text } = await site.send('POST', `${key}?uploadId=${uploadId}`, list)
+    return { status: text.includes('<Error>') ? Math.max(status, 400) : status }
+  }
+
+  #noteChange(command: string, status: number, key: string, id: number | undefined): void {
+    const hasSucceeded = status === 200 || status === 204
+    this.site.note(hasSucceeded ? command : `${command}  # status ${status}`)
+    if (hasSucceeded) this.reference.change(key, id, this.site.realMs)
+    else this.reference.uncertain.add(key)
+  }
+}

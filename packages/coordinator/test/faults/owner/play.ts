@@ -1,0 +1,147 @@
+// Plays a sequence, and checks the four rules: no last copy is removed, recovery brings back what exists, erasure happens, and a server that is
+// not safe is not called safe.
+import { mkdtempSync, realpathSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { keys, Owner, type Permission, Violation } from './owner.js'
+import type { Sequence } from './sequences.js'
+import { type Build, dayMs, Site, versionsIn } from './site.js'
+
+/** For what happens in the background. Only a failure takes this long. */
+const patienceMs = Number(process.env['BACKPACK_MODEL_PATIENCE_MS'] ?? 60_000)
+
+export interface Failure {
+  readonly message: string
+  readonly transcript: string
+}
+
+export async function play(build: Build, sequence: Sequence): Promise<Failure | undefined> {
+  const root = realpathSync(mkdtempSync(join(tmpdir(), 'backpack-model-')))
+  const site = new Site(build, root)
+  const owner = new Owner(site)
+  try {
+    await owner.begin(sequence)
+    for (const { name, choice } of sequence.steps) {
+      await keepingLastCopies(owner, () => owner[name](choice))
+      if (name === 'status') await checkWarnings(owner)
+    }
+    await checkWarnings(owner)
+    await checkRecovery(owner)
+    await checkErasure(owner)
+    return undefined
+  } catch (error) {
+    const message = error instanceof Violation ? error.message : `Test: ${(error as Error).stack}`
+    return { message, transcript: site.transcript.join('\n') }
+  } finally {
+    await site.stop()
+    rmSync(root, { recursive: true, force: true })
+  }
+}
+
+function survey({ site }: Owner) {
+  const onDisks = versionsIn(site.disks.map(({ place }) => place))
+  return { onDisks, anywhere: new Set([...onDisks, ...versionsIn(site.targets)]) }
+}
+
+async function keepingLastCopies(owner: Owner, step: () => Promise<Permission>): Promise<void> {
+  const { reference, site } = owner
+  const before = survey(owner)
+  const permission = await step()
+  if (permission === 'anything') return
+  const after = survey(owner)
+  for (const [key, id] of reference.live)
+    if (before.anywhere.has(id) && !after.anywhere.has(id) && !reference.uncertain.has(key))
+      throw new Violation(`Last copy: version ${id}, the current one of ${key}, is gone`)
+  if (permission === 'trash') return
+  for (const id of reference.retained(site.realMs))
+    if (before.onDisks.has(id) && !after.onDisks.has(id))
+      throw new Violation(`Trash: version ${id} of ${reference.keyOf[id]} is gone within its retention`)
+}
+
+/** `findFault` returns the message of a violation. */
+async function eventually(findFault: () => Promise<string | undefined> | string | undefined): Promise<void> {
+  const deadlineMs = performance.now() + patienceMs
+  for (let pauseMs = 100; ; pauseMs = Math.min(2 * pauseMs, 1_000)) {
+    const fault = await findFault()
+    if (fault === undefined) return
+    if (performance.now() > deadlineMs) throw new Violation(fault)
+    await sleep(pauseMs)
+  }
+}
+
+async function checkWarnings({ site, backedUpAtMs }: Owner): Promise<void> {
+  const isLate = site.clockErrorMs === 0 && site.realMs - (backedUpAtMs ?? site.realMs) > 1.9 * dayMs
+  const dangers = [
+    ...(site.missing.length > 0
+      ? [{ alarm: /NODE_DOWN|SHARD_/, finding: /missing|unreachable|not respond/i }]
+      : []),
+    ...(isLate ? [{ alarm: /BACKUP_LATE/, finding: /backup/ }] : []),
+  ]
+  if (dangers.length === 0 || !(await site.start())) return
+  const { length } = site.transcript
+  await eventually(async () => {
+    site.transcript.length = length
+    const { alarms } = JSON.parse((await site.admin('status', '--json')).stdout) as {
+      alarms: { code: string }[]
+    }
+    const { findings } = JSON.parse((await site.admin('doctor', '--json')).stdout) as {
+      findings: { state: string }[]
+    }
+    const warnings = JSON.stringify(findings.filter(({ state }) => state !== 'ok'))
+    const unreported = dangers.find(
+      ({ alarm, finding }) => !alarms.some(({ code }) => alarm.test(code)) || !finding.test(warnings),
+    )
+    return (
+      unreported &&
+      `Warning: \`status\` or \`doctor\` lacks ${unreported.alarm}: ${JSON.stringify(alarms)} ${warnings}`
+    )
+  })
+}
+
+/** Follows docs/operations/recovery.md. */
+async function checkRecovery(owner: Owner): Promise<void> {
+  const { site, reference } = owner
+  site.note('# The recovery')
+  await keepingLastCopies(owner, async () => {
+    await site.setClock(0)
+    await site.mountAll()
+  })
+  for (const _disk of site.missing) await keepingLastCopies(owner, () => owner.replace(0))
+  if (!(await site.start())) throw new Violation('Recovery: the server does not start')
+  const { anywhere } = survey(owner)
+  // It reads every object, so that the server knows all damage.
+  const findUnread = async () => {
+    const faults: string[] = []
+    for (const [key, id] of reference.live) {
+      const found = await owner.read(key)
+      if (found !== id && anywhere.has(id) && !reference.uncertain.has(key))
+        faults.push(`Recovery: version ${id} of ${key} still exists, but a read gets ${found}`)
+    }
+    return faults[0]
+  }
+  await keepingLastCopies(owner, async () => {
+    await site.admin('repair', '--watch')
+    if ((await findUnread()) === undefined) return
+    for (const target of owner.usedTargets.toReversed())
+      await site.admin('rewind', 'photos', '--to', 'now', '--from-backup', target, '--yes')
+    await eventually(findUnread)
+  })
+}
+
+async function checkErasure(owner: Owner): Promise<void> {
+  const { site, reference } = owner
+  site.note('# The erasure')
+  await site.admin('retention', '--keep-deleted', '0', '--erase-after', '2s')
+  const doomed = keys.slice(0, 3)
+  for (const key of doomed) {
+    const { status } = await site.send('DELETE', key)
+    site.note(`curl -X DELETE $url/photos/${key}  # status ${status}`)
+  }
+  await eventually(() => {
+    const left = [...survey(owner).onDisks].find((id) => doomed.includes(reference.keyOf[id]!))
+    return left === undefined
+      ? undefined
+      : `Erasure: version ${left} of ${reference.keyOf[left]} is still on a disk`
+  })
+}

@@ -1,0 +1,65 @@
+// Generates the steps of an owner's years from a seed, and shrinks a sequence that fails. Every step can follow every other.
+import { SeededRandom } from '@backpack/test-cluster/seeded-random'
+
+/** What happens on every day. Each sequence has uploads, and some of the others. */
+const routines = ['put', 'delete', 'backup', 'compact'] as const
+
+/** Each sequence takes its events from a few of these groups, because a fault needs the same few events in several orders. */
+const groups = [
+  ['unmount', 'unmount', 'replace'],
+  ['unmount', 'unmount', 'takeover'],
+  ['lose', 'replace'],
+  ['clock', 'clock', 'emptyTrash'],
+  ['clock', 'wait', 'listTrash', 'status'],
+  ['snapshot', 'snapshot', 'mount', 'replace'],
+  ['rot', 'kill', 'stop', 'erased'],
+  ['grow', 'addDisk', 'removeDisk', 'replace'],
+  ['restore', 'takeover', 'oldServer'],
+  ['rewind', 'rewindFromBackup', 'retention', 'wait'],
+] as const
+
+export type StepName = (typeof routines)[number] | (typeof groups)[number][number]
+
+export interface Step {
+  readonly name: StepName
+  /** Picks among the keys, disks or values that exist when the step runs. */
+  readonly choice: number
+}
+
+export interface Sequence {
+  readonly copies: number
+  readonly shards: number
+  readonly steps: readonly Step[]
+}
+
+export function generate(seed: number): Sequence {
+  const random = new SeededRandom(Math.imul(seed, 0x9e3779b1))
+  const events: StepName[] = [...groups[seed % groups.length]!]
+  while (random.chance(0.35)) events.push(...random.pick(groups))
+  const daily = routines.filter((name) => name === 'put' || random.chance(0.6))
+  const days = Array.from({ length: random.between(5, 9) }, () => [
+    ...daily.filter(() => random.chance(0.55)),
+    random.pick(events),
+  ])
+  const steps = [...days.flat(), ...daily].map((name) => ({ name, choice: random.between(0, 719) }))
+  // An accident is of interest if it leaves something: another copy, or at least another shard.
+  const copies = events.includes('unmount') || random.chance(events.includes('lose') ? 0.2 : 0.5) ? 2 : 1
+  const needsShard = copies === 1 && events.includes('lose')
+  return { copies, shards: needsShard || random.chance(0.25) ? 2 : 1, steps }
+}
+
+/** Removes steps for as long as the sequence still fails, and time remains. */
+export async function shrink(
+  sequence: Sequence,
+  fails: (candidate: Sequence) => Promise<boolean>,
+  withinMs: number,
+): Promise<void> {
+  const deadlineMs = performance.now() + withinMs
+  let { steps } = sequence
+  for (let size = steps.length >> 1; size > 0; size >>= 1) {
+    for (let end = steps.length; end > 0 && performance.now() < deadlineMs; end -= size) {
+      const fewer = [...steps.slice(0, Math.max(0, end - size)), ...steps.slice(end)]
+      if (await fails({ ...sequence, steps: fewer })) steps = fewer
+    }
+  }
+}

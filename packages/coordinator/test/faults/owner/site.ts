@@ -1,0 +1,243 @@
+// A server with its disks, backup targets and clock, and the accidents that befall them. It records all that happens as commands.
+import { runHosted } from '@backpack/test-cluster/command-host'
+import { LineProcess } from '@backpack/test-cluster/line-process'
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
+import { join, relative } from 'node:path'
+import { pathToFileURL } from 'node:url'
+
+export const dayMs = 86_400_000
+/** Only guards against a server that hangs. */
+const orderMsMax = 60_000
+
+export interface Disk {
+  readonly place: string
+  readonly shard: string
+}
+
+/** The programs of a checkout. One process runs its servers, one after the other. */
+export class Build {
+  readonly #workspace: string
+  #host: LineProcess | undefined
+
+  constructor(workspace: string) {
+    this.#workspace = workspace
+  }
+
+  get command(): string {
+    return join(this.#workspace, 'packages/store/bin/backpack.cjs')
+  }
+
+  async order(order: object): Promise<{ url?: string; error?: string }> {
+    const entry = pathToFileURL(join(this.#workspace, 'packages/coordinator/dist/server.js')).href
+    this.#host ??= new LineProcess(process.execPath, [join(import.meta.dirname, 'server-host.mjs'), entry])
+    const timer = setTimeout(() => void this.kill(), orderMsMax)
+    return this.#host.call<{ url?: string }>(order).finally(() => clearTimeout(timer))
+  }
+
+  async kill(): Promise<void> {
+    await this.#host?.end()
+    this.#host = undefined
+  }
+}
+
+export class Site {
+  readonly transcript: string[] = []
+  readonly targets: string[]
+  directory: string
+  disks: readonly Disk[] = []
+  /** Set while the server runs. */
+  url: string | undefined
+  /** How far the clock is ahead of the real time. */
+  clockErrorMs = 0
+  readonly #build: Build
+  readonly #root: string
+  #waitedMs = 0
+  #names = 0
+
+  constructor(build: Build, root: string) {
+    this.#build = build
+    this.#root = root
+    this.directory = this.newDirectory('data')
+    this.targets = [this.newDirectory('backup')]
+  }
+
+  get realMs(): number {
+    return Date.now() + this.#waitedMs
+  }
+
+  get target(): string {
+    return this.targets.at(-1)!
+  }
+
+  get missing(): Disk[] {
+    return this.disks.filter(({ place }) => !existsSync(join(place, 'store.json')))
+  }
+
+  get #env() {
+    return {
+      TEST_CLOCK_AHEAD_MS: String(this.#waitedMs + this.clockErrorMs),
+      TEST_UPTIME_AHEAD_MS: String(this.#waitedMs),
+    }
+  }
+
+  note(line: string): void {
+    this.transcript.push(line.replaceAll(`${this.#root}/`, ''))
+  }
+
+  newDirectory(kind: string): string {
+    const path = join(this.#root, `${kind}-${++this.#names}`)
+    mkdirSync(path)
+    return path
+  }
+
+  /** Returns whether the server runs. */
+  async start({
+    directory = this.directory,
+    disks,
+  }: {
+    directory?: string
+    disks?: string[]
+  } = {}): Promise<boolean> {
+    if (this.url !== undefined) return true
+    const store = { reserveBytes: 0, compactGraceMs: 0, durability: 'os' }
+    const { url, error } = await this.#build.order({ env: this.#env, start: { directory, disks, store } })
+    const options = (disks ?? []).map((disk) => ` --disk ${disk}`).join('')
+    this.note(`backpack start ${directory}${options} &${error === undefined ? '' : `  # ${error}`}`)
+    this.url = url
+    return url !== undefined
+  }
+
+  async stop({ kills = false } = {}): Promise<void> {
+    if (this.url === undefined) return
+    this.url = undefined
+    this.note(kills ? 'kill -KILL %1' : 'kill %1')
+    await (kills ? this.#build.kill() : this.#build.order({ stop: true }))
+  }
+
+  async run(...args: string[]) {
+    const result = await runHosted(this.#build.command, args, { env: this.#env })
+    const output = args.includes('--json') ? result.stderr : result.stdout + result.stderr
+    const comment = output
+      .trim()
+      .slice(0, 1_500)
+      .replaceAll(/^(?=.)/gm, '    # ')
+    this.note(`backpack ${args.join(' ')}  # exit code ${result.code}\n${comment}`.trim())
+    return result
+  }
+
+  /** Runs a command that takes --file. */
+  admin(...args: string[]) {
+    return this.run(...args, '--file', this.directory)
+  }
+
+  async readDisks(): Promise<void> {
+    const { stdout } = await this.admin('disk', 'list', '--json')
+    this.transcript.pop()
+    this.disks = (JSON.parse(stdout) as { disks: Disk[] }).disks
+  }
+
+  /** The status is 0 if there is no complete response. */
+  async send(method: string, path: string, body?: string) {
+    try {
+      const response = await fetch(`${this.url}/photos/${path}`, { method, ...(body && { body }) })
+      return { status: response.status, text: await response.text(), etag: response.headers.get('etag') }
+    } catch {
+      return { status: 0, text: '', etag: null }
+    }
+  }
+
+  async wait(days: number): Promise<void> {
+    this.#waitedMs += days * dayMs
+    this.note(`sleep ${days}d`)
+    await this.#build.order({ env: this.#env })
+  }
+
+  async setClock(errorDays: number): Promise<void> {
+    if (this.clockErrorMs === errorDays * dayMs) return
+    this.note(`date --set '${errorDays - this.clockErrorMs / dayMs} days'  # wrong by ${errorDays} days`)
+    this.clockErrorMs = errorDays * dayMs
+    await this.#build.order({ env: this.#env })
+  }
+
+  async unmount({ place }: Disk): Promise<void> {
+    await this.stop()
+    renameSync(place, `${place}.unmounted`)
+    mkdirSync(place)
+    this.note(`umount ${place}`)
+  }
+
+  async mountAll(): Promise<void> {
+    for (const { place } of this.disks.filter((disk) => existsSync(`${disk.place}.unmounted`))) {
+      await this.stop()
+      rmSync(place, { recursive: true })
+      renameSync(`${place}.unmounted`, place)
+      this.note(`mount ${place}`)
+    }
+  }
+
+  async lose({ place }: Disk): Promise<void> {
+    await this.stop()
+    for (const path of [place, `${place}.unmounted`]) rmSync(path, { recursive: true, force: true })
+    mkdirSync(place)
+    this.note(`rm -r ${place}/*`)
+  }
+
+  /** Takes a snapshot of the disk, or reverts to the one that it has. */
+  async snapshotOrRevert({ place }: Disk): Promise<void> {
+    await this.stop()
+    const snapshot = `${place}.snapshot`
+    if (!existsSync(snapshot)) {
+      cpSync(place, snapshot, { recursive: true, preserveTimestamps: true })
+      return this.note(`cp -a ${place} ${snapshot}`)
+    }
+    rmSync(place, { recursive: true })
+    renameSync(snapshot, place)
+    this.note(`rm -r ${place} && mv ${snapshot} ${place}`)
+  }
+
+  /** Flips a bit of this text wherever the disk has it. */
+  async rot({ place }: Disk, text: string): Promise<void> {
+    await this.stop()
+    for (const [path, bytes] of filesBelow(place)) {
+      if (!bytes.includes(text)) continue
+      while (bytes.includes(text)) bytes[bytes.indexOf(text)]! ^= 1
+      writeFileSync(path, bytes)
+      this.note(`# A bit of ${text} flips in ${relative(this.#root, path)}`)
+    }
+  }
+}
+
+/** The content of a version. It is found in the files, whatever their indexes say. */
+export function contentOf(id: number): string {
+  return `<version ${id}>`
+}
+
+/** The versions whose content is in these directories, whether they are mounted or not. */
+export function versionsIn(directories: readonly string[]): Set<number> {
+  const files = directories.flatMap((each) => [...filesBelow(each), ...filesBelow(`${each}.unmounted`)])
+  const found = files.flatMap(([, bytes]) => [...bytes.toString('latin1').matchAll(/<version (\d+)>/g)])
+  return new Set(found.map(([, id]) => Number(id)))
+}
+
+/** Begins again if compaction removes a file meanwhile, because its content is then in another. */
+function filesBelow(directory: string): [string, Buffer][] {
+  while (existsSync(directory)) {
+    try {
+      const entries = readdirSync(directory, { recursive: true, withFileTypes: true })
+      const paths = entries.flatMap((entry) => (entry.isFile() ? join(entry.parentPath, entry.name) : []))
+      return paths.map((path) => [path, readFileSync(path)])
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error
+    }
+  }
+  return []
+}
