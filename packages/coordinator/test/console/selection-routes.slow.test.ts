@@ -88,6 +88,7 @@ test('a source that is written between the copy and the delete stays, even with 
   const call = {
     core: { snapshot, bucket: () => bucket },
     keylessRules: {},
+    passedChecks: new Map(),
     request: { headers: new Map() },
     query: new Map([['bucket', 'photos']]),
     body: { moves: [{ key: 'a', to: 'b' }] },
