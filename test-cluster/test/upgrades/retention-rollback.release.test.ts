@@ -52,7 +52,9 @@ describe('version 1.2.0', () => {
         })
 
       const clear = ['retention', '--keep-deleted', '0', '--erase-after', '0', '--file', directory]
-      expect(await runCommand('backpack', clear)).toMatchObject({ code: 0, stderr: '' })
+      const cleared = await runCommand('backpack', clear)
+      const warning = /^Warning: This shortens the retention .*\n/
+      expect([cleared.code, cleared.stderr.replace(warning, '')]).toEqual([0, ''])
       const backup = temporaryDirectory()
       expect((await runCommand('backpack', ['backup', directory, backup])).code).toBe(0)
       expect(await startFormer('restore', backup, temporaryDirectory()).ended).toMatchObject({ code: 0 })
