@@ -308,5 +308,6 @@ export class Owner implements Record<StepName, (choice: number) => Promise<Permi
     this.site.note(hasSucceeded ? command : `${command}  # status ${status}`)
     if (hasSucceeded) this.reference.change(key, id, this.site.realMs)
     else this.reference.uncertain.add(key)
+    if (!hasSucceeded && id !== undefined) this.reference.failed.add(id)
   }
 }

@@ -139,7 +139,9 @@ async function checkErasure(owner: Owner): Promise<void> {
     site.note(`curl -X DELETE $url/photos/${key}  # status ${status}`)
   }
   await eventually(() => {
-    const left = [...survey(owner).onDisks].find((id) => doomed.includes(reference.keyOf[id]!))
+    const left = [...survey(owner).onDisks].find(
+      (id) => doomed.includes(reference.keyOf[id]!) && !reference.failed.has(id),
+    )
     return left === undefined
       ? undefined
       : `Erasure: version ${left} of ${reference.keyOf[left]} is still on a disk`

@@ -17,6 +17,8 @@ export class Reference {
   readonly keyOf: string[] = []
   /** After a failed request, the key may have its old or its new version. */
   readonly uncertain = new Set<string>()
+  /** The versions whose upload has failed. Their parts may belong to an upload that is still open, which nobody has deleted. */
+  readonly failed = new Set<number>()
   #keepMs = 7 * dayMs
 
   newVersion(key: string): number {
