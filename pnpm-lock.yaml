@@ -542,6 +542,69 @@ importers:
         specifier: ^7.3.0
         version: 7.3.0
 
+  packages/server:
+    devDependencies:
+      '@backpack/cluster-model':
+        specifier: workspace:*
+        version: link:../cluster-model
+      '@backpack/command-line':
+        specifier: workspace:*
+        version: link:../command-line
+      '@backpack/coordinator':
+        specifier: workspace:*
+        version: link:../coordinator
+      '@backpack/http-server':
+        specifier: workspace:*
+        version: link:../http-server
+      '@backpack/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@backpack/replicator':
+        specifier: workspace:*
+        version: link:../replicator
+      '@backpack/store':
+        specifier: workspace:*
+        version: link:../store
+      '@backpack/store-client':
+        specifier: workspace:*
+        version: link:../store-client
+      '@backpack/system':
+        specifier: workspace:*
+        version: link:../system
+      '@backpack/test-cluster':
+        specifier: workspace:*
+        version: link:../../test-cluster
+      '@backpack/transfer':
+        specifier: workspace:*
+        version: link:../transfer
+      '@types/aws4':
+        specifier: ^1.11.6
+        version: 1.11.6
+      '@types/node':
+        specifier: ^20.19.0
+        version: 20.19.43
+      aws4:
+        specifier: ^1.13.2
+        version: 1.13.2
+      fast-check:
+        specifier: ^4.10.0
+        version: 4.10.2
+      p-map:
+        specifier: ^7.1.2
+        version: 7.1.2
+      pino:
+        specifier: ^10.4.0
+        version: 10.4.0
+      sharp:
+        specifier: ^0.35.6
+        version: 0.35.6(@types/node@20.19.43)
+      vitest:
+        specifier: ~4.1.0
+        version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.27.7)(yaml@2.9.1))
+      zod:
+        specifier: ^4.6.0
+        version: 4.6.7
+
   packages/store:
     dependencies:
       fastify:
@@ -3836,8 +3899,7 @@ snapshots:
       http-errors: 2.0.1
       mime: 3.0.0
 
-  '@img/colour@1.1.0':
-    optional: true
+  '@img/colour@1.1.0': {}
 
   '@img/sharp-darwin-arm64@0.35.6':
     optionalDependencies:
@@ -5531,7 +5593,6 @@ snapshots:
       '@img/sharp-win32-ia32': 0.35.6
       '@img/sharp-win32-x64': 0.35.6
       '@types/node': 20.19.43
-    optional: true
 
   shebang-command@2.0.0:
     dependencies:

@@ -73,7 +73,7 @@ function stagesOf(mode: string): TestUserConfig[] {
       },
       {
         name: 'overloaded',
-        include: ['{test-cluster/test,packages/coordinator/test/server}/**/*.slow.test.ts'],
+        include: ['{test-cluster/test,packages/server/test/{start,backup,disks,takeover}}/**/*.slow.test.ts'],
         env: releaseCounts,
         maxWorkers: overloadedWorkers,
         testTimeout,

@@ -5,10 +5,10 @@ export default tsupPreset(
   {
     index: 'src/index.ts',
     client: 'src/client.ts',
-    server: 'src/server.ts',
+    server: '../server/src/index.ts',
     worker: 'src/workers/main.ts',
     'image-child': '../images/src/child/main.ts',
-    'cli/shared-work': 'src/admin/shared-work.ts',
+    'cli/shared-work': '../server/src/cli/server-work.ts',
     'cli/main': 'src/cli/main.ts',
   },
   () => buildConsole('dist/console.html'),

@@ -8,14 +8,14 @@ import {
   redisAccessOptions,
 } from '@backpack/command-line'
 import type { Options } from 'yargs'
-import { backpackCluster } from '../../packages/coordinator/src/admin/backpack-cluster.js'
+import { backpackCluster } from '../../packages/server/src/cli/backpack-cluster.js'
 import { backpackCoordinator } from '../../packages/coordinator/src/cli/backpack-coordinator.js'
 import { backpackImages } from '../../packages/coordinator/src/cli/backpack-images.js'
-import { commandsOf2013 as coordinatorCommands } from '../../packages/coordinator/src/cli/commands-2013.js'
+import { commandsOf2013 as coordinatorCommands } from '../../packages/server/src/cli/commands-2013.js'
 import { backpackReplicator, pushCommand } from '../../packages/replicator/src/cli/backpack-replicator.js'
-import { backpack } from '../../packages/store/src/cli/backpack.js'
+import { backpack } from '../../packages/server/src/cli/backpack.js'
 import { commandsOf2013 as storeCommands } from '../../packages/store/src/cli/commands-2013.js'
-import { sharedCommands } from '../../packages/store/src/cli/commands/shared.js'
+import { sharedCommands } from '../../packages/server/src/cli/server-commands/shared.js'
 import { code, fence, prose, table } from './markdown.js'
 
 export function renderCommands(): string[] {

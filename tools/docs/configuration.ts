@@ -8,7 +8,7 @@ import { type Member, readMembers } from './read-source.js'
 const headers = ['Name', 'Type', 'Description', 'Default']
 const imageOptions = 'coordinator/src/core/image-options.ts'
 const libraryOptions = [
-  ['startBackpack()', 'coordinator/src/server/backpack-options.ts', 'BackpackOptions'],
+  ['startBackpack()', 'server/src/backpack-options.ts', 'BackpackOptions'],
   ['Store.open()', 'store/src/engine/options.ts', 'StoreOptions'],
   ['RedisKeyMapSettings', 'store/src/engine/options.ts', 'RedisKeyMapSettings'],
   ['Coordinator.open()', 'coordinator/src/core/options.ts', 'CoordinatorOptions'],

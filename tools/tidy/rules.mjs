@@ -107,7 +107,7 @@ function checkSiblingImports(file) {
     const sibling = /^@backpack\/([^/]+)/.exec(specifier)?.[1]
     // The server loads the other published packages at run time, and imports only their types.
     const isServerType =
-      file.path.startsWith('packages/coordinator/src/server/') && input.startsWith('import type ')
+      file.path.startsWith('packages/server/src/start/') && input.startsWith('import type ')
     if (sibling !== undefined && !allowed.includes(sibling) && !isServerType)
       return `${own} may not import ${specifier}`
     return new RegExp(leavesSource).test(specifier) ? `${specifier} leaves the package's src` : undefined

@@ -67,7 +67,7 @@ export {
   untilCluster,
 } from './run-daemon.js'
 export { type CommandOf2013, runCommandOf2013, runProgram } from './run-program.js'
-export { bindSharedCommands } from './shared-commands/index.js'
+export { bindSharedCommands } from '../../server/src/cli/shared-commands/index.js'
 export {
   backupKeyOption,
   clusterSecretOption,

@@ -1,4 +1,4 @@
-export { backupInternals } from './maintenance/backup/backup-internals.js'
+export { backupInternals } from '../../server/src/backup/volumes/backup-internals.js'
 export type {
   CompactedVolume,
   CompactOptions,

@@ -6,12 +6,12 @@ import { procedurePages, readPage } from '../../src/helpers/page-commands.js'
 
 const testFiles = [
   'packages/coordinator/test/core/consistency/lost-buckets.slow.test.ts',
-  'packages/coordinator/test/server/backup/off-site/off-site.slow.test.ts',
-  'packages/coordinator/test/server/backup/round-trip.slow.test.ts',
-  'packages/coordinator/test/server/copies.slow.test.ts',
-  'packages/coordinator/test/server/disks/shards.slow.test.ts',
-  'packages/coordinator/test/server/disks/years.release.test.ts',
-  'packages/coordinator/test/server/takeover/growing.slow.test.ts',
+  'packages/server/test/backup/off-site/off-site.slow.test.ts',
+  'packages/server/test/backup/round-trip.slow.test.ts',
+  'packages/server/test/start/copies.slow.test.ts',
+  'packages/server/test/disks/shards.slow.test.ts',
+  'packages/server/test/disks/years.release.test.ts',
+  'packages/server/test/takeover/growing.slow.test.ts',
   'packages/store/test/cli/operations-docs.slow.test.ts',
   'test-cluster/test/operations/operations-cluster.release.test.ts',
   'tools/test/s3-clients/programs.release.test.ts',

@@ -1,9 +1,9 @@
 // The functions that the files in bin/ call.
 import { runCommandOf2013, runProgram } from '@backpack/command-line'
-import { backpackCluster } from '../admin/backpack-cluster.js'
+import { backpackCluster } from '../../../server/src/cli/backpack-cluster.js'
 import { backpackCoordinator } from './backpack-coordinator.js'
 import { backpackImages } from './backpack-images.js'
-import { commandsOf2013 } from './commands-2013.js'
+import { commandsOf2013 } from '../../../server/src/cli/commands-2013.js'
 
 /** Runs one of the admin commands, `backpack-coordinator-<name>`, with `argv` (as process.argv) and sets the exit code. */
 export function runCommand2013(

@@ -5,7 +5,7 @@ import axe from 'axe-core'
 import { execFileSync } from 'node:child_process'
 import sharp from 'sharp'
 import { expect, onTestFinished } from 'vitest'
-import { type BackpackOptions, startBackpack } from '../../src/server.js'
+import { type BackpackOptions, startBackpack } from '../../../server/src/index.js'
 import { bytesOf, prepare, type RequestToSign, tokenOf } from '../api/s3/signing.js'
 
 export type Page = Awaited<ReturnType<Awaited<ReturnType<typeof openBrowser>>['newPage']>>

@@ -3,7 +3,7 @@ import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { mkdirSync, renameSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { startBackpack } from '../../src/server.js'
+import { startBackpack } from '../../../server/src/index.js'
 import { answerNotice, openConsole, photo, tile } from './console-page.js'
 
 test('with one of two disks missing, the console browses, uploads and deletes, and names the disk', async () => {

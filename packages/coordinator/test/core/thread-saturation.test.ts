@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { judgeLoad } from '../../src/admin/doctor/examine-load.js'
+import { judgeLoad } from '../../../server/src/admin/doctor/examine-load.js'
 import { ThreadSaturation } from '../../src/core/thread-saturation.js'
 
 /** A minute at these rates, in cores. */

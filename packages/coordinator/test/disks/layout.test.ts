@@ -1,7 +1,7 @@
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { expect, test } from 'vitest'
 import { shareRoom } from '../../src/core/index.js'
-import { parsePlace } from '../../src/server/disks/check-places.js'
+import { parsePlace } from '../../../server/src/disks/check-places.js'
 import { forecastOf, readGrowth, recordGrowth } from '../../src/disks/growth.js'
 import { findWeakenings, findWeaknesses } from '../../src/disks/layout.js'
 

@@ -8,7 +8,7 @@ import { setTimeout } from 'node:timers/promises'
 import { expect, onTestFinished, test } from 'vitest'
 import { parseVariantText } from '../../src/api/images/parse-variant.js'
 import { keyOf } from '../../src/api/images/variant-key.js'
-import { startTier } from '../admin/nginx/start-tier.js'
+import { startTier } from '../../../server/test/admin/nginx/start-tier.js'
 import { jpegOf, smallImages } from '../api/images/small-images.js'
 
 const cacheValidSeconds = 2

@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import { crc32 } from 'node:zlib'
 import { expect, test } from 'vitest'
 import type { Bucket } from '../../src/core/bucket/objects/bucket.js'
-import { movingCluster, untilListed } from '../admin/transfer/moving-cluster.js'
+import { movingCluster, untilListed } from '../../../server/test/admin/transfer/moving-cluster.js'
 
 const perFolder = 1_000
 /** Each file with distinct contents takes 4 KB of memory or disk, so the others are hard links to these. */

@@ -1,7 +1,7 @@
 // Describes the commands of 2013, with their arguments and output. Their work is in run-2013/.
 import { type CommandOf2013, nameOf } from '@backpack/command-line'
 import { showHost } from '@backpack/protocol'
-import { serverCommands } from './backpack.js'
+import { serverCommands } from '../../../server/src/cli/backpack.js'
 
 const redis = ['[redis host]', '[redis port]'] as const
 

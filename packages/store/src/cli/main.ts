@@ -1,6 +1,6 @@
 // The files in bin/ call these functions.
 import { nameOf, runCommandOf2013, runProgram } from '@backpack/command-line'
-import { backpack, serverCommands } from './backpack.js'
+import { backpack, serverCommands } from '../../../server/src/cli/backpack.js'
 import { commandsOf2013, fromArgumentsOf2013 } from './commands-2013.js'
 
 /** Runs `backpack` with `argv` (as process.argv) and sets the exit code. */

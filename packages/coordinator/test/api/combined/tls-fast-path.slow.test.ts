@@ -6,7 +6,7 @@ import { once } from 'node:events'
 import { connect } from 'node:tls'
 import { crc32 } from 'node:zlib'
 import { expect, onTestFinished, test } from 'vitest'
-import { startedCommand } from '../../server/started.js'
+import { startedCommand } from '../../../../server/test/start/started.js'
 
 const head = (line: string, ...headers: string[]) =>
   [`${line} HTTP/1.1`, 'Host: localhost', ...headers, '', ''].join('\r\n')

@@ -5,7 +5,7 @@ import { dueTasks, patientLimits, untilSeen } from '@backpack/test-cluster/small
 import { until } from '@backpack/test-cluster/until'
 import { expect, onTestFinished, test } from 'vitest'
 import { Coordinator } from '../../../src/coordinator.js'
-import { backpackCluster } from '../../admin/backpack-cluster.js'
+import { backpackCluster } from '../../../../server/test/admin/backpack-cluster.js'
 import { smallS3 } from '../../api/s3/small-s3.js'
 
 const neverMs = 2 ** 40

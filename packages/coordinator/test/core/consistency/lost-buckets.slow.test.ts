@@ -9,7 +9,7 @@ import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { silentLog } from '@backpack/system'
-import { openServer } from '../../../src/server/open-server.js'
+import { openServer } from '../../../../server/src/start/open-server.js'
 import { textOf } from '../bucket/bucket-cluster.js'
 import { smallS3 } from '../../api/s3/small-s3.js'
 

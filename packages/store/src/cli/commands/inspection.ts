@@ -8,7 +8,7 @@ import {
 } from '@backpack/command-line'
 import { defaultUrl } from '@backpack/transfer'
 import { keyMapOptions } from './serve.js'
-import { loadSharedWork, serverOrStore } from './shared.js'
+import { loadSharedWork, serverOrStore } from '../../../../server/src/cli/server-commands/shared.js'
 
 export const getCommand: Command = {
   usage: 'get <name>',

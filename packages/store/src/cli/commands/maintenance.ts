@@ -8,7 +8,7 @@ import {
   quietOption,
 } from '@backpack/command-line'
 import { keyMapOptions } from './serve.js'
-import { loadSharedWork, serverOrStore } from './shared.js'
+import { loadSharedWork, serverOrStore } from '../../../../server/src/cli/server-commands/shared.js'
 import { defaultUrl } from '@backpack/transfer'
 
 export const compactCommand: Command = {

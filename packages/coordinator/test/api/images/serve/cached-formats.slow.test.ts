@@ -2,7 +2,7 @@
 // @module-tag nginx
 import { send } from '@backpack/test-cluster/http-request'
 import { expect, test } from 'vitest'
-import { startTier } from '../../../admin/nginx/start-tier.js'
+import { startTier } from '../../../../../server/test/admin/nginx/start-tier.js'
 import { smallS3 } from '../../s3/small-s3.js'
 import { jpegOf, shown, smallImages, takesAvif, takesWebp } from '../small-images.js'
 

@@ -3,7 +3,7 @@ import { noPublicVariants, readCluster, readPrivateUploads, setBucketSettings } 
 import { until } from '@backpack/test-cluster/until'
 import { pino } from 'pino'
 import { expect, test } from 'vitest'
-import { examinePublic } from '../../../../src/admin/doctor/examine-public.js'
+import { examinePublic } from '../../../../../server/src/admin/doctor/examine-public.js'
 import { formOf, formType, signPolicy } from '../forms.js'
 import { smallS3 } from '../small-s3.js'
 import { allow, arn, policyOf } from './policies.js'

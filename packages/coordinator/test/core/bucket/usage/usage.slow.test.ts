@@ -12,7 +12,7 @@ import {
   requestCounts,
   resolveOptions,
 } from '../../../../src/core/index.js'
-import { backpackCluster } from '../../../admin/backpack-cluster.js'
+import { backpackCluster } from '../../../../../server/test/admin/backpack-cluster.js'
 import { advanceClock } from '../../../helpers/advance-clock.js'
 import { bucketCluster, uploadOf } from '../bucket-cluster.js'
 

@@ -1,0 +1,122 @@
+// The disks and replicas of a running or stopped server, with their space.
+import type { ClusterSnapshot, ServerNode } from '@backpack/cluster-model'
+import { formatBytes, formatTable } from '@backpack/command-line'
+import { statSync } from 'node:fs'
+import { shareRoom } from '../../../../coordinator/src/core/index.js'
+import { roomOf } from '../../disks/add-places.js'
+import { type Layout, type Place, placeOf } from '../../../../coordinator/src/disks/layout.js'
+import { whyAbsent } from '../../disks/local-stores.js'
+import { queryStats } from '../status/query-stats.js'
+
+/** The commands treat a store that does not respond as failed, so a busy one must have enough time. */
+export const diskResponseMs = 10_000
+
+export interface Disk extends Place {
+  /** Its server id in `backpack-cluster`. Null before it is added. */
+  readonly id: string | null
+  readonly shard: string | null
+  /** 'present': a local disk of a stopped server. 'missing': a local disk without its store. */
+  readonly state: 'up' | 'present' | 'missing' | 'unreachable'
+  /** Why it is missing. */
+  readonly problem?: string | undefined
+  readonly isLeaving: boolean
+  /** Null if unknown. */
+  readonly usedBytes: number | null
+  readonly availableBytes: number | null
+  readonly fileSystem: string | null
+}
+
+export interface ServerView {
+  readonly snapshot: ClusterSnapshot
+  readonly directory: string
+  readonly isRunning: boolean
+  readonly signal: AbortSignal
+}
+
+/** `planned` are places that the server does not have yet. */
+export async function surveyDisks(
+  { snapshot, directory, isRunning, signal }: ServerView,
+  planned: readonly Place[] = [],
+  responseMs: number = diskResponseMs,
+): Promise<Disk[]> {
+  const known = [...snapshot.servers.values()].map((node) => ({ node, ...placeOf(node, directory) }))
+  const all: (Place & { node?: ServerNode })[] = [
+    ...known,
+    ...planned.filter(({ place }) => !known.some((each) => each.place === place)),
+  ]
+  const queried = all.flatMap(({ node, place, isLocal }) =>
+    isLocal && !(isRunning && node) ? [] : { id: place, url: node?.url ?? place },
+  )
+  const reports = await queryStats(queried, signal, responseMs)
+  const describe = async ({ node, place, isLocal }: (typeof all)[number]): Promise<Disk> => {
+    const shard = [...snapshot.shards.values()].find(({ nodes, leaving = [] }) =>
+      [...nodes, ...leaving].some(({ id }) => id === node?.id),
+    )
+    const isLeaving = shard?.leaving?.some(({ id }) => id === node?.id) === true
+    const unknown = { usedBytes: null, availableBytes: null, fileSystem: null }
+    const disk = { place, isLocal, id: node?.id ?? null, shard: shard?.id ?? null, isLeaving, ...unknown }
+    const { usedBytes, availableBytes = null, device } = reports.get(place)?.figures ?? {}
+    if (!isLocal) {
+      if (usedBytes === undefined) return { ...disk, state: 'unreachable' }
+      const fileSystem = device === undefined ? place : `${new URL(place).hostname}:${device}`
+      return { ...disk, state: 'up', usedBytes, availableBytes, fileSystem }
+    }
+    const problem = await whyAbsent(place, { directory: place, storeUuid: node?.storeUuid })
+    if (problem !== undefined) return { ...disk, state: 'missing', problem }
+    const fileSystem = String(statSync(place).dev)
+    if (usedBytes !== undefined) return { ...disk, state: 'up', usedBytes, availableBytes, fileSystem }
+    if (isRunning && node) return { ...disk, state: 'unreachable' }
+    const lastKnown = { usedBytes: shard?.currentBytes ?? 0, availableBytes: await roomOf(place) }
+    return { ...disk, state: 'present', ...lastKnown, fileSystem }
+  }
+  return Promise.all(all.map(describe))
+}
+
+export function isAvailable({ state }: Pick<Disk, 'state'>): boolean {
+  return state === 'up' || state === 'present'
+}
+
+export function unavailableIn(disks: readonly Disk[]): string[] {
+  return disks.flatMap((disk) => (isAvailable(disk) ? [] : disk.place))
+}
+
+/** What the server holds, and what it could hold in this layout. Copies do not count. */
+export function spaceIn(
+  layout: Layout,
+  disks: readonly Disk[],
+  { shards }: Pick<ClusterSnapshot, 'shards'>,
+): { usedBytes: number; capacityBytes: number } {
+  const disksOf = (copies: readonly Place[]) =>
+    disks.filter((disk) => copies.some(({ place }) => place === disk.place))
+  const roomsOf = (copies: readonly Place[]) =>
+    disksOf(copies).flatMap(({ fileSystem, availableBytes }) =>
+      fileSystem === null || availableBytes === null ? [] : { fileSystem, availableBytes },
+    )
+  const rooms = shareRoom(new Map([...layout].map(([id, copies]) => [id, roomsOf(copies)])))
+  const space = { usedBytes: 0, capacityBytes: 0 }
+  for (const [id, copies] of layout) {
+    const shard = shards.get(id)
+    const known = disksOf(copies).flatMap(({ usedBytes, shard: own }) =>
+      own === id ? (usedBytes ?? []) : [],
+    )
+    const usedBytes = known.length === 0 ? (shard?.currentBytes ?? 0) : Math.max(...known)
+    const isFixed = shard !== undefined && shard.followsDisks !== true
+    space.usedBytes += usedBytes
+    space.capacityBytes += isFixed ? (shard.capacityBytes ?? 0) : usedBytes + (rooms.get(id) ?? 0)
+  }
+  return space
+}
+
+/** A state that needs attention is in capitals. */
+export function renderDisks(disks: readonly Disk[]): string[] {
+  const show = (bytes: number | null) => (bytes === null ? '' : formatBytes(bytes))
+  const rows = disks
+    .toSorted((one, other) => Number(one.shard ?? Infinity) - Number(other.shard ?? Infinity))
+    .map((disk) => {
+      const { place, shard, state, isLeaving, usedBytes, availableBytes } = disk
+      const shown = `${isAvailable(disk) ? state : state.toUpperCase()}${isLeaving ? ', leaving' : ''}`
+      return [shard ?? 'none', place, shown, show(usedBytes), show(availableBytes)]
+    })
+  const problems = disks.flatMap(({ place, problem }) => (problem === undefined ? [] : `${place} ${problem}`))
+  return [...formatTable(['shard', 'disk', 'state', '>used', '>free'], rows), ...problems]
+}

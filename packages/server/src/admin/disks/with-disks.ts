@@ -1,0 +1,186 @@
+// What `backpack grow` and the `backpack disk` commands share: opening the server, waiting for new stores, and the report.
+import {
+  type ClusterTree,
+  type ClusterWatch,
+  confirmEdits,
+  isOneProcess,
+  readCluster,
+  type ServerNode,
+  type Shard,
+} from '@backpack/cluster-model'
+import { CliError, formatBytes, printJson, printLine, printNote, showName } from '@backpack/command-line'
+import { realpathSync, existsSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import * as z from 'zod'
+import { dataFiles } from '../../directory/data-directory.js'
+import { parsePlace, type PlaceContext } from '../../disks/check-places.js'
+import { diskNamer } from '../../../../coordinator/src/disks/disk-names.js'
+import {
+  copiesIn,
+  describeCopies,
+  type Layout,
+  layoutOf,
+  placeOf,
+  takeoverHostsIn,
+} from '../../../../coordinator/src/disks/layout.js'
+import { requireOwner } from '../../takeover/operator-messages.js'
+import { readIdentity } from '../../takeover/server-identity.js'
+import { type ClusterArguments, clusterSecretOf, withWatch } from '../cluster-options.js'
+import { editShape } from '../run-edit.js'
+import { queryCondition } from '../status/query-condition.js'
+import { queryStats } from '../status/query-stats.js'
+import { stoppedDirectoryOf } from '../stopped-server.js'
+import {
+  type Disk,
+  diskResponseMs,
+  type ServerView,
+  spaceIn,
+  surveyDisks,
+  unavailableIn,
+} from './survey-disks.js'
+
+const startMsMax = 60_000
+const pollMs = 200
+
+/** To be spread into the schema of the command. */
+export const diskShape = { ...editShape, force: z.boolean().default(false) }
+
+export interface DiskContext extends ServerView, PlaceContext {
+  readonly tree: ClusterTree
+  readonly watch: ClusterWatch
+}
+
+/** Throws CliError unless the directory is that of a server. */
+export function withDisks<Result>(
+  args: ClusterArguments & { readonly dryRun?: boolean },
+  signal: AbortSignal,
+  work: (context: DiskContext) => Promise<Result>,
+): Promise<Result> {
+  return withWatch(args, async (watch, tree, address) => {
+    const { snapshot } = watch
+    const directory = 'file' in address ? dirname(address.file) : '.'
+    if (!isOneProcess(snapshot) || existsSync(join(directory, dataFiles.migrated)))
+      throw new CliError(`${directory} is not the data directory of a server.`, {
+        advice: 'A cluster manages its stores with `backpack-cluster server` and `backpack-cluster shard`.',
+      })
+    if (args.dryRun === false) requireOwner(directory)
+    const isRunning = stoppedDirectoryOf(address, snapshot) === undefined
+    const [clusterSecret, version] = [await clusterSecretOf(args), await readIdentity(tree)]
+    try {
+      return await work({ tree, watch, snapshot, directory, isRunning, signal, clusterSecret, version })
+    } catch (error) {
+      if (error instanceof CliError) error.message = diskNamer(watch.snapshot, directory)(error.message)
+      throw error
+    }
+  })
+}
+
+/** Throws CliError if the server has no such disk or replica. */
+export function findDisk({ snapshot, directory }: ServerView, text: string): ServerNode {
+  const real = (path: string) => (existsSync(path) ? realpathSync(path) : path)
+  const { place } = parsePlace(text)
+  const nodes = [...snapshot.servers.values()]
+  const found = nodes.find((node) => real(placeOf(node, directory).place) === real(place))
+  if (found !== undefined) return found
+  throw new CliError(`${showName(place)} is not a disk of this server.`, {
+    advice: `It has: ${nodes.map((node) => showName(placeOf(node, directory).place)).join(', ')}`,
+  })
+}
+
+/** A change of the shard's copies would drop a store that is still being drained, and may have the only copy of a photo. */
+export function refuseUnfinishedDrain({ id, leaving = [] }: Shard, exceptId?: string): void {
+  const other = leaving.find((node) => node.id !== exceptId)
+  if (other === undefined) return
+  throw new CliError(`Store ${other.id} is still leaving shard ${id}.`, {
+    advice: 'Finish that first: run `backpack disk remove` for it.',
+  })
+}
+
+/** Resolves when a running server has opened these stores, and its coordinator reaches them. Throws CliError. */
+export async function whenRunning(
+  { tree, watch, directory, isRunning, signal }: DiskContext,
+  ids: readonly string[],
+): Promise<void> {
+  if (!isRunning) return
+  const deadlineMs = performance.now() + startMsMax
+  for (;;) {
+    const { servers } = await readCluster(tree)
+    const nodes = ids.flatMap((id) => servers.get(id) ?? [])
+    await confirmEdits(tree, { signal })
+    const reports = await queryStats(nodes, signal, diskResponseMs)
+    // The store that is being replaced may still respond at the address.
+    const isOpen = (id: string) => {
+      const { storeUuid, isReady } = reports.get(id)?.figures ?? {}
+      return isReady === true && storeUuid === servers.get(id)?.storeUuid
+    }
+    const { alarms = [] } = (await queryCondition(watch.snapshot, signal)) ?? {}
+    const isDown = (id: string) => alarms.some(({ code, node }) => code === 'NODE_DOWN' && node === id)
+    const late = ids.filter((id) => !isOpen(id) || isDown(id))
+    if (late.length === 0) return
+    if (performance.now() > deadlineMs) {
+      const places = nodes.flatMap((node) => (late.includes(node.id) ? placeOf(node, directory).place : []))
+      throw new CliError(`The server cannot use ${places.join(', ')}, so no photos are stored there.`, {
+        advice:
+          'Its output has the cause. Under systemd or Docker, the service may be unable to see or write the path. Correct that, and repeat the command.',
+      })
+    }
+    await sleep(pollMs, undefined, { signal })
+  }
+}
+
+export interface LayoutSummary {
+  readonly usedBytes: number
+  readonly capacityBytes: number
+  /** Of the weakest shard. */
+  readonly copies: number
+  /** The machines that can take over. */
+  readonly takeoverHosts: readonly string[]
+}
+
+export interface LayoutChange {
+  readonly before: LayoutSummary
+  readonly after: LayoutSummary
+  readonly lines: readonly string[]
+}
+
+/** Call it before the change. */
+export async function compareLayouts(server: ServerView, after: Layout): Promise<LayoutChange> {
+  const before = layoutOf(server.snapshot, server.directory)
+  const disks = await surveyDisks(server, [...after.values()].flat())
+  const [old, next] = [before, after].map((layout) => {
+    const summary = summarise(layout, spaceIn(layout, disks, server.snapshot))
+    return { summary, line: describeLayout(layout, summary, disks) }
+  }) as [{ summary: LayoutSummary; line: string }, { summary: LayoutSummary; line: string }]
+  return { before: old.summary, after: next.summary, lines: [`Before: ${old.line}`, `After:  ${next.line}`] }
+}
+
+export function summarise(
+  layout: Layout,
+  space: { usedBytes: number; capacityBytes: number },
+): LayoutSummary {
+  return { ...space, copies: copiesIn(layout), takeoverHosts: takeoverHostsIn(layout) }
+}
+
+export function describeLayout(layout: Layout, summary: LayoutSummary, disks: readonly Disk[]): string {
+  const { usedBytes, capacityBytes, takeoverHosts } = summary
+  const takeover = takeoverHosts.length === 0 ? '' : ` ${takeoverHosts.join(' or ')} can take over.`
+  return `${formatBytes(usedBytes)} of ${formatBytes(capacityBytes)} used. ${describeCopies(layout, unavailableIn(disks))}.${takeover}`
+}
+
+interface Outcome {
+  readonly shard: string | null
+  readonly done: readonly string[]
+  readonly warnings: readonly string[]
+}
+
+export function printChange(
+  { lines, ...change }: LayoutChange,
+  outcome: Outcome,
+  { dryRun, json }: { readonly dryRun: boolean; readonly json: boolean },
+): void {
+  if (json) return printJson({ dryRun, ...outcome, ...change })
+  for (const warning of outcome.warnings) printNote(`Warning: ${showName(warning)}.`)
+  if (dryRun) printNote('Dry run: nothing was changed. The result would be:')
+  for (const line of [...outcome.done, ...lines]) printLine(showName(line))
+}

@@ -1,0 +1,35 @@
+// Whether a server is backed up, and with history. Pure.
+import { lateBackupOf } from '@backpack/cluster-model'
+import type { Finding } from '@backpack/command-line'
+import { alarmKinds } from '../../../../coordinator/src/core/index.js'
+import type { ClusterStatus } from '../status/collect-status.js'
+import { describeBackup } from '../status/describe-figures.js'
+
+const check = 'backup'
+
+export function examineBackups({ backups, atMs }: ClusterStatus): Finding[] {
+  if (backups === undefined) return []
+  if (backups.length === 0) {
+    const remedy = 'Back up every night: backpack start --backup-to /backup/photos'
+    return [{ check, state: 'warn', says: 'No backup of this server is recorded', remedy }]
+  }
+  const late = lateBackupOf(backups, atMs)
+  return backups.map((record): Finding => {
+    const says = describeBackup(record, atMs)
+    if ((record.vanishedObjects ?? 0) > 0)
+      return { check, state: 'warn', says, remedy: alarmKinds.OBJECTS_VANISHED.remedy }
+    if (record === late)
+      return {
+        check,
+        state: 'warn',
+        says: `${says}. It is late`,
+        remedy: 'Run `backpack backup` by hand to see why',
+      }
+    if (record.lacksKeep !== true) return { check, state: 'ok', says }
+    return {
+      ...{ check, state: 'warn', says: `${says}. It keeps only the latest state, so deletions reach it` },
+      remedy:
+        'Keep history: run `backpack backup` once with --keep 7d,4w, or pass --backup-keep 7d,4w to the server',
+    }
+  })
+}

@@ -1,0 +1,42 @@
+// Checks the disks of a server, for `backpack doctor`.
+import type { ClusterSnapshot } from '@backpack/cluster-model'
+import { type Finding, shellWord } from '@backpack/command-line'
+import { resolve } from 'node:path'
+import { canUploadElsewhere } from '../../../../coordinator/src/core/index.js'
+import { localStoresIn, volumeBytesFor, whyAbsent } from '../../disks/local-stores.js'
+
+/** The checks of `backpack doctor` for a single store, which are in @backpack/store. */
+export type ExamineStore = (options: { path: string; volumeBytesMax: number }) => Promise<Finding[]>
+
+/** These have the same result for every store of a machine, as long as they pass. */
+const machineChecks = new Set(['open files', 'memory', 'clock'])
+
+export async function examineDisks(
+  directory: string,
+  snapshot: ClusterSnapshot,
+  examineStore: ExamineStore,
+): Promise<Finding[]> {
+  const findings: Finding[] = []
+  const shardOf = (id: string) =>
+    [...snapshot.shards.values()].find(({ nodes }) => nodes.some((node) => node.id === id))?.id
+  for (const store of localStoresIn({ snapshot })) {
+    const path = resolve(directory, store.directory)
+    const absence = await whyAbsent(path, store)
+    if (absence !== undefined) {
+      const remedy = `Mount the disk. If it is lost: backpack disk replace ${shellWord(path)} <empty directory>`
+      findings.push({ check: 'disks', state: 'fail', says: `The disk ${path} ${absence}`, remedy })
+      continue
+    }
+    for (const finding of await examineStore({ path, volumeBytesMax: await volumeBytesFor(path) })) {
+      const { check, state, says } = finding
+      if (state === 'ok' && machineChecks.has(check) && findings.some((each) => each.check === check))
+        continue
+      const own = { ...finding, says: `Store ${store.id}: ${says}` }
+      if (check !== 'space' || state === 'ok' || says.includes('too small')) findings.push(own)
+      else if (canUploadElsewhere(snapshot, shardOf(store.id)))
+        findings.push({ check, state: 'ok', says: `${own.says}, but another shard has room` })
+      else findings.push({ ...own, remedy: 'Add disks with `backpack grow`, or free some space' })
+    }
+  }
+  return findings
+}

@@ -1,0 +1,13 @@
+// Checks that every shard of a server is protected like the others, for `doctor`.
+import { type ClusterSnapshot, isOneProcess } from '@backpack/cluster-model'
+import type { Finding } from '@backpack/command-line'
+import { warnOfSharedDevice } from '../../disks/check-places.js'
+import { findWeaknesses, layoutOf } from '../../../../coordinator/src/disks/layout.js'
+
+export function examineLayout(snapshot: ClusterSnapshot, directory: string): Finding[] {
+  if (!isOneProcess(snapshot)) return []
+  const layout = layoutOf(snapshot, directory)
+  const remedy = 'Move one of them: backpack disk replace <disk> <empty directory on another disk>'
+  const shared = [...layout.values()].flatMap(warnOfSharedDevice).map((says) => ({ says, remedy }))
+  return [...findWeaknesses(layout), ...shared].map((each) => ({ check: 'layout', state: 'warn', ...each }))
+}

@@ -1,0 +1,89 @@
+// Brings a removed bucket back, as the first step of its rewind.
+import { confirmEdits, processActor, recoverBucket, type RemovedBucket } from '@backpack/cluster-model'
+import { CliError, formatLocalTime, printNote } from '@backpack/command-line'
+import { isNamespaceFor } from '@backpack/protocol'
+import type { Core } from '../../../../coordinator/src/core/index.js'
+import type { CoreArguments } from '../with-core.js'
+import { commandText } from './command-text.js'
+
+export interface Recovery {
+  readonly removed: RemovedBucket
+  /** The name under which it returns. */
+  readonly name: string
+  /** Whether an empty bucket of that name is removed first. */
+  readonly replaces: boolean
+}
+
+const suffix = '-recovered'
+const nameLengthMax = 63
+
+/**
+ * Changes nothing. If the name is in use again, the bucket returns under another one. Its objects are never copied into the later
+ * bucket, whose keys and public access were not meant for them. Throws CliError and EDIT_REFUSED.
+ */
+export async function planRecovery(
+  core: Core,
+  removed: RemovedBucket,
+  wanted: string | undefined,
+): Promise<Recovery> {
+  const { buckets } = core.snapshot()
+  const name = wanted ?? freeName(removed.name, (each) => buckets.has(each))
+  const replaces = buckets.has(name) && (name === removed.name || isNamespaceFor(name, removed.namespace))
+  if (replaces && (await core.bucket(name).list({ limit: 1 })).photos.length > 0) throw notEmpty(name)
+  const request = { removed, storeFeatures: await core.replicas.features() }
+  const tried = replaces ? freeName(name, (each) => buckets.has(each)) : name
+  await recoverBucket(core.tree, { ...request, name: tried }, { dryRun: true })
+  return { removed, name, replaces }
+}
+
+export function describeRecovery({ removed, name, replaces }: Recovery, isNameTaken: boolean): string[] {
+  const lines = [
+    `Bucket ${removed.name} was removed at ${formatLocalTime(removed.removedAtMs)}. It returns as the private bucket ${name}, without its keys, public access and rules.`,
+  ]
+  if (replaces)
+    lines.push(`The present bucket ${name}, which is empty, is removed with its keys and settings.`)
+  else if (isNameTaken)
+    lines.push(
+      `The present bucket ${removed.name} stays as it is. If it is empty, --as ${removed.name} replaces it.`,
+    )
+  return lines
+}
+
+/** Resolves when the daemons and this core serve the bucket. */
+export async function recover(
+  core: Core,
+  { removed, name, replaces }: Recovery,
+  signal: AbortSignal,
+): Promise<void> {
+  const actor = processActor('command')
+  if (replaces && (await core.bucket(name).remove(actor)) !== 'removed') throw notEmpty(name)
+  const request = { removed, name, storeFeatures: await core.replicas.features() }
+  const { warnings } = await recoverBucket(core.tree, request, { signal, actor })
+  for (const warning of [...warnings, ...(await confirmEdits(core.tree, { signal }))])
+    printNote(`Warning: ${warning}.`)
+}
+
+export function describeGranting(args: CoreArguments, name: string): string[] {
+  return [
+    `Bucket ${name} is private, and no key can use it yet. To create a key for it, or to admit one that you have:`,
+    `  ${commandText(args, ['key', 'create', 'NAME', '--bucket', name])}`,
+    `  ${commandText(args, ['bucket', 'allow', name, 'KEY', '--write', '--token-file', 'SECRET_FILE'])}`,
+    'To let anybody read its objects by name:',
+    `  ${commandText(args, ['bucket', 'allow', name, '*'])}`,
+  ]
+}
+
+function freeName(name: string, isTaken: (name: string) => boolean): string {
+  let candidate = name
+  for (let number = 1; isTaken(candidate); number++) {
+    const end = number === 1 ? suffix : `${suffix}-${number}`
+    candidate = name.slice(0, nameLengthMax - end.length).replace(/\.$/, '') + end
+  }
+  return candidate
+}
+
+function notEmpty(name: string): CliError {
+  return new CliError(`The present bucket ${name} is not empty or is in use, so it cannot be replaced.`, {
+    advice: 'Choose another name with --as.',
+  })
+}

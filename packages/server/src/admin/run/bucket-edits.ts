@@ -1,0 +1,177 @@
+// The commands that make and change buckets with a name of their own.
+import {
+  aclFlags,
+  addBucket,
+  allowUser,
+  type AnonymousAccess,
+  changeAnonymousAccess,
+  changePublicGrants,
+  denyUser,
+  matchesPattern,
+  growBucket,
+  noAnonymousAccess,
+  type PublicGrants,
+  readCluster,
+  setBucketSettings,
+  sumOfAccess,
+} from '@backpack/cluster-model'
+import { CliError, parseArguments, pathArgument, usageError } from '@backpack/command-line'
+import { isNamespaceFor, Secret } from '@backpack/protocol'
+import { HttpNodeClient, queryStoreFeatures } from '@backpack/store-client'
+import { randomUUID } from 'node:crypto'
+import * as z from 'zod'
+import { clusterSecretOf } from '../cluster-options.js'
+import { readToken } from '../read-input.js'
+import { editShape, runEdits } from '../run-edit.js'
+import { acceptSchema, acceptSettings } from '../../../../coordinator/src/settings/accepted-images.js'
+import { corsSchema, corsSettings } from '../../../../coordinator/src/settings/cors-origins.js'
+import { prefixesArgument } from '../../../../coordinator/src/settings/public-prefixes.js'
+import { variantsSchema, variantsSettings, variantsWarnings } from '../../../../coordinator/src/settings/public-variants.js'
+import { describeUnused, surveyNamespaces } from '../../start/survey-namespaces.js'
+
+const anybody = '*'
+
+const bucketSchema = z.object({ name: z.string(), ...editShape })
+const idList = z.string().transform((text) => text.split(',').map((id) => id.trim()))
+
+const addSchema = bucketSchema.extend({
+  shards: idList.optional(),
+  namespace: z.string().optional(),
+  clusterSecretFile: pathArgument.optional(),
+})
+
+export async function runBucketAdd(given: unknown, signal: AbortSignal): Promise<void> {
+  const { name, shards, namespace, ...args } = parseArguments(addSchema, given)
+  const clusterSecret = await clusterSecretOf(args)
+  return runEdits(args, signal, [
+    async (tree, options) => {
+      const snapshot = await readCluster(tree)
+      await using client = new HttpNodeClient({ clusterSecret })
+      const [storeFeatures, { namespaces }] = await Promise.all([
+        queryStoreFeatures(client, snapshot.servers.values()),
+        surveyNamespaces(snapshot, { clusterSecret }),
+      ])
+      const report = await addBucket(tree, { name, shardIds: shards, namespace, storeFeatures }, options)
+      const hidden = namespaces.filter(
+        (each) =>
+          each.bucket === undefined && each.namespace !== namespace && isNamespaceFor(name, each.namespace),
+      )
+      return {
+        ...report,
+        warnings: [...report.warnings, ...hidden.map((each) => describeUnused(each, snapshot))],
+      }
+    },
+  ])
+}
+
+export async function runBucketGrow(given: unknown, signal: AbortSignal): Promise<void> {
+  const { name, shards, ...args } = parseArguments(bucketSchema.extend({ shards: z.array(idList) }), given)
+  const request = { name, shardIds: shards.flat() }
+  return runEdits(args, signal, [(tree, options) => growBucket(tree, request, options)])
+}
+
+const userSchema = bucketSchema
+  .extend({
+    user: z.string(),
+    prefix: prefixesArgument,
+  })
+  .refine(({ user, prefix }) => user === anybody || prefix.length === 0, {
+    path: ['prefix'],
+    message: "is only for the user '*': a key has access to the whole bucket",
+  })
+
+const allowSchema = userSchema.safeExtend({
+  write: z.boolean(),
+  tokenFile: pathArgument.optional(),
+})
+
+export async function runBucketAllow(given: unknown, signal: AbortSignal): Promise<void> {
+  const { name, user, write, tokenFile, prefix: prefixes, ...args } = parseArguments(allowSchema, given)
+  const isAnybody = user === anybody
+  if (isAnybody && tokenFile !== undefined)
+    throw usageError("token-file: '*' stands for anonymous requests, which need no token")
+  if (prefixes.length > 0) {
+    if (write) throw usageError('write: a public prefix can only be read')
+    const added = { ...noAnonymousAccess, objects: prefixes.map((each) => `${each}*`) }
+    const change = (present: PublicGrants) => ({ ...present, direct: sumOfAccess(present.direct, added) })
+    return runEdits(args, signal, [(tree, options) => changePublicGrants(tree, { name, change }, options)])
+  }
+  if (!isAnybody && tokenFile === undefined)
+    throw usageError('token-file: a user needs a token; `openssl rand -hex 32 > FILE` creates one')
+  const token = tokenFile === undefined ? new Secret(randomUUID()) : await readToken(tokenFile)
+  const flags = (write ? aclFlags.write : 0) + (isAnybody ? aclFlags.unsigned : 0)
+  return runEdits(args, signal, [(tree, options) => allowUser(tree, { name, user, token, flags }, options)])
+}
+
+export async function runBucketDeny(given: unknown, signal: AbortSignal): Promise<void> {
+  const { name, user, prefix: prefixes, ...args } = parseArguments(userSchema, given)
+  const change = (present: AnonymousAccess) => withoutPrefixes(present, prefixes)
+  return runEdits(args, signal, [
+    (tree, options) =>
+      prefixes.length === 0
+        ? denyUser(tree, { name, user }, options)
+        : changeAnonymousAccess(tree, { name, change }, options),
+  ])
+}
+
+/** Removes every grant within the prefixes. Throws CliError if there is none, or if a wider grant would keep a prefix public. */
+function withoutPrefixes(present: AnonymousAccess, prefixes: readonly string[]): AnonymousAccess {
+  const isOutside = (pattern: string) => !prefixes.some((each) => pattern.startsWith(each))
+  const objects = present.objects.filter(isOutside)
+  const advice = "`bucket show` lists what is public, and `bucket deny NAME '*'` ends all of it."
+  for (const each of prefixes) {
+    if (matchesPattern(objects, each))
+      throw new CliError(`${JSON.stringify(each)} would stay public, as part of a wider grant.`, { advice })
+    if (![...present.objects, ...present.listings].some((pattern) => pattern.startsWith(each)))
+      throw new CliError(`${JSON.stringify(each)} is not a public prefix.`, { advice })
+  }
+  const listings = present.listings.filter(isOutside)
+  return { ...present, objects, listings, location: present.location && objects.length + listings.length > 0 }
+}
+
+export async function runBucketCors(given: unknown, signal: AbortSignal): Promise<void> {
+  const schema = bucketSchema.extend({ ...corsSchema.shape, none: z.boolean() })
+  const { name, none, ...args } = parseArguments(schema, given)
+  if (none !== (args.origins.length === 0)) throw usageError('origins: list at least one, or use --none')
+  const settings = corsSettings(args)
+  return runEdits(args, signal, [(tree, options) => setBucketSettings(tree, { name, settings }, options)])
+}
+
+const gatedSchema = bucketSchema.extend({ clusterSecretFile: pathArgument.optional() })
+
+export async function runBucketEtags(given: unknown, signal: AbortSignal): Promise<void> {
+  const schema = gatedSchema.extend({ form: z.enum(['md5', 'opaque'], 'must be md5 or opaque') })
+  const { name, form, ...args } = parseArguments(schema, given)
+  const settings = { etags: form === 'md5' ? form : undefined }
+  return runEdits(args, signal, [gatedSettingsEdit({ name, settings }, await clusterSecretOf(args))])
+}
+
+export async function runBucketAccept(given: unknown, signal: AbortSignal): Promise<void> {
+  const { name, ...args } = parseArguments(gatedSchema.extend(acceptSchema.shape), given)
+  const settings = acceptSettings(args)
+  return runEdits(args, signal, [gatedSettingsEdit({ name, settings }, await clusterSecretOf(args))])
+}
+
+export async function runBucketVariants(given: unknown, signal: AbortSignal): Promise<void> {
+  const { name, ...args } = parseArguments(gatedSchema.extend(variantsSchema.shape), given)
+  const edit = gatedSettingsEdit({ name, settings: variantsSettings(args) }, await clusterSecretOf(args))
+  return runEdits(args, signal, [
+    async (tree, options) => {
+      const warnings = await variantsWarnings(await readCluster(tree), name, args)
+      const report = await edit(tree, options)
+      return { ...report, warnings: [...report.warnings, ...warnings] }
+    },
+  ])
+}
+
+/** For settings that the feature gate guards: it queries the features of the stores first. */
+function gatedSettingsEdit(
+  request: Parameters<typeof setBucketSettings>[1],
+  clusterSecret: Secret | undefined,
+): Parameters<typeof runEdits>[2][number] {
+  return async (tree, options) => {
+    await using client = new HttpNodeClient({ clusterSecret })
+    const storeFeatures = await queryStoreFeatures(client, (await readCluster(tree)).servers.values())
+    return await setBucketSettings(tree, { ...request, storeFeatures }, options)
+  }
+}

@@ -1,0 +1,261 @@
+// The commands that show buckets, and the one that imports Backrunner's bucket file.
+import { parseJson } from '@backpack/system'
+import {
+  type ClusterSnapshot,
+  describePublicAccess,
+  describePublicVariants,
+  formatSize,
+  importBuckets,
+  type NamedBucket,
+  readCluster,
+  settingsOf,
+  type Shard,
+} from '@backpack/cluster-model'
+import {
+  capacityArgument,
+  CliError,
+  countOf,
+  exitCodes,
+  formatBytes,
+  formatCount,
+  formatTable,
+  parseArguments,
+  pathArgument,
+  printJson,
+  printLine,
+  printNote,
+  showName,
+  formatTime,
+} from '@backpack/command-line'
+import { requestCounts, usageOf } from '../../../../coordinator/src/core/index.js'
+import { clusterSecretOf, clusterShape, withCluster } from '../cluster-options.js'
+import {
+  accessWord,
+  adminWord,
+  describeAdmins,
+  describeUsers,
+  exposureOf,
+  userRows,
+  keysOf,
+} from '../../../../coordinator/src/settings/describe-access.js'
+import { renderLifecycle } from '../render-lifecycle.js'
+import { placeOfFault, repeatedKeys } from '../json-problems.js'
+import { nameOfInput, readInput } from '../read-input.js'
+import { editShape, runEdits } from '../run-edit.js'
+import { describeAge } from '../status/describe-figures.js'
+import { surveyNamespaces } from '../../start/survey-namespaces.js'
+import * as z from 'zod'
+
+/** Enough for many shards, each with a znode of 1 MB. */
+const bucketFileBytesMax = 256 * 2 ** 20
+
+const importSchema = z.object({
+  buckets: pathArgument,
+  size: capacityArgument.optional(),
+  update: z.boolean(),
+  ...editShape,
+})
+
+export async function runBucketImport(given: unknown, signal: AbortSignal): Promise<number | void> {
+  const { buckets, size, update, ...args } = parseArguments(importSchema, given)
+  const request = { file: await readJson(buckets), capacityBytes: size, update }
+  return runEdits(args, signal, [(tree, options) => importBuckets(tree, request, options)])
+}
+
+/** The parser's own message is not shown, because it quotes the text and so its tokens. */
+async function readJson(file: string): Promise<unknown> {
+  const text = await readInput(file, { bytesMax: bucketFileBytesMax })
+  const value = parseJson(text)
+  if (value === undefined) {
+    throw new CliError(`${nameOfInput(file)} is not valid JSON: see ${placeOfFault(text)}.`, {
+      advice: 'JSON has straight quotes, no comments, and no comma before a closing bracket.',
+    })
+  }
+  const repeated = repeatedKeys(text).map((sentence) => `${nameOfInput(file)}: ${showName(sentence)}`)
+  if (repeated.length > 0) throw new CliError(repeated.join('\n'))
+  return value
+}
+
+const showSchema = z.object({ buckets: z.array(z.string()).default([]), json: z.boolean(), ...clusterShape })
+
+export async function runBucketShow(given: unknown): Promise<number | void> {
+  const { buckets, json, ...args } = parseArguments(showSchema, given)
+  const snapshot = await withCluster(args, readCluster)
+  const shards = shardsOf(snapshot, buckets)
+  const named = [...snapshot.buckets.values()].filter(
+    ({ name }) => buckets.length === 0 || buckets.includes(name),
+  )
+  if (json)
+    return printJson({
+      ...describeBuckets(shards, snapshot),
+      ...(named.length > 0 && { named: named.map(describeNamed) }),
+    })
+  for (const problem of snapshot.problems) printNote(`Warning: ${showName(problem)}.`)
+  for (const line of [
+    ...renderNamed(named),
+    ...renderAccepted(named),
+    ...renderLifecycle(named),
+    ...renderBuckets(shards, snapshot),
+  ])
+    printLine(line)
+}
+
+function shardsOf({ shards, buckets }: ClusterSnapshot, ids: readonly string[]): Shard[] {
+  if (ids.length === 0) return [...shards.values()]
+  const unknown = ids.filter((id) => !shards.has(id) && !buckets.has(id))
+  if (unknown.length > 0) {
+    const known = [...buckets.keys(), ...shards.keys()].join(',') || '(none)'
+    throw new CliError(`There is no bucket ${unknown.map(showName).join(',')}; there are ${known}.`)
+  }
+  return [...new Set(ids)].flatMap((id) => shards.get(id) ?? [])
+}
+
+function describeNamed(bucket: NamedBucket) {
+  const { name, namespace, shards, access } = bucket
+  return {
+    name,
+    namespace,
+    shards: shards.map(({ id }) => id),
+    access: accessWord(access),
+    acl: describeUsers(access),
+    ...settingsOf(bucket),
+  }
+}
+
+function renderNamed(buckets: readonly NamedBucket[]): string[] {
+  const rows = buckets.flatMap(({ name, shards, access, cors, publicAccess, publicVariants }) => {
+    const origins = cors.flatMap((rule) => rule.origins).join(' ') || 'none'
+    const grants = publicAccess === undefined ? [] : describePublicAccess(publicAccess)
+    if (publicVariants !== undefined)
+      grants.push(`get only variants: ${describePublicVariants(publicVariants) ?? 'by signed link'}`)
+    return [
+      ...rowsOf([name, shards.map(({ id }) => id).join(','), origins], access),
+      ...grants.map((grant) => ['', '', '', '*', grant, '']),
+    ]
+  })
+  return rows.length === 0
+    ? []
+    : [...formatTable(['bucket', 'shards', 'origins', 'user', 'may', 'token'], rows), '']
+}
+
+function renderAccepted(buckets: readonly NamedBucket[]): string[] {
+  const rows = buckets.flatMap(({ name, acceptedImages: accepted }) =>
+    accepted === undefined
+      ? []
+      : [[name, accepted.types.join(', '), formatSize(accepted.bytesMax), formatCount(accepted.pixelsMax)]],
+  )
+  return rows.length === 0
+    ? []
+    : [...formatTable(['bucket', 'accepts only', '>max size', '>max pixels'], rows), '']
+}
+
+/** A row for each user. The first one also has the cells of the bucket. */
+function rowsOf(own: readonly string[], access: Shard['access']): string[][] {
+  return userRows(access, describeUsers(access), { open: 'everything, without a key' }).map(
+    (cells, index) => [...(index === 0 ? own : own.map(() => '')), ...cells],
+  )
+}
+
+function describeBuckets(shards: readonly Shard[], { adminAccess }: ClusterSnapshot) {
+  return {
+    buckets: shards.map(({ id, nodes, access, usedBytesMax, blobsMax }) => ({
+      id,
+      groups: nodes.map((node) => node.id),
+      access: accessWord(access),
+      acl: describeUsers(access),
+      usedBytesMax: usedBytesMax ?? null,
+      blobsMax: blobsMax ?? null,
+    })),
+    admin: { access: adminWord(adminAccess), acl: describeAdmins(adminAccess) },
+  }
+}
+
+function renderBuckets(shards: readonly Shard[], { adminAccess, buckets }: ClusterSnapshot): string[] {
+  const rows = shards.flatMap(({ id, nodes, access, usedBytesMax, blobsMax }) => {
+    const limits = [
+      usedBytesMax === undefined ? 'none' : formatSize(usedBytesMax),
+      blobsMax === undefined ? 'none' : formatCount(blobsMax),
+    ]
+    return rowsOf([id, nodes.map((node) => node.id).join(','), ...limits], access)
+  })
+  const admins = userRows(adminAccess, describeAdmins(adminAccess), {
+    open: 'no access through the gateway: there is no admin ACL',
+  })
+  const table = formatTable(['bucket', 'groups', '>max size', '>max blobs', 'user', 'may', 'token'], rows)
+  return [
+    ...(shards.length === 0 && buckets.size > 0 ? [] : [...table, countOf(shards.length, 'bucket'), '']),
+    'Administration',
+    ...formatTable(['user', 'may', 'token'], admins).map((line) => `  ${line}`),
+  ]
+}
+
+const listSchema = z.object({ json: z.boolean(), ...clusterShape })
+
+export async function runBucketList(given: unknown): Promise<void> {
+  const { json, ...args } = parseArguments(listSchema, given)
+  const { buckets, problems, usage } = await withCluster(args, async (tree) => {
+    const snapshot = await readCluster(tree)
+    return { ...snapshot, usage: usageOf(snapshot.buckets.values(), await requestCounts(tree)) }
+  })
+  for (const problem of problems) printNote(`Warning: ${showName(problem)}.`)
+  const all = [...buckets.values()]
+    .map((bucket) => ({
+      name: bucket.name,
+      access: exposureOf(bucket),
+      keys: keysOf(bucket.access).map(({ user }) => user),
+      shards: bucket.shards.map(({ id }) => id),
+      createdAtMs: bucket.createdAtMs,
+      ...(usage.get(bucket.name) ?? { objects: null, bytes: null, countedAtMs: null }),
+      ...settingsOf(bucket),
+    }))
+    .sort((one, other) => (one.name < other.name ? -1 : 1))
+  if (json) return printJson(all)
+  const rows = all.map(({ name, access, keys, shards, createdAtMs, objects, bytes, countedAtMs }) => [
+    name,
+    access,
+    ...(countedAtMs === null
+      ? ['-', '-', 'not yet']
+      : [
+          formatCount(objects),
+          formatBytes(bytes),
+          `${describeAge(Math.max(0, Date.now() - countedAtMs))} ago`,
+        ]),
+    shards.join(','),
+    formatTime(createdAtMs),
+    keys.map(showName).join(', ') || 'none',
+  ])
+  const headings = ['bucket', 'access', '>objects', '>size', 'counted', 'shards', 'created', 'keys']
+  for (const line of formatTable(headings, rows)) printLine(line)
+  printLine(countOf(all.length, 'bucket'))
+  if (usage.size < all.length)
+    printNote(
+      'Some buckets are not counted yet. Counting needs a running server or coordinator, and takes a while for large buckets.',
+    )
+}
+
+/** A store may have to build its name index first. */
+const namespacesTimeoutMs = 60_000
+
+export async function runBucketNamespaces(given: unknown): Promise<number> {
+  const schema = listSchema.extend({ clusterSecretFile: pathArgument.optional() })
+  const { json, ...args } = parseArguments(schema, given)
+  const { namespaces, unlistedShards } = await surveyNamespaces(await withCluster(args, readCluster), {
+    clusterSecret: await clusterSecretOf(args),
+    timeoutMs: namespacesTimeoutMs,
+  })
+  for (const id of unlistedShards)
+    printNote(
+      `Warning: No store of shard ${id} listed its names. Check that they run, and the cluster secret.`,
+    )
+  if (json) printJson(namespaces.map((each) => ({ ...each, bucket: each.bucket ?? null })))
+  else {
+    const rows = namespaces.map(({ namespace, bucket = '(none)', shards }) => [
+      namespace,
+      bucket,
+      shards.join(','),
+    ])
+    for (const line of formatTable(['namespace', 'bucket', 'shards'], rows)) printLine(line)
+    printLine(countOf(rows.length, 'namespace'))
+  }
+  return unlistedShards.length === 0 ? exitCodes.done : exitCodes.failed
+}

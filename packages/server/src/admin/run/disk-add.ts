@@ -1,0 +1,100 @@
+// `backpack grow`, `backpack disk add` and `backpack disk list`.
+import { confirmEdits, type Shard } from '@backpack/cluster-model'
+import {
+  CliError,
+  parseArguments,
+  pathArgument,
+  printJson,
+  printLine,
+  showName,
+} from '@backpack/command-line'
+import * as z from 'zod'
+import { applyPlaces, type PlaceRequest, planPlaces } from '../../disks/add-places.js'
+import { parsePlace } from '../../disks/check-places.js'
+import { layoutOf } from '../../../../coordinator/src/disks/layout.js'
+import { clusterShape } from '../cluster-options.js'
+import { renderDisks, spaceIn, surveyDisks } from '../disks/survey-disks.js'
+import {
+  compareLayouts,
+  describeLayout,
+  type DiskContext,
+  diskShape,
+  printChange,
+  refuseUnfinishedDrain,
+  summarise,
+  whenRunning,
+  withDisks,
+} from '../disks/with-disks.js'
+
+const growSchema = z.object({ places: z.array(pathArgument).min(1), ...diskShape })
+
+export function runGrow(given: unknown, signal: AbortSignal): Promise<void> {
+  const args = parseArguments(growSchema, given)
+  const request = { places: args.places.map(parsePlace), force: args.force }
+  return withDisks(args, signal, (context) => addPlaces(context, request, args))
+}
+
+const addSchema = z.object({ place: pathArgument, shard: z.string().optional(), ...diskShape })
+
+export function runDiskAdd(given: unknown, signal: AbortSignal): Promise<void> {
+  const args = parseArguments(addSchema, given)
+  return withDisks(args, signal, (context) => {
+    const request = {
+      places: [parsePlace(args.place)],
+      shard: chooseShard(context, args.shard),
+      force: false,
+    }
+    return addPlaces(context, request, args)
+  })
+}
+
+async function addPlaces(
+  context: DiskContext,
+  request: PlaceRequest,
+  args: { readonly dryRun: boolean; readonly json: boolean },
+): Promise<void> {
+  const { tree, snapshot, signal, isRunning } = context
+  const plan = await planPlaces(snapshot, request, context)
+  const change = await compareLayouts(context, plan.after)
+  const warnings = [...plan.warnings]
+  if (!args.dryRun) {
+    warnings.push(...(await applyPlaces(tree, plan, (ids) => whenRunning(context, ids))))
+    warnings.push(...(await confirmEdits(tree, { signal })))
+  }
+  const places = request.places.map(({ place }) => place).join(', ')
+  const done = plan.isNewShard
+    ? [`Added shard ${plan.shardId}, with a copy in each of: ${places}`]
+    : [
+        `Added ${places} to shard ${plan.shardId}. It is filled ${isRunning ? 'in the background' : 'when the server starts'}.`,
+        'To wait until it is complete: backpack repair --watch',
+      ]
+  printChange(change, { shard: plan.shardId, done, warnings }, args)
+}
+
+function chooseShard({ snapshot: { shards } }: DiskContext, id: string | undefined): Shard {
+  const [only] = shards.size === 1 ? shards.values() : []
+  const shard = id === undefined ? only : shards.get(id)
+  if (shard === undefined)
+    throw new CliError(
+      id === undefined ? 'This server has several shards.' : `There is no shard ${showName(id)}.`,
+      {
+        advice: `Say which one gets the copy with --shard: ${[...shards.keys()].join(', ')}. For more space instead of a copy, use \`backpack grow\`.`,
+      },
+    )
+  refuseUnfinishedDrain(shard)
+  return shard
+}
+
+const listSchema = z.object({ json: z.boolean(), ...clusterShape })
+
+export function runDiskList(given: unknown, signal: AbortSignal): Promise<void> {
+  const args = parseArguments(listSchema, given)
+  return withDisks(args, signal, async (context) => {
+    const layout = layoutOf(context.snapshot, context.directory)
+    const disks = await surveyDisks(context)
+    const summary = summarise(layout, spaceIn(layout, disks, context.snapshot))
+    if (args.json) return printJson({ disks, ...summary })
+    for (const line of [...renderDisks(disks), describeLayout(layout, summary, disks)])
+      printLine(showName(line))
+  })
+}

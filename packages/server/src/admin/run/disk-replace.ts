@@ -1,0 +1,240 @@
+// `backpack disk replace` and `backpack disk remove`. A disk that still works leaves only when the other copies have all of its photos.
+// Neither command deletes a file.
+import {
+  addShard,
+  confirmEdits,
+  removeServer,
+  replaceDisk,
+  replaceServer,
+  type ServerNode,
+  type Shard,
+} from '@backpack/cluster-model'
+import { CliError, parseArguments, pathArgument, shellWord } from '@backpack/command-line'
+import * as z from 'zod'
+import { acceptWeakenings, applyPlaces, planPlaces } from '../../disks/add-places.js'
+import { parsePlace } from '../../disks/check-places.js'
+import { diskNamer } from '../../../../coordinator/src/disks/disk-names.js'
+import { findWeakenings, layoutOf, type Place, placeOf, withShard } from '../../../../coordinator/src/disks/layout.js'
+import { isAvailable, surveyDisks } from '../disks/survey-disks.js'
+import { describeLack, warnOfTrash } from '../disks/what-only-disk-has.js'
+import {
+  compareLayouts,
+  type DiskContext,
+  diskShape,
+  findDisk,
+  printChange,
+  refuseUnfinishedDrain,
+  whenRunning,
+  withDisks,
+} from '../disks/with-disks.js'
+import { openIfStopped } from '../stopped-server.js'
+import { drainServer } from './server-drain.js'
+
+const removeSchema = z.object({ disk: pathArgument, ...diskShape })
+const replaceSchema = removeSchema.extend({ place: pathArgument })
+
+type DiskArguments = z.output<typeof removeSchema>
+
+interface OldDisk {
+  readonly node: ServerNode
+  readonly place: string
+  /** Undefined if it has left already. */
+  readonly shard: Shard | undefined
+  readonly works: boolean
+  /** Its store does not respond, but is not known to be gone. */
+  readonly isUnreachable: boolean
+  /** The ids of the shard's other copies that work. */
+  readonly survivors: readonly string[]
+  /** What they lack without it, if it does not work. */
+  readonly lack: string | undefined
+  readonly warnings: readonly string[]
+}
+
+async function examine(context: DiskContext, text: string): Promise<OldDisk> {
+  const node = findDisk(context, text)
+  const disks = await surveyDisks(context)
+  const disk = disks.find(({ id }) => id === node.id)
+  const others = disks.filter((each) => each !== disk && each.shard === disk?.shard && !each.isLeaving)
+  const shard = context.snapshot.shards.get(disk?.shard ?? '')
+  if (shard !== undefined) refuseUnfinishedDrain(shard, node.id)
+  const works = disk !== undefined && isAvailable(disk)
+  const survivors = others.flatMap((each) => (isAvailable(each) ? (each.id ?? []) : []))
+  const isLeftAlone = shard !== undefined && !works && survivors.length > 0
+  const hasTrash = shard !== undefined && (works || survivors.length > 0)
+  return {
+    node,
+    place: placeOf(node, context.directory).place,
+    shard,
+    works,
+    isUnreachable: disk?.state === 'unreachable',
+    survivors,
+    lack: isLeftAlone ? await describeLack(context, shard, survivors) : undefined,
+    warnings: hasTrash ? await warnOfTrash(context, { shard, leavingId: node.id, survivors }) : [],
+  }
+}
+
+export function runDiskReplace(given: unknown, signal: AbortSignal): Promise<void> {
+  const args = parseArguments(replaceSchema, given)
+  return withDisks(args, signal, async (context) => {
+    const [old, next] = [await examine(context, args.disk), parsePlace(args.place)]
+    const { shard } = old
+    const copies = layoutOf(context.snapshot, context.directory).get(shard?.id ?? '') ?? []
+    // An interrupted command has added the new disk already.
+    const isAdded = next.place !== old.place && copies.some(({ place }) => place === next.place)
+    if (shard === undefined)
+      throw new CliError(`${old.place} has no copy any more, so there is nothing to replace.`, {
+        advice: `Remove it: backpack disk remove ${shellWord(old.place)}`,
+      })
+    if (isAdded) return remove(context, old, args)
+    refuseUnfinishedDrain(shard)
+    return (old.works ? replaceWorking : replaceFailed)(context, { ...old, shard }, next, args)
+  })
+}
+
+export function runDiskRemove(given: unknown, signal: AbortSignal): Promise<void> {
+  const args = parseArguments(removeSchema, given)
+  return withDisks(args, signal, async (context) => remove(context, await examine(context, args.disk), args))
+}
+
+async function replaceWorking(
+  context: DiskContext,
+  old: OldDisk & { readonly shard: Shard },
+  next: Place,
+  args: DiskArguments,
+): Promise<void> {
+  const { tree, snapshot } = context
+  const request = { places: [next], shard: old.shard, replaced: old.place, force: args.force }
+  const plan = await planPlaces(snapshot, request, context)
+  await requireRoom(context, next, old.shard)
+  const change = await compareLayouts(context, plan.after)
+  const warnings = [...plan.warnings, ...old.warnings]
+  if (!args.dryRun) {
+    await applyPlaces(tree, plan, (ids) => whenRunning(context, ids))
+    warnings.push(...(await retire(context, old, args)))
+  }
+  const done = [`${next.place} has all photos of shard ${old.shard.id}.`, describeRemoved(old)]
+  printChange(change, { shard: old.shard.id, done, warnings }, args)
+}
+
+/** The new store gets the id of the failed one, and with it the copies that are queued for that. */
+async function replaceFailed(
+  context: DiskContext,
+  { node, place, shard, survivors, isUnreachable, lack, ...old }: OldDisk & { readonly shard: Shard },
+  next: Place,
+  args: DiskArguments,
+): Promise<void> {
+  const { tree, snapshot, signal, isRunning } = context
+  const isLost = survivors.length === 0
+  if (isLost && !args.force)
+    throw new CliError(`No copy of shard ${shard.id} is available, so ${next.place} would stay empty.`, {
+      advice:
+        'Mount one of its disks. If all are lost, repeat this with --force, and then restore the photos: backpack rewind BUCKET --to now --from-backup TARGET',
+    })
+  if (isUnreachable && !args.force)
+    throw new CliError(`${place} does not respond, and may have photos that no other copy has.`, {
+      advice: 'If it can be started again, do that first. If it has failed, repeat this with --force.',
+    })
+  if (lack !== undefined && !args.force)
+    throw new CliError(`${place} has changes that no other copy has: ${lack}.`, {
+      advice:
+        'Mount it, and wait for `backpack repair --watch`. If it is lost, repeat this with --force, and then restore what the backup has: backpack rewind BUCKET --to now --from-backup TARGET',
+    })
+  // The new disk may be mounted where the old one was.
+  const without = {
+    ...snapshot,
+    servers: new Map([...snapshot.servers].filter(([id]) => id !== node.id)),
+    shards: new Map([...snapshot.shards, [shard.id, withoutNode(shard, node)]]),
+  }
+  const plan = await planPlaces(without, { places: [next], shard, force: true }, context)
+  if (plan.places.some(({ id }) => id !== undefined))
+    throw new CliError(`${next.place} was left over by an interrupted command.`, {
+      advice: `Remove it first: backpack disk remove ${shellWord(next.place)}`,
+    })
+  const before = layoutOf(snapshot, context.directory)
+  acceptWeakenings(findWeakenings(before, shard.id, plan.after.get(shard.id) ?? []), args.force)
+  if (!isLost) await requireRoom(context, next, shard)
+  const change = await compareLayouts(context, plan.after)
+  const [request, options] = [
+    { id: node.id, force: true },
+    { dryRun: args.dryRun, signal },
+  ]
+  const report = await (next.isLocal
+    ? replaceDisk(tree, { ...request, directory: next.place }, options)
+    : replaceServer(tree, { ...request, url: next.place }, options))
+  if (!args.dryRun) await whenRunning(context, [node.id])
+  const done = isLost
+    ? [
+        `${next.place} has replaced ${place}, and is empty.`,
+        `Restore the photos of shard ${shard.id}, for each bucket: backpack rewind BUCKET --to now --from-backup TARGET`,
+      ]
+    : [
+        `${next.place} has replaced ${place}. It is filled ${isRunning ? 'in the background' : 'when the server starts'}.`,
+        'To wait until it is complete: backpack repair --watch',
+      ]
+  const warnings = [
+    ...(lack === undefined ? [] : [`The changes that only ${place} has are given up: ${lack}`]),
+    ...plan.warnings,
+    ...old.warnings,
+    ...report.warnings.filter((text) => text.includes('secret keys')),
+  ]
+  printChange(change, { shard: shard.id, done, warnings }, args)
+}
+
+async function remove(context: DiskContext, old: OldDisk, args: DiskArguments): Promise<void> {
+  const { shard, place, works, survivors, lack } = old
+  const before = layoutOf(context.snapshot, context.directory)
+  const copies = before.get(shard?.id ?? '')?.filter((copy) => copy.place !== place) ?? []
+  const warnings = [...old.warnings]
+  if (shard !== undefined) {
+    if (survivors.length === 0)
+      throw new CliError(`No other copy of shard ${shard.id} is available, so ${place} cannot be removed.`, {
+        advice: `Photos never move between shards. To retire the disk: backpack disk replace ${shellWord(place)} <empty directory>`,
+      })
+    const risk =
+      lack === undefined
+        ? 'may have photos that no other copy has'
+        : `has changes that no other copy has: ${lack}`
+    const risks = works ? [] : [`${place} is unavailable, and ${risk}`]
+    warnings.push(...acceptWeakenings([...risks, ...findWeakenings(before, shard.id, copies)], args.force))
+  }
+  const change = await compareLayouts(context, shard ? withShard(before, shard.id, copies) : before)
+  if (!args.dryRun) warnings.push(...(await retire(context, old, args)))
+  printChange(change, { shard: shard?.id ?? null, done: [describeRemoved(old)], warnings }, args)
+}
+
+/** Returns warnings. */
+async function retire(context: DiskContext, old: OldDisk, args: DiskArguments): Promise<string[]> {
+  const { tree, signal, directory, snapshot } = context
+  const { node, shard } = old
+  if (shard !== undefined && old.works) {
+    await confirmEdits(tree, { signal })
+    const server = await openIfStopped(args, { signal })
+    try {
+      await drainServer(tree, { id: node.id, shard: shard.id, copiesMin: 1 }, { signal, isQuiet: args.json })
+    } finally {
+      await server?.close()
+    }
+  } else if (shard !== undefined) {
+    const nodes = withoutNode(shard, node).nodes.map(({ id }) => id)
+    await addShard(tree, { id: shard.id, nodes, capacityBytes: 1, ifExists: 'update' }, { signal })
+  }
+  const { warnings } = await removeServer(tree, { id: node.id }, { signal })
+  return [...warnings, ...(await confirmEdits(tree, { signal }))].map(diskNamer(snapshot, directory))
+}
+
+function withoutNode(shard: Shard, { id }: ServerNode): Shard {
+  return { ...shard, nodes: shard.nodes.filter((node) => node.id !== id) }
+}
+
+function describeRemoved({ node, place }: OldDisk): string {
+  const next = node.localDirectory === undefined ? 'Stop its `backpack serve`' : 'It can be unmounted'
+  return `Removed ${place}. ${next}; its files were not deleted.`
+}
+
+async function requireRoom(context: DiskContext, next: Place, { id, currentBytes }: Shard): Promise<void> {
+  const disk = (await surveyDisks(context, [next])).find(({ place }) => place === next.place)
+  if ((disk?.availableBytes ?? currentBytes) >= currentBytes) return
+  throw new CliError(`${next.place} has no room for the photos of shard ${id}.`, {
+    advice: 'Give a larger disk. `backpack disk list` shows what each one holds.',
+  })
+}

@@ -1,0 +1,72 @@
+import { createKey, generateToken, processActor, readCluster, revokeKey } from '@backpack/cluster-model'
+import {
+  countOf,
+  formatTable,
+  parseArguments,
+  printJson,
+  printLine,
+  printNote,
+  showName,
+  usageError,
+} from '@backpack/command-line'
+import * as z from 'zod'
+import { clusterShape, withCluster } from '../cluster-options.js'
+import { describeKeys, type Grant } from '../../../../coordinator/src/settings/describe-keys.js'
+import { editShape, printReport, runEdits, withConfirmation } from '../run-edit.js'
+
+const nameSchema = z.object({ name: z.string(), ...editShape })
+const createSchema = nameSchema.extend({
+  bucket: z.preprocess((given) => [given ?? []].flat(), z.array(z.string().min(1, 'needs a value'))),
+  readOnly: z.boolean(),
+  admin: z.boolean(),
+})
+
+export async function runKeyCreate(given: unknown, signal: AbortSignal): Promise<void> {
+  const { name: accessKey, bucket: buckets, readOnly, admin, ...args } = parseArguments(createSchema, given)
+  if (buckets.length === 0 && !admin) throw usageError('A key needs --bucket NAME, --admin, or both.')
+  const secretKey = generateToken()
+  const options = { dryRun: args.dryRun, signal, actor: processActor('command') }
+  await withCluster(args, async (tree) => {
+    const created = await createKey(tree, { accessKey, secretKey, buckets, readOnly, admin }, options)
+    const report = await withConfirmation(tree, created, options)
+    if (args.json)
+      return printJson({
+        dryRun: args.dryRun,
+        ...report,
+        accessKey,
+        secretKey: args.dryRun ? null : secretKey.reveal(),
+      })
+    printReport(report, args)
+    if (args.dryRun) return
+    printLine(`Access key: ${accessKey}`)
+    printLine(`Secret key: ${secretKey.reveal()}`)
+    printNote('Save the secret key now: no command shows it again.')
+  })
+}
+
+export function runKeyRevoke(given: unknown, signal: AbortSignal): Promise<void> {
+  const { name, ...args } = parseArguments(nameSchema, given)
+  return runEdits(args, signal, [(tree, options) => revokeKey(tree, { accessKey: name }, options)])
+}
+
+const listSchema = z.object({ json: z.boolean(), ...clusterShape })
+
+export async function runKeyList(given: unknown): Promise<void> {
+  const { json, ...args } = parseArguments(listSchema, given)
+  const snapshot = await withCluster(args, readCluster)
+  for (const problem of snapshot.problems) printNote(`Warning: ${showName(problem)}.`)
+  const keys = describeKeys(snapshot)
+  if (json) return printJson(keys)
+  const rows = keys.map(({ accessKey, admin, buckets, shards }) => [
+    showName(accessKey),
+    admin ? 'yes' : 'no',
+    showGrants(buckets),
+    showGrants(shards),
+  ])
+  for (const line of formatTable(['key', 'admin', 'buckets', 'shards'], rows)) printLine(line)
+  printLine(countOf(keys.length, 'key'))
+}
+
+function showGrants(grants: readonly Grant[]): string {
+  return grants.map(({ name, write }) => (write ? name : `${name} (read-only)`)).join(', ') || 'none'
+}

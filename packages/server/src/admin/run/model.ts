@@ -1,0 +1,75 @@
+// The commands for the model as a whole, and for the place of the queue in it.
+import { parseJson } from '@backpack/system'
+import {
+  restoreModel,
+  saveModel,
+  addressListSchema,
+  initCluster,
+  readCluster,
+  setQueue,
+} from '@backpack/cluster-model'
+import { countOf, parseArguments, pathArgument, printJson, printLine } from '@backpack/command-line'
+import { clusterSecretOf, clusterShape, withCluster } from '../cluster-options.js'
+import { placeOfFault, repeatedKeys } from '../json-problems.js'
+import { editShape, runEdits } from '../run-edit.js'
+import { describeUnused, surveyNamespaces } from '../../start/survey-namespaces.js'
+import * as z from 'zod'
+
+const saveSchema = z.object({ path: pathArgument, json: z.boolean(), ...clusterShape })
+
+export async function runModelSave(given: unknown): Promise<void> {
+  const { path, json, ...args } = parseArguments(saveSchema, given)
+  const { servers, shards } = await withCluster(args, (tree) => saveModel(tree, path))
+  if (json) printJson({ path, servers, shards })
+  else printLine(`Saved ${countOf(servers, 'server')} and ${countOf(shards, 'shard')}`)
+}
+
+const restoreSchema = z.object({
+  path: pathArgument,
+  clusterSecretFile: pathArgument.optional(),
+  ...editShape,
+})
+
+export async function runModelRestore(given: unknown, signal: AbortSignal): Promise<void> {
+  const { path, ...args } = parseArguments(restoreSchema, given)
+  const clusterSecret = await clusterSecretOf(args)
+  return runEdits(args, signal, [
+    async (tree, options) => {
+      const report = await restoreModel(tree, path, { ...options, checkJson })
+      if (args.dryRun) return report
+      // A bucket may have been created, or deleted and created again, since the file was saved.
+      const snapshot = await readCluster(tree)
+      const { namespaces, unlistedShards } = await surveyNamespaces(snapshot, { clusterSecret })
+      const warnings = namespaces
+        .filter(({ bucket }) => bucket === undefined)
+        .map((each) => describeUnused(each, snapshot))
+      if (unlistedShards.length > 0 && snapshot.buckets.size > 0)
+        warnings.push(
+          `Shard ${unlistedShards.join(',')} did not list its names. Check later with "bucket namespaces" that all photos belong to a bucket`,
+        )
+      return { ...report, warnings: [...report.warnings, ...warnings] }
+    },
+  ])
+}
+
+function checkJson(text: string): string[] {
+  if (parseJson(text) === undefined) return [`not valid JSON: see ${placeOfFault(text)}`]
+  return repeatedKeys(text)
+}
+
+const queueSchema = z.object({
+  key: z.string().min(1, 'must not be empty'),
+  servers: addressListSchema,
+  ...editShape,
+})
+
+export function runInit(given: unknown, signal: AbortSignal): Promise<number | void> {
+  const args = parseArguments(queueSchema, given)
+  const request = { queueKey: args.key, queueServers: args.servers }
+  return runEdits(args, signal, [(tree, options) => initCluster(tree, request, options)])
+}
+
+export function runQueueSet(given: unknown, signal: AbortSignal): Promise<number | void> {
+  const { key, servers, ...args } = parseArguments(queueSchema, given)
+  return runEdits(args, signal, [(tree, options) => setQueue(tree, { key, servers }, options)])
+}

@@ -1,0 +1,170 @@
+import { requestRepair, type ClusterSnapshot, type ClusterTree, readCluster } from '@backpack/cluster-model'
+import {
+  CliError,
+  exitCodes,
+  parseArguments,
+  printJson,
+  printLine,
+  printNote,
+  showName,
+} from '@backpack/command-line'
+import type { Core } from '../../../../coordinator/src/core/index.js'
+import { storeNamer, withCluster } from '../cluster-options.js'
+import { checkBuckets, damageAdvice, isSound, renderCheck } from '../repair/check-buckets.js'
+import { requireLeader } from '../repair/find-leader.js'
+import { type RequestedShard, followRepairs, type ShardRepairView } from '../repair/follow-repairs.js'
+import { ProgressLines, renderProgress, renderResult } from '../repair/render-repair.js'
+import { openIfStopped } from '../stopped-server.js'
+import { coreShape, withCore } from '../with-core.js'
+import * as z from 'zod'
+
+/** A repair that ends sooner is reported at once, also without --watch. */
+const shortMs = 3_000
+
+const optionalId = z.string('is given without a value').min(1, 'needs a value').optional()
+
+const schema = z.object({
+  shard: optionalId,
+  node: optionalId,
+  dryRun: z.boolean(),
+  watch: z.boolean(),
+  json: z.boolean(),
+  ...coreShape,
+})
+
+type RepairArguments = z.output<typeof schema>
+
+export async function runRepair(given: unknown, signal: AbortSignal): Promise<number | void> {
+  const args = parseArguments(schema, given)
+  const server = args.program === 'backpack' ? await openIfStopped(args, { signal }) : undefined
+  if (server === undefined) return repair(args, undefined, signal)
+  try {
+    // The replicator runs in this process, so the command stays until the repair has ended.
+    return await repair(args, server.core, signal)
+  } finally {
+    await server.close()
+  }
+}
+
+/** `ownCore` is that of a stopped server which this process has opened. */
+function repair(args: RepairArguments, ownCore: Core | undefined, signal: AbortSignal): Promise<number> {
+  const { node, dryRun } = args
+  return withCluster(args, async (tree) => {
+    const model = await readCluster(tree)
+    const shards = shardsToRepair(model, args)
+    for (const shard of shards) await requireLeader(tree, shard, signal)
+    const requested: RequestedShard[] = []
+    for (const shard of shards)
+      requested.push({ shard, ...(await requestRepair(tree, { shard, node, dryRun })) })
+    const views = await follow(tree, requested, { ...args, isHere: ownCore !== undefined }, signal)
+    const exitCode = report(views, args, storeNamer(args, model))
+    const buckets = [...model.buckets.values()].flatMap((bucket) =>
+      bucket.shards.some(({ id }) => shards.includes(id)) ? bucket.name : [],
+    )
+    if (buckets.length === 0 || views.some(({ finished }) => !finished)) return exitCode
+    const verify = (core: Core) => verifyParts(core, buckets, args, signal)
+    const areSound = await (ownCore === undefined
+      ? withCore(args, verify, { opensStopped: false })
+      : verify(ownCore))
+    return areSound ? exitCode : exitCodes.failed
+  })
+}
+
+/** Prints only problems. A repair needs no cluster secret, so without one it warns instead of failing. */
+async function verifyParts(
+  core: Core,
+  buckets: readonly string[],
+  args: RepairArguments,
+  signal: AbortSignal,
+): Promise<boolean> {
+  let [areSound, damaged] = [true, 0]
+  for await (const check of checkBuckets(core, buckets, signal)) {
+    if (check.needsSecret) {
+      printNote(`Warning: the parts of multipart objects were not verified. ${check.error}.`)
+      break
+    }
+    if (isSound(check)) continue
+    if (args.json) printJson(check)
+    else for (const line of renderCheck(check)) printLine(line)
+    areSound = false
+    damaged += check.damaged
+  }
+  if (damaged > 0) printNote(damageAdvice)
+  return areSound
+}
+
+/** Throws CliError for ids that are not in the model. */
+function shardsToRepair({ shards, servers }: ClusterSnapshot, { shard, node }: RepairArguments): string[] {
+  if (shard !== undefined && !shards.has(shard)) throw new CliError(`There is no shard ${showName(shard)}.`)
+  if (node !== undefined) {
+    if (!servers.has(node)) throw new CliError(`There is no server ${showName(node)}.`)
+    const own = [...shards.values()].find(({ nodes }) => nodes.some(({ id }) => id === node))?.id
+    if (own === undefined) throw new CliError(`Server ${node} is in no shard: there is nothing to repair.`)
+    if (shard !== undefined && shard !== own)
+      throw new CliError(`Server ${node} is in shard ${own}, not in ${shard}.`)
+    return [own]
+  }
+  if (shards.size === 0) throw new CliError('The cluster has no shards.')
+  return shard === undefined ? [...shards.keys()] : [shard]
+}
+
+async function follow(
+  tree: ClusterTree,
+  requested: readonly RequestedShard[],
+  { dryRun, watch, json, isHere }: RepairArguments & { readonly isHere: boolean },
+  signal: AbortSignal,
+): Promise<readonly ShardRepairView[]> {
+  const isToTheEnd = watch || dryRun || isHere
+  const lines = new ProgressLines()
+  let shown = ''
+  const show = (views: readonly ShardRepairView[]) => {
+    if (!json) {
+      if (isToTheEnd) lines.show(views.filter(({ finished }) => !finished).map(renderProgress))
+      return
+    }
+    const running = views.filter(({ finished, state }) => !finished && state !== undefined)
+    const text = JSON.stringify(running)
+    if (watch && text !== shown) for (const view of running) printJson(view)
+    shown = text
+  }
+  try {
+    return await followRepairs(tree, requested, {
+      ...{ dryRun, signal, onPoll: show },
+      ...(isToTheEnd ? {} : { waitMsMax: shortMs }),
+    })
+  } catch (error) {
+    if (signal.aborted)
+      printNote(
+        isHere ? 'The server continues the repair when it starts.' : 'The replicators continue the repair.',
+      )
+    throw error
+  } finally {
+    lines.clear()
+  }
+}
+
+function report(
+  views: readonly ShardRepairView[],
+  { dryRun, json, program }: RepairArguments,
+  named: (line: string) => string,
+): number {
+  const running = views.filter(({ finished }) => !finished)
+  for (const view of views) {
+    const { shard, finished, result } = view
+    if (json) printJson(finished ? { shard, finished, result } : view)
+    else if (finished)
+      for (const line of renderResult(shard, result, dryRun)) printLine(showName(named(line)))
+    else printLine(renderProgress(view))
+  }
+  if (running.length > 0 && !json) {
+    const [only, ...others] = running
+    const which = others.length === 0 && only !== undefined ? ` --shard ${only.shard}` : ''
+    const isBegun = running.some(({ state }) => state !== undefined && state.phase !== 'done')
+    printNote(
+      `The repair ${isBegun ? 'has begun' : 'will begin soon'}. Follow it: ${program ?? 'backpack-cluster'} repair${which} --watch`,
+    )
+  }
+  return views.every(({ finished, result }) => !finished || result?.equal === true)
+    ? exitCodes.done
+    : exitCodes.failed
+}

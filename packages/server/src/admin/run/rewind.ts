@@ -1,0 +1,296 @@
+import { processActor } from '@backpack/cluster-model'
+import {
+  CliError,
+  exitCodes,
+  formatBytes,
+  formatLocalTime,
+  parseArguments,
+  describeFuture,
+  timeArgument,
+  pathArgument,
+  printJson,
+  printLine,
+  printNote,
+  Progress,
+  usageError,
+} from '@backpack/command-line'
+import { codeOf, detailOf } from '@backpack/protocol'
+import * as z from 'zod'
+import type { Core, RewindOptions, RewindReport } from '../../../../coordinator/src/core/index.js'
+import { type OpenSavedBucket, withSavedBucket } from '../../backup/names/saved-bucket.js'
+import { targetShape, targetWords, withTarget } from '../../backup/open-target.js'
+import { auditedRewind } from '../../../../coordinator/src/settings/audited-rewind.js'
+import { commandText, describeNamesakes, folderText } from '../history/command-text.js'
+import { findBucket, folderArgument, type FoundBucket } from '../history/find-bucket.js'
+import { describeGranting, describeRecovery, planRecovery, recover } from '../history/recover-bucket.js'
+import { renderPlan, renderResult } from '../history/render-rewind.js'
+import { coreShape, withCore } from '../with-core.js'
+
+/** Some objects could not be returned to their earlier state. */
+const incompleteExitCode = 3
+
+const schema = z.object({
+  folder: folderArgument,
+  to: timeArgument,
+  yes: z.boolean(),
+  deleteNewer: z.boolean(),
+  restoreNewer: z.boolean().default(false),
+  includeUncertain: z.boolean(),
+  verify: z.boolean().default(false),
+  as: z.string().min(1, 'needs a name').optional(),
+  fromBackup: pathArgument.optional(),
+  ...targetShape,
+  json: z.boolean(),
+  ...coreShape,
+})
+
+/** `isNow`: --to is `now`, which for a backup means its latest state, whatever the clock has shown. */
+type RewindArguments = z.output<typeof schema> & { readonly isNow: boolean }
+
+export async function runRewind(given: unknown, signal: AbortSignal): Promise<number> {
+  const args = { ...parseArguments(schema, given), isNow: (given as { to: string }).to.trim() === 'now' }
+  const { fromBackup, to: toMs } = args
+  if (fromBackup === undefined && (args.backupKeyFile ?? args.s3Endpoint ?? args.s3Region) !== undefined)
+    throw usageError('backup-key-file, s3-endpoint, s3-region: only with --from-backup')
+  if (fromBackup === undefined && args.verify) throw usageError('verify: only with --from-backup')
+  if (args.deleteNewer && args.restoreNewer)
+    throw usageError('Give --delete-newer or --restore-newer, not both.')
+  const work = async (core: Core) => {
+    // After a clock that was ahead, `trash list` shows times in the future.
+    if (toMs > Math.max(Date.now(), (await core.versionTimes()).latestMs))
+      throw usageError(`to: ${describeFuture(toMs, Date.now())}`)
+    const found = await findBucket(core.tree, args.folder.bucket, args.isNow ? Infinity : toMs).catch(
+      (error: unknown) => {
+        if (fromBackup === undefined || !(error instanceof CliError)) throw error
+        const add = commandText(args, ['bucket', 'add', args.folder.bucket])
+        throw new CliError(error.message, { advice: `Create it first: ${add}` })
+      },
+    )
+    if (fromBackup === undefined) return planAndRewind(core, args, { found, signal })
+    let scans = 0
+    const onScan = () => {
+      if (scans++ === 0) printNote('The backup lacks a part of its name index, so its segments are read.')
+    }
+    const wanted = { ...found, toMs: args.isNow ? Infinity : toMs, signal, onScan }
+    return withTarget(fromBackup, { ...args, signal }, (target) =>
+      withSavedBucket(target, wanted, (saved) =>
+        planAndRewind(core, args, { found, from: { ...saved, verifies: args.verify }, signal }),
+      ),
+    )
+  }
+  try {
+    return await withCore(args, work, { signal })
+  } catch (error) {
+    throw codeOf(error) === 'HISTORY_INCOMPLETE' && args.deleteNewer ? incompleteHistory(error, args) : error
+  }
+}
+
+async function planAndRewind(
+  core: Core,
+  args: RewindArguments,
+  { found, from, signal }: { found: FoundBucket; from?: OpenSavedBucket; signal: AbortSignal },
+): Promise<number> {
+  const { to: toMs, yes, deleteNewer, restoreNewer, includeUncertain, json } = args
+  const times = await core.versionTimes()
+  const inClockTime = (report: RewindReport) => ({
+    ...report,
+    toMs,
+    startedAtMs: times.clockMsOf(report.startedAtMs),
+  })
+  const { prefix } = args.folder
+  checkBucket(found, args)
+  const recovery = found.removed && (await planRecovery(core, found.removed, args.as))
+  const name = recovery?.name ?? found.name
+  const folder = folderText(name, prefix)
+  const options = {
+    prefix,
+    toMs: times.versionMsAt(toMs),
+    deleteNewer,
+    restoreNewer,
+    includeUncertain,
+    signal,
+  }
+  const say = (lines: readonly string[]) => {
+    if (!json) for (const line of lines) printLine(line)
+  }
+  const about = { bucket: name, prefix, recovery: recovery ?? null, backupAtMs: from?.createdAtMs }
+  const showPlan = (planned: RewindReport) => {
+    const plan = inClockTime(planned)
+    say([...renderPlan(folder, plan), ...(from === undefined ? [] : describeBackup(from, found, toMs))])
+    if (json && (!yes || !plan.hasSpace)) printJson({ dryRun: true, ...about, ...reportJson(plan) })
+    if (!plan.hasSpace) throw noSpace(plan)
+  }
+
+  for (const problem of from?.problems ?? []) printNote(`Warning: ${problem}.`)
+  if (recovery !== undefined) say(describeRecovery(recovery, core.snapshot().buckets.has(found.name)))
+  if (!yes || recovery !== undefined) {
+    const bucket = recovery === undefined ? core.bucket(name) : core.removedBucket(recovery.removed)
+    const plan = await bucket.planRewind(options, from)
+    showPlan(plan)
+    if (!yes) {
+      const hasWork = recovery !== undefined || changesOf(plan) > 0
+      say(
+        hasWork
+          ? ['Nothing was changed. To rewind, run:', `  ${repeatText(args)}`]
+          : ['There is nothing to change.'],
+      )
+      return exitCodes.done
+    }
+  }
+  if (recovery !== undefined) await recover(core, recovery, signal)
+  try {
+    const onPlan = recovery === undefined ? showPlan : undefined
+    const result = inClockTime(await rewind(core, args, { name, options, from, onPlan }))
+    const undoToMs = changesOf(result) === 0 ? null : result.startedAtMs
+    if (json) printJson({ dryRun: false, ...about, ...reportJson(result), undoToMs })
+    say(renderResult(folder, result))
+    if (undoToMs !== null) say(describeUndo(args, folder, result))
+    return result.unknown + result.unavailable > 0 ? incompleteExitCode : exitCodes.done
+  } finally {
+    // A repeated command finds a bucket that exists, and so does not say this.
+    if (recovery !== undefined) for (const line of describeGranting(args, name)) printNote(line)
+  }
+}
+
+interface Rewind {
+  readonly name: string
+  readonly options: RewindOptions
+  readonly from: OpenSavedBucket | undefined
+  readonly onPlan: ((plan: RewindReport) => void) | undefined
+}
+
+async function rewind(core: Core, args: RewindArguments, { name, options, from, onPlan }: Rewind) {
+  let progress: Progress | undefined
+  let shown = 0
+  try {
+    return await auditedRewind(
+      core.tree,
+      core.bucket(name),
+      { actor: processActor('command'), onWarning: (warning) => printNote(`Warning: ${warning}.`) },
+      {
+        ...options,
+        onPlan: (plan) => {
+          onPlan?.(plan)
+          progress = new Progress({ label: 'rewinding', total: changesOf(plan), enabled: !args.json })
+        },
+        onProgress: ({ done, total }) => {
+          progress?.setTotal(total)
+          progress?.advance(done - shown)
+          shown = done
+        },
+      },
+      from,
+    )
+  } catch (error) {
+    progress?.stop()
+    if (progress !== undefined)
+      printNote(`The rewind is unfinished. To continue it, run:\n  ${repeatText(args)}`)
+    throw error
+  } finally {
+    progress?.stop()
+  }
+}
+
+function checkBucket({ name, createdAtMs, removed, namesakes }: FoundBucket, args: RewindArguments): void {
+  const { to: toMs, as } = args
+  const [created, wanted] = [createdAtMs, toMs].map((timeMs) => formatLocalTime(timeMs))
+  if ((toMs < createdAtMs && !args.isNow) || (removed !== undefined && toMs >= removed.removedAtMs)) {
+    for (const line of describeNamesakes(args, namesakes)) printNote(line)
+    if (removed !== undefined) {
+      throw new CliError(
+        `Bucket ${name} did not exist at ${wanted}: it was created at ${created}, and removed at ${formatLocalTime(removed.removedAtMs)}.`,
+        {
+          advice: `To see when its objects were deleted: ${commandText(args, ['trash', 'list', removed.namespace])}`,
+        },
+      )
+    }
+    printNote(`Warning: Bucket ${name} was created at ${created}, after the chosen time.`)
+  }
+  if (removed === undefined && as !== undefined && as !== name)
+    throw new CliError(`Bucket ${name} exists, and --as only names a removed bucket.`)
+}
+
+function describeBackup(from: OpenSavedBucket, { name, namespace }: FoundBucket, toMs: number): string[] {
+  const gap = ' Changes between it and the chosen time may be missing from it.'
+  return [
+    `The source is the backup of ${formatLocalTime(from.createdAtMs)}.${from.createdAtMs === toMs ? '' : gap}`,
+    ...(from.namespace === namespace
+      ? []
+      : [
+          `Its bucket ${name} is not this one. The objects get the keys and the public access of the present bucket.`,
+        ]),
+  ]
+}
+
+function changesOf({ restored, reverted, deleted }: RewindReport): number {
+  return restored + reverted + deleted
+}
+
+function reportJson(report: RewindReport) {
+  return { ...report, completeSinceMs: report.completeSinceMs ?? null }
+}
+
+/** It has the absolute time, because a duration such as `2h` would mean a later time by then. */
+function repeatText(args: RewindArguments): string {
+  const { folder, to, deleteNewer, restoreNewer, includeUncertain, verify, as, fromBackup } = args
+  const time = args.isNow && fromBackup !== undefined ? 'now' : formatLocalTime(to)
+  return commandText(args, [
+    ...['rewind', folderText(folder.bucket, folder.prefix), '--to', time],
+    ...(deleteNewer ? ['--delete-newer'] : []),
+    ...(restoreNewer ? ['--restore-newer'] : []),
+    ...(includeUncertain ? ['--include-uncertain'] : []),
+    ...(verify ? ['--verify'] : []),
+    ...(as === undefined ? [] : ['--as', as]),
+    ...(fromBackup === undefined ? [] : ['--from-backup', fromBackup, ...targetWords(args)]),
+    '--yes',
+  ])
+}
+
+/** Restored objects did not exist when the rewind began, so only --delete-newer removes them again. */
+function describeUndo(
+  args: RewindArguments,
+  folder: string,
+  { startedAtMs, restored }: RewindReport,
+): string[] {
+  const words = [
+    'rewind',
+    folder,
+    '--to',
+    formatLocalTime(startedAtMs),
+    ...(restored > 0 ? ['--delete-newer'] : []),
+  ]
+  return ['To undo it, along with any later changes, plan this rewind:', `  ${commandText(args, words)}`]
+}
+
+function noSpace({ neededBytes, availableBytes }: RewindReport): CliError {
+  return new CliError(
+    `The rewind needs ${formatBytes(neededBytes)}, which does not fit into the ${formatBytes(availableBytes)} available. Nothing was changed.`,
+    {
+      advice:
+        'Add space, or rewind one folder at a time. Do not empty the trash of this bucket: the rewind reads from it.',
+    },
+  )
+}
+
+function incompleteHistory(cause: unknown, { fromBackup }: RewindArguments): CliError {
+  if (fromBackup !== undefined)
+    return new CliError(
+      '--delete-newer could delete objects that existed at that time, but are missing from the backup.',
+      {
+        advice:
+          'Leave the option out, or give the exact time of a complete generation, as `backpack restore --list` shows it.',
+        cause,
+      },
+    )
+  const sinceMs = detailOf(cause, 'completeSinceMs')
+  const state = Number.isFinite(sinceMs)
+    ? `complete only since ${formatLocalTime(Number(sinceMs))}`
+    : 'incomplete'
+  return new CliError(
+    `--delete-newer could delete objects that existed at that time, because the history is ${state}.`,
+    {
+      advice: 'Leave the option out, or choose a later time.',
+      cause,
+    },
+  )
+}

@@ -1,0 +1,179 @@
+import {
+  type ClusterTree,
+  type EditOptions,
+  type EditReport,
+  isOneProcess,
+  readCluster,
+  replaceDisk,
+  replaceServer,
+} from '@backpack/cluster-model'
+import { CliError, parseArguments } from '@backpack/command-line'
+import { type Secret, detailOf, lineageTarget } from '@backpack/protocol'
+import { anySignal } from '@backpack/system'
+import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs'
+import { dirname, resolve } from 'node:path'
+import { type ClusterArguments, clusterAddress, clusterSecretOf } from '../cluster-options.js'
+import { whyAbsent } from '../../disks/local-stores.js'
+import { describeLack } from '../disks/what-only-disk-has.js'
+import { readLeader } from '../repair/find-leader.js'
+import { editShape, runEdits } from '../run-edit.js'
+import { HttpNodeClient, type StoreNode } from '@backpack/store-client'
+import * as z from 'zod'
+
+const schema = z.object({
+  id: z.string(),
+  url: z.string(),
+  clusterSecretFile: z.string().optional(),
+  ...editShape,
+})
+
+const timeoutMs = 3_000
+
+const epochHistorySchema = z.object({
+  /** Its server id when it was last compared. */
+  node: z.string().optional(),
+  isEmpty: z.boolean(),
+})
+
+/**
+ * 'silent': nothing responds. 'unknown': something other than a store of this release responds. 'refusing': it needs another secret.
+ */
+type StoreResponse = z.output<typeof epochHistorySchema> | 'silent' | 'unknown' | 'refusing'
+
+export async function runServerReplace(given: unknown, signal: AbortSignal): Promise<number | void> {
+  const { id, url, ...args } = parseArguments(schema, given)
+  if (/^[./]/.test(url)) {
+    const request = { id, directory: resolve(url), args }
+    return runEdits(args, signal, [(tree, options) => replaceLocalDisk(tree, request, options)])
+  }
+  const clusterSecret = await clusterSecretOf(args)
+  return runEdits(args, signal, [
+    (tree, options) => replace(tree, { id, url }, { ...options, signal, clusterSecret }),
+  ])
+}
+
+async function replaceLocalDisk(
+  tree: ClusterTree,
+  {
+    id,
+    directory,
+    args,
+  }: { readonly id: string; readonly directory: string; readonly args: ClusterArguments },
+  options: EditOptions,
+): Promise<EditReport> {
+  await replaceDisk(tree, { id, directory }, { dryRun: true })
+  if (!existsSync(directory) || !statSync(directory).isDirectory())
+    throw new CliError(`${directory} is not a directory.`, {
+      advice: 'Mount the new disk, and create the directory.',
+    })
+  if (readdirSync(directory).some((name) => name !== 'lost+found' && name !== '.ballast'))
+    throw new CliError(`${directory} is not empty.`, { advice: 'Give an empty directory on the new disk.' })
+  const address = clusterAddress(args)
+  const base = 'file' in address ? dirname(address.file) : '.'
+  // The mount point of another store is empty while its disk is not mounted.
+  for (const { id: other, localDirectory } of (await readCluster(tree)).servers.values()) {
+    const path = localDirectory === undefined || other === id ? undefined : resolve(base, localDirectory)
+    if (path !== undefined && existsSync(path) && realpathSync(path) === realpathSync(directory))
+      throw new CliError(`${directory} is the directory of server ${other}.`, {
+        advice: 'Each copy needs a directory of its own.',
+      })
+  }
+  await refuseLastCurrentCopy(tree, id, base)
+  const report = await replaceDisk(tree, { id, directory }, options)
+  return {
+    ...report,
+    done: [...report.done, `Follow the copying: backpack repair --node ${id} --watch`],
+  }
+}
+
+/** This command swaps the disk at once, without copying from it. */
+async function refuseLastCurrentCopy(tree: ClusterTree, id: string, directory: string): Promise<void> {
+  const snapshot = await readCluster(tree)
+  const shard = [...snapshot.shards.values()].find(({ nodes }) => nodes.some((node) => node.id === id))
+  if (shard === undefined || shard.nodes.length === 1) return
+  const working: string[] = []
+  for (const { id: each, localDirectory, storeUuid } of shard.nodes) {
+    const store = localDirectory === undefined ? undefined : { directory: localDirectory, storeUuid }
+    if (!store || (await whyAbsent(resolve(directory, store.directory), store)) === undefined)
+      working.push(each)
+  }
+  const survivors = working.filter((each) => each !== id)
+  if (working.length === 0) return
+  const lack =
+    survivors.length === 0
+      ? 'the other disks are missing'
+      : await describeLack({ tree, snapshot, directory }, shard, survivors)
+  if (lack === undefined) return
+  throw new CliError(`Server ${id} has changes that no other copy has: ${lack}.`, {
+    advice:
+      'Use `backpack disk replace`, which copies from a disk that works, and has --force for one that is lost.',
+  })
+}
+
+async function replace(
+  tree: ClusterTree,
+  { id, url }: { readonly id: string; readonly url: string },
+  options: EditOptions & { readonly signal: AbortSignal; readonly clusterSecret: Secret | undefined },
+): Promise<EditReport> {
+  const { servers, shards } = await readCluster(tree)
+  // Errors in the request itself are reported before any store is queried.
+  const planned = await replaceServer(tree, { id, url }, { dryRun: true })
+  const old = servers.get(id)
+  // A one-process server stops its old store by itself.
+  const isMoved = planned.changed && old !== undefined && old.localDirectory === undefined
+  const shard = [...shards.values()].find(({ nodes }) => nodes.some((node) => node.id === id))
+  const [newResponse, oldResponse] = await Promise.all([
+    queryStore({ id, url: new URL(url).origin }, options),
+    isMoved ? queryStore(old, options) : 'silent',
+  ])
+  if (newResponse === 'refusing') {
+    throw new CliError(`The store at ${url} refused to identify its disk.`, {
+      advice: 'Give its secret with --cluster-secret-file, or in BACKPACK_CLUSTER_SECRET.',
+    })
+  }
+  const warnings: string[] = []
+  if (newResponse === 'silent')
+    warnings.push(`No store responds at ${url} yet: start it there with an empty directory`)
+  if (newResponse === 'unknown')
+    warnings.push(`The server at ${url} is not a store of version 1.1.0 or later`)
+  if (typeof newResponse === 'object' && !newResponse.isEmpty) {
+    if (newResponse.node !== undefined && newResponse.node !== id) {
+      throw new CliError(`The store at ${url} has the photos of server ${newResponse.node}.`, {
+        advice: 'Start it with an empty directory.',
+      })
+    }
+    warnings.push(
+      `The store at ${url} is not empty: its photos will be copied to the other servers of the shard`,
+    )
+  }
+  if (oldResponse !== 'silent')
+    warnings.push(
+      `The old store still responds at ${old?.url}: stop it, and keep its disk until the nodes are in sync`,
+    )
+  const done = shard === undefined ? [] : [`The replicators copy the photos of shard ${shard.id} to it`]
+  if (shard !== undefined) {
+    done.push(`Follow them: backpack-cluster repair --shard ${shard.id} --watch`)
+    if ((await readLeader(tree, shard.id)) === undefined)
+      warnings.push(
+        `No replicator is running, so nothing is copied: ${isOneProcess({ servers }) ? 'run backpack start' : 'start one'}`,
+      )
+  }
+  const report = options.dryRun === true ? planned : await replaceServer(tree, { id, url }, options)
+  return { ...report, done: [...report.done, ...done], warnings: [...report.warnings, ...warnings] }
+}
+
+/** Queries the identity of a store before it joins the cluster. */
+async function queryStore(
+  node: StoreNode,
+  { signal, clusterSecret }: { readonly signal: AbortSignal; readonly clusterSecret: Secret | undefined },
+): Promise<StoreResponse> {
+  await using client = new HttpNodeClient({ clusterSecret })
+  try {
+    const deadline = anySignal([signal, AbortSignal.timeout(timeoutMs)])
+    return epochHistorySchema.safeParse(await client.getJson(node, lineageTarget, deadline)).data ?? 'unknown'
+  } catch (error) {
+    signal.throwIfAborted()
+    if (detailOf(error, 'status') === 403) return 'refusing'
+    return detailOf(error, 'status') === undefined ? 'silent' : 'unknown'
+  }
+}

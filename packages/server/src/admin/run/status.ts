@@ -1,0 +1,91 @@
+import { isOneProcess } from '@backpack/cluster-model'
+import { exitCodes, parseArguments, printJson, printLine, redisAccessArguments } from '@backpack/command-line'
+import { dirname } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import * as z from 'zod'
+import { diskNamer } from '../../../../coordinator/src/disks/disk-names.js'
+import { forecastFor } from '../../../../coordinator/src/disks/growth.js'
+import { describeCopies, layoutOf } from '../../../../coordinator/src/disks/layout.js'
+import { clusterShape, describeAddress, withWatch } from '../cluster-options.js'
+import { LazyQueue } from '../queue-access.js'
+import type { ServerView } from '../disks/survey-disks.js'
+import { collectStatus } from '../status/collect-status.js'
+import { type OwnerView, renderStatus, renderStopped } from '../status/render-status.js'
+import { stoppedDirectoryOf } from '../stopped-server.js'
+
+const redrawMs = 2_000
+/** Overwrites the old screen and clears the rest. Clearing it first would flicker. */
+const home = '\u001b[H'
+const clearLine = '\u001b[K'
+const clearBelow = '\u001b[J'
+
+const schema = z.object({
+  watch: z.boolean(),
+  json: z.boolean(),
+  ...clusterShape,
+  ...redisAccessArguments,
+})
+
+export async function runStatus(given: unknown, signal: AbortSignal): Promise<number | void> {
+  const { watch: again, json, ...args } = parseArguments(schema, given)
+  return withWatch(args, async (watch, tree, address) => {
+    const queue = new LazyQueue(watch, args)
+    const show = async () => {
+      const cluster = describeAddress(address)
+      const collected = await collectStatus({ cluster, tree, watch, openQueue: () => queue.open(), signal })
+      const { snapshot } = watch
+      const directory = 'file' in address && isOneProcess(snapshot) ? dirname(address.file) : undefined
+      const forecast =
+        directory === undefined ? undefined : await forecastFor(directory, collected.atMs, collected.shards)
+      const status = { ...collected, forecast }
+      const isRunning = stoppedDirectoryOf(address, snapshot) === undefined
+      if (json) return printJson({ ...status, ...(!isRunning && { isStopped: true }) })
+      const owner =
+        directory !== undefined && args.program === 'backpack'
+          ? await describeDisks({ snapshot, directory, isRunning, signal })
+          : undefined
+      const redraws = again && process.stdout.isTTY
+      const lines =
+        owner !== undefined && !isRunning
+          ? renderStopped(status, owner)
+          : renderStatus(status, { problemsFirst: redraws, owner })
+      if (redraws) redraw(lines)
+      else for (const line of lines) printLine(line)
+    }
+    try {
+      await (again ? repeat(show, signal) : show())
+      return exitCodes.done
+    } finally {
+      await queue.close()
+    }
+  })
+}
+
+/** Repeats until `signal` is aborted, which is the normal end. */
+async function repeat(work: () => Promise<void>, signal: AbortSignal): Promise<void> {
+  try {
+    while (!signal.aborted) {
+      await work()
+      await sleep(redrawMs, undefined, { signal })
+    }
+  } catch (error) {
+    if (!signal.aborted) throw error
+  }
+}
+
+async function describeDisks(server: ServerView): Promise<OwnerView> {
+  const { renderDisks, surveyDisks, unavailableIn } = await import('../disks/survey-disks.js')
+  const { snapshot, directory } = server
+  const disks = await surveyDisks(server, [], redrawMs)
+  return {
+    directory,
+    disks: renderDisks(disks),
+    copies: describeCopies(layoutOf(snapshot, directory), unavailableIn(disks)),
+    named: diskNamer(snapshot, directory),
+  }
+}
+
+function redraw(all: readonly string[]): void {
+  const lines = all.slice(0, process.stdout.rows - 1)
+  process.stdout.write(`${home}${lines.map((line) => `${line}${clearLine}\n`).join('')}${clearBelow}`)
+}

@@ -1,0 +1,89 @@
+// Empties the trash of a bucket, or shows what that would free.
+import { processActor } from '@backpack/cluster-model'
+import {
+  CliError,
+  countOf,
+  formatBytes,
+  formatTable,
+  parseArguments,
+  printJson,
+  printLine,
+  printNote,
+} from '@backpack/command-line'
+import * as z from 'zod'
+import type { Core, NodeTrash } from '../../../../coordinator/src/core/index.js'
+import { findBucket, folderArgument } from '../history/find-bucket.js'
+import { coreShape, withCore } from '../with-core.js'
+
+const bucketArgument = folderArgument
+  .refine(
+    ({ prefix }) => prefix === '',
+    'must have no prefix: only the trash of a whole bucket can be emptied',
+  )
+  .transform(({ bucket }) => bucket)
+
+const schema = z.object({ bucket: bucketArgument, yes: z.boolean(), json: z.boolean(), ...coreShape })
+
+export async function runTrashEmpty(given: unknown, signal: AbortSignal): Promise<void> {
+  const { bucket, yes, json, ...args } = parseArguments(schema, given)
+  const empty = async (core: Core) => {
+    const { name, namespace } = await findBucket(core.tree, bucket)
+    const onRecorded = () =>
+      printNote('The trash is empty. Reclaiming its space, which continues if you interrupt this command.')
+    const options = { dryRun: !yes, actor: processActor('command'), signal, onRecorded }
+    return { name, namespace, ...(await core.emptyTrash({ name, namespace, ...options })) }
+  }
+  const { name, namespace, emptiedAtMs, nodes, mayLeaveParts, ...result } = await withCore(args, empty, {
+    signal,
+  })
+  const trashBytes = nodes.reduce((sum, node) => sum + node.trashBytes, 0)
+  const freedBytes = nodes.reduce((sum, node) => sum + node.freedBytes, 0)
+  const obstacles = nodes.flatMap((node) => obstacleOf(node, yes) ?? [])
+  const warnings = [...result.warnings, ...obstacles, ...(mayLeaveParts ? [partsWarning] : [])]
+  if (json) {
+    const figures = { trashBytes, freedBytes, nodes, warnings }
+    printJson({ bucket: name, namespace, dryRun: !yes, emptiedAtMs: emptiedAtMs ?? null, ...figures })
+  } else {
+    const rows = nodes.map((each) => [each.node, formatBytes(yes ? each.freedBytes : each.trashBytes)])
+    if (rows.length > 1)
+      for (const line of formatTable(['node', yes ? '>freed' : '>trash'], rows)) printLine(line)
+    const where = rows.length > 1 ? ` on ${countOf(rows.length, 'node')}` : ''
+    printLine(
+      yes
+        ? `Emptied the trash of bucket ${name}, and freed ${formatBytes(freedBytes)}${where}`
+        : `Emptying the trash of bucket ${name} would free ${formatBytes(trashBytes)}${where}`,
+    )
+    for (const warning of warnings) printNote(`Warning: ${warning}.`)
+    if (!yes)
+      printNote('Nothing was changed. With --yes, its deleted and overwritten objects can never be restored.')
+  }
+  if (yes && obstacles.length > 0)
+    throw new CliError('The trash is empty, but some of its space is not free yet.')
+}
+
+const partsWarning =
+  'A node is down or incomplete, so the parts of multipart objects that were deleted recently may remain. Repeat the command when all nodes are healthy'
+
+function obstacleOf(
+  { node, obstacle, trashBytes, freedBytes, lackingBytes = 0 }: NodeTrash,
+  isEmptied: boolean,
+): string | undefined {
+  switch (obstacle) {
+    case 'unreachable':
+      return `Node ${node} does not respond. It frees the space of an emptied trash when it is back`
+    case 'outdated':
+      return `Node ${node} runs version 1.2.0 or earlier, and cannot empty its trash until it is upgraded`
+    case 'held':
+      return `A backup holds node ${node}, which frees the space of an emptied trash afterwards`
+    case 'rewind':
+      return `A rewind holds the trash of node ${node} until it has finished`
+    case 'no-room':
+      return `Node ${node} lacks ${formatBytes(lackingBytes)} of working space. Free that much on its disk`
+    case 'damaged':
+      return `Node ${node} cannot remove a damaged volume. Check its directory with \`backpack check\``
+    default:
+      return isEmptied && freedBytes < trashBytes
+        ? `Node ${node} is receiving an upload into a volume, which its next compaction reclaims`
+        : undefined
+  }
+}

@@ -1,0 +1,134 @@
+import { readCluster } from '@backpack/cluster-model'
+import {
+  CliError,
+  formatBytes,
+  formatTable,
+  formatTime,
+  parseArguments,
+  printJson,
+  printLine,
+  printNote,
+  showName,
+  urlArgument,
+  usageError,
+} from '@backpack/command-line'
+import { detailOf, messageOf, pathOfName, versionPattern } from '@backpack/protocol'
+import * as z from 'zod'
+import { parseBucketAddress } from '../../../../coordinator/src/core/index.js'
+import {
+  type ListedPhoto,
+  listedSchema,
+  listVersions,
+  trashAdvice,
+  type UndeletedPhoto,
+  undeletedSchema,
+  undeletePhoto,
+  type UndeleteRequest,
+} from '../request-undelete.js'
+import { type ClusterArguments, clusterShape, withCluster } from '../cluster-options.js'
+import { requireCoordinators } from '../coordinator-urls.js'
+import { openIfStopped } from '../stopped-server.js'
+
+const schema = z.object({
+  photo: z
+    .string()
+    .regex(/^[^:/]+[:/]./s, 'must be <shard>:<name> or <bucket>/<name>, such as 1:cat.jpg or photos/cat.jpg'),
+  list: z.boolean(),
+  version: z
+    .string('is given without a value')
+    .regex(versionPattern, 'must be 16 hex digits, as --list prints them')
+    .optional(),
+  coordinator: urlArgument.optional(),
+  json: z.boolean(),
+  ...clusterShape,
+})
+
+export async function runUndelete(given: unknown, signal: AbortSignal): Promise<number | void> {
+  const { photo, list, version, coordinator, json, ...args } = parseArguments(schema, given)
+  if (list && version !== undefined) throw usageError('version: cannot be combined with --list')
+  const snapshot = await withCluster(args, readCluster)
+  const { shards, buckets, requiresKeys, adminAccess } = snapshot
+  const { bucketName } = parseBucketAddress(photo) ?? {}
+  const id = bucketName ?? photo.slice(0, photo.indexOf(':'))
+  const name = photo.slice(id.length + 1)
+  const [what, known] = bucketName === undefined ? ['shard', shards] : ['bucket', buckets]
+  const access = known.get(id)?.access
+  if (access === undefined) throw new CliError(`There is no ${what} ${showName(id)}.`)
+  await using target =
+    (args.program === 'backpack' ? await inStoppedServer(photo, args, signal) : undefined) ??
+    (await throughCoordinator(
+      { photo, access: requiresKeys ? adminAccess : access, signal },
+      coordinator,
+      args,
+    ))
+  if (list) {
+    const listed = await target.list()
+    if (json) printJson(listed)
+    else for (const line of linesOf(name, listed)) printLine(line)
+    if (!json && listed.versions.length === 0 && bucketName !== undefined) printNote(trashAdvice)
+    if (listed.away.length > 0) printNote(`Unreachable nodes: ${listed.away.join(', ')}`)
+    return
+  }
+  const undeleted = await target.undelete(version)
+  if (json) return printJson(undeleted)
+  const { nodes } = undeleted
+  const nodeCount = (shards.get(undeleted.shard)?.nodes ?? nodes).length
+  printLine(
+    `${showName(name)} was restored on ${nodes.length} of ${nodeCount} nodes: ${formatBytes(undeleted.sizeBytes)}, version ${undeleted.version}`,
+  )
+  if (nodes.length < nodeCount) printNote('The others receive it through the queue, usually within a second.')
+}
+
+interface UndeleteTarget extends AsyncDisposable {
+  list(): Promise<ListedPhoto>
+  undelete(version: string | undefined): Promise<UndeletedPhoto>
+}
+
+async function throughCoordinator(
+  given: Omit<UndeleteRequest, 'urls'>,
+  coordinator: URL | undefined,
+  args: ClusterArguments,
+): Promise<UndeleteTarget> {
+  // Read again, because a server may have finished starting meanwhile.
+  const request = { ...given, urls: requireCoordinators(await withCluster(args, readCluster), coordinator) }
+  return {
+    list: () => listVersions(request),
+    undelete: (version) => undeletePhoto(request, version),
+    [Symbol.asyncDispose]: () => Promise.resolve(),
+  }
+}
+
+/** Undefined unless the server is stopped. */
+async function inStoppedServer(
+  photo: string,
+  args: ClusterArguments,
+  signal: AbortSignal,
+): Promise<UndeleteTarget | undefined> {
+  const { listOf, photoAt, undelete } = await import('../../../../coordinator/src/api/plain/serve-undelete.js')
+  const server = await openIfStopped(args, { signal })
+  if (server === undefined) return undefined
+  const requested = () => photoAt(server.core, pathOfName(photo))
+  const addAdvice = (cause: unknown): never => {
+    if (detailOf(cause, 'code') !== 'VERSION_GONE' || parseBucketAddress(photo) === undefined) throw cause
+    throw new CliError(`${messageOf(cause)} (VERSION_GONE)`, { advice: trashAdvice, cause })
+  }
+  return {
+    list: async () => listedSchema.parse(await listOf(requested())),
+    undelete: async (version) => undeletedSchema.parse(await undelete(requested(), version).catch(addAdvice)),
+    [Symbol.asyncDispose]: server.close,
+  }
+}
+
+function linesOf(name: string, { versions }: ListedPhoto): string[] {
+  if (versions.length === 0) return [`There is no version of ${showName(name)} to restore.`]
+  const rows = versions.map(({ version, modifiedAtMs, sizeBytes, replacedAtMs, deleted, nodes }) => [
+    version,
+    formatTime(modifiedAtMs),
+    formatBytes(sizeBytes),
+    nodes.join(', '),
+    replacedAtMs === undefined
+      ? 'is there now'
+      : `${deleted ? 'deleted' : 'overwritten'} ${formatTime(replacedAtMs)}`,
+  ])
+  return formatTable(['version', 'stored', '>size', 'nodes', 'until'], rows)
+}

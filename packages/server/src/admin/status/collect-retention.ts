@@ -1,0 +1,84 @@
+// Compares the retention setting with what the stores report, for `status`, `doctor` and `retention`. Pure.
+import type { ClusterSnapshot } from '@backpack/cluster-model'
+import { describeRetention, effectiveRetention, type RetentionPeriods } from '@backpack/protocol'
+import type { NodeFigures } from '../../../../coordinator/src/core/index.js'
+
+/** Null: there is no such period. */
+export interface ShownPeriods {
+  /** After the erasure period has capped it. */
+  readonly keepDeletedMs: number | null
+  readonly yields: boolean
+  readonly eraseAfterMs: number | null
+}
+
+export interface RetentionStatus extends ShownPeriods {
+  /** What deleted and overwritten objects occupy in one copy of each shard. Null if a shard has no store that reports it. */
+  readonly trashBytes: number | null
+  readonly stores: readonly StoreRetentionStatus[]
+}
+
+export interface StoreRetentionStatus {
+  readonly id: string
+  /** `behind`: it has another revision of the setting. `unsupported`: it runs 1.2.0 or earlier. */
+  readonly state: 'current' | 'behind' | 'unsupported' | 'unreachable'
+  /** The periods that it applies, including its own options. */
+  readonly applied?: ShownPeriods | undefined
+}
+
+/** `figures` has the stores that responded, by server id. */
+export function collectRetention(
+  { retention, servers, shards }: Pick<ClusterSnapshot, 'retention' | 'servers' | 'shards'>,
+  figures: ReadonlyMap<string, NodeFigures>,
+): RetentionStatus {
+  const stores = [...servers.keys()].map((id): StoreRetentionStatus => {
+    const held = figures.get(id)?.retention
+    if (held === undefined) return { id, state: figures.has(id) ? 'unsupported' : 'unreachable' }
+    const state = held.revision === (retention?.revision ?? 0) ? 'current' : 'behind'
+    return { id, state, applied: showPeriods(held) }
+  })
+  const trashBytes = [...shards.values()]
+    .map(({ nodes }) => nodes.flatMap(({ id }) => figures.get(id)?.deletedSpace ?? []))
+    // Until compaction has measured a volume, its part of the trash counts as garbage.
+    .map((spaces) =>
+      Math.max(...spaces.map(({ retainedBytes, garbageBytes }) => retainedBytes + garbageBytes)),
+    )
+    .reduce((sum, bytes) => sum + bytes, 0)
+  return {
+    ...showPeriods(effectiveRetention(retention)),
+    trashBytes: Number.isFinite(trashBytes) ? trashBytes : null,
+    stores,
+  }
+}
+
+/** A sentence without a full stop. */
+export function describePeriods({ keepDeletedMs, yields, eraseAfterMs }: ShownPeriods): string {
+  return describeRetention({
+    keepDeletedMs: keepDeletedMs ?? undefined,
+    yields,
+    eraseAfterMs: eraseAfterMs ?? undefined,
+  })
+}
+
+/** Why the store does not do what the setting says, as a sentence without a full stop. Undefined if it does, or is unreachable. */
+export function describeDeviation(
+  setting: ShownPeriods,
+  { id, state, applied }: StoreRetentionStatus,
+): string | undefined {
+  if (state === 'behind') return `Server ${id} has not received the current setting`
+  if (state === 'unsupported' && (setting.keepDeletedMs ?? setting.eraseAfterMs) !== null)
+    return `Server ${id} runs 1.2.0 or earlier, and ignores the setting`
+  if (applied === undefined || describePeriods(applied) === describePeriods(setting)) return undefined
+  return `Server ${id} has options of its own. There, ${describePeriods(applied).replace(/^D/, 'd')}`
+}
+
+/** The setting, and a line for each store that deviates from it. */
+export function renderRetention(status: RetentionStatus): string[] {
+  return [
+    describePeriods(status),
+    ...status.stores.flatMap((store) => describeDeviation(status, store) ?? []),
+  ]
+}
+
+function showPeriods({ keepDeletedMs, yields = false, eraseAfterMs }: RetentionPeriods): ShownPeriods {
+  return { keepDeletedMs: keepDeletedMs ?? null, yields, eraseAfterMs: eraseAfterMs ?? null }
+}

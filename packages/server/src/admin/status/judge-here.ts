@@ -1,0 +1,74 @@
+// Works out what is wrong with the cluster when no coordinator can report it. When a problem began is then mostly unknown.
+import {
+  type BackupRecord,
+  type ClusterSnapshot,
+  type ClusterTree,
+  epochRecordCodec,
+  type QueueFigures,
+  readIncomplete,
+  repairStateCodec,
+  treePaths,
+  WatchedFolder,
+} from '@backpack/cluster-model'
+import { type NodeFacts, judgeCluster, coordinatorLimits, type NodeFigures } from '../../../../coordinator/src/core/index.js'
+import type { ShownCondition } from './query-condition.js'
+import type { NodeState } from './query-nodes.js'
+
+export interface SeenCluster {
+  readonly tree: ClusterTree
+  readonly model: ClusterSnapshot
+  readonly states: ReadonlyMap<string, NodeState>
+  /** Of the stores that responded, by server id. */
+  readonly figures: ReadonlyMap<string, NodeFigures>
+  readonly queue: QueueFigures | undefined
+  readonly backups: readonly BackupRecord[] | undefined
+  /** How many parked copies each node waits for, by its id. */
+  readonly parked: ReadonlyMap<string, number>
+}
+
+export async function judgeHere({
+  tree,
+  model,
+  states,
+  figures,
+  queue,
+  parked,
+  backups,
+}: SeenCluster): Promise<ShownCondition> {
+  const notes = await readNotes(tree)
+  const { alarms, underReplicated, copies, repairs } = judgeCluster({
+    atMs: Date.now(),
+    model,
+    isTreeUnreachable: tree.state !== 'connected',
+    queue,
+    parked,
+    backups,
+    node: (id): NodeFacts => {
+      return { isUp: states.get(id) !== 'down', downSinceMs: undefined, figures: figures.get(id) }
+    },
+    ...notes,
+    photosBefore: new Map(),
+    // Only a coordinator tries the buckets.
+    buckets: [],
+    clockDifferenceMsMax: coordinatorLimits.clockDifferenceMsMax,
+  })
+  return {
+    alarms,
+    underReplicated: underReplicated ?? null,
+    ofShards: new Map([...copies].map(([id, { missing }]) => [id, missing ?? null])),
+    repairs,
+  }
+}
+
+async function readNotes(tree: ClusterTree) {
+  const epochFolder = new WatchedFolder(tree, treePaths.lineage, epochRecordCodec)
+  const repairFolder = new WatchedFolder(tree, treePaths.repairStates, repairStateCodec)
+  try {
+    const incompleteShards = await readIncomplete(tree).catch(() => new Set<string>())
+    const [epochs, repairs] = await Promise.all([epochFolder.read(), repairFolder.read()])
+    return { epochs, repairs, incompleteShards }
+  } finally {
+    epochFolder.close()
+    repairFolder.close()
+  }
+}

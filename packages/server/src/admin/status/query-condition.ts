@@ -1,0 +1,73 @@
+// Queries the coordinators for the cluster's problems, so that `status` reports the same as they do.
+import type { ClusterSnapshot } from '@backpack/cluster-model'
+import { anySignal } from '@backpack/system'
+import * as z from 'zod'
+import { severities, type ShownRepair } from '../../../../coordinator/src/core/index.js'
+import { coordinatorUrls } from '../coordinator-urls.js'
+import { type JsonRequest, requestJson } from '../request-json.js'
+
+const path = '/-/cluster'
+const timeoutMs = 3_000
+const countSchema = z.number().nullable()
+
+/** A newer coordinator can know more codes than this command. */
+const alarmSchema = z.object({
+  code: z.string(),
+  severity: z.enum(severities),
+  shard: z.string().optional(),
+  node: z.string().optional(),
+  sinceMs: z.number().optional(),
+  message: z.string(),
+  remedy: z.string(),
+})
+
+const repairSchema = z.object({
+  phase: z.enum(['comparing', 'copying']),
+  done: z.number(),
+  total: z.number(),
+  restMs: z.number().optional(),
+})
+
+const conditionSchema = z.object({
+  alarms: z.array(alarmSchema),
+  underReplicated: countSchema,
+  shards: z.array(
+    z.object({ id: z.string(), underReplicated: countSchema, repair: repairSchema.nullable() }),
+  ),
+})
+
+export type ShownAlarm = z.output<typeof alarmSchema>
+
+export interface ShownCondition {
+  /** The worst first. */
+  readonly alarms: readonly ShownAlarm[]
+  /** The photos with too few copies. Null if that is unknown. */
+  readonly underReplicated: number | null
+  /** By shard id. */
+  readonly ofShards: ReadonlyMap<string, number | null>
+  /** Repairs in progress, by shard id. */
+  readonly repairs: ReadonlyMap<string, ShownRepair>
+}
+
+/** The first response. Undefined if no coordinator responds, or all run 1.0.0. */
+export async function queryCondition(
+  snapshot: ClusterSnapshot,
+  signal: AbortSignal,
+): Promise<ShownCondition | undefined> {
+  const remaining = new AbortController()
+  const request = { path, signWith: snapshot, timeoutMs, signal: anySignal([signal, remaining.signal]) }
+  try {
+    return await Promise.any(coordinatorUrls(snapshot).map((url) => queryOne({ url, ...request })))
+  } catch {
+    return undefined
+  } finally {
+    remaining.abort()
+  }
+}
+
+async function queryOne(request: JsonRequest): Promise<ShownCondition> {
+  const { alarms, underReplicated, shards } = await requestJson(conditionSchema, request)
+  const ofShards = new Map(shards.map((shard) => [shard.id, shard.underReplicated]))
+  const repairs = new Map(shards.flatMap(({ id, repair }) => (repair === null ? [] : [[id, repair]])))
+  return { alarms, underReplicated, ofShards, repairs }
+}

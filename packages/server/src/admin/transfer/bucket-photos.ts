@@ -1,0 +1,164 @@
+// A bucket of the cluster, as the source of an export and as the target of an import.
+import { CliError, showName } from '@backpack/command-line'
+import { codeOf, detailOf, messageOf } from '@backpack/protocol'
+import {
+  type AdaptedMetadata,
+  Backoff,
+  type BlobTarget,
+  expiresAtMsOf,
+  type FoundPhoto,
+  type GetOptions,
+  type ListingEntry,
+  type ObjectMetadata,
+  type PhotoProperties,
+  type PhotoService,
+  readFrom,
+  type StoredBlob,
+  type TargetBlob,
+  type TargetPut,
+} from '@backpack/transfer'
+import { Readable } from 'node:stream'
+import { type CoreBucket, type ListedPhoto, s3ModifiedAtMs } from '../../../../coordinator/src/core/index.js'
+import { storableMetadata } from './storable-metadata.js'
+
+type Codes = ReadonlySet<string | undefined>
+
+/** These errors stop when a store has restarted, or has built its name index. */
+const transient: Codes = new Set([
+  'NODE_AWAY',
+  'NODES_AWAY',
+  'NO_NODE_TOOK_IT',
+  'QUEUE_AWAY',
+  'TREE_AWAY',
+  'COORDINATOR_BUSY',
+  'NOTHING_FITS',
+])
+/** The next photo would fail, too. */
+const permanent: Codes = new Set([
+  'BUCKET_UNKNOWN',
+  'EDIT_REFUSED',
+  'NOT_CONFIGURED',
+  'NO_WRITABLE_SHARD',
+  'OUT_OF_SPACE',
+  'SHARD_FULL',
+  'SPOOL_FAILED',
+])
+
+interface BucketPhotosOptions {
+  readonly smallInFlightMax: number
+  /** How long a call is retried. */
+  readonly waitMs: number
+  readonly signal: AbortSignal
+}
+
+export class BucketPhotos implements PhotoService, BlobTarget {
+  readonly smallInFlightMax: number
+  readonly #bucket: CoreBucket
+  readonly #options: BucketPhotosOptions
+
+  constructor(bucket: CoreBucket, options: BucketPhotosOptions) {
+    this.smallInFlightMax = options.smallInFlightMax
+    this.#bucket = bucket
+    this.#options = options
+  }
+
+  async *list(prefix: string, signal: AbortSignal): AsyncGenerator<ListingEntry, void, undefined> {
+    let after: string | undefined
+    do {
+      const page = await this.#withRetries(() => this.#bucket.list({ prefix, after }), { signal })
+      yield* page.photos.map(propertiesOf)
+      after = page.next
+    } while (after !== undefined)
+  }
+
+  adapt(metadata: ObjectMetadata): AdaptedMetadata {
+    const { name, namespace, acceptedImages } = this.#bucket.model()
+    // 1.1.0 can serve such a bucket, and would show the date of every imported file as metadata.
+    const isDateOnly = (metadata.attributes?.etag ?? metadata.attributes?.tags) === undefined
+    const attributes = namespace === name && isDateOnly ? undefined : metadata.attributes
+    // The bucket finds the type itself. Another one at the source is no reason to store an image again.
+    const contentType = acceptedImages === undefined ? metadata.contentType : undefined
+    return storableMetadata({ ...metadata, contentType, attributes }, Date.now())
+  }
+
+  head(name: string): Promise<TargetBlob | undefined> {
+    return this.#head(name, undefined)
+  }
+
+  async get(name: string, { method, signal }: GetOptions = {}): Promise<FoundPhoto | undefined> {
+    if (method === 'HEAD') {
+      const properties = await this.#head(name, signal)
+      return properties && { properties, body: Readable.from([]) }
+    }
+    const found = await this.#withRetries(() => this.#bucket.open(name), { name, signal })
+    return found && { properties: propertiesOf(found.photo), body: found.body }
+  }
+
+  async put(put: TargetPut): Promise<StoredBlob> {
+    const { name, sizeBytes, contentType, headers, attributes, onlyNew, signal, open } = put
+    const [expiresAtMs, ifNoneMatch] = [expiresAtMsOf(put), onlyNew ? '*' : undefined]
+    const options = { sizeBytes, contentType, headers, attributes, expiresAtMs, ifNoneMatch }
+    return propertiesOf(
+      await this.#withRetries(() => this.#bucket.put(name, open(), options), { name, signal }),
+    )
+  }
+
+  read(name: string): AsyncIterable<Buffer> {
+    return readFrom(this, name)
+  }
+
+  close(): Promise<void> {
+    return Promise.resolve()
+  }
+
+  async #head(
+    name: string,
+    signal: AbortSignal | undefined,
+  ): Promise<(PhotoProperties & TargetBlob) | undefined> {
+    const photo = await this.#withRetries(() => this.#bucket.head(name), { name, signal })
+    return photo && propertiesOf(photo)
+  }
+
+  /** Throws CliError if the command cannot continue. */
+  async #withRetries<Result>(
+    call: () => Promise<Result>,
+    { name, signal = this.#options.signal }: { name?: string; signal: AbortSignal | undefined },
+  ): Promise<Result> {
+    const backoff = new Backoff(this.#options.waitMs, signal)
+    for (;;) {
+      try {
+        return await call()
+      } catch (error) {
+        const code = codeOf(error)
+        if (isUnsigned(error)) {
+          const advice = 'Give their secret with --cluster-secret-file, or in BACKPACK_CLUSTER_SECRET.'
+          throw new CliError('The stores of the cluster rejected this command.', { advice, cause: error })
+        }
+        // This error affects only one photo.
+        if (detailOf(error, 'damaged') === true) throw error
+        if (!transient.has(code) && !permanent.has(code)) throw error
+        if (permanent.has(code) || !(await backoff.pause())) {
+          const advice =
+            code === 'SPOOL_FAILED'
+              ? 'Choose another directory with --spool.'
+              : 'See what is wrong: backpack-cluster status'
+          const subject = name === undefined ? '' : `${showName(name)}: `
+          throw new CliError(`${subject}${messageOf(error)} (${code})`, { advice, cause: error })
+        }
+      }
+    }
+  }
+}
+
+function isUnsigned(error: unknown): boolean {
+  return error instanceof Error && (detailOf(error, 'status') === 403 || isUnsigned(error.cause))
+}
+
+function propertiesOf<Photo extends ListedPhoto>({ checksum, version, ...photo }: Photo) {
+  const attributes = {
+    ...photo.attributes,
+    modifiedAtMs: s3ModifiedAtMs(photo),
+    tags: photo.attributes?.tags ?? {},
+  }
+  return { ...photo, attributes, checksum: Number.parseInt(checksum, 16), version: BigInt(`0x${version}`) }
+}

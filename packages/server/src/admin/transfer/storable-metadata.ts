@@ -1,0 +1,36 @@
+// S3 services keep metadata that a bucket cannot. An import stores the bytes without it, and says so. Pure.
+import { faultOfTags, objectTagsMax, sortedTags } from '@backpack/protocol'
+import type { AdaptedMetadata, ObjectMetadata } from '@backpack/transfer'
+import { isReservedHeader, isStorableEtag } from '../../../../coordinator/src/core/index.js'
+
+/** Stores refuse these: a form, more than 255 bytes, and anything but printable ASCII. */
+const refusedType = /^multipart\/form-data|^.{256}|[^\u0020-\u007e]/is
+/** The clock of the source may be ahead by this much. */
+const aheadMsMax = 86_400_000
+
+export function storableMetadata(metadata: ObjectMetadata, nowMs: number): AdaptedMetadata {
+  const dropped: string[] = []
+  const ifValid = <Value>(value: Value | undefined, isValid: (value: Value) => boolean, what: string) => {
+    if (value === undefined || isValid(value)) return value
+    dropped.push(what)
+    return undefined
+  }
+  const { etag, modifiedAtMs, checksum, tags } = metadata.attributes ?? {}
+  const headers = Object.entries(metadata.headers).filter(
+    ([name]) => ifValid(name, () => !isReservedHeader(name.toLowerCase()), `header ${name}`) !== undefined,
+  )
+  const contentType = ifValid(metadata.contentType, (type) => !refusedType.test(type), 'content type')
+  const validTags = sortedTags(tags).filter(
+    (tag, at) =>
+      ifValid(tag, () => at < objectTagsMax && faultOfTags([tag]) === undefined, `tag ${tag[0]}`) !==
+      undefined,
+  )
+  const attributes = {
+    etag: ifValid(etag, isStorableEtag, 'ETag'),
+    modifiedAtMs: ifValid(modifiedAtMs, (ms) => ms >= 0 && ms <= nowMs + aheadMsMax, 'modification time'),
+    checksum,
+    tags: tags && Object.fromEntries(validTags),
+  }
+  const note = dropped.length === 0 ? undefined : `a bucket cannot store its ${dropped.join(', ')}`
+  return { contentType, headers: Object.fromEntries(headers), expiry: metadata.expiry, attributes, note }
+}

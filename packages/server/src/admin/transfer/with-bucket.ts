@@ -1,0 +1,69 @@
+// An import or export is a coordinator of its own while it runs, so photos go straight to and from the stores. The queue of an embedded
+// cluster belongs to another process. To this coordinator that queue is unreachable: the coordinator makes every copy itself, or fails.
+import { readCluster, programFor } from '@backpack/cluster-model'
+import {
+  CliError,
+  durationArgument,
+  pathArgument,
+  showName,
+  wholeNumberArgument,
+} from '@backpack/command-line'
+import { setMaxListeners } from 'node:events'
+import * as z from 'zod'
+import type { Core } from '../../../../coordinator/src/core/index.js'
+import { coreShape, withCore } from '../with-core.js'
+import { BucketPhotos } from './bucket-photos.js'
+import { otherSideShape } from './other-side.js'
+
+/** Small photos go to the stores in batches, so more of them must be in flight. */
+const smallFactor = 16
+const smallInFlightMax = 256
+/** Nobody waits for a single photo, and the command itself keeps the stores busy. */
+const limits = { furtherCopiesMs: 20_000 }
+
+export const transferShape = {
+  bucket: z
+    .string()
+    .regex(/^[^/]+$/, 'must be the name of a bucket; the source comes first, then the destination'),
+  prefix: z.string().default(''),
+  keep: z.boolean(),
+  verify: z.boolean(),
+  map: pathArgument.optional(),
+  parallel: wholeNumberArgument({ min: 1, max: smallInFlightMax }),
+  wait: durationArgument,
+  spool: pathArgument.optional(),
+  json: z.boolean(),
+  quiet: z.boolean(),
+  ...otherSideShape,
+  ...coreShape,
+}
+
+type TransferArguments = z.output<z.ZodObject<typeof transferShape>>
+
+/** The number of connections to a store or a service on the other side. */
+export function connectionsFor({ parallel }: TransferArguments): number {
+  return 4 * parallel
+}
+
+export async function withBucket<Result>(
+  args: TransferArguments,
+  signal: AbortSignal,
+  work: (photos: BucketPhotos) => Promise<Result>,
+): Promise<Result> {
+  // Every photo in flight may listen to it.
+  setMaxListeners(0, signal)
+  const withPhotos = async (core: Core) => {
+    if (!(await readCluster(core.tree)).buckets.has(args.bucket)) {
+      throw new CliError(`There is no bucket ${showName(args.bucket)}.`, {
+        advice: `Create one with: ${programFor(core.snapshot())} bucket add <name>`,
+      })
+    }
+    const options = {
+      smallInFlightMax: Math.min(smallFactor * args.parallel, smallInFlightMax),
+      waitMs: args.wait,
+      signal,
+    }
+    return work(new BucketPhotos(core.bucket(args.bucket), options))
+  }
+  return withCore(args, withPhotos, { spoolDirectory: args.spool, limits, opensStopped: false })
+}

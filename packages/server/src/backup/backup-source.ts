@@ -1,0 +1,201 @@
+// The data directory that is backed up: its model, and the state of its stores. Nothing here writes to it.
+import {
+  type ClusterTree,
+  FileTree,
+  type ModelNodes,
+  readCluster,
+  readModelNodes,
+  readRemovedBuckets,
+  type ServerNode,
+} from '@backpack/cluster-model'
+import { existsSync } from 'node:fs'
+import { readFile } from 'node:fs/promises'
+import { join, resolve } from 'node:path'
+import { setTimeout as delay } from 'node:timers/promises'
+import * as z from 'zod'
+import { dataFiles, readStoreIdentity } from '../directory/data-directory.js'
+import { type BackupInternals, refuse, type VolumeSnapshots } from './backup-internals.js'
+import { type Choice, chooseStores, type NodeState, type Preferences } from './choose-stores.js'
+import { readBacklog } from './read-backlog.js'
+import { readEpochRecord, readIdentity } from '../takeover/server-identity.js'
+
+const pollMs = 250
+const ownEpochsSchema = z
+  .object({ inDoubt: z.boolean() })
+  .transform(({ inDoubt }) => ({ isUnverified: inDoubt }))
+
+export interface SourceShard {
+  readonly id: string
+  readonly nodes: readonly NodeState[]
+}
+
+export interface Source {
+  readonly model: ModelNodes
+  readonly shards: readonly SourceShard[]
+  /** Stays the same when disks are replaced, and after a takeover. */
+  readonly serverId?: string | undefined
+  /** Of the buckets that were removed, as far as they have a record. */
+  readonly removedNamespaces?: ReadonlySet<string> | undefined
+  /** The directory is that of `backpack serve`, so the model is empty. */
+  readonly isSingleStore?: true | undefined
+}
+
+export interface SourceSnapshot extends Source {
+  readonly createdAt: string
+  readonly shards: readonly (SourceShard & Choice)[]
+  /** By store directory. */
+  readonly volumes: ReadonlyMap<string, VolumeSnapshots>
+}
+
+export interface SnapshotOptions extends Preferences {
+  readonly internals: BackupInternals
+  readonly waitMs: number
+  /** False: it waits only if a shard would be incomplete, and not to save space. */
+  readonly wantsBest: boolean
+  readonly onWait: () => void
+  readonly signal: AbortSignal
+}
+
+/** Refuses anything but a single store, or a server's directory with an available store for each shard. */
+export async function readSource(directory: string): Promise<Source> {
+  checkDirectory(directory)
+  if (!existsSync(join(directory, dataFiles.model))) return readSingleStore(directory)
+  const tree = await FileTree.open({ path: join(directory, dataFiles.model) })
+  try {
+    const { servers, shards, buckets, problems } = await readCluster(tree)
+    if (problems.length > 0)
+      refuse(
+        `The cluster configuration of ${directory} is invalid: ${problems.join('; ')}`,
+        'Correct it with backpack-cluster.',
+      )
+    if (shards.size === 0)
+      refuse(`${directory} has no shards, so there is nothing to back up`, 'Check the path.')
+    // `npm start` of version 1.1 did not record which servers it runs.
+    const isUnmarked = [...servers.values()].every(({ localDirectory }) => localDirectory === undefined)
+    const pathOf = ({ id, localDirectory }: ServerNode) => {
+      const path = resolve(directory, localDirectory ?? `store-${id}`)
+      return localDirectory !== undefined || (isUnmarked && existsSync(path)) ? path : undefined
+    }
+    const found: SourceShard[] = []
+    for (const { id, nodes: members, leaving = [] } of shards.values()) {
+      const describe = async (node: ServerNode) => ({
+        ...(await describeNode(tree, node, pathOf(node))),
+        isLeaving: leaving.includes(node),
+      })
+      const nodes = await Promise.all([...members, ...leaving].map(describe))
+      if (nodes.every(({ unavailable }) => unavailable !== undefined))
+        refuse(
+          `Shard ${id} has no copy on this machine: ${nodes.map((node) => `${node.place} ${node.unavailable}`).join('; ')}`,
+          'Mount its disk, or give it a local copy with `backpack disk add`. The previous backup is unchanged.',
+        )
+      found.push({ id, nodes })
+    }
+    const removedNamespaces = new Set((await readRemovedBuckets(tree)).map(({ namespace }) => namespace))
+    for (const { namespace } of buckets.values()) removedNamespaces.delete(namespace)
+    return {
+      removedNamespaces,
+      model: await readModelNodes(tree),
+      shards: found,
+      serverId: (await readIdentity(tree))?.history[0],
+    }
+  } finally {
+    await tree.close()
+  }
+}
+
+/** Chooses the stores, and fixes how much of their volumes is copied. While the server runs, it waits for stores that lag. */
+export async function snapshotSource(directory: string, options: SnapshotOptions): Promise<SourceSnapshot> {
+  const { internals, wantsBest, signal } = options
+  const deadlineMs = performance.now() + options.waitMs
+  while (true) {
+    const createdAt = new Date().toISOString()
+    const { shards: all, ...source } = await readSource(directory)
+    const paths = all.flatMap(({ nodes }) => nodes.flatMap((node) => (node.unavailable ? [] : [node.place])))
+    // A task is queued before its request is acknowledged, and may be done at any time. So the queue counts before and after the snapshot.
+    const before = await readBacklog(directory)
+    const snapshots = await internals.snapshotVolumes(paths)
+    const after = await readBacklog(directory)
+    const backlog = {
+      tasks: new Map([...before.tasks, ...after.tasks]),
+      needRepair: new Set([...before.needRepair, ...after.needRepair]),
+    }
+    const withHistory = (node: NodeState) =>
+      node.unavailable ? node : { ...node, historySinceMs: internals.readOwnHistory(node.place)?.keptSinceMs }
+    const shards = all.map((shard) => ({
+      ...shard,
+      ...chooseStores(shard.nodes.map(withHistory), backlog, options),
+    }))
+    const isGood = shards.every(({ isBest, gap }) => (wantsBest ? isBest : gap === undefined))
+    if (isGood || performance.now() >= deadlineMs || !paths.some(internals.isStoreRunning))
+      return {
+        ...source,
+        createdAt,
+        shards,
+        volumes: new Map(paths.map((path, at) => [path, snapshots[at] ?? []])),
+      }
+    options.onWait()
+    await delay(pollMs, undefined, { signal })
+  }
+}
+
+function checkDirectory(directory: string): void {
+  const has = (file: string) => existsSync(join(directory, file))
+  if (has(dataFiles.backup))
+    refuse(
+      `${directory} is a backup, not a data directory`,
+      'The order is: backpack backup <directory> <target>',
+    )
+  if (has(dataFiles.migrated))
+    refuse(
+      `The cluster configuration of ${directory} has moved to ZooKeeper`,
+      'Back up a cluster with `backpack-rsync` and `backpack-cluster model save`.',
+    )
+  if (has(dataFiles.model) || has(dataFiles.store)) return
+  refuse(
+    `${directory} is neither a server nor a store: it has no ${dataFiles.model} or ${dataFiles.store}`,
+    'Check the path, and that its disk is mounted. The previous backup is unchanged.',
+  )
+}
+
+async function readSingleStore(directory: string): Promise<Source> {
+  const { uuid } = (await readStoreIdentity(directory)) ?? {}
+  if (uuid === undefined)
+    refuse(
+      `${directory} has no readable UUID`,
+      'Start the store once with `backpack serve`, which assigns it.',
+    )
+  const node = { id: '1', place: resolve(directory), uuid, unavailable: undefined, isLeaving: false }
+  return { model: {}, shards: [{ id: '1', nodes: [{ ...node, lineage: 'new' }] }], isSingleStore: true }
+}
+
+async function describeNode(
+  tree: ClusterTree,
+  { id, url, storeUuid }: ServerNode,
+  path: string | undefined,
+): Promise<Omit<NodeState, 'isLeaving'>> {
+  const { run, problem } = (await readEpochRecord(tree, id)) ?? {}
+  const recorded =
+    problem === undefined && run !== undefined ? 'compared' : (problem ?? 'new') === 'new' ? 'new' : 'behind'
+  if (path === undefined)
+    return { id, place: url, uuid: storeUuid, unavailable: 'is a replica', lineage: recorded }
+  const identity = await readStoreIdentity(path)
+  const uuid = storeUuid ?? identity?.uuid
+  const createdAtMs = Date.parse(identity?.createdAt ?? '') || 0
+  const node = { id, place: path, uuid, lineage: recorded, createdAtMs } as const
+  if (identity === undefined) return { ...node, unavailable: 'has no store' }
+  if (identity.uuid === undefined)
+    return { ...node, unavailable: 'has no readable UUID, which the server assigns when it starts' }
+  if (identity.uuid !== uuid || problem === 'misplaced') return { ...node, unavailable: 'has another store' }
+  // The model may still have the record of the store that this one replaces.
+  const lineage = recorded === 'compared' && !(await knowsOfComparison(path)) ? 'behind' : recorded
+  return { ...node, unavailable: undefined, lineage }
+}
+
+async function knowsOfComparison(store: string): Promise<boolean> {
+  try {
+    return !ownEpochsSchema.parse(JSON.parse(await readFile(join(store, 'lineage.json'), 'utf8')))
+      .isUnverified
+  } catch {
+    return false
+  }
+}

@@ -1,0 +1,53 @@
+// The directory that a backup or a restore writes to.
+import { anySignal, closeToOthers, privateDirectoryMode, ProcessLock, syncDirectory } from '@backpack/system'
+import { existsSync, mkdirSync, realpathSync, statSync } from 'node:fs'
+import { basename, dirname, join, resolve, sep } from 'node:path'
+import { CliError } from '@backpack/command-line'
+import { dataFiles } from '../directory/data-directory.js'
+import { type Claim, refuse } from './backup-internals.js'
+
+const lockPrefix = dataFiles.backupLock
+
+/** Creates the directory if it is missing, makes it private, and keeps other backups and restores out of it. */
+export async function claimDirectory(directory: string, signal: AbortSignal): Promise<Claim> {
+  if (!existsSync(directory)) {
+    mkdirSync(directory, { mode: privateDirectoryMode, recursive: true })
+    await syncDirectory(dirname(resolve(directory)))
+  }
+  await closeToOthers(directory)
+  const lockedError = (pid: number) =>
+    new CliError(`Process ${pid} is writing to ${directory}`, { advice: 'Wait until it has finished.' })
+  const lock = ProcessLock.take({ directory, prefix: lockPrefix, lockedError })
+  const lost = new AbortController()
+  const lose = () =>
+    lost.abort(
+      new CliError(`The lock of ${directory} was lost`, {
+        advice: 'Its disk was unmounted, or another process has taken over. Run the command again.',
+      }),
+    )
+  lock.onLost(lose)
+  const both = anySignal([signal, lost.signal])
+  const confirm = () => {
+    if (!existsSync(join(directory, `${lockPrefix}-${lock.id}`))) lose()
+    both.throwIfAborted()
+  }
+  return { signal: both, confirm, release: () => lock.release() }
+}
+
+/** Refuses a path that cannot become a directory, or that overlaps one of the sources. Changes nothing. */
+export function checkDestination(path: string, sources: readonly string[]): void {
+  const parent = dirname(resolve(path))
+  if (!existsSync(parent))
+    refuse(
+      `${parent} does not exist`,
+      'Mount its disk, or create it. Only the last part of the path is created for you.',
+    )
+  if (!statSync(existsSync(path) ? path : parent).isDirectory())
+    refuse(`${existsSync(path) ? path : parent} is not a directory`, 'Give a new or empty directory.')
+  const real = existsSync(path) ? realpathSync(path) : join(realpathSync(parent), basename(resolve(path)))
+  const contains = (outer: string, inner: string) => join(inner, sep).startsWith(join(outer, sep))
+  for (const source of sources.filter((each) => existsSync(each))) {
+    if (contains(realpathSync(source), real) || contains(real, realpathSync(source)))
+      refuse(`${path} and ${source} overlap`, 'Choose a directory elsewhere, ideally on another disk.')
+  }
+}

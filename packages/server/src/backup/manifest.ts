@@ -1,0 +1,199 @@
+// A manifest, which lists everything in one state of a backup. docs/design/formats/backup.md is the specification.
+import { bucketsMapCodec, treePaths } from '@backpack/cluster-model'
+import { hasCode } from '@backpack/transfer'
+import { createHash } from 'node:crypto'
+import { text } from 'node:stream/consumers'
+import * as z from 'zod'
+import { dataFiles } from '../directory/data-directory.js'
+import { type BackupFiles, refuse } from './backup-internals.js'
+import { keepsHistory } from './keep-policy.js'
+import { DecryptionError } from './off-site/encryption.js'
+
+const format = 1
+/** Of a generation with vanished objects. Version 1.3.0 would remove it, and refuses the target because of this number. */
+const heldFormat = 2
+/** Without a manifest the segments are useless, so there are two. */
+export const spareManifest = 'backup.spare.json'
+
+const count = z.int().min(0)
+const sha256 = z.string().regex(/^[0-9a-f]{64}$/)
+
+const indexesSchema = z.array(z.object({ sha256, sizeBytes: count, headerBytes: count }))
+
+const volumeSchema = z.object({
+  id: z.int().min(1),
+  superblock: z.string().regex(/^[0-9a-f]{128}$/),
+  stamp: z.string().optional(),
+  segments: z
+    .array(
+      z.object({
+        sizeBytes: z.int().min(1),
+        sha256,
+        needlesChecksum: count,
+        damagedBytes: count,
+      }),
+    )
+    .readonly(),
+})
+
+const contentsSchema = z.object({
+  createdAt: z.string(),
+  model: z.record(z.string(), z.string()),
+  shards: z.array(
+    z
+      .object({
+        id: z.string(),
+        nodeUuids: z.array(z.string()),
+        ownerUuids: z.array(z.string()).optional(),
+        stores: z.array(z.object({ uuid: z.string(), volumes: z.array(volumeSchema) })),
+        history: z
+          .object({
+            keptSinceMs: count,
+            restored: z.array(z.object({ fromMs: count, untilMs: count })).readonly(),
+          })
+          .optional(),
+      })
+      .transform(({ ownerUuids, ...shard }) => ({ ...shard, nodeUuids: ownerUuids ?? shard.nodeUuids })),
+  ),
+  gaps: z.array(z.string()),
+  damage: z.array(z.string()).default([]),
+  serverId: z.string().optional(),
+  isSingleStore: z.boolean().optional(),
+  keep: z.object({ daily: z.int().min(1), weekly: count, isChosen: z.boolean() }).optional(),
+  indexes: indexesSchema.optional(),
+  objects: count.optional(),
+  loss: z.object({ objects: count, atMs: count }).optional(),
+  vanished: z
+    .object({ objects: count, sizeBytes: count, buckets: z.array(z.string()), indexes: indexesSchema })
+    .optional(),
+  earlierCount: count.optional(),
+})
+
+const fileSchema = z.union([
+  z.object({ format: z.literal(format), state: z.enum(['empty', 'restoring']) }),
+  z.object({
+    format: z.literal([format, heldFormat]),
+    state: z.literal('complete'),
+    sha256: z.string(),
+    contents: contentsSchema,
+  }),
+])
+
+export type BackupContents = z.output<typeof contentsSchema>
+
+/** The objects of a state that the server has lost since, without a deletion. `indexes` lists their needles. */
+export type Vanished = NonNullable<BackupContents['vanished']>
+
+/** 'empty': the first backup has not finished. 'restoring': this is no backup, but the directory of an unfinished restore. */
+export type Manifest =
+  | { readonly state: 'empty' | 'restoring'; readonly contents?: undefined }
+  | { readonly state: 'complete'; readonly contents: BackupContents }
+
+/** Undefined if there is none. `isSpare`: backup.json is damaged or missing. Refuses if both files are unusable. */
+export async function readManifest(
+  files: BackupFiles,
+): Promise<(Manifest & { isSpare: boolean }) | undefined> {
+  const main = await readManifestFile(files, dataFiles.backup)
+  if (typeof main === 'object') return { ...main, isSpare: false }
+  const spare = await readManifestFile(files, spareManifest)
+  if (typeof spare === 'object') return { ...spare, isSpare: true }
+  if (main === 'other-key' || spare === 'other-key')
+    refuse(
+      `The backup at ${files.nameOf('')} is encrypted with another key`,
+      'Nothing was changed. Give the key with which it was created.',
+    )
+  if (main === 'missing') return undefined
+  refuse(
+    `${files.nameOf(dataFiles.backup)} is damaged, or not the manifest of a backup`,
+    'Nothing was changed. Check the path, or use another directory.',
+  )
+}
+
+/** Atomic, and durable when it resolves. */
+export async function writeManifest(
+  files: BackupFiles,
+  manifest: Manifest,
+  path: string = dataFiles.backup,
+): Promise<void> {
+  const bytes = Buffer.from(encode(manifest))
+  await files.write(path, { sizeBytes: bytes.length, open: () => [bytes] })
+  await files.sync([path])
+}
+
+export function volumesOf(contents: Pick<BackupContents, 'shards'> | undefined) {
+  return contents?.shards.flatMap(({ stores }) => stores.flatMap(({ volumes }) => volumes)) ?? []
+}
+
+export function segmentsOf(contents: Pick<BackupContents, 'shards'> | undefined) {
+  return volumesOf(contents).flatMap(({ segments }) => segments)
+}
+
+/** The segments and the files of the name index. */
+export function filesOf(contents: BackupContents | undefined): { sha256: string; sizeBytes: number }[] {
+  return [...segmentsOf(contents), ...(contents?.indexes ?? []), ...(contents?.vanished?.indexes ?? [])]
+}
+
+export function hashesOf(...states: readonly (BackupContents | undefined)[]): Set<string> {
+  return new Set(states.flatMap(filesOf).map(({ sha256 }) => sha256))
+}
+
+export function bucketsOf({ model }: BackupContents): { name: string; namespace: string }[] {
+  const text = model[treePaths.bucketsMap]
+  const entries =
+    text === undefined ? [] : [...bucketsMapCodec.decode(treePaths.bucketsMap, Buffer.from(text))]
+  return entries.map(([name, { namespace = name }]) => ({ name, namespace }))
+}
+
+export function totalsOf(contents: Pick<BackupContents, 'shards'>): {
+  sizeBytes: number
+  damagedBytes: number
+} {
+  const segments = segmentsOf(contents)
+  return {
+    sizeBytes: segments.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0),
+    damagedBytes: segments.reduce((sum, { damagedBytes }) => sum + damagedBytes, 0),
+  }
+}
+
+function encode({ state, contents: given }: Manifest): string {
+  const hasGenerations = keepsHistory(given?.keep) || (given?.earlierCount ?? 0) > 0
+  const contents = given && hasGenerations ? { ...given, shards: given.shards.map(hideUuids) } : given
+  const head = { format: given?.vanished === undefined ? format : heldFormat, state }
+  return `${JSON.stringify({ ...head, ...(contents && { sha256: checksumOf(contents), contents }) })}\n`
+}
+
+/**
+ * A backup by 1.2.0 would remove every segment that backup.json does not list, and so destroy the older generations. Without
+ * `nodeUuids`, it takes the target for that of another server, and refuses. It can still restore the latest state.
+ */
+function hideUuids({ nodeUuids, ...shard }: BackupContents['shards'][number]) {
+  return { ...shard, nodeUuids: [], ownerUuids: nodeUuids }
+}
+
+export async function readManifestFile(
+  files: BackupFiles,
+  path: string,
+): Promise<Manifest | 'missing' | 'damaged' | 'other-key'> {
+  let json: { format?: unknown; contents?: unknown } | null
+  try {
+    json = JSON.parse(await text(files.read(path))) as typeof json
+  } catch (error) {
+    if (error instanceof DecryptionError && error.isOtherKey) return 'other-key'
+    if (hasCode(error, 'ENOENT') || hasCode(error, 'ENOTDIR')) return 'missing'
+    if (error instanceof SyntaxError || files.isUnreadable(error)) return 'damaged'
+    throw error
+  }
+  const highest = path.startsWith('generations/') ? heldFormat : format
+  if (typeof json?.format === 'number' && json.format > highest)
+    refuse(
+      `${files.nameOf(path)} has format ${json.format}, and this release reads format ${highest}`,
+      'Install a newer release.',
+    )
+  const { data } = fileSchema.safeParse(json)
+  if (data === undefined) return 'damaged'
+  return data.state !== 'complete' || data.sha256 === checksumOf(json?.contents) ? data : 'damaged'
+}
+
+function checksumOf(contents: unknown): string {
+  return createHash('sha256').update(JSON.stringify(contents)).digest('hex')
+}

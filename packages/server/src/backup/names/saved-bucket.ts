@@ -1,0 +1,156 @@
+// A bucket in a backup, as a rewind reads it.
+import { formatLocalTime } from '@backpack/command-line'
+import { crc32, formatChecksum, headersInLines, namespaceOf } from '@backpack/protocol'
+import { buffer } from 'node:stream/consumers'
+import { gone, type SavedBucket, type SavedVersion } from '../../../../coordinator/src/core/index.js'
+import { type BackupFiles, refuse, type SegmentFiles } from '../backup-internals.js'
+import { byTime, pickGeneration, readGenerations } from '../generations.js'
+import { type BackupContents, bucketsOf, volumesOf } from '../manifest.js'
+import type { Target } from '../open-target.js'
+import type { IndexedNeedle, IndexFile } from './index-file.js'
+import { NameIndex } from './name-index.js'
+
+const bufferedBytesMax = 1024 * 1024
+
+export interface WantedBucket {
+  readonly name: string
+  readonly namespace: string
+  /** Infinity: the latest state, whatever its date is. */
+  readonly toMs: number
+  readonly signal: AbortSignal
+  /** Called for each segment that must be read because the name index lacks it. */
+  readonly onScan: () => void
+}
+
+export interface OpenSavedBucket extends SavedBucket {
+  readonly namespace: string
+  /** Of the last generation until the time. */
+  readonly createdAtMs: number
+  readonly problems: readonly string[]
+}
+
+/**
+ * Reads the last generation until the time, and the later ones: they have the objects which were uploaded between the two times. Of an
+ * earlier generation, only the objects count that have vanished from the server. The others were deleted, if the later ones lack them.
+ * `work` is repeated if the index turns out to be damaged.
+ */
+export async function withSavedBucket<Result>(
+  target: Target,
+  wanted: WantedBucket,
+  work: (saved: OpenSavedBucket) => Promise<Result>,
+): Promise<Result> {
+  const { toMs, signal } = wanted
+  const { generations, problems } = await readGenerations(target)
+  const before = pickGeneration(generations, toMs)
+  const createdAtMs = Date.parse(before.createdAt)
+  const intact = byTime(generations).flatMap(({ contents }) => contents ?? [])
+  const later = intact.filter(({ createdAt }) => Date.parse(createdAt) > toMs).reverse()
+  const held = intact.filter(
+    (state) => state !== before && !later.includes(state) && state.vanished !== undefined,
+  )
+  const states = [before, ...later, ...held]
+  const namespace = namespaceIn(states, wanted)
+  const segments = new target.internals.SegmentFiles(writingToMemory(target.files), { signal })
+  const index = new NameIndex(segments, target.internals, wanted.onScan)
+  const places = new Map(
+    states.flatMap(({ shards }) =>
+      shards.flatMap((shard) =>
+        volumesOf({ shards: [shard] }).flatMap((volume) =>
+          volume.segments.map((segment) => [segment.sha256, { segment, shardId: shard.id }] as const),
+        ),
+      ),
+    ),
+  )
+  const versionOf = (needle: IndexedNeedle): SavedVersion[] => {
+    const place = places.get(needle.segment)
+    if (place === undefined) return []
+    const { version, kind, sizeBytes, expirySeconds } = needle
+    const blob = {
+      ...{
+        version,
+        etag: `"${version}-${formatChecksum(needle.checksum)}"`,
+        sizeBytes,
+        lastModified: undefined,
+      },
+      contentType: needle.contentType || 'application/octet-stream',
+      headers: headersInLines(Buffer.from(needle.metadata, 'latin1')),
+      expiresAtMs: expirySeconds === 0 ? undefined : expirySeconds * 1000,
+    }
+    const read = () => readData(segments, place.segment, needle)
+    const open = async () => (sizeBytes > bufferedBytesMax ? read() : buffer(read()))
+    return [{ kind, shardId: place.shardId, blob, open }]
+  }
+  const isExact = createdAtMs === toMs && before.gaps.length + before.damage.length === 0
+  return index.repairing(async () => {
+    const [files, ofObjects]: [IndexFile[], IndexFile[]] = [[], []]
+    for (const state of states) {
+      const own = await index.cover(state, [...(state.indexes ?? []), ...files])
+      files.push(...own)
+      ofObjects.push(...(held.includes(state) ? await index.filesOfVanished(state) : own))
+    }
+    return work({
+      ...{ namespace, createdAtMs, problems, completeSinceMs: isExact ? toMs : Infinity },
+      isLatest: toMs === Infinity,
+      async *names(kind, prefix) {
+        const start = namespaceOf({ namespace }, kind)
+        for await (const { name, needles } of index.names(
+          kind === 'photo' ? ofObjects : files,
+          start + prefix,
+        ))
+          yield { name: name.slice(start.length), versions: needles.flatMap(versionOf) }
+      },
+    })
+  })
+}
+
+/** The bucket with the same namespace, or else the one with the same name, as in the backup of another server. */
+function namespaceIn(states: readonly BackupContents[], { name, namespace }: WantedBucket): string {
+  const buckets = states.flatMap(bucketsOf)
+  const found =
+    buckets.find((each) => each.namespace === namespace) ?? buckets.find((each) => each.name === name)
+  return (
+    found?.namespace ??
+    refuse(
+      `The backup of ${formatLocalTime(Date.parse(states[0]?.createdAt ?? ''))} has no bucket ${name}`,
+      `It has: ${[...new Set(buckets.map((each) => each.name))].join(', ') || '(none)'}.`,
+    )
+  )
+}
+
+/** Throws gone() before the last chunk if the bytes are damaged, so that no upload takes them for complete. */
+async function* readData(
+  segments: SegmentFiles,
+  segment: { sha256: string; sizeBytes: number },
+  { offsetBytes, sizeBytes, checksum }: IndexedNeedle,
+): AsyncGenerator<Buffer> {
+  let last: Buffer = Buffer.alloc(0)
+  let [doneBytes, found] = [0, 0]
+  try {
+    for await (const chunk of sizeBytes === 0 ? [] : segments.readSlice(segment, offsetBytes, sizeBytes)) {
+      if (last.length > 0) yield last
+      last = chunk
+      doneBytes += chunk.length
+      found = crc32(chunk, found)
+    }
+  } catch (error) {
+    if (!segments.files.isUnreadable(error)) throw error
+    doneBytes = -1
+  }
+  if (doneBytes !== sizeBytes || found !== checksum)
+    throw gone('The backup has no intact copy of this version')
+  yield last
+}
+
+/** A rewind only reads the target. What it has to rebuild of the index stays in memory. */
+function writingToMemory(files: BackupFiles): BackupFiles {
+  const held = new Map<string, Buffer>()
+  return {
+    ...files,
+    write: async (path, { open }) => void held.set(path, Buffer.concat([...(open() as Iterable<Buffer>)])),
+    async *read(path, slice) {
+      const bytes = held.get(path)
+      if (bytes === undefined) yield* files.read(path, slice)
+      else yield bytes.subarray(slice?.offsetBytes).subarray(0, slice?.lengthBytes)
+    },
+  }
+}

@@ -1,0 +1,115 @@
+// Opens the place of a backup, for the commands that write or read it.
+import { pathArgument, readSecretOf, usageError } from '@backpack/command-line'
+import { spaceOf } from '@backpack/system'
+import { explainRemote, s3Arguments, s3FolderOf, S3Photos } from '@backpack/transfer'
+import { resolve } from 'node:path'
+import type * as z from 'zod'
+import { importStore } from '../directory/data-directory.js'
+import type { BackupFiles, BackupInternals, Claim } from './backup-internals.js'
+import { entriesOf } from '../directory/data-directory.js'
+import { checkDestination, claimDirectory } from './claim-directory.js'
+import { claimFolder, lockFolder } from './off-site/claim-folder.js'
+import { encryptedFiles } from './off-site/encrypted-files.js'
+import { BackupKey } from './off-site/encryption.js'
+
+const keyVariable = 'BACKPACK_BACKUP_KEY'
+const retryMs = 120_000
+const connectionsMax = 16
+
+/** To be spread into the schema of the command. */
+export const targetShape = { backupKeyFile: pathArgument.optional(), ...s3Arguments }
+
+export type TargetArguments = z.output<z.ZodObject<typeof targetShape>>
+
+/** The options again, for another command on the same target. */
+export function targetWords({ backupKeyFile, s3Endpoint, s3Region }: TargetArguments): string[] {
+  const options = { 'backup-key-file': backupKeyFile, 's3-endpoint': s3Endpoint, 's3-region': s3Region }
+  return Object.entries(options).flatMap(([name, value]) => (value === undefined ? [] : [`--${name}`, value]))
+}
+
+export interface Target {
+  /** As the user gave it. */
+  readonly name: string
+  /** The same for every way to write it. */
+  readonly id: string
+  readonly isOffSite: boolean
+  readonly internals: BackupInternals
+  readonly files: BackupFiles
+  /** Some entry that it has, apart from locks. Undefined if it is empty. */
+  readonly anyEntry: () => Promise<string | undefined>
+  /** Undefined for a bucket. */
+  readonly freeBytes: () => Promise<number | undefined>
+  /** Whether it is a bucket that keeps the versions of deleted objects. Known once it is claimed. */
+  readonly isVersioned: () => boolean
+  /** Refuses a target that cannot be created, or overlaps one of these directories. */
+  readonly check: (sources: readonly string[]) => void
+  /** Creates it if it is missing, and keeps other backups out of it. */
+  readonly claim: () => Promise<Claim>
+}
+
+/** Sends no request before `work` does. Errors of an S3 service become CliErrors that name it. */
+export async function withTarget<Result>(
+  name: string,
+  { signal, ...args }: TargetArguments & { readonly signal: AbortSignal },
+  work: (target: Target) => Promise<Result>,
+): Promise<Result> {
+  const { backupInternals: internals } = await importStore()
+  if (!/^\w+:\/\//.test(name)) {
+    if ((args.backupKeyFile ?? args.s3Endpoint ?? args.s3Region) !== undefined)
+      throw usageError(
+        'backup-key-file, s3-endpoint, s3-region: only with s3://. A backup in a directory is not encrypted.',
+      )
+    return work({
+      ...{ name, id: resolve(name), isOffSite: false, internals, files: internals.directoryFiles(name) },
+      anyEntry: () => Promise.resolve(entriesOf(name)[0]),
+      freeBytes: async () => (await spaceOf(name)).freeBytes,
+      isVersioned: () => false,
+      check: (sources) => checkDestination(name, sources),
+      claim: () => claimDirectory(name, signal),
+    })
+  }
+  const { address, folder } = await s3FolderOf(name, args)
+  const key = await readKey(args.backupKeyFile)
+  const objects = new S3Photos(address, { connectionsMax, waitMs: retryMs, signal })
+  const place = { objects, folder, name: `s3://${address.bucket}/${folder}`, signal }
+  try {
+    return await work({
+      ...{ name, id: `${place.name} at ${address.endpoint.host}`, isOffSite: true, internals },
+      files: encryptedFiles(place, key),
+      async anyEntry() {
+        for await (const entry of objects.list(folder, signal)) {
+          const path = 'sizeBytes' in entry ? entry.name.slice(folder.length) : 'an object without a size'
+          // A web interface creates a folder as an empty object.
+          if (path !== '' && !path.startsWith(lockFolder)) return path
+        }
+        return undefined
+      },
+      freeBytes: () => Promise.resolve(undefined),
+      isVersioned: () => objects.isVersioned,
+      check: () => undefined,
+      claim: () => claimFolder(place),
+    })
+  } catch (error) {
+    throw explainRemote(error, address.endpoint)
+  } finally {
+    await objects.close()
+  }
+}
+
+async function readKey(file: string | undefined): Promise<BackupKey> {
+  const secret = await readSecretOf({
+    file,
+    environment: process.env[keyVariable],
+    noun: 'backup key',
+    bytesMin: 1,
+  })
+  const create = 'To create one: (umask 077; openssl rand -hex 32 > backup.key)'
+  if (secret === undefined)
+    throw usageError(
+      `A backup at an s3:// location is encrypted: give its key with --backup-key-file or ${keyVariable}.\n${create}`,
+    )
+  const digits = secret.revealAll().trim()
+  if (!/^[0-9a-f]{64}$/i.test(digits))
+    throw usageError(`The backup key must be one line of 64 hexadecimal digits.\n${create}`)
+  return new BackupKey(Buffer.from(digits, 'hex'))
+}

@@ -1,0 +1,94 @@
+// The files of a backup in a directory.
+import { crc32 } from '@backpack/protocol'
+import { makeDirectory, privateDirectoryMode } from '@backpack/system'
+import { existsSync, readdirSync, statSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { type DiskFile, type DiskFiles, nodeDiskFiles } from '../../../../store/src/engine/disk/disk-files.js'
+import { readAt, readFully, writeFully } from '../../../../store/src/engine/disk/whole-io.js'
+import { StoreError } from '../../../../store/src/errors.js'
+import type { BackupFiles, FileContent, FileSlice } from './backup-files.js'
+
+const chunkBytes = 1024 * 1024
+
+export function directoryFiles(directory: string, disk: DiskFiles = nodeDiskFiles): BackupFiles {
+  const nameOf = (path: string) => join(directory, path)
+  return {
+    nameOf,
+    nameOfHash: (sha256) => sha256,
+    list: (folder) => Promise.resolve(new Map(filesBelow(directory, folder))),
+    read: (path, slice) => readFile(disk, nameOf(path), slice),
+    async write(path, content) {
+      for (const folder of [dirname(dirname(path)), dirname(path)])
+        if (folder !== '.') await makeDirectory(nameOf(folder), privateDirectoryMode)
+      await writeFile(disk, nameOf(path), content)
+    },
+    remove: (path) => disk.remove(nameOf(path)),
+    async sync(paths) {
+      const folders = new Set([...paths].flatMap((path) => [dirname(path), dirname(dirname(path)), '.']))
+      for (const folder of folders) await disk.syncDirectory(nameOf(folder))
+    },
+    isUnreadable(error) {
+      const { code, syscall } = error as NodeJS.ErrnoException
+      return code === 'ENOENT' || code === 'ENOTDIR' || (code === 'EIO' && syscall === 'read')
+    },
+  }
+}
+
+function* filesBelow(directory: string, folder: string): Generator<[string, number]> {
+  if (!existsSync(join(directory, folder))) return
+  for (const entry of readdirSync(join(directory, folder), { withFileTypes: true })) {
+    const path = `${folder}/${entry.name}`
+    if (entry.isDirectory()) yield* filesBelow(directory, path)
+    else yield [path, statSync(join(directory, path), { throwIfNoEntry: false })?.size ?? 0]
+  }
+}
+
+async function* readFile(
+  disk: DiskFiles,
+  path: string,
+  slice: FileSlice | undefined,
+): AsyncGenerator<Buffer> {
+  const file = await disk.open(path, 'r')
+  try {
+    const endBytes = slice === undefined ? await file.size() : slice.offsetBytes + slice.lengthBytes
+    for (let at = slice?.offsetBytes ?? 0; at < endBytes; at += chunkBytes) {
+      const chunk = await readAt(file, at, Math.min(chunkBytes, endBytes - at))
+      if (chunk.length === 0) return
+      yield chunk
+    }
+  } finally {
+    await file.close()
+  }
+}
+
+/** Throws WRITE_FAILED if other bytes are read back, and the errors of the disk. */
+async function writeFile(disk: DiskFiles, path: string, content: FileContent): Promise<void> {
+  const temporary = `${path}.tmp`
+  if (existsSync(temporary)) await disk.remove(temporary)
+  const file = await disk.open(temporary, 'wx+')
+  try {
+    let [sizeBytes, checksum] = [0, 0]
+    for await (const chunk of content.open()) {
+      await writeFully(file, [chunk], sizeBytes)
+      sizeBytes += chunk.length
+      checksum = crc32(chunk, checksum)
+    }
+    await file.dataSync()
+    if ((await checksumOf(file, sizeBytes)) !== checksum)
+      throw new StoreError('WRITE_FAILED', `${temporary} differs from what was written; check its disk`)
+  } catch (error) {
+    await disk.remove(temporary).catch(() => undefined)
+    throw error
+  } finally {
+    await file.close()
+  }
+  await disk.rename(temporary, path)
+}
+
+async function checksumOf(file: DiskFile, sizeBytes: number): Promise<number> {
+  const buffer = Buffer.allocUnsafe(Math.min(chunkBytes, sizeBytes))
+  let checksum = 0
+  for (let at = 0; at < sizeBytes; at += chunkBytes)
+    checksum = crc32(buffer.subarray(0, await readFully(file, buffer, at)), checksum)
+  return checksum
+}

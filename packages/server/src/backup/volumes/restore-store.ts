@@ -1,0 +1,79 @@
+// Creates a new store from volumes in a backup. It has a new identity and no epoch history, so it serves everything at once.
+import { privateDirectoryMode, silentLog, makeDirectory } from '@backpack/system'
+import { join } from 'node:path'
+import { nodeDiskFiles as files } from '../../../../store/src/engine/disk/disk-files.js'
+import { writeFully } from '../../../../store/src/engine/disk/whole-io.js'
+import { StoreError } from '../../../../store/src/errors.js'
+import { readIdentity, volumesDirectory } from '../../../../store/src/engine/recovery/open-directory.js'
+import { rebuildIndex } from '../../../../store/src/engine/recovery/rebuild-index.js'
+import { decodeSuperblock, encodeSuperblock, superblockBytes } from '../../../../store/src/engine/volume/superblock.js'
+import { volumeFileName } from '../../../../store/src/engine/volume/volume-file.js'
+import { HistoryBounds, type OwnHistory } from '../../../../store/src/replication/history-bounds.js'
+import type { VolumeBackup, SegmentFiles } from './segment-files.js'
+
+export interface RestoreStoreOptions {
+  readonly segments: SegmentFiles
+  /** May come from several stores of one shard. The newest needle of each name then wins, as after a repair. */
+  readonly volumes: readonly VolumeBackup[]
+  /** The bounds of the history in the volumes, and the time of the backup. Without them, the history begins at the first start. */
+  readonly history?: (OwnHistory & { readonly backupMs: number }) | undefined
+  readonly signal: AbortSignal
+  /** Called twice for every byte: when it is written, and when it is read back. */
+  readonly onBytes: (bytes: number) => void
+  /** Called with the path of a missing or damaged segment file. If it returns, the needles that are intact are restored. */
+  readonly onBrokenSegment: (path: string) => void
+}
+
+/** Returns the UUID of the store, which is durable by then. Throws WRITE_FAILED, FORMAT_UNKNOWN and the errors of the disk. */
+export async function restoreStore(directory: string, options: RestoreStoreOptions): Promise<string> {
+  const { volumes, signal, onBytes } = options
+  let { history } = options
+  const folder = volumesDirectory(directory)
+  for (const each of [directory, folder]) await makeDirectory(each, privateDirectoryMode, files)
+  for (const [at, volume] of volumes.entries()) {
+    // Needles do not depend on the id of their volume, and those of two stores would collide.
+    const volumeId = at + 1
+    const name = volumeFileName(volumeId)
+    const isIntact = await writeVolume(join(folder, name), { ...volume, id: volumeId }, options)
+    const { damagedBytes } = await rebuildIndex(folder, name, { signal, onBytes, onDamagedNeedle() {} })
+    if (!isIntact) history = undefined
+    if (isIntact && damagedBytes > 0)
+      throw new StoreError(
+        'WRITE_FAILED',
+        `${join(folder, name)} differs from what was written; check its disk`,
+      )
+  }
+  const { uuid } = await readIdentity(directory, { files, writable: true, log: silentLog })
+  if (history !== undefined) await HistoryBounds.restore({ files, path: directory, log: silentLog }, history)
+  return uuid as string
+}
+
+/** Returns whether every byte of it should verify. */
+async function writeVolume(
+  path: string,
+  volume: VolumeBackup,
+  options: RestoreStoreOptions,
+): Promise<boolean> {
+  const { segments, onBytes, onBrokenSegment } = options
+  const superblock = decodeSuperblock(Buffer.from(volume.superblock, 'hex'))
+  if (superblock === undefined) throw new StoreError('FORMAT_UNKNOWN', 'The backup has an invalid superblock')
+  const file = await files.open(path, 'wx+')
+  let isIntact = true
+  try {
+    await writeFully(file, [encodeSuperblock({ ...superblock, volumeId: volume.id })], 0)
+    let offsetBytes = superblockBytes
+    for (const segment of volume.segments) {
+      const isVerified = await segments.read(segment, async (chunk, at) => {
+        await writeFully(file, [chunk], offsetBytes + at)
+        onBytes(chunk.length)
+      })
+      if (!isVerified) onBrokenSegment(segments.nameOf(segment.sha256))
+      isIntact &&= isVerified && segment.damagedBytes === 0
+      offsetBytes += segment.sizeBytes
+    }
+    await file.dataSync()
+    return isIntact
+  } finally {
+    await file.close()
+  }
+}

@@ -1,0 +1,176 @@
+// A volume that is being backed up, opened for reading while its store may append to it, erase in it or remove it.
+import { crc32, formatVersion } from '@backpack/protocol'
+import { dirname, join } from 'node:path'
+import type { DiskFile, DiskFiles } from '../../../../store/src/engine/disk/disk-files.js'
+import { readSeal } from '../../../../store/src/engine/recovery/recover-volume.js'
+import { isErased } from '../../../../store/src/engine/volume/index-format.js'
+import { type IndexSurvey, surveyIndex } from '../../../../store/src/engine/volume/index-log-reader.js'
+import { needleKinds } from '../../../../store/src/engine/volume/needle-format.js'
+import { type ScannedRegion, scanVolume } from '../../../../store/src/engine/volume/scan-volume.js'
+import { indexFileName, sealFileName, VolumeFile } from '../../../../store/src/engine/volume/volume-file.js'
+import type { ReadSegment } from './segment-files.js'
+import type { VolumeSnapshot } from './snapshot-volumes.js'
+
+const pageBytes = 4096
+
+export interface SourceVolume {
+  readonly volume: VolumeFile
+  /** Nothing from here on belongs to the snapshot. */
+  readonly limitBytes: number
+  /** The index log shows that complete needles once reached this far. */
+  readonly syncedBytes: number
+  /** Whether the file is shorter than that. */
+  readonly isTruncated: boolean
+}
+
+export interface Inspection {
+  readonly endBytes: number
+  readonly needlesChecksum: number
+  readonly damagedBytes: number
+  readonly hasErased: boolean
+}
+
+/** A needle in a segment, as the name index of a backup lists it. */
+export interface SegmentNeedle {
+  readonly name: string
+  /** Sixteen hex digits. */
+  readonly version: string
+  /** 'lost': it was erased, or has a later format. */
+  readonly kind: 'blob' | 'tombstone' | 'lost'
+  /** Of its data, from the start of the segment. */
+  readonly offsetBytes: number
+  readonly sizeBytes: number
+  readonly checksum: number
+  readonly contentType: string
+  /** The header lines, with a character for each byte. */
+  readonly metadata: string
+  readonly expirySeconds: number
+}
+
+export interface InspectedRange {
+  readonly fromBytes: number
+  /** The inspection ends at the first needle boundary from here on. */
+  readonly untilBytes: number
+  readonly limitBytes: number
+  /** An incomplete needle before this offset is damage. After it, it is an upload in progress. */
+  readonly syncedBytes: number
+  /** See scanVolume(). */
+  readonly held?: Buffer
+}
+
+/** The caller closes `volume`. Throws ENOENT if it has been removed, VOLUME_UNREADABLE and FORMAT_UNKNOWN. */
+export async function openSourceVolume(snapshot: VolumeSnapshot, disk: DiskFiles): Promise<SourceVolume> {
+  const { id, path, sizeBytes = 0 } = snapshot
+  const files = { ...disk, open: async (name: string) => withZerosForBadSectors(await disk.open(name, 'r')) }
+  // The log is read first, so that it cannot list more than the volume has.
+  const survey = await surveyIfThere(files, join(dirname(path), indexFileName(id)))
+  const sealedAtBytes = (await readSeal(join(dirname(path), sealFileName(id)))) ?? Number.POSITIVE_INFINITY
+  const volume = await VolumeFile.open(files, path, { writable: false, fallback: survey?.superblock })
+  const belongs = survey?.superblock?.salt.equals(volume.superblock.salt) === true
+  const syncedBytes = belongs ? Math.min(survey.coversToBytes, sealedAtBytes) : 0
+  const isTruncated = (await volume.file.size()) < syncedBytes
+  return { volume, limitBytes: Math.min(sizeBytes, sealedAtBytes), syncedBytes, isTruncated }
+}
+
+/** Verifies the checksums of every needle in the range. */
+export async function inspect(
+  volume: VolumeFile,
+  range: InspectedRange,
+  needles?: SegmentNeedle[],
+): Promise<Inspection> {
+  const found = { endBytes: range.fromBytes, needlesChecksum: 0, damagedBytes: 0, hasErased: false }
+  const fields = Buffer.alloc(12)
+  for await (const region of scanVolume(volume, range)) {
+    if (region.kind === 'needle') {
+      const { record } = region
+      fields.writeUInt32LE(record.lengthBytes, fields.writeBigUInt64LE(record.version))
+      found.needlesChecksum = crc32(fields, found.needlesChecksum)
+      found.hasErased ||= isErased(record)
+      found.endBytes += record.lengthBytes
+      needles?.push(needleOf(region, range.fromBytes))
+    } else {
+      const lengthBytes =
+        region.kind === 'damage' ? region.lengthBytes : await damageAt(volume, region.offsetBytes, range)
+      found.damagedBytes += lengthBytes
+      found.endBytes += lengthBytes
+    }
+    if (found.endBytes >= range.untilBytes) break
+  }
+  return found
+}
+
+/** Inspects a segment, which has the bytes of the volume from `fromBytes` to `endBytes`. */
+export async function inspectSegment(
+  { path, superblock }: Pick<VolumeFile, 'path' | 'superblock'>,
+  { read, fromBytes, endBytes }: { read: ReadSegment; fromBytes: number; endBytes: number },
+): Promise<Inspection & { readonly needles: SegmentNeedle[] }> {
+  const shifted = readOnly({
+    read: (buffer, position) => read(buffer, position - fromBytes),
+    size: () => Promise.resolve(endBytes),
+    close: () => Promise.resolve(),
+  })
+  const range = { fromBytes, untilBytes: endBytes, limitBytes: endBytes, syncedBytes: endBytes }
+  const needles: SegmentNeedle[] = []
+  return { ...(await inspect(new VolumeFile(path, shifted, superblock), range, needles)), needles }
+}
+
+function needleOf(
+  { record, dataOffsetBytes, contentType, metadata }: Extract<ScannedRegion, { kind: 'needle' }>,
+  fromBytes: number,
+): SegmentNeedle {
+  return {
+    name: record.name.toString('utf8'),
+    version: formatVersion(record.version),
+    kind: record.tombstone ? 'tombstone' : record.kind === needleKinds.blob ? 'blob' : 'lost',
+    offsetBytes: dataOffsetBytes - fromBytes,
+    sizeBytes: record.dataLength,
+    checksum: record.dataChecksum,
+    contentType,
+    metadata: metadata.toString('latin1'),
+    expirySeconds: record.expirySeconds,
+  }
+}
+
+/** The length of the damage at a torn tail. 0 if the snapshot merely ends inside a needle. */
+async function damageAt(volume: VolumeFile, fromBytes: number, { syncedBytes }: InspectedRange) {
+  const limitBytes = Math.min(syncedBytes, await volume.file.size())
+  for await (const region of scanVolume(volume, { fromBytes, limitBytes })) {
+    if (region.kind === 'needle') return 0
+    return region.kind === 'damage' ? region.lengthBytes : limitBytes - fromBytes
+  }
+  return 0
+}
+
+async function surveyIfThere(files: DiskFiles, path: string): Promise<IndexSurvey | undefined> {
+  let file: DiskFile | undefined
+  try {
+    file = await files.open(path, 'r')
+    return await surveyIndex(file)
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined
+    throw error
+  } finally {
+    await file?.close()
+  }
+}
+
+/** A bad sector then fails a checksum like any other damage, and does not prevent the backup of everything else. */
+function withZerosForBadSectors(file: DiskFile): DiskFile {
+  const readOr = (buffer: Buffer, position: number, fallback: () => Promise<number> | number) =>
+    file.read(buffer, position).catch((error: unknown) => {
+      if ((error as NodeJS.ErrnoException).code !== 'EIO') throw error
+      return fallback()
+    })
+  const read = (buffer: Buffer, position: number) => {
+    const page = buffer.subarray(0, pageBytes - (position % pageBytes))
+    return readOr(buffer, position, () => readOr(page, position, () => page.fill(0).length))
+  }
+  return readOnly({ read, size: () => file.size(), close: () => file.close() })
+}
+
+function readOnly(reads: Pick<DiskFile, 'read' | 'size' | 'close'>): DiskFile {
+  const refuse = () => {
+    throw new TypeError('A backup only reads volumes')
+  }
+  return { ...reads, readSync: refuse, write: refuse, truncate: refuse, dataSync: refuse }
+}

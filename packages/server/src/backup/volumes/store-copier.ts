@@ -1,0 +1,149 @@
+// Copies the volumes of one store into a backup. It takes no lock and no hold, and writes nothing to the store. Compaction and erasure
+// may therefore destroy needles of the snapshot before they are read. What replaced them is in any later snapshot, so the caller repeats
+// copy() until one pass has met neither.
+import { type DiskFiles, nodeDiskFiles } from '../../../../store/src/engine/disk/disk-files.js'
+import { StoreError } from '../../../../store/src/errors.js'
+import { decodeSuperblock, encodeSuperblock, superblockBytes } from '../../../../store/src/engine/volume/superblock.js'
+import { type Segment, segmentBytesOf, type VolumeBackup, type SegmentFiles } from './segment-files.js'
+import { copyVolume, type OnNeedles, type SourceProblem } from './copy-volume.js'
+import type { VolumeSnapshot } from './snapshot-volumes.js'
+import { openSourceVolume, type SourceVolume } from './source-volume.js'
+
+export interface StoreCopierOptions {
+  readonly directory: string
+  readonly segments: SegmentFiles
+  /** What the last backup has of this store. */
+  readonly previous: readonly VolumeBackup[]
+  /** Rereads every volume and every segment, also if nothing suggests a change. */
+  readonly verify: boolean
+  readonly onBytes: (bytes: number) => void
+  readonly onNeedles: OnNeedles
+  readonly files?: DiskFiles | undefined
+}
+
+export class StoreCopier {
+  readonly #options: StoreCopierOptions
+  #volumes: Map<number, VolumeBackup>
+  /** The volumes that this run has compared with the source. Later passes only append to them. */
+  readonly #compared = new Set<number>()
+  readonly #problems = new Map<string, SourceProblem>()
+  #isOvertaken = false
+  /** Hashes of segment files that were missing or damaged in the backup. */
+  readonly brokenSegments = new Set<string>()
+
+  constructor(options: StoreCopierOptions) {
+    this.#options = options
+    this.#volumes = new Map(options.previous.map((volume) => [volume.id, volume]))
+  }
+
+  get volumes(): VolumeBackup[] {
+    return [...this.#volumes.values()]
+  }
+
+  get problems(): SourceProblem[] {
+    return [...this.#problems.values()]
+  }
+
+  /** About how much copy() will pass to `onBytes`. */
+  bytesToRead(snapshot: readonly VolumeSnapshot[]): number {
+    const bytesOf = (volume: VolumeSnapshot) => {
+      const old = this.#volumes.get(volume.id)
+      if (this.#isUnchanged(volume)) return 0
+      const doneBytes = old !== undefined && this.#compared.has(volume.id) ? segmentBytesOf(old) : 0
+      return Math.max(0, (volume.sizeBytes ?? 0) - superblockBytes - doneBytes)
+    }
+    return snapshot.reduce((sum, volume) => sum + bytesOf(volume), 0)
+  }
+
+  /** How much the volumes have grown since they were copied. */
+  bytesToAdd(snapshot: readonly VolumeSnapshot[]): number {
+    const bytesOf = ({ id, sizeBytes = 0 }: VolumeSnapshot) => {
+      const old = this.#volumes.get(id)
+      return Math.max(0, sizeBytes - superblockBytes - (old === undefined ? 0 : segmentBytesOf(old)))
+    }
+    return snapshot.reduce((sum, volume) => sum + bytesOf(volume), 0)
+  }
+
+  /** Returns false if the copy is complete only after another pass with a later snapshot. Throws what copyVolume() throws. */
+  async copy(snapshot: readonly VolumeSnapshot[]): Promise<boolean> {
+    this.#isOvertaken = false
+    // A store never removes its highest volume.
+    const highestId = this.volumes.at(-1)?.id ?? 0
+    if (highestId > (snapshot.at(-1)?.id ?? 0))
+      this.#note({ kind: 'reverted', path: this.#options.directory, text: `lacks volume ${highestId}` })
+    const copied = new Map<number, VolumeBackup>()
+    for (const each of snapshot) {
+      const volume = this.#isUnchanged(each) ? this.#volumes.get(each.id) : await this.#copyVolume(each)
+      if (volume !== undefined) copied.set(volume.id, volume)
+    }
+    this.#volumes = copied
+    return !this.#isOvertaken
+  }
+
+  #isUnchanged({ id, stamp }: VolumeSnapshot): boolean {
+    const { segments, verify } = this.#options
+    const old = this.#volumes.get(id)
+    if (stamp === undefined || old?.stamp !== stamp) return false
+    return this.#compared.has(id) || (!verify && old.segments.every((segment) => segments.has(segment)))
+  }
+
+  async #copyVolume(snapshot: VolumeSnapshot): Promise<VolumeBackup | undefined> {
+    const { id, path, sizeBytes } = snapshot
+    if (sizeBytes === undefined) return this.#keepLost(snapshot, 'is missing, but its index log exists')
+    let source: SourceVolume
+    try {
+      source = await openSourceVolume(snapshot, this.#options.files ?? nodeDiskFiles)
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code === 'ENOENT') {
+        this.#isOvertaken = true
+        return undefined
+      }
+      if (!(error instanceof StoreError && error.code === 'VOLUME_UNREADABLE')) throw error
+      const isBeingCreated = sizeBytes <= superblockBytes && !this.#volumes.has(id)
+      return isBeingCreated ? undefined : this.#keepLost(snapshot, 'has no readable superblock')
+    }
+    try {
+      const { superblock } = source.volume
+      const old = this.#volumes.get(id)
+      const oldSalt = old && decodeSuperblock(Buffer.from(old.superblock, 'hex'))?.salt
+      const same = oldSalt?.equals(superblock.salt) === true ? old : undefined
+      if (old !== same) this.#note({ kind: 'reverted', path, text: 'is not the volume that was backed up' })
+      const mustCompare = same === undefined || !this.#compared.has(id)
+      const segments = await copyVolume(source, {
+        ...this.#options,
+        previous: same?.segments ?? [],
+        mustCompare,
+        isIntact: (segment) => this.#isIntact(segment),
+        onProblem: (problem) => this.#note(problem),
+        onErased: () => (this.#isOvertaken = true),
+      })
+      this.#compared.add(id)
+      const stamp = mustCompare ? snapshot.stamp : same.stamp
+      return {
+        id,
+        superblock: same?.superblock ?? encodeSuperblock(superblock).toString('hex'),
+        stamp,
+        segments,
+      }
+    } finally {
+      await source.volume.close()
+    }
+  }
+
+  #keepLost({ id, path }: VolumeSnapshot, text: string): VolumeBackup | undefined {
+    const old = this.#volumes.get(id)
+    this.#note({ kind: old === undefined ? 'damaged' : 'covered', path, text })
+    return old
+  }
+
+  async #isIntact(segment: Segment): Promise<boolean> {
+    const { segments, verify } = this.#options
+    const isIntact = segments.has(segment) && (!verify || (await segments.read(segment)))
+    if (!isIntact) this.brokenSegments.add(segment.sha256)
+    return isIntact
+  }
+
+  #note(problem: SourceProblem): void {
+    this.#problems.set(`${problem.path} ${problem.text}`, problem)
+  }
+}

@@ -1,0 +1,57 @@
+// The command line of `backpack-cluster`. The code of its commands is in run/.
+import { bindSharedCommands, type ProgramOfCommands } from '@backpack/command-line'
+import { nginxCommand } from './cluster-commands/nginx.js'
+import { doctorCommand, statsCommand, whyCommand } from './cluster-commands/inspect.js'
+import { initCommand, modelCommands } from './cluster-commands/model.js'
+import { queueCommands } from './cluster-commands/queue.js'
+import { checkCommand, compactCommand, undeleteCommand, signCommand } from './cluster-commands/photos.js'
+import { serverCommands } from './cluster-commands/server.js'
+import { shardCommands } from './cluster-commands/shard.js'
+import { clusterOptions } from './cluster-commands/shared-options.js'
+import { exportCommand, importCommand } from './cluster-commands/transfer.js'
+import { loadSharedWork } from './server-work.js'
+
+export const backpackCluster: ProgramOfCommands = {
+  name: 'backpack-cluster',
+  about: 'Manages a Backpack cluster: its servers, shards, buckets, keys and queue.',
+  firstSteps: [
+    {
+      say: 'To try it, with ZooKeeper and Redis on this machine:',
+      lines: [
+        'export BACKPACK_ZOOKEEPER=127.0.0.1:2181',
+        'backpack-cluster init 127.0.0.1:6379',
+        'backpack-cluster server add 1 http://127.0.0.1:10001',
+        'backpack-cluster shard add 1 1 10gb',
+      ],
+    },
+  ],
+  options: clusterOptions,
+  commands: [
+    initCommand,
+    serverCommands,
+    shardCommands,
+    ...bindSharedCommands((command, name) => ({ ...command, load: () => loadSharedWork(name) })),
+    signCommand,
+    queueCommands,
+    modelCommands,
+    compactCommand,
+    checkCommand,
+    doctorCommand,
+    statsCommand,
+    whyCommand,
+    undeleteCommand,
+    importCommand,
+    exportCommand,
+    nginxCommand,
+  ],
+  examples: [
+    ['$0 status --zookeeper one:2181 --root /backpack', 'Show the state of the cluster'],
+    ['$0 server add 1 http://one:10001', 'Register a store (uses BACKPACK_ZOOKEEPER, or ./data)'],
+    ['$0 shard add 1 1,4 100gb', 'Create a shard on servers 1 and 4'],
+    ['$0 shard enable 1', 'Allow uploads to it'],
+  ],
+  epilogue: [
+    'Exit codes: 0 success; 1 failure (see standard error); 2 invalid command line;',
+    '70 internal error; 130 and 143 interrupted; 141 standard output was closed.',
+  ].join('\n'),
+}

@@ -1,0 +1,102 @@
+import {
+  clusterSecretOption,
+  type Command,
+  type CommandGroup,
+  jsonOption,
+  editOptions,
+} from '@backpack/command-line'
+
+const addCommand: Command = {
+  usage: 'add <id> <url>',
+  describe: 'Register a store as a server of the cluster',
+  positionals: {
+    id: { type: 'string', describe: "The server's ID: 1 to 32 letters, digits, - or _" },
+    url: { type: 'string', describe: 'The URL of the store, such as http://one:10001' },
+  },
+  options: {
+    update: { type: 'boolean', default: false, describe: 'Change the URL of an existing server' },
+    ...editOptions,
+  },
+  examples: [
+    ['$0 server add 1 http://one:10001', 'Register a new server'],
+    ['$0 server add 1 http://three:10001 --update', 'Change its URL'],
+  ],
+  load: async () => (await import('../../admin/run/server.js')).runServerAdd,
+}
+
+const listCommand: Command = {
+  usage: 'list',
+  describe: 'List the servers and their shards',
+  options: jsonOption,
+  examples: [
+    ['$0 server list', 'Print a table'],
+    ['$0 server list --json', 'Print a JSON array'],
+  ],
+  load: async () => (await import('../../admin/run/server.js')).runServerList,
+}
+
+const replaceCommand: Command = {
+  usage: 'replace <id> <url>',
+  describe: 'Replace a server with a new, empty machine or disk',
+  positionals: {
+    id: { type: 'string', describe: 'The ID of the server to replace' },
+    url: {
+      type: 'string',
+      describe:
+        'The URL of the new store, such as http://three:10001, or an empty directory to replace a disk of `backpack start`',
+    },
+  },
+  options: { ...clusterSecretOption, ...editOptions },
+  examples: [
+    ['$0 server replace 4 http://three:10004', 'Replace a server whose disk or machine has failed'],
+    ['$0 server replace 2 /mnt/new', 'Replace a failed disk of `backpack start`'],
+    ['$0 server replace 4 http://three:10004 --dry-run', 'Preview the changes'],
+  ],
+  epilogue:
+    'The replicators detect the new store and copy all photos of its shard to it. `repair --watch` shows their progress.',
+  load: async () => (await import('../../admin/run/server-replace.js')).runServerReplace,
+}
+
+const drainCommand: Command = {
+  usage: 'drain <id>',
+  describe: 'Remove a server from its shard after copying its photos to the other servers',
+  positionals: { id: { type: 'string', describe: 'The ID of the server to drain' } },
+  options: {
+    copies: {
+      type: 'string',
+      default: '2',
+      describe: 'The minimum number of servers that must remain in the shard',
+    },
+    ...editOptions,
+  },
+  examples: [
+    ['$0 server drain 4', 'Drain server 4, so that it can be removed'],
+    ['$0 server drain 4 --copies 1', 'Accept a single remaining copy'],
+    ['$0 server drain 4 --dry-run', 'Show what is missing on the other servers'],
+  ],
+  epilogue: [
+    'The command compares the servers of the shard and copies missing photos to the remaining ones. It then stops uploads to the server and compares again. All photos stay readable throughout. If the command is interrupted, run it again.',
+    '',
+    "Exit code 1: the server cannot be removed yet (see standard error). To cancel a drain, set the shard's nodes again with shard add --update.",
+  ].join('\n'),
+  load: async () => (await import('../../admin/run/server-drain.js')).runServerDrain,
+}
+
+const removeCommand: Command = {
+  usage: 'remove <ids..>',
+  describe: 'Unregister servers that belong to no shard',
+  positionals: { ids: { type: 'string', array: true, describe: 'The IDs of the servers' } },
+  options: editOptions,
+  examples: [
+    ['$0 server remove 7', 'Unregister server 7'],
+    ['$0 server remove 7 8 --dry-run', 'Check whether two servers can be removed'],
+  ],
+  load: async () => (await import('../../admin/run/server.js')).runServerRemove,
+}
+
+export const serverCommands: CommandGroup = {
+  usage: 'server',
+  describe: 'Add, list, replace and remove servers',
+  commands: [addCommand, listCommand, replaceCommand, drainCommand, removeCommand],
+  examples: [['$0 server add 1 http://one:10001', 'Register a server']],
+}

@@ -1,0 +1,284 @@
+import type { SharedCommand, SharedGroup } from '../../../../command-line/src/command.js'
+import { clusterSecretOption, editOptions, jsonOption, redisAccessOptions } from '../../../../command-line/src/shared-options.js'
+
+const name = { type: 'string', describe: 'The name of the bucket' } as const
+const user = {
+  type: 'string',
+  describe: "The user name, which is the S3 access key, or '*' for anonymous requests",
+} as const
+
+const addCommand: SharedCommand = {
+  usage: 'add <name>',
+  describe: 'Create a bucket',
+  positionals: { name },
+  options: {
+    shards: {
+      type: 'string',
+      describe:
+        "Comma-separated IDs of the bucket's shards; default: all enabled shards, including those added later",
+    },
+    namespace: {
+      type: 'string',
+      describe: 'A namespace from `bucket namespaces`, to serve its photos again; default: a new, empty one',
+    },
+    ...clusterSecretOption,
+    ...editOptions,
+  },
+  examples: [
+    [
+      '$0 bucket add photos --shards 1,2,3',
+      'The bucket is private if the server requires keys; otherwise it is open until you add a user',
+    ],
+  ],
+}
+
+const listCommand: SharedCommand = {
+  usage: 'list',
+  describe: 'List the buckets with their objects, sizes, access rules and keys',
+  options: jsonOption,
+  examples: [
+    ['$0 bucket list', 'Print a table'],
+    ['$0 bucket list --json', 'Print a JSON array'],
+  ],
+}
+
+const namespacesCommand: SharedCommand = {
+  usage: 'namespaces',
+  describe: 'List the namespaces that have photos in the stores',
+  options: { ...clusterSecretOption, ...jsonOption },
+  examples: [
+    ['$0 bucket namespaces', 'Find photos that belong to no bucket after the configuration was lost'],
+  ],
+}
+
+const growCommand: SharedCommand = {
+  usage: 'grow <name> <shards..>',
+  describe: 'Add shards to a bucket without interrupting uploads',
+  positionals: { name, shards: { type: 'string', array: true, describe: 'The IDs of the shards to add' } },
+  options: editOptions,
+  examples: [['$0 bucket grow photos 4', 'Shard 4 starts to receive uploads three seconds later']],
+}
+
+const allowCommand: SharedCommand = {
+  usage: 'allow <name> <user>',
+  describe: "Give a user access to a bucket, or change the user's token and permissions",
+  positionals: { name, user },
+  options: {
+    write: { type: 'boolean', default: false, describe: 'Allow uploads and deletes as well as reads' },
+    prefix: {
+      type: 'string',
+      describe: "For '*': allow only reads of the keys that begin with this prefix; can be repeated",
+    },
+    'token-file': {
+      type: 'string',
+      describe: "A file that contains the user's token (the S3 secret key), or - for standard input",
+    },
+    ...editOptions,
+  },
+  examples: [
+    ['$0 bucket allow photos writer --write --token-file F', 'Give an application read and write access'],
+    ["$0 bucket allow photos '*'", 'Allow anonymous reads of photos by name'],
+    ["$0 bucket allow photos '*' --prefix public/", 'Publish one folder of a private bucket'],
+  ],
+}
+
+const denyCommand: SharedCommand = {
+  usage: 'deny <name> <user>',
+  describe: 'Remove a user from a bucket',
+  positionals: { name, user },
+  options: {
+    prefix: { type: 'string', describe: "For '*': remove only this public prefix; can be repeated" },
+    ...editOptions,
+  },
+  examples: [
+    ["$0 bucket deny photos '*'", 'Require a signature for every read again'],
+    ["$0 bucket deny photos '*' --prefix public/", 'Make one folder private again'],
+  ],
+}
+
+const corsCommand: SharedCommand = {
+  usage: 'cors <name> [origins..]',
+  describe: 'Set the origins that may send cross-origin (CORS) requests to a bucket',
+  positionals: {
+    name,
+    origins: {
+      type: 'string',
+      array: true,
+      describe: 'The allowed origins, such as https://example.com; they replace the current list',
+    },
+  },
+  options: {
+    none: { type: 'boolean', default: false, describe: 'Remove all allowed origins' },
+    ...editOptions,
+  },
+  examples: [['$0 bucket cors photos https://example.com', 'Allow browser uploads with presigned URLs']],
+}
+
+const etagsCommand: SharedCommand = {
+  usage: 'etags <name> <form>',
+  describe: 'Set the form of the S3 ETags of new objects; stored objects keep theirs',
+  positionals: {
+    name,
+    form: { type: 'string', describe: 'md5, as in a new bucket, or opaque, as in a bucket of 1.1.0' },
+  },
+  options: { ...clusterSecretOption, ...editOptions },
+  examples: [['$0 bucket etags photos md5', 'Let rclone and s3cmd compare the checksums of new objects']],
+}
+
+const variantsCommand: SharedCommand = {
+  usage: 'variants <name> [variants..]',
+  describe: 'Publish image variants of a bucket, and keep its originals private',
+  positionals: {
+    name,
+    variants: {
+      type: 'string',
+      array: true,
+      describe:
+        'Variants that anybody may get: query strings, or names from `sizes` in the image configuration',
+    },
+  },
+  options: {
+    widths: { type: 'string', describe: 'Comma-separated widths that anybody may get, in any format' },
+    qualities: { type: 'string', describe: 'Comma-separated values of q that are allowed with these widths' },
+    ratios: { type: 'string', describe: 'Comma-separated values of ar that are allowed with these widths' },
+    prefix: {
+      type: 'string',
+      describe: 'Publish only variants of the keys that begin with this prefix; can be repeated',
+    },
+    'signed-only': {
+      type: 'boolean',
+      default: false,
+      describe: 'Publish no variant, but let a signed link open exactly one',
+    },
+    off: { type: 'boolean', default: false, describe: 'Give variants the access of their originals again' },
+    ...clusterSecretOption,
+    ...editOptions,
+  },
+  examples: [
+    ['$0 bucket variants photos --widths 400,800 --qualities 75', 'Publish two widths'],
+    [
+      "$0 bucket variants photos 'w=200&h=200&fit=crop' 'fm=jpg&q=90'",
+      'Publish a thumbnail, and a full-size download without metadata',
+    ],
+  ],
+  epilogue: 'Each run replaces the previous lists. The bucket needs a key, and must have no public objects.',
+}
+
+const acceptCommand: SharedCommand = {
+  usage: 'accept <name> [types..]',
+  describe: 'Make a bucket accept only images, judged by their bytes; replaces the current types and limits',
+  positionals: {
+    name,
+    types: {
+      type: 'string',
+      array: true,
+      describe: 'Any of jpeg, png, gif, webp, avif, heic, tiff, bmp, jxl, dng, ico and svg',
+    },
+  },
+  options: {
+    'max-size': { type: 'string', describe: 'The largest file; default and maximum: 256mb' },
+    'max-pixels': { type: 'string', describe: 'The most pixels of all frames together; default: 210000000' },
+    anything: { type: 'boolean', default: false, describe: 'Accept any file again' },
+    ...clusterSecretOption,
+    ...editOptions,
+  },
+  examples: [
+    [
+      '$0 bucket accept photos jpeg png heic --max-size 20mb',
+      'Refuse other files, and store each image with its true content type',
+    ],
+    ['$0 bucket accept avatars jpeg --max-pixels 4000000', 'Also refuse images of more than 4 megapixels'],
+    ['$0 bucket accept photos --anything', 'Remove the restriction'],
+  ],
+}
+
+const orphansCommand: SharedCommand = {
+  usage: 'orphans <name>',
+  describe: 'List or delete the parts of multipart uploads that no object is found to use',
+  positionals: { name },
+  options: {
+    delete: {
+      type: 'boolean',
+      default: false,
+      describe: 'Delete them; do not use this while a shard is missing or waiting to be restored',
+    },
+    ...clusterSecretOption,
+    ...redisAccessOptions,
+    ...jsonOption,
+  },
+  examples: [
+    ['$0 bucket orphans photos', 'List the orphaned uploads without changing anything'],
+    ['$0 bucket orphans photos --delete', 'Fails while a store of the bucket is unreachable or incomplete'],
+  ],
+}
+
+const importCommand: SharedCommand = {
+  usage: 'import <buckets>',
+  describe: 'Import the users and limits of shards from a Backrunner bucket file',
+  positionals: {
+    buckets: {
+      type: 'string',
+      describe: 'The bucket file, or - for standard input; its groups are server IDs',
+    },
+  },
+  options: {
+    size: {
+      type: 'string',
+      describe: 'Create missing shards with this capacity per node, such as 100gb',
+    },
+    update: {
+      type: 'boolean',
+      default: false,
+      describe:
+        "Replace a shard's nodes where they differ from the file, and replace ACLs that cannot be parsed",
+    },
+    ...editOptions,
+  },
+  examples: [
+    ['$0 bucket import buckets.json --dry-run', 'Preview the changes'],
+    [
+      '$0 bucket import buckets.json --size 100gb',
+      'Also create missing shards, which are read-only until enabled',
+    ],
+    ['decrypt buckets | $0 bucket import -', 'Import without writing the tokens to disk'],
+  ],
+}
+
+const showCommand: SharedCommand = {
+  usage: 'show [buckets..]',
+  describe: 'Show the access lists of buckets, shards and administrators, with tokens masked',
+  positionals: {
+    buckets: { type: 'string', array: true, describe: 'Bucket names or shard IDs; default: all' },
+  },
+  options: jsonOption,
+  examples: [
+    ['$0 bucket show', 'Show all access lists'],
+    ['$0 bucket show b1 --json', 'Show one as a JSON object'],
+  ],
+}
+
+export const bucketCommands: SharedGroup = {
+  usage: 'bucket',
+  describe: 'Manage buckets and their permissions',
+  commands: [
+    addCommand,
+    listCommand,
+    growCommand,
+    allowCommand,
+    denyCommand,
+    corsCommand,
+    etagsCommand,
+    variantsCommand,
+    acceptCommand,
+    orphansCommand,
+    importCommand,
+    showCommand,
+    namespacesCommand,
+  ],
+  examples: [
+    [
+      '$0 bucket import - < buckets.json',
+      'Tokens are read from a file or standard input, never from arguments',
+    ],
+  ],
+}

@@ -1,0 +1,28 @@
+import type { SharedCommand } from '../../../../command-line/src/command.js'
+import { clusterSecretOption, jsonOption, redisAccessOptions } from '../../../../command-line/src/shared-options.js'
+
+export const repairCommand: SharedCommand = {
+  usage: 'repair',
+  describe: 'Compare replicas and copy missing photos',
+  options: {
+    shard: { type: 'string', describe: 'The ID of the shard to repair; default: all shards' },
+    node: { type: 'string', describe: 'Copy missing photos only to the server with this ID' },
+    'dry-run': { type: 'boolean', default: false, describe: 'Report the differences without repairing them' },
+    watch: { type: 'boolean', default: false, describe: 'Show progress until the repair finishes' },
+    ...clusterSecretOption,
+    ...redisAccessOptions,
+    ...jsonOption,
+  },
+  examples: [
+    ['$0 repair', 'Start a repair of all shards'],
+    ['$0 repair --shard 1 --watch', 'Repair shard 1 and wait for the result'],
+    ['$0 repair --node 4 --dry-run', 'Show what is missing on server 4'],
+  ],
+  epilogue: [
+    'The replicators run the repair, and continue if this command is interrupted. To follow a repair in progress, run the same command with --watch.',
+    '',
+    'A repair also compares the shards of each bucket, and deletes objects that were replaced or deleted in another shard. When it has finished, the command verifies multipart objects, as `check` does.',
+    '',
+    'Exit code 1: the nodes differ, a node or bucket could not be compared, or parts are missing. Without --watch, exit code 0 can also mean that the repair has only started.',
+  ].join('\n'),
+}

@@ -1,0 +1,17 @@
+import type { SharedCommand } from '../../../../command-line/src/command.js'
+import { jsonOption, redisAccessOptions } from '../../../../command-line/src/shared-options.js'
+
+export const statusCommand: SharedCommand = {
+  usage: 'status',
+  describe: 'Show shards, nodes, queue and daemons',
+  options: {
+    watch: { type: 'boolean', default: false, describe: 'Refresh every 2 seconds until you press Ctrl-C' },
+    ...redisAccessOptions,
+    ...jsonOption,
+  },
+  examples: [
+    ['$0 status', 'Print the status once'],
+    ['$0 status --watch', 'Keep the status up to date'],
+    ['$0 status --json', 'Print a JSON object (with --watch, one per line)'],
+  ],
+}

@@ -1,0 +1,186 @@
+// The files of a server's data directory, apart from its stores. docs/guides/server.md lists them.
+import { ClusterError, Secret } from '@backpack/protocol'
+import {
+  closeToOthers,
+  importPackage,
+  makeDirectory,
+  privateDirectoryMode,
+  readSecret,
+  replacePrivateFile,
+} from '@backpack/system'
+import type * as StorePackage from '@backpack/store'
+import { randomBytes } from 'node:crypto'
+import { existsSync, readdirSync } from 'node:fs'
+import { readFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import * as z from 'zod'
+import { growthFile } from '../../../coordinator/src/disks/growth.js'
+
+export const dataFiles = {
+  model: 'cluster.json',
+  queue: 'queue',
+  spool: 'spool',
+  /** The prefix of the lock file of a command that has opened the stopped server. */
+  commandLock: 'command',
+  clusterSecret: 'cluster-secret',
+  /** The disks and replicas that options have ever added. */
+  added: 'added.json',
+  /** Daily samples of the used space. */
+  growth: growthFile,
+  /** Not `.ballast`: after a takeover, a store has the same directory. */
+  ballast: '.server-ballast',
+  /** Marks the target of `backpack backup`. */
+  backup: 'backup.json',
+  /** The prefix of the lock file of a backup or restore. */
+  backupLock: 'backup-lock',
+  /** Marks a directory whose model has moved to ZooKeeper. */
+  migrated: 'migrated.json',
+  /** In a store's directory: its identity. */
+  store: 'store.json',
+  /** In a store's directory: its copy of the model. */
+  modelCopy: 'model.json',
+} as const
+
+/** For locks, the queue and the model. Each store has ballast of its own. */
+export const ballastBytes = 8 * 1024 ** 2
+
+/** What a new disk has, or what a file manager leaves in a folder that it has shown. */
+const systemEntries = [
+  'lost+found',
+  '.DS_Store',
+  '.fseventsd',
+  '.Spotlight-V100',
+  '.Trashes',
+  '$RECYCLE.BIN',
+  'System Volume Information',
+  'desktop.ini',
+]
+
+const addedSchema = z.object({ format: z.literal(1), places: z.array(z.string()) })
+
+/** `advice` says what to do. */
+export function refuseStart(problem: string, advice: string): never {
+  throw new ClusterError('START_REFUSED', `${problem}.\n${advice}`)
+}
+
+/** `error` is that of a write below `directory`, unless it names another path. */
+export function describeFullDisk(error: unknown, directory: string): string {
+  return `The disk of ${(error as NodeJS.ErrnoException).path ?? directory} is full`
+}
+
+/** Creates the directory if it is missing. Throws START_REFUSED if it is something else than a server's. */
+export async function prepareDirectory(directory: string): Promise<void> {
+  const has = (file: string) => existsSync(join(directory, file))
+  if (has(dataFiles.backup)) {
+    const manifest = await readFile(join(directory, dataFiles.backup), 'utf8').catch(() => '')
+    if (manifest.includes('"state":"restoring"'))
+      refuseStart(
+        `The restore to ${directory} has not finished`,
+        `Run it again: backpack restore <backup> ${directory}`,
+      )
+    refuseStart(
+      `${directory} is a backup, and serving it would change it`,
+      `Restore it: backpack restore ${directory} <new directory>`,
+    )
+  }
+  if (has(dataFiles.migrated)) {
+    refuseStart(
+      `The cluster configuration of ${directory} has moved to ZooKeeper`,
+      'Run its stores with `backpack serve`, and start backpack-coordinator and backpack-replicator.',
+    )
+  }
+  if (!has(dataFiles.model) && has(dataFiles.store)) {
+    if (has(dataFiles.modelCopy)) refuseForeignCopy(directory)
+    refuseStart(
+      `${directory} is a single store, and as a server it would look empty`,
+      [
+        `Serve it as it is:   backpack serve ${directory}`,
+        `or make it the first store of a server:   mv ${directory} ${directory}-old && mkdir ${directory} && mv ${directory}-old ${join(directory, 'store-1')}`,
+      ].join('\n'),
+    )
+  }
+  await makeDirectory(directory, privateDirectoryMode)
+  for (const own of [directory, join(directory, dataFiles.spool)]) await closeToOthers(own)
+}
+
+/** What is in the directory, apart from ballast, which `rm *` leaves, and the files of a run that was killed before its first manifest. */
+export function entriesOf(directory: string): string[] {
+  if (!existsSync(directory)) return []
+  const ignored = [...systemEntries, dataFiles.ballast, '.ballast', `${dataFiles.backup}.tmp`]
+  return readdirSync(directory).filter(
+    (name) => !ignored.includes(name) && !name.startsWith(`${dataFiles.backupLock}-`),
+  )
+}
+
+/** With a new model, its private photos would be in an open bucket. */
+export function refuseForeignCopy(path: string): never {
+  refuseStart(
+    `${path} has a copy of another server's photos, buckets and keys`,
+    `If that server's data directory is not mounted, mount it. If it is lost: backpack takeover ${path}`,
+  )
+}
+
+/** The secret that the directory records. Throws SecretError. */
+export function readDirectorySecret(directory: string): Promise<Secret | undefined> {
+  const file = join(directory, dataFiles.clusterSecret)
+  return readSecret({
+    file: existsSync(file) ? file : undefined,
+    environment: undefined,
+    noun: 'cluster secret',
+  })
+}
+
+/** Records a given secret, so that admin commands and later starts find it. Generates one if there is none. */
+export async function keepClusterSecret(directory: string, given: Secret | undefined): Promise<Secret> {
+  const recorded = await readDirectorySecret(directory)
+  const secret = given ?? recorded ?? new Secret(randomBytes(32).toString('hex'))
+  if (secret.revealAll() !== recorded?.revealAll()) {
+    // In a file, such a line would be a comment.
+    if (secret.all.some((each) => each.reveal().startsWith('#')))
+      refuseStart(
+        'The cluster secret begins with #',
+        'Use another one, such as `openssl rand -hex 32` prints.',
+      )
+    await replacePrivateFile(join(directory, dataFiles.clusterSecret), `${secret.revealAll()}\n`)
+  }
+  return secret
+}
+
+/** An option adds its disk or replica once. If an operator replaces or removes that later, the option must not add it again. */
+export async function readAddedPlaces(directory: string): Promise<string[]> {
+  const file = join(directory, dataFiles.added)
+  if (!existsSync(file)) return []
+  try {
+    return addedSchema.parse(JSON.parse(await readFile(file, 'utf8'))).places
+  } catch {
+    refuseStart(
+      `${file} cannot be read`,
+      'Remove it, and the --disk and --replica options of copies that you have replaced.',
+    )
+  }
+}
+
+export function writeAddedPlaces(directory: string, places: readonly string[]): Promise<void> {
+  return replacePrivateFile(join(directory, dataFiles.added), `${JSON.stringify({ format: 1, places })}\n`)
+}
+
+/** Undefined if there is no store. `uuid` is undefined for one of version 1.0, and if the file cannot be read. */
+export async function readStoreIdentity(
+  path: string,
+): Promise<{ uuid?: string | undefined; createdAt?: string | undefined } | undefined> {
+  const file = join(path, dataFiles.store)
+  if (!existsSync(file)) return undefined
+  try {
+    return z
+      .object({ uuid: z.string().optional(), createdAt: z.string().optional() })
+      .parse(JSON.parse(await readFile(file, 'utf8')))
+  } catch {
+    // Store.open() names the cause.
+    return {}
+  }
+}
+
+/** Loads the package that reads and writes stores. Throws PACKAGE_MISSING. */
+export function importStore(): Promise<typeof StorePackage> {
+  return importPackage({ from: ['coordinator', import.meta.url], name: 'store' })
+}

@@ -1,0 +1,171 @@
+// Gives a server further stores, as a new shard or as further copies of one. `backpack grow`, `backpack disk` and `start --grow` share it.
+//
+// A bucket consults all of its shards, so a store must run before its shard is enabled. The steps are therefore: create the stores,
+// register them, wait until they run, and only then change the shard. After a kill, the same command continues.
+import {
+  addShard,
+  addStores,
+  type ClusterSnapshot,
+  type ClusterTree,
+  readCluster,
+  setShardWritable,
+  type Shard,
+  shardSizeCodec,
+  treePaths,
+  writeNode,
+} from '@backpack/cluster-model'
+import { spaceOf } from '@backpack/system'
+import { importStore, refuseStart } from '../directory/data-directory.js'
+import { volumeBytesFor } from './local-stores.js'
+import {
+  type CheckedPlace,
+  checkEmptyPlaces,
+  type PlaceContext,
+  warnOfRootDisk,
+  warnOfSharedDevice,
+} from './check-places.js'
+import { findWeakenings, type Layout, layoutOf, type Place, withShard } from '../../../coordinator/src/disks/layout.js'
+
+/** Besides one volume, a store keeps this fraction of its disk free. */
+const reserveRatio = 0.02
+
+export interface PlaceRequest {
+  readonly places: readonly Place[]
+  /** The shard that gets the copies. Undefined: a new one. */
+  readonly shard?: Shard | undefined
+  /** A copy that the shard will lose afterwards. */
+  readonly replaced?: string | undefined
+  readonly force: boolean
+}
+
+export interface PlacePlan {
+  readonly shardId: string
+  readonly isNewShard: boolean
+  readonly places: readonly CheckedPlace[]
+  readonly after: Layout
+  readonly warnings: readonly string[]
+}
+
+/** Changes nothing. Throws START_REFUSED. */
+export async function planPlaces(
+  snapshot: ClusterSnapshot,
+  { places, shard, replaced, force }: PlaceRequest,
+  context: PlaceContext,
+): Promise<PlacePlan> {
+  const before = layoutOf(snapshot, context.directory)
+  const shardId = shard?.id ?? findUnfinished(snapshot, places, before) ?? nextId(snapshot.shards.keys())
+  if (shard === undefined && before.has(shardId))
+    return { shardId, isNewShard: true, places: [], after: before, warnings: [] }
+  const checked = await checkEmptyPlaces(places, snapshot, context)
+  const copies = [...(before.get(shardId) ?? []).filter(({ place }) => place !== replaced), ...places]
+  const warnings = [
+    ...acceptWeakenings(findWeakenings(before, shardId, copies), force),
+    ...warnOfSharedDevice(copies),
+    ...warnOfRootDisk(places.flatMap(({ place, isLocal }) => (isLocal ? place : []))),
+  ]
+  const after = withShard(before, shardId, copies)
+  return { shardId, isNewShard: shard === undefined, places: checked, after, warnings }
+}
+
+/** Returns them as warnings if `force` is set. Otherwise throws START_REFUSED. */
+export function acceptWeakenings(weakenings: readonly string[], force: boolean): string[] {
+  if (weakenings.length > 0 && !force)
+    refuseStart(
+      weakenings.join('.\n'),
+      'Nothing was changed. Give other or further places, or accept this with --force of `backpack grow` or `backpack disk`.',
+    )
+  return weakenings.map((sentence) => sentence.replace('would have', 'has'))
+}
+
+/** A shard in exactly these places that an interrupted command has not enabled. */
+function findUnfinished({ shards }: ClusterSnapshot, places: readonly Place[], layout: Layout) {
+  const keyOf = (copies: readonly Place[] = []) => JSON.stringify(copies.map(({ place }) => place))
+  return [...shards.values()].find(
+    ({ id, readOnly, currentBytes }) =>
+      readOnly && currentBytes === 0 && keyOf(layout.get(id)) === keyOf(places),
+  )?.id
+}
+
+/** `whenRunning` resolves when the server, if it runs, uses the stores with these ids. Returns warnings. */
+export async function applyPlaces(
+  tree: ClusterTree,
+  { shardId, isNewShard, places }: PlacePlan,
+  whenRunning: (ids: readonly string[]) => Promise<void>,
+): Promise<string[]> {
+  const freeIds = await freeServerIds(tree, places.length)
+  const stores = []
+  for (const [at, { id = freeIds[at] as string, place, isLocal, storeUuid }] of places.entries()) {
+    const isRegistered = id !== freeIds[at]
+    stores.push({
+      id,
+      place,
+      isLocal,
+      storeUuid: isLocal && !isRegistered ? await createStore(place) : storeUuid,
+    })
+  }
+  await addStores(
+    tree,
+    stores.filter(({ id }) => freeIds.includes(id)),
+  )
+  const ids = stores.map(({ id }) => id)
+  await whenRunning(ids)
+  if (!isNewShard) {
+    const { nodes = [], capacityBytes = 1 } = (await readCluster(tree)).shards.get(shardId) ?? {}
+    const all = [...nodes.map(({ id }) => id), ...ids]
+    await addShard(tree, { id: shardId, nodes: all, capacityBytes, ifExists: 'update' })
+    return []
+  }
+  if (ids.length > 0) {
+    const capacityBytes = await estimateRoom(places)
+    await addDiskShard(tree, { id: shardId, nodes: ids, capacityBytes })
+  }
+  await setShardWritable(tree, { id: shardId, writable: true })
+  return [...(await readCluster(tree)).buckets.values()].flatMap(({ name, shards }) =>
+    shards.some(({ id }) => id === shardId)
+      ? []
+      : `Bucket ${name} does not use the new space by itself. To let it: backpack bucket grow ${name} ${shardId}`,
+  )
+}
+
+/** Adds a shard whose capacity follows its disks. */
+export async function addDiskShard(
+  tree: ClusterTree,
+  shard: { id: string; nodes: readonly string[]; capacityBytes: number; writable?: boolean },
+): Promise<void> {
+  const size = { capacity: shard.capacityBytes, current: 0, follows_disks: true }
+  await writeNode(tree, treePaths.shardSize(shard.id), shardSizeCodec.encode(size))
+  await addShard(tree, { ...shard, ifExists: 'refuse' })
+}
+
+/** What the smallest local disk can take. The coordinator corrects it when the stores report their space. */
+export async function estimateRoom(places: readonly Place[]): Promise<number> {
+  const rooms = await Promise.all(places.flatMap(({ place, isLocal }) => (isLocal ? roomOf(place) : [])))
+  return Math.max(1, rooms.length === 0 ? 0 : Math.min(...rooms))
+}
+
+/** The free space of a local disk, less the default reserve of a store. */
+export async function roomOf(path: string): Promise<number> {
+  const { freeBytes, totalBytes } = await spaceOf(path)
+  return Math.max(0, Math.floor(freeBytes - reserveRatio * totalBytes - (await volumeBytesFor(path))))
+}
+
+/** With its UUID in the model, an unmounted disk is recognised even before the server has first opened it. */
+async function createStore(path: string): Promise<string | undefined> {
+  const { Store } = await importStore()
+  await using store = await Store.open({ path, ballast: false })
+  return store.uuid
+}
+
+/** The id of a removed store is not used again while its epoch record exists. */
+export async function freeServerIds(tree: ClusterTree, count: number): Promise<string[]> {
+  const used = [
+    ...(await readCluster(tree)).servers.keys(),
+    ...((await tree.children(treePaths.lineage)) ?? []),
+  ]
+  const first = Number(nextId(used))
+  return Array.from({ length: count }, (_, at) => String(first + at))
+}
+
+function nextId(ids: Iterable<string>): string {
+  return String(Math.max(0, ...[...ids].map(Number).filter(Number.isSafeInteger)) + 1)
+}

@@ -1,0 +1,186 @@
+// Checks the directories and replicas that are about to get a copy. Everything here throws START_REFUSED, and changes nothing.
+import { type ClusterSnapshot, lineageReportSchema, parseServerUrl } from '@backpack/cluster-model'
+import { lineageTarget, messageOf, type Secret, urlOf } from '@backpack/protocol'
+import { HttpNodeClient, type ModelVersion } from '@backpack/store-client'
+import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs'
+import { join, resolve, sep } from 'node:path'
+import { dataFiles, entriesOf, refuseForeignCopy, refuseStart } from '../directory/data-directory.js'
+import { refuseForeignReplica } from '../takeover/refuse-replaced.js'
+import { type Place, placeOf } from '../../../coordinator/src/disks/layout.js'
+
+const replicaTimeoutMs = 10_000
+
+export interface PlaceContext {
+  /** The data directory. */
+  readonly directory: string
+  readonly clusterSecret: Secret | undefined
+  /** Undefined until the model was first copied to a store. */
+  readonly version: ModelVersion | undefined
+}
+
+export interface CheckedPlace extends Place {
+  /** Of a replica. */
+  readonly storeUuid?: string | undefined
+  /** Set if an interrupted command has already registered the place. */
+  readonly id?: string | undefined
+}
+
+export function parsePlace(text: string): Place {
+  return text.includes('://')
+    ? { place: replicaUrlOf(text), isLocal: false }
+    : { place: resolve(text), isLocal: true }
+}
+
+export function replicaUrlOf(text: string): string {
+  const address = parseServerUrl(text)
+  if (address === undefined)
+    refuseStart(`${text} is not the URL of a replica`, 'Give one such as http://two:10001.')
+  return urlOf(address)
+}
+
+/** Accepts only places that belong to no shard and have no photos. */
+export async function checkEmptyPlaces(
+  places: readonly Place[],
+  snapshot: Pick<ClusterSnapshot, 'servers' | 'shards'>,
+  context: PlaceContext,
+): Promise<CheckedPlace[]> {
+  const { directory } = context
+  const inShards = [...snapshot.shards.values()].flatMap(({ nodes, leaving = [] }) => [...nodes, ...leaving])
+  const taken = inShards.map((node) => placeOf(node, directory).place)
+  for (const [at, { place }] of places.entries()) {
+    if (places.findIndex((other) => other.place === place) < at)
+      refuseStart(`${place} is given twice`, 'Each copy needs a place of its own.')
+    if (taken.includes(place))
+      refuseStart(
+        `${place} is in use`,
+        'Give an empty directory, or the URL of an empty store. `backpack disk list` shows those in use.',
+      )
+  }
+  const registered = [...snapshot.servers.values()]
+  const idOf = (place: string) => registered.find((node) => placeOf(node, directory).place === place)?.id
+  const disks = places.flatMap(({ place, isLocal }) => (isLocal ? place : []))
+  const urls = places.flatMap(({ place, isLocal }) => (isLocal ? [] : place))
+  for (const disk of disks) requireEmpty(disk, { isRegistered: idOf(disk) !== undefined })
+  checkDisks(disks, [directory, ...taken], { mayHaveModel: true })
+  for (const disk of disks) refuseNested(disk, [...taken, ...disks], directory)
+  const others = new Map([...snapshot.servers].filter(([, { url }]) => !urls.includes(url)))
+  const uuids = await checkReplicas(urls, { servers: others }, context)
+  for (const url of urls)
+    if (!(await isEmptyStore(url, context.clusterSecret)))
+      refuseStart(`The replica ${url} is not empty`, 'Start its `backpack serve` with an empty directory.')
+  return places.map((each) => ({ ...each, storeUuid: uuids[urls.indexOf(each.place)], id: idOf(each.place) }))
+}
+
+/** A store that was never written to counts as empty, so that an interrupted command can be repeated. */
+function requireEmpty(disk: string, { isRegistered }: { isRegistered: boolean }): void {
+  if (statSync(disk, { throwIfNoEntry: false })?.isDirectory() !== true) return
+  const entries = entriesOf(disk)
+  if (entries.length === 0) return
+  if (!isRegistered && entries.includes(dataFiles.modelCopy)) refuseForeignCopy(disk)
+  if (!entries.includes(dataFiles.store) || hasVolumes(disk))
+    refuseStart(`${disk} is not empty: it has ${entries[0]}`, 'Give an empty directory on the new disk.')
+}
+
+/** A store creates its first volume with its first photo. */
+export function hasVolumes(path: string): boolean {
+  const folder = join(path, 'volumes')
+  return existsSync(folder) && readdirSync(folder).some((name) => name.endsWith('.volume'))
+}
+
+/** After a takeover, the data directory is a store too, and may still be the parent of others. */
+function refuseNested(disk: string, stores: readonly string[], directory: string): void {
+  const outer = stores.find(
+    (store) =>
+      store !== resolve(directory) &&
+      existsSync(store) &&
+      realpathSync(disk).startsWith(join(realpathSync(store), sep)),
+  )
+  if (outer !== undefined)
+    refuseStart(`${disk} is inside the disk ${outer}`, 'Give an empty directory beside it.')
+}
+
+/** False also if it does not respond. */
+async function isEmptyStore(url: string, clusterSecret: Secret | undefined): Promise<boolean> {
+  await using client = new HttpNodeClient({ clusterSecret })
+  const report = await client
+    .getJson({ id: 'replica', url }, lineageTarget, AbortSignal.timeout(replicaTimeoutMs))
+    .catch(() => undefined)
+  return lineageReportSchema.safeParse(report).data?.isEmpty === true
+}
+
+/** `taken` are the paths that are in use already. */
+export function checkDisks(
+  disks: readonly string[],
+  taken: readonly string[],
+  { mayHaveModel = false } = {},
+): void {
+  const seen = new Map(taken.filter((path) => existsSync(path)).map((path) => [realpathSync(path), path]))
+  for (const disk of disks) {
+    if (statSync(disk, { throwIfNoEntry: false })?.isDirectory() !== true)
+      refuseStart(
+        `The disk ${disk} is not a directory`,
+        'Mount the disk, and create the directory. It is not created for you, because it might end up on the root file system.',
+      )
+    const twin = seen.get(realpathSync(disk))
+    if (twin !== undefined)
+      refuseStart(
+        `The disk ${disk} is the same directory as ${twin}`,
+        'Each copy needs an empty directory of its own.',
+      )
+    seen.set(realpathSync(disk), disk)
+    if (!mayHaveModel && existsSync(join(disk, dataFiles.modelCopy))) refuseForeignCopy(disk)
+  }
+}
+
+export function warnOfRootDisk(disks: readonly string[]): string[] {
+  return disks
+    .filter((disk) => statSync(disk).dev === statSync('/').dev)
+    .map((disk) => `${disk} is on the root file system, so check whether a disk should be mounted there`)
+}
+
+/** `copies` are those of one shard. A missing disk shares nothing. */
+export function warnOfSharedDevice(copies: readonly Place[]): string[] {
+  const seen = new Map<number, string>()
+  return copies.flatMap(({ place, isLocal }) => {
+    const device = isLocal ? statSync(place, { throwIfNoEntry: false })?.dev : undefined
+    if (device === undefined) return []
+    const twin = seen.get(device)
+    seen.set(device, place)
+    if (twin === undefined) return []
+    return `${twin} and ${place} are on the same file system, so one failure can destroy both copies`
+  })
+}
+
+/** Returns their UUIDs. A store without the secret would give the photos to everybody. */
+export async function checkReplicas(
+  urls: readonly string[],
+  { servers }: Pick<ClusterSnapshot, 'servers'>,
+  context: PlaceContext,
+): Promise<string[]> {
+  const uuids: string[] = []
+  if (urls.length === 0) return uuids
+  const secretFile = join(context.directory, dataFiles.clusterSecret)
+  const advice = `Copy ${secretFile} to that machine, and run there: backpack serve <directory> --host <address> --cluster-secret-file <copy> --refuse-unsigned-reads`
+  const seen = new Map([...servers.values()].map(({ storeUuid, url }) => [storeUuid, url]))
+  await using client = new HttpNodeClient({ clusterSecret: context.clusterSecret })
+  for (const url of urls) {
+    const uuid = await client
+      .identify({ id: 'replica', url }, AbortSignal.timeout(replicaTimeoutMs))
+      .catch((error: unknown) =>
+        refuseStart(
+          `The new replica ${url} is unreachable: ${messageOf((error as Error).cause ?? error)}`,
+          advice,
+        ),
+      )
+    if (uuid === undefined) refuseStart(`The new replica ${url} does not have the cluster secret`, advice)
+    if (seen.has(uuid))
+      refuseStart(
+        `${url} is the same store as ${seen.get(uuid)}`,
+        'To change its address: backpack-cluster server add <id> <url> --update',
+      )
+    seen.set(uuid, url)
+    uuids.push(uuid)
+    await refuseForeignReplica({ id: 'replica', url, storeUuid: uuid }, context)
+  }
+  return uuids
+}

@@ -1,0 +1,295 @@
+// Runs the stores on this machine's disks, as the model lists them. A disk that is not mounted is never written to: the server goes on
+// with the other copies, and takes the disk back when it returns.
+import {
+  type ClusterTree,
+  type ClusterWatch,
+  localHost,
+  type LocalStore,
+  setLocalStores,
+} from '@backpack/cluster-model'
+import { maintenanceDefaults } from '@backpack/command-line'
+import { isShortage, messageOf, type Retention, type Secret, urlOf } from '@backpack/protocol'
+import type { DirectStore, DirectStores } from '@backpack/store-client'
+import { type DaemonLog, isDiskFull, makeDirectory, privateDirectoryMode, spaceOf } from '@backpack/system'
+import type * as StorePackage from '@backpack/store'
+import { existsSync } from 'node:fs'
+import { isAbsolute, resolve } from 'node:path'
+import type { StoreSettings } from '../backpack-options.js'
+import { describeFullDisk, importStore, readStoreIdentity } from '../directory/data-directory.js'
+import { refuseSupersedingStore } from '../takeover/refuse-replaced.js'
+import { readIdentity } from '../takeover/server-identity.js'
+
+const mebibyte = 1024 ** 2
+const volumeBytes = { min: 8 * mebibyte, max: 3500 * mebibyte, diskRatioMax: 0.1 }
+/** How often a missing disk is looked for, and how long a store that has failed or found its disk full stays closed. */
+const retryMs = { missing: 2_000, full: 10_000, failed: 60_000 }
+
+export interface LocalStoresOptions {
+  readonly directory: string
+  readonly tree: ClusterTree
+  readonly watch: ClusterWatch
+  readonly settings: StoreSettings & { readonly ballast: boolean }
+  /** That of store 1. 0 picks free ports. */
+  readonly firstPort: number
+  readonly clusterSecret: Secret | undefined
+  readonly isDevelopment: boolean
+  readonly log: DaemonLog
+  /** Called when the last store cannot go on. */
+  readonly onFatal: (error: Error) => void
+}
+
+interface RunningStore extends LocalStore {
+  readonly store: StorePackage.Store
+  readonly daemon: StorePackage.Daemon
+  /** Whether the model has had its UUID. */
+  isRecorded?: boolean
+}
+
+export class LocalStores {
+  readonly #options: LocalStoresOptions
+  readonly #running = new Map<string, RunningStore>()
+  readonly #direct = new Map<string, DirectStore>()
+  /** Why a store does not run, by server id. */
+  readonly #problems = new Map<string, { readonly text: string; readonly retryAtMs: number }>()
+  #work: Promise<void> = Promise.resolve()
+  #timer: NodeJS.Timeout | undefined
+  #stopFollowing: (() => void) | undefined
+  #isClosed = false
+
+  constructor(options: LocalStoresOptions) {
+    this.#options = options
+  }
+
+  get running(): readonly LocalStore[] {
+    return [...this.#running.values()]
+  }
+
+  /** The stores that run. The map changes as they start and stop. */
+  get direct(): DirectStores {
+    return this.#direct
+  }
+
+  /** Those of the stores that run, in the text format of Prometheus. A store that fails meanwhile is left out. */
+  async metrics(): Promise<string[]> {
+    const results = await Promise.allSettled(
+      [...this.#running.values()].map(({ id, daemon }) => daemon.metrics(id)),
+    )
+    return results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []))
+  }
+
+  /** The retention setting of each store that runs. */
+  get retentionSettings(): (Retention | undefined)[] {
+    return [...this.#running.values()].map(({ store }) => store.retention.setting)
+  }
+
+  /** A store that cannot save the setting still applies it, and the coordinator offers it again. */
+  async offerRetention(retention: Retention | undefined): Promise<void> {
+    await Promise.allSettled([...this.#running.values()].map(({ store }) => store.retention.offer(retention)))
+  }
+
+  problemOf(id: string): string | undefined {
+    return this.#problems.get(id)?.text
+  }
+
+  /** What the smallest of the disks can hold. */
+  async capacityBytes(): Promise<number> {
+    const stats = await Promise.all([...this.#running.values()].map(({ store }) => store.stats()))
+    return Math.min(...stats.map(({ availableBytes, usedBytes }) => availableBytes + usedBytes))
+  }
+
+  /**
+   * Creates the store if it has no UUID yet. `port` is the one that it had before, or 0. Does not change the model. Throws the errors of
+   * Store.open() and listen(2), but none for a disk that is missing.
+   */
+  async start(wanted: LocalStore): Promise<void> {
+    const { directory, settings, isDevelopment, log } = this.#options
+    const path = resolve(directory, wanted.directory)
+    const absence = isDevelopment && !isAbsolute(wanted.directory) ? undefined : await whyAbsent(path, wanted)
+    if (absence !== undefined) {
+      this.#noteProblem(wanted.id, `${path} ${absence}`, retryMs.missing)
+      return
+    }
+    await this.#refuseTakenOver(path)
+    const { Store, startDaemon } = await importStore()
+    await makeDirectory(path, privateDirectoryMode)
+    const store = await Store.open({
+      path,
+      ...maintenanceDefaults,
+      volumeBytesMax: await volumeBytesFor(path),
+      ...settings,
+      log: withStoreId(log, wanted.id),
+      onFatal: (error) => this.#fail(wanted.id, error),
+    })
+    // The setting may have changed while the store was closed. offerRetention() or the coordinator brings it.
+    store.retention.expectOffer()
+    try {
+      const daemon = await this.#listen(wanted, (options) => startDaemon({ store, ...options }))
+      this.#running.set(wanted.id, { ...wanted, port: daemon.port, storeUuid: store.uuid, store, daemon })
+      this.#direct.set(localUrlAt(daemon.port), daemon.direct)
+      this.#problems.delete(wanted.id)
+    } catch (error) {
+      await store.close()
+      throw error
+    }
+  }
+
+  /** Goes on without a store that start() could not open, and tries it again later. */
+  noteFailure(id: string, error: unknown): void {
+    if (isDiskFull(error))
+      this.#noteProblem(
+        id,
+        `${describeFullDisk(error, `store ${id}`)}: free a few megabytes there`,
+        retryMs.full,
+      )
+    else this.#noteProblem(id, messageOf(error), isShortage(error) ? retryMs.missing : retryMs.failed)
+  }
+
+  /** From now on, starts and stops stores as the model changes and disks return. */
+  follow(): void {
+    this.#stopFollowing = this.#options.watch.onChange(() => this.#enqueue(() => this.#followModel()))
+    this.#enqueue(() => this.#followModel())
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true
+    this.#stopFollowing?.()
+    await this.#work
+    clearTimeout(this.#timer)
+    await Promise.all([...this.#running.keys()].map((id) => this.#stop(id)))
+  }
+
+  /** A disk may have been taken over while it was missing. */
+  async #refuseTakenOver(path: string): Promise<void> {
+    const { tree, directory, onFatal } = this.#options
+    const version = await readIdentity(tree)
+    if (version === undefined) return
+    await refuseSupersedingStore(path, { directory, version }).catch((error: Error) => {
+      onFatal(error)
+      throw error
+    })
+  }
+
+  async #listen(
+    { id, port: lastPort }: LocalStore,
+    listen: (options: Omit<StorePackage.DaemonOptions, 'store'>) => Promise<StorePackage.Daemon>,
+  ): Promise<StorePackage.Daemon> {
+    const { firstPort, clusterSecret, isDevelopment, log } = this.#options
+    const access = clusterSecret && {
+      clusterSecret: clusterSecret.revealAll(),
+      refuseUnsignedReads: !isDevelopment,
+    }
+    const options = { host: localHost, log, ...access }
+    if (firstPort !== 0) return listen({ ...options, port: firstPort + Number(id) - 1 })
+    if (isDevelopment) return listen({ ...options, port: 0 })
+    // With the port of the last start, the model needs no change, which a full disk would refuse.
+    return listen({ ...options, port: lastPort }).catch(() => listen({ ...options, port: 0 }))
+  }
+
+  async #followModel(): Promise<void> {
+    const { watch, tree } = this.#options
+    const wanted = localStoresIn(watch)
+    for (const running of [...this.#running.values()]) {
+      const entry = wanted.find(({ id, directory }) => id === running.id && directory === running.directory)
+      // `server replace` removes the UUID, and may keep the directory.
+      const isReplaced = running.isRecorded === true && entry?.storeUuid === undefined
+      if (entry === undefined || isReplaced) await this.#stop(running.id)
+      else running.isRecorded ||= entry.storeUuid === running.storeUuid
+    }
+    for (const id of this.#problems.keys())
+      if (!wanted.some((each) => each.id === id)) this.#problems.delete(id)
+    for (const each of wanted) {
+      const isDue = (this.#problems.get(each.id)?.retryAtMs ?? 0) <= performance.now()
+      if (!this.#running.has(each.id) && isDue)
+        await this.start(each).catch((error: unknown) => this.noteFailure(each.id, error))
+    }
+    const unrecorded = this.running.filter(
+      ({ id, port, storeUuid }) =>
+        !wanted.some((each) => each.id === id && each.port === port && each.storeUuid === storeUuid),
+    )
+    if (this.#problems.size > 0 || unrecorded.length > 0) this.#followLater()
+    if (unrecorded.length > 0) await setLocalStores(tree, unrecorded)
+  }
+
+  #followLater(): void {
+    clearTimeout(this.#timer)
+    this.#timer = setTimeout(() => this.#enqueue(() => this.#followModel()), retryMs.missing).unref()
+  }
+
+  #enqueue(work: () => Promise<void>): void {
+    this.#work = this.#work
+      .then(() => (this.#isClosed ? undefined : work()))
+      .catch((err: unknown) =>
+        this.#options.log.error({ err }, 'the local stores could not apply the cluster configuration'),
+      )
+  }
+
+  #fail(id: string, error: Error): void {
+    const { watch, isDevelopment, onFatal } = this.#options
+    const nodes = [...watch.snapshot.shards.values()].flatMap((shard) => shard.nodes)
+    const hasOtherStore = nodes.some(
+      (node) => node.id !== id && (node.localDirectory === undefined || this.#running.has(node.id)),
+    )
+    if (isDevelopment || (!hasOtherStore && nodes.some((node) => node.id === id))) onFatal(error)
+    this.#enqueue(async () => {
+      this.#noteProblem(id, error.message, retryMs.missing)
+      this.#followLater()
+      await this.#stop(id)
+    })
+  }
+
+  async #stop(id: string): Promise<void> {
+    const running = this.#running.get(id)
+    this.#running.delete(id)
+    if (running !== undefined) this.#direct.delete(localUrlAt(running.port))
+    try {
+      await running?.daemon.drain()
+    } finally {
+      await running?.store.close()
+    }
+  }
+
+  #noteProblem(id: string, text: string, waitMs: number): void {
+    if (this.problemOf(id) !== text)
+      this.#options.log.error({ store: id, problem: text }, 'a store is unavailable')
+    this.#problems.set(id, { text, retryAtMs: performance.now() + waitMs - 100 })
+  }
+}
+
+export function localStoresIn({ snapshot }: Pick<ClusterWatch, 'snapshot'>): LocalStore[] {
+  return [...snapshot.servers.values()].flatMap(({ id, localDirectory: directory, port, storeUuid }) =>
+    directory === undefined ? [] : [{ id, directory, port, storeUuid }],
+  )
+}
+
+function localUrlAt(port: number): string {
+  return urlOf({ host: localHost, port, tls: false })
+}
+
+/** An empty mount point looks like a new disk. So only a store that the model has never seen is created. */
+export async function whyAbsent(
+  path: string,
+  { directory, storeUuid }: Pick<LocalStore, 'directory' | 'storeUuid'>,
+): Promise<string | undefined> {
+  if (storeUuid === undefined)
+    return isAbsolute(directory) && !existsSync(path) ? 'does not exist' : undefined
+  const found = await readStoreIdentity(path)
+  if (found === undefined) return 'does not contain its store: the disk is probably not mounted'
+  return (found.uuid ?? storeUuid) === storeUuid
+    ? undefined
+    : 'contains another store: the wrong disk is mounted'
+}
+
+/** A store keeps the space of one volume free for compaction, so a small disk needs small volumes. */
+export async function volumeBytesFor(path: string): Promise<number> {
+  const { min, max, diskRatioMax } = volumeBytes
+  const { totalBytes } = await spaceOf(path)
+  return Math.floor(Math.min(max, Math.max(min, diskRatioMax * totalBytes)))
+}
+
+function withStoreId(log: DaemonLog, store: string): DaemonLog {
+  return {
+    info: (details, message) => log.info({ store, ...details }, message),
+    warn: (details, message) => log.warn({ store, ...details }, message),
+    error: (details, message) => log.error({ store, ...details }, message),
+  }
+}

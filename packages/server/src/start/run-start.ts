@@ -1,0 +1,241 @@
+// `backpack start`: its arguments, its environment and what it prints.
+import { describeAnonymousRights } from '@backpack/cluster-model'
+import {
+  exitCodes,
+  imageArguments,
+  imageOptionsOf,
+  listenError,
+  listenPortArgument,
+  logLevelArgument,
+  parseArguments,
+  pathArgument,
+  printNote,
+  readClusterSecret,
+  readSecretOf,
+  runDaemon,
+  s3DomainArgument,
+  showName,
+  storeArguments,
+  storeSettingsOf,
+  trustedProxyArgument,
+  uploadArguments,
+  uploadLimitsOf,
+  usageError,
+  workerCountOf,
+  workersArgument,
+} from '@backpack/command-line'
+import { bucketNameRule, describeRetention, isBucketName, type Secret } from '@backpack/protocol'
+import { anySignal } from '@backpack/system'
+import { pino } from 'pino'
+import * as z from 'zod'
+import { describeSetupCode } from '../../../coordinator/src/api/auth/setup-code.js'
+import { allowListWarning } from '../../../coordinator/src/api/images/allow-list-warning.js'
+import { scheduleOf } from '../backup/schedule-arguments.js'
+import type { BackupSchedule } from '../backup/schedule.js'
+import { warnOfSharedDevice } from '../disks/check-places.js'
+import { diskNamer } from '../../../coordinator/src/disks/disk-names.js'
+import { describeCopies, layoutOf } from '../../../coordinator/src/disks/layout.js'
+import type { ServerAccess } from './open-server.js'
+import { localUrlOf, type OnePortServer, openBucketsOf, serveOnePort } from './serve-one-port.js'
+
+/** The start message waits this long for the server to become ready. */
+const readyWaitMs = 5_000
+/** MinIO has the same limit. */
+const secretKeyBytesMin = 8
+
+const repeatable = z.preprocess((given) => [given ?? []].flat(), z.array(z.string().min(1, 'needs a value')))
+
+const schema = z
+  .object({
+    directory: pathArgument,
+    host: z.string().min(1, 'must be an address or host name'),
+    port: listenPortArgument,
+    tlsCert: pathArgument.optional(),
+    tlsKey: pathArgument.optional(),
+    publicRead: z.boolean(),
+    s3Domain: s3DomainArgument,
+    trustedProxy: trustedProxyArgument,
+    allowForwarded: z.boolean(),
+    disk: repeatable,
+    replica: repeatable,
+    grow: repeatable.refine(
+      (groups) => groups.every((group) => !group.split(',').includes('')),
+      'has an empty place',
+    ),
+    clusterSecretFile: pathArgument.optional(),
+    plainPort: listenPortArgument.optional(),
+    storePort: listenPortArgument,
+    ...imageArguments,
+    ...storeArguments,
+    ...uploadArguments,
+    workers: workersArgument,
+    logLevel: logLevelArgument,
+    requestLog: pathArgument.optional(),
+  })
+  .refine(
+    ({ tlsCert, tlsKey }) => (tlsCert === undefined) === (tlsKey === undefined),
+    '--tls-cert and --tls-key must be given together',
+  )
+
+export async function runStart(given: unknown, signal: AbortSignal): Promise<number> {
+  const options = parseArguments(schema, given)
+  const { directory, host, port, plainPort, storePort, tlsCert: certFile, tlsKey: keyFile = '' } = options
+  const log = pino({ level: options.logLevel })
+  const settings = {
+    ...{ directory, host, port, plainPort, storePort, log },
+    tls: certFile === undefined ? undefined : { certFile, keyFile },
+    workers: workerCountOf(options.workers),
+    s3Domains: options.s3Domain,
+    trustedProxies: options.trustedProxy,
+    requestLog: options.requestLog,
+    allowForwarded: options.allowForwarded,
+    disks: options.disk,
+    replicas: options.replica,
+    growth: options.grow.map((group) => group.split(',')),
+    // The two periods go into the configuration, where `backpack retention` can change them later.
+    store: { ...storeSettingsOf(options), keepDeletedMs: undefined, eraseAfterMs: undefined },
+    retention: { keepDeletedMs: options.keepDeleted, eraseAfterMs: options.eraseAfter },
+    images: imageOptionsOf(options),
+    limits: uploadLimitsOf(options),
+    access: await readAccess(options),
+    backup: await scheduleOf(given, directory, signal),
+    clusterSecret: await readClusterSecret(options.clusterSecretFile),
+    onNote: printNote,
+    signal,
+    onFatal: (error: Error) => {
+      log.fatal({ err: error }, 'the server cannot continue')
+      printNote(`The server is stopping after a fatal error: ${error.message}`)
+      process.exit(exitCodes.internal)
+    },
+  }
+  const open = () =>
+    serveOnePort(settings).catch((cause: unknown) => {
+      throw listenError(cause, { host, port, areOptions: true })
+    })
+
+  // From the beginning, because `systemctl reload` must not end a server that is still opening its stores.
+  let serving: OnePortServer | undefined
+  process.on('SIGHUP', () => void serving?.reload())
+
+  async function serve(server: OnePortServer): Promise<void> {
+    serving = server
+    const deadline = anySignal([signal, AbortSignal.timeout(readyWaitMs)])
+    const isReady = await server.coordinator.whenReady({ signal: deadline }).then(
+      () => true,
+      () => false,
+    )
+    if (signal.aborted) return
+    announce(server, settings, options.allowForwarded || options.s3Domain.length > 0)
+    if (!isReady)
+      printNote(
+        'Not ready yet: a store is unreachable, or is building its name index. /-/ready reports when the server is ready.',
+      )
+    server.coordinator.onAlarms(({ begun, ended }) => {
+      const named = diskNamer(server.coordinator.snapshot, directory)
+      for (const { message, remedy } of begun) printNote(`Problem: ${showName(named(message))}. ${remedy}`)
+      for (const { message } of ended) printNote(`Resolved: ${showName(named(message))}.`)
+    })
+  }
+
+  return runDaemon(
+    { log, open, serve, close: (server) => server.close(), finishing: 'finishing the requests in progress' },
+    signal,
+  )
+}
+
+async function readAccess({ publicRead }: z.output<typeof schema>): Promise<ServerAccess> {
+  const accessKey = (await readVariable('BACKPACK_ACCESS_KEY', 'access key', 1))?.reveal()
+  const secretKey = await readVariable('BACKPACK_SECRET_KEY', 'secret key', secretKeyBytesMin)
+  if ((accessKey === undefined) !== (secretKey === undefined))
+    throw usageError('BACKPACK_ACCESS_KEY and BACKPACK_SECRET_KEY must be set together, but only one is set.')
+  const bucket = process.env['BACKPACK_BUCKET'] || undefined
+  if (bucket !== undefined && !isBucketName(bucket))
+    throw usageError(`BACKPACK_BUCKET: must have ${bucketNameRule}`)
+  return {
+    key: accessKey === undefined || secretKey === undefined ? undefined : { accessKey, secretKey },
+    bucket,
+    publicRead,
+  }
+}
+
+function readVariable(name: string, noun: string, bytesMin: number): Promise<Secret | undefined> {
+  const [environment, file] = [process.env[name] || undefined, process.env[`${name}_FILE`] || undefined]
+  if (environment !== undefined && file !== undefined)
+    throw usageError(`Set ${name} or ${name}_FILE, not both.`)
+  return readSecretOf({ file, environment, noun, bytesMin })
+}
+
+function announce(
+  server: OnePortServer,
+  { directory, backup, workers }: { directory: string; workers: number; backup: BackupSchedule | undefined },
+  servesOthers: boolean,
+): void {
+  const { url, plainUrl, setupCode, coordinator, retention, warnings, queuedAtStart } = server
+  const { snapshot } = coordinator
+  const near = localUrlOf(url)
+  const [bucket] = snapshot.buckets.keys()
+  const open = openBucketsOf(snapshot)
+  printNote(`Serving ${directory} at ${url} (S3 and resized images)`)
+  if (workers > 1) printNote(`Workers: ${workers}`)
+  printNote(
+    `Buckets: ${[...snapshot.buckets.keys()].slice(0, 10).join(', ') || 'none'}${snapshot.buckets.size > 10 ? ', and more' : ''}`,
+  )
+  announceCopies(server, directory)
+  printNote(`${describeRetention(retention)}.`)
+  if (backup !== undefined) {
+    const time = [backup.at.hour, backup.at.minute].map((part) => String(part).padStart(2, '0')).join(':')
+    printNote(`Backing up to ${backup.target} every day at ${time}.`)
+  }
+  if (queuedAtStart > 0) printNote(`Copies still queued from the previous run: ${queuedAtStart}`)
+  for (const warning of warnings) printNote(`Warning: ${warning}.`)
+  for (const each of snapshot.buckets.values()) {
+    const rights = each.access === 'open' ? [] : describeAnonymousRights(each)
+    if (rights.length > 0)
+      printNote(`Bucket ${each.name} is public: anybody may ${showName(rights.join(' and '))}`)
+  }
+  const unrestricted = coordinator.allowsAnyVariant ? allowListWarning(snapshot, { servesOthers }) : undefined
+  if (unrestricted !== undefined) printNote(`Warning: ${unrestricted.says}. ${unrestricted.remedy}.`)
+  if (!snapshot.requiresKeys)
+    printNote(
+      `No key is set, so ${servesOthers ? 'every client of a proxy may read, write and delete everything' : 'the server is open to every program on this machine'}. BACKPACK_ACCESS_KEY and BACKPACK_SECRET_KEY set one.`,
+    )
+  if (open.length > 0)
+    printNote(
+      `Try it: curl -T cat.jpg ${near}/${open[0]}/cat.jpg && curl -o small.jpg '${near}/${open[0]}/cat.jpg?w=400'`,
+    )
+  else if (bucket !== undefined) printNote(`Try it: aws s3 cp cat.jpg s3://${bucket}/ --endpoint-url ${near}`)
+  if (plainUrl !== undefined) printNote(`Plain API: ${plainUrl}`)
+  printNote(`Console: ${near}/-/ui${snapshot.requiresKeys ? ' (sign in with a key)' : ''}`)
+  const setup = describeSetupCode(snapshot, setupCode)
+  if (setup !== undefined) printNote(setup)
+  printNote('Ctrl-C stops it.')
+}
+
+function announceCopies({ coordinator, copies, lostShards }: OnePortServer, directory: string): void {
+  const layout = layoutOf(coordinator.snapshot, directory)
+  const placesOf = (shard: string) =>
+    layout
+      .get(shard)
+      ?.map(({ place }) => place)
+      .join(', ')
+  const missing = copies.flatMap(({ place, problem }) => (problem === undefined ? [] : place))
+  const [only = ''] = layout.keys()
+  if (layout.size === 1) printNote(`${describeCopies(layout, missing)}: ${placesOf(only)}`)
+  else {
+    printNote(`${describeCopies(layout, missing)}, in ${layout.size} shards:`)
+    for (const shard of layout.keys()) printNote(`  Shard ${shard}: ${placesOf(shard)}`)
+  }
+  for (const { shard, problem } of copies) {
+    const rest = lostShards.includes(shard) ? '' : ' The other copies are served until it returns.'
+    if (problem !== undefined) printNote(`Warning: ${problem}.${rest}`)
+  }
+  for (const shard of lostShards)
+    printNote(
+      `Warning: no copy of shard ${shard} is available, so its photos and all listings fail with 503. Mount one of its disks. ` +
+        'If all are lost, run `backpack disk replace <disk> <empty directory> --force` for each, and then `backpack rewind BUCKET --to now --from-backup TARGET`.',
+    )
+  for (const shard of layout.keys()) {
+    const running = copies.filter((copy) => copy.shard === shard && copy.problem === undefined)
+    for (const warning of warnOfSharedDevice(running)) printNote(`Warning: ${warning}.`)
+  }
+}

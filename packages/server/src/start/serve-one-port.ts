@@ -1,0 +1,118 @@
+// Opens a server and its ports, for `backpack start` and startBackpack().
+import { type ClusterSnapshot, FileTree, localHost, readCluster } from '@backpack/cluster-model'
+import { readCertificate } from '@backpack/http-server'
+import { codeOf, isReachable, messageOf } from '@backpack/protocol'
+import { once } from 'node:events'
+import { existsSync } from 'node:fs'
+import { createServer } from 'node:net'
+import { join } from 'node:path'
+import { dataFiles, refuseStart } from '../directory/data-directory.js'
+import { type OpenServer, openServer, type ServerOptions } from './open-server.js'
+
+export interface OnePortOptions extends ServerOptions {
+  readonly host: string
+  readonly port: number
+  readonly tls?: { readonly certFile: string; readonly keyFile: string } | undefined
+  /** How many processes serve the port. Default: 1, which is this one. */
+  readonly workers?: number | undefined
+  /** Undefined: the plain API is off. */
+  readonly plainPort?: number | undefined
+  /** Serves what needs no key also if a proxy forwards it for a client on another machine. Default: false. */
+  readonly allowForwarded?: boolean | undefined
+}
+
+export interface OnePortServer extends OpenServer {
+  /** Without a trailing slash. */
+  readonly url: string
+  readonly plainUrl: string | undefined
+  readonly setupCode: string | undefined
+  /** Reads the certificate again. */
+  readonly reload: () => Promise<void>
+}
+
+/** Resolves when the ports are open, which can be before the server is ready. Throws the errors of openServer() and listen(2). */
+export async function serveOnePort(options: OnePortOptions): Promise<OnePortServer> {
+  const { directory, host, port, tls, plainPort, access, workers = 1 } = options
+  if (isReachable(host) && access?.key === undefined) refuseOpenServer(host, await readModel(directory))
+  if (!existsSync(join(directory, dataFiles.model))) await checkEndpoint(options)
+  const server = await openServer(options)
+  try {
+    const { coordinator } = server
+    // The key of the options may have been revoked.
+    if (isReachable(host)) refuseOpenServer(host, coordinator.snapshot)
+    const guard = { localHostsOnly: true, localClientsOnly: options.allowForwarded !== true }
+    const address = { host, port, ...guard, strictImages: true, ...(tls && { tls }) }
+    const combined =
+      workers === 1
+        ? await coordinator.listenCombined(address)
+        : await (await import('../../../coordinator/src/workers/serve-with-workers.js')).serveWithWorkers(coordinator, workers, {
+            ...server.workerSettings,
+            combined: address,
+          })
+    const plain =
+      plainPort === undefined ? undefined : await coordinator.listen({ host, port: plainPort, ...guard })
+    if (plain === undefined) await coordinator.listenAdmin({ host: localHost, port: 0, ...guard })
+    const url = combined.url.replace(/\/$/, '')
+    return {
+      ...server,
+      url,
+      plainUrl: plain?.url,
+      setupCode: combined.setupCode,
+      reload: () => combined.reload(),
+    }
+  } catch (error) {
+    await server.close()
+    throw error
+  }
+}
+
+/** The first start decides where the photos are stored, so one that cannot listen must write nothing. */
+async function checkEndpoint({ host, port, tls }: OnePortOptions): Promise<void> {
+  if (tls !== undefined)
+    await readCertificate(tls).catch((error: unknown) =>
+      refuseStart(messageOf(error), 'Check --tls-cert and --tls-key.'),
+    )
+  if (port === 0) return
+  const probe = createServer((socket) => socket.destroy()).listen({ host, port })
+  await once(probe, 'listening')
+  await once(probe.close(), 'close')
+}
+
+export function openBucketsOf({ buckets }: Pick<ClusterSnapshot, 'buckets'>): string[] {
+  return [...buckets.values()].filter(({ access }) => access === 'open').map(({ name }) => name)
+}
+
+function refuseOpenServer(host: string, model: ClusterSnapshot | undefined): void {
+  if (model?.requiresKeys !== true) {
+    refuseStart(
+      `This server has no key, so it listens only on loopback, and not on ${host}`,
+      'Set BACKPACK_ACCESS_KEY and BACKPACK_SECRET_KEY, such as `openssl rand -hex 32` prints, or leave out --host.',
+    )
+  }
+  const open = openBucketsOf(model)
+  if (open.length === 0) return
+  refuseStart(
+    `Anyone who can reach ${host} could write to ${open.join(', ')}`,
+    `Give each bucket a key: backpack key create <name> --bucket ${open[0]}`,
+  )
+}
+
+/** Undefined before the first start. */
+async function readModel(directory: string): Promise<ClusterSnapshot | undefined> {
+  const path = join(directory, dataFiles.model)
+  if (!existsSync(path)) return undefined
+  const tree = await FileTree.open({ path })
+  try {
+    return await readCluster(tree)
+  } catch (error) {
+    if (codeOf(error) === 'MODEL_MISSING') return undefined
+    throw error
+  } finally {
+    await tree.close()
+  }
+}
+
+/** The URL at which this machine reaches a listener, also one on all addresses. */
+export function localUrlOf(url: string): string {
+  return url.replace(/\/\/(?:0\.0\.0\.0|\[::\]):/, `//${localHost}:`)
+}

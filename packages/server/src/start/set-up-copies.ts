@@ -1,0 +1,256 @@
+// Starts the local stores, and adds the disks and replicas of the options to the model. The model is the only record of them, so leaving
+// an option out removes nothing.
+import {
+  addServer,
+  addShard,
+  adoptLocalStores,
+  type ClusterSnapshot,
+  type ClusterTree,
+  type LocalStore,
+  readCluster,
+  setLocalStores,
+  setStoreUuid,
+} from '@backpack/cluster-model'
+import { existsSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import {
+  dataFiles,
+  readAddedPlaces,
+  readStoreIdentity,
+  refuseForeignCopy,
+  refuseStart,
+  writeAddedPlaces,
+} from '../directory/data-directory.js'
+import { addDiskShard, applyPlaces, freeServerIds, planPlaces } from '../disks/add-places.js'
+import {
+  checkDisks,
+  checkEmptyPlaces,
+  checkReplicas,
+  parsePlace,
+  type PlaceContext,
+  replicaUrlOf,
+  warnOfRootDisk,
+} from '../disks/check-places.js'
+import { type Place, placeOf } from '../../../coordinator/src/disks/layout.js'
+import { type LocalStores, localStoresIn } from '../disks/local-stores.js'
+
+const shardId = '1'
+
+export interface CopyOptions extends PlaceContext {
+  readonly disks: readonly string[]
+  readonly replicas: readonly string[]
+  /** The places of each further shard. */
+  readonly growth: readonly (readonly string[])[]
+  readonly storePort: number
+  /** Of a new shard. Undefined: it follows the disks. */
+  readonly capacityBytes?: number | undefined
+  readonly isDevelopment: boolean
+}
+
+/** Returns warnings. Throws START_REFUSED, before it changes the model, if an option cannot be applied or no copy of any shard is left. */
+export async function setUpCopies(
+  tree: ClusterTree,
+  stores: LocalStores,
+  options: CopyOptions,
+): Promise<string[]> {
+  await adoptEarlierStores(tree, options)
+  const growth = options.growth.map((group) => group.map(parsePlace))
+  const snapshot = await readCluster(tree)
+  const isNew = snapshot.shards.size === 0 && options.disks.length + options.replicas.length === 0
+  // A new server without other copies needs no store in its data directory.
+  const first = isNew ? (growth.shift() ?? []) : []
+  await checkEmptyPlaces(first, snapshot, options)
+  const ofKind = (isLocal: boolean) => first.flatMap((each) => (each.isLocal === isLocal ? each.place : []))
+  const copies = {
+    disks: [...options.disks, ...ofKind(true)],
+    replicas: [...options.replicas, ...ofKind(false)],
+  }
+  const warnings = await setUpFirstShard(tree, stores, { ...options, ...copies })
+  for (const places of growth) warnings.push(...(await growOnce(tree, stores, places, options)))
+  return warnings
+}
+
+/** Adds a shard in these places, unless that was done before. Returns warnings. */
+async function growOnce(
+  tree: ClusterTree,
+  stores: LocalStores,
+  places: readonly Place[],
+  options: CopyOptions,
+): Promise<string[]> {
+  const { directory } = options
+  const [snapshot, added] = [await readCluster(tree), await readAddedPlaces(directory)]
+  const enabled = [...snapshot.shards.values()].filter(
+    ({ readOnly, currentBytes }) => !readOnly || currentBytes > 0,
+  )
+  const inUse = enabled.flatMap(({ nodes }) => nodes.map((node) => placeOf(node, directory).place))
+  const warnings: string[] = []
+  if (!places.every(({ place }) => inUse.includes(place) || added.includes(place))) {
+    const plan = await planPlaces(snapshot, { places, force: false }, options)
+    const start = async (ids: readonly string[]) => {
+      for (const store of localStoresIn({ snapshot: await readCluster(tree) }))
+        if (ids.includes(store.id) && !stores.running.some(({ id }) => id === store.id))
+          await stores.start(store)
+      await setLocalStores(tree, stores.running)
+    }
+    warnings.push(...(await applyPlaces(tree, plan, start)))
+    warnings.push(...warnOfRootDisk(places.flatMap(({ place, isLocal }) => (isLocal ? place : []))))
+  }
+  if (places.some(({ place }) => !added.includes(place)))
+    await writeAddedPlaces(directory, [...new Set([...added, ...places.map(({ place }) => place)])])
+  return warnings
+}
+
+async function setUpFirstShard(
+  tree: ClusterTree,
+  stores: LocalStores,
+  options: CopyOptions,
+): Promise<string[]> {
+  const snapshot = await readCluster(tree)
+  const added = await readAddedPlaces(options.directory)
+  const { disks, replicas, replicaUuids, places, warnings } = await findNewCopies(snapshot, added, options)
+  const known = localStoresIn({ snapshot })
+  const ids = await freeServerIds(tree, disks.length + replicas.length)
+  const newStores = disks.map((directory, at) => ({
+    id: ids[at] as string,
+    directory,
+    port: 0,
+    storeUuid: undefined,
+  }))
+  for (const store of known) await startOrSkip(stores, store, options)
+  refuseWithoutCopy(snapshot, stores)
+  for (const store of newStores) await stores.start(store)
+
+  // A server gets its UUID last. One without a UUID and a shard is left over from an interrupted start, and not one that was drained.
+  const uuidBefore = (id: string) => snapshot.servers.get(id)?.storeUuid
+  await setLocalStores(
+    tree,
+    stores.running.map((store) => ({ ...store, storeUuid: uuidBefore(store.id) })),
+  )
+  for (const [at, url] of replicas.entries())
+    await addServer(tree, { id: ids[disks.length + at] as string, url, ifExists: 'refuse' })
+  await joinShard(tree, stores, { ...options, places })
+  await setLocalStores(tree, stores.running)
+  // A replica gets the buckets and keys only once its UUID is known.
+  for (const [at, uuid] of replicaUuids.entries())
+    await setStoreUuid(tree, ids[disks.length + at] as string, uuid)
+  if (places.some((place) => !added.includes(place)))
+    await writeAddedPlaces(options.directory, [...new Set([...added, ...places])])
+  return warnings
+}
+
+/** Starts only the stores that exist, and records their ports. Throws START_REFUSED if no copy of any shard is left. */
+export async function startKnownCopies(tree: ClusterTree, stores: LocalStores): Promise<void> {
+  const snapshot = await readCluster(tree)
+  for (const store of localStoresIn({ snapshot }))
+    if (store.storeUuid !== undefined) await startOrSkip(stores, store, { isDevelopment: false })
+  refuseWithoutCopy(snapshot, stores)
+  await setLocalStores(tree, stores.running)
+}
+
+/** `npm start` of version 1.1 and earlier ran two stores, and did not record that. */
+async function adoptEarlierStores(tree: ClusterTree, { directory, storePort }: CopyOptions): Promise<void> {
+  const candidates = ['1', '2'].map(async (id, at) => ({
+    id,
+    directory: `store-${id}`,
+    port: (storePort || 12_011) + at,
+    storeUuid: (await readStoreIdentity(join(directory, `store-${id}`)))?.uuid,
+  }))
+  await adoptLocalStores(tree, await Promise.all(candidates))
+}
+
+/** One disk that fails must not keep the other from being served. A mistake of the operator, such as a busy port, must. */
+async function startOrSkip(
+  stores: LocalStores,
+  store: LocalStore,
+  { isDevelopment }: Pick<CopyOptions, 'isDevelopment'>,
+): Promise<void> {
+  try {
+    await stores.start(store)
+  } catch (error) {
+    const { code = '' } = error as NodeJS.ErrnoException
+    if (
+      isDevelopment ||
+      ['DIRECTORY_LOCKED', 'EADDRINUSE', 'INVALID_OPTIONS', 'PACKAGE_MISSING'].includes(code)
+    )
+      throw error
+    stores.noteFailure(store.id, error)
+  }
+}
+
+function refuseWithoutCopy({ shards }: ClusterSnapshot, stores: LocalStores): void {
+  const nodes = [...shards.values()].flatMap((shard) => shard.nodes)
+  const problems = nodes.flatMap(({ id }) => stores.problemOf(id) ?? [])
+  if (problems.length === 0 || problems.length < nodes.length) return
+  refuseStart(
+    `No copy of the photos is available: ${problems.join('; ')}`,
+    'Mount the disk. If it is lost, restore a backup: backpack restore --help',
+  )
+}
+
+async function findNewCopies(snapshot: ClusterSnapshot, added: readonly string[], options: CopyOptions) {
+  const { directory, isDevelopment } = options
+  const servers = [...snapshot.servers.values()]
+  const wanted = {
+    disks: [...new Set(options.disks.map((disk) => resolve(disk)))],
+    replicas: [...new Set(options.replicas.map(replicaUrlOf))],
+  }
+  const inModel = new Set(servers.map((node) => placeOf(node, directory).place))
+  const places = [...wanted.disks, ...wanted.replicas]
+  const warnings = places
+    .filter((place) => added.includes(place) && !inModel.has(place))
+    .map((place) => `${place} was replaced or removed, so its option has no effect. Remove the option`)
+  const isNew = (place: string) => !inModel.has(place) && !added.includes(place)
+  const [disks, replicas] = [wanted.disks.filter(isNew), wanted.replicas.filter(isNew)]
+  if (disks.length + replicas.length > 0) refuseFurtherCopy(snapshot)
+  checkDisks(disks, [directory, ...inModel])
+  warnings.push(...warnOfRootDisk(disks))
+  const replicaUuids = await checkReplicas(replicas, snapshot, options)
+  if (servers.length === 0 && disks.length === 0) {
+    disks.push(...(isDevelopment ? ['store-1', 'store-2'] : ['store-1']))
+    for (const path of disks.map((disk) => join(directory, disk)))
+      if (existsSync(join(path, dataFiles.modelCopy))) refuseForeignCopy(path)
+  }
+  return { disks, replicas, replicaUuids, places, warnings }
+}
+
+function refuseFurtherCopy({ shards }: ClusterSnapshot): void {
+  const shard = shards.get(shardId)
+  if (shards.size > (shard === undefined ? 0 : 1))
+    refuseStart(
+      'This server has several shards, so an option cannot say which one gets the copy',
+      'Start without the new option, and run: backpack disk add <directory or URL> --shard <shard>',
+    )
+  const [leaving] = shard?.leaving ?? []
+  if (leaving !== undefined)
+    refuseStart(
+      `Server ${leaving.id} is being drained`,
+      `Start without the new option, and finish with: backpack-cluster server drain ${leaving.id}`,
+    )
+}
+
+async function joinShard(
+  tree: ClusterTree,
+  stores: LocalStores,
+  options: CopyOptions & { readonly places: readonly string[] },
+): Promise<void> {
+  const { servers, shards } = await readCluster(tree)
+  const members = new Set(
+    [...shards.values()].flatMap(({ nodes, leaving = [] }) => [...nodes, ...leaving].map(({ id }) => id)),
+  )
+  const joining = [...servers.values()].filter(
+    ({ id, storeUuid, localDirectory, url }) =>
+      !members.has(id) &&
+      (storeUuid === undefined || shards.size === 0) &&
+      (localDirectory !== undefined || options.places.includes(url)),
+  )
+  if (joining.length === 0) return
+  const shard = shards.get(shardId)
+  const nodes = [...(shard?.nodes ?? []), ...joining].map(({ id }) => id)
+  // The two stores of development share a disk.
+  const fitting = Math.floor((await stores.capacityBytes()) / (options.isDevelopment ? nodes.length : 1))
+  const capacityBytes = shard?.capacityBytes ?? options.capacityBytes ?? Math.max(1, fitting)
+  const request = { id: shardId, nodes, capacityBytes, writable: true }
+  if (shard === undefined && options.capacityBytes === undefined && !options.isDevelopment)
+    await addDiskShard(tree, request)
+  else await addShard(tree, { ...request, ifExists: 'update' })
+}

@@ -1,0 +1,110 @@
+import { clusterSecretSchema, type ShapeOf } from '@backpack/cluster-model'
+import { ClusterError, isNetwork, isS3Domain, networkRule, s3DomainRule, Secret } from '@backpack/protocol'
+import { type DaemonLog, parseOptions, silentLog } from '@backpack/system'
+import { rmSync } from 'node:fs'
+import { mkdtemp, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import * as z from 'zod'
+import type { ImageOptions } from '../../../coordinator/src/core/index.js'
+import type { Backpack, BackpackOptions, StoreSettings } from '../backpack-options.js'
+import { defaultBucket } from './open-server.js'
+import { localUrlOf, type OnePortServer, serveOnePort } from './serve-one-port.js'
+
+/** Long enough to rebuild the name index of some million photos. */
+const readyMsMax = 300_000
+
+const text = z.string().min(1)
+const isObject = (value: unknown) => typeof value === 'object' && value !== null
+
+const optionsSchema = z
+  .strictObject({
+    directory: text.optional(),
+    host: text.default('127.0.0.1'),
+    port: z.int().min(0).max(65_535).default(0),
+    tls: z.strictObject({ certFile: text, keyFile: text }).optional(),
+    accessKey: text.optional(),
+    secretKey: text.optional(),
+    bucket: text.default(defaultBucket),
+    publicRead: z.boolean().default(false),
+    s3Domains: z
+      .array(z.string().refine(isS3Domain, `must be ${s3DomainRule}`))
+      .readonly()
+      .optional(),
+    connectionsMax: z.int().min(1).max(1_000_000).optional(),
+    trustedProxies: z
+      .array(z.string().refine(isNetwork, `must be ${networkRule}`))
+      .readonly()
+      .optional(),
+    allowForwarded: z.boolean().optional(),
+    disks: z.array(text).readonly().optional(),
+    replicas: z.array(text).readonly().optional(),
+    clusterSecret: clusterSecretSchema.optional(),
+    store: z.custom<StoreSettings>(isObject).optional(),
+    images: z.custom<ImageOptions>(isObject).optional(),
+    requestLog: text.optional(),
+    log: z.custom<DaemonLog>(isObject, 'must have info, warn and error').default(silentLog),
+  } satisfies ShapeOf<BackpackOptions>)
+  .refine(
+    ({ accessKey, secretKey }) => (accessKey === undefined) === (secretKey === undefined),
+    'accessKey and secretKey must be given together',
+  )
+  .refine(
+    ({ directory, disks = [], replicas = [] }) =>
+      directory !== undefined || disks.length + replicas.length === 0,
+    'disks and replicas need a persistent directory',
+  )
+
+/**
+ * Starts what `backpack start` does, in this process, and resolves when it serves requests and listings. It reads no environment
+ * variables. Throws INVALID_OPTIONS, START_REFUSED, PACKAGE_MISSING and the error of listen(2), and leaves nothing behind then.
+ */
+export async function startBackpack(options: BackpackOptions = {}): Promise<Backpack> {
+  const parsed = parseOptions(optionsSchema, options, ClusterError)
+  const { directory: given, accessKey, secretKey, bucket, publicRead, connectionsMax, ...rest } = parsed
+  const directory = given ?? (await mkdtemp(join(tmpdir(), 'backpack-')))
+  const removal = { recursive: true, force: true, maxRetries: 3 }
+  const removeAtExit = () => {
+    try {
+      rmSync(directory, removal)
+    } catch {
+      // Windows does not remove files that are still open. That must not change the program's exit code.
+    }
+  }
+  if (given === undefined) process.once('exit', removeAtExit)
+  let server: OnePortServer | undefined
+  let closing: Promise<void> | undefined
+
+  async function stop(): Promise<void> {
+    try {
+      await server?.close()
+    } finally {
+      if (given === undefined) await rm(directory, removal)
+      process.off('exit', removeAtExit)
+    }
+  }
+
+  const close = () => (closing ??= stop())
+  try {
+    const key = accessKey === undefined ? undefined : { accessKey, secretKey: new Secret(secretKey ?? '') }
+    server = await serveOnePort({
+      ...rest,
+      directory,
+      isTemporary: given === undefined,
+      access: { key, bucket, publicRead },
+      limits: connectionsMax === undefined ? {} : { connectionsMax },
+      // Nothing in a temporary directory has to survive a power cut.
+      store: { ...(given === undefined && { durability: 'os' }), ...rest.store },
+      onFatal: (err) => rest.log.error({ err }, 'the server cannot continue'),
+    })
+    for (const warning of server.warnings) rest.log.warn({}, warning)
+    if (server.canBecomeReady) await server.coordinator.whenReady({ signal: AbortSignal.timeout(readyMsMax) })
+  } catch (error) {
+    await close()
+    throw error
+  }
+  const url = localUrlOf(server.url)
+  const credentials = { accessKeyId: accessKey ?? 'backpack', secretAccessKey: secretKey ?? 'backpack' }
+  const s3Config = { endpoint: url, region: 'us-east-1', forcePathStyle: true, credentials } as const
+  return { url, bucket, s3Config, setupCode: server.setupCode, close, [Symbol.asyncDispose]: close }
+}

@@ -1,0 +1,234 @@
+// `backpack takeover`: turns a store with a copy of the model into the data directory of a new server, with a further store for each other
+// shard.
+import {
+  closeAll,
+  type Closer,
+  loadModel,
+  type ModelNodes,
+  type ShardStore,
+  writeModelForStores,
+} from '@backpack/cluster-model'
+import {
+  formatTime,
+  parseArguments,
+  pathArgument,
+  printJson,
+  printLine,
+  printNote,
+  Progress,
+  shellWord,
+} from '@backpack/command-line'
+import { detailOf, Secret, urlOf } from '@backpack/protocol'
+import type * as StorePackage from '@backpack/store'
+import {
+  compareVersions,
+  type ModelCopy,
+  modelCopyFile,
+  readModelCopy,
+  writeModelCopy,
+} from '@backpack/store-client'
+import { randomBytes, randomUUID } from 'node:crypto'
+import { existsSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import * as z from 'zod'
+import { dataFiles, importStore, keepClusterSecret } from '../directory/data-directory.js'
+import { recordOrigin } from '../directory/server-tree.js'
+import { refuse, requireOwner } from './operator-messages.js'
+import type { ServerIdentity } from './server-identity.js'
+
+const schema = z.object({
+  directory: pathArgument,
+  others: z.array(pathArgument).default([]),
+  dryRun: z.boolean(),
+  json: z.boolean(),
+})
+
+interface OpenStore {
+  readonly directory: string
+  readonly store: StorePackage.Store
+  readonly copy: UsableCopy
+}
+
+interface PlacedStore extends ShardStore {
+  readonly store: StorePackage.Store
+  readonly isComplete: boolean
+}
+
+export async function runTakeover(given: unknown, signal: AbortSignal): Promise<void> {
+  const { directory, others, dryRun, json } = parseArguments(schema, given)
+  const directories = [directory, ...others]
+  for (const each of directories) {
+    await requireCopy(each)
+    if (!dryRun) requireOwner(each)
+  }
+  const opened: OpenStore[] = []
+  const closers: Closer[] = []
+  try {
+    for (const each of directories) {
+      const store = await openStopped(each, { readOnly: dryRun })
+      closers.push(() => store.close())
+      // The copy may have changed until the store was locked.
+      opened.push({ directory: each, store, copy: await requireCopy(each) })
+    }
+    const copy = newestCopy(opened)
+    const stores = placeInShards(copy, opened)
+    signal.throwIfAborted()
+    if (!dryRun) await takeOver(directory, copy, stores)
+    const isComplete = stores.every((store) => store.isComplete)
+    if (json) printJson({ directory, modelChangedAtMs: copy.changedAtMs, isComplete, changed: !dryRun })
+    else report(directory, copy, { stores, dryRun })
+  } finally {
+    await closeAll(closers)
+  }
+}
+
+function report(
+  directory: string,
+  { changedAtMs }: UsableCopy,
+  { stores, dryRun }: { stores: readonly PlacedStore[]; dryRun: boolean },
+): void {
+  printLine(`${directory} ${dryRun ? 'can become' : 'is now'} the data directory of a server.`)
+  printLine(
+    `Its buckets and keys are as of ${formatTime(changedAtMs)}. If a key was revoked after that, revoke it again.`,
+  )
+  for (const store of stores.filter(({ isComplete }) => !isComplete))
+    printNote(
+      `Warning: ${stores.length === 1 ? 'this store' : store.directory} was still being filled or compared, so it may lack photos. Keep the other disks and the backup.`,
+    )
+  if (dryRun) return
+  printLine(
+    `It has one copy of each photo, and a new cluster secret in ${join(directory, dataFiles.clusterSecret)}.`,
+  )
+  printLine(
+    `Start it with the --host, --port and TLS options of the old server: backpack start ${shellWord(directory)}`,
+  )
+}
+
+/** The write of the configuration is the one that counts. After a kill before it, the command can be repeated. */
+async function takeOver(directory: string, copy: UsableCopy, placed: readonly PlacedStore[]): Promise<void> {
+  for (const { store, isComplete } of placed)
+    await (isComplete ? store.historyBounds.noteAlone() : store.historyBounds.noteWiped())
+  const identity: ServerIdentity = {
+    history: [...copy.history, randomUUID()],
+    sequence: 0,
+    digest: '',
+    changedAtMs: copy.changedAtMs,
+    retiredSecrets: [...new Set([...copy.retiredSecrets, ...copy.secrets])],
+  }
+  // From here on, the old server and its secret are refused.
+  for (const store of placed) await writeModelCopy(store.directory, { ...copy, ...identity })
+  await keepClusterSecret(directory, new Secret(randomBytes(32).toString('hex')))
+  // A store remembers its id. With several shards, another store under that id would make it look misplaced.
+  const stores = placed.map(({ shardId, storeUuid, id, directory: path }, at) => ({
+    ...{ shardId, storeUuid, id: placed.length > 1 ? id : undefined },
+    directory: at === 0 ? '.' : resolve(path),
+  }))
+  await writeModelForStores({
+    source: copy.nodes,
+    target: join(directory, dataFiles.model),
+    stores,
+    identity,
+  })
+  const details = { configurationAsOf: formatTime(copy.changedAtMs) }
+  await recordOrigin(directory, { action: 'takeover', details })
+}
+
+function newestCopy(stores: readonly OpenStore[]): UsableCopy {
+  return stores.reduce((newest, next) => {
+    const order = compareVersions(next.copy, newest.copy)
+    if (order === 'foreign')
+      refuse(`${next.directory} and ${newest.directory} belong to different servers`, 'Check the paths.')
+    return order === 'newer' || order === 'superseding' ? next : newest
+  }).copy
+}
+
+type UsableCopy = ModelCopy & { readonly nodes: ModelNodes }
+
+async function requireCopy(directory: string): Promise<UsableCopy> {
+  const has = (file: string) => existsSync(join(directory, file))
+  const restore = 'Use another copy, or restore a backup: backpack restore --help'
+  if ([directory, join(directory, '..')].some((each) => existsSync(join(each, dataFiles.backup))))
+    refuse(`${directory} belongs to a backup`, 'Restore it instead: backpack restore --help')
+  if (has(dataFiles.model))
+    refuse(
+      `${directory} is already the data directory of a server`,
+      `Start it: backpack start ${shellWord(directory)}`,
+    )
+  if (!has(dataFiles.store))
+    refuse(
+      `${directory} is not a store`,
+      'Give the directory of `backpack serve`, or one of --disk. Is its disk mounted?',
+    )
+  const copy = await readModelCopy(directory)
+  if (copy === undefined)
+    refuse(
+      `${directory} has no copy of a server's buckets and keys (${modelCopyFile}), so its photos would have no access rules`,
+      restore,
+    )
+  if (copy === 'invalid')
+    refuse(`${join(directory, modelCopyFile)} is damaged, or was written by a newer version`, restore)
+  const { nodes } = copy
+  if (nodes === null)
+    refuse(
+      `The server of ${directory} has moved to ZooKeeper`,
+      'Run backpack-coordinator on another machine instead: see docs/operations/cluster.md.',
+    )
+  return { ...copy, nodes }
+}
+
+/** Refuses unless there is exactly one store for each shard. */
+function placeInShards({ nodes, incompleteStores }: UsableCopy, opened: readonly OpenStore[]): PlacedStore[] {
+  const { servers, shards } = loadModel(nodes)
+  const advice = 'Restore a backup instead: backpack restore --help'
+  const placed = new Map<string, PlacedStore>()
+  for (const { directory, store } of opened) {
+    const storeUuid = store.uuid ?? ''
+    const [id = ''] = [...servers].find(([, server]) => server.store_uuid === storeUuid) ?? []
+    const [shardId, shard] =
+      [...shards].find(([, { nodes, leaving = [] }]) => [...nodes, ...leaving].includes(id)) ?? []
+    if (shardId === undefined || shard === undefined)
+      refuse(`${directory} is in no shard of its server, so it has not received its photos`, advice)
+    const twin = placed.get(shardId)
+    if (twin !== undefined)
+      refuse(
+        `${twin.directory} and ${directory} both have shard ${shardId}`,
+        'Give one directory for each shard.',
+      )
+    const { node, isUnverified } = store.lineage.report()
+    const isComplete =
+      !incompleteStores.includes(storeUuid) &&
+      !isUnverified &&
+      (shard.nodes.length === 1 || node !== undefined)
+    placed.set(shardId, { id, shardId, directory, storeUuid, store, isComplete })
+  }
+  const missing = [...shards].filter(([id]) => !placed.has(id))
+  if (missing.length === 0) return [...placed.values()]
+  const places = missing.map(([id, shard]) => {
+    const entries = shard.nodes.flatMap((node) => servers.get(node) ?? [])
+    return `  shard ${id}: ${entries.map((entry) => entry.local?.directory ?? urlOf(entry)).join(', ')}`
+  })
+  const given = opened.map(({ directory }) => directory).join(' and ')
+  refuse(
+    `${given} ${opened.length === 1 ? 'has' : 'have'} only shard ${[...placed.keys()].join(', ')}, and the server also has shard ${missing.map(([id]) => id).join(', ')}`,
+    [
+      'Add a directory for each other shard. Their copies were:',
+      ...places,
+      'If a shard has none left, restore a backup: backpack restore --help',
+    ].join('\n'),
+  )
+}
+
+/** The lock of a store that is opened for writing keeps `backpack serve` out. */
+async function openStopped(path: string, { readOnly }: { readOnly: boolean }): Promise<StorePackage.Store> {
+  const { Store } = await importStore()
+  using _progress = new Progress({ label: `opening ${path}`, enabled: true })
+  try {
+    return await Store.open({ path, readOnly })
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'DIRECTORY_LOCKED') throw error
+    refuse(
+      `${path} is being served by process ${String(detailOf(error, 'pid'))}`,
+      'Stop and disable that service first.',
+    )
+  }
+}

@@ -1,0 +1,207 @@
+// Backups of a running server, and the servers that are restored from them.
+import { addShard, FileTree, readCluster, revokeKey, setLocalStores } from '@backpack/cluster-model'
+import { silentLog } from '@backpack/system'
+import { Store } from '@backpack/store'
+import { otherModes } from '@backpack/test-cluster/modes-below'
+import { readBlocks, runAsTyped } from '@backpack/test-cluster/page-commands'
+import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
+import { until } from '@backpack/test-cluster/until'
+import { runHosted } from '@backpack/test-cluster/command-host'
+import { untilSettled } from '@backpack/test-cluster/until-settled'
+import aws4 from 'aws4'
+import { mkdirSync, readdirSync, readFileSync, statSync, utimesSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { openServer } from '../../src/index.js'
+import { filesBelow, hashesBelow, Machine, serve } from './machine.js'
+
+const hasText = (directory: string, text: string) =>
+  filesBelow(directory).some((path) => readFileSync(path).includes(text))
+
+test('backups under uploads, overwrites, deletes, compaction and erasure have everything acknowledged', async () => {
+  const machine = new Machine()
+  const { directory, disks } = machine
+  // An automatic compaction would make the store refuse those of this test.
+  const store = { eraseAfterMs: 2_000, compactGraceMs: 0, compactGarbageRatio: undefined }
+  const { send } = await serve({ directory, disks, store })
+  await untilSettled(directory)
+  const bodyOf = (round: number, sizeBytes: number) => `${round} `.padEnd(sizeBytes, 'x')
+  const acknowledged = new Map<string, number>()
+  const deleted = new Set<string>()
+  const stop = new AbortController()
+  async function repeat(key: string, write: (round: number) => Promise<unknown>) {
+    for (let round = 1; !stop.signal.aborted; round++) {
+      await write(round)
+      acknowledged.set(key, round)
+    }
+  }
+  async function putInParts(round: number) {
+    const uploadId = /<UploadId>([^<]*)/.exec((await send('POST', 'parts?uploads')).text)![1]!
+    const { etag } = await send('PUT', `parts?partNumber=1&uploadId=${uploadId}`, bodyOf(round, 1_200_000))
+    const list = `<CompleteMultipartUpload><Part><PartNumber>1</PartNumber><ETag>${etag}</ETag></Part></CompleteMultipartUpload>`
+    await send('POST', `parts?uploadId=${uploadId}`, list)
+    await until(() => stop.signal.aborted || acknowledged.get('small')! > round * 30, 'other uploads')
+  }
+  async function compact() {
+    await using tree = await FileTree.open({ path: join(directory, 'cluster.json') })
+    const { url } = (await readCluster(tree)).servers.get('1')!
+    const args = [
+      '--url',
+      url,
+      '--min-garbage',
+      '1',
+      '--cluster-secret-file',
+      join(directory, 'cluster-secret'),
+    ]
+    const { code, stderr } = await runHosted('backpack', ['compact', ...args])
+    expect(code, stderr).toBe(0)
+  }
+  const load = Promise.all([
+    repeat('small', (round) => send('PUT', 'small', bodyOf(round, 9_000))),
+    repeat('parts', putInParts),
+    repeat('deletes', async (round) => {
+      await send('PUT', `gone-${round}`, 'gone')
+      await send('DELETE', `gone-${round}`)
+      deleted.add(`gone-${round}`)
+    }),
+    repeat('compactions', compact),
+  ])
+  const restored: { path: string; rounds: Map<string, number>; gone: Set<string> }[] = []
+  try {
+    await Promise.race([load, until(() => acknowledged.size === 4, 'the load')])
+    for (let run = 0; run < 3; run++) {
+      const before = { rounds: new Map(acknowledged), gone: new Set(deleted) }
+      expect((await machine.backUp()).stores).toEqual([disks[0]])
+      restored.push({ ...before, path: await machine.restore() })
+    }
+  } finally {
+    stop.abort()
+    await load
+  }
+  for (const { path, rounds, gone } of restored) {
+    await using server = await serve({ directory: path })
+    const { small = '', parts = '', ...others } = await server.objects()
+    expect([small.length, parts.length]).toEqual([9_000, 1_200_000])
+    expect(Number.parseInt(small, 10)).toBeGreaterThanOrEqual(rounds.get('small')!)
+    expect(Number.parseInt(parts, 10)).toBeGreaterThanOrEqual(rounds.get('parts')!)
+    expect(Object.keys(others).filter((key) => gone.has(key))).toEqual([])
+  }
+})
+
+test('a later run writes only what is new or erased, and frees what is gone', async () => {
+  const machine = new Machine()
+  const { directory, target } = machine
+  const photos = Array.from(
+    { length: 20 },
+    (_, at) => [`${at}`, `photo ${at}.`.padEnd(900_000, 'x')] as const,
+  )
+  await machine.put(Object.fromEntries(photos))
+  for (const path of filesBelow(directory)) utimesSync(path, 1, 1)
+  const source = hashesBelow(join(directory, 'store-1'))
+  const first = await machine.backUp()
+  expect([first.writtenBytes, hashesBelow(join(directory, 'store-1'))]).toEqual([first.sizeBytes, source])
+  expect(await machine.backUp()).toMatchObject({ writtenBytes: 0, freedBytes: 0 })
+
+  await machine.put({ new: 'new' })
+  expect((await machine.backUp()).writtenBytes).toBeLessThan(200)
+
+  const server = await serve({ directory, store: { eraseAfterMs: 200 } })
+  await server.send('DELETE', '3')
+  await until(() => !hasText(join(directory, 'store-1', 'volumes'), 'photo 3.'), 'erasure')
+  const { writtenBytes, freedBytes } = await machine.backUp()
+  expect([writtenBytes < 10e6, freedBytes > 8e6, hasText(target, 'photo 3.')]).toEqual([true, true, false])
+
+  for (const [key] of photos.slice(1)) await server.send('DELETE', key)
+  await server.close()
+  await using store = await Store.open({
+    path: join(directory, 'store-1'),
+    compactGraceMs: 0,
+    reserveBytes: 0,
+  })
+  await store.compact()
+  await machine.backUp()
+  expect(filesBelow(target).reduce((sum, path) => sum + statSync(path).size, 0)).toBeLessThan(1e6)
+  expect(Object.keys(await machine.restoredObjects())).toEqual(['0', 'new'])
+})
+
+test('a restored server has the keys and ETags, and nothing of the original machine', async () => {
+  const machine = new Machine()
+  const { directory, disks, target } = machine
+  const [app, old] = [
+    { accessKey: 'app', secretKey: 'the secret of the app' },
+    { accessKey: 'old', secretKey: 'the secret that leaked' },
+  ]
+  const signed = (url: string, { accessKey, secretKey }: typeof app, method = 'GET') => {
+    const request = { method, path: '/photos/cat', host: new URL(url).host, service: 's3' }
+    const { headers } = aws4.sign(request, { accessKeyId: accessKey, secretAccessKey: secretKey })
+    return fetch(url + request.path, { method, headers: headers as Record<string, string> })
+  }
+  await machine.put({}, { disks, ...old })
+  const original = await serve({ directory, ...app })
+  const etag = (await signed(original.url, app, 'PUT')).headers.get('etag')
+  await using tree = await FileTree.open({ path: join(directory, 'cluster.json') })
+  await revokeKey(tree, { accessKey: old.accessKey })
+  await machine.backUp()
+  const secret = readFileSync(join(directory, 'cluster-secret'), 'utf8').trim()
+  expect([hasText(target, secret), otherModes(target, { directories: 0o700, files: 0o600 })]).toEqual([
+    false,
+    [],
+  ])
+  await expect(serve({ directory: target })).rejects.toThrow('is a backup')
+
+  const restored = await machine.restore()
+  expect(readdirSync(restored).sort()).toEqual(['cluster-audit-000001.jsonl', 'cluster.json', 'store-1'])
+  expect([
+    hasText(restored, machine.root),
+    otherModes(restored, { directories: 0o700, files: 0o600 }),
+  ]).toEqual([false, []])
+  const { url } = await serve({ directory: restored, ...old })
+  expect((await signed(url, app)).headers.get('etag')).toBe(etag)
+  expect([(await signed(url, old)).status, (await fetch(`${url}/photos/cat`)).status]).toEqual([403, 403])
+  await machine.expectRejection(/backup of another server/, restored)
+})
+
+test('a directory of npm start with a second shard is backed up once for each shard', async () => {
+  const machine = new Machine()
+  const { directory } = machine
+  const open = (path: string, { isDevelopment }: { isDevelopment: boolean }) =>
+    openServer({ directory: path, isDevelopment, store: { reserveBytes: 0 }, log: silentLog, onFatal() {} })
+  await (await open(directory, { isDevelopment: true })).close()
+  await using tree = await FileTree.open({ path: join(directory, 'cluster.json') })
+  await setLocalStores(tree, [{ id: '3', directory: 'store-3', port: 1, storeUuid: undefined }])
+  await addShard(tree, { id: '2', nodes: ['3'], capacityBytes: 1e9, ifExists: 'refuse', writable: true })
+  const server = await open(directory, { isDevelopment: true })
+  try {
+    for (const shardId of ['1', '2']) await server.coordinator.put('cat', Buffer.from(shardId), { shardId })
+    expect((await machine.backUp()).stores).toEqual([join(directory, 'store-1'), join(directory, 'store-3')])
+  } finally {
+    await server.close()
+  }
+  const restored = await machine.restore()
+  for (const id of ['1', '2']) {
+    await using store = await Store.open({ path: join(restored, `store-${id}`), readOnly: true })
+    expect(String((await store.get('cat'))?.data)).toBe(id)
+  }
+  await (await open(restored, { isDevelopment: false })).close()
+})
+
+test('a backup of format 1 is restored', async () => {
+  const directory = temporaryDirectory()
+  const backup = join(import.meta.dirname, '../fixtures/backup-of-format-1')
+  expect(await runHosted('backpack', ['restore', backup, directory])).toMatchObject({ code: 0, stderr: '' })
+  expect(await (await serve({ directory })).objects()).toEqual({ 'hi.txt': 'hello' })
+})
+
+test('the commands of the manual work', async () => {
+  const root = temporaryDirectory()
+  for (const path of ['var/lib', 'backup']) mkdirSync(join(root, path), { recursive: true })
+  await (await serve({ directory: join(root, 'var/lib/backpack') })).send('PUT', 'cat', 'cat')
+  const blocks = readBlocks('operations/backup.md')
+  const commands = ['Backing up a server', 'Restoring a server'].flatMap(
+    (heading) => blocks.get(heading) ?? [],
+  )
+  let printed = ''
+  for (const command of commands) printed += await runAsTyped(command, { root })
+  expect(printed).toMatch(/^Backed up [^]*^Restored the backup of /m)
+  expect(await (await serve({ directory: join(root, 'var/lib/restored') })).objects()).toEqual({ cat: 'cat' })
+})

@@ -1,0 +1,71 @@
+// The nightly backup of `backpack start`.
+// The scheduled backup runs at a low priority, so it gets almost no CPU time beside other tests.
+import { changeBackupRecords, FileTree } from '@backpack/cluster-model'
+import { until } from '@backpack/test-cluster/until'
+import { runHosted } from '@backpack/test-cluster/command-host'
+import { existsSync, mkdirSync, readdirSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { startedCommand } from '../start/started.js'
+import { damage, Machine, unmount } from './machine.js'
+
+const dayMs = 86_400_000
+const status = async (directory: string) =>
+  (await runHosted('backpack', ['status', '--file', directory])).stdout
+
+async function ageRecords({ directory }: Machine, days: number): Promise<void> {
+  await using tree = await FileTree.open({ path: join(directory, 'cluster.json') })
+  const atMs = Date.now() - days * dayMs
+  await changeBackupRecords(tree, (records) =>
+    records.map((each) => ({ ...each, succeededAtMs: atMs, verifiedAtMs: atMs })),
+  )
+}
+
+test('a server backs up when a night was missed, verifies weekly, and refuses a target that has become empty', async () => {
+  const machine = new Machine()
+  const { directory, target } = machine
+  await machine.put({ cat: 'a cat' })
+  const start = () => startedCommand([directory, '--backup-to', target, '--backup-keep', '3d'])
+  let server = await start()
+  expect(server.message).toContain(`Backing up to ${target} every day at 03:15.`)
+  await server.command.printed(/Backup: Backed up /)
+  expect(await status(directory)).toMatch(
+    /^Backups\n.*backup: last backup \d+ s ago, verified .* 1 generation, scheduled daily$/m,
+  )
+  await server.stop()
+  expect(await status(await machine.restore())).toContain('Backups\n  none recorded')
+
+  await ageRecords(machine, 7)
+  const mount = unmount(target)
+  server = await start()
+  await server.command.printed(/Backup: .* is empty, but should have an earlier backup/)
+  await server.command.printed(/Problem: The last successful backup to the target of --backup-to is of/)
+  expect(await status(directory)).toMatch(/Failing jobs\n {2}backup of the coordinator/)
+  await server.stop()
+  expect(readdirSync(target)).toEqual([])
+
+  mount()
+  damage(target, 'a cat')
+  server = await start()
+  await server.command.printed(
+    /Backup: Damaged or missing files of the backup were copied again: 1[^]*Backed up/,
+  )
+  await server.stop()
+  expect((await runHosted('backpack', ['restore', target, '--list'])).stdout).toContain(
+    '3 daily and 0 weekly',
+  )
+})
+
+test('a scheduled backup is throttled, and ends when its server is killed', async () => {
+  const machine = new Machine()
+  const { directory, target } = machine
+  await machine.put({ film: 'film'.repeat(1e6) })
+  mkdirSync(target)
+  const { command } = await startedCommand([directory, '--backup-to', target, '--backup-rate', '1kb'])
+  const isLocked = () => readdirSync(target).some((name) => name.startsWith('backup-lock'))
+  await until(() => existsSync(join(target, 'backup.json')), 'the backup has begun')
+  expect(isLocked()).toBe(true)
+  command.kill('SIGKILL')
+  await until(() => !isLocked(), 'the backup has ended')
+  expect(existsSync(join(target, 'segments'))).toBe(false)
+})

@@ -1,0 +1,42 @@
+// What `backpack start` and the commands say about access, and who can read the files that they write.
+import { otherModes } from '@backpack/test-cluster/modes-below'
+import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
+import { send } from '@backpack/test-cluster/http-request'
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
+import { backpackCluster } from '../admin/backpack-cluster.js'
+import { prepare } from '../../../coordinator/test/api/s3/signing.js'
+import { key, keyVariables, startedCommand } from './started.js'
+
+const closed = { directories: 0o700, files: 0o600 }
+
+test('doctor warns of a private upload after the server has stopped, and data and exports are private', async () => {
+  const umask = process.umask(0o022)
+  onTestFinished(() => void process.umask(umask))
+  const [directory, exported] = [join(temporaryDirectory(), 'data'), join(temporaryDirectory(), 'export')]
+  const variables = { ...keyVariables, BACKPACK_BUCKET: 'photos' }
+  const { url, command, signed, anonymous, stop } = await startedCommand(
+    [directory, '--public-read'],
+    variables,
+  )
+  const run = (words: string) => backpackCluster([...words.split(' '), '--file', directory])
+  const signer = { user: key.accessKeyId, token: key.secretAccessKey }
+  const { target, headers, body } = await prepare('PUT', '/photos/a/passport', {
+    ...signer,
+    body: 'a',
+    headers: { 'x-amz-acl': 'private' },
+  })
+  expect((await send(Number(new URL(url).port), 'PUT', target, { headers, body })).status).toBe(200)
+  await command.printed(/asked for a private ACL/)
+  expect((await run('bucket allow photos * --prefix a/')).code).toBe(0)
+  expect(await signed.status('DELETE', '/photos?policy')).toBe(400)
+  expect(await anonymous.get('/photos/a/passport')).toBe('a')
+  expect(await run(`export photos ${exported}`)).toMatchObject({ code: 0 })
+  await expect.poll(() => existsSync(join(directory, 'store-1/names/level/CURRENT'))).toBe(true)
+  expect([otherModes(directory, closed), otherModes(exported, closed)]).toEqual([[], []])
+  await stop()
+  const { stdout } = await run('doctor')
+  expect(stdout).toContain('Bucket photos is public: anybody may read every object')
+  expect(stdout).toContain('have asked for a private ACL, such as a/passport')
+})
