@@ -354,6 +354,9 @@ importers:
       '@node-rs/crc32':
         specifier: ^1.10.8
         version: 1.10.8
+      classic-level:
+        specifier: ^3.0.0
+        version: 3.0.0
       jxl-oxide-wasm:
         specifier: ^0.12.5
         version: 0.12.5

@@ -2,6 +2,7 @@
 import { execFileSync } from 'node:child_process'
 import { defaultExclude, defineConfig, type TestUserConfig } from 'vitest/config'
 import { catalogue } from './tools/setup/programs.mjs'
+import { internalEntries, sourceOf } from './tools/setup/workspace.mjs'
 import { LongFilesFirst } from './tools/testing/long-files-first.js'
 import { programTags } from './tools/testing/program-tags.js'
 import { SummaryReporter } from './tools/testing/summary-reporter.js'
@@ -23,6 +24,7 @@ export const sharedSettings = {
   isolate: false,
   // Node loads the built packages itself, which is faster than transforming them.
   server: { deps: { external: [/packages\/[^/]+\/dist\//] } },
+  alias: Object.fromEntries(internalEntries.map((entry) => [entry, sourceOf(entry)])),
   testTimeout: 8 * minuteMs,
   hookTimeout: 4 * minuteMs,
   expect: { poll: { timeout: minuteMs } },

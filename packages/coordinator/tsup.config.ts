@@ -8,8 +8,11 @@ export default tsupPreset(
     server: '../server/src/index.ts',
     worker: 'src/workers/main.ts',
     'image-child': '../images/src/child/main.ts',
-    'cli/shared-work': '../server/src/cli/server-work.ts',
+    'names-worker': '../store/src/names/worker.ts',
     'cli/main': 'src/cli/main.ts',
+    'cli/admin': '../server/src/cli/run-admin.ts',
+    'cli/server-work': '../server/src/cli/server-work.ts',
+    'cli/shared-work': '../server/src/cli/earlier-stores.ts',
   },
   () => buildConsole('dist/console.html'),
 )

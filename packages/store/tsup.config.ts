@@ -3,5 +3,6 @@ import { tsupPreset } from '../../tools/build/tsup-preset.mjs'
 export default tsupPreset({
   index: 'src/index.ts',
   'cli/main': 'src/cli/main.ts',
+  'cli/backpack': '../server/src/cli/run-backpack.ts',
   'names-worker': 'src/names/worker.ts',
 })

@@ -7,7 +7,7 @@ import { join, relative, resolve } from 'node:path'
 import { rolldown } from 'rolldown'
 import { dts } from 'rolldown-plugin-dts'
 import { workspaceRoot } from '../setup/commands.mjs'
-import { findToolScript } from '../setup/workspace.mjs'
+import { findToolScript, sourceOf } from '../setup/workspace.mjs'
 
 const rootDir = join(workspaceRoot, 'packages')
 
@@ -42,7 +42,7 @@ export async function bundleDeclarations(entries) {
           // Any other way to resolve them would lead to their sources.
           order: 'pre',
           filter: { id: /^@backpack\// },
-          handler: (id) => declarationOf(join(id.replace('@backpack', rootDir), 'src/index.ts')),
+          handler: (id) => declarationOf(sourceOf(id)),
         },
       },
       dts({ dtsInput: true, emitDtsOnly: true, tsconfig: false }),

@@ -1,14 +1,14 @@
 // esbuild puts all exports of a package's index into one chunk, together with everything that imports a part of them. So this
-// plugin lets each import and re-export from a private package, or from the coordinator's core, name the file that has it. Then a
-// command loads no more than it uses.
+// plugin lets each import and re-export from a private package, from the coordinator's core, or from a daemon's internal.ts name the
+// file that has it. Then a command loads no more than it uses.
 
 import { readFileSync } from 'node:fs'
-import { dirname, join, resolve } from 'node:path'
-import { workspaceRoot } from '../setup/commands.mjs'
+import { dirname, resolve } from 'node:path'
+import { sourceOf } from '../setup/workspace.mjs'
 
 const ownSource = /[\\/]packages[\\/][^\\/]+[\\/]src[\\/].+\.ts$/
 const privateImport =
-  /(import|export) \{([^}]*)\} from '(?:@backpack\/(cluster-model|command-line|http-server|images|protocol|store-client|system|transfer)|[./]+\/core\/index\.js)'/g
+  /(import|export) \{([^}]*)\} from '(?:(@backpack\/(?!console')[^']+)|[./]+\/core\/index\.js)'/g
 const exportPattern = /export \{([^}]*)\} from '(\.[^']+)'/g
 
 /** @type {NonNullable<import('tsup').Options['esbuildPlugins']>[number]} */
@@ -20,10 +20,9 @@ export const directImports = {
     build.onLoad({ filter: ownSource }, ({ path }) => {
       const contents = readFileSync(path, 'utf8').replaceAll(
         privateImport,
-        (_whole, verb, names, packageName) => {
-          const folder = packageName === undefined ? 'coordinator/src/core' : `${packageName}/src`
-          const files = exportsOf.get(folder) ?? readExports(join(workspaceRoot, 'packages', folder))
-          exportsOf.set(folder, files)
+        (_whole, verb, names, specifier = '@backpack/coordinator/core') => {
+          const files = exportsOf.get(specifier) ?? readExports(sourceOf(specifier))
+          exportsOf.set(specifier, files)
           return valuesIn(names)
             .map((name) => `${verb} { ${name} } from ${JSON.stringify(fileOf(files, name))}`)
             .join(';')
@@ -34,12 +33,12 @@ export const directImports = {
   },
 }
 
-/** The file of each export of the index in this folder. @param {string} folder */
-function readExports(folder) {
-  const index = readFileSync(join(folder, 'index.ts'), 'utf8')
+/** The file of each export of an index. @param {string} path */
+function readExports(path) {
+  const index = readFileSync(path, 'utf8')
   return new Map(
     [...index.matchAll(exportPattern)].flatMap(([, names = '', file = '']) =>
-      valuesIn(names).map((name) => [name, resolve(folder, file.replace(/\.js$/, '.ts'))]),
+      valuesIn(names).map((name) => [name, resolve(dirname(path), file.replace(/\.js$/, '.ts'))]),
     ),
   )
 }

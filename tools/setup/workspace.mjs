@@ -30,6 +30,22 @@ export function listPackages() {
     .map((each) => ({ ...each, published: each.private !== true }))
 }
 
+/** The entries of the daemons that only @backpack/server imports. They are not published, so no package.json lists them. */
+export const internalEntries = [
+  '@backpack/coordinator/core',
+  '@backpack/coordinator/internal',
+  '@backpack/replicator/internal',
+  '@backpack/store/internal',
+]
+
+/** The source file of a package of the workspace, or of one of its entries. @param {string} specifier */
+export function sourceOf(specifier) {
+  const { paths } = JSON.parse(
+    readFileSync(join(workspaceRoot, 'tsconfig.base.json'), 'utf8'),
+  ).compilerOptions
+  return join(workspaceRoot, paths[specifier][0])
+}
+
 /** The path of a tool such as `tsc`. @param {string} name */
 export function findTool(name) {
   return join(workspaceRoot, 'node_modules', '.bin', name)

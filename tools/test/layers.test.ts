@@ -21,11 +21,10 @@ const forbidden: Import[] = [
   ['api/status', "import { a } from '../../core/a.js'"],
   ['api/combined', "import { a } from '../s3/xml.js'"],
   ['api/combined', "import { a } from '../../core/a.js'"],
-  ['admin', "import { a } from '../core/a.js'"],
+  ['cli', "import { a } from '../core/a.js'"],
   ['core', "import { a } from '../api/common/a.js'"],
-  ['core/read', "import { a } from '../../admin/a.js'"],
+  ['core/read', "import { a } from '../../console/a.js'"],
   ['core', "import { a } from '../cli/a.js'"],
-  ['core', "import { a } from '../server/a.js'"],
 ]
 
 const allowed: Import[] = [

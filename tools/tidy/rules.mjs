@@ -45,6 +45,21 @@ const siblingsAllowed = new Map([
     ],
   ],
   ['replicator', ['cluster-model', 'command-line', 'http-server', 'protocol', 'system', 'store-client']],
+  [
+    'server',
+    [
+      'cluster-model',
+      'command-line',
+      'coordinator',
+      'http-server',
+      'protocol',
+      'replicator',
+      'store',
+      'store-client',
+      'system',
+      'transfer',
+    ],
+  ],
 ])
 
 /** All else that image processing may import. Nothing in the list speaks HTTP or opens a connection. */
@@ -103,13 +118,9 @@ function checkSiblingImports(file) {
   const allowed = siblingsAllowed.get(own) ?? []
   const depth = file.path.split('/').length - 4
   const leavesSource = `^(\\.\\./){${depth + 1},}`
-  return grep(file, importPattern, ({ 1: specifier = '', input }) => {
+  return grep(file, importPattern, ({ 1: specifier = '' }) => {
     const sibling = /^@backpack\/([^/]+)/.exec(specifier)?.[1]
-    // The server loads the other published packages at run time, and imports only their types.
-    const isServerType =
-      file.path.startsWith('packages/server/src/start/') && input.startsWith('import type ')
-    if (sibling !== undefined && !allowed.includes(sibling) && !isServerType)
-      return `${own} may not import ${specifier}`
+    if (sibling !== undefined && !allowed.includes(sibling)) return `${own} may not import ${specifier}`
     return new RegExp(leavesSource).test(specifier) ? `${specifier} leaves the package's src` : undefined
   })
 }

@@ -31,7 +31,7 @@ export interface CommandGroup {
   readonly examples: readonly Example[]
 }
 
-/** A command of both `backpack` and `backpack-cluster`, without its code. See shared-commands/index.ts. */
+/** A command of both `backpack` and `backpack-cluster`, without its code. */
 export type SharedCommand = Omit<Command, 'load'>
 
 export interface SharedGroup extends Omit<CommandGroup, 'commands'> {

@@ -19,6 +19,7 @@ export type {
   ProgramOfArguments,
   ProgramOfCommands,
   SharedCommand,
+  SharedGroup,
   Step,
   Work,
 } from './command.js'
@@ -67,7 +68,6 @@ export {
   untilCluster,
 } from './run-daemon.js'
 export { type CommandOf2013, runCommandOf2013, runProgram } from './run-program.js'
-export { bindSharedCommands } from '../../server/src/cli/shared-commands/index.js'
 export {
   backupKeyOption,
   clusterSecretOption,

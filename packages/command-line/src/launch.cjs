@@ -8,8 +8,8 @@ const path = require('path')
 const nodeMin = [20, 19]
 const threads = '8'
 
-/** Loads the commands of the package and passes them to `run`, together with the version. */
-exports.launch = function launch(run) {
+/** Loads dist/cli/<entry>.js, by default main.js, and passes it to `run`, together with the version. */
+exports.launch = function launch(run, entry) {
   const node = process.versions.node.split('.').map(Number)
   if (node[0] < nodeMin[0] || (node[0] === nodeMin[0] && node[1] < nodeMin[1])) {
     console.error(
@@ -25,5 +25,5 @@ exports.launch = function launch(run) {
     return undefined
   }
   if (process.env.UV_THREADPOOL_SIZE === undefined) process.env.UV_THREADPOOL_SIZE = threads
-  return import('./cli/main.js').then((cli) => run(cli, version))
+  return import('./cli/' + (entry || 'main') + '.js').then((cli) => run(cli, version))
 }

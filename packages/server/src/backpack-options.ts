@@ -1,6 +1,6 @@
 // The options and the result of startBackpack().
 import type { DaemonLog } from '@backpack/system'
-import type { ImageOptions } from '../../coordinator/src/core/index.js'
+import type { ImageOptions } from '@backpack/coordinator/core'
 
 /** The options of Store.open() that apply to every store of a server. The defaults are those of `backpack serve`. */
 export interface StoreSettings {

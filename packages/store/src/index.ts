@@ -1,4 +1,4 @@
-export { backupInternals } from '../../server/src/backup/volumes/backup-internals.js'
+export { backupInternals } from './earlier-coordinators.js'
 export type {
   CompactedVolume,
   CompactOptions,

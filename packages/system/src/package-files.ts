@@ -5,6 +5,11 @@ import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { createRequire } from 'node:module'
 
+interface Manifest {
+  readonly name?: string
+  readonly version: string
+}
+
 /**
  * Finds the code of a child process, which is in `dist` of its package. The calling module may be anywhere in there, or beside it when
  * tests run the source. Returns undefined if somebody bundled the package into another program.
@@ -36,13 +41,16 @@ export function forkWorker(
 }
 
 /**
- * The version of a package, also inside of a bundle. `moduleUrl` is `import.meta.url` of one of its modules. 'unknown' if that was
- * bundled into another package.
+ * The version of a package. `moduleUrl` is `import.meta.url` of one of its modules. The coordinator's package contains the code of the other
+ * daemons, which then have its version. 'unknown' if the module was bundled into a program that cannot resolve the package.
  */
 export function versionOf(packageName: string, moduleUrl: string): string {
   try {
-    const manifest = createRequire(moduleUrl)(`${packageName}/package.json`) as { version: string }
-    return manifest.version
+    const require = createRequire(moduleUrl)
+    const nearest = findBuiltFile('package.json', moduleUrl)
+    const host = nearest === undefined ? undefined : (require(nearest) as Manifest)
+    if (host?.name === '@backpack/coordinator') return host.version
+    return (require(`${packageName}/package.json`) as Manifest).version
   } catch {
     return 'unknown'
   }

@@ -15,7 +15,7 @@ import { Readable, Writable } from 'node:stream'
  * @property {string} input base64
  *
  * @typedef {object} Launcher
- * @property {(run: unknown) => Promise<void> | undefined} launch
+ * @property {(run: unknown, entry?: string) => Promise<void> | undefined} launch
  */
 
 const { stdin, stdout } = process
@@ -53,7 +53,7 @@ async function launch(path) {
   const original = launcher.launch
   /** @type {Promise<void> | undefined} */
   let work
-  launcher.launch = (given) => (work = original(given))
+  launcher.launch = (...given) => (work = original(...given))
   try {
     delete requireFile.cache[path]
     requireFile(path)

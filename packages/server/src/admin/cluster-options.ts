@@ -9,10 +9,10 @@ import {
 } from '@backpack/cluster-model'
 import { CliError, readClusterSecret, usageError } from '@backpack/command-line'
 import type { Secret } from '@backpack/protocol'
+import { diskNamer } from '@backpack/coordinator/internal'
 import { existsSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import * as z from 'zod'
-import { diskNamer } from '../../../coordinator/src/disks/disk-names.js'
 import { openServerTree } from '../directory/server-tree.js'
 
 const defaultRoot = '/backpack'

@@ -4,8 +4,8 @@ import { aclFlags, type ShardAccess } from '@backpack/cluster-model'
 import { CliError } from '@backpack/command-line'
 import { codeOf, pathOfName, versionPattern } from '@backpack/protocol'
 import { drain, readDeferredJson, SentBody, StoreRequests } from '@backpack/store-client'
+import { parseBucketAddress } from '@backpack/coordinator/core'
 import * as z from 'zod'
-import { parseBucketAddress } from '../../../coordinator/src/core/index.js'
 import { signedFromModel } from './sign-from-model.js'
 
 const connectMs = 2_000

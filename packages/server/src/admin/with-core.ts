@@ -2,9 +2,7 @@
 import { closeAll, type Closer, type ClusterTree, isOneProcess, readCluster } from '@backpack/cluster-model'
 import { pathArgument, readRedisAccess, redisAccessArguments } from '@backpack/command-line'
 import { ClusterError, messageOf, type Secret } from '@backpack/protocol'
-import * as z from 'zod'
-import { inspectOnDemand } from '../../../coordinator/src/api/images/inspect-on-demand.js'
-import type { ImageContext } from '../../../coordinator/src/api/images/open-images.js'
+import { inspectWithOwnWorkers } from '@backpack/coordinator/internal'
 import {
   type CoordinatorOptions,
   type Core,
@@ -12,7 +10,8 @@ import {
   resolveOptions,
   signTasks,
   type TaskSink,
-} from '../../../coordinator/src/core/index.js'
+} from '@backpack/coordinator/core'
+import * as z from 'zod'
 import { clusterSecretOf, clusterShape, withCluster } from './cluster-options.js'
 import { coordinatorUrls } from './coordinator-urls.js'
 import { requestJson } from './request-json.js'
@@ -78,10 +77,7 @@ async function withOwnCore<Result>(
       const taskSink = isServer && secret !== undefined ? serverQueue(tree, secret) : undefined
       const given = { ...options, cluster: tree, redis, clusterSecret: secret?.revealAll(), taskSink }
       const core = await openCore(resolveOptions({ ...given, isCommand: true }), closers)
-      let images: Promise<ImageContext> | undefined
-      const openImages = async () =>
-        (await import('../../../coordinator/src/api/images/open-images.js')).openImages(core, {}, closers)
-      inspectOnDemand(core, () => (images ??= openImages()))
+      inspectWithOwnWorkers(core, closers)
       return await work(core)
     } finally {
       await closeAll(closers)

@@ -2,8 +2,9 @@
 import { countOf, formatBytes, formatCount, formatLocalTime, type Progress } from '@backpack/command-line'
 import { isInFuture } from '@backpack/cluster-model'
 import { isDiskFull } from '@backpack/system'
+import { readDeadline } from '@backpack/store/internal'
 import { isDeepStrictEqual } from 'node:util'
-import { type Claim, refuse, type SegmentFiles } from './backup-internals.js'
+import { refuse } from './problems.js'
 import { readSource, type Source } from './backup-source.js'
 import { checkSameServer, copySource } from './copy-source.js'
 import { indexAndCompare, type LossContext, withoutReturned } from './find-losses.js'
@@ -21,6 +22,9 @@ import { NameIndex } from './names/name-index.js'
 import type { Target } from './open-target.js'
 import { Pruner } from './prune.js'
 import { TargetSpace } from './target-space.js'
+import type { Claim } from './claim-directory.js'
+import { SegmentFiles } from './volumes/segment-files.js'
+import { readClockHistory } from './store-facts.js'
 
 export interface BackupOptions {
   readonly directory: string
@@ -71,11 +75,11 @@ export async function backUp(target: Target, options: BackupOptions): Promise<Ba
     // Another run may have finished before the lock was taken.
     const found = await readTarget(target, options)
     const previous = found?.contents
-    const keep = chooseKeep(target, { source, previous }, options)
+    const keep = chooseKeep({ source, previous }, options)
     const space = new TargetSpace({ target, claim, previous, force, run: () => run })
     const { files } = space
-    const segments = new target.internals.SegmentFiles(files, { signal: claim.signal, bytesPerSecond })
-    const clocks = localStoresOf(source).map(target.internals.readClockHistory)
+    const segments = new SegmentFiles(files, { signal: claim.signal, bytesPerSecond })
+    const clocks = localStoresOf(source).map(readClockHistory)
     const dueUntilMs = (periodMs: number) => Math.min(...clocks.map((clock) => clock.lowestWithin(periodMs)))
     const pruner = new Pruner(await readEarlierGenerations(files), {
       segments,
@@ -133,13 +137,12 @@ async function readTarget({ name, files, anyEntry }: Target, { directory, requir
 
 /** Earlier releases kept only the latest state, and erasure relies on that. So only a new target of a server that does not erase has the default. */
 function chooseKeep(
-  { internals }: Target,
   { source, previous }: { source: Source; previous: BackupContents | undefined },
   { keep: given, onNote }: BackupOptions,
 ): Keep | undefined {
   const erases =
     source.model['/retention']?.includes('"eraseAfterMs"') === true ||
-    localStoresOf(source).some((path) => internals.readErasureDeadline(path) !== undefined)
+    localStoresOf(source).some((path) => readDeadline(path) !== undefined)
   const wanted = given ?? (previous === undefined ? defaultKeep : previous.keep)
   const keep = erases && wanted?.isChosen !== true ? undefined : wanted
   if (keep === undefined)
@@ -158,13 +161,13 @@ function localStoresOf({ shards }: Source): string[] {
 }
 
 async function copyAndCommit(run: Run): Promise<BackupResult> {
-  const { target, space, claim, segments, pruner, previous, keep, progress } = run
+  const { space, claim, segments, pruner, previous, keep, progress } = run
   const { files } = segments
-  const index = new NameIndex(segments, target.internals)
+  const index = new NameIndex(segments)
   await segments.list()
   let doneBytes = 0
   const { stores, problems, ...copied } = await copySource({
-    ...{ ...run, internals: target.internals, signal: claim.signal },
+    ...{ ...run, signal: claim.signal },
     onPass({ toRead, toAdd }) {
       progress.setTotal(doneBytes + toRead)
       space.plannedBytes = segments.addedBytes + toAdd
@@ -182,7 +185,7 @@ async function copyAndCommit(run: Run): Promise<BackupResult> {
       'The manifest is unchanged. Back up to a new target, and keep this one for `backpack restore --skip-damaged`.',
     )
   space.plannedBytes = 0
-  const context = { ...run, internals: target.internals, index }
+  const context = { ...run, index }
   const indexed = await indexAndCompare(context, { ...copied.contents, keep })
   const createdAtMs = Date.parse(indexed.contents.createdAt)
   const reviewed = await reviewHeld(context, indexed.contents)

@@ -9,20 +9,17 @@ import {
   type ServerNode,
 } from '@backpack/cluster-model'
 import { existsSync } from 'node:fs'
-import { readFile } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import * as z from 'zod'
 import { dataFiles, readStoreIdentity } from '../directory/data-directory.js'
-import { type BackupInternals, refuse, type VolumeSnapshots } from './backup-internals.js'
+import { refuse } from './problems.js'
 import { type Choice, chooseStores, type NodeState, type Preferences } from './choose-stores.js'
 import { readBacklog } from './read-backlog.js'
 import { readEpochRecord, readIdentity } from '../takeover/server-identity.js'
+import { snapshotVolumes, type VolumeSnapshot } from './volumes/snapshot-volumes.js'
+import { isStoreRunning, knowsOfComparison, readOwnHistory } from './store-facts.js'
 
 const pollMs = 250
-const ownEpochsSchema = z
-  .object({ inDoubt: z.boolean() })
-  .transform(({ inDoubt }) => ({ isUnverified: inDoubt }))
 
 export interface SourceShard {
   readonly id: string
@@ -44,11 +41,10 @@ export interface SourceSnapshot extends Source {
   readonly createdAt: string
   readonly shards: readonly (SourceShard & Choice)[]
   /** By store directory. */
-  readonly volumes: ReadonlyMap<string, VolumeSnapshots>
+  readonly volumes: ReadonlyMap<string, readonly VolumeSnapshot[]>
 }
 
 export interface SnapshotOptions extends Preferences {
-  readonly internals: BackupInternals
   readonly waitMs: number
   /** False: it waits only if a shard would be incomplete, and not to save space. */
   readonly wantsBest: boolean
@@ -105,7 +101,7 @@ export async function readSource(directory: string): Promise<Source> {
 
 /** Chooses the stores, and fixes how much of their volumes is copied. While the server runs, it waits for stores that lag. */
 export async function snapshotSource(directory: string, options: SnapshotOptions): Promise<SourceSnapshot> {
-  const { internals, wantsBest, signal } = options
+  const { wantsBest, signal } = options
   const deadlineMs = performance.now() + options.waitMs
   while (true) {
     const createdAt = new Date().toISOString()
@@ -113,20 +109,20 @@ export async function snapshotSource(directory: string, options: SnapshotOptions
     const paths = all.flatMap(({ nodes }) => nodes.flatMap((node) => (node.unavailable ? [] : [node.place])))
     // A task is queued before its request is acknowledged, and may be done at any time. So the queue counts before and after the snapshot.
     const before = await readBacklog(directory)
-    const snapshots = await internals.snapshotVolumes(paths)
+    const snapshots = await snapshotVolumes(paths)
     const after = await readBacklog(directory)
     const backlog = {
       tasks: new Map([...before.tasks, ...after.tasks]),
       needRepair: new Set([...before.needRepair, ...after.needRepair]),
     }
     const withHistory = (node: NodeState) =>
-      node.unavailable ? node : { ...node, historySinceMs: internals.readOwnHistory(node.place)?.keptSinceMs }
+      node.unavailable ? node : { ...node, historySinceMs: readOwnHistory(node.place)?.keptSinceMs }
     const shards = all.map((shard) => ({
       ...shard,
       ...chooseStores(shard.nodes.map(withHistory), backlog, options),
     }))
     const isGood = shards.every(({ isBest, gap }) => (wantsBest ? isBest : gap === undefined))
-    if (isGood || performance.now() >= deadlineMs || !paths.some(internals.isStoreRunning))
+    if (isGood || performance.now() >= deadlineMs || !paths.some(isStoreRunning))
       return {
         ...source,
         createdAt,
@@ -187,15 +183,6 @@ async function describeNode(
     return { ...node, unavailable: 'has no readable UUID, which the server assigns when it starts' }
   if (identity.uuid !== uuid || problem === 'misplaced') return { ...node, unavailable: 'has another store' }
   // The model may still have the record of the store that this one replaces.
-  const lineage = recorded === 'compared' && !(await knowsOfComparison(path)) ? 'behind' : recorded
+  const lineage = recorded === 'compared' && !knowsOfComparison(path) ? 'behind' : recorded
   return { ...node, unavailable: undefined, lineage }
-}
-
-async function knowsOfComparison(store: string): Promise<boolean> {
-  try {
-    return !ownEpochsSchema.parse(JSON.parse(await readFile(join(store, 'lineage.json'), 'utf8')))
-      .isUnverified
-  } catch {
-    return false
-  }
 }

@@ -4,9 +4,19 @@ import { existsSync, mkdirSync, realpathSync, statSync } from 'node:fs'
 import { basename, dirname, join, resolve, sep } from 'node:path'
 import { CliError } from '@backpack/command-line'
 import { dataFiles } from '../directory/data-directory.js'
-import { type Claim, refuse } from './backup-internals.js'
+import { refuse } from './problems.js'
 
 const lockPrefix = dataFiles.backupLock
+
+/** The exclusive right to write to a directory or target. */
+export interface Claim {
+  /** Also aborts if another process took this one for dead. */
+  readonly signal: AbortSignal
+  /** Throws unless the lock is still held. Call it before a step that cannot be undone. */
+  readonly confirm: () => void
+  /** Never rejects. */
+  readonly release: () => void | Promise<void>
+}
 
 /** Creates the directory if it is missing, makes it private, and keeps other backups and restores out of it. */
 export async function claimDirectory(directory: string, signal: AbortSignal): Promise<Claim> {

@@ -1,22 +1,19 @@
 // Copies a server into the segment files of a backup, and decides whether the result may replace the previous backup.
-import {
-  type BackupInternals,
-  refuse,
-  type SegmentFiles,
-  type SegmentNeedle,
-  type StoreCopier,
-} from './backup-internals.js'
+import { refuse } from './problems.js'
 import { snapshotSource, type Source, type SourceSnapshot } from './backup-source.js'
 import type { NodeState } from './choose-stores.js'
 import { keepsHistory } from './keep-policy.js'
 import { type BackupContents, segmentsOf, volumesOf } from './manifest.js'
+import type { SegmentFiles } from './volumes/segment-files.js'
+import type { SegmentNeedle } from './volumes/source-volume.js'
+import { StoreCopier } from './volumes/store-copier.js'
+import { readOwnHistory } from './store-facts.js'
 
 /** Each pass copies only what arrived during the one before, so two are usual. */
 const passesMax = 50
 
 export interface CopyOptions {
   readonly directory: string
-  readonly internals: BackupInternals
   readonly segments: SegmentFiles
   readonly previous: BackupContents | undefined
   readonly verify: boolean
@@ -44,7 +41,7 @@ const consequences = {
 }
 
 export async function copySource(options: CopyOptions): Promise<Copied> {
-  const { directory, internals, segments, previous, verify, onBytes, onNeedles } = options
+  const { directory, segments, previous, verify, onBytes, onNeedles } = options
   const earlier = new Map(
     previous?.shards.flatMap(({ stores }) => stores.map((store) => [store.uuid, store.volumes])),
   )
@@ -65,7 +62,7 @@ export async function copySource(options: CopyOptions): Promise<Copied> {
       .map(({ uuid = '', place }) => {
         const copier =
           copiers.get(uuid) ??
-          new internals.StoreCopier({
+          new StoreCopier({
             directory: place,
             segments,
             previous: earlier.get(uuid) ?? [],
@@ -135,7 +132,7 @@ function checkComplete(snapshot: SourceSnapshot, { force }: CopyOptions): void {
 }
 
 /** Call it after the copy: compaction raises the bounds before it drops anything. Undefined if a store cannot tell. */
-function historyOf(stores: readonly NodeState[], { readOwnHistory }: BackupInternals) {
+function historyOf(stores: readonly NodeState[]) {
   const histories = stores.flatMap(({ place }) => readOwnHistory(place) ?? [])
   if (histories.length < stores.length || stores.some(({ lineage }) => lineage === 'behind')) return undefined
   return {
@@ -147,13 +144,13 @@ function historyOf(stores: readonly NodeState[], { readOwnHistory }: BackupInter
 function conclude(
   snapshot: SourceSnapshot,
   copiers: ReadonlyMap<string | undefined, StoreCopier>,
-  { previous, force, internals }: CopyOptions,
+  { previous, force }: CopyOptions,
 ): Copied {
   const shards = snapshot.shards.map(({ id, nodes, stores, gap }) => ({
     id,
     nodeUuids: nodes.flatMap(({ uuid }) => uuid ?? []),
     stores: stores.map(({ uuid = '' }) => ({ uuid, volumes: copiers.get(uuid)?.volumes ?? [] })),
-    history: gap === undefined ? historyOf(stores, internals) : undefined,
+    history: gap === undefined ? historyOf(stores) : undefined,
   }))
   const chosen = snapshot.shards.flatMap(({ stores }) => stores)
   const isChosen = (uuid: string | undefined) => chosen.some((store) => store.uuid === uuid)

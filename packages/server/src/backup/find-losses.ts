@@ -1,6 +1,5 @@
 // Indexes the new state of a backup, and finds what the earlier states have that it lacks.
 import { namespaceInName } from '@backpack/protocol'
-import type { BackupInternals, SegmentFiles } from './backup-internals.js'
 import type { Source } from './backup-source.js'
 import { type Generation, generationOf } from './generations.js'
 import { isLargeLoss } from './keep-policy.js'
@@ -8,9 +7,10 @@ import { type BackupContents, segmentsOf } from './manifest.js'
 import { compareStates } from './names/compare-states.js'
 import type { IndexedNeedle } from './names/index-file.js'
 import type { NameIndex } from './names/name-index.js'
+import type { SegmentFiles } from './volumes/segment-files.js'
+import { readOwnHistory, readTombstoneTime } from './store-facts.js'
 
 export interface LossContext {
-  readonly internals: BackupInternals
   readonly segments: SegmentFiles
   readonly index: NameIndex
   readonly source: Source
@@ -71,12 +71,10 @@ export function withoutReturned(
  * The segments of the shards that may have dropped the tombstone of a deletion since the previous backup. That explains an absence only
  * while the shard still has a store which that backup has copied. Otherwise the object may have gone with its disk.
  */
-function segmentsWithDroppedTombstones({ internals, source, previous }: LossContext): Set<string> {
+function segmentsWithDroppedTombstones({ source, previous }: LossContext): Set<string> {
   // A standalone store drops tombstones without being told a time.
   const droppedUntilMs = (path: string) =>
-    source.isSingleStore
-      ? (internals.readOwnHistory(path)?.keptSinceMs ?? Infinity)
-      : internals.readTombstoneTime(path)
+    source.isSingleStore ? (readOwnHistory(path)?.keptSinceMs ?? Infinity) : readTombstoneTime(path)
   const shards = (previous?.shards ?? []).filter(({ id, stores }) =>
     source.shards
       .find((shard) => shard.id === id)

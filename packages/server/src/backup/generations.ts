@@ -1,9 +1,10 @@
 // The states of a backup: backup.json is the latest, and each earlier one has a manifest in `generations`.
 import { formatLocalTime } from '@backpack/command-line'
 import { dataFiles } from '../directory/data-directory.js'
-import { type BackupFiles, refuse } from './backup-internals.js'
+import { refuse } from './problems.js'
 import { type BackupContents, readManifest, readManifestFile } from './manifest.js'
 import type { Target } from './open-target.js'
+import type { BackupFiles } from './volumes/backup-files.js'
 
 const folder = 'generations'
 const pathPattern = /^generations\/(\d{4}-\d\d-\d\dT\d\d)(\d\d)(\d\d\.\d{3}Z)\.json$/

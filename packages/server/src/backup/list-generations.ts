@@ -10,7 +10,7 @@ import {
   printLine,
   printNote,
 } from '@backpack/command-line'
-import { exitCodeOfProblems } from './backup-internals.js'
+import { exitCodeOfProblems } from './problems.js'
 import { readGenerations } from './generations.js'
 import { isProtected, keepsHistory, periodMsOf } from './keep-policy.js'
 import { totalsOf } from './manifest.js'

@@ -5,9 +5,10 @@ import { createHash } from 'node:crypto'
 import { text } from 'node:stream/consumers'
 import * as z from 'zod'
 import { dataFiles } from '../directory/data-directory.js'
-import { type BackupFiles, refuse } from './backup-internals.js'
+import { refuse } from './problems.js'
 import { keepsHistory } from './keep-policy.js'
 import { DecryptionError } from './off-site/encryption.js'
+import type { BackupFiles } from './volumes/backup-files.js'
 
 const format = 1
 /** Of a generation with vanished objects. Version 1.3.0 would remove it, and refuses the target because of this number. */

@@ -4,13 +4,13 @@ import { spaceOf } from '@backpack/system'
 import { explainRemote, s3Arguments, s3FolderOf, S3Photos } from '@backpack/transfer'
 import { resolve } from 'node:path'
 import type * as z from 'zod'
-import { importStore } from '../directory/data-directory.js'
-import type { BackupFiles, BackupInternals, Claim } from './backup-internals.js'
 import { entriesOf } from '../directory/data-directory.js'
-import { checkDestination, claimDirectory } from './claim-directory.js'
+import { checkDestination, type Claim, claimDirectory } from './claim-directory.js'
 import { claimFolder, lockFolder } from './off-site/claim-folder.js'
 import { encryptedFiles } from './off-site/encrypted-files.js'
 import { BackupKey } from './off-site/encryption.js'
+import type { BackupFiles } from './volumes/backup-files.js'
+import { directoryFiles } from './volumes/directory-files.js'
 
 const keyVariable = 'BACKPACK_BACKUP_KEY'
 const retryMs = 120_000
@@ -33,7 +33,6 @@ export interface Target {
   /** The same for every way to write it. */
   readonly id: string
   readonly isOffSite: boolean
-  readonly internals: BackupInternals
   readonly files: BackupFiles
   /** Some entry that it has, apart from locks. Undefined if it is empty. */
   readonly anyEntry: () => Promise<string | undefined>
@@ -53,14 +52,13 @@ export async function withTarget<Result>(
   { signal, ...args }: TargetArguments & { readonly signal: AbortSignal },
   work: (target: Target) => Promise<Result>,
 ): Promise<Result> {
-  const { backupInternals: internals } = await importStore()
   if (!/^\w+:\/\//.test(name)) {
     if ((args.backupKeyFile ?? args.s3Endpoint ?? args.s3Region) !== undefined)
       throw usageError(
         'backup-key-file, s3-endpoint, s3-region: only with s3://. A backup in a directory is not encrypted.',
       )
     return work({
-      ...{ name, id: resolve(name), isOffSite: false, internals, files: internals.directoryFiles(name) },
+      ...{ name, id: resolve(name), isOffSite: false, files: directoryFiles(name) },
       anyEntry: () => Promise.resolve(entriesOf(name)[0]),
       freeBytes: async () => (await spaceOf(name)).freeBytes,
       isVersioned: () => false,
@@ -74,7 +72,7 @@ export async function withTarget<Result>(
   const place = { objects, folder, name: `s3://${address.bucket}/${folder}`, signal }
   try {
     return await work({
-      ...{ name, id: `${place.name} at ${address.endpoint.host}`, isOffSite: true, internals },
+      ...{ name, id: `${place.name} at ${address.endpoint.host}`, isOffSite: true },
       files: encryptedFiles(place, key),
       async anyEntry() {
         for await (const entry of objects.list(folder, signal)) {

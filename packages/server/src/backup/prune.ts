@@ -1,10 +1,10 @@
 // Decides over the earlier generations during a run, and removes them. A manifest always goes before its segments, so a kill never
 // leaves a listed generation without its data.
 import { formatLocalTime } from '@backpack/command-line'
-import type { SegmentFiles } from './backup-internals.js'
 import type { Generation } from './generations.js'
 import { chooseKept, chooseYoung, isProtected, type Keep, keepsHistory, periodMsOf } from './keep-policy.js'
 import { type BackupContents, filesOf, hashesOf } from './manifest.js'
+import type { SegmentFiles } from './volumes/segment-files.js'
 
 export interface PruneOptions {
   readonly segments: SegmentFiles

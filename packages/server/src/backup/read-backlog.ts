@@ -5,7 +5,7 @@ import { open } from 'node:fs/promises'
 import { join } from 'node:path'
 import * as z from 'zod'
 import { dataFiles } from '../directory/data-directory.js'
-import { refuse } from './backup-internals.js'
+import { refuse } from './problems.js'
 
 const heading = 'backpack-queue 1'
 const ids = z.union([z.string(), z.number()]).transform(String)

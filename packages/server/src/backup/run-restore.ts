@@ -23,12 +23,16 @@ import * as z from 'zod'
 import { dataFiles, entriesOf } from '../directory/data-directory.js'
 import { checkDisks } from '../disks/check-places.js'
 import { recordOrigin } from '../directory/server-tree.js'
-import { type BackupFiles, type Claim, exitCodeOfProblems, refuse, withAdvice } from './backup-internals.js'
-import { checkDestination, claimDirectory } from './claim-directory.js'
+import { exitCodeOfProblems, refuse, withAdvice } from './problems.js'
+import { checkDestination, type Claim, claimDirectory } from './claim-directory.js'
 import { type Generation, pickGeneration, readGenerations } from './generations.js'
 import { listGenerations } from './list-generations.js'
 import { type BackupContents, readManifest, totalsOf, writeManifest } from './manifest.js'
 import { type Target, targetShape, withTarget } from './open-target.js'
+import type { BackupFiles } from './volumes/backup-files.js'
+import { directoryFiles } from './volumes/directory-files.js'
+import { SegmentFiles } from './volumes/segment-files.js'
+import { restoreStore } from './volumes/restore-store.js'
 
 const schema = z.object({
   backup: pathArgument,
@@ -72,7 +76,6 @@ async function restore(
   signal: AbortSignal,
 ) {
   const { backup, directory, skipDamaged } = options
-  const { internals } = target
   const { generations, problems: ofManifests } = await readGenerations(target)
   const { at: atMs = Infinity } = options
   // A minute that has begun is not in the future.
@@ -86,7 +89,7 @@ async function restore(
   const disks = options.disk.map((disk) => resolve(disk))
   if (isSingleStore && disks.length > 0) throw usageError('disk: the backup is that of a single store')
   checkDisks(disks, [directory])
-  const destinations = [directory, ...disks].map((path) => ({ path, files: internals.directoryFiles(path) }))
+  const destinations = [directory, ...disks].map((path) => ({ path, files: directoryFiles(path) }))
   for (const { path, files } of destinations) {
     checkDestination(path, [backup])
     await findUnfinished(path, files)
@@ -121,12 +124,12 @@ async function restore(
     }
     const claimed = anySignal(claims.map((claim) => claim.signal))
     const diskOfShard = await spreadShards(contents, disks)
-    const segments = new internals.SegmentFiles(target.files, { signal: claimed })
+    const segments = new SegmentFiles(target.files, { signal: claimed })
     const stores: ShardStore[] = []
     const backupMs = Date.parse(createdAt)
     for (const [at, shard] of contents.shards.entries()) {
       const name = isSingleStore ? '.' : join(diskOfShard.get(shard.id) ?? '', `store-${at + 1}`)
-      const storeUuid = await internals.restoreStore(resolve(directory, name), {
+      const storeUuid = await restoreStore(resolve(directory, name), {
         ...{ segments, signal: claimed, onBrokenSegment },
         volumes: shard.stores.flatMap(({ volumes }) => volumes),
         history: contents.damage.length === 0 && shard.history ? { ...shard.history, backupMs } : undefined,

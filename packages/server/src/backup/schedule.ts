@@ -12,7 +12,7 @@ import { ElapsedTime, type Jobs, type PeriodicJob } from '@backpack/system'
 import { fork } from 'node:child_process'
 import { once } from 'node:events'
 import { constants, setPriority } from 'node:os'
-import { exitCodeOfProblems } from './backup-internals.js'
+import { exitCodeOfProblems } from './problems.js'
 
 const minuteMs = 60_000
 const hourMs = 60 * minuteMs

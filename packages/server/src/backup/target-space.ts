@@ -1,10 +1,12 @@
 // Makes room on a full target by removing its oldest generations. That costs history, so it happens only if it can help: deleting frees
 // nothing in a versioned bucket, or on a file system with snapshots.
 import { isDiskFull, Sequence } from '@backpack/system'
-import type { BackupFiles, Claim, SegmentFiles } from './backup-internals.js'
 import { type BackupContents, hashesOf } from './manifest.js'
 import type { Target } from './open-target.js'
 import type { Pruner } from './prune.js'
+import type { BackupFiles } from './volumes/backup-files.js'
+import type { Claim } from './claim-directory.js'
+import type { SegmentFiles } from './volumes/segment-files.js'
 
 /** What a file system may need beyond the size of a file. */
 const overheadBytes = 64 * 1024

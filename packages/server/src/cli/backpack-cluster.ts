@@ -1,5 +1,5 @@
-// The command line of `backpack-cluster`. The code of its commands is in run/.
-import { bindSharedCommands, type ProgramOfCommands } from '@backpack/command-line'
+// The command line of `backpack-cluster`. The code of its commands is in admin/run/.
+import { type ProgramOfCommands } from '@backpack/command-line'
 import { nginxCommand } from './cluster-commands/nginx.js'
 import { doctorCommand, statsCommand, whyCommand } from './cluster-commands/inspect.js'
 import { initCommand, modelCommands } from './cluster-commands/model.js'
@@ -9,7 +9,8 @@ import { serverCommands } from './cluster-commands/server.js'
 import { shardCommands } from './cluster-commands/shard.js'
 import { clusterOptions } from './cluster-commands/shared-options.js'
 import { exportCommand, importCommand } from './cluster-commands/transfer.js'
-import { loadSharedWork } from './server-work.js'
+import { serverWork } from './server-work.js'
+import { bindSharedCommands } from './shared-commands/index.js'
 
 export const backpackCluster: ProgramOfCommands = {
   name: 'backpack-cluster',
@@ -30,7 +31,7 @@ export const backpackCluster: ProgramOfCommands = {
     initCommand,
     serverCommands,
     shardCommands,
-    ...bindSharedCommands((command, name) => ({ ...command, load: () => loadSharedWork(name) })),
+    ...bindSharedCommands((command, name) => ({ ...command, load: serverWork[name] })),
     signCommand,
     queueCommands,
     modelCommands,

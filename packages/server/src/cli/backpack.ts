@@ -1,33 +1,33 @@
-// Describes `backpack` as its users see it. The work of its commands is in run/.
+// Describes `backpack` as its users see it. The commands for a single store come from that package.
 import type { ProgramOfCommands } from '@backpack/command-line'
-import {
-  backupCommand,
-  startCommand,
-  restoreCommand,
-  takeoverCommand,
-  migrateCommand,
-} from './server-commands/recovery.js'
 import {
   checkCommand,
   dumpIndexCommand,
+  exportCommand,
   getCommand,
-  listCommand,
+  holdCommand,
+  importCommand,
   infoCommand,
+  listCommand,
+  rebuildCommand,
+  serveCommand,
+  uploadCommand,
   volumesCommand,
+} from '@backpack/store/internal'
+import { backupCommand, migrateCommand, restoreCommand, takeoverCommand } from './server-commands/recovery.js'
+import { startCommand } from './server-commands/start.js'
+import {
+  compactCommand,
   doctorCommand,
   erasedCommand,
-} from '../../../store/src/cli/commands/inspection.js'
-import { compactCommand, rebuildCommand, undeleteCommand, holdCommand } from '../../../store/src/cli/commands/maintenance.js'
+  undeleteCommand,
+} from './server-commands/maintenance.js'
 import { diskCommands, growCommand } from './server-commands/disks.js'
-import { exportCommand } from '../../../store/src/cli/commands/export.js'
-import { importCommand } from '../../../store/src/cli/commands/import.js'
-import { serveCommand } from '../../../store/src/cli/commands/serve.js'
 import { sharedCommands } from './server-commands/shared.js'
-import { uploadCommand } from '../../../store/src/cli/commands/upload.js'
 
 const recoveryCommands = [backupCommand, restoreCommand, takeoverCommand, migrateCommand]
 
-/** These work only on a whole server, with code from @backpack/coordinator. */
+/** These work only on a whole server. */
 export const serverCommands = [
   startCommand,
   ...sharedCommands,

@@ -1,11 +1,14 @@
-// The code of the commands that `backpack` and `backpack-cluster` share. @backpack/command-line declares them in shared-commands/, except
-// compact, doctor and undelete, to which `backpack` adds a form for a single store, and erased, grow and disk, which only it has.
-// `backpack` loads this entry of the build at run time.
+// The code of the commands of `backpack` that act on a server, and of those that `backpack-cluster` shares with it. The store's package
+// has only their descriptions, and loads this entry of the coordinator's build at run time.
 import type { Work } from '@backpack/command-line'
-import assert from 'node:assert'
 
 /** By the words that select the command. */
-export const sharedWork: Readonly<Record<string, () => Promise<Work>>> = {
+export const serverWork = {
+  start: async () => (await import('../start/run-start.js')).runStart,
+  backup: async () => (await import('../backup/run-backup.js')).runBackup,
+  restore: async () => (await import('../backup/run-restore.js')).runRestore,
+  takeover: async () => (await import('../takeover/run-takeover.js')).runTakeover,
+  migrate: async () => (await import('../takeover/run-migrate.js')).runMigrate,
   status: async () => (await import('../admin/run/status.js')).runStatus,
   retention: async () => (await import('../admin/run/retention.js')).runRetention,
   audit: async () => (await import('../admin/run/audit.js')).runAudit,
@@ -38,10 +41,6 @@ export const sharedWork: Readonly<Record<string, () => Promise<Work>>> = {
   'disk replace': async () => (await import('../admin/run/disk-replace.js')).runDiskReplace,
   'disk remove': async () => (await import('../admin/run/disk-replace.js')).runDiskRemove,
   rewind: async () => (await import('../admin/run/rewind.js')).runRewind,
-}
+} satisfies Record<string, () => Promise<Work>>
 
-export function loadSharedWork(name: string): Promise<Work> {
-  const load = sharedWork[name]
-  assert(load !== undefined, `The command ${name} has no code`)
-  return load()
-}
+export type WorkName = keyof typeof serverWork

@@ -2,19 +2,17 @@
 import { ClusterError, Secret } from '@backpack/protocol'
 import {
   closeToOthers,
-  importPackage,
   makeDirectory,
   privateDirectoryMode,
   readSecret,
   replacePrivateFile,
 } from '@backpack/system'
-import type * as StorePackage from '@backpack/store'
+import { growthFile } from '@backpack/coordinator/internal'
 import { randomBytes } from 'node:crypto'
 import { existsSync, readdirSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import * as z from 'zod'
-import { growthFile } from '../../../coordinator/src/disks/growth.js'
 
 export const dataFiles = {
   model: 'cluster.json',
@@ -178,9 +176,4 @@ export async function readStoreIdentity(
     // Store.open() names the cause.
     return {}
   }
-}
-
-/** Loads the package that reads and writes stores. Throws PACKAGE_MISSING. */
-export function importStore(): Promise<typeof StorePackage> {
-  return importPackage({ from: ['coordinator', import.meta.url], name: 'store' })
 }

@@ -15,7 +15,9 @@ import {
   writeNode,
 } from '@backpack/cluster-model'
 import { spaceOf } from '@backpack/system'
-import { importStore, refuseStart } from '../directory/data-directory.js'
+import { Store } from '@backpack/store/internal'
+import { findWeakenings, type Layout, layoutOf, type Place, withShard } from '@backpack/coordinator/internal'
+import { refuseStart } from '../directory/data-directory.js'
 import { volumeBytesFor } from './local-stores.js'
 import {
   type CheckedPlace,
@@ -24,7 +26,6 @@ import {
   warnOfRootDisk,
   warnOfSharedDevice,
 } from './check-places.js'
-import { findWeakenings, type Layout, layoutOf, type Place, withShard } from '../../../coordinator/src/disks/layout.js'
 
 /** Besides one volume, a store keeps this fraction of its disk free. */
 const reserveRatio = 0.02
@@ -151,7 +152,6 @@ export async function roomOf(path: string): Promise<number> {
 
 /** With its UUID in the model, an unmounted disk is recognised even before the server has first opened it. */
 async function createStore(path: string): Promise<string | undefined> {
-  const { Store } = await importStore()
   await using store = await Store.open({ path, ballast: false })
   return store.uuid
 }

@@ -2,11 +2,11 @@
 import { type ClusterSnapshot, lineageReportSchema, parseServerUrl } from '@backpack/cluster-model'
 import { lineageTarget, messageOf, type Secret, urlOf } from '@backpack/protocol'
 import { HttpNodeClient, type ModelVersion } from '@backpack/store-client'
+import { type Place, placeOf } from '@backpack/coordinator/internal'
 import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs'
 import { join, resolve, sep } from 'node:path'
 import { dataFiles, entriesOf, refuseForeignCopy, refuseStart } from '../directory/data-directory.js'
 import { refuseForeignReplica } from '../takeover/refuse-replaced.js'
-import { type Place, placeOf } from '../../../coordinator/src/disks/layout.js'
 
 const replicaTimeoutMs = 10_000
 

@@ -11,11 +11,11 @@ import { maintenanceDefaults } from '@backpack/command-line'
 import { isShortage, messageOf, type Retention, type Secret, urlOf } from '@backpack/protocol'
 import type { DirectStore, DirectStores } from '@backpack/store-client'
 import { type DaemonLog, isDiskFull, makeDirectory, privateDirectoryMode, spaceOf } from '@backpack/system'
-import type * as StorePackage from '@backpack/store'
+import { type Daemon, type DaemonOptions, startDaemon, Store } from '@backpack/store/internal'
 import { existsSync } from 'node:fs'
 import { isAbsolute, resolve } from 'node:path'
 import type { StoreSettings } from '../backpack-options.js'
-import { describeFullDisk, importStore, readStoreIdentity } from '../directory/data-directory.js'
+import { describeFullDisk, readStoreIdentity } from '../directory/data-directory.js'
 import { refuseSupersedingStore } from '../takeover/refuse-replaced.js'
 import { readIdentity } from '../takeover/server-identity.js'
 
@@ -39,8 +39,8 @@ export interface LocalStoresOptions {
 }
 
 interface RunningStore extends LocalStore {
-  readonly store: StorePackage.Store
-  readonly daemon: StorePackage.Daemon
+  readonly store: Store
+  readonly daemon: Daemon
   /** Whether the model has had its UUID. */
   isRecorded?: boolean
 }
@@ -110,7 +110,6 @@ export class LocalStores {
       return
     }
     await this.#refuseTakenOver(path)
-    const { Store, startDaemon } = await importStore()
     await makeDirectory(path, privateDirectoryMode)
     const store = await Store.open({
       path,
@@ -171,8 +170,8 @@ export class LocalStores {
 
   async #listen(
     { id, port: lastPort }: LocalStore,
-    listen: (options: Omit<StorePackage.DaemonOptions, 'store'>) => Promise<StorePackage.Daemon>,
-  ): Promise<StorePackage.Daemon> {
+    listen: (options: Omit<DaemonOptions, 'store'>) => Promise<Daemon>,
+  ): Promise<Daemon> {
     const { firstPort, clusterSecret, isDevelopment, log } = this.#options
     const access = clusterSecret && {
       clusterSecret: clusterSecret.revealAll(),

@@ -14,13 +14,18 @@ import {
   watchCluster,
 } from '@backpack/cluster-model'
 import { isNamespaceFor, type Retention, type Secret } from '@backpack/protocol'
-import { Ballast, type DaemonLog, importPackage, isDiskFull, Jobs } from '@backpack/system'
-import type * as ReplicatorPackage from '@backpack/replicator'
+import { Ballast, type DaemonLog, isDiskFull, Jobs } from '@backpack/system'
+import { Replicator } from '@backpack/replicator/internal'
+import {
+  Coordinator,
+  type Place,
+  placeOf,
+  sampleGrowth,
+  type WorkerSettings,
+} from '@backpack/coordinator/internal'
+import type { CoordinatorLimits, Core, ImageOptions } from '@backpack/coordinator/core'
 import { join } from 'node:path'
 import { describeUnused, surveyNamespaces } from './survey-namespaces.js'
-import { Coordinator } from '../../../coordinator/src/coordinator.js'
-import type { Core, ImageOptions, CoordinatorLimits } from '../../../coordinator/src/core/index.js'
-import type { WorkerSettings } from '../../../coordinator/src/workers/messages.js'
 import { type BackupSchedule, scheduleBackup } from '../backup/schedule.js'
 import type { StoreSettings } from '../backpack-options.js'
 import {
@@ -33,8 +38,6 @@ import {
   refuseStart,
 } from '../directory/data-directory.js'
 import { openLockedQueue, openQueueForServer } from '../directory/directory-lock.js'
-import { sampleGrowth } from '../../../coordinator/src/disks/growth.js'
-import { type Place, placeOf } from '../../../coordinator/src/disks/layout.js'
 import { LocalStores } from '../disks/local-stores.js'
 import { type CopyOptions, setUpCopies, startKnownCopies } from './set-up-copies.js'
 import { applyRetention, initRetention } from './set-up-retention.js'
@@ -120,14 +123,10 @@ export interface OpenServer {
   readonly close: () => Promise<void>
 }
 
-/** @internal Throws START_REFUSED, PACKAGE_MISSING and the errors of its parts, such as EADDRINUSE. Then nothing is left running. */
+/** @internal Throws START_REFUSED and the errors of its parts, such as EADDRINUSE. Then nothing is left running. */
 export async function openServer(options: ServerOptions): Promise<OpenServer> {
   const { directory, isDevelopment = false, isTemporary = false, storePort = 0, log, onFatal } = options
   const { isCommand = false } = options
-  const { Replicator } = await importPackage<typeof ReplicatorPackage>({
-    from: ['coordinator', import.meta.url],
-    name: 'replicator',
-  })
   const closers: Closer[] = []
   try {
     await prepareDirectory(directory)

@@ -26,15 +26,18 @@ import {
 } from '@backpack/command-line'
 import { bucketNameRule, describeRetention, isBucketName, type Secret } from '@backpack/protocol'
 import { anySignal } from '@backpack/system'
+import {
+  allowListWarning,
+  describeCopies,
+  describeSetupCode,
+  diskNamer,
+  layoutOf,
+} from '@backpack/coordinator/internal'
 import { pino } from 'pino'
 import * as z from 'zod'
-import { describeSetupCode } from '../../../coordinator/src/api/auth/setup-code.js'
-import { allowListWarning } from '../../../coordinator/src/api/images/allow-list-warning.js'
 import { scheduleOf } from '../backup/schedule-arguments.js'
 import type { BackupSchedule } from '../backup/schedule.js'
 import { warnOfSharedDevice } from '../disks/check-places.js'
-import { diskNamer } from '../../../coordinator/src/disks/disk-names.js'
-import { describeCopies, layoutOf } from '../../../coordinator/src/disks/layout.js'
 import type { ServerAccess } from './open-server.js'
 import { localUrlOf, type OnePortServer, openBucketsOf, serveOnePort } from './serve-one-port.js'
 

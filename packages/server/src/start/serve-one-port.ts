@@ -2,6 +2,7 @@
 import { type ClusterSnapshot, FileTree, localHost, readCluster } from '@backpack/cluster-model'
 import { readCertificate } from '@backpack/http-server'
 import { codeOf, isReachable, messageOf } from '@backpack/protocol'
+import { serveWithWorkers } from '@backpack/coordinator/internal'
 import { once } from 'node:events'
 import { existsSync } from 'node:fs'
 import { createServer } from 'node:net'
@@ -45,7 +46,7 @@ export async function serveOnePort(options: OnePortOptions): Promise<OnePortServ
     const combined =
       workers === 1
         ? await coordinator.listenCombined(address)
-        : await (await import('../../../coordinator/src/workers/serve-with-workers.js')).serveWithWorkers(coordinator, workers, {
+        : await serveWithWorkers(coordinator, workers, {
             ...server.workerSettings,
             combined: address,
           })

@@ -11,6 +11,7 @@ import {
   setLocalStores,
   setStoreUuid,
 } from '@backpack/cluster-model'
+import { type Place, placeOf } from '@backpack/coordinator/internal'
 import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import {
@@ -31,7 +32,6 @@ import {
   replicaUrlOf,
   warnOfRootDisk,
 } from '../disks/check-places.js'
-import { type Place, placeOf } from '../../../coordinator/src/disks/layout.js'
 import { type LocalStores, localStoresIn } from '../disks/local-stores.js'
 
 const shardId = '1'
@@ -168,11 +168,7 @@ async function startOrSkip(
     await stores.start(store)
   } catch (error) {
     const { code = '' } = error as NodeJS.ErrnoException
-    if (
-      isDevelopment ||
-      ['DIRECTORY_LOCKED', 'EADDRINUSE', 'INVALID_OPTIONS', 'PACKAGE_MISSING'].includes(code)
-    )
-      throw error
+    if (isDevelopment || ['DIRECTORY_LOCKED', 'EADDRINUSE', 'INVALID_OPTIONS'].includes(code)) throw error
     stores.noteFailure(store.id, error)
   }
 }

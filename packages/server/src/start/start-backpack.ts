@@ -1,12 +1,12 @@
 import { clusterSecretSchema, type ShapeOf } from '@backpack/cluster-model'
 import { ClusterError, isNetwork, isS3Domain, networkRule, s3DomainRule, Secret } from '@backpack/protocol'
 import { type DaemonLog, parseOptions, silentLog } from '@backpack/system'
+import type { ImageOptions } from '@backpack/coordinator/core'
 import { rmSync } from 'node:fs'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import * as z from 'zod'
-import type { ImageOptions } from '../../../coordinator/src/core/index.js'
 import type { Backpack, BackpackOptions, StoreSettings } from '../backpack-options.js'
 import { defaultBucket } from './open-server.js'
 import { localUrlOf, type OnePortServer, serveOnePort } from './serve-one-port.js'
@@ -57,7 +57,7 @@ const optionsSchema = z
 
 /**
  * Starts what `backpack start` does, in this process, and resolves when it serves requests and listings. It reads no environment
- * variables. Throws INVALID_OPTIONS, START_REFUSED, PACKAGE_MISSING and the error of listen(2), and leaves nothing behind then.
+ * variables. Throws INVALID_OPTIONS, START_REFUSED and the error of listen(2), and leaves nothing behind then.
  */
 export async function startBackpack(options: BackpackOptions = {}): Promise<Backpack> {
   const parsed = parseOptions(optionsSchema, options, ClusterError)

@@ -19,7 +19,6 @@ import {
   shellWord,
 } from '@backpack/command-line'
 import { detailOf, Secret, urlOf } from '@backpack/protocol'
-import type * as StorePackage from '@backpack/store'
 import {
   compareVersions,
   type ModelCopy,
@@ -27,11 +26,12 @@ import {
   readModelCopy,
   writeModelCopy,
 } from '@backpack/store-client'
+import { Store } from '@backpack/store/internal'
 import { randomBytes, randomUUID } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import * as z from 'zod'
-import { dataFiles, importStore, keepClusterSecret } from '../directory/data-directory.js'
+import { dataFiles, keepClusterSecret } from '../directory/data-directory.js'
 import { recordOrigin } from '../directory/server-tree.js'
 import { refuse, requireOwner } from './operator-messages.js'
 import type { ServerIdentity } from './server-identity.js'
@@ -45,12 +45,12 @@ const schema = z.object({
 
 interface OpenStore {
   readonly directory: string
-  readonly store: StorePackage.Store
+  readonly store: Store
   readonly copy: UsableCopy
 }
 
 interface PlacedStore extends ShardStore {
-  readonly store: StorePackage.Store
+  readonly store: Store
   readonly isComplete: boolean
 }
 
@@ -219,8 +219,7 @@ function placeInShards({ nodes, incompleteStores }: UsableCopy, opened: readonly
 }
 
 /** The lock of a store that is opened for writing keeps `backpack serve` out. */
-async function openStopped(path: string, { readOnly }: { readOnly: boolean }): Promise<StorePackage.Store> {
-  const { Store } = await importStore()
+async function openStopped(path: string, { readOnly }: { readOnly: boolean }): Promise<Store> {
   using _progress = new Progress({ label: `opening ${path}`, enabled: true })
   try {
     return await Store.open({ path, readOnly })

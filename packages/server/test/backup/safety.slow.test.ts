@@ -1,6 +1,5 @@
 // Nothing damages the previous backup, and a restore never makes a partial server.
 import { ProcessLock } from '@backpack/system'
-import { backupInternals } from '@backpack/store'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { runHosted } from '@backpack/test-cluster/command-host'
 import {
@@ -19,6 +18,7 @@ import { describe, expect, onTestFinished, test } from 'vitest'
 import { hashesOf, readManifest } from '../../src/backup/manifest.js'
 import { sharedFixture } from '../../../coordinator/test/helpers/shared-fixture.js'
 import { damage, filesBelow, hashesBelow, Machine, serve, unmount, withFault } from './machine.js'
+import { directoryFiles } from '../../src/backup/volumes/directory-files.js'
 
 test('a backup that is killed at any step leaves a complete one, and the next run finishes', async () => {
   const machine = new Machine()
@@ -41,7 +41,7 @@ test('a backup that is killed at any step leaves a complete one, and the next ru
     rmSync(target, { recursive: true })
     cpSync(previous, target, { recursive: true })
     ;({ code } = await machine.run([], withFault({ KILL_AT_STEP: step })))
-    const wanted = [...hashesOf((await readManifest(backupInternals.directoryFiles(target)))?.contents)]
+    const wanted = [...hashesOf((await readManifest(directoryFiles(target)))?.contents)]
     expect(Object.values(hashesBelow(target))).toEqual(expect.arrayContaining(wanted))
     if (!seen.has(String(wanted)))
       expect(await machine.restoredObjects()).toEqual({ cat: seen.size === 0 ? 'old' : 'new', dog: 'dog' })

@@ -1,15 +1,13 @@
-import { bindSharedCommands } from '@backpack/command-line'
 import { expect, test } from 'vitest'
-import { sharedWork } from '../../src/cli/server-work.js'
+import { serverWork } from '../../src/cli/server-work.js'
+import { bindSharedCommands } from '../../src/cli/shared-commands/index.js'
 
-/** Only `backpack` declares these. */
-const serverOnly = ['erased', 'grow', 'disk add', 'disk list', 'disk remove', 'disk replace']
-
-test('every shared command has code, and all code has a command', () => {
-  const declared = ['compact', 'doctor', 'undelete']
+test('every shared command has code', () => {
+  const declared: string[] = []
   bindSharedCommands((command, name) => {
     declared.push(name)
     return { ...command, load: () => Promise.reject(new Error('not loaded')) }
   })
-  expect(Object.keys(sharedWork).sort()).toEqual([...declared, ...serverOnly].sort())
+  expect(declared).toContain('key create')
+  expect(Object.keys(serverWork)).toEqual(expect.arrayContaining(declared))
 })

@@ -3,7 +3,11 @@ import { type BufferedResponse, send } from '@backpack/test-cluster/http-request
 import { LocalCluster } from '@backpack/test-cluster/local-cluster'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { expect, test } from 'vitest'
-import { contentsOf, movingCluster, untilListed } from '../../../../server/test/admin/transfer/moving-cluster.js'
+import {
+  contentsOf,
+  movingCluster,
+  untilListed,
+} from '../../../../server/test/admin/transfer/moving-cluster.js'
 import { smallGateway } from '../gateway/small-gateway.js'
 import { formOf, formType } from '../s3/forms.js'
 import { smallS3 } from '../s3/small-s3.js'

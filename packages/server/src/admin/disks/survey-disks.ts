@@ -1,10 +1,10 @@
 // The disks and replicas of a running or stopped server, with their space.
 import type { ClusterSnapshot, ServerNode } from '@backpack/cluster-model'
 import { formatBytes, formatTable } from '@backpack/command-line'
+import { shareRoom } from '@backpack/coordinator/core'
+import { type Layout, type Place, placeOf } from '@backpack/coordinator/internal'
 import { statSync } from 'node:fs'
-import { shareRoom } from '../../../../coordinator/src/core/index.js'
 import { roomOf } from '../../disks/add-places.js'
-import { type Layout, type Place, placeOf } from '../../../../coordinator/src/disks/layout.js'
 import { whyAbsent } from '../../disks/local-stores.js'
 import { queryStats } from '../status/query-stats.js'
 

@@ -1,8 +1,8 @@
 // The checks of `backpack grow`, for `shard add` on a server. That command has always accepted these layouts, so they are warnings.
 import type { ClusterSnapshot } from '@backpack/cluster-model'
+import { findWeakenings, layoutOf, placeOf } from '@backpack/coordinator/internal'
 import { acceptWeakenings } from '../../disks/add-places.js'
 import { hasVolumes, warnOfSharedDevice } from '../../disks/check-places.js'
-import { findWeakenings, layoutOf, placeOf } from '../../../../coordinator/src/disks/layout.js'
 import { queryStats } from '../status/query-stats.js'
 
 export async function warnOfShard(

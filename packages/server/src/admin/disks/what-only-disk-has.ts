@@ -2,7 +2,7 @@
 import { type ClusterSnapshot, type ClusterTree, type ServerNode, type Shard } from '@backpack/cluster-model'
 import { countOf, formatLocalTime } from '@backpack/command-line'
 import { effectiveRetention } from '@backpack/protocol'
-import { placeOf } from '../../../../coordinator/src/disks/layout.js'
+import { placeOf } from '@backpack/coordinator/internal'
 import { readBacklog } from '../../backup/read-backlog.js'
 import { readStoreIdentity } from '../../directory/data-directory.js'
 import { readEpochRecord } from '../../takeover/server-identity.js'

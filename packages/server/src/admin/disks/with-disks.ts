@@ -9,21 +9,21 @@ import {
   type Shard,
 } from '@backpack/cluster-model'
 import { CliError, formatBytes, printJson, printLine, printNote, showName } from '@backpack/command-line'
+import {
+  copiesIn,
+  describeCopies,
+  diskNamer,
+  type Layout,
+  layoutOf,
+  placeOf,
+  takeoverHostsIn,
+} from '@backpack/coordinator/internal'
 import { realpathSync, existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import * as z from 'zod'
 import { dataFiles } from '../../directory/data-directory.js'
 import { parsePlace, type PlaceContext } from '../../disks/check-places.js'
-import { diskNamer } from '../../../../coordinator/src/disks/disk-names.js'
-import {
-  copiesIn,
-  describeCopies,
-  type Layout,
-  layoutOf,
-  placeOf,
-  takeoverHostsIn,
-} from '../../../../coordinator/src/disks/layout.js'
 import { requireOwner } from '../../takeover/operator-messages.js'
 import { readIdentity } from '../../takeover/server-identity.js'
 import { type ClusterArguments, clusterSecretOf, withWatch } from '../cluster-options.js'

@@ -2,8 +2,8 @@
 import { type ClusterSnapshot, isOneProcess, type ShardAccess, programFor } from '@backpack/cluster-model'
 import type { Finding } from '@backpack/command-line'
 import { anySignal } from '@backpack/system'
+import { unsignedUsersOf } from '@backpack/coordinator/internal'
 import { coordinatorUrls } from '../coordinator-urls.js'
-import { unsignedUsersOf } from '../../../../coordinator/src/settings/describe-access.js'
 
 const check = 'write access'
 const timeoutMs = 3_000

@@ -1,7 +1,7 @@
 // Whether a server is backed up, and with history. Pure.
 import { lateBackupOf } from '@backpack/cluster-model'
 import type { Finding } from '@backpack/command-line'
-import { alarmKinds } from '../../../../coordinator/src/core/index.js'
+import { alarmKinds } from '@backpack/coordinator/core'
 import type { ClusterStatus } from '../status/collect-status.js'
 import { describeBackup } from '../status/describe-figures.js'
 

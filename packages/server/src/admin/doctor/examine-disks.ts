@@ -1,12 +1,10 @@
 // Checks the disks of a server, for `backpack doctor`.
 import type { ClusterSnapshot } from '@backpack/cluster-model'
 import { type Finding, shellWord } from '@backpack/command-line'
+import { canUploadElsewhere } from '@backpack/coordinator/core'
+import { examineStore } from '@backpack/store/internal'
 import { resolve } from 'node:path'
-import { canUploadElsewhere } from '../../../../coordinator/src/core/index.js'
 import { localStoresIn, volumeBytesFor, whyAbsent } from '../../disks/local-stores.js'
-
-/** The checks of `backpack doctor` for a single store, which are in @backpack/store. */
-export type ExamineStore = (options: { path: string; volumeBytesMax: number }) => Promise<Finding[]>
 
 /** These have the same result for every store of a machine, as long as they pass. */
 const machineChecks = new Set(['open files', 'memory', 'clock'])
@@ -14,7 +12,7 @@ const machineChecks = new Set(['open files', 'memory', 'clock'])
 export async function examineDisks(
   directory: string,
   snapshot: ClusterSnapshot,
-  examineStore: ExamineStore,
+  reserveBytes: number | undefined,
 ): Promise<Finding[]> {
   const findings: Finding[] = []
   const shardOf = (id: string) =>
@@ -27,7 +25,8 @@ export async function examineDisks(
       findings.push({ check: 'disks', state: 'fail', says: `The disk ${path} ${absence}`, remedy })
       continue
     }
-    for (const finding of await examineStore({ path, volumeBytesMax: await volumeBytesFor(path) })) {
+    const volumeBytesMax = await volumeBytesFor(path)
+    for (const finding of await examineStore({ path, reserveBytes, volumeBytesMax })) {
       const { check, state, says } = finding
       if (state === 'ok' && machineChecks.has(check) && findings.some((each) => each.check === check))
         continue

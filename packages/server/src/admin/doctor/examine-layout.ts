@@ -1,8 +1,8 @@
 // Checks that every shard of a server is protected like the others, for `doctor`.
 import { type ClusterSnapshot, isOneProcess } from '@backpack/cluster-model'
 import type { Finding } from '@backpack/command-line'
+import { findWeaknesses, layoutOf } from '@backpack/coordinator/internal'
 import { warnOfSharedDevice } from '../../disks/check-places.js'
-import { findWeaknesses, layoutOf } from '../../../../coordinator/src/disks/layout.js'
 
 export function examineLayout(snapshot: ClusterSnapshot, directory: string): Finding[] {
   if (!isOneProcess(snapshot)) return []

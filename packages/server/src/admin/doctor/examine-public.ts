@@ -6,7 +6,7 @@ import {
   readPrivateUploads,
 } from '@backpack/cluster-model'
 import { type Finding, showName } from '@backpack/command-line'
-import { publicPartOf } from '../../../../coordinator/src/api/auth/public-reading.js'
+import { publicPartOf } from '@backpack/coordinator/internal'
 
 const check = 'public access'
 

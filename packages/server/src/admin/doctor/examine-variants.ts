@@ -1,8 +1,8 @@
 // Asks the running coordinators whether they restrict image variants, which is their own configuration and not that of the cluster.
 import type { ClusterSnapshot } from '@backpack/cluster-model'
 import type { Finding } from '@backpack/command-line'
+import { allowListWarning } from '@backpack/coordinator/internal'
 import * as z from 'zod'
-import { allowListWarning } from '../../../../coordinator/src/api/images/allow-list-warning.js'
 import { coordinatorUrls } from '../coordinator-urls.js'
 import { requestJson } from '../request-json.js'
 

@@ -2,7 +2,7 @@
 import { confirmEdits, processActor, recoverBucket, type RemovedBucket } from '@backpack/cluster-model'
 import { CliError, formatLocalTime, printNote } from '@backpack/command-line'
 import { isNamespaceFor } from '@backpack/protocol'
-import type { Core } from '../../../../coordinator/src/core/index.js'
+import type { Core } from '@backpack/coordinator/core'
 import type { CoreArguments } from '../with-core.js'
 import { commandText } from './command-text.js'
 

@@ -1,6 +1,6 @@
 // The plan and the result of a rewind, as text. Pure, except for the time zone.
 import { countOf, formatBytes, formatCount, formatLocalTime, showName } from '@backpack/command-line'
-import type { RewindReport } from '../../../../coordinator/src/core/index.js'
+import type { RewindReport } from '@backpack/coordinator/core'
 
 const namesMax = 3
 

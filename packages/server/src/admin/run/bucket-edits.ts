@@ -18,15 +18,21 @@ import {
 import { CliError, parseArguments, pathArgument, usageError } from '@backpack/command-line'
 import { isNamespaceFor, Secret } from '@backpack/protocol'
 import { HttpNodeClient, queryStoreFeatures } from '@backpack/store-client'
+import {
+  acceptSchema,
+  acceptSettings,
+  corsSchema,
+  corsSettings,
+  prefixesArgument,
+  variantsSchema,
+  variantsSettings,
+  variantsWarnings,
+} from '@backpack/coordinator/internal'
 import { randomUUID } from 'node:crypto'
 import * as z from 'zod'
 import { clusterSecretOf } from '../cluster-options.js'
 import { readToken } from '../read-input.js'
 import { editShape, runEdits } from '../run-edit.js'
-import { acceptSchema, acceptSettings } from '../../../../coordinator/src/settings/accepted-images.js'
-import { corsSchema, corsSettings } from '../../../../coordinator/src/settings/cors-origins.js'
-import { prefixesArgument } from '../../../../coordinator/src/settings/public-prefixes.js'
-import { variantsSchema, variantsSettings, variantsWarnings } from '../../../../coordinator/src/settings/public-variants.js'
 import { describeUnused, surveyNamespaces } from '../../start/survey-namespaces.js'
 
 const anybody = '*'

@@ -12,8 +12,8 @@ import {
   printNote,
   showName,
 } from '@backpack/command-line'
+import type { Core, OrphanedUpload } from '@backpack/coordinator/core'
 import * as z from 'zod'
-import type { Core, OrphanedUpload } from '../../../../coordinator/src/core/index.js'
 import { coreShape, withCore } from '../with-core.js'
 
 const schema = z.object({ name: z.string(), delete: z.boolean(), json: z.boolean(), ...coreShape })

@@ -27,17 +27,17 @@ import {
   showName,
   formatTime,
 } from '@backpack/command-line'
-import { requestCounts, usageOf } from '../../../../coordinator/src/core/index.js'
-import { clusterSecretOf, clusterShape, withCluster } from '../cluster-options.js'
+import { requestCounts, usageOf } from '@backpack/coordinator/core'
 import {
   accessWord,
   adminWord,
   describeAdmins,
   describeUsers,
   exposureOf,
-  userRows,
   keysOf,
-} from '../../../../coordinator/src/settings/describe-access.js'
+  userRows,
+} from '@backpack/coordinator/internal'
+import { clusterSecretOf, clusterShape, withCluster } from '../cluster-options.js'
 import { renderLifecycle } from '../render-lifecycle.js'
 import { placeOfFault, repeatedKeys } from '../json-problems.js'
 import { nameOfInput, readInput } from '../read-input.js'

@@ -8,8 +8,8 @@ import {
   printNote,
   showName,
 } from '@backpack/command-line'
+import type { Core } from '@backpack/coordinator/core'
 import * as z from 'zod'
-import type { Core } from '../../../../coordinator/src/core/index.js'
 import { checkBuckets, damageAdvice, isSound, renderCheck } from '../repair/check-buckets.js'
 import { coreShape, withCore } from '../with-core.js'
 

@@ -8,10 +8,10 @@ import {
   printLine,
   showName,
 } from '@backpack/command-line'
+import { layoutOf } from '@backpack/coordinator/internal'
 import * as z from 'zod'
 import { applyPlaces, type PlaceRequest, planPlaces } from '../../disks/add-places.js'
 import { parsePlace } from '../../disks/check-places.js'
-import { layoutOf } from '../../../../coordinator/src/disks/layout.js'
 import { clusterShape } from '../cluster-options.js'
 import { renderDisks, spaceIn, surveyDisks } from '../disks/survey-disks.js'
 import {

@@ -10,11 +10,17 @@ import {
   type Shard,
 } from '@backpack/cluster-model'
 import { CliError, parseArguments, pathArgument, shellWord } from '@backpack/command-line'
+import {
+  diskNamer,
+  findWeakenings,
+  layoutOf,
+  type Place,
+  placeOf,
+  withShard,
+} from '@backpack/coordinator/internal'
 import * as z from 'zod'
 import { acceptWeakenings, applyPlaces, planPlaces } from '../../disks/add-places.js'
 import { parsePlace } from '../../disks/check-places.js'
-import { diskNamer } from '../../../../coordinator/src/disks/disk-names.js'
-import { findWeakenings, layoutOf, type Place, placeOf, withShard } from '../../../../coordinator/src/disks/layout.js'
 import { isAvailable, surveyDisks } from '../disks/survey-disks.js'
 import { describeLack, warnOfTrash } from '../disks/what-only-disk-has.js'
 import {

@@ -8,13 +8,15 @@ import {
   printJson,
   readRedisAccess,
   redisAccessArguments,
+  sizeArgument,
 } from '@backpack/command-line'
+import { examineSecret } from '@backpack/coordinator/internal'
 import { dirname } from 'node:path'
 import * as z from 'zod'
 import { clusterSecretOf, clusterShape, describeAddress, storeNamer, withWatch } from '../cluster-options.js'
 import { examineAccess } from '../doctor/examine-access.js'
 import { examineBackups } from '../doctor/examine-backups.js'
-import { examineDisks, type ExamineStore } from '../doctor/examine-disks.js'
+import { examineDisks } from '../doctor/examine-disks.js'
 import { examineLayout } from '../doctor/examine-layout.js'
 import { examinePublic } from '../doctor/examine-public.js'
 import { examineRetention } from '../doctor/examine-retention.js'
@@ -24,19 +26,20 @@ import { judgeCondition, judgeStopped } from '../doctor/judge-condition.js'
 import { LazyQueue } from '../queue-access.js'
 import { collectStatus } from '../status/collect-status.js'
 import { stoppedDirectoryOf } from '../stopped-server.js'
+import { examineQueue, examineZooKeeper } from '../doctor/examine-services.js'
 
 const schema = z.object({
   json: z.boolean(),
-  /** These two come from `backpack doctor`, whose JSON repeats its argument. */
+  /** Only `backpack doctor` has these two. Its JSON repeats the directory. */
   directory: z.string().optional(),
-  examineStore: z.custom<ExamineStore>().optional(),
+  reserveBytes: sizeArgument.optional(),
   clusterSecretFile: z.string().optional(),
   ...clusterShape,
   ...redisAccessArguments,
 })
 
 export async function runDoctor(given: unknown, signal: AbortSignal): Promise<number> {
-  const { json, directory, examineStore, ...args } = parseArguments(schema, given)
+  const { json, directory, reserveBytes, ...args } = parseArguments(schema, given)
   const secret = await clusterSecretOf(args)
   const access = await readRedisAccess(args)
   return withWatch(args, async (watch, tree, address) => {
@@ -44,11 +47,6 @@ export async function runDoctor(given: unknown, signal: AbortSignal): Promise<nu
     const lazyQueue = new LazyQueue(watch, args)
     try {
       const { servers, queue } = watch.snapshot
-      // Loaded only here, because the clients take a while to load.
-      const [{ examineSecret }, { examineQueue, examineZooKeeper }] = await Promise.all([
-        import('../../../../coordinator/src/settings/examine-secret.js'),
-        import('../doctor/examine-services.js'),
-      ])
       const program = args.program ?? 'backpack-cluster'
       // For `backpack-cluster`, which monitoring scripts call, a stopped server is a failure.
       const stopped = program === 'backpack' ? stoppedDirectoryOf(address, watch.snapshot) : undefined
@@ -61,8 +59,8 @@ export async function runDoctor(given: unknown, signal: AbortSignal): Promise<nu
             ...examineBackups(status),
             ...('file' in address ? examineLayout(watch.snapshot, dirname(address.file)) : []),
           ]),
-          examineStore && 'file' in address
-            ? examineDisks(dirname(address.file), watch.snapshot, examineStore)
+          program === 'backpack' && 'file' in address
+            ? examineDisks(dirname(address.file), watch.snapshot, reserveBytes)
             : [],
           examineAccess(watch.snapshot, signal),
           examinePublic(watch.snapshot, tree),

@@ -1,16 +1,13 @@
-// `backpack erased` for a server. This finds its disks, and the store's package reads them.
+// `backpack erased` for a server. This finds its disks, which are then searched like single stores.
 import { parseArguments } from '@backpack/command-line'
+import { placeOf } from '@backpack/coordinator/internal'
+import { searchErased } from '@backpack/store/internal'
 import * as z from 'zod'
-import { placeOf } from '../../../../coordinator/src/disks/layout.js'
 import { whyAbsent } from '../../disks/local-stores.js'
 import { clusterShape } from '../cluster-options.js'
 import { withDisks } from '../disks/with-disks.js'
 
-type ExamineDisks = (
-  places: Record<'directories' | 'unread' | 'namespaces' | 'shards', readonly string[]>,
-) => Promise<number>
-
-const schema = z.object({ examineDisks: z.custom<ExamineDisks>(), ...clusterShape })
+const schema = z.object(clusterShape)
 
 export function runErased(given: unknown, signal: AbortSignal): Promise<number> {
   const args = parseArguments(schema, given)
@@ -25,6 +22,7 @@ export function runErased(given: unknown, signal: AbortSignal): Promise<number> 
       else unread.push(place)
     }
     const namespaces = [...snapshot.buckets.values()].map(({ namespace }) => namespace)
-    return args.examineDisks({ directories, unread, namespaces, shards: [...snapshot.shards.keys()] })
+    const shards = [...snapshot.shards.keys()]
+    return searchErased(given, { directories, unread, namespaces, shards }, signal)
   })
 }

@@ -9,9 +9,9 @@ import {
   showName,
   usageError,
 } from '@backpack/command-line'
+import { describeKeys, type Grant } from '@backpack/coordinator/internal'
 import * as z from 'zod'
 import { clusterShape, withCluster } from '../cluster-options.js'
-import { describeKeys, type Grant } from '../../../../coordinator/src/settings/describe-keys.js'
 import { editShape, printReport, runEdits, withConfirmation } from '../run-edit.js'
 
 const nameSchema = z.object({ name: z.string(), ...editShape })

@@ -8,7 +8,7 @@ import {
   printNote,
   showName,
 } from '@backpack/command-line'
-import type { Core } from '../../../../coordinator/src/core/index.js'
+import type { Core } from '@backpack/coordinator/core'
 import { storeNamer, withCluster } from '../cluster-options.js'
 import { checkBuckets, damageAdvice, isSound, renderCheck } from '../repair/check-buckets.js'
 import { requireLeader } from '../repair/find-leader.js'

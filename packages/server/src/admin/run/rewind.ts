@@ -15,11 +15,11 @@ import {
   usageError,
 } from '@backpack/command-line'
 import { codeOf, detailOf } from '@backpack/protocol'
+import type { Core, RewindOptions, RewindReport } from '@backpack/coordinator/core'
+import { auditedRewind } from '@backpack/coordinator/internal'
 import * as z from 'zod'
-import type { Core, RewindOptions, RewindReport } from '../../../../coordinator/src/core/index.js'
 import { type OpenSavedBucket, withSavedBucket } from '../../backup/names/saved-bucket.js'
 import { targetShape, targetWords, withTarget } from '../../backup/open-target.js'
-import { auditedRewind } from '../../../../coordinator/src/settings/audited-rewind.js'
 import { commandText, describeNamesakes, folderText } from '../history/command-text.js'
 import { findBucket, folderArgument, type FoundBucket } from '../history/find-bucket.js'
 import { describeGranting, describeRecovery, planRecovery, recover } from '../history/recover-bucket.js'

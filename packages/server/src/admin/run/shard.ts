@@ -19,10 +19,10 @@ import {
   printJson,
   printLine,
 } from '@backpack/command-line'
+import { accessWord } from '@backpack/coordinator/internal'
 import { dirname } from 'node:path'
 import * as z from 'zod'
 import { clusterAddress, clusterShape, withCluster } from '../cluster-options.js'
-import { accessWord } from '../../../../coordinator/src/settings/describe-access.js'
 import { editShape, runEdits } from '../run-edit.js'
 
 const addSchema = z.object({

@@ -15,12 +15,11 @@ import {
   urlArgument,
   usageError,
 } from '@backpack/command-line'
-import { type LinkRequest, signLink } from '../../../../coordinator/src/client/sign-link.js'
 import { bucketNameRule, isBucketName, type Secret } from '@backpack/protocol'
+import { type LinkRequest, signLink, variantArgument } from '@backpack/coordinator/internal'
 import * as z from 'zod'
 import { type ClusterArguments, clusterShape, withCluster } from '../cluster-options.js'
 import { readToken } from '../read-input.js'
-import { variantArgument } from '../../../../coordinator/src/settings/variant-argument.js'
 
 const secondsOf: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3600, d: 86_400 }
 const expiresDaysMax = 3650

@@ -10,8 +10,8 @@ import {
   printLine,
   printNote,
 } from '@backpack/command-line'
+import type { Core, NodeTrash } from '@backpack/coordinator/core'
 import * as z from 'zod'
-import type { Core, NodeTrash } from '../../../../coordinator/src/core/index.js'
 import { findBucket, folderArgument } from '../history/find-bucket.js'
 import { coreShape, withCore } from '../with-core.js'
 

@@ -10,8 +10,8 @@ import {
   showName,
   toJson,
 } from '@backpack/command-line'
+import type { TrashEntry } from '@backpack/coordinator/core'
 import * as z from 'zod'
-import type { TrashEntry } from '../../../../coordinator/src/core/index.js'
 import { commandText, describeNamesakes, folderText } from '../history/command-text.js'
 import { findBucket, folderArgument } from '../history/find-bucket.js'
 import { coreShape, withCore } from '../with-core.js'

@@ -13,8 +13,9 @@ import {
   usageError,
 } from '@backpack/command-line'
 import { detailOf, messageOf, pathOfName, versionPattern } from '@backpack/protocol'
+import { parseBucketAddress } from '@backpack/coordinator/core'
+import { listOf, photoAt, undelete } from '@backpack/coordinator/internal'
 import * as z from 'zod'
-import { parseBucketAddress } from '../../../../coordinator/src/core/index.js'
 import {
   type ListedPhoto,
   listedSchema,
@@ -104,7 +105,6 @@ async function inStoppedServer(
   args: ClusterArguments,
   signal: AbortSignal,
 ): Promise<UndeleteTarget | undefined> {
-  const { listOf, photoAt, undelete } = await import('../../../../coordinator/src/api/plain/serve-undelete.js')
   const server = await openIfStopped(args, { signal })
   if (server === undefined) return undefined
   const requested = () => photoAt(server.core, pathOfName(photo))

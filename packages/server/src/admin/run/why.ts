@@ -11,8 +11,8 @@ import {
   urlArgument,
 } from '@backpack/command-line'
 import { namespaceOf } from '@backpack/protocol'
+import { parseBucketAddress } from '@backpack/coordinator/core'
 import * as z from 'zod'
-import { parseBucketAddress } from '../../../../coordinator/src/core/index.js'
 import { clusterSecretOf, clusterShape, withCluster } from '../cluster-options.js'
 import { requireCoordinators } from '../coordinator-urls.js'
 import { queryCoordinators, type CoordinatorResponse } from '../why/query-coordinators.js'

@@ -8,7 +8,7 @@ import {
   treePaths,
 } from '@backpack/cluster-model'
 import { isClusterError, mayBeEmptiedAtMs } from '@backpack/protocol'
-import { completeSinceOfShards } from '../../../../coordinator/src/core/index.js'
+import { completeSinceOfShards } from '@backpack/coordinator/core'
 import type { StoreReport } from './query-stats.js'
 
 export interface HistoryStatus {

@@ -1,7 +1,7 @@
 // Compares the retention setting with what the stores report, for `status`, `doctor` and `retention`. Pure.
 import type { ClusterSnapshot } from '@backpack/cluster-model'
 import { describeRetention, effectiveRetention, type RetentionPeriods } from '@backpack/protocol'
-import type { NodeFigures } from '../../../../coordinator/src/core/index.js'
+import type { NodeFigures } from '@backpack/coordinator/core'
 
 /** Null: there is no such period. */
 export interface ShownPeriods {

@@ -8,8 +8,8 @@ import {
   type QueueFigures,
   readBackupRecords,
 } from '@backpack/cluster-model'
-import { type ShownRepair, countByTarget } from '../../../../coordinator/src/core/index.js'
-import type { Forecast } from '../../../../coordinator/src/disks/growth.js'
+import { countByTarget, type ShownRepair } from '@backpack/coordinator/core'
+import type { Forecast } from '@backpack/coordinator/internal'
 import { coordinatorUrls } from '../coordinator-urls.js'
 import type { QueueAccess } from '../queue-access.js'
 import type { HistoryStatus } from './collect-history.js'

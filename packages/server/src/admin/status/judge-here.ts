@@ -10,7 +10,7 @@ import {
   treePaths,
   WatchedFolder,
 } from '@backpack/cluster-model'
-import { type NodeFacts, judgeCluster, coordinatorLimits, type NodeFigures } from '../../../../coordinator/src/core/index.js'
+import { coordinatorLimits, judgeCluster, type NodeFacts, type NodeFigures } from '@backpack/coordinator/core'
 import type { ShownCondition } from './query-condition.js'
 import type { NodeState } from './query-nodes.js'
 

@@ -1,8 +1,8 @@
 // Queries the coordinators for the cluster's problems, so that `status` reports the same as they do.
 import type { ClusterSnapshot } from '@backpack/cluster-model'
 import { anySignal } from '@backpack/system'
+import { severities, type ShownRepair } from '@backpack/coordinator/core'
 import * as z from 'zod'
-import { severities, type ShownRepair } from '../../../../coordinator/src/core/index.js'
 import { coordinatorUrls } from '../coordinator-urls.js'
 import { type JsonRequest, requestJson } from '../request-json.js'
 

@@ -1,7 +1,7 @@
 // Reads the statistics of the stores, which need no secret.
 import { HttpNodeClient, type StoreNode } from '@backpack/store-client'
 import { anySignal } from '@backpack/system'
-import { coordinatorLimits, figuresOf, type NodeFigures } from '../../../../coordinator/src/core/index.js'
+import { coordinatorLimits, figuresOf, type NodeFigures } from '@backpack/coordinator/core'
 
 export interface StoreReport {
   readonly figures: NodeFigures

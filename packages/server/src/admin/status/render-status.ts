@@ -9,7 +9,7 @@ import {
   shellWord,
   showName,
 } from '@backpack/command-line'
-import { describeVersion } from '../../../../coordinator/src/package-version.js'
+import { describeVersion } from '@backpack/coordinator/internal'
 import type { ShownAlarm } from './query-condition.js'
 import { renderRetention } from './collect-retention.js'
 import type { ClusterStatus, ServerStatus, ShardStatus } from './collect-status.js'

@@ -17,8 +17,8 @@ import {
   type TargetBlob,
   type TargetPut,
 } from '@backpack/transfer'
+import { type CoreBucket, type ListedPhoto, s3ModifiedAtMs } from '@backpack/coordinator/core'
 import { Readable } from 'node:stream'
-import { type CoreBucket, type ListedPhoto, s3ModifiedAtMs } from '../../../../coordinator/src/core/index.js'
 import { storableMetadata } from './storable-metadata.js'
 
 type Codes = ReadonlySet<string | undefined>

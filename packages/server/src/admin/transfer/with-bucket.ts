@@ -8,9 +8,9 @@ import {
   showName,
   wholeNumberArgument,
 } from '@backpack/command-line'
+import type { Core } from '@backpack/coordinator/core'
 import { setMaxListeners } from 'node:events'
 import * as z from 'zod'
-import type { Core } from '../../../../coordinator/src/core/index.js'
 import { coreShape, withCore } from '../with-core.js'
 import { BucketPhotos } from './bucket-photos.js'
 import { otherSideShape } from './other-side.js'

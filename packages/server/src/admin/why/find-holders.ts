@@ -3,8 +3,8 @@ import { type ServerNode, type Shard } from '@backpack/cluster-model'
 import { HttpNodeClient, type NodeClient } from '@backpack/store-client'
 import { pathOfName, type Secret } from '@backpack/protocol'
 import { anySignal } from '@backpack/system'
+import { orderNodes } from '@backpack/coordinator/core'
 import { pMapKeyed } from 'p-map'
-import { orderNodes } from '../../../../coordinator/src/core/index.js'
 
 const timeoutMs = 2_000
 const concurrencyMax = 32

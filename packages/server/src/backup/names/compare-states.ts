@@ -1,10 +1,10 @@
 // Compares two states of a backup by their name indexes. A deletion leaves a tombstone, so an object that is merely absent from the later
 // state, or has an older version there, has vanished: the server has lost it.
 import { namespaceInName, photoNamespacesPrefix } from '@backpack/protocol'
-import type { SegmentFiles } from '../backup-internals.js'
 import { type BackupContents, bucketsOf, segmentsOf, type Vanished } from '../manifest.js'
 import { encodeIndexFile, type IndexedNeedle, type IndexFile } from './index-file.js'
 import type { NameIndex } from './name-index.js'
+import type { SegmentFiles } from '../volumes/segment-files.js'
 
 const needlesPerFileMax = 50_000
 const bucketsMax = 20

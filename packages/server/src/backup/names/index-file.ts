@@ -4,8 +4,10 @@ import { compareCodePoints } from '@backpack/protocol'
 import { buffer } from 'node:stream/consumers'
 import { gunzipSync, gzipSync } from 'node:zlib'
 import * as z from 'zod'
-import { refuse, type SegmentFiles, type SegmentNeedle } from '../backup-internals.js'
+import { refuse } from '../problems.js'
 import type { BackupContents } from '../manifest.js'
+import type { SegmentFiles } from '../volumes/segment-files.js'
+import type { SegmentNeedle } from '../volumes/source-volume.js'
 
 const format = 1
 const blockNeedles = 256

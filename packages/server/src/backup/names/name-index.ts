@@ -1,6 +1,5 @@
 // The name index of a backup. It is derived from the segments, so whatever is missing or damaged in it can be rebuilt from them.
 import { compareCodePoints } from '@backpack/protocol'
-import type { BackupInternals, SegmentFiles, SegmentNeedle } from '../backup-internals.js'
 import { type BackupContents, segmentsOf, volumesOf } from '../manifest.js'
 import {
   DamagedIndex,
@@ -11,6 +10,9 @@ import {
   readIndexBlocks,
   readIndexHeader,
 } from './index-file.js'
+import type { SegmentFiles } from '../volumes/segment-files.js'
+import type { SegmentNeedle } from '../volumes/source-volume.js'
+import { needlesInSegment } from '../volumes/needles-in-segment.js'
 
 /** About this much text makes a file, and is in memory until then. */
 const fileBytes = 12 * 1024 * 1024
@@ -36,17 +38,15 @@ interface Cursor {
 
 export class NameIndex {
   readonly #segments: SegmentFiles
-  readonly #internals: BackupInternals
   readonly #headers = new Map<string, IndexHeader>()
   readonly #written: IndexFile[] = []
   #pending = { segments: new Set<string>(), needles: [] as IndexedNeedle[], bytes: 0 }
   readonly #onScan: (() => void) | undefined
 
   /** `onScan` is called before each segment that cover() has to read. */
-  constructor(segments: SegmentFiles, internals: BackupInternals, onScan?: () => void) {
+  constructor(segments: SegmentFiles, onScan?: () => void) {
     this.#onScan = onScan
     this.#segments = segments
-    this.#internals = internals
   }
 
   /** Takes all needles of a segment. */
@@ -95,7 +95,7 @@ export class NameIndex {
       for (const [at, { sha256 }] of volume.segments.entries()) {
         if (!uncovered.delete(sha256)) continue
         this.#onScan?.()
-        await this.add(sha256, await this.#internals.needlesInSegment(this.#segments, volume, at))
+        await this.add(sha256, await needlesInSegment(this.#segments, volume, at))
       }
     }
     await this.#flush()

@@ -1,14 +1,16 @@
 // A bucket in a backup, as a rewind reads it.
 import { formatLocalTime } from '@backpack/command-line'
 import { crc32, formatChecksum, headersInLines, namespaceOf } from '@backpack/protocol'
+import { gone, type SavedBucket, type SavedVersion } from '@backpack/coordinator/core'
 import { buffer } from 'node:stream/consumers'
-import { gone, type SavedBucket, type SavedVersion } from '../../../../coordinator/src/core/index.js'
-import { type BackupFiles, refuse, type SegmentFiles } from '../backup-internals.js'
+import { refuse } from '../problems.js'
 import { byTime, pickGeneration, readGenerations } from '../generations.js'
 import { type BackupContents, bucketsOf, volumesOf } from '../manifest.js'
 import type { Target } from '../open-target.js'
 import type { IndexedNeedle, IndexFile } from './index-file.js'
 import { NameIndex } from './name-index.js'
+import type { BackupFiles } from '../volumes/backup-files.js'
+import { SegmentFiles } from '../volumes/segment-files.js'
 
 const bufferedBytesMax = 1024 * 1024
 
@@ -50,8 +52,8 @@ export async function withSavedBucket<Result>(
   )
   const states = [before, ...later, ...held]
   const namespace = namespaceIn(states, wanted)
-  const segments = new target.internals.SegmentFiles(writingToMemory(target.files), { signal })
-  const index = new NameIndex(segments, target.internals, wanted.onScan)
+  const segments = new SegmentFiles(writingToMemory(target.files), { signal })
+  const index = new NameIndex(segments, wanted.onScan)
   const places = new Map(
     states.flatMap(({ shards }) =>
       shards.flatMap((shard) =>

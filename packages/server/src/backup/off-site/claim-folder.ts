@@ -4,8 +4,9 @@ import { CliError } from '@backpack/command-line'
 import { anySignal, bootId, pidNamespace, startTicks } from '@backpack/system'
 import { hash, randomBytes } from 'node:crypto'
 import { hostname } from 'node:os'
-import { type Claim, refuse } from '../backup-internals.js'
+import { refuse } from '../problems.js'
 import type { OffSitePlace } from './encrypted-files.js'
+import type { Claim } from '../claim-directory.js'
 
 export const lockFolder = 'locks/'
 const renewEveryMs = 60_000

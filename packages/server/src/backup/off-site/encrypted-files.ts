@@ -2,7 +2,6 @@
 import { codeOf, detailOf } from '@backpack/protocol'
 import { hasCode, type S3Photos, TransferError } from '@backpack/transfer'
 import { createHash } from 'node:crypto'
-import type { BackupFiles } from '../backup-internals.js'
 import {
   type BackupKey,
   ByteReader,
@@ -14,6 +13,7 @@ import {
   offsetOfChunk,
   plainSizeOf,
 } from './encryption.js'
+import type { BackupFiles } from '../volumes/backup-files.js'
 
 /** How services refuse an upload for lack of space, apart from status 507. */
 const quotaCodes = /Quota|StorageFull|^InsufficientStorage$|^cap_exceeded$/i

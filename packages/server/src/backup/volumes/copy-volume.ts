@@ -1,7 +1,6 @@
 // Brings the backup of one volume up to a snapshot. It writes only the segments that are new or changed, and never replaces an intact
 // segment with a damaged one.
-import { StoreError } from '../../../../store/src/errors.js'
-import { superblockBytes } from '../../../../store/src/engine/volume/superblock.js'
+import { StoreError, superblockBytes } from '@backpack/store/internal'
 import type { Segment, SegmentFiles } from './segment-files.js'
 import {
   inspect,

@@ -1,11 +1,17 @@
 // The files of a backup in a directory.
 import { crc32 } from '@backpack/protocol'
 import { makeDirectory, privateDirectoryMode } from '@backpack/system'
+import {
+  type DiskFile,
+  type DiskFiles,
+  nodeDiskFiles,
+  readAt,
+  readFully,
+  StoreError,
+  writeFully,
+} from '@backpack/store/internal'
 import { existsSync, readdirSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { type DiskFile, type DiskFiles, nodeDiskFiles } from '../../../../store/src/engine/disk/disk-files.js'
-import { readAt, readFully, writeFully } from '../../../../store/src/engine/disk/whole-io.js'
-import { StoreError } from '../../../../store/src/errors.js'
 import type { BackupFiles, FileContent, FileSlice } from './backup-files.js'
 
 const chunkBytes = 1024 * 1024

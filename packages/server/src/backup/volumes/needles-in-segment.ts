@@ -1,4 +1,4 @@
-import { decodeSuperblock, superblockBytes } from '../../../../store/src/engine/volume/superblock.js'
+import { decodeSuperblock, superblockBytes } from '@backpack/store/internal'
 import {
   type ReadSegment,
   type Segment,

@@ -1,14 +1,20 @@
 // Creates a new store from volumes in a backup. It has a new identity and no epoch history, so it serves everything at once.
 import { privateDirectoryMode, silentLog, makeDirectory } from '@backpack/system'
+import {
+  decodeSuperblock,
+  encodeSuperblock,
+  HistoryBounds,
+  nodeDiskFiles as files,
+  type OwnHistory,
+  readIdentity,
+  rebuildIndex,
+  StoreError,
+  superblockBytes,
+  volumeFileName,
+  volumesDirectory,
+  writeFully,
+} from '@backpack/store/internal'
 import { join } from 'node:path'
-import { nodeDiskFiles as files } from '../../../../store/src/engine/disk/disk-files.js'
-import { writeFully } from '../../../../store/src/engine/disk/whole-io.js'
-import { StoreError } from '../../../../store/src/errors.js'
-import { readIdentity, volumesDirectory } from '../../../../store/src/engine/recovery/open-directory.js'
-import { rebuildIndex } from '../../../../store/src/engine/recovery/rebuild-index.js'
-import { decodeSuperblock, encodeSuperblock, superblockBytes } from '../../../../store/src/engine/volume/superblock.js'
-import { volumeFileName } from '../../../../store/src/engine/volume/volume-file.js'
-import { HistoryBounds, type OwnHistory } from '../../../../store/src/replication/history-bounds.js'
 import type { VolumeBackup, SegmentFiles } from './segment-files.js'
 
 export interface RestoreStoreOptions {

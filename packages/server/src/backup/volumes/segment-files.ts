@@ -1,9 +1,8 @@
 // The segment files of a backup. Each is named after the SHA-256 of its bytes, so writing one never changes what a manifest refers to.
 import { crc32 } from '@backpack/protocol'
 import { ReusedBuffers, Throttle } from '@backpack/system'
+import { type DiskFile, readAt, readFully } from '@backpack/store/internal'
 import { createHash, hash } from 'node:crypto'
-import type { DiskFile } from '../../../../store/src/engine/disk/disk-files.js'
-import { readAt, readFully } from '../../../../store/src/engine/disk/whole-io.js'
 import type { BackupFiles, FileContent } from './backup-files.js'
 
 const chunkBytes = 1024 * 1024

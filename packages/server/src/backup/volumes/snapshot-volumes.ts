@@ -1,11 +1,9 @@
 // Finds the sizes that the volumes of several stores had at one instant, without stopping their writers. A copy up to these sizes is
 // what a power cut would have left: it never has a multipart object without its parts.
+import { StoreError, volumeFileName, volumesDirectory } from '@backpack/store/internal'
 import { existsSync, readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
-import { StoreError } from '../../../../store/src/errors.js'
-import { volumesDirectory } from '../../../../store/src/engine/recovery/open-directory.js'
-import { volumeFileName } from '../../../../store/src/engine/volume/volume-file.js'
 
 const attemptsMax = 1_000
 /** File times are coarse: a file modified more recently than this could be modified again and keep its time. */

@@ -1,13 +1,20 @@
 // A volume that is being backed up, opened for reading while its store may append to it, erase in it or remove it.
 import { crc32, formatVersion } from '@backpack/protocol'
+import {
+  type DiskFile,
+  type DiskFiles,
+  indexFileName,
+  type IndexSurvey,
+  isErased,
+  needleKinds,
+  readSeal,
+  type ScannedRegion,
+  scanVolume,
+  sealFileName,
+  surveyIndex,
+  VolumeFile,
+} from '@backpack/store/internal'
 import { dirname, join } from 'node:path'
-import type { DiskFile, DiskFiles } from '../../../../store/src/engine/disk/disk-files.js'
-import { readSeal } from '../../../../store/src/engine/recovery/recover-volume.js'
-import { isErased } from '../../../../store/src/engine/volume/index-format.js'
-import { type IndexSurvey, surveyIndex } from '../../../../store/src/engine/volume/index-log-reader.js'
-import { needleKinds } from '../../../../store/src/engine/volume/needle-format.js'
-import { type ScannedRegion, scanVolume } from '../../../../store/src/engine/volume/scan-volume.js'
-import { indexFileName, sealFileName, VolumeFile } from '../../../../store/src/engine/volume/volume-file.js'
 import type { ReadSegment } from './segment-files.js'
 import type { VolumeSnapshot } from './snapshot-volumes.js'
 

@@ -1,9 +1,14 @@
 // Copies the volumes of one store into a backup. It takes no lock and no hold, and writes nothing to the store. Compaction and erasure
 // may therefore destroy needles of the snapshot before they are read. What replaced them is in any later snapshot, so the caller repeats
 // copy() until one pass has met neither.
-import { type DiskFiles, nodeDiskFiles } from '../../../../store/src/engine/disk/disk-files.js'
-import { StoreError } from '../../../../store/src/errors.js'
-import { decodeSuperblock, encodeSuperblock, superblockBytes } from '../../../../store/src/engine/volume/superblock.js'
+import {
+  decodeSuperblock,
+  type DiskFiles,
+  encodeSuperblock,
+  nodeDiskFiles,
+  StoreError,
+  superblockBytes,
+} from '@backpack/store/internal'
 import { type Segment, segmentBytesOf, type VolumeBackup, type SegmentFiles } from './segment-files.js'
 import { copyVolume, type OnNeedles, type SourceProblem } from './copy-volume.js'
 import type { VolumeSnapshot } from './snapshot-volumes.js'

@@ -1,6 +1,6 @@
 // The commands that only look at a cluster: doctor, stats and why.
 import { type Command, jsonOption, redisAccessOptions, clusterSecretOption } from '@backpack/command-line'
-import { loadSharedWork } from '../server-work.js'
+import { serverWork } from '../server-work.js'
 
 export const doctorCommand: Command = {
   usage: 'doctor',
@@ -15,7 +15,7 @@ export const doctorCommand: Command = {
   ],
   epilogue:
     'Exit code 0: no check failed, although there may be warnings. Exit code 1: a check failed.\nThis command changes nothing. To see current activity, use status.',
-  load: () => loadSharedWork('doctor'),
+  load: serverWork.doctor,
 }
 
 export const statsCommand: Command = {

@@ -7,7 +7,7 @@ import {
   jsonOption,
   redisAccessOptions,
 } from '@backpack/command-line'
-import { loadSharedWork } from '../server-work.js'
+import { serverWork } from '../server-work.js'
 
 export const compactCommand: Command = {
   usage: 'compact',
@@ -20,7 +20,7 @@ export const compactCommand: Command = {
   ],
   epilogue:
     'Exit code 1: damage was found, a volume was skipped for lack of disk space, or a store is unreachable.',
-  load: () => loadSharedWork('compact'),
+  load: serverWork.compact,
 }
 
 export const checkCommand: Command = {
@@ -80,7 +80,7 @@ export const undeleteCommand: Command = {
     '',
     'Exit code 1: there is nothing to restore, or some nodes are unreachable.',
   ].join('\n'),
-  load: () => loadSharedWork('undelete'),
+  load: serverWork.undelete,
 }
 
 export const signCommand: Command = {

@@ -1,6 +1,6 @@
-// The commands for the disks of a server. Their work is in @backpack/coordinator.
+// The commands for the disks of a server.
 import { type Command, type CommandGroup, fileOption, jsonOption } from '@backpack/command-line'
-import { loadSharedWork } from './shared.js'
+import { loadOwnerWork } from './load-work.js'
 
 const placeHelp = 'An empty directory, or the URL of an empty `backpack serve` that has the cluster secret'
 const diskHelp = 'Its path or URL, as `backpack disk list` shows it'
@@ -28,7 +28,7 @@ export const growCommand: Command = {
     ['$0 grow /mnt/c/backpack http://two:10002', 'Add one disk on each of two machines'],
   ],
   epilogue: 'The server may be running. A shard cannot be removed later, but its disks can be replaced.',
-  load: () => loadSharedWork('grow'),
+  load: () => loadOwnerWork('grow'),
 }
 
 export const diskCommands: CommandGroup = {
@@ -45,7 +45,7 @@ export const diskCommands: CommandGroup = {
       describe: 'List the disks and replicas, with their shards and space',
       options: { ...fileOption, ...jsonOption },
       examples: [['$0 disk list', 'Show the disks of the server in ./data']],
-      load: () => loadSharedWork('disk list'),
+      load: () => loadOwnerWork('disk list'),
     },
     {
       usage: 'add <place>',
@@ -59,7 +59,7 @@ export const diskCommands: CommandGroup = {
         ['$0 disk add /mnt/b/backpack', 'Keep a second copy'],
         ['$0 disk add http://two:10002 --shard 2', 'Keep a copy of shard 2 on another machine'],
       ],
-      load: () => loadSharedWork('disk add'),
+      load: () => loadOwnerWork('disk add'),
     },
     {
       usage: 'replace <disk> <place>',
@@ -77,7 +77,7 @@ export const diskCommands: CommandGroup = {
       examples: [['$0 disk replace /mnt/a/backpack /mnt/large/1', 'Retire a small disk']],
       epilogue:
         'If the old disk works, the command ends when the new one has all of its photos. It can be interrupted and repeated.',
-      load: () => loadSharedWork('disk replace'),
+      load: () => loadOwnerWork('disk replace'),
     },
     {
       usage: 'remove <disk>',
@@ -91,7 +91,7 @@ export const diskCommands: CommandGroup = {
       },
       examples: [['$0 disk remove /mnt/b/backpack', 'Remove one of three copies']],
       epilogue: 'No file is deleted.',
-      load: () => loadSharedWork('disk remove'),
+      load: () => loadOwnerWork('disk remove'),
     },
   ],
 }

@@ -1,126 +1,13 @@
-// The commands of the whole server. Their work is in @backpack/coordinator.
+// The commands that save a server, bring it back, or move it to a cluster.
 import {
   backupKeyOption,
   type Command,
-  imageOptions,
-  logLevelOption,
-  requestLogOption,
-  workersOption,
-  s3DomainOption,
   s3Options,
-  trustedProxyOption,
-  storeOptions,
-  uploadOptions,
   jsonOption,
   quietOption,
   redisAccessOptions,
-  type Work,
 } from '@backpack/command-line'
-import { importPackage } from '@backpack/system'
-
-export const startCommand: Command = {
-  usage: 'start [directory]',
-  describe: 'Serve S3 and resized images on one port',
-  positionals: {
-    directory: {
-      type: 'string',
-      default: './data',
-      describe: 'The data directory; it is created if missing',
-    },
-  },
-  options: {
-    host: {
-      type: 'string',
-      default: '127.0.0.1',
-      describe: 'Listen on this address; any address other than loopback requires an access key',
-    },
-    port: { type: 'string', default: '12002', describe: 'Listen on this port; 0 picks a free one' },
-    'tls-cert': {
-      type: 'string',
-      describe: 'Serve HTTPS with this PEM certificate; it is reloaded when it changes',
-    },
-    'tls-key': { type: 'string', describe: 'The PEM file with the private key for --tls-cert' },
-    'public-read': {
-      type: 'boolean',
-      default: false,
-      describe: 'Let anyone read, but not list, the objects of BACKPACK_BUCKET',
-    },
-    disk: {
-      type: 'string',
-      describe:
-        'Keep a copy in this existing directory; repeat it for each disk; default: one copy in the data directory',
-    },
-    replica: {
-      type: 'string',
-      describe:
-        'Keep a copy on the `backpack serve` at this URL, which must have the cluster secret; can be repeated',
-    },
-    grow: {
-      type: 'string',
-      describe:
-        'Add space once, like `backpack grow`: a shard with a copy in each of these places, separated by commas; can be repeated',
-    },
-    'cluster-secret-file': {
-      type: 'string',
-      describe:
-        'The secret shared with replicas; default: BACKPACK_CLUSTER_SECRET, or else the generated <directory>/cluster-secret',
-    },
-    'plain-port': { type: 'string', describe: 'Also serve the plain API of 2013, on this port, without TLS' },
-    'store-port': {
-      type: 'string',
-      default: '0',
-      describe: 'The loopback port of store 1; store 2 uses the next, and so on; 0 picks free ones',
-    },
-    ...s3DomainOption,
-    ...trustedProxyOption,
-    ...workersOption,
-    ...requestLogOption,
-    'allow-forwarded': {
-      type: 'boolean',
-      default: false,
-      describe:
-        'Without an access key, also serve requests that a proxy forwards from other machines; they get full access',
-    },
-    ...imageOptions,
-    ...storeOptions,
-    'keep-deleted': {
-      type: 'string',
-      describe:
-        'Keep deleted and overwritten objects for this long (12h, 30d), even on a full disk; it is remembered, and 0 clears it; default: in a new directory 7d, or at least 24h on a nearly full disk',
-    },
-    'erase-after': {
-      type: 'string',
-      describe:
-        'Erase the data of deleted and overwritten objects from the disks within this time (24h), which caps retention; it is remembered, and 0 clears it; default: when their volume is compacted',
-    },
-    'backup-to': {
-      type: 'string',
-      describe: 'Back up every night to this directory or s3://bucket/folder, and verify the backup weekly',
-    },
-    'backup-at': { type: 'string', describe: 'The local time of the nightly backup; default: 03:15' },
-    'backup-keep': { type: 'string', describe: 'The generations to keep, as for `backpack backup --keep`' },
-    'backup-rate': { type: 'string', describe: 'The most that the backup copies in a second; default: 50mb' },
-    ...backupKeyOption,
-    ...s3Options,
-    ...uploadOptions,
-    ...logLevelOption('warn'),
-  },
-  examples: [
-    ['$0 start', 'Serve ./data to this machine, without a key'],
-    ['$0 start /var/lib/backpack --host 0.0.0.0', 'Serve other machines, with the key in the environment'],
-    ['$0 start ./data --disk /mnt/a --disk /mnt/b', 'Keep a copy on each of two disks'],
-    ['$0 start ./data --replica http://two:10001', 'Keep a further copy on another machine'],
-    ['$0 start ./data --grow /mnt/a,/mnt/b --grow /mnt/c,/mnt/d', 'Use the space of two pairs of disks'],
-    ['$0 start ./data --backup-to /backup/photos', 'Back up every night'],
-  ],
-  epilogue: [
-    'Environment:',
-    'BACKPACK_ACCESS_KEY and BACKPACK_SECRET_KEY create an admin key; BACKPACK_ACCESS_KEY_FILE and',
-    'BACKPACK_SECRET_KEY_FILE name files that contain them. BACKPACK_BUCKET creates a bucket; the',
-    'first start creates the bucket photos otherwise.',
-  ].join('\n'),
-  load: () => loadServerCommand('start'),
-}
+import { loadOwnerWork } from './load-work.js'
 
 export const backupCommand: Command = {
   usage: 'backup <directory> <target>',
@@ -191,7 +78,7 @@ export const backupCommand: Command = {
   ],
   epilogue:
     'The backup has everything that was acknowledged before the command began. It contains the secret keys.\nS3 credentials come from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or from the files that these variables name with the suffix _FILE.\nExit code 0: done. 1: failed or refused; the previous backup is unchanged. 3: done, but damage or missing data was found.',
-  load: () => loadServerCommand('backup'),
+  load: () => loadOwnerWork('backup'),
 }
 
 export const restoreCommand: Command = {
@@ -231,7 +118,7 @@ export const restoreCommand: Command = {
   ],
   epilogue:
     "The new directory has one copy of every photo, the buckets and the keys. It refers to none of the original's disks or replicas.\nTo restore a bucket or folder into a running server, use `backpack rewind --from-backup`.\nExit code 0: done. 1: failed or refused. 3: done, but photos may be missing.",
-  load: () => loadServerCommand('restore'),
+  load: () => loadOwnerWork('restore'),
 }
 
 export const takeoverCommand: Command = {
@@ -262,7 +149,7 @@ export const takeoverCommand: Command = {
   ],
   epilogue:
     'Buckets, keys, URLs and ETags are preserved. The old server and its cluster secret are rejected from then on.',
-  load: () => loadServerCommand('takeover'),
+  load: () => loadOwnerWork('takeover'),
 }
 
 export const migrateCommand: Command = {
@@ -300,15 +187,5 @@ export const migrateCommand: Command = {
   ],
   epilogue:
     'No photos are moved; buckets, keys, URLs and ETags are preserved. The command prints what to run next, and is safe to repeat.',
-  load: () => loadServerCommand('migrate'),
-}
-
-interface ServerModule {
-  loadCommand(name: string): Promise<Work>
-}
-
-/** Loads a command whose code is in @backpack/coordinator. Throws PACKAGE_MISSING. */
-async function loadServerCommand(name: string): Promise<Work> {
-  const from = ['store', import.meta.url] as const
-  return (await importPackage<ServerModule>({ from, name: 'coordinator', entry: 'server' })).loadCommand(name)
+  load: () => loadOwnerWork('migrate'),
 }

@@ -1,4 +1,4 @@
-import type { SharedCommand } from '../../../../command-line/src/command.js'
+import type { SharedCommand } from '@backpack/command-line'
 
 export const auditCommand: SharedCommand = {
   usage: 'audit',

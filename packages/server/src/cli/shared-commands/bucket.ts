@@ -1,5 +1,11 @@
-import type { SharedCommand, SharedGroup } from '../../../../command-line/src/command.js'
-import { clusterSecretOption, editOptions, jsonOption, redisAccessOptions } from '../../../../command-line/src/shared-options.js'
+import {
+  clusterSecretOption,
+  editOptions,
+  jsonOption,
+  redisAccessOptions,
+  type SharedCommand,
+  type SharedGroup,
+} from '@backpack/command-line'
 
 const name = { type: 'string', describe: 'The name of the bucket' } as const
 const user = {

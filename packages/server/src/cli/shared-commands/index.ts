@@ -1,6 +1,12 @@
 // The commands that `backpack` and `backpack-cluster` share. Each is declared once in this folder, and has its code in the table
-// admin/shared-work.ts of @backpack/coordinator. The programs add the options that locate the server or cluster, such as --file.
-import { type Command, type CommandGroup, nameOf, type SharedCommand, type SharedGroup } from '../../../../command-line/src/command.js'
+// of server-work.ts. The programs add the options that locate the server or cluster, such as --file.
+import {
+  type Command,
+  type CommandGroup,
+  nameOf,
+  type SharedCommand,
+  type SharedGroup,
+} from '@backpack/command-line'
 import { auditCommand } from './audit.js'
 import { bucketCommands } from './bucket.js'
 import { keyCommands } from './key.js'
@@ -9,6 +15,7 @@ import { retentionCommand } from './retention.js'
 import { rewindCommand } from './rewind.js'
 import { statusCommand } from './status.js'
 import { trashCommands } from './trash.js'
+import type { WorkName } from '../server-work.js'
 
 /** In the order of the help. */
 const sharedCommands: readonly (SharedCommand | SharedGroup)[] = [
@@ -24,14 +31,16 @@ const sharedCommands: readonly (SharedCommand | SharedGroup)[] = [
 
 /** Returns the shared commands for one program. `complete` gets each with its full name, such as `key create`, and adds its code. */
 export function bindSharedCommands(
-  complete: (command: SharedCommand, name: string) => Command,
+  complete: (command: SharedCommand, name: WorkName) => Command,
 ): (Command | CommandGroup)[] {
   return sharedCommands.map((each) =>
     'commands' in each
       ? {
           ...each,
-          commands: each.commands.map((inner) => complete(inner, `${nameOf(each)} ${nameOf(inner)}`)),
+          commands: each.commands.map((inner) =>
+            complete(inner, `${nameOf(each)} ${nameOf(inner)}` as WorkName),
+          ),
         }
-      : complete(each, nameOf(each)),
+      : complete(each, nameOf(each) as WorkName),
   )
 }

@@ -1,5 +1,4 @@
-import type { SharedCommand, SharedGroup } from '../../../../command-line/src/command.js'
-import { editOptions, jsonOption } from '../../../../command-line/src/shared-options.js'
+import { editOptions, jsonOption, type SharedCommand, type SharedGroup } from '@backpack/command-line'
 
 const name = { type: 'string', describe: 'The name of the key, which is also its S3 access key' } as const
 

@@ -1,5 +1,9 @@
-import type { SharedCommand } from '../../../../command-line/src/command.js'
-import { clusterSecretOption, jsonOption, redisAccessOptions } from '../../../../command-line/src/shared-options.js'
+import {
+  clusterSecretOption,
+  jsonOption,
+  redisAccessOptions,
+  type SharedCommand,
+} from '@backpack/command-line'
 
 export const repairCommand: SharedCommand = {
   usage: 'repair',

@@ -1,5 +1,4 @@
-import type { SharedCommand } from '../../../../command-line/src/command.js'
-import { editOptions } from '../../../../command-line/src/shared-options.js'
+import { editOptions, type SharedCommand } from '@backpack/command-line'
 
 export const retentionCommand: SharedCommand = {
   usage: 'retention',

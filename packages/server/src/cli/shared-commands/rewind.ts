@@ -1,11 +1,11 @@
-import type { SharedCommand } from '../../../../command-line/src/command.js'
 import {
   backupKeyOption,
   clusterSecretOption,
   jsonOption,
   redisAccessOptions,
   s3Options,
-} from '../../../../command-line/src/shared-options.js'
+  type SharedCommand,
+} from '@backpack/command-line'
 
 export const rewindCommand: SharedCommand = {
   usage: 'rewind <folder>',

@@ -1,5 +1,4 @@
-import type { SharedCommand } from '../../../../command-line/src/command.js'
-import { jsonOption, redisAccessOptions } from '../../../../command-line/src/shared-options.js'
+import { jsonOption, redisAccessOptions, type SharedCommand } from '@backpack/command-line'
 
 export const statusCommand: SharedCommand = {
   usage: 'status',

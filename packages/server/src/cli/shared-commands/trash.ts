@@ -1,5 +1,10 @@
-import type { SharedCommand, SharedGroup } from '../../../../command-line/src/command.js'
-import { clusterSecretOption, jsonOption, redisAccessOptions } from '../../../../command-line/src/shared-options.js'
+import {
+  clusterSecretOption,
+  jsonOption,
+  redisAccessOptions,
+  type SharedCommand,
+  type SharedGroup,
+} from '@backpack/command-line'
 
 const listCommand: SharedCommand = {
   usage: 'list <folder>',

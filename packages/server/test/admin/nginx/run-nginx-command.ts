@@ -3,7 +3,7 @@ import { addServer, addShard, FileTree, initCluster } from '@backpack/cluster-mo
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { join } from 'node:path'
 import { onTestFinished, vi } from 'vitest'
-import { runBackpackCluster } from '../../../../coordinator/src/cli/main.js'
+import { runBackpackCluster } from '../../../src/cli/run-admin.js'
 import type { Address } from '../../../src/admin/nginx/nginx-options.js'
 
 export interface Run {

@@ -1,14 +1,6 @@
 // The commands that read a store and change nothing.
-import {
-  clusterSecretOption,
-  type Command,
-  fileOption,
-  quietOption,
-  jsonOption,
-} from '@backpack/command-line'
+import { clusterSecretOption, type Command, quietOption, jsonOption } from '@backpack/command-line'
 import { defaultUrl } from '@backpack/transfer'
-import { keyMapOptions } from './serve.js'
-import { loadSharedWork, serverOrStore } from '../../../../server/src/cli/server-commands/shared.js'
 
 export const getCommand: Command = {
   usage: 'get <name>',
@@ -127,69 +119,4 @@ export const checkCommand: Command = {
   epilogue:
     'Exit code 0: no damage. 1: there is damage, an index log does not match its volume, or a multipart object lacks parts that belong in this store.\nAn incomplete write at the end of a volume or log is not damage: the next start truncates it.',
   load: async () => (await import('../run/check.js')).runCheck,
-}
-
-export const doctorCommand: Command = {
-  usage: 'doctor [directory]',
-  describe: 'Check for risks and suggest fixes',
-  positionals: {
-    directory: {
-      type: 'string',
-      describe: 'The data directory of a server, or of a single store, which need not exist yet',
-    },
-  },
-  options: {
-    ...fileOption,
-    ...keyMapOptions,
-    'reserve-bytes': {
-      type: 'string',
-      describe:
-        'The free space to reserve, as given to `backpack serve` (10gb, 1.5tb); default: 3.5gb plus 2 % of the disk',
-    },
-    ...jsonOption,
-  },
-  examples: [
-    ['$0 doctor', 'Check the disks, copies and access rules of the server in ./data, running or not'],
-    ['$0 doctor ./store', 'Check the disk, memory, limits, permissions and clock for a single store'],
-    ['$0 doctor ./store --redis 127.0.0.1:6379', 'Also check the Redis that holds the key map'],
-  ],
-  epilogue:
-    'Exit code 0: all checks passed, possibly with warnings. 1: a check failed.\nTo measure sync latency, the command writes a small temporary file beside the data.',
-  load: () =>
-    serverOrStore({
-      server: async () => (await import('../run/doctor.js')).withStoreChecks(await loadSharedWork('doctor')),
-      store: async () => (await import('../run/doctor.js')).runDoctor,
-      defaultsToServer: true,
-    }),
-}
-
-export const erasedCommand: Command = {
-  usage: 'erased <directory> <name>',
-  describe: 'Prove that the bytes of a deleted blob are gone from the disk',
-  isRare: true,
-  positionals: {
-    directory: {
-      type: 'string',
-      describe: 'The data directory of a server or a store, which may be running',
-    },
-    name: { type: 'string', describe: 'BUCKET/KEY, the name of a blob, or its URL' },
-  },
-  options: { ...jsonOption },
-  examples: [
-    ['$0 erased ./data photos/cat.jpg', 'Look for old bytes on every disk of a server'],
-    ['$0 erased ./store cat.jpg', 'Look in a single store'],
-    ['$0 erased ./store cat.jpg --json', 'Print JSON, with every location'],
-  ],
-  epilogue: [
-    'The command reads every location on the disk that has held a blob of this name, or one of its parts. `--erase-after` overwrites these locations within the given time. The name itself remains until compaction removes the volume.',
-    '',
-    'Exit code 0: no data remains, or only the current blob. 1: old data remains, a disk or a damaged part of a volume may contain some, or the name begins with no known bucket.',
-  ].join('\n'),
-  load: () =>
-    serverOrStore({
-      server: async () => (await import('../run/erased.js')).withDiskSearch(await loadSharedWork('erased')),
-      store: async () => (await import('../run/erased.js')).runErased,
-      defaultsToServer: false,
-      prefersServer: true,
-    }),
 }

@@ -8,7 +8,6 @@ import {
   printJson,
   sizeArgument,
   usageError,
-  type Work,
 } from '@backpack/command-line'
 import { keyMapArguments, keyMapOf } from '../key-map-arguments.js'
 import { resolveOptions, type StoreOptions } from '../../engine/options.js'
@@ -29,27 +28,17 @@ export async function runDoctor(given: unknown): Promise<number> {
   const { directory, json, reserveBytes, ...redis } = parseArguments(schema, given)
   if (directory === undefined)
     throw usageError('directory: give a data directory, because there is no server in ./data')
-  const findings = await examine({ path: directory, keyMap: await keyMapOf(redis), reserveBytes })
+  const findings = await examineStore({ path: directory, keyMap: await keyMapOf(redis), reserveBytes })
   if (json) printJson({ directory, ok: !hasFailed(findings), findings })
   else printFindings(findings)
   return exitCodeOf(findings)
-}
-
-/** Gives the `doctor` of a server, whose code is in @backpack/coordinator, the checks for each of its stores. */
-export function withStoreChecks(work: Work): Work {
-  return (given, signal) => {
-    const { reserveBytes } = parseArguments(schema.pick({ reserveBytes: true }), given)
-    const examineStore = (store: Pick<StoreOptions, 'path' | 'volumeBytesMax'>) =>
-      examine({ ...store, reserveBytes })
-    return work({ ...(given as object), examineStore }, signal)
-  }
 }
 
 /**
  * Runs all checks that decide whether a store can run in a directory. It needs no lock, and changes nothing there. Takes the
  * options with which the store is opened. Throws INVALID_OPTIONS.
  */
-async function examine(
+export async function examineStore(
   given: Pick<StoreOptions, 'path' | 'keyMap' | 'reserveBytes' | 'volumeBytesMax'>,
 ): Promise<Finding[]> {
   const options = resolveOptions(given)

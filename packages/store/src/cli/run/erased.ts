@@ -9,7 +9,6 @@ import {
   printLine,
   Progress,
   showName,
-  type Work,
 } from '@backpack/command-line'
 import type { NeedleOnDisk } from '../../maintenance/erase/find-name.js'
 import { findObject } from '../../maintenance/erase/find-object.js'
@@ -37,16 +36,11 @@ interface Places {
 }
 
 export function runErased(given: unknown, signal: AbortSignal): Promise<number> {
-  return examine(given, { directories: [parseArguments(schema, given).directory], unread: [] }, signal)
+  return searchErased(given, { directories: [parseArguments(schema, given).directory], unread: [] }, signal)
 }
 
-/** `work` finds the disks of a server, and passes them to `examineDisks`. */
-export function withDiskSearch(work: Work): Work {
-  return (given, signal) =>
-    work({ ...(given as object), examineDisks: (places: Places) => examine(given, places, signal) }, signal)
-}
-
-async function examine(given: unknown, places: Places, signal: AbortSignal): Promise<number> {
+/** Searches the places for the name on the command line, and prints the result. Returns the exit code. */
+export async function searchErased(given: unknown, places: Places, signal: AbortSignal): Promise<number> {
   const { name, json } = parseArguments(schema, given)
   // Throws NAME_INVALID and NAME_TOO_LONG. The URL of a valid name may be longer.
   if (!name.includes('/')) encodeName(name)

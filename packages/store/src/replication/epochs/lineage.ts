@@ -44,6 +44,10 @@ export interface LineageContext extends StateFileContext {
   readonly writable: boolean
 }
 
+function fileOf(context: StateFileContext): StateFile<EpochHistoryState> {
+  return new StateFile(context, 'lineage.json', stateSchema)
+}
+
 export class Lineage {
   readonly #file: StateFile<EpochHistoryState>
   readonly #volumes: VolumeSet
@@ -65,7 +69,7 @@ export class Lineage {
 
   private constructor(context: LineageContext) {
     const { volumes, volumeFiles, standalone } = context
-    this.#file = new StateFile(context, 'lineage.json', stateSchema)
+    this.#file = fileOf(context)
     this.#volumes = volumes
     this.#standalone = standalone
     this.#copies = copiedVolumes(volumeFiles, volumes.all())
@@ -94,6 +98,11 @@ export class Lineage {
     )
       lineage.#written = lineage.#state
     return lineage
+  }
+
+  /** For another process than the store's. False if the store was never compared, or its file cannot be read. */
+  static isRecordedAsVerified(context: StateFileContext): boolean {
+    return fileOf(context).read()?.inDoubt === false
   }
 
   get isUnverified(): boolean {

@@ -1,0 +1,43 @@
+// What the private package @backpack/server uses. None of it is published under this name. It also uses core/index.ts.
+export { publicPartOf } from './api/auth/public-reading.js'
+export { describeSetupCode } from './api/auth/setup-code.js'
+export { allowListWarning } from './api/images/allow-list-warning.js'
+export { inspectWithOwnWorkers } from './api/images/inspect-on-demand.js'
+export { listOf, photoAt, undelete } from './api/plain/serve-undelete.js'
+export { type LinkRequest, signLink } from './client/sign-link.js'
+export { Coordinator } from './coordinator.js'
+export { diskNamer } from './disks/disk-names.js'
+export { type Forecast, forecastFor, growthFile, sampleGrowth } from './disks/growth.js'
+export {
+  copiesIn,
+  describeCopies,
+  findWeakenings,
+  findWeaknesses,
+  type Layout,
+  layoutOf,
+  type Place,
+  placeOf,
+  takeoverHostsIn,
+  withShard,
+} from './disks/layout.js'
+export { describeVersion } from './package-version.js'
+export { acceptSchema, acceptSettings } from './settings/accepted-images.js'
+export { auditedRewind } from './settings/audited-rewind.js'
+export { corsSchema, corsSettings } from './settings/cors-origins.js'
+export {
+  accessWord,
+  adminWord,
+  describeAdmins,
+  describeUsers,
+  exposureOf,
+  keysOf,
+  unsignedUsersOf,
+  userRows,
+} from './settings/describe-access.js'
+export { describeKeys, type Grant } from './settings/describe-keys.js'
+export { examineSecret } from './settings/examine-secret.js'
+export { prefixesArgument } from './settings/public-prefixes.js'
+export { variantsSchema, variantsSettings, variantsWarnings } from './settings/public-variants.js'
+export { variantArgument } from './settings/variant-argument.js'
+export type { WorkerSettings } from './workers/messages.js'
+export { serveWithWorkers } from './workers/serve-with-workers.js'

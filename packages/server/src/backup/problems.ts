@@ -1,0 +1,15 @@
+// How a backup or a restore reports what went wrong.
+import { CliError } from '@backpack/command-line'
+
+/** The command has done its work, but found damage or missing data. restic uses the same code. */
+export const exitCodeOfProblems = 3
+
+export function refuse(problem: string, advice: string): never {
+  throw new CliError(problem, { advice })
+}
+
+/** An error of a system call is no bug, and needs no stack trace. */
+export function withAdvice(error: unknown, advice: string): unknown {
+  const isOfSystem = error instanceof Error && 'syscall' in error
+  return isOfSystem ? new CliError(error.message, { advice, cause: error }) : error
+}
