@@ -51,6 +51,24 @@ const violations: Case[] = [
     text: "const x = await import('../../coordinator/src/x.js')\n",
     message: /leaves the package's src/,
   },
+  ...['store', 'coordinator', 'replicator'].map((daemon) => ({
+    rule: `an import of the server by the ${daemon}`,
+    path: `packages/${daemon}/src/a.ts`,
+    text: "import type { X } from '@backpack/server'\n",
+    message: /may not import @backpack\/server/,
+  })),
+  {
+    rule: 'an import of the internal entry of another daemon',
+    path: 'packages/coordinator/src/a.ts',
+    text: "const x = await import('@backpack/store/internal')\n",
+    message: /coordinator may not import @backpack\/store/,
+  },
+  {
+    rule: 'a wait that bypasses the shared functions',
+    path: 'packages/store/src/a.ts',
+    text: "import { setTimeout as delay } from 'node:timers/promises'\n",
+    message: /use sleep\(\)/,
+  },
   {
     rule: 'a store client in image processing',
     path: 'packages/images/src/a.ts',

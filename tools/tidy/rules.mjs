@@ -87,6 +87,7 @@ const rules = [
   checkImageImports,
   checkZodImports,
   checkCombinedSignals,
+  checkWaiting,
   checkRegistryHosts,
   checkLocalPaths,
 ]
@@ -147,6 +148,16 @@ function checkCombinedSignals(file) {
     file,
     /AbortSignal\.any\(/,
     () => 'use anySignal(), because AbortSignal.any() can lose a timeout',
+  )
+}
+
+/** @type {Rule} */
+function checkWaiting(file) {
+  if (!librarySource.test(file.path) || baseName(file.path) === 'waiting.ts') return []
+  return grep(
+    file,
+    /\bsetTimeout\b.* from 'node:timers\/promises'/,
+    () => 'use sleep(), pollUntil() or Backoff of @backpack/system',
   )
 }
 

@@ -1,9 +1,9 @@
 // The lifecycle of every daemon: open, serve, wait for the signal, finish the work in flight, close.
 import { once } from 'node:events'
 import { exitCodes, CliError } from './cli-error.js'
-import { setTimeout as delay } from 'node:timers/promises'
 import { printNote } from './output.js'
 import { codeOf, preloadCrc32 } from '@backpack/protocol'
+import { pollUntil } from '@backpack/system'
 
 const pollIntervalMs = 200
 
@@ -78,8 +78,7 @@ export async function untilCluster(
   printNote(
     `To create one, run: backpack-cluster init <redis servers> --zookeeper ${zkServers} --root ${zkRoot}`,
   )
-  while (!daemon.hasCluster && !signal.aborted)
-    await delay(pollIntervalMs, undefined, { signal }).catch(() => undefined)
+  await pollUntil(() => daemon.hasCluster || signal.aborted, { everyMs: pollIntervalMs })
 }
 
 /**

@@ -62,4 +62,12 @@ export { Throttle } from './throttle.js'
 export { ReusedBuffers } from './reused-buffers.js'
 export { parseDuration, parseSize, withUnit } from './units.js'
 export { usableCores, usableMemoryBytes } from './usable-machine.js'
-export { within } from './within.js'
+export {
+  Backoff,
+  type BackoffLimits,
+  backoffMs,
+  pollUntil,
+  sleep,
+  sleepUnlessAborted,
+  within,
+} from './waiting.js'

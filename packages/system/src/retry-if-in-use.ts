@@ -1,21 +1,21 @@
-import { setTimeout as sleep } from 'node:timers/promises'
+import { Backoff } from './waiting.js'
 
 const inUseCodes = new Set(['EPERM', 'EBUSY', 'EACCES'])
-/** About 2.5 s in all. */
-const pausesMs = [5, 10, 20, 40, 80, 160, 320, 640, 1280]
+const retries = { firstMs: 5, mostMs: 1_000, withinMs: 2_500 }
 
 /**
  * Windows refuses to rename a file over one that any process has open, such as a reader or a virus scanner. This repeats `rename` there
  * for a few seconds, and then throws its error. Elsewhere it calls it once.
  */
 export async function retryIfInUse(rename: () => Promise<void> | void): Promise<void> {
-  for (const pauseMs of process.platform === 'win32' ? pausesMs : []) {
+  const backoff = new Backoff(retries)
+  for (;;) {
     try {
       return await rename()
     } catch (error) {
-      if (!inUseCodes.has((error as NodeJS.ErrnoException).code ?? '')) throw error
+      const isInUse =
+        process.platform === 'win32' && inUseCodes.has((error as NodeJS.ErrnoException).code ?? '')
+      if (!isInUse || !(await backoff.pause())) throw error
     }
-    await sleep(pauseMs)
   }
-  await rename()
 }

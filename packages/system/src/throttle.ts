@@ -1,5 +1,5 @@
 // Limits the bytes per second of background work, with a token bucket.
-import { setTimeout as sleep } from 'node:timers/promises'
+import { sleep } from './waiting.js'
 
 /** Shorter waits are made up for later, because a timer is not that precise. */
 const waitMsMin = 5
@@ -20,7 +20,7 @@ export interface ThrottleOptions {
 
 const systemClock: ThrottleClock = {
   nowMs: () => performance.now(),
-  sleep: (ms, signal) => sleep(ms, undefined, { signal }).catch(() => signal?.throwIfAborted()),
+  sleep: (ms, signal) => sleep(ms, { signal }),
 }
 
 export class Throttle {

@@ -26,7 +26,6 @@ export {
   type CompactionSettings,
   printCompaction,
 } from './cli/report-compaction.js'
-export { Backoff } from './client/backoff.js'
 export {
   blobAddress,
   type BlobAddress,

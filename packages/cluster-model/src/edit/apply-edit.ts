@@ -1,8 +1,7 @@
 // Carries out an edit plan under the edit lock. Each write is a compare-and-set. When another writer was faster, the edit is
 // planned again. Every edit passes here, so this is where changes of keys, access and settings enter the audit log.
-import { setTimeout as sleep } from 'node:timers/promises'
 import { ClusterError, isClusterError } from '@backpack/protocol'
-import { isDiskFull } from '@backpack/system'
+import { isDiskFull, sleep } from '@backpack/system'
 import type { ClusterTree } from '../tree/cluster-tree.js'
 import type { ClusterModel, ReadModel } from './read-model.js'
 import type { EditPlan, PlannedWrite } from './plans/edit-plan.js'

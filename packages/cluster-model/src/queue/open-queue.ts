@@ -12,8 +12,7 @@ import type {
   Task,
 } from './replication-queue.js'
 import { Listeners } from '../listeners.js'
-import { setTimeout as wait } from 'node:timers/promises'
-import { silentLog } from '@backpack/system'
+import { silentLog, sleepUnlessAborted } from '@backpack/system'
 
 const tasksPerBatch = 500
 const leaseMs = 30_000
@@ -274,7 +273,7 @@ class FormerQueue {
       } catch {
         // One of the two sides is unreachable. The claimed tasks are due again when their lease ends.
       }
-      if (!isEmpty) await wait(pollMs, undefined, { signal, ref: false }).catch(() => undefined)
+      if (!isEmpty) await sleepUnlessAborted(pollMs, { signal, ref: false })
     }
     await this.queue.close()
     if (!signal.aborted) this.#options.ended({ moved, isEmpty, isStillUsed })

@@ -1,7 +1,7 @@
 // Keeps an ephemeral node in the tree. It is made when its path is free, and again after it was lost. When several processes keep
 // the same path, one of them has the node. That is how a leader is elected.
 import { isClusterError } from '@backpack/protocol'
-import { setTimeout as delay } from 'node:timers/promises'
+import { sleepUnlessAborted } from '@backpack/system'
 import type { ClusterTree, TreeNode } from './cluster-tree.js'
 import { makeEphemeral, removeOwn, retryMs } from './write-node.js'
 
@@ -160,7 +160,7 @@ class NodeKeeper implements HeldNode {
     const node = await this.#tree.get(this.#path)
     const waitMs = node === undefined ? this.#leaveToOthersMs() : 0
     if (waitMs === 0) return node
-    await delay(waitMs, undefined, { signal: this.#releasing.signal, ref: false }).catch(() => undefined)
+    await sleepUnlessAborted(waitMs, { signal: this.#releasing.signal, ref: false })
     return this.#tree.get(this.#path)
   }
 

@@ -1,10 +1,9 @@
 // Lets an admin command wait until the running daemons use what it has written. Each daemon holds an ephemeral child of
 // /model-readers. The command creates `<that name>.<random>` beside it, and the daemon removes this request once its snapshot has
 // every earlier change. That needs no route to the daemon, and a command that is killed leaves nothing behind.
-import { within } from '@backpack/system'
+import { pollUntil, within } from '@backpack/system'
 import { randomBytes } from 'node:crypto'
 import { hostname } from 'node:os'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { isClusterError, supportedFeatures } from '@backpack/protocol'
 import type { ClusterTree } from '../tree/cluster-tree.js'
 import { keepNode } from '../tree/keep-node.js'
@@ -35,14 +34,12 @@ export async function confirmEdits(
     await Promise.all(
       waiting.map((name) => tree.create(`${folder}/${name}${suffix}`, noData, { ephemeral: true })),
     )
-    const deadlineMs = performance.now() + timeoutMs
-    while (waiting.length > 0) {
-      await sleep(pollMs)
-      const isLast = performance.now() >= deadlineMs || signal?.aborted === true
+    const isConfirmed = async () => {
       const names = new Set(await tree.children(folder))
       waiting = waiting.filter((name) => names.has(name) && names.has(`${name}${suffix}`))
-      if (isLast) break
+      return waiting.length === 0 || signal?.aborted === true
     }
+    if (waiting.length > 0) await pollUntil(isConfirmed, { everyMs: pollMs, withinMs: timeoutMs })
     const processes = new Set(waiting.map((name) => name.replace(/^(.*)-(\d+)-\w+$/, 'process $2 on $1')))
     return [...processes].map(
       (daemon) =>

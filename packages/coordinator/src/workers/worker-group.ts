@@ -1,8 +1,7 @@
 // Keeps a number of worker processes running. node:cluster accepts the connections in this process, and gives them to the workers in turn.
 import { ClusterError } from '@backpack/protocol'
-import { type DaemonLog, findBuiltFile, within } from '@backpack/system'
+import { backoffMs, type DaemonLog, findBuiltFile, sleepUnlessAborted, within } from '@backpack/system'
 import cluster, { type Worker } from 'node:cluster'
-import { setTimeout as delay } from 'node:timers/promises'
 import { Channel } from './channel.js'
 import type { WorkerCounts } from './counts.js'
 import type { ParentApi, WorkerApi } from './messages.js'
@@ -35,7 +34,7 @@ interface Member {
 }
 
 const startMsMax = 120_000
-const restartMs = { min: 100, max: 10_000 }
+const restartBackoff = { firstMs: 100, mostMs: 10_000 }
 const collect = { everyMs: 5_000, waitMs: 1_000, silentRoundsMax: 12 }
 /** In addition to the time for requests in flight. */
 const closeMs = 10_000
@@ -149,9 +148,11 @@ export class WorkerGroup {
     const { signal } = this.#closing
     const reason = await exited
     if (!signal.aborted) log.error({ worker: process.pid, reason }, 'a worker has ended, and is replaced')
-    for (let waitMs = restartMs.min; ; waitMs = Math.min(2 * waitMs, restartMs.max)) {
-      await delay(waitMs, undefined, { signal }).catch(() => undefined)
-      if (signal.aborted) return
+    for (
+      let failures = 0;
+      await sleepUnlessAborted(backoffMs(failures, restartBackoff), { signal });
+      failures++
+    ) {
       try {
         const member = await this.#fork()
         this.restarts++

@@ -1,10 +1,10 @@
 // Finds out whether the client of a request has given up. A closed connection looks like one that its client has only half-closed, but
 // such a client ends its side together with its request. So a later end counts as a departure. After a stall of this process or a
 // suspension of its machine the times are unknown, and every end counts that was not seen before.
-import { shareTick, SuspendedTime } from '@backpack/system'
+import { shareTick, sleep, SuspendedTime } from '@backpack/system'
 import type { IncomingMessage } from 'node:http'
 import type { Socket } from 'node:net'
-import { setImmediate, setTimeout } from 'node:timers/promises'
+import { setImmediate } from 'node:timers/promises'
 import { timesOf } from './connection-times.js'
 import { AcceptedFirst } from '../fairness/accepted-first.js'
 
@@ -131,7 +131,7 @@ export class Requester {
   }
 
   async #hasLeftAfter(waitMs: number): Promise<boolean> {
-    if (waitMs > 0) await setTimeout(waitMs)
+    if (waitMs > 0) await sleep(waitMs)
     // Between these two the event loop reads from the sockets.
     await setImmediate()
     await setImmediate()

@@ -8,9 +8,8 @@ import {
   type Shard,
 } from '@backpack/cluster-model'
 import { codeOf } from '@backpack/protocol'
-import type { DaemonLog } from '@backpack/system'
+import { type DaemonLog, pollUntil, sleep } from '@backpack/system'
 import type { NodeClient } from '@backpack/store-client'
-import { setTimeout as delay } from 'node:timers/promises'
 
 const knownMsMax = 5_000
 const recheckMs = 20
@@ -35,8 +34,7 @@ export async function learnUuids(
     shard.nodes.every(({ id }, at) => {
       return learnt[at] === undefined || watch.snapshot.servers.get(id)?.storeUuid === learnt[at]
     })
-  const deadlineMs = performance.now() + knownMsMax
-  while (!isKnown() && performance.now() < deadlineMs && !signal.aborted) await delay(recheckMs)
+  await pollUntil(() => isKnown() || signal.aborted, { everyMs: recheckMs, withinMs: knownMsMax })
   return { ...shard, nodes: shard.nodes.map((node) => watch.snapshot.servers.get(node.id) ?? node) }
 }
 
@@ -68,7 +66,7 @@ async function publish(tree: ClusterTree, nodeId: string, uuid: string): Promise
       return
     } catch (error) {
       if (codeOf(error) !== 'VERSION_MISMATCH' || tries === triesMax) throw error
-      await delay(Math.random() * recheckMs)
+      await sleep(Math.random() * recheckMs)
     }
   }
 }

@@ -1,7 +1,7 @@
 // Claims tasks from the queue. Logs once when the queue becomes unreachable, and once when it recovers.
 import type { Claim, ClaimOptions, ReplicationQueue } from '@backpack/cluster-model'
 import { codeOf } from '@backpack/protocol'
-import type { DaemonLog } from '@backpack/system'
+import { backoffMs, type DaemonLog } from '@backpack/system'
 import type { ReplicatorLimits } from '../limits.js'
 
 /** The poll interval grows from one second to five in about a minute. */
@@ -25,7 +25,8 @@ export class Claimer {
   readonly #limits: ReplicatorLimits
   readonly #log: DaemonLog
   #pollMs: number
-  #backoffMs = 0
+  /** How many claims in a row have failed. */
+  #failures = 0
 
   constructor(
     queue: Pick<ReplicationQueue, 'claim'>,
@@ -39,7 +40,7 @@ export class Claimer {
 
   /** Whether the queue responded to the last claim. */
   get queueAnswers(): boolean {
-    return this.#backoffMs === 0
+    return this.#failures === 0
   }
 
   #longer(): number {
@@ -54,20 +55,20 @@ export class Claimer {
     const { pollMsMin, queueAwayMsMin, queueAwayMsMax } = this.#limits
     try {
       const claims = await this.#queue.claim(options)
-      if (this.#backoffMs > 0) this.#log.info({}, 'the queue is reachable again')
-      this.#backoffMs = 0
+      if (this.#failures > 0) this.#log.info({}, 'the queue is reachable again')
+      this.#failures = 0
       this.#pollMs = claims.length > 0 ? pollMsMin : this.#longer()
       return { claims, waitMs: claims.length === options.limit ? 0 : this.#pollMs }
     } catch (error) {
-      if (this.#backoffMs === 0) {
+      if (this.#failures === 0) {
         const message =
           codeOf(error) === 'QUEUE_AWAY'
             ? 'the queue is unreachable'
             : 'tasks could not be claimed from the queue'
         this.#log.warn({ err: error }, message)
       }
-      this.#backoffMs = Math.min(queueAwayMsMax, Math.max(queueAwayMsMin, this.#backoffMs * 2))
-      return { claims: [], waitMs: this.#backoffMs }
+      const waitMs = backoffMs(this.#failures++, { firstMs: queueAwayMsMin, mostMs: queueAwayMsMax })
+      return { claims: [], waitMs }
     }
   }
 }

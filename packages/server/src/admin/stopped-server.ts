@@ -7,7 +7,7 @@ import type { CoordinatorOptions, Core } from '@backpack/coordinator/core'
 import { statSync } from 'node:fs'
 import { basename, dirname } from 'node:path'
 import { dataFiles } from '../directory/data-directory.js'
-import { directoryWaitMs, lockForCommand, pauseBeforeRetry } from '../directory/directory-lock.js'
+import { directoryBackoff, lockForCommand } from '../directory/directory-lock.js'
 import type { OpenServer } from '../start/open-server.js'
 import { type ClusterArguments, withWatch } from './cluster-options.js'
 
@@ -42,7 +42,7 @@ export function openIfStopped(
   options: StoppedServerOptions,
 ): Promise<StoppedServer | undefined> {
   return withWatch(args, async (watch, _tree, address) => {
-    const deadlineMs = performance.now() + directoryWaitMs
+    const backoff = directoryBackoff(options.signal)
     for (let isFirst = true; ; isFirst = false) {
       const directory = stoppedDirectoryOf(address, watch.snapshot)
       if (directory === undefined) return undefined
@@ -51,13 +51,12 @@ export function openIfStopped(
       } catch (error) {
         if (codeOf(error) !== 'QUEUE_LOCKED') throw error
         const pid = String(detailOf(error, 'pid'))
-        if (performance.now() > deadlineMs)
+        if (isFirst) printNote(`Waiting for process ${pid}, which is using ${directory}.`)
+        if (!(await backoff.pause()))
           throw new CliError(`${directory} is in use by process ${pid}.`, {
             advice: 'That is another command, or a server that is starting or stopping. Try again later.',
           })
-        if (isFirst) printNote(`Waiting for process ${pid}, which is using ${directory}.`)
       }
-      await pauseBeforeRetry(options.signal)
     }
   })
 }

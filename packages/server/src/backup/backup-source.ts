@@ -8,9 +8,9 @@ import {
   readRemovedBuckets,
   type ServerNode,
 } from '@backpack/cluster-model'
+import { sleep } from '@backpack/system'
 import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { setTimeout as delay } from 'node:timers/promises'
 import { dataFiles, readStoreIdentity } from '../directory/data-directory.js'
 import { refuse } from './problems.js'
 import { type Choice, chooseStores, type NodeState, type Preferences } from './choose-stores.js'
@@ -130,7 +130,7 @@ export async function snapshotSource(directory: string, options: SnapshotOptions
         volumes: new Map(paths.map((path, at) => [path, snapshots[at] ?? []])),
       }
     options.onWait()
-    await delay(pollMs, undefined, { signal })
+    await sleep(pollMs, { signal })
   }
 }
 

@@ -2,17 +2,13 @@
 // A command also holds a second lock, which tells others that the directory will be free again, so that they wait instead of failing.
 import { LocalQueue } from '@backpack/cluster-model'
 import { ClusterError, codeOf, detailOf } from '@backpack/protocol'
-import { type Ballast, ProcessLock } from '@backpack/system'
+import { Backoff, type Ballast, ProcessLock } from '@backpack/system'
 import { join } from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { dataFiles, refuseStart } from './data-directory.js'
 
-/** How long a start or a command waits for the directory. */
-export const directoryWaitMs = 60_000
-
-/** Two processes that try at the same moment may both fail, so each waits for a random time. */
-export function pauseBeforeRetry(signal: AbortSignal | undefined): Promise<void> {
-  return sleep(100 + 200 * Math.random(), undefined, { signal })
+/** The pauses of a start or a command that waits for the directory. They are random, because two that try at once may both fail. */
+export function directoryBackoff(signal: AbortSignal | undefined): Backoff {
+  return new Backoff({ firstMs: 200, mostMs: 300, withinMs: 60_000, signal })
 }
 
 /** The pid of the command that has the directory open, if there is one. */
@@ -46,7 +42,7 @@ export async function openQueueForServer(
   ballast: Ballast,
   { onNote, signal }: WaitOptions,
 ): Promise<LocalQueue> {
-  const deadlineMs = performance.now() + directoryWaitMs
+  const backoff = directoryBackoff(signal)
   for (let isFirst = true; ; isFirst = false) {
     // A command may end or begin during the attempt, so both moments count.
     const earlier = commandIn(directory)
@@ -60,13 +56,12 @@ export async function openQueueForServer(
           `${directory} is in use by process ${String(detailOf(error, 'pid'))}`,
           'Stop that process, or choose another directory.',
         )
-      if (performance.now() > deadlineMs)
+      if (isFirst) onNote?.(`Waiting for a backpack command (process ${command}) that is using ${directory}.`)
+      if (!(await backoff.pause()))
         refuseStart(
           `${directory} is in use by a backpack command (process ${command})`,
           'Start the server when that command has finished, or interrupt it.',
         )
-      if (isFirst) onNote?.(`Waiting for a backpack command (process ${command}) that is using ${directory}.`)
     }
-    await pauseBeforeRetry(signal)
   }
 }

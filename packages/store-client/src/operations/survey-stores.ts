@@ -1,7 +1,7 @@
 // Queries all stores of a cluster before its buckets change: which features they support, and which namespaces they hold.
 import { detailOf, namespaceInName, photoNamespacesPrefix } from '@backpack/protocol'
+import { sleep } from '@backpack/system'
 import { text } from 'node:stream/consumers'
-import { setTimeout } from 'node:timers/promises'
 import type { NodeClient, StoreNode } from '../node-client.js'
 
 const featuresTimeoutMs = 2_000
@@ -59,7 +59,7 @@ async function listNamespaces(
       if (lines.length < pageLines) return folders.flatMap((folder) => namespaceInName(`${folder}x`) ?? [])
     } catch (error) {
       if (detailOf(error, 'code') !== 'NAME_INDEX_BEHIND') throw error
-      await setTimeout(indexRetryMs, undefined, { signal })
+      await sleep(indexRetryMs, { signal })
     }
   }
 }

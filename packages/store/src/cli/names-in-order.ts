@@ -2,10 +2,10 @@
 import { Progress } from '@backpack/command-line'
 import type { Secret } from '@backpack/protocol'
 import { readText } from '@backpack/store-client'
-import { setTimeout } from 'node:timers/promises'
 import { type ListEntry, type ListOptions, parseLines } from '../names/list-options.js'
 import type { Store } from '../store.js'
 import { Daemon, systemErrorOf } from '@backpack/transfer'
+import { pollUntil } from '@backpack/system'
 import { explainUrl, errorResponseOf } from './explain-url.js'
 
 const pageNames = 1_000
@@ -53,8 +53,8 @@ export async function* namesInStore(
   try {
     // This starts building the index.
     await store.list({ limit: 1 }).catch(() => undefined)
-    while ((await store.stats()).nameIndex.state === 'making')
-      await setTimeout(pollIntervalMs, undefined, { signal })
+    const isBuilt = async () => (await store.stats()).nameIndex.state !== 'making'
+    await pollUntil(isBuilt, { everyMs: pollIntervalMs, signal })
   } finally {
     progress.stop()
   }

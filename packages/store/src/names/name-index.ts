@@ -2,10 +2,9 @@
 // docs/design/formats/names.md.
 import { FairShares } from '@backpack/http-server'
 import { messageOf } from '@backpack/protocol'
-import { findBuiltFile, type SpaceGuard, within } from '@backpack/system'
+import { findBuiltFile, sleep, type SpaceGuard, within } from '@backpack/system'
 import { existsSync } from 'node:fs'
 import { rm } from 'node:fs/promises'
-import { setTimeout } from 'node:timers/promises'
 import type { VolumeSyncer } from '../engine/blob/volume-syncer.js'
 import { StoreError } from '../errors.js'
 import { copiedVolumes, statVolumeFiles } from '../replication/epochs/volume-files.js'
@@ -238,7 +237,7 @@ export class NameIndex implements NameLists {
     const ended = { ref: false, signal: this.#closing.signal }
     const isAgain = performance.now() - this.#endedAtMs < 2 * restartMs.again
     this.#endedAtMs = performance.now()
-    setTimeout(isAgain ? restartMs.again : restartMs.first, undefined, ended).then(
+    sleep(isAgain ? restartMs.again : restartMs.first, ended).then(
       () => {
         this.#starting = undefined
         return this.#start()
@@ -289,7 +288,7 @@ export class NameIndex implements NameLists {
 /** Returns whether the request must be repeated. */
 async function requestRelease(worker: NamesWorker, volumeId: number): Promise<boolean> {
   const isAnswered = new AbortController()
-  const timeout = setTimeout(releaseMsMax, undefined, isAnswered).then(() => {
+  const timeout = sleep(releaseMsMax, isAnswered).then(() => {
     throw new Error('the wait timed out')
   })
   const response = Promise.race([worker.request({ kind: 'release', volumeId }), timeout])

@@ -18,8 +18,8 @@ import {
   type StoreRequest,
   StoreRequests,
 } from '@backpack/store-client'
+import { sleep } from '@backpack/system'
 import { Readable } from 'node:stream'
-import { setTimeout as delay } from 'node:timers/promises'
 
 const identityBytesMax = 4096
 const statsBytesMax = 1024 * 1024
@@ -99,7 +99,7 @@ export class Daemon implements AsyncDisposable {
         const error = systemErrorOf(thrown)
         if (last || !brokenConnection.has((error as NodeJS.ErrnoException).code ?? '')) throw error
       }
-      await delay(waitMs, undefined, { signal: request.signal })
+      await sleep(waitMs, { signal: request.signal })
     }
   }
 

@@ -1,8 +1,8 @@
 // A bucket of a service that speaks S3. Requests name the bucket in their path. Transient failures are retried with backoff.
 import { detailOf, percentEncode, type Tags } from '@backpack/protocol'
 import { type NodeResponse, readText } from '@backpack/store-client'
+import { Backoff } from '@backpack/system'
 import { Readable } from 'node:stream'
-import { Backoff } from '../client/backoff.js'
 import { Daemon, type DaemonRequest, errorBodyBytesMax, systemErrorOf } from '../client/daemon.js'
 import {
   bareEtag,
@@ -158,7 +158,7 @@ export class S3Photos implements PhotoService {
     wanted: GetOptions['range'],
   ): AsyncGenerator<Buffer, void, undefined> {
     const { waitMs } = this.#options
-    let backoff = new Backoff(waitMs, request.signal)
+    let backoff = new Backoff({ withinMs: waitMs, signal: request.signal })
     let doneBytes = wanted?.start ?? 0
     for (let response: NodeResponse | undefined = first; ; response = undefined) {
       try {
@@ -175,7 +175,7 @@ export class S3Photos implements PhotoService {
           atBytes += chunk.length
           if (fresh.length === 0) continue
           doneBytes = atBytes
-          backoff = new Backoff(waitMs, request.signal)
+          backoff = new Backoff({ withinMs: waitMs, signal: request.signal })
           yield fresh
         }
         return
@@ -188,7 +188,7 @@ export class S3Photos implements PhotoService {
   }
 
   async #retried<Result>(signal: AbortSignal | undefined, attempt: () => Promise<Result>): Promise<Result> {
-    const backoff = new Backoff(this.#options.waitMs, signal ?? this.#options.signal)
+    const backoff = new Backoff({ withinMs: this.#options.waitMs, signal: signal ?? this.#options.signal })
     for (;;) {
       try {
         return await attempt()

@@ -2,14 +2,8 @@
 // persistent: after a restart all tasks are due.
 import fs from 'node:fs/promises'
 import { ClusterError } from '@backpack/protocol'
-import { type Ballast, closeToOthers, privateDirectoryMode, silentLog } from '@backpack/system'
-import {
-  backoffMs,
-  type QueueLimitOptions,
-  type QueueLimits,
-  type QueueLog,
-  resolveLimits,
-} from '../queue-limits.js'
+import { backoffMs, type Ballast, closeToOthers, privateDirectoryMode, silentLog } from '@backpack/system'
+import { type QueueLimitOptions, type QueueLimits, type QueueLog, resolveLimits } from '../queue-limits.js'
 import { DirectoryLock } from './directory-lock.js'
 import { LocalState } from './local-state.js'
 import type {

@@ -3,14 +3,8 @@
 // describes the keys.
 import { randomUUID } from 'node:crypto'
 import { ClusterError, type HostAndPort } from '@backpack/protocol'
-import { type RedisAccess, silentLog } from '@backpack/system'
-import {
-  backoffMs,
-  type QueueLimitOptions,
-  type QueueLimits,
-  type QueueLog,
-  resolveLimits,
-} from '../queue-limits.js'
+import { backoffMs, type RedisAccess, silentLog } from '@backpack/system'
+import { type QueueLimitOptions, type QueueLimits, type QueueLog, resolveLimits } from '../queue-limits.js'
 import { claimFrom, type Unreadable } from './claim-tasks.js'
 import { mergeFigures } from './merge-figures.js'
 import {

@@ -3,11 +3,10 @@
 import { createHash } from 'node:crypto'
 import { Redis, ReplyError } from 'ioredis'
 import { ClusterError, type HostAndPort, showAddress } from '@backpack/protocol'
-import { explainRedisError, type RedisAccess, redisLogin } from '@backpack/system'
+import { explainRedisError, type RedisAccess, redisLogin, sleepUnlessAborted } from '@backpack/system'
 import type { QueueLog } from '../queue-limits.js'
 import { type ScriptName, scriptText } from './scripts.js'
 import { settingsToChange, appendfsyncOf } from './inspect-redis.js'
-import { setTimeout as delay } from 'node:timers/promises'
 
 const firstRetryMs = 50
 const lingerMs = 200
@@ -260,7 +259,7 @@ class RedisWakeUp {
       } catch {
         // Replicators also poll the queue from time to time. So nothing is lost if this server cannot be waited for.
         if (!signal.aborted) this.#redis.disconnect(true)
-        await delay(retryMs, undefined, { signal, ref: false }).catch(() => undefined)
+        await sleepUnlessAborted(retryMs, { signal, ref: false })
       }
     }
   }

@@ -2,14 +2,13 @@
 // it sees no other live process. Of several, the one whose name sorts first stays and the others back off. Anybody may remove the
 // file of a dead process, because no name is used twice.
 import fs from 'node:fs'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { ClusterError } from '@backpack/protocol'
-import { privateFileMode } from '@backpack/system'
+import { privateFileMode, sleep } from '@backpack/system'
 import { identitiesBeside, pidOf } from './process-identity.js'
 import type { TreeProcesses } from './tree-processes.js'
 
 const pollMs = 3
-const backoffMs = 15
+const retryMsMax = 15
 /** Locks are held for milliseconds. A 1.0.0 holder on another host or container is presumed dead after this long. */
 const foreignStaleMs = 10_000
 
@@ -45,7 +44,7 @@ export async function takeFileLock(processes: TreeProcesses, deadlineMs: number)
       throw error
     }
     lock.release()
-    await sleep(Math.random() * backoffMs)
+    await sleep(Math.random() * retryMsMax)
   }
 }
 

@@ -2,9 +2,16 @@
 // such as an admin command beside the server. They see each other's changes when they read, and they poll for changes.
 import { mkdir } from 'node:fs/promises'
 import { dirname, resolve } from 'node:path'
-import { setImmediate, setTimeout as delay } from 'node:timers/promises'
+import { setImmediate } from 'node:timers/promises'
 import { ClusterError, codeOf, isClusterError } from '@backpack/protocol'
-import { type Ballast, closeToOthers, isDiskFull, privateDirectoryMode, Sequence } from '@backpack/system'
+import {
+  type Ballast,
+  closeToOthers,
+  isDiskFull,
+  privateDirectoryMode,
+  Sequence,
+  sleep,
+} from '@backpack/system'
 import type { ClusterTree, LogSegments, TreeNode, TreeState } from '../cluster-tree.js'
 import { type FileLock, takeFileLock } from './file-lock.js'
 import {
@@ -300,7 +307,7 @@ export class FileTree implements ClusterTree {
     const untilMs = performance.now() + lingerMsMax
     for (let count = 0; this.#waiting.size > count && performance.now() < untilMs; ) {
       count = this.#waiting.size
-      await delay(lingerMs)
+      await sleep(lingerMs)
     }
   }
 

@@ -1,8 +1,8 @@
 // The ZooKeeper client for installations in which the npm package `zookeeper` does not load. It carries one session from server to
 // server until the session expires or is closed.
 import { randomInt } from 'node:crypto'
-import { setTimeout as sleep } from 'node:timers/promises'
 import type { HostAndPort } from '@backpack/protocol'
+import { sleepUnlessAborted } from '@backpack/system'
 import {
   type ClientEvents,
   type ClientOptions,
@@ -129,7 +129,7 @@ export class JavaScriptZooKeeperClient implements ZooKeeperClient {
         if (end === 'expired') return events.ended(sessionExpired)
         if (end === 'lost') events.lost()
       }
-      await sleep(randomInt(retryMs.min, retryMs.max), undefined, { signal }).catch(() => undefined)
+      await sleepUnlessAborted(randomInt(retryMs.min, retryMs.max), { signal })
     }
   }
 }

@@ -1,6 +1,6 @@
 // Keeps a session with ZooKeeper. The client reconnects to the same session by itself. When the session has expired, or probably
 // has, a new client object replaces the old one.
-import { setImmediate as macrotask, setTimeout as sleep } from 'node:timers/promises'
+import { setImmediate as macrotask } from 'node:timers/promises'
 import { ClusterError, type HostAndPort, showAddress } from '@backpack/protocol'
 import type { ClientChoice } from './choose-client.js'
 import type { TreeState } from '../cluster-tree.js'
@@ -8,7 +8,7 @@ import { treeErrors } from '../tree-rules.js'
 import { type ChangeEvent, refusalReasons, type ZooKeeperClient } from './client.js'
 import { lookup } from 'node:dns/promises'
 import { isIP } from 'node:net'
-import { anySignal, type DaemonLog } from '@backpack/system'
+import { anySignal, type DaemonLog, sleepUnlessAborted } from '@backpack/system'
 
 /** How long an operation waits for a connection that was just lost. It does not wait when the loss was longer ago. */
 const reconnectWaitMs = 3_000
@@ -270,7 +270,7 @@ export class ZooKeeperLink {
     const settled = new AbortController()
     const signal = anySignal([this.#closing.signal, settled.signal])
     try {
-      return await Promise.race([promise, sleep(ms, undefined, { signal }).catch(() => undefined)])
+      return await Promise.race([promise, sleepUnlessAborted(ms, { signal }).then(() => undefined)])
     } finally {
       settled.abort()
     }
@@ -278,7 +278,7 @@ export class ZooKeeperLink {
 
   /** Ends early when the link is closed. */
   async #pause(ms: number): Promise<void> {
-    await sleep(ms, undefined, { signal: this.#closing.signal }).catch(() => undefined)
+    await sleepUnlessAborted(ms, { signal: this.#closing.signal })
   }
 }
 

@@ -1,7 +1,6 @@
 // Runs requests within a deadline, and repeats them after a lost connection. It is then unknown whether a change was made. So
 // each kind of change finds out from the state of the node, or reports that it does not know.
-import { within } from '@backpack/system'
-import { setTimeout as sleep } from 'node:timers/promises'
+import { sleep, within } from '@backpack/system'
 import { ClusterError, codeOf } from '@backpack/protocol'
 import { operationMs, treeErrors } from '../tree-rules.js'
 import { type ZooKeeperClient, type ZooKeeperNode, type ZooKeeperResponse, errorOf } from './client.js'

@@ -9,7 +9,7 @@ import {
   setBucketSettings,
 } from '@backpack/cluster-model'
 import { codeOf, messageOf } from '@backpack/protocol'
-import { setTimeout as delay } from 'node:timers/promises'
+import { pollUntil } from '@backpack/system'
 import { isDeepStrictEqual } from 'node:util'
 import { clientActor } from '../auth/client-actor.js'
 import { ApiError } from '../common/api-error.js'
@@ -57,9 +57,8 @@ export async function untilSeen(
   { core, target }: Call,
   isEdited: (bucket: NamedBucket | undefined) => boolean,
 ): Promise<void> {
-  const untilMs = performance.now() + waitMsMax
-  while (!isEdited(core.snapshot().buckets.get(target.bucket)) && performance.now() < untilMs)
-    await delay(pollMs)
+  const isSeen = () => isEdited(core.snapshot().buckets.get(target.bucket))
+  await pollUntil(isSeen, { everyMs: pollMs, withinMs: waitMsMax })
   // That request may reach another worker.
   for (const warning of core.isWorker ? await confirmEdits(core.tree) : []) core.log.warn({}, warning)
 }

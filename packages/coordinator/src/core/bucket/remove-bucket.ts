@@ -15,8 +15,8 @@ import {
 } from '@backpack/cluster-model'
 import { ClusterError, codeOf } from '@backpack/protocol'
 import { queryStoreFeatures } from '@backpack/store-client'
+import { pollUntil } from '@backpack/system'
 import { randomUUID } from 'node:crypto'
-import { setTimeout as delay } from 'node:timers/promises'
 import pMap from 'p-map'
 import { requireComplete } from '../consistency/completeness.js'
 import { bucketOf } from '../consistency/current-bucket.js'
@@ -110,7 +110,6 @@ async function untilSeen(
   { context, bucketName }: BucketWriteScope,
   isEdited: (bucket: NamedBucket | undefined) => boolean,
 ): Promise<void> {
-  const untilMs = performance.now() + seenMsMax
-  while (!isEdited(context.watch.snapshot.buckets.get(bucketName)) && performance.now() < untilMs)
-    await delay(pollMs)
+  const isSeen = () => isEdited(context.watch.snapshot.buckets.get(bucketName))
+  await pollUntil(isSeen, { everyMs: pollMs, withinMs: seenMsMax })
 }

@@ -4,8 +4,7 @@
 // The shards are recorded in the tree, so that every coordinator knows them. Reads use a copy in memory, which a watch keeps current.
 import { type ClusterTree, markIncomplete, readIncomplete, treePaths } from '@backpack/cluster-model'
 import { msOfVersion } from '@backpack/protocol'
-import type { Jobs, PeriodicJob } from '@backpack/system'
-import { setTimeout } from 'node:timers/promises'
+import { type Jobs, type PeriodicJob, within } from '@backpack/system'
 
 const retryMs = 1_000
 /** A write waits this long for the record, and not at all while the tree is known to be slow or unreachable. */
@@ -54,9 +53,8 @@ export class IncompleteShards {
     const before = this.#unrecorded.get(shardId)?.versionMs ?? Number.POSITIVE_INFINITY
     this.#unrecorded.set(shardId, { versionMs: Math.min(before, msOfVersion(version)) })
     if (this.#isTreeLate) return this.#job.runWithin(retryMs)
-    const synced = new AbortController()
-    void this.#job.runNow().then(() => synced.abort())
-    if (await setTimeout(waitMsMax, true, synced).catch(() => false)) this.#isTreeLate = true
+    const synced = this.#job.runNow().then(() => true)
+    if ((await within(waitMsMax, synced)) === undefined) this.#isTreeLate = true
   }
 
   /** Idempotent. */

@@ -15,7 +15,7 @@ import {
   type NamedBucket,
 } from '@backpack/cluster-model'
 import { bucketDigestLength, type BucketDigests, ClusterError, codeOf } from '@backpack/protocol'
-import { setTimeout as delay } from 'node:timers/promises'
+import { sleep } from '@backpack/system'
 import type { CoordinatorLimits } from '../limits.js'
 
 interface ModelContext {
@@ -161,7 +161,7 @@ export class ModelVersion {
         return
       }
       if (performance.now() >= untilMs || tree.state === 'closed') throw outdated(cause)
-      await delay(digestsPollMs)
+      await sleep(digestsPollMs)
     }
   }
 }

@@ -17,8 +17,8 @@ import {
   readLeaseMs,
 } from '@backpack/protocol'
 import type { NodeClient } from '@backpack/store-client'
+import { sleep } from '@backpack/system'
 import { LRUCache } from 'lru-cache'
-import { setTimeout as delay } from 'node:timers/promises'
 import * as z from 'zod'
 import type { AllLimits } from '../limits.js'
 import type { ModelVersion } from './model-version.js'
@@ -226,7 +226,7 @@ export class ReadLeases {
    * query only until it is sent, because a response from before their write would miss the leases granted in between.
    */
   expiryAt(node: ServerNode | undefined): Promise<void> {
-    if (node === undefined) return delay(readLeaseMs)
+    if (node === undefined) return sleep(readLeaseMs)
     let expiry = this.#nextQueries.get(node.id)
     if (expiry === undefined) {
       expiry = new Promise((resolve) => setImmediate(() => void this.#awaitExpiry(node, resolve)))
@@ -240,7 +240,7 @@ export class ReadLeases {
     const wholeTerm = setTimeout(resolve, readLeaseMs)
     try {
       const { remainingMs } = remainderSchema.parse(await this.#context.nodes.getJson(node, leaseTarget))
-      if (remainingMs > 0) await delay(Math.min(remainingMs, readLeaseMs))
+      if (remainingMs > 0) await sleep(Math.min(remainingMs, readLeaseMs))
     } catch (error) {
       // A store that does not know the route has granted no leases.
       if (detailOf(error, 'status') !== 404) return

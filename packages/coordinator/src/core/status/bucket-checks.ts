@@ -2,9 +2,8 @@
 // few buckets. It runs when somebody asks for the status, and otherwise seldom.
 import type { NamedBucket } from '@backpack/cluster-model'
 import { codeOf, messageOf } from '@backpack/protocol'
-import type { PeriodicJob } from '@backpack/system'
+import { type PeriodicJob, within } from '@backpack/system'
 import { randomUUID } from 'node:crypto'
-import { setTimeout } from 'node:timers/promises'
 import pMap from 'p-map'
 import type { BucketFacts } from '../alarms/cluster-facts.js'
 import type { BucketReadContext } from '../bucket/objects/bucket-scope.js'
@@ -60,11 +59,7 @@ export class BucketChecks {
         this.#running = undefined
       })
     }
-    if (occasion === 'request' && this.#running !== undefined) {
-      const ended = new AbortController()
-      void this.#running.then(() => ended.abort())
-      await setTimeout(waitMsMax, undefined, ended).catch(() => undefined)
-    }
+    if (occasion === 'request' && this.#running !== undefined) await within(waitMsMax, this.#running)
     return this.#problems()
   }
 

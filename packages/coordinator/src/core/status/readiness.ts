@@ -2,9 +2,8 @@
 // on demand.
 import type { ClusterSnapshot, ServerNode } from '@backpack/cluster-model'
 import { detailOf, messageOf } from '@backpack/protocol'
-import { findShortage } from '@backpack/system'
+import { findShortage, sleep } from '@backpack/system'
 import { text } from 'node:stream/consumers'
-import { setTimeout } from 'node:timers/promises'
 import { type LookupContext, queryShards } from '../consistency/query-shards.js'
 import { queryNode } from '../nodes/node-health.js'
 import type { CoreContext } from '../core-context.js'
@@ -57,7 +56,7 @@ export class Readiness {
     try {
       for (let waitMs = retryMs.first; ; waitMs = Math.min(1.25 * waitMs, retryMs.max)) {
         if (await Promise.race([aborted, this.#check()])) return
-        await Promise.race([aborted, setTimeout(waitMs, undefined, done)])
+        await Promise.race([aborted, sleep(waitMs, done)])
       }
     } finally {
       done.abort()

@@ -1,7 +1,7 @@
 // Keeps the stores from dropping history while a rewind reads it. A hold is short and is renewed, so it ends if this process dies.
 import type { ServerNode, Shard } from '@backpack/cluster-model'
+import { sleepUnlessAborted } from '@backpack/system'
 import { randomBytes } from 'node:crypto'
-import { setTimeout as delay } from 'node:timers/promises'
 import * as z from 'zod'
 import type { ClusterContext } from '../cluster-context.js'
 
@@ -50,7 +50,7 @@ export async function holdTrash(
   const stop = new AbortController()
   const renewing = (async () => {
     const options = { signal: stop.signal, ref: false }
-    while (await delay(renewEveryMs, true, options).catch(() => false)) await renew()
+    while (await sleepUnlessAborted(renewEveryMs, options)) await renew()
   })()
   let released: Promise<void> | undefined
   const release = () => {

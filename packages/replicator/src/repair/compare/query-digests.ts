@@ -1,10 +1,9 @@
 // Reads digests and listings from a node, line by line. The request is retried if the node is busy with another digest.
-import { parseJson } from '@backpack/system'
+import { parseJson, sleep } from '@backpack/system'
 import type { ServerNode } from '@backpack/cluster-model'
 import type { NodeClient } from '@backpack/store-client'
 import { ClusterError, codeOf, detailOf } from '@backpack/protocol'
 import type { Readable } from 'node:stream'
-import { setTimeout as delay } from 'node:timers/promises'
 import type { z } from 'zod'
 import type { Listing } from './compare-names.js'
 import {
@@ -130,7 +129,7 @@ async function open({ nodes, signal }: DigestQuery, node: ServerNode, target: st
     } catch (error) {
       const busy = codeOf(error) === 'NODE_AWAY' && detailOf(error, 'status') === 503
       if (!busy || attempt === attemptsMax) throw error
-      await delay(retryMs, undefined, { signal })
+      await sleep(retryMs, { signal })
     }
   }
 }

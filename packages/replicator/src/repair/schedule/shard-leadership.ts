@@ -1,5 +1,6 @@
 // One shard in the repair loop: whether this process leads it, and when its next repair is due.
 import type { HeldNode, RepairState, ServerNode } from '@backpack/cluster-model'
+import { backoffMs } from '@backpack/system'
 import type { ShardEpochs } from '../../epochs/shard-epochs.js'
 import type { ExitedCoordinators } from './exited-coordinators.js'
 import { ShardAbsence } from './shard-absence.js'
@@ -37,7 +38,8 @@ export class ShardLeadership {
   /** Undefined until the first follow(). */
   #nodeIds: string | undefined
   #retryAtMs = 0
-  #retryMs: number
+  /** How many repairs in a row have failed. */
+  #failures = 0
   /** Whether a node has come back since the last repair began. */
   #isNodeBack = false
 
@@ -51,7 +53,6 @@ export class ShardLeadership {
     this.epochs = epochs
     this.#leadership = leadership
     this.#times = times
-    this.#retryMs = times.retryMsMin
     this.#dueAtMs = performance.now() + Math.random() * times.repairEveryMs
   }
 
@@ -96,7 +97,7 @@ export class ShardLeadership {
   /** The running repair may already have given up on the node. In that case, too, the next repair does not wait. */
   noteNodeBack(): void {
     this.#isNodeBack = true
-    this.#retryMs = this.#times.retryMsMin
+    this.#failures = 0
     this.retryNow()
   }
 
@@ -108,7 +109,7 @@ export class ShardLeadership {
 
   /** Call this when the whole shard was compared and repaired. */
   done(): void {
-    this.#retryMs = this.#times.retryMsMin
+    this.#failures = 0
     this.#retryAtMs = 0
     this.#repeatAfter(0)
   }
@@ -120,10 +121,10 @@ export class ShardLeadership {
   }
 
   retryLater(): void {
-    const { repairEveryMs, retryMsMax } = this.#times
-    this.#retryAtMs = this.#isNodeBack ? 0 : performance.now() + this.#retryMs
-    this.#dueAtMs = performance.now() + Math.min(this.#retryMs, repairEveryMs)
-    this.#retryMs = Math.min(this.#retryMs * 2, retryMsMax)
+    const { repairEveryMs, retryMsMin, retryMsMax } = this.#times
+    const retryMs = backoffMs(this.#failures++, { firstMs: retryMsMin, mostMs: retryMsMax })
+    this.#retryAtMs = this.#isNodeBack ? 0 : performance.now() + retryMs
+    this.#dueAtMs = performance.now() + Math.min(retryMs, repairEveryMs)
   }
 
   /** Aborts the running repair and lets another replicator lead. `last` is called before that. */

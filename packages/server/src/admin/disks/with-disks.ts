@@ -18,9 +18,9 @@ import {
   placeOf,
   takeoverHostsIn,
 } from '@backpack/coordinator/internal'
+import { pollUntil } from '@backpack/system'
 import { realpathSync, existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
 import * as z from 'zod'
 import { dataFiles } from '../../directory/data-directory.js'
 import { parsePlace, type PlaceContext } from '../../disks/check-places.js'
@@ -103,8 +103,8 @@ export async function whenRunning(
   ids: readonly string[],
 ): Promise<void> {
   if (!isRunning) return
-  const deadlineMs = performance.now() + startMsMax
-  for (;;) {
+  let late: string[] = []
+  const areRunning = async () => {
     const { servers } = await readCluster(tree)
     const nodes = ids.flatMap((id) => servers.get(id) ?? [])
     await confirmEdits(tree, { signal })
@@ -116,17 +116,16 @@ export async function whenRunning(
     }
     const { alarms = [] } = (await queryCondition(watch.snapshot, signal)) ?? {}
     const isDown = (id: string) => alarms.some(({ code, node }) => code === 'NODE_DOWN' && node === id)
-    const late = ids.filter((id) => !isOpen(id) || isDown(id))
-    if (late.length === 0) return
-    if (performance.now() > deadlineMs) {
-      const places = nodes.flatMap((node) => (late.includes(node.id) ? placeOf(node, directory).place : []))
-      throw new CliError(`The server cannot use ${places.join(', ')}, so no photos are stored there.`, {
-        advice:
-          'Its output has the cause. Under systemd or Docker, the service may be unable to see or write the path. Correct that, and repeat the command.',
-      })
-    }
-    await sleep(pollMs, undefined, { signal })
+    late = nodes.flatMap((node) =>
+      isOpen(node.id) && !isDown(node.id) ? [] : placeOf(node, directory).place,
+    )
+    return nodes.length === ids.length && late.length === 0
   }
+  if (await pollUntil(areRunning, { everyMs: pollMs, withinMs: startMsMax, signal })) return
+  throw new CliError(`The server cannot use ${late.join(', ')}, so no photos are stored there.`, {
+    advice:
+      'Its output has the cause. Under systemd or Docker, the service may be unable to see or write the path. Correct that, and repeat the command.',
+  })
 }
 
 export interface LayoutSummary {

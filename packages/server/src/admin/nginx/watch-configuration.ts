@@ -1,11 +1,10 @@
 // `--watch`: keeps the file up to date with the model, and reloads nginx. Reports each event once, on standard error.
 import type { ClusterSnapshot, ClusterWatch } from '@backpack/cluster-model'
 import { printNote } from '@backpack/command-line'
-import { anySignal } from '@backpack/system'
+import { anySignal, sleepUnlessAborted } from '@backpack/system'
 import { readIfThere, reloadNginx, replaceFile } from './configuration-file.js'
 import { generateNginx } from './generate-nginx.js'
 import type { NginxOptions } from './nginx-options.js'
-import { setTimeout as sleep } from 'node:timers/promises'
 
 /** Changes that come closer together than this lead to one call. */
 const settleMs = 300
@@ -81,7 +80,7 @@ export async function followModel(
     const { snapshot } = watch
     const succeeded = await work(snapshot)
     if (watch.snapshot === snapshot) await change(watch, { signal, limitMs: succeeded ? undefined : retryMs })
-    await pause(settleMs, signal)
+    await sleepUnlessAborted(settleMs, { signal })
   }
 }
 
@@ -94,13 +93,9 @@ async function change(
   const stop = watch.onChange(() => changed.abort())
   const either = anySignal([changed.signal, signal])
   try {
-    if (limitMs !== undefined) await pause(limitMs, either)
+    if (limitMs !== undefined) await sleepUnlessAborted(limitMs, { signal: either })
     else if (!either.aborted) await new Promise((resolve) => either.addEventListener('abort', resolve))
   } finally {
     stop()
   }
-}
-
-async function pause(ms: number, signal: AbortSignal): Promise<void> {
-  await sleep(ms, undefined, { signal }).catch(() => undefined)
 }

@@ -9,11 +9,10 @@ import {
   treePaths,
 } from '@backpack/cluster-model'
 import { CliError } from '@backpack/command-line'
-import { setTimeout as sleep } from 'node:timers/promises'
+import { backoffMs, sleep } from '@backpack/system'
 import { readLeader } from './find-leader.js'
 
-const pollMsMin = 100
-const pollMsMax = 1_000
+const polling = { firstMs: 100, mostMs: 1_000 }
 /** ZooKeeper notices a killed replicator after up to 10 s, and then another one takes over. */
 const leaderlessMsMax = 30_000
 
@@ -48,7 +47,7 @@ export async function followRepairs(
   const views = new Map<string, ShardRepairView>()
   const startedAtMs = performance.now()
   let ledAtMs = startedAtMs
-  for (let pollMs = pollMsMin; ; pollMs = Math.min(pollMsMax, pollMs * 1.5)) {
+  for (let polls = 0; ; polls++) {
     for (const each of requested)
       if (views.get(each.shard)?.finished !== true) views.set(each.shard, await poll(tree, each, dryRun))
     const all = [...views.values()]
@@ -64,7 +63,7 @@ export async function followRepairs(
         },
       )
     }
-    await sleep(pollMs, undefined, { signal })
+    await sleep(backoffMs(polls, polling), { signal })
   }
 }
 

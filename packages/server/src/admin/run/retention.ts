@@ -21,7 +21,7 @@ import {
   showName,
 } from '@backpack/command-line'
 import { defaultRetention, effectiveRetention, messageOf, type Retention } from '@backpack/protocol'
-import { setTimeout as sleep } from 'node:timers/promises'
+import { sleep } from '@backpack/system'
 import * as z from 'zod'
 import { type ClusterArguments, storeNamer, withWatch } from '../cluster-options.js'
 import { editShape, printReport } from '../run-edit.js'
@@ -150,7 +150,7 @@ async function awaitStores(
         )
         return [...warnings, ...lacking]
       }
-      await sleep(pollMs, undefined, { signal })
+      await sleep(pollMs, { signal })
     }
   } finally {
     await server?.close()

@@ -11,7 +11,7 @@ import {
   type Shard,
 } from '@backpack/cluster-model'
 import { CliError, exitCodes, parseArguments, wholeNumberArgument } from '@backpack/command-line'
-import { setTimeout as sleep } from 'node:timers/promises'
+import { sleep } from '@backpack/system'
 import { withCluster } from '../cluster-options.js'
 import { requireLeader } from '../repair/find-leader.js'
 import { followRepairs } from '../repair/follow-repairs.js'
@@ -61,7 +61,7 @@ export async function drainServer(
   const context = { tree, shard, signal, isQuiet }
   requireEqual(await compare(context, false), id, shard)
   const begun = await beginDrain(tree, { id, copiesMin }, { signal })
-  await sleep(uploadsMs, undefined, { signal })
+  await sleep(uploadsMs, { signal })
   requireEqual(await compare(context, false), id, shard)
   return { begun, ended: await endDrain(tree, { id }, { signal }) }
 }

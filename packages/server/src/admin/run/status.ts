@@ -1,8 +1,8 @@
 import { isOneProcess } from '@backpack/cluster-model'
 import { exitCodes, parseArguments, printJson, printLine, redisAccessArguments } from '@backpack/command-line'
 import { describeCopies, diskNamer, forecastFor, layoutOf } from '@backpack/coordinator/internal'
+import { sleep } from '@backpack/system'
 import { dirname } from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
 import * as z from 'zod'
 import { clusterShape, describeAddress, withWatch } from '../cluster-options.js'
 import { LazyQueue } from '../queue-access.js'
@@ -64,7 +64,7 @@ async function repeat(work: () => Promise<void>, signal: AbortSignal): Promise<v
   try {
     while (!signal.aborted) {
       await work()
-      await sleep(redrawMs, undefined, { signal })
+      await sleep(redrawMs, { signal })
     }
   } catch (error) {
     if (!signal.aborted) throw error

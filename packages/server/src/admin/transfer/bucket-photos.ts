@@ -3,7 +3,6 @@ import { CliError, showName } from '@backpack/command-line'
 import { codeOf, detailOf, messageOf } from '@backpack/protocol'
 import {
   type AdaptedMetadata,
-  Backoff,
   type BlobTarget,
   expiresAtMsOf,
   type FoundPhoto,
@@ -18,6 +17,7 @@ import {
   type TargetPut,
 } from '@backpack/transfer'
 import { type CoreBucket, type ListedPhoto, s3ModifiedAtMs } from '@backpack/coordinator/core'
+import { Backoff } from '@backpack/system'
 import { Readable } from 'node:stream'
 import { storableMetadata } from './storable-metadata.js'
 
@@ -124,7 +124,7 @@ export class BucketPhotos implements PhotoService, BlobTarget {
     call: () => Promise<Result>,
     { name, signal = this.#options.signal }: { name?: string; signal: AbortSignal | undefined },
   ): Promise<Result> {
-    const backoff = new Backoff(this.#options.waitMs, signal)
+    const backoff = new Backoff({ withinMs: this.#options.waitMs, signal })
     for (;;) {
       try {
         return await call()

@@ -6,7 +6,7 @@ import {
   printJson,
   printLine,
 } from '@backpack/command-line'
-import { setTimeout as delay } from 'node:timers/promises'
+import { pollUntil } from '@backpack/system'
 import * as z from 'zod'
 import { hold, holdMsMax, isRemoving, release } from '../../maintenance/compact/hold.js'
 import { nodeDiskFiles } from '../../engine/disk/disk-files.js'
@@ -40,13 +40,9 @@ export async function runHold(given: unknown): Promise<void> {
 }
 
 async function untilRemoved(directory: string): Promise<void> {
-  const deadlineMs = performance.now() + removalMsMax
-  while (isRemoving(directory)) {
-    if (performance.now() > deadlineMs) {
-      throw new CliError(`The store is still removing a volume after ${removalMsMax / 1_000} s`, {
-        advice: 'It is held, and removes no other one. Look at its log, and run this again before you copy.',
-      })
-    }
-    await delay(pollIntervalMs)
-  }
+  if (await pollUntil(() => !isRemoving(directory), { everyMs: pollIntervalMs, withinMs: removalMsMax }))
+    return
+  throw new CliError(`The store is still removing a volume after ${removalMsMax / 1_000} s`, {
+    advice: 'It is held, and removes no other one. Look at its log, and run this again before you copy.',
+  })
 }

@@ -12,8 +12,7 @@ import type { VolumeSet } from '../volume/volume-set.js'
 import { noteInIndex, DataInPlace, type Draft, NeedleWriter } from './write-needles.js'
 import type { VolumeSyncer } from './volume-syncer.js'
 import type { NeedleLocation } from '../volume/needle-location.js'
-import type { DaemonLog } from '@backpack/system'
-import { setTimeout as delay } from 'node:timers/promises'
+import { type DaemonLog, sleep } from '@backpack/system'
 
 const batchBytesMax = 8 * 1024 * 1024
 /** With durability 'os', a sync is started when this many bytes were written since the last one. */
@@ -102,7 +101,7 @@ export class VolumeWriter {
       // A running writer looks for another volume before its next batch.
       if (this.#running === undefined) await this.#finish(volume)
       if (this.#running === undefined && this.#volume === volume) this.#volume = undefined
-      else await delay(1)
+      else await sleep(1)
     }
     await this.#publishing
   }

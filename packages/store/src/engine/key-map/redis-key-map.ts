@@ -1,7 +1,6 @@
 // The key map in Redis, owned by the process that holds the lock of the directory. Lookups and publications must pass a gate. It is
 // open only while this Redis has everything that was published. The gate shuts whenever that is uncertain. It opens again when the
 // missing part of the volumes was replayed. While Redis can be read and refuses writes, the gate lets lookups through.
-import { setTimeout as delay } from 'node:timers/promises'
 import { StoreError } from '../../errors.js'
 import type { RedisOptions } from '../options.js'
 import type { KeyMap, KeyMapStats, LocationSource, Publication, VolumePosition } from './key-map.js'
@@ -10,7 +9,7 @@ import { noWritesOf, RedisConnection } from './redis-connection.js'
 import { RedisLedger } from './redis-ledger.js'
 import { findMissing, type MissingKeys, type ReplayContext, synchronise } from './redis-replay.js'
 import type { NeedleLocation } from '../volume/needle-location.js'
-import type { DaemonLog } from '@backpack/system'
+import { type DaemonLog, sleepUnlessAborted } from '@backpack/system'
 
 const retryMs = 100
 /** A Redis that refuses writes rarely recovers quickly. */
@@ -219,7 +218,7 @@ export class RedisKeyMap implements KeyMap {
           this.#log.warn({ err: error }, 'Redis cannot be used yet')
         lastMessage = message
         const waitMs = noWritesOf(error) === undefined ? retryMs : refusedRetryMs
-        await delay(waitMs, undefined, { signal: this.#closing.signal }).catch(() => undefined)
+        await sleepUnlessAborted(waitMs, { signal: this.#closing.signal })
       }
     }
     this.#reopening = undefined

@@ -10,9 +10,8 @@ import {
   unverifiedVerdict,
   verifiedVerdict,
 } from '@backpack/protocol'
-import type { DaemonLog } from '@backpack/system'
+import { type DaemonLog, sleepUnlessAborted } from '@backpack/system'
 import type { FastifyInstance } from 'fastify'
-import { setTimeout as delay } from 'node:timers/promises'
 import * as z from 'zod'
 import type { Store } from '../../store.js'
 import { parsedQuery } from './read-options.js'
@@ -70,7 +69,7 @@ export function registerLineageRoutes(
   app.get(lineageTarget, async (request) => {
     const { wait = 0 } = parsedQuery(reportQuery, request)
     const waitMs = store.lineage.verdictAwaited === undefined ? wait : Math.min(wait, urgentWaitMs)
-    if (waitMs > 0) await delay(waitMs, undefined, { signal: drainSignal, ref: false }).catch(() => undefined)
+    if (waitMs > 0) await sleepUnlessAborted(waitMs, { signal: drainSignal, ref: false })
     return lineageJsonOf(store.lineage.report())
   })
 

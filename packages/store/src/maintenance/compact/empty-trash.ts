@@ -1,6 +1,6 @@
 // Reclaims the space of a bucket's trash on request. The retention setting says that the trash was emptied, and every compaction
 // follows it. This only runs one at once, and reports the result.
-import { setTimeout as delay } from 'node:timers/promises'
+import { sleep } from '@backpack/system'
 import type { KeyMap } from '../../engine/key-map/key-map.js'
 import { type IndexCursor, isErased } from '../../engine/volume/index-format.js'
 import type { VolumeSet } from '../../engine/volume/volume-set.js'
@@ -66,7 +66,7 @@ export class TrashEmptier {
     const { compactor, retired } = this.#context
     const options = { garbageRatioMin: 1, mayBeWorthIt: () => true, bytesPerSecondMax, signal }
     const compact = async (dryRun: boolean) => {
-      while (compactor.isRunning) await delay(busyRetryMs, undefined, { signal })
+      while (compactor.isRunning) await sleep(busyRetryMs, { signal })
       const { volumes } = await compactor.run({ ...options, dryRun: dryRun || this.#holder !== undefined })
       return volumes.filter(({ emptiedBytes }) => emptiedBytes !== undefined)
     }

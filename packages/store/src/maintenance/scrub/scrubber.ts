@@ -1,7 +1,6 @@
 // Reads every needle once in the configured number of days, so that damage is found before a reader finds it. It reads a little at a
 // time, in the order of the volumes, and resumes after a restart.
-import type { PeriodicJob } from '@backpack/system'
-import { setTimeout as delay } from 'node:timers/promises'
+import { type PeriodicJob, sleep } from '@backpack/system'
 import { measureVolume } from '../compact/measure-volume.js'
 import type { StateFile } from '../../engine/disk/state-file.js'
 import { StoreError } from '../../errors.js'
@@ -174,8 +173,7 @@ export class Scrubber {
   async #pause(waitMs: number): Promise<void> {
     await this.#saveIfDue()
     const { signal } = this.#job
-    const ended = delay(Math.min(waitMs, pauseMsMax), undefined, { signal, ref: false })
-    await ended.catch(() => signal.throwIfAborted())
+    await sleep(Math.min(waitMs, pauseMsMax), { signal, ref: false })
   }
 
   async #saveIfDue(): Promise<void> {

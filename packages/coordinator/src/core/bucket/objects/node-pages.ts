@@ -9,7 +9,7 @@ import {
   type PackedPage,
   unknownAttributes,
 } from '@backpack/protocol'
-import { setTimeout } from 'node:timers/promises'
+import { sleep } from '@backpack/system'
 import {
   queryShards,
   type NodeResponse,
@@ -77,7 +77,7 @@ export async function queryPages(
       if (needs === 'every node') requireEveryNode(round)
       return [...responses, ...unverified]
     }
-    await setTimeout(retryDelayMs)
+    await sleep(retryDelayMs)
   }
 }
 

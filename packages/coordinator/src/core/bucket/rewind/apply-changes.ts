@@ -1,6 +1,6 @@
 // Carries out a rewind: runs the writes of many objects concurrently, repeats those that fail for a moment, and counts the outcomes.
 import { codeOf, detailOf, meaningOf } from '@backpack/protocol'
-import { setTimeout as delay } from 'node:timers/promises'
+import { sleepUnlessAborted } from '@backpack/system'
 import { whileOpen } from '../../consistency/closed-buckets.js'
 import type { BucketWriteScope } from '../objects/bucket-scope.js'
 import type { RewindCallbacks, RewindOptions, RewindOutcome } from '../objects/rewind-types.js'
@@ -101,7 +101,7 @@ async function attempt(
       if (detailOf(error, 'code') === 'VERSION_GONE' || hasExpired) return 'unavailable'
       const delayMs = retryDelaysMs[tries]
       if (delayMs === undefined || !mayPass(error)) throw error
-      await delay(delayMs, undefined, { signal }).catch(() => undefined)
+      await sleepUnlessAborted(delayMs, { signal })
     }
   }
 }

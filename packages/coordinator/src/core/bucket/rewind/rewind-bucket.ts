@@ -1,9 +1,8 @@
 // A rewind reads the changes twice, so that its memory is bounded: once for the plan, and once to write. See docs/design/rewind.md.
 import { formatSize } from '@backpack/cluster-model'
 import { ClusterError, msOfVersion } from '@backpack/protocol'
-import { anySignal, parseOptions } from '@backpack/system'
+import { anySignal, parseOptions, sleep } from '@backpack/system'
 import { setMaxListeners } from 'node:events'
-import { setTimeout as delay } from 'node:timers/promises'
 import * as z from 'zod'
 import { bucketOf } from '../../consistency/current-bucket.js'
 import { holdTrash } from '../../trash/hold-trash.js'
@@ -154,7 +153,7 @@ function requireCompleteToDelete({ deleteNewer, toMs }: Rewind, { completeSinceM
 async function untilAfter({ context }: BucketWriteScope, startedAtMs: number): Promise<void> {
   // The clock may have been set back, so the wait is bounded.
   for (let tries = 0; tries < 5 && msOfVersion(await context.versions.next()) <= startedAtMs; tries++)
-    await delay(1)
+    await sleep(1)
 }
 
 function reportOf(

@@ -1,7 +1,6 @@
 // The counts of the buckets in the tree, and the request to update them. docs/design/formats/buckets.md describes both znodes.
 import { type ClusterTree, type NamedBucket, treePaths, writeNode } from '@backpack/cluster-model'
-import { parseJson } from '@backpack/system'
-import { setTimeout } from 'node:timers/promises'
+import { parseJson, pollUntil } from '@backpack/system'
 import * as z from 'zod'
 
 /** What a listing of a bucket showed. */
@@ -50,9 +49,9 @@ export function saveCounts(tree: ClusterTree, counts: ReadonlyMap<string, Count>
  */
 export async function requestCounts(tree: ClusterTree, signal?: AbortSignal): Promise<Map<string, Count>> {
   const hasLeader = (await tree.get(treePaths.sizeLeader)) !== undefined
-  const deadlineMs = performance.now() + (hasLeader ? await sendRequest(tree).catch(() => 0) : 0)
-  while (performance.now() < deadlineMs && (await tree.get(treePaths.bucketUsageRequest)) !== undefined)
-    await setTimeout(pollMs, undefined, { signal })
+  const withinMs = hasLeader ? await sendRequest(tree).catch(() => 0) : 0
+  const isAnswered = async () => (await tree.get(treePaths.bucketUsageRequest)) === undefined
+  if (withinMs > 0) await pollUntil(isAnswered, { everyMs: pollMs, withinMs, signal })
   return loadCounts(tree)
 }
 

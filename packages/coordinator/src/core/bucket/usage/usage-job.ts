@@ -2,9 +2,8 @@
 // counts, and otherwise seldom. The leading coordinator then lists those buckets in turns, one page each; the others ask it to.
 import { type NamedBucket, treePaths } from '@backpack/cluster-model'
 import { codeOf, entryOffsets, numberInEntry } from '@backpack/protocol'
-import { type PeriodicJob, Throttle } from '@backpack/system'
+import { type PeriodicJob, Throttle, within } from '@backpack/system'
 import { createHash } from 'node:crypto'
-import { setTimeout } from 'node:timers/promises'
 import type { CoreContext } from '../../core-context.js'
 import { listPhotoLines } from '../objects/list-names.js'
 import { listedPhotoOfLine } from '../objects/photo-of.js'
@@ -80,9 +79,7 @@ export class UsageJob {
       : 1 + Math.floor(watch.snapshot.buckets.size / bucketsPerInterval)
     if (performance.now() >= this.#readAtMs + intervals * limits.usageEveryMs) {
       this.#readAtMs = performance.now()
-      const ended = new AbortController()
-      void this.#checkNow().then(() => ended.abort())
-      await setTimeout(waitMsMax, undefined, ended).catch(() => undefined)
+      await within(waitMsMax, this.#checkNow())
     }
     return usageOf(watch.snapshot.buckets.values(), this.#counts)
   }
