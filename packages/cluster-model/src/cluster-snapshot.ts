@@ -228,6 +228,8 @@ export function programFor(snapshot: Pick<ClusterSnapshot, 'servers'>): 'backpac
 
 export interface ClusterSnapshot {
   readonly servers: ReadonlyMap<string, ServerNode>
+  /** The absolute data directory of a one-process server. Undefined for a cluster. */
+  readonly dataDirectory?: string | undefined
   readonly shards: ReadonlyMap<string, Shard>
   readonly buckets: ReadonlyMap<string, NamedBucket>
   /** Grows with every change of `buckets`. Undefined while there has never been a bucket. */

@@ -149,3 +149,4 @@ export {
   shardSizeCodec,
   versionClockCodec,
 } from './znode-codec.js'
+export { type NamedStores, nameOfStore } from './name-of-store.js'

@@ -70,6 +70,15 @@ export async function openCluster(
   return { tree, watch, queue }
 }
 
+/** Closes in reverse order. It goes on after a failure, so that every lock is released, and then throws the first one. */
 export async function closeAll(closers: Closer[]): Promise<void> {
-  for (const close of closers.splice(0).reverse()) await close()
+  const failures: unknown[] = []
+  for (const close of closers.splice(0).reverse()) {
+    try {
+      await close()
+    } catch (error) {
+      failures.push(error)
+    }
+  }
+  if (failures.length > 0) throw failures[0]
 }

@@ -7,6 +7,8 @@ export interface Finding {
   /** A short, stable name, such as `sync` or `open files`. */
   readonly check: string
   readonly state: 'ok' | 'warn' | 'fail'
+  /** Tells apart the findings of one check that need different remedies. */
+  readonly code?: 'DISK_TOO_SMALL' | undefined
   readonly says: string
   /** What to do about it. */
   readonly remedy?: string | undefined

@@ -6,7 +6,6 @@ export { inspectWithOwnWorkers } from './api/images/inspect-on-demand.js'
 export { listOf, photoAt, undelete } from './api/plain/serve-undelete.js'
 export { type LinkRequest, signLink } from './client/sign-link.js'
 export { Coordinator } from './coordinator.js'
-export { diskNamer } from './disks/disk-names.js'
 export { type Forecast, forecastFor, growthFile, sampleGrowth } from './disks/growth.js'
 export {
   copiesIn,
@@ -18,6 +17,7 @@ export {
   type Place,
   placeOf,
   takeoverHostsIn,
+  type Weakening,
   withShard,
 } from './disks/layout.js'
 export { describeVersion } from './package-version.js'

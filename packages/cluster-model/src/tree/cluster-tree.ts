@@ -30,6 +30,9 @@ export interface ClusterTree extends AsyncDisposable {
   /** 'away' while the connection is lost. It may come back with a new session. */
   readonly state: TreeState
 
+  /** The absolute directory of the tree's file. Undefined if it is not in a file. */
+  readonly directory?: string | undefined
+
   /** Where the audit log is kept. Default: in nodes of this tree. */
   readonly auditSegments?: LogSegments | undefined
 

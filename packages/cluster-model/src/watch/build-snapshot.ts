@@ -24,6 +24,8 @@ import {
 } from '../schema/znode-schemas.js'
 
 export interface ModelContent {
+  /** Of the file that holds the tree, if it is in one. */
+  readonly directory?: string | undefined
   readonly servers: ServersMap
   readonly shards: ShardsMap
   /** By shard id. No entry: the size is unknown. */
@@ -74,6 +76,7 @@ export function buildSnapshot(content: ModelContent): ClusterSnapshot {
   )
   return Object.freeze({
     servers,
+    dataDirectory: hasLocalStores(content) ? content.directory : undefined,
     shards,
     buckets: new Map(
       [...(content.buckets ?? [])].map(([name, entry]) => [

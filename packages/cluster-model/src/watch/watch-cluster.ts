@@ -280,6 +280,7 @@ class TreeWatch implements LiveClusterWatch {
       return acl === undefined ? [] : [[id, acl] as const]
     })
     return buildSnapshot({
+      directory: this.#tree.directory,
       servers: this.#servers.value ?? new Map(),
       shards: this.#shards.value ?? new Map(),
       sizes: new Map(sizes),

@@ -1,7 +1,7 @@
 // What the console shows of an object beyond its headers.
 import type { Copies, ImageDetails } from '@backpack/console'
+import { nameOfStore } from '@backpack/cluster-model'
 import type { Original, ReplicaState } from '../core/index.js'
-import { diskNamerOf } from '../api/status/describe-safety.js'
 import { allowedBucket, type ConsoleCall, maySeeHealth, requireAdmin } from './call.js'
 
 /** Undefined if the object is not an image. */
@@ -19,10 +19,13 @@ export async function findCopies(call: ConsoleCall): Promise<Copies> {
     return 'unreachable' in replica ? 'unreachable' : 'missing'
   }
   const replicas = await call.core.replicas.inspect({ shard, name: photo.name })
-  const named = diskNamerOf(call.core)
+  const snapshot = call.core.snapshot()
   return {
     shard: shard.id,
-    nodes: replicas.map((replica) => ({ name: named(`Node ${replica.node.id}`), state: stateOf(replica) })),
+    nodes: replicas.map((replica) => ({
+      name: nameOfStore(snapshot, 'Node', replica.node.id),
+      state: stateOf(replica),
+    })),
   }
 }
 

@@ -49,32 +49,41 @@ export function takeoverHostsIn(layout: Layout): string[] {
   return first.filter((host) => others.every((hosts) => hosts.includes(host)))
 }
 
-/** What would work no longer, or less well, if shard `id` had these copies. In sentences. */
-export function findWeakenings(before: Layout, id: string, copies: readonly Place[]): string[] {
+/** A sentence, before and after the change. */
+export interface Weakening {
+  readonly planned: string
+  readonly accepted: string
+}
+
+/** What would work no longer, or less well, if shard `id` had these copies. */
+export function findWeakenings(before: Layout, id: string, copies: readonly Place[]): Weakening[] {
   const others = new Map([...before].filter(([other]) => other !== id))
   const present = before.get(id)
   const found: string[] = []
   if (copies.length < (present?.length ?? Number.POSITIVE_INFINITY)) {
-    const subject = `Shard ${id} would have ${countCopies(copies.length)}`
-    if (copies.length < copiesIn(others)) found.push(`${subject}, and the others have ${copiesIn(others)}`)
-    else if (present !== undefined && copies.length === 1) found.push(subject)
+    const count = countCopies(copies.length)
+    if (copies.length < copiesIn(others)) found.push(`${count}, and the others have ${copiesIn(others)}`)
+    else if (present !== undefined && copies.length === 1) found.push(count)
   }
   if (!hasLocal(copies) && (present === undefined || hasLocal(present)))
-    found.push(`Shard ${id} would have no copy on this machine, so backups would fail`)
+    found.push('no copy on this machine, so backups would fail')
   const hosts = takeoverHostsIn(before)
   if (hosts.length > 0 && takeoverHostsIn(withShard(before, id, copies)).length === 0)
-    found.push(`Shard ${id} would have no copy on ${hosts.join(' or ')}, so no machine could take over`)
-  return found
+    found.push(`no copy on ${hosts.join(' or ')}, so no machine could take over`)
+  return found.map((what) => ({
+    planned: `Shard ${id} would have ${what}`,
+    accepted: `Shard ${id} has ${what}`,
+  }))
 }
 
-/** What is weak about an existing layout, with the command that corrects it. */
-export function findWeaknesses(layout: Layout): { says: string; remedy: string }[] {
+/** What is weak about an existing layout, with the command of `backpack` that corrects it. */
+export function findWeaknesses(layout: Layout): { says: string; command: string }[] {
   const most = Math.max(0, ...[...layout.values()].map((copies) => copies.length))
   const [host] = takeoverHostsIn(layout).length > 0 ? [] : [...layout.values()].flatMap(hostsOf)
   return [...layout].flatMap(([id, copies]) => {
     const weakness = (says: string, place: string) => ({
       says: `Shard ${id} has ${says}`,
-      remedy: `Add one: backpack disk add ${place} --shard ${id}`,
+      command: `disk add ${place} --shard ${id}`,
     })
     if (!hasLocal(copies)) return weakness('no copy on this machine, so backups fail', '<directory>')
     if (host !== undefined && !hostsOf(copies).includes(host))

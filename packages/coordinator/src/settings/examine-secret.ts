@@ -1,5 +1,5 @@
 // Checks whether every store has the cluster secret.
-import type { ServerNode } from '@backpack/cluster-model'
+import { isOneProcess, type NamedStores, nameOfStore, type ServerNode } from '@backpack/cluster-model'
 import type { Finding } from '@backpack/command-line'
 import { detailOf, identityTarget, type Secret } from '@backpack/protocol'
 import { HttpNodeClient } from '@backpack/store-client'
@@ -10,7 +10,7 @@ const timeoutMs = 5_000
 
 const identitySchema = z.object({ proof: z.string().optional() })
 
-export interface StoreFacts {
+interface StoreFacts {
   readonly id: string
   readonly isReachable: boolean
   readonly hasSecret?: boolean | undefined
@@ -18,13 +18,12 @@ export interface StoreFacts {
   readonly hasOurSecret?: boolean | undefined
 }
 
-export async function examineSecret(
-  servers: readonly ServerNode[],
-  clusterSecret: Secret | undefined,
-): Promise<Finding> {
+export async function examineSecret(model: NamedStores, clusterSecret: Secret | undefined): Promise<Finding> {
   await using client = new HttpNodeClient({ clusterSecret })
-  const facts = await Promise.all(servers.map((node) => factsOf(client, node, clusterSecret)))
-  return judgeSecret(facts)
+  const facts = await Promise.all(
+    [...model.servers.values()].map((node) => factsOf(client, node, clusterSecret)),
+  )
+  return judgeSecret(facts, model)
 }
 
 async function factsOf(
@@ -60,7 +59,7 @@ async function requiresSignature(
 }
 
 /** Pure. */
-export function judgeSecret(facts: readonly StoreFacts[]): Finding {
+function judgeSecret(facts: readonly StoreFacts[], model: NamedStores): Finding {
   const check = 'cluster secret'
   const reachable = facts.filter(({ isReachable }) => isReachable)
   const open = reachable.filter(({ hasSecret }) => hasSecret !== true)
@@ -72,7 +71,7 @@ export function judgeSecret(facts: readonly StoreFacts[]): Finding {
       state: all ? 'warn' : 'fail',
       says: all
         ? 'No cluster secret is set: anyone who can reach a store can overwrite and delete its photos'
-        : `Store ${idsOf(open)} has no secret, but other stores do`,
+        : `${namesOf(open, model)} has no secret, but other stores do`,
       remedy: 'Give all daemons the same --cluster-secret-file, or let only your machines reach the stores',
     }
   }
@@ -81,13 +80,16 @@ export function judgeSecret(facts: readonly StoreFacts[]): Finding {
     return {
       check,
       state: 'fail',
-      says: `Store ${idsOf(others)} has a different secret from this command`,
+      says: `${namesOf(others, model)} has a different secret from this command`,
       remedy,
     }
   }
   return { check, state: 'ok', says: 'All reachable stores have a secret' }
 }
 
-function idsOf(facts: readonly StoreFacts[]): string {
-  return facts.map(({ id }) => id).join(', ')
+function namesOf(facts: readonly StoreFacts[], model: NamedStores): string {
+  const ids = facts.map(({ id }) => id)
+  return isOneProcess(model)
+    ? ids.map((id) => nameOfStore(model, 'Store', id)).join(', ')
+    : `Store ${ids.join(', ')}`
 }

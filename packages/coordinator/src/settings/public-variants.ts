@@ -65,7 +65,7 @@ export async function variantsWarnings(
   name: string,
   { variants, off }: VariantsArguments,
 ): Promise<string[]> {
-  const secret = await examineSecret([...servers.values()], undefined)
+  const secret = await examineSecret({ servers }, undefined)
   const warnings: string[] = []
   if (off && buckets.get(name)?.publicVariants !== undefined)
     warnings.push(

@@ -20,7 +20,7 @@ test.each([
   ['/a /b /c', '1', '/a /b', []],
   ['/a /b', '1', '/a', ['would have 1 copy']],
 ])('beside %s, shard %s in %s weakens the server by %j', (first, id, copies, parts) => {
-  expect(findWeakenings(layoutWith(first), id, places(copies))).toEqual(
+  expect(findWeakenings(layoutWith(first), id, places(copies)).map(({ planned }) => planned)).toEqual(
     parts.map((part) => expect.stringContaining(part) as string),
   )
 })
@@ -28,9 +28,9 @@ test.each([
 test('each weak shard is named with its remedy', () => {
   expect(findWeaknesses(layoutWith('/a http://two:1', '/b http://two:2'))).toEqual([])
   const found = findWeaknesses(layoutWith('/a http://two:1', '/b /c', 'http://two:2'))
-  expect(found.map(({ remedy }) => remedy)).toEqual([
-    'Add one: backpack disk add http://two:<port> --shard 2',
-    'Add one: backpack disk add <directory> --shard 3',
+  expect(found.map(({ command }) => command)).toEqual([
+    'disk add http://two:<port> --shard 2',
+    'disk add <directory> --shard 3',
   ])
 })
 

@@ -229,7 +229,8 @@ export class RepairRunner {
     const { damage: damageLeft } = wasDamaged
       ? await queryTombstones(shard.nodes, { nodes, keepTombstonesMs, signal })
       : queried
-    const ended = { report, progress, dryRun, onlyTo, damage, damageLeft, misplaced, across }
+    const model = this.#options.watch.snapshot
+    const ended = { model, report, progress, dryRun, onlyTo, damage, damageLeft, misplaced, across }
     const result = isInterrupted() ? undefined : resultOf(ended, thisProcess)
     if (result === undefined) await this.#states.leave(shard.id)
     else {

@@ -1,19 +1,10 @@
 // Finds the cluster for a command: by its options, else by environment variables, else the embedded cluster in ./data.
-import {
-  type ClusterSnapshot,
-  type ClusterTree,
-  openTree,
-  type TreeAddress,
-  type ClusterWatch,
-  watchCluster,
-} from '@backpack/cluster-model'
-import { CliError, readClusterSecret, usageError } from '@backpack/command-line'
+import { type TreeAddress } from '@backpack/cluster-model'
+import { pathArgument, readClusterSecret, redisAccessArguments, usageError } from '@backpack/command-line'
 import type { Secret } from '@backpack/protocol'
-import { diskNamer } from '@backpack/coordinator/internal'
 import { existsSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import * as z from 'zod'
-import { openServerTree } from '../directory/server-tree.js'
 
 const defaultRoot = '/backpack'
 const modelFileName = 'cluster.json'
@@ -32,6 +23,15 @@ export const clusterShape = {
 const schema = z.object(clusterShape)
 
 export type ClusterArguments = z.output<typeof schema>
+
+/** To be spread into the schema of a command that works on the stores. */
+export const coreShape = {
+  clusterSecretFile: pathArgument.optional(),
+  ...redisAccessArguments,
+  ...clusterShape,
+}
+
+export type CoreArguments = z.output<z.ZodObject<typeof coreShape>>
 
 /** Options take precedence over environment variables, and both over the file in ./data. */
 export function clusterAddress(
@@ -78,48 +78,6 @@ export async function clusterSecretOf(
   return file !== undefined && existsSync(file) ? readClusterSecret(file) : undefined
 }
 
-/** For `backpack`, which shows a store as a disk with its path. `backpack-cluster` keeps the ids, which its commands take. */
-export function storeNamer(given: ClusterArguments, snapshot: ClusterSnapshot): (message: string) => string {
-  const address = clusterAddress(given)
-  return given.program === 'backpack' && 'file' in address
-    ? diskNamer(snapshot, dirname(address.file))
-    : (message) => message
-}
-
 export function describeAddress(address: TreeAddress): string {
   return 'file' in address ? address.file : `${address.zookeeper}${address.root}`
-}
-
-/** Calls `work` with the tree, and afterwards always closes the tree and its session. */
-export async function withCluster<Result>(
-  given: ClusterArguments,
-  work: (tree: ClusterTree, address: TreeAddress) => Promise<Result>,
-): Promise<Result> {
-  const address = clusterAddress(given)
-  if ('file' in address && !existsSync(address.file)) {
-    throw new CliError(`${address.file} does not exist.`, {
-      advice: '`backpack start <directory>` creates it. Give that directory with --file.',
-    })
-  }
-  const tree = await ('file' in address ? openServerTree(address.file) : openTree(address))
-  try {
-    return await work(tree, address)
-  } finally {
-    await tree.close()
-  }
-}
-
-/** Like withCluster(), with a watch of the model. Throws MODEL_MISSING if the cluster is not initialised. */
-export function withWatch<Result>(
-  given: ClusterArguments,
-  work: (watch: ClusterWatch, tree: ClusterTree, address: TreeAddress) => Promise<Result>,
-): Promise<Result> {
-  return withCluster(given, async (tree, address) => {
-    const watch = await watchCluster(tree, { mustExist: true })
-    try {
-      return await work(watch, tree, address)
-    } finally {
-      watch.close()
-    }
-  })
 }

@@ -8,7 +8,8 @@ import {
 } from '@backpack/cluster-model'
 import { printJson, printLine, printNote } from '@backpack/command-line'
 import * as z from 'zod'
-import { type ClusterArguments, clusterShape, withCluster } from './cluster-options.js'
+import { type ClusterArguments, clusterShape } from './cluster-options.js'
+import { withServer } from './with-server.js'
 
 /** To be spread into the schema of every command that changes the model. */
 export const editShape = { ...clusterShape, dryRun: z.boolean(), json: z.boolean() }
@@ -25,7 +26,7 @@ export async function runEdits(
   edits: readonly ((tree: ClusterTree, options: EditOptions) => Promise<EditReport>)[],
 ): Promise<void> {
   const { dryRun } = args
-  await withCluster(args, async (tree) => {
+  await withServer(args, async ({ tree }) => {
     for (const edit of edits) {
       const options = { dryRun, signal, actor: processActor('command') }
       printReport(await withConfirmation(tree, await edit(tree, options), options), args)

@@ -16,7 +16,14 @@ import {
 } from '@backpack/cluster-model'
 import { spaceOf } from '@backpack/system'
 import { Store } from '@backpack/store/internal'
-import { findWeakenings, type Layout, layoutOf, type Place, withShard } from '@backpack/coordinator/internal'
+import {
+  findWeakenings,
+  type Layout,
+  layoutOf,
+  type Place,
+  type Weakening,
+  withShard,
+} from '@backpack/coordinator/internal'
 import { refuseStart } from '../directory/data-directory.js'
 import { volumeBytesFor } from './local-stores.js'
 import {
@@ -69,13 +76,13 @@ export async function planPlaces(
 }
 
 /** Returns them as warnings if `force` is set. Otherwise throws START_REFUSED. */
-export function acceptWeakenings(weakenings: readonly string[], force: boolean): string[] {
+export function acceptWeakenings(weakenings: readonly Weakening[], force: boolean): string[] {
   if (weakenings.length > 0 && !force)
     refuseStart(
-      weakenings.join('.\n'),
+      weakenings.map(({ planned }) => planned).join('.\n'),
       'Nothing was changed. Give other or further places, or accept this with --force of `backpack grow` or `backpack disk`.',
     )
-  return weakenings.map((sentence) => sentence.replace('would have', 'has'))
+  return weakenings.map(({ accepted }) => accepted)
 }
 
 /** A shard in exactly these places that an interrupted command has not enabled. */

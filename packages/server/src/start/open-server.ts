@@ -82,6 +82,8 @@ export interface ServerOptions {
   readonly trustedProxies?: readonly string[] | undefined
   readonly requestLog?: string | undefined
   readonly backup?: BackupSchedule | undefined
+  /** Default: in the data directory. */
+  readonly spoolDirectory?: string | undefined
   readonly limits?: Partial<CoordinatorLimits> | undefined
   readonly log: DaemonLog
   /** Receives warnings for the operator, which are also logged. */
@@ -181,7 +183,7 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
     const replicator = await Replicator.open(daemon)
     closers.push(() => replicator.close())
     const { images, limits, s3Domains, trustedProxies } = options
-    const spoolDirectory = join(directory, dataFiles.spool)
+    const spoolDirectory = options.spoolDirectory ?? join(directory, dataFiles.spool)
     const otherJobs = () => [...jobs.status(), ...replicator.jobs]
     const serving = {
       spoolDirectory,
@@ -222,7 +224,7 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
       localDirectory !== undefined && !stores.running.some((store) => store.id === id)
     const canBecomeReady = await readiness.isPossibleWithout(isClosed)
     let closing: Promise<void> | undefined
-    const close = () => (closing ??= closeEach(closers))
+    const close = () => (closing ??= closeAll(closers))
     // A program that embeds the server may only log the error, so the server also closes itself.
     void copier?.superseded
       .then((error) => {
@@ -242,7 +244,7 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
       close,
     }
   } catch (error) {
-    await closeEach(closers).catch((err: unknown) => log.error({ err }, 'the server could not be closed'))
+    await closeAll(closers).catch((err: unknown) => log.error({ err }, 'the server could not be closed'))
     if (isDiskFull(error))
       refuseStart(
         describeFullDisk(error, directory),
@@ -312,18 +314,4 @@ async function needsFirstBucket(tree: ClusterTree, hasKey: boolean): Promise<boo
     hasKey ||
     [adminAccess, ...[...shards.values()].map(({ access }) => access)].every((each) => each === 'open')
   )
-}
-
-/** Goes on after a failure, so that every lock is released, and then throws the first one. */
-async function closeEach(closers: Closer[]): Promise<void> {
-  const failures: unknown[] = []
-  const guarded = closers.splice(0).map((close) => async () => {
-    try {
-      await close()
-    } catch (error) {
-      failures.push(error)
-    }
-  })
-  await closeAll(guarded)
-  if (failures.length > 0) throw failures[0]
 }

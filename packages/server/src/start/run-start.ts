@@ -26,13 +26,7 @@ import {
 } from '@backpack/command-line'
 import { bucketNameRule, describeRetention, isBucketName, type Secret } from '@backpack/protocol'
 import { anySignal } from '@backpack/system'
-import {
-  allowListWarning,
-  describeCopies,
-  describeSetupCode,
-  diskNamer,
-  layoutOf,
-} from '@backpack/coordinator/internal'
+import { allowListWarning, describeCopies, describeSetupCode, layoutOf } from '@backpack/coordinator/internal'
 import { pino } from 'pino'
 import * as z from 'zod'
 import { scheduleOf } from '../backup/schedule-arguments.js'
@@ -134,9 +128,8 @@ export async function runStart(given: unknown, signal: AbortSignal): Promise<num
         'Not ready yet: a store is unreachable, or is building its name index. /-/ready reports when the server is ready.',
       )
     server.coordinator.onAlarms(({ begun, ended }) => {
-      const named = diskNamer(server.coordinator.snapshot, directory)
-      for (const { message, remedy } of begun) printNote(`Problem: ${showName(named(message))}. ${remedy}`)
-      for (const { message } of ended) printNote(`Resolved: ${showName(named(message))}.`)
+      for (const { message, remedy } of begun) printNote(`Problem: ${showName(message)}. ${remedy}`)
+      for (const { message } of ended) printNote(`Resolved: ${showName(message)}.`)
     })
   }
 

@@ -7,11 +7,13 @@ import {
   type ClusterSnapshot,
   type ClusterTree,
   type LocalStore,
+  nameOfStore,
   readCluster,
   setLocalStores,
   setStoreUuid,
 } from '@backpack/cluster-model'
 import { type Place, placeOf } from '@backpack/coordinator/internal'
+import { shellWord } from '@backpack/command-line'
 import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import {
@@ -209,7 +211,8 @@ async function findNewCopies(snapshot: ClusterSnapshot, added: readonly string[]
   return { disks, replicas, replicaUuids, places, warnings }
 }
 
-function refuseFurtherCopy({ shards }: ClusterSnapshot): void {
+function refuseFurtherCopy(snapshot: ClusterSnapshot): void {
+  const { shards } = snapshot
   const shard = shards.get(shardId)
   if (shards.size > (shard === undefined ? 0 : 1))
     refuseStart(
@@ -219,8 +222,8 @@ function refuseFurtherCopy({ shards }: ClusterSnapshot): void {
   const [leaving] = shard?.leaving ?? []
   if (leaving !== undefined)
     refuseStart(
-      `Server ${leaving.id} is being drained`,
-      `Start without the new option, and finish with: backpack-cluster server drain ${leaving.id}`,
+      `${nameOfStore(snapshot, 'Server', leaving.id)} is being drained`,
+      `Start without the new option, and finish with: backpack disk remove ${shellWord(placeOf(leaving, snapshot.dataDirectory ?? '').place)}`,
     )
 }
 

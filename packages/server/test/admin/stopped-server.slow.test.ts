@@ -12,8 +12,8 @@ import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import type { StoreCompaction } from '../../src/admin/run/compact.js'
 import { coordinatorUrls } from '../../src/admin/coordinator-urls.js'
-import { openIfStopped } from '../../src/admin/stopped-server.js'
-import { withCore } from '../../src/admin/with-core.js'
+import { openStopped } from '../../src/admin/stopped-server.js'
+import { withServer } from '../../src/admin/with-server.js'
 import { signTasks } from '../../../coordinator/src/core/index.js'
 import { libraryBucket } from '../../../coordinator/src/library-bucket.js'
 import type { StoreSettings } from '../../src/index.js'
@@ -46,7 +46,10 @@ async function serverWithTrash(store: StoreSettings = {}) {
 }
 
 async function opened(directory: string) {
-  const server = await openIfStopped({ file: directory }, {})
+  const server = await openStopped(() => Promise.resolve(directory), {
+    signal: undefined,
+    showsProgress: false,
+  })
   if (server === undefined) throw new Error('The server is running')
   onTestFinished(server.close)
   return server
@@ -127,7 +130,8 @@ test('a running server queues the copies that a command cannot make, and nobody 
   await server.close()
   unmount(b)
   const { get } = await started({ directory, store: { reserveBytes: 0 } })
-  await withCore({ file: directory }, async (core) => {
+  await withServer({ file: directory }, async (running) => {
+    const core = await running.core()
     await libraryBucket('photos', (operation) => operation(core.bucket('photos'))).put(
       'new',
       Buffer.from('new'),

@@ -143,7 +143,8 @@ export function planReplaceServer(model: ClusterModel, { id, url, force }: Repla
         : `Server ${id} is at ${showMoved(address)} now, it was at ${showMoved(present)}`,
     ],
     warnings: [
-      ...(own === undefined ? [] : warnOfSharedHosts(own[0], own[1].nodes, changed)),
+      // The disks of a server share a machine on purpose.
+      ...(own === undefined || hasLocalStores(model) ? [] : warnOfSharedHosts(own[0], own[1].nodes, changed)),
       ...(isSame ? [] : warnOfKeys(model, present)),
     ],
   }

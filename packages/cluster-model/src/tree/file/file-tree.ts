@@ -81,6 +81,10 @@ export class FileTree implements ClusterTree {
     return this.#file.path
   }
 
+  get directory(): string {
+    return dirname(this.path)
+  }
+
   /**
    * `path` is the JSON file. It and its directory are created when missing. Throws TREE_DAMAGED when the file is not a tree,
    * TREE_AWAY when it cannot be read or written. Changes use `ballast` on a full disk.

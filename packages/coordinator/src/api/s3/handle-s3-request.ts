@@ -210,11 +210,7 @@ function responseToFailure(
   const isDenied = thrown instanceof ApiError && thrown.apiCode === 'AccessDenied'
   const error =
     isDenied && isForeignAuthorization(request.headers.get('authorization'))
-      ? new ApiError(
-          'AccessDenied',
-          `${thrown.message.replace(/\.$/, '')}. ${foreignAuthorizationAdvice}`,
-          thrown.fields,
-        )
+      ? new ApiError('AccessDenied', `${foreignAuthorizationAdvice} ${thrown.message}`, thrown.fields)
       : thrown
   return errorResponseOf(error, { requestId, resource: target?.rawPath ?? '', isAnonymous })
 }

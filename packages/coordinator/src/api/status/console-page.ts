@@ -2,12 +2,12 @@
 import type { Health } from '@backpack/console'
 import { uncached } from '@backpack/protocol'
 import { findBuiltFile } from '@backpack/system'
+import { nameOfStore } from '@backpack/cluster-model'
 import { createHash } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import { gzipSync } from 'node:zlib'
 import type { Core } from '../../core/index.js'
 import type { ApiResponse } from '../common/messages.js'
-import { diskNamerOf } from './describe-safety.js'
 
 /** A port without S3 shows only the health of the cluster. */
 type Views = 'all' | 'health'
@@ -43,11 +43,10 @@ export async function consolePage(views: Views, acceptEncoding = ''): Promise<Ap
 /** The response to `GET /-/ui/health`. */
 export async function describeHealth(core: Core): Promise<Health> {
   const described = await core.status.describe()
-  const named = diskNamerOf(core)
+  const snapshot = core.snapshot()
   return {
     ...described,
-    alarms: described.alarms.map((alarm) => ({ ...alarm, message: named(alarm.message) })),
-    servers: described.servers.map(({ id, up }) => ({ id, up, name: named(`Node ${id}`) })),
+    servers: described.servers.map(({ id, up }) => ({ id, up, name: nameOfStore(snapshot, 'Node', id) })),
     history: core.status.history(),
   }
 }

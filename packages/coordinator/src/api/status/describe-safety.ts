@@ -1,11 +1,9 @@
 // Answers the questions at the top of the console's health page: copies, backups, how far back a rewind reaches, and space.
-import { FileTree, isOneProcess, lateBackupOf, readBackupRecords } from '@backpack/cluster-model'
+import { lateBackupOf, readBackupRecords } from '@backpack/cluster-model'
 import { shellWord } from '@backpack/command-line'
 import type { Advice, DiskView, Safety } from '@backpack/console'
 import { describeRetention, effectiveRetention, mayBeEmptiedAtMs } from '@backpack/protocol'
-import { dirname, resolve } from 'node:path'
 import type { Core } from '../../core/index.js'
-import { diskNamer } from '../../disks/disk-names.js'
 import { forecastFor } from '../../disks/growth.js'
 import { describeCopies, findWeaknesses, layoutOf, placeOf } from '../../disks/layout.js'
 import { findWorstLoss } from '../../disks/worst-loss.js'
@@ -13,19 +11,9 @@ import { findWorstLoss } from '../../disks/worst-loss.js'
 /** The advice to add space comes this long before the forecast says that it runs out. */
 const growAheadMs = 60 * 86_400_000
 
-/** The data directory. Undefined for a cluster. */
-function directoryOf({ tree, snapshot }: Core): string | undefined {
-  return tree instanceof FileTree && isOneProcess(snapshot()) ? resolve(dirname(tree.path)) : undefined
-}
-
-/** See diskNamer(). */
-export function diskNamerOf(core: Core): (message: string) => string {
-  return diskNamer(core.snapshot(), directoryOf(core) ?? '')
-}
-
 /** The response to `GET /-/ui/safety`. Throws the errors of the tree. */
 export async function describeSafety(core: Core): Promise<Safety> {
-  const directory = directoryOf(core)
+  const directory = core.snapshot().dataDirectory
   const [copies, backups, history] = await Promise.all([
     describeShards(core, directory),
     directory === undefined ? undefined : describeBackups(core, directory),
@@ -61,7 +49,7 @@ async function describeShards(
     })
   }
   for (const found of directory === undefined ? [] : findWeaknesses(layout))
-    advice.push({ says: found.says, command: onServer(found.remedy.replace(/^.*?backpack /, ''), directory) })
+    advice.push({ says: found.says, command: onServer(found.command, directory) })
   const atMs = Date.now()
   const sizes = shards.map((shard) => ({ ...shard, writable: !shard.readOnly }))
   const forecast = directory === undefined ? undefined : await forecastFor(directory, atMs, sizes)

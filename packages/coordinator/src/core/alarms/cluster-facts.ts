@@ -30,7 +30,7 @@ export interface BucketFacts {
 
 export interface ClusterFacts {
   readonly atMs: number
-  readonly model: Pick<ClusterSnapshot, 'servers' | 'shards' | 'daemons' | 'problems'> &
+  readonly model: Pick<ClusterSnapshot, 'servers' | 'dataDirectory' | 'shards' | 'daemons' | 'problems'> &
     Partial<Pick<ClusterSnapshot, 'buckets' | 'retention'>>
   readonly isTreeUnreachable: boolean
   /** Undefined if no server of the queue responds. */

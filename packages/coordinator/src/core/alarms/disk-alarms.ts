@@ -42,6 +42,8 @@ interface About {
 type StoreCommand = 'backpack start' | 'backpack serve'
 
 export interface DiskSetting {
+  /** Of the store, at the beginning of a sentence. */
+  readonly name: string
   /** The one that runs the store. */
   readonly command: StoreCommand
   /** Whether the store belongs to a one-process server. */
@@ -54,12 +56,12 @@ export function alarmsOfDisk(about: About, figures: NodeFigures, setting: DiskSe
   const alarms = alarmsOfSpace(about, figures, setting)
   const untilMs = figures.deletedSpace?.yieldedUntilMs
   if (untilMs === undefined) return alarms
-  const message = `Node ${about.node} has dropped objects that were deleted or overwritten until ${formatTime(untilMs)}, because its disk was nearly full`
+  const message = `${setting.name} has dropped objects that were deleted or overwritten until ${formatTime(untilMs)}, because its disk was nearly full`
   return [...alarms, raise('TRASH_SHORTENED', message, about)]
 }
 
 function alarmsOfSpace(about: About, figures: NodeFigures, setting: DiskSetting): Alarm[] {
-  const { command, isServer, hasRoomElsewhere } = setting
+  const { isServer, hasRoomElsewhere } = setting
   const { availableBytes, usedBytes } = figures
   if (availableBytes === undefined) return []
   const capacityBytes = usedBytes + availableBytes
@@ -72,8 +74,9 @@ function alarmsOfSpace(about: About, figures: NodeFigures, setting: DiskSetting)
       : isCritical
         ? `full: ${left}, so it rejects larger uploads`
         : `nearly full: ${left}`
-  const holders = holdersOf(figures, command)
-  const message = [`The disk of node ${about.node} is ${state}`, ...holders.map(({ sentence }) => sentence)]
+  const holders = holdersOf(figures, setting)
+  const disk = isServer ? setting.name : `The disk of node ${about.node}`
+  const message = [`${disk} is ${state}`, ...holders.map(({ sentence }) => sentence)]
   // The older disks of a server that has grown are full. That matters only if their trash is about to yield.
   if (hasRoomElsewhere && !(figures.deletedSpace?.yields === true && hasTrash(figures))) return []
   const alarm = raise(
@@ -93,13 +96,13 @@ function hasTrash({ deletedSpace, usedBytes }: NodeFigures): boolean {
   return (deletedSpace?.retainedBytes ?? 0) > mentionedRatio * usedBytes
 }
 
-function holdersOf(figures: NodeFigures, command: StoreCommand): Holder[] {
+function holdersOf(figures: NodeFigures, { command, isServer }: DiskSetting): Holder[] {
   const { deletedSpace, usedBytes } = figures
   if (deletedSpace === undefined) return []
   const { retainedBytes, garbageBytes, yields, obstacle } = deletedSpace
   const holders: Holder[] = []
   if (hasTrash(figures)) {
-    const program = command === 'backpack start' ? 'backpack' : 'backpack-cluster'
+    const program = isServer ? 'backpack' : 'backpack-cluster'
     const yielding = yields === true && obstacle !== 'disabled'
     holders.push({
       sentence: `The trash holds ${formatBytes(retainedBytes)} of deleted and overwritten objects${yielding ? '. Its oldest part will be dropped, but not its last 24 hours' : ''}`,

@@ -4,8 +4,9 @@ import {
   isOneProcess,
   lastBackupAtMs,
   lateBackupOf,
-  type RepairState,
+  nameOfStore,
   type QueueFigures,
+  type RepairState,
   warnOfSharedHosts,
 } from '@backpack/cluster-model'
 import { describeVersion } from '../../package-version.js'
@@ -109,9 +110,17 @@ function alarmsOfErasure({ model, node, arePartsOverdue = false }: ClusterFacts)
   const ofNodes = [...model.servers.keys()].flatMap((id) => {
     const { isUp, figures } = node(id)
     if (!isUp && model.retention?.eraseAfterMs !== undefined)
-      return raise('ERASURE_LATE', `Node ${id} is unreachable, so it keeps what is deleted`, { node: id })
+      return raise(
+        'ERASURE_LATE',
+        `${nameOfStore(model, 'Node', id)} is unreachable, so it keeps what is deleted`,
+        { node: id },
+      )
     return figures?.isErasureFailing === true
-      ? raise('ERASURE_LATE', `Erasure fails on node ${id}, and its log has the cause`, { node: id })
+      ? raise(
+          'ERASURE_LATE',
+          `Erasure fails on ${nameOfStore(model, 'node', id)}, and its log has the cause`,
+          { node: id },
+        )
       : []
   })
   const message = 'The parts of deleted multipart objects are not removed in time, and the log has the cause'

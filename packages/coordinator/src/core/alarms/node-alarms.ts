@@ -1,5 +1,11 @@
 // What is wrong with single nodes. Pure.
-import { type EpochRecord, isOneProcess, type ServerNode, unverifiedProblem } from '@backpack/cluster-model'
+import {
+  type EpochRecord,
+  isOneProcess,
+  nameOfStore,
+  type ServerNode,
+  unverifiedProblem,
+} from '@backpack/cluster-model'
 import { countOf, formatCount } from '@backpack/command-line'
 import type { NodeFigures } from '../nodes/measurements.js'
 import { type Alarm, raise } from './alarm.js'
@@ -18,15 +24,17 @@ interface ShardOfNode {
 export function alarmsOfNode(node: ServerNode, shard: ShardOfNode | undefined, facts: ClusterFacts): Alarm[] {
   const about = { node: node.id, shard: shard?.id }
   const { isUp, downSinceMs, figures } = facts.node(node.id)
+  const name = nameOfStore(facts.model, 'Node', node.id)
   if (!isUp) {
+    const where = isOneProcess(facts.model) ? '' : ` (${node.url})`
     return [
-      raise('NODE_DOWN', `Node ${node.id} (${node.localDirectory ?? node.url}) is unreachable`, {
+      raise('NODE_DOWN', `${name}${where} is unreachable`, {
         ...about,
         sinceMs: downSinceMs,
       }),
     ]
   }
-  const subject = { ...about, name: `Node ${node.id}` }
+  const subject = { ...about, name }
   const refill = shard === undefined ? [] : alarmOfEpochHistory(subject, shard, facts)
   return figures === undefined ? refill : [...refill, ...alarmsOfFigures(subject, figures, facts)]
 }
@@ -54,14 +62,14 @@ function alarmsOfFigures({ name, ...about }: About, figures: NodeFigures, facts:
   const isServer = isOneProcess(facts.model)
   const hasRoomElsewhere = isServer && canUploadElsewhere(facts.model, about.shard)
   const command = isLocal ? 'backpack start' : 'backpack serve'
-  alarms.push(...alarmsOfDisk(about, figures, { command, isServer, hasRoomElsewhere }))
+  alarms.push(...alarmsOfDisk(about, figures, { name, command, isServer, hasRoomElsewhere }))
   if (Math.abs(clockAheadMs) > facts.clockDifferenceMsMax) {
     const seconds = formatCount(Math.round(Math.abs(clockAheadMs) / 1_000))
     const where = clockAheadMs > 0 ? 'behind' : 'ahead of'
     alarms.push(
       raise(
         'CLOCK_DIFFERS',
-        `The clock of node ${about.node} is ${seconds} s ${where} that of a coordinator`,
+        `The clock of ${nameOfStore(facts.model, 'node', about.node)} is ${seconds} s ${where} that of a coordinator`,
         about,
       ),
     )

@@ -1,6 +1,6 @@
 // What a repair did, and whether the nodes are equal after it: as a report for the log, and as a result for people and the tree.
 // Pure.
-import type { RepairResult } from '@backpack/cluster-model'
+import { type NamedStores, nameOfStore, type RepairResult } from '@backpack/cluster-model'
 import type { KnownDamage, RepairProgress } from './progress.js'
 
 export interface RepairReport {
@@ -24,6 +24,7 @@ export interface RepairReport {
 }
 
 export interface EndedRepair {
+  readonly model: NamedStores
   readonly report: RepairReport
   readonly progress: RepairProgress
   readonly dryRun: boolean
@@ -72,10 +73,14 @@ export function resultOf(ended: EndedRepair, by: RepairResult['by']): RepairResu
   }
 }
 
-function problemsOf({ report, damage, damageLeft, misplaced }: EndedRepair, nodes: RepairResult['nodes']) {
-  const problems = [...misplaced].map((id) => `server ${id} has the disk of another shard`)
+function problemsOf(
+  { model, report, damage, damageLeft, misplaced }: EndedRepair,
+  nodes: RepairResult['nodes'],
+) {
+  const nameOf = (id: string) => nameOfStore(model, 'server', id)
+  const problems = [...misplaced].map((id) => `${nameOf(id)} has the disk of another shard`)
   for (const { nodeId, reason } of report.unreachable)
-    problems.push(`server ${nodeId} was not compared completely: ${reason}`)
+    problems.push(`${nameOf(nodeId)} was not compared completely: ${reason}`)
   if (report.failed > 0) problems.push(`${report.failed} copies failed`)
   if (!report.complete && report.unreachable.length === 0) problems.push('the comparison ended early')
   if (!isWhole(report)) return problems
@@ -83,7 +88,7 @@ function problemsOf({ report, damage, damageLeft, misplaced }: EndedRepair, node
     const unrepaired = count - (nodes[id]?.damaged ?? count)
     const lost = Math.min(unrepaired, damageLeft.get(id)?.count ?? unrepaired)
     const photos = lost === 1 ? '1 damaged photo' : `${lost} damaged photos`
-    if (lost > 0) problems.push(`server ${id} has ${photos} that no other server can give`)
+    if (lost > 0) problems.push(`${nameOf(id)} has ${photos} that no other server can give`)
   }
   return problems
 }

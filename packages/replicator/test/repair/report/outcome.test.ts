@@ -14,7 +14,7 @@ test.each([
 ])('damage that %s', (_, left, problems) => {
   const damage = damagedAt2(1)
   const progress = new RepairProgress(['1', '2'], damage)
-  const ended = {
+  const ended = { model: { servers: new Map() },
     report,
     progress,
     damage,

@@ -30,8 +30,8 @@ export async function examineDisks(
       const { check, state, says } = finding
       if (state === 'ok' && machineChecks.has(check) && findings.some((each) => each.check === check))
         continue
-      const own = { ...finding, says: `Store ${store.id}: ${says}` }
-      if (check !== 'space' || state === 'ok' || says.includes('too small')) findings.push(own)
+      const own = { ...finding, says: `Disk ${path}: ${says}` }
+      if (check !== 'space' || state === 'ok' || finding.code === 'DISK_TOO_SMALL') findings.push(own)
       else if (canUploadElsewhere(snapshot, shardOf(store.id)))
         findings.push({ check, state: 'ok', says: `${own.says}, but another shard has room` })
       else findings.push({ ...own, remedy: 'Add disks with `backpack grow`, or free some space' })

@@ -9,5 +9,9 @@ export function examineLayout(snapshot: ClusterSnapshot, directory: string): Fin
   const layout = layoutOf(snapshot, directory)
   const remedy = 'Move one of them: backpack disk replace <disk> <empty directory on another disk>'
   const shared = [...layout.values()].flatMap(warnOfSharedDevice).map((says) => ({ says, remedy }))
-  return [...findWeaknesses(layout), ...shared].map((each) => ({ check: 'layout', state: 'warn', ...each }))
+  const weak = findWeaknesses(layout).map(({ says, command }) => ({
+    says,
+    remedy: `Add one: backpack ${command}`,
+  }))
+  return [...weak, ...shared].map((each) => ({ check: 'layout', state: 'warn', ...each }))
 }

@@ -1,5 +1,6 @@
 // Recommends a retention setting, and finds the stores that cannot honour it. Pure.
 import type { Finding } from '@backpack/command-line'
+import type { NamedStores } from '@backpack/cluster-model'
 import {
   describeDeviation,
   describePeriods,
@@ -10,7 +11,7 @@ import {
 const check = 'retention'
 
 /** `program` is the command that the user typed. Another check reports the stores that are unreachable. */
-export function examineRetention(status: RetentionStatus, program: string): Finding[] {
+export function examineRetention(status: RetentionStatus, model: NamedStores, program: string): Finding[] {
   const setting: Finding =
     status.keepDeletedMs === null
       ? {
@@ -23,7 +24,7 @@ export function examineRetention(status: RetentionStatus, program: string): Find
         }
       : { check, state: 'ok', says: describePeriods(status) }
   const stores = status.stores.flatMap((store): Finding[] => {
-    const says = describeDeviation(status, store)
+    const says = describeDeviation(status, store, model)
     const remedy = remedyFor(store, status)
     return says === undefined || remedy === undefined ? [] : [{ check, state: 'warn', says, remedy }]
   })

@@ -3,8 +3,8 @@ import { confirmEdits, processActor, recoverBucket, type RemovedBucket } from '@
 import { CliError, formatLocalTime, printNote } from '@backpack/command-line'
 import { isNamespaceFor } from '@backpack/protocol'
 import type { Core } from '@backpack/coordinator/core'
-import type { CoreArguments } from '../with-core.js'
 import { commandText } from './command-text.js'
+import type { CoreArguments } from '../cluster-options.js'
 
 export interface Recovery {
   readonly removed: RemovedBucket

@@ -1,5 +1,11 @@
 // Shows the progress and the result of a repair.
-import type { NodeDifferences, RepairResult, RepairState } from '@backpack/cluster-model'
+import {
+  type NamedStores,
+  nameOfStore,
+  type NodeDifferences,
+  type RepairResult,
+  type RepairState,
+} from '@backpack/cluster-model'
 import { countOf, formatCount, showName } from '@backpack/command-line'
 import { describeAge } from '../status/describe-figures.js'
 import type { ShardRepairView } from './follow-repairs.js'
@@ -23,7 +29,11 @@ function describeCopies({ dryRun, done, total, restMs }: RepairState): string {
 }
 
 /** How the repair of a shard ended. */
-export function renderResult(shard: string, result: RepairResult | undefined, dryRun: boolean): string[] {
+export function renderResult(
+  shard: string,
+  result: RepairResult | undefined,
+  { dryRun, model }: { readonly dryRun: boolean; readonly model: NamedStores },
+): string[] {
   if (result === undefined) return [`Shard ${shard}: the replicator did not report a result`]
   const { equal, copied, deleted, superseded = 0, nodes, problems } = result
   const changes = [
@@ -33,25 +43,27 @@ export function renderResult(shard: string, result: RepairResult | undefined, dr
       ? [`${countOf(superseded, 'superseded replica')} ${dryRun ? 'found' : 'deleted'}`]
       : []),
   ]
-  const what = result.node === undefined ? 'its nodes' : `server ${result.node}`
+  const what = result.node === undefined ? 'its nodes' : nameOfStore(model, 'server', result.node)
   const sound = result.node === undefined ? 'are equal' : 'has everything'
   const isIncomplete = problems.length > 0 || result.nodesEqual === true
   const outcome = equal ? `${what} ${sound}` : isIncomplete ? 'NOT COMPLETE' : `${what} DIFFER`
-  const found = dryRun ? Object.entries(nodes).flatMap(([id, each]) => describeNode(id, each)) : []
+  const found = dryRun
+    ? Object.entries(nodes).flatMap(([id, each]) => describeNode(nameOfStore(model, 'server', id), each))
+    : []
   return [
     `Shard ${shard}: ${[...changes, outcome].join(', ')}`,
     ...[...found, ...problems].map((line) => `  ${showName(line)}`),
   ]
 }
 
-function describeNode(id: string, { missing, extra, different, damaged }: NodeDifferences): string[] {
+function describeNode(name: string, { missing, extra, different, damaged }: NodeDifferences): string[] {
   const phrases = [
     ...(missing > 0 ? [`lacks ${countOf(missing, 'photo')}`] : []),
     ...(different > 0 ? [`has an older version of ${formatCount(different)}`] : []),
     ...(damaged > 0 ? [`has ${formatCount(damaged)} damaged`] : []),
     ...(extra > 0 ? [`still has ${formatCount(extra)} that were deleted`] : []),
   ]
-  return phrases.length === 0 ? [] : [`server ${id} ${phrases.join(', ')}`]
+  return phrases.length === 0 ? [] : [`${name} ${phrases.join(', ')}`]
 }
 
 /** Lines on standard error that change. On a terminal they are overwritten, elsewhere they are printed every few seconds. */

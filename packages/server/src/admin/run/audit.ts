@@ -11,7 +11,8 @@ import {
 } from '@backpack/command-line'
 import { describeRetention, type RetentionPeriods } from '@backpack/protocol'
 import * as z from 'zod'
-import { clusterShape, withCluster } from '../cluster-options.js'
+import { clusterShape } from '../cluster-options.js'
+import { withServer } from '../with-server.js'
 
 /** --json has the complete values. */
 const valueLengthMax = 160
@@ -27,7 +28,7 @@ const schema = z.object({
 
 export async function runAudit(given: unknown, signal: AbortSignal): Promise<void> {
   const { since, key, bucket, json, ...args } = parseArguments(schema, given)
-  const { records: all, unreadableLines } = await withCluster(args, readAuditLog)
+  const { records: all, unreadableLines } = await withServer(args, ({ tree }) => readAuditLog(tree))
   const records = all.filter(
     (record) =>
       Date.parse(record.time) >= (since ?? 0) &&

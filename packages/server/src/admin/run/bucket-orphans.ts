@@ -12,9 +12,10 @@ import {
   printNote,
   showName,
 } from '@backpack/command-line'
-import type { Core, OrphanedUpload } from '@backpack/coordinator/core'
+import type { OrphanedUpload } from '@backpack/coordinator/core'
 import * as z from 'zod'
-import { coreShape, withCore } from '../with-core.js'
+import { type Server, withServer } from '../with-server.js'
+import { coreShape } from '../cluster-options.js'
 
 const schema = z.object({ name: z.string(), delete: z.boolean(), json: z.boolean(), ...coreShape })
 
@@ -24,7 +25,8 @@ interface ShownOrphan extends OrphanedUpload {
 
 export async function runBucketOrphans(given: unknown, signal: AbortSignal): Promise<void> {
   const { name, delete: deletes, json, ...args } = parseArguments(schema, given)
-  const find = async (core: Core) => {
+  const find = async (server: Server) => {
+    const core = await server.core()
     if (!core.snapshot().buckets.has(name)) throw new CliError(`There is no bucket ${showName(name)}.`)
     const bucket = core.bucket(name)
     const shown: ShownOrphan[] = []
@@ -34,7 +36,7 @@ export async function runBucketOrphans(given: unknown, signal: AbortSignal): Pro
     }
     return shown
   }
-  const orphans = await withCore(args, find, { signal, opensStopped: args.program === 'backpack' })
+  const orphans = await withServer(args, find, { signal, opensOnlyForOwner: true })
   if (json)
     return printJson({ bucket: name, orphans: orphans.map((each) => ({ ...each, name: each.name ?? null })) })
   const rows = orphans.map((orphan) => [

@@ -37,7 +37,7 @@ import {
   keysOf,
   userRows,
 } from '@backpack/coordinator/internal'
-import { clusterSecretOf, clusterShape, withCluster } from '../cluster-options.js'
+import { clusterSecretOf, clusterShape } from '../cluster-options.js'
 import { renderLifecycle } from '../render-lifecycle.js'
 import { placeOfFault, repeatedKeys } from '../json-problems.js'
 import { nameOfInput, readInput } from '../read-input.js'
@@ -45,6 +45,7 @@ import { editShape, runEdits } from '../run-edit.js'
 import { describeAge } from '../status/describe-figures.js'
 import { surveyNamespaces } from '../../start/survey-namespaces.js'
 import * as z from 'zod'
+import { readConfiguration, withServer } from '../with-server.js'
 
 /** Enough for many shards, each with a znode of 1 MB. */
 const bucketFileBytesMax = 256 * 2 ** 20
@@ -80,7 +81,7 @@ const showSchema = z.object({ buckets: z.array(z.string()).default([]), json: z.
 
 export async function runBucketShow(given: unknown): Promise<number | void> {
   const { buckets, json, ...args } = parseArguments(showSchema, given)
-  const snapshot = await withCluster(args, readCluster)
+  const snapshot = await readConfiguration(args)
   const shards = shardsOf(snapshot, buckets)
   const named = [...snapshot.buckets.values()].filter(
     ({ name }) => buckets.length === 0 || buckets.includes(name),
@@ -193,7 +194,7 @@ const listSchema = z.object({ json: z.boolean(), ...clusterShape })
 
 export async function runBucketList(given: unknown): Promise<void> {
   const { json, ...args } = parseArguments(listSchema, given)
-  const { buckets, problems, usage } = await withCluster(args, async (tree) => {
+  const { buckets, problems, usage } = await withServer(args, async ({ tree }) => {
     const snapshot = await readCluster(tree)
     return { ...snapshot, usage: usageOf(snapshot.buckets.values(), await requestCounts(tree)) }
   })
@@ -239,7 +240,7 @@ const namespacesTimeoutMs = 60_000
 export async function runBucketNamespaces(given: unknown): Promise<number> {
   const schema = listSchema.extend({ clusterSecretFile: pathArgument.optional() })
   const { json, ...args } = parseArguments(schema, given)
-  const { namespaces, unlistedShards } = await surveyNamespaces(await withCluster(args, readCluster), {
+  const { namespaces, unlistedShards } = await surveyNamespaces(await readConfiguration(args), {
     clusterSecret: await clusterSecretOf(args),
     timeoutMs: namespacesTimeoutMs,
   })

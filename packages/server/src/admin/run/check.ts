@@ -8,10 +8,10 @@ import {
   printNote,
   showName,
 } from '@backpack/command-line'
-import type { Core } from '@backpack/coordinator/core'
 import * as z from 'zod'
 import { checkBuckets, damageAdvice, isSound, renderCheck } from '../repair/check-buckets.js'
-import { coreShape, withCore } from '../with-core.js'
+import { type Server, withServer } from '../with-server.js'
+import { coreShape } from '../cluster-options.js'
 
 const schema = z.object({
   bucket: z.string('is given without a value').min(1, 'needs a value').optional(),
@@ -22,7 +22,8 @@ const schema = z.object({
 export function runCheck(given: unknown, signal: AbortSignal): Promise<number> {
   const args = parseArguments(schema, given)
   const { bucket, json } = args
-  const check = async (core: Core) => {
+  const check = async (server: Server) => {
+    const core = await server.core()
     const { buckets } = await readCluster(core.tree)
     if (bucket !== undefined && !buckets.has(bucket))
       throw new CliError(`There is no bucket ${showName(bucket)}.`)
@@ -41,5 +42,5 @@ export function runCheck(given: unknown, signal: AbortSignal): Promise<number> {
     if (damaged > 0) printNote(damageAdvice)
     return areSound ? exitCodes.done : exitCodes.failed
   }
-  return withCore(args, check, { opensStopped: false })
+  return withServer(args, check, { signal, opensOnlyForOwner: true })
 }

@@ -3,7 +3,6 @@ import * as z from 'zod'
 import {
   type ClusterTree,
   type EditReport,
-  openTree,
   addressListSchema,
   initCluster,
   addServer,
@@ -11,11 +10,12 @@ import {
   setShardWritable,
   setQueue,
   type ClusterSnapshot,
-  readCluster,
   formatSize,
   type Shard,
 } from '@backpack/cluster-model'
 import { printNote, parseArguments, printLine, capacityArgument } from '@backpack/command-line'
+import type { ClusterArguments } from '../cluster-options.js'
+import { readConfiguration, withServer } from '../with-server.js'
 
 const initSchema = z.object({
   queueKey: z.string().min(1, 'must not be empty'),
@@ -117,28 +117,19 @@ async function editCluster<Report extends Pick<EditReport, 'warnings'>>(
   args: readonly string[],
   edit: (tree: ClusterTree) => Promise<Report>,
 ): Promise<Report> {
-  const report = await withCluster(args, edit)
+  const report = await withServer(clusterOf(args), ({ tree }) => edit(tree))
   printWarnings(report.warnings)
   return report
 }
 
 async function readSnapshot(args: readonly string[]): Promise<ClusterSnapshot> {
-  const snapshot = await withCluster(args, readCluster)
+  const snapshot = await readConfiguration(clusterOf(args))
   printWarnings(snapshot.problems)
   return snapshot
 }
 
-/** Calls `work` with the tree, and afterwards always closes the tree and its session. */
-async function withCluster<Result>(
-  [zookeeper = '', root = '']: readonly string[],
-  work: (tree: ClusterTree) => Promise<Result>,
-): Promise<Result> {
-  const tree = await openTree({ zookeeper, root })
-  try {
-    return await work(tree)
-  } finally {
-    await tree.close()
-  }
+function clusterOf([zookeeper = '', root = '']: readonly string[]): ClusterArguments {
+  return { zookeeper, root }
 }
 
 /** Warnings go to standard error. Standard output has only what the contract of 2013 says. */

@@ -1,5 +1,5 @@
 // Compacts the stores of a server or cluster, one after another, so that the other copies of a shard stay fast.
-import { readCluster, type ServerNode } from '@backpack/cluster-model'
+import { type ClusterSnapshot, isOneProcess, nameOfStore } from '@backpack/cluster-model'
 import {
   CliError,
   exitCodes,
@@ -23,8 +23,8 @@ import {
   requestCompaction,
 } from '@backpack/transfer'
 import * as z from 'zod'
-import { clusterSecretOf, clusterShape, storeNamer, withCluster } from '../cluster-options.js'
-import { openIfStopped } from '../stopped-server.js'
+import { clusterSecretOf, clusterShape } from '../cluster-options.js'
+import { readConfiguration, type Server, withServer } from '../with-server.js'
 
 const schema = z.object({ ...compactArguments, clusterSecretFile: pathArgument.optional(), ...clusterShape })
 
@@ -41,39 +41,36 @@ export interface StoreCompaction extends Partial<CompactionReport> {
 export async function runCompact(given: unknown, signal: AbortSignal): Promise<number | void> {
   const args = parseArguments(schema, given)
   const secret = await clusterSecretOf(args)
-  const server = await openIfStopped(args, { signal })
-  try {
-    const snapshot = await withCluster(args, readCluster)
+  const compact = async (server: Server) => {
+    const isRunning = (await server.openIfStopped()) === undefined
+    // Opening the stores may have changed their ports.
+    const snapshot = await readConfiguration(args)
     const { servers } = snapshot
     if (servers.size === 0) throw new CliError('The cluster has no stores.')
-    const settings = { ...args, secret, isRunning: server === undefined, named: storeNamer(args, snapshot) }
-    const stores = await compactStores(servers.values(), settings, signal)
+    const settings = { ...args, secret, isRunning }
+    const stores = await compactStores(snapshot, settings, signal)
     const regainedBytes = stores.reduce((sum, store) => sum + (store.regainedBytes ?? 0), 0)
     if (args.json) printJson({ stores, regainedBytes, interrupted: signal.aborted })
     else if (args.minGarbage > 1 && stores.every(({ ok, volumes }) => ok && volumes?.length === 0))
       printNote('Objects in the trash do not count. To reclaim smaller amounts, add --min-garbage 1.')
     if (signal.aborted) return
     return stores.every(({ ok }) => ok) ? exitCodes.done : exitCodes.failed
-  } finally {
-    await server?.close()
   }
+  return withServer(args, compact, { signal })
 }
 
 /** Prints the result of each store unless `json` is set. A store that fails does not stop the others, but the signal does. */
 async function compactStores(
-  stores: Iterable<ServerNode>,
-  {
-    secret,
-    named,
-    ...settings
-  }: CompactionSettings & { readonly secret: Secret | undefined; readonly named: (line: string) => string },
+  snapshot: ClusterSnapshot,
+  { secret, ...settings }: CompactionSettings & { readonly secret: Secret | undefined },
   signal: AbortSignal,
 ): Promise<StoreCompaction[]> {
   const results: StoreCompaction[] = []
   const errorOf = (status: number, text: string) => new Error(errorResponseText(status, text))
-  for (const { id, url, localDirectory: directory } of stores) {
+  for (const { id, url, localDirectory: directory } of snapshot.servers.values()) {
     if (signal.aborted) break
-    if (!settings.json) printLine(showName(named(`Store ${id} (${directory ?? url})`)))
+    const name = nameOfStore(snapshot, 'Store', id)
+    if (!settings.json) printLine(showName(isOneProcess(snapshot) ? name : `${name} (${url})`))
     let report: CompactionReport | undefined
     const onReport = (latest: CompactionReport) => {
       report = latest
@@ -87,7 +84,7 @@ async function compactStores(
     } catch (thrown) {
       const isUnreachable = connectionErrors.has((thrown as NodeJS.ErrnoException).code ?? '')
       const error = `${isUnreachable ? 'The store is unreachable: ' : ''}${messageOf(thrown)}`
-      if (!settings.json) printNote(showName(named(`Store ${id} was not compacted. ${error}`)))
+      if (!settings.json) printNote(showName(`${name} was not compacted. ${error}`))
       results.push({ id, url, directory, ok: false, ...report, error })
     }
   }

@@ -18,27 +18,32 @@ import {
   compareLayouts,
   describeLayout,
   type DiskContext,
+  diskContextOf,
   diskShape,
   printChange,
   refuseUnfinishedDrain,
   summarise,
   whenRunning,
-  withDisks,
-} from '../disks/with-disks.js'
+} from '../disks/disk-commands.js'
+import { withServer } from '../with-server.js'
 
 const growSchema = z.object({ places: z.array(pathArgument).min(1), ...diskShape })
 
 export function runGrow(given: unknown, signal: AbortSignal): Promise<void> {
   const args = parseArguments(growSchema, given)
   const request = { places: args.places.map(parsePlace), force: args.force }
-  return withDisks(args, signal, (context) => addPlaces(context, request, args))
+  return withServer(args, async (server) => {
+    const context = await diskContextOf(server, args, signal)
+    return addPlaces(context, request, args)
+  })
 }
 
 const addSchema = z.object({ place: pathArgument, shard: z.string().optional(), ...diskShape })
 
 export function runDiskAdd(given: unknown, signal: AbortSignal): Promise<void> {
   const args = parseArguments(addSchema, given)
-  return withDisks(args, signal, (context) => {
+  return withServer(args, async (server) => {
+    const context = await diskContextOf(server, args, signal)
     const request = {
       places: [parsePlace(args.place)],
       shard: chooseShard(context, args.shard),
@@ -71,7 +76,8 @@ async function addPlaces(
   printChange(change, { shard: plan.shardId, done, warnings }, args)
 }
 
-function chooseShard({ snapshot: { shards } }: DiskContext, id: string | undefined): Shard {
+function chooseShard(context: DiskContext, id: string | undefined): Shard {
+  const { shards } = context.snapshot
   const [only] = shards.size === 1 ? shards.values() : []
   const shard = id === undefined ? only : shards.get(id)
   if (shard === undefined)
@@ -81,7 +87,7 @@ function chooseShard({ snapshot: { shards } }: DiskContext, id: string | undefin
         advice: `Say which one gets the copy with --shard: ${[...shards.keys()].join(', ')}. For more space instead of a copy, use \`backpack grow\`.`,
       },
     )
-  refuseUnfinishedDrain(shard)
+  refuseUnfinishedDrain(context, shard)
   return shard
 }
 
@@ -89,7 +95,8 @@ const listSchema = z.object({ json: z.boolean(), ...clusterShape })
 
 export function runDiskList(given: unknown, signal: AbortSignal): Promise<void> {
   const args = parseArguments(listSchema, given)
-  return withDisks(args, signal, async (context) => {
+  return withServer(args, async (server) => {
+    const context = await diskContextOf(server, args, signal)
     const layout = layoutOf(context.snapshot, context.directory)
     const disks = await surveyDisks(context)
     const summary = summarise(layout, spaceIn(layout, disks, context.snapshot))

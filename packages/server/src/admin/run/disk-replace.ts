@@ -10,14 +10,7 @@ import {
   type Shard,
 } from '@backpack/cluster-model'
 import { CliError, parseArguments, pathArgument, shellWord } from '@backpack/command-line'
-import {
-  diskNamer,
-  findWeakenings,
-  layoutOf,
-  type Place,
-  placeOf,
-  withShard,
-} from '@backpack/coordinator/internal'
+import { findWeakenings, layoutOf, type Place, placeOf, withShard } from '@backpack/coordinator/internal'
 import * as z from 'zod'
 import { acceptWeakenings, applyPlaces, planPlaces } from '../../disks/add-places.js'
 import { parsePlace } from '../../disks/check-places.js'
@@ -26,15 +19,15 @@ import { describeLack, warnOfTrash } from '../disks/what-only-disk-has.js'
 import {
   compareLayouts,
   type DiskContext,
+  diskContextOf,
   diskShape,
   findDisk,
   printChange,
   refuseUnfinishedDrain,
   whenRunning,
-  withDisks,
-} from '../disks/with-disks.js'
-import { openIfStopped } from '../stopped-server.js'
+} from '../disks/disk-commands.js'
 import { drainServer } from './server-drain.js'
+import { type Server, withServer } from '../with-server.js'
 
 const removeSchema = z.object({ disk: pathArgument, ...diskShape })
 const replaceSchema = removeSchema.extend({ place: pathArgument })
@@ -62,7 +55,7 @@ async function examine(context: DiskContext, text: string): Promise<OldDisk> {
   const disk = disks.find(({ id }) => id === node.id)
   const others = disks.filter((each) => each !== disk && each.shard === disk?.shard && !each.isLeaving)
   const shard = context.snapshot.shards.get(disk?.shard ?? '')
-  if (shard !== undefined) refuseUnfinishedDrain(shard, node.id)
+  if (shard !== undefined) refuseUnfinishedDrain(context, shard, node.id)
   const works = disk !== undefined && isAvailable(disk)
   const survivors = others.flatMap((each) => (isAvailable(each) ? (each.id ?? []) : []))
   const isLeftAlone = shard !== undefined && !works && survivors.length > 0
@@ -81,7 +74,8 @@ async function examine(context: DiskContext, text: string): Promise<OldDisk> {
 
 export function runDiskReplace(given: unknown, signal: AbortSignal): Promise<void> {
   const args = parseArguments(replaceSchema, given)
-  return withDisks(args, signal, async (context) => {
+  return withServer(args, async (server) => {
+    const context = await diskContextOf(server, args, signal)
     const [old, next] = [await examine(context, args.disk), parsePlace(args.place)]
     const { shard } = old
     const copies = layoutOf(context.snapshot, context.directory).get(shard?.id ?? '') ?? []
@@ -92,14 +86,17 @@ export function runDiskReplace(given: unknown, signal: AbortSignal): Promise<voi
         advice: `Remove it: backpack disk remove ${shellWord(old.place)}`,
       })
     if (isAdded) return remove(context, old, args)
-    refuseUnfinishedDrain(shard)
+    refuseUnfinishedDrain(context, shard)
     return (old.works ? replaceWorking : replaceFailed)(context, { ...old, shard }, next, args)
   })
 }
 
 export function runDiskRemove(given: unknown, signal: AbortSignal): Promise<void> {
   const args = parseArguments(removeSchema, given)
-  return withDisks(args, signal, async (context) => remove(context, await examine(context, args.disk), args))
+  return withServer(args, async (server) => {
+    const context = await diskContextOf(server, args, signal)
+    return remove(context, await examine(context, args.disk), args)
+  })
 }
 
 async function replaceWorking(
@@ -181,7 +178,7 @@ async function replaceFailed(
     ...(lack === undefined ? [] : [`The changes that only ${place} has are given up: ${lack}`]),
     ...plan.warnings,
     ...old.warnings,
-    ...report.warnings.filter((text) => text.includes('secret keys')),
+    ...report.warnings,
   ]
   printChange(change, { shard: shard.id, done, warnings }, args)
 }
@@ -200,7 +197,8 @@ async function remove(context: DiskContext, old: OldDisk, args: DiskArguments): 
       lack === undefined
         ? 'may have photos that no other copy has'
         : `has changes that no other copy has: ${lack}`
-    const risks = works ? [] : [`${place} is unavailable, and ${risk}`]
+    const sentence = `${place} is unavailable, and ${risk}`
+    const risks = works ? [] : [{ planned: sentence, accepted: sentence }]
     warnings.push(...acceptWeakenings([...risks, ...findWeakenings(before, shard.id, copies)], args.force))
   }
   const change = await compareLayouts(context, shard ? withShard(before, shard.id, copies) : before)
@@ -210,22 +208,22 @@ async function remove(context: DiskContext, old: OldDisk, args: DiskArguments): 
 
 /** Returns warnings. */
 async function retire(context: DiskContext, old: OldDisk, args: DiskArguments): Promise<string[]> {
-  const { tree, signal, directory, snapshot } = context
+  const { tree, signal } = context
   const { node, shard } = old
   if (shard !== undefined && old.works) {
     await confirmEdits(tree, { signal })
-    const server = await openIfStopped(args, { signal })
-    try {
-      await drainServer(tree, { id: node.id, shard: shard.id, copiesMin: 1 }, { signal, isQuiet: args.json })
-    } finally {
-      await server?.close()
+    const request = { id: node.id, shard: shard.id, copiesMin: 1 }
+    const drain = async (server: Server) => {
+      await server.openIfStopped()
+      await drainServer(tree, request, { signal, isQuiet: args.json })
     }
+    await withServer(args, drain, { signal })
   } else if (shard !== undefined) {
     const nodes = withoutNode(shard, node).nodes.map(({ id }) => id)
     await addShard(tree, { id: shard.id, nodes, capacityBytes: 1, ifExists: 'update' }, { signal })
   }
   const { warnings } = await removeServer(tree, { id: node.id }, { signal })
-  return [...warnings, ...(await confirmEdits(tree, { signal }))].map(diskNamer(snapshot, directory))
+  return [...warnings, ...(await confirmEdits(tree, { signal }))]
 }
 
 function withoutNode(shard: Shard, { id }: ServerNode): Shard {

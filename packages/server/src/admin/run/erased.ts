@@ -5,13 +5,15 @@ import { searchErased } from '@backpack/store/internal'
 import * as z from 'zod'
 import { whyAbsent } from '../../disks/local-stores.js'
 import { clusterShape } from '../cluster-options.js'
-import { withDisks } from '../disks/with-disks.js'
+import { diskContextOf } from '../disks/disk-commands.js'
+import { withServer } from '../with-server.js'
 
 const schema = z.object(clusterShape)
 
 export function runErased(given: unknown, signal: AbortSignal): Promise<number> {
   const args = parseArguments(schema, given)
-  return withDisks(args, signal, async ({ snapshot, directory }) => {
+  return withServer(args, async (server) => {
+    const { snapshot, directory } = await diskContextOf(server, args, signal)
     const directories: string[] = []
     const unread: string[] = []
     for (const node of snapshot.servers.values()) {

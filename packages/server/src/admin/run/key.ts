@@ -1,4 +1,4 @@
-import { createKey, generateToken, processActor, readCluster, revokeKey } from '@backpack/cluster-model'
+import { createKey, generateToken, processActor, revokeKey } from '@backpack/cluster-model'
 import {
   countOf,
   formatTable,
@@ -11,8 +11,9 @@ import {
 } from '@backpack/command-line'
 import { describeKeys, type Grant } from '@backpack/coordinator/internal'
 import * as z from 'zod'
-import { clusterShape, withCluster } from '../cluster-options.js'
+import { clusterShape } from '../cluster-options.js'
 import { editShape, printReport, runEdits, withConfirmation } from '../run-edit.js'
+import { readConfiguration, withServer } from '../with-server.js'
 
 const nameSchema = z.object({ name: z.string(), ...editShape })
 const createSchema = nameSchema.extend({
@@ -26,7 +27,7 @@ export async function runKeyCreate(given: unknown, signal: AbortSignal): Promise
   if (buckets.length === 0 && !admin) throw usageError('A key needs --bucket NAME, --admin, or both.')
   const secretKey = generateToken()
   const options = { dryRun: args.dryRun, signal, actor: processActor('command') }
-  await withCluster(args, async (tree) => {
+  await withServer(args, async ({ tree }) => {
     const created = await createKey(tree, { accessKey, secretKey, buckets, readOnly, admin }, options)
     const report = await withConfirmation(tree, created, options)
     if (args.json)
@@ -53,7 +54,7 @@ const listSchema = z.object({ json: z.boolean(), ...clusterShape })
 
 export async function runKeyList(given: unknown): Promise<void> {
   const { json, ...args } = parseArguments(listSchema, given)
-  const snapshot = await withCluster(args, readCluster)
+  const snapshot = await readConfiguration(args)
   for (const problem of snapshot.problems) printNote(`Warning: ${showName(problem)}.`)
   const keys = describeKeys(snapshot)
   if (json) return printJson(keys)

@@ -9,17 +9,18 @@ import {
   setQueue,
 } from '@backpack/cluster-model'
 import { countOf, parseArguments, pathArgument, printJson, printLine } from '@backpack/command-line'
-import { clusterSecretOf, clusterShape, withCluster } from '../cluster-options.js'
+import { clusterSecretOf, clusterShape } from '../cluster-options.js'
 import { placeOfFault, repeatedKeys } from '../json-problems.js'
 import { editShape, runEdits } from '../run-edit.js'
 import { describeUnused, surveyNamespaces } from '../../start/survey-namespaces.js'
 import * as z from 'zod'
+import { withServer } from '../with-server.js'
 
 const saveSchema = z.object({ path: pathArgument, json: z.boolean(), ...clusterShape })
 
 export async function runModelSave(given: unknown): Promise<void> {
   const { path, json, ...args } = parseArguments(saveSchema, given)
-  const { servers, shards } = await withCluster(args, (tree) => saveModel(tree, path))
+  const { servers, shards } = await withServer(args, ({ tree }) => saveModel(tree, path))
   if (json) printJson({ path, servers, shards })
   else printLine(`Saved ${countOf(servers, 'server')} and ${countOf(shards, 'shard')}`)
 }

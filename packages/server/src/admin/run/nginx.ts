@@ -1,12 +1,13 @@
 // `backpack-cluster nginx`: prints, writes or keeps up to date the configuration of one tier of the edge.
-import { type ClusterSnapshot, readCluster } from '@backpack/cluster-model'
+import { type ClusterSnapshot } from '@backpack/cluster-model'
 import { CliError, exitCodes, parseArguments, printNote } from '@backpack/command-line'
-import { clusterShape, withCluster, withWatch } from '../cluster-options.js'
+import { clusterShape } from '../cluster-options.js'
 import { type CheckResult, checkText, replaceFile } from '../nginx/configuration-file.js'
 import { followModel, InstalledConfiguration } from '../nginx/watch-configuration.js'
 import { generateNginx } from '../nginx/generate-nginx.js'
 import { nginxShape, toNginxOptions } from '../nginx/nginx-arguments.js'
 import * as z from 'zod'
+import { readConfiguration, withServer } from '../with-server.js'
 
 const schema = z.object({ ...nginxShape, ...clusterShape })
 
@@ -19,7 +20,7 @@ export async function runNginx(given: unknown, signal: AbortSignal): Promise<num
     return keepUpToDate(new InstalledConfiguration(args.output, options, args.reloadCommand), args, signal)
   }
   // The other tiers depend only on their options, so they do not need the tree.
-  const snapshot = args.tier === 'storage' ? await withCluster(args, readCluster) : withoutShards
+  const snapshot = args.tier === 'storage' ? await readConfiguration(args) : withoutShards
   const { text, warnings } = generateNginx(snapshot, options)
   for (const warning of warnings) printNote(`Warning: ${warning}.`)
   await deliver(text, args)
@@ -52,7 +53,8 @@ async function keepUpToDate(
   args: Arguments,
   signal: AbortSignal,
 ): Promise<number> {
-  await withWatch(args, (watch) => {
+  await withServer(args, async (server) => {
+    const watch = await server.watch()
     printNote(`Keeping ${installed.path} up to date with the cluster configuration. Press Ctrl-C to stop.`)
     return followModel(watch, (snapshot) => installed.bringUpTo(snapshot), { signal })
   })

@@ -6,14 +6,13 @@ import {
   printJson,
   printLine,
   redisAccessArguments,
-  type RedisAccessArguments,
   showName,
   wholeNumberArgument,
 } from '@backpack/command-line'
 import * as z from 'zod'
-import { type ClusterArguments, clusterShape, withWatch } from '../cluster-options.js'
+import { clusterShape } from '../cluster-options.js'
 import { describeFigures } from '../status/describe-figures.js'
-import { openQueueAccess, type QueueAccess } from '../queue-access.js'
+import { withServer } from '../with-server.js'
 
 const parkedMax = 100_000
 const accessShape = { ...clusterShape, ...redisAccessArguments }
@@ -22,10 +21,13 @@ const showSchema = z.object({ json: z.boolean(), ...accessShape })
 
 export async function runQueueShow(given: unknown): Promise<number | void> {
   const { json, ...args } = parseArguments(showSchema, given)
-  await withQueue(args, async (queue) => {
+  await withServer(args, async (server) => {
+    const queue = await server.queue()
     const figures = await queue.figures()
     if (json) return printJson({ where: queue.where, ...figures })
-    for (const line of [`Queue ${showName(queue.where)}`, ...describeFigures(figures)]) printLine(line)
+    const { snapshot } = await server.watch()
+    for (const line of [`Queue ${showName(queue.where)}`, ...describeFigures(figures, snapshot)])
+      printLine(line)
   })
 }
 
@@ -37,7 +39,8 @@ const parkedSchema = z.object({
 
 export async function runQueueParked(given: unknown): Promise<number | void> {
   const { limit, json, ...args } = parseArguments(parkedSchema, given)
-  await withQueue(args, async (queue) => {
+  await withServer(args, async (server) => {
+    const queue = await server.queue()
     const tasks = await queue.parked(limit)
     for (const task of tasks) {
       if (json) printJson(task)
@@ -58,26 +61,13 @@ const retrySchema = z.object({ ids: z.array(z.string()).default([]), json: z.boo
 
 export async function runQueueRetry(given: unknown): Promise<number | void> {
   const { ids, json, ...args } = parseArguments(retrySchema, given)
-  await withQueue(args, async (queue) => {
+  await withServer(args, async (server) => {
+    const queue = await server.queue()
     const retried = await queue.retry(ids.length === 0 ? undefined : ids)
     if (json) printJson({ retried })
     else printLine(`${countOf(retried, 'task')} due again`)
     if (retried < ids.length) {
       throw new CliError(`${countOf(ids.length - retried, 'task')} of these ids not parked (any more).`)
-    }
-  })
-}
-
-function withQueue(
-  args: ClusterArguments & RedisAccessArguments,
-  work: (queue: QueueAccess) => Promise<void>,
-): Promise<void> {
-  return withWatch(args, async (watch) => {
-    const queue = await openQueueAccess(watch, args)
-    try {
-      await work(queue)
-    } finally {
-      await queue.close()
     }
   })
 }

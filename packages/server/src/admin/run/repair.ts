@@ -9,14 +9,13 @@ import {
   showName,
 } from '@backpack/command-line'
 import type { Core } from '@backpack/coordinator/core'
-import { storeNamer, withCluster } from '../cluster-options.js'
+import { coreShape } from '../cluster-options.js'
 import { checkBuckets, damageAdvice, isSound, renderCheck } from '../repair/check-buckets.js'
 import { requireLeader } from '../repair/find-leader.js'
 import { type RequestedShard, followRepairs, type ShardRepairView } from '../repair/follow-repairs.js'
 import { ProgressLines, renderProgress, renderResult } from '../repair/render-repair.js'
-import { openIfStopped } from '../stopped-server.js'
-import { coreShape, withCore } from '../with-core.js'
 import * as z from 'zod'
+import { type Server, withServer } from '../with-server.js'
 
 /** A repair that ends sooner is reported at once, also without --watch. */
 const shortMs = 3_000
@@ -34,40 +33,29 @@ const schema = z.object({
 
 type RepairArguments = z.output<typeof schema>
 
-export async function runRepair(given: unknown, signal: AbortSignal): Promise<number | void> {
+export function runRepair(given: unknown, signal: AbortSignal): Promise<number> {
   const args = parseArguments(schema, given)
-  const server = args.program === 'backpack' ? await openIfStopped(args, { signal }) : undefined
-  if (server === undefined) return repair(args, undefined, signal)
-  try {
-    // The replicator runs in this process, so the command stays until the repair has ended.
-    return await repair(args, server.core, signal)
-  } finally {
-    await server.close()
-  }
+  return withServer(args, (server) => repair(server, args, signal), { signal, opensOnlyForOwner: true })
 }
 
-/** `ownCore` is that of a stopped server which this process has opened. */
-function repair(args: RepairArguments, ownCore: Core | undefined, signal: AbortSignal): Promise<number> {
+async function repair(server: Server, args: RepairArguments, signal: AbortSignal): Promise<number> {
+  const { tree } = server
   const { node, dryRun } = args
-  return withCluster(args, async (tree) => {
-    const model = await readCluster(tree)
-    const shards = shardsToRepair(model, args)
-    for (const shard of shards) await requireLeader(tree, shard, signal)
-    const requested: RequestedShard[] = []
-    for (const shard of shards)
-      requested.push({ shard, ...(await requestRepair(tree, { shard, node, dryRun })) })
-    const views = await follow(tree, requested, { ...args, isHere: ownCore !== undefined }, signal)
-    const exitCode = report(views, args, storeNamer(args, model))
-    const buckets = [...model.buckets.values()].flatMap((bucket) =>
-      bucket.shards.some(({ id }) => shards.includes(id)) ? bucket.name : [],
-    )
-    if (buckets.length === 0 || views.some(({ finished }) => !finished)) return exitCode
-    const verify = (core: Core) => verifyParts(core, buckets, args, signal)
-    const areSound = await (ownCore === undefined
-      ? withCore(args, verify, { opensStopped: false })
-      : verify(ownCore))
-    return areSound ? exitCode : exitCodes.failed
-  })
+  // The replicator of a stopped server runs in this process, so the command stays until the repair has ended.
+  const isHere = (await server.openIfStopped()) !== undefined
+  const model = await readCluster(tree)
+  const shards = shardsToRepair(model, args)
+  for (const shard of shards) await requireLeader(tree, shard, signal)
+  const requested: RequestedShard[] = []
+  for (const shard of shards)
+    requested.push({ shard, ...(await requestRepair(tree, { shard, node, dryRun })) })
+  const views = await follow(tree, requested, { ...args, isHere }, signal)
+  const exitCode = report(views, args, model)
+  const buckets = [...model.buckets.values()].flatMap((bucket) =>
+    bucket.shards.some(({ id }) => shards.includes(id)) ? bucket.name : [],
+  )
+  if (buckets.length === 0 || views.some(({ finished }) => !finished)) return exitCode
+  return (await verifyParts(await server.core(), buckets, args, signal)) ? exitCode : exitCodes.failed
 }
 
 /** Prints only problems. A repair needs no cluster secret, so without one it warns instead of failing. */
@@ -146,14 +134,14 @@ async function follow(
 function report(
   views: readonly ShardRepairView[],
   { dryRun, json, program }: RepairArguments,
-  named: (line: string) => string,
+  model: ClusterSnapshot,
 ): number {
   const running = views.filter(({ finished }) => !finished)
   for (const view of views) {
     const { shard, finished, result } = view
     if (json) printJson(finished ? { shard, finished, result } : view)
     else if (finished)
-      for (const line of renderResult(shard, result, dryRun)) printLine(showName(named(line)))
+      for (const line of renderResult(shard, result, { dryRun, model })) printLine(showName(line))
     else printLine(renderProgress(view))
   }
   if (running.length > 0 && !json) {

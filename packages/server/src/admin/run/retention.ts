@@ -3,9 +3,10 @@ import {
   changeRetention,
   type ClusterWatch,
   describeShortening,
-  type RetentionChange,
+  nameOfStore,
   processActor,
   readRetention,
+  type RetentionChange,
   setRetention,
 } from '@backpack/cluster-model'
 import {
@@ -21,14 +22,13 @@ import {
   showName,
 } from '@backpack/command-line'
 import { defaultRetention, effectiveRetention, messageOf, type Retention } from '@backpack/protocol'
-import { sleep } from '@backpack/system'
+import { pollUntil } from '@backpack/system'
 import * as z from 'zod'
-import { type ClusterArguments, storeNamer, withWatch } from '../cluster-options.js'
+import { type ClusterArguments } from '../cluster-options.js'
 import { editShape, printReport } from '../run-edit.js'
 import { collectRetention, describeDeviation, renderRetention } from '../status/collect-retention.js'
 import { figuresIn, queryStats } from '../status/query-stats.js'
-import { openIfStopped } from '../stopped-server.js'
-import { withCore } from '../with-core.js'
+import { type Server, withServer } from '../with-server.js'
 
 const waitMsMax = 20_000
 const pollMs = 200
@@ -53,12 +53,14 @@ const schema = z
 export async function runRetention(given: unknown, signal: AbortSignal): Promise<void> {
   const { default: isDefault, keepDeleted, eraseAfter, ...args } = parseArguments(schema, given)
   const change = { keepDeletedMs: keepDeleted, eraseAfterMs: eraseAfter, ...(isDefault && defaultRetention) }
-  await withWatch(args, async (watch, tree) => {
+  const showOrChange = async (server: Server) => {
+    const { tree } = server
+    const watch = await server.watch()
     if (change.keepDeletedMs === undefined && change.eraseAfterMs === undefined) {
       // The snapshot would show a setting that cannot be read as none.
       const status = await queryRetention(watch, await readRetention(tree), signal)
       if (args.json) printJson(status)
-      else for (const line of renderRetention(status)) printLine(showName(line))
+      else for (const line of renderRetention(status, watch.snapshot)) printLine(showName(line))
       return
     }
     const { dryRun } = args
@@ -68,18 +70,16 @@ export async function runRetention(given: unknown, signal: AbortSignal): Promise
     if (answer === false) throw new CliError('Nothing was changed.')
     const unasked = loss === undefined || answer === true ? [] : [loss]
     const report = await setRetention(tree, change, { dryRun, signal, actor: processActor('command') })
-    const warnings = dryRun ? [] : await awaitStores(args, watch, await readRetention(tree), signal)
-    printReport(
-      {
-        ...report,
-        warnings: [...unasked, ...report.warnings, ...warnings.map(storeNamer(args, watch.snapshot))],
-      },
-      args,
-    )
-  })
+    const warnings = dryRun ? [] : await awaitStores(server, await readRetention(tree), signal)
+    printReport({ ...report, warnings: [...unasked, ...report.warnings, ...warnings] }, args)
+  }
+  await withServer(args, showOrChange, { signal })
 }
 
-/** What the change discards, as a sentence without a full stop. Undefined unless it shortens the retention. */
+/**
+ * What the change discards, as a sentence without a full stop. Undefined unless it shortens the retention. A stopped server is
+ * closed again, so that it can start while the user thinks about the answer.
+ */
 async function describeLoss(
   args: ClusterArguments,
   { present, change }: { readonly present: Retention | undefined; readonly change: RetentionChange },
@@ -91,9 +91,10 @@ async function describeLoss(
   const untilMs = keepDeletedMs === 0 ? Infinity : Date.now() - keepDeletedMs
   let [versions, sizeBytes] = [0, 0]
   try {
-    await withCore(
+    await withServer(
       args,
-      async (core) => {
+      async (server) => {
+        const core = await server.core()
         for (const name of core.snapshot().buckets.keys()) {
           for await (const entry of await core.bucket(name).listTrash({ signal })) {
             if (entry.replacedAtMs > untilMs) continue
@@ -124,35 +125,28 @@ async function queryRetention(
 
 /** Returns warnings. A stopped server is opened, because 1.2.0 refuses its stores until they have received a cleared setting. */
 async function awaitStores(
-  args: ClusterArguments,
-  watch: ClusterWatch,
+  server: Server,
   retention: Retention | undefined,
   signal: AbortSignal,
 ): Promise<string[]> {
   const warnings: string[] = []
-  const server = await openIfStopped(args, { signal }).catch((error: unknown) => {
+  const opened = await server.openIfStopped().catch((error: unknown) => {
     signal.throwIfAborted()
-    warnings.push(
-      `The change is saved, but the stores could not be opened: ${messageOf(error).replace(/\.$/, '')}`,
-    )
+    warnings.push(`The change is saved, but the stores could not be opened (${messageOf(error)})`)
     return undefined
   })
-  try {
-    const deadlineMs = performance.now() + waitMsMax
-    for (;;) {
-      // The ports of local stores may just have changed.
-      const status = await queryRetention(server?.coordinator ?? watch, retention, signal)
-      if (performance.now() > deadlineMs || status.stores.every(({ state }) => state !== 'behind')) {
-        const lacking = status.stores.flatMap((store) =>
-          store.state === 'unreachable'
-            ? `Server ${store.id} is unreachable, and gets the setting when it returns`
-            : (describeDeviation(status, store) ?? []),
-        )
-        return [...warnings, ...lacking]
-      }
-      await sleep(pollMs, { signal })
-    }
-  } finally {
-    await server?.close()
+  // The ports of local stores may just have changed.
+  const watch = opened?.coordinator ?? (await server.watch())
+  let lacking: string[] = []
+  const areUpToDate = async () => {
+    const status = await queryRetention(watch, retention, signal)
+    lacking = status.stores.flatMap((store) =>
+      store.state === 'unreachable'
+        ? `${nameOfStore(watch.snapshot, 'Server', store.id)} is unreachable, and gets the setting when it returns`
+        : (describeDeviation(status, store, watch.snapshot) ?? []),
+    )
+    return status.stores.every(({ state }) => state !== 'behind')
   }
+  await pollUntil(areUpToDate, { everyMs: pollMs, withinMs: waitMsMax, signal })
+  return [...warnings, ...lacking]
 }

@@ -24,7 +24,8 @@ import { commandText, describeNamesakes, folderText } from '../history/command-t
 import { findBucket, folderArgument, type FoundBucket } from '../history/find-bucket.js'
 import { describeGranting, describeRecovery, planRecovery, recover } from '../history/recover-bucket.js'
 import { renderPlan, renderResult } from '../history/render-rewind.js'
-import { coreShape, withCore } from '../with-core.js'
+import { type Server, withServer } from '../with-server.js'
+import { coreShape } from '../cluster-options.js'
 
 /** Some objects could not be returned to their earlier state. */
 const incompleteExitCode = 3
@@ -55,7 +56,8 @@ export async function runRewind(given: unknown, signal: AbortSignal): Promise<nu
   if (fromBackup === undefined && args.verify) throw usageError('verify: only with --from-backup')
   if (args.deleteNewer && args.restoreNewer)
     throw usageError('Give --delete-newer or --restore-newer, not both.')
-  const work = async (core: Core) => {
+  const work = async (server: Server) => {
+    const core = await server.core()
     // After a clock that was ahead, `trash list` shows times in the future.
     if (toMs > Math.max(Date.now(), (await core.versionTimes()).latestMs))
       throw usageError(`to: ${describeFuture(toMs, Date.now())}`)
@@ -79,7 +81,7 @@ export async function runRewind(given: unknown, signal: AbortSignal): Promise<nu
     )
   }
   try {
-    return await withCore(args, work, { signal })
+    return await withServer(args, work, { signal })
   } catch (error) {
     throw codeOf(error) === 'HISTORY_INCOMPLETE' && args.deleteNewer ? incompleteHistory(error, args) : error
   }

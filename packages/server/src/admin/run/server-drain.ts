@@ -1,23 +1,25 @@
 import {
-  requestRepair,
   beginDrain,
   type ClusterTree,
   type EditOptions,
   type EditReport,
   endDrain,
+  type NamedStores,
+  nameOfStore,
   readCluster,
   type RepairResult,
+  requestRepair,
   setShardWritable,
   type Shard,
 } from '@backpack/cluster-model'
 import { CliError, exitCodes, parseArguments, wholeNumberArgument } from '@backpack/command-line'
 import { sleep } from '@backpack/system'
-import { withCluster } from '../cluster-options.js'
 import { requireLeader } from '../repair/find-leader.js'
 import { followRepairs } from '../repair/follow-repairs.js'
 import { ProgressLines, renderProgress, renderResult } from '../repair/render-repair.js'
 import { editShape, printReport } from '../run-edit.js'
 import * as z from 'zod'
+import { withServer } from '../with-server.js'
 
 /** Until every coordinator knows the new nodes of the shard, and has finished the uploads that it had begun. */
 const uploadsMs = 5_000
@@ -27,9 +29,10 @@ const schema = z.object({ id: z.string(), copies: wholeNumberArgument({ min: 1, 
 export function runServerDrain(given: unknown, signal: AbortSignal): Promise<number | void> {
   const { id, copies: copiesMin, ...args } = parseArguments(schema, given)
   const { dryRun, json } = args
-  return withCluster(args, async (tree) => {
+  return withServer(args, async ({ tree }) => {
     const shard = await shardToLeave(tree, id)
-    const isLocal = (await readCluster(tree)).servers.get(id)?.localDirectory !== undefined
+    const model = await readCluster(tree)
+    const isLocal = model.servers.get(id)?.localDirectory !== undefined
     // For a one-process server, a read-only shard would end all uploads. beginDrain() refuses it with the right advice.
     if (shard?.nodes.length === 1 && shard.nodes[0]?.id === id && !isLocal)
       await refuseOnly(tree, shard, { dryRun, signal })
@@ -42,7 +45,7 @@ export function runServerDrain(given: unknown, signal: AbortSignal): Promise<num
     const context = { tree, shard: shard.id, signal, isQuiet: json }
     if (dryRun) {
       const compared = await compare(context, true)
-      const found = renderResult(shard.id, compared, true)
+      const found = renderResult(shard.id, compared, { dryRun, model })
       printReport({ ...planned, done: [...planned.done, ...found] }, args)
       return (compared?.nodesEqual ?? compared?.equal) === true ? exitCodes.done : exitCodes.failed
     }
@@ -59,10 +62,11 @@ export async function drainServer(
   { signal, isQuiet }: { signal: AbortSignal; isQuiet: boolean },
 ): Promise<{ begun: EditReport; ended: EditReport }> {
   const context = { tree, shard, signal, isQuiet }
-  requireEqual(await compare(context, false), id, shard)
+  const drained = { id, shard, model: await readCluster(tree) }
+  requireEqual(await compare(context, false), drained)
   const begun = await beginDrain(tree, { id, copiesMin }, { signal })
   await sleep(uploadsMs, { signal })
-  requireEqual(await compare(context, false), id, shard)
+  requireEqual(await compare(context, false), drained)
   return { begun, ended: await endDrain(tree, { id }, { signal }) }
 }
 
@@ -117,11 +121,17 @@ async function compare(
   }
 }
 
-function requireEqual(result: RepairResult | undefined, serverId: string, shardId: string): void {
+function requireEqual(
+  result: RepairResult | undefined,
+  { id, shard, model }: { id: string; shard: string; model: NamedStores },
+): void {
   // Other shards need not be reachable.
   if ((result?.nodesEqual ?? result?.equal) === true) return
   throw new CliError(
-    [`Server ${serverId} cannot be removed yet.`, ...renderResult(shardId, result, false)].join('\n'),
+    [
+      `${nameOfStore(model, 'Server', id)} cannot be removed yet.`,
+      ...renderResult(shard, result, { dryRun: false, model }),
+    ].join('\n'),
     { advice: 'Fix the cause, and run the command again.' },
   )
 }

@@ -1,8 +1,9 @@
-import { addServer, isOneProcess, readCluster, removeServer } from '@backpack/cluster-model'
+import { addServer, isOneProcess, removeServer } from '@backpack/cluster-model'
 import { countOf, formatTable, parseArguments, printJson, printLine, showName } from '@backpack/command-line'
 import * as z from 'zod'
-import { clusterShape, withCluster } from '../cluster-options.js'
+import { clusterShape } from '../cluster-options.js'
 import { editShape, runEdits } from '../run-edit.js'
+import { readConfiguration } from '../with-server.js'
 
 const addSchema = z.object({ id: z.string(), url: z.string(), update: z.boolean(), ...editShape })
 
@@ -27,7 +28,7 @@ const listSchema = z.object({ json: z.boolean(), ...clusterShape })
 
 export async function runServerList(given: unknown): Promise<number | void> {
   const { json, ...args } = parseArguments(listSchema, given)
-  const { servers, shards } = await withCluster(args, readCluster)
+  const { servers, shards } = await readConfiguration(args)
   const rows = [...servers.values()].map(({ id, host, port, url, localDirectory: directory }) => {
     const all = [...shards.values()]
     const shard = all.find(({ nodes }) => nodes.some((node) => node.id === id))

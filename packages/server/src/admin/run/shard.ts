@@ -22,8 +22,9 @@ import {
 import { accessWord } from '@backpack/coordinator/internal'
 import { dirname } from 'node:path'
 import * as z from 'zod'
-import { clusterAddress, clusterShape, withCluster } from '../cluster-options.js'
+import { clusterAddress, clusterShape } from '../cluster-options.js'
 import { editShape, runEdits } from '../run-edit.js'
+import { readConfiguration } from '../with-server.js'
 
 const addSchema = z.object({
   id: z.string(),
@@ -93,7 +94,7 @@ const listSchema = z.object({ json: z.boolean(), ...clusterShape })
 
 export async function runShardList(given: unknown): Promise<number | void> {
   const { json, ...args } = parseArguments(listSchema, given)
-  const { shards } = await withCluster(args, readCluster)
+  const { shards } = await readConfiguration(args)
   const all = [...shards.values()]
   if (json) return printJson(all.map(describeShard))
   const headings = ['shard', 'state', 'access', '>used', '>size', 'nodes']

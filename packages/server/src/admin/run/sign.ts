@@ -1,10 +1,4 @@
-import {
-  aclFlags,
-  type ClusterSnapshot,
-  idTextSchema,
-  readCluster,
-  type Shard,
-} from '@backpack/cluster-model'
+import { aclFlags, type ClusterSnapshot, idTextSchema, type Shard } from '@backpack/cluster-model'
 import {
   CliError,
   parseArguments,
@@ -18,8 +12,9 @@ import {
 import { bucketNameRule, isBucketName, type Secret } from '@backpack/protocol'
 import { type LinkRequest, signLink, variantArgument } from '@backpack/coordinator/internal'
 import * as z from 'zod'
-import { type ClusterArguments, clusterShape, withCluster } from '../cluster-options.js'
+import { type ClusterArguments, clusterShape } from '../cluster-options.js'
 import { readToken } from '../read-input.js'
+import { readConfiguration } from '../with-server.js'
 
 const secondsOf: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3600, d: 86_400 }
 const expiresDaysMax = 3650
@@ -112,7 +107,7 @@ function baseOf(base: URL | undefined): string {
 async function tokenFor(args: SignArguments, right: { readonly writes: boolean }): Promise<Secret> {
   if (args.tokenFile !== undefined) return readToken(args.tokenFile)
   const cluster: ClusterArguments = args
-  const snapshot = await withCluster(cluster, readCluster)
+  const snapshot = await readConfiguration(cluster)
   if (args.bucket !== undefined) return tokenOfBucket(snapshot, args.bucket, args.user)
   return args.shard === undefined
     ? tokenOfAll(snapshot, args.user)

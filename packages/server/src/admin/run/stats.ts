@@ -1,13 +1,14 @@
-import { type ClusterSnapshot, readCluster } from '@backpack/cluster-model'
+import { type ClusterSnapshot } from '@backpack/cluster-model'
 import { countOf, formatBytes, parseArguments, printJson, printLine } from '@backpack/command-line'
 import * as z from 'zod'
-import { clusterShape, withCluster } from '../cluster-options.js'
+import { clusterShape } from '../cluster-options.js'
+import { readConfiguration } from '../with-server.js'
 
 const schema = z.object({ json: z.boolean(), ...clusterShape })
 
 export async function runStats(given: unknown): Promise<number | void> {
   const { json, ...args } = parseArguments(schema, given)
-  const totals = totalsOf(await withCluster(args, readCluster))
+  const totals = totalsOf(await readConfiguration(args))
   if (json) return printJson(totals)
   for (const line of describeTotals(totals)) printLine(line)
 }

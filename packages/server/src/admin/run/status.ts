@@ -1,15 +1,14 @@
 import { isOneProcess } from '@backpack/cluster-model'
 import { exitCodes, parseArguments, printJson, printLine, redisAccessArguments } from '@backpack/command-line'
-import { describeCopies, diskNamer, forecastFor, layoutOf } from '@backpack/coordinator/internal'
+import { describeCopies, forecastFor, layoutOf } from '@backpack/coordinator/internal'
 import { sleep } from '@backpack/system'
 import { dirname } from 'node:path'
 import * as z from 'zod'
-import { clusterShape, describeAddress, withWatch } from '../cluster-options.js'
-import { LazyQueue } from '../queue-access.js'
+import { clusterShape } from '../cluster-options.js'
 import type { ServerView } from '../disks/survey-disks.js'
 import { collectStatus } from '../status/collect-status.js'
 import { type OwnerView, renderStatus, renderStopped } from '../status/render-status.js'
-import { stoppedDirectoryOf } from '../stopped-server.js'
+import { withServer } from '../with-server.js'
 
 const redrawMs = 2_000
 /** Overwrites the old screen and clears the rest. Clearing it first would flicker. */
@@ -26,17 +25,17 @@ const schema = z.object({
 
 export async function runStatus(given: unknown, signal: AbortSignal): Promise<number | void> {
   const { watch: again, json, ...args } = parseArguments(schema, given)
-  return withWatch(args, async (watch, tree, address) => {
-    const queue = new LazyQueue(watch, args)
+  return withServer(args, async (server) => {
+    const { address } = server
+    const watch = await server.watch()
     const show = async () => {
-      const cluster = describeAddress(address)
-      const collected = await collectStatus({ cluster, tree, watch, openQueue: () => queue.open(), signal })
+      const collected = await collectStatus(server, signal)
       const { snapshot } = watch
       const directory = 'file' in address && isOneProcess(snapshot) ? dirname(address.file) : undefined
       const forecast =
         directory === undefined ? undefined : await forecastFor(directory, collected.atMs, collected.shards)
       const status = { ...collected, forecast }
-      const isRunning = stoppedDirectoryOf(address, snapshot) === undefined
+      const isRunning = (await server.stoppedDirectory()) === undefined
       if (json) return printJson({ ...status, ...(!isRunning && { isStopped: true }) })
       const owner =
         directory !== undefined && args.program === 'backpack'
@@ -45,17 +44,13 @@ export async function runStatus(given: unknown, signal: AbortSignal): Promise<nu
       const redraws = again && process.stdout.isTTY
       const lines =
         owner !== undefined && !isRunning
-          ? renderStopped(status, owner)
-          : renderStatus(status, { problemsFirst: redraws, owner })
+          ? renderStopped(status, owner, snapshot)
+          : renderStatus(status, { problemsFirst: redraws, owner, model: snapshot })
       if (redraws) redraw(lines)
       else for (const line of lines) printLine(line)
     }
-    try {
-      await (again ? repeat(show, signal) : show())
-      return exitCodes.done
-    } finally {
-      await queue.close()
-    }
+    await (again ? repeat(show, signal) : show())
+    return exitCodes.done
   })
 }
 
@@ -79,7 +74,6 @@ async function describeDisks(server: ServerView): Promise<OwnerView> {
     directory,
     disks: renderDisks(disks),
     copies: describeCopies(layoutOf(snapshot, directory), unavailableIn(disks)),
-    named: diskNamer(snapshot, directory),
   }
 }
 

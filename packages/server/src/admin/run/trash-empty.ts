@@ -1,5 +1,5 @@
 // Empties the trash of a bucket, or shows what that would free.
-import { processActor } from '@backpack/cluster-model'
+import { type NamedStores, nameOfStore, processActor } from '@backpack/cluster-model'
 import {
   CliError,
   countOf,
@@ -10,10 +10,11 @@ import {
   printLine,
   printNote,
 } from '@backpack/command-line'
-import type { Core, NodeTrash } from '@backpack/coordinator/core'
+import type { NodeTrash } from '@backpack/coordinator/core'
 import * as z from 'zod'
 import { findBucket, folderArgument } from '../history/find-bucket.js'
-import { coreShape, withCore } from '../with-core.js'
+import { type Server, withServer } from '../with-server.js'
+import { coreShape } from '../cluster-options.js'
 
 const bucketArgument = folderArgument
   .refine(
@@ -26,19 +27,29 @@ const schema = z.object({ bucket: bucketArgument, yes: z.boolean(), json: z.bool
 
 export async function runTrashEmpty(given: unknown, signal: AbortSignal): Promise<void> {
   const { bucket, yes, json, ...args } = parseArguments(schema, given)
-  const empty = async (core: Core) => {
+  const empty = async (server: Server) => {
+    const core = await server.core()
     const { name, namespace } = await findBucket(core.tree, bucket)
     const onRecorded = () =>
       printNote('The trash is empty. Reclaiming its space, which continues if you interrupt this command.')
     const options = { dryRun: !yes, actor: processActor('command'), signal, onRecorded }
-    return { name, namespace, ...(await core.emptyTrash({ name, namespace, ...options })) }
+    return {
+      name,
+      namespace,
+      model: core.snapshot(),
+      ...(await core.emptyTrash({ name, namespace, ...options })),
+    }
   }
-  const { name, namespace, emptiedAtMs, nodes, mayLeaveParts, ...result } = await withCore(args, empty, {
-    signal,
-  })
+  const { name, namespace, emptiedAtMs, nodes, mayLeaveParts, model, ...result } = await withServer(
+    args,
+    empty,
+    {
+      signal,
+    },
+  )
   const trashBytes = nodes.reduce((sum, node) => sum + node.trashBytes, 0)
   const freedBytes = nodes.reduce((sum, node) => sum + node.freedBytes, 0)
-  const obstacles = nodes.flatMap((node) => obstacleOf(node, yes) ?? [])
+  const obstacles = nodes.flatMap((node) => obstacleOf(node, model, yes) ?? [])
   const warnings = [...result.warnings, ...obstacles, ...(mayLeaveParts ? [partsWarning] : [])]
   if (json) {
     const figures = { trashBytes, freedBytes, nodes, warnings }
@@ -66,24 +77,27 @@ const partsWarning =
 
 function obstacleOf(
   { node, obstacle, trashBytes, freedBytes, lackingBytes = 0 }: NodeTrash,
+  model: NamedStores,
   isEmptied: boolean,
 ): string | undefined {
+  const subject = nameOfStore(model, 'Node', node)
+  const name = nameOfStore(model, 'node', node)
   switch (obstacle) {
     case 'unreachable':
-      return `Node ${node} does not respond. It frees the space of an emptied trash when it is back`
+      return `${subject} does not respond. It frees the space of an emptied trash when it is back`
     case 'outdated':
-      return `Node ${node} runs version 1.2.0 or earlier, and cannot empty its trash until it is upgraded`
+      return `${subject} runs version 1.2.0 or earlier, and cannot empty its trash until it is upgraded`
     case 'held':
-      return `A backup holds node ${node}, which frees the space of an emptied trash afterwards`
+      return `A backup holds ${name}, which frees the space of an emptied trash afterwards`
     case 'rewind':
-      return `A rewind holds the trash of node ${node} until it has finished`
+      return `A rewind holds the trash of ${name} until it has finished`
     case 'no-room':
-      return `Node ${node} lacks ${formatBytes(lackingBytes)} of working space. Free that much on its disk`
+      return `${subject} lacks ${formatBytes(lackingBytes)} of working space. Free that much on its disk`
     case 'damaged':
-      return `Node ${node} cannot remove a damaged volume. Check its directory with \`backpack check\``
+      return `${subject} cannot remove a damaged volume. Check its directory with \`backpack check\``
     default:
       return isEmptied && freedBytes < trashBytes
-        ? `Node ${node} is receiving an upload into a volume, which its next compaction reclaims`
+        ? `${subject} is receiving an upload into a volume, which its next compaction reclaims`
         : undefined
   }
 }

@@ -14,7 +14,8 @@ import type { TrashEntry } from '@backpack/coordinator/core'
 import * as z from 'zod'
 import { commandText, describeNamesakes, folderText } from '../history/command-text.js'
 import { findBucket, folderArgument } from '../history/find-bucket.js'
-import { coreShape, withCore } from '../with-core.js'
+import { coreShape } from '../cluster-options.js'
+import { withServer } from '../with-server.js'
 
 const schema = z.object({
   folder: folderArgument,
@@ -26,9 +27,10 @@ const schema = z.object({
 export async function runTrashList(given: unknown, signal: AbortSignal): Promise<void> {
   const { folder, since: sinceMs, json, ...args } = parseArguments(schema, given)
   const { prefix } = folder
-  await withCore(
+  await withServer(
     args,
-    async (core) => {
+    async (server) => {
+      const core = await server.core()
       const { name, createdAtMs, removed, namesakes } = await findBucket(core.tree, folder.bucket)
       if (removed !== undefined)
         printNote(`Bucket ${name} was removed at ${formatLocalTime(removed.removedAtMs)}.`)

@@ -13,7 +13,7 @@ import {
   usageError,
 } from '@backpack/command-line'
 import { detailOf, messageOf, pathOfName, versionPattern } from '@backpack/protocol'
-import { parseBucketAddress } from '@backpack/coordinator/core'
+import { type Core, parseBucketAddress } from '@backpack/coordinator/core'
 import { listOf, photoAt, undelete } from '@backpack/coordinator/internal'
 import * as z from 'zod'
 import {
@@ -26,9 +26,9 @@ import {
   undeletePhoto,
   type UndeleteRequest,
 } from '../request-undelete.js'
-import { type ClusterArguments, clusterShape, withCluster } from '../cluster-options.js'
+import { clusterShape } from '../cluster-options.js'
 import { requireCoordinators } from '../coordinator-urls.js'
-import { openIfStopped } from '../stopped-server.js'
+import { type Server, withServer } from '../with-server.js'
 
 const schema = z.object({
   photo: z
@@ -45,9 +45,20 @@ const schema = z.object({
 })
 
 export async function runUndelete(given: unknown, signal: AbortSignal): Promise<number | void> {
-  const { photo, list, version, coordinator, json, ...args } = parseArguments(schema, given)
-  if (list && version !== undefined) throw usageError('version: cannot be combined with --list')
-  const snapshot = await withCluster(args, readCluster)
+  const args = parseArguments(schema, given)
+  if (args.list && args.version !== undefined) throw usageError('version: cannot be combined with --list')
+  return withServer(args, (server) => listOrUndelete(server, args, signal), {
+    signal,
+    opensOnlyForOwner: true,
+  })
+}
+
+async function listOrUndelete(
+  server: Server,
+  { photo, list, version, coordinator, json }: z.output<typeof schema>,
+  signal: AbortSignal,
+): Promise<void> {
+  const snapshot = await readCluster(server.tree)
   const { shards, buckets, requiresKeys, adminAccess } = snapshot
   const { bucketName } = parseBucketAddress(photo) ?? {}
   const id = bucketName ?? photo.slice(0, photo.indexOf(':'))
@@ -55,13 +66,11 @@ export async function runUndelete(given: unknown, signal: AbortSignal): Promise<
   const [what, known] = bucketName === undefined ? ['shard', shards] : ['bucket', buckets]
   const access = known.get(id)?.access
   if (access === undefined) throw new CliError(`There is no ${what} ${showName(id)}.`)
-  await using target =
-    (args.program === 'backpack' ? await inStoppedServer(photo, args, signal) : undefined) ??
-    (await throughCoordinator(
-      { photo, access: requiresKeys ? adminAccess : access, signal },
-      coordinator,
-      args,
-    ))
+  const request = { photo, access: requiresKeys ? adminAccess : access, signal }
+  const target =
+    (await server.openIfStopped()) === undefined
+      ? await throughCoordinator(server, request, coordinator)
+      : inOwnCore(await server.core(), photo)
   if (list) {
     const listed = await target.list()
     if (json) printJson(listed)
@@ -80,34 +89,26 @@ export async function runUndelete(given: unknown, signal: AbortSignal): Promise<
   if (nodes.length < nodeCount) printNote('The others receive it through the queue, usually within a second.')
 }
 
-interface UndeleteTarget extends AsyncDisposable {
+interface UndeleteTarget {
   list(): Promise<ListedPhoto>
   undelete(version: string | undefined): Promise<UndeletedPhoto>
 }
 
 async function throughCoordinator(
+  { tree }: Server,
   given: Omit<UndeleteRequest, 'urls'>,
   coordinator: URL | undefined,
-  args: ClusterArguments,
 ): Promise<UndeleteTarget> {
   // Read again, because a server may have finished starting meanwhile.
-  const request = { ...given, urls: requireCoordinators(await withCluster(args, readCluster), coordinator) }
+  const request = { ...given, urls: requireCoordinators(await readCluster(tree), coordinator) }
   return {
     list: () => listVersions(request),
     undelete: (version) => undeletePhoto(request, version),
-    [Symbol.asyncDispose]: () => Promise.resolve(),
   }
 }
 
-/** Undefined unless the server is stopped. */
-async function inStoppedServer(
-  photo: string,
-  args: ClusterArguments,
-  signal: AbortSignal,
-): Promise<UndeleteTarget | undefined> {
-  const server = await openIfStopped(args, { signal })
-  if (server === undefined) return undefined
-  const requested = () => photoAt(server.core, pathOfName(photo))
+function inOwnCore(core: Core, photo: string): UndeleteTarget {
+  const requested = () => photoAt(core, pathOfName(photo))
   const addAdvice = (cause: unknown): never => {
     if (detailOf(cause, 'code') !== 'VERSION_GONE' || parseBucketAddress(photo) === undefined) throw cause
     throw new CliError(`${messageOf(cause)} (VERSION_GONE)`, { advice: trashAdvice, cause })
@@ -115,7 +116,6 @@ async function inStoppedServer(
   return {
     list: async () => listedSchema.parse(await listOf(requested())),
     undelete: async (version) => undeletedSchema.parse(await undelete(requested(), version).catch(addAdvice)),
-    [Symbol.asyncDispose]: server.close,
   }
 }
 

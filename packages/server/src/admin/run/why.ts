@@ -1,5 +1,4 @@
 // `why <name|shard>` explains why a shard gets its uploads, or says where a photo is and where a new one would go.
-import { readCluster } from '@backpack/cluster-model'
 import {
   CliError,
   exitCodes,
@@ -13,10 +12,11 @@ import {
 import { namespaceOf } from '@backpack/protocol'
 import { parseBucketAddress } from '@backpack/coordinator/core'
 import * as z from 'zod'
-import { clusterSecretOf, clusterShape, withCluster } from '../cluster-options.js'
+import { clusterSecretOf, clusterShape } from '../cluster-options.js'
 import { requireCoordinators } from '../coordinator-urls.js'
 import { queryCoordinators, type CoordinatorResponse } from '../why/query-coordinators.js'
 import { renderName, renderShard } from '../why/render-why.js'
+import { readConfiguration } from '../with-server.js'
 
 const blobBytesMax = 1024 ** 3
 
@@ -36,7 +36,7 @@ const schema = z.object({
 export async function runWhy(given: unknown, signal: AbortSignal): Promise<number | void> {
   const { what, as, size: sizeBytes, coordinator, json, ...args } = parseArguments(schema, given)
   const clusterSecret = await clusterSecretOf(args)
-  const snapshot = await withCluster(args, readCluster)
+  const snapshot = await readConfiguration(args)
   const { shards } = snapshot
   const urls = requireCoordinators(snapshot, coordinator)
   const shard = as === 'name' ? undefined : shards.get(what)

@@ -1,5 +1,5 @@
 // Compares the retention setting with what the stores report, for `status`, `doctor` and `retention`. Pure.
-import type { ClusterSnapshot } from '@backpack/cluster-model'
+import { type ClusterSnapshot, type NamedStores, nameOfStore } from '@backpack/cluster-model'
 import { describeRetention, effectiveRetention, type RetentionPeriods } from '@backpack/protocol'
 import type { NodeFigures } from '@backpack/coordinator/core'
 
@@ -63,19 +63,21 @@ export function describePeriods({ keepDeletedMs, yields, eraseAfterMs }: ShownPe
 export function describeDeviation(
   setting: ShownPeriods,
   { id, state, applied }: StoreRetentionStatus,
+  model: NamedStores,
 ): string | undefined {
-  if (state === 'behind') return `Server ${id} has not received the current setting`
+  const name = nameOfStore(model, 'Server', id)
+  if (state === 'behind') return `${name} has not received the current setting`
   if (state === 'unsupported' && (setting.keepDeletedMs ?? setting.eraseAfterMs) !== null)
-    return `Server ${id} runs 1.2.0 or earlier, and ignores the setting`
+    return `${name} runs 1.2.0 or earlier, and ignores the setting`
   if (applied === undefined || describePeriods(applied) === describePeriods(setting)) return undefined
-  return `Server ${id} has options of its own. There, ${describePeriods(applied).replace(/^D/, 'd')}`
+  return `${name} has options of its own: ${describePeriods(applied)}`
 }
 
 /** The setting, and a line for each store that deviates from it. */
-export function renderRetention(status: RetentionStatus): string[] {
+export function renderRetention(status: RetentionStatus, model: NamedStores): string[] {
   return [
     describePeriods(status),
-    ...status.stores.flatMap((store) => describeDeviation(status, store) ?? []),
+    ...status.stores.flatMap((store) => describeDeviation(status, store, model) ?? []),
   ]
 }
 

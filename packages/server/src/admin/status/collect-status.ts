@@ -1,8 +1,6 @@
 // Collects everything that `status` shows. `status --json` prints the same object.
 import {
   type BackupRecord,
-  type ClusterTree,
-  type ClusterWatch,
   type DaemonEntry,
   isOneProcess,
   type QueueFigures,
@@ -11,12 +9,13 @@ import {
 import { countByTarget, type ShownRepair } from '@backpack/coordinator/core'
 import type { Forecast } from '@backpack/coordinator/internal'
 import { coordinatorUrls } from '../coordinator-urls.js'
-import type { QueueAccess } from '../queue-access.js'
 import type { HistoryStatus } from './collect-history.js'
 import { collectRetention, type RetentionStatus } from './collect-retention.js'
 import { queryCondition, type ShownAlarm } from './query-condition.js'
 import { queryJobs, type ShownJob } from './query-jobs.js'
 import type { NodeState } from './query-nodes.js'
+import type { Server } from '../with-server.js'
+import { describeAddress } from '../cluster-options.js'
 
 const parkedListedMax = 1_000
 
@@ -75,20 +74,9 @@ export type QueueStatus =
   | { readonly error: string }
 
 /** Queries each component separately, with its own deadline. If one does not respond, the status says so and has the rest. */
-export async function collectStatus({
-  cluster,
-  tree,
-  watch,
-  openQueue,
-  signal,
-}: {
-  cluster: string
-  tree: ClusterTree
-  watch: ClusterWatch
-  openQueue: () => Promise<QueueAccess>
-  signal: AbortSignal
-}): Promise<ClusterStatus> {
-  const { snapshot } = watch
+export async function collectStatus(server: Server, signal: AbortSignal): Promise<ClusterStatus> {
+  const { tree, address } = server
+  const { snapshot } = await server.watch()
   const { shards, servers, daemons, problems } = snapshot
   // Loaded only here, because the HTTP client takes a while to load.
   const { queryNodes } = await import('./query-nodes.js')
@@ -97,7 +85,7 @@ export async function collectStatus({
     [
       queryNodes(servers.values(), signal),
       queryStats(servers.values(), signal),
-      readQueue(openQueue),
+      readQueue(server),
       queryCondition(snapshot, signal),
       queryJobs(snapshot, signal),
     ],
@@ -124,7 +112,7 @@ export async function collectStatus({
       ? []
       : ['The cluster configuration cannot be read: showing its last known state']
   return {
-    cluster,
+    cluster: describeAddress(address),
     atMs: Date.now(),
     shards: [...shards.values()].map(({ id, readOnly, capacityBytes, currentBytes, nodes }) => ({
       id,
@@ -161,9 +149,9 @@ interface ReadQueue {
   readonly parked: ReadonlyMap<string, number>
 }
 
-async function readQueue(openQueue: () => Promise<QueueAccess>): Promise<ReadQueue> {
+async function readQueue(server: Server): Promise<ReadQueue> {
   try {
-    const queue = await openQueue()
+    const queue = await server.queue()
     const figures = await queue.figures()
     const parked = figures.parked === 0 ? [] : await queue.parked(parkedListedMax)
     return { status: { where: queue.where, figures }, parked: countByTarget(parked) }

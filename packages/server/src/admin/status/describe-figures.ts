@@ -1,5 +1,11 @@
 // The queue's figures in sentences.
-import { type BackupRecord, isInFuture, type QueueFigures } from '@backpack/cluster-model'
+import {
+  type BackupRecord,
+  isInFuture,
+  type NamedStores,
+  nameOfStore,
+  type QueueFigures,
+} from '@backpack/cluster-model'
 import { countOf, formatCount } from '@backpack/command-line'
 
 const secondMs = 1_000
@@ -7,7 +13,7 @@ const minuteMs = 60 * secondMs
 const hourMs = 60 * minuteMs
 const dayMs = 24 * hourMs
 
-export function describeFigures(figures: QueueFigures): string[] {
+export function describeFigures(figures: QueueFigures, model: NamedStores): string[] {
   const { total, due, delayed, leased, parked, oldestAgeMs, needsRepair, servers, serversUp } = figures
   const refusing = serversUp - (figures.serversTaking ?? serversUp)
   const counts = Object.entries({ due, delayed, 'being done': leased })
@@ -20,7 +26,7 @@ export function describeFigures(figures: QueueFigures): string[] {
   if (refusing > 0)
     lines.push(`${refusing} of them accept NO NEW TASKS: full, unable to save, or a read-only replica`)
   for (const [id, sinceMs] of Object.entries(needsRepair)) {
-    lines.push(`server ${id} NEEDS REPAIR since ${new Date(sinceMs).toISOString()}`)
+    lines.push(`${nameOfStore(model, 'server', id)} NEEDS REPAIR since ${new Date(sinceMs).toISOString()}`)
   }
   return lines
 }

@@ -1,5 +1,5 @@
 // Turns the collected status into the lines of `status`. Pure functions.
-import type { DaemonEntry } from '@backpack/cluster-model'
+import { type DaemonEntry, type NamedStores, nameOfStore } from '@backpack/cluster-model'
 import {
   countOf,
   formatBytes,
@@ -26,22 +26,27 @@ export interface OwnerView {
   /** The lines of a table. */
   readonly disks: readonly string[]
   readonly copies: string
-  readonly named: (message: string) => string
 }
 
-/** `problemsFirst` is for a screen that may be too short for everything. */
+interface RenderOptions {
+  /** For a screen that may be too short for everything. */
+  readonly problemsFirst?: boolean
+  readonly owner?: OwnerView | undefined
+  /** Default: stores are named by their ids. */
+  readonly model?: NamedStores
+}
+
 export function renderStatus(
   status: ClusterStatus,
-  { problemsFirst = false, owner }: { problemsFirst?: boolean; owner?: OwnerView | undefined } = {},
+  { problemsFirst = false, owner, model = { servers: new Map() } }: RenderOptions = {},
 ): string[] {
-  const named = (lines: readonly string[]) => lines.map((line) => owner?.named(line) ?? line)
   const { cluster, atMs, shards, servers, queue, daemons } = status
   const time = new Date(atMs).toISOString().slice(0, 19)
-  const figures = 'error' in queue ? [queue.error] : [queue.where, ...describeFigures(queue.figures)]
+  const figures = 'error' in queue ? [queue.error] : [queue.where, ...describeFigures(queue.figures, model)]
   const problems = [
-    ...section('Problems', named(renderProblems(status))),
+    ...section('Problems', renderProblems(status)),
     ...section('Not checked', status.areCoordinatorsSilent === true ? [uncheckedBuckets] : []),
-    ...section('Failing jobs', named(renderFailingJobs(status))),
+    ...section('Failing jobs', renderFailingJobs(status, model)),
     ...section('Orphaned parts', renderOrphans(status)),
   ]
   return [
@@ -56,22 +61,26 @@ export function renderStatus(
       renderCopies(status),
       ...shards.flatMap(renderRepair),
     ]),
-    ...section('Retention', [...renderTrash(status), ...renderHistory(status)]),
+    ...section('Retention', [...renderTrash(status, model), ...renderHistory(status)]),
     ...section('Backups', renderBackups(status)),
-    ...section('Queue', named(figures)),
+    ...section('Queue', figures),
     ...section('Daemons', daemons.length === 0 ? ['none registered'] : renderDaemons(daemons, atMs)),
     ...(problemsFirst ? [] : problems),
   ]
 }
 
 /** Leaves out the alarms, which would all have one cause. */
-export function renderStopped(status: ClusterStatus, { directory, disks, copies }: OwnerView): string[] {
+export function renderStopped(
+  status: ClusterStatus,
+  { directory, disks, copies }: OwnerView,
+  model: NamedStores,
+): string[] {
   return [
     showName(`The server is not running. Start it: backpack start ${shellWord(directory)}`),
     ...section('Shards, when it last ran', [...renderShards(status.shards), ...renderForecast(status)]),
     ...section('Disks', disks),
     ...section('Copies', [copies]),
-    ...section('Retention', renderTrash(status)),
+    ...section('Retention', renderTrash(status, model)),
     ...section('Backups', renderBackups(status)),
     ...section('Problems', status.problems),
   ]
@@ -103,11 +112,11 @@ function renderCopies({ underReplicated, shards, alarms }: ClusterStatus): strin
   return `${all} with TOO FEW COPIES: ${counts.join(', ')}`
 }
 
-function renderTrash({ retention }: ClusterStatus): string[] {
+function renderTrash({ retention }: ClusterStatus, model: NamedStores): string[] {
   if (retention === undefined) return []
   const { trashBytes } = retention
   const size = trashBytes === null ? [] : [`Trash: ${formatBytes(trashBytes)} in each copy`]
-  return [...renderRetention(retention), ...size]
+  return [...renderRetention(retention, model), ...size]
 }
 
 function renderHistory({ history }: ClusterStatus): string[] {
@@ -140,16 +149,18 @@ function showCount(count: number | null): string {
 
 /** Problems of the model are already listed. */
 function renderProblems({ problems, alarms, atMs }: ClusterStatus): string[] {
-  const others = alarms.filter(({ message }) => !problems.includes(message))
+  const others = alarms.filter(({ code }) => code !== 'MODEL_PROBLEM' || problems.length === 0)
   return [...problems, ...others.flatMap((alarm) => renderAlarm(alarm, atMs))]
 }
 
-function renderFailingJobs({ jobs, atMs }: ClusterStatus): string[] {
+function renderFailingJobs({ jobs, servers, atMs }: ClusterStatus, model: NamedStores): string[] {
   return jobs.flatMap(({ daemon, url, name, failing, lastError }) => {
     if (!failing || lastError === undefined) return []
     const ago = `${describeAge(Math.max(0, atMs - lastError.atMs))} ago`
     const details = lastError.code === undefined ? ago : `${lastError.code}, ${ago}`
-    return `${name} of the ${daemon} at ${url}: ${lastError.message} (${details})`
+    const disk = servers.find((each) => each.url === url && each.directory !== undefined)
+    const owner = disk === undefined ? `the ${daemon} at ${url}` : nameOfStore(model, 'store', disk.id)
+    return `${name} of ${owner}: ${lastError.message} (${details})`
   })
 }
 

@@ -48,6 +48,8 @@ interface BucketPhotosOptions {
   readonly smallInFlightMax: number
   /** How long a call is retried. */
   readonly waitMs: number
+  /** The program to name in advice. */
+  readonly program: string
   readonly signal: AbortSignal
 }
 
@@ -141,7 +143,7 @@ export class BucketPhotos implements PhotoService, BlobTarget {
           const advice =
             code === 'SPOOL_FAILED'
               ? 'Choose another directory with --spool.'
-              : 'See what is wrong: backpack-cluster status'
+              : `See what is wrong: ${this.#options.program} status`
           const subject = name === undefined ? '' : `${showName(name)}: `
           throw new CliError(`${subject}${messageOf(error)} (${code})`, { advice, cause: error })
         }

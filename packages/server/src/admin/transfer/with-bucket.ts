@@ -1,5 +1,4 @@
-// An import or export is a coordinator of its own while it runs, so photos go straight to and from the stores. The queue of an embedded
-// cluster belongs to another process. To this coordinator that queue is unreachable: the coordinator makes every copy itself, or fails.
+// An import or export is a coordinator of its own while it runs, so photos go straight to and from the stores.
 import { readCluster, programFor } from '@backpack/cluster-model'
 import {
   CliError,
@@ -8,12 +7,12 @@ import {
   showName,
   wholeNumberArgument,
 } from '@backpack/command-line'
-import type { Core } from '@backpack/coordinator/core'
 import { setMaxListeners } from 'node:events'
 import * as z from 'zod'
-import { coreShape, withCore } from '../with-core.js'
 import { BucketPhotos } from './bucket-photos.js'
 import { otherSideShape } from './other-side.js'
+import { type Server, withServer } from '../with-server.js'
+import { coreShape } from '../cluster-options.js'
 
 /** Small photos go to the stores in batches, so more of them must be in flight. */
 const smallFactor = 16
@@ -52,7 +51,8 @@ export async function withBucket<Result>(
 ): Promise<Result> {
   // Every photo in flight may listen to it.
   setMaxListeners(0, signal)
-  const withPhotos = async (core: Core) => {
+  const withPhotos = async (server: Server) => {
+    const core = await server.core()
     if (!(await readCluster(core.tree)).buckets.has(args.bucket)) {
       throw new CliError(`There is no bucket ${showName(args.bucket)}.`, {
         advice: `Create one with: ${programFor(core.snapshot())} bucket add <name>`,
@@ -61,9 +61,10 @@ export async function withBucket<Result>(
     const options = {
       smallInFlightMax: Math.min(smallFactor * args.parallel, smallInFlightMax),
       waitMs: args.wait,
+      program: programFor(core.snapshot()),
       signal,
     }
     return work(new BucketPhotos(core.bucket(args.bucket), options))
   }
-  return withCore(args, withPhotos, { spoolDirectory: args.spool, limits, opensStopped: false })
+  return withServer(args, withPhotos, { spoolDirectory: args.spool, limits, signal, opensOnlyForOwner: true })
 }

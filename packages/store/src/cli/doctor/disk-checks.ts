@@ -42,7 +42,13 @@ export function judgeSpace(disk: { freeBytes: number; totalBytes: number; reserv
   const check = 'space'
   if (reserveBytes >= totalBytes) {
     const remedy = 'Use a larger disk, or lower --reserve-bytes'
-    return { check, state: 'fail', says: `${figures}: the disk is too small to accept uploads`, remedy }
+    return {
+      check,
+      state: 'fail',
+      code: 'DISK_TOO_SMALL',
+      says: `${figures}: the disk is too small to accept uploads`,
+      remedy,
+    }
   }
   if (availableBytes <= 0) {
     const remedy = 'Free some space, or move to a larger disk'

@@ -1,9 +1,10 @@
-// What `backpack grow` and the `backpack disk` commands share: opening the server, waiting for new stores, and the report.
+// What `backpack grow` and the `backpack disk` commands share: the view of the server, waiting for new stores, and the report.
 import {
   type ClusterTree,
   type ClusterWatch,
   confirmEdits,
   isOneProcess,
+  nameOfStore,
   readCluster,
   type ServerNode,
   type Shard,
@@ -12,7 +13,6 @@ import { CliError, formatBytes, printJson, printLine, printNote, showName } from
 import {
   copiesIn,
   describeCopies,
-  diskNamer,
   type Layout,
   layoutOf,
   placeOf,
@@ -26,11 +26,10 @@ import { dataFiles } from '../../directory/data-directory.js'
 import { parsePlace, type PlaceContext } from '../../disks/check-places.js'
 import { requireOwner } from '../../takeover/operator-messages.js'
 import { readIdentity } from '../../takeover/server-identity.js'
-import { type ClusterArguments, clusterSecretOf, withWatch } from '../cluster-options.js'
+import { type ClusterArguments, clusterSecretOf } from '../cluster-options.js'
 import { editShape } from '../run-edit.js'
 import { queryCondition } from '../status/query-condition.js'
 import { queryStats } from '../status/query-stats.js'
-import { stoppedDirectoryOf } from '../stopped-server.js'
 import {
   type Disk,
   diskResponseMs,
@@ -39,6 +38,7 @@ import {
   surveyDisks,
   unavailableIn,
 } from './survey-disks.js'
+import type { Server } from '../with-server.js'
 
 const startMsMax = 60_000
 const pollMs = 200
@@ -52,28 +52,24 @@ export interface DiskContext extends ServerView, PlaceContext {
 }
 
 /** Throws CliError unless the directory is that of a server. */
-export function withDisks<Result>(
+export async function diskContextOf(
+  server: Server,
   args: ClusterArguments & { readonly dryRun?: boolean },
   signal: AbortSignal,
-  work: (context: DiskContext) => Promise<Result>,
-): Promise<Result> {
-  return withWatch(args, async (watch, tree, address) => {
-    const { snapshot } = watch
-    const directory = 'file' in address ? dirname(address.file) : '.'
-    if (!isOneProcess(snapshot) || existsSync(join(directory, dataFiles.migrated)))
-      throw new CliError(`${directory} is not the data directory of a server.`, {
-        advice: 'A cluster manages its stores with `backpack-cluster server` and `backpack-cluster shard`.',
-      })
-    if (args.dryRun === false) requireOwner(directory)
-    const isRunning = stoppedDirectoryOf(address, snapshot) === undefined
-    const [clusterSecret, version] = [await clusterSecretOf(args), await readIdentity(tree)]
-    try {
-      return await work({ tree, watch, snapshot, directory, isRunning, signal, clusterSecret, version })
-    } catch (error) {
-      if (error instanceof CliError) error.message = diskNamer(watch.snapshot, directory)(error.message)
-      throw error
-    }
-  })
+): Promise<DiskContext> {
+  const { tree, address } = server
+  const watch = await server.watch()
+  const { snapshot } = watch
+  const directory = 'file' in address ? dirname(address.file) : '.'
+  if (!isOneProcess(snapshot) || existsSync(join(directory, dataFiles.migrated)))
+    throw new CliError(`${directory} is not the data directory of a server.`, {
+      advice: 'A cluster manages its stores with `backpack-cluster server` and `backpack-cluster shard`.',
+    })
+  if (args.dryRun === false) requireOwner(directory)
+  const isRunning = (await server.stoppedDirectory()) === undefined
+  const clusterSecret = await clusterSecretOf(args)
+  const version = await readIdentity(tree)
+  return { tree, watch, snapshot, directory, isRunning, signal, clusterSecret, version }
 }
 
 /** Throws CliError if the server has no such disk or replica. */
@@ -89,10 +85,14 @@ export function findDisk({ snapshot, directory }: ServerView, text: string): Ser
 }
 
 /** A change of the shard's copies would drop a store that is still being drained, and may have the only copy of a photo. */
-export function refuseUnfinishedDrain({ id, leaving = [] }: Shard, exceptId?: string): void {
+export function refuseUnfinishedDrain(
+  { snapshot }: ServerView,
+  { id, leaving = [] }: Shard,
+  exceptId?: string,
+): void {
   const other = leaving.find((node) => node.id !== exceptId)
   if (other === undefined) return
-  throw new CliError(`Store ${other.id} is still leaving shard ${id}.`, {
+  throw new CliError(`${nameOfStore(snapshot, 'Store', other.id)} is still leaving shard ${id}.`, {
     advice: 'Finish that first: run `backpack disk remove` for it.',
   })
 }

@@ -1,0 +1,64 @@
+// Opens a core for a command that works on the stores directly, as a coordinator does.
+import { type Closer, type ClusterTree, isOneProcess, readCluster } from '@backpack/cluster-model'
+import { readRedisAccess } from '@backpack/command-line'
+import { ClusterError, messageOf, type Secret } from '@backpack/protocol'
+import { inspectWithOwnWorkers } from '@backpack/coordinator/internal'
+import {
+  type CoordinatorOptions,
+  type Core,
+  openCore,
+  resolveOptions,
+  signTasks,
+  type TaskSink,
+} from '@backpack/coordinator/core'
+import * as z from 'zod'
+import { clusterSecretOf, type CoreArguments } from './cluster-options.js'
+import { coordinatorUrls } from './coordinator-urls.js'
+import { requestJson } from './request-json.js'
+
+const queueTimeoutMs = 20_000
+
+interface CommandCoreOptions extends Pick<CoordinatorOptions, 'spoolDirectory' | 'limits'> {
+  readonly tree: ClusterTree
+  readonly closers: Closer[]
+  /** Whether a running server queues the copies that the command cannot make. */
+  readonly usesServerQueue: boolean
+}
+
+export async function openCommandCore(
+  args: CoreArguments,
+  { tree, closers, usesServerQueue, spoolDirectory, limits }: CommandCoreOptions,
+): Promise<Core> {
+  const secret = await clusterSecretOf(args)
+  const access = await readRedisAccess(args)
+  const isServer = usesServerQueue && isOneProcess(await readCluster(tree))
+  const options = resolveOptions({
+    cluster: tree,
+    redis: { ...access, password: access.password?.reveal() },
+    clusterSecret: secret?.revealAll(),
+    taskSink: isServer && secret !== undefined ? serverQueue(tree, secret) : undefined,
+    spoolDirectory,
+    limits,
+    isCommand: true,
+  })
+  const core = await openCore(options, closers)
+  inspectWithOwnWorkers(core, closers)
+  return core
+}
+
+/** Sends tasks to the queue in the process of a running server. One of 1.2.0 has no such route, so its queue counts as unreachable. */
+function serverQueue(tree: ClusterTree, secret: Secret): TaskSink {
+  return {
+    async push(tasks) {
+      try {
+        const snapshot = await readCluster(tree)
+        const [url] = coordinatorUrls(snapshot)
+        if (url === undefined) throw new Error('it is not running')
+        const request = { url, path: '/-/queue/tasks', body: signTasks(tasks, secret), signWith: snapshot }
+        await requestJson(z.object({}), { ...request, timeoutMs: queueTimeoutMs })
+      } catch (error) {
+        throw new ClusterError('QUEUE_AWAY', `The server did not queue the copies: ${messageOf(error)}`)
+      }
+    },
+  }
+}
