@@ -15,7 +15,7 @@ import { commandsOf2013 as coordinatorCommands } from '../../packages/server/src
 import { backpackReplicator, pushCommand } from '../../packages/replicator/src/cli/backpack-replicator.js'
 import { backpack } from '../../packages/server/src/cli/backpack.js'
 import { commandsOf2013 as storeCommands } from '../../packages/store/src/cli/commands-2013.js'
-import { sharedCommands } from '../../packages/server/src/cli/server-commands/shared.js'
+import { everydayCommands, occasionalCommands } from '../../packages/server/src/cli/server-commands/shared.js'
 import { code, fence, prose, table } from './markdown.js'
 
 export function renderCommands(): string[] {
@@ -47,7 +47,7 @@ function renderBackpack(): string[] {
 function renderBackpackCluster(): string[] {
   const { name, about } = backpackCluster
   const commands = flatten(backpackCluster.commands)
-  const sharedTitles = new Set(flatten(sharedCommands).map(titleOf))
+  const sharedTitles = new Set(flatten([...everydayCommands, ...occasionalCommands]).map(titleOf))
   const isShared = (command: Command) => sharedTitles.has(titleOf(command))
   const clusterOnly = Object.entries({ ...clusterSecretOption, ...redisAccessOptions }).map(
     ([option, each]) => [

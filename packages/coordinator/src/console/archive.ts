@@ -57,7 +57,7 @@ async function listKeys(bucket: CoreBucket, { folder, keys, prefixes }: Selectio
       if ((listed += photos.length) > objectsMax)
         throw new ApiError(
           'InvalidRequest',
-          `A ZIP file takes at most ${objectsMax} objects: select fewer, or use \`backpack-cluster export\``,
+          `A ZIP file takes at most ${objectsMax} objects: select fewer, or use the command \`export\``,
         )
       after = next
     } while (after !== undefined)

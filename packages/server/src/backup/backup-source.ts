@@ -62,7 +62,7 @@ export async function readSource(directory: string): Promise<Source> {
     if (problems.length > 0)
       refuse(
         `The cluster configuration of ${directory} is invalid: ${problems.join('; ')}`,
-        'Correct it with backpack-cluster.',
+        'Correct it. `backpack status` shows the same problems.',
       )
     if (shards.size === 0)
       refuse(`${directory} has no shards, so there is nothing to back up`, 'Check the path.')

@@ -1,16 +1,20 @@
 // The command line of `backpack-cluster`. The code of its commands is in admin/run/.
-import { type ProgramOfCommands } from '@backpack/command-line'
+import type { ProgramOfCommands, SharedCommand } from '@backpack/command-line'
 import { nginxCommand } from './cluster-commands/nginx.js'
-import { doctorCommand, statsCommand, whyCommand } from './cluster-commands/inspect.js'
+import { doctorCommand, statsCommand } from './cluster-commands/inspect.js'
 import { initCommand, modelCommands } from './cluster-commands/model.js'
-import { queueCommands } from './cluster-commands/queue.js'
-import { checkCommand, compactCommand, undeleteCommand, signCommand } from './cluster-commands/photos.js'
+import { queueCommands } from './shared-commands/queue.js'
+import { checkCommand, compactCommand, undeleteCommand } from './cluster-commands/photos.js'
 import { serverCommands } from './cluster-commands/server.js'
-import { shardCommands } from './cluster-commands/shard.js'
+import { shardCommands } from './shared-commands/shard.js'
 import { clusterOptions } from './cluster-commands/shared-options.js'
-import { exportCommand, importCommand } from './cluster-commands/transfer.js'
-import { serverWork } from './server-work.js'
-import { bindSharedCommands } from './shared-commands/index.js'
+import { exportCommand, importCommand } from './shared-commands/transfer.js'
+import { serverWork, type WorkName } from './server-work.js'
+import { bindCommands, commonCommands } from './shared-commands/index.js'
+import { signCommand } from './shared-commands/sign.js'
+import { whyCommand } from './shared-commands/why.js'
+
+const withWork = (command: SharedCommand, name: WorkName) => ({ ...command, load: serverWork[name] })
 
 export const backpackCluster: ProgramOfCommands = {
   name: 'backpack-cluster',
@@ -30,19 +34,15 @@ export const backpackCluster: ProgramOfCommands = {
   commands: [
     initCommand,
     serverCommands,
-    shardCommands,
-    ...bindSharedCommands((command, name) => ({ ...command, load: serverWork[name] })),
-    signCommand,
-    queueCommands,
+    ...bindCommands([shardCommands, ...commonCommands, signCommand, queueCommands], withWork),
     modelCommands,
     compactCommand,
     checkCommand,
     doctorCommand,
     statsCommand,
-    whyCommand,
+    ...bindCommands([whyCommand], withWork),
     undeleteCommand,
-    importCommand,
-    exportCommand,
+    ...bindCommands([importCommand, exportCommand], withWork),
     nginxCommand,
   ],
   examples: [

@@ -3,10 +3,8 @@ import type { ProgramOfCommands } from '@backpack/command-line'
 import {
   checkCommand,
   dumpIndexCommand,
-  exportCommand,
   getCommand,
   holdCommand,
-  importCommand,
   infoCommand,
   listCommand,
   rebuildCommand,
@@ -23,17 +21,19 @@ import {
   undeleteCommand,
 } from './server-commands/maintenance.js'
 import { diskCommands, growCommand } from './server-commands/disks.js'
-import { sharedCommands } from './server-commands/shared.js'
+import { everydayCommands, occasionalCommands } from './server-commands/shared.js'
+import { exportCommand, importCommand } from './server-commands/transfer.js'
 
 const recoveryCommands = [backupCommand, restoreCommand, takeoverCommand, migrateCommand]
 
 /** These work only on a whole server. */
 export const serverCommands = [
   startCommand,
-  ...sharedCommands,
+  ...everydayCommands,
   growCommand,
   diskCommands,
   ...recoveryCommands,
+  ...occasionalCommands,
 ]
 
 export const backpack: ProgramOfCommands = {
@@ -51,13 +51,16 @@ export const backpack: ProgramOfCommands = {
   ],
   commands: [
     startCommand,
-    ...sharedCommands,
+    ...everydayCommands,
     compactCommand,
     doctorCommand,
     undeleteCommand,
     growCommand,
     diskCommands,
+    importCommand,
+    exportCommand,
     ...recoveryCommands,
+    ...occasionalCommands,
     serveCommand,
     uploadCommand,
     getCommand,
@@ -69,8 +72,6 @@ export const backpack: ProgramOfCommands = {
     rebuildCommand,
     erasedCommand,
     holdCommand,
-    importCommand,
-    exportCommand,
   ],
   tools: { heading: 'Tools for a single store', first: serveCommand },
   examples: [

@@ -41,6 +41,25 @@ export const serverWork = {
   'disk replace': async () => (await import('../admin/run/disk-replace.js')).runDiskReplace,
   'disk remove': async () => (await import('../admin/run/disk-replace.js')).runDiskRemove,
   rewind: async () => (await import('../admin/run/rewind.js')).runRewind,
+  'shard add': async () => (await import('../admin/run/shard.js')).runShardAdd,
+  'shard list': async () => (await import('../admin/run/shard.js')).runShardList,
+  'shard enable': async () => (await import('../admin/run/shard.js')).runShardEnable,
+  'shard disable': async () => (await import('../admin/run/shard.js')).runShardDisable,
+  'shard resize': async () => (await import('../admin/run/shard.js')).runShardResize,
+  'shard max-age': async () => (await import('../admin/run/shard.js')).runShardMaxAge,
+  'queue set': async () => (await import('../admin/run/model.js')).runQueueSet,
+  'queue show': async () => (await import('../admin/run/queue.js')).runQueueShow,
+  'queue parked': async () => (await import('../admin/run/queue.js')).runQueueParked,
+  'queue retry': async () => (await import('../admin/run/queue.js')).runQueueRetry,
+  sign: async () => (await import('../admin/run/sign.js')).runSign,
+  why: async () => (await import('../admin/run/why.js')).runWhy,
+  'bucket check': async () => (await import('../admin/run/check.js')).runCheck,
+  'disk set-url': async () => (await import('../admin/run/disk-set-url.js')).runDiskSetUrl,
+  import: async () => (await import('../admin/run/import.js')).runImport,
+  export: async () => (await import('../admin/run/export.js')).runExport,
+  /** Not a command: it precedes the import into a single store, and the export from one. */
+  'refuse bucket name': async () =>
+    (await import('../admin/transfer/refuse-bucket-name.js')).refuseBucketName,
 } satisfies Record<string, () => Promise<Work>>
 
 export type WorkName = keyof typeof serverWork

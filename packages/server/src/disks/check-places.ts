@@ -176,7 +176,7 @@ export async function checkReplicas(
     if (seen.has(uuid))
       refuseStart(
         `${url} is the same store as ${seen.get(uuid)}`,
-        'To change its address: backpack-cluster server add <id> <url> --update',
+        `To change its address: backpack disk set-url ${seen.get(uuid)} ${url}`,
       )
     seen.set(uuid, url)
     uuids.push(uuid)

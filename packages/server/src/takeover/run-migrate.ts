@@ -112,7 +112,7 @@ export async function runMigrate(given: unknown, signal: AbortSignal): Promise<v
         if (found === undefined || found.uuid !== (storeUuid ?? found.uuid))
           refuse(
             `${path} does not contain its store`,
-            'Mount the disk, or remove its server with backpack-cluster.',
+            'Mount the disk, or remove it with `backpack disk remove`.',
           )
       }
       const nodes = migratedNodes(await readModelNodes(source.tree), { stores, queueKey, redis })

@@ -1,13 +1,9 @@
 import { expect, test } from 'vitest'
 import { serverWork } from '../../src/cli/server-work.js'
-import { bindSharedCommands } from '../../src/cli/shared-commands/index.js'
+import { backpackCluster } from '../../src/cli/backpack-cluster.js'
 
-test('every shared command has code', () => {
-  const declared: string[] = []
-  bindSharedCommands((command, name) => {
-    declared.push(name)
-    return { ...command, load: () => Promise.reject(new Error('not loaded')) }
-  })
-  expect(declared).toContain('key create')
-  expect(Object.keys(serverWork)).toEqual(expect.arrayContaining(declared))
+test('every command of backpack-cluster, and so every shared one, has code', () => {
+  const commands = backpackCluster.commands.flatMap((each) => ('commands' in each ? each.commands : [each]))
+  expect(commands.map(({ load }) => load)).toContain(serverWork['key create'])
+  expect(commands.filter(({ load }) => typeof load !== 'function')).toEqual([])
 })

@@ -18,6 +18,7 @@ import { formatChecksum } from '@backpack/protocol'
 import { copy, type CopyOptions, type CopyOutcome, type CopyResult, type CopySummary } from '../copy.js'
 import type { Source } from '../sources/source.js'
 import type { BlobTarget, ItemTarget } from '../targets/target.js'
+import type { HiddenFiles } from '../sources/hidden-files.js'
 
 /** Only this many problems are shown one by one. --report writes all of them. */
 const problemsShownMax = 20
@@ -87,8 +88,10 @@ export async function copyWithReport(
     })
     bar.stop()
     problems.end(style.option)
-    if (json) printJson(style.json(summary))
+    const hidden = source.hiddenFiles?.count === 0 ? undefined : source.hiddenFiles
+    if (json) printJson({ ...style.json(summary), hiddenFiles: hidden })
     else printSummary(summary, style)
+    if (!json && hidden !== undefined) printNote(describeHidden(hidden))
     if (summary.interrupted) return undefined
     return summary.counts.failed + summary.mismatched === 0 ? exitCodes.done : exitCodes.failed
   } catch (error) {
@@ -101,6 +104,11 @@ export async function copyWithReport(
     await measured
     await closeReport(report)
   }
+}
+
+function describeHidden({ count, examples }: HiddenFiles): string {
+  const names = [...examples.map(showName), ...(count > examples.length ? ['…'] : [])].join(', ')
+  return `Warning: the import includes ${countOf(count, 'hidden or system file')}: ${names}. Such files are served like photos. To leave them out, import with --exclude-hidden, and delete those that are stored already.`
 }
 
 async function openReport(path: string): Promise<WriteStream> {

@@ -8,6 +8,11 @@ export const treeOptions = {
     default: false,
     describe: 'Follow symbolic links, even those that point outside the source directory',
   },
+  'exclude-hidden': {
+    type: 'boolean',
+    default: false,
+    describe: 'Leave out hidden and system files, such as .htaccess, .DS_Store, .git/ and Thumbs.db',
+  },
   'name-encoding': {
     type: 'string',
     describe: 'The encoding of file names that are not UTF-8: latin1, cp850 (ZIP), shift_jis, gb18030, …',

@@ -11,6 +11,7 @@ import { ownFolder, partPrefix, replacedFolder } from '../export-format/own-fold
 import { decodePath, type NameDecoder, showBytes, suggestEncodings } from './name-encoding.js'
 import { DiskThrottle, readSteadyFile } from './read-steady-file.js'
 import { rejectionOf, type Source, type SourceEntry, type SourceItem } from './source.js'
+import { HiddenFiles, isHidden } from './hidden-files.js'
 
 /** A file may have been replaced by a link since it was found. */
 const readFlags = constants.O_RDONLY | constants.O_NOFOLLOW
@@ -42,22 +43,30 @@ interface DirectorySourceOptions {
   readonly prefix?: string | undefined
   /** Reads what links lead to, also outside of the root. */
   readonly followLinks?: boolean | undefined
+  /** Skips hidden and system files. Otherwise they are counted. */
+  readonly excludeHidden?: boolean | undefined
   /** For names that are not UTF-8. Without it they are refused. */
   readonly decodeName?: NameDecoder | undefined
 }
 
 export class DirectorySource implements Source {
   readonly unit = 'bytes'
+  hiddenFiles = new HiddenFiles()
   readonly #root: Buffer
   readonly #prefix: string
   readonly #followLinks: boolean
+  readonly #excludeHidden: boolean
   readonly #decodeName: NameDecoder | undefined
 
   /** `prefix` is put before every relative path without any change. */
-  constructor(root: string, { prefix = '', followLinks = false, decodeName }: DirectorySourceOptions = {}) {
+  constructor(
+    root: string,
+    { prefix = '', followLinks = false, excludeHidden = false, decodeName }: DirectorySourceOptions = {},
+  ) {
     this.#root = Buffer.from(root)
     this.#prefix = prefix
     this.#followLinks = followLinks
+    this.#excludeHidden = excludeHidden
     this.#decodeName = decodeName
   }
 
@@ -65,6 +74,7 @@ export class DirectorySource implements Source {
     let bytes = 0
     for await (const found of this.#walk()) {
       signal.throwIfAborted()
+      if (this.#excludeHidden && isHidden(found.relative.toString())) continue
       if ('stats' in found && found.stats.isFile()) bytes += found.stats.size
     }
     return bytes
@@ -73,6 +83,7 @@ export class DirectorySource implements Source {
   async *entries(): AsyncGenerator<SourceEntry, void, undefined> {
     const root = this.#root.toString()
     const list = await ExportList.open(root)
+    this.hiddenFiles = new HiddenFiles()
     try {
       for await (const found of this.#walk()) {
         const listed = await list.find(found.relative.toString())
@@ -94,6 +105,10 @@ export class DirectorySource implements Source {
 
   async #describe(found: Found, listed: ListedPhoto | undefined): Promise<SourceEntry> {
     const origin = showBytes(found.relative)
+    // An export keeps a photo whose name is no path in a hidden folder. Its list shows that the file is a photo.
+    const isEscaped = listed !== undefined && listed.name !== listed.path
+    const isHiddenFile = !isEscaped && isHidden(found.relative.toString())
+    if (isHiddenFile && this.#excludeHidden) return rejectionOf(origin, 'a hidden or system file', 'skipped')
     if ('error' in found) return rejectionOf(origin, found.error.message)
     const { stats, path, relative } = found
     if (stats.isSymbolicLink())
@@ -107,6 +122,7 @@ export class DirectorySource implements Source {
       return rejectionOf(origin, 'a partial file left by an interrupted export', 'skipped')
     if (below.startsWith(`${ownFolder}/${replacedFolder}/`))
       return rejectionOf(origin, 'a file that an export has replaced', 'skipped')
+    if (isHiddenFile) this.hiddenFiles.add(origin)
     const name = this.#prefix + (listed?.name ?? below)
     const sizeBytes = stats.size
     const modifiedAtMs = Math.round(stats.mtimeMs)

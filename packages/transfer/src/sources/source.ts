@@ -1,6 +1,7 @@
 // The interface to the source of a copy: a directory tree, a file of an export, a store, a bucket.
 import type { BlobHeaders } from '@backpack/protocol'
 import type { ObjectAttributes } from '../photo-metadata.js'
+import type { HiddenFiles } from './hidden-files.js'
 
 /** A blob up to this size is read once, into memory. */
 export const smallBytesMax = 1024 * 1024
@@ -63,6 +64,8 @@ export type SourceEntry = SourceItem | SourceRejection
 export interface Source<Item extends SourceItem = SourceItem> {
   /** What measure() counts. */
   readonly unit: 'bytes' | 'blobs'
+  /** The hidden and system files among the items that entries() has yielded last. */
+  readonly hiddenFiles?: HiddenFiles
   /** Returns roughly how much there is, for an estimate. */
   measure(signal: AbortSignal): Promise<number>
   /** Yields everything there is. A blob may come twice. It may be called again. */

@@ -137,7 +137,7 @@ const alternatives: readonly (readonly [subresources: ReadonlySet<string>, advic
   [words('notification'), 'It sends no events. Let the application announce its uploads, or list the bucket'],
   [
     words('replication'),
-    'Every object is copied to all stores of its shard. For another site, use `backpack-cluster export`',
+    'Every object is copied to all stores of its shard. For another site, use the command `export`',
   ],
   [words('analytics logging metrics'), 'Use the Prometheus metrics at /-/metrics, or --request-log'],
   [

@@ -5,6 +5,7 @@ import {
   lastBackupAtMs,
   lateBackupOf,
   nameOfStore,
+  programFor,
   type QueueFigures,
   type RepairState,
   warnOfSharedHosts,
@@ -213,7 +214,11 @@ function alarmsOfModel(facts: ClusterFacts): Alarm[] {
 /** Of the capacity that the model gives the shards, not of their disks. */
 function alarmsOfRoom({ model }: ClusterFacts): Alarm[] {
   const writable = [...model.shards.values()].filter(({ readOnly }) => !readOnly)
-  if (writable.length === 0) return [raise('NO_WRITABLE_SHARD', 'No shard accepts uploads')]
+  if (writable.length === 0) {
+    const alarm = raise('NO_WRITABLE_SHARD', 'No shard accepts uploads')
+    const remedy = 'Enable a shard with `backpack shard enable`, or add one with `backpack grow`.'
+    return [isOneProcess(model) ? { ...alarm, remedy } : alarm]
+  }
   let roomBytes = 0
   let allBytes = 0
   for (const { capacityBytes, currentBytes } of writable) {
@@ -227,8 +232,7 @@ function alarmsOfRoom({ model }: ClusterFacts): Alarm[] {
   // A capacity that follows the disks is covered by the alarms of the nodes.
   if (!isFull(roomBytes, allBytes) || writable.some(({ followsDisks }) => followsDisks === true))
     return [raise('ROOM_LOW', message)]
-  const remedy =
-    'Delete photos, add a shard, or increase the capacity of one with `backpack-cluster shard resize`.'
+  const remedy = `Delete photos, add a shard, or increase the capacity of one with \`${programFor(model)} shard resize\`.`
   return [
     raise('ROOM_LOW', message),
     { ...raise('NO_WRITABLE_SHARD', 'The shards have reached their capacity, so uploads fail'), remedy },
@@ -285,11 +289,14 @@ const remedies: Partial<Record<AlarmCode, string>> = {
   NODE_NOT_READY: 'Wait, if `backpack start` is starting or stopping. Otherwise see its log.',
   VOLUME_SEALED: `Check the disk soon, with \`dmesg\` and \`smartctl\`. If it fails, ${replace}.`,
   ROOM_LOW:
-    'Add disks with `backpack grow`, or delete photos. If the disks have more room than the shard, run `backpack-cluster shard resize`.',
+    'Add disks with `backpack grow`, or delete photos. If the disks have more room than the shard, run `backpack shard resize`.',
   QUEUE_AWAY: `${start} If it is running, check that the disk of that directory is neither full nor failing.`,
   NO_REPLICATOR: start,
   REPAIR_INCOMPLETE:
     'Fix the cause that the message names, then run `backpack repair`. The server also retries automatically.',
+  PARTS_MISSING:
+    '`backpack bucket check` names all such objects. Restore them with `backpack rewind --from-backup`, upload them again, or delete them.',
+  TASKS_PARKED: '`backpack queue parked` gives the reasons. Fix them, then run `backpack queue retry`.',
   TASKS_LATE: 'See the log of `backpack start`, and check that its disks and replicas respond.',
   ZOOKEEPER_AWAY:
     'Check the disk of the data directory and its `cluster.json`. Until then `backpack start` uses the last configuration that it read.',

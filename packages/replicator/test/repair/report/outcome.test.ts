@@ -14,7 +14,8 @@ test.each([
 ])('damage that %s', (_, left, problems) => {
   const damage = damagedAt2(1)
   const progress = new RepairProgress(['1', '2'], damage)
-  const ended = { model: { servers: new Map() },
+  const ended = {
+    model: { servers: new Map() },
     report,
     progress,
     damage,

@@ -24,6 +24,7 @@ import { connectionsFor, transferShape, withBucket } from '../transfer/with-buck
 const schema = z.object({
   source: pathArgument,
   followLinks: z.boolean(),
+  excludeHidden: z.boolean(),
   ignoreEtags: z.boolean(),
   nameEncoding: nameEncodingArgument.optional(),
   ...metadataArguments,
@@ -49,14 +50,15 @@ export async function runImport(given: unknown, signal: AbortSignal): Promise<nu
 }
 
 async function openSource(side: OtherSide, args: ImportArguments, signal: AbortSignal): Promise<Source> {
-  const { prefix, followLinks, ignoreEtags, nameEncoding: decodeName } = args
+  const { prefix, followLinks, excludeHidden, ignoreEtags, nameEncoding: decodeName } = args
   if (ignoreEtags && side.kind !== 's3') throw usageError('ignore-etags: only with s3://')
   if (side.kind === 'directory') {
     await checkDirectory(side.path, args)
-    return new DirectorySource(side.path, { prefix, followLinks, decodeName })
+    return new DirectorySource(side.path, { prefix, followLinks, excludeHidden, decodeName })
   }
   if (followLinks || decodeName !== undefined)
     throw usageError('follow-links, name-encoding: valid only with a directory')
+  if (excludeHidden) throw usageError('exclude-hidden: valid only with a directory')
   const connectionsMax = connectionsFor(args)
   const service =
     side.kind === 's3'

@@ -1,4 +1,4 @@
-import { aclFlags, type ClusterSnapshot, idTextSchema, type Shard } from '@backpack/cluster-model'
+import { aclFlags, type ClusterSnapshot, idTextSchema, programFor, type Shard } from '@backpack/cluster-model'
 import {
   CliError,
   parseArguments,
@@ -115,13 +115,14 @@ async function tokenFor(args: SignArguments, right: { readonly writes: boolean }
 }
 
 /** Throws CliError if the link would be refused, or could open the original. */
-function tokenOfBucket({ buckets }: ClusterSnapshot, name: string, user: string): Secret {
+function tokenOfBucket(snapshot: ClusterSnapshot, name: string, user: string): Secret {
+  const { buckets } = snapshot
   const bucket = buckets.get(name)
   if (bucket === undefined)
     throw new CliError(`There is no bucket ${name}; there are ${[...buckets.keys()].join(',') || '(none)'}.`)
   if (bucket.publicVariants === undefined) {
     throw new CliError(`In bucket ${name}, a link to a variant can also open the original.`, {
-      advice: `First run: backpack-cluster bucket variants ${name} --signed-only`,
+      advice: `First run: ${programFor(snapshot)} bucket variants ${name} --signed-only`,
     })
   }
   const entry = typeof bucket.access === 'string' ? undefined : bucket.access.users.get(user)
@@ -143,7 +144,7 @@ function tokenOf({ id, access }: Shard, user: string, { writes }: { readonly wri
   }
   if (access === 'closed') {
     throw new CliError(`The ACL of shard ${id} cannot be parsed, so all access is denied.`, {
-      advice: 'See: backpack-cluster bucket show',
+      advice: 'The command `bucket show` names the problem.',
     })
   }
   const entry = access.users.get(user)

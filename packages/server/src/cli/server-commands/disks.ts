@@ -80,6 +80,18 @@ export const diskCommands: CommandGroup = {
       load: () => loadOwnerWork('disk replace'),
     },
     {
+      usage: 'set-url <replica> <url>',
+      describe: 'Record that a replica has another address',
+      positionals: {
+        replica: { type: 'string', describe: 'Its present URL, as `backpack disk list` shows it' },
+        url: { type: 'string', describe: 'The URL at which the same store responds now' },
+      },
+      options: changeOptions,
+      examples: [['$0 disk set-url http://two:10001 https://two:10443', 'Reach a replica through TLS']],
+      epilogue: 'Nothing is copied. For another store, use `backpack disk replace`.',
+      load: () => loadOwnerWork('disk set-url'),
+    },
+    {
       usage: 'remove <disk>',
       describe: 'Remove a copy, once the others have all of its photos',
       positionals: { disk: { type: 'string', describe: diskHelp } },

@@ -31,13 +31,16 @@ export function serverOrStore({
       isServer(directory, prefersServer)
     )
       return (await server())({ ...(given as object), file: directory }, signal)
-    const hasDefault = () => Boolean(process.env['BACKPACK_FILE']) || existsSync(join('data', 'cluster.json'))
-    const isForServer = file !== undefined || (!namesStore && defaultsToServer && hasDefault())
+    const isForServer = file !== undefined || (!namesStore && defaultsToServer && hasDefaultServer())
     return (await (isForServer ? server : store)())(given, signal)
   })
 }
 
-function isServer(directory: string, mayBeStore: boolean): boolean {
+export function hasDefaultServer(): boolean {
+  return Boolean(process.env['BACKPACK_FILE']) || existsSync(join('data', 'cluster.json'))
+}
+
+export function isServer(directory: string, mayBeStore: boolean): boolean {
   return (
     existsSync(join(directory, 'cluster.json')) && (mayBeStore || !existsSync(join(directory, 'store.json')))
   )

@@ -250,6 +250,26 @@ const importCommand: SharedCommand = {
   ],
 }
 
+export const checkEpilogue = [
+  'The command looks up the parts of every listed object, and names up to 1,000 objects per bucket that lack some. It reads no data: `backpack check` verifies the bytes of a store.',
+  '',
+  'Exit code 1: parts are missing, or a bucket could not be checked.',
+].join('\n')
+
+const checkCommand: SharedCommand = {
+  usage: 'check [bucket]',
+  describe: 'Verify that no multipart object lacks parts',
+  positionals: {
+    bucket: { type: 'string', describe: 'The name of the bucket to check; default: all buckets' },
+  },
+  options: { ...clusterSecretOption, ...redisAccessOptions, ...jsonOption },
+  examples: [
+    ['$0 bucket check', 'Check all buckets'],
+    ['$0 bucket check photos --json', 'Check one bucket and print a JSON object'],
+  ],
+  epilogue: checkEpilogue,
+}
+
 const showCommand: SharedCommand = {
   usage: 'show [buckets..]',
   describe: 'Show the access lists of buckets, shards and administrators, with tokens masked',
@@ -277,6 +297,7 @@ export const bucketCommands: SharedGroup = {
     variantsCommand,
     acceptCommand,
     orphansCommand,
+    checkCommand,
     importCommand,
     showCommand,
     namespacesCommand,

@@ -17,8 +17,8 @@ import { statusCommand } from './status.js'
 import { trashCommands } from './trash.js'
 import type { WorkName } from '../server-work.js'
 
-/** In the order of the help. */
-const sharedCommands: readonly (SharedCommand | SharedGroup)[] = [
+/** In the order of the help. The programs place the other commands of this folder themselves. */
+export const commonCommands: readonly (SharedCommand | SharedGroup)[] = [
   statusCommand,
   bucketCommands,
   keyCommands,
@@ -29,18 +29,14 @@ const sharedCommands: readonly (SharedCommand | SharedGroup)[] = [
   repairCommand,
 ]
 
-/** Returns the shared commands for one program. `complete` gets each with its full name, such as `key create`, and adds its code. */
-export function bindSharedCommands(
+/** Returns the commands for one program. `complete` gets each with its full name, such as `key create`, and adds its code. */
+export function bindCommands(
+  commands: readonly (SharedCommand | SharedGroup)[],
   complete: (command: SharedCommand, name: WorkName) => Command,
 ): (Command | CommandGroup)[] {
-  return sharedCommands.map((each) =>
-    'commands' in each
-      ? {
-          ...each,
-          commands: each.commands.map((inner) =>
-            complete(inner, `${nameOf(each)} ${nameOf(inner)}` as WorkName),
-          ),
-        }
-      : complete(each, nameOf(each) as WorkName),
-  )
+  return commands.map((each) => {
+    if (!('commands' in each)) return complete(each, nameOf(each) as WorkName)
+    const bind = (inner: SharedCommand) => complete(inner, `${nameOf(each)} ${nameOf(inner)}` as WorkName)
+    return { ...each, commands: each.commands.map(bind) }
+  })
 }

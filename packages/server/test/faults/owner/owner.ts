@@ -1,5 +1,5 @@
 // The steps of a sequence. Each does what an owner or an accident would do, and tells the reference.
-import { existsSync, readdirSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { Reference } from './reference.js'
 import type { Sequence, StepName } from './sequences.js'
 import { contentOf, type Disk, type Site, versionsIn } from './site.js'
@@ -84,6 +84,30 @@ export class Owner implements Record<StepName, (choice: number) => Promise<Permi
     if (key === undefined || !(await this.site.start())) return
     const { status } = await this.site.send('DELETE', key)
     this.#noteChange(`curl -X DELETE $url/photos/${key}`, status, key, undefined)
+  }
+
+  /** The server may be running or stopped. */
+  async importFiles(choice: number) {
+    const { site, reference } = this
+    const key = pick(keys, choice)!
+    const id = reference.newVersion(key)
+    const folder = site.newDirectory('files')
+    writeFileSync(`${folder}/${key}`, contentOf(id))
+    const { code } = await site.admin('import', folder, 'photos', '--wait', '2s')
+    this.#noteChange(`# the file ${key} is ${contentOf(id)}`, code === 0 ? 200 : 500, key, id)
+  }
+
+  async exportFiles() {
+    const { site, reference } = this
+    const folder = site.newDirectory('files')
+    if ((await site.admin('export', 'photos', folder, '--wait', '2s')).code !== 0 || !(await site.start()))
+      return
+    for (const key of keys.filter((each) => !reference.uncertain.has(each))) {
+      const current = await this.read(key)
+      const file = existsSync(`${folder}/${key}`) ? readFileSync(`${folder}/${key}`, 'utf8') : undefined
+      if (typeof current === 'number' && file !== contentOf(current))
+        throw new Violation(`Export: it has succeeded without version ${current} of ${key}`)
+    }
   }
 
   /** The other disks are mounted again. */

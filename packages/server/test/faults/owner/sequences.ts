@@ -12,10 +12,10 @@ const groups = [
   ['clock', 'clock', 'emptyTrash'],
   ['clock', 'wait', 'listTrash', 'status'],
   ['snapshot', 'snapshot', 'mount', 'replace'],
-  ['rot', 'kill', 'stop', 'erased'],
+  ['rot', 'kill', 'stop', 'erased', 'importFiles'],
   ['grow', 'addDisk', 'removeDisk', 'replace'],
   ['restore', 'takeover', 'oldServer'],
-  ['rewind', 'rewindFromBackup', 'retention', 'wait'],
+  ['rewind', 'rewindFromBackup', 'retention', 'wait', 'importFiles', 'exportFiles'],
 ] as const
 
 export type StepName = (typeof routines)[number] | (typeof groups)[number][number]

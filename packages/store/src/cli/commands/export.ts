@@ -1,16 +1,9 @@
 import { type Command, quietOption } from '@backpack/command-line'
 import { listName, ownFolder } from '@backpack/transfer'
 
-export const exportCommand: Command = {
+/** @backpack/server adds the form for buckets, and describes the arguments of both. */
+export const exportCommand: Omit<Command, 'describe'> = {
   usage: 'export <directory> <target>',
-  describe: 'Export all blobs to files, or as JSON',
-  positionals: {
-    directory: { type: 'string', describe: 'The data directory; the store may be running' },
-    target: {
-      type: 'string',
-      describe: 'A directory, or with --format ndjson a new file; - is standard output',
-    },
-  },
   options: {
     format: {
       choices: ['directory', 'ndjson'],
@@ -27,10 +20,10 @@ export const exportCommand: Command = {
     ...quietOption,
   },
   examples: [
-    ['$0 export ./data ./photos', 'Write every blob as a file below ./photos'],
-    ['$0 export ./data all.ndjson --format ndjson', 'Write names, metadata and data into one file'],
-    ['$0 export ./data - --format ndjson | gzip > new.gz', 'Export to a pipe (use set -o pipefail)'],
-    ['$0 export ./data ./photos --after 1:4096', 'Resume an interrupted export'],
+    ['$0 export ./store ./photos', 'Write every blob of a single store as a file below ./photos'],
+    ['$0 export ./store all.ndjson --format ndjson', 'Write names, metadata and data into one file'],
+    ['$0 export ./store - --format ndjson | gzip > new.gz', 'Export to a pipe (use set -o pipefail)'],
+    ['$0 export ./store ./photos --after 1:4096', 'Resume an interrupted export'],
   ],
   epilogue: [
     `A blob is written below ${ownFolder}/ in the target if its name is not a valid path (such as ../a, or a beside a/b), if the file system rejects the name or confuses it with another, or if the existing file is newer or was not written by an export.`,

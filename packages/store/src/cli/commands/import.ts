@@ -7,17 +7,9 @@ import {
 } from '@backpack/command-line'
 import { metadataOptions, treeOptions } from '@backpack/transfer'
 
-export const importCommand: Command = {
+/** @backpack/server adds the form for buckets, and describes the arguments of both. */
+export const importCommand: Omit<Command, 'describe'> = {
   usage: 'import [source] [directory]',
-  describe: 'Import a directory tree or a 2013 store',
-  positionals: {
-    source: {
-      type: 'string',
-      describe:
-        'A directory, whose files are stored under their relative paths, or a file written by export --format ndjson',
-    },
-    directory: { type: 'string', describe: 'The data directory; it is created if missing' },
-  },
   options: {
     url: {
       type: 'string',
@@ -50,16 +42,16 @@ export const importCommand: Command = {
     ...quietOption,
   },
   examples: [
-    ['$0 import ./photos ./data', 'Store ./photos/pets/1.jpg as pets/1.jpg, and so on'],
+    ['$0 import ./photos ./store', 'Store ./photos/pets/1.jpg in a single store as pets/1.jpg, and so on'],
     ['$0 import ./photos --url http://127.0.0.1:10001/', 'Import into a running store'],
-    ['$0 import ./old-nas ./data --name-encoding latin1', 'Import file names in a legacy encoding'],
-    ['$0 import all.ndjson ./data', 'Store what `export --format ndjson` wrote'],
+    ['$0 import ./old-nas ./store --name-encoding latin1', 'Import file names in a legacy encoding'],
+    ['$0 import all.ndjson ./store', 'Store what `export --format ndjson` wrote'],
     [
-      "$0 import ./photos ./data --header 'Cache-Control: max-age=31536000'",
+      "$0 import ./photos ./store --header 'Cache-Control: max-age=31536000'",
       'Let browsers cache each photo for a year',
     ],
-    ['$0 import ./photos ./data --verify --report done.ndjson', 'Compare everything afterwards'],
-    ['$0 import --from-2013 /var/backpack --redis 127.0.0.1:6379 ./data', 'Migrate from a 2013 store'],
+    ['$0 import ./photos ./store --verify --report done.ndjson', 'Compare everything afterwards'],
+    ['$0 import --from-2013 /var/backpack --redis 127.0.0.1:6379 ./store', 'Migrate from a 2013 store'],
   ],
   epilogue: [
     'You can interrupt an import and run it again. Blobs that are already stored with the same size and checksum are skipped, unless --header, --expire-after or the list of an export changes their metadata. Special files are skipped, and so are symbolic links without --follow-links.',

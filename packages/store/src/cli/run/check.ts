@@ -85,7 +85,9 @@ function printReport(report: FullReport): void {
   for (const volume of volumes) for (const remark of remarksOf(volume)) printLine(remark)
   if (multipart !== undefined && multipart.unverified > 0) {
     const objects = countOf(multipart.unverified, 'multipart object')
-    printLine(`${objects} may have parts in other shards: verify them with backpack-cluster check.`)
+    printLine(
+      `${objects} may have parts in other shards: verify them with \`backpack bucket check\` or \`backpack-cluster check\`.`,
+    )
   }
   const problems = [
     ...volumes.flatMap((volume) => volume.problems.map((text) => `volume ${volume.volumeId}: ${text}`)),

@@ -47,6 +47,7 @@ const schema = z.object({
   redis: redisAddressArgument.optional(),
   ...redisAccessArguments,
   followLinks: z.boolean(),
+  excludeHidden: z.boolean().default(false),
   nameEncoding: nameEncodingArgument.optional(),
   keep: z.boolean(),
   ...metadataArguments,
@@ -133,11 +134,12 @@ async function refuseNesting({ from, directory }: Places, report: string | undef
 
 async function openSource(
   { from, is2013 }: Places,
-  { prefix, followLinks, nameEncoding: decodeName, redis, ...access }: ImportArguments,
+  { prefix, followLinks, excludeHidden, nameEncoding: decodeName, redis, ...access }: ImportArguments,
 ): Promise<Source> {
+  const isTree = !is2013 && (await stat(from)).isDirectory()
+  if (excludeHidden && !isTree) throw usageError('exclude-hidden: only with a directory of files')
   if (!is2013) {
-    if ((await stat(from)).isDirectory())
-      return new DirectorySource(from, { prefix, followLinks, decodeName })
+    if (isTree) return new DirectorySource(from, { prefix, followLinks, excludeHidden, decodeName })
     const exported = await NdjsonSource.open(from, { prefix, checkName: encodeNewName })
     if (exported === undefined) throw notAFolder(from)
     return exported

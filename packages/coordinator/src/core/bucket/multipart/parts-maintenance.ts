@@ -233,7 +233,7 @@ export class PartsMaintenance {
   #reportOrphans(bucket: string, uploads: number): void {
     const { orphanedUploads, log } = this.#context
     if (uploads > (orphanedUploads.get(bucket) ?? 0))
-      log.warn({ bucket, uploads }, 'multipart uploads are orphaned: see `backpack-cluster bucket orphans`')
+      log.warn({ bucket, uploads }, 'multipart uploads are orphaned: see the command `bucket orphans`')
     if (uploads === 0) orphanedUploads.delete(bucket)
     else orphanedUploads.set(bucket, uploads)
   }

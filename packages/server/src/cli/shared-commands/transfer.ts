@@ -1,6 +1,6 @@
 import {
   clusterSecretOption,
-  type Command,
+  type SharedCommand,
   jsonOption,
   quietOption,
   redisAccessOptions,
@@ -12,7 +12,7 @@ const otherSide = {
   type: 'string',
   describe: "A directory, an S3 location (s3://bucket/folder) or a store's URL (http://host:port/)",
 } as const
-const bucket = { type: 'string', describe: 'The name of a bucket in this cluster' } as const
+const bucket = { type: 'string', describe: 'The name of the bucket' } as const
 
 const transferOptions = {
   keep: {
@@ -37,7 +37,7 @@ const transferOptions = {
   wait: {
     type: 'string',
     default: '1m',
-    describe: 'How long to retry while a store of the cluster or the S3 service is busy or unreachable',
+    describe: 'How long to retry while a store or the S3 service is busy or unreachable',
   },
   ...s3Options,
   'store-secret-file': {
@@ -56,7 +56,7 @@ const epilogue = [
   'Exit code 1: some photos failed and the rest were copied, or the command stopped with an error.',
 ].join('\n\n')
 
-export const importCommand: Command = {
+export const importCommand: SharedCommand = {
   usage: 'import <source> <bucket>',
   describe: 'Import a directory, S3 bucket or store',
   isRare: true,
@@ -82,10 +82,9 @@ export const importCommand: Command = {
     ['$0 import http://127.0.0.1:10001/ photos', 'Migrate from a single store'],
   ],
   epilogue,
-  load: async () => (await import('../../admin/run/import.js')).runImport,
 }
 
-export const exportCommand: Command = {
+export const exportCommand: SharedCommand = {
   usage: 'export <bucket> <target>',
   describe: 'Export a bucket to files, S3 or a store',
   isRare: true,
@@ -105,5 +104,4 @@ export const exportCommand: Command = {
     ['$0 export photos s3://new --s3-endpoint http://minio:9000', 'Migrate to another S3 service'],
   ],
   epilogue: `In an exported directory, ${ownFolder}/${listName} records headers, tags, expiry times and the names that are not valid paths. Keep it with the files, so that an import can restore them.\n\n${epilogue}`,
-  load: async () => (await import('../../admin/run/export.js')).runExport,
 }

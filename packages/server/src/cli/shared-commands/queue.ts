@@ -1,6 +1,6 @@
 import {
-  type Command,
-  type CommandGroup,
+  type SharedCommand,
+  type SharedGroup,
   jsonOption,
   redisAccessOptions,
   editOptions,
@@ -8,7 +8,7 @@ import {
 
 const accessOptions = { ...redisAccessOptions, ...jsonOption }
 
-const setCommand: Command = {
+const setCommand: SharedCommand = {
   usage: 'set <key> <servers>',
   describe: 'Set the Redis servers and the key prefix of the queue',
   positionals: {
@@ -17,10 +17,9 @@ const setCommand: Command = {
   },
   options: editOptions,
   examples: [['$0 queue set backpack-queue one:13001,two:13002', 'Use two servers, so that either may fail']],
-  load: async () => (await import('../../admin/run/model.js')).runQueueSet,
 }
 
-const showCommand: Command = {
+const showCommand: SharedCommand = {
   usage: 'show',
   describe: "Show the queue's servers and its pending tasks",
   options: accessOptions,
@@ -28,10 +27,9 @@ const showCommand: Command = {
     ['$0 queue show', 'Print a summary'],
     ['$0 queue show --json', 'Print a JSON object'],
   ],
-  load: async () => (await import('../../admin/run/queue.js')).runQueueShow,
 }
 
-const parkedCommand: Command = {
+const parkedCommand: SharedCommand = {
   usage: 'parked',
   describe: 'List the parked tasks, which wait for a manual retry, and why they failed',
   options: {
@@ -42,10 +40,9 @@ const parkedCommand: Command = {
     ['$0 queue parked', 'List the first 100 tasks'],
     ['$0 queue parked --json --limit 10000', 'Print one JSON object per line, with the IDs for queue retry'],
   ],
-  load: async () => (await import('../../admin/run/queue.js')).runQueueParked,
 }
 
-const retryCommand: Command = {
+const retryCommand: SharedCommand = {
   usage: 'retry [ids..]',
   describe: 'Retry parked tasks',
   positionals: {
@@ -57,12 +54,18 @@ const retryCommand: Command = {
   },
   options: accessOptions,
   examples: [['$0 queue retry', 'Retry all parked tasks after fixing the cause']],
-  load: async () => (await import('../../admin/run/queue.js')).runQueueRetry,
 }
 
-export const queueCommands: CommandGroup = {
+export const queueCommands: SharedGroup = {
   usage: 'queue',
   describe: 'Manage the replication queue',
   commands: [setCommand, showCommand, parkedCommand, retryCommand],
   examples: [['$0 queue show', 'Show the replication backlog']],
+}
+
+/** The queue of a server is in its data directory. */
+export const queueCommandsOfServer: SharedGroup = {
+  ...queueCommands,
+  isRare: true,
+  commands: queueCommands.commands.filter((command) => command !== setCommand),
 }

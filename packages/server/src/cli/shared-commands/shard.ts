@@ -1,4 +1,4 @@
-import { type Command, type CommandGroup, jsonOption, editOptions } from '@backpack/command-line'
+import { type SharedCommand, type SharedGroup, jsonOption, editOptions } from '@backpack/command-line'
 
 const id = {
   type: 'string',
@@ -10,7 +10,7 @@ const size = {
   describe: "The shard's capacity on each node, such as 100gb or 1.5tb",
 } as const
 
-const addCommand: Command = {
+const addCommand: SharedCommand = {
   usage: 'add <id> <nodes> <size>',
   describe: 'Create a shard, which is read-only until you enable it',
   positionals: {
@@ -30,10 +30,9 @@ const addCommand: Command = {
     ['$0 shard add 1 1,4 100gb', 'Create a shard on two servers'],
     ['$0 shard add 1 1,5 100gb --update', 'Replace server 4 with server 5'],
   ],
-  load: async () => (await import('../../admin/run/shard.js')).runShardAdd,
 }
 
-const listCommand: Command = {
+const listCommand: SharedCommand = {
   usage: 'list',
   describe: 'List the shards with their nodes and usage',
   options: jsonOption,
@@ -41,10 +40,9 @@ const listCommand: Command = {
     ['$0 shard list', 'Print a table'],
     ['$0 shard list --json', 'Print a JSON array'],
   ],
-  load: async () => (await import('../../admin/run/shard.js')).runShardList,
 }
 
-const enableCommand: Command = {
+const enableCommand: SharedCommand = {
   usage: 'enable <ids..>',
   describe: 'Allow uploads to shards',
   positionals: { ids },
@@ -53,10 +51,9 @@ const enableCommand: Command = {
     ['$0 shard enable 1', 'Enable shard 1'],
     ['$0 shard enable 1 2 3 --dry-run', 'Preview the changes'],
   ],
-  load: async () => (await import('../../admin/run/shard.js')).runShardEnable,
 }
 
-const disableCommand: Command = {
+const disableCommand: SharedCommand = {
   usage: 'disable <ids..>',
   describe: 'Make shards read-only',
   positionals: { ids },
@@ -65,10 +62,9 @@ const disableCommand: Command = {
     ['$0 shard disable 1', 'Make shard 1 read-only'],
     ['$0 shard disable 1 2 3 --dry-run', 'Preview the changes'],
   ],
-  load: async () => (await import('../../admin/run/shard.js')).runShardDisable,
 }
 
-const resizeCommand: Command = {
+const resizeCommand: SharedCommand = {
   usage: 'resize <id> <size>',
   describe: "Change a shard's capacity on each node",
   positionals: { id, size },
@@ -77,10 +73,9 @@ const resizeCommand: Command = {
     ['$0 shard resize 1 1.5tb', 'Raise the capacity after enlarging the disks'],
     ['$0 shard resize 1 50gb --dry-run', 'Check whether the shard already holds more than 50gb'],
   ],
-  load: async () => (await import('../../admin/run/shard.js')).runShardResize,
 }
 
-const maxAgeCommand: Command = {
+const maxAgeCommand: SharedCommand = {
   usage: 'max-age <id> <time>',
   describe: "Set how long browsers and caches may cache a shard's photos without revalidating",
   positionals: {
@@ -96,12 +91,20 @@ const maxAgeCommand: Command = {
     ['$0 shard max-age 1 0', 'Make changes visible immediately'],
     ['$0 shard max-age 1 default', 'Return to the default'],
   ],
-  load: async () => (await import('../../admin/run/shard.js')).runShardMaxAge,
 }
 
-export const shardCommands: CommandGroup = {
+export const shardCommands: SharedGroup = {
   usage: 'shard',
   describe: 'Add, list, enable and resize shards',
   commands: [addCommand, listCommand, enableCommand, disableCommand, resizeCommand, maxAgeCommand],
   examples: [['$0 shard add 1 1,4 100gb', 'Create a shard on servers 1 and 4']],
+}
+
+/** A server gets its shards from `backpack grow`. */
+export const shardCommandsOfServer: SharedGroup = {
+  usage: 'shard',
+  describe: 'List, enable and resize shards',
+  isRare: true,
+  commands: shardCommands.commands.filter((command) => command !== addCommand),
+  examples: [['$0 shard resize 1 1.5tb', 'Give shard 1 a fixed capacity']],
 }

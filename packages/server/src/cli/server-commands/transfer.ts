@@ -1,0 +1,145 @@
+// `backpack import` and `backpack export`. With --file they work on a bucket of a server, and otherwise on a single store.
+import { type Command, type SharedCommand, usageError, type Work } from '@backpack/command-line'
+import { codeOf } from '@backpack/protocol'
+import { exportCommand as storeExport, importCommand as storeImport } from '@backpack/store/internal'
+import { existsSync } from 'node:fs'
+import { exportCommand as bucketExport, importCommand as bucketImport } from '../shared-commands/transfer.js'
+import { loadOwnerWork } from './load-work.js'
+import { hasDefaultServer, isServer } from './server-or-store.js'
+import { withoutClusterOptions } from './shared.js'
+
+type Options = NonNullable<Command['options']>
+type StoreForm = typeof storeImport
+type Given = Readonly<Record<string, unknown>>
+
+const bucketGroup = 'Only for a bucket, with --file:'
+const storeGroup = 'Only for a single store:'
+
+export const importCommand: Command = {
+  ...storeImport,
+  describe: 'Import files into a bucket or a single store',
+  isRare: true,
+  positionals: {
+    source: {
+      type: 'string',
+      describe:
+        "A directory, whose files are stored under their relative paths. For a bucket also s3://bucket/folder or a store's URL, and for a single store a file written by export --format ndjson",
+    },
+    directory: {
+      type: 'string',
+      describe:
+        'With --file, the name of the bucket. Otherwise the data directory of a single store, which is created if missing',
+    },
+  },
+  options: combineOptions(storeImport, bucketImport),
+  examples: [
+    [
+      '$0 import ./pictures photos --file ./data',
+      'Fill the bucket photos of the server in ./data, running or not',
+    ],
+    [
+      '$0 import ./site photos --file ./data --exclude-hidden --verify',
+      'Leave out .htaccess and the like, and compare everything afterwards',
+    ],
+    [
+      '$0 import s3://old/uploads photos --file ./data --s3-endpoint http://minio:9000',
+      'Migrate from another S3 service',
+    ],
+    ...storeImport.examples,
+  ],
+  epilogue: combineEpilogues(storeImport, bucketImport),
+  load: () => Promise.resolve(bucketOrStore('import', { ofStore: storeImport, ofBucket: bucketImport })),
+}
+
+export const exportCommand: Command = {
+  ...storeExport,
+  describe: 'Export a bucket or a single store',
+  isRare: true,
+  positionals: {
+    directory: {
+      type: 'string',
+      describe:
+        'With --file, the name of the bucket. Otherwise the data directory of a single store, which may be running',
+    },
+    target: {
+      type: 'string',
+      describe:
+        "A directory. For a bucket also s3://bucket/folder or a store's URL, and with --format ndjson a new file, or - for standard output",
+    },
+  },
+  options: combineOptions(storeExport, bucketExport),
+  examples: [
+    [
+      '$0 export photos ./copy --file ./data',
+      'Write each photo of a bucket as a file; later runs copy only what is new',
+    ],
+    ...storeExport.examples,
+  ],
+  epilogue: combineEpilogues(storeExport, bucketExport),
+  load: () => Promise.resolve(bucketOrStore('export', { ofStore: storeExport, ofBucket: bucketExport })),
+}
+
+function combineOptions(ofStore: StoreForm, ofBucket: SharedCommand): Options {
+  const bucketOptions = withoutClusterOptions(ofBucket.options)
+  const combined = Object.entries({ ...bucketOptions, ...ofStore.options }).map(([name, option]) => {
+    if (!(name in bucketOptions)) return [name, { ...option, group: storeGroup }] as const
+    return [name, name in (ofStore.options ?? {}) ? option : { ...option, group: bucketGroup }] as const
+  })
+  const describe = 'Work on a bucket of the server with this data directory'
+  return { file: { type: 'string', describe, group: bucketGroup }, ...Object.fromEntries(combined) }
+}
+
+function combineEpilogues(ofStore: StoreForm, ofBucket: SharedCommand): string {
+  return `For a bucket: ${ofBucket.epilogue}\n\nFor a single store: ${ofStore.epilogue}`
+}
+
+function bucketOrStore(
+  name: 'import' | 'export',
+  { ofStore, ofBucket }: { readonly ofStore: StoreForm; readonly ofBucket: SharedCommand },
+): Work {
+  return async (parsed, signal) => {
+    const given = parsed as Given
+    const { file, directory } = given
+    const options = combineOptions(ofStore, ofBucket)
+    if (file === undefined) {
+      refuseOptions(given, options, { group: bucketGroup, reason: 'only for a bucket, with --file' })
+      await refuseMistakenStore(name, given, signal)
+      return (await ofStore.load())(given, signal)
+    }
+    refuseOptions(given, options, { group: storeGroup, reason: 'only for a single store, not with --file' })
+    if (directory === undefined)
+      throw usageError('Give the source and the bucket: backpack import SOURCE BUCKET --file DIR')
+    return (await loadOwnerWork(name))({ ...given, bucket: directory }, signal)
+  }
+}
+
+/** An option of the other form would have no effect. */
+function refuseOptions(
+  given: Given,
+  options: Options,
+  { group, reason }: { group: string; reason: string },
+): void {
+  const refused = Object.entries(options).flatMap(([name, option]) =>
+    option.group === group && given[name] !== option.default ? name : [],
+  )
+  if (refused.length > 0) throw usageError(`${refused.join(', ')}: ${reason}`)
+}
+
+/** Refuses what is given as a single store, but is the directory of a server, or the name of a bucket of the server nearby. */
+async function refuseMistakenStore(
+  name: 'import' | 'export',
+  given: Given,
+  signal: AbortSignal,
+): Promise<void> {
+  const { directory } = given
+  if (typeof directory !== 'string') return
+  const isServerDirectory = isServer(directory, false)
+  if (!isServerDirectory && (existsSync(directory) || !hasDefaultServer())) return
+  try {
+    const refuse = await loadOwnerWork('refuse bucket name')
+    await refuse({ ...given, command: name, file: isServerDirectory ? directory : undefined }, signal)
+  } catch (error) {
+    // The store's package also works alone.
+    if (codeOf(error) !== 'PACKAGE_MISSING') throw error
+  }
+}
