@@ -22,7 +22,6 @@ export {
 } from './disks/layout.js'
 export { describeVersion } from './package-version.js'
 export { acceptSchema, acceptSettings } from './settings/accepted-images.js'
-export { auditedRewind } from './settings/audited-rewind.js'
 export { corsSchema, corsSettings } from './settings/cors-origins.js'
 export {
   accessWord,

@@ -5,8 +5,13 @@ import * as z from 'zod'
 import { verifiedIn } from '../api/auth/bucket-rights.js'
 import { clientActor } from '../api/auth/client-actor.js'
 import { ApiError } from '../api/common/api-error.js'
-import type { Core, CoreBucket, RewindOptions, RewindReport } from '../core/index.js'
-import { auditedRewind } from '../settings/audited-rewind.js'
+import {
+  auditedRewind,
+  type Core,
+  type CoreBucket,
+  type RewindOptions,
+  type RewindReport,
+} from '../core/index.js'
 import { allowedBucket, type ConsoleCall } from './call.js'
 
 /** Each call makes the stores scan their indexes, and a rewind keeps them from dropping trash. */

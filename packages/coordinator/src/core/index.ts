@@ -57,8 +57,8 @@ export type {
   RewindReport,
   RewindSpace,
 } from './bucket/objects/rewind-types.js'
-export type { SavedBucket, SavedVersion } from './bucket/rewind/saved-source.js'
-export { gone } from './delete/deleted-versions.js'
+export type { SavedBucket, SavedVersion } from './history/rewind/saved-source.js'
+export { gone } from './history/versions/deleted-versions.js'
 export type { PhotoLayout } from './bucket/objects/read-photo.js'
 export { isReservedHeader } from './bucket/objects/photo-of.js'
 export type { OrphanedUpload } from './bucket/multipart/orphaned-uploads.js'
@@ -71,8 +71,8 @@ export type { ReplicaState } from './read/locate-blob.js'
 export type { Original, OriginalAddress } from './variants.js'
 export type { ReceivedBody, UploadSender } from './receive/receive-upload.js'
 export { slicesOf } from './receive/receive-upload.js'
-export type { UndeleteReceipt } from './delete/handle-undelete.js'
-export type { ShardVersion, ShardVersions } from './delete/deleted-versions.js'
+export type { UndeleteReceipt } from './history/undelete/handle-undelete.js'
+export type { ShardVersion, ShardVersions } from './history/versions/deleted-versions.js'
 export type { PutReceipt } from './upload/upload-request.js'
 export type { PutRequest } from './upload/handle-put.js'
 
@@ -86,7 +86,7 @@ export { type Alarm, type AlarmCode, alarmKinds, severities, type Severity } fro
 export type { AlarmNews } from './alarms/alarm-watch.js'
 export { type ClusterCondition, judgeCluster, type ShownRepair } from './alarms/judge-cluster.js'
 export { countByTarget, type NodeFacts } from './alarms/cluster-facts.js'
-export { completeSinceOfShards } from './consistency/query-complete-since.js'
+export { completeSinceOfShards } from './history/versions/query-complete-since.js'
 export { figuresOf } from './nodes/node-figures.js'
 
 // The pure rules of placement, which the package exports
@@ -108,7 +108,7 @@ export {
   msInEntry,
   writeMd5,
 } from './bucket/objects/photo-of.js'
-export type { NodeTrash } from './bucket/empty-trash.js'
+export type { NodeTrash } from './history/trash/empty-trash.js'
 
 // For a command that writes to a running server.
 export type { TaskSink } from './queue/queue-link.js'
@@ -117,6 +117,7 @@ export { shareRoom } from './nodes/share-room.js'
 export { canUploadElsewhere } from './alarms/disk-alarms.js'
 
 // The history of a bucket, for the console
-export type { ObjectHistory, ObjectVersion } from './bucket/history/history.js'
-export { trashOf } from './bucket/history/list-trash.js'
-export type { ChooseVersion } from './bucket/rewind/history-source.js'
+export type { ObjectHistory, ObjectVersion } from './history/versions/history.js'
+export { trashOf } from './history/trash/list-trash.js'
+export { auditedRewind } from './history/rewind/audited-rewind.js'
+export type { ChooseVersion } from './history/rewind/history-source.js'

@@ -6,7 +6,7 @@ import type { KeyMap, Publication } from '../engine/key-map/key-map.js'
 import type { IndexCursor } from '../engine/volume/index-format.js'
 import type { NeedleLocation, Place } from '../engine/volume/needle-location.js'
 import type { VolumeSet } from '../engine/volume/volume-set.js'
-import { indexedNeedles, standsAt } from './digest/current-needles.js'
+import { indexedNeedles, standsAt } from '../engine/index-scan/current-needles.js'
 
 export interface SumsContext {
   /** It must respond synchronously, so that no write comes between a lookup and its use. */

@@ -1,7 +1,7 @@
 // What the core knows about the cluster and about itself, for status routes and metrics.
 import type { QueueFigures, ReplicationQueue, ClusterSnapshot } from '@backpack/cluster-model'
 import type { AlarmWatch } from '../alarms/alarm-watch.js'
-import { completeSinceOfShards } from '../consistency/query-complete-since.js'
+import { completeSinceOfShards } from '../history/versions/query-complete-since.js'
 import type { NodeFigures } from '../nodes/measurements.js'
 import type { CoreContext } from '../core-context.js'
 import type { PlacementContext } from '../placement/placement-context.js'

@@ -15,8 +15,7 @@ import {
   usageError,
 } from '@backpack/command-line'
 import { codeOf, detailOf } from '@backpack/protocol'
-import type { Core, RewindOptions, RewindReport } from '@backpack/coordinator/core'
-import { auditedRewind } from '@backpack/coordinator/internal'
+import { auditedRewind, type Core, type RewindOptions, type RewindReport } from '@backpack/coordinator/core'
 import * as z from 'zod'
 import { type OpenSavedBucket, withSavedBucket } from '../../backup/names/saved-bucket.js'
 import { targetShape, targetWords, withTarget } from '../../backup/open-target.js'

@@ -15,7 +15,7 @@ import {
   type CurrentNeedlesContext,
   indexedNeedles,
   standsAt,
-} from '../../replication/digest/current-needles.js'
+} from '../../engine/index-scan/current-needles.js'
 import type { Tombstones } from '../../replication/digest/tombstones.js'
 import { hashKeyBytes, NameHash } from '../../engine/key-map/name-hash.js'
 import type { StoreClock } from '../../engine/store-clock.js'

@@ -3,7 +3,7 @@ import {
   type CurrentNeedlesContext,
   indexedNeedles,
   standsAt,
-} from '../../replication/digest/current-needles.js'
+} from '../../engine/index-scan/current-needles.js'
 import { hasExpired } from '../../engine/volume/blob-metadata.js'
 import type { IndexCursor } from '../../engine/volume/index-format.js'
 import type { Volume } from '../../engine/volume/volume.js'

@@ -17,7 +17,7 @@ import {
   type CurrentNeedlesContext,
   indexedNeedles,
   replacedNeedles,
-} from '../../replication/digest/current-needles.js'
+} from '../../engine/index-scan/current-needles.js'
 
 /** One search covers this many needles, or this share of all names. So memory is bounded, and so is the number of searches. */
 const searched = { needlesMin: 2 ** 18, share: 1 / 16 }

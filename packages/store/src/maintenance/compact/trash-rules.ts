@@ -5,7 +5,7 @@ import type { StoreRetention } from '../../engine/store-retention.js'
 import { type IndexCursor, isErased } from '../../engine/volume/index-format.js'
 import type { NeedleLocation } from '../../engine/volume/needle-location.js'
 import type { Volume } from '../../engine/volume/volume.js'
-import { type CurrentNeedlesContext, replacedNeedles } from '../../replication/digest/current-needles.js'
+import { type CurrentNeedlesContext, replacedNeedles } from '../../engine/index-scan/current-needles.js'
 import { notReplaced, type ReplacementTimes } from './replacement-times.js'
 
 /** The trash yields in steps of this length. */

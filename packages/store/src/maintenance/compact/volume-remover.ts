@@ -6,7 +6,7 @@ import {
   type CurrentNeedles,
   currentNeedles,
   type CurrentNeedlesContext,
-} from '../../replication/digest/current-needles.js'
+} from '../../engine/index-scan/current-needles.js'
 import { StoreError } from '../../errors.js'
 import type { KeyMap } from '../../engine/key-map/key-map.js'
 import { DamagedNeedles } from '../../engine/volume/damaged-needles.js'

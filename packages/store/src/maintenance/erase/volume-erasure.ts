@@ -3,7 +3,7 @@
 import type { Throttle } from '@backpack/system'
 import { join } from 'node:path'
 import type { PresentNeedle, BlobFinder } from '../../engine/blob/blob-finder.js'
-import { indexedNeedles, standsAt } from '../../replication/digest/current-needles.js'
+import { indexedNeedles, standsAt } from '../../engine/index-scan/current-needles.js'
 import type { MaintenanceContext } from '../maintenance-context.js'
 import type { StoreClock } from '../../engine/store-clock.js'
 import { compareRank } from '../../engine/volume/blob-version.js'

@@ -3,8 +3,8 @@
 import type { HistoryQuery } from '@backpack/store-client'
 import { hasExpired } from '../../engine/volume/blob-metadata.js'
 import type { IndexCursor } from '../../engine/volume/index-format.js'
-import { type IndexedNeedles, standsAt } from '../../replication/digest/current-needles.js'
-import { type LogScanContext, scanIndexLogs } from '../undelete/scan-index-logs.js'
+import { type IndexedNeedles, standsAt } from '../../engine/index-scan/current-needles.js'
+import { type LogScanContext, scanIndexLogs } from '../../engine/index-scan/scan-index-logs.js'
 import { FirstNames } from './first-names.js'
 import { NameRecords, timeOf } from './name-records.js'
 

@@ -2,7 +2,7 @@
 import { hasExpired } from '../../engine/volume/blob-metadata.js'
 import type { IndexCursor } from '../../engine/volume/index-format.js'
 import type { NeedleLocation } from '../../engine/volume/needle-location.js'
-import { needlesPerNameMax } from '../undelete/version-search.js'
+import { needlesPerNameMax } from '../../engine/index-scan/version-search.js'
 
 export interface HistoryRecord extends NeedleLocation {
   readonly version: bigint

@@ -1,5 +1,5 @@
 // Tracks the names of the needles that are known to be damaged and still needed. The list of damaged needles has only their locations.
-import { currentNeedles } from '../../replication/digest/current-needles.js'
+import { currentNeedles } from '../../engine/index-scan/current-needles.js'
 import { StoreError } from '../../errors.js'
 import type { KeyMap } from '../../engine/key-map/key-map.js'
 import { DamagedNeedles } from '../../engine/volume/damaged-needles.js'

@@ -1,7 +1,7 @@
 // Reads the needles of one volume that are still needed, and notes which of them are damaged.
 import type { DaemonLog } from '@backpack/system'
 import { type BlobFinder, chunksVerify } from '../../engine/blob/blob-finder.js'
-import { currentNeedles, type CurrentNeedlesContext } from '../../replication/digest/current-needles.js'
+import { currentNeedles, type CurrentNeedlesContext } from '../../engine/index-scan/current-needles.js'
 import { superblockBytes } from '../../engine/volume/superblock.js'
 import type { Volume } from '../../engine/volume/volume.js'
 import type { ScrubPass } from './scrub-pass.js'

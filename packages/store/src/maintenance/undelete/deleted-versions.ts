@@ -5,7 +5,7 @@ import type { VolumeSet } from '../../engine/volume/volume-set.js'
 import { openReplaced } from '../../engine/blob/open-replaced.js'
 import { hasExpired } from '../../engine/volume/blob-metadata.js'
 import { isErased, needsNewerRelease } from '../../engine/volume/index-format.js'
-import type { FoundRecord } from './version-search.js'
+import type { FoundRecord } from '../../engine/index-scan/version-search.js'
 
 export interface DeletedVersion extends BlobInfo {
   /** When it was deleted or overwritten, in ms since 1970. Undefined: it is the present blob. */

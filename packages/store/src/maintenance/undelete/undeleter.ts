@@ -27,7 +27,7 @@ import {
   earlierVersions,
 } from './deleted-versions.js'
 import { openReplaced } from '../../engine/blob/open-replaced.js'
-import { VersionSearch, type VersionSearchContext } from './version-search.js'
+import { VersionSearch, type VersionSearchContext } from '../../engine/index-scan/version-search.js'
 
 /** Meanwhile somebody may write under the name, or compaction may move what was found. Then it is searched again. */
 const searchesMax = 5

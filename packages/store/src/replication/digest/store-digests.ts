@@ -7,9 +7,9 @@ import type { DamagedNeedles } from '../../engine/volume/damaged-needles.js'
 import type { Volume } from '../../engine/volume/volume.js'
 import type { VolumeSet } from '../../engine/volume/volume-set.js'
 import { type BucketNumber, hashOfName, hourOf, parseBucket, partOf, slotOf, toBucket } from './bucket.js'
-import { type CurrentNeedles, currentNeedles } from './current-needles.js'
+import { type CurrentNeedles, currentNeedles } from '../../engine/index-scan/current-needles.js'
 import { type DigestBucket, DigestSums, type DigestTotal } from './digest-sums.js'
-import { VolumeHours } from './volume-hours.js'
+import { VolumeHours } from '../../engine/index-scan/volume-hours.js'
 
 const waitingMax = 16
 

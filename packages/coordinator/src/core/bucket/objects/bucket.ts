@@ -2,8 +2,8 @@
 import type { BlobHeaders } from '@backpack/protocol'
 import type { Readable } from 'node:stream'
 import type { ImageFacts } from '../../image-options.js'
-import type { UndeleteReceipt } from '../../delete/handle-undelete.js'
-import type { ShardVersions } from '../../delete/deleted-versions.js'
+import type { UndeleteReceipt } from '../../history/undelete/handle-undelete.js'
+import type { ShardVersions } from '../../history/versions/deleted-versions.js'
 import type { ObjectAttributes, ObjectChecksum } from '../../object-attributes.js'
 import type { RewindCallbacks, RewindOptions, RewindReport } from './rewind-types.js'
 

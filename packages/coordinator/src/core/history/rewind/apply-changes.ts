@@ -1,0 +1,116 @@
+// Carries out a rewind: runs the writes of many objects concurrently, repeats those that fail for a moment, and counts the outcomes.
+import { codeOf, detailOf, meaningOf } from '@backpack/protocol'
+import { sleepUnlessAborted } from '@backpack/system'
+import { whileOpen } from '../../consistency/closed-buckets.js'
+import type { BucketWriteScope } from '../../bucket/objects/bucket-scope.js'
+import type { RewindCallbacks, RewindOptions, RewindOutcome } from '../../bucket/objects/rewind-types.js'
+import { decideObject, isWrite, type RewindRules } from './decide-object.js'
+import { deleteNewer, restoreObject } from './restore-object.js'
+import { type MultipartRestoration, restoreMultipart } from './restore-parts.js'
+import type { Change, Changes, RewindSource } from './rewind-source.js'
+import type { RewindTally } from './rewind-tally.js'
+import { WriteWindow } from './write-window.js'
+
+interface Run extends RewindRules, Pick<RewindOptions, 'signal'>, Pick<RewindCallbacks, 'onProgress'> {
+  readonly source: RewindSource
+  readonly tally: RewindTally
+  /** The writes in the plan. */
+  readonly total: number
+}
+
+/** So many multipart objects share one search for their parts. */
+const multipartBatchMax = 10_000
+/** The waits after a write has failed for a reason that may pass, such as a store that restarts. */
+const retryDelaysMs = [100, 400, 1_500, 4_000]
+
+/** Stops at the first write that keeps failing. It settles only when no write is in flight any more. */
+export async function applyChanges(scope: BucketWriteScope, changes: Changes, run: Run): Promise<void> {
+  const { source, tally, signal } = run
+  const window = new WriteWindow()
+  const multiparts = new Map<string, MultipartRestoration>()
+  let [done, writtenBytes] = [0, 0]
+
+  const finish = ({ name, earlier }: Change, outcome: RewindOutcome) => {
+    tally.add(name, outcome)
+    if (isWrite(outcome)) writtenBytes += sizeOf(earlier)
+    run.onProgress?.({ done: ++done, total: Math.max(done, run.total), writtenBytes })
+  }
+
+  // The cleanup may remove parts after the source has listed them, and before they are locked. So a second search follows for those
+  // that seem to be gone. The lock has waited for the removal to end, so that search finds them all.
+  const restoreMultiparts = async () => {
+    for (const isLast of [false, true]) {
+      if (multiparts.size === 0) return
+      for await (const upload of source.uploads([...multiparts.keys()].sort())) {
+        const object = multiparts.get(upload.uploadId) as MultipartRestoration
+        await window.begin(sizeOf(object.earlier), async () => {
+          const write = () => restoreMultipart(scope, object, { upload, signal })
+          const outcome = await attempt(scope, object, write, signal)
+          if (outcome === 'unavailable' && !isLast) return
+          multiparts.delete(upload.uploadId)
+          finish(object, outcome)
+        })
+      }
+      await window.drain()
+    }
+  }
+
+  try {
+    for await (const change of changes) {
+      signal?.throwIfAborted()
+      const { earlier } = change
+      const outcome = decideObject(change, run)
+      if (!isWrite(outcome)) {
+        tally.addChange(change, outcome)
+      } else if (typeof earlier !== 'string' && earlier.pointer !== undefined) {
+        multiparts.set(earlier.pointer.uploadId, change as MultipartRestoration)
+        if (multiparts.size === multipartBatchMax) await restoreMultiparts()
+      } else {
+        const write = () =>
+          typeof earlier === 'string'
+            ? deleteNewer(scope, change)
+            : restoreObject(scope, { ...change, earlier })
+        await window.begin(sizeOf(earlier), async () =>
+          finish(change, await attempt(scope, change, write, signal)),
+        )
+      }
+    }
+    await restoreMultiparts()
+  } finally {
+    await window.drain()
+  }
+}
+
+async function attempt(
+  scope: BucketWriteScope,
+  { current, earlier }: Change,
+  write: () => Promise<void>,
+  signal: AbortSignal | undefined,
+): Promise<RewindOutcome> {
+  for (let tries = 0; ; tries++) {
+    signal?.throwIfAborted()
+    try {
+      await whileOpen(scope, write)
+      if (typeof earlier === 'string') return 'deleted'
+      return current.isDeletion || current.isDamaged === true ? 'restored' : 'reverted'
+    } catch (error) {
+      signal?.throwIfAborted()
+      if (codeOf(error) === 'PRECONDITION_FAILED') return 'skipped'
+      // Stores refuse an expiry that has passed.
+      const hasExpired = typeof earlier !== 'string' && (earlier.photo.expiresAtMs ?? Infinity) <= Date.now()
+      if (detailOf(error, 'code') === 'VERSION_GONE' || hasExpired) return 'unavailable'
+      const delayMs = retryDelaysMs[tries]
+      if (delayMs === undefined || !mayPass(error)) throw error
+      await sleepUnlessAborted(delayMs, { signal })
+    }
+  }
+}
+
+function mayPass(error: unknown): boolean {
+  const { status } = meaningOf(error)
+  return status === 503 || (status === 500 && codeOf(error) === 'NO_NODE_TOOK_IT')
+}
+
+function sizeOf(earlier: Change['earlier']): number {
+  return typeof earlier === 'string' ? 0 : earlier.photo.sizeBytes
+}

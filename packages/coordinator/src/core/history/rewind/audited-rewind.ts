@@ -1,0 +1,33 @@
+// A rewind with its record in the audit log, for the command and the console.
+import { type Actor, type ClusterTree, withAudit } from '@backpack/cluster-model'
+import type { CoreBucket, RewindCallbacks, RewindOptions, RewindReport, SavedBucket } from '../../index.js'
+
+export function auditedRewind(
+  tree: ClusterTree,
+  bucket: CoreBucket,
+  author: { readonly actor: Actor; readonly onWarning: (warning: string) => void },
+  options: RewindOptions & RewindCallbacks,
+  from?: SavedBucket,
+): Promise<RewindReport> {
+  const { prefix, toMs, deleteNewer, restoreNewer, includeUncertain } = options
+  const details = {
+    prefix,
+    to: new Date(toMs).toISOString(),
+    deleteNewer,
+    restoreNewer: restoreNewer || undefined,
+    includeUncertain,
+    fromBackup: from && true,
+  }
+  return withAudit(
+    tree,
+    { ...author, events: [{ action: 'rewind', bucket: bucket.name, details }] },
+    () => bucket.rewind(options, from),
+    ({ restored, reverted, deleted, unknown, unavailable }) => ({
+      restored,
+      reverted,
+      deleted,
+      unknown,
+      unavailable,
+    }),
+  )
+}

@@ -1,0 +1,87 @@
+// The history in a bucket's own stores, as the source of a rewind.
+import { bucketOf } from '../../consistency/current-bucket.js'
+import type { ObjectHistory, ObjectVersion } from '../versions/history.js'
+import { openVersion } from '../versions/open-version.js'
+import { readHistory } from '../versions/read-history.js'
+import type { BucketWriteScope } from '../../bucket/objects/bucket-scope.js'
+import type { RewindOptions } from '../../bucket/objects/rewind-types.js'
+import { type Change, type RewindSource, type SourceBlob, uploadsAmong } from './rewind-source.js'
+
+/**
+ * Picks the version that an object returns to, instead of the one at the time of the rewind. Undefined leaves the object out. Unless
+ * `mayReplace` is set, an object that differs from that version counts as skipped. It is called for the plan, and again for the writes.
+ */
+export type ChooseVersion = (
+  object: ObjectHistory,
+) => { readonly version: ObjectVersion; readonly mayReplace: boolean } | undefined
+
+export function historySource(
+  scope: BucketWriteScope,
+  options: Pick<RewindOptions, 'prefix' | 'toMs' | 'includeUncertain' | 'signal'>,
+  choose?: ChooseVersion,
+): RewindSource {
+  const { prefix, toMs, signal } = options
+  return {
+    async changes() {
+      const history = await readHistory(scope, { prefix, sinceMs: toMs, signal })
+      return {
+        get completeSinceMs() {
+          return history.completeSinceMs
+        },
+        get unchanged() {
+          return history.unchanged
+        },
+        async *[Symbol.asyncIterator]() {
+          for await (const object of history) {
+            const chosen = choose?.(object)
+            if (choose === undefined) yield changeOf(scope, object, signal)
+            else if (chosen !== undefined) {
+              const change = changeOf(scope, { ...object, earlier: chosen.version, isComplete: true }, signal)
+              yield { ...change, isProtected: !chosen.mayReplace }
+            }
+          }
+        },
+      }
+    },
+    // Reading the history costs a scan of every store, however short the result is. So all uploads share one pass.
+    uploads: (uploadIds) =>
+      uploadsAmong(uploadIds, async function* (start) {
+        // Parts are removed after their object. Only an uncertain version may have been replaced before the time.
+        const sinceMs = options.includeUncertain === true ? 0 : toMs
+        const query = { kind: 'part', prefix: start, after: uploadIds[0], sinceMs, signal } as const
+        for await (const { name, versions } of await readHistory(scope, query)) {
+          // Parts and lists never change, so any of their versions will do.
+          const stored = versions.find(({ photo }) => photo !== undefined)
+          yield { name, blob: stored && blobOf(scope, stored, signal) }
+        }
+      }),
+  }
+}
+
+function changeOf(
+  scope: BucketWriteScope,
+  { name, versions, earlier, isComplete }: ObjectHistory,
+  signal: AbortSignal | undefined,
+): Change {
+  const { version, writtenAtMs, isDeletion, photo, pointer, copies } = versions[0]
+  const wasAbsent = earlier === undefined || earlier.isDeletion
+  const last = wasAbsent && isDeletion ? versions.find((each) => !each.isDeletion) : undefined
+  const nodes = bucketOf(scope).shards.find(({ id }) => id === photo?.shardId)?.nodes ?? []
+  const lacksCopy = copies.length < nodes.filter(scope.context.isUp).length
+  return {
+    name,
+    current: { version, writtenAtMs, isDeletion, photo, pointer, lacksCopy },
+    earlier: wasAbsent ? 'absent' : (blobOf(scope, earlier, signal) ?? 'lost'),
+    newer: last && blobOf(scope, last, signal),
+    isCertain: isComplete,
+  }
+}
+
+function blobOf(
+  scope: BucketWriteScope,
+  version: ObjectVersion,
+  signal: AbortSignal | undefined,
+): SourceBlob | undefined {
+  const { photo, pointer } = version
+  return photo && { photo, pointer, open: () => openVersion(scope, version, signal) }
+}

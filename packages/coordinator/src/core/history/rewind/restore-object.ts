@@ -1,0 +1,95 @@
+// The writes of a rewind for one object. Each is conditional on the version that the rewind has seen.
+import { ClusterError } from '@backpack/protocol'
+import { findName, isLive, liveIn, type NameLookup } from '../../consistency/find-name.js'
+import { requireEveryShard } from '../../consistency/query-shards.js'
+import { s3EtagOf, s3ListedAtMs } from '../../object-attributes.js'
+import { markCompleted } from '../../bucket/multipart/upload-markers.js'
+import { type BucketWriteScope, storedNameOf } from '../../bucket/objects/bucket-scope.js'
+import type { PhotoBody } from '../../bucket/objects/bucket.js'
+import { deleteObject } from '../../bucket/objects/delete-object.js'
+import { type PartsPointer, photoOf, pointerHeader } from '../../bucket/objects/photo-of.js'
+import type { BucketReceipt } from '../../bucket/objects/upload-to-bucket.js'
+import { writeConditionally } from '../../bucket/objects/write-object.js'
+import { isRewoundTo } from './decide-object.js'
+import type { Change, SourceBlob } from './rewind-source.js'
+import { preferredShardOf } from './space-budget.js'
+
+/** An object whose earlier version can be read. */
+export interface Restoration extends Change {
+  readonly earlier: SourceBlob
+}
+
+interface Content {
+  readonly body: PhotoBody
+  readonly pointer?: PartsPointer
+  readonly preferredShardId: string
+}
+
+/** For an object without parts. Throws PRECONDITION_FAILED if it has changed, gone(), and like a conditional put(). */
+export async function restoreObject(scope: BucketWriteScope, object: Restoration): Promise<void> {
+  const body = await object.earlier.open()
+  await writeEarlier(scope, object, { body, preferredShardId: preferredShardOf(object, object.earlier) })
+}
+
+/** Writes the content with the metadata of the earlier version. Like an undelete it writes no new bytes, so `acceptedImages` does not apply. */
+export async function writeEarlier(
+  scope: BucketWriteScope,
+  object: Restoration,
+  { body, pointer, preferredShardId }: Content,
+): Promise<BucketReceipt> {
+  const { name, earlier } = object
+  const { contentType, headers, expiresAtMs, attributes, sizeBytes } = earlier.photo
+  await markReplacedParts(scope, object)
+  const blob = {
+    name: storedNameOf(scope, name),
+    body,
+    sizeBytes: pointer === undefined ? sizeBytes : 0,
+    contentType,
+    metadata: { headers: { ...headers, ...(pointer && pointerHeader(pointer)) }, expiresAtMs },
+    // By default, the ETag and the date follow from the version, so they are pinned.
+    attributes: {
+      etag: s3EtagOf(earlier.photo).slice(1, -1),
+      modifiedAtMs: s3ListedAtMs(earlier.photo),
+      checksum: attributes?.checksum,
+      tags: attributes?.tags,
+    },
+  }
+  const write = { object: { name, preferredShardId }, blob, isRestored: true }
+  return writeConditionally(scope, write, (lookup) => requireUnchanged(object, lookup))
+}
+
+/** Throws PRECONDITION_FAILED if the object has changed, and like a conditional delete. */
+export async function deleteNewer(scope: BucketWriteScope, change: Change): Promise<void> {
+  const live = liveIn(await findName(scope, storedNameOf(scope, change.name), 'write'))
+  if (live === undefined) return
+  if (live.version !== change.current.version) throw changed()
+  await markReplacedParts(scope, change)
+  // This ETag contains the version.
+  await deleteObject(scope, change.name, { ifMatch: photoOf('', live.shard.id, live.blob).etag })
+}
+
+/**
+ * Throws PRECONDITION_FAILED if somebody else has written the name since the rewind saw it, and NODES_AWAY. An attempt of the rewind
+ * that failed may have reached a node, and is written over.
+ */
+export function requireUnchanged({ current, earlier }: Restoration, lookup: NameLookup): void {
+  const { newest } = lookup
+  const isOwn = () => isLive(newest) && isRewoundTo(photoOf('', newest.shard.id, newest.blob), earlier.photo)
+  if (newest !== undefined && newest.version > current.version && !isOwn()) throw changed()
+  requireEveryShard(lookup)
+}
+
+/**
+ * The parts of a replaced object are removed minutes later, when a command has long exited. The sweep then needs the marker, which an
+ * object lacks for a while after an undelete, a change of tags or a kill.
+ */
+async function markReplacedParts(scope: BucketWriteScope, { name, current }: Change): Promise<void> {
+  const { photo, pointer } = current
+  if (photo === undefined || pointer === undefined) return
+  const { shardId, version, expiresAtMs } = photo
+  await markCompleted(scope, { name, uploadId: pointer.uploadId }, { shardId, version, expiresAtMs })
+}
+
+function changed(): ClusterError {
+  return new ClusterError('PRECONDITION_FAILED', 'The object was written during the rewind')
+}

@@ -1,0 +1,197 @@
+// A backup as the source of a rewind. The earlier state comes from the backup, and the present one from a listing of the bucket.
+import {
+  compareCodePoints,
+  msOfVersion,
+  type NamespaceKind,
+  noVersion,
+  writtenAtMs,
+} from '@backpack/protocol'
+import type { NodeBlob } from '@backpack/store-client'
+import { pMapIterable } from 'p-map'
+import { findName, liveIn, versionIn } from '../../consistency/find-name.js'
+import type { PhotoBody } from '../../bucket/objects/bucket.js'
+import { type BucketWriteScope, prefixOf, storedNameOf } from '../../bucket/objects/bucket-scope.js'
+import { walkNames } from '../../bucket/objects/list-names.js'
+import { type BlobFacts, photoOf, pointerIn } from '../../bucket/objects/photo-of.js'
+import type { RewindOptions } from '../../bucket/objects/rewind-types.js'
+import { isSame } from './decide-object.js'
+import { type DamageCheck, damageCheck } from './find-damage.js'
+import {
+  type Change,
+  type CurrentVersion,
+  type RewindSource,
+  type SourceBlob,
+  uploadsAmong,
+} from './rewind-source.js'
+
+const lookupsAtOnce = 256
+
+export interface SavedBucket {
+  /** The time of the rewind if the backup has exactly that state, or else Infinity. */
+  readonly completeSinceMs: number
+  /** Whether the rewind is to the present. Every saved version then counts, even if a wrong clock has dated it. */
+  readonly isLatest?: boolean | undefined
+  /** Whether every object is read, to find damage that no store knows of. */
+  readonly verifies?: boolean | undefined
+  /** Yields names in the bucket, in the order of their UTF-8 bytes. */
+  names(kind: NamespaceKind, prefix: string): AsyncIterable<SavedName>
+}
+
+export interface SavedName {
+  readonly name: string
+  /** The newest first. */
+  readonly versions: readonly SavedVersion[]
+}
+
+export interface SavedVersion {
+  /** 'lost': it was erased before the backup. */
+  readonly kind: 'blob' | 'tombstone' | 'lost'
+  readonly shardId: string
+  readonly blob: NodeBlob
+  readonly open: () => Promise<PhotoBody>
+}
+
+interface Pair {
+  readonly name: string
+  /** The newest version that the backup has until the time. */
+  readonly saved: SavedVersion | undefined
+  /** The newest content that it has from after the time. */
+  readonly newer?: SavedVersion | undefined
+  /** What the bucket lists. */
+  readonly listed: BlobFacts | undefined
+}
+
+export function savedSource(
+  scope: BucketWriteScope,
+  from: SavedBucket,
+  options: RewindOptions,
+): RewindSource {
+  const { prefix, signal } = options
+  const toMs = from.isLatest === true ? Infinity : options.toMs
+  return {
+    async changes() {
+      let unchanged = 0
+      const isDamaged = await damageCheck(scope, { prefix, readsAll: from.verifies === true })
+      const compare = async (pair: Pair) => {
+        signal?.throwIfAborted()
+        const found = await changeOf(scope, pair, toMs)
+        const change = (await repairOf(scope, pair, { found, isDamaged })) ?? found
+        if (change === undefined && pair.listed !== undefined) unchanged++
+        return change
+      }
+      return {
+        completeSinceMs: from.completeSinceMs,
+        get unchanged() {
+          return unchanged
+        },
+        async *[Symbol.asyncIterator]() {
+          for await (const change of pMapIterable(pairsOf(scope, from, { prefix, toMs }), compare, {
+            concurrency: lookupsAtOnce,
+          }))
+            if (change !== undefined) yield change
+        },
+      }
+    },
+    uploads: (uploadIds) =>
+      uploadsAmong(uploadIds, async function* (start) {
+        for await (const { name, versions } of from.names('part', start)) {
+          const stored = versions.find(({ kind }) => kind === 'blob')
+          yield { name, blob: stored && blobOf(name, stored) }
+        }
+      }),
+  }
+}
+
+async function* pairsOf(
+  scope: BucketWriteScope,
+  from: SavedBucket,
+  { prefix = '', toMs }: Pick<RewindOptions, 'prefix' | 'toMs'>,
+): AsyncGenerator<Pair, void, undefined> {
+  const namespace = prefixOf(scope, 'photo')
+  const listing = walkNames(scope, { prefix: namespace + prefix })
+  const nextListed = async () => {
+    const { value } = await listing.next()
+    return value && { name: value.name.slice(namespace.length), saved: undefined, listed: value.blob }
+  }
+  let present = await nextListed()
+  for await (const { name, versions } of from.names('photo', prefix)) {
+    for (; present && compareCodePoints(present.name, name) < 0; present = await nextListed()) yield present
+    const saved = versions.find(({ blob }) => timeOf(blob) <= toMs)
+    const newer = versions.find(({ kind, blob }) => kind === 'blob' && timeOf(blob) > toMs)
+    yield { name, saved, newer, listed: present?.name === name ? present.listed : undefined }
+    if (present?.name === name) present = await nextListed()
+  }
+  for (; present; present = await nextListed()) yield present
+}
+
+/**
+ * Undefined if the name is as it was at the time. The backup is usually older than that time, so a version that the bucket has from in
+ * between stays. Say the backup is of Monday, and the rewind is to Wednesday:
+ *
+ *   overwritten or deleted on Tuesday   the bucket has the state of Wednesday, and the backup an older one
+ *   overwritten or deleted on Friday    the backup's version comes back
+ */
+async function changeOf(
+  scope: BucketWriteScope,
+  { name, saved, newer, listed }: Pair,
+  toMs: number,
+): Promise<Change | undefined> {
+  const earlier = earlierOf(name, saved)
+  const last = listed === undefined && earlier === 'absent' ? earlierOf(name, newer) : 'absent'
+  if (typeof last !== 'string')
+    return { name, current: await currentOf(scope, name), earlier, newer: last, isCertain: true }
+  if (listed === undefined ? earlier === 'absent' : listed.version === saved?.blob.version) return undefined
+  const current = await currentOf(scope, name)
+  if (current.writtenAtMs <= toMs && current.version >= (saved?.blob.version ?? '')) return undefined
+  return { name, current, earlier, isCertain: true }
+}
+
+/** The change for an object that would stay as it is, but is damaged. Only the same content repairs it. */
+async function repairOf(
+  scope: BucketWriteScope,
+  { name, saved, newer, listed }: Pair,
+  { found, isDamaged }: { readonly found: Change | undefined; readonly isDamaged: DamageCheck },
+): Promise<Change | undefined> {
+  if (listed === undefined || found?.earlier === 'absent') return undefined
+  const hasContentOf = ({ photo }: CurrentVersion, blob: Change['earlier']) =>
+    typeof blob !== 'string' && photo !== undefined && isSame(photo, blob.photo)
+  const isReplaced =
+    found !== undefined && typeof found.earlier !== 'string' && !hasContentOf(found.current, found.earlier)
+  if (isReplaced || !(await isDamaged(name, pointerIn(listed)))) return undefined
+  const current = await currentOf(scope, name)
+  if (current.version !== listed.version) return undefined
+  const earlier = [saved, newer]
+    .map((each) => earlierOf(name, each))
+    .find((blob) => hasContentOf(current, blob))
+  return { name, current: { ...current, isDamaged: true }, earlier: earlier ?? 'lost', isCertain: true }
+}
+
+function earlierOf(name: string, saved: SavedVersion | undefined): Change['earlier'] {
+  if (saved === undefined || saved.kind === 'tombstone' || (saved.blob.expiresAtMs ?? Infinity) <= Date.now())
+    return 'absent'
+  return saved.kind === 'lost' ? 'lost' : blobOf(name, saved)
+}
+
+async function currentOf(scope: BucketWriteScope, name: string): Promise<CurrentVersion> {
+  const lookup = await findName(scope, storedNameOf(scope, name), 'write')
+  const live = liveIn(lookup)
+  const version = lookup.newest?.version ?? noVersion
+  return {
+    version,
+    writtenAtMs: live === undefined ? msOfVersion(version) : timeOf(live.blob),
+    isDeletion: live === undefined,
+    photo: live && photoOf(name, live.shard.id, live.blob),
+    pointer: live && pointerIn(live.blob),
+    lacksCopy: lookup.responses.some(
+      ({ shard, result }) => shard === live?.shard && versionIn(result) < version,
+    ),
+  }
+}
+
+function blobOf(name: string, { shardId, blob, open }: SavedVersion): SourceBlob {
+  return { photo: photoOf(name, shardId, blob), pointer: pointerIn(blob), open }
+}
+
+function timeOf({ version, headers }: NodeBlob): number {
+  return writtenAtMs(msOfVersion(version), headers)
+}

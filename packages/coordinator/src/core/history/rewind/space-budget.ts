@@ -1,0 +1,88 @@
+// Works out whether the new versions of a rewind fit into the shards of its bucket.
+import type { Shard } from '@backpack/cluster-model'
+import { bucketOf } from '../../consistency/current-bucket.js'
+import type { Measurements } from '../../nodes/measurements.js'
+import { measurementsOf } from '../../placement/choose-shard.js'
+import { exclusionOf } from '../../placement/exclude-shard.js'
+import type { BucketWriteScope } from '../../bucket/objects/bucket-scope.js'
+import type { RewindReport } from '../../bucket/objects/rewind-types.js'
+import type { Change, SourceBlob } from './rewind-source.js'
+
+export type SpaceReport = Pick<RewindReport, 'neededBytes' | 'availableBytes' | 'hasSpace' | 'shards'>
+
+interface ShardSpace {
+  readonly shardId: string
+  readonly availableBytes: number
+  neededBytes: number
+}
+
+/** An upper estimate for a needle and its index record with the attributes and the namespace, but without name, metadata and data. */
+const needleBytes = 640
+/** The parts of a multipart object are not listed for the plan. At 5 MiB or more each, their needles add less than this. */
+const partsRatio = 0.001
+/** Its list and markers. */
+const uploadBytes = 8 * needleBytes
+
+export class SpaceBudget {
+  readonly #shards: readonly ShardSpace[]
+  #hasSpace = true
+
+  /** Takes the figures of this moment. */
+  constructor(scope: BucketWriteScope) {
+    const measurements = measurementsOf(scope.context)
+    this.#shards = bucketOf(scope).shards.map((shard) => ({
+      shardId: shard.id,
+      availableBytes: roomOf(shard, measurements),
+      neededBytes: 0,
+    }))
+  }
+
+  get report(): SpaceReport {
+    const shards = this.#shards.map((shard) => ({ ...shard }))
+    return {
+      neededBytes: shards.reduce((sum, shard) => sum + shard.neededBytes, 0),
+      availableBytes: shards.reduce((sum, shard) => sum + shard.availableBytes, 0),
+      hasSpace: this.#hasSpace,
+      shards,
+    }
+  }
+
+  /** Like an upload, the object goes to another shard if its own is full or read-only. */
+  add(change: Change, earlier: SourceBlob): void {
+    const sizeBytes = bytesToWrite(change, earlier)
+    const left = ({ availableBytes, neededBytes }: ShardSpace) => availableBytes - neededBytes
+    const preferred = this.#shards.find(({ shardId }) => shardId === preferredShardOf(change, earlier))
+    const shard =
+      preferred !== undefined && left(preferred) >= sizeBytes
+        ? preferred
+        : this.#shards.toSorted((one, other) => left(other) - left(one))[0]
+    if (shard === undefined || left(shard) < sizeBytes) this.#hasSpace = false
+    if (shard !== undefined) shard.neededBytes += sizeBytes
+  }
+}
+
+/** An object replaces its current version in place. A multipart object stays with its parts. */
+export function preferredShardOf({ current }: Change, { photo, pointer }: SourceBlob): string {
+  return (pointer === undefined ? current.photo?.shardId : undefined) ?? photo.shardId
+}
+
+function bytesToWrite({ name, current }: Change, { photo, pointer }: SourceBlob): number {
+  const metadata = JSON.stringify([name, name, photo.contentType, photo.headers, photo.attributes?.tags])
+  const ownBytes = needleBytes + Buffer.byteLength(metadata)
+  if (pointer === undefined) return ownBytes + photo.sizeBytes
+  // Parts that no object uses count even if they are still there, because they may be removed at any moment.
+  const partsBytes =
+    current.pointer?.uploadId === pointer.uploadId && current.isDamaged !== true ? 0 : photo.sizeBytes
+  return ownBytes + uploadBytes + Math.ceil(partsBytes * (1 + partsRatio))
+}
+
+/** The most bytes that placement would still send to the shard, by binary search. */
+function roomOf(shard: Shard, measurements: Measurements): number {
+  let [low, high] = [0, shard.capacityBytes ?? 0]
+  while (low < high) {
+    const middle = low + Math.ceil((high - low) / 2)
+    if (exclusionOf(shard, measurements, middle) === undefined) low = middle
+    else high = middle - 1
+  }
+  return low
+}

@@ -1,0 +1,42 @@
+// Lists the deleted and overwritten versions of a bucket that can be restored.
+import type { BucketWriteScope } from '../../bucket/objects/bucket-scope.js'
+import type { TrashEntry, TrashListing, TrashOptions } from '../../bucket/objects/bucket.js'
+import type { ObjectHistory } from '../versions/history.js'
+import { readHistory } from '../versions/read-history.js'
+
+/** See Bucket.listTrash(). */
+export async function listTrash(
+  scope: BucketWriteScope,
+  { prefix, after, sinceMs = 0, signal }: TrashOptions = {},
+): Promise<TrashListing> {
+  const history = await readHistory(scope, { prefix, after, sinceMs, signal })
+  return {
+    get completeSinceMs() {
+      return history.completeSinceMs
+    },
+    async *[Symbol.asyncIterator]() {
+      for await (const object of history) yield* trashOf(object, Date.now())
+    },
+  }
+}
+
+/** The newest first. Pure. */
+export function trashOf({ name, versions }: ObjectHistory, nowMs: number): TrashEntry[] {
+  const entries: TrashEntry[] = []
+  for (const [at, { version, photo, copies, precedesGap }] of versions.entries()) {
+    const next = versions[at - 1]
+    if (photo === undefined || next === undefined || precedesGap) continue
+    // Tagging writes the same bytes again, within the millisecond of their version.
+    const isRetagged = !next.isDeletion && next.version.startsWith(version.slice(0, 12))
+    if (isRetagged && (next.photo ?? photo).checksum === photo.checksum) continue
+    const keepMs = Math.max(...copies.map(({ keepDeletedMs }) => keepDeletedMs ?? 0))
+    const isOver = keepMs > 0 && next.writtenAtMs + keepMs <= nowMs
+    // Such a version is still on disk only because its volume has not been compacted yet, unless the clock has jumped.
+    if (isOver && copies.every(({ dueUntilMs = nowMs }) => next.writtenAtMs <= dueUntilMs)) continue
+    const restorableUntilMs = keepMs === 0 || isOver ? undefined : next.writtenAtMs + keepMs
+    const { sizeBytes, modifiedAtMs } = photo
+    const replacement = { replacedAtMs: next.writtenAtMs, deleted: next.isDeletion, restorableUntilMs }
+    entries.push({ name, version, sizeBytes, modifiedAtMs, ...replacement })
+  }
+  return entries
+}

@@ -1,0 +1,153 @@
+// Restores a deleted or overwritten photo on all nodes of its shard. Each node that still has it copies it by itself, all with the same
+// new version. The others get it through the queue, like the copies of an upload.
+import type { ServerNode, Shard, Task } from '@backpack/cluster-model'
+import type { Requester } from '@backpack/http-server'
+import { type BlobAddress, checkName, ClusterError, pathOfName } from '@backpack/protocol'
+import type { UnconditionalWrite } from '../../consistency/unconditional-write.js'
+import { WriteDeadline } from '../../consistency/write-deadline.js'
+import { tryNode } from '../../nodes/node-health.js'
+import { shardToRead } from '../../read/read-replicas.js'
+import {
+  type DeletedVersionsReport,
+  gone,
+  nothingThere,
+  type PhotoPlace,
+  queryVersions,
+  type ShardVersion,
+} from '../versions/deleted-versions.js'
+import type { DeleteContext } from '../../delete/handle-delete.js'
+
+export interface UndeleteRequest extends BlobAddress {
+  /** The photo to restore, as handleDeletedVersions() lists them. Default: the newest that is older than the current one. */
+  readonly version?: string | undefined
+  readonly requester?: Requester | undefined
+}
+
+export interface UndeleteReceipt {
+  readonly shardId: string
+  /** Sixteen hex digits: what the photo has now. */
+  readonly version: string
+  readonly etag: string
+  readonly sizeBytes: number
+  /** The nodes that have it now. The others are queued. */
+  readonly nodes: readonly ServerNode[]
+}
+
+/** The photo may be written concurrently. Then everything is repeated, in at most this many rounds. */
+const roundsMax = 3
+
+/**
+ * Resolves when one node has the photo again, and every other node has it too or has a task in the queue. Throws NAME_INVALID,
+ * NAME_RESERVED, NAME_TOO_LONG, MODEL_MISSING, QUEUE_AWAY, NODES_AWAY, NO_NODE_TOOK_IT if the stores need an upgrade, and NODE_REFUSED with
+ * details.code VERSION_GONE if there is nothing to restore.
+ */
+export async function handleUndelete(
+  context: DeleteContext,
+  { shardId, name, version, requester }: UndeleteRequest,
+): Promise<UndeleteReceipt> {
+  return restoreVersion(context, placeOf(context, { shardId, name }), { version, requester })
+}
+
+interface RestoreOptions {
+  readonly requester?: Requester | undefined
+  readonly version?: string | undefined
+  /** Only for an object in a bucket. */
+  readonly review?: UnconditionalWrite
+  /** Called in each round, before anything is changed. */
+  readonly prepare?: (chosen: ShardVersion, look: DeletedVersionsReport) => Promise<void>
+}
+
+/** Like handleUndelete(). The photo is restored in the shard that has its bytes. */
+export async function restoreVersion(
+  context: DeleteContext,
+  place: PhotoPlace,
+  { version: wanted, prepare, requester, review }: RestoreOptions = {},
+): Promise<UndeleteReceipt> {
+  const { shards, path, where } = place
+  let version = wanted
+  let toExceed: string | undefined
+  for (let round = 0; round < roundsMax; round++) {
+    const look = await queryVersions(context, place)
+    const { present = '', versions } = look
+    const chosen = versions.find((each) =>
+      version === undefined ? each.version < present : each.version === version,
+    )
+    const hasIt = (node: ServerNode) => chosen?.nodes.includes(node)
+    const shard = shards.find(({ nodes }) => nodes.some(hasIt))
+    if (chosen === undefined || shard === undefined) throw nothingThere(place, look)
+    const holders = shard.nodes.filter(hasIt)
+    if (holders.length < shard.nodes.length) await requireQueue(context)
+    await prepare?.(chosen, look)
+    const newVersion = await context.versions.next(
+      toExceed !== undefined && toExceed > present ? toExceed : present,
+    )
+    // A store may have to search all its index logs first, so this gets as long as the largest upload.
+    const deadline = new WriteDeadline(context.limits, requester).start(context.limits.blobBytesMax)
+    await deadline.check()
+    const options = { version: chosen.version, newVersion, fence: deadline }
+    const undeleteAt = (node: ServerNode) =>
+      tryNode(context, node, () => context.nodes.undelete(node, path, options), 'a restore failed on a node')
+    const results = await Promise.all(holders.map(undeleteAt))
+    // The photo was written since. This undelete still came after that.
+    if (results.some((result) => result?.outcome === 'older')) continue
+    const nodes = holders.filter((_, at) => results[at]?.outcome === 'stored')
+    const stored = results.find((result) => result?.outcome === 'stored')
+    if (stored?.outcome !== 'stored') continue
+    const isOnAllNodes = nodes.length === shard.nodes.length
+    toExceed = await review?.versionToExceed({ shard, version: newVersion, isOnAllNodes, newer: undefined })
+    version = chosen.version
+    if (toExceed !== undefined) continue
+    await queueCopies(context, { shard, path, version: newVersion, nodes })
+    const { etag } = stored
+    return { shardId: shard.id, version: newVersion, etag, sizeBytes: chosen.sizeBytes, nodes }
+  }
+  throw new ClusterError('NODES_AWAY', `The nodes of ${where} could not restore the photo: try again`)
+}
+
+/** Lists what could be restored. Throws like handleUndelete(). */
+export async function handleDeletedVersions(
+  context: DeleteContext,
+  address: BlobAddress,
+): Promise<DeletedVersionsReport> {
+  return versionsAt(context, placeOf(context, address))
+}
+
+/** Like handleDeletedVersions(). */
+export async function versionsAt(context: DeleteContext, place: PhotoPlace): Promise<DeletedVersionsReport> {
+  const look = await queryVersions(context, place)
+  if (look.versions.length === 0 && look.away.length + look.earlier.length > 0)
+    throw nothingThere(place, look)
+  return look
+}
+
+function placeOf(context: DeleteContext, { shardId, name }: BlobAddress): PhotoPlace {
+  checkName(name)
+  const shard = shardToRead(context, shardId)
+  if (shard === undefined) throw gone(`There is no shard ${JSON.stringify(shardId)}`)
+  return { shards: [shard], path: pathOfName(name), where: `shard ${shardId}` }
+}
+
+/** Throws QUEUE_AWAY before anything is changed: a second undelete could restore something else. */
+async function requireQueue({ queue }: DeleteContext): Promise<void> {
+  const figures = await queue.figures()
+  if (figures !== undefined && (figures.serversTaking ?? figures.serversUp) > 0) return
+  throw new ClusterError('QUEUE_AWAY', 'No queue server accepts tasks, and some nodes need a copy')
+}
+
+async function queueCopies(
+  context: DeleteContext,
+  {
+    shard,
+    path,
+    version,
+    nodes,
+  }: Omit<UndeleteReceipt, 'shardId' | 'etag' | 'sizeBytes'> & { shard: Shard; path: string },
+): Promise<void> {
+  const from = nodes.map(({ id }) => id)
+  const tasks = shard.nodes
+    .filter((node) => !nodes.includes(node))
+    .map(({ id }): Task => ({ op: 'copy', shard: shard.id, path, version, from, to: id }))
+  if (tasks.length === 0 || (await context.queue.push(tasks))) return
+  const message = `The photo was restored on ${nodes.length} of ${shard.nodes.length} nodes. No queue server accepts tasks, so the next repair will copy it to the others`
+  throw new ClusterError('QUEUE_AWAY', message, { version, copies: nodes.length })
+}

@@ -1,0 +1,149 @@
+// Restores a deleted or overwritten photo of a bucket: first its parts, if it has some, then its name. Then other shards drop theirs.
+import type { Shard, TreeLock } from '@backpack/cluster-model'
+import { msOfVersion, pathOfName, versionBefore } from '@backpack/protocol'
+import { restoreVersion, type UndeleteReceipt, versionsAt } from './handle-undelete.js'
+import {
+  gone,
+  type PhotoPlace,
+  type DeletedVersionsReport,
+  type ShardVersion,
+} from '../versions/deleted-versions.js'
+import { folderOfUpload, type BucketWriteScope, storedNameOf } from '../../bucket/objects/bucket-scope.js'
+import { bucketOf } from '../../consistency/current-bucket.js'
+import { requireEveryNode, requireEveryShard } from '../../consistency/query-shards.js'
+import { findIn, findName, isLive } from '../../consistency/find-name.js'
+import { listPrefix, readPartList } from '../../bucket/objects/part-list.js'
+import {
+  listedPhotoOf,
+  type PartsPointer,
+  pointerIn,
+  withoutReserved,
+} from '../../bucket/objects/photo-of.js'
+import { lockParts } from '../../bucket/multipart/remove-parts.js'
+import { UnconditionalWrite } from '../../consistency/unconditional-write.js'
+import { removeOlderCopies } from '../../bucket/objects/remove-replaced.js'
+
+/** A store batches the searches for parts that are requested concurrently. */
+const partsAtOnce = 16
+
+/** See Bucket.undelete(). */
+export async function undeleteObject(
+  scope: BucketWriteScope,
+  photoName: string,
+  version: string | undefined,
+): Promise<UndeleteReceipt> {
+  const name = storedNameOf(scope, photoName)
+  const place = await placeInBucket(scope, name)
+  /** The chosen photo and the one that it replaces. Whatever happens, one of them needs its parts no longer. */
+  const touched: ShardVersion[] = []
+  /** Those that may be the photo now, under a new version. */
+  const restored = new Set<string>()
+  /** By the id of the upload. */
+  const listVersions = new Map<string, string>()
+  let headers: ShardVersion['headers']
+  let lock: TreeLock | undefined
+  const prepare = async (
+    chosen: ShardVersion,
+    { away: unreachable, versions, present }: DeletedVersionsReport,
+  ) => {
+    const silent = place.shards.filter(({ nodes }) => nodes.every((node) => unreachable.includes(node)))
+    requireEveryShard({ unreachable: silent, cause: undefined })
+    if (!isOwn(scope, chosen))
+      throw gone(`Bucket ${scope.bucketName} has had no such photo since it was created`)
+    touched.push(chosen, ...versions.filter((each) => each.version === present))
+    headers = chosen.headers
+    const pointer = pointerIn(chosen)
+    if (pointer === undefined) return
+    await lock?.release()
+    lock = await lockParts(scope, pointer.uploadId)
+    listVersions.set(pointer.uploadId, await undeleteList(scope, pointer))
+    await undeleteParts(scope, pointer)
+    await lock.requireHeld()
+    restored.add(chosen.version)
+  }
+  try {
+    const receipt = await restoreVersion(scope.context, place, {
+      version,
+      prepare,
+      requester: scope.requester,
+      review: new UnconditionalWrite(scope, name),
+    })
+    await removeOlderCopies(scope, name, receipt)
+    const { etag, sizeBytes } = listedPhotoOf(photoName, receipt.shardId, { ...receipt, headers })
+    return { ...receipt, etag, sizeBytes }
+  } finally {
+    for (const each of touched) {
+      const { uploadId } = pointerIn(each) ?? {}
+      if (uploadId === undefined) continue
+      const seen = restored.has(each.version)
+        ? {}
+        : { replaced: each.version, listVersion: listVersions.get(uploadId) }
+      scope.context.releaseParts({ bucket: scope.bucketName, name: photoName, uploadId, ...seen })
+    }
+    await lock?.release()
+  }
+}
+
+/** See Bucket.deletedVersions(). */
+export async function deletedVersionsOf(
+  scope: BucketWriteScope,
+  photoName: string,
+): Promise<DeletedVersionsReport> {
+  const look = await versionsAt(scope.context, await placeInBucket(scope, storedNameOf(scope, photoName)))
+  const own = look.versions.filter((each) => isOwn(scope, each))
+  const versions = own.map((each, at) => {
+    const { etag, sizeBytes } = listedPhotoOf(photoName, '', each)
+    const next = own[at - 1]
+    // An overwrite in another shard has left a tombstone, too.
+    const deleted = each.deleted && each.replacedAtMs !== (next && msOfVersion(versionBefore(next.version)))
+    return { ...each, etag, sizeBytes, deleted, headers: withoutReserved(each.headers) }
+  })
+  return { ...look, versions }
+}
+
+/** A bucket of the same name that was removed may have been somebody else's. */
+function isOwn(scope: BucketWriteScope, { modifiedAtMs }: ShardVersion): boolean {
+  const { name, namespace, createdAtMs } = bucketOf(scope)
+  return namespace !== name || modifiedAtMs >= createdAtMs
+}
+
+/**
+ * The list comes first, so after a kill it tells the sweep whose parts these are. It gets a new version even if it is still there: that
+ * voids the evidence that the photo is gone. Returns that version.
+ */
+async function undeleteList(scope: BucketWriteScope, { uploadId, listId }: PartsPointer): Promise<string> {
+  const { shards } = bucketOf(scope)
+  const name = folderOfUpload(scope, uploadId) + listPrefix + listId
+  const version = await liveVersionOf(scope, name, shards)
+  return (await restoreVersion(scope.context, placeOf(scope, name, shards), { version })).version
+}
+
+async function undeleteParts(scope: BucketWriteScope, pointer: PartsPointer): Promise<void> {
+  const { parts } = await readPartList(scope, pointer)
+  for (let at = 0; at < parts.length; at += partsAtOnce) {
+    const some = parts.slice(at, at + partsAtOnce).map(async ({ id, shardId }) => {
+      const name = folderOfUpload(scope, pointer.uploadId) + id
+      const shards = bucketOf(scope).shards.filter((shard) => shard.id === shardId)
+      if ((await liveVersionOf(scope, name, shards)) === undefined)
+        await restoreVersion(scope.context, placeOf(scope, name, shards))
+    })
+    await Promise.all(some)
+  }
+}
+
+async function liveVersionOf({ context }: BucketWriteScope, name: string, shards: readonly Shard[]) {
+  const lookup = await findIn(context, shards, name)
+  // An unreachable node may have a tombstone, which would delete the needle later.
+  requireEveryNode(lookup)
+  return isLive(lookup.newest) ? lookup.newest.version : undefined
+}
+
+/** The lookup makes a coordinator that has missed a new shard catch up. */
+async function placeInBucket(scope: BucketWriteScope, name: string): Promise<PhotoPlace> {
+  await findName(scope, name, 'write')
+  return placeOf(scope, name, bucketOf(scope).shards)
+}
+
+function placeOf({ bucketName }: BucketWriteScope, name: string, shards: readonly Shard[]): PhotoPlace {
+  return { shards, path: pathOfName(name), where: `bucket ${bucketName}` }
+}

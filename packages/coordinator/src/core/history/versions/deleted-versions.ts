@@ -1,0 +1,153 @@
+// Queries all nodes of some shards for the versions of a photo that they can restore.
+import type { ServerNode, Shard } from '@backpack/cluster-model'
+import { ClusterError, codeOf, namespaceInPath } from '@backpack/protocol'
+import { needsUpgrade, type NodeVersion, type NodeVersions } from '@backpack/store-client'
+import { queryNode, nodesToQuery } from '../../nodes/node-health.js'
+import type { DeleteContext } from '../../delete/handle-delete.js'
+
+export interface ShardVersion extends NodeVersion {
+  /** The nodes that have it. */
+  readonly nodes: readonly ServerNode[]
+}
+
+export interface ShardVersions {
+  /** The newest version on any node, also if that was deleted. Undefined: no node knows the name. */
+  readonly present: string | undefined
+  /** Photos that any node has, the newest first. */
+  readonly versions: readonly ShardVersion[]
+  /** How long each node keeps deleted photos. Undefined for those that do not. */
+  readonly keepDeletedMs: readonly (number | undefined)[]
+}
+
+interface NodeResponse {
+  readonly node: ServerNode
+  readonly result: NodeVersions
+}
+
+export interface DeletedVersionsReport extends ShardVersions {
+  /** The unreachable nodes. The library returns this field, so its name stays. */
+  readonly away: readonly ServerNode[]
+  /** Those that run 1.0.0, which cannot restore photos. */
+  readonly earlier: readonly ServerNode[]
+}
+
+export interface PhotoPlace {
+  /** Where the photo may have been. */
+  readonly shards: readonly Shard[]
+  /** Its target on their nodes. */
+  readonly path: string
+  /** For messages, such as `shard 1`. */
+  readonly where: string
+}
+
+/** Never throws because of a node. */
+export async function queryVersions(
+  context: DeleteContext,
+  { shards, path }: PhotoPlace,
+): Promise<DeletedVersionsReport> {
+  const responses: NodeResponse[] = []
+  const earlier: ServerNode[] = []
+  const request = async (node: ServerNode) => {
+    try {
+      const result = await queryNode(context.health, node, () => context.nodes.deletedVersions(node, path))
+      responses.push({ node, result })
+    } catch (error) {
+      if (codeOf(error) === undefined) throw error
+      if (needsUpgrade(error)) earlier.push(node)
+      context.log.warn({ err: error, node: node.id }, 'a node did not list its restorable versions')
+    }
+  }
+  await Promise.all(shards.flatMap(({ nodes }) => nodesToQuery(context, nodes)).map(request))
+  const responded = new Set([...responses.map(({ node }) => node), ...earlier])
+  const unreachable = shards.flatMap(({ nodes }) => nodes).filter((node) => !responded.has(node))
+  const merged = mergeVersions(responses)
+  const versions = namespaceInPath(path) === undefined ? merged.versions : withoutRetagged(merged.versions)
+  return { ...merged, versions, away: unreachable, earlier }
+}
+
+/** Tagging writes the same bytes again within the millisecond of their version. Only the newest of these needles is listed. */
+function withoutRetagged(versions: readonly ShardVersion[]): ShardVersion[] {
+  const uploadOf = ({ version, etag }: ShardVersion) => `${msOf(version)}${etag.slice(-10)}`
+  const newest = new Map(versions.toReversed().map((each) => [uploadOf(each), each.version]))
+  return versions.filter((each) => newest.get(uploadOf(each)) === each.version)
+}
+
+const hourMs = 3_600_000
+
+/** Why there is nothing to restore: the error for the client. */
+export function nothingThere(
+  { where }: PhotoPlace,
+  { away: unreachable, earlier, keepDeletedMs }: DeletedVersionsReport,
+): ClusterError {
+  const ids = (nodes: readonly ServerNode[]) => nodes.map(({ id }) => id).join(', ')
+  if (unreachable.length > 0) {
+    const message = `Nodes ${ids(unreachable)} of ${where} are unreachable, and the others have no such photo to restore`
+    return new ClusterError('NODES_AWAY', message)
+  }
+  if (earlier.length > 0) {
+    const message = `Nodes ${ids(earlier)} of ${where} are older than 1.1.0, and cannot restore photos: upgrade them`
+    return new ClusterError('NO_NODE_TOOK_IT', message)
+  }
+  const longestMs = Math.max(0, ...keepDeletedMs.map((ms) => ms ?? 0))
+  const retention =
+    longestMs === 0
+      ? 'Without --keep-deleted, stores keep deleted and overwritten photos only until their space is needed'
+      : `The stores keep deleted and overwritten photos for ${Number((longestMs / hourMs).toFixed(1))} h (--keep-deleted)`
+  return gone(`No node of ${where} has such a photo to restore. ${retention}`)
+}
+
+/** The stores reported this. Clients get their code and status. */
+export function gone(message: string): ClusterError {
+  return new ClusterError('NODE_REFUSED', message, { status: 404, code: 'VERSION_GONE' })
+}
+
+/**
+ * Merges the versions of a photo that the nodes of a shard report. They may differ: one was unreachable during an overwrite, another
+ * has reclaimed the space of what was deleted. Pure.
+ */
+function mergeVersions(responses: readonly NodeResponse[]): ShardVersions {
+  const present = responses
+    .flatMap(({ result }) => result.present ?? [])
+    .sort()
+    .at(-1)
+  const isDeleted = responses.every(({ result }) =>
+    result.versions.every(({ version }) => version !== present),
+  )
+  const merged = new Map<string, ShardVersion>()
+  for (const { node, result } of responses) {
+    for (const version of result.versions) {
+      const key = keyOf(version)
+      const known = merged.get(key)
+      const nodes = [...(known?.nodes ?? []), node]
+      merged.set(key, { ...(known === undefined ? version : firstReplaced(known, version)), nodes })
+    }
+  }
+  const versions = [...merged.values()].map((version) =>
+    version.replacedAtMs !== undefined || version.version === present || present === undefined
+      ? version
+      : { ...version, replacedAtMs: msOf(present), deleted: isDeleted },
+  )
+  return {
+    present,
+    versions: versions.sort((one, other) => (keyOf(one) < keyOf(other) ? 1 : -1)),
+    keepDeletedMs: responses.map(({ result }) => result.keepDeletedMs),
+  }
+}
+
+/**
+ * Equal versions may differ: a 1.0.0 store has lost the headers. What has more of them sorts later, so that it is
+ * preferred.
+ */
+function keyOf({ etag, headers, expiresAtMs }: NodeVersion): string {
+  return `${etag}${headers === undefined ? '' : JSON.stringify(headers)}${expiresAtMs ?? ''}`
+}
+
+/** A node that missed an overwrite knows only of a later one. */
+function firstReplaced(one: NodeVersion, other: NodeVersion): NodeVersion {
+  const { replacedAtMs = Number.POSITIVE_INFINITY } = one
+  return (other.replacedAtMs ?? Number.POSITIVE_INFINITY) < replacedAtMs ? other : one
+}
+
+function msOf(version: string): number {
+  return Number(BigInt(`0x${version}`) >> 16n)
+}

@@ -1,0 +1,117 @@
+// Scans the index logs and finds the needles that the key map points to, or the others. It takes a few hundred records at a time, so
+// that other requests wait for only a few milliseconds.
+import { IndexCursor } from '../volume/index-format.js'
+import type { KeyMap } from '../key-map/key-map.js'
+import type { DamagedNeedles } from '../volume/damaged-needles.js'
+import type { NeedleLocation } from '../volume/needle-location.js'
+import type { Volume } from '../volume/volume.js'
+
+const recordsAtOnce = 256
+/** After this long the event loop handles other work. */
+const sliceMsMax = 4
+
+export interface CurrentNeedlesContext {
+  readonly keyMap: KeyMap
+  readonly damaged: DamagedNeedles
+  /** Throws if the rest is not needed any more. */
+  readonly throwIfStopped: () => void
+}
+
+/**
+ * Records in one block of an index log. To read a record, set `cursor.at` to one of `places`. They are valid until the next ones
+ * are requested.
+ */
+export interface CurrentNeedles {
+  readonly cursor: IndexCursor
+  readonly places: readonly number[]
+}
+
+/** Records, and the key map entries for their names. */
+export interface IndexedNeedles extends CurrentNeedles {
+  /** For each place, where the needle of its name is. Undefined if the name is unknown. */
+  readonly present: readonly (NeedleLocation | undefined)[]
+}
+
+/** Calls `wanted` for every record that is not damage. Yields the wanted records that are current. */
+export async function* currentNeedles(
+  context: CurrentNeedlesContext,
+  volume: Volume,
+  wanted: (cursor: IndexCursor) => boolean,
+): AsyncGenerator<CurrentNeedles, void, undefined> {
+  for await (const { cursor, places, present } of indexedNeedles(context, volume, wanted)) {
+    const current = places.filter((place, at) => {
+      const entry = present[at]
+      cursor.at = place
+      return entry !== undefined && standsAt(cursor, entry) && !context.damaged.has(entry)
+    })
+    if (current.length > 0) yield { cursor, places: current }
+  }
+}
+
+/** The opposite: yields the wanted records whose names have a newer needle, or the same one in another location. */
+export async function* replacedNeedles(
+  context: CurrentNeedlesContext,
+  volume: Volume,
+  wanted: (cursor: IndexCursor) => boolean = () => true,
+): AsyncGenerator<IndexedNeedles, void, undefined> {
+  for await (const { cursor, places, present } of indexedNeedles(context, volume, wanted)) {
+    const isReplaced = (place: number, at: number) => {
+      const entry = present[at]
+      cursor.at = place
+      return entry === undefined || !standsAt(cursor, entry)
+    }
+    const replaced = places.map(isReplaced)
+    if (!replaced.includes(true)) continue
+    yield {
+      cursor,
+      places: places.filter((_, at) => replaced[at]),
+      present: present.filter((_, at) => replaced[at]),
+    }
+  }
+}
+
+/** The wanted records, each with the key map entry for its name. */
+export async function* indexedNeedles(
+  { keyMap, throwIfStopped }: CurrentNeedlesContext,
+  volume: Volume,
+  wanted: (cursor: IndexCursor) => boolean,
+): AsyncGenerator<IndexedNeedles, void, undefined> {
+  const cursor = new IndexCursor()
+  cursor.volumeId = volume.id
+  let sliceStartMs = performance.now()
+  for await (const { format, bytes, start, count } of volume.index.pieces()) {
+    let next = start
+    for (let done = 0; done < count; done += recordsAtOnce) {
+      throwIfStopped()
+      const places: number[] = []
+      const slice = { format, bytes, start: next, count: Math.min(recordsAtOnce, count - done) }
+      next = cursor.visitAll(slice, () => {
+        if (!cursor.damage && wanted(cursor)) places.push(cursor.at)
+      })
+      if (places.length > 0) yield { cursor, places, present: await lookUp(places, { cursor, keyMap }) }
+      if (performance.now() - sliceStartMs < sliceMsMax) continue
+      await new Promise(setImmediate)
+      sliceStartMs = performance.now()
+    }
+  }
+}
+
+async function lookUp(
+  places: readonly number[],
+  { cursor, keyMap }: { cursor: IndexCursor; keyMap: KeyMap },
+): Promise<(NeedleLocation | undefined)[]> {
+  const looked = places.map((place) => {
+    cursor.at = place
+    return keyMap.find(cursor.bytes.subarray(cursor.nameStart, cursor.nameEnd))
+  })
+  // Redis handles all lookups together. The table has already returned its results.
+  const isAsync = looked.some((entry) => entry instanceof Promise)
+  return isAsync
+    ? Promise.all(looked.map(async (entry) => entry))
+    : (looked as (NeedleLocation | undefined)[])
+}
+
+/** Whether the record under the cursor is the one that the key map points to. */
+export function standsAt(cursor: IndexCursor, { volumeId, offsetBytes }: NeedleLocation): boolean {
+  return volumeId === cursor.volumeId && offsetBytes === cursor.offsetBytes
+}
