@@ -58,11 +58,7 @@ import type { ServedCounts } from './served-counts.js'
 import { deliverRetention, type UndeliveredStore } from './history/trash/deliver-retention.js'
 import { queryNode } from './nodes/node-health.js'
 import { ClusterStatus } from './status/cluster-status.js'
-import {
-  handleDeletedVersions,
-  handleUndelete,
-  type UndeleteReceipt,
-} from './history/undelete/handle-undelete.js'
+import { handleDeletedVersions, handleUndelete } from './history/undelete/handle-undelete.js'
 import type { DeletedVersionsReport } from './history/versions/deleted-versions.js'
 import { type EmptiedTrash, emptyTrash, type EmptyTrashOptions } from './history/trash/empty-trash.js'
 import { type SignedTasks, verifyTasks } from './queue/signed-tasks.js'
@@ -76,6 +72,7 @@ import { findOrphans, type OrphanedUpload, removeOrphan } from './bucket/multipa
 import { putInParts } from './bucket/multipart/put-in-parts.js'
 import { getPhoto, headPhoto, layoutOfPhoto, type PhotoLayout } from './bucket/objects/read-photo.js'
 import { allowTags, retagObject } from './bucket/objects/retag-object.js'
+import type { UndeleteReceipt } from './bucket/objects/undelete-types.js'
 import type { RewindCallbacks, RewindOptions, RewindReport } from './bucket/objects/rewind-types.js'
 import type { History, HistoryOptions, ObjectVersion } from './history/versions/history.js'
 import { readHistory } from './history/versions/read-history.js'

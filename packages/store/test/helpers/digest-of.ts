@@ -1,5 +1,6 @@
 // The digest of index records, as a store makes it from its logs.
-import { hashOfName, hourOf, slotOf } from '../../src/replication/digest/bucket.js'
+import { hourOf } from '../../src/engine/index-scan/volume-hours.js'
+import { hashOfName, slotOf } from '../../src/replication/digest/bucket.js'
 import { type DigestBucket, DigestSums } from '../../src/replication/digest/digest-sums.js'
 import { encodeRecord, IndexCursor, type IndexRecord } from '../../src/engine/volume/index-format.js'
 import type { VolumeFormat } from '../../src/engine/volume/superblock.js'

@@ -1,12 +1,12 @@
 // Finds all needles of a name, not only the newest, which is all that the key map knows. For that it reads the index logs. Searches
 // that wait for another one are batched, so that restoring many blobs does not read the logs once for each.
 import { randomBytes } from 'node:crypto'
-import { hourOf, slotsPerHour, toBucket } from '../../replication/digest/bucket.js'
 import { StoreError } from '../../errors.js'
 import { hashKeyBytes, NameHash } from '../key-map/name-hash.js'
 import type { IndexCursor, IndexRecord } from '../volume/index-format.js'
 import type { Volume } from '../volume/volume.js'
 import { type LogScanContext, scanIndexLogs } from './scan-index-logs.js'
+import { hourOf } from './volume-hours.js'
 
 /** The oldest needles of a name that was written more often are not found. */
 export const needlesPerNameMax = 1_000
@@ -93,10 +93,7 @@ export class VersionSearch {
     }
     const isWanted = (volume: Volume) =>
       searches.some(({ fromMs, toMs }) =>
-        this.#context.hours.mayHold(volume, {
-          from: toBucket(hourOf(fromMs), 0),
-          to: toBucket(hourOf(toMs), slotsPerHour - 1),
-        }),
+        this.#context.hours.mayHold(volume, { fromHour: hourOf(fromMs), toHour: hourOf(toMs) }),
       )
     return scanIndexLogs(this.#context, { visit, isWanted, throwIfStopped: () => this.#throwIfClosed() })
   }

@@ -1,7 +1,8 @@
 // Remembers the first and the last hour of the versions in each volume, as a scan has found them. Most volumes were filled within
-// hours. So a listing of one bucket reads only one or two index logs.
+// hours. So a search within one hour reads only one or two index logs.
 import type { Volume } from '../volume/volume.js'
-import { type BucketNumber, hourOf, toBucket } from '../../replication/digest/bucket.js'
+
+const hourMs = 3_600_000
 
 interface Hours {
   /** The size of the volume when it was scanned. Needles that were appended later are not known. */
@@ -19,11 +20,11 @@ export interface HoursWatch {
 export class VolumeHours {
   readonly #byVolume = new Map<number, Hours>()
 
-  /** Whether the volume may have versions in these buckets. `from` and `to` are included. */
-  mayHold({ id, file }: Volume, { from, to }: { from: BucketNumber; to: BucketNumber }): boolean {
+  /** Whether the volume may have versions in these hours. Both are included. */
+  mayHold({ id, file }: Volume, { fromHour, toHour }: { fromHour: number; toHour: number }): boolean {
     const hours = this.#byVolume.get(id)
     if (hours === undefined || hours.committedBytes !== file.committedBytes) return true
-    return toBucket(hours.first, 0) <= to && toBucket(hours.last + 1, 0) > from
+    return hours.first <= toHour && hours.last >= fromHour
   }
 
   watch({ id, file }: Volume): HoursWatch {
@@ -41,4 +42,9 @@ export class VolumeHours {
       },
     }
   }
+}
+
+/** Returns the hours since 1970 for a time in milliseconds. */
+export function hourOf(timeMs: number): number {
+  return Math.floor(timeMs / hourMs)
 }

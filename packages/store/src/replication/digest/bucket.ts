@@ -3,7 +3,6 @@
 import { crc32 } from 'node:zlib'
 
 export const slotsPerHour = 16
-const hourMs = 3_600_000
 const bucketPattern = /^(\d{1,8})-(\d{1,2})$/
 
 /** A bucket as one number that sorts by hour, then slot. */
@@ -21,11 +20,6 @@ export function slotOf(nameHash: number): number {
 /** A bucket with many names is listed in `parts` parts. Returns the part for a name. */
 export function partOf(nameHash: number, parts: number): number {
   return (nameHash >>> 4) % parts
-}
-
-/** Returns the hours since 1970 for a time in milliseconds. */
-export function hourOf(timeMs: number): number {
-  return Math.floor(timeMs / hourMs)
 }
 
 export function toBucket(hour: number, slot: number): BucketNumber {

@@ -6,10 +6,18 @@ import type { KeyMap } from '../../engine/key-map/key-map.js'
 import type { DamagedNeedles } from '../../engine/volume/damaged-needles.js'
 import type { Volume } from '../../engine/volume/volume.js'
 import type { VolumeSet } from '../../engine/volume/volume-set.js'
-import { type BucketNumber, hashOfName, hourOf, parseBucket, partOf, slotOf, toBucket } from './bucket.js'
+import {
+  type BucketNumber,
+  hashOfName,
+  parseBucket,
+  partOf,
+  slotOf,
+  slotsPerHour,
+  toBucket,
+} from './bucket.js'
 import { type CurrentNeedles, currentNeedles } from '../../engine/index-scan/current-needles.js'
 import { type DigestBucket, DigestSums, type DigestTotal } from './digest-sums.js'
-import { VolumeHours } from '../../engine/index-scan/volume-hours.js'
+import { hourOf, VolumeHours } from '../../engine/index-scan/volume-hours.js'
 
 const waitingMax = 16
 
@@ -116,10 +124,12 @@ export class StoreDigests {
     const { beforeMs, signal, part = 0, parts = 1 } = options
     const from = bucketOf(options.bucket)
     const to = bucketOf(options.to ?? options.bucket)
+    const fromHour = Math.floor(from / slotsPerHour)
+    const toHour = Math.floor(to / slotsPerHour)
     const wanted = (cursor: IndexCursor) => {
       if (cursor.versionMs >= beforeMs) return false
       const hour = hourOf(cursor.versionMs)
-      if (toBucket(hour + 1, 0) <= from || toBucket(hour, 0) > to) return false
+      if (hour < fromHour || hour > toHour) return false
       const hash = hashUnder(cursor)
       const bucket = toBucket(hour, slotOf(hash))
       if (bucket < from || bucket > to) return false
@@ -129,7 +139,7 @@ export class StoreDigests {
     let scanning = true
     try {
       for (const volume of this.#context.volumes.living()) {
-        if (!this.hours.mayHold(volume, { from, to })) continue
+        if (!this.hours.mayHold(volume, { fromHour, toHour })) continue
         for await (const needles of this.#scan(volume, wanted, signal)) {
           const entries = entriesOf(needles, deletedBefore(beforeMs, this.#context))
           // The caller may be slow, so other scans run meanwhile.

@@ -2,10 +2,9 @@
 import type { BlobHeaders } from '@backpack/protocol'
 import type { Readable } from 'node:stream'
 import type { ImageFacts } from '../../image-options.js'
-import type { UndeleteReceipt } from '../../history/undelete/handle-undelete.js'
-import type { ShardVersions } from '../../history/versions/deleted-versions.js'
 import type { ObjectAttributes, ObjectChecksum } from '../../object-attributes.js'
 import type { RewindCallbacks, RewindOptions, RewindReport } from './rewind-types.js'
+import type { ShardVersions, UndeleteReceipt } from './undelete-types.js'
 
 /** If an iterable throws, even after its last bytes, nothing is stored, and the call throws the same. */
 export type PhotoBody = Uint8Array | AsyncIterable<Uint8Array>

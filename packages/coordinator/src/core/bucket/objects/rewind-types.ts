@@ -1,4 +1,4 @@
-// The arguments and results of Bucket.planRewind() and Bucket.rewind(). The code is in ../rewind.
+// The arguments and results of Bucket.planRewind() and Bucket.rewind(). The code is in core/history.
 
 export interface RewindOptions {
   /** Only objects whose names begin with this. Default: all. */

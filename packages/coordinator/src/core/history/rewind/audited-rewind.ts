@@ -1,10 +1,16 @@
 // A rewind with its record in the audit log, for the command and the console.
 import { type Actor, type ClusterTree, withAudit } from '@backpack/cluster-model'
-import type { CoreBucket, RewindCallbacks, RewindOptions, RewindReport, SavedBucket } from '../../index.js'
+import type { RewindCallbacks, RewindOptions, RewindReport } from '../../bucket/objects/rewind-types.js'
+import type { SavedBucket } from './saved-source.js'
+
+interface RewindableBucket {
+  readonly name: string
+  rewind(options: RewindOptions & RewindCallbacks, from?: SavedBucket): Promise<RewindReport>
+}
 
 export function auditedRewind(
   tree: ClusterTree,
-  bucket: CoreBucket,
+  bucket: RewindableBucket,
   author: { readonly actor: Actor; readonly onWarning: (warning: string) => void },
   options: RewindOptions & RewindCallbacks,
   from?: SavedBucket,

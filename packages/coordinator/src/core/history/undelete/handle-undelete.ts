@@ -3,6 +3,7 @@
 import type { ServerNode, Shard, Task } from '@backpack/cluster-model'
 import type { Requester } from '@backpack/http-server'
 import { type BlobAddress, checkName, ClusterError, pathOfName } from '@backpack/protocol'
+import type { ShardVersion, UndeleteReceipt } from '../../bucket/objects/undelete-types.js'
 import type { UnconditionalWrite } from '../../consistency/unconditional-write.js'
 import { WriteDeadline } from '../../consistency/write-deadline.js'
 import { tryNode } from '../../nodes/node-health.js'
@@ -13,7 +14,6 @@ import {
   nothingThere,
   type PhotoPlace,
   queryVersions,
-  type ShardVersion,
 } from '../versions/deleted-versions.js'
 import type { DeleteContext } from '../../delete/handle-delete.js'
 
@@ -21,16 +21,6 @@ export interface UndeleteRequest extends BlobAddress {
   /** The photo to restore, as handleDeletedVersions() lists them. Default: the newest that is older than the current one. */
   readonly version?: string | undefined
   readonly requester?: Requester | undefined
-}
-
-export interface UndeleteReceipt {
-  readonly shardId: string
-  /** Sixteen hex digits: what the photo has now. */
-  readonly version: string
-  readonly etag: string
-  readonly sizeBytes: number
-  /** The nodes that have it now. The others are queued. */
-  readonly nodes: readonly ServerNode[]
 }
 
 /** The photo may be written concurrently. Then everything is repeated, in at most this many rounds. */

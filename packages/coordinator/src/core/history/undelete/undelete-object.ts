@@ -1,14 +1,10 @@
 // Restores a deleted or overwritten photo of a bucket: first its parts, if it has some, then its name. Then other shards drop theirs.
 import type { Shard, TreeLock } from '@backpack/cluster-model'
 import { msOfVersion, pathOfName, versionBefore } from '@backpack/protocol'
-import { restoreVersion, type UndeleteReceipt, versionsAt } from './handle-undelete.js'
-import {
-  gone,
-  type PhotoPlace,
-  type DeletedVersionsReport,
-  type ShardVersion,
-} from '../versions/deleted-versions.js'
+import { restoreVersion, versionsAt } from './handle-undelete.js'
+import { gone, type PhotoPlace, type DeletedVersionsReport } from '../versions/deleted-versions.js'
 import { folderOfUpload, type BucketWriteScope, storedNameOf } from '../../bucket/objects/bucket-scope.js'
+import type { ShardVersion, UndeleteReceipt } from '../../bucket/objects/undelete-types.js'
 import { bucketOf } from '../../consistency/current-bucket.js'
 import { requireEveryNode, requireEveryShard } from '../../consistency/query-shards.js'
 import { findIn, findName, isLive } from '../../consistency/find-name.js'

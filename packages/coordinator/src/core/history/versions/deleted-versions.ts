@@ -2,22 +2,9 @@
 import type { ServerNode, Shard } from '@backpack/cluster-model'
 import { ClusterError, codeOf, namespaceInPath } from '@backpack/protocol'
 import { needsUpgrade, type NodeVersion, type NodeVersions } from '@backpack/store-client'
+import type { ShardVersion, ShardVersions } from '../../bucket/objects/undelete-types.js'
 import { queryNode, nodesToQuery } from '../../nodes/node-health.js'
 import type { DeleteContext } from '../../delete/handle-delete.js'
-
-export interface ShardVersion extends NodeVersion {
-  /** The nodes that have it. */
-  readonly nodes: readonly ServerNode[]
-}
-
-export interface ShardVersions {
-  /** The newest version on any node, also if that was deleted. Undefined: no node knows the name. */
-  readonly present: string | undefined
-  /** Photos that any node has, the newest first. */
-  readonly versions: readonly ShardVersion[]
-  /** How long each node keeps deleted photos. Undefined for those that do not. */
-  readonly keepDeletedMs: readonly (number | undefined)[]
-}
 
 interface NodeResponse {
   readonly node: ServerNode
