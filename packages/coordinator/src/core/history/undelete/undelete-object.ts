@@ -1,4 +1,7 @@
 // Restores a deleted or overwritten photo of a bucket: first its parts, if it has some, then its name. Then other shards drop theirs.
+//
+// The stores copy the needles themselves, because those before 1.3.0 cannot send a deleted one. So the part list is restored before it
+// can be read, whereas a rewind (restore-parts.ts) writes it last.
 import type { Shard, TreeLock } from '@backpack/cluster-model'
 import { msOfVersion, pathOfName, versionBefore } from '@backpack/protocol'
 import { restoreVersion, versionsAt } from './handle-undelete.js'
@@ -8,6 +11,7 @@ import type { ShardVersion, UndeleteReceipt } from '../../bucket/objects/undelet
 import { bucketOf } from '../../consistency/current-bucket.js'
 import { requireEveryNode, requireEveryShard } from '../../consistency/query-shards.js'
 import { findIn, findName, isLive } from '../../consistency/find-name.js'
+import { ownSinceMs } from '../versions/read-history.js'
 import { listPrefix, readPartList } from '../../bucket/objects/part-list.js'
 import {
   listedPhotoOf,
@@ -44,7 +48,7 @@ export async function undeleteObject(
   ) => {
     const silent = place.shards.filter(({ nodes }) => nodes.every((node) => unreachable.includes(node)))
     requireEveryShard({ unreachable: silent, cause: undefined })
-    if (!isOwn(scope, chosen))
+    if (chosen.modifiedAtMs < ownSinceMs(scope))
       throw gone(`Bucket ${scope.bucketName} has had no such photo since it was created`)
     touched.push(chosen, ...versions.filter((each) => each.version === present))
     headers = chosen.headers
@@ -86,7 +90,7 @@ export async function deletedVersionsOf(
   photoName: string,
 ): Promise<DeletedVersionsReport> {
   const look = await versionsAt(scope.context, await placeInBucket(scope, storedNameOf(scope, photoName)))
-  const own = look.versions.filter((each) => isOwn(scope, each))
+  const own = look.versions.filter(({ modifiedAtMs }) => modifiedAtMs >= ownSinceMs(scope))
   const versions = own.map((each, at) => {
     const { etag, sizeBytes } = listedPhotoOf(photoName, '', each)
     const next = own[at - 1]
@@ -95,12 +99,6 @@ export async function deletedVersionsOf(
     return { ...each, etag, sizeBytes, deleted, headers: withoutReserved(each.headers) }
   })
   return { ...look, versions }
-}
-
-/** A bucket of the same name that was removed may have been somebody else's. */
-function isOwn(scope: BucketWriteScope, { modifiedAtMs }: ShardVersion): boolean {
-  const { name, namespace, createdAtMs } = bucketOf(scope)
-  return namespace !== name || modifiedAtMs >= createdAtMs
 }
 
 /**

@@ -1,10 +1,12 @@
-// Queries all nodes of some shards for the versions of a photo that they can restore.
+// Queries all nodes of some shards for the versions of a photo that they can restore. Unlike read-history.ts, which needs stores of
+// 1.3.0 and a bucket, it works with stores of 1.1.0 and for any photo.
 import type { ServerNode, Shard } from '@backpack/cluster-model'
-import { ClusterError, codeOf, namespaceInPath } from '@backpack/protocol'
+import { ClusterError, codeOf, msOfVersion, namespaceInPath } from '@backpack/protocol'
 import { needsUpgrade, type NodeVersion, type NodeVersions } from '@backpack/store-client'
 import type { ShardVersion, ShardVersions } from '../../bucket/objects/undelete-types.js'
 import { queryNode, nodesToQuery } from '../../nodes/node-health.js'
 import type { DeleteContext } from '../../delete/handle-delete.js'
+import { groupCopies } from './merge-versions.js'
 
 interface NodeResponse {
   readonly node: ServerNode
@@ -54,7 +56,7 @@ export async function queryVersions(
 
 /** Tagging writes the same bytes again within the millisecond of their version. Only the newest of these needles is listed. */
 function withoutRetagged(versions: readonly ShardVersion[]): ShardVersion[] {
-  const uploadOf = ({ version, etag }: ShardVersion) => `${msOf(version)}${etag.slice(-10)}`
+  const uploadOf = ({ version, etag }: ShardVersion) => `${msOfVersion(version)}${etag.slice(-10)}`
   const newest = new Map(versions.toReversed().map((each) => [uploadOf(each), each.version]))
   return versions.filter((each) => newest.get(uploadOf(each)) === each.version)
 }
@@ -100,25 +102,17 @@ function mergeVersions(responses: readonly NodeResponse[]): ShardVersions {
   const isDeleted = responses.every(({ result }) =>
     result.versions.every(({ version }) => version !== present),
   )
-  const merged = new Map<string, ShardVersion>()
-  for (const { node, result } of responses) {
-    for (const version of result.versions) {
-      const key = keyOf(version)
-      const known = merged.get(key)
-      const nodes = [...(known?.nodes ?? []), node]
-      merged.set(key, { ...(known === undefined ? version : firstReplaced(known, version)), nodes })
-    }
-  }
-  const versions = [...merged.values()].map((version) =>
-    version.replacedAtMs !== undefined || version.version === present || present === undefined
-      ? version
-      : { ...version, replacedAtMs: msOf(present), deleted: isDeleted },
+  const copies = responses.flatMap(({ node, result }) =>
+    result.versions.map((version) => ({ node, version })),
   )
-  return {
-    present,
-    versions: versions.sort((one, other) => (keyOf(one) < keyOf(other) ? 1 : -1)),
-    keepDeletedMs: responses.map(({ result }) => result.keepDeletedMs),
-  }
+  const versions = groupCopies(copies, ({ version }) => keyOf(version)).map((group): ShardVersion => {
+    const version = group.map((copy) => copy.version).reduce(firstReplaced)
+    const merged = { ...version, nodes: group.map(({ node }) => node) }
+    if (version.replacedAtMs !== undefined || version.version === present || present === undefined)
+      return merged
+    return { ...merged, replacedAtMs: msOfVersion(present), deleted: isDeleted }
+  })
+  return { present, versions, keepDeletedMs: responses.map(({ result }) => result.keepDeletedMs) }
 }
 
 /**
@@ -133,8 +127,4 @@ function keyOf({ etag, headers, expiresAtMs }: NodeVersion): string {
 function firstReplaced(one: NodeVersion, other: NodeVersion): NodeVersion {
   const { replacedAtMs = Number.POSITIVE_INFINITY } = one
   return (other.replacedAtMs ?? Number.POSITIVE_INFINITY) < replacedAtMs ? other : one
-}
-
-function msOf(version: string): number {
-  return Number(BigInt(`0x${version}`) >> 16n)
 }

@@ -41,7 +41,8 @@ export function mergeVersions(
     (newest, { gapBefore = '' }) => (gapBefore > newest ? gapBefore : newest),
     '',
   )
-  const all = withoutMoves(copiesByVersion(sources)).map((copies, at) => versionOf(name, copies, at === 0))
+  const byVersion = groupCopies(sources.flatMap(copiesOf), ({ version }) => version)
+  const all = withoutMoves(byVersion).map((copies, at) => versionOf(name, copies, at === 0))
   const { at, isCertain } = findEarlier(all, sinceMs)
   const known = all.slice(0, at + 1)
   const firstLater = all.findLast(({ version }) => msOfVersion(version) > sinceMs)?.version ?? ''
@@ -59,16 +60,27 @@ export function mergeVersions(
   return { name, versions: [current, ...others], earlier, isComplete: isComplete && isCertain }
 }
 
-/** The newest first. */
-function copiesByVersion(sources: readonly NodeVersions[]): [Copy, ...Copy[]][] {
-  const byVersion = new Map<string, [Copy, ...Copy[]]>()
-  for (const source of sources) {
-    for (const { version, writtenAtMs, deleted, blob } of source.versions) {
-      const copy = { version, writtenAtMs, deleted, blob, source }
-      if (byVersion.get(version)?.push(copy) === undefined) byVersion.set(version, [copy])
-    }
+/** Groups the copies that the nodes report, the newest first. A key must begin with the version. */
+export function groupCopies<Reported>(
+  copies: readonly Reported[],
+  keyOf: (copy: Reported) => string,
+): [Reported, ...Reported[]][] {
+  const groups = new Map<string, [Reported, ...Reported[]]>()
+  for (const copy of copies) {
+    const key = keyOf(copy)
+    if (groups.get(key)?.push(copy) === undefined) groups.set(key, [copy])
   }
-  return [...byVersion.values()].sort(([one], [other]) => (one.version < other.version ? 1 : -1))
+  return [...groups].sort(([one], [other]) => (one < other ? 1 : -1)).map(([, group]) => group)
+}
+
+function copiesOf(source: NodeVersions): Copy[] {
+  return source.versions.map(({ version, writtenAtMs, deleted, blob }) => ({
+    version,
+    writtenAtMs,
+    deleted,
+    blob,
+    source,
+  }))
 }
 
 function withoutMoves(versions: readonly [Copy, ...Copy[]][]): [Copy, ...Copy[]][] {

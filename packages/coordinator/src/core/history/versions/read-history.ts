@@ -259,12 +259,16 @@ class MergedHistory implements History {
     return object
   }
 
-  /** A bucket of 1.1.0 shares its namespace with earlier buckets of that name, which may have been somebody else's. */
   #emptiedAtMs(): number {
-    const { name, namespace, createdAtMs } = bucketOf(this.#scope)
     const { retention } = this.#scope.context.watch.snapshot
-    return Math.max(emptiedAtMs(retention, namespace), namespace === name ? createdAtMs : 0)
+    return Math.max(emptiedAtMs(retention, bucketOf(this.#scope).namespace), ownSinceMs(this.#scope))
   }
+}
+
+/** A bucket of 1.1.0 shares its namespace with earlier buckets of that name, which may have been somebody else's. */
+export function ownSinceMs(scope: BucketWriteScope): number {
+  const { name, namespace, createdAtMs } = bucketOf(scope)
+  return namespace === name ? createdAtMs : 0
 }
 
 /** What all nodes know about a name. */
