@@ -7,7 +7,7 @@ import { logFailure } from '@backpack/system'
 import pMap from 'p-map'
 import * as z from 'zod'
 import { ApiError, apiStatuses, asApiError } from '../api/common/api-error.js'
-import { type CoreBucket, s3EtagOf, s3ModifiedAtMs } from '../core/index.js'
+import { attributesOfCopy, type CoreBucket } from '../core/index.js'
 import { allowedBucket, type ConsoleCall, logObject } from './call.js'
 import { nameSchema } from './selection.js'
 
@@ -60,13 +60,9 @@ async function moveObject(call: ConsoleCall, bucket: CoreBucket, { key, to, etag
   try {
     // Unlike the ETag of S3, this one contains the version, so it also changes with the metadata and the tags.
     if (etag !== undefined && etag !== photo.etag) throw conflict('It was changed after the move')
-    const kept = {
-      etag: s3EtagOf(photo).slice(1, -1),
-      modifiedAtMs: s3ModifiedAtMs(photo),
-      tags: attributes?.tags,
-      // The copy has other parts, or none.
-      checksum: attributes?.checksum?.type === 'FULL_OBJECT' ? attributes.checksum : undefined,
-    }
+    // The copy has other parts, or none.
+    const checksum = attributes?.checksum?.type === 'FULL_OBJECT' ? attributes.checksum : undefined
+    const kept = attributesOfCopy(photo, { checksum })
     const metadata = { sizeBytes, contentType, headers, expiresAtMs, attributes: kept }
     const copy = await bucket
       .put(to, body, { ...metadata, client: call.request.client, ifNoneMatch: '*' })

@@ -39,6 +39,7 @@ export {
   type WriteConditions,
 } from './bucket/objects/bucket.js'
 export {
+  attributesOfCopy,
   type BodyAttributes,
   isStorableEtag,
   type ObjectAttributes,

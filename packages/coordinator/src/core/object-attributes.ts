@@ -49,6 +49,15 @@ export function s3ListedAtMs(photo: WithAttributes & { readonly modifiedAtMs: nu
   return photo.attributes?.modifiedAtMs ?? Math.floor(photo.modifiedAtMs / 1_000) * 1_000
 }
 
+/** The attributes for a copy of an object, with `changes`. The ETag and the date are pinned, because they would follow the new version. */
+export function attributesOfCopy(
+  photo: WithAttributes & { readonly etag: string; readonly modifiedAtMs: number },
+  changes: ObjectAttributes,
+): ObjectAttributes {
+  const etag = s3EtagOf(photo).slice(1, -1)
+  return { ...photo.attributes, etag, modifiedAtMs: s3ModifiedAtMs(photo), ...changes }
+}
+
 /** The MD5 of the parts' MD5s, and their number. Undefined if a part was stored before its bucket had MD5 ETags. */
 export function multipartEtagOf(parts: readonly WithAttributes[]): string | undefined {
   const md5s = parts.map(({ attributes }) => attributes?.etag ?? '')

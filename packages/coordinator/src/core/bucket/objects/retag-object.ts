@@ -18,7 +18,7 @@ import { ConditionalWrite } from '../../consistency/conditional-write.js'
 import { bucketOf } from '../../consistency/current-bucket.js'
 import { findName, liveIn, type LiveNeedle, type NameLookup, versionIn } from '../../consistency/find-name.js'
 import { writeConflict } from '../../consistency/write-conflict.js'
-import { s3EtagOf } from '../../object-attributes.js'
+import { attributesOfCopy } from '../../object-attributes.js'
 import { readNeedle } from '../../read/read-replicas.js'
 import { type BucketWriteScope, storedNameOf } from './bucket-scope.js'
 import { photoOf, pointerIn } from './photo-of.js'
@@ -102,8 +102,8 @@ async function rewrite(
       body: receive,
       contentType: blob.contentType,
       metadata: { headers, expiresAtMs: blob.expiresAtMs },
-      // An ETag that was derived from the version is pinned.
-      attributes: { etag: s3EtagOf(photoOf(objectName, shard.id, blob)).slice(1, -1), tags },
+      // The new version has the same date, so that is not pinned.
+      attributes: attributesOfCopy(photoOf(objectName, shard.id, blob), { modifiedAtMs: undefined, tags }),
       sizeBytes: blob.sizeBytes,
       client,
     },

@@ -2,7 +2,7 @@
 import { ClusterError } from '@backpack/protocol'
 import { findName, isLive, liveIn, type NameLookup } from '../../consistency/find-name.js'
 import { requireEveryShard } from '../../consistency/query-shards.js'
-import { s3EtagOf, s3ListedAtMs } from '../../object-attributes.js'
+import { attributesOfCopy, s3ListedAtMs } from '../../object-attributes.js'
 import { markCompleted } from '../../bucket/multipart/upload-markers.js'
 import { type BucketWriteScope, storedNameOf } from '../../bucket/objects/bucket-scope.js'
 import type { PhotoBody } from '../../bucket/objects/bucket.js'
@@ -38,7 +38,7 @@ export async function writeEarlier(
   { body, pointer, preferredShardId }: Content,
 ): Promise<BucketReceipt> {
   const { name, earlier } = object
-  const { contentType, headers, expiresAtMs, attributes, sizeBytes } = earlier.photo
+  const { contentType, headers, expiresAtMs, sizeBytes } = earlier.photo
   await markReplacedParts(scope, object)
   const blob = {
     name: storedNameOf(scope, name),
@@ -46,13 +46,7 @@ export async function writeEarlier(
     sizeBytes: pointer === undefined ? sizeBytes : 0,
     contentType,
     metadata: { headers: { ...headers, ...(pointer && pointerHeader(pointer)) }, expiresAtMs },
-    // By default, the ETag and the date follow from the version, so they are pinned.
-    attributes: {
-      etag: s3EtagOf(earlier.photo).slice(1, -1),
-      modifiedAtMs: s3ListedAtMs(earlier.photo),
-      checksum: attributes?.checksum,
-      tags: attributes?.tags,
-    },
+    attributes: attributesOfCopy(earlier.photo, { modifiedAtMs: s3ListedAtMs(earlier.photo) }),
   }
   const write = { object: { name, preferredShardId }, blob, isRestored: true }
   return writeConditionally(scope, write, (lookup) => requireUnchanged(object, lookup))
