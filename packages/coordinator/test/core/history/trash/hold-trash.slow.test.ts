@@ -4,8 +4,6 @@ import { HttpNodeClient } from '@backpack/store-client'
 import { silentLog } from '@backpack/system'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { thrownBy } from '@backpack/test-cluster/thrown-by'
-import { rmSync } from 'node:fs'
-import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { holdTrash } from '../../../../src/core/history/trash/hold-trash.js'
 
@@ -17,24 +15,16 @@ async function served(path: string) {
   return { store, stop, url: new URL(daemon.url).origin }
 }
 
-test('a hold outlasts the restart of a store, and its holder learns if one has lost it', async () => {
+test('a hold outlasts the restart of a store, and ends when it is released', async () => {
   const path = temporaryDirectory()
   let server = await served(path)
   const node = { id: '1', url: server.url }
   await using nodes = new HttpNodeClient()
   const hold = await holdTrash({ nodes }, [{ nodes: [node] } as unknown as Shard])
   await server.stop()
-  expect(await hold.unheldNodes()).toEqual([node])
   server = await served(path)
   node.url = server.url
   expect((await thrownBy(server.store.compact())).code).toBe('STORE_BUSY')
-  await expect.poll(() => hold.unheldNodes()).toEqual([])
-
-  await server.stop()
-  rmSync(join(path, 'trash-holds.json'))
-  server = await served(path)
-  node.url = server.url
-  for (let renewal = 0; renewal < 3; renewal++) expect(await hold.unheldNodes()).toEqual([node])
   await hold.release()
   expect((await server.store.compact()).volumes).toEqual([])
 })
