@@ -1,17 +1,18 @@
 // Reads the text of a configuration file, and parses it as YAML, which includes JSON.
-import { ClusterError } from '@backpack/protocol'
+import { ClusterError, messageOf } from '@backpack/protocol'
 import { decodeText, readRegularFile, reasonOfUnread, TextError } from '@backpack/system'
 import { Lexer, LineCounter, parseDocument } from 'yaml'
+import { type ConfigProblem, showPath, showProblem } from './schema-problems.js'
 import { placesOf, syntaxProblems } from './yaml-problems.js'
 
 export interface ParsedText {
   readonly value: unknown
   /** Duplicate keys. They are not thrown, so that the rest can still be checked. */
-  readonly problems: readonly string[]
+  readonly problems: readonly ConfigProblem[]
   /** Valid YAML that probably does not mean what its author intended. */
   readonly warnings: readonly string[]
-  /** Adds the line number, and any likely cause, to a problem of the form `path: message`. */
-  readonly locate: (problem: string) => string
+  /** Adds the line number, and any likely cause, to the problem of a setting. */
+  readonly locate: (problem: ConfigProblem) => ConfigProblem
 }
 
 export const configBytesMax = 1024 * 1024
@@ -19,10 +20,12 @@ const problemsMax = 100
 const problemCharactersMax = 400
 const depthMax = 20
 const aliasesMax = 100
-const tooDeep = `the configuration has more than ${depthMax} levels; check for unclosed brackets`
-const tooManyAliases = `aliases are expanded more than ${aliasesMax} times; write the values out`
+const tooDeep = { message: `the configuration has more than ${depthMax} levels; check for unclosed brackets` }
+const tooManyAliases = { message: `aliases are expanded more than ${aliasesMax} times; write the values out` }
 /** The lexer puts this before each scalar. The text after it is never a bracket, even if it looks like one. */
 const scalarMark = '\x1f'
+/** The details of an error are public, and have only the lines. */
+const problemsByError = new WeakMap<WeakKey, readonly ConfigProblem[]>()
 
 /**
  * Returns the text of the file. Throws INVALID_OPTIONS if it cannot be read, is not a regular file, has more than 1 MiB, or is not
@@ -32,8 +35,9 @@ export async function readConfigText(file: string): Promise<string> {
   try {
     return decodeConfig(await readRegularFile(file, { bytesMax: configBytesMax }))
   } catch (cause) {
-    if (cause instanceof TextError) throw configError([cause.message], { file, cause })
-    throw configError([`the file cannot be read: ${reasonOfUnread(cause)}`], { file, cause })
+    const message =
+      cause instanceof TextError ? cause.message : `the file cannot be read: ${reasonOfUnread(cause)}`
+    throw configError([{ message }], { file, cause })
   }
 }
 
@@ -51,20 +55,20 @@ function decodeConfig(bytes: Buffer): string {
 export function parseConfigText(text: string, file?: string): ParsedText {
   if (bracketDepth(text) > depthMax) throw configError([tooDeep], { file })
   const lines = new LineCounter()
-  const guarded = <Result>(problem: string, work: () => Result): Result => {
+  const guarded = <Result>(work: () => Result): Result => {
     try {
       return work()
     } catch {
       // The error is dropped, because it may quote the text.
-      throw configError([problem], { file })
+      throw configError([tooDeep], { file })
     }
   }
   const options = { prettyErrors: false, lineCounter: lines, logLevel: 'error' } as const
-  const document = guarded(tooDeep, () => parseDocument(text, options))
+  const document = guarded(() => parseDocument(text, options))
   if (document.errors.some(({ code }) => code === 'RESOURCE_EXHAUSTION'))
     throw configError([tooDeep], { file })
   const source = { text, document, lines }
-  const problems = guarded(tooDeep, () => syntaxProblems(source))
+  const problems = guarded(() => syntaxProblems(source)).map((message) => ({ message }))
   if ([...document.errors, ...document.warnings].some(({ code }) => code !== 'DUPLICATE_KEY'))
     throw configError(problems, { file })
   let value: unknown
@@ -78,26 +82,36 @@ export function parseConfigText(text: string, file?: string): ParsedText {
   const warnings = [...places].flatMap(([path, { line, hint }]) =>
     hint === undefined ? [] : [`line ${line}: ${path}: ${hint}`],
   )
-  const locate = (problem: string): string => {
-    const place = places.get(problem.slice(0, problem.indexOf(': ')))
+  const locate = (problem: ConfigProblem): ConfigProblem => {
+    const { path, message } = problem
+    const place = path && places.get(showPath(path))
     if (place === undefined) return problem
-    return `line ${place.line}: ${problem}${place.hint === undefined ? '' : ` (${place.hint})`}`
+    return {
+      path,
+      message: place.hint === undefined ? message : `${message} (${place.hint})`,
+      line: place.line,
+    }
   }
   return { value, problems, warnings: warnings.slice(0, problemsMax), locate }
 }
 
 /** Creates an INVALID_OPTIONS error. `problems` in its details are lines for the author of the configuration. */
 export function configError(
-  problems: readonly string[],
+  problems: readonly ConfigProblem[],
   { file, cause }: { readonly file?: string | undefined; readonly cause?: unknown } = {},
 ): ClusterError {
-  const shown = problems.slice(0, problemsMax).map((problem) => problem.slice(0, problemCharactersMax))
-  if (problems.length > problemsMax) shown.push(`and ${problems.length - problemsMax} more`)
+  const kept = problems.slice(0, problemsMax)
+  if (problems.length > problemsMax) kept.push({ message: `and ${problems.length - problemsMax} more` })
+  const shown = kept.map((problem) => showProblem(problem).slice(0, problemCharactersMax))
   const message = [`Invalid configuration${file === undefined ? '' : ` in ${file}`}:`, ...shown].join('\n  ')
-  return new ClusterError('INVALID_OPTIONS', message, {
-    problems: shown,
-    ...(cause === undefined ? {} : { cause }),
-  })
+  const error = new ClusterError('INVALID_OPTIONS', message, { problems: shown, cause })
+  problemsByError.set(error, kept)
+  return error
+}
+
+/** The problems of a configError(), or the message of any other error. */
+export function problemsIn(error: unknown): readonly ConfigProblem[] {
+  return problemsByError.get(error as WeakKey) ?? [{ message: messageOf(error) }]
 }
 
 /**

@@ -1,16 +1,29 @@
-// Turns the issues of a configuration's schema into lines of the form `path: message`. They show keys, but never values. Pure.
+// The problems of a configuration, such as the issues of its schema, and their lines for its author. They show keys, but never values. Pure.
 import { nearestName } from '@backpack/system'
 import * as z from 'zod'
 
-export function schemaProblems({ issues }: z.ZodError, schema: z.ZodType): string[] {
+export interface ConfigProblem {
+  /** The keys that lead to the setting. Undefined if the problem is not that of a setting. */
+  readonly path?: readonly PropertyKey[] | undefined
+  readonly message: string
+  readonly line?: number | undefined
+}
+
+export function schemaProblems({ issues }: z.ZodError, schema: z.ZodType): ConfigProblem[] {
   return issues.flatMap((issue) => {
     if (issue.code === 'unrecognized_keys')
-      return issue.keys.map(
-        (key) => `${showPath([...issue.path, key])}: unknown key; ${adviceFor(key, issue.path, schema)}`,
-      )
+      return issue.keys.map((key) => ({
+        path: [...issue.path, key],
+        message: `unknown key; ${adviceFor(key, issue.path, schema)}`,
+      }))
     const { message } = (issue.code === 'invalid_key' ? issue.issues[0] : undefined) ?? issue
-    return [`${showPath(issue.path)}: ${message}`]
+    return [{ path: issue.path, message }]
   })
+}
+
+export function showProblem({ path, message, line }: ConfigProblem): string {
+  const text = path === undefined ? message : `${showPath(path)}: ${message}`
+  return line === undefined ? text : `line ${line}: ${text}`
 }
 
 /**

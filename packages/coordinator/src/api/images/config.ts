@@ -1,13 +1,13 @@
 // Reads the options for images, from a file too, and reports all problems at once.
 import { sideMax, timerMsMax, type Variant } from '@backpack/images'
 import { configError, parseConfigText, readConfigText } from '../common/config-text.js'
-import { schemaProblems } from '../common/schema-problems.js'
+import { type ConfigProblem, schemaProblems, showProblem } from '../common/schema-problems.js'
 import { messageOf, type Secret } from '@backpack/protocol'
 import { parseDuration, parseSize, nearestName, readSecret, withUnit } from '@backpack/system'
 import { availableParallelism } from 'node:os'
 import { dirname, resolve } from 'node:path'
 import * as z from 'zod'
-import { readRatio } from './parameters.js'
+import { expectedRatio, readRatio } from './parameters.js'
 import { parseVariantText } from './parse-variant.js'
 import { type ImageLimits, imageLimits, type ImageOptions } from '../../core/index.js'
 
@@ -114,27 +114,24 @@ export async function readImageConfig({ configFile, ...rest }: ImageOptions): Pr
   const given = parsed.data
   const options = { ...file?.settings, ...given }
   // A setting that is given directly replaces the one in the file, so its problems have no line.
-  const isInFile = (problem: string) => !Object.keys(given).some((key) => problem.startsWith(key))
-  const locate = (problem: string) =>
+  const isInFile = ({ path = [] }: ConfigProblem) => !Object.keys(given).some((key) => key === path[0])
+  const locate = (problem: ConfigProblem) =>
     file !== undefined && isInFile(problem) ? file.locate(problem) : problem
   const { sizes, presets, problems } = parseVariants(options)
   problems.push(...allowListProblems(options))
   const token = await readSecret({ file: options.tokenFile, environment: undefined, noun: 'token' }).catch(
-    (error: unknown) => void problems.push(`tokenFile: ${messageOf(error)}`),
+    (error: unknown) => void problems.push({ path: ['tokenFile'], message: messageOf(error) }),
   )
   if (problems.length > 0)
     throw configError(problems.map(locate), { file: problems.some(isInFile) ? configFile : undefined })
   const limits = { ...imageLimits, workers: availableParallelism(), ...definedOf(options.limits ?? {}) }
   const { unresizable = 'refuse', describe = presets.length > 0, widths = token && [] } = options
   // Version 1.1.0 starts with such widths, so they are not errors.
+  const message = `has no effect, because variants are at most ${sideMax} pixels wide; lower or remove it`
   const tooWide = (widths ?? []).flatMap((width, index) =>
-    width > sideMax
-      ? [
-          `widths.${index}: has no effect, because variants are at most ${sideMax} pixels wide; lower or remove it`,
-        ]
-      : [],
+    width > sideMax ? [{ path: ['widths', index], message }] : [],
   )
-  const warnings = [...(file?.warnings ?? []), ...tooWide.map(locate)]
+  const warnings = [...(file?.warnings ?? []), ...tooWide.map(locate).map(showProblem)]
   const { qualities = [], aspectRatios: ratios = [], strict } = options
   return { sizes, widths, qualities, ratios, strict, token, unresizable, presets, describe, limits, warnings }
 }
@@ -142,11 +139,11 @@ export async function readImageConfig({ configFile, ...rest }: ImageOptions): Pr
 async function readSettings(file: string) {
   const { value, problems, warnings, locate } = parseConfigText(await readConfigText(file), file)
   // The defaults allow every variant, so a file that was emptied by accident must not select them.
-  if (value === null || value === undefined)
-    throw configError(
-      ['the file is empty or has only comments; list the allowed widths, or write {} to allow any variant'],
-      { file },
-    )
+  if (value === null || value === undefined) {
+    const message =
+      'the file is empty or has only comments; list the allowed widths, or write {} to allow any variant'
+    throw configError([{ message }], { file })
+  }
   const { data: settings, error } = schema.safeParse(value)
   const invalid = error === undefined ? [] : schemaProblems(error, schema).map(locate)
   if (settings === undefined || problems.length > 0) throw configError([...problems, ...invalid], { file })
@@ -155,41 +152,42 @@ async function readSettings(file: string) {
 }
 
 function parseVariants({ sizes: named = {}, presets: listed = [] }: Settings) {
-  const problems: string[] = []
-  const variantOf = (path: string, text: string): Variant[] => {
+  const problems: ConfigProblem[] = []
+  const variantOf = (path: readonly PropertyKey[], text: string): Variant[] => {
     try {
       return [parseVariantText(text)]
     } catch (error) {
-      problems.push(`${path}: ${messageOf(error)}`)
+      problems.push({ path, message: messageOf(error) })
       return []
     }
   }
   const sizes = new Map(
     Object.entries(named).flatMap(([name, text]) =>
-      variantOf(`sizes.${name}`, text).map((variant) => [name, variant] as const),
+      variantOf(['sizes', name], text).map((variant) => [name, variant] as const),
     ),
   )
   const presets = listed.flatMap((text, index) => {
     if (Object.hasOwn(named, text)) return sizes.get(text) ?? []
-    if (text.includes('=')) return variantOf(`presets.${index}`, text)
+    if (text.includes('=')) return variantOf(['presets', index], text)
     const nearest = nearestName(text, Object.keys(named))
     const advice = nearest === undefined ? '' : `; did you mean ${nearest}?`
-    problems.push(`presets.${index}: must be a name from sizes, or a query string such as w=400${advice}`)
+    const message = `must be a name from sizes, or a query string such as w=400${advice}`
+    problems.push({ path: ['presets', index], message })
     return []
   })
   return { sizes, presets, problems }
 }
 
-function allowListProblems(settings: Settings): string[] {
+function allowListProblems(settings: Settings): ConfigProblem[] {
   // Without widths they would restrict nothing.
   const problems = (['qualities', 'aspectRatios'] as const)
     .filter((key) => settings[key] !== undefined && settings.widths === undefined)
-    .map((key) => `${key}: needs widths, such as "widths: [400, 800]"`)
+    .map((key): ConfigProblem => ({ path: [key], message: 'needs widths, such as "widths: [400, 800]"' }))
   for (const [index, text] of (settings.aspectRatios ?? []).entries()) {
     try {
-      readRatio(text, `aspectRatios.${index}:`)
-    } catch (error) {
-      problems.push(messageOf(error))
+      readRatio(text, 'ratio')
+    } catch {
+      problems.push({ path: ['aspectRatios', index], message: `must be ${expectedRatio}` })
     }
   }
   return problems

@@ -158,12 +158,14 @@ function isUnsupported(name: string): boolean {
   return [...plain.matchAll(/-/g)].some(({ index }) => unsupportedNames.has(plain.slice(0, index)))
 }
 
+export const expectedRatio = 'a ratio such as 16:9, from 1:1000 to 1000:1'
+
 /** `16:9`, or the quotient. Throws SIZE_INVALID. */
 export function readRatio(text: string, name: string): number {
   const [width = '', height = '1', ...rest] = text.split(':')
   const ratio = decimalOf(width) / decimalOf(height)
   if (rest.length === 0 && !text.includes('-') && ratio >= 0.001 && ratio <= 1_000) return ratio
-  throw invalid(name, 'a ratio such as 16:9, from 1:1000 to 1000:1')
+  throw invalid(name, expectedRatio)
 }
 
 function readLength(text: string, name: string): Length {

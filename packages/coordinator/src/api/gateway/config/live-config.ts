@@ -5,6 +5,7 @@ import { stat } from 'node:fs/promises'
 import { dirname, resolve } from 'node:path'
 import { FileWatch } from '@backpack/http-server'
 import { type DaemonLog, Sequence } from '@backpack/system'
+import type { ConfigProblem } from '../../common/schema-problems.js'
 import { changedAddresses, configProblems, type GatewayConfig, describeConfig } from './gateway-config.js'
 import { pathsIn, type NamedPaths } from './named-files.js'
 import { readConfig, readConfigFile } from './read-config-file.js'
@@ -241,12 +242,12 @@ function completeReplacement(value: unknown, current: GatewayConfig): unknown {
 /**
  * What a configuration that came over HTTP may change. Its sender administers the photos, not necessarily this machine. Paths
  * therefore stay as they are: otherwise a token would be enough to read any file that the daemon can read. The paths of `next`
- * that are already in use, and a line for each other path.
+ * that are already in use, and a problem for each other path.
  */
 function pathsInUse(
   next: NamedPaths,
   current: GatewayConfig,
-): { readonly paths: NamedPaths; readonly problems: readonly string[] } {
+): { readonly paths: NamedPaths; readonly problems: readonly ConfigProblem[] } {
   const present = {
     cert_file: current.certFile,
     key_file: current.keyFile,
@@ -259,6 +260,6 @@ function pathsInUse(
     paths: Object.fromEntries(
       Object.entries(next).filter(([name]) => !foreign.some((each) => each === name)),
     ),
-    problems: foreign.map((name) => `proxy.${name}: can be changed in the file only`),
+    problems: foreign.map((name) => ({ path: ['proxy', name], message: 'can be changed in the file only' })),
   }
 }

@@ -1,9 +1,10 @@
 // Reads the files that a configuration names. They are checked even if the rest of it is wrong, so that all problems are
 // reported at once.
 import { type CertificateFiles, readCertificate, readPem } from '@backpack/http-server'
-import type { Secret } from '@backpack/protocol'
+import { messageOf, type Secret } from '@backpack/protocol'
 import { readSecret } from '@backpack/system'
 import { resolve } from 'node:path'
+import type { ConfigProblem } from '../../common/schema-problems.js'
 import { isBlank, proxyOf } from './section.js'
 
 const pathNames = ['cert_file', 'key_file', 'redirect-token-file', 'root'] as const
@@ -25,19 +26,19 @@ export function pathsIn(value: unknown, folder: string): NamedPaths {
 
 export interface NamedFiles {
   readonly redirectToken: Secret | undefined
-  /** A line for each unusable file. None shows the contents. */
-  readonly problems: readonly string[]
+  /** A problem for each unusable file. None shows the contents. */
+  readonly problems: readonly ConfigProblem[]
 }
 
 /** Reads the token. If `value` has an HTTPS address, also checks the certificate and its key. */
 export async function readNamedFiles(value: unknown, paths: NamedPaths): Promise<NamedFiles> {
-  const problems: string[] = []
+  const problems: ConfigProblem[] = []
   let redirectToken: Secret | undefined
   const tokenFile = paths['redirect-token-file']
   try {
     redirectToken = await readSecret({ file: tokenFile, environment: undefined, noun: 'redirect token' })
   } catch (error) {
-    problems.push(`proxy.redirect-token-file: ${(error as Error).message}`)
+    problems.push({ path: ['proxy', 'redirect-token-file'], message: messageOf(error) })
   }
   if (!isBlank(proxyOf(value)['https_address'])) {
     problems.push(...(await certificateProblems({ certFile: paths.cert_file, keyFile: paths.key_file })))
@@ -45,17 +46,17 @@ export async function readNamedFiles(value: unknown, paths: NamedPaths): Promise
   return { redirectToken, problems }
 }
 
-/** Returns a line for each unusable file, with its name in the configuration. Files that are not named are not checked. */
+/** Returns a problem for each unusable file. Files that are not named are not checked. */
 async function certificateProblems({
   certFile,
   keyFile,
-}: Readonly<Record<keyof CertificateFiles, string | undefined>>): Promise<string[]> {
-  const unread: string[] = []
+}: Readonly<Record<keyof CertificateFiles, string | undefined>>): Promise<ConfigProblem[]> {
+  const unread: ConfigProblem[] = []
   for (const [name, file] of [['cert_file', certFile] as const, ['key_file', keyFile] as const]) {
     try {
       if (file !== undefined) await readPem(file)
     } catch (error) {
-      unread.push(`proxy.${name}: ${(error as Error).message}`)
+      unread.push({ path: ['proxy', name], message: messageOf(error) })
     }
   }
   if (unread.length > 0 || certFile === undefined || keyFile === undefined) return unread
@@ -63,6 +64,6 @@ async function certificateProblems({
     await readCertificate({ certFile, keyFile })
     return []
   } catch (error) {
-    return [`proxy.cert_file: ${(error as Error).message}`]
+    return [{ path: ['proxy', 'cert_file'], message: messageOf(error) }]
   }
 }

@@ -1,13 +1,9 @@
 // Reads a configuration in YAML, which includes JSON. Also reads the files that it names, so that whatever is accepted
 // works.
 import { dirname } from 'node:path'
-import { configError, parseConfigText, readConfigText } from '../../common/config-text.js'
-import {
-  configProblems,
-  type GatewayConfig,
-  type ParsedConfig,
-  parseGatewayConfig,
-} from './gateway-config.js'
+import { configError, parseConfigText, problemsIn, readConfigText } from '../../common/config-text.js'
+import type { ConfigProblem } from '../../common/schema-problems.js'
+import { type GatewayConfig, type ParsedConfig, parseGatewayConfig } from './gateway-config.js'
 import { type NamedPaths, pathsIn, readNamedFiles } from './named-files.js'
 import { isBlank, proxyOf } from './section.js'
 
@@ -25,7 +21,7 @@ export interface ReadOptions {
   /** Whether a configuration without an address is refused. */
   readonly addressNeeded: boolean
   /** Problems that were found before. */
-  readonly problems: readonly string[]
+  readonly problems: readonly ConfigProblem[]
 }
 
 /** Checks a configuration and reads the token and the certificate it names. Throws INVALID_OPTIONS with every problem. */
@@ -36,13 +32,13 @@ export async function readConfig(
   const { redirectToken, problems: ofFiles } = await readNamedFiles(value, paths)
   const { address, https_address: httpsAddress } = proxyOf(value)
   const isMissing = addressNeeded && isBlank(address) && isBlank(httpsAddress)
-  const ofAddress = isMissing ? ['proxy.address: is required, unless https_address is set'] : []
-  const others = [...ofFiles, ...ofAddress]
+  const missing = { path: ['proxy', 'address'], message: 'is required, unless https_address is set' }
+  const others = isMissing ? [...ofFiles, missing] : ofFiles
   let parsed: ParsedConfig
   try {
     parsed = parseGatewayConfig(value, folder)
   } catch (error) {
-    throw configError([...known, ...configProblems(error), ...others], { cause: error })
+    throw configError([...known, ...problemsIn(error), ...others], { cause: error })
   }
   if (known.length + others.length > 0) throw configError([...known, ...others])
   const { config, inert } = parsed
@@ -61,6 +57,6 @@ export async function readConfigFile(
   try {
     return { ...(await readConfig(value, { paths, folder, addressNeeded, problems })), text, warnings }
   } catch (cause) {
-    throw configError(configProblems(cause).map(locate), { file, cause })
+    throw configError(problemsIn(cause).map(locate), { file, cause })
   }
 }
