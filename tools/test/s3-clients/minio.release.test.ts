@@ -57,9 +57,9 @@ test('a bucket moves from MinIO with all its metadata, and rclone finds nothing 
 
   // The way back, with a header whose white space MinIO and Backpack sign differently.
   const header = "--header 'x-amz-meta-file: 9.41\u202fAM'"
-  await reader.type(`npx backpack-cluster import pictures photos --prefix shots/ ${header}`)
+  await reader.type(`npx backpack import pictures photos --file ./data --prefix shots/ ${header}`)
   const exported = await reader.type(
-    `npx backpack-cluster export photos s3://back --s3-endpoint ${minio} --verify`,
+    `npx backpack export photos s3://back --file ./data --s3-endpoint ${minio} --verify`,
   )
   expect(exported).toContain('Read back 13 photos: 0 differ')
 })
