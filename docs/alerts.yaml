@@ -155,7 +155,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "The last repair of a shard did not complete (shard {{ $labels.shard }})"
+          summary: "The last repair of a shard did not finish (shard {{ $labels.shard }})"
           description: "Fix the cause that the message names, then run `backpack-cluster repair`. Replicators also retry automatically."
       - alert: BackpackVolumeSealed
         expr: max by (shard, node) (backpack_coordinator_alarms{code="VOLUME_SEALED"}) > 0

@@ -184,7 +184,7 @@ export const storeOptions = {
     type: 'string',
     default: '1m',
     describe:
-      'Keep a compacted volume for this long, so that a copy of the directory that is in progress is complete',
+      'Keep a compacted volume for this long, so that a copy of the directory that is in progress misses nothing',
   },
   'keep-deleted': {
     type: 'string',

@@ -66,7 +66,7 @@ export const clusterErrorCatalogue = {
    * Remedy: Retry, and check the coordinator's connection to ZooKeeper.
    */
   MODEL_OUTDATED: { status: 503, retryAfterSeconds: 1 },
-  /** The write or delete was not completed in time, or its client closed the connection. It may have taken effect. Remedy: Retry. */
+  /** The write or delete did not finish in time, or its client closed the connection. It may have taken effect. Remedy: Retry. */
   DEADLINE_EXCEEDED: { status: 503, retryAfterSeconds: 1 },
   // the coordinator
   /** The name is empty, is not UTF-8 or contains control characters. Remedy: Percent-encode the name as UTF-8. */
@@ -90,7 +90,7 @@ export const clusterErrorCatalogue = {
   HEADERS_INVALID: { status: 400 },
   /** The upload has no body, or an empty one. Remedy: Send a body. To store an empty file, use the library or the gateway. */
   LENGTH_REQUIRED: { status: 411 },
-  /** The client disconnected before the body was complete. Nothing was stored. Remedy: Retry the upload. */
+  /** The client disconnected before the whole body had arrived. Nothing was stored. Remedy: Retry the upload. */
   LENGTH_MISMATCH: { status: 400 },
   /** The body does not match the checksum that was sent or signed. Nothing was stored. Remedy: Retry the upload. */
   CHECKSUM_MISMATCH: { status: 400 },
@@ -149,8 +149,8 @@ export const clusterErrorCatalogue = {
   NODES_AWAY: { status: 503, retryAfterSeconds: 1 },
   // the one-process server
   /**
-   * `backpack start` or `startBackpack()` cannot find the store, coordinator or replicator package.
-   * Remedy: Install all three. See docs/start/install.md.
+   * `backpack` cannot find the coordinator package in the version of the store package.
+   * Remedy: Install both in the same version. See docs/start/install.md.
    */
   PACKAGE_MISSING: { status: 500 },
   /** The server cannot start with this directory or these options. Remedy: Follow the advice in the message. */
@@ -168,7 +168,7 @@ export const clusterErrorCatalogue = {
   /** A part other than the last is too small. Remedy: Send larger parts. */
   PART_TOO_SMALL: { status: 400 },
   /**
-   * A rewind cannot delete newer objects, because the history is incomplete at its time. `details.completeSinceMs` says since when it is complete.
+   * A rewind cannot delete newer objects, because the history does not cover its time. `details.completeSinceMs` says where it begins.
    * Remedy: Choose a later time, or keep the newer objects.
    */
   HISTORY_INCOMPLETE: { status: 409 },
@@ -181,7 +181,7 @@ export const clusterErrorCatalogue = {
   IMAGE_UNSUPPORTED: { status: 415 },
   /** An original, variant or upload exceeds an image limit. Remedy: Use a smaller one, or raise the limit. */
   IMAGE_TOO_LARGE: { status: 422 },
-  /** The image worker process timed out or exited. Remedy: Retry. */
+  /** The image process timed out or exited. Remedy: Retry. */
   IMAGE_FAILED: { status: 503, retryAfterSeconds: 5 },
   // access and the gateway
   /**
@@ -196,7 +196,7 @@ export const clusterErrorCatalogue = {
   NOTHING_FITS: { status: 503, retryAfterSeconds: 5 },
   /** No shard has enough free space for a rewind, or for an upload to the gateway. Remedy: Add or resize a shard. */
   OUT_OF_SPACE: { status: 507 },
-  /** Gateway: the path is incomplete, the length is missing or 0, or the body is not valid JSON. Remedy: Correct the request. */
+  /** Gateway: a part of the path is missing, the length is missing or 0, or the body is not valid JSON. Remedy: Correct the request. */
   REQUEST_INVALID: { status: 400 },
   /** Gateway: the photo does not exist, was deleted, or is corrupt on every store. Remedy: Check the shard and the name. */
   BLOB_MISSING: { status: 404 },

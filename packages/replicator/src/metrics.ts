@@ -34,7 +34,7 @@ export class ReplicatorMetrics {
     this.#registry.total('closed', 'Tasks that no longer required a change since the start', stats.closed)
     this.#registry.total('failed', 'Failed attempts since the start', stats.failed)
     this.#registry.total('parked_since_start', 'Tasks parked by this process', stats.parked)
-    this.#registry.total('repairs', 'Completed shard repairs since the start', stats.repairs)
+    this.#registry.total('repairs', 'Finished shard repairs since the start', stats.repairs)
     this.#registry.total('repaired', 'Photos and deletes copied by repairs since the start', stats.repaired)
     this.#registry.set('repairing', 'Shards that this replicator is repairing', stats.repairing.length)
     this.#registry.set(

@@ -58,18 +58,17 @@ test.each([scoped.store, scoped.coordinator, scoped.replicator])('%s works alone
   for (const command of Object.keys(bin)) expect(await project.run(command, '--help')).toContain(command)
   const module = `console.log(Object.keys(await import('${name}')).length > 0)`
   expect((await project.runModule('import.mjs', module)).trim()).toBe('true')
+  if (name === scoped.coordinator) await tryStartBackpack(project, `${name}/server`)
   if (name !== scoped.store) return
   expect(await project.run('backpack', 'start', '--help')).toContain('--tls-cert')
+  // An unrelated package must not be taken for the coordinator.
+  mkdirSync(join(project.directory, 'node_modules/backpack-coordinator/dist/cli'), { recursive: true })
+  project.write('node_modules/backpack-coordinator/package.json', '{ "name": "unrelated" }')
+  project.write('node_modules/backpack-coordinator/dist/cli/server-work.js', "throw new Error('loaded')")
   await expectMissing(project, scoped.coordinator)
   await expectMissing(project, scoped.coordinator, ['key', 'list'])
   await project.add(...specsOf(scoped).filter((spec) => spec.startsWith(`${scoped.coordinator}@`)))
-  // An unrelated package must not be taken for the replicator.
-  for (const folder of ['@backpack/replicator', 'backpack-replicator']) {
-    mkdirSync(join(project.directory, 'node_modules', folder, 'dist'), { recursive: true })
-    project.write(`node_modules/${folder}/package.json`, '{ "name": "unrelated" }')
-    project.write(`node_modules/${folder}/dist/index.js`, "throw new Error('loaded')")
-  }
-  await expectMissing(project, scoped.replicator)
+  await tryStartCommand(project)
 })
 
 test('on Node 26 and without a compiler the server runs, and the declarations compile with those of the dependencies', async () => {
@@ -108,7 +107,7 @@ async function expectMissing(
   const server = project.start('backpack', ...args)
   await server.ended()
   expect([server.exitCode, server.stderr]).toEqual([1, expect.stringContaining(`${name} is not installed`)])
-  expect(server.stderr).toContain('install all three tarballs')
+  expect(server.stderr).toContain('install the tarballs')
   expect(server.stderr).not.toMatch(/^ +at /m)
   expect(existsSync(join(project.directory, 'data'))).toBe(false)
 }

@@ -61,3 +61,19 @@ test('the root package repeats the commands and dependencies of all: `npm run lo
   expect(locked).toMatchObject(ranges)
   expect(Object.keys(locked?.bin ?? {})).toEqual(Object.keys(bin))
 })
+
+test("the store's package has the description of the server's commands, but not their code", () => {
+  const bundledIn = (name: string) => {
+    const dist = join(workspaceRoot, 'packages', name, 'dist')
+    const files = readdirSync(dist, { recursive: true, encoding: 'utf8' }).filter((file) =>
+      file.endsWith('.js'),
+    )
+    const comments = files.flatMap((file) => [
+      ...readFileSync(join(dist, file), 'utf8').matchAll(/^\/\/ \.\.\/([\w-]+\/src\/[\w-]+)/gm),
+    ])
+    const folders = new Set(comments.map(([, folder = '']) => folder))
+    return [...folders].filter((folder) => /^(server|store|coordinator|replicator)\//.test(folder))
+  }
+  expect(bundledIn('store')).toEqual(['server/src/cli'])
+  expect(bundledIn('replicator')).toEqual([])
+})

@@ -4,17 +4,17 @@ import type { ImageFacts } from '@backpack/images'
 export type { ImageFacts }
 
 export const imageLimits = {
-  /** The number of worker processes. Default: one for each CPU. */
+  /** The number of image processes. Default: one for each CPU. */
   workers: 0,
-  /** How many variants can wait for a worker. Beyond that, a request of the client with the most fails with 503. */
+  /** How many variants can wait for an image process. Beyond that, a request of the client with the most fails with 503. */
   waitingMax: 128,
-  /** How long a variant can wait for a worker before its request fails with 503. */
+  /** How long a variant can wait for an image process before its request fails with 503. */
   waitMs: 20_000,
-  /** The time limit for one image, and for each 40 megapixels of a larger HEIC. The worker is then killed, and the request fails with 503. */
+  /** The time limit for one image, and for each 40 megapixels of a larger HEIC. The process is then killed, and the request fails with 503. */
   workMs: 20_000,
-  /** The memory limit of a worker, checked every 10 ms. The worker is then killed, and the request fails with 422. */
+  /** The memory limit of an image process, checked every 10 ms. The process is then killed, and the request fails with 422. */
   memoryBytesMax: 1024 ** 3,
-  /** A worker exits after being idle for this long. */
+  /** An image process exits after being idle for this long. */
   idleMs: 60_000,
   /** Larger originals are rejected with 422 before they are decoded. */
   originalBytesMax: 256 * 1024 ** 2,
@@ -54,7 +54,7 @@ export interface ImageOptions {
   readonly presets?: readonly string[] | undefined
   /** Whether to record the dimensions, type and ThumbHash of each upload. Default: true if there are presets. */
   readonly describe?: boolean | undefined
-  /** Resource limits of the worker processes. */
+  /** Resource limits of the image processes. */
   readonly limits?: Partial<ImageLimits> | undefined
 }
 

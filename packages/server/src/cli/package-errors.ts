@@ -1,7 +1,8 @@
 // Why `backpack` cannot use the code of the server.
 import { ClusterError } from '@backpack/protocol'
 
-const advice = 'install all three tarballs of one version, or install Backpack from its git repository'
+const advice =
+  'install the tarballs of the store and the coordinator in the same version, or install Backpack from its git repository'
 
 export function missingCoordinator(): ClusterError {
   return new ClusterError(

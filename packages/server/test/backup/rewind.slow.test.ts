@@ -105,7 +105,7 @@ test('one folder needs only its own segments, and a damaged photo is left alone'
   expect(await objects()).toEqual({ ...folder, '2026/7': undefined })
 })
 
-test('multipart objects and tags come back into another server, even if the name index is damaged', async () => {
+test('multipart objects and tags come back into another server, even if the catalogue is damaged', async () => {
   const { machine, send, url } = await running()
   const uploadId = /<UploadId>([^<]*)/.exec((await send('POST', 'film?uploads')).text)![1]!
   const { etag } = await send('PUT', `film?partNumber=1&uploadId=${uploadId}`, 'film'.repeat(400_000))
@@ -129,12 +129,12 @@ test('multipart objects and tags come back into another server, even if the name
   expect(await other.run('photos', createdAt, '--yes')).toMatchObject({
     code: 0,
     stdout: expect.stringMatching(/is not this one[^]*2 restored/) as unknown,
-    stderr: expect.stringContaining('lacks a part of its name index') as unknown,
+    stderr: expect.stringContaining('lacks a part of its catalogue') as unknown,
   })
   for (const key of ['film', 'cat', 'cat?tagging'])
     expect(await other.send('GET', key)).toEqual(await send('GET', key))
   await machine.backUp({ args: ['--verify'] })
-  expect((await other.run('photos', await now())).stderr).not.toContain('name index')
+  expect((await other.run('photos', await now())).stderr).not.toContain('catalogue')
 })
 
 test('the small index files of many runs are merged', async () => {

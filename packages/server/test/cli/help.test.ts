@@ -1,3 +1,4 @@
+import { runHosted } from '@backpack/test-cluster/command-host'
 import { expect, test } from 'vitest'
 import { backpackCluster } from '../admin/backpack-cluster.js'
 
@@ -86,4 +87,10 @@ test.each([
   const { code, stdout, stderr } = await backpackCluster(args)
   expect(stderr).toMatch(says)
   expect({ code, stdout }).toEqual({ code: 2, stdout: '' })
+})
+
+test('the help of `backpack start` groups its options, with the common ones first', async () => {
+  const { stdout } = await runHosted('backpack', ['start', '--help'])
+  expect(stdout).toMatch(/\nServing:\n +--host [^]*\nDisks and copies:\n +--disk [^]*\nLimits and tuning:/)
+  expect(/\nOptions:\n(.+\n)+/.exec(stdout)?.[0].match(/--[\w-]+/g)).toEqual(['--version', '--help'])
 })

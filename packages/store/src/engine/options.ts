@@ -93,7 +93,7 @@ export interface StoreOptions {
   compactIntervalMs?: number | undefined
   /**
    * How long a volume is retained after compaction has emptied it (less when the disk is nearly full), so that a copy of the directory
-   * that began earlier is complete. Default: 60,000.
+   * that began earlier misses nothing. Default: 60,000.
    */
   compactGraceMs?: number | undefined
   /** How long undelete() can restore a deleted or replaced blob. Default: only until its space is needed. */

@@ -128,7 +128,7 @@ export class StoreMetrics {
     const endedAtMs = scrub?.lastEndedAtMs
     registry.set(
       'scrub_last_end_timestamp_seconds',
-      'Unix time at which the last complete scrub finished',
+      'Unix time at which the last full scrub finished',
       endedAtMs && endedAtMs / 1000,
     )
     registry.set('scrub_progress_ratio', 'Progress of the current scrub, from 0 to 1', scrub?.progress)

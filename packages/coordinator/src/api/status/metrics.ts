@@ -143,7 +143,7 @@ export class CoordinatorMetrics {
     if (figures === undefined) return
     const tasks = this.#registry.labelled(
       'queue_tasks',
-      'Replication tasks by state: due, delayed, leased or parked',
+      'Replication tasks by state: due, delayed, leased (claimed by a replicator) or parked',
       'state',
     )
     for (const state of ['due', 'delayed', 'leased', 'parked'] as const) tasks.set({ state }, figures[state])

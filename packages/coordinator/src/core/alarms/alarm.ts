@@ -140,7 +140,7 @@ export const alarmKinds = {
       'Start all stores of these shards, and a replicator with repairs enabled. It then repairs the shard automatically.',
   },
   REPAIR_INCOMPLETE: {
-    meaning: 'The last repair of a shard did not complete',
+    meaning: 'The last repair of a shard did not finish',
     severity: 'warning',
     remedy:
       'Fix the cause that the message names, then run `backpack-cluster repair`. Replicators also retry automatically.',

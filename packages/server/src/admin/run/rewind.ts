@@ -70,7 +70,7 @@ export async function runRewind(given: unknown, signal: AbortSignal): Promise<nu
     if (fromBackup === undefined) return planAndRewind(core, args, { found, signal })
     let scans = 0
     const onScan = () => {
-      if (scans++ === 0) printNote('The backup lacks a part of its name index, so its segments are read.')
+      if (scans++ === 0) printNote('The backup lacks a part of its catalogue, so its segments are read.')
     }
     const wanted = { ...found, toMs: args.isNow ? Infinity : toMs, signal, onScan }
     return withTarget(fromBackup, { ...args, signal }, (target) =>

@@ -44,7 +44,7 @@ export const backupCommand: Command = {
       type: 'boolean',
       default: false,
       describe:
-        'Back up even if the source is incomplete, damaged or older, and do not keep the state before a large loss',
+        'Back up even if the source lacks changes, is damaged or is older, and do not keep the state before a large loss',
     },
     release: {
       type: 'boolean',

@@ -127,9 +127,16 @@ const groups = {
   ],
 } satisfies Record<string, (keyof typeof options)[]>
 
-const groupedOptions = Object.entries(groups).flatMap(([group, names]) =>
-  names.map((name) => [name, { ...options[name], group }] as const),
-)
+/** An option that is in no group comes last. */
+function groupedOptions(): NonNullable<Command['options']> {
+  const grouped = Object.fromEntries(
+    Object.entries(groups).flatMap(([group, names]) =>
+      names.map((name) => [name, { ...options[name], group }]),
+    ),
+  )
+  const others = Object.entries(options).filter(([name]) => !(name in grouped))
+  return { ...grouped, ...Object.fromEntries(others) }
+}
 
 export const startCommand: Command = {
   usage: 'start [directory]',
@@ -141,7 +148,7 @@ export const startCommand: Command = {
       describe: 'The data directory; it is created if missing',
     },
   },
-  options: Object.fromEntries(groupedOptions),
+  options: groupedOptions(),
   examples: [
     ['$0 start', 'Serve ./data to this machine, without a key'],
     ['$0 start /var/lib/backpack --host 0.0.0.0', 'Serve other machines, with the key in the environment'],

@@ -16,7 +16,7 @@ export const auditCommand: SharedCommand = {
   examples: [
     ['$0 audit --since 7d', 'Show the changes of the last week'],
     ['$0 audit --key app', 'Show what the key app has changed, and who gave it access'],
-    ['$0 audit --bucket photos --json', 'Print the changes of one bucket, with their complete values'],
+    ['$0 audit --bucket photos --json', 'Print the changes of one bucket, with their full values'],
   ],
   epilogue:
     'Changes are always recorded. Uploads, reads and deletes are not in this log: to record them, start the server with --request-log.',

@@ -33,7 +33,8 @@ export const rewindCommand: SharedCommand = {
     'include-uncertain': {
       type: 'boolean',
       default: false,
-      describe: 'Where the history is incomplete, restore the newest surviving version from before that time',
+      describe:
+        'Where the history does not cover that time, restore the newest surviving version from before it',
     },
     as: {
       type: 'string',

@@ -117,6 +117,6 @@ export const checkCommand: Command = {
     ['$0 check ./data --json', 'Print JSON, with offsets and names'],
   ],
   epilogue:
-    'Exit code 0: no damage. 1: there is damage, an index log does not match its volume, or a multipart object lacks parts that belong in this store.\nAn incomplete write at the end of a volume or log is not damage: the next start truncates it.',
+    'Exit code 0: no damage. 1: there is damage, an index log does not match its volume, or a multipart object lacks parts that belong in this store.\nAn interrupted write at the end of a volume or log is not damage: the next start truncates it.',
   load: async () => (await import('../run/check.js')).runCheck,
 }

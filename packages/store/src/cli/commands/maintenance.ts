@@ -27,7 +27,7 @@ export const holdCommand: Command = {
     release: {
       type: 'boolean',
       default: false,
-      describe: 'Release the hold now, because the copy is complete',
+      describe: 'Release the hold now, because the copy has finished',
     },
     ...jsonOption,
   },

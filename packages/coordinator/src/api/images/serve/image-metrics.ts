@@ -25,7 +25,7 @@ export class ImageMetrics {
       'Slow jobs that were stopped to make way for another client',
       pool.counts.interrupted,
     )
-    registry.set('waiting', 'Images waiting for a worker process', pool.waiting)
+    registry.set('waiting', 'Images waiting for an image process', pool.waiting)
     return { contentType: registry.contentType, text: await registry.render() }
   }
 }
