@@ -70,6 +70,12 @@ const violations: Case[] = [
     message: /use sleep\(\)/,
   },
   {
+    rule: 'a spread that only saves lines',
+    path: 'packages/store/src/a.ts',
+    text: 'const all = { ...{ a, b }, c }\n',
+    message: /without a spread/,
+  },
+  {
     rule: 'a store client in image processing',
     path: 'packages/images/src/a.ts',
     text: "import { x } from '@backpack/store-client'\n",

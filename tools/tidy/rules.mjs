@@ -88,6 +88,7 @@ const rules = [
   checkZodImports,
   checkCombinedSignals,
   checkWaiting,
+  checkSpreads,
   checkRegistryHosts,
   checkLocalPaths,
 ]
@@ -159,6 +160,12 @@ function checkWaiting(file) {
     /\bsetTimeout\b.* from 'node:timers\/promises'/,
     () => 'use sleep(), pollUntil() or Backoff of @backpack/system',
   )
+}
+
+/** @type {Rule} */
+function checkSpreads(file) {
+  if (!librarySource.test(file.path)) return []
+  return grep(file, /(?<!\{)\.\.\.\{/, () => 'write the fields without a spread, one on each line')
 }
 
 /** @type {Rule} */

@@ -84,7 +84,11 @@ export function storeSettingsOf(given: z.output<z.ZodObject<typeof storeArgument
   }
   const { durability, reserveBytes, sizesBytesMax, compactGrace, batchBlobsMax, blobBytesMax } = given
   return {
-    ...{ durability, reserveBytes, sizesBytesMax, batchBlobsMax, blobBytesMax },
+    durability,
+    reserveBytes,
+    sizesBytesMax,
+    batchBlobsMax,
+    blobBytesMax,
     compactGraceMs: compactGrace,
     ...maintenance,
   }

@@ -7,7 +7,8 @@ import type { Session } from './server/responses.js'
 import type { Credentials } from './server/signing.js'
 
 const reasonStorageKey = 'backpack-sign-out-reason'
-let [lastSent, lastApplied] = [0, 0]
+let lastSent = 0
+let lastApplied = 0
 
 export const sessionState = new Shared<{ session?: Session; error?: string }>({})
 
@@ -18,7 +19,8 @@ export function currentSession(): Session {
 
 /** Fetches the buckets and permissions again, and forgets a key that the server refuses. Never rejects. */
 export async function refreshSession(): Promise<void> {
-  const [key, number] = [signedInKey(), ++lastSent]
+  const key = signedInKey()
+  const number = ++lastSent
   const [result] = await Promise.allSettled([getJson<Session>('session')])
   if (key !== signedInKey() || number < lastApplied) return
   lastApplied = number

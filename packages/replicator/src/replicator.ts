@@ -184,7 +184,14 @@ function startRepairs(
   if (repairEveryMs === 0) return
   const { copy, counters, jobs } = context
   const repairs = new RepairLoop({
-    ...{ tree, watch, queue, nodes: copy.nodes, repairEveryMs, keepTombstonesMs, log, limits: repairLimits },
+    tree,
+    watch,
+    queue,
+    nodes: copy.nodes,
+    repairEveryMs,
+    keepTombstonesMs,
+    log,
+    limits: repairLimits,
     jobs,
     copyTask: (task, signal) => copyTask(copy, task, signal),
     copyBatch: (tasks, signal, onCopied) => copyBatch(copy, tasks, signal, onCopied),

@@ -106,7 +106,12 @@ async function openComponents(options: ResolvedOptions, ballast: Ballast): Promi
       })
       // Loading the key map has found the highest version.
       const clock = new StoreClock({
-        ...{ files, path, log, standalone, writable, jobs },
+        files,
+        path,
+        log,
+        standalone,
+        writable,
+        jobs,
         lastWriteMs: volumes.highestVersionMs || undefined,
         hasPeriod: () => hasPeriod(retention),
       })
@@ -116,8 +121,19 @@ async function openComponents(options: ResolvedOptions, ballast: Ballast): Promi
         throw error
       })
       return {
-        ...{ options, storeId, uuid, lock, ballast, volumes, keyMap, tombstones, lineage },
-        ...{ history, clock, retention, jobs },
+        options,
+        storeId,
+        uuid,
+        lock,
+        ballast,
+        volumes,
+        keyMap,
+        tombstones,
+        lineage,
+        history,
+        clock,
+        retention,
+        jobs,
         reports: recovered.reports,
       }
     } catch (error) {

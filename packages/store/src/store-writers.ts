@@ -131,7 +131,12 @@ export class StoreWriters {
       return erasureTimes({ eraseAfterMs, keepDeletedMs: keptMs }).emptiedMsMax
     }
     this.#retired = new RetiredVolumes({
-      ...{ volumes, files, path, log, jobs: context.jobs, readOnly: options.readOnly },
+      volumes,
+      files,
+      path,
+      log,
+      jobs: context.jobs,
+      readOnly: options.readOnly,
       get graceMs() {
         return Math.min(options.compactGraceMs, emptiedMsMax())
       },
@@ -143,8 +148,19 @@ export class StoreWriters {
       remove: (volume, signal) => remover.remove(volume, signal),
     })
     this.compactor = new Compactor({
-      ...{ files, path, volumes, keyMap, finder, remover, liveness, clock, names },
-      ...{ retention, history, trashHolds, deletionTimes },
+      files,
+      path,
+      volumes,
+      keyMap,
+      finder,
+      remover,
+      liveness,
+      clock,
+      names,
+      retention,
+      history,
+      trashHolds,
+      deletionTimes,
       retired: this.#retired,
       trash: new Trash({ volumes, writer: trashed, finder, holding, deletionTimes }),
       writer: moved,

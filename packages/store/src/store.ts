@@ -345,7 +345,9 @@ export class Store implements AsyncDisposable {
   /** With `measured`, it first finds out how much garbage each volume has, which can take as long as an open. */
   async stats({ measured = false } = {}): Promise<StoreStats> {
     if (measured) await this.#writers.maintenance.measure()
-    const [space, finder, writers] = [this.#space, this.#finder, this.#writers]
+    const space = this.#space
+    const finder = this.#finder
+    const writers = this.#writers
     return collectStats(this.#context, { store: this, space, finder, writers })
   }
 

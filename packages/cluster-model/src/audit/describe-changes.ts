@@ -56,15 +56,18 @@ export function isShardAcl(path: string): boolean {
 
 /** A key counts as created or removed by the access lists that are given. What cannot be parsed counts as empty. */
 export function describeChanges(before: Znodes, after: Znodes): AuditEvent[] {
-  const [old, now] = [ownersOf(before), ownersOf(after)]
-  const [oldKeys, newKeys] = [keysOf(old), keysOf(now)]
+  const old = ownersOf(before)
+  const now = ownersOf(after)
+  const oldKeys = keysOf(old)
+  const newKeys = keysOf(now)
   const events: AuditEvent[] = []
   for (const key of newKeys) if (!oldKeys.has(key)) events.push({ action: 'key-created', key })
   for (const key of oldKeys) if (!newKeys.has(key)) events.push({ action: 'key-removed', key })
   for (const id of union(old.keys(), now.keys())) events.push(...changesOfOwner(old.get(id), now.get(id)))
   for (const path of union(before.keys(), after.keys())) {
     if (hasAccessLists(path)) continue
-    const [from, to] = [fieldsOf(before.get(path)), fieldsOf(after.get(path))]
+    const from = fieldsOf(before.get(path))
+    const to = fieldsOf(after.get(path))
     if (path === treePaths.retention) events.push(...changesOfRetention(from, to, now))
     else events.push(...changesOfSettings(from, to, { action: `${path.slice(1)}-changed` }))
   }
@@ -104,8 +107,10 @@ function changesOfOwner(old: Owner | undefined, now: Owner | undefined): AuditEv
   }
   const describe = (place.bucket ?? place.shard) === undefined ? describeAdminFlags : describeFlags
   for (const key of union(old?.users.keys() ?? [], now?.users.keys() ?? [])) {
-    const [from, to] = [old?.users.get(key), now?.users.get(key)]
-    const [before, after] = [from && describe(from.flags), to && describe(to.flags)]
+    const from = old?.users.get(key)
+    const to = now?.users.get(key)
+    const before = from && describe(from.flags)
+    const after = to && describe(to.flags)
     if (from?.flags !== to?.flags) {
       const action = from === undefined ? 'access-granted' : to ? 'access-changed' : 'access-removed'
       events.push({ action, ...place, key, before, after })

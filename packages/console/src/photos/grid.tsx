@@ -39,7 +39,8 @@ export function Grid({ listing, route, selected }: Props): VNode {
   const rowHeight = isList
     ? listRowHeight
     : Math.round(((width + gap) / columns - gap) * 0.75) + captionHeight + gap
-  const [firstRow, topRow] = [Math.floor(offset / columns), Math.floor(topPosition / columns)]
+  const firstRow = Math.floor(offset / columns)
+  const topRow = Math.floor(topPosition / columns)
   const rows = Math.ceil((offset + entries.length) / columns) - firstRow
   const start = Math.max(offset, (topRow - extraRows) * columns)
   const end = (topRow + Math.ceil(innerHeight / rowHeight) + 1 + extraRows) * columns

@@ -11,8 +11,11 @@ export function UploadPanel(): VNode | null {
   const { all, isBusy, skipped } = uploads
   if (all.length === 0) return null
   const inState = (wanted: Upload['state']) => all.filter(({ state }) => state === wanted)
-  const [done, existing, failed] = [inState('done'), inState('exists'), inState('failed')]
-  let [totalBytes, sentBytes] = [0, 0]
+  const done = inState('done')
+  const existing = inState('exists')
+  const failed = inState('failed')
+  let totalBytes = 0
+  let sentBytes = 0
   for (const { state, file, ...upload } of all) {
     const sizeBytes = file?.size ?? 0
     totalBytes += sizeBytes

@@ -105,7 +105,8 @@ async function* batchesOf(target: Target, task: Task, bytesMax: number): AsyncGe
   for await (const _ of objectsOf(target, task)) total++
   task.total = total
   task.advance(0)
-  let [batch, bytes] = [[] as string[], 0]
+  let batch = [] as string[]
+  let bytes = 0
   for await (const { key, object } of objectsOf(target, task)) {
     bytes += object?.sizeBytes ?? 0
     if (batch.push(key) < batchObjectsMax && bytes < bytesMax) continue

@@ -18,7 +18,8 @@ export class ArchiveNames {
   pathOf(key: string, isEmpty: boolean): string {
     const parts = key.split('/')
     const name = parts.pop() ?? ''
-    let [prefix, folder] = ['', '']
+    let prefix = ''
+    let folder = ''
     for (const part of parts) {
       prefix += `${part}/`
       folder = this.#folders.get(prefix) ?? `${this.#take(folder, part)}/`

@@ -94,7 +94,8 @@ function describeRequest(
   try {
     const target = parseTarget(request.target)
     const operation = `${request.method} ${target.path}`
-    const [bucket, name] = [target.query.get('bucket'), target.query.get('key')]
+    const bucket = target.query.get('bucket')
+    const name = target.query.get('key')
     if (!routes.has(operation.replace('/-/ui/', ''))) return undefined
     if (request.method !== 'POST' && name === undefined) return undefined
     described = { api: 'console', key: null, operation, bucket, name, address: request.client }

@@ -14,7 +14,8 @@ export const selectionSchema = z.strictObject({
 })
 
 export function matcherOf({ folder, keys, prefixes }: Selection): (name: string) => boolean {
-  const [exact, starts] = [new Set(keys), new Set(prefixes)]
+  const exact = new Set(keys)
+  const starts = new Set(prefixes)
   const lengths = [...new Set(prefixes.map(({ length }) => length))]
   return (name) => {
     const rest = name.slice(folder.length)

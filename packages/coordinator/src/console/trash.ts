@@ -101,7 +101,9 @@ export function restoreDeleted(call: ConsoleCall): Promise<Restored> {
   return withHistory(call, restoreSchema, async (bucket, { selection, fromMs, untilMs, signal }) => {
     const isSelected = matcherOf(selection)
     const startedAtMs = performance.now()
-    let [stopAtMs, total, isComplete] = [Number.POSITIVE_INFINITY, 0, true]
+    let stopAtMs = Number.POSITIVE_INFINITY
+    let total = 0
+    let isComplete = true
     const choose: ChooseVersion = (object) => {
       const { name, versions } = object
       const isWanted = ({ isDeletion, writtenAtMs }: ObjectVersion, at: number) =>

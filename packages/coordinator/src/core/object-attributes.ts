@@ -123,7 +123,8 @@ export function listedAttributes(
   timeText: string | undefined,
   crc: string,
 ): ObjectAttributes | undefined {
-  const [etag, time] = [valueFor(crc, etagText), valueFor(crc, timeText)]
+  const etag = valueFor(crc, etagText)
+  const time = valueFor(crc, timeText)
   let found: Found | undefined = etagPattern.test(etag) ? { etag } : undefined
   if (time !== '' && timePattern.test(time)) (found ??= {}).modifiedAtMs = Number(time)
   return found

@@ -55,7 +55,8 @@ export async function forecastFor(
   atMs: number,
   shards: readonly ShardSize[],
 ): Promise<Forecast | undefined> {
-  let [usedBytes, capacityBytes] = [0, 0]
+  let usedBytes = 0
+  let capacityBytes = 0
   for (const { writable, currentBytes, ...shard } of shards) {
     usedBytes += currentBytes
     capacityBytes += writable ? Math.max(currentBytes, shard.capacityBytes ?? 0) : currentBytes

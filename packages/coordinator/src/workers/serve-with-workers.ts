@@ -59,7 +59,8 @@ async function start(
       throw new ClusterError('INVALID_OPTIONS', messageOf(cause), { cause })
     })
   await using ports = new ReservedPorts()
-  const [combined, s3] = [await ports.reserve(given.combined), await ports.reserve(given.s3)]
+  const combined = await ports.reserve(given.combined)
+  const s3 = await ports.reserve(given.s3)
   const options = { ...given.options, limits: { ...limits, ...shareOf(limits, count) } }
   const { pages, imageService } = prepareCombined(core, parts, combined ?? {})
   served.servesVariants ||= combined !== undefined

@@ -102,8 +102,10 @@ function hdrGain({ primaries, transfer }: ColourSpace, peakNits: number) {
 function toneMapping(peak: number): (light: number) => number {
   if (peak === 1) return () => 1
   const white = 1 - 0.5 * Math.min(1, Math.log(peak) / Math.log(defaultPeakNits / whiteNits))
-  const [controlX, controlY] = [0.35 + 0.65 / white, 0.35 * white + 0.65]
-  const [square, slope] = [1 - 2 * controlX + peak, 2 * (controlX - 1)]
+  const controlX = 0.35 + 0.65 / white
+  const controlY = 0.35 * white + 0.65
+  const square = 1 - 2 * controlX + peak
+  const slope = 2 * (controlX - 1)
   return (light) => {
     if (light <= 1) return white
     if (light >= peak) return 1 / light

@@ -10,7 +10,9 @@ export function heifColourSpace(file: Buffer): ColourSpace | undefined {
     properties
       .find((box) => box.type === type && box.body.toString('latin1', 0, kind.length) === kind)
       ?.body.subarray(kind.length)
-  const [nclx, av1C, clli] = [bodyOf('colr', 'nclx'), bodyOf('av1C'), bodyOf('clli')]
+  const nclx = bodyOf('colr', 'nclx')
+  const av1C = bodyOf('av1C')
+  const clli = bodyOf('clli')
   const profile = bodyOf('colr', 'prof') ?? bodyOf('colr', 'rICC')
   const codes = nclx ? nclxCodePoints(nclx) : av1C && av1CodePoints(primaryData(file))
   // libheif expands the range only when it converts from YCbCr.

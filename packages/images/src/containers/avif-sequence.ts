@@ -67,7 +67,8 @@ function firstFrame(file: Buffer, track: Box, ...more: Buffer[]): Frame {
 /** Item 1 has the colours, and item 2 the alpha channel. */
 function stillHeader(frames: readonly Frame[], isPremultiplied: boolean, dataOffset: number): Buffer {
   const [locations, infos, associations]: [Buffer[], Buffer[], Buffer[]] = [[], [], []]
-  let [offset, number] = [dataOffset, 0]
+  let offset = dataOffset
+  let number = 0
   for (const [index, { data, properties }] of frames.entries()) {
     const id = u16(index + 1)
     locations.push(id, u16(0), u16(1), u32(offset), u32(data.length))

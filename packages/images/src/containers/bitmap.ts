@@ -25,7 +25,11 @@ interface Layout {
   readonly icc: Buffer | undefined
 }
 
-const [plain, rle8, rle4, bitFields, alphaBitFields] = [0, 1, 2, 3, 6]
+const plain = 0
+const rle8 = 1
+const rle4 = 2
+const bitFields = 3
+const alphaBitFields = 6
 const bitsByCompression: Readonly<Record<number, readonly number[]>> = {
   [plain]: [1, 4, 8, 16, 24, 32],
   [rle8]: [8],
@@ -53,7 +57,8 @@ function layoutOf(bytes: Buffer, pixelsAt: number): Layout {
   if (headerBytes < 12 || headerBytes > 124) throw new RangeError('no bitmap header')
   const isOs2 = headerBytes === 12
   const field = (at: number) => (at + 4 <= headerBytes ? bytes.readUInt32LE(at) : 0)
-  const [bits, compression] = [bytes.readUInt16LE(isOs2 ? 10 : 14), field(16)]
+  const bits = bytes.readUInt16LE(isOs2 ? 10 : 14)
+  const compression = field(16)
   if (bitsByCompression[compression]?.includes(bits) !== true)
     throw new ClusterError(
       'IMAGE_UNSUPPORTED',
@@ -65,7 +70,8 @@ function layoutOf(bytes: Buffer, pixelsAt: number): Layout {
   const statedAlpha = maskCount === 4 ? bytes.readUInt32LE(52) : field(52)
   masks.push(maskCount > 0 || (bits === 32 && statedAlpha === 0xff_00_00_00) ? statedAlpha : 0)
   const paletteAt = Math.max(headerBytes, maskCount > 0 ? 40 + 4 * maskCount : 0)
-  const [colours, colourBytes] = [bits > 8 ? 0 : Math.min(field(32) || 256, 2 ** bits), isOs2 ? 3 : 4]
+  const colours = bits > 8 ? 0 : Math.min(field(32) || 256, 2 ** bits)
+  const colourBytes = isOs2 ? 3 : 4
   const palette = Buffer.alloc(bits > 8 ? 0 : 4 * 2 ** bits)
   for (let colour = 0; colour < colours; colour++)
     palette.set(bytes.subarray(paletteAt + colour * colourBytes).subarray(0, 3), 4 * colour)
@@ -147,7 +153,8 @@ function iconMaskOf({ width, height, bits, pixels }: Layout): (pixel: number) =>
   const rowBytes = (depth: number) => 4 * Math.ceil((width * depth) / 32)
   const mask = pixels.subarray(rowBytes(bits) * Math.abs(height))
   return (pixel) => {
-    const [x, y] = [pixel % width, Math.floor(pixel / width)]
+    const x = pixel % width
+    const y = Math.floor(pixel / width)
     const row = height < 0 ? y : height - 1 - y
     return ((mask[row * rowBytes(1) + (x >> 3)] ?? 0) & (0x80 >> (x % 8))) !== 0
   }

@@ -71,7 +71,9 @@ export function primaryData(file: Buffer): Buffer {
   const iloc = findBox(meta, 'iloc')
   const [version = 0, , , , sizes = 0, moreSizes = 0] = iloc
   const idBytes = version < 2 ? 2 : 4
-  const [offsetBytes, lengthBytes, indexBytes] = [sizes >> 4, sizes & 15, version === 0 ? 0 : moreSizes & 15]
+  const offsetBytes = sizes >> 4
+  const lengthBytes = sizes & 15
+  const indexBytes = version === 0 ? 0 : moreSizes & 15
   let at = 6 + idBytes
   const next = (sizeBytes: number) => {
     at += sizeBytes

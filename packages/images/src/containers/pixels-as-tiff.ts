@@ -12,8 +12,11 @@ export interface PixelLayout {
   readonly orientation?: number
 }
 
-const [shortType, longType, bytesType] = [3, 4, 7]
-const [rowsPerStrip, extraSamples] = [278, 338]
+const shortType = 3
+const longType = 4
+const bytesType = 7
+const rowsPerStrip = 278
+const extraSamples = 338
 const directoryBytes = 256
 const stripRows = 64
 
@@ -22,11 +25,9 @@ export function pixelsAsTiff(layout: PixelLayout, rowAt: (y: number) => Uint8Arr
   const { width, height, channels, icc = Buffer.alloc(0), orientation = 1 } = layout
   const rowBytes = width * channels
   const strips = Math.ceil(height / stripRows)
-  const [offsetsAt, countsAt, iccAt] = [
-    directoryBytes,
-    directoryBytes + 4 * strips,
-    directoryBytes + 8 * strips,
-  ]
+  const offsetsAt = directoryBytes
+  const countsAt = directoryBytes + 4 * strips
+  const iccAt = directoryBytes + 8 * strips
   const pixelsAt = iccAt + icc.length
   const tiff = Buffer.alloc(pixelsAt + rowBytes * height)
   const entries: (readonly [tag: number, type: number, count: number, value: number])[] = [

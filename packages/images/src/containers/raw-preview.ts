@@ -21,8 +21,10 @@ const thumbnailSideMax = 320
 const segmentsMax = 256
 /** Of starts of a JPEG. Sensor data has a few by chance. */
 const attemptsMax = 10_000
-const [jpegStart, jpegEnd] = [Buffer.of(0xff, 0xd8, 0xff), Buffer.of(0xff, 0xd9)]
-const [rgb, yCbCr] = [2, 6]
+const jpegStart = Buffer.of(0xff, 0xd8, 0xff)
+const jpegEnd = Buffer.of(0xff, 0xd9)
+const rgb = 2
+const yCbCr = 6
 
 /** Undefined if the file has no more than a thumbnail. */
 export function rawPreviewOf(file: Buffer): RawPreview | undefined {
@@ -97,13 +99,15 @@ function jpegAt(file: Buffer, start: number): Candidate | undefined {
 /** An EXIF segment with that one tag. libvips reads only the first EXIF segment of a JPEG. */
 function orientationSegment(orientation: number): Buffer {
   if (orientation === 0) return Buffer.alloc(0)
-  const [header, tiff] = ['ffe10022457869660000', '4d4d002a000000080001']
+  const header = 'ffe10022457869660000'
+  const tiff = '4d4d002a000000080001'
   return Buffer.from(`${header}${tiff}0112000300000001000${orientation}000000000000`, 'hex')
 }
 
 function uncompressed(file: Buffer, directory: TiffDirectory): Candidate | undefined {
   const tag = (name: keyof typeof tiffTags) => tagOf(directory, name)
-  const [width, height] = [tag('width'), tag('height')]
+  const width = tag('width')
+  const height = tag('height')
   const pixels = file.subarray(tag('stripOffsets')).subarray(0, tag('stripByteCounts'))
   const isPlain = tag('compression') === 1 && tag('photometric') === rgb && tag('planarConfiguration') < 2
   if (!isPlain || tag('bitsPerSample') !== 8 || width * height === 0 || pixels.length !== 3 * width * height)

@@ -47,7 +47,8 @@ export function directoriesOf(tiff: Buffer): TiffDirectory[] {
     const entries = Math.min(numberAt(offset, 2), entriesMax)
     const directory = new Map<number, number[]>()
     for (let at = offset + 2; at < offset + 2 + 12 * entries; at += 12) {
-      const [bytes, count] = [valueBytes[numberAt(at + 2, 2)], numberAt(at + 4, 4)]
+      const bytes = valueBytes[numberAt(at + 2, 2)]
+      const count = numberAt(at + 4, 4)
       if (bytes === undefined) continue
       const start = bytes * count <= 4 ? at + 8 : numberAt(at + 8, 4)
       const length = Math.min(count, valuesMax)

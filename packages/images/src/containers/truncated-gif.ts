@@ -9,7 +9,9 @@ export interface CompletedGif {
   readonly gaps?: { readonly start: number; readonly end: number }
 }
 
-const [extensionMark, frameMark, trailer] = [0x21, 0x2c, 0x3b]
+const extensionMark = 0x21
+const frameMark = 0x2c
+const trailer = 0x3b
 const interlacedFlag = 0x40
 const codesMax = 4_096
 /** A frame of one transparent pixel. It makes libvips add an alpha channel, so that missing pixels are transparent instead of black. */
@@ -19,7 +21,8 @@ const transparentFrame = Buffer.from('21f90401000000002c000000000100010000020244
 export function completeGif(file: Buffer): CompletedGif | undefined {
   if (file.toString('latin1', 0, 4) !== 'GIF8') return undefined
   let at = 13 + paletteBytes(file[10])
-  let [frames, framesEnd] = [0, 0]
+  let frames = 0
+  let framesEnd = 0
   while (at < file.length) {
     const start = at
     const isFrame = file[at] === frameMark
@@ -44,14 +47,17 @@ function completeFirstFrame(file: Buffer, start: number, dataStart: number): Com
   const uint16At = (offset: number) => file.readUInt16LE(start + offset)
   const copy = Buffer.from(file)
   const codes = Buffer.alloc(file.length)
-  let [at, codesBytes] = [dataStart, 0]
+  let at = dataStart
+  let codesBytes = 0
   while (at + 1 < copy.length) {
     const length = Math.min(copy[at] ?? 0, copy.length - at - 1)
     copy[at] = length
     codesBytes += copy.copy(codes, codesBytes, at + 1, at + 1 + length)
     at += 1 + length
   }
-  const [top, width, height] = [uint16At(3), uint16At(5), uint16At(7)]
+  const top = uint16At(3)
+  const width = uint16At(5)
+  const height = uint16At(7)
   const pixels = width * height
   const present = countPixels(codes.subarray(0, codesBytes), file[dataStart - 1] ?? 0)
   const missingShare = present >= pixels ? 0 : 1 - present / pixels
@@ -72,7 +78,12 @@ function countPixels(codes: Buffer, rootBits: number): number {
   if (rootBits > 11) return 0
   const clear = 1 << rootBits
   const lengths = new Uint16Array(codesMax).fill(1)
-  let [pixels, previous, next, width, buffer, bits] = [0, 0, clear + 2, rootBits + 1, 0, 0]
+  let pixels = 0
+  let previous = 0
+  let next = clear + 2
+  let width = rootBits + 1
+  let buffer = 0
+  let bits = 0
   for (const byte of codes) {
     buffer |= byte << bits
     for (bits += 8; bits >= width; ) {

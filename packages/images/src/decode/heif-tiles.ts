@@ -33,11 +33,10 @@ export function decodeTiles(
     whole: image.width,
   })
   const down = spansOf({ count: tiling.rows, side: tiling.height, offset: tiling.top, whole: image.height })
-  const [columns, rows] = [
-    across.map((span) => cellsOf(span, factor)),
-    down.map((span) => cellsOf(span, factor)),
-  ]
-  const [width, height] = [columns.flat().length, rows.flat().length]
+  const columns = across.map((span) => cellsOf(span, factor))
+  const rows = down.map((span) => cellsOf(span, factor))
+  const width = columns.flat().length
+  const height = rows.flat().length
   let samples: Uint8Array | Uint16Array | undefined
   let bits = 8
   for (const [row, rowsShown] of sourcesOf(rows, isSampled)) {

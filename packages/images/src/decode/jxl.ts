@@ -34,7 +34,8 @@ function metadataOf(original: Buffer): Source['metadata'] {
     }
   }
   // EXIF begins with an offset, which is 0.
-  const [exif, xmp] = [read('Exif')?.subarray(4), read('xml ')]
+  const exif = read('Exif')?.subarray(4)
+  const xmp = read('xml ')
   return { ...(exif && { exif }), ...(xmp && { xmp }) }
 }
 

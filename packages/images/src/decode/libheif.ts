@@ -42,10 +42,12 @@ export interface HeifImage extends HeifSize {
 
 const rgbSpace = 1
 /** RGB with 8 and 16 bits. The next value adds alpha. */
-const [interleaved8, interleaved16] = [10, 14]
+const interleaved8 = 10
+const interleaved16 = 14
 const interleavedChannel = 10
 /** A heif_error of three words, and room for a heif_image_tiling or another result. */
-const [errorBytes, outputBytes] = [12, 116]
+const errorBytes = 12
+const outputBytes = 116
 
 let loaded: Library | undefined
 
@@ -61,7 +63,8 @@ export function withHeifImage<Result>(
   const call = (name: string, ...values: number[]) => (library[`_${name}`] as Library['_'])(...values) >>> 0
   const error = call('malloc', errorBytes + outputBytes + file.length)
   if (error === 0) throw new RangeError('libheif is out of memory')
-  const [output, input] = [error + errorBytes, error + errorBytes + outputBytes]
+  const output = error + errorBytes
+  const input = error + errorBytes + outputBytes
   const wordAt = (at: number) => library.HEAPU32[at / 4] ?? 0
   const checked = (name: string, ...values: number[]) => {
     call(name, error, ...values)
@@ -94,7 +97,10 @@ export function withHeifImage<Result>(
       tiling() {
         checked('heif_image_handle_get_image_tiling', handle, 1, output)
         const field = (index: number) => wordAt(output + 4 * index)
-        const [columns, rows, width, height] = [field(1), field(2), field(3), field(4)]
+        const columns = field(1)
+        const rows = field(2)
+        const width = field(3)
+        const height = field(4)
         // libheif tells on which side the incomplete tiles are, but gives their visible part as the offset.
         const top = field(7) === 0 ? 0 : rows * height - field(6)
         const left = field(8) === 0 ? 0 : columns * width - field(5)

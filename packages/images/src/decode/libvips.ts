@@ -25,7 +25,9 @@ sharp.concurrency(1)
 const missingShareMax = 0.5
 
 export async function openWithLibvips(original: Buffer, limits: Limits): Promise<Source> {
-  const [still, jpeg, gif] = [firstFrameOfAvif(original), completeJpeg(original), completeGif(original)]
+  const still = firstFrameOfAvif(original)
+  const jpeg = completeJpeg(original)
+  const gif = completeGif(original)
   if (gif !== undefined) refuseIfMostlyMissing('GIF', gif.missingShare)
   const file = still ?? jpeg ?? gif?.data ?? original
   const metadata = await metadataOf(file)

@@ -135,7 +135,8 @@ export class JobQueue<Job extends QueuedJob> {
     let best: { job: Job; client: string; count: number; usedMs: number } | undefined
     for (const job of mayIdle ? this.waiting : urgent) {
       for (const { client } of job.priority.waiters) {
-        const [count, usedMs] = [this.#countOf(client), this.#usedMs.get(client) ?? this.#presentMs]
+        const count = this.#countOf(client)
+        const usedMs = this.#usedMs.get(client) ?? this.#presentMs
         const isBetter = best === undefined || (count - best.count || usedMs - best.usedMs) < 0
         if (isBetter && this.#mayBegin(job.priority, client)) best = { job, client, count, usedMs }
       }

@@ -18,7 +18,8 @@ export function captureIn(original: Buffer, { exif, xmp }: Blocks): Capture {
   const isInXmp = /gpslatitude/i.test(xmp?.toString('latin1') ?? '')
   try {
     const { Image: image, Photo: photo, GPSInfo: gps } = block === undefined ? {} : readExif(block)
-    const [make, model] = [textOf(image?.Make), textOf(image?.Model)]
+    const make = textOf(image?.Make)
+    const model = textOf(image?.Model)
     // Many models begin with the brand, as in "NIKON CORPORATION" and "NIKON D90".
     const hasBrand = model.toLowerCase().startsWith(make.toLowerCase().split(' ')[0] ?? '')
     const taken: unknown = photo?.DateTimeOriginal

@@ -51,7 +51,8 @@ function inExif(block: Buffer): string {
 }
 
 function inXmp(block: Buffer): string {
-  const [start, end] = [block.indexOf('<dc:rights>'), block.indexOf('</dc:rights>')]
+  const start = block.indexOf('<dc:rights>')
+  const end = block.indexOf('</dc:rights>')
   const [, notice = ''] =
     start < 0 ? [] : (/<rdf:li[^<>]*>([^<]*)/.exec(block.toString('utf8', start, end)) ?? [])
   return notice.replace(/&(?:#(\w+)|(amp|lt|gt|quot|apos));/g, (_, code: string, name = '') => {

@@ -43,7 +43,8 @@ async function decodedRegion(image: Sharp, header: Box, region: Region): Promise
   const { autoOrient, pages = 1, pageHeight } = await image.metadata()
   const isStack = pages > 1 && pageHeight !== undefined && autoOrient.height === pages * pageHeight
   const decoded = { width: autoOrient.width, height: isStack ? pageHeight : autoOrient.height }
-  const [across, down] = [decoded.width / header.width, decoded.height / header.height]
+  const across = decoded.width / header.width
+  const down = decoded.height / header.height
   return within(decoded, {
     left: region.left * across,
     top: region.top * down,
@@ -67,7 +68,8 @@ async function operationOf(step: Step, first: Frame): Promise<((image: Sharp) =>
         .resize({ ...step.box, fit: 'cover', position: step.strategy })
         .raw()
         .toBuffer({ resolveWithObject: true })
-      const [left, top] = [Math.abs(info.cropOffsetLeft ?? 0), Math.abs(info.cropOffsetTop ?? 0)]
+      const left = Math.abs(info.cropOffsetLeft ?? 0)
+      const top = Math.abs(info.cropOffsetTop ?? 0)
       return (image) => image.extract(within(raw, { ...step.box, left, top }))
     }
     case 'resize':
@@ -77,8 +79,10 @@ async function operationOf(step: Step, first: Frame): Promise<((image: Sharp) =>
     case 'rotate':
       return (image) => image.rotate(360 - step.degrees, { background: '#ffffff00' })
     case 'pad': {
-      const [across, down] = [step.box.width - raw.width, step.box.height - raw.height]
-      const [left, top] = [Math.floor(across / 2), Math.floor(down / 2)]
+      const across = step.box.width - raw.width
+      const down = step.box.height - raw.height
+      const left = Math.floor(across / 2)
+      const top = Math.floor(down / 2)
       const filling = step.with === 'edge' ? ({ extendWith: 'copy' } as const) : { background: step.with }
       return (image) => image.extend({ left, top, right: across - left, bottom: down - top, ...filling })
     }
@@ -96,7 +100,8 @@ async function operationOf(step: Step, first: Frame): Promise<((image: Sharp) =>
 
 /** Rounding can leave a region one pixel outside the image. */
 function within(image: Box, region: Region): Region {
-  const [width, height] = [Math.min(region.width, image.width), Math.min(region.height, image.height)]
+  const width = Math.min(region.width, image.width)
+  const height = Math.min(region.height, image.height)
   return {
     left: clamp(Math.round(region.left), 0, image.width - width),
     top: clamp(Math.round(region.top), 0, image.height - height),

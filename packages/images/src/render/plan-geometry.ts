@@ -99,7 +99,8 @@ function frameOf(header: Header, { rect, rotation }: Edits): Frame {
   const source = regionOf(header, rect ?? [0, 0, 'full', 'full'])
   const { width, height } = source
   const radians = ((rotation?.degrees ?? 0) * Math.PI) / 180
-  const [cos, sin] = [Math.abs(Math.cos(radians)), Math.abs(Math.sin(radians))]
+  const cos = Math.abs(Math.cos(radians))
+  const sin = Math.abs(Math.sin(radians))
   const bounds = scaled({ width: width * cos + height * sin, height: width * sin + height * cos }, 1)
   if (rotation?.pivots === true) return { ...bounds, source, zoom: 1, bounds }
   return { width, height, source, zoom: cos + sin * Math.max(width / height, height / width), bounds }
@@ -230,7 +231,8 @@ function planWholeFrame(view: View): Editing {
 /** Yields `region` of the original, flipped, at about `size`. */
 function planDecoding({ header, isVector, edits, pixelsMax }: View, region: Region, size: Box): Editing {
   const flip: Step[] = edits.flip === undefined ? [] : [{ kind: 'flip', axes: edits.flip }]
-  const [across, down] = [size.width / region.width, size.height / region.height]
+  const across = size.width / region.width
+  const down = size.height / region.height
   const wholePixels = header.width * across * header.height * down
   const pixels = size.width * size.height
   if (region.width === header.width && region.height === header.height)

@@ -18,7 +18,8 @@ export function planPicture(header: Header, variant: Variant, limits: Limits): P
   const { frames } = header
   const geometry = planGeometry(header, variant, limits.madePixelsMax)
   const { width, height, editing } = geometry
-  const [pixels, outputPixels] = [header.width * header.height, width * height]
+  const pixels = header.width * header.height
+  const outputPixels = width * height
   // A vector image is drawn at the size of the output.
   if (pixels > limits.originalPixelsMax && header.type !== 'image/svg+xml')
     throw tooLarge('The original has', header, limits.originalPixelsMax)

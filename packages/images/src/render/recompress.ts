@@ -175,7 +175,9 @@ async function samplesOf(image: Sharp, { width, height }: PicturePlan): Promise<
 
 /** The colour of a pixel counts as far as it is opaque. */
 function compare(width: number, wantedFrames: readonly Buffer[], foundFrames: readonly Buffer[]): Fidelity {
-  let [sum, count, worst] = [0, 0, 0]
+  let sum = 0
+  let count = 0
+  let worst = 0
   for (const [index, wanted] of wantedFrames.entries()) {
     const found = foundFrames[Math.min(index, foundFrames.length - 1)] as Buffer
     const blocks = new Float64Array(Math.ceil(width / blockSide))

@@ -140,7 +140,11 @@ export function isStoredHeader(name: string): boolean {
  */
 export function headersToStore(headers: BlobHeaders): BlobHeaders | undefined {
   const result: Record<string, string> = {}
-  let [count, allBytes, ownBytes, attributeBytes, tagBytes] = [0, 0, 0, 0, 0]
+  let count = 0
+  let allBytes = 0
+  let ownBytes = 0
+  let attributeBytes = 0
+  let tagBytes = 0
   for (const given in headers) {
     const name = given.toLowerCase()
     if (!isStoredHeader(name) || !namePattern.test(name)) {

@@ -60,7 +60,8 @@ export function retryAfterMs(headers: Readonly<Record<string, unknown>>): number
  * more, such as the last byte of a UTF-8 `à`, and a regular expression would take quadratic time on spaces inside the value.
  */
 export function trimHeaderValue(value: string): string {
-  let [start, end] = [0, value.length]
+  let start = 0
+  let end = value.length
   while (start < end && isBlank(value.charCodeAt(start))) start++
   while (end > start && isBlank(value.charCodeAt(end - 1))) end--
   return value.slice(start, end)

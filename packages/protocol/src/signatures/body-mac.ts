@@ -80,10 +80,8 @@ export class MacCheck {
 
   /** Call it once, after the last chunk, with what followed the body. */
   fits(tag: readonly Buffer[] = []): boolean {
-    const [actual, expected] = [
-      Buffer.from(this.#mac.finish(), 'latin1'),
-      Buffer.concat([this.#expected, ...tag]),
-    ]
+    const actual = Buffer.from(this.#mac.finish(), 'latin1')
+    const expected = Buffer.concat([this.#expected, ...tag])
     return actual.length === expected.length && timingSafeEqual(actual, expected)
   }
 }

@@ -30,7 +30,8 @@ export class HmacKey {
 
   /** In lower-case hex. */
   sign(text: string): string {
-    const [algorithm, blockBytes] = [this.#algorithm, this.#blockBytes]
+    const algorithm = this.#algorithm
+    const blockBytes = this.#blockBytes
     const sizeBytes = blockBytes + Buffer.byteLength(text)
     const inner = sizeBytes <= this.#inner.length ? this.#inner : Buffer.alloc(sizeBytes, this.#inner)
     inner.write(text, blockBytes)

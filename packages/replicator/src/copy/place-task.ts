@@ -28,7 +28,8 @@ export function placeTask(
 
 /** Also true if one of them is in no shard. */
 export function areInOneShard(oneId: string, otherId: string, shards: ClusterSnapshot['shards']): boolean {
-  const [one, other] = [shardOf(oneId, shards), shardOf(otherId, shards)]
+  const one = shardOf(oneId, shards)
+  const other = shardOf(otherId, shards)
   return one === undefined || other === undefined || one === other
 }
 

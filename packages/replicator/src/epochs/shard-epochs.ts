@@ -218,18 +218,17 @@ export class ShardEpochs {
     }
     const watch: PeriodicJob = watchNode({ ...this.#context, node, onPoll })
     this.#known.set(node.id, {
-      ...{
-        node,
-        watch,
-        polled: undefined,
-        respondedAtMs: Number.NEGATIVE_INFINITY,
-        record: undefined,
-        judged: undefined,
-        recordedAtMs: 0,
-        isRecorded: true,
-        sentVerdict: '',
-      },
-      ...{ healed: '', hasMoreDamage: false },
+      node,
+      watch,
+      polled: undefined,
+      respondedAtMs: Number.NEGATIVE_INFINITY,
+      record: undefined,
+      judged: undefined,
+      recordedAtMs: 0,
+      isRecorded: true,
+      sentVerdict: '',
+      healed: '',
+      hasMoreDamage: false,
     })
   }
 

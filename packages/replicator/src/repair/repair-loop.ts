@@ -232,7 +232,11 @@ export class RepairLoop {
   #watchEpochs(shardId: string): ShardEpochs {
     const { tree, watch, nodes, copyTask, log, jobs } = this.#options
     return new ShardEpochs(shardId, {
-      ...{ nodes, copyTask, log, jobs, records: new EpochRecords(tree) },
+      nodes,
+      copyTask,
+      log,
+      jobs,
+      records: new EpochRecords(tree),
       shardOf: (nodeId) =>
         [...watch.snapshot.shards.values()].find((shard) => shard.nodes.some(({ id }) => id === nodeId))?.id,
       onBack: () => {

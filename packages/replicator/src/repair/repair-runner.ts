@@ -213,8 +213,21 @@ export class RepairRunner {
       forget: (task: Task) => this.#forget(shard, task),
     }
     const report = await syncReplicas({
-      ...{ shard, nodes, beforeMs, copyTask, copyBatch, supportsMetadata, tombstones, unverified },
-      ...{ unreachable, targets, dryRun, progress, signal, mayGoOn, limits },
+      shard,
+      nodes,
+      beforeMs,
+      copyTask,
+      copyBatch,
+      supportsMetadata,
+      tombstones,
+      unverified,
+      unreachable,
+      targets,
+      dryRun,
+      progress,
+      signal,
+      mayGoOn,
+      limits,
       sendGap: (node, gap) => sendHistoryGap(nodes, node, gap, signal),
     })
     if (!dryRun) this.#report(report, tombstones.outdated)
@@ -261,8 +274,14 @@ export class RepairRunner {
       [Math.max(droppedBeforeMs, mayHaveMissed ? 0 : leadership.comparedAcrossMs), beforeMs],
     ]
     const { superseded, problem, unreachable } = await compareShards(shard, {
-      ...{ nodes, snapshot: watch.snapshot, spans, beforeMs, dryRun, signal },
-      ...{ missedFromMs, withRetained: mayHaveMissed },
+      nodes,
+      snapshot: watch.snapshot,
+      spans,
+      beforeMs,
+      dryRun,
+      signal,
+      missedFromMs,
+      withRetained: mayHaveMissed,
     })
     if (!dryRun) leadership.awaited = unreachable
     if (!dryRun && superseded > 0) log.info({ shard: shard.id, superseded }, 'superseded photos were deleted')

@@ -167,7 +167,8 @@ async function copyAndCommit(run: Run): Promise<BackupResult> {
   await segments.list()
   let doneBytes = 0
   const { stores, problems, ...copied } = await copySource({
-    ...{ ...run, signal: claim.signal },
+    ...run,
+    signal: claim.signal,
     onPass({ toRead, toAdd }) {
       progress.setTotal(doneBytes + toRead)
       space.plannedBytes = segments.addedBytes + toAdd
@@ -203,8 +204,13 @@ async function copyAndCommit(run: Run): Promise<BackupResult> {
   if (keepsHistory(keep))
     for (const generation of pruner.protected) run.onNote(describeProtected(generation, keep))
   return {
-    ...{ contents, stores, isFirst: previous === undefined, generations: pruner.earlier.length + 1 },
-    ...{ held: pruner.held, writtenBytes: segments.writtenBytes, freedBytes: pruner.freedBytes },
+    contents,
+    stores,
+    isFirst: previous === undefined,
+    generations: pruner.earlier.length + 1,
+    held: pruner.held,
+    writtenBytes: segments.writtenBytes,
+    freedBytes: pruner.freedBytes,
     problems: [...problems, ...(await checkGenerations(run, contents))],
   }
 }

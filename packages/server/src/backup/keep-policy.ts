@@ -24,7 +24,8 @@ export const defaultKeep: Keep = { daily: 7, weekly: 4, isChosen: false }
 /** `14d,8w`, `14d`, `8w`, or a number of days. */
 export const keepArgument = z.string().transform((text, context): Keep => {
   const match = /^(?:(\d{1,4})d?)?(?:(?:^|(?<=d) ?|, ?)(\d{1,4})w)?$/i.exec(text.trim())
-  const [daily, weekly] = [Number(match?.[1] ?? 1), Number(match?.[2] ?? 0)]
+  const daily = Number(match?.[1] ?? 1)
+  const weekly = Number(match?.[2] ?? 0)
   if (match?.[0] && daily > 0 && Math.max(daily, weekly) <= countMax) return { daily, weekly, isChosen: true }
   const message = 'must be the daily and weekly generations, such as 7d,4w, or 1 for only the latest state'
   context.issues.push({ code: 'custom', message, input: text })
@@ -86,7 +87,8 @@ export function chooseYoung<State extends Dated>(
     [dayOf, daily - 1],
     [weekOf, 7 * Math.max(0, weekly - 1)],
   ] as const) {
-    const [seen, untilMs] = [new Set<number>(), dueUntilMs(days * dayMs)]
+    const seen = new Set<number>()
+    const untilMs = dueUntilMs(days * dayMs)
     for (const state of states) {
       const period = periodOf(state.createdAtMs)
       if (!seen.has(period) && days > 0 && state.createdAtMs > untilMs) young.add(state)

@@ -58,7 +58,10 @@ export async function withTarget<Result>(
         'backup-key-file, s3-endpoint, s3-region: only with s3://. A backup in a directory is not encrypted.',
       )
     return work({
-      ...{ name, id: resolve(name), isOffSite: false, files: directoryFiles(name) },
+      name,
+      id: resolve(name),
+      isOffSite: false,
+      files: directoryFiles(name),
       anyEntry: () => Promise.resolve(entriesOf(name)[0]),
       freeBytes: async () => (await spaceOf(name)).freeBytes,
       isVersioned: () => false,
@@ -72,7 +75,9 @@ export async function withTarget<Result>(
   const place = { objects, folder, name: `s3://${address.bucket}/${folder}`, signal }
   try {
     return await work({
-      ...{ name, id: `${place.name} at ${address.endpoint.host}`, isOffSite: true },
+      name,
+      id: `${place.name} at ${address.endpoint.host}`,
+      isOffSite: true,
       files: encryptedFiles(place, key),
       async anyEntry() {
         for await (const entry of objects.list(folder, signal)) {

@@ -128,7 +128,11 @@ async function backUpAndRecord(
   using progress = new Progress({ label: 'copying', unit: 'bytes', enabled: isShown })
   let reportsWait = isShown
   const result = await backUp(target, {
-    ...{ ...args, waitMs: args.wait, bytesPerSecond: args.rate || undefined, progress, onNote },
+    ...args,
+    waitMs: args.wait,
+    bytesPerSecond: args.rate || undefined,
+    progress,
+    onNote,
     onWait() {
       if (reportsWait) printNote('Waiting for a local copy to catch up with the others.')
       reportsWait = false
@@ -147,7 +151,10 @@ async function record({ id }: Target, { directory, verify, lateAfter }: Argument
   await using tree = await openServerTree(join(directory, dataFiles.model))
   await changeBackupRecords(tree, (records) =>
     withBackupRecord(records, {
-      ...{ target: id, succeededAtMs, generations, lacksKeep: contents.keep === undefined },
+      target: id,
+      succeededAtMs,
+      generations,
+      lacksKeep: contents.keep === undefined,
       vanishedObjects: countVanished(held) || undefined,
       ...((verify || isFirst) && { verifiedAtMs: succeededAtMs }),
       ...(lateAfter !== undefined && { lateAfterMs: lateAfter }),

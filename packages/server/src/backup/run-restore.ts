@@ -130,7 +130,9 @@ async function restore(
     for (const [at, shard] of contents.shards.entries()) {
       const name = isSingleStore ? '.' : join(diskOfShard.get(shard.id) ?? '', `store-${at + 1}`)
       const storeUuid = await restoreStore(resolve(directory, name), {
-        ...{ segments, signal: claimed, onBrokenSegment },
+        segments,
+        signal: claimed,
+        onBrokenSegment,
         volumes: shard.stores.flatMap(({ volumes }) => volumes),
         history: contents.damage.length === 0 && shard.history ? { ...shard.history, backupMs } : undefined,
         onBytes: (bytes) => progress.advance(bytes / 2),

@@ -61,7 +61,8 @@ export class TargetSpace {
   }
 
   async #writeOrMakeRoom(write: () => Promise<void>, sizeBytes: number): Promise<void> {
-    let [deletedBytes, firstFreeBytes] = [0, undefined as number | undefined]
+    let deletedBytes = 0
+    let firstFreeBytes = undefined as number | undefined
     while (true) {
       try {
         return await write()

@@ -79,7 +79,12 @@ export async function runStart(given: unknown, signal: AbortSignal): Promise<num
   const { directory, host, port, plainPort, storePort, tlsCert: certFile, tlsKey: keyFile = '' } = options
   const log = pino({ level: options.logLevel })
   const settings = {
-    ...{ directory, host, port, plainPort, storePort, log },
+    directory,
+    host,
+    port,
+    plainPort,
+    storePort,
+    log,
     tls: certFile === undefined ? undefined : { certFile, keyFile },
     workers: workerCountOf(options.workers),
     s3Domains: options.s3Domain,
@@ -155,7 +160,8 @@ async function readAccess({ publicRead }: z.output<typeof schema>): Promise<Serv
 }
 
 function readVariable(name: string, noun: string, bytesMin: number): Promise<Secret | undefined> {
-  const [environment, file] = [process.env[name] || undefined, process.env[`${name}_FILE`] || undefined]
+  const environment = process.env[name] || undefined
+  const file = process.env[`${name}_FILE`] || undefined
   if (environment !== undefined && file !== undefined)
     throw usageError(`Set ${name} or ${name}_FILE, not both.`)
   return readSecretOf({ file, environment, noun, bytesMin })

@@ -80,7 +80,8 @@ async function growOnce(
   options: CopyOptions,
 ): Promise<string[]> {
   const { directory } = options
-  const [snapshot, added] = [await readCluster(tree), await readAddedPlaces(directory)]
+  const snapshot = await readCluster(tree)
+  const added = await readAddedPlaces(directory)
   const enabled = [...snapshot.shards.values()].filter(
     ({ readOnly, currentBytes }) => !readOnly || currentBytes > 0,
   )
@@ -198,7 +199,8 @@ async function findNewCopies(snapshot: ClusterSnapshot, added: readonly string[]
     .filter((place) => added.includes(place) && !inModel.has(place))
     .map((place) => `${place} was replaced or removed, so its option has no effect. Remove the option`)
   const isNew = (place: string) => !inModel.has(place) && !added.includes(place)
-  const [disks, replicas] = [wanted.disks.filter(isNew), wanted.replicas.filter(isNew)]
+  const disks = wanted.disks.filter(isNew)
+  const replicas = wanted.replicas.filter(isNew)
   if (disks.length + replicas.length > 0) refuseFurtherCopy(snapshot)
   checkDisks(disks, [directory, ...inModel])
   warnings.push(...warnOfRootDisk(disks))

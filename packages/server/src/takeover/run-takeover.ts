@@ -120,7 +120,9 @@ async function takeOver(directory: string, copy: UsableCopy, placed: readonly Pl
   await keepClusterSecret(directory, new Secret(randomBytes(32).toString('hex')))
   // A store remembers its id. With several shards, another store under that id would make it look misplaced.
   const stores = placed.map(({ shardId, storeUuid, id, directory: path }, at) => ({
-    ...{ shardId, storeUuid, id: placed.length > 1 ? id : undefined },
+    shardId,
+    storeUuid,
+    id: placed.length > 1 ? id : undefined,
     directory: at === 0 ? '.' : resolve(path),
   }))
   await writeModelForStores({

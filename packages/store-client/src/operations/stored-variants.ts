@@ -69,7 +69,8 @@ export class StoredVariants {
       mayRepeat: 'rarely',
     } as const
     const response = await this.#requests.requestWhole(node, request, errorResponseBytesMax)
-    const [status, text] = [response.status, response.body.toString('utf8')]
+    const status = response.status
+    const text = response.body.toString('utf8')
     response.release()
     if (status !== 201) requireNotStored(errorIn(node, status, text))
     return status === 201

@@ -51,7 +51,9 @@ async function listNamespaces(
   if (stats?.keyMap?.names === 0) return []
   const folders: string[] = []
   while (true) {
-    const [prefix, after, limit] = [photoNamespacesPrefix, folders.at(-1) ?? '', String(pageLines)]
+    const prefix = photoNamespacesPrefix
+    const after = folders.at(-1) ?? ''
+    const limit = String(pageLines)
     const target = `/-/names?${new URLSearchParams({ prefix, delimiter: '/', after, limit }).toString()}`
     try {
       const lines = (await text(await client.getStream(node, target, signal))).split('\n').slice(0, -1)

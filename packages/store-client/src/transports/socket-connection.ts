@@ -86,7 +86,9 @@ export class SocketConnection {
     this.#context = context
     const { host, port } = context
     this.#socket = connect({
-      ...{ host, port, noDelay: true },
+      host,
+      port,
+      noDelay: true,
       onread: { buffer: () => this.#nextMemory(), callback: (count) => this.#onBytes(count) },
     })
     this.#socket.on('connect', () => {

@@ -57,7 +57,8 @@ export class SocketTransport implements Transport {
     this.#timer ??= setInterval(() => this.#checkTimeouts(), checkEveryMs).unref()
     const { host, port, free } = endpoint
     const connection = new SocketConnection({
-      ...{ host, port },
+      host,
+      port,
       onFree: (it) => free.push(it),
       onUnsupported: ({ hasBody, handler }) => {
         // Otherwise every further body would be sent twice.

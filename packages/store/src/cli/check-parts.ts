@@ -40,7 +40,9 @@ export async function checkParts(store: Store, signal: AbortSignal): Promise<Par
     for (const id of typeof parts === 'object' ? parts.known : []) votes.set(id, (votes.get(id) ?? 0) + 1)
   const [ownId = ''] = [...votes].sort(([, one], [, other]) => other - one)[0] ?? []
   const damagedNames: string[] = []
-  let [objects, damaged, unverified] = [0, 0, 0]
+  let objects = 0
+  let damaged = 0
+  let unverified = 0
   for await (const { name, parts } of objectsOf(store, signal)) {
     objects++
     if (parts === 'deleted' || (parts !== 'absent' && parts.lacking.has(ownId))) {

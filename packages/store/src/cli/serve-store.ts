@@ -68,7 +68,11 @@ export async function serveStore(settings: DaemonSettings, signal: AbortSignal):
       // A takeover may have finished just before the store was locked.
       await refuseTakenOver(directory, clusterSecret)
       daemon = await listen({
-        ...{ store, host, port, log, refuseUnsignedReads },
+        store,
+        host,
+        port,
+        log,
+        refuseUnsignedReads,
         limits: uploadLimitsOf(settings),
         ...(clusterSecret === undefined ? {} : { clusterSecret: clusterSecret.revealAll() }),
         ...(redirectToken === undefined ? {} : { redirectToken: redirectToken.revealAll() }),

@@ -80,8 +80,11 @@ export class ClockHistory {
   /** Never rejects. */
   async save(): Promise<void> {
     const state = {
-      ...{ format: 1 as const, elapsedMs: Math.round(this.#elapsedMs) },
-      ...{ bootId: bootId(), uptimeMs: Math.round(uptimeMs()) || 0, stretches: this.#stretches },
+      format: 1 as const,
+      elapsedMs: Math.round(this.#elapsedMs),
+      bootId: bootId(),
+      uptimeMs: Math.round(uptimeMs()) || 0,
+      stretches: this.#stretches,
     }
     await this.#file.tryWrite(
       state,

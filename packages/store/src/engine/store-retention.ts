@@ -115,7 +115,8 @@ export class StoreRetention implements EffectiveRetention {
    */
   async offer(setting: Retention | undefined): Promise<void> {
     if (this.#isClosed) throw new StoreError('STORE_CLOSED', 'The store is closed')
-    const [offered, held] = [setting?.revision ?? 0, this.#setting?.revision ?? 0]
+    const offered = setting?.revision ?? 0
+    const held = this.#setting?.revision ?? 0
     if (offered > held || (offered === held && this.#awaitedUntilMs > 0)) {
       if (offered > held) this.#setting = setting
       this.#effective = effectiveRetention(this.#context.own, this.#setting)

@@ -34,7 +34,10 @@ export class Maintenance {
     this.#erasure = new Erasure(context)
     if (compactGarbageRatio !== undefined) {
       this.#compaction = new AutoCompaction({
-        ...{ compactor, jobs, everyMs: compactIntervalMs, garbageRatioMin: compactGarbageRatio },
+        compactor,
+        jobs,
+        everyMs: compactIntervalMs,
+        garbageRatioMin: compactGarbageRatio,
         measureSpace: async () => {
           await context.space.refresh()
           return context.space.availableBytes

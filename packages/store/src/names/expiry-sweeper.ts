@@ -77,7 +77,8 @@ export class ExpirySweeper {
 
   async *#restore(): AsyncGenerator<void> {
     let latestSeconds = 0
-    const [first, last] = [Buffer.of(keySpaces.expired), Buffer.of(keySpaces.expired + 1)]
+    const first = Buffer.of(keySpaces.expired)
+    const last = Buffer.of(keySpaces.expired + 1)
     for await (const entries of this.#batches(first, last, batchNames.restore)) {
       latestSeconds = Math.max(latestSeconds, await this.#table.restoreExpired(entries))
       if (entries.length === batchNames.restore) yield

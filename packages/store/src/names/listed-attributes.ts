@@ -63,7 +63,8 @@ function attributesIn(bytes: Buffer, record: IndexRecord): string {
     if (bytes[end - 1] !== 0x0a) continue
     if (detailsChecksum(bytes.subarray(0, end), record.expirySeconds) !== record.detailsChecksum) continue
     const lines = `\n${bytes.toString('latin1', 0, end)}`
-    const [etag, modified] = [valueIn(lines, lineStarts.etag), valueIn(lines, lineStarts.modified)]
+    const etag = valueIn(lines, lineStarts.etag)
+    const modified = valueIn(lines, lineStarts.modified)
     return etag === '' && modified === '' ? '' : `${etag}\n${modified}`
   }
   return unknownAttributes

@@ -71,7 +71,8 @@ function writeHex(bytes: Buffer, value: number, offset: number): void {
 export function decodeEntry(key: Buffer, bytes: Buffer): NameEntry {
   const text = verifiedEntry(key, bytes.toString())
   const isPhoto = key[0] !== keySpaces.hidden
-  const [first, second] = [numberInEntry(text, entryOffsets.size), numberInEntry(text, entryOffsets.expiry)]
+  const first = numberInEntry(text, entryOffsets.size)
+  const second = numberInEntry(text, entryOffsets.expiry)
   return {
     version: BigInt(`0x${versionInEntry(text)}`),
     tombstone: !isPhoto && second === 1,

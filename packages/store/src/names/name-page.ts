@@ -92,7 +92,10 @@ async function readListed(
   const { limit, prefix } = source.query
   const names: string[] = []
   const entries: string[] = []
-  let [first, last, expired, expiredToSeconds] = ['', '', 0, 0]
+  let first = ''
+  let last = ''
+  let expired = 0
+  let expiredToSeconds = 0
   const endRun = () => {
     if (expired >= runNamesMin)
       onExpired?.({ first: Buffer.from(first), last: Buffer.from(last), names: expired })
@@ -154,7 +157,8 @@ async function scan(
   { from, to }: NameRange,
   visitor: Visitor,
 ): Promise<void> {
-  const [space, nextSpace] = [String.fromCharCode(keySpace), String.fromCharCode(keySpace + 1)]
+  const space = String.fromCharCode(keySpace)
+  const nextSpace = String.fromCharCode(keySpace + 1)
   const iterator = database.iterator<string, string>({
     gte: space + from,
     lt: to === undefined ? nextSpace : space + to,

@@ -21,7 +21,8 @@ export function isSoundTable(table: Buffer): boolean {
   if (!hasFooter(table)) return false
   try {
     const footer = new Reader(table.subarray(-footerBytes))
-    const [metaindex, index] = [footer.handle(), footer.handle()]
+    const metaindex = footer.handle()
+    const index = footer.handle()
     // These two blocks have the locations of all others: the filter and the data.
     for (const list of [metaindex, index]) {
       if (!isSoundBlock(table, list)) return false
@@ -69,7 +70,8 @@ function uncompress(block: Buffer): Buffer {
   const output = Buffer.alloc(reader.varint())
   for (let at = 0; !reader.isAtEnd; ) {
     const tag = reader.uint(1)
-    const [kind, size] = [tag & 3, tag >>> 2]
+    const kind = tag & 3
+    const size = tag >>> 2
     if (kind === 0) {
       at += reader.take(1 + (size < 60 ? size : reader.uint(size - 59))).copy(output, at)
       continue

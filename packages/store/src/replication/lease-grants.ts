@@ -49,7 +49,8 @@ export class LeaseGrants {
     this.#changes ??= new Uint32Array(changesMax)
     this.#grantedAtMs = performance.now()
     this.#refreshSums()
-    const [ring, cursor] = [this.#changes, this.#next]
+    const ring = this.#changes
+    const cursor = this.#next
     const sums = this.#scan === undefined ? this.#sums : undefined
     if (after === undefined || after > cursor || after < Math.max(this.#first, cursor - changesMax))
       return { cursor, sums: sums?.all() }

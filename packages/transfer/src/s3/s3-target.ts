@@ -101,7 +101,8 @@ function mayRefuseTags(error: unknown): boolean {
 
 async function digestsOf(bytes: AsyncIterable<Buffer> | Buffer) {
   const md5 = createHash('md5')
-  let [checksum, sizeBytes] = [0, 0]
+  let checksum = 0
+  let sizeBytes = 0
   for await (const chunk of Buffer.isBuffer(bytes) ? [bytes] : bytes) {
     md5.update(chunk)
     checksum = crc32(chunk, checksum)

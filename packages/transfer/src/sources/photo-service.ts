@@ -66,7 +66,8 @@ export async function* checked(
   checkMd5?: (hex: string) => Promise<void>,
 ): AsyncGenerator<Buffer, void, undefined> {
   const md5 = checkMd5 && createHash('md5')
-  let [checksum, sizeBytes] = [0, 0]
+  let checksum = 0
+  let sizeBytes = 0
   let last: Buffer | undefined
   for await (const chunk of body as AsyncIterable<Buffer>) {
     signal?.throwIfAborted()

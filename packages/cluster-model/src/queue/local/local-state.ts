@@ -71,7 +71,8 @@ export class LocalState {
   /** The state at the moment when the first record is read. Other records may be applied during the reading. */
   *records(): Generator<LogRecord> {
     // Copies both lists, because a task may move from one to the other during the reading.
-    const [parked, tasks] = [[...this.parked.values()], [...this.tasks.all()]]
+    const parked = [...this.parked.values()]
+    const tasks = [...this.tasks.all()]
     for (const to of new Set([...this.needsRepair.keys(), ...this.repairing.keys()]))
       yield this.#repairOf(to, {})
     for (const { number, id, reason, parkedAtMs } of parked) {

@@ -35,9 +35,15 @@ export async function inspectRedis(
   access: RedisAccess = {},
 ): Promise<RedisInspection> {
   const redis = new Redis({
-    ...{ host, port, ...redisLogin(host, access) },
-    ...{ lazyConnect: true, connectTimeout: timeoutMs, commandTimeout: timeoutMs },
-    ...{ enableOfflineQueue: false, maxRetriesPerRequest: 0, retryStrategy: () => null },
+    host,
+    port,
+    ...redisLogin(host, access),
+    lazyConnect: true,
+    connectTimeout: timeoutMs,
+    commandTimeout: timeoutMs,
+    enableOfflineQueue: false,
+    maxRetriesPerRequest: 0,
+    retryStrategy: () => null,
   })
   let lastError: unknown
   redis.on('error', (error: unknown) => {

@@ -203,7 +203,9 @@ export class ApiHandler implements FastPathHandler {
     if (!parser.readRequestLine(bytes)) return false
     const parsed = parser.readHeaders(bytes)
     if (parsed === undefined) return false
-    const [method, target, headers] = [parser.method, parser.targetText(bytes), parsed.headers]
+    const method = parser.method
+    const target = parser.targetText(bytes)
+    const headers = parsed.headers
     const api = this.#route({ method, target, headers }, parsed.bodyBytes > 0)
     if (api === undefined) return false
     const client = proxies.clientOf(connection.socket.remoteAddress, headers.get('x-forwarded-for'))

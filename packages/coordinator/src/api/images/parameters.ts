@@ -6,8 +6,16 @@ import colourNames from 'color-name'
 const fits = ['max', 'min', 'clip', 'crop', 'fill', 'fillmax', 'clamp', 'scale', 'facearea'] as const
 const formats = ['jpeg', 'pjpg', 'png', 'webp', 'avif', 'gif', 'auto'] as const
 const crops = [
-  ...['top', 'bottom', 'left', 'right', 'center', 'middle'],
-  ...['focalpoint', 'entropy', 'edges', 'faces'],
+  'top',
+  'bottom',
+  'left',
+  'right',
+  'center',
+  'middle',
+  'focalpoint',
+  'entropy',
+  'edges',
+  'faces',
 ] as const
 
 /** Can be iterated repeatedly. */

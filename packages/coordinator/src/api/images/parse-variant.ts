@@ -120,7 +120,8 @@ function sizeOf(values: Values): Sides & Pick<Variant, 'fit'> & Edits {
     length !== undefined && length >= 1 ? length * dpr : undefined
   const fractionOf = (length: number | undefined) =>
     length !== undefined && length < 1 ? length * dpr : undefined
-  const [widthFraction, heightFraction] = [fractionOf(w), fractionOf(h)]
+  const widthFraction = fractionOf(w)
+  const heightFraction = fractionOf(h)
   const hasFraction = (widthFraction ?? heightFraction) !== undefined
   const hasSide = (w ?? h) !== undefined
   const aspectRatio = hasFraction || !hasSide ? ar : undefined

@@ -32,7 +32,8 @@ export function tagsInDocument(tagging: XmlElement, countMax = objectTagsMax): T
 /** Takes the element `Tag`. Without `defaultValue` it needs a Value. Throws MalformedXML. */
 export function readTag(tag: XmlElement, defaultValue?: string): [key: string, value: string] {
   onlyChildren(tag, ['Key', 'Value'])
-  const [key, value] = [textOf(tag, 'Key'), textOf(tag, 'Value') ?? defaultValue]
+  const key = textOf(tag, 'Key')
+  const value = textOf(tag, 'Value') ?? defaultValue
   if (key === undefined || value === undefined) throw malformedXml('each Tag needs a Key and a Value')
   return [key, value]
 }

@@ -80,7 +80,9 @@ async function* piecesOf(
   const parser = await parserFor(contentType, { fileField, fieldSize: otherBytesMax ?? fieldBytesMax })
   const pieces: FormPiece[] = []
   let fault: ClusterError | undefined
-  let [files, otherBytes, isWhole] = [0, 0, false]
+  let files = 0
+  let otherBytes = 0
+  let isWhole = false
   const fail = (cause: unknown) => void (fault ??= malformed(cause))
   parser.on('error', fail).on('finish', () => (isWhole = true))
   parser.on('field', (name, value) => pieces.push([name ?? '', value]))

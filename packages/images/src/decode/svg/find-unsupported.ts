@@ -70,7 +70,8 @@ function inTag({ name, attributes }: Tag, isRoot: boolean, nesting: number): str
 function inImage(url: string, nesting: number): string | undefined {
   if (!/^data:/i.test(url)) return undefined
   const comma = url.indexOf(',')
-  const [label, data] = [url.slice(5, Math.max(5, comma)).toLowerCase(), url.slice(comma + 1)]
+  const label = url.slice(5, Math.max(5, comma)).toLowerCase()
+  const data = url.slice(comma + 1)
   const unescaped = data.replace(/%([\da-f]{2})/gi, (_, hex: string) =>
     String.fromCharCode(Number.parseInt(hex, 16)),
   )

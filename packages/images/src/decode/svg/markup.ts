@@ -40,7 +40,8 @@ export function* tokensOf(xml: string): Generator<Token> {
     return match
   }
   const takeUntil = (closer: string) => {
-    const [from, to] = [at, xml.indexOf(closer, at)]
+    const from = at
+    const to = xml.indexOf(closer, at)
     at = to < 0 ? xml.length : to + closer.length
     return xml.slice(from, to < 0 ? undefined : to)
   }

@@ -55,7 +55,8 @@ export function compareNeedles(a: ListedNeedle, b: ListedNeedle): number {
   if (a.version !== b.version) return a.version > b.version ? 1 : -1
   if (a.tombstone !== b.tombstone) return a.tombstone ? 1 : -1
   if (a.checksum !== b.checksum) return a.checksum > b.checksum ? 1 : -1
-  const [metadataA, metadataB] = [a.details ?? '', b.details ?? '']
+  const metadataA = a.details ?? ''
+  const metadataB = b.details ?? ''
   if (metadataA === metadataB) return 0
   return metadataA > metadataB ? 1 : -1
 }

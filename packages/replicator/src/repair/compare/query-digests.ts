@@ -90,7 +90,8 @@ export async function* readPages(
     `/-/digest/${formatBucket(from)}?before=${query.beforeMs}&to=${formatBucket(to)}` +
     `&part=${part}&parts=${parts}`
   let listing = new Map<string, ListedNeedle>()
-  let [bytes, needles] = [0, 0]
+  let bytes = 0
+  let needles = 0
   for await (const lines of linesOf(await open(query, node, target), node)) {
     for (const line of lines) {
       const needle = readPlainEntry(line) ?? parse(entryLineSchema, line, node)

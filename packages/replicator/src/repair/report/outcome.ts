@@ -68,8 +68,18 @@ export function resultOf(ended: EndedRepair, by: RepairResult['by']): RepairResu
   if (across.problem !== undefined) problems.push(across.problem)
   const equal = nodesEqual && across.problem === undefined && !(dryRun && superseded > 0)
   return {
-    ...{ by, startedAtMs: progress.startedAtMs, endedAtMs: Date.now() },
-    ...{ equal, nodesEqual, copied, deleted, superseded, failed, nodes, problems, node: onlyTo },
+    by,
+    startedAtMs: progress.startedAtMs,
+    endedAtMs: Date.now(),
+    equal,
+    nodesEqual,
+    copied,
+    deleted,
+    superseded,
+    failed,
+    nodes,
+    problems,
+    node: onlyTo,
   }
 }
 

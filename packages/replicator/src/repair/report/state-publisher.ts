@@ -116,8 +116,13 @@ export class StatePublisher {
       const { last, lastDryRun } = (await this.read(shardId)) ?? {}
       const ended = { last, lastDryRun, ...results }
       const state: RepairState = {
-        ...{ phase: isDone ? 'done' : phase, by: thisProcess, dryRun, ...figures, ...ended },
-        ...{ startedAtMs: progress.startedAtMs, updatedAtMs: Date.now() },
+        phase: isDone ? 'done' : phase,
+        by: thisProcess,
+        dryRun,
+        ...figures,
+        ...ended,
+        startedAtMs: progress.startedAtMs,
+        updatedAtMs: Date.now(),
       }
       const path = treePaths.repairState(shardId)
       await writeNode(this.#context.tree, path, repairStateCodec.encode(state))

@@ -27,7 +27,9 @@ export function examineBackups({ backups, atMs }: ClusterStatus): Finding[] {
       }
     if (record.lacksKeep !== true) return { check, state: 'ok', says }
     return {
-      ...{ check, state: 'warn', says: `${says}. It keeps only the latest state, so deletions reach it` },
+      check,
+      state: 'warn',
+      says: `${says}. It keeps only the latest state, so deletions reach it`,
       remedy:
         'Keep history: run `backpack backup` once with --keep 7d,4w, or pass --backup-keep 7d,4w to the server',
     }

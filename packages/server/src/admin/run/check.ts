@@ -28,7 +28,8 @@ export function runCheck(given: unknown, signal: AbortSignal): Promise<number> {
     if (bucket !== undefined && !buckets.has(bucket))
       throw new CliError(`There is no bucket ${showName(bucket)}.`)
     if (buckets.size === 0) printNote('The cluster has no buckets.')
-    let [areSound, damaged] = [true, 0]
+    let areSound = true
+    let damaged = 0
     for await (const result of checkBuckets(
       core,
       bucket === undefined ? [...buckets.keys()] : [bucket],

@@ -76,7 +76,8 @@ export function runDiskReplace(given: unknown, signal: AbortSignal): Promise<voi
   const args = parseArguments(replaceSchema, given)
   return withServer(args, async (server) => {
     const context = await diskContextOf(server, args, signal)
-    const [old, next] = [await examine(context, args.disk), parsePlace(args.place)]
+    const old = await examine(context, args.disk)
+    const next = parsePlace(args.place)
     const { shard } = old
     const copies = layoutOf(context.snapshot, context.directory).get(shard?.id ?? '') ?? []
     // An interrupted command has added the new disk already.
@@ -157,10 +158,8 @@ async function replaceFailed(
   acceptWeakenings(findWeakenings(before, shard.id, plan.after.get(shard.id) ?? []), args.force)
   if (!isLost) await requireRoom(context, next, shard)
   const change = await compareLayouts(context, plan.after)
-  const [request, options] = [
-    { id: node.id, force: true },
-    { dryRun: args.dryRun, signal },
-  ]
+  const request = { id: node.id, force: true }
+  const options = { dryRun: args.dryRun, signal }
   const report = await (next.isLocal
     ? replaceDisk(tree, { ...request, directory: next.place }, options)
     : replaceServer(tree, { ...request, url: next.place }, options))

@@ -65,7 +65,8 @@ async function verifyParts(
   args: RepairArguments,
   signal: AbortSignal,
 ): Promise<boolean> {
-  let [areSound, damaged] = [true, 0]
+  let areSound = true
+  let damaged = 0
   for await (const check of checkBuckets(core, buckets, signal)) {
     if (check.needsSecret) {
       printNote(`Warning: the parts of multipart objects were not verified. ${check.error}.`)
@@ -117,7 +118,9 @@ async function follow(
   }
   try {
     return await followRepairs(tree, requested, {
-      ...{ dryRun, signal, onPoll: show },
+      dryRun,
+      signal,
+      onPoll: show,
       ...(isToTheEnd ? {} : { waitMsMax: shortMs }),
     })
   } catch (error) {

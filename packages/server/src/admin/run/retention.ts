@@ -89,7 +89,8 @@ async function describeLoss(
   if (shortening === undefined) return undefined
   const { keepDeletedMs = 0 } = effectiveRetention(changeRetention(present, change, 0))
   const untilMs = keepDeletedMs === 0 ? Infinity : Date.now() - keepDeletedMs
-  let [versions, sizeBytes] = [0, 0]
+  let versions = 0
+  let sizeBytes = 0
   try {
     await withServer(
       args,

@@ -236,7 +236,10 @@ function repeatText(args: RewindArguments): string {
   const { folder, to, deleteNewer, restoreNewer, includeUncertain, verify, as, fromBackup } = args
   const time = args.isNow && fromBackup !== undefined ? 'now' : formatLocalTime(to)
   return commandText(args, [
-    ...['rewind', folderText(folder.bucket, folder.prefix), '--to', time],
+    'rewind',
+    folderText(folder.bucket, folder.prefix),
+    '--to',
+    time,
     ...(deleteNewer ? ['--delete-newer'] : []),
     ...(restoreNewer ? ['--restore-newer'] : []),
     ...(includeUncertain ? ['--include-uncertain'] : []),

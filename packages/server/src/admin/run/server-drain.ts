@@ -110,7 +110,8 @@ async function compare(
   const lines = new ProgressLines()
   try {
     const [view] = await followRepairs(tree, [{ shard, ...requested }], {
-      ...{ dryRun, signal },
+      dryRun,
+      signal,
       onPoll: (views) => {
         if (!isQuiet) lines.show(views.filter(({ finished }) => !finished).map(renderProgress))
       },

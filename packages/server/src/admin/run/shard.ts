@@ -41,7 +41,8 @@ export function runShardAdd(given: unknown, signal: AbortSignal): Promise<number
   const { id, nodes, size, update, ...args } = parseArguments(addSchema, given)
   const request = { id, nodes, capacityBytes: size, ifExists: update ? 'update' : 'refuse' } as const
   const add = async (tree: ClusterTree, options: EditOptions) => {
-    const [address, before] = [clusterAddress(args), await readCluster(tree)]
+    const address = clusterAddress(args)
+    const before = await readCluster(tree)
     const report = await addShard(tree, request, options)
     if (!('file' in address) || !isOneProcess(before)) return report
     const { warnOfShard } = await import('../disks/warn-of-shard.js')

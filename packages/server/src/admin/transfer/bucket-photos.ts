@@ -98,7 +98,8 @@ export class BucketPhotos implements PhotoService, BlobTarget {
 
   async put(put: TargetPut): Promise<StoredBlob> {
     const { name, sizeBytes, contentType, headers, attributes, onlyNew, signal, open } = put
-    const [expiresAtMs, ifNoneMatch] = [expiresAtMsOf(put), onlyNew ? '*' : undefined]
+    const expiresAtMs = expiresAtMsOf(put)
+    const ifNoneMatch = onlyNew ? '*' : undefined
     const options = { sizeBytes, contentType, headers, attributes, expiresAtMs, ifNoneMatch }
     return propertiesOf(
       await this.#withRetries(() => this.#bucket.put(name, open(), options), { name, signal }),

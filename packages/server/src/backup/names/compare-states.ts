@@ -51,7 +51,8 @@ export async function compareStates(
     '',
   )) {
     const newest = needles.find(({ segment }) => ofLater?.has(segment))
-    const [before, after] = [ifLive(needles.find(({ segment }) => ofEarlier?.has(segment))), ifLive(newest)]
+    const before = ifLive(needles.find(({ segment }) => ofEarlier?.has(segment)))
+    const after = ifLive(newest)
     const hasVanished =
       before !== undefined && (newest?.version ?? '') < before.version && !mayBeDeleted(before)
     if (name.startsWith('-/') && !name.startsWith(photoNamespacesPrefix)) {

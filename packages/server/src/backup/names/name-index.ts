@@ -128,7 +128,8 @@ export class NameIndex {
     const cursors: Cursor[] = []
     const nameAt = ({ needles, at }: Cursor) => (needles[at] as IndexedNeedle).name
     const insert = (cursor: Cursor) => {
-      let [low, high] = [0, cursors.length]
+      let low = 0
+      let high = cursors.length
       while (low < high) {
         const middle = (low + high) >>> 1
         if (compareCodePoints(nameAt(cursors[middle] as Cursor), nameAt(cursor)) > 0) low = middle + 1

@@ -68,12 +68,10 @@ export async function withSavedBucket<Result>(
     if (place === undefined) return []
     const { version, kind, sizeBytes, expirySeconds } = needle
     const blob = {
-      ...{
-        version,
-        etag: `"${version}-${formatChecksum(needle.checksum)}"`,
-        sizeBytes,
-        lastModified: undefined,
-      },
+      version,
+      etag: `"${version}-${formatChecksum(needle.checksum)}"`,
+      sizeBytes,
+      lastModified: undefined,
       contentType: needle.contentType || 'application/octet-stream',
       headers: headersInLines(Buffer.from(needle.metadata, 'latin1')),
       expiresAtMs: expirySeconds === 0 ? undefined : expirySeconds * 1000,
@@ -91,7 +89,10 @@ export async function withSavedBucket<Result>(
       ofObjects.push(...(held.includes(state) ? await index.filesOfVanished(state) : own))
     }
     return work({
-      ...{ namespace, createdAtMs, problems, completeSinceMs: isExact ? toMs : Infinity },
+      namespace,
+      createdAtMs,
+      problems,
+      completeSinceMs: isExact ? toMs : Infinity,
       isLatest: toMs === Infinity,
       async *names(kind, prefix) {
         const start = namespaceOf({ namespace }, kind)
@@ -126,7 +127,8 @@ async function* readData(
   { offsetBytes, sizeBytes, checksum }: IndexedNeedle,
 ): AsyncGenerator<Buffer> {
   let last: Buffer = Buffer.alloc(0)
-  let [doneBytes, found] = [0, 0]
+  let doneBytes = 0
+  let found = 0
   try {
     for await (const chunk of sizeBytes === 0 ? [] : segments.readSlice(segment, offsetBytes, sizeBytes)) {
       if (last.length > 0) yield last

@@ -73,7 +73,8 @@ async function writeFile(disk: DiskFiles, path: string, content: FileContent): P
   if (existsSync(temporary)) await disk.remove(temporary)
   const file = await disk.open(temporary, 'wx+')
   try {
-    let [sizeBytes, checksum] = [0, 0]
+    let sizeBytes = 0
+    let checksum = 0
     for await (const chunk of content.open()) {
       await writeFully(file, [chunk], sizeBytes)
       sizeBytes += chunk.length

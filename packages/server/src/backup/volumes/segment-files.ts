@@ -109,7 +109,8 @@ export class SegmentFiles {
     onChunk?: (chunk: Buffer, offsetBytes: number) => Promise<void>,
   ): Promise<boolean> {
     const digest = createHash('sha256')
-    let [doneBytes, isReadable] = [0, true]
+    let doneBytes = 0
+    let isReadable = true
     try {
       for await (const chunk of this.readSlice(segment, 0, segment.sizeBytes)) {
         digest.update(chunk)

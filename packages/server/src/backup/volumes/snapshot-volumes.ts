@@ -24,7 +24,8 @@ export async function snapshotVolumes(stores: readonly string[]): Promise<Volume
   const sizesOfGrowing = () => new Map([...growing].map((path) => [path, describe(path).sizeBytes]))
   for (let attempt = 0; attempt < attemptsMax; attempt++) {
     const before = stores.map(listVolumes)
-    const [first, second] = [sizesOfGrowing(), sizesOfGrowing()]
+    const first = sizesOfGrowing()
+    const second = sizesOfGrowing()
     const after = stores.map(listVolumes).flat()
     const all = before.flat()
     const isSameList = all.length === after.length && all.every(({ path }, at) => path === after[at]?.path)

@@ -28,8 +28,16 @@ export async function runVolumes(given: unknown): Promise<number | void> {
   }
   const rows = volumes.map(describeRow)
   const headings = [
-    ...['>volume', '>size', '>index', 'state', '>damaged regions', '>damaged'],
-    ...['>live', '>garbage', '>tombstones', '>format'],
+    '>volume',
+    '>size',
+    '>index',
+    'state',
+    '>damaged regions',
+    '>damaged',
+    '>live',
+    '>garbage',
+    '>tombstones',
+    '>format',
   ]
   for (const line of formatTable(headings, rows)) printLine(line)
   printLine(`${countOf(volumes.length, 'volume')}, ${formatBytes(usedBytes)} with their index logs`)

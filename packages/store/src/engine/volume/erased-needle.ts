@@ -76,8 +76,17 @@ export function readAnyHeader(bytes: Buffer, at: number, place: NeedlePlace): Ne
   const expected = encodeErasedPrefix({ version, name, lengthBytes }, place)
   if (expected.readUInt32LE(4) !== bytes.readUInt32LE(at + 4)) return 'checksum'
   return {
-    ...{ versionLow, versionHigh, nameLength, prefixBytes, lengthBytes, nameAt: needleHeaderBytes },
-    ...{ dataLength: 0, dataChecksum: 0, contentTypeLength: 0, metadataLength: 0, expirySeconds: 0 },
+    versionLow,
+    versionHigh,
+    nameLength,
+    prefixBytes,
+    lengthBytes,
+    nameAt: needleHeaderBytes,
+    dataLength: 0,
+    dataChecksum: 0,
+    contentTypeLength: 0,
+    metadataLength: 0,
+    expirySeconds: 0,
     tombstone: false,
     kind: needleKinds.erased,
   }

@@ -129,7 +129,8 @@ export class RequestAccess {
 
   /** For routes that exist only with a cluster secret, which permit() has then checked. Throws SIGNATURE_REQUIRED. */
   requireSecret(): { secret: Secret; storeUuid: string } {
-    const [storeUuid, secret] = [this.#storeUuid, this.#clusterSecret]
+    const storeUuid = this.#storeUuid
+    const secret = this.#clusterSecret
     if (secret === undefined || storeUuid === undefined)
       throw unsigned('This needs a store with a cluster secret and a UUID')
     return { secret, storeUuid }
@@ -137,7 +138,8 @@ export class RequestAccess {
 
   /** The identity of this store. The proof is missing if there is no cluster secret. */
   identity(challenge: string): { uuid: string | undefined; proof: string | undefined } {
-    const [uuid, secret] = [this.#storeUuid, this.#clusterSecret]
+    const uuid = this.#storeUuid
+    const secret = this.#clusterSecret
     const proof =
       uuid === undefined || secret === undefined ? undefined : proveIdentity(secret, uuid, challenge)
     return { uuid, proof }

@@ -174,7 +174,8 @@ function versionAt({ bytes, at }: IndexCursor): bigint {
 
 /** A binary search: `holds` must be true up to some item, and false from there on. */
 function countWhile<Item>(items: readonly Item[], holds: (item: Item) => boolean): number {
-  let [low, high] = [0, items.length]
+  let low = 0
+  let high = items.length
   while (low < high) {
     const middle = (low + high) >>> 1
     if (holds(items[middle] as Item)) low = middle + 1

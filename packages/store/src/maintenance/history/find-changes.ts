@@ -83,7 +83,8 @@ async function takeChanged(page: FirstNames<NameRecords>, sinceMs: number): Prom
     const name = Buffer.from(text, 'latin1')
     if (page.isTruncated) next ??= name.toString('utf8')
     needles.prune(sinceMs)
-    const [newest, oldest] = [needles.records[0], needles.records.at(-1)]
+    const newest = needles.records[0]
+    const oldest = needles.records.at(-1)
     if (newest !== undefined && (newest.timeMs > sinceMs || newest.version !== oldest?.version))
       names.push({ name, needles })
   }

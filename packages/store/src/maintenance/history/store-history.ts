@@ -94,7 +94,8 @@ export class StoreHistory {
 
   /** Searches the index logs for a version, and returns a hint. Undefined if it is gone. Throws like page(). */
   async find({ name, version, hint }: WantedVersion): Promise<string | undefined> {
-    const [nameBytes, atMs] = [encodeName(name), versionMs(version)]
+    const nameBytes = encodeName(name)
+    const atMs = versionMs(version)
     while (true) {
       const records = await this.#search.find({ name: nameBytes, fromMs: atMs, toMs: atMs, version })
       const info = await readInfo(this.#context.volumes, nameBytes, records)
@@ -124,7 +125,8 @@ export class StoreHistory {
       const emptiedAtMs = retention.emptiedAtMs(namespaceInName(changed.name.toString('utf8')))
       return describeName({ volumes, sinceMs, scannedAtMs, emptiedAtMs }, changed)
     }
-    let [last, sentBytes] = [query.after ?? '', 0]
+    let last = query.after ?? ''
+    let sentBytes = 0
     for (const batch of batchesOf(names)) {
       const described = await Promise.all(batch.map(describe))
       // The headers of a closed store cannot be read, which must not look like damage.

@@ -208,7 +208,8 @@ function credentialsOver(query: Query, request: ImageRequest, target: Target): C
 function headOf({ method, headers }: ApiRequest): SentHead {
   const rawHeaders: string[] = []
   for (const [name, value] of headers) rawHeaders.push(name, value)
-  const [authorization, expiry] = [headers.get('authorization'), headers.get(expiresHeader)]
+  const authorization = headers.get('authorization')
+  const expiry = headers.get(expiresHeader)
   return { method, headers: { authorization, [expiresHeader]: expiry }, rawHeaders }
 }
 

@@ -135,7 +135,8 @@ export async function deleteBucketCors(call: Call): Promise<ApiResponse> {
 
 function readRule(rule: XmlElement): CorsRule {
   const all = (name: string) => childrenOf(rule, name).map(({ text }) => text.trim())
-  const [origins, methods] = [all('AllowedOrigin'), all('AllowedMethod')]
+  const origins = all('AllowedOrigin')
+  const methods = all('AllowedMethod')
   if (origins.length === 0 || methods.length === 0)
     throw malformedXml('each CORSRule needs an AllowedOrigin and an AllowedMethod')
   if ([...origins, ...all('AllowedHeader')].some((pattern) => pattern.split('*').length > 2))

@@ -6,7 +6,9 @@ import { ApiError } from '../../common/api-error.js'
 export const policyBytesMax = 20 * 1024
 
 const versions = ['2012-10-17', '2008-10-17']
-const [getObject, listBucket, getLocation] = ['s3:GetObject', 's3:ListBucket', 's3:GetBucketLocation']
+const getObject = 's3:GetObject'
+const listBucket = 's3:ListBucket'
+const getLocation = 's3:GetBucketLocation'
 const getVersion = 's3:GetObjectVersion'
 const shownCharsMax = 100
 

@@ -27,7 +27,8 @@ export async function* findOrphans(
     const { kind, name } = await judgeUpload(scope, { uploadId })
     if (kind !== 'orphan') continue
     const prefix = folderOfUpload(scope, uploadId)
-    let [parts, sizeBytes] = [0, 0]
+    let parts = 0
+    let sizeBytes = 0
     for await (const line of walkNames(scope, { prefix })) {
       if (line.name.startsWith(prefix + listPrefix)) continue
       parts++

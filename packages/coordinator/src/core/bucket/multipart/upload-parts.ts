@@ -294,7 +294,8 @@ async function sumUp(
     throw new ClusterError('PART_TOO_SMALL', message)
   }
   await checkSizes?.(parts.map(({ sizeBytes }) => sizeBytes))
-  let [sizeBytes, sum] = [0, 0]
+  let sizeBytes = 0
+  let sum = 0
   for (const part of parts) {
     sizeBytes += part.sizeBytes
     sum = combineChecksums(sum, Number.parseInt(part.checksum, 16), part.sizeBytes)

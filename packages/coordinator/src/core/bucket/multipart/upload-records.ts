@@ -130,7 +130,8 @@ export async function listUploads(
   let last: UploadPage['next']
   const query = { prefix: namespace + prefix, after: namespace + behind }
   for await (const line of walkNames(scope, query, limit + 1)) {
-    const [name, uploadId] = [line.name.slice(namespace.length, -idLength - 1), line.name.slice(-idLength)]
+    const name = line.name.slice(namespace.length, -idLength - 1)
+    const uploadId = line.name.slice(-idLength)
     const at = delimiter === '' ? -1 : name.indexOf(delimiter, prefix.length)
     const folder = at < 0 ? undefined : name.slice(0, at + delimiter.length)
     if (folder === (prefixes.at(-1) ?? after)) continue

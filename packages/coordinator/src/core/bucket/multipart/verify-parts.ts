@@ -40,7 +40,8 @@ export async function verifyParts(
   { sampleSize, alsoNames = [], signal }: VerifyPartsOptions = {},
 ): Promise<PartsVerification> {
   const damagedNames: string[] = []
-  let [checked, damaged] = [0, 0]
+  let checked = 0
+  let damaged = 0
   const photos =
     sampleSize === undefined ? listedPhotos(scope, { signal }) : sampledPhotos(scope, sampleSize, alsoNames)
   for await (const { name, pointer } of photos) {

@@ -51,7 +51,8 @@ export async function readMergedPage(
   limits: PageLimits,
 ): Promise<MergedPage> {
   await scope.context.rechecks.run(bucketOf(scope).shards, query.prefix)
-  const [startedAtMs, startedAtWallMs] = [performance.now(), Date.now()]
+  const startedAtMs = performance.now()
+  const startedAtWallMs = Date.now()
   const first = await queryPages(scope, query, limits)
   // The monotonic clock can stand still while the machine is suspended.
   const tookMs = clockRateMargin * Math.max(performance.now() - startedAtMs, Date.now() - startedAtWallMs)
@@ -122,7 +123,8 @@ function newestOfEach(sorted: readonly MergedLine[]): MergedLine[] {
 }
 
 function newerOf(one: MergedLine, other: MergedLine): MergedLine {
-  const [version, otherVersion] = [versionInEntry(one.entry), versionInEntry(other.entry)]
+  const version = versionInEntry(one.entry)
+  const otherVersion = versionInEntry(other.entry)
   if (version !== otherVersion) return { ...(version > otherVersion ? one : other), hasOlder: true }
   const { shard, dissenters } = one.source
   if (shard.id !== other.source.shard.id) return one

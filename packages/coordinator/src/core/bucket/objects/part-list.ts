@@ -123,7 +123,8 @@ export function placeParts({ parts, checksumAlgorithm: algorithm }: PartList): P
 
 /** The index of the part that has this byte of the photo, by binary search. */
 function indexOfByte(parts: readonly PlacedPart[], byte: number): number {
-  let [low, high] = [0, parts.length]
+  let low = 0
+  let high = parts.length
   while (low < high) {
     const middle = (low + high) >>> 1
     const { offset, sizeBytes } = parts[middle] as PlacedPart

@@ -38,7 +38,8 @@ export async function removeOlderCopies(
   const holders = responses.flatMap(({ shard, result }) => (result.outcome === 'found' ? shard : []))
   const losers = new Set([own, ...holders, ...unreachable])
   losers.delete(winner.shard)
-  const [path, version] = [pathOfName(name), versionBefore(winner.version)]
+  const path = pathOfName(name)
+  const version = versionBefore(winner.version)
   const drop = async (shard: Shard) => {
     const queried = shard === own || holders.includes(shard) ? shard.nodes.filter(context.isUp) : []
     const results = await Promise.all(queried.map((node) => deleteAt(context, node, path, version)))

@@ -28,7 +28,8 @@ export async function applyChanges(scope: BucketWriteScope, changes: Changes, ru
   const { source, tally, signal } = run
   const window = new WriteWindow()
   const multiparts = new Map<string, MultipartRestoration>()
-  let [done, writtenBytes] = [0, 0]
+  let done = 0
+  let writtenBytes = 0
 
   const finish = ({ name, earlier }: Change, outcome: RewindOutcome) => {
     tally.add(name, outcome)

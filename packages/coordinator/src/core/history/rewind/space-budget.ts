@@ -78,7 +78,8 @@ function bytesToWrite({ name, current }: Change, { photo, pointer }: SourceBlob)
 
 /** The most bytes that placement would still send to the shard, by binary search. */
 function roomOf(shard: Shard, measurements: Measurements): number {
-  let [low, high] = [0, shard.capacityBytes ?? 0]
+  let low = 0
+  let high = shard.capacityBytes ?? 0
   while (low < high) {
     const middle = low + Math.ceil((high - low) / 2)
     if (exclusionOf(shard, measurements, middle) === undefined) low = middle

@@ -38,7 +38,8 @@ async function* readCopies(
   const ordered = copies.toSorted((one, other) => Number(isUp(other.node)) - Number(isUp(one.node)))
   /** By the id of a node: why its last attempt has failed. */
   const failures = new Map<string, unknown>()
-  let [start, checksum] = [0, 0]
+  let start = 0
+  let checksum = 0
   for (const searches of [false, true]) {
     for (const { node, name, hint: known } of ordered) {
       try {

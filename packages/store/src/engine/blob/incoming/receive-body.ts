@@ -222,7 +222,9 @@ class Spill {
     const sums = await body.finish()
     const { data, writer } = body.destination
     return {
-      ...{ data, writer, ...sums },
+      data,
+      writer,
+      ...sums,
       release: () => {
         this.#charge.release()
         return body.discard()
