@@ -11,7 +11,7 @@ const testFiles = [
   'packages/server/test/start/copies.slow.test.ts',
   'packages/server/test/disks/shards.slow.test.ts',
   'packages/server/test/disks/years.release.test.ts',
-  'packages/server/test/takeover/growing.slow.test.ts',
+  'packages/server/test/takeover/growing.release.test.ts',
   'packages/store/test/cli/operations-docs.slow.test.ts',
   'test-cluster/test/operations/operations-cluster.release.test.ts',
   'tools/test/s3-clients/programs.release.test.ts',

@@ -6,7 +6,7 @@ import { runHosted } from '@backpack/test-cluster/command-host'
 import { existsSync, mkdirSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { startedCommand } from '../start/started.js'
+import { key, started, startedCommand } from '../start/started.js'
 import { damage, Machine, unmount } from './machine.js'
 
 const dayMs = 86_400_000
@@ -68,4 +68,23 @@ test('a scheduled backup is throttled, and ends when its server is killed', asyn
   command.kill('SIGKILL')
   await until(() => !isLocked(), 'the backup has ended')
   expect(existsSync(join(target, 'segments'))).toBe(false)
+})
+
+test('a scheduled backup to S3 gets the credentials and the key of its server', async () => {
+  const remote = await started({
+    accessKey: key.accessKeyId,
+    secretKey: key.secretAccessKey,
+    bucket: 'backups',
+  })
+  const machine = new Machine()
+  await machine.put({ cat: 'a cat' })
+  const env = {
+    AWS_ACCESS_KEY_ID: key.accessKeyId,
+    AWS_SECRET_ACCESS_KEY: key.secretAccessKey,
+    AWS_ENDPOINT_URL: remote.url,
+    BACKPACK_BACKUP_KEY: 'ab'.repeat(32),
+  }
+  const server = await startedCommand([machine.directory, '--backup-to', 's3://backups/photos'], env)
+  await server.command.printed(/Without its key[^]*Backed up/)
+  expect(String(await remote.get('/backups'))).toContain('<Key>photos/backup.json</Key>')
 })

@@ -103,7 +103,7 @@ describe.skipIf(!canMount())('on a disk that another program has filled', () => 
     await expectReads(anonymous, keys.slice(59))
     await expect
       .poll(() => alarmsOf(anonymous), patiently)
-      .toContainEqual(expect.stringMatching(/^critical DISK_FULL The disk of node 1/))
+      .toContainEqual(expect.stringMatching(/^critical DISK_FULL Disk \/\S+store-1 is full/))
     await stopFilling()
     free()
     await expectRecovery(anonymous)

@@ -52,7 +52,7 @@ async function filled(directory: string, store: StoreSettings = {}) {
     while ((await server.status('PUT', `/photos/${stored}`, photo)) === 200) stored++
     return critical()
   }
-  await expect.poll(fill, patiently).toEqual([expect.stringContaining('The disk of node 1 is full')])
+  await expect.poll(fill, patiently).toEqual([expect.stringMatching(/^Disk \/\S+ is full/)])
   const deleteEvery = async (step: number) => {
     for (let at = 0; at < stored; at += step) expect(await server.status('DELETE', `/photos/${at}`)).toBe(204)
   }

@@ -15,7 +15,7 @@ import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { findProgram } from '../../../../../tools/setup/commands.mjs'
 import { s3Client } from '../../start/s3-client.js'
-import { key, started, startedCommand } from '../../start/started.js'
+import { key, started } from '../../start/started.js'
 import { filesBelow, Machine, type Report, serve } from '../machine.js'
 
 const credentials = { AWS_ACCESS_KEY_ID: key.accessKeyId, AWS_SECRET_ACCESS_KEY: key.secretAccessKey }
@@ -161,9 +161,7 @@ test('with another Backpack as the target, a wrong key, bucket or endpoint chang
   const machine = Object.assign(new Machine(), { target: 's3://backups/photos' })
   const env = { ...credentials, AWS_ENDPOINT_URL: remote.url, BACKPACK_BACKUP_KEY: newKey() }
   await machine.put({ cat: 'a cat'.padEnd(70_000), dog: 'a dog'.padEnd(70_000), eel: 'an eel' })
-  const server = await startedCommand([machine.directory, '--backup-to', machine.target], env)
-  await server.command.printed(/Without its key[^]*Backed up/)
-  await server.stop()
+  await machine.backUp({ env })
   const listing = async () => String(await remote.get('/backups'))
   const before = await listing()
 
