@@ -205,6 +205,14 @@ groups:
         annotations:
           summary: "Objects have vanished from the server without having been deleted, and only a backup has them"
           description: "Restore them for each bucket with `backpack rewind BUCKET --to now --from-backup TARGET`, and back up again. To give them up, run `backpack backup` with `--release`."
+      - alert: BackpackMassDeletion
+        expr: max(backpack_coordinator_alarms{code="MASS_DELETION"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "More than a fifth of a large bucket was deleted or overwritten within a day, and can still be restored"
+          description: "Undo it with the `rewind` command that the alarm gives. If it was intended, run `backpack alarm dismiss BUCKET`."
       - alert: BackpackErasureLate
         expr: max(backpack_coordinator_alarms{code="ERASURE_LATE"}) > 0
         for: 5m

@@ -143,6 +143,7 @@ export { treePaths } from './znode-paths.js'
 export {
   bucketsMapCodec,
   epochRecordCodec,
+  massDeletionCodec,
   readIfValid,
   repairRequestCodec,
   repairStateCodec,
@@ -150,3 +151,4 @@ export {
   versionClockCodec,
 } from './znode-codec.js'
 export { type NamedStores, nameOfStore } from './name-of-store.js'
+export type { MassDeletion } from './schema/mass-deletion-schema.js'

@@ -36,6 +36,7 @@ import {
   versionClockSchema,
 } from './schema/znode-schemas.js'
 import type { ClusterTree } from './tree/cluster-tree.js'
+import { massDeletionSchema } from './schema/mass-deletion-schema.js'
 
 export interface ZnodeCodec<Value> {
   /** Throws MODEL_INVALID. `path` is for the message. */
@@ -67,6 +68,7 @@ export const modelReaderCodec = jsonCodec(modelReaderSchema)
 export const epochRecordCodec = jsonCodec<EpochRecord>(epochRecordSchema)
 export const repairRequestCodec = jsonCodec<RepairRequest>(repairRequestSchema)
 export const versionClockCodec = jsonCodec(versionClockSchema)
+export const massDeletionCodec = jsonCodec(massDeletionSchema)
 export const repairStateCodec = jsonCodec<RepairState>(repairStateSchema)
 
 /** Undefined if there is no such znode, or it cannot be parsed. Throws TREE_AWAY and TREE_CLOSED. */

@@ -26,6 +26,14 @@ export const treePaths = {
   privateUploads: '/private-uploads',
   /** When `backpack backup` last succeeded, for each target. */
   backups: '/backups',
+  /** One child per bucket, by its namespace, in which a mass deletion was found or dismissed. */
+  massDeletions: '/mass-deletions',
+  /** The alarms of which the receiver of alerts has been told that they have begun. */
+  alerts: '/alerts',
+  /** Ephemeral: held by the coordinator that sends the alerts of a cluster. */
+  alertSender: '/alert-sender',
+  /** The options of the last `backpack start`. */
+  startOptions: '/start-options',
   /** Added to the version of /buckets-map to make the model version. */
   modelOffset: '/model-offset',
   /** How long stores keep deleted and overwritten objects. */

@@ -69,6 +69,8 @@ export {
 } from './run-daemon.js'
 export { type CommandOf2013, runCommandOf2013, runProgram } from './run-program.js'
 export {
+  alertOptions,
+  alertVariables,
   backupKeyOption,
   clusterSecretOption,
   compactOptions,
@@ -97,3 +99,4 @@ export {
   untilTimeArgument,
 } from './time-argument.js'
 export { workerCountOf, workersArgument } from './workers-argument.js'
+export { alertArguments, type AlertUrls, readAlertUrls } from './alert-arguments.js'

@@ -51,7 +51,10 @@ export function readSecretFile(file: string | undefined, noun: string): Promise<
 }
 
 /** Like readClusterSecret(), for any secret. */
-export async function readSecretOf(source: SecretSource): Promise<Secret | undefined> {
+export async function readSecretOf(
+  source: SecretSource,
+  advice = 'Put the secret in a separate file that only its owner can read. `openssl rand -hex 32` generates one.',
+): Promise<Secret | undefined> {
   try {
     const secret = await readSecret(source)
     if (source.file !== undefined) await warnWhenReadable(source.file)
@@ -63,11 +66,7 @@ export async function readSecretOf(source: SecretSource): Promise<Secret | undef
     return secret
   } catch (cause) {
     if (!(cause instanceof SecretError)) throw cause
-    throw new CliError(`${cause.message}.`, {
-      advice:
-        'Put the secret in a separate file that only its owner can read. `openssl rand -hex 32` generates one.',
-      cause,
-    })
+    throw new CliError(`${cause.message}.`, { advice, cause })
   }
 }
 

@@ -106,6 +106,23 @@ export const requestLogOption = {
   },
 } as const
 
+/** Each also has a form with the suffix _FILE, which names a file. */
+export const alertVariables = { alert: 'BACKPACK_ALERT_URL', heartbeat: 'BACKPACK_HEARTBEAT_URL' } as const
+
+/** For every daemon that evaluates alarms. */
+export const alertOptions = {
+  'alert-url': {
+    type: 'string',
+    describe: `POST an alert to this URL when an alarm begins or ends; other users of the machine can see arguments, so prefer the file or ${alertVariables.alert}`,
+  },
+  'alert-url-file': { type: 'string', describe: 'A file that contains the URL for alerts' },
+  'heartbeat-url': {
+    type: 'string',
+    describe: `Request this URL every minute, unless a disk is missing or an alarm is critical; prefer the file or ${alertVariables.heartbeat}`,
+  },
+  'heartbeat-url-file': { type: 'string', describe: 'A file that contains the URL for the heartbeat' },
+} as const
+
 /** For every daemon that serves photos. */
 export const connectionsOption = {
   'connections-max': {

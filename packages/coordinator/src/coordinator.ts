@@ -1,5 +1,5 @@
 // The library class: a coordinator from open to close. Like the listeners that it starts, it calls the core (core/core.ts).
-import { anySignal, lazily, within } from '@backpack/system'
+import { anySignal, isWebhookUrl, lazily, webhookUrlRule, within } from '@backpack/system'
 import {
   closeAll,
   type Closer,
@@ -7,7 +7,7 @@ import {
   type ClusterTree,
   type ReplicationQueue,
 } from '@backpack/cluster-model'
-import { type BlobHeaders, ClusterError, metadataOfOptions, isReachable } from '@backpack/protocol'
+import { type BlobHeaders, ClusterError, isReachable, metadataOfOptions, Secret } from '@backpack/protocol'
 import type { NodeBlob } from '@backpack/store-client'
 import type { CombinedParts } from './api/combined/start-combined.js'
 import type { CombinedListening, CombinedOptions, Listening, ListenOptions } from './api/common/open-port.js'
@@ -47,6 +47,13 @@ export interface PutBlobOptions {
   readonly shardId?: string
   /** How many nodes get it before the response. The others get it through the queue. Default: the option `copies` of the coordinator. */
   readonly copies?: number
+}
+
+export interface NotifyOptions {
+  /** Gets a POST when an alarm begins or ends. Of the coordinators of a cluster that have one, only one sends. */
+  readonly alertUrl?: string | undefined
+  /** Gets a GET every minute while the coordinator is ready, every store is reachable, and no alarm is critical. */
+  readonly heartbeatUrl?: string | undefined
 }
 
 export class Coordinator implements AsyncDisposable {
@@ -133,6 +140,25 @@ export class Coordinator implements AsyncDisposable {
    */
   onAlarms(listener: (changes: AlarmNews) => void): () => void {
     return this.#core.status.alarms.onChanges(listener)
+  }
+
+  /**
+   * Sends alerts and the heartbeat until the coordinator closes. Call it when the ports are open. The URLs are never logged. Throws
+   * INVALID_OPTIONS and COORDINATOR_CLOSED.
+   */
+  notify({ alertUrl, heartbeatUrl }: NotifyOptions): void {
+    this.#assertOpen()
+    const secretOf = (name: string, url: string | undefined) => {
+      if (url === undefined) return undefined
+      if (isWebhookUrl(url)) return new Secret(url)
+      throw new ClusterError('INVALID_OPTIONS', `${name}: must be ${webhookUrlRule}`)
+    }
+    const urls = {
+      alertUrl: secretOf('alertUrl', alertUrl),
+      heartbeatUrl: secretOf('heartbeatUrl', heartbeatUrl),
+    }
+    // It ends with the listeners, so that the shutdown raises no alert.
+    this.#listening.add({ drain: this.#core.status.notify(urls) })
   }
 
   /** The photos of a bucket, by their names alone. */

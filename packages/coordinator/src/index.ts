@@ -29,7 +29,7 @@ export {
 export { type NodeBlob } from '@backpack/store-client'
 export { ClusterError, clusterErrorCatalogue, type ClusterErrorCode } from '@backpack/protocol'
 export type { DaemonLog as CoordinatorLog, JobStatus } from '@backpack/system'
-export { Coordinator, type PutBlobOptions } from './coordinator.js'
+export { Coordinator, type PutBlobOptions, type NotifyOptions } from './coordinator.js'
 export type { GatewayDoor, GatewayListening } from './api/gateway/start-gateway.js'
 export type { CombinedListening, CombinedOptions, Listening, ListenOptions } from './api/common/open-port.js'
 export {

@@ -2,6 +2,7 @@
 export { publicPartOf } from './api/auth/public-reading.js'
 export { describeSetupCode } from './api/auth/setup-code.js'
 export { allowListWarning } from './api/images/allow-list-warning.js'
+export { readImageSettings } from './api/images/config.js'
 export { inspectWithOwnWorkers } from './api/images/inspect-on-demand.js'
 export { listOf, photoAt, undelete } from './api/plain/serve-undelete.js'
 export { type LinkRequest, signLink } from './client/sign-link.js'

@@ -53,6 +53,10 @@ export interface BackpackOptions {
   readonly images?: ImageOptions | undefined
   /** A file to which a line of JSON is appended for each request, with its key, operation, name, address and status. Default: none. */
   readonly requestLog?: string | undefined
+  /** A URL that gets a POST when an alarm begins or ends. It is never logged. Default: none. */
+  readonly alertUrl?: string | undefined
+  /** A URL that is requested every minute while the server is ready, has all its disks and has no critical alarm. Default: none. */
+  readonly heartbeatUrl?: string | undefined
   /** A logger with `info`, `warn` and `error`, such as pino. Default: no logging. */
   readonly log?: DaemonLog | undefined
 }

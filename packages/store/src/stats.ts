@@ -71,6 +71,8 @@ export interface StoreStats {
   readonly gets: { readonly count: number; readonly bytes: number; readonly averageMs: number }
   readonly puts: { readonly count: number; readonly bytes: number; readonly averageMs: number }
   readonly deletes: number
+  /** How many blobs and tombstones were replaced by a newer version or a deletion since the store was opened. */
+  readonly replacedNeedles?: number
   /** Reads that were refused because a checksum did not match. */
   readonly damagedReads: number
   /** The number of commits. batchedBlobs / batches is how many blobs share one sync on average. */
@@ -147,6 +149,7 @@ export async function collectStats(
     gets: summarise(store.gets),
     puts: summarise(store.puts),
     deletes: store.deletes,
+    replacedNeedles: volumes.replacedNeedles,
     damagedReads: finder.damagedReads,
     batches: writers.all.reduce((sum, { batches }) => sum + batches, 0),
     batchedBlobs: writers.all.reduce((sum, { blobs }) => sum + blobs, 0),

@@ -71,3 +71,4 @@ export {
   sleepUnlessAborted,
   within,
 } from './waiting.js'
+export { isWebhookUrl, sendWebhook, WebhookError, webhookUrlRule } from './webhook.js'

@@ -25,6 +25,8 @@ export interface ModelForStores {
   readonly stores: readonly ShardStore[]
   /** The content of the znode that identifies the server. Without it, the server is unrelated to the source's. */
   readonly identity?: object | undefined
+  /** The content of the znode with the options that the server is expected to start with. */
+  readonly startOptions?: string | undefined
 }
 
 /**
@@ -37,6 +39,7 @@ export async function writeModelForStores({
   target,
   stores,
   identity,
+  startOptions,
 }: ModelForStores): Promise<void> {
   const saved = loadModel(source)
   const servers = new Map<string, ServerEntry>()
@@ -56,6 +59,7 @@ export async function writeModelForStores({
     [treePaths.serversMap]: serversMapCodec.encode(servers),
     [treePaths.shardsMap]: shardsMapCodec.encode(shards),
     ...(identity && { [serverIdentityPath]: JSON.stringify(identity) }),
+    ...(startOptions !== undefined && { [treePaths.startOptions]: startOptions }),
   })
   await writeTreeFile(target, content)
 }

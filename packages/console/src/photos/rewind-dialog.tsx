@@ -4,15 +4,21 @@ import { Field, textIn } from '../components/form.js'
 import { notify } from '../components/notices.js'
 import { countOf, formatBytes, formatName, formatNumber } from '../format.js'
 import { postSearch } from '../server/requests.js'
-import type { RewindView } from '../server/responses.js'
+import type { RewindProposal, RewindView } from '../server/responses.js'
 import { announceChange } from '../server/object-changes.js'
 
-export function askToRewind(bucket: string, prefix: string): void {
+export async function askToRewind(bucket: string, prefix: string): Promise<void> {
+  const proposal = await postSearch<RewindProposal>('rewind-time', bucket, {}).catch(() => undefined)
+  const proposedMs = proposal?.toMs
+  // The field has whole seconds, and no time zone. While it is unchanged, it stands for the exact time.
+  const proposed = proposedMs === undefined ? undefined : localTimeOf(proposedMs)
   const title = `Rewind ${formatName(prefix || bucket)}`
   const send = (route: string, toMs: number) => postSearch<RewindView>(route, bucket, { prefix, toMs })
 
   async function showPlan(form: FormData): Promise<void> {
-    const time = new Date(textIn(form, 'time'))
+    const chosen = new Date(textIn(form, 'time'))
+    const time =
+      proposedMs !== undefined && localTimeOf(chosen.getTime()) === proposed ? new Date(proposedMs) : chosen
     const plan = await send('rewind-plan', time.getTime())
     const when = time.toLocaleString(undefined, { dateStyle: 'medium', timeStyle: 'long' })
     if (plan.restored + plan.reverted === 0)
@@ -36,12 +42,25 @@ export function askToRewind(bucket: string, prefix: string): void {
   }
 
   const hint =
-    'Deleted and overwritten objects return to their state at this time. Objects that were created later stay.'
+    'Deleted and overwritten objects return to their state at this time. Objects that were created later stay.' +
+    (proposed === undefined ? '' : ' The proposed time is the last moment before a mass deletion.')
   ask(
     title,
     { action: 'Show the plan', onSubmit: showPlan },
-    <Field label="Time" name="time" type="datetime-local" step={1} hint={hint} required />,
+    <Field
+      label="Time"
+      name="time"
+      type="datetime-local"
+      step={1}
+      defaultValue={proposed}
+      hint={hint}
+      required
+    />,
   )
+}
+
+function localTimeOf(timeMs: number): string {
+  return new Date(timeMs - new Date(timeMs).getTimezoneOffset() * 60_000).toISOString().slice(0, 19)
 }
 
 function describeChanges({ restored, reverted }: RewindView): string {

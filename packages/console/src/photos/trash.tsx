@@ -48,7 +48,7 @@ export function Trash({ bucket, route }: { bucket: string; route: Route }): VNod
         <p class="grow soft">
           {count !== undefined && `${countOf(count, 'deleted object')} here and in the folders below`}
         </p>
-        <Button label="Rewind this folder" onClick={() => askToRewind(bucket, folder)} />
+        <Button label="Rewind this folder" onClick={() => void askToRewind(bucket, folder)} />
       </div>
       <SelectionBar selected={selected} listing={listing}>
         <Button kind="primary" label="Restore" onClick={restore} />

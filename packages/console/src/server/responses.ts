@@ -285,3 +285,8 @@ export interface RewindView {
   readonly newerDeleted: number
   readonly neededBytes: number
 }
+
+export interface RewindProposal {
+  /** The last moment before a mass deletion in the bucket, if there is an alarm for one. */
+  readonly toMs?: number | undefined
+}

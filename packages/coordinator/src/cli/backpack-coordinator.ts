@@ -1,5 +1,6 @@
 // The command line of `backpack-coordinator`: the arguments of 2013, and options for newer features.
 import {
+  alertOptions,
   clusterSecretOption,
   imageOptions,
   logLevelOption,
@@ -82,6 +83,7 @@ export const backpackCoordinator: ProgramOfArguments = {
     ...trustedProxyOption,
     ...workersOption,
     ...requestLogOption,
+    ...alertOptions,
     ...imageOptions,
     ...uploadOptions,
     ...clusterSecretOption,

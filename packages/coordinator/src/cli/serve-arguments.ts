@@ -1,14 +1,15 @@
 // The arguments and options of `backpack-coordinator`.
 import {
+  alertArguments,
   imageArguments,
   listenPortArgument,
   logLevelArgument,
   pathArgument,
   redisAccessArguments,
   s3DomainArgument,
+  sizeArgument,
   trustedProxyArgument,
   uploadArguments,
-  sizeArgument,
   wholeNumberArgument,
   workersArgument,
 } from '@backpack/command-line'
@@ -51,6 +52,7 @@ const optionsSchema = z.object({
   tlsKey: pathArgument.optional(),
   ...imageArguments,
   ...uploadArguments,
+  ...alertArguments,
   clusterSecretFile: pathArgument.optional(),
   ...redisAccessArguments,
   workers: workersArgument,

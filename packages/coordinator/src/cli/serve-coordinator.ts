@@ -1,5 +1,6 @@
 // Runs the daemon, from reading the model to responding to the last request.
 import {
+  type AlertUrls,
   CliError,
   clusterError,
   type DaemonLifecycle,
@@ -25,6 +26,7 @@ import type { Shard } from '@backpack/cluster-model'
 export interface DaemonSettings extends ServeArguments {
   readonly clusterSecret: Secret | undefined
   readonly redis: RedisAccess
+  readonly urls?: AlertUrls
 }
 
 /**
@@ -90,6 +92,7 @@ export async function serveCoordinator(settings: DaemonSettings, signal: AbortSi
       const { url } = await listen({ host, port }, (address) => coordinator.listen(address))
       await untilCluster(coordinator, settings, signal)
       if (signal.aborted) return
+      coordinator.notify({ alertUrl: settings.urls?.alert?.url, heartbeatUrl: settings.urls?.heartbeat?.url })
       for (const problem of coordinator.snapshot.problems) printNote(`The model: ${problem}`)
       // Whoever waits for these lines may send requests at once, so nothing can fail after them. They are printed in one
       // write, because log lines go to the same output and could come between them.

@@ -1,5 +1,5 @@
 // Runs `backpack-coordinator` with its arguments and options.
-import { parseArguments, readClusterSecret, readRedisAccess } from '@backpack/command-line'
+import { parseArguments, readAlertUrls, readClusterSecret, readRedisAccess } from '@backpack/command-line'
 import { serveSchema } from './serve-arguments.js'
 
 /** Runs the daemon until `signal` is aborted, and returns its exit code. */
@@ -7,6 +7,7 @@ export async function runServe(given: unknown, signal: AbortSignal): Promise<num
   const checked = parseArguments(serveSchema, given)
   const clusterSecret = await readClusterSecret(checked.clusterSecretFile)
   const redis = await readRedisAccess(checked)
+  const urls = await readAlertUrls(checked)
   const { serveCoordinator } = await import('./serve-coordinator.js')
-  return serveCoordinator({ ...checked, clusterSecret, redis }, signal)
+  return serveCoordinator({ ...checked, clusterSecret, redis, urls }, signal)
 }

@@ -1,6 +1,7 @@
 // The access to a bucket's history, and its rewind. A removed bucket is unknown here, even to admins: only the command brings one back.
 import { parseArguments } from '@backpack/command-line'
-import type { RewindView } from '@backpack/console'
+import type { RewindProposal, RewindView } from '@backpack/console'
+import { massDeletionCodec, readIfValid, treePaths } from '@backpack/cluster-model'
 import * as z from 'zod'
 import { verifiedIn } from '../api/auth/bucket-rights.js'
 import { clientActor } from '../api/auth/client-actor.js'
@@ -34,6 +35,17 @@ const rewindSchema = z.strictObject({
   restoreNewer: z.boolean().default(false),
   includeUncertain: z.boolean().default(false),
 })
+
+/** The time that undoes the bucket's mass deletion, while that is an alarm. */
+export async function proposeRewind(call: ConsoleCall): Promise<RewindProposal> {
+  const { namespace } = allowedHistory(call, z.strictObject({})).bucket.model()
+  const record = await readIfValid(
+    call.core.tree,
+    `${treePaths.massDeletions}/${namespace}`,
+    massDeletionCodec,
+  )
+  return { toMs: record?.found?.toMs }
+}
 
 export function planRewind(call: ConsoleCall): Promise<RewindView> {
   return withHistory(call, rewindSchema, async (bucket, options) =>

@@ -21,7 +21,7 @@ import { sendArchive } from './archive.js'
 import { deleteBatch, moveBatch } from './batches.js'
 import { changeSetting, describeSession, describeUsage } from './buckets.js'
 import { allowedBucket, type ConsoleCall, maySeeHealth, requireAdmin } from './call.js'
-import { planRewind, rewind } from './history.js'
+import { planRewind, proposeRewind, rewind } from './history.js'
 import { addKey, grantAccess, listKeys, removeKey } from './keys.js'
 import { describeImage, findCopies } from './objects.js'
 import { listTrash, listVersions, previewVersion, restoreDeleted, restoreVersion } from './trash.js'
@@ -49,6 +49,7 @@ const routes = new Map<string, (call: ConsoleCall) => unknown>([
   ['POST preview', previewVersion],
   ['POST restore', restoreDeleted],
   ['POST restore-version', restoreVersion],
+  ['POST rewind-time', proposeRewind],
   ['POST rewind-plan', planRewind],
   ['POST rewind', rewind],
   ['GET health', forAdmins(describeHealth)],

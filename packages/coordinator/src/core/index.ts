@@ -83,6 +83,7 @@ export { UploadMoved } from './receive/upload-counters.js'
 
 // Alarms. `backpack-cluster status` evaluates them itself if no coordinator responds.
 export { type Alarm, type AlarmCode, alarmKinds, severities, type Severity } from './alarms/alarm.js'
+export { stopAlertBodyOf } from './alerts/alert-body.js'
 export type { AlarmNews } from './alarms/alarm-watch.js'
 export { type ClusterCondition, judgeCluster, type ShownRepair } from './alarms/judge-cluster.js'
 export { countByTarget, type NodeFacts } from './alarms/cluster-facts.js'

@@ -171,6 +171,16 @@ export const coordinatorLimits = {
   /** How often buckets that may have changed are counted while the counts are being requested, and while they are not. */
   usageEveryMs: 2_000,
   usageIdleMs: 3_600_000,
+  /** How often the leading coordinator checks whether a bucket may have had a mass deletion. */
+  massDeletionEveryMs: 5_000,
+  /** After the history of a bucket was read for that check, it is not read again for this many times as long. */
+  massDeletionRestFactor: 50,
+  /** The least time between two alerts, and the first wait before one is sent again. */
+  alertsEveryMs: 3_000,
+  /** How long an alarm that has recurred, or that an earlier process has reported, must be absent before its end is sent. It doubles with each recurrence. */
+  alertQuietMs: 30_000,
+  /** How often the heartbeat URL is requested. */
+  heartbeatEveryMs: 60_000,
   /** How many objects are counted in a second, for all buckets together. That takes about 5% of a core. */
   usageListedPerSecond: 10_000,
   statsdEveryMs: 10_000,

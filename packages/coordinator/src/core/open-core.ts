@@ -44,6 +44,7 @@ import { ServedCounts } from './served-counts.js'
 import { BucketChecks } from './status/bucket-checks.js'
 import { StatsdReporter } from './status/statsd.js'
 import { TrafficHistory } from './traffic-history.js'
+import { MassDeletionJob } from './mass-deletion/mass-deletion-job.js'
 
 /**
  * Resolves when the model has been read. Adds a function to `closers` for everything that it starts, even if it throws TREE_AWAY,
@@ -197,6 +198,7 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
   const intents = new IntentCleanup(context)
   const lifecycle = new LifecycleJob(context)
   const usage = new UsageJob(context)
+  const massDeletions = options.mayLead ? new MassDeletionJob(context) : undefined
   closers.push(
     () => nodes.close(),
     () => reads.close(),
@@ -212,6 +214,7 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
     () => maintenance.close(),
     () => lifecycle.close(),
     () => usage.close(),
+    async () => massDeletions?.close(),
     () => intents.close(),
     () => bucketChecks.close(),
   )

@@ -11,6 +11,7 @@ type SentResponse = Pick<ApiResponse, 'status' | 'headers'> & { readonly body: B
 
 export interface PagesParentApi {
   renderStatus(path: StatusPath): ReturnType<ServerPages['renderStatus']>
+  alarmCodes(): Promise<readonly string[]>
   respondForConsole(id: number, request: SentRequest): Promise<SentResponse>
   /** Undefined at the end. */
   readResponse(id: number): Promise<Buffer | undefined>
@@ -32,6 +33,7 @@ export function servePages(
   let isClosed = false
   const api: PagesParentApi = {
     renderStatus: (path) => pages().renderStatus(path),
+    alarmCodes: () => pages().alarmCodes(),
     async respondForConsole(id, sent) {
       const hasLeft = () =>
         worker()
@@ -78,6 +80,10 @@ export class ParentPages implements ServerPages {
 
   renderStatus(path: StatusPath): ReturnType<ServerPages['renderStatus']> {
     return this.#parent.call('renderStatus', path)
+  }
+
+  alarmCodes(): Promise<readonly string[]> {
+    return this.#parent.call('alarmCodes')
   }
 
   async respondForConsole(request: ApiRequest): Promise<ApiResponse> {

@@ -1,5 +1,8 @@
 // @module-tag chromium
 import { until } from '@backpack/test-cluster/until'
+import { FileTree, massDeletionCodec, readCluster, writeNode } from '@backpack/cluster-model'
+import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
+import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { checkPage, openConsole, tile } from './console-page.js'
 
@@ -25,4 +28,27 @@ test('the dialog shows a plan, and then rewinds only the open folder', async () 
   await tile(page, 'cat.txt').waitFor()
   expect((await ask('HEAD', '/photos/other.txt')).status).toBe(404)
   expect(complaints).toEqual([])
+})
+
+test('the dialog proposes the exact time of a mass deletion', async () => {
+  const directory = join(temporaryDirectory(), 'data')
+  const { page, ask, open, press } = await openConsole({ directory })
+  await ask('PUT', '/photos/cat.txt', { body: 'a cat' })
+  const toMs = Date.now() + 1
+  await until(() => Date.now() > toMs, 'that time has passed')
+  await ask('DELETE', '/photos/cat.txt')
+  await using tree = await FileTree.open({ path: join(directory, 'cluster.json') })
+  const { namespace } = (await readCluster(tree)).buckets.get('photos')!
+  const found = { toMs, versionMs: toMs, objects: 1, lost: 1 }
+  await writeNode(
+    tree,
+    `/mass-deletions/${namespace}`,
+    massDeletionCodec.encode({ format: 1, bucket: 'photos', found }),
+  )
+  await open('#bucket=photos')
+  await page.getByRole('link', { name: 'Trash' }).click()
+  await press('Rewind this folder')
+  await page.getByText('the last moment before a mass deletion').waitFor()
+  await press('Show the plan')
+  await page.getByText('UTC: 1 restored, 0 reverted').waitFor()
 })

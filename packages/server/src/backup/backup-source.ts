@@ -18,6 +18,7 @@ import { readBacklog } from './read-backlog.js'
 import { readEpochRecord, readIdentity } from '../takeover/server-identity.js'
 import { snapshotVolumes, type VolumeSnapshot } from './volumes/snapshot-volumes.js'
 import { isStoreRunning, knowsOfComparison, readOwnHistory } from './store-facts.js'
+import { readStartOptions } from '../options/start-options.js'
 
 const pollMs = 250
 
@@ -31,6 +32,7 @@ export interface Source {
   readonly shards: readonly SourceShard[]
   /** Stays the same when disks are replaced, and after a takeover. */
   readonly serverId?: string | undefined
+  readonly startOptions?: string | undefined
   /** Of the buckets that were removed, as far as they have a record. */
   readonly removedNamespaces?: ReadonlySet<string> | undefined
   /** The directory is that of `backpack serve`, so the model is empty. */
@@ -92,6 +94,7 @@ export async function readSource(directory: string): Promise<Source> {
       removedNamespaces,
       model: await readModelNodes(tree),
       shards: found,
+      startOptions: await readStartOptions(tree),
       serverId: (await readIdentity(tree))?.history[0],
     }
   } finally {

@@ -189,12 +189,12 @@ function conclude(
       ? [`Damaged or missing files of the backup were copied again: ${brokenCount}. Check its disk`]
       : []),
   ]
-  const { createdAt, model, isSingleStore, serverId } = snapshot
+  const { createdAt, model, isSingleStore, serverId, startOptions } = snapshot
   const damage = found
     .filter(({ kind, isInBackup }) => isInBackup && kind === 'damaged')
     .map(({ text }) => text)
   return {
-    contents: { createdAt, model, shards, gaps, damage, isSingleStore, serverId },
+    contents: { createdAt, model, shards, gaps, damage, isSingleStore, serverId, startOptions },
     stores: chosen.map(({ place }) => place),
     problems,
   }

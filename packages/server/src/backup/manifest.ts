@@ -59,6 +59,7 @@ const contentsSchema = z.object({
   gaps: z.array(z.string()),
   damage: z.array(z.string()).default([]),
   serverId: z.string().optional(),
+  startOptions: z.string().optional(),
   isSingleStore: z.boolean().optional(),
   keep: z.object({ daily: z.int().min(1), weekly: count, isChosen: z.boolean() }).optional(),
   indexes: indexesSchema.optional(),

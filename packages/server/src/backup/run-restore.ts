@@ -2,18 +2,19 @@
 import { anySignal, spaceOf, syncDirectory } from '@backpack/system'
 import { isInFuture, type ShardStore, writeModelForStores } from '@backpack/cluster-model'
 import {
+  countOf,
   describeFuture,
   exitCodes,
   formatBytes,
-  parseArguments,
-  untilTimeArgument,
   formatLocalTime,
-  countOf,
+  parseArguments,
   pathArgument,
   printJson,
   printLine,
   printNote,
   Progress,
+  shellWord,
+  untilTimeArgument,
   usageError,
 } from '@backpack/command-line'
 import { statSync } from 'node:fs'
@@ -33,6 +34,12 @@ import type { BackupFiles } from './volumes/backup-files.js'
 import { directoryFiles } from './volumes/directory-files.js'
 import { SegmentFiles } from './volumes/segment-files.js'
 import { restoreStore } from './volumes/restore-store.js'
+import {
+  adviseStart,
+  inheritOptions,
+  printStartAdvice,
+  writeImageSettings,
+} from '../options/inherit-options.js'
 
 const schema = z.object({
   backup: pathArgument,
@@ -58,14 +65,14 @@ export async function runRestore(given: unknown, signal: AbortSignal): Promise<n
   ).catch((error: unknown) => {
     throw withAdvice(error, 'The restore is unfinished. Run the same command again when that is corrected.')
   })
-  const { createdAt, sizeBytes, problems, isSingleStore } = report
+  const { createdAt, sizeBytes, problems, startCommand, startNotes } = report
   for (const problem of problems) printNote(`${problem}.`)
   if (options.json) printJson(report)
   else {
     printLine(
       `Restored the backup of ${formatLocalTime(Date.parse(createdAt))} to ${directory}: ${formatBytes(sizeBytes)}, verified.`,
     )
-    printLine(`Serve it with: backpack ${isSingleStore ? 'serve' : 'start'} ${directory}`)
+    printStartAdvice({ startCommand, startNotes })
   }
   return problems.length === 0 ? exitCodes.done : exitCodeOfProblems
 }
@@ -140,8 +147,15 @@ async function restore(
       stores.push({ shardId: shard.id, directory: name, storeUuid })
     }
     for (const claim of claims) claim.confirm()
+    const inherited = inheritOptions(contents.startOptions, { directory, isRestored: true })
+    await writeImageSettings(directory, inherited)
     if (!isSingleStore)
-      await writeModelForStores({ source: contents.model, target: join(directory, dataFiles.model), stores })
+      await writeModelForStores({
+        source: contents.model,
+        target: join(directory, dataFiles.model),
+        stores,
+        startOptions: inherited && JSON.stringify(inherited),
+      })
     // The data directory comes last. A disk in use must not look unfinished, or another restore would erase it.
     for (const { path } of destinations.toReversed()) {
       await rm(join(path, dataFiles.backup))
@@ -149,7 +163,10 @@ async function restore(
     }
     if (!isSingleStore)
       await recordOrigin(directory, { action: 'restore', details: { configurationAsOf: createdAt } })
-    return { directory, createdAt, sizeBytes, damagedBytes, problems, isSingleStore }
+    const advice = isSingleStore
+      ? { startCommand: `backpack serve ${shellWord(directory)}`, startNotes: [] }
+      : adviseStart(directory, inherited)
+    return { directory, createdAt, sizeBytes, damagedBytes, problems, isSingleStore, ...advice }
   } finally {
     progress.stop()
     for (const claim of claims) await claim.release()
@@ -203,7 +220,8 @@ async function findUnfinished(directory: string, files: BackupFiles): Promise<st
     entries.includes(dataFiles.backup) && (await readManifest(files))?.state === 'restoring'
   // A single store that has run since has further files.
   const isOwn = (name: string) =>
-    /^(?:store-\d+|volumes|(?:store|history)\.json(?:\.tmp)?)$/.test(name) || name.startsWith(dataFiles.model)
+    /^(?:store-\d+|volumes|(?:store|history|images)\.json(?:\.tmp)?)$/.test(name) ||
+    name.startsWith(dataFiles.model)
   const foreign = entries.find((name) => !isUnfinished || !(isOwn(name) || name === dataFiles.backup))
   if (foreign !== undefined)
     refuse(

@@ -33,6 +33,10 @@ export const dataFiles = {
   backupLock: 'backup-lock',
   /** Marks a directory whose model has moved to ZooKeeper. */
   migrated: 'migrated.json',
+  /** The image configuration that a takeover or restore has written out. */
+  images: 'images.json',
+  /** After a takeover: the addresses at which the replaced server expects its replicas. */
+  successor: 'successor.json',
   /** In a store's directory: its identity. */
   store: 'store.json',
   /** In a store's directory: its copy of the model. */

@@ -42,8 +42,11 @@ import { LocalStores } from '../disks/local-stores.js'
 import { type CopyOptions, setUpCopies, startKnownCopies } from './set-up-copies.js'
 import { applyRetention, initRetention } from './set-up-retention.js'
 import { ModelCopier } from '../takeover/model-copier.js'
-import { refuseReplacedServer } from '../takeover/refuse-replaced.js'
+import { refuseReplacedServer, watchForSuccessor } from '../takeover/refuse-replaced.js'
 import { readIdentity } from '../takeover/server-identity.js'
+import { listenAsSuccessor } from '../takeover/successor.js'
+import { recordStart } from '../options/record-options.js'
+import type { StartOptions } from '../options/start-options.js'
 
 export const defaultBucket = 'photos'
 /** A store may have to build its name index first. */
@@ -82,6 +85,8 @@ export interface ServerOptions {
   readonly trustedProxies?: readonly string[] | undefined
   readonly requestLog?: string | undefined
   readonly backup?: BackupSchedule | undefined
+  /** Undefined: the record of the last `backpack start` stays. */
+  readonly startOptions?: StartOptions | undefined
   /** Default: in the data directory. */
   readonly spoolDirectory?: string | undefined
   readonly limits?: Partial<CoordinatorLimits> | undefined
@@ -163,6 +168,7 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
       if (options.retention !== undefined) await initRetention(tree, options.retention, { directory, disks })
       warnings.push(...(await setUpCopies(tree, stores, copyOptions)))
       warnings.push(...(await setUpAccess(tree, options.access, clusterSecret)))
+      warnings.push(...(await recordStart(tree, { directory, current: options.startOptions })))
     }
     const { retention, ...applied } = await applyRetention(tree, stores, options.retention)
     warnings.push(...applied.warnings)
@@ -212,6 +218,27 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
     const sampling = isCommand || isTemporary ? undefined : sampleGrowth(directory, watch, jobs)
     closers.push(async () => sampling?.close())
 
+    const { status } = coordinator.core as Core
+    let closing: Promise<void> | undefined
+    const close = () => (closing ??= closeAll(closers))
+    // A program that embeds the server may only log the error, so the server also closes itself.
+    const onReplaced = (error: Error) => {
+      onFatal(error)
+      close().catch((err: unknown) => log.error({ err }, 'the server could not be closed'))
+    }
+    if (!isCommand && version !== undefined) {
+      const ports = await listenAsSuccessor(directory, {
+        ...version,
+        nodes: [...watch.snapshot.servers.values()],
+      })
+      closers.push(ports.close)
+      warnings.push(...ports.warnings)
+    }
+    const unreachableNodes = () =>
+      status.figures().nodes.flatMap(({ id, isUp }) => (isUp ? [] : (watch.snapshot.servers.get(id) ?? [])))
+    const successorCheck = watchForSuccessor(tree, { directory, jobs, unreachableNodes, onReplaced })
+    closers.push(() => successorCheck.close())
+
     const shards = [...coordinator.snapshot.shards.values()]
     const copies = shards.flatMap(({ id: shard, nodes }) =>
       nodes.map((node) => ({ shard, ...placeOf(node, directory), problem: stores.problemOf(node.id) })),
@@ -219,19 +246,10 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
     const lostShards = shards.flatMap(({ id, nodes }) =>
       nodes.every((node) => stores.problemOf(node.id) !== undefined) ? id : [],
     )
-    const { readiness } = (coordinator.core as Core).status
     const isClosed = ({ id, localDirectory }: ServerNode) =>
       localDirectory !== undefined && !stores.running.some((store) => store.id === id)
-    const canBecomeReady = await readiness.isPossibleWithout(isClosed)
-    let closing: Promise<void> | undefined
-    const close = () => (closing ??= closeAll(closers))
-    // A program that embeds the server may only log the error, so the server also closes itself.
-    void copier?.superseded
-      .then((error) => {
-        onFatal(error)
-        return close()
-      })
-      .catch((err: unknown) => log.error({ err }, 'the server could not be closed'))
+    const canBecomeReady = await status.readiness.isPossibleWithout(isClosed)
+    void copier?.superseded.then(onReplaced)
     return {
       coordinator,
       workerSettings,

@@ -1,6 +1,7 @@
 // `backpack start`: its arguments, its environment and what it prints.
 import { describeAnonymousRights } from '@backpack/cluster-model'
 import {
+  alertArguments,
   exitCodes,
   imageArguments,
   imageOptionsOf,
@@ -10,6 +11,7 @@ import {
   parseArguments,
   pathArgument,
   printNote,
+  readAlertUrls,
   readClusterSecret,
   readSecretOf,
   runDaemon,
@@ -24,9 +26,11 @@ import {
   workerCountOf,
   workersArgument,
 } from '@backpack/command-line'
-import { bucketNameRule, describeRetention, isBucketName, type Secret } from '@backpack/protocol'
-import { anySignal } from '@backpack/system'
+import { bucketNameRule, describeRetention, isBucketName, Secret } from '@backpack/protocol'
+import { anySignal, sendWebhook, within } from '@backpack/system'
 import { allowListWarning, describeCopies, describeSetupCode, layoutOf } from '@backpack/coordinator/internal'
+import { stopAlertBodyOf } from '@backpack/coordinator/core'
+import { hostname } from 'node:os'
 import { pino } from 'pino'
 import * as z from 'zod'
 import { scheduleOf } from '../backup/schedule-arguments.js'
@@ -34,9 +38,11 @@ import type { BackupSchedule } from '../backup/schedule.js'
 import { warnOfSharedDevice } from '../disks/check-places.js'
 import type { ServerAccess } from './open-server.js'
 import { localUrlOf, type OnePortServer, openBucketsOf, serveOnePort } from './serve-one-port.js'
+import { describeStart } from '../options/record-options.js'
 
 /** The start message waits this long for the server to become ready. */
 const readyWaitMs = 5_000
+const lastAlertMsMax = 3_000
 /** MinIO has the same limit. */
 const secretKeyBytesMin = 8
 
@@ -65,6 +71,7 @@ const schema = z
     ...imageArguments,
     ...storeArguments,
     ...uploadArguments,
+    ...alertArguments,
     workers: workersArgument,
     logLevel: logLevelArgument,
     requestLog: pathArgument.optional(),
@@ -78,6 +85,8 @@ export async function runStart(given: unknown, signal: AbortSignal): Promise<num
   const options = parseArguments(schema, given)
   const { directory, host, port, plainPort, storePort, tlsCert: certFile, tlsKey: keyFile = '' } = options
   const log = pino({ level: options.logLevel })
+  const urls = await readAlertUrls(options)
+  const access = await readAccess(options)
   const settings = {
     directory,
     host,
@@ -99,15 +108,18 @@ export async function runStart(given: unknown, signal: AbortSignal): Promise<num
     retention: { keepDeletedMs: options.keepDeleted, eraseAfterMs: options.eraseAfter },
     images: imageOptionsOf(options),
     limits: uploadLimitsOf(options),
-    access: await readAccess(options),
+    access,
     backup: await scheduleOf(given, directory, signal),
     clusterSecret: await readClusterSecret(options.clusterSecretFile),
+    alertUrl: urls.alert?.url,
+    heartbeatUrl: urls.heartbeat?.url,
+    startOptions: await describeStart(given, { urls, s3Domains: options.s3Domain, bucket: access.bucket }),
     onNote: printNote,
     signal,
     onFatal: (error: Error) => {
       log.fatal({ err: error }, 'the server cannot continue')
       printNote(`The server is stopping after a fatal error: ${error.message}`)
-      process.exit(exitCodes.internal)
+      void exitAfterAlert(error, urls.alert?.url)
     },
   }
   const open = () =>
@@ -142,6 +154,18 @@ export async function runStart(given: unknown, signal: AbortSignal): Promise<num
     { log, open, serve, close: (server) => server.close(), finishing: 'finishing the requests in progress' },
     signal,
   )
+}
+
+let isExiting = false
+
+async function exitAfterAlert(error: Error, alertUrl: string | undefined): Promise<void> {
+  if (isExiting) return
+  isExiting = true
+  if (alertUrl !== undefined) {
+    const sending = sendWebhook(new Secret(alertUrl), { json: stopAlertBodyOf(error.message, hostname()) })
+    await within(lastAlertMsMax, sending).catch(() => undefined)
+  }
+  process.exit(exitCodes.internal)
 }
 
 async function readAccess({ publicRead }: z.output<typeof schema>): Promise<ServerAccess> {

@@ -20,6 +20,8 @@ export interface OnePortOptions extends ServerOptions {
   readonly plainPort?: number | undefined
   /** Serves what needs no key also if a proxy forwards it for a client on another machine. Default: false. */
   readonly allowForwarded?: boolean | undefined
+  readonly alertUrl?: string | undefined
+  readonly heartbeatUrl?: string | undefined
 }
 
 export interface OnePortServer extends OpenServer {
@@ -53,6 +55,7 @@ export async function serveOnePort(options: OnePortOptions): Promise<OnePortServ
     const plain =
       plainPort === undefined ? undefined : await coordinator.listen({ host, port: plainPort, ...guard })
     if (plain === undefined) await coordinator.listenAdmin({ host: localHost, port: 0, ...guard })
+    coordinator.notify(options)
     const url = combined.url.replace(/\/$/, '')
     return {
       ...server,
@@ -62,6 +65,8 @@ export async function serveOnePort(options: OnePortOptions): Promise<OnePortServ
       reload: () => combined.reload(),
     }
   } catch (error) {
+    // The changes that they report have been made, so the next start does not repeat them.
+    for (const warning of server.warnings) options.onNote?.(`Warning: ${warning}.`)
     await server.close()
     throw error
   }

@@ -1,6 +1,6 @@
 import { clusterSecretSchema, type ShapeOf } from '@backpack/cluster-model'
 import { ClusterError, isNetwork, isS3Domain, networkRule, s3DomainRule, Secret } from '@backpack/protocol'
-import { type DaemonLog, parseOptions, silentLog } from '@backpack/system'
+import { type DaemonLog, isWebhookUrl, parseOptions, silentLog, webhookUrlRule } from '@backpack/system'
 import type { ImageOptions } from '@backpack/coordinator/core'
 import { rmSync } from 'node:fs'
 import { mkdtemp, rm } from 'node:fs/promises'
@@ -15,6 +15,7 @@ import { localUrlOf, type OnePortServer, serveOnePort } from './serve-one-port.j
 const readyMsMax = 300_000
 
 const text = z.string().min(1)
+const webhookUrl = z.string().refine(isWebhookUrl, `must be ${webhookUrlRule}`)
 const isObject = (value: unknown) => typeof value === 'object' && value !== null
 
 const optionsSchema = z
@@ -43,6 +44,8 @@ const optionsSchema = z
     store: z.custom<StoreSettings>(isObject).optional(),
     images: z.custom<ImageOptions>(isObject).optional(),
     requestLog: text.optional(),
+    alertUrl: webhookUrl.optional(),
+    heartbeatUrl: webhookUrl.optional(),
     log: z.custom<DaemonLog>(isObject, 'must have info, warn and error').default(silentLog),
   } satisfies ShapeOf<BackpackOptions>)
   .refine(

@@ -193,7 +193,11 @@ export class ModelCopier {
     }
   }
 
-  async #send({ id, url, storeUuid }: ServerNode, copy: ModelCopy, place: string): Promise<void> {
+  async #send(
+    { id, url, storeUuid, localDirectory }: ServerNode,
+    copy: ModelCopy,
+    place: string,
+  ): Promise<void> {
     if (storeUuid === undefined) throw new Error('It has not proved that it knows the cluster secret')
     const node = { id, url, storeUuid }
     const held = await this.#client.version(node).catch((error: unknown) => {
@@ -202,8 +206,9 @@ export class ModelCopier {
         : error
     })
     const order = held === undefined ? 'older' : compareVersions(held, copy)
-    if (order === 'same') return
-    if (order === 'older') return this.#client.send(node, copy)
+    // A replica that ran 1.3.0 has dropped the options from its copy.
+    if (order === 'same' && (localDirectory !== undefined || copy.startOptions === undefined)) return
+    if (order === 'older' || order === 'same') return this.#client.send(node, copy)
     if (order === 'foreign')
       throw new Error(
         `It has the buckets and keys of another server. If this server's are correct, remove ${modelCopyFile} from the store's directory`,

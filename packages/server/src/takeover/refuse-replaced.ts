@@ -1,7 +1,7 @@
 // Keeps a server that was replaced by a takeover away from the stores of its successor.
-import { type ClusterTree, readCluster } from '@backpack/cluster-model'
+import { type ClusterTree, readCluster, type ServerNode } from '@backpack/cluster-model'
 import { ClusterError, detailOf, messageOf, type Secret } from '@backpack/protocol'
-import { replacePrivateFile } from '@backpack/system'
+import { type Jobs, type PeriodicJob, replacePrivateFile } from '@backpack/system'
 import {
   compareVersions,
   isRetiredSecret,
@@ -15,9 +15,12 @@ import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { refuseStart } from '../directory/data-directory.js'
 import { readIdentity } from './server-identity.js'
+import { findSuccessor } from './successor.js'
 
 /** Marks the data directory of a replaced server, because the store that told it may be unreachable at the next start. */
 const supersededFile = 'superseded.json'
+
+const askEveryMs = 3_000
 
 interface DataDirectory {
   readonly directory: string
@@ -39,9 +42,38 @@ export async function refuseReplacedServer(
       'Leave out --cluster-secret-file and BACKPACK_CLUSTER_SECRET: the takeover has generated a new secret.',
     )
   }
-  for (const { localDirectory } of (await readCluster(tree)).servers.values())
+  const { servers } = await readCluster(tree)
+  for (const { localDirectory } of servers.values())
     if (localDirectory !== undefined)
       await refuseSupersedingStore(resolve(directory, localDirectory), { directory, version: identity })
+  const successor = await findSuccessor(servers.values(), identity)
+  if (successor !== undefined) throw await markSuperseded(directory, successor)
+}
+
+interface SuccessorWatch {
+  readonly directory: string
+  readonly jobs: Jobs
+  readonly unreachableNodes: () => readonly ServerNode[]
+  /** Gets the error to stop with. */
+  readonly onReplaced: (error: Error) => void
+}
+
+/** A server may be replaced while it is paused or cut off, and its successor may start later than it does. The caller closes the job. */
+export function watchForSuccessor(
+  tree: ClusterTree,
+  { directory, jobs, unreachableNodes, onReplaced }: SuccessorWatch,
+): PeriodicJob {
+  return jobs.start({
+    name: 'successor-check',
+    failure: 'the server cannot check whether it was replaced',
+    everyMs: askEveryMs,
+    async run(signal) {
+      const nodes = unreachableNodes()
+      const identity = nodes.length === 0 ? undefined : await readIdentity(tree)
+      const successor = identity && (await findSuccessor(nodes, identity, signal))
+      if (successor !== undefined) onReplaced(await markSuperseded(directory, successor))
+    },
+  })
 }
 
 /** Throws START_REFUSED if the store at `path` belongs to the server's successor, or has a newer model than the server. */

@@ -16,7 +16,6 @@ import {
   printLine,
   printNote,
   Progress,
-  shellWord,
 } from '@backpack/command-line'
 import { detailOf, Secret, urlOf } from '@backpack/protocol'
 import {
@@ -32,9 +31,22 @@ import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import * as z from 'zod'
 import { dataFiles, keepClusterSecret } from '../directory/data-directory.js'
-import { recordOrigin } from '../directory/server-tree.js'
+import { openServerTree, recordOrigin } from '../directory/server-tree.js'
 import { refuse, requireOwner } from './operator-messages.js'
 import type { ServerIdentity } from './server-identity.js'
+import {
+  adviseStart,
+  inheritOptions,
+  printStartAdvice,
+  writeImageSettings,
+} from '../options/inherit-options.js'
+import {
+  parseStartOptions,
+  readStartOptions,
+  startCommandOf,
+  type StartOptions,
+} from '../options/start-options.js'
+import { writeFormerAddresses } from './successor.js'
 
 const schema = z.object({
   directory: pathArgument,
@@ -52,6 +64,8 @@ interface OpenStore {
 interface PlacedStore extends ShardStore {
   readonly store: Store
   readonly isComplete: boolean
+  /** Where the old server reached it. Undefined for one of its disks. */
+  readonly formerUrl: string | undefined
 }
 
 export async function runTakeover(given: unknown, signal: AbortSignal): Promise<void> {
@@ -73,10 +87,21 @@ export async function runTakeover(given: unknown, signal: AbortSignal): Promise<
     const copy = newestCopy(opened)
     const stores = placeInShards(copy, opened)
     signal.throwIfAborted()
-    if (!dryRun) await takeOver(directory, copy, stores)
+    const inherited = inheritOptions(copy.startOptions, { directory, isRestored: false })
+    if (!dryRun) await takeOver(directory, { copy, stores, inherited })
     const isComplete = stores.every((store) => store.isComplete)
-    if (json) printJson({ directory, modelChangedAtMs: copy.changedAtMs, isComplete, changed: !dryRun })
-    else report(directory, copy, { stores, dryRun })
+    const advice = adviseStart(directory, inherited)
+    if (json)
+      return printJson({
+        directory,
+        modelChangedAtMs: copy.changedAtMs,
+        isComplete,
+        changed: !dryRun,
+        ...advice,
+      })
+    report(directory, copy, { stores, dryRun })
+    if (dryRun) for (const note of advice.startNotes) printLine(note)
+    else printStartAdvice(advice)
   } finally {
     await closeAll(closers)
   }
@@ -99,13 +124,23 @@ function report(
   printLine(
     `It has one copy of each photo, and a new cluster secret in ${join(directory, dataFiles.clusterSecret)}.`,
   )
+  const urls = stores.flatMap(({ formerUrl }) => formerUrl ?? [])
   printLine(
-    `Start it with the --host, --port and TLS options of the old server: backpack start ${shellWord(directory)}`,
+    urls.length === 0
+      ? 'The old server cannot learn of this takeover unless it sees one of these disks, so make sure that it stays off.'
+      : `While it runs, it listens at ${urls.join(', ')} too, and tells the old server there that it was replaced.`,
   )
 }
 
 /** The write of the configuration is the one that counts. After a kill before it, the command can be repeated. */
-async function takeOver(directory: string, copy: UsableCopy, placed: readonly PlacedStore[]): Promise<void> {
+async function takeOver(
+  directory: string,
+  {
+    copy,
+    stores: placed,
+    inherited,
+  }: { copy: UsableCopy; stores: readonly PlacedStore[]; inherited: StartOptions | undefined },
+): Promise<void> {
   for (const { store, isComplete } of placed)
     await (isComplete ? store.historyBounds.noteAlone() : store.historyBounds.noteWiped())
   const identity: ServerIdentity = {
@@ -118,6 +153,11 @@ async function takeOver(directory: string, copy: UsableCopy, placed: readonly Pl
   // From here on, the old server and its secret are refused.
   for (const store of placed) await writeModelCopy(store.directory, { ...copy, ...identity })
   await keepClusterSecret(directory, new Secret(randomBytes(32).toString('hex')))
+  await writeImageSettings(directory, inherited)
+  await writeFormerAddresses(
+    directory,
+    placed.flatMap(({ formerUrl }) => formerUrl ?? []),
+  )
   // A store remembers its id. With several shards, another store under that id would make it look misplaced.
   const stores = placed.map(({ shardId, storeUuid, id, directory: path }, at) => ({
     shardId,
@@ -130,6 +170,7 @@ async function takeOver(directory: string, copy: UsableCopy, placed: readonly Pl
     target: join(directory, dataFiles.model),
     stores,
     identity,
+    startOptions: inherited && JSON.stringify(inherited),
   })
   const details = { configurationAsOf: formatTime(copy.changedAtMs) }
   await recordOrigin(directory, { action: 'takeover', details })
@@ -154,7 +195,7 @@ async function requireCopy(directory: string): Promise<UsableCopy> {
   if (has(dataFiles.model))
     refuse(
       `${directory} is already the data directory of a server`,
-      `Start it: backpack start ${shellWord(directory)}`,
+      `Start it: ${await readStartCommand(directory)}`,
     )
   if (!has(dataFiles.store))
     refuse(
@@ -178,6 +219,16 @@ async function requireCopy(directory: string): Promise<UsableCopy> {
   return { ...copy, nodes }
 }
 
+async function readStartCommand(directory: string): Promise<string> {
+  try {
+    await using tree = await openServerTree(join(directory, dataFiles.model))
+    return startCommandOf(directory, parseStartOptions(await readStartOptions(tree)))
+  } catch {
+    // `backpack start` says what is wrong with the configuration.
+    return startCommandOf(directory, undefined)
+  }
+}
+
 /** Refuses unless there is exactly one store for each shard. */
 function placeInShards({ nodes, incompleteStores }: UsableCopy, opened: readonly OpenStore[]): PlacedStore[] {
   const { servers, shards } = loadModel(nodes)
@@ -185,7 +236,7 @@ function placeInShards({ nodes, incompleteStores }: UsableCopy, opened: readonly
   const placed = new Map<string, PlacedStore>()
   for (const { directory, store } of opened) {
     const storeUuid = store.uuid ?? ''
-    const [id = ''] = [...servers].find(([, server]) => server.store_uuid === storeUuid) ?? []
+    const [id = '', entry] = [...servers].find(([, server]) => server.store_uuid === storeUuid) ?? []
     const [shardId, shard] =
       [...shards].find(([, { nodes, leaving = [] }]) => [...nodes, ...leaving].includes(id)) ?? []
     if (shardId === undefined || shard === undefined)
@@ -201,7 +252,8 @@ function placeInShards({ nodes, incompleteStores }: UsableCopy, opened: readonly
       !incompleteStores.includes(storeUuid) &&
       !isUnverified &&
       (shard.nodes.length === 1 || node !== undefined)
-    placed.set(shardId, { id, shardId, directory, storeUuid, store, isComplete })
+    const formerUrl = entry === undefined || entry.local !== undefined ? undefined : urlOf(entry)
+    placed.set(shardId, { id, shardId, directory, storeUuid, store, isComplete, formerUrl })
   }
   const missing = [...shards].filter(([id]) => !placed.has(id))
   if (missing.length === 0) return [...placed.values()]

@@ -12,6 +12,7 @@ import { ClusterError, type Secret } from '@backpack/protocol'
 import { fingerprintsOf, type ModelCopy, modelVersionSchema } from '@backpack/store-client'
 import { createHash, randomUUID } from 'node:crypto'
 import * as z from 'zod'
+import { readStartOptions } from '../options/start-options.js'
 
 const identitySchema = modelVersionSchema.extend({
   changedAtMs: z.int(),
@@ -60,15 +61,21 @@ export async function buildModelCopy(
     retiredSecrets: [],
   }
   const secrets = fingerprintsOf(secret, identity)
+  const startOptions = isMigrated ? undefined : await readStartOptions(tree)
   const compared = isMigrated
     ? null
-    : [Object.entries(nodes).filter(([path]) => isCompared(path)), secrets, incompleteStores]
+    : [
+        Object.entries(nodes).filter(([path]) => isCompared(path)),
+        secrets,
+        incompleteStores,
+        ...(startOptions === undefined ? [] : [startOptions]),
+      ]
   const digest = createHash('sha256').update(JSON.stringify(compared)).digest('hex')
   if (digest !== identity.digest) {
     identity = { ...identity, sequence: identity.sequence + 1, digest, changedAtMs: Date.now() }
     await writeNode(tree, serverIdentityPath, Buffer.from(JSON.stringify(identity)))
   }
-  const content = { secrets, incompleteStores, nodes: isMigrated ? null : nodes }
+  const content = { secrets, incompleteStores, nodes: isMigrated ? null : nodes, startOptions }
   return { format: 'backpack-model-copy', formatVersion: 1, ...identity, ...content }
 }
 

@@ -77,7 +77,7 @@ test('what fails while no descriptor is free says so, and works afterwards', asy
   const [health, ...connections] = await Promise.all([connect(), ...requests.map(connect)])
   const restore = limit(command.pid, 'nofile', 3)
 
-  await expect.poll(() => ask(health, { line: 'GET /-/ready' })).toBe('503 {"ready":false}')
+  await expect.poll(() => ask(health, { line: 'GET /-/ready' })).toMatch(/^503 \{"ready":false/)
   await command.printed(/out of file descriptors[^\n]*no longer ready/)
   expect(await ask(health, { line: 'GET /photos/cat.jpg' })).toBe('ok')
   for (const [at, [name, request]] of requests.entries())
@@ -109,7 +109,7 @@ test('while large buffers cannot be allocated the server is not ready, and after
   const requests = Object.entries({ ...firstUses, medium, read: { line: 'GET /photos/medium' } })
   expect(await askAnew(medium)).toBe('ok')
   command.kill('SIGUSR2')
-  await expect.poll(() => askAnew({ line: 'GET /-/ready' })).toBe('503 {"ready":false}')
+  await expect.poll(() => askAnew({ line: 'GET /-/ready' })).toMatch(/^503 \{"ready":false/)
   for (const [name, request] of requests)
     expect.soft(await askAnew(request), name).toMatch(/^ok$|^503 out of .*memory/)
 

@@ -147,3 +147,24 @@ test('the old store becomes a replica of the new server, and brings what was nev
   expect(served.code).toBe(2)
   expect(served.stderr).toContain(replaced)
 })
+
+test('an old server that is running stops when its successor starts, and no other server does', async () => {
+  const replica = await Replica.start()
+  const old = await startServer({ replicas: [replica.url] })
+  await untilFilled(replica)
+  await replica.stop()
+  const strangerReplica = await Replica.start()
+  const stranger = await startServer({ replicas: [strangerReplica.url] })
+  await untilFilled(strangerReplica)
+  await stranger.close()
+  await strangerReplica.stop()
+
+  expect((await takeover(replica.path)).stdout).toContain(`it listens at ${replica.url} too`)
+  // The successor also responds where the stranger expects its replica.
+  const urls = [replica.url, strangerReplica.url]
+  writeFileSync(join(replica.path, 'successor.json'), JSON.stringify({ format: 1, urls }))
+  await startServer({ directory: replica.path, clusterSecret: undefined })
+  await old.untilLogged(replaced)
+  await expect.poll(() => s3(`${old.url}/photos/cat.jpg`).catch(() => 'closed')).toBe('closed')
+  await startServer({ directory: stranger.directory })
+})

@@ -35,6 +35,8 @@ const modelCopySchema = z.object({
   incompleteStores: z.array(z.string()),
   /** The text of the znodes by path. Null once the model has moved to ZooKeeper. */
   nodes: z.record(z.string(), z.string()).nullable(),
+  /** The record of the server's options. Releases up to 1.3.0 ignore it, and their stores drop it. */
+  startOptions: z.string().optional(),
 })
 
 export type ModelVersion = z.output<typeof modelVersionSchema>

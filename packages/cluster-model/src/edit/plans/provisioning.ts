@@ -132,7 +132,7 @@ function allowPublicRead({ lists, done, warnings }: Draft, name: string): void {
   }
 }
 
-function endPublicRead({ lists, done }: Draft, name: string): void {
+function endPublicRead({ lists, done, warnings }: Draft, name: string): void {
   const bucket = lists.buckets.get(name)
   if (bucket?.publicRead !== true) return
   const grants = grantsOf(bucket)
@@ -144,5 +144,8 @@ function endPublicRead({ lists, done }: Draft, name: string): void {
     rightsOfEntry(changed).length === 0
       ? `Bucket ${name} is private again`
       : describeAnonymousAccess(name, changed),
+  )
+  warnings.push(
+    `This start lacks --public-read for bucket ${name}, so the public access that an earlier start gave it has ended`,
   )
 }

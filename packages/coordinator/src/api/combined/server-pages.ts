@@ -14,6 +14,8 @@ export interface ServerPages {
   readonly setupCode?: string
   /** The caller has checked who may read it. */
   renderStatus(path: StatusPath): Promise<{ readonly contentType: string; readonly text: string }>
+  /** The codes of the alarms at the last evaluation. The caller has checked who may read them. */
+  alarmCodes(): Promise<readonly string[]>
   /** For /-/ui and the routes below it. They check their own access. Never rejects. */
   respondForConsole(request: ApiRequest): Promise<ApiResponse>
 }
@@ -44,6 +46,7 @@ export function openServerPages(
   const openMetrics = lazily(async () => new (await import('../status/metrics.js')).CoordinatorMetrics(core))
   return {
     setupCode,
+    alarmCodes: () => Promise.resolve(core.status.alarms.codes),
     respondForConsole: (request) => respondForConsole(consoleContext, request),
     async renderStatus(path) {
       if (path === '/-/cluster')

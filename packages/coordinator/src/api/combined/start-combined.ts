@@ -1,11 +1,11 @@
 // Serves S3, resized images, health checks, metrics and the console on one port. Everything but S3 and the health checks is
 // loaded by its first request.
 import type { ListenHandler } from '@backpack/http-server'
-import { lazily } from '@backpack/system'
+import { lazily, within } from '@backpack/system'
 import { ClusterError, uncached } from '@backpack/protocol'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { Core } from '../../core/index.js'
-import { isHealthCheck, requireAdminKey } from '../auth/admin-key.js'
+import { hasAdminKey, isHealthCheck, requireAdminKey } from '../auth/admin-key.js'
 import { isProtected } from '../auth/bucket-rights.js'
 import { keylessRefusalOf, type KeylessRules } from '../auth/keyless-guard.js'
 import { ApiError } from '../common/api-error.js'
@@ -33,6 +33,8 @@ const otherParameter = /[?&](?!X-Amz-|x-id=)/
 
 /** None of them changes anything, because the port shares its origin with uploaded files. */
 const statusPaths: ReadonlySet<string> = new Set(['/-/live', '/-/ready', '/-/metrics', '/-/cluster'])
+
+const alarmsWaitMs = 500
 
 /** `mc ready` and the probes of deployments that were set up for MinIO request these. */
 const minioHealthCheck = /^\/minio\/health\/(live|ready|cluster(?:\/read)?)(?:\?|$)/
@@ -68,6 +70,14 @@ export async function startCombined(
   let endpoint = ''
   core.served.servesVariants = true
 
+  /** Undefined for a client that may not read /-/cluster. A health check must not fail because the parent of a worker is busy. */
+  async function alarmCodesFor(request: IncomingMessage): Promise<readonly string[] | undefined> {
+    const mayRead = isProtected(core.snapshot())
+      ? hasAdminKey(core, request)
+      : keylessRefusalOf(keylessRules, headersOf(request)) === undefined
+    return mayRead ? within(alarmsWaitMs, pages.alarmCodes()).catch(() => undefined) : undefined
+  }
+
   async function serveStatus(response: ServerResponse, isDraining: () => boolean): Promise<void> {
     const { method, url = '', headers } = response.req
     const healthCheck = healthCheckOf(core, url, headers.host)
@@ -80,7 +90,8 @@ export async function startCombined(
     if (path === '/-/live') return sendJson(response, 200, { live: true })
     if (path === '/-/ready') {
       const ready = !isDraining() && (await core.status.readiness.isReady()) && !isDraining()
-      return sendJson(response, ready ? 200 : 503, { ready }, ready ? {} : { 'Retry-After': '1' })
+      const alarms = await alarmCodesFor(response.req)
+      return sendJson(response, ready ? 200 : 503, { ready, alarms }, ready ? {} : { 'Retry-After': '1' })
     }
     try {
       const { contentType, text } = await pages.renderStatus(path as StatusPath)

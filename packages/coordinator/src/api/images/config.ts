@@ -136,6 +136,11 @@ export async function readImageConfig({ configFile, ...rest }: ImageOptions): Pr
   return { sizes, widths, qualities, ratios, strict, token, unresizable, presets, describe, limits, warnings }
 }
 
+/** The settings of a file, in which `tokenFile` is an absolute path. Throws INVALID_OPTIONS. */
+export async function readImageSettings(file: string): Promise<Record<string, unknown>> {
+  return (await readSettings(file)).settings
+}
+
 async function readSettings(file: string) {
   const { value, problems, warnings, locate } = parseConfigText(await readConfigText(file), file)
   // The defaults allow every variant, so a file that was emptied by accident must not select them.

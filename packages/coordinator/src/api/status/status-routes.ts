@@ -136,6 +136,8 @@ function registerRoutes(app: FastifyInstance<Server>, core: Core, { draining }: 
     return reply.send({ parked })
   })
 
+  app.post('/-/alerts/test', () => status.sendTestAlert())
+
   app.post('/-/queue/retry', { bodyLimit: retryBytesMax }, async (request, reply) => {
     const parsed = retrySchema.safeParse(request.body ?? {})
     if (!parsed.success)

@@ -6,6 +6,8 @@ import {
   type ClusterTree,
   type ClusterWatch,
   isOneProcess,
+  type MassDeletion,
+  massDeletionCodec,
   type QueueFigures,
   readBackupRecords,
   type RepairState,
@@ -42,8 +44,8 @@ export interface AlarmWatchContext {
 export class AlarmWatch {
   readonly #context: AlarmWatchContext
   readonly #repairs: WatchedFolder<RepairState>
-  readonly #listeners = new Set<(changes: AlarmNews) => void>()
-  readonly #changes = new AlarmChanges()
+  readonly #massDeletions: WatchedFolder<MassDeletion>
+  readonly #listeners = new Map<(changes: AlarmNews) => void, AlarmChanges>()
   /** By the key of the alarm. */
   #sinceMs = new Map<string, number>()
   #codes: readonly Alarm['code'][] = []
@@ -56,6 +58,7 @@ export class AlarmWatch {
   constructor(context: AlarmWatchContext) {
     this.#context = context
     this.#repairs = new WatchedFolder(context.tree, treePaths.repairStates, repairStateCodec)
+    this.#massDeletions = new WatchedFolder(context.tree, treePaths.massDeletions, massDeletionCodec)
     this.#job = context.jobs.start({
       name: 'alarms',
       failure: 'the alarms cannot be evaluated',
@@ -80,9 +83,9 @@ export class AlarmWatch {
     if (!this.#job.status.running) void this.#job.runNow()
   }
 
-  /** The listener must not throw. Returns a function that unsubscribes it. */
+  /** The listener also hears of the alarms that have begun before. It must not throw. Returns a function that unsubscribes it. */
   onChanges(listener: (changes: AlarmNews) => void): () => void {
-    this.#listeners.add(listener)
+    this.#listeners.set(listener, new AlarmChanges())
     return () => this.#listeners.delete(listener)
   }
 
@@ -91,16 +94,16 @@ export class AlarmWatch {
     this.#listeners.clear()
     await this.#job.close()
     this.#repairs.close()
+    this.#massDeletions.close()
   }
 
   async #evaluateAndNotify(): Promise<void> {
     const { queue, checkBuckets } = this.#context
     const { alarms } = await this.#judge(await queue.queryFigures(), await checkBuckets('background'))
-    // So the first listener hears of everything that is wrong already.
-    if (this.#listeners.size === 0) return
-    const changes = this.#changes.next(alarms)
-    if (changes.begun.length + changes.ended.length === 0) return
-    for (const listener of this.#listeners) listener(changes)
+    for (const [listener, known] of this.#listeners) {
+      const changes = known.next(alarms)
+      if (changes.begun.length + changes.ended.length > 0) listener(changes)
+    }
   }
 
   async #judge(queue: QueueFigures | undefined, buckets: readonly BucketFacts[]): Promise<ClusterCondition> {
@@ -120,6 +123,7 @@ export class AlarmWatch {
     if (isOneProcess(watch.snapshot)) this.#backups = await readBackupRecords(tree).catch(() => this.#backups)
     return {
       backups: this.#backups,
+      massDeletions: [...(await this.#massDeletions.read()).values()],
       atMs: Date.now(),
       model: watch.snapshot,
       isTreeUnreachable: tree.state !== 'connected',

@@ -7,6 +7,10 @@ export interface Alarm {
   /** The ids of what it is about, if it is about one shard or node. */
   readonly shard?: string | undefined
   readonly node?: string | undefined
+  /** The name of the bucket, if it is about one. */
+  readonly bucket?: string | undefined
+  /** Only for MASS_DELETION: the time, in ms since 1970, to which a rewind undoes it. */
+  readonly rewindToMs?: number | undefined
   /** In ms since 1970. Undefined if unknown. */
   readonly sinceMs?: number | undefined
   /** A sentence. It may change while the alarm lasts. */
@@ -15,7 +19,7 @@ export interface Alarm {
   readonly remedy: string
 }
 
-type AlarmFields = Pick<Alarm, 'shard' | 'node' | 'sinceMs'>
+type AlarmFields = Pick<Alarm, 'shard' | 'node' | 'bucket' | 'rewindToMs' | 'sinceMs'>
 
 export function raise(code: AlarmCode, message: string, fields: AlarmFields = {}): Alarm {
   const { severity, remedy } = alarmKinds[code]
@@ -23,9 +27,9 @@ export function raise(code: AlarmCode, message: string, fields: AlarmFields = {}
 }
 
 /** Two alarms with the same key are about the same thing. */
-export function keyOf({ code, shard, node, message }: Alarm): string {
+export function keyOf({ code, shard, node, bucket, rewindToMs, message }: Alarm): string {
   // The model can have several problems at once, which differ only in their message.
-  return JSON.stringify([code, shard, node, code === 'MODEL_PROBLEM' ? message : ''])
+  return JSON.stringify([code, shard, node, bucket, rewindToMs, code === 'MODEL_PROBLEM' ? message : ''])
 }
 
 /** The worst first. */
@@ -179,6 +183,13 @@ export const alarmKinds = {
     severity: 'warning',
     remedy:
       'Restore them for each bucket with `backpack rewind BUCKET --to now --from-backup TARGET`, and back up again. To give them up, run `backpack backup` with `--release`.',
+  },
+  MASS_DELETION: {
+    meaning:
+      'More than a fifth of a large bucket was deleted or overwritten within a day, and can still be restored',
+    severity: 'warning',
+    remedy:
+      'Undo it with the `rewind` command that the alarm gives. If it was intended, run `backpack alarm dismiss BUCKET`.',
   },
   ERASURE_LATE: {
     meaning: 'Deleted objects may not be erased within the period of --erase-after',

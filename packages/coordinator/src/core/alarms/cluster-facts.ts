@@ -4,6 +4,7 @@ import type {
   BackupRecord,
   ClusterSnapshot,
   EpochRecord,
+  MassDeletion,
   ParkedTask,
   QueueFigures,
   RepairState,
@@ -49,6 +50,9 @@ export interface ClusterFacts {
   readonly buckets: readonly BucketFacts[]
   /** Only a server has them. */
   readonly backups?: readonly BackupRecord[] | undefined
+  readonly massDeletions?: readonly MassDeletion[] | undefined
+  /** Set if a command judges a server that is not running. */
+  readonly isStopped?: boolean | undefined
   /** Of this coordinator. */
   readonly isSpoolFull?: boolean | undefined
   /** See PartsMaintenance.isOverdue. */

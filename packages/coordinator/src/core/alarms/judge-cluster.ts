@@ -11,13 +11,15 @@ import {
   warnOfSharedHosts,
 } from '@backpack/cluster-model'
 import { describeVersion } from '../../package-version.js'
-import { type Alarm, raise, sortAlarms, type AlarmCode } from './alarm.js'
+import { type Alarm, raise, sortAlarms } from './alarm.js'
 import { alarmsOfBuckets } from './bucket-alarms.js'
 import type { ClusterFacts } from './cluster-facts.js'
 import { isFull } from './disk-alarms.js'
 import { copiesOf, type ShardCopies, sumOfMissing } from './missing-copies.js'
 import { alarmsOfNode } from './node-alarms.js'
 import { countOf, formatCount, formatBytes, formatTime } from '@backpack/command-line'
+import { withServerRemedy } from './server-remedies.js'
+import { alarmsOfMassDeletions } from './mass-deletion-alarms.js'
 
 export interface ClusterCondition {
   /** The worst first. */
@@ -65,11 +67,12 @@ export function judgeCluster(facts: ClusterFacts): ClusterCondition {
     ...alarmsOfModel(facts),
     ...alarmsOfBackup(facts),
     ...alarmsOfVanished(facts),
+    ...alarmsOfMassDeletions(facts),
     ...alarmsOfErasure(facts),
     ...alarmsOfTimes(facts),
   ])
   return {
-    alarms: isOneProcess(facts.model) ? alarms.map((alarm) => withLocalRemedy(alarm, facts.model)) : alarms,
+    alarms: isOneProcess(facts.model) ? alarms.map((alarm) => withServerRemedy(alarm, facts)) : alarms,
     underReplicated: sumOfMissing(copies.values()),
     copies,
     repairs: new Map([...facts.repairs].flatMap(([id, state]) => showRepair(id, state))),
@@ -276,44 +279,4 @@ function alarmsOfVersions({ model: { servers, daemons }, node }: ClusterFacts): 
   return mixed.length === 0
     ? []
     : [raise('VERSIONS_MIXED', `Daemons of several versions are running (${mixed.join('; ')})`)]
-}
-
-const start = 'Run `backpack start` with the data directory.'
-const replace = 'run `backpack disk replace <disk> <empty directory>`'
-
-/** The remedies for a one-process server, which has neither Redis nor ZooKeeper, and no daemons to start one by one. */
-const remedies: Partial<Record<AlarmCode, string>> = {
-  SHARD_AWAY: `${start} If it is running, check that its disks are mounted and its replicas are reachable. If all are lost, ${replace} with --force, and then \`backpack rewind --from-backup\`.`,
-  NODE_DOWN: `${start} If it is running, check that the disk is mounted: its log has the cause. If the disk is lost, ${replace}.`,
-  NODE_MISPLACED: `Mount the disks where they belong, or ${replace}.`,
-  NODE_NOT_READY: 'Wait, if `backpack start` is starting or stopping. Otherwise see its log.',
-  VOLUME_SEALED: `Check the disk soon, with \`dmesg\` and \`smartctl\`. If it fails, ${replace}.`,
-  ROOM_LOW:
-    'Add disks with `backpack grow`, or delete photos. If the disks have more room than the shard, run `backpack shard resize`.',
-  QUEUE_AWAY: `${start} If it is running, check that the disk of that directory is neither full nor failing.`,
-  NO_REPLICATOR: start,
-  REPAIR_INCOMPLETE:
-    'Fix the cause that the message names, then run `backpack repair`. The server also retries automatically.',
-  PARTS_MISSING:
-    '`backpack bucket check` names all such objects. Restore them with `backpack rewind --from-backup`, upload them again, or delete them.',
-  TASKS_PARKED: '`backpack queue parked` gives the reasons. Fix them, then run `backpack queue retry`.',
-  TASKS_LATE: 'See the log of `backpack start`, and check that its disks and replicas respond.',
-  ZOOKEEPER_AWAY:
-    'Check the disk of the data directory and its `cluster.json`. Until then `backpack start` uses the last configuration that it read.',
-  VERSIONS_MIXED: 'Finish the upgrade: first the replicas, then `backpack start`.',
-}
-
-const messages: Partial<Record<AlarmCode, string>> = {
-  ZOOKEEPER_AWAY: 'The cluster configuration file cannot be read',
-  QUEUE_AWAY: 'The queue is unavailable: uploads need all nodes of a shard',
-}
-
-/** A replica runs by itself, so most of its alarms stay as they are. */
-function withLocalRemedy(alarm: Alarm, { servers }: ClusterFacts['model']): Alarm {
-  const { code, node, message, remedy } = alarm
-  if (node !== undefined && servers.get(node)?.localDirectory === undefined) {
-    const restart = `Start its \`backpack serve\`, and check the network. If it is lost, run \`backpack disk replace <URL> <new place> --force\`.`
-    return code === 'NODE_DOWN' ? { ...alarm, remedy: restart } : alarm
-  }
-  return { ...alarm, message: messages[code] ?? message, remedy: remedies[code] ?? remedy }
 }

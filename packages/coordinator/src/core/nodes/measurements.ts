@@ -28,6 +28,10 @@ export interface NodeFigures {
     | undefined
   /** The number of live blobs, including uploads since the node was polled. Undefined if the node cannot tell. */
   readonly blobs: number | undefined
+  /** The live blobs and the tombstones. Undefined if the node cannot tell. */
+  readonly names?: number | undefined
+  /** How many blobs and tombstones were replaced since the node has started. Undefined up to 1.3.0. */
+  readonly replacedNeedles?: number | undefined
   /** Undefined for a 1.0.0 store. */
   readonly storeUuid?: string | undefined
   /** How far this process' clock is ahead of the node's; below 0 if it is behind. Undefined for a 1.0.0 store. */

@@ -39,6 +39,7 @@ const statsSchema = z.object({
     .catch(undefined),
   clockMs: count.min(0).optional().catch(undefined),
   highestVersionMs: count.min(0).optional().catch(undefined),
+  replacedNeedles: count.min(0).optional().catch(undefined),
   needsClusterTime: z.boolean().optional().catch(undefined),
   fences: z.object({ digestsModel: count }).optional().catch(undefined),
   // -1 means that the store's key map does not count its names.
@@ -76,6 +77,8 @@ export function figuresOf(stats: unknown, queriedAtMs: number): NodeFigures | un
     deletedSpace: parsed.data.deletedSpace,
     retention: parsed.data.retention,
     blobs,
+    names: blobs === undefined ? undefined : keyMap?.names,
+    replacedNeedles: parsed.data.replacedNeedles,
     storeUuid,
     clockAheadMs,
     clockMs,

@@ -1,5 +1,6 @@
 // What the core knows about the cluster and about itself, for status routes and metrics.
 import type { QueueFigures, ReplicationQueue, ClusterSnapshot } from '@backpack/cluster-model'
+import type { Secret } from '@backpack/protocol'
 import type { AlarmWatch } from '../alarms/alarm-watch.js'
 import { completeSinceOfShards } from '../history/versions/query-complete-since.js'
 import type { NodeFigures } from '../nodes/measurements.js'
@@ -10,8 +11,11 @@ import { type ChoiceExplanation, explainChoice } from '../placement/explain-choi
 import { isRated, scoreShards } from '../placement/score-shards.js'
 import { Readiness, type ReadinessContext } from './readiness.js'
 import type { TrafficSample } from '../traffic-history.js'
+import { type AlertContext, AlertSender, type TestAlertResult } from '../alerts/alert-sender.js'
+import { startHeartbeat } from '../alerts/heartbeat.js'
 
 type StatusContext = ReadinessContext &
+  AlertContext &
   PlacementContext &
   Pick<
     CoreContext,
@@ -47,6 +51,7 @@ export class ClusterStatus {
   /** The counts of workers are added here. */
   readonly uploads: CoreContext['uploads']
   readonly #context: StatusContext
+  #alerts: AlertSender | undefined
 
   constructor(context: StatusContext) {
     this.readiness = new Readiness(context)
@@ -54,6 +59,27 @@ export class ClusterStatus {
     this.queue = context.queue.queue
     this.uploads = context.uploads
     this.#context = context
+  }
+
+  /** Sends alerts and the heartbeat until the returned function is called. */
+  notify({
+    alertUrl,
+    heartbeatUrl,
+  }: Partial<Record<'alertUrl' | 'heartbeatUrl', Secret | undefined>>): () => Promise<void> {
+    const alerts = alertUrl && new AlertSender(this.#context, alertUrl)
+    const heartbeat =
+      heartbeatUrl &&
+      startHeartbeat(this.#context, { url: heartbeatUrl, isReady: () => this.readiness.isReady() })
+    this.#alerts = alerts ?? this.#alerts
+    return async () => {
+      if (this.#alerts === alerts) this.#alerts = undefined
+      await Promise.all([alerts?.close(), heartbeat?.close()])
+    }
+  }
+
+  /** The response to `POST /-/alerts/test`. */
+  async sendTestAlert(): Promise<TestAlertResult> {
+    return (await this.#alerts?.test()) ?? { outcome: 'no-url' }
   }
 
   /** False while there is no cluster at this root. */

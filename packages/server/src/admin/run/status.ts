@@ -1,5 +1,13 @@
 import { isOneProcess } from '@backpack/cluster-model'
-import { exitCodes, parseArguments, printJson, printLine, redisAccessArguments } from '@backpack/command-line'
+import {
+  exitCodes,
+  parseArguments,
+  printJson,
+  printLine,
+  printLines,
+  redisAccessArguments,
+  usageError,
+} from '@backpack/command-line'
 import { describeCopies, forecastFor, layoutOf } from '@backpack/coordinator/internal'
 import { sleep } from '@backpack/system'
 import { dirname } from 'node:path'
@@ -7,7 +15,7 @@ import * as z from 'zod'
 import { clusterShape } from '../cluster-options.js'
 import type { ServerView } from '../disks/survey-disks.js'
 import { collectStatus } from '../status/collect-status.js'
-import { type OwnerView, renderStatus, renderStopped } from '../status/render-status.js'
+import { type OwnerView, renderCheck, renderStatus, renderStopped } from '../status/render-status.js'
 import { withServer } from '../with-server.js'
 
 const redrawMs = 2_000
@@ -18,16 +26,19 @@ const clearBelow = '\u001b[J'
 
 const schema = z.object({
   watch: z.boolean(),
+  check: z.boolean().default(false),
   json: z.boolean(),
   ...clusterShape,
   ...redisAccessArguments,
 })
 
 export async function runStatus(given: unknown, signal: AbortSignal): Promise<number | void> {
-  const { watch: again, json, ...args } = parseArguments(schema, given)
+  const { watch: again, check, json, ...args } = parseArguments(schema, given)
+  if (again && check) throw usageError('Give --watch or --check, not both.')
   return withServer(args, async (server) => {
     const { address } = server
     const watch = await server.watch()
+    let hasProblems = false
     const show = async () => {
       const collected = await collectStatus(server, signal)
       const { snapshot } = watch
@@ -36,7 +47,10 @@ export async function runStatus(given: unknown, signal: AbortSignal): Promise<nu
         directory === undefined ? undefined : await forecastFor(directory, collected.atMs, collected.shards)
       const status = { ...collected, forecast }
       const isRunning = (await server.stoppedDirectory()) === undefined
+      const problems = check ? renderCheck(status, isRunning ? undefined : directory) : []
+      hasProblems = problems.length > 0
       if (json) return printJson({ ...status, ...(!isRunning && { isStopped: true }) })
+      if (check) return printLines(problems, signal)
       const owner =
         directory !== undefined && args.program === 'backpack'
           ? await describeDisks({ snapshot, directory, isRunning, signal })
@@ -50,7 +64,7 @@ export async function runStatus(given: unknown, signal: AbortSignal): Promise<nu
       else for (const line of lines) printLine(line)
     }
     await (again ? repeat(show, signal) : show())
-    return exitCodes.done
+    return hasProblems ? exitCodes.failed : exitCodes.done
   })
 }
 

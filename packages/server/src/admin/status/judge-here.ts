@@ -4,6 +4,7 @@ import {
   type ClusterSnapshot,
   type ClusterTree,
   epochRecordCodec,
+  massDeletionCodec,
   type QueueFigures,
   readIncomplete,
   repairStateCodec,
@@ -43,6 +44,7 @@ export async function judgeHere({
     queue,
     parked,
     backups,
+    isStopped: !model.daemons.some(({ kind }) => kind === 'coordinator'),
     node: (id): NodeFacts => {
       return { isUp: states.get(id) !== 'down', downSinceMs: undefined, figures: figures.get(id) }
     },
@@ -63,12 +65,14 @@ export async function judgeHere({
 async function readNotes(tree: ClusterTree) {
   const epochFolder = new WatchedFolder(tree, treePaths.lineage, epochRecordCodec)
   const repairFolder = new WatchedFolder(tree, treePaths.repairStates, repairStateCodec)
+  const deletionFolder = new WatchedFolder(tree, treePaths.massDeletions, massDeletionCodec)
   try {
     const incompleteShards = await readIncomplete(tree).catch(() => new Set<string>())
     const [epochs, repairs] = await Promise.all([epochFolder.read(), repairFolder.read()])
-    return { epochs, repairs, incompleteShards }
+    return { epochs, repairs, incompleteShards, massDeletions: [...(await deletionFolder.read()).values()] }
   } finally {
     epochFolder.close()
     repairFolder.close()
+    deletionFolder.close()
   }
 }

@@ -16,6 +16,8 @@ const alarmSchema = z.object({
   severity: z.enum(severities),
   shard: z.string().optional(),
   node: z.string().optional(),
+  bucket: z.string().optional(),
+  rewindToMs: z.number().optional(),
   sinceMs: z.number().optional(),
   message: z.string(),
   remedy: z.string(),

@@ -76,7 +76,7 @@ export function renderStopped(
   model: NamedStores,
 ): string[] {
   return [
-    showName(`The server is not running. Start it: backpack start ${shellWord(directory)}`),
+    describeStopped(directory),
     ...section('Shards, when it last ran', [...renderShards(status.shards), ...renderForecast(status)]),
     ...section('Disks', disks),
     ...section('Copies', [copies]),
@@ -84,6 +84,21 @@ export function renderStopped(
     ...section('Backups', renderBackups(status)),
     ...section('Problems', status.problems),
   ]
+}
+
+/** For `status --check`: no lines if all is well. `stoppedDirectory` is set for a server that is not running. */
+export function renderCheck(status: ClusterStatus, stoppedDirectory: string | undefined): string[] {
+  if (stoppedDirectory !== undefined) return [describeStopped(stoppedDirectory)]
+  const hasCoordinator = status.daemons.some(({ kind }) => kind === 'coordinator')
+  return [
+    ...(hasCoordinator ? [] : ['No coordinator is running.']),
+    ...(status.areCoordinatorsSilent === true ? ['The server or its coordinators do not respond.'] : []),
+    ...renderProblems(status),
+  ].map(showName)
+}
+
+function describeStopped(directory: string): string {
+  return showName(`The server is not running. Start it: backpack start ${shellWord(directory)}`)
 }
 
 function renderForecast({ forecast, atMs }: ClusterStatus): string[] {

@@ -16,6 +16,7 @@ import { rewindCommand } from './rewind.js'
 import { statusCommand } from './status.js'
 import { trashCommands } from './trash.js'
 import type { WorkName } from '../server-work.js'
+import { alarmCommands } from './alarm.js'
 
 /** In the order of the help. The programs place the other commands of this folder themselves. */
 export const commonCommands: readonly (SharedCommand | SharedGroup)[] = [
@@ -27,6 +28,7 @@ export const commonCommands: readonly (SharedCommand | SharedGroup)[] = [
   retentionCommand,
   auditCommand,
   repairCommand,
+  alarmCommands,
 ]
 
 /** Returns the commands for one program. `complete` gets each with its full name, such as `key create`, and adds its code. */

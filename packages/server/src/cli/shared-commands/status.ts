@@ -5,12 +5,18 @@ export const statusCommand: SharedCommand = {
   describe: 'Show shards, nodes, queue and daemons',
   options: {
     watch: { type: 'boolean', default: false, describe: 'Refresh every 2 seconds until you press Ctrl-C' },
+    check: {
+      type: 'boolean',
+      default: false,
+      describe: 'Print only problems, and exit with 1 if there is an alarm or the server is not running',
+    },
     ...redisAccessOptions,
     ...jsonOption,
   },
   examples: [
     ['$0 status', 'Print the status once'],
     ['$0 status --watch', 'Keep the status up to date'],
+    ['$0 status --check', 'For cron, which mails the output'],
     ['$0 status --json', 'Print a JSON object (with --watch, one per line)'],
   ],
 }

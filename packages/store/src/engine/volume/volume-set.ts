@@ -21,6 +21,8 @@ export interface SomePlaces {
 }
 
 export class VolumeSet {
+  /** Since the store was opened. */
+  replacedNeedles = 0
   readonly files: DiskFiles
   readonly directory: string
   readonly storeId: number
@@ -155,6 +157,7 @@ export class VolumeSet {
 
   /** Counts a needle that another one has replaced. */
   noteGarbage({ volumeId, lengthBytes, tombstone }: NeedleLocation): void {
+    this.replacedNeedles++
     const volume = this.#volumes.get(volumeId)
     if (volume === undefined) return
     volume.replacedBytes += lengthBytes

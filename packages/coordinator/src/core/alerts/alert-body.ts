@@ -1,0 +1,59 @@
+// The JSON of an alert. docs/operations/alerts.md describes it. Pure.
+import { countOf, showName } from '@backpack/command-line'
+import { type Alarm, sortAlarms } from '../alarms/alarm.js'
+import type { AlarmNews } from '../alarms/alarm-watch.js'
+
+/** ntfy rejects a message of more than 4,096 bytes, and an alert that is rejected would hold back all later ones. */
+const textBytesMax = 3_800
+/** At most 3 bytes each. */
+const partLengthMax = 550
+
+export interface AlertBody extends AlarmNews {
+  /** One line for each alarm. Slack and its imitators show this field. */
+  readonly text: string
+  readonly host: string
+  /** How many further alarms have begun or ended. */
+  readonly omitted: number
+  readonly isTest: boolean
+}
+
+export function alertBodyOf(news: AlarmNews, host: string): AlertBody {
+  const lines: string[] = []
+  let sizeBytes = 0
+  const fitting = (alarms: readonly Alarm[], lineOf: (alarm: Alarm) => string) =>
+    sortAlarms(alarms)
+      .map((alarm) => ({ ...alarm, message: shorten(alarm.message), remedy: shorten(alarm.remedy) }))
+      .filter((alarm) => {
+        const line = lineOf(alarm)
+        sizeBytes += Buffer.byteLength(line) + 1
+        return sizeBytes <= textBytesMax && lines.push(line) > 0
+      })
+  const begun = fitting(
+    news.begun,
+    ({ severity, message, remedy }) =>
+      `Backpack on ${host}: ${severity.toUpperCase()}: ${message}. ${remedy}`,
+  )
+  const ended = fitting(news.ended, ({ message }) => `Backpack on ${host}: RESOLVED: ${message}.`)
+  const omitted = news.begun.length + news.ended.length - lines.length
+  if (omitted > 0)
+    lines.push(
+      `${countOf(omitted, 'more alarm')} began or ended. The command \`status\` lists all that last.`,
+    )
+  return { text: lines.join('\n'), host, begun, ended, omitted, isTest: false }
+}
+
+export function testAlertBodyOf(host: string): AlertBody {
+  const text = `Backpack on ${host}: TEST: Alerts arrive here. No action is needed.`
+  return { text, host, begun: [], ended: [], omitted: 0, isTest: true }
+}
+
+/** For a server that stops by itself, and so can raise no alarm. */
+export function stopAlertBodyOf(reason: string, host: string): AlertBody {
+  const text = `Backpack on ${host}: CRITICAL: The server is stopping after a fatal error: ${shorten(reason.replaceAll('\n', ' '))}`
+  return { text, host, begun: [], ended: [], omitted: 0, isTest: false }
+}
+
+function shorten(text: string): string {
+  const line = showName(text)
+  return line.length <= partLengthMax ? line : `${line.slice(0, partLengthMax).toWellFormed()}…`
+}

@@ -1,0 +1,114 @@
+// Works out from the history of a bucket whether a rewind would bring back a large part of it, and to which time. Pure.
+import { trashOf } from '../history/trash/list-trash.js'
+import type { ObjectHistory, ObjectVersion } from '../history/versions/history.js'
+
+/** A loss counts if it is more than `ratio` of at least `objects` objects, within `windowMs`. */
+export const massDeletionRule = { ratio: 0.2, objects: 500, windowMs: 86_400_000 } as const
+
+/** The bucket at one time. */
+export interface Loss {
+  readonly atMs: number
+  readonly objects: number
+  /** How many of the objects have another content now, or none, and can be restored. */
+  readonly lost: number
+}
+
+export interface LossVerdict {
+  /** The last moment before the mass deletion, if there was one. */
+  readonly loss: Loss | undefined
+  /** How many more objects can be lost without making one. */
+  readonly headroom: number
+}
+
+/** How the counts of one second differ from those of the second before. */
+interface Step {
+  objects: number
+  lost: number
+  firstLossMs: number
+}
+
+/** Its memory depends on the length of the period, and not on the number of objects. */
+export class LossTally {
+  readonly #sinceMs: number
+  readonly #nowMs: number
+  /** By the second since 1970. */
+  readonly #steps = new Map<number, Step>()
+  #lostSinceStart = 0
+
+  constructor({ sinceMs, nowMs }: { readonly sinceMs: number; readonly nowMs: number }) {
+    this.#sinceMs = sinceMs
+    this.#nowMs = nowMs
+  }
+
+  /** How many objects a rewind to the start of the period would bring back. */
+  get lostSinceStart(): number {
+    return this.#lostSinceStart
+  }
+
+  add(object: ObjectHistory): void {
+    const { versions, earlier } = object
+    const restorable = new Set(trashOf(object, this.#nowMs).map(({ version }) => version))
+    // If the object has returned to an earlier content, what it had in between is no loss.
+    const returnedTo = versions.findLastIndex((version) => hasSameContent(version, versions[0]))
+    let nextSecond = secondOf(this.#sinceMs)
+    for (const [at, version] of [...versions.entries()].reverse()) {
+      if (version.isDeletion) continue
+      const replacedAtMs = versions[at - 1]?.writtenAtMs
+      const isLost = at > returnedTo && restorable.has(version.version)
+      if (isLost && version.version === earlier?.version) this.#lostSinceStart++
+      // An object counts once in each second, with the version that it had first.
+      const from = Math.max(nextSecond, secondOf(version.writtenAtMs))
+      if (replacedAtMs !== undefined && secondOf(replacedAtMs) < from) continue
+      this.#change(from, 1, isLost)
+      if (replacedAtMs === undefined) continue
+      nextSecond = secondOf(replacedAtMs) + 1
+      this.#change(nextSecond, -1, isLost)
+      const step = this.#stepOf(secondOf(replacedAtMs))
+      if (isLost) step.firstLossMs = Math.min(step.firstLossMs, replacedAtMs)
+    }
+  }
+
+  /**
+   * `unchanged` counts the objects without a history in the period. An earlier time always brings back more, but also undoes the ordinary
+   * deletions of the day. So the time goes back only as far as objects were lost at half the rate that raises the alarm.
+   */
+  judge(unchanged: number): LossVerdict {
+    const { ratio, objects: objectsMin, windowMs } = massDeletionRule
+    const allowedOf = (objects: number) => ratio * Math.max(objects, objectsMin)
+    let objects = unchanged
+    let lost = 0
+    let headroom = Number.POSITIVE_INFINITY
+    const candidates: Loss[] = []
+    for (const [, step] of [...this.#steps].sort(([one], [other]) => one - other)) {
+      objects += step.objects
+      lost += step.lost
+      headroom = Math.min(headroom, allowedOf(objects) - lost)
+      if (Number.isFinite(step.firstLossMs) && objects >= objectsMin && lost > ratio * objects)
+        candidates.push({ atMs: Math.max(this.#sinceMs, step.firstLossMs - 1), objects, lost })
+    }
+    const scoreOf = (each: Loss) =>
+      each.lost - ((ratio / 2) * each.objects * (this.#nowMs - each.atMs)) / windowMs
+    const [loss] = candidates.sort((one, other) => scoreOf(other) - scoreOf(one))
+    return { loss, headroom: Math.max(0, Math.min(headroom, allowedOf(objects))) }
+  }
+
+  #change(second: number, by: number, isLost: boolean): void {
+    const step = this.#stepOf(second)
+    step.objects += by
+    if (isLost) step.lost += by
+  }
+
+  #stepOf(second: number): Step {
+    const step = this.#steps.get(second) ?? { objects: 0, lost: 0, firstLossMs: Number.POSITIVE_INFINITY }
+    this.#steps.set(second, step)
+    return step
+  }
+}
+
+function secondOf(timeMs: number): number {
+  return Math.floor(timeMs / 1_000)
+}
+
+function hasSameContent({ photo }: ObjectVersion, { photo: other }: ObjectVersion): boolean {
+  return photo !== undefined && photo.checksum === other?.checksum && photo.sizeBytes === other?.sizeBytes
+}

@@ -1,0 +1,209 @@
+// The leading coordinator looks for mass deletions, and records them in the tree. The history of a bucket shows them whoever has made
+// them, but reading it makes the stores scan their indexes. So it is read only after the stores have replaced enough blobs.
+import {
+  asNamedBucket,
+  isInFuture,
+  makeFolder,
+  type MassDeletion,
+  massDeletionCodec,
+  type NamedBucket,
+  readRemovedBuckets,
+  treePaths,
+  WatchedFolder,
+} from '@backpack/cluster-model'
+import { codeOf } from '@backpack/protocol'
+import type { PeriodicJob } from '@backpack/system'
+import type { CoreContext } from '../core-context.js'
+import { readHistory } from '../history/versions/read-history.js'
+import { LossTally, massDeletionRule } from './loss-tally.js'
+
+/** Retention can end without any change in the stores, so a recorded mass deletion is checked this often. */
+const recheckMs = 600_000
+/** The alarm ends when a rewind would bring back no more than this fraction of the objects. */
+const remainingRatio = 0.05
+
+/** The last reading of a bucket's history. Times are on the clock of performance.now(). */
+interface Reading {
+  /** See #counters(). */
+  readonly counters: ReadonlyMap<string, number>
+  readonly retentionRevision: number | undefined
+  readonly headroom: number
+  readonly endedAtMs: number
+  readonly tookMs: number
+}
+
+export class MassDeletionJob {
+  readonly #context: CoreContext
+  readonly #records: WatchedFolder<MassDeletion>
+  /** By namespace, like the records. */
+  readonly #readings = new Map<string, Reading>()
+  readonly #job: PeriodicJob
+
+  constructor(context: CoreContext) {
+    this.#context = context
+    this.#records = new WatchedFolder(context.tree, treePaths.massDeletions, massDeletionCodec)
+    this.#job = context.jobs.start({
+      name: 'mass-deletions',
+      failure: 'the history of a bucket cannot be checked for a mass deletion',
+      waitMs: () => context.limits.massDeletionEveryMs,
+      run: (signal) => this.#run(signal),
+    })
+  }
+
+  /** Idempotent. */
+  async close(): Promise<void> {
+    await this.#job.close()
+    this.#records.close()
+  }
+
+  async #run(signal: AbortSignal): Promise<'skipped' | undefined> {
+    const { leadership, tree, watch } = this.#context
+    if (!leadership.isLeader) return 'skipped'
+    const records = await this.#records.read()
+    const { snapshot } = watch
+    if (records.size === 0 && !this.#mayHaveLoss({ shards: [...snapshot.shards.values()] })) return 'skipped'
+    const buckets = new Map([...snapshot.buckets.values()].map((bucket) => [bucket.namespace, bucket]))
+    for (const removed of await readRemovedBuckets(tree)) {
+      const isRecent = Date.now() - removed.removedAtMs < massDeletionRule.windowMs
+      if (
+        !buckets.has(removed.namespace) &&
+        (isRecent || records.get(removed.namespace)?.found !== undefined)
+      )
+        buckets.set(removed.namespace, asNamedBucket(removed, snapshot))
+    }
+    for (const namespace of this.#readings.keys())
+      if (!buckets.has(namespace)) this.#readings.delete(namespace)
+    for (const namespace of records.keys())
+      if (!buckets.has(namespace)) await tree.remove(`${treePaths.massDeletions}/${namespace}`)
+    for (const bucket of buckets.values()) {
+      if (!this.#isDue(bucket, records.get(bucket.namespace))) continue
+      await this.#check(bucket, signal).catch((error: unknown) => {
+        signal.throwIfAborted()
+        // The bucket was removed, or the owner has dismissed the alarm meanwhile. The next run sees that.
+        if (['BUCKET_UNKNOWN', 'VERSION_MISMATCH', 'NODE_EXISTS'].includes(codeOf(error) ?? '')) return
+        this.#job.noteFailure(error, { bucket: bucket.name })
+      })
+    }
+    return undefined
+  }
+
+  /** False if the shards have too few names for a large bucket, or hold nothing that was deleted. */
+  #mayHaveLoss({ shards }: Pick<NamedBucket, 'shards'>): boolean {
+    let names = 0
+    let hasDeleted = false
+    for (const { nodes } of shards) {
+      const figures = nodes.flatMap(({ id }) => this.#context.nodeStats.of(id) ?? [])
+      names += Math.max(0, ...figures.map((each) => each.names ?? Number.POSITIVE_INFINITY))
+      hasDeleted ||= figures.some(({ deletedSpace: space, replacedNeedles }) =>
+        [replacedNeedles, space?.retainedBytes, space?.garbageBytes].some(Boolean),
+      )
+    }
+    return names >= massDeletionRule.objects && hasDeleted
+  }
+
+  #isDue(bucket: NamedBucket, record: MassDeletion | undefined): boolean {
+    const { isUp, watch, limits } = this.#context
+    // A shard without a reachable node has an alarm of its own.
+    if (record?.isIgnored === true || !bucket.shards.every(({ nodes }) => nodes.some(isUp))) return false
+    const isFound = record?.found !== undefined
+    if (!isFound && !this.#mayHaveLoss(bucket)) return false
+    const last = this.#readings.get(bucket.namespace)
+    if (last === undefined) return true
+    const ageMs = performance.now() - last.endedAtMs
+    if (ageMs < limits.massDeletionRestFactor * last.tookMs) return false
+    if (isFound && (ageMs >= recheckMs || last.retentionRevision !== watch.snapshot.retention?.revision))
+      return true
+    return this.#replacedSince(bucket, last) > last.headroom
+  }
+
+  /** By node id: a number that grows by at least 1 with each replaced blob, until the node restarts. */
+  #counters({ shards }: NamedBucket): Map<string, number> {
+    const counters = new Map<string, number>()
+    for (const { id } of shards.flatMap(({ nodes }) => nodes)) {
+      const figures = this.#context.nodeStats.of(id)
+      if (figures !== undefined) counters.set(id, figures.replacedNeedles ?? figures.usedBytes)
+    }
+    return counters
+  }
+
+  /** The most objects that the bucket can have lost since the reading. */
+  #replacedSince(bucket: NamedBucket, last: Reading): number {
+    const counters = this.#counters(bucket)
+    const increaseOf = (id: string) => {
+      const now = counters.get(id)
+      if (now === undefined) return 0
+      const before = last.counters.get(id)
+      return before === undefined || now < before ? Number.POSITIVE_INFINITY : now - before
+    }
+    return bucket.shards.reduce(
+      (sum, { nodes }) => sum + Math.max(0, ...nodes.map(({ id }) => increaseOf(id))),
+      0,
+    )
+  }
+
+  async #check(bucket: NamedBucket, signal: AbortSignal): Promise<void> {
+    const { tree, watch } = this.#context
+    const startedAtMs = performance.now()
+    const before = { counters: this.#counters(bucket), retentionRevision: watch.snapshot.retention?.revision }
+    // After a failure, the next attempt comes as soon as the rest allows.
+    let headroom = -1
+    try {
+      const path = `${treePaths.massDeletions}/${bucket.namespace}`
+      const node = await tree.get(path)
+      const record = node && massDeletionCodec.decode(path, node.data)
+      const judged = await this.#judge(bucket, record, signal)
+      const data = massDeletionCodec.encode({ ...record, format: 1, bucket: bucket.name, ...judged.change })
+      if (node !== undefined) {
+        if (!node.data.equals(data)) await tree.set(path, data, node.version)
+      } else if (judged.change.found !== undefined) {
+        await makeFolder(tree, treePaths.massDeletions)
+        await tree.create(path, data)
+      }
+      headroom = judged.headroom
+    } finally {
+      const endedAtMs = performance.now()
+      this.#readings.set(bucket.namespace, {
+        ...before,
+        headroom,
+        endedAtMs,
+        tookMs: endedAtMs - startedAtMs,
+      })
+    }
+  }
+
+  async #judge(
+    bucket: NamedBucket,
+    record: MassDeletion | undefined,
+    signal: AbortSignal,
+  ): Promise<{ change: Pick<MassDeletion, 'found' | 'settledUntilMs'>; headroom: number }> {
+    const context = this.#context
+    const times = await context.versions.times()
+    const clockMs = Date.now()
+    const nowMs = times.versionMsAt(clockMs)
+    const { found, settledUntilMs = 0 } = record ?? {}
+    // A time in the future was recorded with a wrong clock, and must not silence the alarm until then.
+    const settledMs = isInFuture(settledUntilMs, clockMs) ? 0 : times.versionMsAt(settledUntilMs)
+    const sinceMs = found?.versionMs ?? Math.max(nowMs - massDeletionRule.windowMs, settledMs)
+    const { name: bucketName, namespace } = bucket
+    const isRemoved = context.watch.snapshot.buckets.get(bucketName)?.namespace !== namespace
+    const scope = isRemoved ? { context, bucketName, removed: bucket } : { context, bucketName, namespace }
+    const history = await readHistory(scope, { sinceMs, signal })
+    const tally = new LossTally({ sinceMs, nowMs })
+    for await (const object of history) tally.add(object)
+    if (found !== undefined) {
+      const lost = tally.lostSinceStart
+      // The rewind that has undone it must not count as the next one.
+      const change =
+        lost > remainingRatio * found.objects
+          ? { found: { ...found, lost } }
+          : { found: undefined, settledUntilMs: clockMs }
+      return { change, headroom: 0 }
+    }
+    const { loss, headroom } = tally.judge(history.unchanged)
+    if (loss === undefined) return { change: {}, headroom }
+    const { atMs, objects, lost } = loss
+    // A time of the clock stands for a time of versions that may be a little later, so this takes the one before.
+    const toMs = times.clockMsOf(atMs + 1) - 1
+    return { change: { found: { toMs, versionMs: atMs, objects, lost } }, headroom: 0 }
+  }
+}

@@ -1,0 +1,53 @@
+import { expect, test } from 'vitest'
+import { raise } from '../../../src/core/alarms/alarm.js'
+import { alertBodyOf } from '../../../src/core/alerts/alert-body.js'
+import { AlertLedger } from '../../../src/core/alerts/alert-ledger.js'
+
+const down = (node = '1') => raise('NODE_DOWN', `Node ${node} is unreachable`, { node })
+const nothing = { begun: [], ended: [] }
+
+test('an alarm that comes and goes every 10 seconds for a day causes few alerts, and delays no other', () => {
+  const ledger = new AlertLedger(30_000)
+  let alerts = 0
+  for (let nowMs = 0; nowMs < 86_400_000; nowMs += 10_000) {
+    ledger.note({ ...nothing, [nowMs % 20_000 === 0 ? 'begun' : 'ended']: [down()] }, nowMs)
+    const news = ledger.due(nowMs)
+    if (news.begun.length + news.ended.length > 0) alerts++
+    ledger.noteSent(news)
+  }
+  expect(alerts).toBe(3)
+  ledger.note({ begun: [down('2'), raise('NODE_NEW', 'New')], ended: [] }, 86_400_000)
+  expect(ledger.due(86_400_000)).toEqual({ begun: [down('2')], ended: [] })
+  expect(ledger.due(90_000_000).ended).toEqual([down()])
+})
+
+test('an alarm that returns while its end is being sent is sent again', () => {
+  const ledger = new AlertLedger(30_000)
+  ledger.note({ begun: [down()], ended: [] }, 0)
+  ledger.note({ begun: [], ended: [down()] }, 1)
+  const news = ledger.due(1)
+  expect(news).toEqual({ begun: [down()], ended: [down()] })
+  ledger.note({ begun: [down()], ended: [] }, 2)
+  ledger.noteSent(news)
+  expect(ledger.due(3)).toEqual({ begun: [down()], ended: [] })
+})
+
+test('what an earlier sender has sent is not repeated, and ends only after a while', () => {
+  const ledger = new AlertLedger(30_000)
+  ledger.adopt([down('1'), down('2')], 0)
+  expect(ledger.due(1)).toEqual(nothing)
+  ledger.note({ begun: [down('1')], ended: [] }, 6_000)
+  expect(ledger.due(30_000)).toEqual({ begun: [], ended: [down('2')] })
+})
+
+test('an alert fits into a message of ntfy, and has the worst alarm first', () => {
+  const begun = [
+    ...Array.from({ length: 200 }, (_, at) => down(String(at))),
+    raise('SHARD_AWAY', `A line\nand ${'€'.repeat(5_000)}`),
+  ]
+  const body = alertBodyOf({ begun, ended: [] }, 'one')
+  expect(Buffer.byteLength(body.text)).toBeLessThan(4_096)
+  expect(body.text.split('\n')).toHaveLength(body.begun.length + 1)
+  expect(body.begun[0]?.code).toBe('SHARD_AWAY')
+  expect(body.begun.length + body.omitted).toBe(201)
+})

@@ -1,0 +1,99 @@
+// Alerts and heartbeats of coordinators with real stores.
+import { FileTree, registerDaemon } from '@backpack/cluster-model'
+import { send } from '@backpack/test-cluster/http-request'
+import { coordinate, patientLimits, smallCluster } from '@backpack/test-cluster/small-cluster'
+import { until } from '@backpack/test-cluster/until'
+import { webhookReceiver } from '@backpack/test-cluster/webhook-receiver'
+import { inspect } from 'node:util'
+import { expect, onTestFinished, test } from 'vitest'
+
+const limits = { sizesEveryMs: 50, alertsEveryMs: 20, heartbeatEveryMs: 60, probeFailedEveryMs: 50 }
+
+async function setUp() {
+  const logged: unknown[] = []
+  const note = (...line: unknown[]) => void logged.push(line)
+  const cluster = await smallCluster({ limits, options: { log: { info: note, warn: note, error: note } } })
+  const replicator = await registerDaemon(cluster.tree, { kind: 'replicator', packageVersion: '1' })
+  onTestFinished(() => replicator.close())
+  return { cluster, replicator, logged, receiver: await webhookReceiver() }
+}
+
+test('two coordinators send each alert once, and the second sends the end of what the first has sent', async () => {
+  const { cluster, receiver } = await setUp()
+  const tree = await FileTree.open({ path: cluster.treeFile })
+  onTestFinished(() => tree.close())
+  const second = await coordinate({ tree, queue: cluster.queue }, { limits: { ...patientLimits, ...limits } })
+  cluster.coordinator.notify({ alertUrl: receiver.alertUrl })
+  await until(async () => (await tree.get('/alert-sender')) !== undefined, 'the first one is the sender')
+  second.notify({ alertUrl: receiver.alertUrl })
+  let secondKnows = false
+  second.onAlarms(({ begun }) => (secondKnows ||= begun.some(({ code }) => code === 'NODE_DOWN')))
+
+  await cluster.node('12').stop()
+  await receiver.untilLine(/WARNING: Node 12 .* is unreachable\. Start the store/)
+  const isRecorded = async () => (await tree.get('/alerts'))?.data.includes('NODE_DOWN') === true
+  await until(async () => secondKnows && (await isRecorded()), 'both know of it')
+  await cluster.coordinator.close()
+  await cluster.node('11').stop()
+  await receiver.untilLine(/CRITICAL: All nodes of shard 1/)
+  await cluster.node('12').restart()
+  await receiver.untilLine(/RESOLVED: Node 12/)
+  expect(receiver.alerts.flatMap(({ text }) => text.match(/\w+(?=: Node 12 )/g) ?? [])).toEqual([
+    'WARNING',
+    'RESOLVED',
+  ])
+})
+
+test('an alert is sent again until it is accepted, and the log has no part of the URL', async () => {
+  const { cluster, receiver, logged } = await setUp()
+  receiver.status = 302
+  cluster.coordinator.notify({ alertUrl: receiver.alertUrl })
+  await cluster.node('12').stop()
+  await until(() => receiver.requests >= 2, 'it was tried twice')
+  expect((await send(cluster.port, 'POST', '/-/alerts/test')).body.toString()).toContain(
+    'redirects are not followed',
+  )
+  receiver.status = 200
+  await expect.poll(() => receiver.changesOf('NODE_DOWN')).toEqual(['+NODE_DOWN'])
+  const log = inspect(logged, { depth: 10 })
+  expect(log).toContain('HTTP_302')
+  expect(log).not.toContain('secret-topic')
+})
+
+test('the heartbeat stops while a store is missing or an alarm is critical', async () => {
+  const { cluster, receiver, replicator } = await setUp()
+  const { coordinator } = cluster
+  await cluster.node('12').stop()
+  const heard: string[] = []
+  coordinator.onAlarms(({ begun }) => heard.push(...begun.map(({ code }) => code)))
+  coordinator.notify({ heartbeatUrl: receiver.heartbeatUrl })
+  await until(() => heard.includes('NODE_DOWN'), 'two rounds have passed')
+  expect(receiver.requests).toBe(0)
+  await cluster.node('12').restart()
+  await until(() => receiver.heartbeats >= 3, 'it beats')
+
+  await replicator.close()
+  await until(() => heard.includes('NO_REPLICATOR'), 'the alarm has begun')
+  const beats = receiver.heartbeats
+  await cluster.node('11').stop()
+  await until(
+    () => heard.lastIndexOf('NODE_DOWN') > heard.indexOf('NO_REPLICATOR'),
+    'further rounds have passed',
+  )
+  // One request may have been on its way.
+  expect(receiver.heartbeats - beats).toBeLessThan(2)
+})
+
+test('a receiver that hangs delays neither requests nor the shutdown', async () => {
+  const { cluster, receiver } = await setUp()
+  receiver.status = 'hang'
+  cluster.coordinator.notify(receiver)
+  await until(() => receiver.requests > 0, 'the heartbeat hangs')
+  await cluster.node('12').stop()
+  await until(() => receiver.requests > 1, 'the alert hangs')
+  expect((await send(cluster.port, 'GET', '/-/cluster')).body.toString()).toContain(
+    '"name":"alerts","running":true',
+  )
+  await cluster.coordinator.close()
+  expect(() => cluster.coordinator.notify({})).toThrow('closed')
+})

@@ -1,0 +1,110 @@
+// `alarm test` and `alarm dismiss`.
+import {
+  type MassDeletion,
+  massDeletionCodec,
+  processActor,
+  programFor,
+  readIfValid,
+  treePaths,
+  withAudit,
+  writeNode,
+} from '@backpack/cluster-model'
+import { CliError, parseArguments, printJson, printLine, printNote, showName } from '@backpack/command-line'
+import { detailOf, messageOf } from '@backpack/protocol'
+import * as z from 'zod'
+import { clusterShape } from '../cluster-options.js'
+import { coordinatorUrls } from '../coordinator-urls.js'
+import { requestJson } from '../request-json.js'
+import { readConfiguration, withServer } from '../with-server.js'
+
+/** The coordinator waits 10 s for the receiver. */
+const testMsMax = 15_000
+
+const testSchema = z.object({ json: z.boolean(), ...clusterShape })
+const resultSchema = z.object({
+  outcome: z.enum(['sent', 'failed', 'no-url']),
+  reason: z.string().optional(),
+})
+
+/** The running coordinator sends the alert, so that its own URL and its own network are tested. */
+export async function runAlarmTest(given: unknown, signal: AbortSignal): Promise<void> {
+  const { json, ...args } = parseArguments(testSchema, given)
+  const snapshot = await readConfiguration(args)
+  const daemon = programFor(snapshot) === 'backpack' ? '`backpack start`' : '`backpack-coordinator`'
+  const urls = coordinatorUrls(snapshot)
+  let problem = urls.length === 0 ? `${daemon} is not running` : `${daemon} has no URL for alerts`
+  for (const url of urls) {
+    const request = {
+      url,
+      path: '/-/alerts/test',
+      body: {},
+      signWith: snapshot,
+      timeoutMs: testMsMax,
+      signal,
+    }
+    const result = await requestJson(resultSchema, request).catch((error: unknown) => {
+      signal.throwIfAborted()
+      // Releases up to 1.3.0 lack the route.
+      if (detailOf(error, 'status') !== 404)
+        problem = `${daemon} at ${url} did not take the request: ${messageOf(error)}`
+    })
+    if (result?.outcome === 'failed')
+      throw new CliError(`The test alert was not delivered. ${showName(result.reason ?? '')}.`, {
+        advice: `Check the URL. After a change of it, restart ${daemon}.`,
+      })
+    if (result?.outcome === 'sent')
+      return json ? printJson({ sent: true }) : printLine('The receiver has accepted the test alert.')
+  }
+  throw new CliError(`No alert was sent, because ${showName(problem)}.`, {
+    advice: `Run ${daemon} with --alert-url-file FILE, or with BACKPACK_ALERT_URL.`,
+  })
+}
+
+const dismissSchema = z.object({
+  bucket: z.string(),
+  always: z.boolean(),
+  json: z.boolean(),
+  ...clusterShape,
+})
+
+export function runAlarmDismiss(given: unknown): Promise<void> {
+  const { bucket, always, json, ...args } = parseArguments(dismissSchema, given)
+  return withServer(args, async (server) => {
+    const { tree } = server
+    const own = (await server.watch()).snapshot.buckets.get(bucket)?.namespace
+    // The alarm may be for a bucket of that name that has been removed.
+    const records = new Map<string, MassDeletion | undefined>(own === undefined ? [] : [[own, undefined]])
+    for (const namespace of (await tree.children(treePaths.massDeletions)) ?? []) {
+      const record = await readIfValid(tree, `${treePaths.massDeletions}/${namespace}`, massDeletionCodec)
+      if (record?.bucket === bucket) records.set(namespace, record)
+    }
+    if (records.size === 0)
+      throw new CliError(`There is no bucket ${showName(bucket)}.`, {
+        advice: '`status` names the bucket of each alarm.',
+      })
+    const dismissed = [...records.values()].some((record) => record?.found !== undefined)
+    const event = { action: 'alarm-dismissed', bucket, details: { always } }
+    const onWarning = (warning: string) => printNote(`Warning: ${warning}.`)
+    await withAudit(tree, { actor: processActor('command'), events: [event], onWarning }, async () => {
+      const data = massDeletionCodec.encode({
+        format: 1,
+        bucket,
+        settledUntilMs: Date.now(),
+        isIgnored: always,
+      })
+      for (const namespace of records.keys())
+        await writeNode(tree, `${treePaths.massDeletions}/${namespace}`, data)
+    })
+    if (json) return printJson({ bucket, dismissed, always })
+    printLine(
+      dismissed
+        ? `Dismissed the alarm for bucket ${bucket}.`
+        : `Bucket ${bucket} had no alarm for a mass deletion.`,
+    )
+    printLine(
+      always
+        ? 'Its deletions raise no alarm from now on.'
+        : 'Only its deletions from now on count for the next one.',
+    )
+  })
+}

@@ -1,0 +1,34 @@
+import { jsonOption, type SharedCommand, type SharedGroup } from '@backpack/command-line'
+
+const testCommand: SharedCommand = {
+  usage: 'test',
+  describe: 'Make the running server send a test alert to its --alert-url',
+  options: jsonOption,
+  examples: [['$0 alarm test', 'Check that alerts reach you']],
+}
+
+const dismissCommand: SharedCommand = {
+  usage: 'dismiss <bucket>',
+  describe: 'End the alarm for a mass deletion that was intended',
+  positionals: { bucket: { type: 'string', describe: 'The name of the bucket' } },
+  options: {
+    always: {
+      type: 'boolean',
+      default: false,
+      describe: 'Never raise it for this bucket again, until you repeat the command without this option',
+    },
+    ...jsonOption,
+  },
+  examples: [
+    ['$0 alarm dismiss photos', 'Accept the deletions so far; further ones raise the alarm again'],
+    ['$0 alarm dismiss cache --always', 'For a bucket whose objects are short-lived'],
+  ],
+  epilogue: 'The trash stays as it is, so the bucket can still be rewound.',
+}
+
+export const alarmCommands: SharedGroup = {
+  usage: 'alarm',
+  describe: 'Send a test alert, or dismiss an alarm',
+  commands: [testCommand, dismissCommand],
+  examples: [['$0 alarm test', 'Check that alerts reach you']],
+}

@@ -1,0 +1,121 @@
+// Records the options of a start, and says what the previous start did that this one does not.
+import { resolve } from 'node:path'
+import { type ClusterTree, readBackupRecords, treePaths, writeNode } from '@backpack/cluster-model'
+import { type AlertUrls, alertVariables } from '@backpack/command-line'
+import { readImageSettings } from '@backpack/coordinator/internal'
+import { messageOf } from '@backpack/protocol'
+import { startOptionTable } from './option-table.js'
+import {
+  optionIn,
+  parseStartOptions,
+  readStartOptions,
+  type StartOptions,
+  startCommandOf,
+} from './start-options.js'
+
+const unrecorded = new Set([
+  // These belong to the machine, and a new server has a cluster secret of its own.
+  'disk',
+  'replica',
+  'grow',
+  'cluster-secret-file',
+  // The configuration has the present periods, which `backpack retention` may have changed.
+  'keep-deleted',
+  'erase-after',
+  // These are secrets.
+  'alert-url',
+  'heartbeat-url',
+])
+
+/** The options that name a file which the server reads. */
+export const fileOptions = ['tls-cert', 'tls-key', 'backup-key-file', 'alert-url-file', 'heartbeat-url-file']
+
+const pathOptions = new Set([...fileOptions, 'images-config', 'request-log', 'backup-to'])
+
+/** What the environment has added to the command line. */
+interface Resolved {
+  readonly urls: AlertUrls
+  readonly s3Domains: readonly string[]
+  readonly bucket: string | undefined
+}
+
+/** `given` has the checked arguments by their names in camel case. Undefined if the image configuration is invalid, which ends the start. */
+export async function describeStart(
+  given: unknown,
+  { urls, s3Domains, bucket }: Resolved,
+): Promise<StartOptions | undefined> {
+  const values: Record<string, unknown> = {
+    ...(given as object),
+    s3Domain: s3Domains,
+    alertUrlFile: urls.alert?.file,
+    heartbeatUrlFile: urls.heartbeat?.file,
+  }
+  const isOffSite = String(values['backupTo']).startsWith('s3:')
+  if (isOffSite) {
+    values['s3Endpoint'] ??= process.env['AWS_ENDPOINT_URL'] || undefined
+    values['s3Region'] ??= process.env['AWS_REGION'] || undefined
+  }
+  const options = Object.entries<{ type: string; default?: unknown }>(startOptionTable).flatMap(
+    ([name, option]) => {
+      const value = values[name.replace(/-(.)/g, (_dash, letter: string) => letter.toUpperCase())]
+      if (unrecorded.has(name) || value === undefined || value === option.default) return []
+      if (typeof value === 'boolean') return value ? { name } : []
+      const isPath = pathOptions.has(name) && !(name === 'backup-to' && isOffSite)
+      return [value].flat().map((each) => ({ name, value: isPath ? resolve(String(each)) : String(each) }))
+    },
+  )
+  const secrets = [
+    ...(['alert', 'heartbeat'] as const).flatMap((kind) =>
+      urls[kind] !== undefined && urls[kind].file === undefined ? alertVariables[kind] : [],
+    ),
+    ...(isOffSite ? ['AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY'] : []),
+    ...(isOffSite && values['backupKeyFile'] === undefined ? ['BACKPACK_BACKUP_KEY'] : []),
+  ]
+  const record: StartOptions = { format: 1, options, bucket, secrets }
+  const file = optionIn(record, 'images-config')?.value
+  if (file === undefined) return record
+  return readImageSettings(file).then(
+    (images) => ({ ...record, images }),
+    () => undefined,
+  )
+}
+
+/** Call it before the schedule of backups is set. `current` is undefined for a server that a program embeds. Returns warnings. */
+export async function recordStart(
+  tree: ClusterTree,
+  { directory, current }: { readonly directory: string; readonly current: StartOptions | undefined },
+): Promise<string[]> {
+  const previous = current && parseStartOptions(await readStartOptions(tree))
+  const warnings: string[] = []
+  const scheduled = (await readBackupRecords(tree)).find(
+    ({ scheduledSinceMs }) => scheduledSinceMs !== undefined,
+  )
+  const target = optionIn(previous, 'backup-to')?.value ?? previous?.formerTarget ?? scheduled?.target
+  if (target !== undefined && optionIn(current, 'backup-to') === undefined)
+    warnings.push(`This start lacks --backup-to, so the nightly backup to ${target} has ended`)
+  const dropped = featuresOf(previous).filter((option) => !featuresOf(current).includes(option))
+  if (dropped.length > 0)
+    warnings.push(
+      `The previous start had ${dropped.join(', ')}, and this one does not. To start as before, run \`${startCommandOf(directory, previous)}\``,
+    )
+  // A server must start on a full disk.
+  if (current !== undefined)
+    await writeNode(tree, treePaths.startOptions, Buffer.from(JSON.stringify(current))).catch(
+      (error: unknown) =>
+        warnings.push(
+          `The options of this start are not recorded for a takeover or restore: ${messageOf(error)}`,
+        ),
+    )
+  return warnings
+}
+
+/** The options whose absence the owner might not notice for a long time. */
+function featuresOf(record: StartOptions | undefined): string[] {
+  const has = (name: string) => optionIn(record, name) !== undefined
+  const hasUrl = (kind: keyof AlertUrls) =>
+    has(`${kind}-url-file`) || record?.secrets.includes(alertVariables[kind])
+  return [
+    ...['public-read', 'backup-to', 'images-config', 'presets'].filter(has),
+    ...(['alert', 'heartbeat'] as const).filter(hasUrl).map((kind) => `${kind}-url`),
+  ].map((name) => `--${name}`)
+}

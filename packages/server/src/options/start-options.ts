@@ -1,0 +1,47 @@
+// The record of the options of `backpack start`, from which another machine can start the same server. It has no secrets. See
+// docs/design/formats/start-options.md.
+import { type ClusterTree, treePaths } from '@backpack/cluster-model'
+import { shellWord, showName } from '@backpack/command-line'
+import { parseJson } from '@backpack/system'
+import * as z from 'zod'
+
+const schema = z.object({
+  format: z.literal(1),
+  /** Those that differ from their defaults, with absolute paths. A flag has no value. */
+  options: z.array(z.object({ name: z.string().regex(/^[a-z][a-z\d-]*$/), value: z.string().optional() })),
+  /** BACKPACK_BUCKET. */
+  bucket: z.string().optional(),
+  /** The environment variables for the secrets that were not in a file. */
+  secrets: z.array(z.string().regex(/^[A-Z_]+$/)),
+  /** The settings in the file of --images-config. */
+  images: z.record(z.string(), z.unknown()).optional(),
+  /** Only after a restore: where the original backed up to. */
+  formerTarget: z.string().optional(),
+})
+
+export type StartOptions = z.output<typeof schema>
+
+/** Undefined if the text is damaged, or has a later format. */
+export function parseStartOptions(text: string | undefined): StartOptions | undefined {
+  return schema.safeParse(parseJson(text ?? '')).data
+}
+
+/** The record as text. Undefined if the server has never been started by a release that records its options. */
+export async function readStartOptions(tree: ClusterTree): Promise<string | undefined> {
+  return (await tree.get(treePaths.startOptions))?.data.toString()
+}
+
+export function optionIn(
+  record: StartOptions | undefined,
+  name: string,
+): StartOptions['options'][number] | undefined {
+  return record?.options.find((option) => option.name === name)
+}
+
+/** Ready to be pasted into a shell. */
+export function startCommandOf(directory: string, record: StartOptions | undefined): string {
+  const { options = [], bucket } = record ?? {}
+  const words = options.flatMap(({ name, value }) => [`--${name}`, ...(value === undefined ? [] : [value])])
+  const environment = bucket === undefined ? [] : [`BACKPACK_BUCKET=${shellWord(bucket)}`]
+  return showName([...environment, ...['backpack', 'start', directory, ...words].map(shellWord)].join(' '))
+}
