@@ -74,6 +74,6 @@ test("the store's package has the description of the server's commands, but not 
     const folders = new Set(comments.map(([, folder = '']) => folder))
     return [...folders].filter((folder) => /^(server|store|coordinator|replicator)\//.test(folder))
   }
-  expect(bundledIn('store')).toEqual(['server/src/cli'])
+  expect(bundledIn('store')).toEqual(['server/src/cli', 'server/src/options'])
   expect(bundledIn('replicator')).toEqual([])
 })

@@ -5,21 +5,28 @@ import { shellWord, showName } from '@backpack/command-line'
 import { parseJson } from '@backpack/system'
 import * as z from 'zod'
 
-const schema = z.object({
-  format: z.literal(1),
+export interface StartOptions {
+  readonly format: 1
   /** Those that differ from their defaults, with absolute paths. A flag has no value. */
-  options: z.array(z.object({ name: z.string().regex(/^[a-z][a-z\d-]*$/), value: z.string().optional() })),
+  readonly options: readonly { readonly name: string; readonly value?: string | undefined }[]
   /** BACKPACK_BUCKET. */
-  bucket: z.string().optional(),
+  readonly bucket?: string | undefined
   /** The environment variables for the secrets that were not in a file. */
-  secrets: z.array(z.string().regex(/^[A-Z_]+$/)),
+  readonly secrets: readonly string[]
   /** The settings in the file of --images-config. */
-  images: z.record(z.string(), z.unknown()).optional(),
+  readonly images?: Readonly<Record<string, unknown>> | undefined
   /** Only after a restore: where the original backed up to. */
+  readonly formerTarget?: string | undefined
+}
+
+const schema: z.ZodType<StartOptions> = z.object({
+  format: z.literal(1),
+  options: z.array(z.object({ name: z.string().regex(/^[a-z][a-z\d-]*$/), value: z.string().optional() })),
+  bucket: z.string().optional(),
+  secrets: z.array(z.string().regex(/^[A-Z_]+$/)),
+  images: z.record(z.string(), z.unknown()).optional(),
   formerTarget: z.string().optional(),
 })
-
-export type StartOptions = z.output<typeof schema>
 
 /** Undefined if the text is damaged, or has a later format. */
 export function parseStartOptions(text: string | undefined): StartOptions | undefined {

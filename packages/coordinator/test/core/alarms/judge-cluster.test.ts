@@ -78,6 +78,16 @@ const cases: [string, string, string, ClusterFacts][] = [
     'lacks 3 objects',
     someFacts({ backups: [{ target: '/backup', succeededAtMs: atMs, vanishedObjects: 3 }] }),
   ],
+  [
+    'MASS_DELETION',
+    '',
+    '300 of the 1,000 objects of bucket photos',
+    someFacts({
+      massDeletions: [
+        { format: 1, bucket: 'photos', found: { toMs: atMs, versionMs: atMs, objects: 1_000, lost: 300 } },
+      ],
+    }),
+  ],
   ['ERASURE_LATE', '', 'multipart objects', someFacts({ arePartsOverdue: true })],
   ['ERASURE_LATE', 'node 2', 'Erasure fails', someFacts({ nodes: { 2: { isErasureFailing: true } } })],
   ['TIME_IN_FUTURE', '', 'is dated', someFacts({ nodes: { 2: { highestVersionMs: 2 * atMs } } })],
@@ -233,6 +243,7 @@ test('a one-process server gets its own remedies, except for a replica, and its 
       nodes: { 1: { availableBytes: 0 }, 2: 'down', 3: 'down' },
       isTreeUnreachable: true,
       queue: undefined,
+      isStopped: true,
     }),
   )
   expect(alarms.map(({ code, remedy }) => [code, remedy.includes('`backpack start`')])).toEqual([
@@ -244,3 +255,25 @@ test('a one-process server gets its own remedies, except for a replica, and its 
   ])
   expect(JSON.stringify(alarms)).not.toMatch(/Redis|ZooKeeper/)
 })
+
+test.for([
+  [['up'], 'The other copies serve its photos. If the disk is lost, run `backpack disk replace /mnt/1 '],
+  [['down'], 'bring one back before you replace this disk'],
+  [[], 'run `backpack restore`'],
+] as const)(
+  'on a running server whose other copies are %j, a missing disk has its own remedy',
+  ([others, text]) => {
+    const nodes = ['1', '2']
+      .slice(0, 1 + others.length)
+      .map((id) => ({ ...serverOf(id), localDirectory: `/mnt/${id}` }))
+    const servers = new Map(nodes.map((node) => [node.id, node]))
+    const { alarms } = judgeCluster(
+      someFacts({
+        model: { ...model, servers, shards: new Map([['1', shardOf('1', nodes)]]) },
+        nodes: { 1: 'down', 2: others[0] === 'down' ? 'down' : {} },
+      }),
+    )
+    expect(alarms.find(({ node }) => node === '1')?.remedy).toContain(text)
+    expect(JSON.stringify(alarms)).not.toContain('backpack start')
+  },
+)
