@@ -81,7 +81,7 @@ export async function describeStart(
 }
 
 /** Call it before the schedule of backups is set. `current` is undefined for a server that a program embeds. Returns warnings. */
-export async function recordStart(
+export async function compareWithLastStart(
   tree: ClusterTree,
   { directory, current }: { readonly directory: string; readonly current: StartOptions | undefined },
 ): Promise<string[]> {
@@ -94,19 +94,23 @@ export async function recordStart(
   if (target !== undefined && optionIn(current, 'backup-to') === undefined)
     warnings.push(`This start lacks --backup-to, so the nightly backup to ${target} has ended`)
   const dropped = featuresOf(previous).filter((option) => !featuresOf(current).includes(option))
+  const variables = (previous?.secrets ?? []).filter((name) => current?.secrets.includes(name) !== true)
+  const setting = variables.length === 0 ? '' : `set ${variables.join(', ')}, and `
   if (dropped.length > 0)
     warnings.push(
-      `The previous start had ${dropped.join(', ')}, and this one does not. To start as before, run \`${startCommandOf(directory, previous)}\``,
-    )
-  // A server must start on a full disk.
-  if (current !== undefined)
-    await writeNode(tree, treePaths.startOptions, Buffer.from(JSON.stringify(current))).catch(
-      (error: unknown) =>
-        warnings.push(
-          `The options of this start are not recorded for a takeover or restore: ${messageOf(error)}`,
-        ),
+      `The previous start had ${dropped.join(', ')}, and this one does not. To start as before, ${setting}run \`${startCommandOf(directory, previous)}\``,
     )
   return warnings
+}
+
+/** Call it when the server is listening, so that a start that fails leaves the record alone. Returns warnings: a server must start on a full disk. */
+export function recordStart(tree: ClusterTree, current: StartOptions): Promise<string[]> {
+  return writeNode(tree, treePaths.startOptions, Buffer.from(JSON.stringify(current))).then(
+    () => [],
+    (error: unknown) => [
+      `The options of this start are not recorded for a takeover or restore: ${messageOf(error)}`,
+    ],
+  )
 }
 
 /** The options whose absence the owner might not notice for a long time. */

@@ -45,7 +45,7 @@ import { ModelCopier } from '../takeover/model-copier.js'
 import { refuseReplacedServer, watchForSuccessor } from '../takeover/refuse-replaced.js'
 import { readIdentity } from '../takeover/server-identity.js'
 import { listenAsSuccessor } from '../takeover/successor.js'
-import { recordStart } from '../options/record-options.js'
+import { compareWithLastStart, recordStart } from '../options/record-options.js'
 import type { StartOptions } from '../options/start-options.js'
 
 export const defaultBucket = 'photos'
@@ -126,6 +126,8 @@ export interface OpenServer {
   /** How many copies were still to be made when the previous process ended. */
   readonly queuedAtStart: number
   readonly warnings: readonly string[]
+  /** Call it when the ports are open. It records the options, and listens for a server that this one has replaced. Returns further warnings. */
+  readonly completeStart: () => Promise<readonly string[]>
   /** Drains the coordinator's listeners, then stops everything. Queued tasks stay queued. */
   readonly close: () => Promise<void>
 }
@@ -168,7 +170,7 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
       if (options.retention !== undefined) await initRetention(tree, options.retention, { directory, disks })
       warnings.push(...(await setUpCopies(tree, stores, copyOptions)))
       warnings.push(...(await setUpAccess(tree, options.access, clusterSecret)))
-      warnings.push(...(await recordStart(tree, { directory, current: options.startOptions })))
+      warnings.push(...(await compareWithLastStart(tree, { directory, current: options.startOptions })))
     }
     const { retention, ...applied } = await applyRetention(tree, stores, options.retention)
     warnings.push(...applied.warnings)
@@ -226,13 +228,12 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
       onFatal(error)
       close().catch((err: unknown) => log.error({ err }, 'the server could not be closed'))
     }
-    if (!isCommand && version !== undefined) {
-      const ports = await listenAsSuccessor(directory, {
-        ...version,
-        nodes: [...watch.snapshot.servers.values()],
-      })
-      closers.push(ports.close)
-      warnings.push(...ports.warnings)
+    const completeStart = async () => {
+      const nodes = [...watch.snapshot.servers.values()]
+      const ports = version && (await listenAsSuccessor(directory, { ...version, nodes }))
+      closers.push(async () => ports?.close())
+      const unrecorded = options.startOptions && (await recordStart(tree, options.startOptions))
+      return [...(ports?.warnings ?? []), ...(unrecorded ?? [])]
     }
     const unreachableNodes = () =>
       status.figures().nodes.flatMap(({ id, isUp }) => (isUp ? [] : (watch.snapshot.servers.get(id) ?? [])))
@@ -259,6 +260,7 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
       retention,
       queuedAtStart,
       warnings,
+      completeStart,
       close,
     }
   } catch (error) {

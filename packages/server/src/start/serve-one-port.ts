@@ -55,17 +55,19 @@ export async function serveOnePort(options: OnePortOptions): Promise<OnePortServ
     const plain =
       plainPort === undefined ? undefined : await coordinator.listen({ host, port: plainPort, ...guard })
     if (plain === undefined) await coordinator.listenAdmin({ host: localHost, port: 0, ...guard })
+    const warnings = [...server.warnings, ...(await server.completeStart())]
     coordinator.notify(options)
     const url = combined.url.replace(/\/$/, '')
     return {
       ...server,
+      warnings,
       url,
       plainUrl: plain?.url,
       setupCode: combined.setupCode,
       reload: () => combined.reload(),
     }
   } catch (error) {
-    // The changes that they report have been made, so the next start does not repeat them.
+    // The changes that they report have been made, so the next start may not repeat them.
     for (const warning of server.warnings) options.onNote?.(`Warning: ${warning}.`)
     await server.close()
     throw error

@@ -123,6 +123,7 @@ export class ModelCopier {
     const paths = [
       // A copy leaves it out while it is cleared.
       treePaths.retention,
+      treePaths.startOptions,
       ...Object.keys(this.#copy.nodes ?? {}).filter(isCompared),
       ...[...servers.keys()].map(epochRecordPathOf),
     ]

@@ -20,7 +20,7 @@ import { findSuccessor } from './successor.js'
 /** Marks the data directory of a replaced server, because the store that told it may be unreachable at the next start. */
 const supersededFile = 'superseded.json'
 
-const askEveryMs = 3_000
+const askEveryMs = 1_000
 
 interface DataDirectory {
   readonly directory: string

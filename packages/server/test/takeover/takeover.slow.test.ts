@@ -18,6 +18,7 @@ import {
   untilCopyHas,
   untilFilled,
 } from './servers.js'
+import { startedCommand } from '../start/started.js'
 
 const takeover = (...args: string[]) => runHosted('backpack', ['takeover', ...args])
 const secretOf = (directory: string) => readFileSync(join(directory, 'cluster-secret'), 'utf8').trim()
@@ -167,4 +168,22 @@ test('an old server that is running stops when its successor starts, and no othe
   await old.untilLogged(replaced)
   await expect.poll(() => s3(`${old.url}/photos/cat.jpg`).catch(() => 'closed')).toBe('closed')
   await startServer({ directory: stranger.directory })
+})
+
+test('a start that fails does not replace the recorded options, and the new server may use the port of its replica', async () => {
+  const replica = await Replica.start()
+  const directory = join(temporaryDirectory(), 'data')
+  const env = { BACKPACK_CLUSTER_SECRET: clusterSecret }
+  const first = await startedCommand([directory, '--replica', replica.url, '--presets', 'w=40'], env)
+  await untilCopyHas(replica.path, 'w=40')
+  await first.stop()
+  const { port } = new URL(replica.url)
+  expect((await runHosted('backpack', ['start', directory, '--port', port])).stderr).toContain('is in use')
+  await replica.stop()
+  const { startCommand } = JSON.parse((await takeover(replica.path, '--json')).stdout) as {
+    startCommand: string
+  }
+  expect(startCommand).toBe(`backpack start ${replica.path} --port 0 --presets w=40`)
+  const second = await startServer({ directory: replica.path, clusterSecret: undefined, port: Number(port) })
+  await second.untilLogged(`cannot listen at ${replica.url}`)
 })

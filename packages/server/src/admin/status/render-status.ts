@@ -89,10 +89,18 @@ export function renderStopped(
 /** For `status --check`: no lines if all is well. `stoppedDirectory` is set for a server that is not running. */
 export function renderCheck(status: ClusterStatus, stoppedDirectory: string | undefined): string[] {
   if (stoppedDirectory !== undefined) return [describeStopped(stoppedDirectory)]
+  // The disks of a server that is paused only look unreachable.
+  if (
+    status.areCoordinatorsSilent === true &&
+    status.servers.some(({ directory }) => directory !== undefined)
+  )
+    return [
+      'The server is running, but does not respond. Check the load of its machine, its disks and its log.',
+    ]
   const hasCoordinator = status.daemons.some(({ kind }) => kind === 'coordinator')
   return [
     ...(hasCoordinator ? [] : ['No coordinator is running.']),
-    ...(status.areCoordinatorsSilent === true ? ['The server or its coordinators do not respond.'] : []),
+    ...(status.areCoordinatorsSilent === true ? ['No coordinator responds.'] : []),
     ...renderProblems(status),
   ].map(showName)
 }
