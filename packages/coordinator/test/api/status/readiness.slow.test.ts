@@ -13,12 +13,18 @@ const never = 3_600_000
 test('it is ready when the name index responds, writes nothing and reveals no details', async () => {
   const { ask, outcome, node, coordinator, storedNames } = await smallS3({ combined: true })
   const lines = vi.spyOn(node('11').store.names, 'page').mockRejectedValue(behind())
-  expect(await ask('GET /-/ready', anonymous)).toMatchObject({ outcome: '503', text: '{"ready":false}' })
+  expect(await ask('GET /-/ready', anonymous)).toMatchObject({
+    outcome: '503',
+    text: expect.stringMatching(/^\{"ready":false,"alarms":\[[A-Z_",]*\]\}$/) as string,
+  })
   expect(await outcome('GET /-/live', anonymous)).toBe('200')
   const ready = coordinator.whenReady()
   lines.mockRestore()
   await ready
-  expect(await ask('GET /-/ready', anonymous)).toMatchObject({ outcome: '200', text: '{"ready":true}' })
+  expect(await ask('GET /-/ready', anonymous)).toMatchObject({
+    outcome: '200',
+    text: expect.stringMatching(/^\{"ready":true,"alarms":\[[A-Z_",]*\]\}$/) as string,
+  })
   expect(await outcome('GET /photos')).toBe('200')
   expect(await storedNames()).toEqual([])
 })

@@ -55,6 +55,7 @@ describe('a server that requires keys', () => {
     'GET /-/explain?size=1',
     'GET /-/queue/parked',
     'POST /-/queue/retry',
+    'POST /-/alerts/test',
   ]
   const routes = {
     combined: status,

@@ -23,7 +23,10 @@ const limits = { furtherCopiesMs: 20_000 }
 export const transferShape = {
   bucket: z
     .string()
-    .regex(/^[^/]+$/, 'must be the name of a bucket; the source comes first, then the destination'),
+    .regex(
+      /^[^/]+$/,
+      'must be the name of a bucket, with any folder in --prefix; the source comes first, then the destination',
+    ),
   prefix: z.string().default(''),
   keep: z.boolean(),
   verify: z.boolean(),
