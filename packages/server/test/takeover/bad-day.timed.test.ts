@@ -120,7 +120,9 @@ test('each event reaches the receiver or stops the heartbeat, and the printed co
   const bare = await paste(`backpack start ${replica.path} --port 0`)
   expect(bare.message).toContain('public access that an earlier start gave it has ended')
   expect(bare.message).toContain(`the nightly backup to ${target} has ended`)
-  expect(bare.message).toContain(`To start as before, run \`${lastLineOf(printed).trim()}\``)
+  expect(bare.message).toContain(
+    `To start as before, set BACKPACK_HEARTBEAT_URL, and run \`${lastLineOf(printed).trim()}\``,
+  )
 
   rmSync(config)
   const restored = (await run(`backpack restore ${target} ${join(root, 'restored')}`)).stdout

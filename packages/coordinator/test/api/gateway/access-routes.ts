@@ -66,7 +66,7 @@ export const accessRoutes: Readonly<Record<string, AccessRoute>> = {
   'plain /-/explain': { path: () => '/-/explain', effect: 'none' },
   'plain /-/metrics': { path: () => '/-/metrics', effect: 'none' },
   'plain /-/queue/parked': { path: () => '/-/queue/parked', effect: 'none' },
-  'plain /-/alerts/test': { path: () => '/-/alerts/test' },
+  'plain /-/alerts/test': { path: () => '/-/alerts/test', effect: 'none', admin: true },
   'plain /-/queue/retry': {
     path: () => '/-/queue/retry',
     effect: 'none',
