@@ -5,7 +5,8 @@ import { coordinate, patientLimits, smallCluster } from '@backpack/test-cluster/
 import { until } from '@backpack/test-cluster/until'
 import { webhookReceiver } from '@backpack/test-cluster/webhook-receiver'
 import { inspect } from 'node:util'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import type { Core } from '../../../src/core/index.js'
 
 const limits = { sizesEveryMs: 50, alertsEveryMs: 20, heartbeatEveryMs: 60, probeFailedEveryMs: 50 }
 
@@ -62,26 +63,29 @@ test('an alert is sent again until it is accepted, and the log has no part of th
 
 test('the heartbeat stops while a store is missing or an alarm is critical', async () => {
   const { cluster, receiver, replicator } = await setUp()
-  const { coordinator } = cluster
+  const look = vi.spyOn((cluster.coordinator.core as Core).status.alarms, 'look')
+  /** Only a heartbeat of a ready coordinator looks at the alarms, and one follows the other. */
+  async function untilAttempts(count: number): Promise<void> {
+    look.mockClear()
+    await until(() => look.mock.calls.length > count, `${count} attempts have ended`)
+  }
+  async function expectSilence(code: string): Promise<void> {
+    const { alarms } = (cluster.coordinator.core as Core).status
+    await until(() => alarms.codes.some((each) => each === code), `${code} has begun`)
+    await untilAttempts(1)
+    const beats = receiver.heartbeats
+    await untilAttempts(3)
+    expect(receiver.heartbeats).toBe(beats)
+  }
+  cluster.coordinator.notify({ heartbeatUrl: receiver.heartbeatUrl })
+  await until(() => receiver.heartbeats >= 2, 'it beats')
   await cluster.node('12').stop()
-  const heard: string[] = []
-  coordinator.onAlarms(({ begun }) => heard.push(...begun.map(({ code }) => code)))
-  coordinator.notify({ heartbeatUrl: receiver.heartbeatUrl })
-  await until(() => heard.includes('NODE_DOWN'), 'two rounds have passed')
-  expect(receiver.requests).toBe(0)
-  await cluster.node('12').restart()
-  await until(() => receiver.heartbeats >= 3, 'it beats')
-
-  await replicator.close()
-  await until(() => heard.includes('NO_REPLICATOR'), 'the alarm has begun')
+  await expectSilence('NODE_DOWN')
   const beats = receiver.heartbeats
-  await cluster.node('11').stop()
-  await until(
-    () => heard.lastIndexOf('NODE_DOWN') > heard.indexOf('NO_REPLICATOR'),
-    'further rounds have passed',
-  )
-  // One request may have been on its way.
-  expect(receiver.heartbeats - beats).toBeLessThan(2)
+  await cluster.node('12').restart()
+  await until(() => receiver.heartbeats > beats, 'it beats again')
+  await replicator.close()
+  await expectSilence('NO_REPLICATOR')
 })
 
 test('a receiver that hangs delays neither requests nor the shutdown', async () => {
