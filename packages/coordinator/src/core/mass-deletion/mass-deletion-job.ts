@@ -73,7 +73,8 @@ export class MassDeletionJob {
     }
     for (const namespace of this.#readings.keys())
       if (!buckets.has(namespace)) this.#readings.delete(namespace)
-    for (const namespace of records.keys())
+    // A configuration that cannot be read lacks buckets that still exist.
+    for (const namespace of snapshot.problems.length === 0 ? records.keys() : [])
       if (!buckets.has(namespace)) await tree.remove(`${treePaths.massDeletions}/${namespace}`)
     for (const bucket of buckets.values()) {
       if (!this.#isDue(bucket, records.get(bucket.namespace))) continue
