@@ -34,6 +34,7 @@ export class LossTally {
   /** By the second since 1970. */
   readonly #steps = new Map<number, Step>()
   #lostSinceStart = 0
+  #changedSinceStart = 0
 
   constructor({ sinceMs, nowMs }: { readonly sinceMs: number; readonly nowMs: number }) {
     this.#sinceMs = sinceMs
@@ -45,8 +46,14 @@ export class LossTally {
     return this.#lostSinceStart
   }
 
+  /** How many objects existed at the start of the period, and have changed since. */
+  get changedSinceStart(): number {
+    return this.#changedSinceStart
+  }
+
   add(object: ObjectHistory): void {
     const { versions, earlier } = object
+    if (earlier?.isDeletion === false) this.#changedSinceStart++
     const restorable = new Set(trashOf(object, this.#nowMs).map(({ version }) => version))
     // If the object has returned to an earlier content, what it had in between is no loss.
     const returnedTo = versions.findLastIndex((version) => hasSameContent(version, versions[0]))

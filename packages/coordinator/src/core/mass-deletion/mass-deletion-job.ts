@@ -193,10 +193,13 @@ export class MassDeletionJob {
     for await (const object of history) tally.add(object)
     if (found !== undefined) {
       const lost = tally.lostSinceStart
+      // A reading counts an object twice if that changes meanwhile, so the next one corrects the total.
+      const isComplete = history.completeSinceMs <= sinceMs
+      const objects = isComplete ? history.unchanged + tally.changedSinceStart : found.objects
       // The rewind that has undone it must not count as the next one.
       const change =
         lost > remainingRatio * found.objects
-          ? { found: { ...found, lost } }
+          ? { found: { ...found, objects, lost } }
           : { found: undefined, settledUntilMs: clockMs }
       return { change, headroom: 0 }
     }
