@@ -64,11 +64,12 @@ function stagesOf(mode: string): TestUserConfig[] {
         name: 'release',
         include: [`${tests}/*.release.test.ts`],
         exclude: [...defaultExclude, `${histories}/**`],
+        env: releaseCounts,
         testTimeout,
       },
       {
         name: 'histories',
-        include: [`${histories}/*history.timed.test.ts`, `${histories}/*.release.test.ts`],
+        include: [`${histories}/history.timed.test.ts`, `${histories}/*.release.test.ts`],
         env: releaseCounts,
         maxWorkers: 1,
         testTimeout,

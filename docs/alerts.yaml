@@ -93,6 +93,14 @@ groups:
         annotations:
           summary: "Multipart objects are listed, but cannot be read because parts are missing"
           description: "`backpack-cluster check` names all such objects. Restore their shards from a backup, or upload them again, or delete them."
+      - alert: BackpackEventsDropped
+        expr: max(backpack_coordinator_alarms{code="EVENTS_DROPPED"}) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The undelivered events of a bucket have reached their limit, so new ones are dropped"
+          description: "Start or repair the receiver. It gets a notice when it has caught up, and must then compare its data with a listing of the bucket."
       - alert: BackpackNoReplicator
         expr: max(backpack_coordinator_alarms{code="NO_REPLICATOR"}) > 0
         for: 1m
@@ -293,6 +301,38 @@ groups:
         annotations:
           summary: "ZooKeeper is unreachable"
           description: "Start the ZooKeeper servers. Until then, daemons use the last known cluster configuration, and it cannot be changed."
+      - alert: BackpackZookeeperServerAway
+        expr: max(backpack_coordinator_alarms{code="ZOOKEEPER_SERVER_AWAY"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A ZooKeeper server does not respond, so one more failure may stop ZooKeeper"
+          description: "Start that ZooKeeper server, or its machine."
+      - alert: BackpackMachinesDisagree
+        expr: max(backpack_coordinator_alarms{code="MACHINES_DISAGREE"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The machines of a cluster were started with different keys, access, retention or image settings"
+          description: "Give every machine the same options, and restart those that you have changed, one at a time."
+      - alert: BackpackShardUneven
+        expr: max by (shard) (backpack_coordinator_alarms{code="SHARD_UNEVEN"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A machine has no copy of a shard, or a new shard has too few copies to take uploads (shard {{ $labels.shard }})"
+          description: "Run `backpack grow` with an empty directory on each machine that has no copy of it."
+      - alert: BackpackEventsDelayed
+        expr: max(backpack_coordinator_alarms{code="EVENTS_DELAYED"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "An event has waited for ten minutes, or the undelivered events of a bucket have reached a tenth of their limit"
+          description: "Start or repair the receiver. `backpack bucket notify BUCKET --test` shows how it responds."
       - alert: BackpackModelProblem
         expr: max(backpack_coordinator_alarms{code="MODEL_PROBLEM"}) > 0
         for: 5m

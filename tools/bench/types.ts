@@ -13,7 +13,11 @@ export type ProgramName =
   | 'vmtouch'
   | 'seaweedfs'
   | 'garage'
+  | 'minio'
   | 'ipx'
+  | 'curl'
+  | 'haproxy'
+  | 'namespaces'
 export type Flags = Record<string, string | undefined>
 export type Stoppable = { stop(): Promise<unknown> }
 export type Server = Stoppable & { port: number; pids: number[]; label: string }

@@ -72,6 +72,12 @@ export const catalogue = {
     debian: () => ['imagemagick', 'libimage-exiftool-perl', 'libgs-common', 'librsvg2-bin'],
     elsewhere: `ImageMagick, ExifTool, rsvg-convert and Ghostscript's ${colourProfile}`,
   },
+  namespaces: {
+    commands: ['ip', 'nft', 'nsenter', 'unshare'],
+    isThere: () => spawnSync('unshare', ['--net', '--mount', 'true']).status === 0,
+    debian: () => [...(isMissing('ip') ? ['iproute2'] : []), ...(isMissing('nft') ? ['nftables'] : [])],
+    elsewhere: 'root on Linux, with iproute2, nftables and util-linux',
+  },
   ffmpeg: { commands: ['ffmpeg', 'ffprobe'], debian: () => ['ffmpeg'] },
   promtool: { commands: ['promtool'], debian: () => ['prometheus'] },
   rails: {
@@ -129,6 +135,7 @@ export const catalogue = {
       'chromium',
       'curl',
       'firefox-esr',
+      'haproxy',
       'openssl',
       'rclone',
       'restic',

@@ -18,6 +18,10 @@ const aheadMsMax = 300_000
 const recordSchema = z.object({
   /** An absolute path, or an S3 location with its endpoint. */
   target: z.string(),
+  /** In a cluster: the member that makes the backup, whose paths these are. */
+  machine: z.object({ id: z.string(), host: z.string() }).optional(),
+  /** The last run could not prove that the disks of its member were current. */
+  isUncertain: z.boolean().optional(),
   /** The time of the state that the last successful run has saved. */
   succeededAtMs: z.number().optional(),
   /** Every file of the target has been verified since then. */
@@ -52,25 +56,39 @@ export async function readBackupRecords(tree: ClusterTree): Promise<BackupRecord
   return recordsIn((await tree.get(treePaths.backups))?.data)
 }
 
-/** Writes nothing if `change` returns the same values. Throws the errors of the tree. */
+/** Without those of other members. */
+export async function readOwnBackupRecords(tree: ClusterTree): Promise<BackupRecord[]> {
+  return (await readBackupRecords(tree)).filter(({ machine }) => machine?.id === tree.machine?.id)
+}
+
+/** Members may have targets with the same path. */
+export function nameOfTarget({ target, machine }: BackupRecord): string {
+  return machine === undefined ? target : `${target} of ${machine.host}`
+}
+
+/** `change` gets the records of one member, by default this one. Writes nothing if it returns the same values. Throws the errors of the tree. */
 export async function changeBackupRecords(
   tree: ClusterTree,
   change: (records: readonly BackupRecord[]) => readonly BackupRecord[],
+  member: BackupRecord['machine'] = tree.machine,
 ): Promise<void> {
+  const machine = member && { id: member.id, host: member.host }
+  const isOwn = (record: BackupRecord) => record.machine?.id === machine?.id
   const nowMs = Date.now()
   const rank = ({ succeededAtMs }: BackupRecord) =>
     isInFuture(succeededAtMs, nowMs) ? 0 : (succeededAtMs ?? Number.MAX_SAFE_INTEGER)
   for (let attempt = 1; ; attempt++) {
     const node = await tree.get(treePaths.backups)
     const present = recordsIn(node?.data)
-    const targets = change(present)
+    const own = change(present.filter(isOwn)).map((record) => ({ ...record, machine }))
+    const targets = [...own, ...present.filter((record) => !isOwn(record))]
       .filter(
         ({ succeededAtMs, scheduledSinceMs, progress }) =>
           (succeededAtMs ?? scheduledSinceMs ?? progress) !== undefined,
       )
       .toSorted((one, other) => rank(other) - rank(one))
       .filter(({ scheduledSinceMs }, at) => at < recordsMax || scheduledSinceMs !== undefined)
-    if (JSON.stringify(targets) === JSON.stringify(present)) return
+    if (describe(targets) === describe(present)) return
     const data = Buffer.from(JSON.stringify({ format: 1, targets }))
     try {
       if (node === undefined) await tree.create(treePaths.backups, data)
@@ -103,6 +121,11 @@ export function isBackupLate(record: BackupRecord, nowMs: number): boolean {
 
 export function isInFuture(timeMs: number | undefined, nowMs: number): boolean {
   return timeMs !== undefined && timeMs > nowMs + aheadMsMax
+}
+
+/** The same for the same records, whatever the order of their fields. */
+function describe(records: readonly BackupRecord[]): string {
+  return JSON.stringify(records.map((record) => recordSchema.parse(record)))
 }
 
 function recordsIn(data: Buffer | undefined): BackupRecord[] {

@@ -1,6 +1,6 @@
 // The model as callers see it: one frozen value. Each change of the cluster makes a new one.
 
-import { namespaceInName, type Retention, type Secret } from '@backpack/protocol'
+import { type EventKind, namespaceInName, type Retention, type Secret } from '@backpack/protocol'
 
 /** What a user of a shard may do: Backrunner's flags, added up. 0: the user may read, with a signature. */
 export const aclFlags = { unsigned: 1, write: 2, admin: 4 } as const
@@ -36,8 +36,10 @@ export interface ServerNode {
   readonly url: string
   /** Signatures name the store by it. Undefined until a coordinator has seen the store. */
   readonly storeUuid?: string | undefined
-  /** Set if a one-process server runs the store. Absolute, or relative to that server's data directory. */
+  /** Set if `backpack start` runs the store on this machine. Absolute, or relative to the data directory. */
   readonly localDirectory?: string | undefined
+  /** Set if a member runs the store, also on another machine: the ids of the cluster and of the machine, and the directory there. */
+  readonly machine?: { readonly cluster: string; readonly id: string; readonly directory: string } | undefined
 }
 
 export interface Shard {
@@ -49,6 +51,8 @@ export interface Shard {
   /** Servers that leave the shard. They no longer accept or serve requests, but the others may lack photos that they have. */
   readonly leaving?: readonly ServerNode[] | undefined
   readonly readOnly: boolean
+  /** Set for a new shard of members that has never been enabled, because it has too few copies. No request depends on it. */
+  readonly isWaiting?: true | undefined
   /** The capacity of one node, not of all copies together. Undefined while `/shard-size-<id>` is missing or unreadable. */
   readonly capacityBytes: number | undefined
   /** Whether the capacity is kept at what the smallest disk of the shard can hold. */
@@ -149,6 +153,39 @@ export interface LifecycleRule {
   readonly expiresDeleteMarkers?: boolean | undefined
 }
 
+/** The old place of a bucket's objects, from which it fetches the names that it has never had. */
+export interface BucketOrigin {
+  /** An absolute directory, or `s3://bucket/folder/`. */
+  readonly source: string
+  readonly endpoint?: string | undefined
+  readonly region?: string | undefined
+  /** An entry of the directory. Without it, the directory counts as not mounted. */
+  readonly witness?: string | undefined
+  /** The time in the version of every fetched copy, which is before the origin was set. */
+  readonly versionMs: number
+  /** When the command was last run, perhaps with other credentials. */
+  readonly changedAtMs: number
+  /** Of the copy in the background. */
+  readonly bytesPerSecond: number
+  readonly allowsPartialListings: boolean
+  /** Set once every object was copied and verified. The origin gets no requests from then on. */
+  readonly copiedAtMs?: number | undefined
+}
+
+/** Which changes of a bucket are reported. The URL and the secret are not in the snapshot. */
+export interface BucketEvents {
+  /** Of the target in the queue of events. It stays the same when the URL changes. */
+  readonly id: string
+  /** The scheme, host and port of the URL. */
+  readonly receiver: string
+  readonly prefix: string
+  readonly suffix: string
+  readonly kinds: readonly EventKind[]
+  readonly format: 's3' | 'minio'
+  /** Grows with each change of the URL or the secret. */
+  readonly revision: number
+}
+
 /** What the manager of a bucket can set. schema/bucket-settings.ts has the limits. */
 export interface BucketSettings {
   readonly cors: readonly CorsRule[]
@@ -163,6 +200,12 @@ export interface BucketSettings {
   readonly publicAccess?: PublicAccess | undefined
   /** While it is set, no original is public, and a signature that covers a variant opens only that variant. */
   readonly publicVariants?: PublicVariants | undefined
+  /** Only the operator sets it. */
+  readonly origin?: BucketOrigin | undefined
+  /** Set when the origin is removed: the history before this time may lack objects that were only there. */
+  readonly movedUntilMs?: number | undefined
+  /** Only the operator sets it. */
+  readonly events?: BucketEvents | undefined
 }
 
 /** Shards with one namespace and one access list. The lists of these shards do not apply to its photos. */
@@ -212,23 +255,36 @@ export interface DaemonEntry {
   readonly hostname: string
   readonly pid: number
   readonly startedAtMs: number
+  /** Undefined also if it is a loopback address of another machine. */
   readonly url: string | undefined
   readonly packageVersion: string
+  /** The id of the member that runs it. */
+  readonly machine?: string | undefined
 }
 
-/** Whether this is the model of a one-process server, which runs stores itself. */
-export function isOneProcess({ servers }: Pick<ClusterSnapshot, 'servers'>): boolean {
+/** Whether `backpack start` runs stores on this machine, as a server or as a member. */
+export function runsStores({ servers }: Pick<ClusterSnapshot, 'servers'>): boolean {
   return [...servers.values()].some(({ localDirectory }) => localDirectory !== undefined)
+}
+
+/** The id of this machine, if it is a member of a cluster. */
+export function ownMachineId({ servers }: Pick<ClusterSnapshot, 'servers'>): string | undefined {
+  return [...servers.values()].find(({ localDirectory }) => localDirectory !== undefined)?.machine?.id
+}
+
+/** Whether this is the model of a one-process server, which has neither ZooKeeper nor Redis. */
+export function isOneProcess(snapshot: Pick<ClusterSnapshot, 'servers'>): boolean {
+  return runsStores(snapshot) && ownMachineId(snapshot) === undefined
 }
 
 /** The program to name in advice about a command that both have, such as `key create`. */
 export function programFor(snapshot: Pick<ClusterSnapshot, 'servers'>): 'backpack' | 'backpack-cluster' {
-  return isOneProcess(snapshot) ? 'backpack' : 'backpack-cluster'
+  return runsStores(snapshot) ? 'backpack' : 'backpack-cluster'
 }
 
 export interface ClusterSnapshot {
   readonly servers: ReadonlyMap<string, ServerNode>
-  /** The absolute data directory of a one-process server. Undefined for a cluster. */
+  /** The absolute data directory of a server or a member. Undefined for a cluster of separate daemons. */
   readonly dataDirectory?: string | undefined
   readonly shards: ReadonlyMap<string, Shard>
   readonly buckets: ReadonlyMap<string, NamedBucket>

@@ -1,14 +1,16 @@
 export { adoptModelVersion, readModelVersion } from './model-version.js'
 export { type Actor, type ClientActor, processActor } from './audit/actor.js'
 export type { AuditEvent, AuditRecord } from './audit/audit-format.js'
-export { readAuditLog, withAudit } from './audit/audit-log.js'
+export { copyAuditLog, readAuditLog, withAudit } from './audit/audit-log.js'
 export {
   type BackupRecord,
   changeBackupRecords,
   isBackupLate,
   isInFuture,
   lastBackupAtMs,
+  nameOfTarget,
   readBackupRecords,
+  readOwnBackupRecords,
   withBackupRecord,
 } from './backup-records.js'
 export { setStoreUuid } from './store-uuid.js'
@@ -44,6 +46,8 @@ export {
   type AclEntry,
   aclFlags,
   bucketOfName,
+  type BucketEvents,
+  type BucketOrigin,
   type BucketSettings,
   type PublicGrants,
   type PublicVariants,
@@ -52,6 +56,8 @@ export {
   type DaemonEntry,
   type LifecycleRule,
   isOneProcess,
+  ownMachineId,
+  runsStores,
   programFor,
   type NamedBucket,
   type QueueAddresses,
@@ -61,9 +67,11 @@ export {
   type ShardAccess,
 } from './cluster-snapshot.js'
 export {
+  addCopies,
   addServer,
   addShard,
   beginDrain,
+  dropCopies,
   endDrain,
   importBuckets,
   initCluster,
@@ -87,7 +95,12 @@ export {
   recoverBucket,
   removeBucket,
   removeClosedBucket,
+  markOriginCopied,
+  removeEvents,
+  removeOrigin,
   setBucketSettings,
+  setEvents,
+  setOrigin,
   createKey,
   provisionAccess,
   revokeKey,
@@ -98,7 +111,9 @@ export { acceptedImageLimits, lifecycleLimits, settingsOf } from './schema/bucke
 export { generateToken } from './edit/plans/access-lists.js'
 export { whyReserved } from './edit/plans/buckets.js'
 export {
+  addressMemberStores,
   addStores,
+  isAddressOf,
   adoptLocalStores,
   type LocalStore,
   moveLocalStores,
@@ -121,7 +136,9 @@ export { RedisQueue } from './queue/redis/redis-queue.js'
 export type {
   Claim,
   ClaimOptions,
+  EventQueue,
   ParkedTask,
+  QueuedEvent,
   QueueFigures,
   ReplicationQueue,
   Task,
@@ -135,11 +152,17 @@ export { addressListSchema, parseServerUrl } from './schema/addresses.js'
 export { clusterSecretSchema, type RedisAccessOptions, type ShapeOf } from './schema/option-schemas.js'
 export { formatSize } from './schema/format-size.js'
 export type { NodeDifferences, RepairRequest, RepairResult, RepairState } from './schema/repair-schemas.js'
-export { idTextSchema, localHost, type EpochRecord, unverifiedProblem } from './schema/znode-schemas.js'
+export {
+  idTextSchema,
+  localHost,
+  type EpochRecord,
+  type MachineRecord,
+  unverifiedProblem,
+} from './schema/znode-schemas.js'
 export { chooseZooKeeperClient } from './tree/zookeeper/choose-client.js'
-export type { ClusterTree } from './tree/cluster-tree.js'
+export type { ClusterTree, OwnMachine } from './tree/cluster-tree.js'
 export { FileTree } from './tree/file/file-tree.js'
-export { openTree, type TreeAddress } from './tree/open-tree.js'
+export { openMemberTree, openTree, type TreeAddress } from './tree/open-tree.js'
 export { keepNode, type HeldNode } from './tree/keep-node.js'
 export { takeLock, type TreeLock } from './tree/tree-lock.js'
 export { makeFolder, writeNode } from './tree/write-node.js'
@@ -149,6 +172,7 @@ export { treePaths } from './znode-paths.js'
 export {
   bucketsMapCodec,
   epochRecordCodec,
+  machineRecordCodec,
   massDeletionCodec,
   readIfValid,
   repairRequestCodec,
@@ -158,3 +182,13 @@ export {
 } from './znode-codec.js'
 export { type NamedStores, nameOfStore } from './name-of-store.js'
 export type { MassDeletion } from './schema/mass-deletion-schema.js'
+export {
+  clusterIdOf,
+  describeShortfall,
+  isMachineRunning,
+  type Machine,
+  machinesOf,
+  shortfallOf,
+} from './machines.js'
+export { type Member, readMemberFile, writeMemberFile } from './tree/member-file.js'
+export { queryZooKeeper, type ZooKeeperState } from './tree/zookeeper/query-server.js'

@@ -1,6 +1,6 @@
 // The operator of a cluster knows a store by its id. The owner of a server knows it by its path or URL.
 import { resolve } from 'node:path'
-import { type ClusterSnapshot, isOneProcess } from './cluster-snapshot.js'
+import { type ClusterSnapshot, runsStores } from './cluster-snapshot.js'
 
 export type NamedStores = Pick<ClusterSnapshot, 'servers' | 'dataDirectory'>
 
@@ -8,13 +8,15 @@ export type NamedStores = Pick<ClusterSnapshot, 'servers' | 'dataDirectory'>
 type Noun = 'node' | 'server' | 'store' | 'Node' | 'Server' | 'Store'
 
 /**
- * Such as `node 2` in a cluster, and `disk /mnt/b` or `replica http://two:10001` on a server. It is for messages to the operator: a client
+ * Such as `node 2` in a cluster, and `disk /mnt/b` or `replica http://two:10001` on a server, and `disk /mnt/b on two` on a member. It is for messages to the operator: a client
  * must not learn the paths of the machine.
  */
 export function nameOfStore(model: NamedStores, noun: Noun, id: string): string {
-  const node = isOneProcess(model) ? model.servers.get(id) : undefined
+  const node = runsStores(model) ? model.servers.get(id) : undefined
   if (node === undefined) return `${noun} ${id}`
   const isCapital = noun !== noun.toLowerCase()
+  if (node.machine !== undefined)
+    return `${isCapital ? 'Disk' : 'disk'} ${node.machine.directory} on ${node.host}`
   if (node.localDirectory === undefined) return `${isCapital ? 'Replica' : 'replica'} ${node.url}`
   return `${isCapital ? 'Disk' : 'disk'} ${resolve(model.dataDirectory ?? '', node.localDirectory)}`
 }

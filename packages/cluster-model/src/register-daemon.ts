@@ -39,6 +39,7 @@ export async function registerDaemon(
     url: url === undefined ? undefined : reachableUrl(url, host),
     packageVersion,
     features: [...supportedFeatures],
+    machine: tree.machine?.id,
   })
   try {
     await tree.get(path)

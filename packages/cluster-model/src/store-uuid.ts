@@ -1,5 +1,5 @@
 // Records in the model which store responds at a server's address.
-import { localDirectoryOf } from './schema/znode-schemas.js'
+import { isRunByStart } from './schema/znode-schemas.js'
 import type { ClusterTree } from './tree/cluster-tree.js'
 import { serversMapCodec } from './znode-codec.js'
 import { treePaths } from './znode-paths.js'
@@ -14,7 +14,7 @@ export async function setStoreUuid(tree: ClusterTree, serverId: string, storeUui
   const servers = node === undefined ? undefined : serversMapCodec.decode(path, node.data)
   const server = servers?.get(serverId)
   if (node === undefined || servers === undefined || server === undefined) return
-  if (server.store_uuid === storeUuid || localDirectoryOf(server) !== undefined) return
+  if (server.store_uuid === storeUuid || isRunByStart(server)) return
   const changed = new Map([...servers, [serverId, { ...server, store_uuid: storeUuid }] as const])
   await tree.set(path, serversMapCodec.encode(changed), node.version)
 }

@@ -22,9 +22,11 @@ import {
   daemonSchema,
   type EpochRecord,
   epochRecordSchema,
+  type MachineRecord,
+  machineRecordSchema,
+  modelOffsetSchema,
   modelReaderSchema,
   type QueueConfig,
-  modelOffsetSchema,
   queueSchema,
   type ServersMap,
   serversMapSchema,
@@ -64,6 +66,7 @@ export const queueCodec = jsonCodec<QueueConfig>(queueSchema, {
 })
 export const retentionCodec = jsonCodec<Retention>(retentionSchema)
 export const daemonCodec = jsonCodec<DaemonRegistration>(daemonSchema)
+export const machineRecordCodec = jsonCodec<MachineRecord>(machineRecordSchema)
 export const modelReaderCodec = jsonCodec(modelReaderSchema)
 export const epochRecordCodec = jsonCodec<EpochRecord>(epochRecordSchema)
 export const repairRequestCodec = jsonCodec<RepairRequest>(repairRequestSchema)

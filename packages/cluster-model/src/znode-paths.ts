@@ -18,6 +18,8 @@ export const treePaths = {
   writeIntents: '/write-intents',
   /** How far the unfinished passes of lifecycle rules have come. */
   lifecycleProgress: '/lifecycle-progress',
+  /** One child per bucket with an origin, by its namespace: how far its copy has come. */
+  originProgress: '/origin-progress',
   /** The objects and bytes of each bucket, as last counted. */
   bucketUsage: '/bucket-usage',
   /** Exists while somebody waits for the leading coordinator to update those counts. */
@@ -34,6 +36,10 @@ export const treePaths = {
   alertSender: '/alert-sender',
   /** The options of the last `backpack start`. */
   startOptions: '/start-options',
+  /** One child per member, by its id. Its child `start-options` has the options of that member's last start. */
+  machines: '/machines',
+  /** Ephemeral: held while a member joins, or adds disks. */
+  machinesLock: '/machines-lock',
   /** Added to the version of /buckets-map to make the model version. */
   modelOffset: '/model-offset',
   /** How long stores keep deleted and overwritten objects. */

@@ -1,4 +1,5 @@
 // Runs every command. It handles signals, a closed pipe, errors and exit codes.
+import { setMaxListeners } from 'node:events'
 import { CliError, exitCodes } from './cli-error.js'
 import { printNote } from './output.js'
 
@@ -40,6 +41,8 @@ const sameSignalMs = 500
  */
 export async function runCommand(work: (signal: AbortSignal) => Promise<number | void>): Promise<void> {
   const controller = new AbortController()
+  // Every request that a command has in flight may listen to it.
+  setMaxListeners(0, controller.signal)
   let abortedCode: number | undefined
   let abortedAtMs = 0
   const abort = (exitCode: number) => {

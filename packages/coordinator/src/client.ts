@@ -9,3 +9,20 @@ export {
 } from './client/gateway-client.js'
 export { type ImageParameters, imageUrl, type ImageUrlOptions } from './client/image-url.js'
 export { type LinkRequest, signLink } from './client/sign-link.js'
+export {
+  type BucketEvent,
+  type CreatedEvent,
+  type DroppedEvent,
+  type EventHeaders,
+  type MeasuredImage,
+  parseEvent,
+  type RemovedEvent,
+  type TestEvent,
+} from './client/parse-event.js'
+export {
+  type ResponsiveImage,
+  responsiveImage,
+  type ResponsiveOptions,
+  type ResponsiveParameters,
+  type ResponsivePhoto,
+} from './client/responsive-image.js'

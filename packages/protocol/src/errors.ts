@@ -172,6 +172,13 @@ export const clusterErrorCatalogue = {
    * Remedy: Choose a later time, or keep the newer objects.
    */
   HISTORY_INCOMPLETE: { status: 409 },
+  /** The object may be in the bucket's origin, which has not supplied it. Remedy: Retry, and check the origin with `backpack status`. */
+  ORIGIN_AWAY: { status: 503, retryAfterSeconds: 1 },
+  /**
+   * The bucket is still being copied from its origin, so a listing would lack objects. Remedy: Wait for the copy, or pass
+   * `--partial-listings` to `backpack bucket origin`.
+   */
+  LISTING_INCOMPLETE: { status: 409 },
   // images
   /** An image parameter is malformed or not implemented, or the named variant does not exist. Remedy: Correct the query. */
   SIZE_INVALID: { status: 400 },
@@ -196,7 +203,10 @@ export const clusterErrorCatalogue = {
   NOTHING_FITS: { status: 503, retryAfterSeconds: 5 },
   /** No shard has enough free space for a rewind, or for an upload to the gateway. Remedy: Add or resize a shard. */
   OUT_OF_SPACE: { status: 507 },
-  /** Gateway: a part of the path is missing, the length is missing or 0, or the body is not valid JSON. Remedy: Correct the request. */
+  /**
+   * Gateway: a part of the path is missing, the length is missing or 0, or the body is not valid JSON. `parseEvent()`: the body is not a known event.
+   * Remedy: Correct the request.
+   */
   REQUEST_INVALID: { status: 400 },
   /** Gateway: the photo does not exist, was deleted, or is corrupt on every store. Remedy: Check the shard and the name. */
   BLOB_MISSING: { status: 404 },

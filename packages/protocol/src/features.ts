@@ -12,6 +12,8 @@ export const supportedFeatures = [
   'public-variants',
   'accepted-images',
   'conditional-batches',
+  'bucket-origin',
+  'bucket-events',
 ] as const
 
 export type Feature = (typeof supportedFeatures)[number]

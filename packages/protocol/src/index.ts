@@ -201,8 +201,29 @@ export {
 } from './signatures/daemon-signature.js'
 export { derivedKey, isSignatureOf, signText } from './signatures/hmac.js'
 export { HmacKey } from './signatures/hmac-key.js'
+export {
+  canonicalQuery,
+  linkSecondsMax,
+  presignedUrl,
+  signingKey,
+  sigV4Algorithm,
+  sigV4Scope,
+  sigV4Time,
+  stringToSign,
+} from './signatures/sigv4.js'
 export { Secret, secretMask } from './signatures/secret.js'
 export { formEncode, percentEncode, signedText } from './signatures/signed-text.js'
+export {
+  type ChangeMessage,
+  type EventKind,
+  eventKinds,
+  type EventName,
+  type EventObject,
+  generateWebhookSecret,
+  type NoticeMessage,
+  webhookSecretPrefix,
+  webhookSignatureOf,
+} from './events.js'
 export { childrenOf, childText, parseXmlDocument, type XmlElement } from './xml.js'
 export {
   allowsRange,

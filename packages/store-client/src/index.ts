@@ -89,3 +89,4 @@ export { queryNamespaces, queryStoreFeatures, type StoredNamespaces } from './op
 export type { DirectCall, DirectStore, DirectStores } from './transports/direct-transport.js'
 export { loadProxy, type OpenProxied } from './transports/load-proxy.js'
 export { type DiskVerdict, type DiskWatch, isDiskSlow, isOutrun } from './dispatch/disk-watch.js'
+export { noteStoreClock } from './dispatch/store-clocks.js'

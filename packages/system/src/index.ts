@@ -80,4 +80,11 @@ export {
   sleepUnlessAborted,
   within,
 } from './waiting.js'
-export { isWebhookUrl, sendWebhook, WebhookError, webhookUrlRule } from './webhook.js'
+export {
+  isWebhookUrl,
+  sendWebhook,
+  WebhookConnections,
+  WebhookError,
+  type WebhookRequest,
+  webhookUrlRule,
+} from './webhook.js'

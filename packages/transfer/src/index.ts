@@ -98,3 +98,6 @@ export {
   isUselessTarget,
   TransferError,
 } from './transfer-error.js'
+export { DirectoryOrigin } from './origin/directory-origin.js'
+export { type OriginAddress, openOrigin } from './origin/open-origin.js'
+export type { Origin } from './origin/origin.js'

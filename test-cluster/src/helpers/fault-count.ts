@@ -4,7 +4,7 @@ export const fullFaults = process.env['BACKPACK_FAULTS_FULL'] === '1'
 interface Counts {
   /** For continuous integration. */
   readonly short: number
-  /** For the stages `histories` and `overloaded` of `npm run test:release`. Default: the short count. */
+  /** For `npm run test:release`. Default: the short count. */
   readonly release?: number
   /** For `npm run test:faults`. */
   readonly full: number

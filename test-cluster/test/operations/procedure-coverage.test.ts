@@ -6,11 +6,11 @@ import { procedurePages, readPage } from '../../src/helpers/page-commands.js'
 
 const testFiles = [
   'packages/coordinator/test/core/consistency/lost-buckets.slow.test.ts',
-  'packages/server/test/backup/off-site/off-site.slow.test.ts',
+  'packages/server/test/backup/off-site/off-site.release.test.ts',
   'packages/server/test/backup/off-site/services.release.test.ts',
   'packages/server/test/backup/round-trip.slow.test.ts',
-  'packages/server/test/start/copies.slow.test.ts',
-  'packages/server/test/disks/shards.slow.test.ts',
+  'packages/server/test/start/copies.release.test.ts',
+  'packages/server/test/disks/shards.release.test.ts',
   'packages/server/test/disks/years.release.test.ts',
   'packages/server/test/takeover/growing.release.test.ts',
   'packages/store/test/cli/operations-docs.slow.test.ts',

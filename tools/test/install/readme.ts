@@ -62,13 +62,16 @@ export async function followReadmeInClone({ url }: ServedRepository): Promise<vo
   await page.getByTitle('sample.jpg').locator('img.loaded').waitFor()
 }
 
-/** Installs Backpack with the README's command, and runs the blocks that follow it. */
-export async function followReadme(project: UserProject, { url }: ServedRepository): Promise<void> {
-  const blocks = await readCodeBlocks('README.md')
+/** Installs Backpack with the command of the README and the quick start, and adds the SDK and the photo that they use. */
+export async function installAsReadmeSays(project: UserProject, { url }: ServedRepository): Promise<void> {
   await project.typeInstall(installLine, { BACKPACK_GIT_URL: url })
   project.link('@aws-sdk', s3ClientsFolder)
   copyFileSync(photo, join(project.directory, 'cat.jpg'))
+}
 
+/** Runs the blocks that follow the README's install command. */
+export async function followReadme(project: UserProject): Promise<void> {
+  const blocks = await readCodeBlocks('README.md')
   const [, requests, install] = [blocks.next(), blocks.next(), blocks.next()]
   const stop = await startServer(project, afterInstall(install))
   await project.type(requests.replace('docs/sample.jpg', 'cat.jpg'))
@@ -80,10 +83,10 @@ export async function followReadme(project: UserProject, { url }: ServedReposito
   expect(blocks.remaining).toEqual([])
 }
 
-/** Call it after followReadme(), which has run the same install command. */
+/** Runs the blocks that follow the quick start's install command. */
 export async function followQuickStart(project: UserProject): Promise<void> {
   const blocks = await readCodeBlocks('docs/start/quick-start.md')
-  rmSync(join(project.directory, 'data'), { recursive: true })
+  rmSync(join(project.directory, 'data'), { recursive: true, force: true })
 
   const stopOpen = await startServer(project, afterInstall(blocks.next()))
   expect(await project.type(blocks.next())).toContain('<Key>pets/cat.jpg</Key>')

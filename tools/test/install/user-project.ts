@@ -14,6 +14,8 @@ export interface UserProjectOptions {
   readonly manager: PackageManager
   /** PATH for node and the programs that an installation may use. */
   readonly path?: string
+  /** The directory that holds the project and its caches. By default it is a new one, which is removed when the test ends. */
+  readonly scratch?: string
 }
 
 export class UserProject {
@@ -51,9 +53,9 @@ export class UserProject {
     }
   }
 
-  /** Call it in a test. The project is removed when the test ends. */
+  /** Call it in a test, unless you give `scratch`. */
   static async create(options: UserProjectOptions): Promise<UserProject> {
-    const scratch = temporaryDirectory()
+    const scratch = options.scratch ?? temporaryDirectory()
     const registry = await mustRun('npm', ['config', 'get', 'registry'], scratch)
     const project = new UserProject(scratch, registry.trim(), options)
     const managerFolder = join(scratch, 'manager')

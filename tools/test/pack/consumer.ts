@@ -1,7 +1,7 @@
 /** Uses what the READMEs show. If a type became `any`, the last lines would fail. */
 export const consumer = `
 import { Coordinator } from '@backpack/coordinator'
-import { GatewayClient } from '@backpack/coordinator/client'
+import { GatewayClient, parseEvent, responsiveImage } from '@backpack/coordinator/client'
 import { startBackpack } from '@backpack/coordinator/server'
 import { Replicator } from '@backpack/replicator'
 import { Store } from '@backpack/store'
@@ -18,6 +18,14 @@ export async function main(): Promise<string> {
   new GatewayClient(1)
   // @ts-expect-error a port is a number
   await startBackpack({ port: '80' })
+  const event = parseEvent('', new Headers(), { secret: '' })
+  // @ts-expect-error only some kinds have a key
+  console.log(event.key)
+  if (event.kind === 'created' && event.image !== undefined) {
+    const options = { endpoint: '', bucket: '', credentials: { accessKeyId: '', secretAccessKey: '' } }
+    // @ts-expect-error there is no such parameter
+    responsiveImage({ ...event, ...event.image }, { ...options, parameters: { qualty: 50 } })
+  }
   await replicator.close()
   await coordinator.close()
   return shardId + String(wrong)

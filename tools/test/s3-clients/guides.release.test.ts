@@ -19,7 +19,7 @@ test('backpack start serves the thumbnails of the guide to images', async () => 
   expect(readFileSync(join(home, 'square.webp')).toString('latin1', 8, 12)).toBe('WEBP')
 })
 
-test.each(['nextjs', 'express'])('the guide %s uploads a photo and displays its thumbnail', async (name) => {
+test.each(['nextjs', 'express'])('the guide %s works as printed', async (name) => {
   const reader = await Reader.start(`guides/${name}.md`)
   mkdirSync(join(reader.home, 'app/node_modules'), { recursive: true })
   symlinkSync(workspaceRoot, join(reader.home, 'app/node_modules/backpack'))

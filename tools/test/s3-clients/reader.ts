@@ -15,7 +15,7 @@ import { photo } from '../install/server-round-trip.js'
 const clientsPage = 'guides/s3-clients.md'
 const hostOnPage = '127.0.0.1:12002'
 /** A block whose first line is a comment that names a file. */
-const fileBlock = /^```(?!sh)\w+\n(?:\/\/|#|<%#) (?:~\/)?(\S+)(?: %>)?\n([^]*?)^```/gm
+const fileBlock = /^```(?!sh)\w+\n(?:\/\/|#|<%#|<!--) (?:~\/)?(\S+)(?: %>| -->)?\n([^]*?)^```/gm
 const startLine = /^(.*?)(?:npx )?backpack (start.*)$/
 /** No client may find the account or the settings of the user who runs the tests. */
 const foreignVariable = /^((AWS|RCLONE|RESTIC|S3CMD|XDG)_\w+|\w+_proxy)$/i
@@ -73,10 +73,10 @@ export class Reader {
     return printed
   }
 
-  /** Runs the page's CORS command for the origin of a test's site. */
-  async allowOrigin(origin: string): Promise<void> {
+  /** Runs a page's CORS command for the origin of a test's site. */
+  async allowOrigin(origin: string, page = this.#page): Promise<void> {
     this.here.set('http://localhost:3000', origin)
-    const commands = [...readPage(this.#page).values()].flat()
+    const commands = [...readPage(page).values()].flat()
     await this.type(commands.find((command) => command.includes(' bucket cors ')) ?? 'false')
   }
 

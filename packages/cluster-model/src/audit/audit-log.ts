@@ -83,6 +83,13 @@ export async function readAuditLog(tree: ClusterTree): Promise<ReturnType<typeof
   return decodeRecords(texts)
 }
 
+/** Replaces the log of `target`, so that it can be repeated. */
+export async function copyAuditLog(source: ClusterTree, target: ClusterTree): Promise<void> {
+  const [from, to] = [segmentsOf(source), segmentsOf(target)]
+  for (const number of await to.list()) await to.remove(number)
+  for (const number of await from.list()) await append(to, (await from.read(number)).split(/(?<=\n)/))
+}
+
 function segmentsOf(tree: ClusterTree): LogSegments {
   return tree.auditSegments ?? segmentZnodes(tree, treePaths.auditLog)
 }

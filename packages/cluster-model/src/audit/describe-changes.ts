@@ -29,6 +29,8 @@ const layoutPaths: readonly string[] = [
 
 /** Every other field is a setting, so a new one is logged unless it is added here. */
 const unloggedFields: ReadonlySet<string> = new Set([
+  'originKey',
+  'eventTarget',
   'acl',
   'closingId',
   'createdAtMs',

@@ -16,6 +16,8 @@ import { planRecoverBucket, planRemoveBucket } from './plans/bucket-removal.js'
 import { planSetSettings } from './plans/bucket-settings.js'
 import { planCreateKey, planRevokeKey } from './plans/keys.js'
 import { planProvisioning } from './plans/provisioning.js'
+import { planRemoveEvents, planSetEvents } from './plans/bucket-events.js'
+import { planOriginCopied, planRemoveOrigin, planSetOrigin } from './plans/bucket-origin.js'
 
 /** Refuses a name that any list has. The first key of a one-process server sets `requiresKeys`. */
 export const createKey = editBy(planCreateKey, readAllLists)
@@ -68,3 +70,13 @@ export const setBucketSettings = editBy(planSetSettings, withDaemons(readModel))
 function readAllLists(tree: ClusterTree) {
   return readBucketModel(tree)
 }
+
+export const setOrigin = editBy(planSetOrigin, withDaemons(readModel))
+
+export const removeOrigin = editBy(planRemoveOrigin, readModel)
+
+export const markOriginCopied = editBy(planOriginCopied, readModel)
+
+export const setEvents = editBy(planSetEvents, withDaemons(readModel))
+
+export const removeEvents = editBy(planRemoveEvents, readModel)

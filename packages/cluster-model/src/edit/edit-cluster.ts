@@ -16,7 +16,14 @@ import {
   planReplaceDisk,
   planReplaceServer,
 } from './plans/servers.js'
-import { planAddShard, planResizeShard, planSetMaxAge, planSetShardWritable } from './plans/shards.js'
+import {
+  planAddCopies,
+  planAddShard,
+  planDropCopies,
+  planResizeShard,
+  planSetMaxAge,
+  planSetShardWritable,
+} from './plans/shards.js'
 import { readBucketFile } from './plans/bucket-file.js'
 
 /** Creates the maps and the queue if they are missing. Existing ones stay as they are. Idempotent. */
@@ -42,6 +49,12 @@ export const endDrain = editBy(planEndDrain, readModel)
 
 /** A new shard is read-only until it is enabled. Of an existing shard, only the nodes are changed. */
 export const addShard = editBy(planAddShard, readShardModel)
+
+/** The shard keeps its other nodes, also those that were added meanwhile. */
+export const addCopies = editBy(planAddCopies, readShardModel)
+
+/** Takes nodes out of a shard at once, without copying from them. */
+export const dropCopies = editBy(planDropCopies, readShardModel)
 
 /** Coordinators notice the change without a restart. */
 export const setShardWritable = editBy(planSetShardWritable, readShardModel)

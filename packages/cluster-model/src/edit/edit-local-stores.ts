@@ -1,11 +1,14 @@
-// The stores that a one-process server runs itself. Their entries record the port that the server last gave them. An entry with any
+// The stores that `backpack start` runs itself. On a server, their entries record the port that it last gave them. An entry with any
 // other address was changed by an operator, and is left alone. The edits throw the errors of edit-cluster.ts.
+import type { HostAndPort } from '@backpack/protocol'
 import { localDirectoryOf, localHost, type ServerEntry } from '../schema/znode-schemas.js'
-import type { ClusterTree } from '../tree/cluster-tree.js'
+import type { ClusterTree, OwnMachine } from '../tree/cluster-tree.js'
 import { applyEdit, type EditReport } from './apply-edit.js'
 import { type InitialisedModel, readModel, requireInitialised } from './read-model.js'
 import { refuse } from './plans/edit-plan.js'
-import { localEntry, refuseTaken, requireAddress, writeServers } from './plans/servers.js'
+import { localEntry, refuseTaken, requireAddress, withDirectory, writeServers } from './plans/servers.js'
+
+const memberPortsMax = 100
 
 export interface LocalStore {
   readonly id: string
@@ -20,7 +23,10 @@ export function setLocalStores(tree: ClusterTree, stores: readonly LocalStore[])
   return editServers(tree, ({ servers }) =>
     stores.flatMap(({ id, directory, port, storeUuid }) => {
       const present = servers.get(id)
-      if (present !== undefined && localDirectoryOf(present) !== directory) return []
+      if (present !== undefined && localDirectoryOf(present, tree.machine?.id) !== directory) return []
+      // The stores of a member are recorded before they start, and keep their ports.
+      if (tree.machine !== undefined)
+        return present ? [[id, { ...present, store_uuid: storeUuid }] as const] : []
       const entry = { ...present, host: localHost, port, store_uuid: storeUuid, local: { directory, port } }
       return [[id, entry] as const]
     }),
@@ -35,9 +41,9 @@ export function moveLocalStores(
   return editServers(tree, ({ servers }) =>
     [...directories].map(([id, directory]) => {
       const present = servers.get(id)
-      if (present === undefined || localDirectoryOf(present) === undefined)
+      if (present === undefined || localDirectoryOf(present, tree.machine?.id) === undefined)
         refuse('Another command has changed the disks meanwhile: run this one again')
-      return [id, { ...present, local: { directory, port: present.port } }] as const
+      return [id, withDirectory(present, directory)] as const
     }),
   )
 }
@@ -56,7 +62,10 @@ export function addStores(tree: ClusterTree, stores: readonly NewStore[]): Promi
     const all = new Map(servers)
     return stores.map(({ id, place, isLocal, storeUuid }) => {
       if (all.has(id)) refuse('Another command has added a store meanwhile: run this one again')
-      const entry = { ...(isLocal ? localEntry(all, place) : requireAddress(place)), store_uuid: storeUuid }
+      const entry = {
+        ...(isLocal ? localEntry(all, place, tree.machine) : requireAddress(place)),
+        store_uuid: storeUuid,
+      }
       all.set(id, entry)
       return [id, entry] as const
     })
@@ -81,6 +90,39 @@ export function adoptLocalStores(tree: ClusterTree, candidates: readonly LocalSt
       return [[id, { ...present, local: { directory, port: present.port } }] as const]
     })
   })
+}
+
+/**
+ * For a member: gives its stores its present address, if they have another. `adopted` has the directories, by server id, of replicas that
+ * it runs from now on.
+ */
+export function addressMemberStores(
+  tree: ClusterTree,
+  machine: OwnMachine,
+  adopted: ReadonlyMap<string, string>,
+): Promise<EditReport> {
+  return editServers(tree, ({ servers }) => {
+    const all = new Map(servers)
+    return [...servers].flatMap(([id, present]) => {
+      const directory = localDirectoryOf(present, machine.id) ?? adopted.get(id)
+      if (directory === undefined || (present.machine !== undefined && isAddressOf(machine, present)))
+        return []
+      // The entry stays in the map, because it may be the only one with the id of the cluster.
+      all.set(id, { ...present, port: 0 })
+      const entry = {
+        ...present,
+        tls: undefined,
+        ...localEntry(all, directory, machine),
+        store_uuid: present.store_uuid,
+      }
+      all.set(id, entry)
+      return [[id, entry] as const]
+    })
+  })
+}
+
+export function isAddressOf({ host, firstPort }: OwnMachine, address: HostAndPort): boolean {
+  return address.host === host && address.port >= firstPort && address.port < firstPort + memberPortsMax
 }
 
 function editServers(

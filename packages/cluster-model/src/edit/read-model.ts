@@ -9,7 +9,7 @@ import {
   type ShardSize,
   type ShardsMap,
 } from '../schema/znode-schemas.js'
-import type { ClusterTree } from '../tree/cluster-tree.js'
+import type { ClusterTree, OwnMachine } from '../tree/cluster-tree.js'
 import {
   bucketsMapCodec,
   queueCodec,
@@ -22,6 +22,8 @@ import {
 import { treePaths, notInitialised } from '../znode-paths.js'
 
 export interface ClusterModel {
+  /** Set if a member makes the edit. */
+  readonly machine?: OwnMachine | undefined
   readonly servers: ServersMap | undefined
   readonly shards: ShardsMap | undefined
   readonly queue: QueueConfig | undefined
@@ -130,6 +132,7 @@ class ModelReader {
 
   async readMaps() {
     return {
+      machine: this.#tree.machine,
       servers: await this.read(treePaths.serversMap, serversMapCodec),
       shards: await this.read(treePaths.shardsMap, shardsMapCodec),
       queue: await this.read(treePaths.queue, queueCodec),

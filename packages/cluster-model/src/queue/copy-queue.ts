@@ -1,6 +1,7 @@
 // Copies the queue of a stopped one-process server to Redis.
 import type { LocalQueue } from './local/local-queue.js'
 import type { RedisQueue } from './redis/redis-queue.js'
+import type { Addressed } from './replication-queue.js'
 
 const tasksPerPush = 1_000
 const parkedPerBatch = 100
@@ -11,7 +12,11 @@ const leaseMs = 24 * 3_600_000
  * Copies tasks, parked tasks and repair marks, and can be repeated. `source` must have just been opened, and its files do not change.
  * Throws QUEUE_AWAY and the signal's reason.
  */
-export async function copyQueue(source: LocalQueue, target: RedisQueue, signal?: AbortSignal): Promise<void> {
+export async function copyQueue<Item extends Addressed>(
+  source: LocalQueue<Item>,
+  target: RedisQueue<Item>,
+  signal?: AbortSignal,
+): Promise<void> {
   const { total, parked: parkedCount, needsRepair } = await source.figures()
   for (let copied = 0; copied < total; ) {
     signal?.throwIfAborted()

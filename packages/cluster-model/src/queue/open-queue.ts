@@ -1,16 +1,20 @@
 // The queue that the cluster's model names. It follows the model to other servers.
 import type { ClusterSnapshot, QueueAddresses } from '../cluster-snapshot.js'
 import { ClusterError, type HostAndPort, showAddress } from '@backpack/protocol'
-import { type QueueLog } from './queue-limits.js'
+import type { QueueLimitOptions, QueueLog } from './queue-limits.js'
 import { RedisQueue, type RedisQueueOptions } from './redis/redis-queue.js'
 import type {
+  Addressed,
   Claim,
   ClaimOptions,
+  EventQueue,
   ParkedTask,
   QueueFigures,
   ReplicationQueue,
   Task,
 } from './replication-queue.js'
+import { eventCodec, eventsKeyOf } from './event-codec.js'
+import { type TaskCodec, taskCodec } from './task-codec.js'
 import { Listeners } from '../listeners.js'
 import { silentLog, sleepUnlessAborted } from '@backpack/system'
 
@@ -28,14 +32,14 @@ export interface QueueWatch {
   onChange(changed: (snapshot: Pick<ClusterSnapshot, 'queue'>) => void): () => void
 }
 
-interface FormerQueueOptions {
+interface FormerQueueOptions<Item extends Addressed> {
   /** The queue's key and the server. */
   readonly name: string
   /** The FormerQueue closes it. */
-  readonly queue: RedisQueue
-  readonly push: (tasks: readonly Task[]) => Promise<void>
+  readonly queue: RedisQueue<Item>
+  readonly push: (tasks: readonly Item[]) => Promise<void>
   /** Whether the queue still uses the server, under another address. Then its tasks must stay: they are those of the queue. */
-  readonly isStillUsed: (queue: RedisQueue) => Promise<boolean>
+  readonly isStillUsed: (queue: RedisQueue<Item>) => Promise<boolean>
   /** Called once, when nothing is left to move or the server was abandoned. Not called after close(). */
   readonly ended: (outcome: FormerOutcome) => void
 }
@@ -52,29 +56,45 @@ interface FormerOutcome {
  * close() does not close the watch. Throws INVALID_OPTIONS.
  */
 export function openQueue(watch: QueueWatch, options: OpenQueueOptions = {}): ReplicationQueue {
-  return new FollowingQueue(watch, options)
+  return new FollowingQueue(watch, options, taskCodec)
 }
 
-class FollowingQueue implements ReplicationQueue {
+class FollowingQueue<Item extends Addressed = Task> implements ReplicationQueue<Item> {
+  readonly #watch: QueueWatch
+  readonly #codec: TaskCodec<Item>
   readonly #options: RedisQueueOptions
   readonly #log: QueueLog
   readonly #stopFollowing: () => void
-  readonly #former = new Set<FormerQueue>()
+  readonly #former = new Set<FormerQueue<Item>>()
   readonly #listeners = new Listeners()
   /** The queue that notifies the listeners. */
-  #subscribed: RedisQueue | undefined
+  #subscribed: RedisQueue<Item> | undefined
   #addresses: QueueAddresses | undefined
-  #current: RedisQueue | undefined
+  #current: RedisQueue<Item> | undefined
   #closed = false
 
-  constructor(watch: QueueWatch, options: OpenQueueOptions) {
+  constructor(watch: QueueWatch, options: OpenQueueOptions, codec: TaskCodec<Item>) {
+    this.#watch = watch
+    this.#codec = codec
     this.#options = { ...options, key: '', servers: [] }
     this.#log = options.log ?? silentLog
     this.#follow(watch.snapshot.queue)
     this.#stopFollowing = watch.onChange(({ queue }) => this.#follow(queue))
   }
 
-  push(tasks: readonly Task[]): Promise<void> {
+  async openEvents(limits?: QueueLimitOptions): Promise<EventQueue> {
+    const watch = this.#watch
+    const ofEvents = ({ queue }: QueueWatch['snapshot']) => ({
+      queue: queue && { ...queue, key: eventsKeyOf(queue.key) },
+    })
+    const eventsWatch: QueueWatch = {
+      snapshot: ofEvents(watch.snapshot),
+      onChange: (changed) => watch.onChange((snapshot) => changed(ofEvents(snapshot))),
+    }
+    return new FollowingQueue(eventsWatch, { ...this.#options, limits }, eventCodec)
+  }
+
+  push(tasks: readonly Item[]): Promise<void> {
     return this.#use((queue) => queue.push(tasks))
   }
 
@@ -84,7 +104,7 @@ class FollowingQueue implements ReplicationQueue {
     return unsubscribe
   }
 
-  claim(options: ClaimOptions): Promise<Claim[]> {
+  claim(options: ClaimOptions): Promise<Claim<Item>[]> {
     return this.#use((queue) => queue.claim(options))
   }
 
@@ -114,7 +134,7 @@ class FollowingQueue implements ReplicationQueue {
     return this.#use((queue) => queue.park(id, reason))
   }
 
-  parked(limit: number): Promise<ParkedTask[]> {
+  parked(limit: number): Promise<ParkedTask<Item>[]> {
     return this.#use((queue) => queue.parked(limit))
   }
 
@@ -146,7 +166,7 @@ class FollowingQueue implements ReplicationQueue {
     return this.close()
   }
 
-  async #use<T>(work: (queue: RedisQueue) => Promise<T>): Promise<T> {
+  async #use<T>(work: (queue: RedisQueue<Item>) => Promise<T>): Promise<T> {
     if (this.#closed) throw new ClusterError('QUEUE_CLOSED', 'The queue is closed')
     if (this.#current === undefined) {
       throw new ClusterError('QUEUE_AWAY', 'The cluster has no queue: name its Redis servers with queue set')
@@ -155,7 +175,7 @@ class FollowingQueue implements ReplicationQueue {
   }
 
   /** The former servers still know the tasks that were claimed before the queue moved. */
-  async #useFormer(work: (queue: RedisQueue) => Promise<void>): Promise<void> {
+  async #useFormer(work: (queue: RedisQueue<Item>) => Promise<void>): Promise<void> {
     await Promise.allSettled([...this.#former].map(({ queue }) => work(queue)))
   }
 
@@ -169,7 +189,7 @@ class FollowingQueue implements ReplicationQueue {
     } else if (current !== undefined && before?.key === addresses.key) {
       current.useServers(addresses.servers)
     } else {
-      this.#current = RedisQueue.open({ ...this.#options, ...addresses })
+      this.#current = new RedisQueue({ ...this.#options, ...addresses }, this.#codec)
     }
     if (before !== undefined) this.#leave(before, addresses)
     if (this.#current !== current) void current?.close()
@@ -196,7 +216,7 @@ class FollowingQueue implements ReplicationQueue {
       if (used.has(name)) continue
       const former = new FormerQueue({
         name,
-        queue: RedisQueue.open({ ...this.#options, key: before.key, servers: [server] }),
+        queue: new RedisQueue({ ...this.#options, key: before.key, servers: [server] }, this.#codec),
         push: (tasks) => this.push(tasks),
         isStillUsed: (queue) => this.#use((current) => current.sharesServerWith(queue)),
         ended: ({ isStillUsed, ...outcome }) => {
@@ -224,14 +244,14 @@ function isSame(before: QueueAddresses | undefined, { key, servers }: QueueAddre
  * Moves the tasks away from a server that the queue no longer uses. A task is removed there only after it was queued again. Several
  * processes may do this at once.
  */
-class FormerQueue {
+class FormerQueue<Item extends Addressed> {
   readonly name: string
-  readonly queue: RedisQueue
-  readonly #options: FormerQueueOptions
+  readonly queue: RedisQueue<Item>
+  readonly #options: FormerQueueOptions<Item>
   readonly #closing = new AbortController()
   #running: Promise<void> = Promise.resolve()
 
-  constructor(options: FormerQueueOptions) {
+  constructor(options: FormerQueueOptions<Item>) {
     this.name = options.name
     this.queue = options.queue
     this.#options = options

@@ -1,6 +1,24 @@
 // The interface of the replication queue: RedisQueue for a cluster (N independent servers, every task on all of them), LocalQueue
 // for one process (a log file). Both pass test/queue/queue-contract.ts. A task is delivered at least once. That is safe, because
 // copies are idempotent. No queued task is lost: complete() closes it, it is parked, or a repair of its node replaces it.
+// Events have a separate instance of the same queue, in which the target of a bucket takes the place of a node.
+import type { QueueLimitOptions } from './queue-limits.js'
+
+/** What a queue needs to know of its items. */
+export interface Addressed {
+  readonly to: string
+}
+
+/** A message for the target of a bucket's events, whose id is `to`. */
+export interface QueuedEvent {
+  readonly to: string
+  /** A version of the model in which that target existed. */
+  readonly modelVersion: number
+  /** JSON. */
+  readonly body: string
+}
+
+export type EventQueue = ReplicationQueue<QueuedEvent>
 
 /** Something to do at the node `to`. */
 export interface Task {
@@ -17,8 +35,8 @@ export interface Task {
 }
 
 /** A task that one replicator holds until its lease ends. */
-export interface Claim {
-  readonly task: Task
+export interface Claim<Item = Task> {
+  readonly task: Item
   /** The member as stored. The other calls name the task by it. */
   readonly id: string
   /** The failures before this claim. */
@@ -27,10 +45,10 @@ export interface Claim {
   readonly queuedAtMs: number | undefined
 }
 
-export interface ParkedTask {
+export interface ParkedTask<Item = Task> {
   readonly id: string
   /** When the member cannot be read, the path is the beginning of its text and `to` is `?`. Such a task cannot be retried. */
-  readonly task: Task
+  readonly task: Item
   readonly reason: string
   readonly parkedAtMs: number
 }
@@ -65,16 +83,16 @@ export interface ClaimOptions {
   readonly exceptTo?: readonly string[]
 }
 
-export interface ReplicationQueue extends AsyncDisposable {
+export interface ReplicationQueue<Item = Task> extends AsyncDisposable {
   /**
    * Queues tasks. Resolves when at least one server has all of them. A task that is already queued stays as it is. A parked one is
    * due again. A task whose node needs a repair is not stored, but counts as queued. Throws QUEUE_AWAY (it is unknown which tasks
    * were queued), QUEUE_CLOSED, TASK_INVALID.
    */
-  push(tasks: readonly Task[]): Promise<void>
+  push(tasks: readonly Item[]): Promise<void>
 
   /** Takes due tasks. Returns an empty list when nothing is due; it never waits. Throws QUEUE_AWAY when no server responds. */
-  claim(options: ClaimOptions): Promise<Claim[]>
+  claim(options: ClaimOptions): Promise<Claim<Item>[]>
 
   /**
    * Calls the listener soon after a task arrives that is due at once. One of the listening processes is notified, and others if
@@ -113,7 +131,7 @@ export interface ReplicationQueue extends AsyncDisposable {
   /** Sets a task aside until somebody retries it. When too many are parked already, its node needs a repair instead. */
   park(id: string, reason: string): Promise<void>
 
-  parked(limit: number): Promise<ParkedTask[]>
+  parked(limit: number): Promise<ParkedTask<Item>[]>
 
   /** Makes parked tasks due now and forgets their attempts. Undefined: all of them. Returns how many. */
   retry(ids?: readonly string[]): Promise<number>
@@ -125,6 +143,9 @@ export interface ReplicationQueue extends AsyncDisposable {
   endRepair(to: string): Promise<void>
 
   figures(): Promise<QueueFigures>
+
+  /** Opens the queue of events, which is in the same place and shares no tasks or limits. The caller closes it. */
+  openEvents?(limits?: QueueLimitOptions): Promise<EventQueue>
 
   /** Idempotent. The tasks stay in the queue. */
   close(): Promise<void>

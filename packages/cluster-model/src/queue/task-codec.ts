@@ -4,7 +4,7 @@ import { ClusterError, versionPattern } from '@backpack/protocol'
 import { parseJson, problemsOf } from '@backpack/system'
 import * as z from 'zod'
 import { idSchema } from '../schema/znode-schemas.js'
-import type { Task } from './replication-queue.js'
+import type { Addressed, Task } from './replication-queue.js'
 
 /** A name of 1,024 bytes is shorter, even with every byte escaped. */
 const pathCharactersMax = 4_096
@@ -32,6 +32,20 @@ const taskSchema = z.object({
 const usualMember =
   /^\{"op":"(?:copy|delete)","shard":"[A-Za-z0-9-]{1,32}","path":"\/[!#-[\]-~]{1,3000}","version":"[0-9a-f]{16}","from":\[(?:"[A-Za-z0-9-]{1,32}",?){1,64}\],"to":"[A-Za-z0-9-]{1,32}"\}$/
 
+export interface TaskCodec<Item> {
+  /** Equal items have equal members. Throws TASK_INVALID. */
+  readonly encode: (item: Item) => string
+  readonly decode: (member: string) => Item | { readonly reason: string }
+  /** Stands for a member that cannot be read. */
+  readonly unreadable: (member: string) => Item
+}
+
+export const taskCodec: TaskCodec<Task> = {
+  encode: encodeTask,
+  decode: decodeTask,
+  unreadable: unreadableTask,
+}
+
 /** The member of a task: JSON with its fields in a fixed order. Throws TASK_INVALID with the problems. */
 export function encodeTask(task: Task): string {
   const member = memberOf(task)
@@ -55,12 +69,12 @@ export function decodeTask(member: string): Task | { readonly reason: string } {
   return Object.freeze({ op, shard, path, version, from: Object.freeze(from), to })
 }
 
-export function isTask(decoded: Task | { readonly reason: string }): decoded is Task {
-  return 'op' in decoded
+export function isTask<Item extends Addressed>(decoded: Item | { readonly reason: string }): decoded is Item {
+  return 'to' in decoded
 }
 
 /** The placeholder in the list of parked tasks for a member that cannot be read. Its path is the beginning of the member's text. */
-export function unreadableTask(member: string): Task {
+function unreadableTask(member: string): Task {
   const path = member.slice(0, shownCharactersMax)
   return Object.freeze({ op: 'copy', shard: undefined, path, version: undefined, from: [], to: '?' })
 }

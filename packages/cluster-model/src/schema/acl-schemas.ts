@@ -70,6 +70,10 @@ const bucketSchema = z.looseObject({
   grows: z.boolean(),
   acl: aclListOf(z.looseObject(aclEntryShape)),
   ...bucketSettingsShape,
+  /** The credentials of its origin. They are no setting, so that no snapshot and no report has them. */
+  originKey: z.object({ id: z.string(), secret: z.string() }).optional(),
+  /** Where its events go. Like `originKey`, it is no setting. */
+  eventTarget: z.object({ url: z.string(), secret: z.string() }).optional(),
   createdAtMs: z.number(),
   /** The keys that starts of a one-process server have made writers. They do so only once. */
   provisionedKeys: z.array(z.string()).optional(),

@@ -1,5 +1,5 @@
 // The settings of a bucket, with their limits. Each is a field of the bucket's entry in the tree, and of NamedBucket.
-import { bucketTagsMax, faultOfTags, objectTagsMax } from '@backpack/protocol'
+import { bucketTagsMax, eventKinds, faultOfTags, objectTagsMax } from '@backpack/protocol'
 import * as z from 'zod'
 import type { BucketSettings } from '../cluster-snapshot.js'
 
@@ -101,6 +101,28 @@ const acceptedImagesSchema = z.object({
   pixelsMax: z.int().min(1).max(acceptedImageLimits.pixelsMax),
 })
 
+const originSchema = z.object({
+  source: z.string().min(1).max(4_096),
+  endpoint: z.string().optional(),
+  region: z.string().optional(),
+  witness: z.string().optional(),
+  versionMs: z.int().min(0),
+  changedAtMs: z.int(),
+  bytesPerSecond: z.number().min(1),
+  allowsPartialListings: z.boolean(),
+  copiedAtMs: z.int().optional(),
+})
+
+const eventsSchema = z.object({
+  id: z.string().regex(/^[0-9a-f]{16}$/),
+  receiver: z.string(),
+  prefix: z.string(),
+  suffix: z.string(),
+  kinds: z.array(z.enum(eventKinds)).min(1),
+  format: z.enum(['s3', 'minio']),
+  revision: z.int(),
+})
+
 /** All but `cors` are optional: earlier versions do not write them. */
 export const bucketSettingsShape = {
   cors: corsRulesSchema,
@@ -111,6 +133,9 @@ export const bucketSettingsShape = {
   acceptedImages: acceptedImagesSchema.optional(),
   publicAccess: publicAccessSchema.optional(),
   publicVariants: publicVariantsSchema.optional(),
+  origin: originSchema.optional(),
+  movedUntilMs: z.int().optional(),
+  events: eventsSchema.optional(),
 } satisfies Record<keyof BucketSettings, z.ZodType>
 
 /** The fields of a bucket, or of its entry, that are settings and have a value. */

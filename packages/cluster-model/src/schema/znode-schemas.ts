@@ -45,14 +45,25 @@ const serverSchema = addressSchema.extend({
     .object({ directory: z.string().min(1), port: z.int() })
     .optional()
     .catch(undefined),
+  /** Set if a member of a cluster runs the store: the ids of the cluster and of that machine, and the store's directory there. */
+  machine: z.looseObject({ cluster: z.uuid(), id: z.uuid(), directory: z.string().min(1) }).optional(),
 })
 
 /** Where a one-process server's own stores listen. */
 export const localHost = '127.0.0.1'
 
-/** Undefined if the store is not local, or an operator has given the server another address. */
-export function localDirectoryOf({ host, port, tls, local }: ServerEntry): string | undefined {
+/** Undefined if the store is not local, or an operator has given the server another address. A member passes its `machineId`. */
+export function localDirectoryOf(
+  { host, port, tls, local, machine }: ServerEntry,
+  machineId?: string,
+): string | undefined {
+  if (machine !== undefined) return machine.id === machineId ? machine.directory : undefined
   return host === localHost && tls !== true && port === local?.port ? local.directory : undefined
+}
+
+/** Whether `backpack start` runs the store, on whichever machine. */
+export function isRunByStart(server: ServerEntry): boolean {
+  return server.machine !== undefined || localDirectoryOf(server) !== undefined
 }
 
 export const maxAgeSecondsMax = 365 * 86_400
@@ -130,7 +141,20 @@ export const daemonSchema = z.looseObject({
   packageVersion: z.string(),
   /** Missing in version 1.1.0 and earlier. */
   features: z.array(z.string()).optional(),
+  /** The id of the member that runs it. */
+  machine: z.string().optional(),
 })
+
+/** A child of `/machines`: what a member was last started with. */
+export const machineRecordSchema = z.looseObject({
+  format: z.literal(1),
+  /** Fingerprints of its cluster secrets. It signs with the first. */
+  secrets: z.array(z.string()),
+  /** The options on which all members should agree, by name. Secret and long values are digests. */
+  options: z.record(z.string(), z.string()),
+})
+
+export type MachineRecord = z.output<typeof machineRecordSchema>
 
 /** A daemon's own child of `/model-readers`. */
 export const modelReaderSchema = z.looseObject({

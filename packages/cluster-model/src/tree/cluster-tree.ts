@@ -24,14 +24,29 @@ export interface LogSegments {
   remove(number: number): Promise<void>
 }
 
+/** A machine on which `backpack start --zookeeper` runs. */
+export interface OwnMachine {
+  readonly id: string
+  /** The name or address by which the other machines reach it. */
+  readonly host: string
+  /** Its stores listen on this port and the following ones. */
+  readonly firstPort: number
+}
+
 export type TreeState = 'connected' | 'away' | 'closed'
 
 export interface ClusterTree extends AsyncDisposable {
   /** 'away' while the connection is lost. It may come back with a new session. */
   readonly state: TreeState
 
-  /** The absolute directory of the tree's file. Undefined if it is not in a file. */
+  /** The absolute directory of the tree's file, or the data directory of `machine`. */
   readonly directory?: string | undefined
+
+  /** Set if the tree was opened for a member. The stores of that machine are then the local ones. */
+  readonly machine?: OwnMachine | undefined
+
+  /** The ZooKeeper servers. Undefined for a file. */
+  readonly servers?: readonly { readonly host: string; readonly port: number }[] | undefined
 
   /** Where the audit log is kept. Default: in nodes of this tree. */
   readonly auditSegments?: LogSegments | undefined

@@ -16,6 +16,7 @@ import type { ShardAclEntry, BucketEntry, BucketsMap } from '../schema/acl-schem
 import { bucketDigestLength, type Retention, unsupportedAmong, urlOf } from '@backpack/protocol'
 import { hash } from 'node:crypto'
 import {
+  isRunByStart,
   localDirectoryOf,
   type QueueConfig,
   type ServersMap,
@@ -26,6 +27,8 @@ import {
 export interface ModelContent {
   /** Of the file that holds the tree, if it is in one. */
   readonly directory?: string | undefined
+  /** Of the member that reads the tree. */
+  readonly machineId?: string | undefined
   readonly servers: ServersMap
   readonly shards: ShardsMap
   /** By shard id. No entry: the size is unknown. */
@@ -45,10 +48,13 @@ export interface ModelContent {
 export function buildSnapshot(content: ModelContent): ClusterSnapshot {
   const servers = new Map(
     [...content.servers].map(([id, address]): [string, ServerNode] => {
-      const { host, port, tls, store_uuid: storeUuid } = address
-      const localDirectory = localDirectoryOf(address)
+      const { host, port, tls, store_uuid: storeUuid, machine } = address
+      const localDirectory = localDirectoryOf(address, content.machineId)
       const url = urlOf({ host, port, tls })
-      return [id, Object.freeze({ id, host, port, tls, url, storeUuid, localDirectory })]
+      return [
+        id,
+        Object.freeze({ id, host, port, tls, url, storeUuid, localDirectory, ...(machine && { machine }) }),
+      ]
     }),
   )
   const unlisted = unlistedAccessOf(content)
@@ -62,6 +68,7 @@ export function buildSnapshot(content: ModelContent): ClusterSnapshot {
         nodes: Object.freeze(known),
         leaving: leaving && Object.freeze(leaving.flatMap((node) => servers.get(node) ?? [])),
         readOnly: read_only === true,
+        ...(isWaiting(content, id) && { isWaiting: true }),
         capacityBytes: size?.capacity,
         followsDisks: size?.follows_disks,
         currentBytes: size?.current ?? 0,
@@ -98,6 +105,27 @@ export function buildSnapshot(content: ModelContent): ClusterSnapshot {
   })
 }
 
+export function isWaiting(
+  {
+    servers,
+    shards,
+    sizes,
+    buckets,
+  }: Pick<ModelContent, 'servers' | 'shards' | 'buckets'> & {
+    readonly sizes: ReadonlyMap<string, ShardSize | undefined>
+  },
+  id: string,
+): boolean {
+  const shard = shards.get(id)
+  return (
+    shard?.read_only === true &&
+    sizes.get(id)?.current === 0 &&
+    shard.nodes.length > 0 &&
+    shard.nodes.every((node) => servers.get(node)?.machine !== undefined) &&
+    ![...(buckets?.values() ?? [])].some((bucket) => bucket.shards.some((each) => each.id === id))
+  )
+}
+
 interface KeyContent {
   readonly servers: ServersMap | undefined
   readonly adminAcl?: ModelContent['adminAcl']
@@ -110,9 +138,9 @@ export function requiresKeys(content: KeyContent): boolean {
     : content.adminAcl?.requires_keys === true
 }
 
-/** Whether this is the model of a one-process server. */
+/** Whether this is the model of a one-process server, or of members. */
 export function hasLocalStores({ servers }: KeyContent): boolean {
-  return [...(servers?.values() ?? [])].some((server) => localDirectoryOf(server) !== undefined)
+  return [...(servers?.values() ?? [])].some(isRunByStart)
 }
 
 /** Who may use a shard without a list. Versions before 1.2.0 add such shards even to a model that requires keys. */

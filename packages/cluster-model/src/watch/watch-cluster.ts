@@ -3,7 +3,7 @@ import { buildSnapshot, sameSnapshot } from './build-snapshot.js'
 import type { ClusterSnapshot, DaemonEntry } from '../cluster-snapshot.js'
 import { ClusterError, isClusterError } from '@backpack/protocol'
 import type { ShardAclEntry } from '../schema/acl-schemas.js'
-import type { ShardSize } from '../schema/znode-schemas.js'
+import { localHost, type ShardSize } from '../schema/znode-schemas.js'
 import type { ClusterTree } from '../tree/cluster-tree.js'
 import { WatchedZnode } from './watched-znode.js'
 import {
@@ -281,6 +281,7 @@ class TreeWatch implements LiveClusterWatch {
     })
     return buildSnapshot({
       directory: this.#tree.directory,
+      machineId: this.#tree.machine?.id,
       servers: this.#servers.value ?? new Map(),
       shards: this.#shards.value ?? new Map(),
       sizes: new Map(sizes),
@@ -341,8 +342,22 @@ class WatchedDaemons {
     const node = await this.#tree.get(path)
     if (node === undefined) return undefined
     try {
-      const { kind, hostname, pid, startedAtMs, url, packageVersion } = daemonCodec.decode(path, node.data)
-      return Object.freeze({ id: name, kind, hostname, pid, startedAtMs, url, packageVersion })
+      const { kind, hostname, pid, startedAtMs, url, packageVersion, machine } = daemonCodec.decode(
+        path,
+        node.data,
+      )
+      const isElsewhere = machine !== undefined && machine !== this.#tree.machine?.id
+      const isHidden = isElsewhere && url?.startsWith(`http://${localHost}:`) === true
+      const entry = {
+        id: name,
+        kind,
+        hostname,
+        pid,
+        startedAtMs,
+        url: isHidden ? undefined : url,
+        packageVersion,
+      }
+      return Object.freeze(machine === undefined ? entry : { ...entry, machine })
     } catch (error) {
       if (!isClusterError(error)) throw error
       return error.message

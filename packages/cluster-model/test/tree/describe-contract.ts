@@ -12,6 +12,6 @@ export function describeContract(kind: TreeKind): void {
   describeWatches(backend)
   describeClosing(backend)
   describeTurns(backend)
-  // For ZooKeeper this is in zookeeper-model.slow.test.ts.
+  // For ZooKeeper this is in zookeeper-model.release.test.ts.
   if (kind === 'file') describeKilledProcess(backend)
 }

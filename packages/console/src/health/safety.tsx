@@ -22,6 +22,13 @@ export function SafetyCards({ safety }: { safety: Safety }): VNode {
       <Card title="Copies" answer={copies.count} advice={copies.advice}>
         <p>{copies.loss}.</p>
       </Card>
+      {safety.origins?.map(([answer = '', ...details]) => (
+        <Card title="Origin" answer={answer} advice={undefined}>
+          {details.map((line) => (
+            <p>{line}.</p>
+          ))}
+        </Card>
+      ))}
       <Card title="Backup" answer={backups ? lastBackup : 'Not recorded'} advice={backups?.advice}>
         {!backups && <p>A cluster is backed up store by store, which it does not record.</p>}
         {backups?.targets.length === 0 && (

@@ -175,6 +175,8 @@ export interface DiskView {
 export interface Safety {
   readonly atMs: number
   readonly copies: { readonly count: string; readonly loss: string; readonly advice: readonly Advice[] }
+  /** For each bucket with an origin: sentences without a full stop, of which the first has its progress. */
+  readonly origins?: readonly (readonly string[])[] | undefined
   /** A cluster does not record its backups. */
   readonly backups?:
     | {

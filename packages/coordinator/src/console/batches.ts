@@ -65,7 +65,7 @@ async function moveObject(call: ConsoleCall, bucket: CoreBucket, { key, to, etag
     const kept = attributesOfCopy(photo, { checksum })
     const metadata = { sizeBytes, contentType, headers, expiresAtMs, attributes: kept }
     const copy = await bucket
-      .put(to, body, { ...metadata, client: call.request.client, ifNoneMatch: '*' })
+      .put(to, body, { ...metadata, client: call.request.client, ifNoneMatch: '*', operation: 'Copy' })
       .catch(explain(`${to} exists already`))
     logObject(call, { operation: 'CopyObject', name: to, source: `${bucket.name}/${key}`, status: 200 })
     await bucket

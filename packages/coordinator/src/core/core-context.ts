@@ -17,6 +17,8 @@ import type { ServedCounts } from './served-counts.js'
 import type { TrafficHistory } from './traffic-history.js'
 import type { UploadReceiver } from './receive/receive-upload.js'
 import type { OrphanCopies } from './nodes/orphan-copies.js'
+import type { OriginReader } from './origin-reader.js'
+import type { EventLink } from './events/event-link.js'
 
 /** A multipart upload. */
 export interface PartsOwner {
@@ -70,6 +72,8 @@ export interface CoreContext extends ConsistencyContext, PlacementContext {
   /** For reads whose responses are forwarded as they arrive. They have connections of their own. */
   readonly reads: StoreRequests
   readonly partLists: PartListCache
+  readonly origins: OriginReader
+  readonly events: EventLink
   /** Schedules the removal of an upload's parts, except those that its photo uses by then. */
   readonly releaseParts: (owner: PartsOwner) => void
   /** How many uploads the sweep has found orphaned, by bucket. Only the leading coordinator has any. */

@@ -37,6 +37,7 @@ import type { BucketUsage } from './bucket/usage/saved-usage.js'
 import type { BucketBody } from './bucket/objects/upload-to-bucket.js'
 import { deleteObject } from './bucket/objects/delete-object.js'
 import { metadataOfPhoto, type LinePage } from './bucket/objects/photo-of.js'
+import { requireEventQueue } from './bucket/objects/report-change.js'
 import { writeObject } from './bucket/objects/write-object.js'
 import type { VersionTimes } from './clock/version-times.js'
 import type { CoreContext, ImageInspector, UploadWatcher } from './core-context.js'
@@ -92,6 +93,7 @@ import {
   verifyParts,
   type VerifyPartsOptions,
 } from './bucket/multipart/verify-parts.js'
+import { afterFetch, afterFetchIfConditional, listIfComplete } from './bucket/origin/while-moving.js'
 
 export interface Core {
   /** Stores a blob outside of buckets, in the requested shard or in one that the core chooses. See handlePut(). */
@@ -110,7 +112,7 @@ export interface Core {
   readonly versionTimes: () => Promise<VersionTimes>
   /** See emptyTrash(). It is for commands: no adapter may offer it to a key. */
   readonly emptyTrash: (options: EmptyTrashOptions) => Promise<EmptiedTrash>
-  /** Queues the tasks of a command. Throws ACCESS_DENIED, and like ReplicationQueue.push(). */
+  /** Queues the tasks and events of a command. Throws ACCESS_DENIED, and like ReplicationQueue.push(). */
   readonly queueTasks: (signed: SignedTasks) => Promise<void>
   readonly replicas: Replicas
   readonly variants: Variants
@@ -165,6 +167,8 @@ export interface CoreBucket extends Omit<Bucket<BucketBody, InternalOptions>, 'g
   deletedVersions(name: string): Promise<DeletedVersionsReport>
   /** Replaces the tags of a photo, and keeps its date, expiry and ETag for S3. Returns whether there is such a photo. Throws like a conditional put(). */
   setTags(name: string, tags: Tags | undefined, options?: Pick<BodyOptions, 'client'>): Promise<boolean>
+  /** Throws QUEUE_AWAY if the bucket has a target, and its events cannot be queued now. */
+  requireEventQueue(): Promise<void>
   /** When lifecycle rules will expire the photo. Sends no request. */
   expirationOf(photo: ListedPhoto): Expiration | undefined
   /** The id of the lifecycle rule that aborts uploads of this name. Sends no request. */
@@ -249,7 +253,10 @@ export function coreOf(
     deliverRetention: (signal) => deliverRetention(context, signal),
     versionTimes: () => context.versions.times(),
     emptyTrash: (options) => emptyTrash(context, options),
-    queueTasks: async (signed) => context.queue.queue.push(verifyTasks(signed, clusterSecret)),
+    queueTasks: async (signed) => {
+      const { tasks, events } = verifyTasks(signed, clusterSecret)
+      await Promise.all([context.queue.queue.push(tasks), events.length > 0 && context.events.push(events)])
+    },
     replicas: {
       forward: (blob, attempt) => readReplicas(context, blob, attempt),
       locate: (blob) => locateBlob(context, blob),
@@ -344,7 +351,9 @@ class BucketPhotos implements CoreBucket {
       putPart: (part, body, options) => whileOpen(scope, () => putPart(scope, part, { ...options, body })),
       parts: (upload, options) => listParts(scope, upload, options),
       complete: (upload, wanted, options) =>
-        whileOpen(scope, () => completeUpload(scope, upload, { ...options, wanted })),
+        afterFetchIfConditional(scope, upload.name, options, () =>
+          whileOpen(scope, () => completeUpload(scope, upload, { ...options, wanted })),
+        ),
       abort: (upload) => abortUpload(scope, upload),
       list: (options = {}) => listUploads(scope, options),
     }
@@ -363,7 +372,9 @@ class BucketPhotos implements CoreBucket {
     body: BucketBody,
     options: PhotoOptions & BodyOptions & WriteConditions & InternalOptions = {},
   ) {
-    return this.#create(options, () => this.#put(name, body, options))
+    return afterFetchIfConditional(this.#scope, name, options, () =>
+      this.#create(options, () => this.#put(name, body, options)),
+    )
   }
 
   #create<Result>({ attributes }: InternalOptions, write: () => Promise<Result>): Promise<Result> {
@@ -373,7 +384,8 @@ class BucketPhotos implements CoreBucket {
   }
 
   setTags(name: string, tags: Tags | undefined, { client }: Pick<BodyOptions, 'client'> = {}) {
-    return whileOpen(this.#scope, () => retagObject(this.#scope, { name, tags, client }))
+    const retag = () => retagObject(this.#scope, { name, tags, client })
+    return afterFetch(this.#scope, name, () => whileOpen(this.#scope, retag))
   }
 
   #put(
@@ -400,12 +412,16 @@ class BucketPhotos implements CoreBucket {
     return headPhoto(this.#scope, name)
   }
 
+  requireEventQueue() {
+    return requireEventQueue(this.#scope)
+  }
+
   layout(name: string) {
     return layoutOfPhoto(this.#scope, name)
   }
 
   delete(name: string, options: WriteConditions & InternalOptions = {}) {
-    return deleteObject(this.#scope, name, options)
+    return afterFetchIfConditional(this.#scope, name, options, () => deleteObject(this.#scope, name, options))
   }
 
   undelete(name: string, options?: { readonly version?: string | undefined }) {
@@ -441,11 +457,11 @@ class BucketPhotos implements CoreBucket {
   }
 
   list(options: PageOptions = {}) {
-    return listPhotos(this.#scope, options)
+    return listIfComplete(this.#scope, () => listPhotos(this.#scope, options))
   }
 
   listLines(options: PageOptions) {
-    return listPhotoLines(this.#scope, options)
+    return listIfComplete(this.#scope, () => listPhotoLines(this.#scope, options))
   }
 
   expirationOf(photo: ListedPhoto) {

@@ -122,3 +122,8 @@ export type { ObjectHistory, ObjectVersion } from './history/versions/history.js
 export { trashOf } from './history/trash/list-trash.js'
 export { auditedRewind } from './history/rewind/audited-rewind.js'
 export type { ChooseVersion } from './history/rewind/history-source.js'
+export { describeOrigin, type OriginReport, readOriginReports } from './bucket/origin/origin-progress.js'
+export { storableMetadata } from './bucket/origin/storable-metadata.js'
+export type { EventBacklog, EventSink } from './events/event-link.js'
+export { testMessageOf } from './events/event-messages.js'
+export { readEventTarget, sendEvent } from './events/send-event.js'

@@ -42,6 +42,8 @@ export const coordinatorLimits = {
   stallMs: 500,
   /** A client that closes its side within this time after its request has only half-closed, and waits for the response. */
   halfCloseMs: 250,
+  /** Undelivered events of one bucket. Further ones are dropped, and their receiver is told so. */
+  eventsPerBucketMax: 200_000,
   /** How many shards are tried for one upload. */
   shardsTriedMax: 4,
   /** When one node has stored an upload, the others time out at twice its time plus this. They then get it through the queue. */

@@ -46,6 +46,10 @@ import { StatsdReporter } from './status/statsd.js'
 import { TrafficHistory } from './traffic-history.js'
 import { MassDeletionJob } from './mass-deletion/mass-deletion-job.js'
 import { copiesOf } from './nodes/node-disks.js'
+import { OriginJob } from './bucket/origin/origin-job.js'
+import { Origins } from './bucket/origin/origins.js'
+import { EventLink } from './events/event-link.js'
+import { EventSender } from './events/event-sender.js'
 
 /**
  * Resolves when the model has been read. Adds a function to `closers` for everything that it starts, even if it throws TREE_AWAY,
@@ -142,6 +146,8 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
   })
   const leases: ReadLeases = new ReadLeases({ watch, nodes, limits, model, health })
   const queueLink = new QueueLink(queue, { limits, log, leases, taskSink: options.taskSink })
+  const events = new EventLink(queue, { watch, limits, log, eventSink: options.eventSink })
+  closers.push(() => events.close())
   const alarms: AlarmWatch = new AlarmWatch({
     incompleteNodes,
     incompleteShards,
@@ -153,11 +159,13 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
     health,
     nodeStats,
     queue: queueLink,
+    events,
     limits,
     jobs,
   })
   const orphans = new OrphanCopies({ nodes, health, limits, log, jobs })
   const readRepair = new ReadRepair({ queue: queueLink, log, waitMs: limits.readRepairAfterMs })
+  const origins: Origins = new Origins(() => context)
   const context: CoreContext = {
     tree,
     watch,
@@ -176,6 +184,8 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
     incompleteShards,
     intents: new IntentReader(tree),
     partLists: makePartListCache(),
+    origins,
+    events,
     releaseParts: (owner) => maintenance.release(owner),
     orphanedUploads: new Map(),
     stragglers: new Stragglers(limits.lateNodeTriedEveryMs),
@@ -207,8 +217,10 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
   const maintenance = new PartsMaintenance(context)
   const intents = new IntentCleanup(context)
   const lifecycle = new LifecycleJob(context)
+  const originJob = new OriginJob(context, origins)
   const usage = new UsageJob(context)
   const massDeletions = options.mayLead ? new MassDeletionJob(context) : undefined
+  const sender = options.mayLead && !options.isCommand ? new EventSender(context) : undefined
   closers.push(
     () => nodes.close(),
     () => reads.close(),
@@ -223,8 +235,10 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
     () => readRepair.close(),
     () => maintenance.close(),
     () => lifecycle.close(),
+    async () => void (await Promise.all([originJob.close(), origins.close()])),
     () => usage.close(),
     async () => massDeletions?.close(),
+    async () => sender?.close(),
     () => intents.close(),
     () => bucketChecks.close(),
   )

@@ -37,6 +37,7 @@ import {
   unknownLimitsIn,
 } from './limits.js'
 import type { TaskSink } from './queue/queue-link.js'
+import type { EventSink } from './events/event-link.js'
 
 const statsdPort = 8125
 /** For large files: /tmp is in memory on many machines. */
@@ -93,6 +94,8 @@ export interface CoordinatorOptions {
   isCommand?: boolean | undefined
   /** @internal Receives new tasks in place of the queue. */
   taskSink?: TaskSink | undefined
+  /** @internal Receives new events in place of the queue. */
+  eventSink?: EventSink | undefined
   /** Overrides limits and timeouts, each with a number of 0 or more. Unknown names are logged and ignored. */
   limits?: Partial<AllLimits> | undefined
 }
@@ -115,6 +118,7 @@ const optionsSchema = z.strictObject({
   isWorker: z.boolean().default(false),
   isCommand: z.boolean().default(false),
   taskSink: z.custom<TaskSink>(isObject).optional(),
+  eventSink: z.custom<EventSink>(isObject).optional(),
   random: z.custom<() => number>(isFunction).default(() => Math.random),
   freeSpaceLimits: z.custom<() => FreeSpaceLimits>(isFunction).default(() => () => noFreeSpaceLimits),
   statsEveryMs: z.custom<() => number>(isFunction).optional(),

@@ -49,6 +49,7 @@ export async function findOriginal(
     throw new ClusterError('BUCKET_UNKNOWN', 'The bucket of this photo was deleted')
   const scope = bucket && { context, bucketName: bucket.name, namespace: bucket.namespace }
   const named = scope === undefined ? context.watch.snapshot.shards.get(shardId) : undefined
+  if (scope && bucket?.origin !== undefined && reportsDeletion === true) await findLive(scope, name)
   const lookup =
     scope && reportsDeletion === true
       ? await findName(scope, name)

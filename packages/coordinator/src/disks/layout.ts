@@ -1,30 +1,36 @@
 // Where a server keeps the copies of each shard, and which failures that survives. Pure.
 import type { ClusterSnapshot, ServerNode } from '@backpack/cluster-model'
+import { countOf } from '@backpack/command-line'
 import { resolve } from 'node:path'
 
 export interface Place {
-  /** An absolute directory, or the URL of a replica. */
+  /** An absolute directory, the URL of a replica, or `host:directory` for a disk of another member. */
   readonly place: string
   readonly isLocal: boolean
+  /** The host of the member that has it. */
+  readonly machine?: string | undefined
 }
 
 /** The copies by shard id. */
 export type Layout = ReadonlyMap<string, readonly Place[]>
 
 /** `directory` is the data directory. */
-export function placeOf({ localDirectory, url }: ServerNode, directory: string): Place {
-  return localDirectory === undefined
-    ? { place: url, isLocal: false }
-    : { place: resolve(directory, localDirectory), isLocal: true }
+export function placeOf({ localDirectory, url, host, machine }: ServerNode, directory: string): Place {
+  const member = machine && { machine: host }
+  if (localDirectory !== undefined)
+    return { place: resolve(directory, localDirectory), isLocal: true, ...member }
+  return { place: machine === undefined ? url : `${host}:${machine.directory}`, isLocal: false, ...member }
 }
 
 /** Undefined for a local directory. */
-export function hostOf({ place, isLocal }: Place): string | undefined {
-  return isLocal ? undefined : new URL(place).hostname
+export function hostOf({ place, isLocal, machine }: Place): string | undefined {
+  return isLocal ? undefined : (machine ?? new URL(place).hostname)
 }
 
+/** A shard that waits for its copies has no photos, and is left out. */
 export function layoutOf({ shards }: Pick<ClusterSnapshot, 'shards'>, directory: string): Layout {
-  return new Map([...shards].map(([id, { nodes }]) => [id, nodes.map((node) => placeOf(node, directory))]))
+  const inUse = [...shards].filter(([, { isWaiting }]) => !isWaiting)
+  return new Map(inUse.map(([id, { nodes }]) => [id, nodes.map((node) => placeOf(node, directory))]))
 }
 
 export function withShard(layout: Layout, id: string, copies: readonly Place[]): Layout {
@@ -36,20 +42,25 @@ export function copiesIn(layout: Layout): number {
   return layout.size === 0 ? 0 : Math.min(...[...layout.values()].map((copies) => copies.length))
 }
 
-/** Such as `2 copies of each photo`, or `At least 1 copy of each photo` if the shards differ. `unavailable` are places. */
+/** Such as `2 copies of each photo`, or `At least 1 copy of each photo` if the shards differ. With members, it counts the machines too. `unavailable` are places. */
 export function describeCopies(layout: Layout, unavailable: readonly string[] = []): string {
   const count = copiesIn(layout)
   const isEven = [...layout.values()].every((copies) => copies.length === count)
+  const onMachines = (shards: readonly (readonly Place[])[]) => {
+    const machines = Math.min(...shards.map((copies) => new Set(copies.map(hostOf)).size))
+    return hasMembers(layout) && machines > 0 ? ` on ${countOf(machines, 'machine')}` : ''
+  }
   const reduced = [...layout].flatMap(([id, copies]) => {
-    const available = copies.filter(({ place }) => !unavailable.includes(place)).length
-    return available < count ? `${available} in shard ${id}` : []
+    const available = copies.filter(({ place }) => !unavailable.includes(place))
+    return available.length < count ? `${available.length}${onMachines([available])} in shard ${id}` : []
   })
   const exception = reduced.length === 0 ? '' : ` (available now: ${reduced.join(', ')})`
-  return `${isEven ? '' : 'At least '}${countCopies(count)} of each photo${exception}`
+  return `${isEven ? '' : 'At least '}${countCopies(count)} of each photo${onMachines([...layout.values()])}${exception}`
 }
 
 /** The other machines that have a copy of every shard, and so can take over. */
 export function takeoverHostsIn(layout: Layout): string[] {
+  if (hasMembers(layout)) return []
   const [first = [], ...others] = [...layout.values()].map(hostsOf)
   return first.filter((host) => others.every((hosts) => hosts.includes(host)))
 }
@@ -84,7 +95,8 @@ export function findWeakenings(before: Layout, id: string, copies: readonly Plac
 /** What is weak about an existing layout, with the command of `backpack` that corrects it. */
 export function findWeaknesses(layout: Layout): { says: string; command: string }[] {
   const most = Math.max(0, ...[...layout.values()].map((copies) => copies.length))
-  const [host] = takeoverHostsIn(layout).length > 0 ? [] : [...layout.values()].flatMap(hostsOf)
+  const [host] =
+    hasMembers(layout) || takeoverHostsIn(layout).length > 0 ? [] : [...layout.values()].flatMap(hostsOf)
   return [...layout].flatMap(([id, copies]) => {
     const weakness = (says: string, place: string) => ({
       says: `Shard ${id} has ${says}`,
@@ -100,6 +112,10 @@ export function findWeaknesses(layout: Layout): { says: string; command: string 
 
 function countCopies(count: number): string {
   return count === 1 ? '1 copy' : `${count} copies`
+}
+
+function hasMembers(layout: Layout): boolean {
+  return [...layout.values()].flat().some(({ machine }) => machine !== undefined)
 }
 
 function hasLocal(copies: readonly Place[]): boolean {

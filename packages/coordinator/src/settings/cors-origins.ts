@@ -3,6 +3,8 @@ import type { BucketSettings } from '@backpack/cluster-model'
 import * as z from 'zod'
 
 const preflightCacheSeconds = 3_600
+/** The response to an upload has them if the image was measured. */
+const imageHeaders = ['width', 'height', 'type', 'thumbhash'].map((name) => `x-amz-meta-image-${name}`)
 
 const origin = z
   .string()
@@ -17,7 +19,7 @@ export function corsSettings({ origins }: z.output<typeof corsSchema>): Pick<Buc
     origins,
     methods,
     headers: ['*'],
-    exposeHeaders: ['ETag'],
+    exposeHeaders: ['ETag', ...imageHeaders],
     maxAgeSeconds: preflightCacheSeconds,
   }
   return { cors: origins.length === 0 ? [] : [rule] }

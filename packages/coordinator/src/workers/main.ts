@@ -8,7 +8,7 @@ import type { CombinedListening, Listening } from '../api/common/open-port.js'
 import type { ImageService } from '../api/images/index.js'
 import { inspectOnDemand } from '../api/images/inspect-on-demand.js'
 import { startS3 } from '../api/s3/index.js'
-import { openCore, resolveOptions } from '../core/index.js'
+import { type EventSink, openCore, resolveOptions } from '../core/index.js'
 import { Channel } from './channel.js'
 import { takeCounts } from './counts.js'
 import type { ParentApi, WorkerApi } from './messages.js'
@@ -55,6 +55,7 @@ async function serve(): Promise<void> {
   const own = {
     cluster: tree ?? cluster,
     queue: queue as ReplicationQueue,
+    eventSink: { push: (events) => parent.call('pushEvents', events) } satisfies EventSink,
     log,
     mayLead: false,
     isWorker: true,

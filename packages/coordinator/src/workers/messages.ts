@@ -1,5 +1,5 @@
 // What a parent and its workers can ask of each other.
-import type { ReplicationQueue, TreeAddress } from '@backpack/cluster-model'
+import type { QueuedEvent, ReplicationQueue, TreeAddress } from '@backpack/cluster-model'
 import type { DaemonLog } from '@backpack/system'
 import type { CombinedOptions, ListenOptions } from '../api/common/open-port.js'
 import type { CoordinatorOptions } from '../core/index.js'
@@ -37,6 +37,7 @@ export interface ParentApi
   settings(): WorkerSettings
   /** The parent occupies the ports that it has chosen until the first worker calls this, just before it listens. */
   releasePorts(): Promise<void>
+  pushEvents(events: readonly QueuedEvent[]): Promise<void>
   ready(failure?: string): void
   log(level: keyof DaemonLog, details: object, message: string): void
 }

@@ -75,6 +75,7 @@ async function start(
         settings: () => ({ ...given, options, combined, s3 }),
         releasePorts: () => ports.release(),
         push: (tasks) => status.queue.push(tasks),
+        pushEvents: (events) => status.events.push(events),
         figures: () => status.queue.figures(),
         log: (level, details, message) => logOnce(level, pid, details, message),
       },

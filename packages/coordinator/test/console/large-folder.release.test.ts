@@ -49,6 +49,8 @@ test('a folder of 10,000 photos is searched, deleted and restored from the page,
   await page.getByText('Restored 200 objects.').waitFor()
   expect(await stored()).toEqual(names)
 
+  // On an idle machine, the delete takes 10 s and the restore 25 s. Beside other tests they can take more than ten times as long.
+  page.setDefaultTimeout(600_000)
   await deleteFolder()
   await answerNotice(page, 'Deleted 10,000 objects.')
   expect(await stored()).toEqual([])
@@ -57,7 +59,7 @@ test('a folder of 10,000 photos is searched, deleted and restored from the page,
   await page.locator('img.loaded').first().waitFor()
   await page.keyboard.press('Control+a')
   await press('Restore')
-  await page.getByText('Restored 10,001 objects.').waitFor({ timeout: 300_000 })
+  await page.getByText('Restored 10,001 objects.').waitFor()
   expect(await stored()).toEqual([...names, 'one more'])
   expect(complaints).toEqual([])
 })

@@ -15,6 +15,8 @@ process.on('message', ({ originalBytes, ...rest }: JobMessage) => {
   void workWithinLimit(job).then((outcome) => process.send?.(outcome))
 })
 process.on('disconnect', end)
+// The daemon may have ended while this module was loading.
+if (!process.connected) end()
 // Ctrl-C and systemd signal all processes, but the daemon still serves its requests.
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => undefined)
 

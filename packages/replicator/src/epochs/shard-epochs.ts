@@ -273,7 +273,13 @@ export class ShardEpochs {
     const isWorse = judged === 'misplaced' || report.isUnverified
     const problem = isWorse ? judged : (record?.problem ?? judged)
     // There is nothing to compare it with until the shard has another node.
-    if (problem === 'new' && this.#known.size < 2) return
+    if (problem === 'new' && this.#known.size < 2) {
+      // The first member counts as complete, so that it keeps serving if the second one dies while it is being filled.
+      if (known.node.machine === undefined) return
+      known.record = { ...record, problem }
+      await this.settle(this.begin())
+      return
+    }
     if (problem === record?.problem) {
       if (!known.isRecorded) await this.#record(known, record)
       return

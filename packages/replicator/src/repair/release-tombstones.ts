@@ -32,6 +32,11 @@ export async function releaseTombstones(
   const [problem] = watch.snapshot.problems
   const { signal } = leadership
   if (signal.aborted || !leadership.held()) return undefined
+  // Without its tombstone, a deleted name would be fetched again.
+  const moving = [...watch.snapshot.buckets.values()].find(
+    ({ origin, shards }) => origin !== undefined && shards.some(({ id }) => id === shard.id),
+  )
+  if (moving !== undefined) return `bucket ${moving.name} has an origin`
   const reason =
     tombstones.obstacle ??
     differenceIn(report) ??

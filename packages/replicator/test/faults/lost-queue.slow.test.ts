@@ -1,5 +1,5 @@
 // Coordinator and replicators while Redis servers of the queue are killed, wiped, or restored with old data.
-// test-cluster/test/faults/queue.slow.test.ts does the same to daemons, with turns of a minute.
+// test-cluster/test/faults/queue.release.test.ts does the same to daemons, with turns of a minute.
 // @module-tag redis
 import { fullFaults } from '@backpack/test-cluster/fault-count'
 import { until } from '@backpack/test-cluster/until'

@@ -1,10 +1,19 @@
 // Finds the cluster for a command: by its options, else by environment variables, else the embedded cluster in ./data.
-import { type TreeAddress } from '@backpack/cluster-model'
-import { pathArgument, readClusterSecret, redisAccessArguments, usageError } from '@backpack/command-line'
+import { readMemberFile, type TreeAddress } from '@backpack/cluster-model'
+import {
+  pathArgument,
+  readClusterSecret,
+  readRedisAccess,
+  type RedisAccessArguments,
+  redisAccessArguments,
+  usageError,
+} from '@backpack/command-line'
 import type { Secret } from '@backpack/protocol'
+import type { RedisAccess } from '@backpack/system'
 import { existsSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import * as z from 'zod'
+import { readMemberRedis } from '../directory/member-redis.js'
 
 const defaultRoot = '/backpack'
 const modelFileName = 'cluster.json'
@@ -76,6 +85,17 @@ export async function clusterSecretOf(
   const address = clusterAddress(given)
   const file = 'file' in address ? join(dirname(address.file), 'cluster-secret') : undefined
   return file !== undefined && existsSync(file) ? readClusterSecret(file) : undefined
+}
+
+/** A member's directory records it. Options take precedence over that, and the environment does not. */
+export async function redisAccessOf(given: ClusterArguments & RedisAccessArguments): Promise<RedisAccess> {
+  const access = await readRedisAccess(given)
+  const address = clusterAddress(given)
+  const member = 'file' in address ? readMemberFile(address.file) : undefined
+  const isGiven = (given.redisPasswordFile ?? given.redisTls ?? given.redisCaFile) !== undefined
+  return member === undefined || isGiven || !('file' in address)
+    ? access
+    : readMemberRedis(dirname(address.file), member)
 }
 
 export function describeAddress(address: TreeAddress): string {

@@ -1,18 +1,18 @@
 // Opens a core for a command that works on the stores directly, as a coordinator does.
 import { type Closer, type ClusterTree, isOneProcess, readCluster } from '@backpack/cluster-model'
-import { readRedisAccess } from '@backpack/command-line'
 import { ClusterError, messageOf, type Secret } from '@backpack/protocol'
 import { inspectWithOwnWorkers } from '@backpack/coordinator/internal'
 import {
   type CoordinatorOptions,
   type Core,
+  type EventSink,
   openCore,
   resolveOptions,
   signTasks,
   type TaskSink,
 } from '@backpack/coordinator/core'
 import * as z from 'zod'
-import { clusterSecretOf, type CoreArguments } from './cluster-options.js'
+import { clusterSecretOf, type CoreArguments, redisAccessOf } from './cluster-options.js'
 import { coordinatorUrls } from './coordinator-urls.js'
 import { requestJson } from './request-json.js'
 
@@ -30,13 +30,15 @@ export async function openCommandCore(
   { tree, closers, usesServerQueue, spoolDirectory, limits }: CommandCoreOptions,
 ): Promise<Core> {
   const secret = await clusterSecretOf(args)
-  const access = await readRedisAccess(args)
+  const access = await redisAccessOf(args)
   const isServer = usesServerQueue && isOneProcess(await readCluster(tree))
+  const sink = isServer && secret !== undefined ? serverQueue(tree, secret) : undefined
   const options = resolveOptions({
     cluster: tree,
     redis: { ...access, password: access.password?.reveal() },
     clusterSecret: secret?.revealAll(),
-    taskSink: isServer && secret !== undefined ? serverQueue(tree, secret) : undefined,
+    taskSink: sink,
+    eventSink: sink,
     spoolDirectory,
     limits,
     isCommand: true,
@@ -46,10 +48,10 @@ export async function openCommandCore(
   return core
 }
 
-/** Sends tasks to the queue in the process of a running server. One of 1.2.0 has no such route, so its queue counts as unreachable. */
-function serverQueue(tree: ClusterTree, secret: Secret): TaskSink {
+/** Sends tasks and events to the queue in the process of a running server. One of 1.2.0 has no such route, so its queue counts as unreachable. */
+function serverQueue(tree: ClusterTree, secret: Secret): TaskSink & EventSink {
   return {
-    async push(tasks) {
+    async push(tasks: Parameters<typeof signTasks>[0]) {
       try {
         const snapshot = await readCluster(tree)
         const [url] = coordinatorUrls(snapshot)

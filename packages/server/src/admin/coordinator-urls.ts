@@ -1,4 +1,4 @@
-import { type ClusterSnapshot, isOneProcess } from '@backpack/cluster-model'
+import { type ClusterSnapshot, runsStores } from '@backpack/cluster-model'
 import { CliError } from '@backpack/command-line'
 
 /** The origins of the coordinators that have registered. */
@@ -13,7 +13,7 @@ export function requireCoordinators(snapshot: ClusterSnapshot, given: URL | unde
   const urls = given === undefined ? coordinatorUrls(snapshot) : [given.origin]
   if (urls.length > 0) return urls
   throw new CliError('No coordinator is registered.', {
-    advice: isOneProcess(snapshot)
+    advice: runsStores(snapshot)
       ? 'Start the server: backpack start <directory>'
       : 'Give one: --coordinator http://host:port',
   })

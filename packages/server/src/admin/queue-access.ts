@@ -1,9 +1,10 @@
 // Gives an admin access to the queue of a cluster: on Redis directly, or in an embedded cluster through its coordinator.
 import { type ClusterWatch, isOneProcess, type ParkedTask, type QueueFigures } from '@backpack/cluster-model'
-import { CliError, readRedisAccess, type RedisAccessArguments } from '@backpack/command-line'
+import { CliError, type RedisAccessArguments } from '@backpack/command-line'
 import { messageOf } from '@backpack/protocol'
 import * as z from 'zod'
 import { requestJson } from './request-json.js'
+import { type ClusterArguments, redisAccessOf } from './cluster-options.js'
 
 const timeoutMs = 5_000
 
@@ -20,13 +21,13 @@ export interface QueueAccess {
 /** Throws CliError if the queue is in a process that cannot be queried, and like readRedisAccess(). */
 export async function openQueueAccess(
   watch: ClusterWatch,
-  given: RedisAccessArguments,
+  given: ClusterArguments & RedisAccessArguments,
 ): Promise<QueueAccess> {
   const { queue } = watch.snapshot
   if (queue === undefined || queue.servers.length === 0) return coordinatorAccess(watch)
   // Loaded only here, because an embedded cluster needs no Redis client.
   const { openRedisAccess } = await import('./redis-access.js')
-  return openRedisAccess(watch, queue, await readRedisAccess(given))
+  return openRedisAccess(watch, queue, await redisAccessOf(given))
 }
 
 function coordinatorAccess(watch: ClusterWatch): QueueAccess {

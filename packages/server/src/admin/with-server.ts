@@ -16,7 +16,7 @@ import { CliError } from '@backpack/command-line'
 import type { CoordinatorOptions, Core } from '@backpack/coordinator/core'
 import { existsSync } from 'node:fs'
 import { basename, dirname } from 'node:path'
-import { dataFiles } from '../directory/data-directory.js'
+import { dataFiles, readMember } from '../directory/data-directory.js'
 import { openServerTree } from '../directory/server-tree.js'
 import type { OpenServer } from '../start/open-server.js'
 import { clusterAddress, type CoreArguments } from './cluster-options.js'
@@ -61,10 +61,22 @@ export async function withServer<Result>(
   const tree = await ('file' in address ? openServerTree(address.file) : openTree(address))
   const closers: Closer[] = [() => tree.close()]
   try {
+    if ('file' in address && tree.machine !== undefined) await requireMembership(tree, dirname(address.file))
     return await work(new Server({ args, options, address, tree, closers }))
   } finally {
     await closeAll(closers)
   }
+}
+
+/** A command must not change another cluster that has taken the place of the member's own. */
+async function requireMembership(tree: ClusterTree, directory: string): Promise<void> {
+  const { checkCluster, readModelIfAny } = await import('../member/check-member.js')
+  const member = readMember(directory)
+  if (member?.cluster === undefined)
+    throw new CliError(`The machine of ${directory} has not joined its cluster yet.`, {
+      advice: 'Run `backpack start` first.',
+    })
+  checkCluster(await readModelIfAny(tree), { ...member, directory, member })
 }
 
 export function readConfiguration(args: ServerArguments): Promise<ClusterSnapshot> {

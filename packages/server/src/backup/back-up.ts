@@ -132,7 +132,7 @@ async function backUpOnce(target: Target, options: BackupOptions): Promise<Check
       inUse: () => writtenBy(run),
     })
     const { files } = space
-    const isLarge = options.splits || previous?.split !== undefined || (await needsSplit(source))
+    const isLarge = options.splits || previous?.split !== undefined || (await needsSplit(source, files))
     const segments = new SegmentFiles(files, { signal: claim.signal, bytesPerSecond, isLarge })
     const split = isLarge ? new SplitRun({ segments, previous, verify: options.verify }) : undefined
     const clocks = localStoresOf(source).map(readClockHistory)
@@ -171,6 +171,7 @@ async function backUpOnce(target: Target, options: BackupOptions): Promise<Check
       onNote(
         `The previous backup is dated ${formatLocalTime(Date.parse(previous?.createdAt ?? ''))}, which is in the future. Check the clock: generations are chosen by their dates`,
       )
+    for (const note of source.originNotes ?? []) onNote(note)
     if (target.isVersioned())
       onNote(
         'The bucket keeps the versions of deleted objects, so it keeps erased photos too, and grows without a limit. Unless it has one, add a lifecycle rule that expires noncurrent versions',
@@ -258,6 +259,7 @@ async function copyAndCommit(run: Run): Promise<Committed> {
       progress.setTotal(doneBytes + toRead)
       space.plannedBytes = segments.addedBytes + toAdd
     },
+    onUncertain: () => (pruner.keepsAll = true),
     onBytes(bytes) {
       doneBytes += bytes
       progress.advance(bytes)

@@ -3,6 +3,7 @@ import {
   type ClusterTree,
   FileTree,
   type ModelNodes,
+  type QueueAddresses,
   readCluster,
   readModelNodes,
   readRemovedBuckets,
@@ -11,7 +12,7 @@ import {
 import { sleep } from '@backpack/system'
 import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { dataFiles, readStoreIdentity } from '../directory/data-directory.js'
+import { dataFiles, readMember, readStoreIdentity } from '../directory/data-directory.js'
 import { refuse } from './problems.js'
 import { type Choice, chooseStores, type NodeState, type Preferences } from './choose-stores.js'
 import { readBacklog } from './read-backlog.js'
@@ -19,6 +20,7 @@ import { readEpochRecord, readIdentity } from '../takeover/server-identity.js'
 import { snapshotVolumes, type VolumeSnapshot } from './volumes/snapshot-volumes.js'
 import { isStoreRunning, knowsOfComparison, readOwnHistory } from './store-facts.js'
 import { readStartOptions } from '../options/start-options.js'
+import { asModelOfServer, awaitsComparison, openMemberSource } from './member-source.js'
 
 const pollMs = 250
 
@@ -35,8 +37,14 @@ export interface Source {
   readonly startOptions?: string | undefined
   /** Of the buckets that were removed, as far as they have a record. */
   readonly removedNamespaces?: ReadonlySet<string> | undefined
+  /** Sentences about the buckets whose objects may be only in their origins. */
+  readonly originNotes?: readonly string[] | undefined
   /** The directory is that of `backpack serve`, so the model is empty. */
   readonly isSingleStore?: true | undefined
+  /** Only for a member: where its queue is, and why its copy may not be current although no shard has a gap. */
+  readonly member?:
+    | { readonly queue: QueueAddresses | undefined; readonly doubts: readonly string[] }
+    | undefined
 }
 
 export interface SourceSnapshot extends Source {
@@ -48,7 +56,7 @@ export interface SourceSnapshot extends Source {
 
 export interface SnapshotOptions extends Preferences {
   readonly waitMs: number
-  /** False: it waits only if a shard would be incomplete, and not to save space. */
+  /** False: it waits only if a shard would be incomplete or would change to another disk, and not to save space. */
   readonly wantsBest: boolean
   readonly onWait: () => void
   readonly signal: AbortSignal
@@ -58,9 +66,13 @@ export interface SnapshotOptions extends Preferences {
 export async function readSource(directory: string): Promise<Source> {
   checkDirectory(directory)
   if (!existsSync(join(directory, dataFiles.model))) return readSingleStore(directory)
-  const tree = await FileTree.open({ path: join(directory, dataFiles.model) })
+  const member = readMember(directory)
+  const { tree, doubt } = member
+    ? await openMemberSource(directory, member)
+    : { tree: await FileTree.open({ path: join(directory, dataFiles.model) }), doubt: undefined }
   try {
-    const { servers, shards, buckets, problems } = await readCluster(tree)
+    const snapshot = await readCluster(tree)
+    const { servers, shards, buckets, problems } = snapshot
     if (problems.length > 0)
       refuse(
         `The cluster configuration of ${directory} is invalid: ${problems.join('; ')}`,
@@ -70,15 +82,20 @@ export async function readSource(directory: string): Promise<Source> {
       refuse(`${directory} has no shards, so there is nothing to back up`, 'Check the path.')
     // `npm start` of version 1.1 did not record which servers it runs.
     const isUnmarked = [...servers.values()].every(({ localDirectory }) => localDirectory === undefined)
-    const pathOf = ({ id, localDirectory }: ServerNode) => {
+    const pathOf = ({ id, localDirectory, machine }: ServerNode) => {
+      if (member) return machine?.id === member.machine.id ? resolve(directory, machine.directory) : undefined
       const path = resolve(directory, localDirectory ?? `store-${id}`)
       return localDirectory !== undefined || (isUnmarked && existsSync(path)) ? path : undefined
     }
     const found: SourceShard[] = []
-    for (const { id, nodes: members, leaving = [] } of shards.values()) {
+    for (const shard of shards.values()) {
+      const { id, nodes: members, leaving = [], isWaiting } = shard
+      if (isWaiting) continue
+      const mayLack = await awaitsComparison(tree, snapshot, shard)
       const describe = async (node: ServerNode) => ({
         ...(await describeNode(tree, node, pathOf(node))),
         isLeaving: leaving.includes(node),
+        mayLack,
       })
       const nodes = await Promise.all([...members, ...leaving].map(describe))
       if (nodes.every(({ unavailable }) => unavailable !== undefined))
@@ -90,12 +107,19 @@ export async function readSource(directory: string): Promise<Source> {
     }
     const removedNamespaces = new Set((await readRemovedBuckets(tree)).map(({ namespace }) => namespace))
     for (const { namespace } of buckets.values()) removedNamespaces.delete(namespace)
+    const model = await readModelNodes(tree)
     return {
       removedNamespaces,
-      model: await readModelNodes(tree),
+      originNotes: [...buckets.values()].flatMap(({ name, origin }) =>
+        origin === undefined || origin.copiedAtMs !== undefined
+          ? []
+          : `Some photos of bucket ${name} are still only in ${origin.source}, so this backup lacks them`,
+      ),
+      model: member ? asModelOfServer(model, snapshot) : model,
+      member: member && { queue: snapshot.queue, doubts: doubt === undefined ? [] : [doubt] },
       shards: found,
       startOptions: await readStartOptions(tree),
-      serverId: (await readIdentity(tree))?.history[0],
+      serverId: member?.cluster ?? (await readIdentity(tree))?.history[0],
     }
   } finally {
     await tree.close()
@@ -111,9 +135,9 @@ export async function snapshotSource(directory: string, options: SnapshotOptions
     const { shards: all, ...source } = await readSource(directory)
     const paths = all.flatMap(({ nodes }) => nodes.flatMap((node) => (node.unavailable ? [] : [node.place])))
     // A task is queued before its request is acknowledged, and may be done at any time. So the queue counts before and after the snapshot.
-    const before = await readBacklog(directory)
+    const before = await readBacklog(directory, source.member?.queue)
     const snapshots = await snapshotVolumes(paths)
-    const after = await readBacklog(directory)
+    const after = await readBacklog(directory, source.member?.queue)
     const backlog = {
       tasks: new Map([...before.tasks, ...after.tasks]),
       needRepair: new Set([...before.needRepair, ...after.needRepair]),
@@ -124,10 +148,17 @@ export async function snapshotSource(directory: string, options: SnapshotOptions
       ...shard,
       ...chooseStores(shard.nodes.map(withHistory), backlog, options),
     }))
-    const isGood = shards.every(({ isBest, gap }) => (wantsBest ? isBest : gap === undefined))
-    if (isGood || performance.now() >= deadlineMs || !paths.some(isStoreRunning))
+    const isGood = shards.every(
+      ({ isBest, gap, isPreferredCatchingUp }) =>
+        !isPreferredCatchingUp && (wantsBest ? isBest : gap === undefined),
+    )
+    const doubts = [...new Set([...(source.member?.doubts ?? []), before.doubt, after.doubt])].filter(
+      (doubt) => doubt !== undefined,
+    )
+    if (isGood || doubts.length > 0 || performance.now() >= deadlineMs || !paths.some(isStoreRunning))
       return {
         ...source,
+        member: source.member && { ...source.member, doubts },
         createdAt,
         shards,
         volumes: new Map(paths.map((path, at) => [path, snapshots[at] ?? []])),
@@ -169,12 +200,21 @@ async function readSingleStore(directory: string): Promise<Source> {
 
 async function describeNode(
   tree: ClusterTree,
-  { id, url, storeUuid }: ServerNode,
+  { id, url, host, storeUuid, machine }: ServerNode,
   path: string | undefined,
 ): Promise<Omit<NodeState, 'isLeaving'>> {
   const { run, problem } = (await readEpochRecord(tree, id)) ?? {}
   const recorded =
     problem === undefined && run !== undefined ? 'compared' : (problem ?? 'new') === 'new' ? 'new' : 'behind'
+  if (path === undefined && machine !== undefined)
+    return {
+      id,
+      place: `${host}:${machine.directory}`,
+      machine: host,
+      uuid: storeUuid,
+      unavailable: 'is on another machine',
+      lineage: recorded,
+    }
   if (path === undefined)
     return { id, place: url, uuid: storeUuid, unavailable: 'is a replica', lineage: recorded }
   const identity = await readStoreIdentity(path)

@@ -8,12 +8,16 @@ export interface NodeState {
   readonly id: string
   /** A directory, or the URL of a replica. */
   readonly place: string
+  /** The host of the other member that has it. */
+  readonly machine?: string | undefined
   readonly uuid: string | undefined
   /** Why it cannot be read here: it is a replica, or its disk is missing. */
   readonly unavailable: string | undefined
   /** 'compared': a repair has found it complete. 'behind': it was emptied, or came from a backup. */
   readonly lineage: 'compared' | 'new' | 'behind'
   readonly isLeaving: boolean
+  /** Only on a member: it may lack changes for which the queue has no task. */
+  readonly mayLack?: boolean | undefined
   /** Its history is no older than this, even if it is complete from the start. */
   readonly createdAtMs?: number | undefined
   /** Since when its history is complete without the other nodes. Undefined if it cannot tell. */
@@ -26,6 +30,8 @@ export interface Choice {
   readonly gap: string | undefined
   /** False if waiting for the replicator could give a smaller or more complete backup. */
   readonly isBest: boolean
+  /** The store that the backup has already was passed over only because of queued changes, such as that of one slow write. */
+  readonly isPreferredCatchingUp?: boolean
 }
 
 export interface Preferences {
@@ -44,8 +50,8 @@ export function chooseStores(
   const available = nodes.filter(({ unavailable }) => unavailable === undefined)
   if (nodes.length === 1) return { stores: available, gap: undefined, isBest: true }
   const tasksOf = ({ id }: NodeState) => [...tasks.values()].filter(({ to }) => to === id)
-  const isTracked = ({ id, lineage, isLeaving }: NodeState) =>
-    lineage === 'compared' && !isLeaving && !needRepair.has(id)
+  const isTracked = ({ id, lineage, isLeaving, mayLack }: NodeState) =>
+    lineage === 'compared' && !isLeaving && !mayLack && !needRepair.has(id)
   const complete = available.filter((node) => isTracked(node) && tasksOf(node).length === 0)
   const sound = complete.filter(({ uuid }) => !suspect.has(uuid))
   // A disk that was refilled has every photo, but no trash. Changing to another disk would copy everything again.
@@ -55,12 +61,20 @@ export function chooseStores(
   const best =
     sound.find(({ uuid }) => preferred.has(uuid)) ?? sound.find((node) => sinceMs(node) <= longEnoughMs)
   const isDraining = nodes.some(({ isLeaving }) => isLeaving)
-  if (best !== undefined && !isDraining) return { stores: [best], gap: undefined, isBest: true }
+  if (best !== undefined && !isDraining) {
+    const lacksOnlyTasks = (node: NodeState) =>
+      preferred.has(node.uuid) && isTracked(node) && !suspect.has(node.uuid)
+    const isPreferredCatchingUp = !preferred.has(best.uuid) && available.some(lacksOnlyTasks)
+    return { stores: [best], gap: undefined, isBest: true, isPreferredCatchingUp }
+  }
 
   const others = nodes.filter((node) => !available.includes(node))
   // Until the first comparison, the first node is the one that had the photos before the others were added.
   const isOriginal = (node: NodeState) =>
-    node === nodes[0] && !needRepair.has(node.id) && nodes.every(({ lineage }) => lineage === 'new')
+    node === nodes[0] &&
+    !node.mayLack &&
+    !needRepair.has(node.id) &&
+    nodes.every(({ lineage }) => lineage === 'new')
   const isLocalTask = ({ from }: PendingTask) => available.some(({ id }) => from.includes(id))
   const isCovered =
     others.length === 0 ||

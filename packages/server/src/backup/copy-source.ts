@@ -26,6 +26,8 @@ export interface CopyOptions {
   readonly onWait: () => void
   /** Called before each pass with the bytes that it will read, and those that it will add to the target. */
   readonly onPass: (bytes: { readonly toRead: number; readonly toAdd: number }) => void
+  /** Called before anything is copied from a member that cannot prove that its disks are current. */
+  readonly onUncertain: () => void
   readonly onBytes: (bytes: number) => void
   readonly onNeedles: (sha256: string, needles: readonly SegmentNeedle[]) => Promise<void>
 }
@@ -59,7 +61,8 @@ export async function copySource(options: CopyOptions): Promise<Copied> {
       wantsBest: pass === 1,
     })
     checkSameServer(directory, snapshot, previous)
-    checkComplete(snapshot, options)
+    if (snapshot.member === undefined) checkComplete(snapshot, options)
+    else if (gapsOf(snapshot).length > 0) options.onUncertain()
     const work = snapshot.shards
       .flatMap(({ stores }) => stores)
       .map(({ uuid = '', place }) => {
@@ -108,6 +111,15 @@ export function checkSameServer(
   { shards, isSingleStore, serverId }: Source,
   previous: BackupContents | undefined,
 ): void {
+  const saved = new Set(previous?.shards.flatMap(({ stores }) => stores.map(({ uuid }) => uuid)))
+  const other = shards
+    .flatMap(({ nodes }) => nodes)
+    .find(({ machine, uuid = '' }) => machine !== undefined && saved.has(uuid))
+  if (other !== undefined)
+    refuse(
+      `The target has the backup of the machine ${other.machine}`,
+      'Give each machine a target of its own.',
+    )
   if (serverId !== undefined && serverId === previous?.serverId && keepsHistory(previous.keep)) return
   for (const { id, nodeUuids } of previous?.shards ?? []) {
     const nodes = shards.find((shard) => shard.id === id)?.nodes ?? []
@@ -121,10 +133,11 @@ export function checkSameServer(
   }
 }
 
-function gapsOf({ shards }: SourceSnapshot): string[] {
-  return shards.flatMap(({ id, gap }) =>
+function gapsOf({ shards, member }: SourceSnapshot): string[] {
+  const gaps = shards.flatMap(({ id, gap }) =>
     gap === undefined ? [] : [`No local copy of shard ${id} is complete: ${gap}`],
   )
+  return [...(member?.doubts ?? []), ...gaps]
 }
 
 function checkComplete(snapshot: SourceSnapshot, { force }: CopyOptions): void {
@@ -155,7 +168,7 @@ function conclude(
     id,
     nodeUuids: nodes.flatMap(({ uuid }) => uuid ?? []),
     stores: stores.map(({ uuid = '' }) => ({ uuid, volumes: copiers.get(uuid)?.volumes ?? [] })),
-    history: gap === undefined ? historyOf(stores) : undefined,
+    history: gap === undefined && (snapshot.member?.doubts.length ?? 0) === 0 ? historyOf(stores) : undefined,
   }))
   const chosen = snapshot.shards.flatMap(({ stores }) => stores)
   const isChosen = (uuid: string | undefined) => chosen.some((store) => store.uuid === uuid)
@@ -183,8 +196,10 @@ function conclude(
     )
   const gaps = gapsOf(snapshot)
   const brokenCount = [...copiers.values()].reduce((sum, { brokenSegments }) => sum + brokenSegments.size, 0)
+  const isUncertain = (snapshot.member !== undefined && gaps.length > 0) || undefined
   const problems = [
     ...gaps,
+    ...(isUncertain ? ['This backup is therefore marked as uncertain, and no generation was removed'] : []),
     ...emptied,
     ...found.map(
       ({ kind, text, isInBackup }) =>
@@ -199,7 +214,7 @@ function conclude(
     .filter(({ kind, isInBackup }) => isInBackup && kind === 'damaged')
     .map(({ text }) => text)
   return {
-    contents: { createdAt, model, shards, gaps, damage, isSingleStore, serverId, startOptions },
+    contents: { createdAt, model, shards, gaps, isUncertain, damage, isSingleStore, serverId, startOptions },
     stores: chosen.map(({ place }) => place),
     problems,
   }

@@ -27,6 +27,7 @@ export async function listGenerations(target: Target, json: boolean): Promise<nu
       isDamaged: contents === undefined,
       objects: contents?.objects ?? null,
       sizeBytes: contents === undefined ? null : totalsOf(contents).sizeBytes,
+      isUncertain: contents?.isUncertain,
       lostObjects: contents?.loss?.objects ?? null,
       vanishedObjects: contents?.vanished?.objects ?? null,
       protectedUntil: isKept ? new Date(lossAtMs + periodMsOf(keep)).toISOString() : null,
@@ -43,12 +44,22 @@ export async function listGenerations(target: Target, json: boolean): Promise<nu
   } else {
     const local = (time: string) => formatLocalTime(Date.parse(time))
     const rows = generations.map(
-      ({ createdAt, isDamaged, objects, sizeBytes, lostObjects, vanishedObjects, protectedUntil }) => [
+      ({
+        createdAt,
+        isDamaged,
+        isUncertain,
+        objects,
+        sizeBytes,
+        lostObjects,
+        vanishedObjects,
+        protectedUntil,
+      }) => [
         local(createdAt),
         objects === null ? '' : formatCount(objects),
         sizeBytes === null ? '' : formatBytes(sizeBytes),
         [
           ...(isDamaged ? ['DAMAGED'] : []),
+          ...(isUncertain ? ['uncertain'] : []),
           ...(lostObjects === null ? [] : [`before the loss of ${formatCount(lostObjects)}`]),
           ...(protectedUntil === null ? [] : [`kept until ${local(protectedUntil).slice(0, 10)}`]),
           ...(vanishedObjects === null

@@ -66,6 +66,7 @@ const contentsSchema = z.object({
       .transform(({ ownerUuids, ...shard }) => ({ ...shard, nodeUuids: ownerUuids ?? shard.nodeUuids })),
   ),
   gaps: z.array(z.string()),
+  isUncertain: z.boolean().optional(),
   damage: z.array(z.string()).default([]),
   serverId: z.string().optional(),
   startOptions: z.string().optional(),

@@ -27,6 +27,8 @@ export class Pruner {
   #unswept: readonly (BackupContents | undefined)[]
   /** False: the target has no leftovers, so it need not be listed to find the unused files. */
   sweeps = true
+  /** Set by an uncertain run: an earlier generation may have what it lacks. */
+  keepsAll = false
   freedBytes = 0
 
   constructor(earlier: readonly Generation[], options: PruneOptions) {
@@ -97,6 +99,7 @@ export class Pruner {
    * unless all that may go have `neededBytes` together. The files in `inUse` stay.
    */
   async removeOldest(inUse: References, neededBytes: number): Promise<number | undefined> {
+    if (this.keepsAll) return undefined
     const mayGo = (each: Generation) => !this.#isProtected(each) && (this.#options.release || !isHeld(each))
     const candidates = this.#earlier.filter(mayGo).reverse()
     const freedBy = async (dropped: readonly Generation[]) => {
@@ -122,6 +125,7 @@ export class Pruner {
 
   #keptAmong(earlier: readonly Generation[], latestMs: number): Generation[] {
     const { keep, force, dueUntilMs } = this.#options
+    if (this.keepsAll) return [...earlier]
     if (!keepsHistory(keep)) return earlier.filter(isHeld)
     const states = [{ createdAtMs: latestMs }, ...earlier.filter((each) => !isDamaged(each))]
     const chosen = new Set([...chooseKept(states, keep), ...chooseYoung(states, keep, dueUntilMs)])

@@ -1,13 +1,19 @@
-// Reads from the log of a server's queue what each node still lacks, while the server may have the queue open.
+// Reads what each node still lacks: from the log of a server's queue, while the server may have that open, or from the Redis servers of
+// a member.
 import { crc32 } from '@backpack/protocol'
+import { type QueueAddresses, RedisQueue } from '@backpack/cluster-model'
+import type { RedisAccess } from '@backpack/system'
 import { existsSync } from 'node:fs'
 import { open } from 'node:fs/promises'
 import { join } from 'node:path'
 import * as z from 'zod'
-import { dataFiles } from '../directory/data-directory.js'
+import { dataFiles, readMember } from '../directory/data-directory.js'
 import { refuse } from './problems.js'
+import { readMemberRedis } from '../directory/member-redis.js'
 
 const heading = 'backpack-queue 1'
+const commandTimeoutMs = 5_000
+const countedMax = 100_000
 const ids = z.union([z.string(), z.number()]).transform(String)
 const taskSchema = z.object({ to: ids, from: z.array(ids) })
 
@@ -21,9 +27,40 @@ export interface Backlog {
   readonly tasks: ReadonlyMap<string, PendingTask>
   /** Nodes that have missed more than the queue records. */
   readonly needRepair: ReadonlySet<string>
+  /** Why there may be further tasks. */
+  readonly doubt?: string | undefined
 }
 
-export async function readBacklog(directory: string): Promise<Backlog> {
+export async function readBacklog(directory: string, queue?: QueueAddresses): Promise<Backlog> {
+  const member = readMember(directory)
+  return member === undefined
+    ? readLog(directory)
+    : readRedis(queue, await readMemberRedis(directory, member))
+}
+
+/** Redis counts the tasks by target. Their sources are unknown, so no other disk is taken to have them. */
+async function readRedis(addresses: QueueAddresses | undefined, access: RedisAccess): Promise<Backlog> {
+  const unknown = { tasks: new Map(), needRepair: new Set<string>(), doubt: 'The queue is unreachable' }
+  if (addresses === undefined) return unknown
+  await using queue = RedisQueue.open({ ...addresses, access, commandTimeoutMs })
+  const found = await Promise.all([queue.figures(), queue.parked(countedMax)]).catch(() => undefined)
+  if (found === undefined) return unknown
+  const [{ byTarget = {}, needsRepair, servers, serversUp }, parked] = found
+  const targets = [
+    ...Object.entries(byTarget).flatMap(([to, count]) => Array<string>(Math.min(count, countedMax)).fill(to)),
+    ...parked.map(({ task }) => task.to),
+  ]
+  return {
+    tasks: new Map(targets.map((to, at) => [`${to} ${at}`, { to, from: [] }])),
+    needRepair: new Set(Object.keys(needsRepair)),
+    doubt:
+      serversUp < servers
+        ? 'A Redis server is unreachable, and may have changes that this machine lacks'
+        : undefined,
+  }
+}
+
+async function readLog(directory: string): Promise<Backlog> {
   const path = join(directory, dataFiles.queue, 'tasks.log')
   const members = new Map<unknown, string>()
   const needRepair = new Set<string>()

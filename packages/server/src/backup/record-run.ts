@@ -20,6 +20,7 @@ export function fieldsOfCommit({ contents, generations, held, isAllNew }: Commit
     succeededAtMs,
     progress: undefined,
     generations,
+    isUncertain: contents.isUncertain,
     lacksKeep: contents.keep === undefined,
     vanishedObjects: countVanished(held) || undefined,
     ...(isAllNew && { verifiedAtMs: succeededAtMs }),

@@ -87,10 +87,11 @@ export async function runBackup(given: unknown, signal: AbortSignal): Promise<nu
       `The backup has ${formatBytes(damagedBytes)} that are damaged in the source. \`backpack check <store>\` names the photos.`,
     )
   if (json) {
-    const { createdAt, objects } = contents
+    const { createdAt, objects, isUncertain } = contents
     printJson({
       target,
       createdAt,
+      isUncertain,
       stores,
       sizeBytes,
       damagedBytes,

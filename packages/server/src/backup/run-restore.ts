@@ -41,6 +41,7 @@ import {
   printStartAdvice,
   writeImageSettings,
 } from '../options/inherit-options.js'
+import { noteLostEvents } from '../takeover/note-lost-events.js'
 
 const schema = z.object({
   backup: pathArgument,
@@ -108,7 +109,9 @@ async function restore(
   const problems = [
     ...ofManifests,
     ...describeHeld(generations, contents),
-    ...contents.gaps.map((gap) => `The backup was made with --force. ${gap}`),
+    ...contents.gaps.map(
+      (gap) => `The backup ${contents.isUncertain ? 'is uncertain' : 'was made with --force'}. ${gap}`,
+    ),
     ...contents.damage.map((text) => `When the backup was made, ${text}`),
     ...(damagedBytes > 0
       ? [`${formatBytes(damagedBytes)} were already damaged when they were backed up`]
@@ -171,8 +174,10 @@ async function restore(
       await rm(join(path, dataFiles.backup))
       await syncDirectory(path)
     }
-    if (!isSingleStore)
+    if (!isSingleStore) {
+      await noteLostEvents(directory)
       await recordOrigin(directory, { action: 'restore', details: { configurationAsOf: createdAt } })
+    }
     const advice = isSingleStore
       ? { startCommand: `backpack serve ${shellWord(directory)}`, startNotes: [] }
       : adviseStart(directory, inherited)

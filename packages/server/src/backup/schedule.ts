@@ -5,7 +5,7 @@ import {
   changeBackupRecords,
   type ClusterTree,
   isInFuture,
-  readBackupRecords,
+  readOwnBackupRecords,
   withBackupRecord,
 } from '@backpack/cluster-model'
 import { childDirectory, ElapsedTime, type Jobs, type PeriodicJob } from '@backpack/system'
@@ -60,23 +60,29 @@ function startJob(
   { tree, jobs, onNote, name, label }: ScheduleContext & { readonly name: string; readonly label: string },
 ): PeriodicJob {
   const elapsed = new ElapsedTime()
-  let retryAtMs = elapsed.nowMs + firstWaitMs
+  /** It is cleared only by a run, because a timer can fire a millisecond early. */
+  let retryAtMs: number | undefined = elapsed.nowMs + firstWaitMs
   /** Counts even if the command could not record it. */
   let succeededAtMs = 0
+  let record: BackupRecord | undefined
   return jobs.start({
     name,
     failure: `the scheduled backup to ${schedule.target} has failed or found damage, and the log has the cause`,
     waitMs() {
-      const retryInMs = retryAtMs - elapsed.nowMs
-      return Math.min(
-        retryInMs > 0 ? retryInMs : nightOf(Date.now(), schedule.at).untilMs - Date.now(),
-        waitMsMax,
-      )
+      const leftMs =
+        retryAtMs === undefined
+          ? nightOf(Date.now(), schedule.at).untilMs - Date.now()
+          : retryAtMs - elapsed.nowMs
+      return Math.min(Math.max(leftMs, 1), waitMsMax)
     },
     async run(signal) {
-      if (elapsed.nowMs < retryAtMs) return 'skipped'
+      if (retryAtMs !== undefined && elapsed.nowMs < retryAtMs) return 'skipped'
+      retryAtMs = undefined
       const nowMs = Date.now()
-      const record = (await readBackupRecords(tree)).find(({ target }) => target === schedule.target)
+      // A member also backs up while ZooKeeper is unreachable.
+      record = (await readOwnBackupRecords(tree).catch(() => (record ? [record] : []))).find(
+        ({ target }) => target === schedule.target,
+      )
       const successes = [succeededAtMs, record?.succeededAtMs ?? 0]
       const { sinceMs } = nightOf(nowMs, schedule.at)
       // A backup that is dated in the future was made with a wrong clock, and does not count for this night.
@@ -88,7 +94,7 @@ function startJob(
       const hasFinished = code === 0 || code === exitCodeOfProblems
       // What was uploaded during a run of several days is not in its state, so the next run is due at once.
       if (hasFinished) succeededAtMs = nowMs
-      retryAtMs = elapsed.nowMs + (hasFinished ? 0 : retryMs)
+      retryAtMs = hasFinished ? undefined : elapsed.nowMs + retryMs
       if (code !== 0) throw new Error(output.trim() || `backpack backup ended with ${code ?? 'a signal'}`)
       return undefined
     },

@@ -16,6 +16,7 @@ import { listIdOf, namedFilesOf, segmentsIn, writeSegmentList } from './volumes/
 import { snapshotVolumes } from './volumes/snapshot-volumes.js'
 import type { SegmentNeedle } from './volumes/source-volume.js'
 import type { CopyFacts } from './volumes/store-copier.js'
+import type { BackupFiles } from './volumes/backup-files.js'
 
 const path = 'unfinished.json'
 /** Up to this size, it costs little to handle the whole state every night, and 1.3.0 can use the target. */
@@ -38,8 +39,9 @@ export interface SplitOptions {
   readonly verify: boolean
 }
 
-/** Throws like snapshotVolumes(). */
-export async function needsSplit({ shards }: Source): Promise<boolean> {
+/** For a target that is not split yet. An interrupted run is continued in its format. Throws like snapshotVolumes(). */
+export async function needsSplit({ shards }: Source, files: BackupFiles): Promise<boolean> {
+  if ((await readStateFile(files, path, checkpointSchema)) !== undefined) return true
   let totalBytes = 0
   for (const { nodes } of shards) {
     const stores = await snapshotVolumes(

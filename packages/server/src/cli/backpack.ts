@@ -20,7 +20,7 @@ import {
   erasedCommand,
   undeleteCommand,
 } from './server-commands/maintenance.js'
-import { diskCommands, growCommand } from './server-commands/disks.js'
+import { diskCommands, growCommand, machineCommands } from './server-commands/disks.js'
 import { everydayCommands, occasionalCommands } from './server-commands/shared.js'
 import { exportCommand, importCommand } from './server-commands/transfer.js'
 
@@ -32,6 +32,7 @@ export const serverCommands = [
   ...everydayCommands,
   growCommand,
   diskCommands,
+  machineCommands,
   ...recoveryCommands,
   ...occasionalCommands,
 ]
@@ -57,6 +58,7 @@ export const backpack: ProgramOfCommands = {
     undeleteCommand,
     growCommand,
     diskCommands,
+    machineCommands,
     importCommand,
     exportCommand,
     ...recoveryCommands,

@@ -8,8 +8,10 @@ import {
   replacePrivateFile,
 } from '@backpack/system'
 import { growthFile } from '@backpack/coordinator/internal'
+import { type Member, readMemberFile } from '@backpack/cluster-model'
+import { parseModelCopy } from '@backpack/store-client'
 import { randomBytes } from 'node:crypto'
-import { existsSync, readdirSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { access, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import * as z from 'zod'
@@ -21,6 +23,12 @@ export const dataFiles = {
   /** The prefix of the lock file of a command that has opened the stopped server. */
   commandLock: 'command',
   clusterSecret: 'cluster-secret',
+  /** Of a member: the prefix of its lock file, the password of Redis, and its copy of the configuration in ZooKeeper. */
+  memberLock: 'member',
+  redisPassword: 'redis-password',
+  savedModel: 'saved-cluster.json',
+  /** Of a member: the configuration before its migration, or before ZooKeeper was restored. */
+  formerModel: 'former-cluster.json',
   /** The disks and replicas that options have ever added. */
   added: 'added.json',
   /** Daily samples of the used space. */
@@ -72,6 +80,14 @@ export function describeFullDisk(error: unknown, directory: string): string {
 
 /** Creates the directory if it is missing. Throws START_REFUSED if it is something else than a server's. */
 export async function prepareDirectory(directory: string): Promise<void> {
+  await refuseBackupOrMigrated(directory)
+  refuseMember(directory)
+  refuseSingleStore(directory)
+  await makeDataDirectory(directory)
+}
+
+/** Throws START_REFUSED. */
+export async function refuseBackupOrMigrated(directory: string): Promise<void> {
   const has = (file: string) => existsSync(join(directory, file))
   if (has(dataFiles.backup)) {
     const manifest = await readFile(join(directory, dataFiles.backup), 'utf8').catch(() => '')
@@ -91,6 +107,24 @@ export async function prepareDirectory(directory: string): Promise<void> {
       'Run its stores with `backpack serve`, and start backpack-coordinator and backpack-replicator.',
     )
   }
+}
+
+function refuseMember(directory: string): void {
+  const member = readMember(directory)
+  if (member === undefined) return
+  refuseStart(
+    `${directory} belongs to a cluster, and alone it would split that cluster`,
+    `Start it with --zookeeper ${member.zookeeper} --advertise ${member.machine.host} and --redis.`,
+  )
+}
+
+/** Undefined unless it is the data directory of a member. Throws TREE_DAMAGED. */
+export function readMember(directory: string): Member | undefined {
+  return readMemberFile(join(directory, dataFiles.model))
+}
+
+function refuseSingleStore(directory: string): void {
+  const has = (file: string) => existsSync(join(directory, file))
   if (!has(dataFiles.model) && has(dataFiles.store)) {
     if (has(dataFiles.modelCopy)) refuseForeignCopy(directory)
     refuseStart(
@@ -101,6 +135,9 @@ export async function prepareDirectory(directory: string): Promise<void> {
       ].join('\n'),
     )
   }
+}
+
+export async function makeDataDirectory(directory: string): Promise<void> {
   await makeDirectory(directory, privateDirectoryMode)
   for (const own of [directory, join(directory, dataFiles.spool)]) await closeToOthers(own)
 }
@@ -116,10 +153,23 @@ export function entriesOf(directory: string): string[] {
 
 /** With a new model, its private photos would be in an open bucket. */
 export function refuseForeignCopy(path: string): never {
+  if (isOfCluster(path))
+    refuseStart(
+      `${path} belongs to a cluster in ZooKeeper, and is not one of this machine's disks`,
+      'Start with the --zookeeper and --root of that cluster. If the disk was removed from it, its photos are outdated: give an empty directory.',
+    )
   refuseStart(
     `${path} has a copy of another server's photos, buckets and keys`,
     `If that server's data directory is not mounted, mount it. If it is lost: backpack takeover ${path}`,
   )
+}
+
+function isOfCluster(path: string): boolean {
+  try {
+    return parseModelCopy(readFileSync(join(path, dataFiles.modelCopy), 'utf8'))?.nodes === null
+  } catch {
+    return false
+  }
 }
 
 /** The secret that the directory records. Throws SecretError. */

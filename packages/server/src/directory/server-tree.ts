@@ -1,5 +1,13 @@
-// Opens the configuration of a server for a command.
-import { type AuditEvent, FileTree, processActor, withAudit } from '@backpack/cluster-model'
+// Opens the configuration of a server or a member for a command.
+import {
+  type AuditEvent,
+  type ClusterTree,
+  FileTree,
+  openTree,
+  processActor,
+  readMemberFile,
+  withAudit,
+} from '@backpack/cluster-model'
 import { printNote } from '@backpack/command-line'
 import { Ballast } from '@backpack/system'
 import { lstatSync } from 'node:fs'
@@ -7,7 +15,8 @@ import { dirname, join } from 'node:path'
 import { ballastBytes, dataFiles } from './data-directory.js'
 
 /** Like the server, a command may use half of its ballast, so that a key can be revoked on a full disk. */
-export async function openServerTree(path: string): Promise<FileTree> {
+export async function openServerTree(path: string): Promise<ClusterTree> {
+  if (readMemberFile(path) !== undefined) return openTree({ file: path })
   const ballastPath = join(dirname(path), dataFiles.ballast)
   if (lstatSync(ballastPath, { throwIfNoEntry: false })?.isFile() !== true) return FileTree.open({ path })
   return FileTree.open({ path, ballast: await new Ballast(ballastPath).upperHalf(ballastBytes) })

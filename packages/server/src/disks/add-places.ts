@@ -3,28 +3,40 @@
 // A bucket consults all of its shards, so a store must run before its shard is enabled. The steps are therefore: create the stores,
 // register them, wait until they run, and only then change the shard. After a kill, the same command continues.
 import {
+  addCopies,
   addShard,
   addStores,
   type ClusterSnapshot,
   type ClusterTree,
+  describeShortfall,
+  epochRecordCodec,
+  machinesOf,
   readCluster,
   setShardWritable,
   type Shard,
   shardSizeCodec,
+  shortfallOf,
+  takeLock,
   treePaths,
   writeNode,
 } from '@backpack/cluster-model'
 import { spaceOf } from '@backpack/system'
 import { Store } from '@backpack/store/internal'
 import {
+  copiesIn,
   findWeakenings,
+  hostOf,
   type Layout,
   layoutOf,
   type Place,
+  placeOf,
   type Weakening,
   withShard,
 } from '@backpack/coordinator/internal'
-import { refuseStart } from '../directory/data-directory.js'
+import { ClusterError } from '@backpack/protocol'
+import { join, resolve, sep } from 'node:path'
+import { randomUUID } from 'node:crypto'
+import { readMember, refuseStart } from '../directory/data-directory.js'
 import { volumeBytesFor } from './local-stores.js'
 import {
   type CheckedPlace,
@@ -36,6 +48,8 @@ import {
 
 /** Besides one volume, a store keeps this fraction of its disk free. */
 const reserveRatio = 0.02
+/** The holder of the lock may wait a minute for its new stores. */
+const lockMsMax = 90_000
 
 export interface PlaceRequest {
   readonly places: readonly Place[]
@@ -50,6 +64,8 @@ export interface PlacePlan {
   readonly shardId: string
   readonly isNewShard: boolean
   readonly places: readonly CheckedPlace[]
+  /** In a cluster: the shard takes uploads even if it has fewer copies than the others. */
+  readonly enablesAtOnce?: boolean
   readonly after: Layout
   readonly warnings: readonly string[]
 }
@@ -57,9 +73,12 @@ export interface PlacePlan {
 /** Changes nothing. Throws START_REFUSED. */
 export async function planPlaces(
   snapshot: ClusterSnapshot,
-  { places, shard, replaced, force }: PlaceRequest,
+  request: PlaceRequest,
   context: PlaceContext,
 ): Promise<PlacePlan> {
+  const member = readMember(context.directory)
+  if (member !== undefined) return planOnMember(snapshot, request, { ...context, host: member.machine.host })
+  const { places, shard, replaced, force } = request
   const before = layoutOf(snapshot, context.directory)
   const shardId = shard?.id ?? findUnfinished(snapshot, places, before) ?? nextId(snapshot.shards.keys())
   if (shard === undefined && before.has(shardId))
@@ -73,6 +92,82 @@ export async function planPlaces(
   ]
   const after = withShard(before, shardId, copies)
   return { shardId, isNewShard: shard === undefined, places: checked, after, warnings }
+}
+
+/** Without a shard, the places get the first one that this machine lacks, or else a new one. */
+async function planOnMember(
+  snapshot: ClusterSnapshot,
+  { places, replaced, force, ...request }: PlaceRequest,
+  context: PlaceContext & { readonly host: string },
+): Promise<PlacePlan> {
+  const replica = places.find(({ isLocal }) => !isLocal)
+  if (replica !== undefined)
+    refuseStart(
+      `A cluster has no replicas such as ${replica.place}`,
+      'Run `backpack start` with --zookeeper on that machine instead.',
+    )
+  const before = layoutOf(snapshot, context.directory)
+  const shards = [...snapshot.shards.values()]
+  const placesOf = ({ nodes }: Shard) => nodes.map((node) => placeOf(node, context.directory))
+  const ownOf = (shard: Shard) => placesOf(shard).flatMap(({ place, isLocal }) => (isLocal ? place : []))
+  const repeated = shards.find(
+    (each) => each.isWaiting && ownOf(each).join() === places.map(({ place }) => place).join(),
+  )
+  if (request.shard === undefined && repeated !== undefined)
+    return {
+      shardId: repeated.id,
+      isNewShard: true,
+      places: [],
+      after: before,
+      warnings: [],
+      enablesAtOnce: force,
+    }
+  const lacking = shards.filter((each) => ownOf(each).length === 0)
+  const shard = request.shard ?? lacking.find(({ isWaiting }) => !isWaiting) ?? lacking[0]
+  const shardId = shard?.id ?? nextId(snapshot.shards.keys())
+  const checked = await checkEmptyPlaces(places, snapshot, context)
+  const kept = (shard === undefined ? [] : placesOf(shard)).filter(({ place }) => place !== replaced)
+  const copies = [...kept, ...places.map((place) => ({ ...place, machine: context.host }))]
+  const isEnough =
+    new Set(copies.map(hostOf)).size >= machinesOf(snapshot).length && copies.length >= copiesIn(before)
+  const after = before.has(shardId) || isEnough || force ? withShard(before, shardId, copies) : before
+  const isGiven = ({ place }: Place) => !place.startsWith(join(resolve(context.directory), sep))
+  const warnings = [...(await warnOfSharedDisk(copies)), ...(await warnOfRootDisk(places.filter(isGiven)))]
+  const enablesAtOnce = force && request.shard === undefined
+  return { shardId, isNewShard: shard === undefined, places: checked, after, warnings, enablesAtOnce }
+}
+
+/** Keeps other members from adding disks meanwhile. A server needs no lock. Throws EDIT_LOCKED and the errors of the tree. */
+export async function withMachinesLock<Result>(
+  tree: ClusterTree,
+  signal: AbortSignal | undefined,
+  work: () => Promise<Result>,
+): Promise<Result> {
+  if (tree.machine === undefined) return work()
+  const request = { path: treePaths.machinesLock, data: Buffer.from(randomUUID()), waitMs: lockMsMax, signal }
+  const lock = await takeLock(tree, request)
+  if (lock === undefined)
+    throw new ClusterError(
+      'EDIT_LOCKED',
+      'Another machine is joining the cluster or adding a disk. Try again when it has finished',
+    )
+  try {
+    return await work()
+  } finally {
+    await lock.release()
+  }
+}
+
+/** Enables the new shards of a cluster that have their copies by now. Returns warnings. */
+export async function enableWaitingShards(tree: ClusterTree): Promise<string[]> {
+  const snapshot = await readCluster(tree)
+  const warnings: string[] = []
+  for (const shard of [...snapshot.shards.values()].filter(({ isWaiting }) => isWaiting)) {
+    const needed = describeShortfall(shortfallOf(await readCluster(tree), shard))
+    if (needed === undefined) warnings.push(...(await enableShard(tree, shard.id)))
+    else warnings.push(`Shard ${shard.id} takes no uploads until it has ${needed}`)
+  }
+  return warnings
 }
 
 /** Returns them as warnings if `force` is set. Otherwise throws START_REFUSED. */
@@ -97,7 +192,7 @@ function findUnfinished({ shards }: ClusterSnapshot, places: readonly Place[], l
 /** `whenRunning` resolves when the server, if it runs, uses the stores with these ids. Returns warnings. */
 export async function applyPlaces(
   tree: ClusterTree,
-  { shardId, isNewShard, places }: PlacePlan,
+  { shardId, isNewShard, places, enablesAtOnce }: PlacePlan,
   whenRunning: (ids: readonly string[]) => Promise<void>,
 ): Promise<string[]> {
   const freeIds = await freeServerIds(tree, places.length)
@@ -118,15 +213,24 @@ export async function applyPlaces(
   const ids = stores.map(({ id }) => id)
   await whenRunning(ids)
   if (!isNewShard) {
-    const { nodes = [], capacityBytes = 1 } = (await readCluster(tree)).shards.get(shardId) ?? {}
-    const all = [...nodes.map(({ id }) => id), ...ids]
-    await addShard(tree, { id: shardId, nodes: all, capacityBytes, ifExists: 'update' })
-    return []
-  }
-  if (ids.length > 0) {
+    // Otherwise the empty stores of a member would count as complete until a replicator has seen them.
+    for (const id of tree.machine === undefined ? [] : ids)
+      await writeNode(
+        tree,
+        `${treePaths.lineage}/${id}`,
+        epochRecordCodec.encode({ problem: 'new', sinceMs: Date.now() }),
+      )
+    await addCopies(tree, { id: shardId, nodes: ids })
+  } else if (ids.length > 0) {
     const capacityBytes = await estimateRoom(places)
     await addDiskShard(tree, { id: shardId, nodes: ids, capacityBytes })
   }
+  if (tree.machine !== undefined && enablesAtOnce !== true) return enableWaitingShards(tree)
+  return isNewShard || enablesAtOnce === true ? enableShard(tree, shardId) : []
+}
+
+/** Returns warnings. */
+async function enableShard(tree: ClusterTree, shardId: string): Promise<string[]> {
   await setShardWritable(tree, { id: shardId, writable: true })
   return [...(await readCluster(tree)).buckets.values()].flatMap(({ name, shards }) =>
     shards.some(({ id }) => id === shardId)

@@ -1,16 +1,18 @@
 // Runs the stores on this machine's disks, as the model lists them. A disk that is not mounted is never written to: the server goes on
 // with the other copies, and takes the disk back when it returns.
 import {
+  clusterIdOf,
   type ClusterSnapshot,
   type ClusterTree,
   type ClusterWatch,
   localHost,
   type LocalStore,
+  readCluster,
   setLocalStores,
 } from '@backpack/cluster-model'
 import { maintenanceDefaults } from '@backpack/command-line'
 import { ClusterError, isShortage, messageOf, type Retention, type Secret, urlOf } from '@backpack/protocol'
-import type { DirectStore, DirectStores } from '@backpack/store-client'
+import { type DirectStore, type DirectStores, readModelCopy, writeModelCopy } from '@backpack/store-client'
 import {
   type DaemonLog,
   isDiskFull,
@@ -20,6 +22,8 @@ import {
   within,
 } from '@backpack/system'
 import { type Daemon, type DaemonOptions, startDaemon, Store } from '@backpack/store/internal'
+import { networkInterfaces } from 'node:os'
+import { isIP } from 'node:net'
 import { utimes } from 'node:fs/promises'
 import { isAbsolute, resolve } from 'node:path'
 import type { StoreSettings } from '../backpack-options.js'
@@ -124,6 +128,7 @@ export class LocalStores {
     }
     await this.#refuseTakenOver(path)
     await makeDirectory(path, privateDirectoryMode)
+    if (this.#options.tree.machine !== undefined) await this.#markAsOfCluster(path)
     const store = await Store.open({
       path,
       ...maintenanceDefaults,
@@ -137,12 +142,20 @@ export class LocalStores {
     try {
       const daemon = await this.#listen(wanted, (options) => startDaemon({ store, ...options }))
       this.#running.set(wanted.id, { ...wanted, port: daemon.port, storeUuid: store.uuid, store, daemon })
-      this.#direct.set(localUrlAt(daemon.port), daemon.direct)
+      this.#direct.set(this.#urlAt(daemon.port), daemon.direct)
       this.#problems.delete(wanted.id)
     } catch (error) {
       await store.close()
       throw error
     }
+  }
+
+  /** Starts those of these stores that the model has and that do not run, and records their ports and UUIDs. Throws like start(). */
+  async startRecorded(ids: readonly string[]): Promise<void> {
+    const { tree } = this.#options
+    for (const store of localStoresIn({ snapshot: await readCluster(tree) }))
+      if (ids.includes(store.id) && !this.#running.has(store.id)) await this.start(store)
+    await setLocalStores(tree, this.running)
   }
 
   /** Taking the lock of a store on a disk that hangs would block the main thread. So the disk must first show that it responds. */
@@ -197,6 +210,24 @@ export class LocalStores {
     throw new ClusterError('NODES_AWAY', message)
   }
 
+  #urlAt(port: number): string {
+    return urlOf({ host: this.#options.tree.machine?.host ?? localHost, port, tls: false })
+  }
+
+  /** With this copy of no configuration, every release refuses to make the disk part of a server. */
+  async #markAsOfCluster(path: string): Promise<void> {
+    const held = await readModelCopy(path)
+    const cluster = clusterIdOf(await readCluster(this.#options.tree))
+    if (
+      cluster === undefined ||
+      (typeof held === 'object' && held.nodes === null && held.history[0] === cluster)
+    )
+      return
+    const version = { history: [cluster], sequence: 0, digest: '', changedAtMs: Date.now() }
+    const content = { secrets: [], retiredSecrets: [], incompleteStores: [], nodes: null }
+    await writeModelCopy(path, { format: 'backpack-model-copy', formatVersion: 1, ...version, ...content })
+  }
+
   /** A disk may have been taken over while it was missing. */
   async #refuseTakenOver(path: string): Promise<void> {
     const { tree, directory, onFatal } = this.#options
@@ -212,12 +243,14 @@ export class LocalStores {
     { id, port: lastPort }: LocalStore,
     listen: (options: Omit<DaemonOptions, 'store'>) => Promise<Daemon>,
   ): Promise<Daemon> {
-    const { firstPort, clusterSecret, isDevelopment, log } = this.#options
+    const { tree, firstPort, clusterSecret, isDevelopment, log } = this.#options
     const access = clusterSecret && {
       clusterSecret: clusterSecret.revealAll(),
       refuseUnsignedReads: !isDevelopment,
     }
     const options = { host: localHost, log, ...access }
+    if (tree.machine !== undefined)
+      return listen({ ...options, host: listenHostOf(tree.machine.host), port: lastPort })
     if (firstPort !== 0) return listen({ ...options, port: firstPort + Number(id) - 1 })
     if (isDevelopment) return listen({ ...options, port: 0 })
     // With the port of the last start, the model needs no change, which a full disk would refuse.
@@ -280,7 +313,7 @@ export class LocalStores {
     const running = this.#running.get(id)
     this.#running.delete(id)
     if (running === undefined) return
-    this.#direct.delete(localUrlAt(running.port))
+    this.#direct.delete(this.#urlAt(running.port))
     const { store, daemon } = running
     const close = async () => {
       try {
@@ -315,8 +348,14 @@ export function localStoresIn({
   )
 }
 
-function localUrlAt(port: number): string {
-  return urlOf({ host: localHost, port, tls: false })
+/** Where the stores of a member listen. With a name, that is on all addresses, because a machine may resolve its own name to a loopback address. */
+export function listenHostOf(advertised: string): string {
+  return isIP(advertised) !== 0 || advertised === 'localhost' ? advertised : allAddresses()
+}
+
+function allAddresses(): string {
+  const addresses = Object.values(networkInterfaces()).flatMap((each = []) => each)
+  return addresses.some(({ family }) => family === 'IPv6') ? '::' : '0.0.0.0'
 }
 
 /** An empty mount point looks like a new disk. So only a store that the model has never seen is created. */

@@ -14,6 +14,7 @@ import { isAbsolute, join, resolve, sep } from 'node:path'
 import {
   dataFiles,
   readAddedPlaces,
+  readMember,
   readStoreIdentity,
   refuseForeignCopy,
   refuseStart,
@@ -154,7 +155,8 @@ async function checkOwnership(
   { directory, version }: ServerDirectory,
 ): Promise<void> {
   const held = await readModelCopy(to).catch(() => undefined)
-  if (typeof held !== 'object') return
+  // The UUID is enough for a member, which has no takeover.
+  if (typeof held !== 'object' || readMember(directory) !== undefined) return
   if (version === undefined || compareVersions(held, version) === 'foreign') refuseForeignCopy(to)
   await refuseSupersedingStore(to, { directory, version })
   // A store that was copied from A to B leaves an original in A, whose model never learns of B. If B is not mounted one day, an

@@ -4,6 +4,7 @@ import {
   backupKeyOption,
   imageOptions,
   logLevelOption,
+  redisAccessOptions,
   requestLogOption,
   s3DomainOption,
   s3Options,
@@ -48,13 +49,22 @@ export const startOptionTable = {
   'cluster-secret-file': {
     type: 'string',
     describe:
-      'The secret shared with replicas; default: BACKPACK_CLUSTER_SECRET, or else the generated <directory>/cluster-secret',
+      'The secret shared with replicas or the other machines; default: BACKPACK_CLUSTER_SECRET, or else the generated <directory>/cluster-secret',
   },
+  advertise: {
+    type: 'string',
+    describe: 'Make this machine part of a cluster, whose other machines reach it by this name or address',
+  },
+  zookeeper: { type: 'string', describe: 'The ZooKeeper servers of the cluster: host:port,host:port' },
+  root: { type: 'string', describe: 'The ZooKeeper path for the cluster configuration; default: /backpack' },
+  redis: { type: 'string', describe: 'The Redis servers of its queue: host:port,host:port' },
+  ...redisAccessOptions,
   'plain-port': { type: 'string', describe: 'Also serve the plain API of 2013, on this port, without TLS' },
   'store-port': {
     type: 'string',
     default: '0',
-    describe: 'The loopback port of store 1; store 2 uses the next, and so on; 0 picks free ones',
+    describe:
+      'The loopback port of store 1; store 2 uses the next, and so on; 0 picks free ones, or in a cluster means 12011 on the advertised address',
   },
   ...s3DomainOption,
   ...trustedProxyOption,

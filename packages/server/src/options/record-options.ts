@@ -1,7 +1,7 @@
 // Records the options of a start, and says what the previous start did that this one does not.
 import { resolve } from 'node:path'
-import { type ClusterTree, readBackupRecords, treePaths, writeNode } from '@backpack/cluster-model'
-import { type AlertUrls, alertVariables, shellWord } from '@backpack/command-line'
+import { type ClusterTree, readOwnBackupRecords, writeNode } from '@backpack/cluster-model'
+import { type AlertUrls, alertVariables, redisAccessOptions, shellWord } from '@backpack/command-line'
 import { readImageSettings } from '@backpack/coordinator/internal'
 import { messageOf } from '@backpack/protocol'
 import { startOptionTable } from './option-table.js'
@@ -9,8 +9,9 @@ import {
   optionIn,
   parseStartOptions,
   readStartOptions,
-  type StartOptions,
   startCommandOf,
+  type StartOptions,
+  startOptionsPathOf,
   valuesIn,
 } from './start-options.js'
 
@@ -20,6 +21,12 @@ const unrecorded = new Set([
   'replica',
   'grow',
   'cluster-secret-file',
+  // A backup of a member restores as a server.
+  'advertise',
+  'zookeeper',
+  'root',
+  'redis',
+  ...Object.keys(redisAccessOptions),
   // The configuration has the present periods, which `backpack retention` may have changed.
   'keep-deleted',
   'erase-after',
@@ -90,7 +97,7 @@ export async function compareWithLastStart(
 ): Promise<string[]> {
   const previous = current && parseStartOptions(await readStartOptions(tree))
   const warnings: string[] = []
-  const scheduled = (await readBackupRecords(tree)).flatMap(({ target, scheduledSinceMs }) =>
+  const scheduled = (await readOwnBackupRecords(tree)).flatMap(({ target, scheduledSinceMs }) =>
     scheduledSinceMs === undefined ? [] : target,
   )
   const [before, now] = [valuesIn(previous, 'backup-to'), valuesIn(current, 'backup-to')]
@@ -106,14 +113,14 @@ export async function compareWithLastStart(
   const setting = variables.length === 0 ? '' : `set ${variables.join(', ')}, and `
   if (dropped.length > 0)
     warnings.push(
-      `The previous start had ${dropped.join(', ')}, and this one does not. To start as before, ${setting}run \`${startCommandOf(directory, previous)}\``,
+      `The previous start had ${dropped.join(', ')}, and this one does not. To start as before, ${setting}run \`${startCommandOf(directory, previous)}\`${tree.machine ? ' with the options of the cluster' : ''}`,
     )
   return warnings
 }
 
 /** Call it when the server is listening, so that a start that fails leaves the record alone. Returns warnings: a server must start on a full disk. */
 export function recordStart(tree: ClusterTree, current: StartOptions): Promise<string[]> {
-  return writeNode(tree, treePaths.startOptions, Buffer.from(JSON.stringify(current))).then(
+  return writeNode(tree, startOptionsPathOf(tree), Buffer.from(JSON.stringify(current))).then(
     () => [],
     (error: unknown) => [
       `The options of this start are not recorded for a takeover or restore: ${messageOf(error)}`,

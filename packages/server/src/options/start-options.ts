@@ -35,7 +35,12 @@ export function parseStartOptions(text: string | undefined): StartOptions | unde
 
 /** The record as text. Undefined if the server has never been started by a release that records its options. */
 export async function readStartOptions(tree: ClusterTree): Promise<string | undefined> {
-  return (await tree.get(treePaths.startOptions))?.data.toString()
+  return (await tree.get(startOptionsPathOf(tree)))?.data.toString()
+}
+
+/** Each member has a record of its own. */
+export function startOptionsPathOf({ machine }: Pick<ClusterTree, 'machine'>): string {
+  return `${machine === undefined ? '' : `${treePaths.machines}/${machine.id}`}${treePaths.startOptions}`
 }
 
 export function optionIn(

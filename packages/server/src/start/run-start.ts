@@ -1,5 +1,5 @@
 // `backpack start`: its arguments, its environment and what it prints.
-import { describeAnonymousRights } from '@backpack/cluster-model'
+import { describeAnonymousRights, machinesOf } from '@backpack/cluster-model'
 import {
   actAsOwner,
   alertArguments,
@@ -37,9 +37,10 @@ import * as z from 'zod'
 import { schedulesOf } from '../backup/schedule-arguments.js'
 import type { BackupSchedule } from '../backup/schedule.js'
 import { warnOfSharedDisk } from '../disks/check-places.js'
-import type { ServerAccess } from './open-server.js'
+import type { ServerAccess } from './server-options.js'
 import { localUrlOf, type OnePortServer, openBucketsOf, serveOnePort } from './serve-one-port.js'
 import { describeStart } from '../options/record-options.js'
+import { memberOptionsOf, memberShape } from '../member/member-options.js'
 
 /** The start message waits this long for the server to become ready. */
 const readyWaitMs = 5_000
@@ -69,6 +70,7 @@ const schema = z
     clusterSecretFile: pathArgument.optional(),
     plainPort: listenPortArgument.optional(),
     storePort: listenPortArgument,
+    ...memberShape,
     ...imageArguments,
     ...storeArguments,
     ...uploadArguments,
@@ -88,9 +90,11 @@ export async function runStart(given: unknown, signal: AbortSignal): Promise<num
   const log = pino({ level: options.logLevel })
   const urls = await readAlertUrls(options)
   const access = await readAccess(options)
+  const member = await memberOptionsOf(options)
   actAsOwner(directory, options.disk)
   const settings = {
     directory,
+    member,
     host,
     port,
     plainPort,
@@ -258,6 +262,12 @@ function announceCopies({ coordinator, copies, lostShards }: OnePortServer, dire
     printNote(`${describeCopies(layout, missing)}, in ${layout.size} shards:`)
     for (const shard of layout.keys()) printNote(`  Shard ${shard}: ${placesOf(shard)}`)
   }
+  if (coordinator.tree.machine !== undefined)
+    printNote(
+      `Machines of the cluster: ${machinesOf(coordinator.snapshot)
+        .map(({ host }) => host)
+        .join(', ')}`,
+    )
   for (const { shard, problem } of copies) {
     const rest = lostShards.includes(shard) ? '' : ' The other copies are served until it returns.'
     if (problem !== undefined) printNote(`Warning: ${problem}.${rest}`)

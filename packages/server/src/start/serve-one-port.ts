@@ -3,12 +3,18 @@ import { type ClusterSnapshot, FileTree, localHost, readCluster } from '@backpac
 import { readCertificate } from '@backpack/http-server'
 import { codeOf, isReachable, messageOf } from '@backpack/protocol'
 import { serveWithWorkers } from '@backpack/coordinator/internal'
+import { sleep } from '@backpack/system'
 import { once } from 'node:events'
 import { existsSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
-import { dataFiles, refuseStart } from '../directory/data-directory.js'
-import { type OpenServer, openServer, type ServerOptions } from './open-server.js'
+import { dataFiles, readMember, refuseStart } from '../directory/data-directory.js'
+import { type OpenServer, openServer } from './open-server.js'
+import type { ServerOptions } from './server-options.js'
+import type { MemberOptions } from '../member/member-options.js'
+
+const unknownAddressMsMax = 30_000
+const retryMs = 500
 
 export interface OnePortOptions extends ServerOptions {
   readonly host: string
@@ -35,10 +41,19 @@ export interface OnePortServer extends OpenServer {
 
 /** Resolves when the ports are open, which can be before the server is ready. Throws the errors of openServer() and listen(2). */
 export async function serveOnePort(options: OnePortOptions): Promise<OnePortServer> {
-  const { directory, host, port, tls, plainPort, access, workers = 1 } = options
-  if (isReachable(host) && access?.key === undefined) refuseOpenServer(host, await readModel(directory))
+  const { directory, host, port, tls, plainPort, access, member, workers = 1 } = options
+  const needsKey = isReachable(host) && access?.key === undefined
+  if (needsKey && member === undefined && readMember(directory) === undefined)
+    refuseOpenServer(host, await readModel(directory))
   if (!existsSync(join(directory, dataFiles.model))) await checkEndpoint(options)
-  const server = await openServer(options)
+  // Only the start that creates a cluster adds the key of its options.
+  const checkAccess = (model: ClusterSnapshot | undefined) => {
+    const joins = model !== undefined && readMember(directory)?.options === undefined
+    if (needsKey || (isReachable(host) && joins)) refuseOpenServer(host, model)
+  }
+  const server = await (member === undefined
+    ? openServer(options)
+    : openWhenReachable({ ...options, member, checkAccess }))
   try {
     const { coordinator } = server
     // The key of the options may have been revoked.
@@ -71,6 +86,31 @@ export async function serveOnePort(options: OnePortOptions): Promise<OnePortServ
     for (const warning of server.warnings) options.onNote?.(`Warning: ${warning}.`)
     await server.close()
     throw error
+  }
+}
+
+/** A member waits without a limit at the address at which it has found its cluster before. Any other address may be a mistake. */
+async function openWhenReachable(
+  options: ServerOptions & { readonly member: MemberOptions },
+): Promise<OpenServer> {
+  const { directory, member, onNote, signal } = options
+  const { cluster, zookeeper } = readMember(directory) ?? {}
+  const isKnown = cluster !== undefined && zookeeper === member.zookeeper
+  const deadlineMs = performance.now() + unknownAddressMsMax
+  let said = ''
+  while (true) {
+    try {
+      return await openServer(options)
+    } catch (error) {
+      const code = codeOf(error)
+      if (code !== 'TREE_AWAY' && code !== 'QUEUE_AWAY') throw error
+      const [service, option] = code === 'TREE_AWAY' ? ['ZooKeeper', '--zookeeper'] : ['Redis', '--redis']
+      if ((!isKnown || code === 'QUEUE_AWAY') && performance.now() >= deadlineMs)
+        refuseStart(messageOf(error).replace(/\.$/, ''), `Start ${service}, or correct ${option}.`)
+      if (said !== service) onNote?.(`Waiting for ${service}: ${messageOf(error)}`)
+      said = service
+      await sleep(retryMs, { signal })
+    }
   }
 }
 

@@ -96,13 +96,7 @@ async function growOnce(
   const warnings: string[] = []
   if (!places.every(({ place }) => inUse.includes(place) || added.includes(place))) {
     const plan = await planPlaces(snapshot, { places, force: false }, options)
-    const start = async (ids: readonly string[]) => {
-      for (const store of localStoresIn({ snapshot: await readCluster(tree) }))
-        if (ids.includes(store.id) && !stores.running.some(({ id }) => id === store.id))
-          await stores.start(store)
-      await setLocalStores(tree, stores.running)
-    }
-    warnings.push(...(await applyPlaces(tree, plan, start)))
+    warnings.push(...(await applyPlaces(tree, plan, (ids) => stores.startRecorded(ids))))
     warnings.push(...(await warnOfRootDisk(places)))
   }
   if (places.some(({ place }) => !added.includes(place)))
@@ -154,6 +148,13 @@ export async function startKnownCopies(tree: ClusterTree, stores: LocalStores): 
   for (const store of localStoresIn({ snapshot }))
     if (store.storeUuid !== undefined) await startOrSkip(stores, store, { isDevelopment: false })
   refuseWithoutCopy(snapshot, stores)
+  await setLocalStores(tree, stores.running)
+}
+
+/** For a member, which serves from the other machines while its own disks are missing. */
+export async function startOwnStores(tree: ClusterTree, stores: LocalStores): Promise<void> {
+  for (const store of localStoresIn({ snapshot: await readCluster(tree) }))
+    await startOrSkip(stores, store, { isDevelopment: false })
   await setLocalStores(tree, stores.running)
 }
 

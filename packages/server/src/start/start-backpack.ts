@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import * as z from 'zod'
 import type { Backpack, BackpackOptions, StoreSettings } from '../backpack-options.js'
-import { defaultBucket } from './open-server.js'
+import { defaultBucket } from './set-up-access.js'
 import { localUrlOf, type OnePortServer, serveOnePort } from './serve-one-port.js'
 
 /** Long enough to rebuild the name index of some million photos. */

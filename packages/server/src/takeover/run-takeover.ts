@@ -48,6 +48,7 @@ import {
   type StartOptions,
 } from '../options/start-options.js'
 import { writeFormerAddresses } from './successor.js'
+import { noteLostEvents } from './note-lost-events.js'
 
 const schema = z.object({
   directory: pathArgument,
@@ -171,6 +172,7 @@ async function takeOver(
     identity,
     startOptions: inherited && JSON.stringify(inherited),
   })
+  await noteLostEvents(directory)
   const details = { configurationAsOf: formatTime(copy.changedAtMs) }
   await recordOrigin(directory, { action: 'takeover', details })
 }
@@ -213,7 +215,7 @@ async function requireCopy(directory: string): Promise<UsableCopy> {
   if (nodes === null)
     refuse(
       `The server of ${directory} has moved to ZooKeeper`,
-      'Run backpack-coordinator on another machine instead: see docs/operations/cluster.md.',
+      'A cluster needs no takeover: its other machines keep serving. To bring this one back, see docs/operations/recovery.md.',
     )
   return { ...copy, nodes }
 }

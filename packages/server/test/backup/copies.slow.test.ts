@@ -3,9 +3,12 @@ import { silentLog } from '@backpack/system'
 import { startDaemon, Store } from '@backpack/store'
 import { startCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
-import { cpSync, rmSync } from 'node:fs'
+import { untilSettled } from '@backpack/test-cluster/until-settled'
+import { appendFileSync, cpSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
+import { encodeRecord } from '../../../cluster-model/src/queue/local/task-log-format.js'
+import { dataFiles } from '../../src/directory/data-directory.js'
 import { damage, Machine, serve, unmount } from './machine.js'
 
 test('a disk that lags is never taken alone', async () => {
@@ -44,6 +47,24 @@ test('a disk that lags is never taken alone', async () => {
   expect((await waiting.ended()).code).toBe(0)
   expect(await machine.backUp()).toMatchObject({ stores: [expect.any(String)], writtenBytes: 0 })
   expect(await machine.restoredObjects()).toEqual({ both: 'newer', onA: 'a', onB: 'b' })
+})
+
+test('one queued change does not make the backup copy another disk', async () => {
+  const machine = new Machine()
+  const { directory, disks, target } = machine
+  await machine.put({ cat: 'cat' }, { disks })
+  expect((await machine.backUp()).stores).toEqual([disks[0]])
+  await serve({ directory })
+  await untilSettled(directory)
+
+  // The server does not read its log again, so this task stays queued until the test completes it.
+  const log = join(directory, dataFiles.queue, 'tasks.log')
+  appendFileSync(log, encodeRecord(['add', 1_000, 0, JSON.stringify({ id: 'cat', to: '1', from: ['2'] })]))
+  const waiting = startCommand('backpack', ['backup', directory, target, '--wait', '2m'])
+  await waiting.printed(/Waiting for a local copy/)
+  appendFileSync(log, encodeRecord(['done', 1_000]))
+  expect((await waiting.ended()).code).toBe(0)
+  expect(await machine.backUp()).toMatchObject({ stores: [disks[0]], writtenBytes: 0 })
 })
 
 test('a disk that has not been filled yet is not taken for the whole', async () => {

@@ -21,6 +21,9 @@ const hasText = (directory: string, text: string) =>
 test('backups under uploads, overwrites, deletes, compaction and erasure have everything acknowledged', async () => {
   const machine = new Machine()
   const { directory, disks } = machine
+  // The runs under load must stay with the disk of this run, although changes are sometimes queued for it.
+  await machine.put({ first: 'first' }, { disks })
+  expect((await machine.backUp()).stores).toEqual([disks[0]])
   // An automatic compaction would make the store refuse those of this test.
   const store = { eraseAfterMs: 2_000, compactGraceMs: 0, compactGarbageRatio: undefined }
   const { send } = await serve({ directory, disks, store })

@@ -129,9 +129,7 @@ test('a first run shows its progress, and resumes after a kill without reading f
   // Only a run that reads this volume again would report it.
   damage(join(directory, 'store-1'), 'oneone')
   settle(machine)
-  expect((await machine.backUp({ args: ['--split'] })).notes).toContainEqual(
-    expect.stringContaining('Resuming'),
-  )
+  expect((await machine.backUp()).notes).toContainEqual(expect.stringContaining('Resuming'))
   expect([existsSync(checkpoint), await status()]).toEqual([
     false,
     expect.not.stringMatching(/copying|verified/),

@@ -9,7 +9,7 @@ import { mkdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { crc32 } from 'node:zlib'
 import { expect, test } from 'vitest'
-import { openServer, type ServerOptions } from '../../src/start/open-server.js'
+import { openServer } from '../../src/start/open-server.js'
 import { key, keyVariables, startedCommand } from './started.js'
 import { s3Client } from './s3-client.js'
 import {
@@ -20,6 +20,7 @@ import {
   untilCopyHas,
   untilFilled,
 } from '../takeover/servers.js'
+import type { ServerOptions } from '../../src/start/server-options.js'
 
 const dayMs = 86_400_000
 const newDirectory = () => join(temporaryDirectory(), 'data')

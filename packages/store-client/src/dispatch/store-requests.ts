@@ -30,6 +30,7 @@ import { StreamHandler, WholeHandler, type WholeResponse } from './handlers.js'
 import type { StoreFences } from './store-fences.js'
 import { StoreIdentities, type StoreIdentity } from './store-identities.js'
 import { diskTargetPattern, type DiskWatch, watchEveryMs } from './disk-watch.js'
+import { signingTimeFor } from './store-clocks.js'
 
 /** A request target: a slash, then only printable ASCII. Any other character could smuggle in a second request. */
 const targetPattern = /^\/[\u0021-\u007e]*$/
@@ -230,18 +231,22 @@ function signRequest(
 ): TransportRequest {
   const hasMac = storeUuid !== undefined && body !== undefined
   const trailing = hasMac && isArriving === true ? body.appendMac(secret) : undefined
-  const signature = signDaemonRequest(secret, {
-    method,
-    target: path,
-    sizeBytes: trailing?.sizeBytes ?? body?.sizeBytes ?? 0,
-    checksum: trailing === undefined ? checksum : undefined,
-    seal: trailing?.nonce ?? (hasMac ? body.mac(secret) : undefined),
-    storeUuid,
-    version: headers['X-Backpack-Version'],
-    contentType: headers['Content-Type'] && trimHeaderValue(headers['Content-Type']),
-    metadata: method === 'PUT' ? metadataToSign(headers) : undefined,
-    fence: headers[fenceHeader],
-  })
+  const signature = signDaemonRequest(
+    secret,
+    {
+      method,
+      target: path,
+      sizeBytes: trailing?.sizeBytes ?? body?.sizeBytes ?? 0,
+      checksum: trailing === undefined ? checksum : undefined,
+      seal: trailing?.nonce ?? (hasMac ? body.mac(secret) : undefined),
+      storeUuid,
+      version: headers['X-Backpack-Version'],
+      contentType: headers['Content-Type'] && trimHeaderValue(headers['Content-Type']),
+      metadata: method === 'PUT' ? metadataToSign(headers) : undefined,
+      fence: headers[fenceHeader],
+    },
+    signingTimeFor(storeUuid),
+  )
   const signed: Record<string, string> = { ...headers, [daemonSignatureHeader]: signature }
   if (trailing !== undefined) signed['Content-Length'] = String(trailing.sizeBytes)
   return { method, path, headers: signed, body }

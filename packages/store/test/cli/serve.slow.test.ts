@@ -152,6 +152,9 @@ test('a store that cannot even record its failure says so and exits 70', async (
   const { code, stdout, stderr } = await running.ended()
   expect(code).toBe(70)
   expect(stderr).toContain('The store is stopping after a fatal error')
-  expect(logLines(stdout).at(-1)).toMatchObject({ level: 60, msg: 'the store cannot continue' })
+  // pino writes a fatal line at once, and other lines in the thread pool, so the two can appear in either order.
+  const lines = logLines(stdout)
+  expect(lines).toContainEqual(expect.objectContaining({ level: 50, msg: 'volume sealed' }))
+  expect(lines).toContainEqual(expect.objectContaining({ level: 60, msg: 'the store cannot continue' }))
   expect((await backpack(['list', directory])).stdout).toBe('kept\n')
 })

@@ -26,6 +26,8 @@ export interface S3Folder {
   readonly address: S3Address
   /** Empty, or ends with a slash. */
   readonly folder: string
+  /** As it was given. */
+  readonly endpoint?: string
 }
 
 const s3Advice = 'Check the bucket, --s3-endpoint, --s3-region, AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.'
@@ -59,7 +61,7 @@ export async function s3FolderOf(
     proxy: await proxyFor(url),
     key: id && secret && { id: id.reveal(), secret, token },
   }
-  return { address, folder: asFolder(folder) }
+  return { address, folder: asFolder(folder), endpoint }
 }
 
 export function addressOf(text: string, what: string): URL {
@@ -116,7 +118,7 @@ function proxyVariableFor({ protocol }: URL): string | undefined {
 }
 
 /** The value may contain a password, so no message shows it. */
-async function proxyFor(endpoint: URL): Promise<OpenProxied | undefined> {
+export async function proxyFor(endpoint: URL): Promise<OpenProxied | undefined> {
   const name = proxyVariableFor(endpoint)
   if (name === undefined) return undefined
   const text = process.env[name]?.trim() ?? ''

@@ -1,9 +1,14 @@
 // AWS Signature Version 4 with an unsigned payload. The usual signers hash header values as UTF-8 text, but a stored header is bytes.
-import type { Secret } from '@backpack/protocol'
+import {
+  type Secret,
+  signingKey,
+  sigV4Algorithm,
+  sigV4Scope,
+  sigV4Time,
+  stringToSign,
+} from '@backpack/protocol'
 import type { OpenProxied } from '@backpack/store-client'
-import { createHmac, hash } from 'node:crypto'
 
-const algorithm = 'AWS4-HMAC-SHA256'
 const payload = 'UNSIGNED-PAYLOAD'
 /** Proxies change these. */
 const unsigned = new Set(['accept-encoding', 'range'])
@@ -35,7 +40,7 @@ export function signRequest(
   { method, target, headers }: UnsignedRequest,
 ): Record<string, string> {
   if (key === undefined) return {}
-  const time = new Date().toISOString().replace(/[-:]|\.\d+/g, '')
+  const time = sigV4Time(Date.now())
   const added = {
     host: endpoint.host,
     'x-amz-content-sha256': payload,
@@ -49,13 +54,11 @@ export function signRequest(
   const lines = signed.map(([name, value]) => `${name}:${value.split(/[ \t]/).filter(Boolean).join(' ')}\n`)
   const [path, query = ''] = target.split('?')
   const canonical = [method, path, query.split('&').sort().join('&'), lines.join(''), names, payload]
-  const scope = `${time.slice(0, 8)}/${region}/s3/aws4_request`
-  const text = [algorithm, time, scope, hash('sha256', Buffer.from(canonical.join('\n'), 'latin1'))]
-  let mac: Buffer = Buffer.from(`AWS4${key.secret.reveal()}`)
-  for (const step of [...scope.split('/'), text.join('\n')])
-    mac = createHmac('sha256', mac).update(step).digest()
-  const fields = `Credential=${key.id}/${scope}, SignedHeaders=${names}, Signature=${mac.toString('hex')}`
-  return { ...added, authorization: `${algorithm} ${fields}` }
+  const scope = sigV4Scope(time, region)
+  const text = stringToSign({ time, scope }, Buffer.from(canonical.join('\n'), 'latin1'))
+  const signature = signingKey(key.secret, scope).sign(text)
+  const fields = `Credential=${key.id}/${scope}, SignedHeaders=${names}, Signature=${signature}`
+  return { ...added, authorization: `${sigV4Algorithm} ${fields}` }
 }
 
 /** MinIO also treats the white space of Unicode as spaces when it verifies a signature. Undefined if the headers have none. */

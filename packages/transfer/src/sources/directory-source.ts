@@ -45,6 +45,8 @@ interface DirectorySourceOptions {
   readonly followLinks?: boolean | undefined
   /** Skips hidden and system files. Otherwise they are counted. */
   readonly excludeHidden?: boolean | undefined
+  /** For a server, whose thread must not wait for the file system. It applies to entries(), not to reading them. */
+  readonly neverBlocks?: boolean | undefined
   /** For names that are not UTF-8. Without it they are refused. */
   readonly decodeName?: NameDecoder | undefined
 }
@@ -56,17 +58,25 @@ export class DirectorySource implements Source {
   readonly #prefix: string
   readonly #followLinks: boolean
   readonly #excludeHidden: boolean
+  readonly #neverBlocks: boolean
   readonly #decodeName: NameDecoder | undefined
 
   /** `prefix` is put before every relative path without any change. */
   constructor(
     root: string,
-    { prefix = '', followLinks = false, excludeHidden = false, decodeName }: DirectorySourceOptions = {},
+    {
+      prefix = '',
+      followLinks = false,
+      excludeHidden = false,
+      neverBlocks = false,
+      decodeName,
+    }: DirectorySourceOptions = {},
   ) {
     this.#root = Buffer.from(root)
     this.#prefix = prefix
     this.#followLinks = followLinks
     this.#excludeHidden = excludeHidden
+    this.#neverBlocks = neverBlocks
     this.#decodeName = decodeName
   }
 
@@ -100,7 +110,10 @@ export class DirectorySource implements Source {
   }
 
   #walk(): AsyncGenerator<Found, void, undefined> {
-    return walk({ path: this.#root, relative: undefined }, { followLinks: this.#followLinks, above: [] })
+    return walk(
+      { path: this.#root, relative: undefined },
+      { followLinks: this.#followLinks, neverBlocks: this.#neverBlocks, above: [] },
+    )
   }
 
   async #describe(found: Found, listed: ListedPhoto | undefined): Promise<SourceEntry> {
@@ -125,7 +138,7 @@ export class DirectorySource implements Source {
     if (isHiddenFile) this.hiddenFiles.add(origin)
     const name = this.#prefix + (listed?.name ?? below)
     const sizeBytes = stats.size
-    const modifiedAtMs = Math.round(stats.mtimeMs)
+    const { modifiedAtMs, attributes: times } = fileTimesOf(stats)
     const flags = this.#followLinks ? constants.O_RDONLY : readFlags
     const open = () => readSteadyFile(path, { sizeBytes, flags })
     const item: SourceItem = {
@@ -135,8 +148,7 @@ export class DirectorySource implements Source {
       sizeBytes,
       contentType: guessContentType(name),
       modifiedAtMs,
-      // Rounded up, because `aws s3 sync` uploads a file that is newer than its object.
-      attributes: { modifiedAtMs: Math.ceil(stats.mtimeMs - roundingMs) },
+      attributes: times,
       open,
     }
     try {
@@ -164,7 +176,13 @@ export class DirectorySource implements Source {
   }
 }
 
+export function fileTimesOf({ mtimeMs }: Stats): Pick<SourceItem, 'attributes'> & { modifiedAtMs: number } {
+  // Rounded up, because `aws s3 sync` uploads a file that is newer than its object.
+  return { modifiedAtMs: Math.round(mtimeMs), attributes: { modifiedAtMs: Math.ceil(mtimeMs - roundingMs) } }
+}
+
 interface Walk {
+  readonly neverBlocks: boolean
   readonly followLinks: boolean
   /** The folders above, by device and inode. A link to one of them would form a cycle. */
   readonly above: readonly string[]
@@ -173,7 +191,7 @@ interface Walk {
 /** Yields everything below `path` except the directories themselves. If something cannot be listed, its error is yielded. */
 async function* walk(
   { path, relative }: { path: Buffer; relative: Buffer | undefined },
-  { followLinks, above }: Walk,
+  { followLinks, neverBlocks, above }: Walk,
 ): AsyncGenerator<Found, void, undefined> {
   let names: Buffer[]
   let inside = above
@@ -197,7 +215,9 @@ async function* walk(
       relative: relative === undefined ? name : Buffer.concat([relative, separator, name]),
     }
     try {
-      const quick = throttle.ifQuick(() => (followLinks ? statSync(found.path) : lstatSync(found.path)))
+      const quick = neverBlocks
+        ? undefined
+        : throttle.ifQuick(() => (followLinks ? statSync(found.path) : lstatSync(found.path)))
       const stats = quick ?? (await (followLinks ? fs.stat(found.path) : fs.lstat(found.path)))
       return { path: found.path, relative: found.relative, stats }
     } catch (error) {
@@ -208,7 +228,7 @@ async function* walk(
   for (let at = 0; at < names.length; at += concurrentStatsMax) {
     for (const found of await Promise.all(names.slice(at, at + concurrentStatsMax).map(statEntry))) {
       if ('error' in found || !found.stats.isDirectory()) yield found
-      else yield* walk(found, { followLinks, above: inside })
+      else yield* walk(found, { followLinks, neverBlocks, above: inside })
     }
   }
 }

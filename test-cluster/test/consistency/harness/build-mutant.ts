@@ -10,6 +10,14 @@ interface Manifest {
   readonly optionalDependencies?: object
 }
 
+/** By package, the entry of its tsup.config.ts that the daemon's command loads. */
+const daemonEntries = {
+  store: { 'cli/backpack': '../server/src/cli/run-backpack.ts' },
+  // daemon-preload.mjs sets the limits through the index.
+  coordinator: { index: 'src/index.ts', 'cli/main': 'src/cli/main.ts' },
+  replicator: { 'cli/main': 'src/cli/main.ts' },
+}
+
 /** Returns a temporary workspace whose daemons have the bug, for `formerWorkspace` of a `TestCluster`. */
 export async function buildMutant(mutant: Omit<Mutant, 'suite'>): Promise<string> {
   const workspace = temporaryDirectory()
@@ -20,7 +28,7 @@ export async function buildMutant(mutant: Omit<Mutant, 'suite'>): Promise<string
         return { contents: mutate(mutant, path, readFileSync(path, 'utf8')), loader: 'ts' }
       }),
   }
-  for (const name of ['store', 'coordinator', 'replicator']) {
+  for (const [name, entryPoints] of Object.entries(daemonEntries)) {
     const [from, to] = [join(workspaceFolder(), 'packages', name), join(workspace, 'packages', name)]
     for (const part of ['package.json', 'bin', 'dist'])
       cpSync(join(from, part), join(to, part), { recursive: true })
@@ -28,7 +36,7 @@ export async function buildMutant(mutant: Omit<Mutant, 'suite'>): Promise<string
     const manifest = JSON.parse(readFileSync(join(from, 'package.json'), 'utf8')) as Manifest
     await build({
       absWorkingDir: from,
-      entryPoints: { index: 'src/index.ts', 'cli/main': 'src/cli/main.ts' },
+      entryPoints,
       outdir: join(to, 'dist'),
       ...{
         bundle: true,

@@ -147,7 +147,7 @@ async function injectFaults<Kind>(
  * Both coordinators must list what they return, and return whole objects. These reads are part of the history, too. Returns the
  * number of exempt objects.
  */
-async function checkAtRest(workload: Workload, volumes: VolumeWatch, bucket: string): Promise<number> {
+export async function checkAtRest(workload: Workload, volumes: VolumeWatch, bucket: string): Promise<number> {
   const lost = new Set<string>()
   let differences: string[] = []
   const agrees = async () => {

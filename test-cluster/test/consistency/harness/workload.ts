@@ -17,7 +17,12 @@ export interface Client {
 }
 
 /** A cluster or a server. */
-export type Observed = Pick<FaultyCluster, 'volumes' | 's3Url' | 'observe'>
+export interface Observed extends Pick<FaultyCluster, 'volumes' | 's3Url' | 'observe'> {
+  /** The Unix socket that leads to its URL. */
+  readonly socketPath?: string
+  /** It refuses small parts, so multipart uploads have only one. */
+  readonly hasDefaultLimits?: boolean
+}
 
 export type Condition = 'none' | 'absent' | 'unchanged'
 
@@ -63,7 +68,7 @@ export class Workload {
   completed = 0
   readonly #faulty: Observed
   readonly #random: SeededRandom
-  readonly #agent = new Agent()
+  readonly #agent: Agent
   /** What a client last saw of each key. */
   readonly #lastSeen = new Map<string, { readonly etag: string; readonly value: string }>()
   /** The ids of the writes, by the ETags that their bodies can have. */
@@ -73,6 +78,8 @@ export class Workload {
   constructor(faulty: Observed, random: SeededRandom) {
     this.#faulty = faulty
     this.#random = random
+    const { socketPath } = faulty
+    this.#agent = new Agent(socketPath === undefined ? {} : { connect: { socketPath } })
   }
 
   /** Sends a random request. */
@@ -237,7 +244,7 @@ export class Workload {
     await (await this.beginUpload(client, key))?.(condition)
   }
 
-  /** Uploads two parts. Returns a function that completes the upload, or undefined if a request failed. */
+  /** Uploads the parts. Returns a function that completes the upload, or undefined if a request failed. */
   async beginUpload(
     client: Client,
     key: string,
@@ -248,7 +255,8 @@ export class Workload {
     if (begun.outcome !== '200') return undefined
     const path = `/${key}?uploadId=${elementIn(String(begun.response?.body), 'UploadId')}`
     let parts = ''
-    for (const [at, body] of partsOf(this.#bodyOf(value)).entries()) {
+    const whole = this.#bodyOf(value)
+    for (const [at, body] of (this.#faulty.hasDefaultLimits ? [whole] : partsOf(whole)).entries()) {
       const part = { method: 'PUT', path: `${path}&partNumber=${at + 1}`, body } as const
       const { response } = await this.#send(client, 'upload part', part)
       if (response?.status !== 200) return undefined
@@ -357,8 +365,12 @@ function partsOf(body: string): string[] {
   return [body.slice(0, limits.partBytesMin), body.slice(limits.partBytesMin)]
 }
 
-/** That of a single upload, and that of a multipart upload. */
+/** That of a single upload, and those of multipart uploads. */
 function etagsOf(body: string): string[] {
   const digests = Buffer.concat(partsOf(body).map((part) => hash('md5', part, 'buffer')))
-  return [`"${hash('md5', body)}"`, `"${hash('md5', digests)}-2"`]
+  return [
+    `"${hash('md5', body)}"`,
+    `"${hash('md5', digests)}-2"`,
+    `"${hash('md5', hash('md5', body, 'buffer'))}-1"`,
+  ]
 }

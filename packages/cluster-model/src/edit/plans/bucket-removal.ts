@@ -6,7 +6,7 @@ import { type GatedRequest, requireFeature } from '../feature-gate.js'
 import { type ClusterModel, type RemovalModel, requireInitialised } from '../read-model.js'
 import { generateToken, reservedEntryOf } from './access-lists.js'
 import { type BucketRequest, newBucket, requireBucket, writeBuckets } from './buckets.js'
-import type { EditPlan } from './edit-plan.js'
+import { type EditPlan, refuse } from './edit-plan.js'
 
 export interface RecoverBucketRequest extends BucketRequest, GatedRequest {
   readonly removed: RemovedBucket
@@ -14,7 +14,10 @@ export interface RecoverBucketRequest extends BucketRequest, GatedRequest {
 
 /** The record is written first, so that no kill leaves a removed bucket without one. Records that cannot be read stay as they are. */
 export function planRemoveBucket(model: RemovalModel, { name }: BucketRequest): EditPlan {
-  const { namespace = name, shards, grows, etags, hasObjectTags, createdAtMs } = requireBucket(model, name)
+  const present = requireBucket(model, name)
+  const { namespace = name, shards, grows, etags, hasObjectTags, createdAtMs, origin, events } = present
+  if (origin !== undefined) refuse(`Bucket ${name} has an origin: first run "bucket origin ${name} --off"`)
+  if (events !== undefined) refuse(`Bucket ${name} sends events: first run "bucket notify ${name} --off"`)
   const removal = { writes: writeBuckets(model, [[name, undefined]]), done: [`Removed bucket ${name}`] }
   if (model.removed === undefined)
     return { ...removal, warnings: [`${treePaths.removedBuckets} cannot be read, and has no record of it`] }

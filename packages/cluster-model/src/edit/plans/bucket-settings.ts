@@ -12,8 +12,8 @@ import type { ClusterModel } from '../read-model.js'
 import { type GrowingRequest, requireBucket, writeBuckets } from './buckets.js'
 import { type EditPlan, refuse } from './edit-plan.js'
 
-/** Public access changes together with the user `*`: see public-access.ts. */
-type PlainSettings = Omit<BucketSettings, 'publicAccess'>
+/** Public access changes together with the user `*`: see public-access.ts. An origin and events have edits of their own. */
+type PlainSettings = Omit<BucketSettings, 'publicAccess' | 'origin' | 'movedUntilMs' | 'events'>
 
 export interface SettingsRequest extends GrowingRequest, GatedRequest {
   /** Each replaces the present value, and undefined removes it. Settings that are not named stay. */
@@ -67,7 +67,9 @@ const rules: Readonly<Record<keyof PlainSettings, SettingRule>> = {
   },
 }
 
-const settingsSchema = z.object(bucketSettingsShape).omit({ publicAccess: true })
+const settingsSchema = z
+  .object(bucketSettingsShape)
+  .omit({ publicAccess: true, origin: true, movedUntilMs: true, events: true })
 
 export function planSetSettings(model: ClusterModel, request: SettingsRequest): EditPlan {
   const { name, settings, leavesReserve } = request

@@ -18,8 +18,8 @@ export interface ProvisionRequest extends GatedRequest {
   readonly bucket?: string | undefined
   /** For `bucket`, if it is created. Default: a new one. */
   readonly namespace?: string | undefined
-  /** Whether anybody may read, but not list, `bucket`. */
-  readonly publicRead: boolean
+  /** Whether anybody may read, but not list, `bucket`. Undefined: that stays as it is. */
+  readonly publicRead: boolean | undefined
 }
 
 interface Key {
@@ -48,7 +48,7 @@ export function planProvisioning(model: BucketModel, request: ProvisionRequest):
   const publicBucket = publicRead ? (bucket ?? impliedPublicBucket(lists)) : undefined
   for (const name of lists.buckets.keys()) {
     if (name === publicBucket) allowPublicRead(draft, name)
-    else endPublicRead(draft, name)
+    else if (publicRead !== undefined) endPublicRead(draft, name)
   }
   return {
     writes: lists.writes(),

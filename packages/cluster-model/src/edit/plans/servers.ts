@@ -1,5 +1,5 @@
 // Plans for adding, removing, replacing and draining servers. Pure.
-import { createHash } from 'node:crypto'
+import { createHash, randomUUID } from 'node:crypto'
 import { parseServerUrl } from '../../schema/addresses.js'
 import { type HostAndPort, showAddress, urlOf } from '@backpack/protocol'
 import {
@@ -16,6 +16,7 @@ import { type EditPlan, type PlannedWrite, refuse, requireId } from './edit-plan
 import { warnOfSharedHosts, warnOfSingleNode } from './shard-warnings.js'
 import { hasLocalStores } from '../../watch/build-snapshot.js'
 import { requireShard, writeShard, unknownServer } from './shards.js'
+import type { OwnMachine } from '../../tree/cluster-tree.js'
 
 export interface AddServerRequest {
   readonly id: string
@@ -42,6 +43,7 @@ export function planAddServer(model: ClusterModel, { id, url, ifExists }: AddSer
     refuse(`Server ${id} already exists, at ${urlOf(present)}`)
   }
   refuseTaken(servers, id, address)
+  refuseDiskOfMember(id, present)
   const done = [`Added ${url} as ${id}`]
   if (present === undefined) {
     return { writes: [writeServers(new Map([...servers, [id, { ...address }]]))], done, warnings: [] }
@@ -56,6 +58,14 @@ export function planAddServer(model: ClusterModel, { id, url, ifExists }: AddSer
     ...shardsOf(id, shards).flatMap(([shard, { nodes }]) => warnOfSharedHosts(shard, nodes, changed)),
   ]
   return { writes: [writeServers(changed)], done, warnings }
+}
+
+/** Its machine would record its own address again at the next start. */
+function refuseDiskOfMember(id: string, present: ServerEntry | undefined): void {
+  if (present?.machine === undefined) return
+  refuse(
+    `Server ${id} is a disk of backpack start on ${present.host}: use backpack disk or --advertise there`,
+  )
 }
 
 /** Refuses an address that another server has. */
@@ -84,7 +94,7 @@ export function planRemoveServer(model: ClusterModel, { id }: RemoveServerReques
   if (left !== undefined)
     refuse(`Server ${id} is still leaving shard ${left[0]}: finish with server drain ${id}`)
   const rest = new Map([...servers].filter(([other]) => other !== id))
-  const directory = localDirectoryOf(present)
+  const directory = present.machine?.directory ?? localDirectoryOf(present)
   const place = directory === undefined ? urlOf(present) : `whose files stay in ${directory}`
   return {
     writes: [writeServers(rest)],
@@ -95,7 +105,7 @@ export function planRemoveServer(model: ClusterModel, { id }: RemoveServerReques
 
 /** A one-process server copies its model to every store, for a takeover. A store that has left keeps that file. */
 function warnOfKeys(model: ClusterModel, store: ServerEntry): string[] {
-  if (!hasLocalStores(model)) return []
+  if (!hasLocalStores(model) || store.machine !== undefined) return []
   const lists = [model.adminAcl, ...(model.buckets?.values() ?? [])]
   if (!lists.some((list) => typeof list === 'object' && list.acl.length > 0)) return []
   return [
@@ -126,6 +136,7 @@ export function planReplaceServer(model: ClusterModel, { id, url, force }: Repla
   const present = requireServer(servers, id)
   const address = requireAddress(url)
   refuseTaken(servers, id, address)
+  refuseDiskOfMember(id, present)
   const [own] = shardsOf(id, shards)
   if (own !== undefined && own[1].nodes.length === 1 && force !== true) {
     refuse(
@@ -161,7 +172,8 @@ export interface ReplaceDiskRequest {
 export function planReplaceDisk(model: ClusterModel, { id, directory, force }: ReplaceDiskRequest): EditPlan {
   const { servers, shards } = requireInitialised(model)
   const present = requireServer(servers, id)
-  const before = localDirectoryOf(present)
+  const before = localDirectoryOf(present, model.machine?.id)
+  if (before === undefined) refuseDiskOfMember(id, present)
   if (before === undefined && force !== true)
     refuse(
       `Server ${id} is not a disk of backpack start, but runs at ${urlOf(present)}: give the URL of its replacement`,
@@ -176,8 +188,8 @@ export function planReplaceDisk(model: ClusterModel, { id, directory, force }: R
   const isSame = before === directory && present.store_uuid === undefined
   const entry =
     before === undefined
-      ? localEntry(servers, directory)
-      : { ...present, store_uuid: undefined, local: { directory, port: present.port } }
+      ? localEntry(servers, directory, model.machine)
+      : { ...withDirectory(present, directory), store_uuid: undefined }
   return {
     writes: isSame ? [] : [writeServers(new Map([...servers, [id, entry]]))],
     done: [`Server ${id} gets a new store in ${directory}, within seconds or at the next backpack start`],
@@ -189,11 +201,32 @@ export function planReplaceDisk(model: ClusterModel, { id, directory, force }: R
  * An entry needs a port that no other has. The server picks another one if this one is in use. The port depends on the directory, so that
  * the store of another server on the machine is unlikely to respond in place of a missing disk.
  */
-export function localEntry(servers: ServersMap, directory: string): ServerEntry {
+export function localEntry(servers: ServersMap, directory: string, machine?: OwnMachine): ServerEntry {
+  if (machine !== undefined) return memberEntry(servers, directory, machine)
   const taken = new Set([...servers.values()].map(({ port }) => port))
   let port = 61_001 + (createHash('sha256').update(directory).digest().readUInt16BE() % 4_000)
   while (taken.has(port)) port++
   return { host: localHost, port, store_uuid: undefined, local: { directory, port } }
+}
+
+/** The first entry of a cluster gets a new id for it. */
+function memberEntry(
+  servers: ServersMap,
+  directory: string,
+  { id, host, firstPort }: OwnMachine,
+): ServerEntry {
+  const entries = [...servers.values()]
+  const cluster = entries.find(({ machine }) => machine !== undefined)?.machine?.cluster ?? randomUUID()
+  let port = firstPort
+  while (entries.some((entry) => sameAddress(entry, { host, port }))) port++
+  return { host, port, store_uuid: undefined, machine: { cluster, id, directory } }
+}
+
+/** For the entry of a local store. */
+export function withDirectory(present: ServerEntry, directory: string): ServerEntry {
+  return present.machine === undefined
+    ? { ...present, local: { directory, port: present.port } }
+    : { ...present, machine: { ...present.machine, directory } }
 }
 
 /** The new machine has another store, so what was recorded about the old one is dropped. */

@@ -14,6 +14,7 @@ import { type ClusterModel, type InitialisedModel, requireInitialised } from '..
 import { type EditPlan, listIds, type PlannedWrite, refuse, requireId } from './edit-plan.js'
 import { planJoining } from './buckets.js'
 import { warnOfSharedHosts, warnOfSingleNode } from './shard-warnings.js'
+import { isWaiting } from '../../watch/build-snapshot.js'
 
 export interface AddShardRequest {
   readonly id: string
@@ -59,6 +60,39 @@ export function planAddShard(model: ClusterModel, request: AddShardRequest): Edi
     writes: same ? [] : [writeShard(shards, id, { ...present, nodes: [...nodes], leaving: undefined })],
     done: [`Shard ${id} consists of nodes ${nodes.join(',')}`],
     warnings: [sizeUnchanged, ...(same ? [] : [moved]), ...dropped, ...risks],
+  }
+}
+
+export interface ShardNodesRequest {
+  readonly id: string
+  /** Ids of servers. */
+  readonly nodes: readonly string[]
+}
+
+export function planAddCopies(model: ClusterModel, { id, nodes }: ShardNodesRequest): EditPlan {
+  const { servers, shards } = requireInitialised(model)
+  const present = requireShard(shards, id)
+  const all = [...new Set([...present.nodes, ...nodes])]
+  const reasons = refuseNodes({ id, nodes: all, servers, shards })
+  if (reasons.length > 0) refuse(...reasons)
+  return { writes: [writeShard(shards, id, { ...present, nodes: all })], done: [], warnings: [] }
+}
+
+/** Only a shard that has never been enabled can lose its last node, and is then removed. */
+export function planDropCopies(model: ClusterModel, { id, nodes }: ShardNodesRequest): EditPlan {
+  const { servers, shards, buckets, size } = requireInitialised(model)
+  const present = requireShard(shards, id)
+  const without = (ids: readonly string[] = []) => ids.filter((node) => !nodes.includes(node))
+  const [kept, leaving] = [without(present.nodes), without(present.leaving)]
+  const changed = new Map(shards)
+  if (kept.length > 0)
+    changed.set(id, { ...present, nodes: kept, leaving: leaving.length > 0 ? leaving : undefined })
+  else if (isWaiting({ servers, shards, buckets, sizes: new Map([[id, size]]) }, id)) changed.delete(id)
+  else refuse(`Shard ${id} needs at least one node`)
+  return {
+    writes: [{ path: treePaths.shardsMap, data: shardsMapCodec.encode(changed) }],
+    done: [],
+    warnings: [],
   }
 }
 

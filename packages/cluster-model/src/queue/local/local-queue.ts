@@ -1,37 +1,44 @@
 // The queue of a single process. All tasks are in memory. Every persistent change is in a log. Leases, pauses and backoffs are not
 // persistent: after a restart all tasks are due.
 import fs from 'node:fs/promises'
+import { join } from 'node:path'
 import { ClusterError } from '@backpack/protocol'
 import { backoffMs, type Ballast, closeToOthers, privateDirectoryMode, silentLog } from '@backpack/system'
 import { type QueueLimitOptions, type QueueLimits, type QueueLog, resolveLimits } from '../queue-limits.js'
 import { DirectoryLock } from './directory-lock.js'
 import { LocalState } from './local-state.js'
 import type {
+  Addressed,
   Claim,
   ClaimOptions,
   ParkedTask,
+  QueuedEvent,
   QueueFigures,
   ReplicationQueue,
   Task,
 } from '../replication-queue.js'
-import { cutReason, decodeTask, encodeTask, isTask } from '../task-codec.js'
+import { eventCodec } from '../event-codec.js'
+import { cutReason, isTask, type TaskCodec, taskCodec } from '../task-codec.js'
 import { Listeners } from '../../listeners.js'
 import { TaskLog } from './task-log.js'
 import type { LogRecord } from './task-log-format.js'
 
 const rewriteRecordsMin = 20_000
+/** In the directory of the queue. */
+const eventsFolder = 'events'
 
 export interface LocalQueueOptions {
   /** Created when missing. One process at a time may use it. */
   readonly directory: string
   readonly log?: QueueLog
-  readonly limits?: QueueLimitOptions
+  readonly limits?: QueueLimitOptions | undefined
   /** Makes room for tasks on a full disk. */
   readonly ballast?: Ballast | undefined
 }
 
-export class LocalQueue implements ReplicationQueue {
-  readonly #state: LocalState
+export class LocalQueue<Item extends Addressed = Task> implements ReplicationQueue<Item> {
+  readonly #options: LocalQueueOptions
+  readonly #state: LocalState<Item>
   readonly #log: TaskLog
   readonly #lock: DirectoryLock
   readonly #limits: QueueLimits
@@ -41,11 +48,13 @@ export class LocalQueue implements ReplicationQueue {
   #closing: Promise<void> | undefined
 
   private constructor(context: {
-    state: LocalState
+    options: LocalQueueOptions
+    state: LocalState<Item>
     log: TaskLog
     lock: DirectoryLock
     limits: QueueLimits
   }) {
+    this.#options = context.options
     this.#state = context.state
     this.#log = context.log
     this.#lock = context.lock
@@ -56,13 +65,26 @@ export class LocalQueue implements ReplicationQueue {
    * Opens the queue in a directory with all tasks that were queued before, even after a crash. Throws QUEUE_LOCKED while another
    * process uses it, INVALID_OPTIONS, and errors of the file system.
    */
-  static async open({ directory, log = silentLog, limits, ballast }: LocalQueueOptions): Promise<LocalQueue> {
+  static open(options: LocalQueueOptions): Promise<LocalQueue> {
+    return LocalQueue.#open(options, taskCodec)
+  }
+
+  openEvents(limits?: QueueLimitOptions): Promise<LocalQueue<QueuedEvent>> {
+    const directory = join(this.#options.directory, eventsFolder)
+    return LocalQueue.#open({ ...this.#options, directory, limits }, eventCodec)
+  }
+
+  static async #open<Item extends Addressed>(
+    options: LocalQueueOptions,
+    codec: TaskCodec<Item>,
+  ): Promise<LocalQueue<Item>> {
+    const { directory, log = silentLog, limits, ballast } = options
     const resolved = resolveLimits(limits)
     await fs.mkdir(directory, { recursive: true, mode: privateDirectoryMode })
     await closeToOthers(directory)
     const lock = DirectoryLock.take(directory)
     try {
-      const state = new LocalState()
+      const state = new LocalState(codec)
       const taskLog = await TaskLog.open({
         directory,
         apply: (record) => state.apply(record),
@@ -72,7 +94,7 @@ export class LocalQueue implements ReplicationQueue {
         ballast,
         log,
       })
-      return new LocalQueue({ state, log: taskLog, lock, limits: resolved })
+      return new LocalQueue({ options, state, log: taskLog, lock, limits: resolved })
     } catch (error) {
       lock.release()
       throw error
@@ -80,9 +102,9 @@ export class LocalQueue implements ReplicationQueue {
   }
 
   /** When it resolves, the tasks are on disk and survive a power cut. */
-  async push(tasks: readonly Task[]): Promise<void> {
+  async push(tasks: readonly Item[]): Promise<void> {
     this.#assertOpen()
-    const members = tasks.map(encodeTask)
+    const members = tasks.map(this.#state.codec.encode)
     const records = tasks.flatMap(({ to }, at) => this.#queue(members[at] as string, to))
     // This is necessary even when all tasks were there already: they may not be on disk yet.
     await this.#log.append(records, { durable: true })
@@ -93,7 +115,7 @@ export class LocalQueue implements ReplicationQueue {
     return this.#listeners.add(listener)
   }
 
-  async claim({ limit, leaseMs, exceptTo = [] }: ClaimOptions): Promise<Claim[]> {
+  async claim({ limit, leaseMs, exceptTo = [] }: ClaimOptions): Promise<Claim<Item>[]> {
     this.#assertOpen()
     const options = { limit, leaseMs, exceptTo, nowMs: nowMs(), random: Math.random }
     return this.#state.tasks
@@ -112,7 +134,7 @@ export class LocalQueue implements ReplicationQueue {
   async complete(ids: readonly string[]): Promise<void> {
     this.#assertOpen()
     const found = ids.map((id) => this.#state.tasks.find(id)).filter((task) => task !== undefined)
-    for (const task of ids.map(decodeTask)) if (isTask(task)) this.#failing.delete(task.to)
+    for (const task of ids.map(this.#state.codec.decode)) if (isTask(task)) this.#failing.delete(task.to)
     await this.#change(found.map(({ number }) => ['done', number]))
   }
 
@@ -149,7 +171,7 @@ export class LocalQueue implements ReplicationQueue {
     await this.#change([repair, ['done', found.number]], { durable: true })
   }
 
-  async parked(limit: number): Promise<ParkedTask[]> {
+  async parked(limit: number): Promise<ParkedTask<Item>[]> {
     this.#assertOpen()
     const parked = [...this.#state.parked.values()].slice(0, limit)
     return parked.map(({ id, task, reason, parkedAtMs }) => ({ id, task, reason, parkedAtMs }))
@@ -164,6 +186,12 @@ export class LocalQueue implements ReplicationQueue {
       { durable: true },
     )
     return numbers.size
+  }
+
+  /** Records that a node needs a repair since `sinceMs`, unless that is recorded already. */
+  async requireRepair(to: string, sinceMs: number): Promise<void> {
+    this.#assertOpen()
+    await this.#change([this.#state.needRepair(to, sinceMs)], { durable: true })
   }
 
   async beginRepair(to: string): Promise<number | undefined> {

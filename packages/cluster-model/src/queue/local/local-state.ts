@@ -1,28 +1,33 @@
 // The state of a local queue in memory: tasks, parked tasks, and nodes that need a repair. Every persistent change is a record in
 // the log. Applying a record is idempotent. So a copy of the state may overlap with the records after it.
-import { decodeTask, isTask } from '../task-codec.js'
+import { isTask, type TaskCodec } from '../task-codec.js'
 import { LocalTasks } from './local-tasks.js'
-import type { Task } from '../replication-queue.js'
+import type { Addressed } from '../replication-queue.js'
 import type { LogRecord } from './task-log-format.js'
 
-export interface LocalParked {
+export interface LocalParked<Item> {
   readonly number: number
   readonly id: string
-  readonly task: Task
+  readonly task: Item
   readonly reason: string
   readonly parkedAtMs: number
 }
 
-export class LocalState {
-  readonly tasks = new LocalTasks()
+export class LocalState<Item extends Addressed> {
+  readonly codec: TaskCodec<Item>
+  readonly tasks = new LocalTasks<Item>()
   /** By id, in the order in which they were parked. */
-  readonly parked = new Map<string, LocalParked>()
+  readonly parked = new Map<string, LocalParked<Item>>()
   /** The nodes that need a repair, and since when. Tasks for them are not stored. */
   readonly needsRepair = new Map<string, number>()
   /** The nodes whose repair has begun, and since when they needed it. */
   readonly repairing = new Map<string, number>()
-  readonly #parkedNumbers = new Map<number, LocalParked>()
+  readonly #parkedNumbers = new Map<number, LocalParked<Item>>()
   #lastNumber = 0
+
+  constructor(codec: TaskCodec<Item>) {
+    this.codec = codec
+  }
 
   /** About how many records it takes to rebuild this state. */
   get size(): number {
@@ -87,7 +92,7 @@ export class LocalState {
 
   #add(number: number, queuedAtMs: number, id: string): void {
     this.#lastNumber = Math.max(this.#lastNumber, number)
-    const task = decodeTask(id)
+    const task = this.codec.decode(id)
     if (this.tasks.has(number) || this.#parkedNumbers.has(number) || !isTask(task)) return
     this.#forgetOlder(id)
     this.tasks.add({ number, id, task, queuedAtMs, attempts: 0 })

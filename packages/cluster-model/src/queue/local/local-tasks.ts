@@ -1,21 +1,21 @@
 // The tasks of a local queue, in memory. Each target has ready tasks, in the order of their arrival, and waiting tasks. Those
 // wait for their backoff or for the end of a lease.
-import type { QueueFigures, Task } from '../replication-queue.js'
+import type { Addressed, QueueFigures } from '../replication-queue.js'
 
-export interface LocalTask extends Waiting {
+export interface LocalTask<Item> extends Waiting {
   /** A number is never used again. */
   readonly number: number
   readonly id: string
-  readonly task: Task
+  readonly task: Item
   readonly queuedAtMs: number
   attempts: number
 }
 
-interface Target {
-  readonly ready: Set<LocalTask>
-  readonly waiting: DueHeap<LocalTask>
+interface Target<Item> {
+  readonly ready: Set<LocalTask<Item>>
+  readonly waiting: DueHeap<LocalTask<Item>>
   /** The waiting tasks that somebody has claimed. */
-  readonly leased: Set<LocalTask>
+  readonly leased: Set<LocalTask<Item>>
   pausedUntilMs: number
 }
 
@@ -33,17 +33,17 @@ export interface Waiting {
   heapAt: number
 }
 
-export class LocalTasks {
-  readonly #targets = new Map<string, Target>()
+export class LocalTasks<Item extends Addressed> {
+  readonly #targets = new Map<string, Target<Item>>()
   /** By number, the oldest first. */
-  readonly #byNumber = new Map<number, LocalTask>()
-  readonly #byId = new Map<string, LocalTask>()
+  readonly #byNumber = new Map<number, LocalTask<Item>>()
+  readonly #byId = new Map<string, LocalTask<Item>>()
 
   get size(): number {
     return this.#byNumber.size
   }
 
-  all(): Iterable<LocalTask> {
+  all(): Iterable<LocalTask<Item>> {
     return this.#byNumber.values()
   }
 
@@ -51,7 +51,7 @@ export class LocalTasks {
     return this.#byNumber.has(number)
   }
 
-  find(id: string): LocalTask | undefined {
+  find(id: string): LocalTask<Item> | undefined {
     return this.#byId.get(id)
   }
 
@@ -61,15 +61,15 @@ export class LocalTasks {
   }
 
   /** The new task is ready at once. */
-  add(fields: Pick<LocalTask, 'number' | 'id' | 'task' | 'queuedAtMs' | 'attempts'>): void {
-    const added: LocalTask = { ...fields, dueMs: 0, heapAt: -1 }
+  add(fields: Pick<LocalTask<Item>, 'number' | 'id' | 'task' | 'queuedAtMs' | 'attempts'>): void {
+    const added: LocalTask<Item> = { ...fields, dueMs: 0, heapAt: -1 }
     this.#byNumber.set(added.number, added)
     this.#byId.set(added.id, added)
     this.#targetOf(added.task.to).ready.add(added)
   }
 
   /** Returns the removed task. */
-  remove(number: number): LocalTask | undefined {
+  remove(number: number): LocalTask<Item> | undefined {
     const removed = this.#byNumber.get(number)
     if (removed === undefined) return undefined
     this.#byNumber.delete(number)
@@ -84,13 +84,13 @@ export class LocalTasks {
   }
 
   /** The task waits until `dueMs`. Its lease ends. */
-  delay(delayed: LocalTask, dueMs: number): void {
+  delay(delayed: LocalTask<Item>, dueMs: number): void {
     const target = this.#takeOut(delayed)
     delayed.dueMs = dueMs
     target.waiting.add(delayed)
   }
 
-  renew(leased: LocalTask, untilMs: number): void {
+  renew(leased: LocalTask<Item>, untilMs: number): void {
     const { task } = leased
     if (!this.#targetOf(task.to).leased.has(leased) || leased.dueMs >= untilMs) return
     this.delay(leased, untilMs)
@@ -112,7 +112,7 @@ export class LocalTasks {
    * Takes ready tasks with a lease. First each target contributes its share, in random order. Then targets that have more fill the
    * rest.
    */
-  take({ limit, leaseMs, exceptTo, nowMs, random }: TakeOptions): LocalTask[] {
+  take({ limit, leaseMs, exceptTo, nowMs, random }: TakeOptions): LocalTask<Item>[] {
     const open = [...this.#targets]
       .filter(([to, { pausedUntilMs }]) => pausedUntilMs <= nowMs && !exceptTo.includes(to))
       .map(([, target]) => target)
@@ -121,7 +121,7 @@ export class LocalTasks {
         return target.ready.size > 0
       })
     shuffle(open, random)
-    const taken: LocalTask[] = []
+    const taken: LocalTask<Item>[] = []
     for (const share of [Math.ceil(limit / Math.max(1, open.length)), limit]) {
       for (const target of open) this.#takeFrom(target, Math.min(share, limit - taken.length), taken)
     }
@@ -153,7 +153,7 @@ export class LocalTasks {
     return { due, delayed: total - due - leased, leased, total, oldestAgeMs, byTarget }
   }
 
-  #takeFrom({ ready }: Target, count: number, taken: LocalTask[]): void {
+  #takeFrom({ ready }: Target<Item>, count: number, taken: LocalTask<Item>[]): void {
     let left = count
     for (const each of ready) {
       if (left-- <= 0) return
@@ -162,7 +162,7 @@ export class LocalTasks {
     }
   }
 
-  #takeOut(task: LocalTask): Target {
+  #takeOut(task: LocalTask<Item>): Target<Item> {
     const target = this.#targetOf(task.task.to)
     target.ready.delete(task)
     target.leased.delete(task)
@@ -170,17 +170,22 @@ export class LocalTasks {
     return target
   }
 
-  #targetOf(to: string): Target {
+  #targetOf(to: string): Target<Item> {
     const known = this.#targets.get(to)
     if (known !== undefined) return known
-    const target: Target = { ready: new Set(), waiting: new DueHeap(), leased: new Set(), pausedUntilMs: 0 }
+    const target: Target<Item> = {
+      ready: new Set(),
+      waiting: new DueHeap(),
+      leased: new Set(),
+      pausedUntilMs: 0,
+    }
     this.#targets.set(to, target)
     return target
   }
 }
 
 /** Makes the tasks ready that have waited long enough. */
-function wake(target: Target, nowMs: number): void {
+function wake<Item>(target: Target<Item>, nowMs: number): void {
   while (true) {
     const { first } = target.waiting
     if (first === undefined || first.dueMs > nowMs) return

@@ -152,6 +152,9 @@ export class TaskLog {
 
   async #write(batch: readonly Append[]): Promise<void> {
     if (this.#broken) {
+      // On a full disk, only the old file can make room for the new one. Nothing in it is needed once every task is done.
+      if (this.#options.liveRecords() === 0)
+        await fs.truncate(pathIn(this.#options.directory), logHeading.length)
       // The new file contains this batch, because its records were applied before.
       await this.#rewrite()
       return

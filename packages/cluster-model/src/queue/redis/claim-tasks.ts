@@ -2,8 +2,9 @@
 // released.
 import { asList, asRows, asTexts } from './replies.js'
 import { noServer, type RedisServers } from './redis-servers.js'
-import type { Claim, ClaimOptions } from '../replication-queue.js'
-import { decodeTask, isTask } from '../task-codec.js'
+import type { Addressed, Claim, ClaimOptions } from '../replication-queue.js'
+import type { TaskServers } from './push-tasks.js'
+import { isTask } from '../task-codec.js'
 
 /** Rounds in addition to one per server, for tasks that had to be released. */
 const extraRounds = 2
@@ -16,34 +17,34 @@ export interface Unreadable {
   readonly reason: string
 }
 
-export interface ClaimResult {
-  readonly claims: readonly Claim[]
+export interface ClaimResult<Item> {
+  readonly claims: readonly Claim<Item>[]
   /** The caller must park them. */
   readonly unreadable: readonly Unreadable[]
   /** Members of a set in the 2013 format. The caller must move them. */
   readonly oldMembers: readonly string[]
 }
 
-interface Taken {
+interface Taken<Item> {
   readonly server: number
-  readonly claim: Claim
+  readonly claim: Claim<Item>
   readonly isLater: boolean
 }
 
 /** Throws QUEUE_AWAY when no server responds. */
-export async function claimFrom(
-  servers: RedisServers,
+export async function claimFrom<Item extends Addressed>(
+  { servers, codec }: TaskServers<Item>,
   { limit, leaseMs, exceptTo = [] }: ClaimOptions,
   laterServerMs: number,
-): Promise<ClaimResult> {
-  const claims: Claim[] = []
+): Promise<ClaimResult<Item>> {
+  const claims: Claim<Item>[] = []
   const unreadable: Unreadable[] = []
   const oldMembers = new Set<string>()
   const failures: unknown[] = []
   let open = shuffled(servers.links.map((_, server) => server))
   let responded = false
 
-  const claimFromServer = async (server: number, count: number): Promise<Taken[]> => {
+  const claimFromServer = async (server: number, count: number): Promise<Taken<Item>[]> => {
     const args = [count, leaseMs, randomSeed(), laterServerMs, oldMembersMax, ...exceptTo]
     try {
       const [taken, old] = asList(await servers.links[server]?.run('claim', args))
@@ -52,7 +53,7 @@ export async function claimFrom(
       const rows = asRows(taken, claimFields)
       if (rows.length < count) open = open.filter((other) => other !== server)
       return rows.flatMap(([member = '', to = '', attempts, queuedAtMs, isLater]) => {
-        const task = decodeTask(member)
+        const task = codec.decode(member)
         if (!isTask(task)) {
           unreadable.push({ member, to, reason: task.reason })
           return []
@@ -82,11 +83,11 @@ export async function claimFrom(
  * Returns the tasks that their server may hand out. If another server comes earlier in the order and has the task, the task stays
  * there. A server that does not respond is skipped.
  */
-async function releaseToOthers(
+async function releaseToOthers<Item extends Addressed>(
   servers: RedisServers,
-  taken: readonly Taken[],
+  taken: readonly Taken<Item>[],
   laterServerMs: number,
-): Promise<Claim[]> {
+): Promise<Claim<Item>[]> {
   const candidates = taken.filter(({ isLater }) => isLater)
   const [first] = candidates
   if (first === undefined) return taken.map(({ claim }) => claim)
@@ -98,7 +99,7 @@ async function releaseToOthers(
       return link.run('holds', args).then(asTexts, () => [])
     }),
   )
-  const returned = new Map<Claim, number>()
+  const returned = new Map<Claim<Item>, number>()
   for (const [at, { claim }] of candidates.entries()) {
     const ranks = servers.fairOrderOf(claim.id)
     const own = ranks[server] as number

@@ -3,14 +3,20 @@
 import { ClusterError } from '@backpack/protocol'
 import type { QueueLimits } from '../queue-limits.js'
 import type { RedisServers } from './redis-servers.js'
-import type { Task, ParkedTask } from '../replication-queue.js'
-import { encodeTask, decodeTask, isTask, unreadableTask } from '../task-codec.js'
+import type { Addressed, ParkedTask } from '../replication-queue.js'
+import { isTask, type TaskCodec } from '../task-codec.js'
 import { asRows, asTexts } from './replies.js'
 
 /** At most this many tasks go into one script. Redis runs it in a few ms. */
 export const tasksPerScriptMax = 1_000
 
 const parkedFields = 3
+
+/** The servers of one queue, and the encoding of its tasks. */
+export interface TaskServers<Item> {
+  readonly servers: RedisServers
+  readonly codec: TaskCodec<Item>
+}
 
 export interface Member {
   readonly id: string
@@ -23,14 +29,14 @@ export interface Member {
  * Takes one round trip to each server for every thousand tasks. Full servers accept only tasks that they have already in another
  * form: use `move` for these. Throws QUEUE_AWAY when no server accepted all of them.
  */
-export async function pushTasks(
-  servers: RedisServers,
-  tasks: readonly Task[],
+export async function pushTasks<Item extends Addressed>(
+  { servers, codec }: TaskServers<Item>,
+  tasks: readonly Item[],
   { laterServerMs, tasksPerTargetMax, failingMsMax }: QueueLimits,
   script: 'push' | 'move' = 'push',
 ): Promise<void> {
   const members = tasks.map((task): Member => {
-    const id = encodeTask(task)
+    const id = codec.encode(task)
     return { id, to: task.to, ranks: servers.fairOrderNow(id) }
   })
   let accepted = servers.links.map((_, server) => server)
@@ -75,8 +81,11 @@ async function hasten(
 }
 
 /** In the order of parking. A task that is on several servers is listed once. Throws QUEUE_AWAY. */
-export async function listParked(servers: RedisServers, limit: number): Promise<ParkedTask[]> {
-  const byId = new Map<string, ParkedTask>()
+export async function listParked<Item extends Addressed>(
+  { servers, codec }: TaskServers<Item>,
+  limit: number,
+): Promise<ParkedTask<Item>[]> {
+  const byId = new Map<string, ParkedTask<Item>>()
   for (let from = 0; from < limit; from += tasksPerScriptMax) {
     const responses = await servers.runOnAll('listParked', () => [
       from,
@@ -84,8 +93,8 @@ export async function listParked(servers: RedisServers, limit: number): Promise<
     ])
     const rows = responses.flatMap(({ reply }) => asRows(reply, parkedFields))
     for (const [id = '', parkedAtMs, reason = ''] of rows) {
-      const task = decodeTask(id)
-      const shown = isTask(task) ? task : unreadableTask(id)
+      const task = codec.decode(id)
+      const shown = isTask(task) ? task : codec.unreadable(id)
       byId.set(id, { id, task: shown, reason, parkedAtMs: Number(parkedAtMs) })
     }
     if (rows.length === 0) break
@@ -94,13 +103,13 @@ export async function listParked(servers: RedisServers, limit: number): Promise<
 }
 
 /** Returns how many tasks were queued again. Tasks that cannot be read stay parked. Throws QUEUE_AWAY. */
-export async function retryParked(
-  servers: RedisServers,
+export async function retryParked<Item extends Addressed>(
+  { servers, codec }: TaskServers<Item>,
   ids: readonly string[] | undefined,
   { parkedMax, laterServerMs }: QueueLimits,
 ): Promise<number> {
-  const wanted = ids ?? (await listParked(servers, 2 * parkedMax)).map(({ id }) => id)
-  const members = membersOf(servers, [...new Set(wanted)])
+  const wanted = ids ?? (await listParked({ servers, codec }, 2 * parkedMax)).map(({ id }) => id)
+  const members = membersOf({ servers, codec }, [...new Set(wanted)])
   const retried = new Set<string>()
   for (let from = 0; from < members.length; from += tasksPerScriptMax) {
     const batch = members.slice(from, from + tasksPerScriptMax)
@@ -113,9 +122,12 @@ export async function retryParked(
 }
 
 /** Invalid ids are skipped. */
-export function membersOf(servers: RedisServers, ids: readonly string[]): Member[] {
+export function membersOf<Item extends Addressed>(
+  { servers, codec }: TaskServers<Item>,
+  ids: readonly string[],
+): Member[] {
   return ids.flatMap((id) => {
-    const task = decodeTask(id)
+    const task = codec.decode(id)
     return isTask(task) ? [{ id, to: task.to, ranks: servers.fairOrderOf(id) }] : []
   })
 }

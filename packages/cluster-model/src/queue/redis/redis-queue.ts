@@ -15,19 +15,23 @@ import {
   type Member,
   membersOf,
   deferralArgs,
+  type TaskServers,
 } from './push-tasks.js'
 import type { RedisServerLinkOptions } from './redis-server-link.js'
 import { type ServerReply, RedisServers } from './redis-servers.js'
 import type {
+  Addressed,
   Claim,
   ClaimOptions,
   ParkedTask,
+  QueuedEvent,
   QueueFigures,
   ReplicationQueue,
   Task,
 } from '../replication-queue.js'
 import { Listeners } from '../../listeners.js'
-import { cutReason, decodeTask, isTask } from '../task-codec.js'
+import { eventCodec, eventsKeyOf } from '../event-codec.js'
+import { cutReason, isTask, type TaskCodec, taskCodec } from '../task-codec.js'
 import type { ScriptName } from './scripts.js'
 
 const defaultTimeoutMs = 1_000
@@ -49,40 +53,44 @@ export interface RedisQueueOptions {
   readonly log?: QueueLog | undefined
 }
 
-interface RedisQueueContext {
-  readonly linkOptions: RedisServerLinkOptions
-  readonly limits: QueueLimits
-  readonly listeners: Listeners
-}
-
-export class RedisQueue implements ReplicationQueue {
+export class RedisQueue<Item extends Addressed = Task> implements ReplicationQueue<Item> {
+  readonly #codec: TaskCodec<Item>
   readonly #limits: QueueLimits
   readonly #linkOptions: RedisServerLinkOptions
-  readonly #listeners: Listeners
+  readonly #listeners = new Listeners()
+  #options: RedisQueueOptions
   #servers: RedisServers
   #closed = false
 
-  private constructor(servers: RedisServers, { linkOptions, limits, listeners }: RedisQueueContext) {
-    this.#servers = servers
-    this.#linkOptions = linkOptions
-    this.#limits = limits
-    this.#listeners = listeners
-  }
-
   /** Starts to connect. Only the first call finds out whether the servers respond. Throws INVALID_OPTIONS. */
-  static open(options: RedisQueueOptions): RedisQueue {
+  constructor(options: RedisQueueOptions, codec: TaskCodec<Item>) {
     const { key, servers, commandTimeoutMs = defaultTimeoutMs, silentMs = defaultTimeoutMs } = options
     const { access = {}, log = silentLog } = options
-    const listeners = new Listeners()
-    const onTask = () => listeners.call()
-    const linkOptions = { key, commandTimeoutMs, silentMs, access, log, onTask }
-    const limits = resolveLimits(options.limits)
-    return new RedisQueue(RedisServers.connect(servers, linkOptions), { linkOptions, limits, listeners })
+    const onTask = () => this.#listeners.call()
+    this.#options = options
+    this.#codec = codec
+    this.#limits = resolveLimits(options.limits)
+    this.#linkOptions = { key, commandTimeoutMs, silentMs, access, log, onTask }
+    this.#servers = RedisServers.connect(servers, this.#linkOptions)
+  }
+
+  /** For replication tasks. */
+  static open(options: RedisQueueOptions): RedisQueue {
+    return new RedisQueue(options, taskCodec)
+  }
+
+  async openEvents(limits?: QueueLimitOptions): Promise<RedisQueue<QueuedEvent>> {
+    return new RedisQueue({ ...this.#options, key: eventsKeyOf(this.#options.key), limits }, eventCodec)
+  }
+
+  get #taskServers(): TaskServers<Item> {
+    return { servers: this.#servers, codec: this.#codec }
   }
 
   /** Moves the queue to these servers. Connections to servers that stay are kept. */
   useServers(servers: readonly HostAndPort[]): void {
     this.#assertOpen()
+    this.#options = { ...this.#options, servers }
     this.#servers = RedisServers.connect(servers, this.#linkOptions, this.#servers)
     if (this.#listeners.size > 0) this.#listen()
   }
@@ -101,29 +109,29 @@ export class RedisQueue implements ReplicationQueue {
    * Whether both queues have the same tasks on the same server, whatever address each has for it. Throws QUEUE_AWAY when no server
    * of one queue responds.
    */
-  async sharesServerWith(other: RedisQueue): Promise<boolean> {
+  async sharesServerWith(other: RedisQueue<Item>): Promise<boolean> {
     const token = randomUUID()
     await other.#run('sign', () => [token])
     const responses = await this.#run('isSigned', () => [token])
     return responses.some(({ reply }) => reply === 1)
   }
 
-  async push(tasks: readonly Task[]): Promise<void> {
+  async push(tasks: readonly Item[]): Promise<void> {
     this.#assertOpen()
-    if (tasks.length > 0) await pushTasks(this.#servers, tasks, this.#limits)
+    if (tasks.length > 0) await pushTasks(this.#taskServers, tasks, this.#limits)
   }
 
-  async claim(options: ClaimOptions): Promise<Claim[]> {
+  async claim(options: ClaimOptions): Promise<Claim<Item>[]> {
     this.#assertOpen()
     const { laterServerMs } = this.#limits
-    const first = await claimFrom(this.#servers, options, laterServerMs)
+    const first = await claimFrom(this.#taskServers, options, laterServerMs)
     await this.#parkUnreadable(first.unreadable)
     const claims = [...first.claims]
     if (first.oldMembers.length === 0) return claims
     await this.#moveOld(first.oldMembers)
     const left = options.limit - claims.length
     if (left > 0)
-      claims.push(...(await claimFrom(this.#servers, { ...options, limit: left }, laterServerMs)).claims)
+      claims.push(...(await claimFrom(this.#taskServers, { ...options, limit: left }, laterServerMs)).claims)
     return claims
   }
 
@@ -161,19 +169,19 @@ export class RedisQueue implements ReplicationQueue {
   }
 
   async park(id: string, reason: string): Promise<void> {
-    const task = decodeTask(id)
+    const task = this.#codec.decode(id)
     const to = isTask(task) ? task.to : ''
     await this.#run('park', () => [this.#limits.parkedMax, cutReason(reason), 0, to, id])
   }
 
-  async parked(limit: number): Promise<ParkedTask[]> {
+  async parked(limit: number): Promise<ParkedTask<Item>[]> {
     this.#assertOpen()
-    return listParked(this.#servers, limit)
+    return listParked(this.#taskServers, limit)
   }
 
   async retry(ids?: readonly string[]): Promise<number> {
     this.#assertOpen()
-    return retryParked(this.#servers, ids, this.#limits)
+    return retryParked(this.#taskServers, ids, this.#limits)
   }
 
   /** Records that a node needs a repair since `sinceMs`, unless that is recorded already. */
@@ -218,7 +226,7 @@ export class RedisQueue implements ReplicationQueue {
   ): Promise<void> {
     this.#assertOpen()
     const servers = this.#servers
-    const members = membersOf(servers, ids)
+    const members = membersOf(this.#taskServers, ids)
     for (let from = 0; from < members.length; from += tasksPerScriptMax) {
       const batch = members.slice(from, from + tasksPerScriptMax)
       await servers.runOnAll(script, (server) => {
@@ -240,9 +248,9 @@ export class RedisQueue implements ReplicationQueue {
 
   /** Turns members of a set in the 2013 format into tasks. They are removed from the set only after that. */
   async #moveOld(members: readonly string[]): Promise<void> {
-    const decoded = members.map((member) => ({ member, task: decodeTask(member) }))
+    const decoded = members.map((member) => ({ member, task: this.#codec.decode(member) }))
     const tasks = decoded.flatMap(({ task }) => (isTask(task) ? [task] : []))
-    await pushTasks(this.#servers, tasks, this.#limits, 'move')
+    await pushTasks(this.#taskServers, tasks, this.#limits, 'move')
     await this.#parkUnreadable(
       decoded.flatMap(({ member, task }) => (isTask(task) ? [] : [{ member, to: '', reason: task.reason }])),
     )

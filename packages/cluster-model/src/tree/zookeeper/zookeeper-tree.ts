@@ -5,7 +5,7 @@ import * as z from 'zod'
 import { addressListSchema } from '../../schema/addresses.js'
 import type { ShapeOf } from '../../schema/option-schemas.js'
 import { chooseZooKeeperClient } from './choose-client.js'
-import type { ClusterTree, TreeNode, TreeState } from '../cluster-tree.js'
+import type { ClusterTree, OwnMachine, TreeNode, TreeState } from '../cluster-tree.js'
 import { TreeListeners } from '../tree-listeners.js'
 import { checkData, checkPath, checkPathBelowRoot, isPath } from '../tree-rules.js'
 import { WatchRegistry } from './watch-registry.js'
@@ -15,8 +15,12 @@ import { ZooKeeperRequests } from './requests.js'
 export interface ZooKeeperTreeOptions {
   /** `host:port,host:port`. */
   servers: string
-  /** For example `/backpack`. Each missing part of it is created. */
+  /** For example `/backpack`. */
   root: string
+  /** Whether each missing part of the root is created. Default: true. */
+  createsRoot?: boolean | undefined
+  /** For a member: its machine and its absolute data directory. */
+  member?: { readonly machine: OwnMachine; readonly directory: string } | undefined
   /** How long ephemeral nodes stay after their process died. The servers may change it. Default: 4,000. */
   sessionTimeoutMs?: number | undefined
   /** Only for open(). After that the tree looks for a connection until close(). Default: 10,000. */
@@ -27,12 +31,17 @@ export interface ZooKeeperTreeOptions {
 const optionsSchema = z.strictObject({
   servers: addressListSchema,
   root: z.string().refine(isPath, 'must be a path such as /backpack'),
+  createsRoot: z.boolean().default(true),
+  member: z.custom<ZooKeeperTreeOptions['member']>().optional(),
   sessionTimeoutMs: z.int().min(100).max(600_000).default(4_000),
   connectTimeoutMs: z.int().min(1).max(600_000).default(10_000),
   log: z.custom<TreeLog>((value) => typeof value === 'object' && value !== null).default(silentLog),
 } satisfies ShapeOf<ZooKeeperTreeOptions>)
 
 export class ZooKeeperTree implements ClusterTree {
+  readonly directory?: string | undefined
+  readonly machine?: OwnMachine | undefined
+  readonly servers?: ClusterTree['servers']
   /** Precedes each path at the server. '' when the root is that of ZooKeeper. */
   readonly #prefix: string
   readonly #listeners = new TreeListeners()
@@ -40,7 +49,10 @@ export class ZooKeeperTree implements ClusterTree {
   readonly #link: ZooKeeperLink
   readonly #requests: ZooKeeperRequests
 
-  private constructor(root: string, linkOptions: LinkOptions) {
+  private constructor(root: string, linkOptions: LinkOptions, member: ZooKeeperTreeOptions['member']) {
+    this.directory = member?.directory
+    this.machine = member?.machine
+    this.servers = linkOptions.servers
     this.#prefix = root === '/' ? '' : root
     this.#link = new ZooKeeperLink(linkOptions, {
       stateChanged: (state) => this.#listeners.ofState.call(state),
@@ -63,11 +75,19 @@ export class ZooKeeperTree implements ClusterTree {
    * does not load), TREE_AWAY when no server responds within `connectTimeoutMs`.
    */
   static async open(options: ZooKeeperTreeOptions): Promise<ZooKeeperTree> {
-    const { root, connectTimeoutMs, ...linkOptions } = parseOptions(optionsSchema, options, ClusterError)
-    const tree = new ZooKeeperTree(root, { ...linkOptions, choice: await chooseZooKeeperClient() })
+    const { root, createsRoot, member, connectTimeoutMs, ...linkOptions } = parseOptions(
+      optionsSchema,
+      options,
+      ClusterError,
+    )
+    const tree = new ZooKeeperTree(
+      root,
+      { ...linkOptions, choice: await chooseZooKeeperClient({ isMember: member !== undefined }) },
+      member,
+    )
     try {
       await tree.#link.open(connectTimeoutMs)
-      await tree.#makeRoot(root)
+      if (createsRoot) await tree.#makeRoot(root)
     } catch (error) {
       await tree.close()
       throw error

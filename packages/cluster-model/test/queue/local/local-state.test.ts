@@ -1,14 +1,15 @@
 import { expect, test } from 'vitest'
 import { printedRandom, type SeededRandom } from '@backpack/test-cluster/seeded-random'
 import { LocalState } from '../../../src/queue/local/local-state.js'
-import { encodeTask } from '../../../src/queue/task-codec.js'
+import { encodeTask, taskCodec } from '../../../src/queue/task-codec.js'
 import type { LogRecord } from '../../../src/queue/local/task-log-format.js'
 import { copyTask } from '../some-tasks.js'
+import type { Task } from '../../../src/queue/replication-queue.js'
 
 const nodes = ['2', '3']
 
 /** An event that is possible for a queue in this state. */
-function happening(state: LocalState, random: SeededRandom): LogRecord | undefined {
+function happening(state: LocalState<Task>, random: SeededRandom): LogRecord | undefined {
   const node = nodes[random.between(0, 1)] as string
   const live = [...state.tasks.all()]
   const task = live[random.between(0, Math.max(0, live.length - 1))]
@@ -36,7 +37,7 @@ function happening(state: LocalState, random: SeededRandom): LogRecord | undefin
   }
 }
 
-function describe(state: LocalState): object {
+function describe(state: LocalState<Task>): object {
   const ids = [...state.tasks.all()].map(({ id, attempts, queuedAtMs }) => `${id} ${attempts} ${queuedAtMs}`)
   return {
     tasks: ids.sort(),
@@ -52,7 +53,7 @@ function describe(state: LocalState): object {
 test('a state is rebuilt from a copy read while it changed, plus records that start before the copy', () => {
   const random = printedRandom('copies of a changing state')
   for (let round = 0; round < 2_000; round++) {
-    const state = new LocalState()
+    const state = new LocalState(taskCodec)
     const applied: LogRecord[] = []
     const change = (times: number) => {
       for (let step = 0; step < times; step++) {
@@ -69,7 +70,7 @@ test('a state is rebuilt from a copy read while it changed, plus records that st
       copied.push(record)
       change(random.between(0, 3))
     }
-    const again = new LocalState()
+    const again = new LocalState(taskCodec)
     for (const record of [...copied, ...applied.slice(from)]) again.apply(record)
     expect(describe(again)).toEqual(describe(state))
   }

@@ -2,7 +2,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { until } from '@backpack/test-cluster/until'
-import { type FileHandle, open } from 'node:fs/promises'
+import { type FileHandle, open, readFile } from 'node:fs/promises'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { thrownBy } from '@backpack/test-cluster/thrown-by'
 import { LocalQueue } from '../../../src/queue/local/local-queue.js'
@@ -66,4 +66,16 @@ test('after a failed sync the log is rewritten, including the unsynced records',
   await queue.close()
   queue = await LocalQueue.open({ directory: backend })
   expect((await queue.figures()).total).toBe(3)
+})
+
+test('a log that cannot be rewritten frees its space when all tasks are done, and not before', async () => {
+  const lines = async () => (await readFile(`${backend}/tasks.log`, 'utf8')).trimEnd().split('\n').length
+  await queue.push([copyTask(1)])
+  ;(await spyOnSync()).mockRejectedValue(new Error('the disk is full'))
+  await thrownBy(queue.push([copyTask(2)]))
+  const [first, second] = await queue.claim({ limit: 2, leaseMs: 1_000 })
+  await thrownBy(queue.complete([second!.id]))
+  expect(await lines()).toBe(3)
+  await thrownBy(queue.complete([first!.id]))
+  expect(await lines()).toBe(1)
 })

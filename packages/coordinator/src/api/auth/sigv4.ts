@@ -1,6 +1,17 @@
 // Reads and verifies AWS Signature Version 4: of a request, of the chunks and the trailer of its body, and of a form's policy. Pure.
-import { HmacKey, parseHttpDate, percentEncode, type Secret, trimHeaderValue } from '@backpack/protocol'
-import { createHmac, hash } from 'node:crypto'
+import {
+  canonicalQuery,
+  type HmacKey,
+  linkSecondsMax,
+  parseHttpDate,
+  type Secret,
+  signingKey,
+  sigV4Algorithm as algorithm,
+  sigV4Time,
+  stringToSign,
+  trimHeaderValue,
+} from '@backpack/protocol'
+import { hash } from 'node:crypto'
 import { ApiError, type ApiCode } from '../common/api-error.js'
 import { type ApiRequest, asHeaderValue, isHeaderLine, type RequestHeaders } from '../common/messages.js'
 import { encodePath, type Target } from '../common/target.js'
@@ -15,10 +26,8 @@ import {
   signedTwice,
 } from './signature.js'
 
-const algorithm = 'AWS4-HMAC-SHA256'
 const emptyHash = hash('sha256', '')
 const skewMsMax = 15 * 60_000
-const linkSecondsMax = 7 * 86_400
 /** Clients such as rclone sign them, and proxies replace or remove them. Neither changes what a request does. */
 const hopHeaders: readonly string[] = ['accept-encoding', 'expect']
 const copiedHeader = /^(?:x-amz-.*|cache-control|content-(?:disposition|encoding|language|md5|type)|expires)$/
@@ -85,17 +94,16 @@ export class SignatureV4 implements Signature {
 
   /** One for each way in which clients canonicalise this request. Usually there is only one. */
   #buildStringsToSign(headers: RequestHeaders): string[] {
-    const { time, scope, signedHeaders, payloadHash } = this.claim
+    const { signedHeaders, payloadHash } = this.claim
     const { method } = this.#request
     const { path, rawPath } = this.#target
     let lines = ''
     for (const name of signedHeaders)
       lines += `${name}:${(headers.get(name) ?? '').replace(/[ \t]+/g, ' ')}\n`
-    const rest = `${canonicalQuery(this.#target)}\n${lines}\n${signedHeaders.join(';')}\n${payloadHash}`
+    const rest = `${canonicalQuery(this.#target.parameters)}\n${lines}\n${signedHeaders.join(';')}\n${payloadHash}`
     const encoded = encodePath(path)
     const strings: string[] = []
-    const add = (canonical: string | Buffer) =>
-      strings.push(`${algorithm}\n${time}\n${scope}\n${hash('sha256', canonical)}`)
+    const add = (canonical: string | Buffer) => strings.push(stringToSign(this.claim, canonical))
     // curl signs the path as it was typed.
     for (const signedPath of rawPath === encoded ? [encoded] : [encoded, rawPath]) {
       const canonical = `${method}\n${signedPath}\n${rest}`
@@ -125,22 +133,6 @@ function withSignedParameters(
       headers.set(name, asHeaderValue(trimHeaderValue(text)))
   }
   return headers
-}
-
-function canonicalQuery({ parameters }: Target): string {
-  const encoded: (readonly [name: string, value: string])[] = []
-  let isSorted = true
-  for (const [sent, value] of parameters) {
-    if (sent === 'X-Amz-Signature') continue
-    const name = percentEncode(sent)
-    if (name <= (encoded.at(-1)?.[0] ?? '')) isSorted = false
-    encoded.push([name, percentEncode(value)])
-  }
-  // Most clients send them in this order. A space sorts before every character of a name, which `=` does not.
-  if (!isSorted) encoded.sort((one, other) => (one.join(' ') < other.join(' ') ? -1 : 1))
-  let query = ''
-  for (const [name, value] of encoded) query += `${query === '' ? '' : '&'}${name}=${value}`
-  return query
 }
 
 /** Each signature in a body covers the one before it, so that no chunk can be moved or left out. Both methods throw SignatureDoesNotMatch. */
@@ -183,23 +175,6 @@ export function policySignatureV4(
     claim: { user, isLink: true, payloadHash: 'UNSIGNED-PAYLOAD' },
     isMadeWith: oncePerToken((token) => signingKey(token, scope).hasSigned(policy, given.signature)),
   }
-}
-
-/** Links signed on eight different days can be valid at once. Any client can name additional regions. */
-const keysPerTokenMax = 32
-const signingKeys = new WeakMap<Secret, Map<string, HmacKey>>()
-
-/** A key takes four HMACs to derive, and is good for a day. */
-function signingKey(token: Secret, scope: string): HmacKey {
-  const keys = signingKeys.get(token) ?? new Map<string, HmacKey>()
-  const known = keys.get(scope)
-  if (known !== undefined) return known
-  let bytes: Buffer = Buffer.from(`AWS4${token.reveal()}`)
-  for (const step of scope.split('/')) bytes = createHmac('sha256', bytes).update(step).digest()
-  const key = new HmacKey('sha256', bytes)
-  if (keys.size >= keysPerTokenMax) keys.clear()
-  signingKeys.set(token, keys.set(scope, key))
-  return key
 }
 
 /**
@@ -317,7 +292,7 @@ const timePattern = /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z$/
 function compactTime(text: string): string {
   if (timePattern.test(text)) return text
   const timeMs = parseHttpDate(text.replace(/[+-]0000$/, 'GMT'))
-  return timeMs === undefined ? '' : new Date(timeMs).toISOString().replace(/[-:]|\.\d+/g, '')
+  return timeMs === undefined ? '' : sigV4Time(timeMs)
 }
 
 const parseTime = memoizeLast((time) => {

@@ -18,6 +18,8 @@ export interface Call {
   readonly signature: Signature | undefined
   /** The permission that the operation needs on the bucket. Undefined if it checks access itself. */
   readonly right: Right | undefined
+  /** Set if the request was made from an HTML form. */
+  readonly isForm?: true
   /** Undefined unless the request log is on. */
   readonly logged?: LoggedCall | undefined
 }

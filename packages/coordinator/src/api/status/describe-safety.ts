@@ -1,9 +1,9 @@
 // Answers the questions at the top of the console's health page: copies, backups, how far back a rewind reaches, and space.
-import { isBackupLate, readBackupRecords } from '@backpack/cluster-model'
+import { isBackupLate, nameOfTarget, readBackupRecords } from '@backpack/cluster-model'
 import { shellWord } from '@backpack/command-line'
 import type { Advice, DiskView, Safety } from '@backpack/console'
 import { describeRetention, effectiveRetention, mayBeEmptiedAtMs } from '@backpack/protocol'
-import type { Core } from '../../core/index.js'
+import { type Core, describeOrigin, readOriginReports } from '../../core/index.js'
 import { forecastFor } from '../../disks/growth.js'
 import { describeCopies, findWeaknesses, layoutOf, placeOf } from '../../disks/layout.js'
 import { findWorstLoss } from '../../disks/worst-loss.js'
@@ -19,7 +19,8 @@ export async function describeSafety(core: Core): Promise<Safety> {
     directory === undefined ? undefined : describeBackups(core, directory),
     describeHistory(core, directory),
   ])
-  return { atMs: Date.now(), ...copies, backups, history }
+  const origins = (await readOriginReports(core.tree, core.snapshot())).map(describeOrigin)
+  return { atMs: Date.now(), ...copies, backups, history, ...(origins.length > 0 && { origins }) }
 }
 
 async function describeShards(
@@ -28,7 +29,8 @@ async function describeShards(
 ): Promise<Pick<Safety, 'copies' | 'space'>> {
   const snapshot = core.snapshot()
   const { servers } = await core.status.describe()
-  const shards = [...snapshot.shards.values()]
+  const shards = [...snapshot.shards.values()].filter(({ isWaiting }) => !isWaiting)
+  const isMember = core.tree.machine !== undefined
   const disks = shards.flatMap(({ id, nodes }) =>
     nodes.map((node) => {
       const isUp = servers.some((server) => server.id === node.id && server.up)
@@ -44,8 +46,10 @@ async function describeShards(
     const place = weakness.needs === 'disk' ? '/mnt/b/backpack' : 'http://two:10001'
     const shard = shards.length > 1 ? ` --shard ${weakness.shard}` : ''
     advice.push({
-      says: `Add a copy on another ${weakness.needs}`,
-      command: onServer(`disk add ${place}${shard}`, directory),
+      says: `Add a copy on another ${isMember ? 'machine' : weakness.needs}`,
+      command: isMember
+        ? `backpack start ${shellWord(directory)} --advertise NEW-MACHINE --zookeeper … --redis …`
+        : onServer(`disk add ${place}${shard}`, directory),
     })
   }
   for (const found of directory === undefined ? [] : findWeaknesses(layout))
@@ -55,13 +59,13 @@ async function describeShards(
   const forecast = directory === undefined ? undefined : await forecastFor(directory, atMs, sizes)
   const isSoonFull = (forecast?.fullAtMs ?? Number.POSITIVE_INFINITY) < atMs + growAheadMs
   const grow = {
-    says: 'Add space before it runs out',
-    command: onServer('grow /mnt/c/backpack /mnt/d/backpack', directory),
+    says: `Add space${isMember ? ' on each machine' : ''} before it runs out`,
+    command: onServer(`grow /mnt/c/backpack${isMember ? '' : ' /mnt/d/backpack'}`, directory),
   }
   return {
     copies: { count: describeCopies(layout, unavailable), loss: says, advice },
     space: {
-      disks: disks.map(({ isLocal: _, disk: __, ...view }): DiskView => view),
+      disks: disks.map(({ isLocal: _, disk: __, machine: ___, ...view }): DiskView => view),
       forecast: directory === undefined ? undefined : (forecast ?? null),
       advice: isSoonFull ? [grow] : [],
     },
@@ -72,13 +76,17 @@ async function describeBackups({ tree }: Core, directory: string): Promise<Safet
   const targets = await readBackupRecords(tree)
   const schedule = `backpack start ${shellWord(directory)} --backup-to /backup/photos`
   const advice: Advice[] = []
-  if (targets.length === 0) advice.push({ says: 'Back up every night', command: schedule })
+  if (targets.length === 0)
+    advice.push({
+      says: 'To back up every night, stop the server, and add this option to its start',
+      command: schedule,
+    })
   for (const late of targets.filter((record) => isBackupLate(record, Date.now())))
     advice.push({
-      says: 'The backup is late. Run it by hand to see why',
+      says: `The backup is late. Run it by hand${late.machine ? ` on ${late.machine.host}` : ''} to see why`,
       command: `backpack backup ${shellWord(directory)} ${shellWord(late.target.replace(/^(s3:\S+) .*/, '$1'))}`,
     })
-  return { targets, advice }
+  return { targets: targets.map((record) => ({ ...record, target: nameOfTarget(record) })), advice }
 }
 
 async function describeHistory(core: Core, directory: string | undefined): Promise<Safety['history']> {

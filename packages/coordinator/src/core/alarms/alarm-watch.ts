@@ -5,7 +5,7 @@ import {
   type BackupRecord,
   type ClusterTree,
   type ClusterWatch,
-  isOneProcess,
+  runsStores,
   type MassDeletion,
   massDeletionCodec,
   type QueueFigures,
@@ -24,6 +24,8 @@ import type { QueueLink } from '../queue/queue-link.js'
 import { type Alarm, keyOf } from './alarm.js'
 import { type BucketFacts, type ClusterFacts, countByTarget } from './cluster-facts.js'
 import { type ClusterCondition, judgeCluster } from './judge-cluster.js'
+import { MemberFacts } from './member-facts.js'
+import type { EventLink } from '../events/event-link.js'
 
 export interface AlarmWatchContext {
   readonly tree: ClusterTree
@@ -37,6 +39,7 @@ export interface AlarmWatchContext {
   readonly isSpoolFull?: () => Promise<boolean>
   readonly arePartsOverdue?: () => boolean
   readonly queue: QueueLink
+  readonly events?: Pick<EventLink, 'backlogs'>
   readonly limits: CoordinatorLimits
   readonly jobs: Jobs
 }
@@ -45,6 +48,7 @@ export class AlarmWatch {
   readonly #context: AlarmWatchContext
   readonly #repairs: WatchedFolder<RepairState>
   readonly #massDeletions: WatchedFolder<MassDeletion>
+  readonly #members: MemberFacts | undefined
   readonly #listeners = new Map<(changes: AlarmNews) => void, AlarmChanges>()
   /** By the key of the alarm. */
   #sinceMs = new Map<string, number>()
@@ -59,6 +63,7 @@ export class AlarmWatch {
     this.#context = context
     this.#repairs = new WatchedFolder(context.tree, treePaths.repairStates, repairStateCodec)
     this.#massDeletions = new WatchedFolder(context.tree, treePaths.massDeletions, massDeletionCodec)
+    this.#members = context.tree.machine && new MemberFacts(context.tree)
     this.#job = context.jobs.start({
       name: 'alarms',
       failure: 'the alarms cannot be evaluated',
@@ -95,6 +100,7 @@ export class AlarmWatch {
     await this.#job.close()
     this.#repairs.close()
     this.#massDeletions.close()
+    await this.#members?.close()
   }
 
   async #evaluateAndNotify(): Promise<void> {
@@ -120,9 +126,11 @@ export class AlarmWatch {
     const { tree, watch, health, nodeStats, incompleteNodes, incompleteShards, limits } = this.#context
     const [epochs, repairs] = await Promise.all([incompleteNodes.records(), this.#repairs.read()])
     const parked = await this.#countParked(figures)
-    if (isOneProcess(watch.snapshot)) this.#backups = await readBackupRecords(tree).catch(() => this.#backups)
+    if (runsStores(watch.snapshot)) this.#backups = await readBackupRecords(tree).catch(() => this.#backups)
     return {
+      ...(await this.#members?.read()),
       backups: this.#backups,
+      events: await this.#context.events?.backlogs(),
       massDeletions: [...(await this.#massDeletions.read()).values()],
       atMs: Date.now(),
       model: watch.snapshot,

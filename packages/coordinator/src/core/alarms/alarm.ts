@@ -30,8 +30,8 @@ export function raise(code: AlarmCode, message: string, fields: AlarmFields = {}
 
 /** Two alarms with the same key are about the same thing. */
 export function keyOf({ code, shard, node, bucket, target, rewindToMs, message }: Alarm): string {
-  // The model can have several problems at once, which differ only in their message.
-  const subject = code === 'MODEL_PROBLEM' ? message : (target ?? '')
+  // There can be several of these at once, which differ only in their message.
+  const subject = code === 'MODEL_PROBLEM' || code === 'ZOOKEEPER_SERVER_AWAY' ? message : (target ?? '')
   return JSON.stringify([code, shard, node, bucket, rewindToMs, subject])
 }
 
@@ -104,6 +104,12 @@ export const alarmKinds = {
     severity: 'critical',
     remedy:
       '`backpack-cluster check` names all such objects. Restore their shards from a backup, or upload them again, or delete them.',
+  },
+  EVENTS_DROPPED: {
+    meaning: 'The undelivered events of a bucket have reached their limit, so new ones are dropped',
+    severity: 'critical',
+    remedy:
+      'Start or repair the receiver. It gets a notice when it has caught up, and must then compare its data with a listing of the bucket.',
   },
   NO_REPLICATOR: {
     meaning: 'No replicator is running, so missing replicas are not created',
@@ -250,6 +256,28 @@ export const alarmKinds = {
     severity: 'warning',
     remedy:
       'Start the ZooKeeper servers. Until then, daemons use the last known cluster configuration, and it cannot be changed.',
+  },
+  ZOOKEEPER_SERVER_AWAY: {
+    meaning: 'A ZooKeeper server does not respond, so one more failure may stop ZooKeeper',
+    severity: 'warning',
+    remedy: 'Start that ZooKeeper server, or its machine.',
+  },
+  MACHINES_DISAGREE: {
+    meaning:
+      'The machines of a cluster were started with different keys, access, retention or image settings',
+    severity: 'warning',
+    remedy: 'Give every machine the same options, and restart those that you have changed, one at a time.',
+  },
+  SHARD_UNEVEN: {
+    meaning: 'A machine has no copy of a shard, or a new shard has too few copies to take uploads',
+    severity: 'warning',
+    remedy: 'Run `backpack grow` with an empty directory on each machine that has no copy of it.',
+  },
+  EVENTS_DELAYED: {
+    meaning:
+      'An event has waited for ten minutes, or the undelivered events of a bucket have reached a tenth of their limit',
+    severity: 'warning',
+    remedy: 'Start or repair the receiver. `backpack bucket notify BUCKET --test` shows how it responds.',
   },
   MODEL_PROBLEM: {
     meaning: 'Part of the cluster configuration is invalid',

@@ -4,12 +4,14 @@ import type {
   BackupRecord,
   ClusterSnapshot,
   EpochRecord,
+  MachineRecord,
   MassDeletion,
   ParkedTask,
   QueueFigures,
   RepairState,
 } from '@backpack/cluster-model'
 import type { NodeFigures } from '../nodes/measurements.js'
+import type { EventBacklog } from '../events/event-link.js'
 
 export interface NodeFacts {
   readonly isUp: boolean
@@ -48,8 +50,13 @@ export interface ClusterFacts {
   /** The ids of the shards that missed a change of a bucket. */
   readonly incompleteShards: ReadonlySet<string>
   readonly buckets: readonly BucketFacts[]
+  /** Only a coordinator has them. */
+  readonly events?: readonly EventBacklog[] | undefined
   /** Only a server has them. */
   readonly backups?: readonly BackupRecord[] | undefined
+  /** Only a member has these two: the records by machine id, and the addresses of the ZooKeeper servers that do not respond. */
+  readonly machines?: ReadonlyMap<string, MachineRecord> | undefined
+  readonly silentZooKeepers?: readonly string[] | undefined
   readonly massDeletions?: readonly MassDeletion[] | undefined
   /** Set if a command judges a server that is not running. */
   readonly isStopped?: boolean | undefined

@@ -3,11 +3,13 @@ import {
   type BackupRecord,
   isBackupLate,
   isInFuture,
-  isOneProcess,
   nameOfStore,
+  nameOfTarget,
   programFor,
   type QueueFigures,
   type RepairState,
+  runsStores,
+  type ServerNode,
   warnOfSharedHosts,
 } from '@backpack/cluster-model'
 import { describeVersion } from '../../package-version.js'
@@ -20,6 +22,8 @@ import { alarmsOfNode } from './node-alarms.js'
 import { countOf, formatCount, formatBytes, formatTime } from '@backpack/command-line'
 import { withServerRemedy } from './server-remedies.js'
 import { alarmsOfMassDeletions } from './mass-deletion-alarms.js'
+import { alarmsOfMembers } from './member-alarms.js'
+import { alarmsOfEvents } from './event-alarms.js'
 
 export interface ClusterCondition {
   /** The worst first. */
@@ -52,8 +56,8 @@ export function judgeCluster(facts: ClusterFacts): ClusterCondition {
     const ofShard = id === undefined ? undefined : copies.get(id)
     return alarmsOfNode(node, ofShard && { id: id as string, copies: ofShard }, facts)
   })
-  const unreachable = [...shards.values()].filter(({ nodes }) => {
-    return nodes.length > 0 && nodes.every(({ id }) => !facts.node(id).isUp)
+  const unreachable = [...shards.values()].filter(({ nodes, isWaiting }) => {
+    return !isWaiting && nodes.length > 0 && nodes.every(({ id }) => !facts.node(id).isUp)
   })
   const alarms = sortAlarms([
     ...unreachable.map(({ id }) =>
@@ -64,7 +68,9 @@ export function judgeCluster(facts: ClusterFacts): ClusterCondition {
     ...alarmsOfBuckets(facts),
     ...alarmsOfRepairs(facts),
     ...alarmsOfQueue(facts),
+    ...alarmsOfEvents(facts.events ?? []),
     ...alarmsOfModel(facts),
+    ...alarmsOfMembers(facts),
     ...alarmsOfBackup(facts),
     ...alarmsOfVanished(facts),
     ...alarmsOfMassDeletions(facts),
@@ -72,7 +78,7 @@ export function judgeCluster(facts: ClusterFacts): ClusterCondition {
     ...alarmsOfTimes(facts),
   ])
   return {
-    alarms: isOneProcess(facts.model) ? alarms.map((alarm) => withServerRemedy(alarm, facts)) : alarms,
+    alarms: runsStores(facts.model) ? alarms.map((alarm) => withServerRemedy(alarm, facts)) : alarms,
     underReplicated: sumOfMissing(copies.values()),
     copies,
     repairs: new Map([...facts.repairs].flatMap(([id, state]) => showRepair(id, state))),
@@ -86,7 +92,7 @@ function showRepair(id: string, { phase, done, total, restMs }: RepairState): [s
 
 function alarmsOfSpool({ isSpoolFull = false, model }: ClusterFacts): Alarm[] {
   if (!isSpoolFull) return []
-  const message = isOneProcess(model)
+  const message = runsStores(model)
     ? 'The disk of the data directory is full: large uploads fail, and so may changes of buckets and keys'
     : "The disk of a coordinator's spool directory is full: large uploads fail"
   return [{ ...raise('DISK_FULL', message), remedy: 'Free some space on that disk, or enlarge it.' }]
@@ -95,9 +101,11 @@ function alarmsOfSpool({ isSpoolFull = false, model }: ClusterFacts): Alarm[] {
 function alarmsOfBackup({ backups = [], atMs }: ClusterFacts): Alarm[] {
   return backups
     .filter((record) => isBackupLate(record, atMs))
-    .map(({ target, succeededAtMs, scheduledSinceMs }) => {
+    .map((record) => {
+      const { succeededAtMs, scheduledSinceMs, machine } = record
+      const target = nameOfTarget(record)
       const only = scheduledSinceMs === undefined ? 'backup' : 'backup to the target of --backup-to'
-      const which = backups.length > 1 ? `backup to ${target}` : only
+      const which = backups.length > 1 || machine !== undefined ? `backup to ${target}` : only
       const message =
         succeededAtMs === undefined
           ? `No ${which} has succeeded yet`
@@ -222,7 +230,7 @@ function alarmsOfRoom({ model }: ClusterFacts): Alarm[] {
   if (writable.length === 0) {
     const alarm = raise('NO_WRITABLE_SHARD', 'No shard accepts uploads')
     const remedy = 'Enable a shard with `backpack shard enable`, or add one with `backpack grow`.'
-    return [isOneProcess(model) ? { ...alarm, remedy } : alarm]
+    return [runsStores(model) ? { ...alarm, remedy } : alarm]
   }
   let roomBytes = 0
   let allBytes = 0
@@ -255,8 +263,12 @@ function alarmsOfMachines({ model: { servers, shards } }: ClusterFacts): Alarm[]
   const hosts = new Set([...servers.values()].map(({ host }) => host.toLowerCase()))
   if (hosts.size < 2) return []
   return [...shards.values()].flatMap(({ id, nodes }) => {
-    // The disks of a one-process server share a machine on purpose.
-    const [, ...further] = nodes.filter(({ localDirectory }) => localDirectory !== undefined)
+    // The disks of one `backpack start` share a machine on purpose.
+    const ownerOf = ({ machine, localDirectory }: ServerNode) => machine?.id ?? localDirectory !== undefined
+    const further = nodes.filter(
+      (node, at) =>
+        ownerOf(node) !== false && nodes.findIndex((other) => ownerOf(other) === ownerOf(node)) < at,
+    )
     const ids = nodes.filter((node) => !further.includes(node)).map((node) => node.id)
     return warnOfSharedHosts(id, ids, servers).map((message) =>
       raise('COPIES_TOGETHER', message, { shard: id }),

@@ -1,7 +1,7 @@
 // What is wrong with single nodes. Pure.
 import {
   type EpochRecord,
-  isOneProcess,
+  runsStores,
   nameOfStore,
   type ServerNode,
   unverifiedProblem,
@@ -28,7 +28,7 @@ export function alarmsOfNode(node: ServerNode, shard: ShardOfNode | undefined, f
   const { isUp, downSinceMs, figures } = facts.node(node.id)
   const name = nameOfStore(facts.model, 'Node', node.id)
   if (!isUp) {
-    const where = isOneProcess(facts.model) ? '' : ` (${node.url})`
+    const where = runsStores(facts.model) ? '' : ` (${node.url})`
     return [
       raise('NODE_DOWN', `${name}${where} is unreachable`, {
         ...about,
@@ -63,8 +63,9 @@ function alarmsOfFigures({ name, ...about }: About, figures: NodeFigures, facts:
     const photos = countOf(damagedBlobs, 'damaged photo')
     alarms.push(raise('PHOTOS_DAMAGED', `${name} has ${photos}`, about))
   }
-  const isLocal = facts.model.servers.get(about.node)?.localDirectory !== undefined
-  const isServer = isOneProcess(facts.model)
+  const { localDirectory, machine } = facts.model.servers.get(about.node) ?? {}
+  const isLocal = (localDirectory ?? machine) !== undefined
+  const isServer = runsStores(facts.model)
   const hasRoomElsewhere = isServer && canUploadElsewhere(facts.model, about.shard)
   const command = isLocal ? 'backpack start' : 'backpack serve'
   alarms.push(...alarmsOfDisk(about, figures, { name, command, isServer, hasRoomElsewhere }))

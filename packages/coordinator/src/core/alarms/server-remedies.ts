@@ -1,7 +1,13 @@
-// The remedies for a one-process server, which has neither Redis nor ZooKeeper, and no daemons to start one by one. They depend on whether
-// the server is running, and on the copies that remain. Pure.
+// The remedies for `backpack start`, which has no daemons to start one by one, and as a server neither Redis nor ZooKeeper. They depend on
+// whether it is running, and on the copies that remain. Pure.
 import { resolve } from 'node:path'
-import { isOneProcess, type ServerNode } from '@backpack/cluster-model'
+import {
+  isMachineRunning,
+  machinesOf,
+  ownMachineId,
+  runsStores,
+  type ServerNode,
+} from '@backpack/cluster-model'
 import { shellWord } from '@backpack/command-line'
 import type { Alarm, AlarmCode } from './alarm.js'
 import type { ClusterFacts } from './cluster-facts.js'
@@ -30,12 +36,25 @@ const messages: Partial<Record<AlarmCode, string>> = {
   QUEUE_AWAY: 'The queue is unavailable: uploads need all nodes of a shard',
 }
 
+/** A member has the general remedies and messages for the services that a server lacks. */
+const remediesOfMember: Partial<Record<AlarmCode, string>> = {
+  QUEUE_AWAY:
+    'Start the Redis servers, or free their memory and disks. `backpack queue show` gives the reason.',
+  ZOOKEEPER_AWAY:
+    'Start the ZooKeeper servers, or check the network. Until then, conditional writes and changes of the configuration fail.',
+  NO_REPLICATOR: 'Run `backpack start` on at least one machine.',
+  VERSIONS_MIXED: 'Finish the upgrade, one machine at a time.',
+}
+
 /** A server that is not running has these alarms for that reason alone. */
 const codesOfStoppedServer: readonly AlarmCode[] = ['SHARD_AWAY', 'NODE_DOWN', 'QUEUE_AWAY', 'NO_REPLICATOR']
 
 export function withServerRemedy(alarm: Alarm, facts: ClusterFacts): Alarm {
   const { code, message, remedy } = alarm
   const node = facts.model.servers.get(alarm.node ?? '')
+  if (node?.machine !== undefined) return { ...alarm, remedy: remedyOnMember(alarm, node, facts) ?? remedy }
+  if (ownMachineId(facts.model) !== undefined)
+    return { ...alarm, remedy: remediesOfMember[code] ?? remedies[code] ?? remedy }
   // A replica runs by itself, so most of its alarms stay as they are.
   if (node !== undefined && node.localDirectory === undefined) {
     if (code !== 'NODE_DOWN') return alarm
@@ -54,9 +73,28 @@ export function withServerRemedy(alarm: Alarm, facts: ClusterFacts): Alarm {
 
 /** A command of `backpack` or `backpack-cluster` for a remedy, with the data directory if there is one. */
 export function commandFor(model: ClusterFacts['model'], words: string): string {
-  if (!isOneProcess(model)) return `\`backpack-cluster ${words}\``
+  if (!runsStores(model)) return `\`backpack-cluster ${words}\``
   const file = model.dataDirectory === undefined ? '' : ` --file ${shellWord(resolve(model.dataDirectory))}`
   return `\`backpack ${words}${file}\``
+}
+
+/** The same on every machine, because any of them may send the alert. */
+function remedyOnMember(alarm: Alarm, node: ServerNode, facts: ClusterFacts): string | undefined {
+  const machine = machinesOf(facts.model).find(({ nodes }) => nodes.includes(node))
+  const isSilent = machine?.nodes.every(({ id }) => !facts.node(id).isUp) === true
+  if (alarm.code === 'NODE_NEW' && [...facts.model.servers.keys()].some((id) => !facts.node(id).isUp))
+    return 'Start the other machines, so that the copies can be compared. If one is lost, run `backpack machine remove` for it.'
+  if (alarm.code === 'NODE_DOWN' && isSilent && !isMachineRunning(facts.model, machine.id))
+    return `Check the machine ${node.host}, its \`backpack start\` and the network. If it is lost, run \`backpack machine remove ${shellWord(node.host)}\` on another machine.`
+  const model = { ...facts.model, dataDirectory: undefined }
+  const remedy = remedyOfDisk(
+    alarm,
+    { ...node, localDirectory: node.machine?.directory },
+    { ...facts, model },
+  )
+  // A machine that has just died is still registered.
+  const where = isSilent ? `Check that the machine ${node.host} is running. If it is` : `On ${node.host}`
+  return remedy === undefined ? remedies[alarm.code] : `${where}: ${remedy}`
 }
 
 function remedyOfDisk(

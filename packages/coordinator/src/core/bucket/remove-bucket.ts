@@ -42,7 +42,8 @@ const pollMs = 2
 export async function removeIfEmpty(scope: BucketWriteScope, actor?: Actor): Promise<BucketRemoval> {
   const { context, bucketName: name } = scope
   // A bucket that is in use is not closed at all.
-  if (await hasPhotos(scope)) return 'not empty'
+  const { origin, events } = bucketOf(scope)
+  if ((origin ?? events) !== undefined || (await hasPhotos(scope))) return 'not empty'
   await requireComplete(scope, 'bucket removal')
   const closingId = await close(scope)
   if (closingId === undefined) return 'interrupted'

@@ -1,7 +1,14 @@
 // The cluster's time: the median of this coordinator's clock and those of the stores, which the statistics polls read. The readings
 // are tied to the monotonic clock, so a jump of this machine's clock does not move them.
-import { type ClusterWatch, isOneProcess } from '@backpack/cluster-model'
+import {
+  type ClusterSnapshot,
+  type ClusterWatch,
+  isOneProcess,
+  ownMachineId,
+  type ServerNode,
+} from '@backpack/cluster-model'
 import { SteadyClock, systemOriginMs, within } from '@backpack/system'
+import { noteStoreClock } from '@backpack/store-client'
 import type { AllLimits } from '../limits.js'
 
 /** Clocks are read in whole milliseconds, and not at the same instant. */
@@ -46,17 +53,20 @@ export class ClusterClock {
    */
   get agrees(): boolean {
     const { watch, limits } = this.#context
-    // All its stores share one clock, so their agreement proves nothing.
-    if (isOneProcess(watch.snapshot) && this.#steady.aheadMs !== 0) return false
+    const voters = votersOf(watch.snapshot)
+    // The stores of one machine share its clock, so their agreement proves nothing.
+    const isAlone =
+      isOneProcess(watch.snapshot) ||
+      voters.flat().every(({ localDirectory }) => localDirectory !== undefined)
+    if (isAlone && this.#steady.aheadMs !== 0) return false
     const originMs = systemOriginMs()
-    const ids = new Set([...watch.snapshot.shards.values()].flatMap(({ nodes }) => nodes.map(({ id }) => id)))
-    const agreeing = [...ids].filter((id) => {
-      const reading = this.#readings.get(id)
+    const agreeing = voters.filter((nodes) => {
+      const reading = this.#readingOf(nodes)
       if (reading === undefined || performance.now() - reading.toMs > limits.clockReadingMsMax) return false
       const differences = [offsetOf(reading, originMs), reading.originMs - originMs]
       return differences.every((ms) => Math.abs(ms) <= limits.clockAgreementMsMax)
     })
-    return agreeing.length > 0 && 2 * (agreeing.length + 1) > ids.size + 1
+    return agreeing.length > 0 && 2 * (agreeing.length + 1) > voters.length + 1
   }
 
   /** Like `agrees`, but polls the stores before it returns false. */
@@ -91,7 +101,12 @@ export class ClusterClock {
   nowMs(passedMs = 0): number {
     const originMs = systemOriginMs()
     if (this.#median === undefined || Math.abs(originMs - this.#median.originMs) > precisionMs) {
-      const offsets = [0, ...[...this.#readings.values()].map((reading) => offsetOf(reading, originMs))]
+      const { snapshot } = this.#context.watch
+      const readings =
+        ownMachineId(snapshot) === undefined
+          ? [...this.#readings.values()]
+          : votersOf(snapshot).flatMap((nodes) => this.#readingOf(nodes) ?? [])
+      const offsets = [0, ...readings.map((reading) => offsetOf(reading, originMs))]
       offsets.sort((one, other) => one - other)
       const [lowMs = 0, highMs = lowMs] = offsets.slice((offsets.length - 1) >> 1, (offsets.length >> 1) + 1)
       this.#median = { originMs, lowMs, highMs }
@@ -108,9 +123,28 @@ export class ClusterClock {
     if (reading === undefined) this.#readings.delete(nodeId)
     else this.#readings.set(nodeId, { ...reading, originMs: systemOriginMs() })
     const { servers } = this.#context.watch.snapshot
+    const { machine, storeUuid } = servers.get(nodeId) ?? {}
+    if (reading !== undefined && machine !== undefined && storeUuid !== undefined)
+      noteStoreClock(storeUuid, offsetOf(reading, systemOriginMs()))
     for (const id of this.#readings.keys()) if (!servers.has(id)) this.#readings.delete(id)
     this.#median = undefined
   }
+
+  #readingOf(nodes: readonly ServerNode[]): (ClockReading & { readonly originMs: number }) | undefined {
+    return nodes.map(({ id }) => this.#readings.get(id)).find((reading) => reading !== undefined)
+  }
+}
+
+/** The stores of the shards, by the vote that they share. Each other member has one, and the coordinator votes for its own. */
+function votersOf(snapshot: ClusterSnapshot): ServerNode[][] {
+  const byClock = new Map<string, ServerNode[]>()
+  for (const node of new Set([...snapshot.shards.values()].flatMap(({ nodes }) => nodes))) {
+    const clock = node.machine?.id ?? node.id
+    byClock.set(clock, [...(byClock.get(clock) ?? []), node])
+  }
+  const own = ownMachineId(snapshot)
+  if (own !== undefined && byClock.size > 1) byClock.delete(own)
+  return [...byClock.values()]
 }
 
 /**

@@ -63,7 +63,7 @@ export class StoreUuids {
     }
     // Without a record of the store's epochs, the old UUID is the only sign that it has lost its data. That of a
     // local store is not replaced here.
-    const isReplaced = node.storeUuid !== undefined && node.localDirectory === undefined
+    const isReplaced = node.storeUuid !== undefined && (node.localDirectory ?? node.machine) === undefined
     if (isReplaced && (await readEpochRecord(tree, node))?.run === undefined) {
       for (const { id, nodes: members } of watch.snapshot.shards.values())
         if (members.some((member) => member.id === node.id)) await markIncomplete(tree, id, 0)

@@ -3,6 +3,7 @@ import type { QueueFigures, ReplicationQueue, Task } from '@backpack/cluster-mod
 import { codeOf } from '@backpack/protocol'
 import type { DaemonLog } from '@backpack/system'
 import type { CoordinatorLimits } from '../limits.js'
+import { TaskBatches } from './task-batches.js'
 
 export type TaskSink = Pick<ReplicationQueue, 'push'>
 
@@ -20,7 +21,7 @@ export class QueueLink {
   readonly #limits: CoordinatorLimits
   readonly #log: DaemonLog
   readonly #leases: QueueLinkOptions['leases']
-  readonly #batches: TaskBatches
+  readonly #batches: TaskBatches<Task>
   #unreachableUntilMs = 0
   #figures: QueueFigures | undefined
   #figuresAtMs = Number.NEGATIVE_INFINITY
@@ -94,47 +95,5 @@ export class QueueLink {
       this.#loggedUnreachable = true
       return undefined
     }
-  }
-}
-
-interface Waiting {
-  readonly tasks: readonly Task[]
-  resolve(): void
-  reject(error: unknown): void
-}
-
-/** Pushes the tasks of several uploads to the queue in batches. While one push is in flight, the next tasks are collected. */
-class TaskBatches {
-  readonly #queue: TaskSink
-  readonly #pushesPerBatchMax: number
-  #waiting: Waiting[] = []
-  #pushing = false
-
-  constructor(queue: TaskSink, pushesPerBatchMax: number) {
-    this.#queue = queue
-    this.#pushesPerBatchMax = pushesPerBatchMax
-  }
-
-  /** Like ReplicationQueue.push(). */
-  push(tasks: readonly Task[]): Promise<void> {
-    return new Promise((resolve, reject) => {
-      this.#waiting.push({ tasks, resolve, reject })
-      if (!this.#pushing) void this.#pushAll()
-    })
-  }
-
-  async #pushAll(): Promise<void> {
-    this.#pushing = true
-    while (this.#waiting.length > 0) {
-      const batch = this.#waiting.slice(0, this.#pushesPerBatchMax)
-      this.#waiting = this.#waiting.slice(batch.length)
-      try {
-        await this.#queue.push(batch.flatMap(({ tasks }) => tasks))
-        for (const { resolve } of batch) resolve()
-      } catch (error) {
-        for (const { reject } of batch) reject(error)
-      }
-    }
-    this.#pushing = false
   }
 }

@@ -111,7 +111,7 @@ export class BucketChecks {
   }
 
   async #try(bucket: NamedBucket, signal: AbortSignal): Promise<void> {
-    const scope = { context: this.#context, bucketName: bucket.name }
+    const scope = { context: this.#context, bucketName: bucket.name, ignoresOrigin: true }
     const round = this.#round
     let damagedNames = this.#tried.get(bucket.namespace)?.damagedNames ?? []
     this.#tried.set(bucket.namespace, { round, damagedNames })

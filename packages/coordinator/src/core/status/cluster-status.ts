@@ -28,6 +28,7 @@ type StatusContext = ReadinessContext &
     | 'jobs'
     | 'orphanedUploads'
     | 'incompleteNodes'
+    | 'events'
   >
 
 interface ClusterSizes {
@@ -48,6 +49,8 @@ export class ClusterStatus {
   readonly alarms: Pick<AlarmWatch, 'codes' | 'look' | 'onChanges'>
   /** For its parked tasks. */
   readonly queue: ReplicationQueue
+  /** The events of workers are added here. */
+  readonly events: Pick<CoreContext['events'], 'push'>
   /** The counts of workers are added here. */
   readonly uploads: CoreContext['uploads']
   readonly #context: StatusContext
@@ -57,6 +60,7 @@ export class ClusterStatus {
     this.readiness = new Readiness(context)
     this.alarms = context.alarms
     this.queue = context.queue.queue
+    this.events = context.events
     this.uploads = context.uploads
     this.#context = context
   }
@@ -186,11 +190,13 @@ async function describeCluster({
   served,
   jobs,
   orphanedUploads,
+  events,
 }: StatusContext) {
   const { snapshot } = watch
-  const [figures, condition] = await Promise.all([
+  const [figures, condition, backlogs] = await Promise.all([
     queue.figures(),
     alarms.look(),
+    events.backlogs(),
     served.workers?.group.collect(),
   ])
   return {
@@ -219,6 +225,7 @@ async function describeCluster({
       }
     }),
     queue: { ...snapshot.queue, figures: figures ?? null },
+    ...(backlogs.length > 0 && { events: backlogs }),
     daemons: snapshot.daemons,
     /** Of this coordinator, since its start. */
     traffic: { uploads: uploads.uploaded, uploadedBytes: uploads.uploadedBytes, reads: served.filesRead },

@@ -9,7 +9,8 @@ import { queryNode } from '../nodes/node-health.js'
 import type { CoreContext } from '../core-context.js'
 import { copiesOf } from '../nodes/node-disks.js'
 
-export type ReadinessContext = LookupContext & Pick<CoreContext, 'watch' | 'nodes' | 'nodeStats' | 'log'>
+export type ReadinessContext = LookupContext &
+  Pick<CoreContext, 'tree' | 'watch' | 'nodes' | 'nodeStats' | 'log'>
 
 /** How long a result is reused. Anybody can request one, so this bounds the load on the stores. */
 const reuseMs = { ready: 1_000, notReady: 100 }
@@ -85,8 +86,24 @@ export class Readiness {
     return this.#checking
   }
 
-  async #findProblem({ shards, buckets }: ClusterSnapshot): Promise<string | undefined> {
-    if (shards.size === 0) return 'The model has no shards'
+  /** The other machines may be taking writes that this one never hears of. */
+  async #isCutOff({ servers }: ClusterSnapshot): Promise<boolean> {
+    const { tree, nodes, limits, isUp } = this.#context
+    if (tree.machine === undefined || tree.state === 'connected') return false
+    const others = [...servers.values()].filter((node) => node.localDirectory === undefined && isUp(node))
+    const signal = AbortSignal.timeout(limits.probeAnswerMs)
+    return Promise.any(others.map((node) => nodes.getJson(node, '/-/live', signal))).then(
+      () => false,
+      () => true,
+    )
+  }
+
+  async #findProblem(snapshot: ClusterSnapshot): Promise<string | undefined> {
+    const { buckets } = snapshot
+    const shards = [...snapshot.shards.values()].filter(({ isWaiting }) => !isWaiting)
+    if (await this.#isCutOff(snapshot))
+      return 'This machine reaches neither ZooKeeper nor another data machine'
+    if (shards.length === 0) return 'The model has no shards'
     const shortage = findShortage()
     if (shortage !== undefined) return shortage.message
     const { nodes, nodeStats, health, limits, isUp } = this.#context
@@ -108,7 +125,7 @@ export class Readiness {
         if (!isFull || (code !== 'NAME_INDEX_OFF' && code !== 'NAME_INDEX_BEHIND')) throw error
       }
     }
-    const { unreachable, cause } = await queryShards(this.#context, [...shards.values()], list)
+    const { unreachable, cause } = await queryShards(this.#context, shards, list)
     if (unreachable.length === 0) return undefined
     // Listings skip a node until it has responded again, and the next regular probe may be a second away.
     const down = unreachable.flatMap((shard) => shard.nodes).filter((node) => !isUp(node))

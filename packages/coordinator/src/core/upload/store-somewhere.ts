@@ -58,7 +58,8 @@ export async function storeSomewhere(
       }
       const nodes = await secureCopies(context, { shard: present, blob, stored, made: staying, copies })
       // In this shard the blob replaces its orphans. A delete would make a node that waits for its copy report that there is none.
-      const elsewhere = orphans.filter((left) => left.shard.id !== shard.id)
+      // Those of a fetched copy have its own version, so their tombstone would hide it.
+      const elsewhere = orphans.filter((left) => left.shard.id !== shard.id && write.kind !== 'fetched')
       for (const left of elsewhere)
         context.orphans.add(left.shard, { path: blob.path, version: left.version })
       const { version, etag } = stored

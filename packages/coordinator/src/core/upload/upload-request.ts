@@ -59,6 +59,8 @@ export type BucketWrite = {
       readonly guard: ConditionalWrite
       readonly isRestored?: boolean | undefined
     }
+  /** A copy from the origin of the bucket. Its version is below that of every other write of its name. */
+  | { readonly kind: 'fetched'; readonly version: string }
   /** An object that is written again with other tags. Its name is locked before the body is read from a store. */
   | { readonly kind: 'retag'; readonly guard: ConditionalWrite }
 )

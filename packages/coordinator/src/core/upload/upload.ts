@@ -8,6 +8,7 @@ import { UploadMoved, type UploadOutcome } from '../receive/upload-counters.js'
 import { type EarlyBlob, EarlyUpload } from './early-upload.js'
 import { storeSomewhere } from './store-somewhere.js'
 import { placementOf, type PutReceipt, type UploadContext, type UploadRequest } from './upload-request.js'
+import type { UploadedBlob } from './write-replicas.js'
 
 /**
  * Call admit(), receive the body, and call hold() and then store(). If anything throws on the way, call abort(). Both store() and
@@ -23,6 +24,8 @@ export class Upload {
   #watcher: UploadWatcher | undefined
   #early: EarlyUpload | undefined
   #held: ReceivedBody | undefined
+  /** After store(): what the stores were sent, with the measurements of an image. */
+  sent: Pick<UploadedBlob, 'contentType' | 'metadata'> | undefined
 
   /** Throws COORDINATOR_BUSY if too many uploads are in flight. */
   constructor(context: UploadContext, request: UploadRequest) {
@@ -57,7 +60,7 @@ export class Upload {
    */
   get maySendEarly(): boolean {
     const { kind } = this.#request.write
-    return kind !== 'conditional' && kind !== 'retag' && this.#watcher === undefined
+    return kind !== 'conditional' && kind !== 'retag' && kind !== 'fetched' && this.#watcher === undefined
   }
 
   /** Begins to send a large body that is still arriving, if a shard fits now. */
@@ -101,6 +104,7 @@ export class Upload {
     const receipt = await (this.#early === undefined
       ? context.uploads.inTurn(client, deadline.deadlineMs ?? 0, () => storeSomewhere(context, request, blob))
       : storeSomewhere(context, request, blob, this.#early))
+    this.sent = blob
     watcher?.stored({ name, shardId: receipt.shardId }, described?.image, client)
     this.#end('uploaded', sizeBytes)
     return described === undefined ? receipt : { ...receipt, image: described.image }

@@ -43,6 +43,8 @@ interface UploadOptions {
   readonly copies: number | undefined
   /** The write gets a higher version: that of what it replaces, or of an earlier attempt. */
   readonly newerThan?: string | undefined
+  /** Only for a fetched copy. It is never raised, so a node that has something newer keeps that. */
+  readonly fixedVersion?: string | undefined
   /** Only for a conditional write. */
   readonly plan?: WritePlan | undefined
   /** Only for an unconditional write of an object in a bucket. */
@@ -126,8 +128,8 @@ const tooSlowStatus = 408
  */
 export async function writeReplicas(context: WriteContext, options: UploadOptions): Promise<StoredBlob> {
   const versions: string[] = []
-  const { shard, plan, review } = options
-  let version = plan?.version ?? (await context.versions.next(options.newerThan))
+  const { shard, plan, review, fixedVersion } = options
+  let version = fixedVersion ?? plan?.version ?? (await context.versions.next(options.newerThan))
   for (let tries = 1; ; tries++) {
     const outcomes = await sendVersion(context, options, version)
     if (outcomes.some((each) => each.outcome === 'stored' || (each.outcome === 'failed' && each.mayHaveIt)))
@@ -139,15 +141,16 @@ export async function writeReplicas(context: WriteContext, options: UploadOption
     if (newer !== undefined && plan !== undefined) throw writeConflict({ mayBeStored: versions.length > 0 })
     const stored = outcomes.filter((each) => each.outcome === 'stored')
     const isOnAllNodes = stored.length === shard.nodes.length
+    const isOutranked = fixedVersion !== undefined && newer !== undefined
     const toExceed =
       review === undefined || stored.length === 0
         ? newer
         : await review.versionToExceed({ shard, version, isOnAllNodes, newer })
-    if (toExceed !== undefined && tries < triesMax) {
+    if (toExceed !== undefined && !isOutranked && tries < triesMax) {
       version = await context.versions.next(toExceed)
       continue
     }
-    if (stored.length === 0) throw failureOf(outcomes, { shard, versions })
+    if (stored.length === 0 && !isOutranked) throw failureOf(outcomes, { shard, versions })
     if (toExceed !== undefined && review !== undefined) throw writeConflict({ mayBeStored: true })
     if (stored.some(({ created }) => created)) noteStored(context, options)
     // A node that has something newer even now was given it since the last try.

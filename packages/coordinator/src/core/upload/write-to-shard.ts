@@ -26,6 +26,8 @@ export function writeToShard(
       const newerThan = orphanVersion ?? write.newerThan
       return writeReplicas(context, { shard, blob, copies, newerThan, review: write.review })
     }
+    case 'fetched':
+      return writeReplicas(context, { shard, blob, copies, fixedVersion: write.version })
     case 'conditional':
     case 'retag':
       // The guard has the intents of earlier attempts, and chooses a version above them.

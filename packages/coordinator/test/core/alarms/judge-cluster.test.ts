@@ -31,9 +31,41 @@ function withTrash(
 
 const sound = { name: 'photos', lookupError: undefined, listingError: undefined, damaged: 0 }
 
+const backlog = { bucket: 'photos', receiver: 'http://app', waiting: 1, waitingMax: 100, oldestAgeMs: 0 }
+
+function withMachines(): ClusterFacts {
+  const ids = ['1', '2']
+  const nodes = ids.map((id) => ({ ...serverOf(id), machine: { cluster: 'c', id, directory: '/disk' } }))
+  return someFacts({
+    model: {
+      ...model,
+      servers: new Map(nodes.map((node) => [node.id, node])),
+      shards: new Map([['1', shardOf('1', nodes)]]),
+    },
+    machines: new Map(ids.map((id) => [id, { format: 1, secrets: [], options: { retention: id } }])),
+  })
+}
+
+function withWaitingShard(): ClusterFacts {
+  const waiting: Shard = { ...shardOf('2', [serverOf('3')]), isWaiting: true }
+  return someFacts({ model: { ...model, shards: new Map([...model.shards, ['2', waiting]]) } })
+}
+
 /** The code, the subject, a part of the message, and the facts. */
 const cases: [string, string, string, ClusterFacts][] = [
   ['NODE_DOWN', 'shard 1 node 2', '(http://host-2:1) is unreachable', someFacts({ nodes: { 2: 'down' } })],
+  ['EVENTS_DELAYED', '', '10 undelivered events', someFacts({ events: [{ ...backlog, waiting: 10 }] })],
+  [
+    'EVENTS_DELAYED',
+    '',
+    '1 undelivered event',
+    someFacts({ events: [{ ...backlog, oldestAgeMs: 601_000 }] }),
+  ],
+  ['EVENTS_DELAYED', '', 'does not respond', someFacts({ events: [{ ...backlog, waiting: null }] })],
+  ['EVENTS_DROPPED', '', 'are dropped', someFacts({ events: [{ ...backlog, droppedSinceMs: 1 }] })],
+  ['ZOOKEEPER_SERVER_AWAY', '', 'at three:2181', someFacts({ silentZooKeepers: ['three:2181'] })],
+  ['MACHINES_DISAGREE', '', 'host-1 and host-2 differ in retention', withMachines()],
+  ['SHARD_UNEVEN', 'shard 2', 'until it has 1 more copy', withWaitingShard()],
   ['SHARD_INCOMPLETE', 'shard 1', 'missed changes', someFacts({ incompleteShards: new Set(['1', '9']) })],
   ['BUCKET_UNREADABLE', '', 'bucket photos: why', someFacts({ buckets: [{ ...sound, lookupError: 'why' }] })],
   [

@@ -13,8 +13,8 @@ const hourMs = 3_600_000
 const versionAt = (ms: number) => formatVersion((BigInt(ms) << 16n) | 0xffffn)
 
 /** One shard whose stores' clocks are this far ahead. Undefined: the store is unreachable. */
-function clockWith(aheadMs: readonly (number | undefined)[], server = {}) {
-  const nodes = aheadMs.map((_, at) => ({ id: String(at), ...server }))
+function clockWith(aheadMs: readonly (number | undefined)[], server = {}, own: readonly object[] = []) {
+  const nodes = aheadMs.map((_, at) => ({ id: String(at), ...server, ...own[at] }))
   const model = {
     servers: new Map(nodes.map((node) => [node.id, node])),
     shards: new Map([['1', { nodes }]]),
@@ -128,4 +128,13 @@ test('coordinators whose times differ do not keep raising each other', async () 
     // Time for the watch of the other one.
     await start().next()
   }
+})
+
+test('a member has one vote, so its own disks do not confirm a wrong clock', async () => {
+  const own = { localDirectory: '/mnt/a', machine: { id: 'one' } }
+  const withOther = (aheadMs: number | undefined) =>
+    clockWith([0, 0, aheadMs], {}, [own, own, { machine: { id: 'two' } }]).clock
+  const [wrong, alone, right] = [withOther(-hourMs), withOther(undefined), withOther(0)]
+  expect([await wrong.confirm(), await alone.confirm(), await right.confirm()]).toEqual([false, false, true])
+  expect(Date.now() - wrong.nowMs()).toBeGreaterThan(hourMs - 1_000)
 })

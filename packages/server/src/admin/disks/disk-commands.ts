@@ -3,9 +3,10 @@ import {
   type ClusterTree,
   type ClusterWatch,
   confirmEdits,
-  isOneProcess,
+  isMachineRunning,
   nameOfStore,
   readCluster,
+  runsStores,
   type ServerNode,
   type Shard,
 } from '@backpack/cluster-model'
@@ -16,6 +17,7 @@ import {
   printJson,
   printLine,
   printNote,
+  shellWord,
   showName,
 } from '@backpack/command-line'
 import {
@@ -68,12 +70,19 @@ export async function diskContextOf(
   const watch = await server.watch()
   const { snapshot } = watch
   const directory = 'file' in address ? dirname(address.file) : '.'
-  if (!isOneProcess(snapshot) || existsSync(join(directory, dataFiles.migrated)))
+  if (!runsStores(snapshot) || existsSync(join(directory, dataFiles.migrated)))
     throw new CliError(`${directory} is not the data directory of a server.`, {
       advice: 'A cluster manages its stores with `backpack-cluster server` and `backpack-cluster shard`.',
     })
   if (args.dryRun === false) actAsOwner(directory)
   const isRunning = (await server.stoppedDirectory()) === undefined
+  if (args.dryRun === false && tree.machine !== undefined && !isMachineRunning(snapshot, tree.machine.id))
+    throw new CliError(
+      'This machine is not running, and the disks of a cluster can only be changed while it is.',
+      {
+        advice: 'Run `backpack start` first. It starts even if its disks are missing.',
+      },
+    )
   const clusterSecret = await clusterSecretOf(args)
   const version = await readIdentity(tree)
   return { tree, watch, snapshot, directory, isRunning, signal, clusterSecret, version }
@@ -84,6 +93,16 @@ export function findDisk({ snapshot, directory }: ServerView, text: string): Ser
   const real = (path: string) => (existsSync(path) ? realpathSync(path) : path)
   const { place } = parsePlace(text)
   const nodes = [...snapshot.servers.values()]
+  const remote = nodes.find(
+    (node) =>
+      node.machine &&
+      node.localDirectory === undefined &&
+      [node.url, placeOf(node, directory).place].includes(text),
+  )
+  if (remote !== undefined)
+    throw new CliError(`${showName(text)} is a disk of another machine.`, {
+      advice: `Run the command on ${remote.host}. If that machine is lost: backpack machine remove ${shellWord(remote.host)}`,
+    })
   const found = nodes.find((node) => real(placeOf(node, directory).place) === real(place))
   if (found !== undefined) return found
   throw new CliError(`${showName(place)} is not a disk of this server.`, {

@@ -65,7 +65,15 @@ export async function surveyDisks(
     )
     const isLeaving = shard?.leaving?.some(({ id }) => id === node?.id) === true
     const unknown = { usedBytes: null, availableBytes: null, fileSystem: null }
-    const disk = { place, isLocal, id: node?.id ?? null, shard: shard?.id ?? null, isLeaving, ...unknown }
+    const disk = {
+      place,
+      isLocal,
+      ...(node?.machine && { machine: node.host }),
+      id: node?.id ?? null,
+      shard: shard?.id ?? null,
+      isLeaving,
+      ...unknown,
+    }
     const { usedBytes, availableBytes = null, diskLoad } = reports.get(place)?.figures ?? {}
     const fileSystem = pool ?? place
     const up: Disk = { ...disk, state: 'up', usedBytes: usedBytes ?? null, availableBytes, fileSystem }

@@ -18,11 +18,11 @@ interface Server {
  * the queue from its file, so the server may be running or stopped.
  */
 export async function describeLack(
-  { tree, directory }: Server,
+  { tree, snapshot, directory }: Server,
   shard: Shard,
   survivors: readonly string[],
 ): Promise<string | undefined> {
-  const { tasks, needRepair } = await readBacklog(directory)
+  const { tasks, needRepair } = await readBacklog(directory, snapshot.queue)
   const records = await Promise.all(shard.nodes.map(({ id }) => readEpochRecord(tree, id)))
   // Until the first comparison, the first node is the one that had the photos before the others were added, unless it was replaced since.
   const firstNoticedMs = Math.min(...records.map((record) => record?.sinceMs ?? Infinity))
@@ -60,6 +60,10 @@ export async function warnOfTrash(
 ): Promise<string[]> {
   const { keepDeletedMs } = effectiveRetention(snapshot.retention)
   if (keepDeletedMs === undefined) return []
+  // The ages of disks on other machines are unknown here. Ids rise, so a lower one has joined earlier.
+  const isElsewhere = (id: string) =>
+    snapshot.servers.get(id)?.machine && snapshot.servers.get(id)?.localDirectory === undefined
+  if (isElsewhere(leavingId) && survivors.some((id) => Number(id) < Number(leavingId))) return []
   const createdAtMs = (id: string) => createdAtMsOf(snapshot.servers.get(id), directory)
   const sinceMs = Math.min(Date.now(), ...(await Promise.all(survivors.map(createdAtMs))))
   const neededMs = Math.max(Date.now() - keepDeletedMs, (await createdAtMs(leavingId)) + 1_000)

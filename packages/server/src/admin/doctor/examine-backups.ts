@@ -3,7 +3,7 @@ import {
   type ClusterSnapshot,
   type ClusterTree,
   isBackupLate,
-  readBackupRecords,
+  readOwnBackupRecords,
 } from '@backpack/cluster-model'
 import type { Finding } from '@backpack/command-line'
 import { alarmKinds } from '@backpack/coordinator/core'
@@ -23,7 +23,7 @@ export async function examineBackupPlaces(
   directory: string,
 ): Promise<Finding[]> {
   const stores = localStoresIn({ snapshot }).map((store) => resolve(directory, store.directory))
-  const targets = (await readBackupRecords(tree)).map(({ target }) => target).filter(isAbsolute)
+  const targets = (await readOwnBackupRecords(tree)).map(({ target }) => target).filter(isAbsolute)
   const risks = await Promise.all(targets.map((target) => findRisks(join(target, dataFiles.backup), stores)))
   return risks.flat().map((risk) => ({ check, state: 'warn', ...risk }))
 }
@@ -31,13 +31,21 @@ export async function examineBackupPlaces(
 export function examineBackups({ backups, atMs }: ClusterStatus): Finding[] {
   if (backups === undefined) return []
   if (backups.length === 0) {
-    const remedy = 'Back up every night: backpack start --backup-to /backup/photos'
+    const remedy =
+      'To back up every night, restart the server with: backpack start --backup-to /backup/photos'
     return [{ check, state: 'warn', says: 'No backup of this server is recorded', remedy }]
   }
   return backups.map((record): Finding => {
     const says = describeBackup(record, atMs)
     if ((record.vanishedObjects ?? 0) > 0)
       return { check, state: 'warn', says, remedy: alarmKinds.OBJECTS_VANISHED.remedy }
+    if (record.isUncertain === true)
+      return {
+        check,
+        state: 'warn',
+        says,
+        remedy: 'Bring back the other machines and Redis servers, and back up again',
+      }
     if (isBackupLate(record, atMs))
       return {
         check,

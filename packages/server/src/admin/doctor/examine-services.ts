@@ -2,42 +2,36 @@
 import {
   chooseZooKeeperClient,
   inspectRedis,
+  queryZooKeeper,
   type QueueAddresses,
   type RedisInspection,
+  type ZooKeeperState,
 } from '@backpack/cluster-model'
 import { countOf, type Finding } from '@backpack/command-line'
 import { type HostAndPort, messageOf, showAddress } from '@backpack/protocol'
 import type { RedisAccess } from '@backpack/system'
-import { createConnection } from 'node:net'
 
 const check = 'zookeeper'
 /** A daemon's session expires after a few seconds without contact. */
 const latencyMsMax = 100
 
-const timeoutMs = 3_000
-const responseBytesMax = 64 * 1024
-
 type QueriedServer = { readonly name: string } & (ZooKeeperState | { readonly problem: string })
 
-export interface ZooKeeperState {
-  readonly mode: string | undefined
-  readonly latencyMsAverage: number | undefined
-  readonly latencyMsMax: number | undefined
-  readonly connections: number | undefined
-}
-
-export async function examineZooKeeper(servers: readonly HostAndPort[]): Promise<Finding[]> {
+export async function examineZooKeeper(
+  servers: readonly HostAndPort[],
+  { isMember = false } = {},
+): Promise<Finding[]> {
   const query = async (server: HostAndPort): Promise<QueriedServer> => {
     const name = showAddress(server)
     const state = await queryZooKeeper(server).catch((error: unknown) => ({ problem: messageOf(error) }))
     return { name, ...state }
   }
-  return [...judgeZooKeeper(await Promise.all(servers.map(query))), await describeClient()]
+  return [...judgeZooKeeper(await Promise.all(servers.map(query))), await describeClient(isMember)]
 }
 
 /** Either client is fine. Daemons of another installation name theirs in their logs. */
-async function describeClient(): Promise<Finding> {
-  const { name, reason } = await chooseZooKeeperClient()
+async function describeClient(isMember: boolean): Promise<Finding> {
+  const { name, reason } = await chooseZooKeeperClient({ isMember })
   const says = `This installation uses the ${name} client: ${reason}`
   return { check: 'zookeeper client', state: 'ok', says }
 }
@@ -108,38 +102,4 @@ export function judgeQueue(queried: readonly ({ readonly name: string } & RedisI
     findings.push({ check, state: 'warn', says: 'The queue has one server', remedy })
   }
   return findings
-}
-
-/**
- * Queries a ZooKeeper server for its state with the command `srvr`, which every server supports unless it is disabled. Rejects if
- * the server cannot be reached. The state is empty if the server responds but does not report it.
- */
-export async function queryZooKeeper({ host, port }: HostAndPort): Promise<ZooKeeperState> {
-  return stateIn(await responseOf({ host, port }))
-}
-
-function responseOf({ host, port }: HostAndPort): Promise<string> {
-  return new Promise((resolve, reject) => {
-    let text = ''
-    const socket = createConnection({ host, port }, () => socket.end('srvr'))
-    socket.setEncoding('latin1').setTimeout(timeoutMs, () => socket.destroy(new Error('it does not respond')))
-    socket.on('data', (chunk: string) => {
-      text += chunk
-      if (text.length > responseBytesMax) socket.destroy(new Error('this is not a ZooKeeper server'))
-    })
-    socket.on('error', reject)
-    socket.on('close', () => resolve(text))
-  })
-}
-
-/** Pure. */
-export function stateIn(response: string): ZooKeeperState {
-  const [, average, max] = /^Latency min\/avg\/max: [\d.]+\/([\d.]+)\/([\d.]+)/m.exec(response) ?? []
-  const connections = /^Connections: (\d+)/m.exec(response)?.[1]
-  return {
-    mode: /^Mode: (\w+)/m.exec(response)?.[1],
-    latencyMsAverage: average === undefined ? undefined : Number(average),
-    latencyMsMax: max === undefined ? undefined : Number(max),
-    connections: connections === undefined ? undefined : Number(connections),
-  }
 }

@@ -1,6 +1,6 @@
 // Finds out whether a replicator accepts requests for a shard.
 import { parseJson, pollUntil } from '@backpack/system'
-import { type ClusterTree, isOneProcess, readCluster, treePaths } from '@backpack/cluster-model'
+import { type ClusterTree, runsStores, readCluster, treePaths } from '@backpack/cluster-model'
 import { CliError } from '@backpack/command-line'
 import * as z from 'zod'
 
@@ -39,7 +39,7 @@ export async function requireLeader(tree: ClusterTree, shardId: string, signal: 
     replicators = daemons.filter((name) => name.startsWith('replicator-')).length
     if (replicators > 0) return false
     throw new CliError('No replicator is running, so the nodes cannot be compared or repaired.', {
-      advice: isOneProcess(await readCluster(tree))
+      advice: runsStores(await readCluster(tree))
         ? 'Start the server, which includes a replicator: backpack start <directory>'
         : 'Start one: backpack-replicator <ZooKeeper servers> <root>',
     })

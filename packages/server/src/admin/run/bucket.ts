@@ -96,6 +96,7 @@ export async function runBucketShow(given: unknown): Promise<number | void> {
     ...renderNamed(named),
     ...renderAccepted(named),
     ...renderLifecycle(named),
+    ...renderEvents(named),
     ...renderBuckets(shards, snapshot),
   ])
     printLine(line)
@@ -148,6 +149,17 @@ function renderAccepted(buckets: readonly NamedBucket[]): string[] {
   return rows.length === 0
     ? []
     : [...formatTable(['bucket', 'accepts only', '>max size', '>max pixels'], rows), '']
+}
+
+function renderEvents(buckets: readonly NamedBucket[]): string[] {
+  const rows = buckets.flatMap(({ name, events }) =>
+    events === undefined
+      ? []
+      : [[name, events.receiver, events.kinds.join(', '), showName(events.prefix), showName(events.suffix)]],
+  )
+  return rows.length === 0
+    ? []
+    : [...formatTable(['bucket', 'sends events to', 'kinds', 'prefix', 'suffix'], rows), '']
 }
 
 /** A row for each user. The first one also has the cells of the bucket. */

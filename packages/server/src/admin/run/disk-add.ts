@@ -1,5 +1,5 @@
 // `backpack grow`, `backpack disk add` and `backpack disk list`.
-import { confirmEdits, type Shard } from '@backpack/cluster-model'
+import { confirmEdits, readCluster, type Shard } from '@backpack/cluster-model'
 import {
   CliError,
   parseArguments,
@@ -10,7 +10,7 @@ import {
 } from '@backpack/command-line'
 import { layoutOf } from '@backpack/coordinator/internal'
 import * as z from 'zod'
-import { applyPlaces, type PlaceRequest, planPlaces } from '../../disks/add-places.js'
+import { applyPlaces, type PlaceRequest, planPlaces, withMachinesLock } from '../../disks/add-places.js'
 import { parsePlace } from '../../disks/check-places.js'
 import { clusterShape } from '../cluster-options.js'
 import { renderDisks, spaceIn, surveyDisks } from '../disks/survey-disks.js'
@@ -58,14 +58,16 @@ async function addPlaces(
   request: PlaceRequest,
   args: { readonly dryRun: boolean; readonly json: boolean },
 ): Promise<void> {
-  const { tree, snapshot, signal, isRunning } = context
-  const plan = await planPlaces(snapshot, request, context)
-  const change = await compareLayouts(context, plan.after)
-  const warnings = [...plan.warnings]
-  if (!args.dryRun) {
-    warnings.push(...(await applyPlaces(tree, plan, (ids) => whenRunning(context, ids))))
-    warnings.push(...(await confirmEdits(tree, { signal })))
+  const { tree, signal, isRunning } = context
+  const add = async () => {
+    const snapshot = await readCluster(tree)
+    const plan = await planPlaces(snapshot, request, context)
+    const change = await compareLayouts({ ...context, snapshot }, plan.after)
+    const applied = args.dryRun ? [] : await applyPlaces(tree, plan, (ids) => whenRunning(context, ids))
+    return { plan, change, warnings: [...plan.warnings, ...applied] }
   }
+  const { plan, change, warnings } = await (args.dryRun ? add() : withMachinesLock(tree, signal, add))
+  if (!args.dryRun) warnings.push(...(await confirmEdits(tree, { signal })))
   const places = request.places.map(({ place }) => place).join(', ')
   const done = plan.isNewShard
     ? [`Added shard ${plan.shardId}, with a copy in each of: ${places}`]

@@ -1,22 +1,13 @@
 // `backpack disk replace` and `backpack disk remove`. A disk that still works leaves only when the other copies have all of its photos.
 // Neither command deletes a file.
-import {
-  addShard,
-  confirmEdits,
-  removeServer,
-  replaceDisk,
-  replaceServer,
-  type ServerNode,
-  type Shard,
-} from '@backpack/cluster-model'
+import { replaceDisk, replaceServer, type ServerNode, type Shard } from '@backpack/cluster-model'
 import { CliError, parseArguments, pathArgument, shellWord } from '@backpack/command-line'
-import { findWeakenings, layoutOf, type Place, placeOf, withShard } from '@backpack/coordinator/internal'
+import { findWeakenings, layoutOf, type Place, withShard } from '@backpack/coordinator/internal'
 import * as z from 'zod'
-import { acceptWeakenings, applyPlaces, planPlaces } from '../../disks/add-places.js'
+import { acceptWeakenings, applyPlaces, planPlaces, withMachinesLock } from '../../disks/add-places.js'
 import { parsePlace } from '../../disks/check-places.js'
 import { refuseMovedDisk } from '../../disks/moved-disks.js'
-import { isAvailable, surveyDisks } from '../disks/survey-disks.js'
-import { describeLack, warnOfTrash } from '../disks/what-only-disk-has.js'
+import { surveyDisks } from '../disks/survey-disks.js'
 import {
   compareLayouts,
   type DiskContext,
@@ -27,59 +18,19 @@ import {
   refuseUnfinishedDrain,
   whenRunning,
 } from '../disks/disk-commands.js'
-import { drainServer } from './server-drain.js'
-import { type Server, withServer } from '../with-server.js'
+import { withServer } from '../with-server.js'
+import { examine, type OldDisk, retire } from './retire-disk.js'
 
 const removeSchema = z.object({ disk: pathArgument, ...diskShape })
 const replaceSchema = removeSchema.extend({ place: pathArgument })
 
 type DiskArguments = z.output<typeof removeSchema>
 
-interface OldDisk {
-  readonly node: ServerNode
-  readonly place: string
-  /** Undefined if it has left already. */
-  readonly shard: Shard | undefined
-  readonly works: boolean
-  /** Its store does not respond, but is not known to be gone. */
-  readonly isUnreachable: boolean
-  /** The ids of the shard's other copies that work. */
-  readonly survivors: readonly string[]
-  /** What they lack without it, if it does not work. */
-  readonly lack: string | undefined
-  readonly warnings: readonly string[]
-}
-
-async function examine(context: DiskContext, text: string): Promise<OldDisk> {
-  const node = findDisk(context, text)
-  const disks = await surveyDisks(context)
-  const disk = disks.find(({ id }) => id === node.id)
-  const others = disks.filter((each) => each !== disk && each.shard === disk?.shard && !each.isLeaving)
-  const shard = context.snapshot.shards.get(disk?.shard ?? '')
-  if (shard !== undefined) refuseUnfinishedDrain(context, shard, node.id)
-  // A slow disk may never finish a drain, so it counts as failed if a better copy can fill its successor.
-  const isAvoided = disk?.isSlow === true && others.some((each) => isAvailable(each) && !each.isSlow)
-  const works = disk !== undefined && isAvailable(disk) && !isAvoided
-  const survivors = others.flatMap((each) => (isAvailable(each) ? (each.id ?? []) : []))
-  const isLeftAlone = shard !== undefined && !works && survivors.length > 0
-  const hasTrash = shard !== undefined && (works || survivors.length > 0)
-  return {
-    node,
-    place: placeOf(node, context.directory).place,
-    shard,
-    works,
-    isUnreachable: disk?.state === 'unreachable',
-    survivors,
-    lack: isLeftAlone ? await describeLack(context, shard, survivors) : undefined,
-    warnings: hasTrash ? await warnOfTrash(context, { shard, leavingId: node.id, survivors }) : [],
-  }
-}
-
 export function runDiskReplace(given: unknown, signal: AbortSignal): Promise<void> {
   const args = parseArguments(replaceSchema, given)
   return withServer(args, async (server) => {
     const context = await diskContextOf(server, args, signal)
-    const old = await examine(context, args.disk)
+    const old = await examine(context, findDisk(context, args.disk))
     const next = parsePlace(args.place)
     if (next.isLocal) await refuseMovedDisk(next.place, context.snapshot, context.directory)
     const { shard } = old
@@ -100,7 +51,7 @@ export function runDiskRemove(given: unknown, signal: AbortSignal): Promise<void
   const args = parseArguments(removeSchema, given)
   return withServer(args, async (server) => {
     const context = await diskContextOf(server, args, signal)
-    return remove(context, await examine(context, args.disk), args)
+    return remove(context, await examine(context, findDisk(context, args.disk)), args)
   })
 }
 
@@ -117,7 +68,9 @@ async function replaceWorking(
   const change = await compareLayouts(context, plan.after)
   const warnings = [...plan.warnings, ...old.warnings]
   if (!args.dryRun) {
-    await applyPlaces(tree, plan, (ids) => whenRunning(context, ids))
+    await withMachinesLock(tree, context.signal, () =>
+      applyPlaces(tree, plan, (ids) => whenRunning(context, ids)),
+    )
     warnings.push(...(await retire(context, old, args)))
   }
   const done = [`${next.place} has all photos of shard ${old.shard.id}.`, describeRemoved(old)]
@@ -191,7 +144,14 @@ async function remove(context: DiskContext, old: OldDisk, args: DiskArguments): 
   const before = layoutOf(context.snapshot, context.directory)
   const copies = before.get(shard?.id ?? '')?.filter((copy) => copy.place !== place) ?? []
   const warnings = [...old.warnings]
-  if (shard !== undefined) {
+  if (shard !== undefined && !shard.isWaiting) {
+    if (context.tree.machine !== undefined && !copies.some(({ isLocal }) => isLocal))
+      throw new CliError(
+        `${place} has this machine's only copy of shard ${shard.id}, and every machine holds every shard.`,
+        {
+          advice: `Replace it with \`backpack disk replace\`, or run this on another machine: backpack machine remove ${shellWord(context.tree.machine.host)}`,
+        },
+      )
     if (survivors.length === 0)
       throw new CliError(`No other copy of shard ${shard.id} is available, so ${place} cannot be removed.`, {
         advice: `Photos never move between shards. To retire the disk: backpack disk replace ${shellWord(place)} <empty directory>`,
@@ -204,29 +164,12 @@ async function remove(context: DiskContext, old: OldDisk, args: DiskArguments): 
     const risks = works ? [] : [{ planned: sentence, accepted: sentence }]
     warnings.push(...acceptWeakenings([...risks, ...findWeakenings(before, shard.id, copies)], args.force))
   }
-  const change = await compareLayouts(context, shard ? withShard(before, shard.id, copies) : before)
+  const change = await compareLayouts(
+    context,
+    shard && !shard.isWaiting ? withShard(before, shard.id, copies) : before,
+  )
   if (!args.dryRun) warnings.push(...(await retire(context, old, args)))
   printChange(change, { shard: shard?.id ?? null, done: [describeRemoved(old)], warnings }, args)
-}
-
-/** Returns warnings. */
-async function retire(context: DiskContext, old: OldDisk, args: DiskArguments): Promise<string[]> {
-  const { tree, signal } = context
-  const { node, shard } = old
-  if (shard !== undefined && old.works) {
-    await confirmEdits(tree, { signal })
-    const request = { id: node.id, shard: shard.id, copiesMin: 1 }
-    const drain = async (server: Server) => {
-      await server.openIfStopped()
-      await drainServer(tree, request, { signal, isQuiet: args.json })
-    }
-    await withServer(args, drain, { signal })
-  } else if (shard !== undefined) {
-    const nodes = withoutNode(shard, node).nodes.map(({ id }) => id)
-    await addShard(tree, { id: shard.id, nodes, capacityBytes: 1, ifExists: 'update' }, { signal })
-  }
-  const { warnings } = await removeServer(tree, { id: node.id }, { signal })
-  return [...warnings, ...(await confirmEdits(tree, { signal }))]
 }
 
 function withoutNode(shard: Shard, { id }: ServerNode): Shard {

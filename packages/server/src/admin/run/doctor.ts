@@ -1,4 +1,3 @@
-import { addressListSchema } from '@backpack/cluster-model'
 import {
   exitCodeOf,
   type Finding,
@@ -6,14 +5,13 @@ import {
   parseArguments,
   printFindings,
   printJson,
-  readRedisAccess,
   redisAccessArguments,
   sizeArgument,
 } from '@backpack/command-line'
 import { examineSecret } from '@backpack/coordinator/internal'
 import { dirname } from 'node:path'
 import * as z from 'zod'
-import { clusterSecretOf, clusterShape, describeAddress } from '../cluster-options.js'
+import { clusterSecretOf, clusterShape, describeAddress, redisAccessOf } from '../cluster-options.js'
 import { examineAccess } from '../doctor/examine-access.js'
 import { examineBackupPlaces, examineBackups } from '../doctor/examine-backups.js'
 import { examineDisks } from '../doctor/examine-disks.js'
@@ -26,6 +24,7 @@ import { judgeCondition, judgeStopped } from '../doctor/judge-condition.js'
 import { collectStatus } from '../status/collect-status.js'
 import { examineQueue, examineZooKeeper } from '../doctor/examine-services.js'
 import { withServer } from '../with-server.js'
+import { examineOrigins } from '../doctor/examine-origins.js'
 
 const schema = z.object({
   json: z.boolean(),
@@ -40,7 +39,7 @@ const schema = z.object({
 export async function runDoctor(given: unknown, signal: AbortSignal): Promise<number> {
   const { json, directory, reserveBytes, ...args } = parseArguments(schema, given)
   const secret = await clusterSecretOf(args)
-  const access = await readRedisAccess(args)
+  const access = await redisAccessOf(args)
   const program = args.program ?? 'backpack-cluster'
   return withServer(args, async (server) => {
     const { tree, address } = server
@@ -54,6 +53,7 @@ export async function runDoctor(given: unknown, signal: AbortSignal): Promise<nu
         ...(stopped === undefined ? judgeCondition(status) : judgeStopped(stopped, status)),
         ...(status.retention ? examineRetention(status.retention, snapshot, program) : []),
         ...examineBackups(status),
+        ...examineOrigins(status),
       ]),
       dataDirectory === undefined ? [] : examineBackupPlaces(tree, snapshot, dataDirectory),
       dataDirectory === undefined ? [] : examineLayout(snapshot, dataDirectory),
@@ -65,7 +65,9 @@ export async function runDoctor(given: unknown, signal: AbortSignal): Promise<nu
       examineVariants(snapshot, signal),
       examineLoad(snapshot, signal),
       stopped === undefined ? examineSecret(snapshot, secret) : [],
-      'zookeeper' in address ? examineZooKeeper(addressListSchema.parse(address.zookeeper)) : [],
+      tree.servers === undefined
+        ? []
+        : examineZooKeeper(tree.servers, { isMember: tree.machine !== undefined }),
       queue === undefined ? [] : examineQueue(queue, access),
     ])
     const findings: Finding[] = groups.flat()

@@ -82,7 +82,8 @@ export async function runRewind(given: unknown, signal: AbortSignal): Promise<nu
   try {
     return await withServer(args, work, { signal })
   } catch (error) {
-    throw codeOf(error) === 'HISTORY_INCOMPLETE' && args.deleteNewer ? incompleteHistory(error, args) : error
+    const isIncomplete = codeOf(error) === 'HISTORY_INCOMPLETE' && detailOf(error, 'isDuringMove') !== true
+    throw isIncomplete && args.deleteNewer ? incompleteHistory(error, args) : error
   }
 }
 

@@ -32,7 +32,8 @@ export function runServerDrain(given: unknown, signal: AbortSignal): Promise<num
   return withServer(args, async ({ tree }) => {
     const shard = await shardToLeave(tree, id)
     const model = await readCluster(tree)
-    const isLocal = model.servers.get(id)?.localDirectory !== undefined
+    const { localDirectory, machine } = model.servers.get(id) ?? {}
+    const isLocal = (localDirectory ?? machine) !== undefined
     // For a one-process server, a read-only shard would end all uploads. beginDrain() refuses it with the right advice.
     if (shard?.nodes.length === 1 && shard.nodes[0]?.id === id && !isLocal)
       await refuseOnly(tree, shard, { dryRun, signal })

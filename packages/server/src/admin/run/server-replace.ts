@@ -2,7 +2,7 @@ import {
   type ClusterTree,
   type EditOptions,
   type EditReport,
-  isOneProcess,
+  runsStores,
   readCluster,
   replaceDisk,
   replaceServer,
@@ -155,7 +155,7 @@ async function replace(
     done.push(`Follow them: backpack-cluster repair --shard ${shard.id} --watch`)
     if ((await readLeader(tree, shard.id)) === undefined)
       warnings.push(
-        `No replicator is running, so nothing is copied: ${isOneProcess({ servers }) ? 'run backpack start' : 'start one'}`,
+        `No replicator is running, so nothing is copied: ${runsStores({ servers }) ? 'run backpack start' : 'start one'}`,
       )
   }
   const report = options.dryRun === true ? planned : await replaceServer(tree, { id, url }, options)

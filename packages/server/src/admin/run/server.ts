@@ -1,4 +1,4 @@
-import { addServer, isOneProcess, removeServer } from '@backpack/cluster-model'
+import { addServer, runsStores, removeServer } from '@backpack/cluster-model'
 import { countOf, formatTable, parseArguments, printJson, printLine, showName } from '@backpack/command-line'
 import * as z from 'zod'
 import { clusterShape } from '../cluster-options.js'
@@ -36,7 +36,7 @@ export async function runServerList(given: unknown): Promise<number | void> {
     return { id, host, port, url, directory, shard: shard?.id ?? null, ...(left && { leaving: left.id }) }
   })
   if (json) return printJson(rows)
-  const hasLocal = isOneProcess({ servers })
+  const hasLocal = runsStores({ servers })
   const cells = rows.map(({ id, url, directory = '', shard, leaving }) => {
     const membership = shard ?? (leaving === undefined ? 'none' : `${leaving}, leaving`)
     return [id, url, membership, ...(hasLocal ? [showName(directory)] : [])]

@@ -2,7 +2,7 @@ import {
   addShard,
   type ClusterTree,
   type EditOptions,
-  isOneProcess,
+  runsStores,
   readCluster,
   resizeShard,
   setMaxAge,
@@ -44,7 +44,7 @@ export function runShardAdd(given: unknown, signal: AbortSignal): Promise<number
     const address = clusterAddress(args)
     const before = await readCluster(tree)
     const report = await addShard(tree, request, options)
-    if (!('file' in address) || !isOneProcess(before)) return report
+    if (!('file' in address) || !runsStores(before)) return report
     const { warnOfShard } = await import('../disks/warn-of-shard.js')
     const warnings = await warnOfShard(before, request, { directory: dirname(address.file), signal })
     return { ...report, warnings: [...report.warnings, ...warnings] }

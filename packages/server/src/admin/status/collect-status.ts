@@ -2,16 +2,21 @@
 import {
   type BackupRecord,
   type DaemonEntry,
-  isOneProcess,
+  runsStores,
   type QueueFigures,
   readBackupRecords,
 } from '@backpack/cluster-model'
-import { countByTarget, type ShownRepair } from '@backpack/coordinator/core'
+import {
+  countByTarget,
+  type OriginReport,
+  readOriginReports,
+  type ShownRepair,
+} from '@backpack/coordinator/core'
 import type { Forecast } from '@backpack/coordinator/internal'
 import { coordinatorUrls } from '../coordinator-urls.js'
 import type { HistoryStatus } from './collect-history.js'
 import { collectRetention, type RetentionStatus } from './collect-retention.js'
-import { queryCondition, type ShownAlarm } from './query-condition.js'
+import { queryCondition, type ShownAlarm, type ShownBacklog } from './query-condition.js'
 import { queryJobs, type ShownJob } from './query-jobs.js'
 import type { NodeState } from './query-nodes.js'
 import type { Server } from '../with-server.js'
@@ -28,6 +33,10 @@ export interface ClusterStatus {
   readonly history?: HistoryStatus
   /** Only for a server: its targets, the latest first. */
   readonly backups?: readonly BackupRecord[] | undefined
+  /** Missing unless a bucket has an origin. */
+  readonly origins?: readonly OriginReport[] | undefined
+  /** Missing unless a bucket sends events, and a coordinator responds. */
+  readonly events?: readonly ShownBacklog[] | undefined
   /** Only for a server that was observed for a day. */
   readonly forecast?: Forecast | undefined
   readonly queue: QueueStatus
@@ -92,7 +101,7 @@ export async function collectStatus(server: Server, signal: AbortSignal): Promis
   )
   signal.throwIfAborted()
   const figures = 'error' in queue ? undefined : queue.figures
-  const backups = isOneProcess(snapshot) ? await readBackupRecords(tree).catch(() => undefined) : undefined
+  const backups = runsStores(snapshot) ? await readBackupRecords(tree).catch(() => undefined) : undefined
   const { judgeHere } = await import('./judge-here.js')
   const condition =
     reported ??
@@ -105,6 +114,7 @@ export async function collectStatus(server: Server, signal: AbortSignal): Promis
       parked,
       backups,
     }))
+  const origins = await readOriginReports(tree, snapshot).catch(() => [])
   const { collectHistory } = await import('./collect-history.js')
   const history = await collectHistory(tree, snapshot, { reports, queue: figures })
   const treeProblems =
@@ -132,6 +142,8 @@ export async function collectStatus(server: Server, signal: AbortSignal): Promis
     retention: collectRetention(snapshot, figuresIn(reports)),
     history,
     backups,
+    origins: origins.length === 0 ? undefined : origins,
+    events: reported?.events,
     queue,
     daemons,
     jobs,

@@ -4,6 +4,7 @@ import {
   isInFuture,
   type NamedStores,
   nameOfStore,
+  nameOfTarget,
   type QueueFigures,
 } from '@backpack/cluster-model'
 import { countOf, formatBytes, formatCount, formatTime } from '@backpack/command-line'
@@ -48,7 +49,7 @@ function describeProgress(progress: NonNullable<BackupRecord['progress']>, nowMs
 }
 
 export function describeBackup(record: BackupRecord, atMs: number): string {
-  const { target, succeededAtMs, verifiedAtMs, generations, scheduledSinceMs, vanishedObjects = 0 } = record
+  const { succeededAtMs, verifiedAtMs, generations, scheduledSinceMs, vanishedObjects = 0 } = record
   const { verifying, progress } = record
   const ago = (timeMs: number) =>
     isInFuture(timeMs, atMs)
@@ -56,6 +57,7 @@ export function describeBackup(record: BackupRecord, atMs: number): string {
       : `${describeAge(Math.max(0, atMs - timeMs))} ago`
   const facts = [
     succeededAtMs === undefined ? 'no successful run yet' : `last backup ${ago(succeededAtMs)}`,
+    ...(record.isUncertain === true ? ['UNCERTAIN'] : []),
     ...(progress === undefined ? [] : [describeProgress(progress, atMs)]),
     ...(verifiedAtMs === undefined ? [] : [`verified ${ago(verifiedAtMs)}`]),
     ...(verifying === undefined
@@ -65,5 +67,5 @@ export function describeBackup(record: BackupRecord, atMs: number): string {
     ...(scheduledSinceMs === undefined ? [] : ['scheduled daily']),
     ...(vanishedObjects === 0 ? [] : [`the ONLY COPY of ${countOf(vanishedObjects, 'object')}`]),
   ]
-  return `${target}: ${facts.join(', ')}`
+  return `${nameOfTarget(record)}: ${facts.join(', ')}`
 }

@@ -31,7 +31,17 @@ const repairSchema = z.object({
   restMs: z.number().optional(),
 })
 
+const backlogSchema = z.object({
+  bucket: z.string(),
+  receiver: z.string(),
+  waiting: countSchema,
+  waitingMax: z.number(),
+  droppedSinceMs: z.number().optional(),
+  error: z.string().optional(),
+})
+
 const conditionSchema = z.object({
+  events: z.array(backlogSchema).optional(),
   alarms: z.array(alarmSchema),
   underReplicated: countSchema,
   shards: z.array(
@@ -41,7 +51,11 @@ const conditionSchema = z.object({
 
 export type ShownAlarm = z.output<typeof alarmSchema>
 
+export type ShownBacklog = z.output<typeof backlogSchema>
+
 export interface ShownCondition {
+  /** One entry for each bucket that sends events. */
+  readonly events?: readonly ShownBacklog[] | undefined
   /** The worst first. */
   readonly alarms: readonly ShownAlarm[]
   /** The photos with too few copies. Null if that is unknown. */
@@ -69,8 +83,8 @@ export async function queryCondition(
 }
 
 async function queryOne(request: JsonRequest): Promise<ShownCondition> {
-  const { alarms, underReplicated, shards } = await requestJson(conditionSchema, request)
+  const { alarms, underReplicated, shards, events } = await requestJson(conditionSchema, request)
   const ofShards = new Map(shards.map((shard) => [shard.id, shard.underReplicated]))
   const repairs = new Map(shards.flatMap(({ id, repair }) => (repair === null ? [] : [[id, repair]])))
-  return { alarms, underReplicated, ofShards, repairs }
+  return { alarms, underReplicated, ofShards, repairs, events }
 }

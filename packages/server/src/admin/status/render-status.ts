@@ -6,11 +6,13 @@ import {
   formatCount,
   formatLocalTime,
   formatTable,
+  formatTime,
   shellWord,
   showName,
 } from '@backpack/command-line'
 import { describeVersion } from '@backpack/coordinator/internal'
-import type { ShownAlarm } from './query-condition.js'
+import { describeOrigin } from '@backpack/coordinator/core'
+import type { ShownAlarm, ShownBacklog } from './query-condition.js'
 import { renderRetention } from './collect-retention.js'
 import type { ClusterStatus, ServerStatus, ShardStatus } from './collect-status.js'
 import { describeAge, describeBackup, describeFigures } from './describe-figures.js'
@@ -62,6 +64,8 @@ export function renderStatus(
       ...shards.flatMap(renderRepair),
     ]),
     ...section('Retention', [...renderTrash(status, model), ...renderHistory(status)]),
+    ...section('Origins', (status.origins ?? []).flatMap(describeOrigin).map(showName)),
+    ...section('Events', (status.events ?? []).map(renderBacklog)),
     ...section('Backups', renderBackups(status)),
     ...section('Queue', figures),
     ...section('Daemons', daemons.length === 0 ? ['none registered'] : renderDaemons(daemons, atMs)),
@@ -81,6 +85,7 @@ export function renderStopped(
     ...section('Disks', disks),
     ...section('Copies', [copies]),
     ...section('Retention', renderTrash(status, model)),
+    ...section('Origins', (status.origins ?? []).flatMap(describeOrigin).map(showName)),
     ...section('Backups', renderBackups(status)),
     ...section('Problems', status.problems),
   ]
@@ -265,4 +270,21 @@ function renderDaemons(daemons: readonly DaemonEntry[], atMs: number): string[] 
     return [kind, hostname, String(pid), url ?? '', age, describeVersion(packageVersion)]
   })
   return formatTable(['daemon', 'host', '>pid', 'address', '>up for', 'version'], rows)
+}
+
+function renderBacklog({
+  bucket,
+  receiver,
+  waiting,
+  waitingMax,
+  droppedSinceMs,
+  error,
+}: ShownBacklog): string {
+  const count =
+    waiting === null
+      ? 'the queue does not respond'
+      : `${formatCount(waiting)} waiting, of at most ${formatCount(waitingMax)}`
+  const dropped =
+    droppedSinceMs === undefined ? '' : `; dropping new ones since ${formatTime(droppedSinceMs)}`
+  return showName(`${bucket} to ${receiver}: ${count}${dropped}${error === undefined ? '' : `. ${error}`}`)
 }

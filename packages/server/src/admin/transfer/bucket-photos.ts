@@ -16,10 +16,14 @@ import {
   type TargetBlob,
   type TargetPut,
 } from '@backpack/transfer'
-import { type CoreBucket, type ListedPhoto, s3ModifiedAtMs } from '@backpack/coordinator/core'
+import {
+  type CoreBucket,
+  type ListedPhoto,
+  s3ModifiedAtMs,
+  storableMetadata,
+} from '@backpack/coordinator/core'
 import { Backoff } from '@backpack/system'
 import { Readable } from 'node:stream'
-import { storableMetadata } from './storable-metadata.js'
 
 type Codes = ReadonlySet<string | undefined>
 
@@ -57,6 +61,7 @@ export class BucketPhotos implements PhotoService, BlobTarget {
   readonly smallInFlightMax: number
   readonly #bucket: CoreBucket
   readonly #options: BucketPhotosOptions
+  #eventQueueCheck: Promise<void> | undefined
 
   constructor(bucket: CoreBucket, options: BucketPhotosOptions) {
     this.smallInFlightMax = options.smallInFlightMax
@@ -99,11 +104,18 @@ export class BucketPhotos implements PhotoService, BlobTarget {
   async put(put: TargetPut): Promise<StoredBlob> {
     const { name, sizeBytes, contentType, headers, attributes, onlyNew, signal, open } = put
     const expiresAtMs = expiresAtMsOf(put)
-    const ifNoneMatch = onlyNew ? '*' : undefined
-    const options = { sizeBytes, contentType, headers, attributes, expiresAtMs, ifNoneMatch }
-    return propertiesOf(
-      await this.#withRetries(() => this.#bucket.put(name, open(), options), { name, signal }),
-    )
+    const options = { sizeBytes, contentType, headers, attributes, expiresAtMs }
+    // A second run skips the objects that exist, so none is written before it is known that its event can be queued.
+    await (this.#eventQueueCheck ??= this.#withRetries(() => this.#bucket.requireEventQueue(), { signal }))
+    let condition: { ifNoneMatch?: string; ifMatch?: string } = onlyNew ? { ifNoneMatch: '*' } : {}
+    const attempt = () =>
+      this.#bucket.put(name, open(), { ...options, ...condition }).catch((error: unknown) => {
+        // The object was stored without its event. The next attempt may replace that version, and no other.
+        const ifMatch = detailOf(error, 'storedEtag')
+        if (onlyNew && typeof ifMatch === 'string') condition = { ifMatch }
+        throw error
+      })
+    return propertiesOf(await this.#withRetries(attempt, { name, signal }))
   }
 
   read(name: string): AsyncIterable<Buffer> {

@@ -7,7 +7,6 @@ import {
   showName,
   wholeNumberArgument,
 } from '@backpack/command-line'
-import { setMaxListeners } from 'node:events'
 import * as z from 'zod'
 import { BucketPhotos } from './bucket-photos.js'
 import { otherSideShape } from './other-side.js'
@@ -52,8 +51,6 @@ export async function withBucket<Result>(
   signal: AbortSignal,
   work: (photos: BucketPhotos) => Promise<Result>,
 ): Promise<Result> {
-  // Every photo in flight may listen to it.
-  setMaxListeners(0, signal)
   const withPhotos = async (server: Server) => {
     const core = await server.core()
     if (!(await readCluster(core.tree)).buckets.has(args.bucket)) {

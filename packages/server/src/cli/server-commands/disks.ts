@@ -27,7 +27,8 @@ export const growCommand: Command = {
     ['$0 grow /mnt/c/backpack /mnt/d/backpack', 'Add a pair of disks'],
     ['$0 grow /mnt/c/backpack http://two:10002', 'Add one disk on each of two machines'],
   ],
-  epilogue: 'The server may be running. A shard cannot be removed later, but its disks can be replaced.',
+  epilogue:
+    'The server may be running. A shard cannot be removed later, but its disks can be replaced.\nIn a cluster, run it on each machine: the shard takes uploads when all have a copy.',
   load: () => loadOwnerWork('grow'),
 }
 
@@ -104,6 +105,27 @@ export const diskCommands: CommandGroup = {
       examples: [['$0 disk remove /mnt/b/backpack', 'Remove one of three copies']],
       epilogue: 'No file is deleted.',
       load: () => loadOwnerWork('disk remove'),
+    },
+  ],
+}
+
+export const machineCommands: CommandGroup = {
+  usage: 'machine',
+  isRare: true,
+  describe: 'Remove a machine from a cluster',
+  examples: [['$0 machine remove two --force', 'Give up a machine that is lost']],
+  commands: [
+    {
+      usage: 'remove <machine>',
+      describe: 'Remove another machine with all its disks, once the rest have its photos',
+      positionals: { machine: { type: 'string', describe: 'Its name, as it was given to --advertise' } },
+      options: {
+        ...changeOptions,
+        ...forceOption('Accept one copy, or remove a machine that does not respond'),
+      },
+      examples: [['$0 machine remove two --force', 'Give up a machine that is lost']],
+      epilogue: 'No file is deleted. The machine stops, and can only join again with empty disks.',
+      load: () => loadOwnerWork('machine remove'),
     },
   ],
 }

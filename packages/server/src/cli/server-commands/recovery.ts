@@ -184,10 +184,18 @@ export const migrateCommand: Command = {
     },
     redis: { type: 'string', describe: 'The Redis servers of the queue: host:port,host:port' },
     'queue-key': { type: 'string', default: 'backpack-queue', describe: 'The prefix of the keys in Redis' },
+    advertise: {
+      type: 'string',
+      describe: 'Stay with `backpack start`, as the machine of a cluster with this name or address',
+    },
+    'store-port': {
+      type: 'string',
+      describe: 'With --advertise: the port of the first store; default: 12011',
+    },
     store: {
       type: 'string',
       describe:
-        'The URL at which `backpack serve` will serve the local store; with several stores, repeat it as PATH=URL or ID=URL',
+        'For separate daemons: the URL at which `backpack serve` will serve the local store; with several stores, repeat it as PATH=URL or ID=URL',
     },
     ...redisAccessOptions,
     'dry-run': { type: 'boolean', default: false, describe: 'Check everything, and move nothing' },
@@ -195,8 +203,12 @@ export const migrateCommand: Command = {
   },
   examples: [
     [
+      '$0 migrate ./data --zookeeper one:2181,two:2181,three:2181 --redis one:6379,two:6379 --advertise one',
+      'Make it the first machine of a cluster',
+    ],
+    [
       '$0 migrate ./data --zookeeper one:2181 --redis one:6379 --store http://one:10001',
-      'With one local store',
+      'Move to separate daemons, with one local store',
     ],
     [
       '$0 migrate ./data --zookeeper one:2181 --redis one:6379 --store 1=http://one:10001 --store 2=http://one:10002',

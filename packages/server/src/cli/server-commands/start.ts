@@ -6,6 +6,16 @@ import { startOptionTable as options } from '../../options/option-table.js'
 const groups = {
   'Serving:': ['host', 'port', 'tls-cert', 'tls-key', 'public-read'],
   'Disks and copies:': ['disk', 'replica', 'grow', 'cluster-secret-file'],
+  'Cluster:': [
+    'advertise',
+    'zookeeper',
+    'root',
+    'redis',
+    'redis-user',
+    'redis-password-file',
+    'redis-tls',
+    'redis-ca-file',
+  ],
   'Nightly backup:': [
     'backup-to',
     'backup-at',
@@ -68,6 +78,10 @@ export const startCommand: Command = {
     ['$0 start ./data --disk /mnt/a --disk /mnt/b', 'Keep a copy on each of two disks'],
     ['$0 start ./data --replica http://two:10001', 'Keep a further copy on another machine'],
     ['$0 start ./data --grow /mnt/a,/mnt/b --grow /mnt/c,/mnt/d', 'Use the space of two pairs of disks'],
+    [
+      '$0 start ./data --advertise one --zookeeper one:2181,two:2181,three:2181 --redis one:6379,two:6379 --cluster-secret-file secret',
+      'Be one machine of a cluster',
+    ],
     ['$0 start ./data --backup-to /backup/photos', 'Back up every night'],
     [
       '$0 start ./data --backup-to /backup/photos --backup-to s3://backups/photos --s3-endpoint https://s3.example.com --backup-key-file backup.key',

@@ -3,6 +3,7 @@ import {
   editOptions,
   jsonOption,
   redisAccessOptions,
+  s3Options,
   type SharedCommand,
   type SharedGroup,
 } from '@backpack/command-line'
@@ -198,6 +199,70 @@ const acceptCommand: SharedCommand = {
   ],
 }
 
+const originCommand: SharedCommand = {
+  usage: 'origin <name> [source]',
+  describe:
+    'Move a live site in: fetch what the bucket lacks from its old place, and copy the rest in the background',
+  positionals: { name, source: { type: 'string', describe: 'A directory, or s3://bucket/folder' } },
+  options: {
+    ...s3Options,
+    rate: { type: 'string', describe: 'The most that the background copy reads in a second; default: 20mb' },
+    'partial-listings': {
+      type: 'boolean',
+      default: false,
+      describe: 'Serve listings before the copy has finished, although they lack objects',
+    },
+    off: { type: 'boolean', default: false, describe: 'Remove the origin, once everything is copied' },
+    force: {
+      type: 'boolean',
+      default: false,
+      describe: 'With --off, give up what is only in the origin; otherwise, accept that the origin has moved',
+    },
+    ...clusterSecretOption,
+    ...editOptions,
+  },
+  examples: [
+    ['$0 bucket origin photos /var/www/uploads', 'Move in from a directory'],
+    [
+      '$0 bucket origin photos s3://photos --s3-endpoint http://minio:9000',
+      'Move in from MinIO, with its key in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY',
+    ],
+    ['$0 bucket origin photos --off', 'Finish the move'],
+  ],
+  epilogue: 'Nothing may write to the old place any more. Backpack never changes it.',
+}
+
+const notifyCommand: SharedCommand = {
+  usage: 'notify <name> [url]',
+  describe: 'Send a signed request to an application for each object that is created or removed',
+  positionals: { name, url: { type: 'string', describe: 'Where the events are sent' } },
+  options: {
+    prefix: { type: 'string', describe: 'Only for names that begin with this' },
+    suffix: { type: 'string', describe: 'Only for names that end with this' },
+    kind: { type: 'string', describe: 'Only for objects that are `created`, or only `removed`' },
+    format: {
+      type: 'string',
+      describe: '`s3` (the default) names events as Amazon does, and `minio` as MinIO does',
+    },
+    'new-secret': { type: 'boolean', default: false, describe: 'Replace the secret that signs the requests' },
+    test: { type: 'boolean', default: false, describe: 'Send a test event from this machine' },
+    off: { type: 'boolean', default: false, describe: 'Send no more events' },
+    force: { type: 'boolean', default: false, describe: 'With --off, discard undelivered events' },
+    ...clusterSecretOption,
+    ...editOptions,
+  },
+  examples: [
+    ['$0 bucket notify photos http://127.0.0.1:3000/events', 'Set the target, and print its secret'],
+    [
+      '$0 bucket notify photos https://example.com/events --prefix users/ --kind created',
+      'Report only some uploads',
+    ],
+    ['$0 bucket notify photos --test', 'Check that the receiver accepts events'],
+  ],
+  epilogue:
+    'A bucket has one target. A repeated command replaces its URL and filters, and keeps its secret and its undelivered events.',
+}
+
 const orphansCommand: SharedCommand = {
   usage: 'orphans <name>',
   describe: 'List or delete the parts of multipart uploads that no object is found to use',
@@ -296,6 +361,8 @@ export const bucketCommands: SharedGroup = {
     etagsCommand,
     variantsCommand,
     acceptCommand,
+    originCommand,
+    notifyCommand,
     orphansCommand,
     checkCommand,
     importCommand,

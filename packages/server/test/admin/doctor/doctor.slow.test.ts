@@ -8,8 +8,9 @@ import { emptyZooKeeper } from '@backpack/test-cluster/shared-servers'
 import { StoreNode } from '@backpack/test-cluster/store-node'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { judgeCondition } from '../../../src/admin/doctor/judge-condition.js'
-import { stateIn, judgeQueue, judgeZooKeeper } from '../../../src/admin/doctor/examine-services.js'
+import { judgeQueue, judgeZooKeeper } from '../../../src/admin/doctor/examine-services.js'
 import { backpackCluster } from '../backpack-cluster.js'
+import { stateIn } from '../../../../cluster-model/src/tree/zookeeper/query-server.js'
 
 interface Finding {
   readonly check: string

@@ -3,7 +3,8 @@ import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { silentLog } from '@backpack/system'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { defaultBucket, openServer } from '../../../src/start/open-server.js'
+import { openServer } from '../../../src/start/open-server.js'
+import { defaultBucket } from '../../../src/start/set-up-access.js'
 
 const names = Array.from({ length: 520 }, (_, at) => `${at}.txt`)
 

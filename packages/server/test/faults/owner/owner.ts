@@ -1,5 +1,6 @@
 // The steps of a sequence. Each does what an owner or an accident would do, and tells the reference.
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { Application } from './application.js'
 import { Reference } from './reference.js'
 import type { Sequence, StepName } from './sequences.js'
 import { contentOf, type Disk, type Site, versionsIn } from './site.js'
@@ -21,6 +22,7 @@ function pick<Item>(items: readonly Item[], choice: number): Item | undefined {
 export class Owner implements Record<StepName, (choice: number) => Promise<Permission>> {
   readonly reference = new Reference()
   readonly site: Site
+  readonly application: Application
   /** The real time of the last backup of this server, by target. */
   readonly backedUpAtMs = new Map<string, number>()
   /** The target of each backup that has finished. */
@@ -28,9 +30,11 @@ export class Owner implements Record<StepName, (choice: number) => Promise<Permi
   /** What the clock showed at each upload. */
   readonly #times: string[] = []
   #oldDirectory: string | undefined
+  #hasOrigin = false
 
   constructor(site: Site) {
     this.site = site
+    this.application = new Application(site)
   }
 
   /** The one with the latest backup comes last. */
@@ -83,7 +87,11 @@ export class Owner implements Record<StepName, (choice: number) => Promise<Permi
       choice,
     )
     if (key === undefined || !(await this.site.start())) return
+    // The deletion of an object that an accident has destroyed changes nothing.
+    const hasEvent = this.application.hasTarget && (await this.site.send('HEAD', key)).status === 200
+    const expectEvent = this.application.prepare(key)
     const { status } = await this.site.send('DELETE', key)
+    if (hasEvent && status === 204) expectEvent()
     this.#noteChange(`curl -X DELETE $url/photos/${key}`, status, key, undefined)
   }
 
@@ -94,7 +102,9 @@ export class Owner implements Record<StepName, (choice: number) => Promise<Permi
     const id = reference.newVersion(key)
     const folder = site.newDirectory('files')
     writeFileSync(`${folder}/${key}`, contentOf(id))
+    const expectEvent = this.application.prepare(key, contentOf(id))
     const { code } = await site.admin('import', folder, 'photos', '--wait', '2s')
+    if (code === 0) expectEvent()
     this.#noteChange(`# the file ${key} is ${contentOf(id)}`, code === 0 ? 200 : 500, key, id)
   }
 
@@ -109,6 +119,45 @@ export class Owner implements Record<StepName, (choice: number) => Promise<Permi
       if (typeof current === 'number' && file !== contentOf(current))
         throw new Violation(`Export: it has succeeded without version ${current} of ${key}`)
     }
+  }
+
+  /** Sets an origin, or tries to remove the one that is set. It has new names, and outdated files for the keys that exist. */
+  async origin(choice: number) {
+    const { site, reference } = this
+    if (!(await site.start())) return
+    if (this.#hasOrigin) {
+      this.#hasOrigin = (await site.admin('bucket', 'origin', 'photos', '--off')).code !== 0
+      return
+    }
+    const deleted = `moved-${reference.keyOf.length}`
+    const added = [deleted, ...keys.filter((key) => !reference.keyOf.includes(key))]
+    const outdated = keys.filter((key) => reference.live.has(key) && !reference.uncertain.has(key))
+    const files = new Map([...added, ...outdated].map((key) => [key, reference.newVersion(key)]))
+    const folder = site.newDirectory('files')
+    for (const [key, id] of files) writeFileSync(`${folder}/${key}`, contentOf(id))
+    site.note(`# ${folder} has ${[...files].map(([key, id]) => `${key} as ${contentOf(id)}`).join(', ')}`)
+    const before = await Promise.all(outdated.map((key) => this.read(key)))
+    this.#hasOrigin = (await site.admin('bucket', 'origin', 'photos', folder)).code === 0
+    if (!this.#hasOrigin) return
+    for (const key of added) reference.change(key, files.get(key), site.realMs)
+    if (choice % 2 === 0) await this.read(deleted)
+    const { status } = await site.send('DELETE', deleted)
+    this.#noteChange(`curl -X DELETE $url/photos/${deleted}`, status, deleted, undefined)
+    if (status === 204 && typeof (await this.read(deleted)) === 'number')
+      throw new Violation(`Origin: ${deleted} has returned after its deletion`)
+    for (const [at, key] of outdated.entries())
+      if (typeof before[at] === 'number' && (await this.read(key)) === files.get(key))
+        throw new Violation(`Origin: its file has replaced version ${before[at]} of ${key}`)
+  }
+
+  /** Sets a target for events, replaces its secret, or tries to remove it. The receiver fails half of the time. */
+  async notify(choice: number) {
+    const { site, application } = this
+    if (!application.hasTarget) await application.subscribe()
+    else if (choice % 3 === 0) await application.subscribe('--new-secret')
+    else if (choice % 3 === 1)
+      application.hasTarget = (await site.admin('bucket', 'notify', 'photos', '--off')).code !== 0
+    application.setAway(choice % 2 === 0)
   }
 
   /** The other disks are mounted again. */
@@ -191,7 +240,7 @@ export class Owner implements Record<StepName, (choice: number) => Promise<Permi
     const { site } = this
     const target = this.usedTargets.at(-1) ?? ''
     if (!site.currentTargets.includes(target)) return
-    await site.stop()
+    await this.#stopWithWaitingEvent()
     const directory = site.newDirectory('data')
     const { code } = await site.run('restore', target, directory, '--skip-damaged')
     if (code !== 0 && code !== 3) throw new Violation('Recovery: the backup cannot be restored')
@@ -203,7 +252,7 @@ export class Owner implements Record<StepName, (choice: number) => Promise<Permi
   /** The machine is lost with all disks but one of each shard. */
   async takeover(choice: number): Promise<Permission> {
     const { site } = this
-    await site.stop()
+    await this.#stopWithWaitingEvent()
     await site.mountAll()
     const shards = [...new Set(site.disks.map(({ shard }) => shard))]
     const left = shards.flatMap(
@@ -328,17 +377,30 @@ export class Owner implements Record<StepName, (choice: number) => Promise<Permi
     }
   }
 
+  /** If there is a target, the loss of this machine then loses an event. */
+  async #stopWithWaitingEvent(): Promise<void> {
+    const { site, application } = this
+    if (application.hasTarget && (await site.start())) {
+      application.setAway(true)
+      await this.#upload(`new-${this.reference.keyOf.length}`, false)
+    }
+    await site.stop()
+  }
+
   async #moveTo(directory: string): Promise<void> {
     this.#oldDirectory = this.site.directory
     this.site.directory = directory
     this.backedUpAtMs.clear()
+    await this.application.followMove()
     await this.site.readDisks()
   }
 
   async #upload(key: string, isMultipart: boolean): Promise<void> {
     const id = this.reference.newVersion(key)
     const body = contentOf(id)
+    const expectEvent = this.application.prepare(key, body, isMultipart)
     const { status } = await (isMultipart ? this.#uploadInParts(key, body) : this.site.send('PUT', key, body))
+    if (status === 200) expectEvent()
     this.#noteChange(
       `curl -X PUT -d '${body}' $url/photos/${key}${isMultipart ? '  # multipart' : ''}`,
       status,

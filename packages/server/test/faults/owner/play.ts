@@ -1,5 +1,5 @@
-// Plays a sequence, and checks the four rules: no last copy is removed, recovery brings back what exists, erasure happens, and a server that is
-// not safe is not called safe.
+// Plays a sequence, and checks the five rules: no last copy is removed, recovery brings back what exists, erasure happens, a server that is
+// not safe is not called safe, and no event is missed.
 import { mkdtempSync, realpathSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -28,6 +28,7 @@ export async function play(build: Build, sequence: Sequence): Promise<Failure | 
     }
     await checkWarnings(owner)
     await checkRecovery(owner)
+    await checkEvents(owner)
     await checkErasure(owner)
     return undefined
   } catch (error) {
@@ -130,6 +131,16 @@ async function checkRecovery(owner: Owner): Promise<void> {
       await site.admin('rewind', 'photos', '--to', 'now', '--from-backup', target, '--yes')
     await eventually(findUnread)
   })
+}
+
+async function checkEvents({ site, application }: Owner): Promise<void> {
+  if (application.isAway) {
+    // After a start, no event waits for its next attempt.
+    await site.stop()
+    application.setAway(false)
+    await site.start()
+  }
+  await eventually(() => application.findUnreported())
 }
 
 async function checkErasure(owner: Owner): Promise<void> {

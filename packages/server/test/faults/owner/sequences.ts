@@ -18,7 +18,13 @@ const groups = [
   ['rewind', 'rewindFromBackup', 'retention', 'wait', 'importFiles', 'exportFiles'],
 ] as const
 
-export type StepName = (typeof routines)[number] | (typeof groups)[number][number]
+/** Every eleventh sequence also has these, so they meet each group in turn. */
+const moves = ['origin', 'origin'] as const
+
+/** Every thirteenth sequence begins with this, and may have it again. */
+const targets = ['notify'] as const
+
+export type StepName = (typeof routines | typeof moves | typeof targets | (typeof groups)[number])[number]
 
 export interface Step {
   readonly name: StepName
@@ -35,13 +41,16 @@ export interface Sequence {
 export function generate(seed: number): Sequence {
   const random = new SeededRandom(Math.imul(seed, 0x9e3779b1))
   const events: StepName[] = [...groups[seed % groups.length]!]
+  if (seed % 11 === 0) events.push(...moves)
+  const first = seed % 13 === 0 ? targets : []
+  events.push(...first)
   while (random.chance(0.35)) events.push(...random.pick(groups))
   const daily = routines.filter((name) => name === 'put' || random.chance(0.6))
   const days = Array.from({ length: random.between(5, 9) }, () => [
     ...daily.filter(() => random.chance(0.55)),
     random.pick(events),
   ])
-  const steps = [...days.flat(), ...daily].map((name) => ({ name, choice: random.between(0, 719) }))
+  const steps = [...first, ...days.flat(), ...daily].map((name) => ({ name, choice: random.between(0, 719) }))
   // An accident is of interest if it leaves something: another copy, or at least another shard.
   const copies = events.includes('unmount') || random.chance(events.includes('lose') ? 0.2 : 0.5) ? 2 : 1
   const needsShard = copies === 1 && events.includes('lose')

@@ -10,6 +10,7 @@ import {
   Progress,
   showName,
 } from '@backpack/command-line'
+import { isAbsolute } from 'node:path'
 import type { NeedleOnDisk } from '../../maintenance/erase/find-name.js'
 import { findObject } from '../../maintenance/erase/find-object.js'
 import { MeantNames } from '../../maintenance/erase/meant-names.js'
@@ -66,8 +67,8 @@ export async function searchErased(given: unknown, places: Places, signal: Abort
     !understood &&
       'This proves nothing, because it is not the name of one object in a known bucket. Give it as BUCKET/KEY, as its URL, or as SHARD:NAME if it is outside of buckets.',
     ...places.unread.map((place) =>
-      /^https?:/.test(place)
-        ? `The replica ${showName(place)} was not examined. Run this command on its machine too.`
+      !isAbsolute(place)
+        ? `The ${/^https?:/.test(place) ? 'replica' : 'disk'} ${showName(place)} was not examined. Run this command on its machine too.`
         : `The disk ${showName(place)} is missing, and may still have the data. Mount it, and repeat this command.`,
     ),
   ].filter((doubt) => doubt !== false)

@@ -1,4 +1,4 @@
-// A small compaction is interrupted at each of its system calls. faults/compaction.slow.test.ts does the same with large stores under load.
+// A small compaction is interrupted at each of its system calls. faults/compaction.release.test.ts does the same with large stores under load.
 import { expect, test } from 'vitest'
 import { SeededRandom } from '@backpack/test-cluster/seeded-random'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'

@@ -95,7 +95,11 @@ function alreadyExists({ signature }: Call, { name, access }: NamedBucket): ApiE
 
 export async function deleteBucket(call: Call): Promise<ApiResponse> {
   const photos = bucketOf(call)
-  const { createdAtMs } = photos.model()
+  const { createdAtMs, origin, events } = photos.model()
+  if ((origin ?? events) !== undefined) {
+    const message = `The operator must first remove the bucket's ${origin ? 'origin' : 'target for events'}`
+    throw new ApiError('BucketNotEmpty', message, { BucketName: call.target.bucket })
+  }
   const outcome = await photos.remove(clientActor('s3', call))
   if (outcome === 'not empty')
     throw new ApiError('BucketNotEmpty', 'The bucket you tried to delete is not empty', {

@@ -66,6 +66,7 @@ export async function copyObject(call: Call): Promise<ApiResponse> {
       ...writeConditionsOf(headers),
       sizeBytes,
       client,
+      operation: 'Copy',
     })
   })
   return keptAlive(

@@ -44,7 +44,11 @@ export async function postObject(call: Call, perform: Perform): Promise<ApiRespo
     file = await openForm(call.request.body.parts(), contentType, { fileField: 'file', otherBytesMax })
     const fields = fieldsOf(file, call.target.bucket)
     const upload = await uploadOfForm(call, fields, file.bytes)
-    return responseOf({ ...upload, request: call.request }, fields, await perform(upload))
+    return responseOf(
+      { ...upload, request: call.request },
+      fields,
+      await perform({ ...upload, isForm: true }),
+    )
   } catch (error) {
     const code = formFaults.get(detailOf(error, 'form'))
     throw code === undefined ? error : new ApiError(code, messageOf(error))

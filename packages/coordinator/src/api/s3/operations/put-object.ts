@@ -31,6 +31,7 @@ export async function putObject(call: Call): Promise<ApiResponse> {
     attributes: tags && { tags },
     sizeBytes,
     client: request.client,
+    operation: call.isForm && ('Post' as const),
   }
   const photo = await bucketOf(call).put(target.key, receive, options)
   warnOfPrivateUpload(call)

@@ -10,6 +10,7 @@ import { findName, liveIn } from '../../consistency/find-name.js'
 import { photoOf } from '../objects/photo-of.js'
 import { deleteObject } from '../objects/delete-object.js'
 import { expirationOf } from './expiration.js'
+import { hasEvents, reportRemoval } from '../objects/report-change.js'
 
 /**
  * Returns whether it has deleted the object. Throws MODEL_OUTDATED unless `rules` are those in the tree, NODES_AWAY while a node is
@@ -27,15 +28,23 @@ export async function expireObject(
   const expiration = photo && expirationOf(rules, photo)
   if (photo === undefined || expiration === undefined || expiration.atMs > passedMs(scope)) return false
   // Waiting for the lock and recording the intent can take long. Meanwhile a node may be restored, a rule removed, or a clock corrected.
-  const beforeSend = async () => {
+  const requireExpired = async () => {
     await requireComplete(scope, 'expiry')
     await requireCurrentRules(scope, rules)
     if (expiration.atMs > passedMs(scope))
       throw new ClusterError('DEADLINE_EXCEEDED', 'The clock went back, so the object has not expired yet')
   }
+  // Nobody would repeat this delete after a kill, so its event is queued first. Any later write of the name outranks that event.
+  const isReported = hasEvents(scope)
+  const beforeSend = async () => {
+    await requireExpired()
+    if (!isReported) return
+    await reportRemoval(scope, { name, version: photo.version, atMs: Date.now() })
+    await requireExpired()
+  }
   try {
     // This ETag contains the version, which new tags change too.
-    return await deleteObject(scope, name, { ifMatch: photo.etag }, beforeSend)
+    return await deleteObject(scope, name, { ifMatch: photo.etag, isReported }, beforeSend)
   } catch (error) {
     if (codeOf(error) === 'PRECONDITION_FAILED') return false
     throw error

@@ -29,7 +29,7 @@ import {
 } from '../objects/photo-of.js'
 import { writeObject } from '../objects/write-object.js'
 import { type BucketBlob, uploadToBucket } from '../objects/upload-to-bucket.js'
-import { findName, liveIn } from '../../consistency/find-name.js'
+import { findName, liveIn, type LiveNeedle } from '../../consistency/find-name.js'
 import { walkNames } from '../objects/list-names.js'
 import type { NameQuery } from '../objects/node-pages.js'
 import { listPrefix, type PartList, placeParts, readPartList, readPlacedParts } from '../objects/part-list.js'
@@ -39,6 +39,7 @@ import { secureCompletion } from './secure-completion.js'
 import { markCompleted, markCompleting } from './upload-markers.js'
 import { shardForParts, shardOfParts } from './upload-shard.js'
 import { closeUpload, readUploadOptions, requireOpen, uploadUnknown } from './upload-records.js'
+import { reportCreation } from '../objects/report-change.js'
 
 export const partsMax = 10_000
 const nothing = Buffer.alloc(0)
@@ -129,16 +130,19 @@ export async function completeUpload(
 ): Promise<ListedPhoto> {
   const { name, uploadId } = upload
   const begunOptions = await readUploadOptions(scope, upload)
-  const before = await completedBefore(scope, upload, { wanted, ...options }).catch((error: unknown) => {
+  const found = await completedBefore(scope, upload, { wanted, ...options }).catch((error: unknown) => {
     // Like other uploads, an open one goes on while a shard is unreachable.
     if (begunOptions === undefined || codeOf(error) !== 'NODES_AWAY') throw error
   })
-  if (before !== undefined) {
-    // An upload is closed only after its completion has succeeded.
-    if (begunOptions === undefined) return before
-    if (hasConditions(options)) await requireUncontested(scope, before)
-    await secureCompletion(scope, before)
-    await closeIfOpen(scope, upload)
+  if (found !== undefined) {
+    const before = listedPhotoOf(name, found.shard.id, found.blob)
+    // A completion closes the upload only after it has succeeded.
+    const isOpen = begunOptions !== undefined
+    if (isOpen && hasConditions(options)) await requireUncontested(scope, before)
+    if (isOpen) await secureCompletion(scope, before)
+    // An abort or an expiry may have closed it before the event was queued.
+    await reportCreation(scope, 'ObjectCreated:CompleteMultipartUpload', name, found.blob)
+    if (isOpen) await closeIfOpen(scope, upload)
     return before
   }
   if (begunOptions === undefined) throw uploadUnknown()
@@ -236,7 +240,7 @@ async function completedBefore(
   scope: BucketWriteScope,
   upload: UploadAddress,
   { wanted, ...options }: CompleteOptions & InternalOptions & { readonly wanted: readonly WantedPart[] },
-): Promise<ListedPhoto | undefined> {
+): Promise<LiveNeedle | undefined> {
   const live = liveIn(await findName(scope, storedNameOf(scope, upload.name), 'write'))
   const pointer = live && pointerIn(live.blob)
   if (live === undefined || pointer?.uploadId !== upload.uploadId) return undefined
@@ -246,7 +250,7 @@ async function completedBefore(
   // Throws if another checksum is expected now.
   await sumUp(parts, options)
   await checksumsOfParts(scope, { uploadId: upload.uploadId, parts }, options)
-  return listedPhotoOf(upload.name, live.shard.id, live.blob)
+  return live
 }
 
 async function closeIfOpen(scope: BucketWriteScope, upload: UploadAddress): Promise<void> {

@@ -7,12 +7,18 @@ import type { CoreContext } from '../../core-context.js'
 import type { ReadContext } from '../../read/read-replicas.js'
 import type { UploadContext } from '../../upload/upload-request.js'
 
-export type BucketReadContext = ConsistencyContext & ReadContext & Pick<CoreContext, 'partLists' | 'queue'>
+export type BucketReadContext = ConsistencyContext &
+  ReadContext &
+  Pick<CoreContext, 'partLists' | 'queue' | 'origins'>
 
-export type BucketWriteContext = BucketReadContext & UploadContext & Pick<CoreContext, 'releaseParts'>
+export type BucketWriteContext = BucketReadContext &
+  UploadContext &
+  Pick<CoreContext, 'releaseParts' | 'events'>
 
 export interface BucketScope extends ConsistencyScope {
   readonly context: BucketReadContext
+  /** Set for a check of the stores, which must not depend on the origin. */
+  readonly ignoresOrigin?: boolean
 }
 
 /** For calls that change the bucket. */

@@ -18,6 +18,8 @@ import { type BucketWriteScope, storedNameOf } from './bucket-scope.js'
 import type { InternalOptions, WriteConditions } from './bucket.js'
 import { releaseReplacedParts, removeOlderCopies } from './remove-replaced.js'
 import { checkConditions, hasConditions } from './write-conditions.js'
+import { fetchedVersionOf } from '../../origin-reader.js'
+import { reportRemoval } from './report-change.js'
 
 interface ObjectDelete {
   /** The name in the bucket. */
@@ -26,6 +28,12 @@ interface ObjectDelete {
   readonly name: string
   readonly deadline: WriteDeadline
   readonly beforeSend: BeforeSend | undefined
+}
+
+interface Deletion {
+  readonly existed: boolean
+  /** Of the tombstone, which an earlier delete may have written. Undefined if the name is unknown. */
+  readonly version: string | undefined
 }
 
 /** A shard, and the version that a tombstone in it must exceed. */
@@ -41,33 +49,36 @@ export async function deleteObject(
   const name = storedNameOf(scope, objectName)
   const deadline = new WriteDeadline(scope.context.limits, scope.requester).start()
   const request = { objectName, name, deadline, beforeSend }
-  return hasConditions(conditions)
+  const { existed, version } = await (hasConditions(conditions)
     ? deleteConditionally(scope, request, conditions)
-    : deleteUnconditionally(scope, request)
+    : deleteUnconditionally(scope, request))
+  if (version !== undefined && conditions.isReported !== true)
+    await reportRemoval(scope, { name: objectName, version })
+  return existed
 }
 
 async function deleteUnconditionally(
   scope: BucketWriteScope,
   { objectName, name, deadline, beforeSend }: ObjectDelete,
-): Promise<boolean> {
+): Promise<Deletion> {
   const before = await findName(scope, name, 'write')
   // This throws, before anything is written, if a whole shard is unreachable and may have the object.
   const existed = liveIn(before) !== undefined
   const place = tombstonePlaceOf(scope, before)
-  if (place === undefined) return false
+  if (place === undefined) return { existed, version: before.newest?.version }
   const review = new UnconditionalWrite(scope, name, before)
   const tombstone = { path: pathOfName(name), newerThan: place.version, review, beforeSend }
   const version = await writeTombstones(scope.context, place.shard, tombstone, deadline)
   releaseReplacedParts(scope, objectName, before)
   await removeOlderCopies(scope, name, { shardId: place.shard.id, version }, review.elsewhere)
-  return existed
+  return { existed, version }
 }
 
 async function deleteConditionally(
   scope: BucketWriteScope,
   { objectName, name, deadline, beforeSend }: ObjectDelete,
   conditions: WriteConditions & InternalOptions,
-): Promise<boolean> {
+): Promise<Deletion> {
   const guard = new ConditionalWrite(scope, {
     name,
     condition: (lookup) => checkConditions(lookup, conditions),
@@ -75,7 +86,7 @@ async function deleteConditionally(
   await guard.lock()
   try {
     const place = tombstonePlaceOf(scope, await guard.check())
-    if (place === undefined) return false
+    if (place === undefined) return { existed: false, version: guard.lookup.newest?.version }
     const version = await guard.attempt(place.shard, (plan) => {
       const tombstone = { path: pathOfName(name), newerThan: place.version, plan, beforeSend }
       return writeTombstones(scope.context, place.shard, tombstone, deadline)
@@ -86,24 +97,29 @@ async function deleteConditionally(
     } finally {
       await removeOlderCopies(scope, name, { shardId: place.shard.id, version })
     }
-    return liveIn(guard.lookup) !== undefined
+    return { existed: liveIn(guard.lookup) !== undefined, version }
   } finally {
     await guard.release()
   }
 }
 
-/** Undefined if no node can have the object. */
+/** Undefined if no node can have the object, and no origin either. */
 function tombstonePlaceOf(
   scope: BucketWriteScope,
   { newest, responses, isComplete }: NameLookup,
 ): TombstonePlace | undefined {
+  const { origin, shards } = bucketOf(scope)
+  if (origin !== undefined && newest === undefined) {
+    const shard = shards.find(({ id }) => responses.some((response) => response.shard.id === id))
+    if (isComplete && shard !== undefined) return { shard, version: fetchedVersionOf(origin) }
+  }
   // Even if the newest version is a tombstone, a delete that failed half-way may have left the object on some nodes.
   if (isComplete && !responses.some(({ result }) => result.outcome === 'found')) return undefined
   if (newest !== undefined) return newest
   // A node that has not responded may have the only copy. A tombstone in its shard outranks that.
   const responded = new Set(responses.map(({ node }) => node.id))
-  const shard = bucketOf(scope).shards.find(({ nodes }) => nodes.some(({ id }) => !responded.has(id)))
-  return shard && { shard, version: noVersion }
+  const shard = shards.find(({ nodes }) => nodes.some(({ id }) => !responded.has(id)))
+  return shard && { shard, version: origin === undefined ? noVersion : fetchedVersionOf(origin) }
 }
 
 /** Deletes a blob that the caller has found, such as a part, in that shard only. Returns the version of the tombstone. Throws like handleDelete(). */

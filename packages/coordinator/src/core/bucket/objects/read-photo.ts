@@ -1,10 +1,18 @@
 // Reads a photo of a bucket: from the shard where it was a moment ago, or else from where a lookup in all shards finds it.
 import type { ServerNode, Shard } from '@backpack/cluster-model'
 import { ClusterError, codeOf, requireRange } from '@backpack/protocol'
-import { type BucketScope, storedNameOf } from './bucket-scope.js'
-import { requireEveryNode } from '../../consistency/query-shards.js'
+import { type BucketScope, prefixOf, storedNameOf } from './bucket-scope.js'
+import { requireEveryNode, requireEveryShard } from '../../consistency/query-shards.js'
 import type { OpenPhoto, Photo, PhotoRange } from './bucket.js'
-import { agrees, findName, isLive, liveIn, type LiveNeedle, lookUp } from '../../consistency/find-name.js'
+import {
+  agrees,
+  findName,
+  isLive,
+  liveIn,
+  type LiveNeedle,
+  lookUp,
+  type NameLookup,
+} from '../../consistency/find-name.js'
 import type { PlacedPart } from '../../bucket-caches.js'
 import { placedParts, readParts } from './part-list.js'
 import { photoOf, pointerIn } from './photo-of.js'
@@ -13,6 +21,8 @@ import { type OpenBlob, readNeedle, type WantedNeedle } from '../../read/read-re
 import { resumableBody } from '../../read/resumable-body.js'
 import { queryNode } from '../../nodes/node-health.js'
 import type { NameQueryOptions } from '../../consistency/name-query.js'
+import { bucketOf } from '../../consistency/current-bucket.js'
+import { isMoving } from '../../origin-reader.js'
 
 /** The photo may be replaced between the lookup and the read. */
 const triesMax = 5
@@ -86,7 +96,9 @@ async function lookUpLive(
 ): Promise<LiveNeedle | undefined> {
   const startedAtMs = performance.now()
   const versionMin = scope.context.places.get(name)?.version ?? ''
-  const lookup = await findName(scope, name, 'read', { leaseUse: 'renew', read })
+  let lookup = await findName(scope, name, 'read', { leaseUse: 'renew', read })
+  if (lookup.newest === undefined && (await fetchMissing(scope, name, lookup)))
+    lookup = await findName(scope, name, 'read', { read })
   const { newest, unreachable } = lookup
   // Its replacement is on a node that does not respond.
   if (isLive(newest) && newest.version < versionMin) requireEveryNode(lookup)
@@ -98,6 +110,18 @@ async function lookUpLive(
       scope.context.leases.confirm(name, version, startedAtMs)
   }
   return liveIn(lookup)
+}
+
+/** Takes the stored name of an object that no node has. Returns whether it must be looked up again. Throws NODES_AWAY and ORIGIN_AWAY. */
+export async function fetchMissing(scope: BucketScope, name: string, lookup: NameLookup): Promise<boolean> {
+  const bucket = bucketOf(scope)
+  if (bucket.origin === undefined || scope.ignoresOrigin === true) return false
+  // The copy may have stored the name, and finished, since the lookup.
+  if (!isMoving(bucket)) return true
+  // An unreachable shard may have its tombstone.
+  requireEveryShard(lookup)
+  await scope.context.origins.fetch(bucket, name.slice(prefixOf(scope, 'photo').length))
+  return true
 }
 
 /** If a node must read its disk for the lookup, it gets a GET instead, so that the same read yields the version and the data. */

@@ -38,8 +38,10 @@ export interface BucketBlob extends BodyOptions {
 }
 
 export interface BucketReceipt extends PutReceipt {
-  /** They include the attributes. */
+  /** They include the attributes, and the measurements of an image. */
   readonly headers: BlobHeaders | undefined
+  /** Undefined if the stores have chosen it by the name. */
+  readonly contentType: string | undefined
 }
 
 /** Stands for the MD5 of a body that has not arrived yet. */
@@ -82,7 +84,9 @@ export async function uploadToBucket(
 
     if (needsMd5) received = await withMd5(received)
     const metadata = metadataWith(blob, received, needsMd5)
-    return Object.assign(await upload.store(received, metadata), { headers: metadata?.headers })
+    const receipt = await upload.store(received, metadata)
+    const { sent } = upload
+    return Object.assign(receipt, { headers: sent?.metadata?.headers, contentType: sent?.contentType })
   } catch (error) {
     upload.abort(error)
     throw error

@@ -1,4 +1,4 @@
-// The write of an object: look its name up → upload it (upload-to-bucket.ts) → confirm → remove what it has replaced.
+// The write of an object: look its name up → upload it (upload-to-bucket.ts) → confirm → remove what it has replaced → queue its event.
 import { type ConditionalOptions, ConditionalWrite } from '../../consistency/conditional-write.js'
 import { findName, type NameLookup } from '../../consistency/find-name.js'
 import { UnconditionalWrite } from '../../consistency/unconditional-write.js'
@@ -9,6 +9,9 @@ import { listedPhotoOf, pointerIn } from './photo-of.js'
 import { releaseReplacedParts, removeOlderCopies } from './remove-replaced.js'
 import { type BucketBlob, type BucketReceipt, uploadToBucket } from './upload-to-bucket.js'
 import { checkConditions, hasConditions } from './write-conditions.js'
+import { bucketOf } from '../../consistency/current-bucket.js'
+import { fetchedVersionOf } from '../../origin-reader.js'
+import { hasEvents, reportCreation } from './report-change.js'
 
 interface ObjectToWrite
   extends Pick<BucketBlob, 'body' | 'contentType' | 'metadata' | 'attributes' | 'sizeBytes' | 'client'> {
@@ -64,6 +67,10 @@ export async function writeObject(
     ? writeConditionally(scope, { object, blob, before }, (lookup) => checkConditions(lookup, conditions))
     : writeUnconditionally(scope, { object, blob, before }))
   const stored = listedPhotoOf(object.name, receipt.shardId, receipt)
+  if (hasEvents(scope)) {
+    const kind = isMultipart ? 'CompleteMultipartUpload' : (conditions.operation ?? 'Put')
+    await reportCreation(scope, `ObjectCreated:${kind}`, object.name, receipt)
+  }
   return receipt.image === undefined ? stored : { ...stored, image: receipt.image }
 }
 
@@ -71,11 +78,13 @@ async function writeUnconditionally(
   scope: BucketWriteScope,
   { object, blob, before }: PreparedWrite,
 ): Promise<BucketReceipt> {
+  // Even with a clock that was set back, the write must outrank a fetch that is in flight.
+  const { origin } = bucketOf(scope)
   const review = new UnconditionalWrite(scope, blob.name, before)
   const receipt = await uploadToBucket(scope, blob, {
     kind: 'unconditional',
     preferredShardId: object.preferredShardId ?? before.newest?.shard.id,
-    newerThan: before.newest?.version,
+    newerThan: before.newest?.version ?? (origin && fetchedVersionOf(origin)),
     review,
   })
   releaseReplacedParts(scope, object.name, before)

@@ -6,6 +6,7 @@ import { readHistory } from '../versions/read-history.js'
 import type { BucketWriteScope } from '../../bucket/objects/bucket-scope.js'
 import type { RewindOptions } from '../../bucket/objects/rewind-types.js'
 import { type Change, type RewindSource, type SourceBlob, uploadsAmong } from './rewind-source.js'
+import { fetchedVersionOf, isDuringMove } from '../../origin-reader.js'
 
 /**
  * Picks the version that an object returns to, instead of the one at the time of the rewind. Undefined leaves the object out. Unless
@@ -34,7 +35,7 @@ export function historySource(
         async *[Symbol.asyncIterator]() {
           for await (const object of history) {
             const chosen = choose?.(object)
-            if (choose === undefined) yield changeOf(scope, object, signal)
+            if (choose === undefined) yield await changeWithOrigin(scope, object, { toMs, signal })
             else if (chosen !== undefined) {
               const change = changeOf(scope, { ...object, earlier: chosen.version, isComplete: true }, signal)
               yield { ...change, isProtected: !chosen.mayReplace }
@@ -56,6 +57,22 @@ export function historySource(
         }
       }),
   }
+}
+
+/** Before its first write, a name had the origin's object. If that was never fetched, it cannot be restored. */
+async function changeWithOrigin(
+  scope: BucketWriteScope,
+  object: ObjectHistory,
+  { toMs, signal }: Pick<RewindOptions, 'toMs' | 'signal'>,
+): Promise<Change> {
+  const bucket = bucketOf(scope)
+  const { origin } = bucket
+  if (origin === undefined || object.earlier !== undefined || !isDuringMove(bucket, toMs))
+    return changeOf(scope, object, signal)
+  const fetched = object.versions.find(({ version }) => version === fetchedVersionOf(origin))
+  const change = changeOf(scope, { ...object, earlier: fetched }, signal)
+  if (fetched !== undefined || !(await scope.context.origins.has(bucket, object.name))) return change
+  return { ...change, earlier: 'lost', newer: undefined, isCertain: true }
 }
 
 function changeOf(

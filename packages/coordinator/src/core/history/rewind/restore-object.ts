@@ -13,6 +13,7 @@ import { writeConditionally } from '../../bucket/objects/write-object.js'
 import { isRewoundTo } from './decide-object.js'
 import type { Change, SourceBlob } from './rewind-source.js'
 import { preferredShardOf } from './space-budget.js'
+import { reportCreation, reportRemoval } from '../../bucket/objects/report-change.js'
 
 /** An object whose earlier version can be read. */
 export interface Restoration extends Change {
@@ -49,13 +50,17 @@ export async function writeEarlier(
     attributes: attributesOfCopy(earlier.photo, { modifiedAtMs: s3ListedAtMs(earlier.photo) }),
   }
   const write = { object: { name, preferredShardId }, blob, isRestored: true }
-  return writeConditionally(scope, write, (lookup) => requireUnchanged(object, lookup))
+  const receipt = await writeConditionally(scope, write, (lookup) => requireUnchanged(object, lookup))
+  await reportCreation(scope, 'ObjectCreated:Copy', name, receipt)
+  return receipt
 }
 
 /** Throws PRECONDITION_FAILED if the object has changed, and like a conditional delete. */
 export async function deleteNewer(scope: BucketWriteScope, change: Change): Promise<void> {
-  const live = liveIn(await findName(scope, storedNameOf(scope, change.name), 'write'))
-  if (live === undefined) return
+  const lookup = await findName(scope, storedNameOf(scope, change.name), 'write')
+  const live = liveIn(lookup)
+  if (live === undefined)
+    return lookup.newest && reportRemoval(scope, { name: change.name, version: lookup.newest.version })
   if (live.version !== change.current.version) throw changed()
   await markReplacedParts(scope, change)
   // This ETag contains the version.

@@ -10,6 +10,7 @@ import type { BucketWriteScope } from '../../bucket/objects/bucket-scope.js'
 import { textSchema } from '../../bucket/objects/list-names.js'
 import { allowTags } from '../../bucket/objects/retag-object.js'
 import type { RewindCallbacks, RewindOptions, RewindReport } from '../../bucket/objects/rewind-types.js'
+import { requireEventQueue } from '../../bucket/objects/report-change.js'
 import { applyChanges } from './apply-changes.js'
 import { decideObject, isWrite, type RewindRules } from './decide-object.js'
 import { type ChooseVersion, historySource } from './history-source.js'
@@ -17,6 +18,7 @@ import type { Changes, RewindSource } from './rewind-source.js'
 import { RewindTally } from './rewind-tally.js'
 import { type SavedBucket, savedSource } from './saved-source.js'
 import { SpaceBudget, type SpaceReport } from './space-budget.js'
+import { isDuringMove } from '../../origin-reader.js'
 
 /** A backup, or chosen versions of the bucket's own history. Default: its state at the time. */
 export type RewindOrigin = SavedBucket | ChooseVersion
@@ -67,6 +69,7 @@ export async function rewindBucket(
     await options.onPlan?.(planned)
     if (!planned.hasSpace) throw lacksSpace(planned)
     const total = planned.restored + planned.reverted + planned.deleted
+    if (total > 0) await requireEventQueue(scope)
     if (planned.restored + planned.reverted > 0) await allowTags(scope)
     await untilAfter(scope, planned.startedAtMs)
     const changes = await readChanges(rewind)
@@ -84,7 +87,12 @@ async function begin(
   from: RewindOrigin | undefined,
 ): Promise<Rewind> {
   const { toMs } = parseOptions(optionsSchema, options, ClusterError)
-  bucketOf(scope)
+  if (isDuringMove(bucketOf(scope), toMs) && options.deleteNewer === true)
+    throw new ClusterError(
+      'HISTORY_INCOMPLETE',
+      'Newer objects cannot be deleted: the bucket was moving in at that time, so they may have replaced objects of its origin',
+      { isDuringMove: true },
+    )
   const startVersion = await scope.context.versions.next()
   const { versions, limits } = scope.context
   if (toMs > Math.max(Date.now(), msOfVersion(startVersion), (await versions.times()).latestMs))

@@ -22,6 +22,7 @@ import {
 import { lockParts } from '../../bucket/multipart/remove-parts.js'
 import { UnconditionalWrite } from '../../consistency/unconditional-write.js'
 import { removeOlderCopies } from '../../bucket/objects/remove-replaced.js'
+import { reportCreation, requireEventQueue } from '../../bucket/objects/report-change.js'
 
 /** A store batches the searches for parts that are requested concurrently. */
 const partsAtOnce = 16
@@ -34,13 +35,14 @@ export async function undeleteObject(
 ): Promise<UndeleteReceipt> {
   const name = storedNameOf(scope, photoName)
   const place = await placeInBucket(scope, name)
+  await requireEventQueue(scope)
   /** The chosen photo and the one that it replaces. Whatever happens, one of them needs its parts no longer. */
   const touched: ShardVersion[] = []
   /** Those that may be the photo now, under a new version. */
   const restored = new Set<string>()
   /** By the id of the upload. */
   const listVersions = new Map<string, string>()
-  let headers: ShardVersion['headers']
+  let source: ShardVersion | undefined
   let lock: TreeLock | undefined
   const prepare = async (
     chosen: ShardVersion,
@@ -51,7 +53,7 @@ export async function undeleteObject(
     if (chosen.modifiedAtMs < ownSinceMs(scope))
       throw gone(`Bucket ${scope.bucketName} has had no such photo since it was created`)
     touched.push(chosen, ...versions.filter((each) => each.version === present))
-    headers = chosen.headers
+    source = chosen
     const pointer = pointerIn(chosen)
     if (pointer === undefined) return
     await lock?.release()
@@ -69,7 +71,9 @@ export async function undeleteObject(
       review: new UnconditionalWrite(scope, name),
     })
     await removeOlderCopies(scope, name, receipt)
-    const { etag, sizeBytes } = listedPhotoOf(photoName, receipt.shardId, { ...receipt, headers })
+    const blob = { ...receipt, headers: source?.headers, contentType: source?.contentType }
+    await reportCreation(scope, 'ObjectCreated:Copy', photoName, blob)
+    const { etag, sizeBytes } = listedPhotoOf(photoName, receipt.shardId, blob)
     return { ...receipt, etag, sizeBytes }
   } finally {
     for (const each of touched) {

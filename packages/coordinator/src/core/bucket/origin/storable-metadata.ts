@@ -1,7 +1,8 @@
 // S3 services keep metadata that a bucket cannot. An import stores the bytes without it, and says so. Pure.
 import { faultOfTags, objectTagsMax, sortedTags } from '@backpack/protocol'
 import type { AdaptedMetadata, ObjectMetadata } from '@backpack/transfer'
-import { isReservedHeader, isStorableEtag } from '@backpack/coordinator/core'
+import { isStorableEtag } from '../../object-attributes.js'
+import { isReservedHeader } from '../objects/photo-of.js'
 
 /** Stores refuse these: a form, more than 255 bytes, and anything but printable ASCII. */
 const refusedType = /^multipart\/form-data|^.{256}|[^\u0020-\u007e]/is

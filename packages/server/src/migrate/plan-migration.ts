@@ -1,13 +1,23 @@
 // What `backpack migrate` writes to ZooKeeper, and the commands that it prints. Pure.
-import { type ClusterSnapshot, type ModelNodes, parseServerUrl, treePaths } from '@backpack/cluster-model'
+import {
+  type ClusterSnapshot,
+  type ModelNodes,
+  type OwnMachine,
+  parseServerUrl,
+  type ServerNode,
+  treePaths,
+} from '@backpack/cluster-model'
 import { shellWord, usageError } from '@backpack/command-line'
-import { type HostAndPort, isReachable, urlOf } from '@backpack/protocol'
+import { type HostAndPort, isReachable, showAddress, urlOf } from '@backpack/protocol'
 import { resolve } from 'node:path'
+import { defaultFirstPort } from '../member/member-options.js'
 
 export interface MovedStore extends HostAndPort {
   readonly id: string
   readonly path: string
   readonly storeUuid: string | undefined
+  /** Set if the server becomes a member, and keeps running the store. */
+  readonly machine?: ServerNode['machine']
 }
 
 /** `given` are the values of --store: `PATH=URL`, `ID=URL`, or only the URL if there is one local store. Throws a usage error. */
@@ -53,6 +63,66 @@ export function placeStores(
   })
 }
 
+/** For a server that becomes a member. Throws a usage error unless it has a copy of every shard. */
+export function placeOnMember(
+  { servers, shards }: ClusterSnapshot,
+  directory: string,
+  { cluster, machine }: { readonly cluster: string; readonly machine: OwnMachine },
+): MovedStore[] {
+  const lacking = [...shards.values()].find(({ nodes }) =>
+    nodes.every(({ localDirectory }) => localDirectory === undefined),
+  )
+  if (lacking !== undefined)
+    throw usageError(
+      `Every machine holds every shard, so first run: backpack disk add <directory> --shard ${lacking.id}`,
+    )
+  const local = [...servers.values()].flatMap(({ localDirectory, ...node }) =>
+    localDirectory === undefined ? [] : { ...node, localDirectory },
+  )
+  return local.map(({ id, storeUuid, localDirectory }, at) => ({
+    id,
+    storeUuid,
+    path: resolve(directory, localDirectory),
+    host: machine.host,
+    port: machine.firstPort + at,
+    machine: { cluster, id: machine.id, directory: localDirectory },
+  }))
+}
+
+/** The command for this machine, and one for each machine with replicas. `start` is the last one of the server. */
+export function memberCommands(
+  { servers }: ClusterSnapshot,
+  { start, otherStart, machine, zookeeper, root, redis, redisOptions }: MemberSteps,
+): string[] {
+  const cluster = [
+    '--zookeeper',
+    zookeeper,
+    '--root',
+    root,
+    '--redis',
+    redis.map(showAddress).join(),
+    ...redisOptions,
+  ]
+  const words = (...all: string[]) => all.map(shellWord).join(' ')
+  const port = machine.firstPort === defaultFirstPort ? [] : ['--store-port', String(machine.firstPort)]
+  const replicas = [...servers.values()].filter(({ localDirectory }) => localDirectory === undefined)
+  const others = [...new Set(replicas.map(({ host }) => host))].map((host) => {
+    const disks = replicas
+      .filter((node) => node.host === host)
+      .map(({ port }) => `--disk DIRECTORY-OF-PORT-${port}`)
+    return `${otherStart} ${disks.join(' ')} --cluster-secret-file SECRET-FILE ${words('--advertise', host, ...cluster)}`
+  })
+  return [`${start} ${words('--advertise', machine.host, ...port, ...cluster)}`, ...others]
+}
+
+interface MemberSteps extends Pick<NextSteps, 'zookeeper' | 'root' | 'redisOptions'> {
+  readonly start: string
+  /** The same without the backups, for which each machine needs a target of its own. */
+  readonly otherStart: string
+  readonly machine: OwnMachine
+  readonly redis: readonly HostAndPort[]
+}
+
 /** Server ids and store UUIDs stay, because queued tasks and signatures name them. */
 export function migratedNodes(
   nodes: ModelNodes,
@@ -67,7 +137,10 @@ export function migratedNodes(
     JSON.parse(nodes[treePaths.serversMap] ?? '{}') as Record<string, object>,
   ).map(([id, entry]) => {
     const store = stores.find((each) => each.id === id)
-    return [id, { ...entry, local: undefined, ...(store && addressOf(store)) }] as const
+    return [
+      id,
+      { ...entry, local: undefined, ...(store && { ...addressOf(store), machine: store.machine }) },
+    ] as const
   })
   return {
     ...nodes,

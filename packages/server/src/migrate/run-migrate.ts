@@ -1,30 +1,37 @@
 // `backpack migrate`: moves the model and the queue of a stopped server to ZooKeeper and Redis. The server stays usable until
-// migrated.json is written, and everything before that can be repeated.
+// migrated.json is written, or for a member cluster.json, and everything before that can be repeated.
 import {
   addressListSchema,
+  changeBackupRecords,
   closeAll,
   type Closer,
   type ClusterTree,
+  copyAuditLog,
   copyQueue,
   FileTree,
   inspectRedis,
-  LocalQueue,
   loadModel,
+  LocalQueue,
+  machineRecordCodec,
+  markIncomplete,
   type ModelNodes,
   openTree,
-  markIncomplete,
+  readBackupRecords,
   readCluster,
   readIncomplete,
   readModelNodes,
   RedisQueue,
   restoreModel,
+  saveModel,
   treePaths,
+  writeMemberFile,
   writeNode,
 } from '@backpack/cluster-model'
 import {
   actAsOwner,
   clusterError,
   countOf,
+  listenPortArgument,
   parseArguments,
   pathArgument,
   printJson,
@@ -32,19 +39,39 @@ import {
   printNote,
   readRedisAccess,
   redisAccessArguments,
+  usageError,
 } from '@backpack/command-line'
 import { codeOf, detailOf, messageOf, showAddress } from '@backpack/protocol'
 import { parseJson, replacePrivateFile } from '@backpack/system'
 import { ModelCopyClient, writeModelCopy } from '@backpack/store-client'
+import { randomUUID } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import * as z from 'zod'
-import { dataFiles, readDirectorySecret, readStoreIdentity } from '../directory/data-directory.js'
-import { refuse } from './operator-messages.js'
-import { addressWarnings, migratedNodes, nextCommands, placeStores } from './plan-migration.js'
-import { refuseReplacedServer } from './refuse-replaced.js'
-import { buildModelCopy, epochRecordPathOf } from './server-identity.js'
+import { dataFiles, readDirectorySecret, readMember, readStoreIdentity } from '../directory/data-directory.js'
+import { refuse } from '../takeover/operator-messages.js'
+import {
+  addressWarnings,
+  memberCommands,
+  migratedNodes,
+  type MovedStore,
+  nextCommands,
+  placeOnMember,
+  placeStores,
+} from './plan-migration.js'
+import { refuseReplacedServer } from '../takeover/refuse-replaced.js'
+import { buildModelCopy, epochRecordPathOf, readIdentity } from '../takeover/server-identity.js'
+import { keepMemberRedis } from '../directory/member-redis.js'
+import { checkAdvertised, checkNames } from '../member/check-addresses.js'
+import { fingerprintsOfMachine } from '../member/check-member.js'
+import { advertiseArgument, defaultFirstPort } from '../member/member-options.js'
+import {
+  parseStartOptions,
+  readStartOptions,
+  startCommandOf,
+  startOptionsPathOf,
+} from '../options/start-options.js'
 
 /** Names the server whose migration has begun. While it exists, a repeated command may replace what the first one wrote. */
 const migrationPath = '/migration'
@@ -57,6 +84,8 @@ const schema = z.object({
   redis: z.string({ error: 'is needed, such as one:6379,two:6379' }).pipe(addressListSchema),
   queueKey: z.string().min(1, 'needs a value').max(256),
   store: z.preprocess((given) => [given ?? []].flat(), z.array(z.string())),
+  advertise: advertiseArgument.optional(),
+  storePort: listenPortArgument.optional(),
   ...redisAccessArguments,
   dryRun: z.boolean(),
   json: z.boolean(),
@@ -87,8 +116,16 @@ export async function runMigrate(given: unknown, signal: AbortSignal): Promise<v
   const options = parseArguments(schema, given)
   const { directory, zookeeper, root, redis, queueKey, dryRun } = options
   const closers: Closer[] = []
+  const { advertise } = options
+  if (advertise === undefined ? options.storePort !== undefined : options.store.length > 0)
+    throw usageError(
+      'Give --advertise, perhaps with --store-port, for `backpack start`, or --store for separate daemons.',
+    )
   try {
+    if (readMember(directory) !== undefined) return reportMember(options)
     const source = await openSource(directory, closers)
+    if (advertise !== undefined)
+      return await becomeMember(source, { ...options, advertise }, { closers, signal })
     const snapshot = await readCluster(source.tree)
     const stores = placeStores(snapshot, directory, options.store)
     const hasSecret = (await readDirectorySecret(directory)) !== undefined
@@ -108,31 +145,8 @@ export async function runMigrate(given: unknown, signal: AbortSignal): Promise<v
     const recordFile = join(directory, dataFiles.migrated)
     if (existsSync(recordFile)) await requireSameDestination(recordFile, record.destination)
     else {
-      for (const { path, storeUuid } of stores) {
-        const found = await readStoreIdentity(path)
-        if (found === undefined || found.uuid !== (storeUuid ?? found.uuid))
-          refuse(
-            `${path} does not contain its store`,
-            'Mount the disk, or remove it with `backpack disk remove`.',
-          )
-      }
-      const nodes = migratedNodes(await readModelNodes(source.tree), { stores, queueKey, redis })
-      loadModel(nodes)
-      const mark = [...snapshot.servers.values()].map(({ storeUuid }) => storeUuid).join()
-      const target = await openTarget(options, { mark, closers, warnings })
-      signal.throwIfAborted()
-      if (!dryRun) {
-        await writeNode(target.tree, migrationPath, Buffer.from(mark))
-        await copyModel(source.tree, target.tree, nodes)
-        await copyQueue(source.queue, target.queue, signal)
-        signal.throwIfAborted()
-        await replacePrivateFile(recordFile, `${JSON.stringify(record)}\n`)
-        await target.tree.remove(migrationPath).catch((error: unknown) => {
-          warnings.push(
-            `the znode ${root}${migrationPath} is no longer needed, but was not removed: ${messageOf(error)}`,
-          )
-        })
-      }
+      const commit = () => replacePrivateFile(recordFile, `${JSON.stringify(record)}\n`)
+      warnings.push(...(await move(source, options, { stores, commit, closers, signal })))
     }
     if (!dryRun) warnings.push(...(await retireModelCopies(source.tree, directory)))
     const secretFile = hasSecret ? resolve(directory, dataFiles.clusterSecret) : undefined
@@ -162,6 +176,143 @@ export async function runMigrate(given: unknown, signal: AbortSignal): Promise<v
   } finally {
     await closeAll(closers)
   }
+}
+
+interface Move {
+  readonly stores: readonly MovedStore[]
+  /** The write after which the server is no longer usable. */
+  readonly commit: (target: ClusterTree) => Promise<void>
+  readonly closers: Closer[]
+  readonly signal: AbortSignal
+}
+
+/** Returns warnings. */
+async function move(
+  source: Source,
+  options: Options,
+  { stores, commit, closers, signal }: Move,
+): Promise<string[]> {
+  const { root, redis, queueKey, dryRun } = options
+  for (const { path, storeUuid } of stores) {
+    const found = await readStoreIdentity(path)
+    if (found === undefined || found.uuid !== (storeUuid ?? found.uuid))
+      refuse(
+        `${path} does not contain its store`,
+        'Mount the disk, or remove it with `backpack disk remove`.',
+      )
+  }
+  const nodes = migratedNodes(await readModelNodes(source.tree), { stores, queueKey, redis })
+  loadModel(nodes)
+  const mark = [...(await readCluster(source.tree)).servers.values()].map(({ storeUuid }) => storeUuid).join()
+  const warnings: string[] = []
+  const target = await openTarget(options, { mark, closers, warnings })
+  signal.throwIfAborted()
+  if (dryRun) return warnings
+  await writeNode(target.tree, migrationPath, Buffer.from(mark))
+  await copyModel(source.tree, target.tree, nodes)
+  await copyQueue(source.queue, target.queue, signal)
+  if ([...(await readCluster(source.tree)).buckets.values()].some(({ events }) => events !== undefined)) {
+    await using from = await source.queue.openEvents()
+    await using to = await target.queue.openEvents()
+    await copyQueue(from, to, signal)
+  }
+  signal.throwIfAborted()
+  await commit(target.tree)
+  await target.tree.remove(migrationPath).catch((error: unknown) => {
+    warnings.push(
+      `the znode ${root}${migrationPath} is no longer needed, but was not removed: ${messageOf(error)}`,
+    )
+  })
+  return warnings
+}
+
+/** The cluster keeps the id of the server, so the targets of its backups stay in use. */
+async function becomeMember(
+  source: Source,
+  options: Options & { readonly advertise: string },
+  { closers, signal }: Pick<Move, 'closers' | 'signal'>,
+): Promise<void> {
+  const { directory, zookeeper, root, redis, dryRun } = options
+  const secret = await readDirectorySecret(directory)
+  const cluster = (await readIdentity(source.tree))?.history[0]
+  if (existsSync(join(directory, dataFiles.migrated)))
+    refuse('This server has moved already, to separate daemons', 'Change the cluster with backpack-cluster.')
+  if (secret === undefined || cluster === undefined)
+    refuse(`${directory} has no cluster secret yet`, 'Run `backpack start` on it once, and stop it.')
+  const machine = {
+    id: randomUUID(),
+    host: options.advertise,
+    firstPort: options.storePort || defaultFirstPort,
+  }
+  const snapshot = await readCluster(source.tree)
+  const stores = placeOnMember(snapshot, directory, { cluster, machine })
+  await checkNames(options)
+  await checkAdvertised(machine)
+  const startOptions = await readStartOptions(source.tree)
+  const warnings: string[] = []
+  const commit = async (target: ClusterTree) => {
+    const record = { format: 1, secrets: fingerprintsOfMachine(secret), options: {} } as const
+    await writeNode(target, `${treePaths.machines}/${machine.id}`, machineRecordCodec.encode(record))
+    if (startOptions !== undefined)
+      await writeNode(target, startOptionsPathOf({ machine }), Buffer.from(startOptions))
+    // An interrupted command has recorded them for a machine with another id.
+    await writeNode(target, treePaths.backups, Buffer.alloc(0))
+    const backups = await readBackupRecords(source.tree)
+    await changeBackupRecords(target, () => backups, machine)
+    await copyAuditLog(source.tree, target)
+    warnings.push(...(await retireModelCopies(source.tree, directory)))
+    await saveModel(source.tree, join(directory, dataFiles.formerModel))
+    const access = await keepMemberRedis(directory, await readRedisAccess(options))
+    await writeMemberFile(join(directory, dataFiles.model), {
+      cluster,
+      machine,
+      zookeeper,
+      root,
+      redis: access,
+    })
+  }
+  const { total: tasks, parked } = await source.queue.figures()
+  warnings.push(...(await move(source, options, { stores, commit, closers, signal })))
+  const last = parseStartOptions(startOptions)
+  const without = (names: RegExp) =>
+    startCommandOf(
+      directory,
+      last && { ...last, options: last.options.filter(({ name }) => !names.test(name)) },
+    )
+  const [start, otherStart] = [
+    without(/^store-port$/),
+    without(/^(?:store-port|backup-|s3-endpoint|s3-region)/),
+  ]
+  const commands = memberCommands(snapshot, {
+    start,
+    otherStart,
+    machine,
+    zookeeper,
+    root,
+    redis,
+    redisOptions: redisOptionsOf(options),
+  })
+  if (options.json) return printJson({ zookeeper, root, tasks, parked, commands, warnings, isDryRun: dryRun })
+  for (const warning of warnings) printNote(`Warning: ${warning}.`)
+  printLine(
+    `${dryRun ? 'Would move' : 'Moved'} the cluster configuration to ${zookeeper}${root}, and ${countOf(tasks + parked, 'task')} to Redis.`,
+  )
+  printLine(`${dryRun ? 'Afterwards,' : 'Now'} start this machine, without --replica:\n  ${commands[0]}`)
+  if (commands.length > 1)
+    printLine('Then stop `backpack serve` on each other machine, and start it with the same key:')
+  for (const command of commands.slice(1)) printLine(`  ${command}`)
+}
+
+/** A command that is repeated after it has succeeded. */
+function reportMember({ directory, zookeeper, root, advertise, dryRun, json }: Options): void {
+  const member = readMember(directory)
+  if (member?.zookeeper !== zookeeper || member.root !== root || member.machine.host !== advertise)
+    refuse(
+      `${directory} already belongs to the cluster at ${member?.zookeeper}${member?.root}`,
+      'Start it with `backpack start`.',
+    )
+  if (json) printJson({ zookeeper, root, commands: [], warnings: [], isDryRun: dryRun })
+  else printLine(`${directory} has moved already. Start it with --advertise, --zookeeper and --redis.`)
 }
 
 /** The lock of the queue keeps the server from starting meanwhile. */

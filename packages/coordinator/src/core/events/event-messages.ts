@@ -1,0 +1,105 @@
+// The bodies of events. See docs/design/formats/events.md. Pure.
+import type { BucketEvents } from '@backpack/cluster-model'
+import {
+  type BlobHeaders,
+  type ChangeMessage,
+  type EventKind,
+  type EventName,
+  formEncode,
+  msOfVersion,
+  type NoticeMessage,
+} from '@backpack/protocol'
+
+export interface ObjectChange {
+  readonly eventName: EventName
+  /** The name in the bucket. */
+  readonly name: string
+  /** Of the new object or the tombstone, or of the object that is about to be removed. */
+  readonly version: string
+  /** Default: the time of the version. */
+  readonly atMs?: number | undefined
+  /** Undefined for a removal. */
+  readonly created?: CreatedObject | undefined
+}
+
+interface CreatedObject {
+  readonly sizeBytes: number
+  /** With its quotes. */
+  readonly etag: string
+  readonly contentType: string
+  readonly headers: BlobHeaders | undefined
+}
+
+const principal = { principalId: 'backpack' }
+
+export function isReported(
+  { prefix, suffix, kinds }: BucketEvents,
+  { name, created }: ObjectChange,
+): boolean {
+  const kind: EventKind = created === undefined ? 'removed' : 'created'
+  return kinds.includes(kind) && name.startsWith(prefix) && name.endsWith(suffix)
+}
+
+/** A change that is reported again has the same message. */
+export function changeMessageOf(
+  bucket: string,
+  { id, format }: BucketEvents,
+  change: ObjectChange,
+): ChangeMessage {
+  const { eventName, name, version, atMs = msOfVersion(version), created } = change
+  const object = {
+    key: formEncode(name),
+    size: created?.sizeBytes,
+    eTag: created?.etag.slice(1, -1),
+    contentType: created?.contentType,
+    userMetadata: created && userMetadataOf(created),
+    // The last digit puts the removal of a version after its creation.
+    sequencer: version.toUpperCase() + (created === undefined ? '1' : '0'),
+  }
+  return {
+    EventName: `s3:${eventName}`,
+    Key: `${bucket}/${name}`,
+    Records: [
+      {
+        eventVersion: '2.1',
+        eventSource: format === 'minio' ? 'minio:s3' : 'aws:s3',
+        awsRegion: 'us-east-1',
+        eventTime: new Date(atMs).toISOString(),
+        eventName: format === 'minio' ? `s3:${eventName}` : eventName,
+        userIdentity: principal,
+        requestParameters: { sourceIPAddress: '' },
+        responseElements: {},
+        s3: {
+          s3SchemaVersion: '1.0',
+          configurationId: id,
+          bucket: { name: bucket, ownerIdentity: principal, arn: `arn:aws:s3:::${bucket}` },
+          object,
+        },
+      },
+    ],
+  }
+}
+
+export function testMessageOf(bucket: string): NoticeMessage {
+  return {
+    Service: 'Backpack',
+    Event: 's3:TestEvent',
+    Time: new Date().toISOString(),
+    Bucket: bucket,
+    Records: [],
+  }
+}
+
+export function droppedMessageOf(bucket: string, sinceMs: number): NoticeMessage {
+  return { ...testMessageOf(bucket), Event: 'backpack:EventsDropped', Since: new Date(sinceMs).toISOString() }
+}
+
+/** The names are spelled as MinIO spells them. */
+function userMetadataOf({ contentType, headers = {} }: CreatedObject): Record<string, string> {
+  const capitalized = (name: string) => name.replace(/(?<=^|-)[a-z]/g, (letter) => letter.toUpperCase())
+  const entries = Object.entries(headers).map(([name, value]): [string, string] => [
+    name.startsWith('x-amz-meta-') ? capitalized(name) : name,
+    value,
+  ])
+  return { 'content-type': contentType, ...Object.fromEntries(entries) }
+}

@@ -1,0 +1,207 @@
+// Delivers queued events. Every coordinator that may lead runs one, and the leases of the queue divide the work among them. An event leaves
+// the queue only when its receiver has accepted it, or when its target was removed. See docs/design/formats/events.md.
+import type { Claim, ClusterTree, ClusterWatch, EventQueue, QueuedEvent } from '@backpack/cluster-model'
+import { ClusterError, messageOf } from '@backpack/protocol'
+import {
+  backoffMs,
+  type DaemonLog,
+  type Jobs,
+  type PeriodicJob,
+  WebhookConnections,
+  WebhookError,
+  within,
+} from '@backpack/system'
+import type { CoordinatorLimits } from '../limits.js'
+import { type EventLink, probeEvent, targetsIn } from './event-link.js'
+import { droppedMessageOf } from './event-messages.js'
+import { type EventTarget, readEventTarget, sendEvent } from './send-event.js'
+
+interface SenderContext {
+  readonly tree: ClusterTree
+  readonly watch: ClusterWatch
+  readonly events: EventLink
+  readonly jobs: Jobs
+  readonly limits: CoordinatorLimits
+  readonly log: DaemonLog
+}
+
+type Setting = ReturnType<typeof targetsIn>[number]
+
+interface Receiver {
+  inFlight: number
+  /** Consecutive ones. */
+  failures: number
+  /** On the clock of performance.now(). */
+  restsUntilMs: number
+  target?: { readonly revision: number; readonly reading: Promise<EventTarget> } | undefined
+}
+
+const pollMs = 1_000
+const claimsMax = 16
+/** A receiver with more requests than this in flight gets no further ones. */
+const inFlightLow = 8
+const treeMsMax = 2_000
+/** Longer than a read of the tree and a request together. */
+const leaseMs = 15_000
+/** Fewer failures in a row may be the fault of single events, and do not hold up the others. */
+const failuresBeforeRest = 3
+/** A receiver that responds may be rejecting only some events, so the others must get their turn soon. */
+const restMsMax = { rejecting: 100, unavailable: 1_000, unreachable: 10_000 }
+const unavailableCodes = new Set(['HTTP_429', 'HTTP_502', 'HTTP_503', 'HTTP_504'])
+
+export class EventSender {
+  readonly #context: SenderContext
+  readonly #connections = new WebhookConnections()
+  /** By the id of the target. */
+  readonly #receivers = new Map<string, Receiver>()
+  readonly #deliveries = new Set<Promise<void>>()
+  readonly #stopWatching: () => void
+  #settings = new Map<string, Setting>()
+  #job: PeriodicJob | undefined
+  #stopListening: (() => void) | undefined
+  #checksDroppedAtMs = 0
+
+  constructor(context: SenderContext) {
+    this.#context = context
+    this.#stopWatching = context.watch.onChange(() => this.#follow())
+    this.#follow()
+  }
+
+  /** Events that are in flight stay queued. */
+  async close(): Promise<void> {
+    this.#stopWatching()
+    await this.#job?.close()
+    this.#stopListening?.()
+    this.#connections.close()
+    await Promise.all(this.#deliveries)
+  }
+
+  #follow(): void {
+    const { watch, jobs } = this.#context
+    this.#settings = new Map(targetsIn(watch).map((setting) => [setting.id, setting]))
+    if (this.#settings.size === 0 || this.#job !== undefined) return
+    this.#job = jobs.start({
+      name: 'events',
+      failure: 'the queue of events cannot be read',
+      waitMs: () => pollMs,
+      run: (signal) => this.#run(signal),
+    })
+    void this.#job.runNow()
+  }
+
+  async #run(signal: AbortSignal): Promise<void> {
+    const queue = await this.#context.events.queue()
+    this.#stopListening ??= queue.onTask?.(() => void this.#job?.runNow())
+    const nowMs = performance.now()
+    const exceptTo = [...this.#receivers]
+      .filter(([, { inFlight, restsUntilMs }]) => inFlight > inFlightLow || restsUntilMs > nowMs)
+      .map(([id]) => id)
+    for (const { restsUntilMs } of this.#receivers.values())
+      if (restsUntilMs > nowMs) this.#job?.runWithin(restsUntilMs - nowMs)
+    const claims = await queue.claim({ limit: claimsMax, leaseMs, exceptTo })
+    for (const claim of claims) this.#begin(queue, claim, signal)
+    if (claims.length === claimsMax) this.#job?.runWithin(0)
+    if (nowMs < this.#checksDroppedAtMs) return
+    this.#checksDroppedAtMs = nowMs + pollMs
+    // A target that has been read stays usable while the tree is unreachable.
+    for (const setting of this.#settings.values()) this.#targetOf(setting).catch(() => undefined)
+    await this.#reportDropped(queue)
+  }
+
+  #begin(queue: EventQueue, claim: Claim<QueuedEvent>, signal: AbortSignal): void {
+    const receiver = this.#receiverOf(claim.task.to)
+    receiver.inFlight++
+    const delivery: Promise<void> = this.#deliver(claim.task, signal)
+      .then(
+        () => queue.complete([claim.id]),
+        () => (signal.aborted ? undefined : queue.fail(claim.id, claim.attempts)),
+      )
+      // The event is due again when its lease ends.
+      .catch(() => undefined)
+      .finally(() => {
+        this.#deliveries.delete(delivery)
+        if (--receiver.inFlight === inFlightLow) void this.#job?.runNow()
+      })
+    this.#deliveries.add(delivery)
+  }
+
+  async #deliver({ to, modelVersion, body }: QueuedEvent, signal: AbortSignal): Promise<void> {
+    const { watch, events, log } = this.#context
+    if (to === probeEvent.to) return
+    const setting = this.#settings.get(to)
+    if (setting === undefined) {
+      // The target existed in that version, so its absence from a later one shows that the operator has removed it.
+      if ((watch.snapshot.modelVersion ?? 0) > modelVersion) return
+      throw new ClusterError('MODEL_OUTDATED', 'The target of the event is not known yet')
+    }
+    const receiver = this.#receiverOf(to)
+    try {
+      const target = await this.#targetOf(setting)
+      signal.throwIfAborted()
+      await sendEvent(target, body, { connections: this.#connections })
+    } catch (error) {
+      if (!signal.aborted) this.#noteFailure(setting, error)
+      throw error
+    }
+    if (receiver.failures >= failuresBeforeRest) {
+      log.info({ bucket: setting.bucket }, 'the receiver of events accepts them again')
+      receiver.restsUntilMs = 0
+      void this.#job?.runNow()
+    }
+    receiver.failures = 0
+    events.errors.delete(to)
+  }
+
+  #noteFailure({ id, bucket }: Setting, error: unknown): void {
+    const { events, log } = this.#context
+    const receiver = this.#receiverOf(id)
+    events.errors.set(id, messageOf(error))
+    if (++receiver.failures < failuresBeforeRest) return
+    if (receiver.failures === failuresBeforeRest)
+      log.warn({ bucket, reason: messageOf(error) }, 'events cannot be delivered, and will be sent again')
+    const rounds = Math.floor(receiver.failures / claimsMax)
+    const restMs = backoffMs(rounds, { firstMs: pollMs, mostMs: restMsMaxAfter(error) })
+    receiver.restsUntilMs = performance.now() + restMs
+    this.#job?.runWithin(restMs)
+  }
+
+  /** The notice is queued after events are accepted again, so a receiver that lists the bucket when it gets it misses nothing. */
+  async #reportDropped(queue: EventQueue): Promise<void> {
+    const { watch, limits, log } = this.#context
+    const { needsRepair, byTarget } = await queue.figures()
+    for (const { id, bucket } of this.#settings.values()) {
+      if (needsRepair[id] === undefined || (byTarget?.[id] ?? 0) > limits.eventsPerBucketMax / 2) continue
+      const sinceMs = await queue.beginRepair(id)
+      if (sinceMs === undefined) continue
+      const body = JSON.stringify(droppedMessageOf(bucket, sinceMs))
+      await queue.push([{ to: id, modelVersion: watch.snapshot.modelVersion ?? 0, body }])
+      await queue.endRepair(id)
+      log.warn({ bucket, sinceMs }, 'events were dropped, and their receiver is told so')
+    }
+  }
+
+  #targetOf({ id, bucket, revision }: Setting): Promise<EventTarget> {
+    const receiver = this.#receiverOf(id)
+    if (receiver.target?.revision === revision) return receiver.target.reading
+    const reading = within(treeMsMax, readEventTarget(this.#context.tree, bucket)).then((target) => {
+      if (target?.id === id && target.revision >= revision) return target
+      throw new ClusterError('MODEL_OUTDATED', 'The target cannot be read from the cluster configuration')
+    })
+    receiver.target = { revision, reading }
+    reading.catch(() => (receiver.target = undefined))
+    return reading
+  }
+
+  #receiverOf(id: string): Receiver {
+    const receiver = this.#receivers.get(id) ?? { inFlight: 0, failures: 0, restsUntilMs: 0 }
+    this.#receivers.set(id, receiver)
+    return receiver
+  }
+}
+
+function restMsMaxAfter(error: unknown): number {
+  // codeOf() knows only the codes of the cluster.
+  const code = error instanceof WebhookError ? error.code : ''
+  if (!code.startsWith('HTTP_')) return restMsMax.unreachable
+  return unavailableCodes.has(code) ? restMsMax.unavailable : restMsMax.rejecting
+}

@@ -1,0 +1,28 @@
+// What reads and writes know of the origins of buckets. bucket/origin has the implementation.
+import type { BucketOrigin, NamedBucket } from '@backpack/cluster-model'
+import { formatVersion } from '@backpack/protocol'
+
+export interface OriginReader {
+  /**
+   * Stores the origin's object of this name, unless the bucket has a write of it. Returns false if the origin lacks it, or the bucket does
+   * not accept it. Throws ORIGIN_AWAY, and like an upload.
+   */
+  fetch(bucket: NamedBucket, name: string): Promise<boolean>
+  /** Throws ORIGIN_AWAY. */
+  has(bucket: NamedBucket, name: string): Promise<boolean>
+}
+
+/** Whether objects may be only in the origin. */
+export function isMoving({ origin }: Pick<NamedBucket, 'origin'>): boolean {
+  return origin !== undefined && origin.copiedAtMs === undefined
+}
+
+/** All fetched copies of a bucket have this version, so it does not matter who fetches a name, or how often. */
+export function fetchedVersionOf({ versionMs }: BucketOrigin): string {
+  return formatVersion(BigInt(versionMs) << 16n)
+}
+
+/** Whether objects that the bucket had at this time may never have been stored in it. */
+export function isDuringMove({ origin, movedUntilMs = 0 }: NamedBucket, timeMs: number): boolean {
+  return timeMs < (origin === undefined ? movedUntilMs : (origin.copiedAtMs ?? Infinity))
+}

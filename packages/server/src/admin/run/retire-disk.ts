@@ -1,0 +1,77 @@
+// What `backpack disk` and `backpack machine` share to take a disk out of its shard.
+import { confirmEdits, dropCopies, removeServer, type ServerNode, type Shard } from '@backpack/cluster-model'
+import { placeOf } from '@backpack/coordinator/internal'
+import { isAvailable, surveyDisks } from '../disks/survey-disks.js'
+import { describeLack, warnOfTrash } from '../disks/what-only-disk-has.js'
+import { type DiskContext, refuseUnfinishedDrain } from '../disks/disk-commands.js'
+import { drainServer } from './server-drain.js'
+import { type Server, type ServerArguments, withServer } from '../with-server.js'
+
+export interface OldDisk {
+  readonly node: ServerNode
+  readonly place: string
+  /** Undefined if it has left already. */
+  readonly shard: Shard | undefined
+  readonly works: boolean
+  /** Its store does not respond, but is not known to be gone. */
+  readonly isUnreachable: boolean
+  /** The ids of the shard's other copies that work. */
+  readonly survivors: readonly string[]
+  /** What they lack without it, if it does not work. */
+  readonly lack: string | undefined
+  readonly warnings: readonly string[]
+}
+
+/** `leavingToo` are the nodes that leave together with it. */
+export async function examine(
+  context: DiskContext,
+  node: ServerNode,
+  leavingToo: readonly ServerNode[] = [],
+): Promise<OldDisk> {
+  const disks = await surveyDisks(context)
+  const disk = disks.find(({ id }) => id === node.id)
+  const others = disks.filter(
+    (each) =>
+      each !== disk &&
+      each.shard === disk?.shard &&
+      !each.isLeaving &&
+      !leavingToo.some(({ id }) => id === each.id),
+  )
+  const shard = context.snapshot.shards.get(disk?.shard ?? '')
+  if (shard !== undefined) refuseUnfinishedDrain(context, shard, node.id)
+  // A slow disk may never finish a drain, so it counts as failed if a better copy can fill its successor.
+  const isAvoided = disk?.isSlow === true && others.some((each) => isAvailable(each) && !each.isSlow)
+  const works = disk !== undefined && isAvailable(disk) && !isAvoided
+  const survivors = others.flatMap((each) => (isAvailable(each) ? (each.id ?? []) : []))
+  const isLeftAlone = shard !== undefined && !works && survivors.length > 0
+  const hasTrash = shard !== undefined && !shard.isWaiting && (works || survivors.length > 0)
+  return {
+    node,
+    place: placeOf(node, context.directory).place,
+    shard,
+    works,
+    isUnreachable: disk?.state === 'unreachable',
+    survivors,
+    lack: isLeftAlone ? await describeLack(context, shard, survivors) : undefined,
+    warnings: hasTrash ? await warnOfTrash(context, { shard, leavingId: node.id, survivors }) : [],
+  }
+}
+
+/** Returns warnings. */
+export async function retire(context: DiskContext, old: OldDisk, args: ServerArguments): Promise<string[]> {
+  const { tree, signal } = context
+  const { node, shard } = old
+  if (shard !== undefined && !shard.isWaiting && old.works) {
+    await confirmEdits(tree, { signal })
+    const request = { id: node.id, shard: shard.id, copiesMin: 1 }
+    const drain = async (server: Server) => {
+      await server.openIfStopped()
+      await drainServer(tree, request, { signal, isQuiet: args.json === true })
+    }
+    await withServer(args, drain, { signal })
+  } else if (shard !== undefined) {
+    await dropCopies(tree, { id: shard.id, nodes: [node.id] }, { signal })
+  }
+  const { warnings } = await removeServer(tree, { id: node.id }, { signal })
+  return [...warnings, ...(await confirmEdits(tree, { signal }))]
+}

@@ -1,0 +1,79 @@
+// Compares the configuration in ZooKeeper with a member's own copy. After ZooKeeper has lost its data, it may have been restored from the
+// copy of a machine that was stopped earlier.
+import {
+  type ClusterSnapshot,
+  type ClusterTree,
+  FileTree,
+  type Member,
+  readCluster,
+  readModelNodes,
+  readRemovedBuckets,
+  treePaths,
+} from '@backpack/cluster-model'
+import { shellWord } from '@backpack/command-line'
+import { codeOf } from '@backpack/protocol'
+import { existsSync } from 'node:fs'
+import { copyFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { dataFiles, refuseStart } from '../directory/data-directory.js'
+import { isCompared } from '../takeover/server-identity.js'
+
+/** The configuration as text, without what changes with every upload. */
+export async function describeModel(tree: ClusterTree): Promise<string> {
+  return JSON.stringify(Object.entries(await readModelNodes(tree)).filter(([path]) => isCompared(path)))
+}
+
+/** Throws START_REFUSED if photos of this machine would be hidden. Keeps a copy that differs otherwise, and returns warnings. */
+export async function checkRestored(
+  tree: ClusterTree,
+  model: ClusterSnapshot,
+  {
+    directory,
+    machine,
+    zookeeper,
+    root,
+  }: Pick<Member, 'machine' | 'zookeeper' | 'root'> & { readonly directory: string },
+): Promise<string[]> {
+  const path = join(directory, dataFiles.savedModel)
+  const saved = existsSync(path) ? await readSaved(path) : undefined
+  if (saved === undefined) return []
+  // A saved configuration does not have the records of the machines.
+  const isRestored = (await tree.get(`${treePaths.machines}/${machine.id}`)) === undefined
+  const known = new Set(
+    [...model.buckets.values(), ...(await readRemovedBuckets(tree))].map(({ namespace }) => namespace),
+  )
+  const lost = [
+    ...[...saved.shards.values()].flatMap(({ id, isWaiting }) =>
+      isWaiting || model.shards.has(id) ? [] : `shard ${id}`,
+    ),
+    ...[...saved.buckets.values()].flatMap(({ name, namespace }) =>
+      !isRestored || known.has(namespace) ? [] : `bucket ${name}`,
+    ),
+  ]
+  if (lost.length > 0)
+    refuseStart(
+      `The cluster at ${zookeeper}${root} lacks ${lost.join(' and ')} of this machine, so it was restored from an older configuration`,
+      [
+        'Stop all machines, restore the configuration of this one under a new root, and start them with that --root:',
+        `  backpack-cluster model restore ${shellWord(path)} --zookeeper ${zookeeper} --root ${shellWord(`${root}-2`)}`,
+        `To give those photos up instead, remove ${path}.`,
+      ].join('\n'),
+    )
+  if (!isRestored || saved.text === (await describeModel(tree))) return []
+  const kept = join(directory, dataFiles.formerModel)
+  await copyFile(path, kept)
+  return [
+    `The restored configuration differs from the last one that this machine saw, which is now in ${kept}. Check the keys and access rules`,
+  ]
+}
+
+/** Undefined if it is damaged, which must not prevent the start. */
+async function readSaved(path: string): Promise<(ClusterSnapshot & { readonly text: string }) | undefined> {
+  try {
+    await using tree = await FileTree.open({ path })
+    return { ...(await readCluster(tree)), text: await describeModel(tree) }
+  } catch (error) {
+    if (codeOf(error) === undefined) throw error
+    return undefined
+  }
+}

@@ -1,0 +1,157 @@
+// A bucket that moves in from a directory, and from the bucket of another server.
+// @module-tag last-release
+import { runHosted } from '@backpack/test-cluster/command-host'
+import { runCommand } from '@backpack/test-cluster/run-command'
+import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
+import { mkdirSync, readFileSync, renameSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { expect, test } from 'vitest'
+import { lastRelease, releaseFolder } from '../../../../../tools/setup/releases.mjs'
+import { key, started } from '../../start/started.js'
+
+/** The first file takes an hour at the rate of `held`, so the copy in the background stores nothing. */
+const held = ['--rate', '1kb']
+const first = { '0': 'x'.repeat(4e6) }
+
+async function site(files: Record<string, string>) {
+  const root = temporaryDirectory()
+  const [old, directory] = [join(root, 'old'), join(root, 'data')]
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(old, name)), { recursive: true })
+    writeFileSync(join(old, name), text)
+    utimesSync(join(old, name), 1e9, 1e9)
+  }
+  const server = await started({ directory })
+  const run = (...words: string[]) => runHosted('backpack', [...words, '--file', directory])
+  const send = (name: string, init?: RequestInit) => fetch(`${server.url}/photos/${name}`, init)
+  const read = async (name: string, init?: RequestInit) => {
+    const response = await send(name, init)
+    return response.ok ? response.text() : response.status
+  }
+  const status = async () => (await run('status')).stdout
+  return { root, old, directory, server, run, send, read, status }
+}
+
+test('reads fetch what the bucket has never had, and its own state wins', async () => {
+  const names = ['read', 'head', 'range', 'copied', 'kept', 'gone', 'replaced', 'a/b', '.htaccess']
+  const { root, old, run, send, read, status } = await site({
+    ...first,
+    ...Object.fromEntries(names.map((name) => [name, `old ${name}`])),
+  })
+  writeFileSync(join(root, 'secret'), 'secret')
+  symlinkSync(join(root, 'secret'), join(old, 'link'))
+  symlinkSync(root, join(old, 'up'))
+  expect(await run('bucket', 'origin', 'photos', old, ...held)).toMatchObject({ code: 0 })
+  const before = new Date().toISOString()
+
+  expect(await Promise.all([read('read'), read('read')])).toEqual(['old read', 'old read'])
+  expect((await send('head', { method: 'HEAD' })).headers.get('last-modified')).toBe(
+    new Date(1e12).toUTCString(),
+  )
+  expect(await read('range', { headers: { range: 'bytes=4-' } })).toBe('range')
+  await send('copy', { method: 'PUT', headers: { 'x-amz-copy-source': '/photos/copied' } })
+  expect(await read('copy')).toBe('old copied')
+  expect(await read('kept', { method: 'PUT', body: 'new', headers: { 'if-none-match': '*' } })).toBe(412)
+  await send('replaced', { method: 'PUT', body: 'new' })
+  for (const name of ['gone', 'a/b']) await send(name, { method: 'DELETE' })
+  const absent = [
+    'gone',
+    'a/b',
+    'a//b',
+    'a%2F.%2Fb',
+    'x%2F..%2Fgone',
+    '..%2Fsecret',
+    'link',
+    'up/secret',
+    'up/old/gone',
+    '.htaccess',
+    'a',
+    'none',
+  ]
+  for (const name of absent) expect(await read(name), name).toBe(404)
+
+  const listing = await send('?list-type=2')
+  expect([listing.status, await listing.text()]).toEqual([400, expect.stringContaining('still being copied')])
+  expect(await run('status', '--check')).toMatchObject({ code: 0 })
+  expect((await run('doctor')).stdout).toContain('some photos are only there')
+  expect((await run('bucket', 'origin', 'photos', '--off')).stderr).toContain('only in the origin')
+  const rewind = ['rewind', 'photos', '--to', before]
+  expect((await run(...rewind, '--json')).stdout).toMatch(/"unavailable": ?3/)
+  expect((await run(...rewind, '--delete-newer', '--yes')).stderr).toContain('was moving in')
+
+  renameSync(old, `${old}-away`)
+  mkdirSync(old)
+  expect([await read('unknown'), await read('read'), await read('gone')]).toEqual([503, 'old read', 404])
+  renameSync(`${old}-away`, old)
+  await run('bucket', 'origin', 'photos', old)
+  await expect.poll(status).toMatch(/is copied from .*\n.*Skipped: 3, such as \.htaccess/)
+  expect(await run('bucket', 'origin', 'photos', '--off')).toMatchObject({ code: 0 })
+  const keys = [...String(await read('?list-type=2')).matchAll(/<Key>(.*?)</g)].map(([, name]) => name)
+  expect(keys).toEqual(['0', 'copied', 'copy', 'head', 'kept', 'range', 'read', 'replaced'])
+  expect(await read('replaced')).toBe('new')
+})
+
+test('uploads and deletes win every race with a fetch, also across shards', async () => {
+  const names = Array.from({ length: 60 }, (_, at) => `photo-${at}`)
+  const { root, old, run, send, read, status } = await site(
+    Object.fromEntries(names.map((name) => [name, 'old'.repeat(30_000)])),
+  )
+  mkdirSync(join(root, 'second'))
+  expect(await run('grow', join(root, 'second'))).toMatchObject({ code: 0 })
+  await run('bucket', 'origin', 'photos', old, '--rate', '1mb')
+  const write = (name: string, at: number) =>
+    send(name, at % 2 === 0 ? { method: 'DELETE' } : { method: 'PUT', body: 'new' })
+  for (const [at, name] of [...names.entries()].reverse()) {
+    const [, written] = await Promise.all([read(name), write(name, at)])
+    expect(written.ok).toBe(true)
+  }
+  await expect.poll(status).toContain('and verified')
+  expect(await Promise.all(names.map((name) => read(name)))).toEqual(
+    names.map((_, at) => (at % 2 === 0 ? 404 : 'new')),
+  )
+})
+
+test('an S3 origin keeps metadata, its key stays secret, and the last release refuses the bucket', async () => {
+  const source = await started({ accessKey: key.accessKeyId, secretKey: key.secretAccessKey })
+  for (const [name, text] of Object.entries({
+    'site/0': first[0],
+    'site/cat': 'cat',
+    'site/a//b': 'odd',
+    outside: 'outside',
+  }))
+    expect((await source.request('PUT', `/photos/${name}`, text)).status).toBe(200)
+  const { directory, server, run, send, read } = await site({})
+  const origin = (secret: string) =>
+    runHosted(
+      'backpack',
+      [
+        'bucket',
+        'origin',
+        'photos',
+        's3://photos/site',
+        '--s3-endpoint',
+        source.url,
+        ...held,
+        '--file',
+        directory,
+      ],
+      {
+        env: { AWS_ACCESS_KEY_ID: key.accessKeyId, AWS_SECRET_ACCESS_KEY: secret },
+      },
+    )
+  expect((await origin('a wrong secret')).stderr).toContain('cannot be an origin')
+  expect(await origin(key.secretAccessKey)).toMatchObject({ code: 0 })
+  const etag = (await source.request('HEAD', '/photos/site/cat')).headers.get('etag')
+  expect([(await send('cat')).headers.get('etag'), await read('a//b')]).toEqual([etag, 'odd'])
+  expect([await read('..%2Foutside'), await read('a/b')]).toEqual([404, 404])
+  for (const words of [['audit'], ['status', '--json'], ['bucket', 'show', 'photos', '--json']])
+    expect((await run(...words)).stdout).not.toContain(key.secretAccessKey)
+  await source.close()
+  expect([await read('cat'), await read('dog')]).toEqual(['cat', 503])
+  await server.close()
+
+  const released = join(releaseFolder(lastRelease), 'packages/store/bin/backpack.cjs')
+  const refused = await runCommand(released, ['trash', 'list', 'photos', '--file', directory])
+  expect([refused.code, refused.stderr]).toEqual([1, expect.stringContaining('bucket-origin')])
+  expect(readFileSync(join(directory, 'cluster.json'), 'utf8')).toContain('bucket-origin')
+})

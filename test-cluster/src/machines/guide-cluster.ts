@@ -1,0 +1,118 @@
+// Sets up the cluster of docs/guides/failover.md by running the blocks of that page. This file stands in for what the machines lack:
+// the installation of packages, scp, systemd and service users.
+import { cpSync, existsSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { findProgram, workspaceFolder } from '../cluster/workspace-programs.js'
+import type { Machine } from './machine.js'
+import { addresses, type MachineName, type Network } from './network.js'
+
+export const dataMachines = ['one', 'two'] as const
+export const clusterMachines = [...dataMachines, 'three'] as const
+/** On the application's machine. */
+export const proxyAddress = '127.0.0.1:12002'
+export const alertPort = 8080
+
+const enabledUnits = '/etc/systemd/system/enabled'
+
+/** What Debian's packages and the installation commands of deployment.md leave behind. All services but the proxy run as root. */
+const installed = `
+  printf '%s:x:0:0::/:/bin/sh\\n' root backpack > /etc/passwd
+  echo haproxy:x:99:99::/:/bin/false >> /etc/passwd
+  printf 'root:x:0:\\nhaproxy:x:99:\\n' > /etc/group
+  echo 'flush ruleset' > /etc/nftables.conf
+  mkdir /etc/zookeeper/conf
+  ln -s /etc/zookeeper/conf/myid /var/lib/zookeeper/myid
+  printf 'bind 127.0.0.1 -::1\\nprotected-mode yes\\ndir /var/lib/redis\\n' > /etc/redis/redis.conf
+  echo 'ExecStart=redis-server /etc/redis/redis.conf' > /etc/systemd/system/redis-server.service
+  echo 'ExecStart=haproxy -db -f /etc/haproxy/haproxy.cfg' > /etc/systemd/system/haproxy.service
+  cp docs/systemd/backpack.service /etc/systemd/system/
+  cp docs/systemd/backpack.default /etc/default/backpack`
+
+export class GuideCluster {
+  readonly #network: Network
+
+  private constructor(network: Network) {
+    this.#network = network
+  }
+
+  /** Starts all services at the same time, and does not wait for them. */
+  static async start(network: Network): Promise<GuideCluster> {
+    const cluster = new GuideCluster(network)
+    for (const name of clusterMachines) {
+      await network.machine(name).run(installed)
+      await cluster.follow('ZooKeeper', name)
+    }
+    await cluster.follow('Secrets', 'one')
+    const secretsOf = (name: MachineName) => network.machine(name).pathOf('/etc/backpack')
+    cpSync(secretsOf('one'), secretsOf('two'), { recursive: true })
+    for (const name of dataMachines)
+      for (const heading of ['Redis', 'Backpack']) await cluster.follow(heading, name)
+    await Promise.all(clusterMachines.map((name) => cluster.boot(name)))
+    await GuideCluster.startProxy(network)
+    return cluster
+  }
+
+  /** Starts only the proxy. For other products, its health check can accept any response but a server error. */
+  static async startProxy(network: Network, { acceptsAnyResponse = false } = {}): Promise<void> {
+    const [cluster, app] = [new GuideCluster(network), network.machine('app')]
+    await app.run(installed)
+    await cluster.follow('The proxy', 'app')
+    if (acceptsAnyResponse)
+      await app.run(
+        `sed -i 's|GET /-/ready|GET /\\n  http-check expect status 200-499|' /etc/haproxy/haproxy.cfg`,
+      )
+    await cluster.boot('app')
+  }
+
+  get key(): { accessKey: string; secretKey: string } {
+    const secret = (name: string) => read(this.#network.machine('one'), `/etc/backpack/${name}`).trim()
+    return { accessKey: secret('access-key'), secretKey: secret('secret-key') }
+  }
+
+  /** Runs the block below a heading of the page. */
+  follow(heading: string, name: MachineName): Promise<string> {
+    const page = readFileSync(join(workspaceFolder(), 'docs/guides/failover.md'), 'utf8')
+    const block = new RegExp(`^## ${heading}\n[^]*?^\`\`\`sh\n([^]*?)^\`\`\``, 'm').exec(page)?.[1]
+    if (block === undefined) throw new Error(`The guide has no block below the heading ${heading}`)
+    const alertUrl = `http://${addresses.app}:${alertPort}`
+    return this.run(name, block.replace('https://alerts.example.com', alertUrl))
+  }
+
+  /** Runs a script in which `backpack` is the built command. */
+  run(name: MachineName, script: string): Promise<string> {
+    return this.#network.machine(name).run(`
+      alias apt-get=: scp=:
+      sudo() { shift 2; "$@"; }
+      systemctl() { shift; printf '%s\\n' "$@" | grep -v '^--' >> ${enabledUnits}; }
+      backpack() { '${process.execPath}' '${findProgram('backpack').path}' "$@"; }
+      ${script}`)
+  }
+
+  /** Connects the machine, and starts its enabled services. Unlike systemd, it never restarts one. */
+  async boot(name: MachineName): Promise<void> {
+    const machine = this.#network.machine(name)
+    await this.#network.setLink(name, 'up')
+    for (const unit of read(machine, enabledUnits).trim().split('\n')) {
+      if (unit === 'nftables') await machine.run('nft -f /etc/nftables.conf')
+      else startUnit(machine, unit)
+    }
+  }
+}
+
+function startUnit(machine: Machine, name: string): void {
+  const unit = read(machine, `/etc/systemd/system/${name}.service`)
+  const valuesOf = (key: string) =>
+    [...unit.matchAll(new RegExp(`^${key}=-?(.*)$`, 'gm'))].map(([, value = '']) => value)
+  const files = valuesOf('EnvironmentFile').filter((path) => existsSync(machine.pathOf(path)))
+  const settings = [...valuesOf('Environment'), ...files.map((path) => read(machine, path))].join('\n')
+  const found = settings.replaceAll(/^#.*/gm, '').matchAll(/([A-Z_]+)=(?:"([^"]*)"|(\S*))/g)
+  const env = Object.fromEntries([...found].map(([, key = '', quoted, plain = '']) => [key, quoted ?? plain]))
+  const command = valuesOf('ExecStart')
+    .join()
+    .replace('/opt/backpack/node_modules/.bin/backpack', `'${findProgram('backpack').path}'`)
+  machine.start(name, ['sh', '-c', `exec ${command}`], env)
+}
+
+function read(machine: Machine, path: string): string {
+  return readFileSync(machine.pathOf(path), 'utf8')
+}

@@ -1,0 +1,91 @@
+// The machines of docs/guides/failover.md and one for the application, on a switch. The switch has a namespace of its own, and nothing
+// is connected to an interface of the host. This process reaches the application's machine through Unix sockets.
+import { existsSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { TemporaryDirectory } from '../servers/temporary-directory.js'
+import { Machine } from './machine.js'
+
+export const addresses = { one: '10.0.0.1', two: '10.0.0.2', three: '10.0.0.3', app: '10.0.0.10' }
+export type MachineName = keyof typeof addresses
+
+export class Network {
+  readonly #directory = new TemporaryDirectory()
+  readonly #machines = new Map<MachineName | 'switch', Machine>()
+  #relays = 0
+
+  static async create(): Promise<Network> {
+    const network = new Network()
+    try {
+      await network.#build()
+    } catch (error) {
+      await network.close()
+      throw error
+    }
+    return network
+  }
+
+  machine(name: MachineName | 'switch'): Machine {
+    const machine = this.#machines.get(name)
+    if (machine === undefined) throw new Error(`There is no machine ${name}`)
+    return machine
+  }
+
+  /** Pulls or plugs in its cable. */
+  async setLink(name: MachineName, state: 'up' | 'down'): Promise<void> {
+    await this.machine('switch').run(`ip link set dev ${name} ${state}`)
+  }
+
+  /** The link goes down first, so that nobody sees a connection being closed. */
+  async cutPower(name: MachineName): Promise<void> {
+    await this.setLink(name, 'down')
+    await this.machine(name).kill()
+  }
+
+  /** Returns a Unix socket whose connections go from the application's machine to `address`. */
+  async socketTo(address: string): Promise<string> {
+    const path = join(this.#directory.path, `relay-${this.#relays + 1}.sock`)
+    await this.#relay(path, address, () => existsSync(path))
+    return path
+  }
+
+  /** Returns the path of a Unix socket. Whoever listens on it gets the connections to this port of the application's machine. */
+  async socketFrom(port: number): Promise<string> {
+    const path = join(this.#directory.path, `port-${port}.sock`)
+    await this.#relay(`${addresses.app}:${port}`, path, () => true)
+    return path
+  }
+
+  exited(): string[] {
+    return [...this.#machines.values()].flatMap((machine) => machine.exited())
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([...this.#machines.values()].map((machine) => machine.close()))
+    this.#directory.remove()
+  }
+
+  async #build(): Promise<void> {
+    const create = async (name: MachineName | 'switch') => {
+      const machine = await Machine.create(name, join(this.#directory.path, name))
+      this.#machines.set(name, machine)
+      return machine
+    }
+    const center = await create('switch')
+    await center.run('ip link add name switch up type bridge')
+    for (const [name, address] of Object.entries(addresses) as [MachineName, string][]) {
+      const machine = await create(name)
+      await center.run(`ip link add name ${name} type veth peer name eth0 netns ${machine.pid}
+        ip link set dev ${name} master switch up`)
+      await machine.run(`ip address add ${address}/24 dev eth0; ip link set dev eth0 up`)
+    }
+  }
+
+  async #relay(from: string, to: string, isReady: () => boolean): Promise<void> {
+    const label = `relay-${++this.#relays}`
+    const path = join(this.#directory.path, `${label}.cfg`)
+    const timeouts = ['connect', 'client', 'server'].map((kind) => `timeout ${kind} 1h`)
+    writeFileSync(path, ['listen relay', `bind ${from}`, ...timeouts, `server target ${to}`, ''].join('\n'))
+    const relay = this.machine('app').start(label, ['haproxy', '-db', '-f', path])
+    await relay.serves(label, () => Promise.resolve(isReady()))
+  }
+}
