@@ -1,4 +1,5 @@
 // Counts the read calls of all stores. The coordinator that reads has never seen the names, and no disk has a page cache.
+// A read waits one second for the reports of the copies, and reads each of them after that. So these tests depend on a real deadline.
 import { describe, expect, test } from 'vitest'
 import { dataOf, diskCluster } from './disk-cluster.js'
 

@@ -45,7 +45,7 @@ test('HEIC is upright and in sRGB, and keeps its transparency and copyright but 
   }
   for (const [name, change] of Object.entries(changes))
     await expectLike(name, picture(name), convert(phone, `-resize 120x80 ${change} png:-`))
-  // This one is compared with Chromium in colours.slow.test.ts.
+  // This one is compared with Chromium in colours.release.test.ts.
   const toneMapped = await variantOf(picture('hdr-pq.avif'), 'w=120&fm=png')
   await expectLike('10-bit HDR', picture('hdr-pq.heic'), toneMapped.body)
 

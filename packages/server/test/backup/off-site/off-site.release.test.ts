@@ -1,7 +1,7 @@
 // Backups to a real MinIO behind a link that is slow and breaks, and to another Backpack.
 // @module-tag minio
 import { readProcedures, runAsTyped } from '@backpack/test-cluster/page-commands'
-import { startCommand } from '@backpack/test-cluster/run-command'
+import { runCommand, startCommand } from '@backpack/test-cluster/run-command'
 import { freePort } from '@backpack/test-cluster/servers/free-port'
 import { TcpProxy } from '@backpack/test-cluster/tcp-proxy'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
@@ -82,9 +82,8 @@ test('a backup to MinIO survives a bad link and a kill, shows nothing in clear, 
   expect(await machine.backUp({ env, args: ['--verify'] })).toMatchObject({ generations: 2, problems: [] })
   const rewind = ['rewind', 'photos/secret', '--to', createdAt, '--from-backup', machine.target, '--yes']
   const bytesBefore = link.passedBytes
-  expect(await runHosted('backpack', [...rewind, '--file', machine.directory], { env })).toMatchObject({
-    code: 0,
-  })
+  const rewound = await runCommand('backpack', [...rewind, '--file', machine.directory], { env })
+  expect([rewound.code, rewound.stderr]).toEqual([0, expect.not.stringContaining('MaxListeners')])
   expect(await server.objects()).toEqual({ 'secret-name.jpg': 'secret content' })
   expect(link.passedBytes - bytesBefore).toBeLessThan(500_000)
 
