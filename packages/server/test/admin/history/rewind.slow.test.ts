@@ -1,7 +1,14 @@
 // The commands `rewind` and `trash list`. tools/test/s3-clients/rewind.release.test.ts runs them on a server.
 // @module-tag zookeeper
 // @module-tag redis
-import { addBucket, readCluster, readModelNodes, removeBucket, treePaths } from '@backpack/cluster-model'
+import {
+  addBucket,
+  readCluster,
+  readModelNodes,
+  removeBucket,
+  setShardWritable,
+  treePaths,
+} from '@backpack/cluster-model'
 import { LocalCluster, type LocalClusterOptions } from '@backpack/test-cluster/local-cluster'
 import { startCommand } from '@backpack/test-cluster/run-command'
 import { RedisProcess } from '@backpack/test-cluster/servers/redis-process'
@@ -32,6 +39,13 @@ async function photoCluster(options: LocalClusterOptions = {}) {
     await removeBucket(cluster.tree, { name: 'photos' })
     await untilKnown('photos', false)
   }
+  async function setWritable(id: string, writable: boolean): Promise<void> {
+    await setShardWritable(cluster.tree, { id, writable })
+    await until(
+      () => coordinator.snapshot.shards.get(id)?.readOnly === !writable,
+      `shard ${id} is up to date`,
+    )
+  }
   const put = (name: string, text = name) => bucket().put(name, Buffer.from(text))
   const names = async (name?: string) => (await bucket(name).list()).photos.map((photo) => photo.name)
   const compact = async () => {
@@ -41,7 +55,7 @@ async function photoCluster(options: LocalClusterOptions = {}) {
   const model = async () =>
     Object.entries(await readModelNodes(cluster.tree)).filter(([path]) => path.includes('buckets'))
   await create()
-  return { cluster, place, run, bucket, untilKnown, create, remove, put, names, compact, model }
+  return { cluster, place, run, bucket, untilKnown, create, remove, setWritable, put, names, compact, model }
 }
 
 /** A time after everything that has happened, and before everything that follows. */
@@ -232,7 +246,7 @@ test('in a cluster with ZooKeeper and two shards, 90 photos return after a delet
   const [zooKeeper, redis] = await Promise.all([emptyZooKeeper(), RedisProcess.start()])
   onTestFinished(() => redis.close())
   const shards = { 1: ['1', '2'], 2: ['3', '4'] }
-  const { cluster, run, bucket, untilKnown, remove, put, compact } = await photoCluster({
+  const { cluster, run, bucket, untilKnown, remove, setWritable, put, compact } = await photoCluster({
     zooKeeper,
     redis: [redis],
     shards,
@@ -240,8 +254,16 @@ test('in a cluster with ZooKeeper and two shards, 90 photos return after a delet
   await cluster.replicate()
   const all = Array.from({ length: 90 }, (_, at) => `2026/${at}.jpg`)
   const contentOf = (name: string) => name.padEnd(5_000)
-  const stored = await Promise.all(all.map((name) => put(name, contentOf(name))))
-  expect(new Set(stored.map(({ shardId }) => shardId)).size).toBe(2)
+  // Simultaneous uploads share one draw of a shard, so each half is left only one to choose.
+  for (const [open, closed, half] of [
+    ['1', '2', all.slice(0, 45)],
+    ['2', '1', all.slice(45)],
+  ] as const) {
+    await setWritable(closed, false)
+    const stored = await Promise.all(half.map((name) => put(name, contentOf(name))))
+    expect(new Set(stored.map(({ shardId }) => shardId))).toEqual(new Set([open]))
+    await setWritable(closed, true)
+  }
   for (const removesBucket of [false, true]) {
     const time = await now()
     await Promise.all(all.map((name) => bucket().delete(name)))
