@@ -30,7 +30,7 @@ export interface Choice {
   readonly gap: string | undefined
   /** False if waiting for the replicator could give a smaller or more complete backup. */
   readonly isBest: boolean
-  /** The store that the backup has already was passed over only because of queued changes, such as that of one slow write. */
+  /** The store that the backup has already is not enough only because of queued changes, such as that of one slow write. */
   readonly isPreferredCatchingUp?: boolean
 }
 
@@ -61,12 +61,16 @@ export function chooseStores(
   const best =
     sound.find(({ uuid }) => preferred.has(uuid)) ?? sound.find((node) => sinceMs(node) <= longEnoughMs)
   const isDraining = nodes.some(({ isLeaving }) => isLeaving)
-  if (best !== undefined && !isDraining) {
-    const lacksOnlyTasks = (node: NodeState) =>
-      preferred.has(node.uuid) && isTracked(node) && !suspect.has(node.uuid)
-    const isPreferredCatchingUp = !preferred.has(best.uuid) && available.some(lacksOnlyTasks)
-    return { stores: [best], gap: undefined, isBest: true, isPreferredCatchingUp }
-  }
+  const lacksOnlyTasks = (node: NodeState) =>
+    preferred.has(node.uuid) && isTracked(node) && !suspect.has(node.uuid)
+  const choiceOf = (stores: readonly NodeState[], isBest: boolean): Choice => ({
+    stores,
+    gap: undefined,
+    isBest,
+    isPreferredCatchingUp:
+      !isDraining && stores.some(({ uuid }) => !preferred.has(uuid)) && available.some(lacksOnlyTasks),
+  })
+  if (best !== undefined && !isDraining) return choiceOf([best], true)
 
   const others = nodes.filter((node) => !available.includes(node))
   // Until the first comparison, the first node is the one that had the photos before the others were added.
@@ -79,7 +83,7 @@ export function chooseStores(
   const isCovered =
     others.length === 0 ||
     available.some((node) => (isTracked(node) || isOriginal(node)) && tasksOf(node).every(isLocalTask))
-  if (isCovered) return { stores: available, gap: undefined, isBest: available.length === 1 || isDraining }
+  if (isCovered) return choiceOf(available, available.length === 1 || isDraining)
   const lags = available.map((node) => {
     const count = isTracked(node) || isOriginal(node) ? tasksOf(node).length : undefined
     return count === undefined

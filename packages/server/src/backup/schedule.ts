@@ -64,6 +64,7 @@ function startJob(
   let retryAtMs: number | undefined = elapsed.nowMs + firstWaitMs
   /** Counts even if the command could not record it. */
   let succeededAtMs = 0
+  let hasFailed = false
   let record: BackupRecord | undefined
   return jobs.start({
     name,
@@ -86,7 +87,12 @@ function startJob(
       const successes = [succeededAtMs, record?.succeededAtMs ?? 0]
       const { sinceMs } = nightOf(nowMs, schedule.at)
       // A backup that is dated in the future was made with a wrong clock, and does not count for this night.
-      if (successes.some((atMs) => atMs >= sinceMs && !isInFuture(atMs, nowMs))) return 'skipped'
+      if (successes.some((atMs) => atMs >= sinceMs && !isInFuture(atMs, nowMs))) {
+        // A backup by hand has made up for the failed run, so the job is no longer failing.
+        const outcome = hasFailed ? undefined : 'skipped'
+        hasFailed = false
+        return outcome
+      }
       retryAtMs = elapsed.nowMs + retryMs
       const flags = Math.max(...successes) > 0 ? ['--require-existing'] : []
       const { code, output } = await runCommand(schedule.command, flags, signal)
@@ -94,6 +100,7 @@ function startJob(
       const hasFinished = code === 0 || code === exitCodeOfProblems
       // What was uploaded during a run of several days is not in its state, so the next run is due at once.
       if (hasFinished) succeededAtMs = nowMs
+      hasFailed = !hasFinished
       retryAtMs = hasFinished ? undefined : elapsed.nowMs + retryMs
       if (code !== 0) throw new Error(output.trim() || `backpack backup ended with ${code ?? 'a signal'}`)
       return undefined

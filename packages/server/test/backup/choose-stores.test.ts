@@ -15,13 +15,15 @@ interface Situation {
   readonly preferred: readonly string[]
   readonly suspect?: readonly string[]
   readonly needRepair?: readonly string[]
+  readonly lagging?: readonly string[]
 }
 
-/** Chooses between the disks a and b, while one change is queued for a. */
-function choose({ first, preferred, suspect = [], needRepair = [] }: Situation) {
+/** Chooses between the disks a and b, while one change is queued for a, or for each of `lagging`. */
+function choose({ first, preferred, suspect = [], needRepair = [], lagging = ['a'] }: Situation) {
+  const tasks = new Map(lagging.map((to) => [to, { to, from: [to === 'a' ? 'b' : 'a'] }]))
   const { stores, isPreferredCatchingUp } = chooseStores(
     [{ ...disk('a'), ...first }, disk('b')],
-    { tasks: new Map([['photo', { to: 'a', from: ['b'] }]]), needRepair: new Set(needRepair) },
+    { tasks, needRepair: new Set(needRepair) },
     { preferred: new Set(preferred), suspect: new Set(suspect) },
   )
   return { stores: stores.map(({ id }) => id), isPreferredCatchingUp }
@@ -29,6 +31,13 @@ function choose({ first, preferred, suspect = [], needRepair = [] }: Situation) 
 
 test('waits for the disk of the last backup if that lacks only queued changes', () => {
   expect(choose({ preferred: ['a'] })).toEqual({ stores: ['b'], isPreferredCatchingUp: true })
+})
+
+test('waits instead of adding the other disk if each lacks a queued change', () => {
+  expect(choose({ preferred: ['a'], lagging: ['a', 'b'] })).toEqual({
+    stores: ['a', 'b'],
+    isPreferredCatchingUp: true,
+  })
 })
 
 test.each<[string, Situation]>([

@@ -1,26 +1,53 @@
-import { FileTree } from '@backpack/cluster-model'
+import { changeBackupRecords, FileTree, withBackupRecord } from '@backpack/cluster-model'
 import { Jobs, silentLog } from '@backpack/system'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { scheduleBackups } from '../../src/backup/schedule.js'
 
-test('the first backup is not put off if its timer fires a millisecond early', async () => {
-  await using tree = await FileTree.open({ path: join(temporaryDirectory(), 'cluster.json') })
+/** A schedule whose command fails. */
+async function startSchedule() {
+  const tree = await FileTree.open({ path: join(temporaryDirectory(), 'cluster.json') })
+  onTestFinished(() => tree.close())
   const jobs = new Jobs(silentLog)
   const start = vi.spyOn(jobs, 'start')
   const startMs = Math.round(performance.now())
   const clock = vi.spyOn(performance, 'now').mockReturnValue(startMs)
   onTestFinished(() => clock.mockRestore())
-  const schedule = { target: 'target', at: { hour: 3, minute: 15 }, command: ['unused'] } as const
+  const schedule = {
+    target: 'target',
+    at: { hour: 3, minute: 15 },
+    command: [join(temporaryDirectory(), 'missing.js')],
+  } as const
   const [job] = await scheduleBackups([schedule], { tree, jobs, onNote: undefined })
   // The test takes the place of the job's timer.
   await job!.close()
   const [{ run, waitMs }] = start.mock.calls[0]!
-  const dueAtMs = startMs + waitMs!()!
+  return {
+    tree,
+    clock,
+    dueAtMs: startMs + waitMs!()!,
+    run: async () => run(new AbortController().signal),
+    waitMs: waitMs!,
+  }
+}
 
+test('the first backup is not put off if its timer fires a millisecond early', async () => {
+  const { clock, dueAtMs, run, waitMs } = await startSchedule()
   clock.mockReturnValue(dueAtMs - 1)
-  expect(await run(job!.signal)).toBe('skipped')
+  expect(await run()).toBe('skipped')
   clock.mockReturnValue(dueAtMs)
-  expect(waitMs!()).toBe(1)
+  expect(waitMs()).toBe(1)
+})
+
+test('a failed job recovers at its retry if a backup was made by hand', async () => {
+  const { tree, clock, dueAtMs, run } = await startSchedule()
+  clock.mockReturnValue(dueAtMs)
+  await expect(run()).rejects.toThrow('missing.js')
+  await changeBackupRecords(tree, (records) =>
+    withBackupRecord(records, { target: 'target', succeededAtMs: Date.now() }),
+  )
+  clock.mockReturnValue(dueAtMs + 2 * 3_600_000)
+  expect(await run()).toBeUndefined()
+  expect(await run()).toBe('skipped')
 })
