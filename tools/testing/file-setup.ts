@@ -1,7 +1,7 @@
 // Runs in the worker before each test file.
 import { configureGlobal } from 'fast-check'
 import { delimiter, join } from 'node:path'
-import { afterAll, expect } from 'vitest'
+import { afterAll, expect, vi } from 'vitest'
 import { WorkerWatch } from '../../test-cluster/src/helpers/worker-watch.js'
 import { catalogue } from '../setup/programs.mjs'
 import { measureCost } from './file-cost.js'
@@ -28,6 +28,7 @@ else delete process.env['NODE_EXTRA_CA_CERTS']
 const watch = WorkerWatch.get()
 // The hook below does not run for a file that is skipped, fails to load, or fails in a hook of its own.
 watch.forget()
+vi.useRealTimers()
 setFlockHidden(!tags.includes('flock'))
 const finishMeasuring = measureCost(watch)
 

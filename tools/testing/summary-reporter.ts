@@ -1,6 +1,6 @@
 // Ends every run with what was skipped, the cost of each stage, the total time and `N passed, N failed`.
 import { relative } from 'node:path'
-import type { Reporter, TestModule } from 'vitest/node'
+import type { Reporter, TestModule, TestSpecification } from 'vitest/node'
 import { workspaceRoot } from '../setup/commands.mjs'
 import { formatDuration } from '../setup/console.mjs'
 import { howToInstall } from '../setup/programs.mjs'
@@ -19,6 +19,12 @@ export class SummaryReporter implements Reporter {
   #setup: StageCost | undefined
   /** By the name of the project. Projects run one after the other. */
   readonly #stages = new Map<string, { readonly start: Moment; end: Moment }>()
+  readonly #unfinished = new Set<string>()
+
+  onTestRunStart(specifications: readonly TestSpecification[]): void {
+    this.#unfinished.clear()
+    for (const specification of specifications) this.#unfinished.add(pathOf(specification))
+  }
 
   onWatcherRerun(): void {
     this.#startedAtMs = Date.now()
@@ -30,8 +36,9 @@ export class SummaryReporter implements Reporter {
     if (!this.#stages.has(project.name)) this.#stages.set(project.name, { start: now(), end: now() })
   }
 
-  onTestModuleEnd({ project }: TestModule): void {
-    const stage = this.#stages.get(project.name)
+  onTestModuleEnd(module: TestModule): void {
+    this.#unfinished.delete(pathOf(module))
+    const stage = this.#stages.get(module.project.name)
     if (stage !== undefined) stage.end = now()
   }
 
@@ -43,6 +50,8 @@ export class SummaryReporter implements Reporter {
     const errors = [...unhandledErrors, ...suites.flatMap((suite) => suite.errors())]
     const lines = [
       ...describeSkipped(modules),
+      // The error for a worker that has died names no file, and the later files of its stage may not run.
+      ...(unhandledErrors.length > 0 ? [...this.#unfinished] : []).map((path) => `Did not finish: ${path}`),
       ...this.#measureStages(modules).flatMap(costTable),
       `Total time: ${formatDuration(Date.now() - this.#startedAtMs)}`,
       `${count('passed')} passed, ${count('failed') + errors.length} failed`,
@@ -85,6 +94,6 @@ function now(): Moment {
   return { atMs: performance.now(), cpuMs: (user + system) / 1000 }
 }
 
-function pathOf({ moduleId }: TestModule): string {
+function pathOf({ moduleId }: TestModule | TestSpecification): string {
   return relative(workspaceRoot, moduleId)
 }

@@ -11,7 +11,10 @@ let shared: ZooKeeperEnsemble | undefined
 /** This worker's ZooKeeper, from which all znodes were removed. Do not close it. A test that kills or freezes a server starts its own. */
 export async function emptyZooKeeper(): Promise<ZooKeeperEnsemble> {
   requireTag('zookeeper')
-  if (shared === undefined) return (shared = await WorkerWatch.get().share(() => ZooKeeperEnsemble.start()))
+  if (shared?.isRunning(1) !== true) {
+    await shared?.close()
+    return (shared = await WorkerWatch.get().share(() => ZooKeeperEnsemble.start()))
+  }
   await using tree = await openTree(
     { zookeeper: shared.connectString, root: '/' },
     { sessionTimeoutMs: 10_000 },

@@ -53,6 +53,20 @@ export class WorkerWatch {
 
   /** Describes what is still open, each with the place where it was started. */
   leftovers(): string[] {
+    return this.#findOpen().map(({ text }) => text)
+  }
+
+  /** Stops what is still open, except for delays, which have no handle. */
+  stopLeftovers(): void {
+    for (const { resource } of this.#findOpen()) {
+      if (resource instanceof Socket) resource.destroy()
+      else if (resource instanceof Server) resource.close()
+      else if (resource instanceof ChildProcess) resource.kill('SIGKILL')
+      else if (!('isPending' in resource)) clearTimeout(resource)
+    }
+  }
+
+  #findOpen(): { resource: Resource; text: string }[] {
     return this.#resources.flatMap((reference) => {
       const resource = reference.deref()
       const description = resource && describeIfOpen(resource)
@@ -61,7 +75,7 @@ export class WorkerWatch {
       // Libraries such as undici keep an idle timer for the whole process.
       if ('hasRef' in resource && !resource.hasRef() && foreignFrame.test(frames[0] ?? '')) return []
       const text = [description, ...frames].join('\n')
-      return processTimers.some((timer) => timer.test(text)) ? [] : [text]
+      return processTimers.some((timer) => timer.test(text)) ? [] : [{ resource, text }]
     })
   }
 

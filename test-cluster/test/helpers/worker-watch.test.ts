@@ -61,3 +61,9 @@ test('what is started for the whole worker is not reported, but is counted', asy
   await stop()
   expect([reported, watch.processStarts]).toEqual([[], before + 1])
 })
+
+test('stopLeftovers() ends timers, servers, connections and processes', async () => {
+  for (const [text, start] of Object.entries(starters)) if (!text.startsWith('A delay')) await start()
+  watch.stopLeftovers()
+  await expect.poll(startedHere).toEqual([])
+})
