@@ -249,6 +249,22 @@ describe('a history with faults', () => {
     expect(checkHistory({ operations, replicas, faults: [] }).violations).toHaveLength(1)
   })
 
+  test('an object that a tagging has moved is out of reach with its new shard, and only then', () => {
+    const operations = [put(0, 1, 'a'), get(5_000, 6_000, null), get(8_000, 9_000, 'a')]
+    const later = { startMs: 4_000, endMs: 7_000 }
+    const copied = [on(1, 'a', 1), on(2, 'a', 3, { taggedVersion: 'c' })]
+    const replicas = [...copied, on(1, null, 3, { version: 'b' })]
+    expect(checkHistory({ operations, replicas, faults: [down(2, later)] })).toMatchObject({
+      violations: [],
+      exemptOperations: 1,
+    })
+    expect(checkHistory({ operations, replicas, faults: [] }).violations).toHaveLength(1)
+    expect(checkHistory({ operations, replicas, faults: [down(1, later)] }).violations).toHaveLength(1)
+    expect(checkHistory({ operations, replicas: copied, faults: [down(2, later)] }).violations).toHaveLength(
+      1,
+    )
+  })
+
   test('shows the faults around a violation', () => {
     expect(checkHistory({ operations, replicas, faults: [down(2)] }).violations[0]).toContain(
       'store 2 is down',

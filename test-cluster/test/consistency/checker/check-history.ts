@@ -1,6 +1,6 @@
 // Checks each key of a history, and describes what violates linearizability. Pure.
 import { findExempt, hasWritten } from './exemptions.js'
-import { groupByKey, type History, type Operation, type Replica } from './history.js'
+import { groupByKey, type History, type Operation, type Replica, versionBefore } from './history.js'
 import { findUnexplained, minimize } from './linearizability.js'
 
 export interface Verdict {
@@ -20,7 +20,7 @@ export function checkHistory({ operations: all, replicas: allReplicas, faults, s
   const violations: string[] = []
   let [exemptOperations, exemptPeriods] = [0, 0]
   for (const [key, recorded] of groupByKey(all)) {
-    const replicas = replicasByKey.get(key) ?? []
+    const replicas = withTaggingMoves(replicasByKey.get(key) ?? [])
     const operations = recorded.filter((operation) => mayHaveHappened(operation, replicas))
     const exempt = findExempt({ operations, replicas, faults, shards })
     exemptOperations += exempt.size
@@ -33,6 +33,30 @@ export function checkHistory({ operations: all, replicas: allReplicas, faults, s
       violations.push(describe(unexplained, { operations: minimize(checked, unexplained), replicas, faults }))
   }
   return { violations, exemptOperations, exemptPeriods }
+}
+
+/**
+ * A tagging can move an object to another shard. Its tombstone then lies above the write, and hides the first needle. That becomes an
+ * ordinary move here: the tombstone lies just below the write, and its nodes no longer have the object. No response shows when
+ * the new needle is synced, so requests of the following second are exempt.
+ */
+function withTaggingMoves(replicas: readonly Replica[]): Replica[] {
+  const moves = replicas.flatMap((tombstone) => {
+    const tagged = replicas.find(
+      ({ taggedVersion }) =>
+        taggedVersion !== undefined && versionBefore(taggedVersion) === tombstone.version,
+    )
+    return tombstone.value === null && tagged !== undefined ? { tombstone, tagged } : []
+  })
+  return replicas.map((replica) => {
+    const { node, version, taggedVersion = version, toMs } = replica
+    for (const { tombstone, tagged } of moves) {
+      if (tombstone === replica) return { ...replica, version: versionBefore(tagged.version) }
+      if (tombstone.node === node && tagged.version === version && taggedVersion < tombstone.version)
+        return { ...replica, toMs: Math.min(toMs, tagged.fromMs) }
+    }
+    return replica
+  })
 }
 
 /** An indeterminate write that no node has stored explains nothing. */

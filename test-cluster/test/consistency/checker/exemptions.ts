@@ -1,6 +1,6 @@
 // The one exception to linearizability: a request cannot see an acknowledged write that no reachable node holds. What it observed is
 // then not checked. What it wrote still must take effect. safeguards.ts has the cases in which it must fail instead. Pure.
-import { faultsDuring, type History, type Operation, type Replica } from './history.js'
+import { faultsDuring, type History, type Operation, type Replica, versionBefore } from './history.js'
 import { mustNotMiss } from './safeguards.js'
 
 interface Acknowledgement {
@@ -84,10 +84,6 @@ function impliedVersion(operation: Operation, { replicas, faults }: History): st
       isAbsent && value !== null && fromMs <= endMs && versionBefore(version) === newest,
   )
   return moved?.version ?? newest
-}
-
-function versionBefore(version: string): string {
-  return (BigInt(`0x${version}`) - 1n).toString(16).padStart(version.length, '0')
 }
 
 /** False for a read, and for a delete that left no tombstone. */

@@ -27,6 +27,8 @@ export interface Replica {
   readonly key: string
   readonly node: number
   readonly version: string
+  /** Only if a tagging has rewritten the object: the version of this needle. `version` remains that of the write. */
+  readonly taggedVersion?: string | undefined
   readonly value: Value
   readonly fromMs: number
   readonly toMs: number
@@ -58,6 +60,10 @@ export function faultsDuring({ startMs, endMs, coordinator }: Operation, faults:
     (fault) =>
       fault.startMs <= endMs && fault.endMs >= startMs && (fault.coordinator ?? coordinator) === coordinator,
   )
+}
+
+export function versionBefore(version: string): string {
+  return (BigInt(`0x${version}`) - 1n).toString(16).padStart(version.length, '0')
 }
 
 export function groupByKey<Item extends { readonly key: string }>(

@@ -130,15 +130,17 @@ export class VolumeWatch {
       if (key !== undefined) {
         const detailsEnd = nameEnd + rest.readUInt8(26) + rest.readUInt16LE(30)
         const details = rest.toString('latin1', nameEnd, detailsEnd)
-        let version = rest.readBigUInt64LE(8).toString(16).padStart(16, '0')
+        const stored = rest.readBigUInt64LE(8).toString(16).padStart(16, '0')
         const value = (rest.readUInt8(27) & 1) === 1 ? null : (writePattern.exec(details)?.[1] ?? 'unnamed')
+        let version = stored
         if (value !== null) {
           const source = /write-\d+/.exec(
             rest.toString('latin1', detailsEnd, Math.min(lengthBytes, detailsEnd + 64)),
           )
           version = this.#noteObject({ key, value, version, details, source: source?.[0] })
         }
-        this.replicas.push({ key, node, version, value, fromMs, toMs: Infinity })
+        const taggedVersion = stored === version ? undefined : stored
+        this.replicas.push({ key, node, version, taggedVersion, value, fromMs, toMs: Infinity })
       }
       volume.offsetBytes += lengthBytes
       rest = rest.subarray(lengthBytes)
