@@ -30,7 +30,7 @@ export interface Choice {
   readonly gap: string | undefined
   /** False if waiting for the replicator could give a smaller or more complete backup. */
   readonly isBest: boolean
-  /** The store that the backup has already is not enough only because of queued changes, such as that of one slow write. */
+  /** A preferred store lacks only queued changes, so waiting for them would avoid copying another store. */
   readonly isPreferredCatchingUp?: boolean
 }
 

@@ -63,8 +63,8 @@ export function asModelOfServer(nodes: ModelNodes, { shards }: ClusterSnapshot):
 }
 
 /**
- * Redis may have lost the tasks for a machine that was away, so an empty queue proves nothing until the machine runs again, and the shard has
- * been compared. Replicators do that after every exit of a coordinator. Returns whether it is still due.
+ * Redis may have lost the tasks for a machine that was unreachable, so an empty queue proves nothing until the machine runs again, and the
+ * shard has been compared. Replicators do that after every exit of a coordinator. Returns whether it is still due.
  */
 export async function awaitsComparison(
   tree: ClusterTree,

@@ -64,7 +64,8 @@ function startJob(
   let retryAtMs: number | undefined = elapsed.nowMs + firstWaitMs
   /** Counts even if the command could not record it. */
   let succeededAtMs = 0
-  let hasFailed = false
+  /** When the last run ended, if it failed. */
+  let failedAtMs: number | undefined
   let record: BackupRecord | undefined
   return jobs.start({
     name,
@@ -88,10 +89,10 @@ function startJob(
       const { sinceMs } = nightOf(nowMs, schedule.at)
       // A backup that is dated in the future was made with a wrong clock, and does not count for this night.
       if (successes.some((atMs) => atMs >= sinceMs && !isInFuture(atMs, nowMs))) {
-        // A backup by hand has made up for the failed run, so the job is no longer failing.
-        const outcome = hasFailed ? undefined : 'skipped'
-        hasFailed = false
-        return outcome
+        // Only a later backup by hand ends the failure. The failed run may have recorded its own before it failed.
+        if (failedAtMs === undefined || Math.max(...successes) < failedAtMs) return 'skipped'
+        failedAtMs = undefined
+        return undefined
       }
       retryAtMs = elapsed.nowMs + retryMs
       const flags = Math.max(...successes) > 0 ? ['--require-existing'] : []
@@ -100,7 +101,7 @@ function startJob(
       const hasFinished = code === 0 || code === exitCodeOfProblems
       // What was uploaded during a run of several days is not in its state, so the next run is due at once.
       if (hasFinished) succeededAtMs = nowMs
-      hasFailed = !hasFinished
+      failedAtMs = hasFinished ? undefined : Date.now()
       retryAtMs = hasFinished ? undefined : elapsed.nowMs + retryMs
       if (code !== 0) throw new Error(output.trim() || `backpack backup ended with ${code ?? 'a signal'}`)
       return undefined

@@ -40,6 +40,16 @@ test('the first backup is not put off if its timer fires a millisecond early', a
   expect(waitMs()).toBe(1)
 })
 
+test('a job that has failed after it recorded its backup does not recover at its retry', async () => {
+  const { tree, clock, dueAtMs, run } = await startSchedule()
+  const succeededAtMs = Date.now()
+  clock.mockReturnValue(dueAtMs)
+  await expect(run()).rejects.toThrow('missing.js')
+  await changeBackupRecords(tree, (records) => withBackupRecord(records, { target: 'target', succeededAtMs }))
+  clock.mockReturnValue(dueAtMs + 2 * 3_600_000)
+  expect(await run()).toBe('skipped')
+})
+
 test('a failed job recovers at its retry if a backup was made by hand', async () => {
   const { tree, clock, dueAtMs, run } = await startSchedule()
   clock.mockReturnValue(dueAtMs)

@@ -88,7 +88,7 @@ export class FaultyMachines {
     return nowMs
   }
 
-  /** Tells the history checker that the machine was away from `startMs` until now. */
+  /** Tells the history checker that the machine was unreachable from `startMs` until now. */
   logOutage(name: MachineName, startMs: number): void {
     const nodes = dataMachines.flatMap((each, at) => (each === name ? at + 1 : []))
     this.#faults.push({ label: `${name} is away`, nodes, startMs, endMs: this.observe() })
