@@ -1,5 +1,4 @@
 // The packages of `npm run pack`, installed together and alone, by their own names and without the scope.
-// @module-tag s3-clients
 import { runProgram } from '@backpack/test-cluster/servers/run-program'
 import { commonTemporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { existsSync, mkdirSync } from 'node:fs'

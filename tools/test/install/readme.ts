@@ -1,4 +1,4 @@
-// Follows the README and the quick start in an empty project. Test files need the tags curl, openssl and s3-clients.
+// Follows the README and the quick start in an empty project. Test files need the tags curl and openssl.
 import { openBrowser } from '@backpack/test-cluster/browser'
 import { isListening } from '@backpack/test-cluster/is-listening'
 import { freePort } from '@backpack/test-cluster/servers/free-port'
@@ -10,7 +10,6 @@ import { createRequire } from 'node:module'
 import { dirname, join } from 'node:path'
 import { expect, onTestFinished } from 'vitest'
 import { workspaceRoot } from '../../setup/commands.mjs'
-import { s3ClientsFolder } from '../../setup/programs.mjs'
 import { findTool } from '../../setup/workspace.mjs'
 import type { ServedRepository } from './served-repository.js'
 import { photo } from './server-round-trip.js'
@@ -65,7 +64,7 @@ export async function followReadmeInClone({ url }: ServedRepository): Promise<vo
 /** Installs Backpack with the command of the README and the quick start, and adds the SDK and the photo that they use. */
 export async function installAsReadmeSays(project: UserProject, { url }: ServedRepository): Promise<void> {
   await project.typeInstall(installLine, { BACKPACK_GIT_URL: url })
-  project.link('@aws-sdk', s3ClientsFolder)
+  project.link('@aws-sdk')
   copyFileSync(photo, join(project.directory, 'cat.jpg'))
 }
 

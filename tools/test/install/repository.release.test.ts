@@ -2,7 +2,6 @@
 // @module-tag chromium
 // @module-tag curl
 // @module-tag openssl
-// @module-tag s3-clients
 import { delimiter, join } from 'node:path'
 import { expect, test } from 'vitest'
 import { npm10, npm11, npm12, pnpm10, yarn1 } from './package-managers.js'

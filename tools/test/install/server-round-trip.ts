@@ -1,11 +1,9 @@
 // Uploads, lists, resizes and deletes a real photo with the AWS SDK, at `backpack start` and at startBackpack() of an installation.
-// Test files that use this need the tag s3-clients.
 import { runProgram } from '@backpack/test-cluster/servers/run-program'
 import { readdirSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { expect } from 'vitest'
 import { workspaceRoot } from '../../setup/commands.mjs'
-import { s3ClientsFolder } from '../../setup/programs.mjs'
 import { findTool } from '../../setup/workspace.mjs'
 import { consumerOptions } from '../pack/consumer.js'
 import type { UserProject } from './user-project.js'
@@ -53,7 +51,7 @@ const expected = {
 
 /** Runs `npx backpack start` with a key. */
 export async function tryStartCommand(project: UserProject): Promise<void> {
-  project.link('@aws-sdk', s3ClientsFolder)
+  project.link('@aws-sdk')
   const variables = `BACKPACK_ACCESS_KEY=${key.accessKeyId} BACKPACK_SECRET_KEY=${key.secretAccessKey} BACKPACK_BUCKET=uploads`
   const { server, stop } = project.startTyped(`${variables} npx backpack start ./server-data --port 0`)
   const [, endpoint] = await server.printed(/^Serving \S+ at (http:\S+) /m)
@@ -65,8 +63,8 @@ export async function tryStartCommand(project: UserProject): Promise<void> {
 
 /** Compiles a TypeScript program that imports startBackpack() from `specifier`, and runs it. */
 export async function tryStartBackpack(project: UserProject, specifier: string): Promise<void> {
-  project.link('@aws-sdk', s3ClientsFolder)
-  project.link('@types/node', join(workspaceRoot, 'tools'))
+  project.link('@aws-sdk')
+  project.link('@types/node')
   project.write(
     'app.ts',
     `${imports}

@@ -5,10 +5,12 @@ import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { delimiter, dirname, join } from 'node:path'
 import { onTestFinished } from 'vitest'
+import { workspaceRoot } from '../../setup/commands.mjs'
 import type { PackageManager } from './package-managers.js'
 import type { ServedRepository } from './served-repository.js'
 
-const limitMs = 8 * 60_000
+/** An installation waits for the registry, which can take more than a minute for one response. */
+export const installMsMax = 20 * 60_000
 
 export interface UserProjectOptions {
   readonly manager: PackageManager
@@ -110,7 +112,9 @@ export class UserProject {
   async typeInstall(commands: string, variables: Readonly<Record<string, string>>): Promise<void> {
     const managerCommands = join(dirname(this.directory), 'manager', 'node_modules', '.bin')
     const PATH = [managerCommands, this.#env['PATH']].join(delimiter)
-    const env = { ...this.#env, ...variables, PATH, npm_config_audit: 'false' }
+    // Otherwise npm downloads the metadata of several hundred packages again, although its cache has them.
+    const settings = { npm_config_audit: 'false', npm_config_prefer_offline: 'true' }
+    const env = { ...this.#env, ...variables, ...settings, PATH }
     await mustRun('sh', ['-ec', commands], this.directory, env)
   }
 
@@ -128,12 +132,12 @@ export class UserProject {
     return { server, stop }
   }
 
-  /** Makes a package or a scope of another node_modules importable, which is much faster than installing it. */
-  link(name: string, from: string): void {
+  /** Makes a package or a scope of test-cluster/node_modules importable, which is much faster than installing it. */
+  link(name: string): void {
     const path = join(this.directory, 'node_modules', name)
     mkdirSync(dirname(path), { recursive: true })
     rmSync(path, { recursive: true, force: true })
-    symlinkSync(join(from, 'node_modules', name), path)
+    symlinkSync(join(workspaceRoot, 'test-cluster', 'node_modules', name), path)
   }
 
   write(name: string, text: string): void {
@@ -162,7 +166,7 @@ async function mustRun(
   cwd: string,
   env: NodeJS.ProcessEnv = process.env,
 ): Promise<string> {
-  const { exitCode, stdout, stderr } = await runProgram(program, args, { cwd, env, limitMs })
+  const { exitCode, stdout, stderr } = await runProgram(program, args, { cwd, env, limitMs: installMsMax })
   if (exitCode === 0) return stdout
   throw new Error(`${program} ${args.join(' ')} ended with ${exitCode}:\n${stdout}${stderr}`)
 }
