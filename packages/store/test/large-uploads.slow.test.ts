@@ -1,5 +1,6 @@
 // Bodies above 1 MiB. If they arrive quickly, they are written once; otherwise they are spooled to a file.
-import { readdirSync, statSync } from 'node:fs'
+import { incomingFiles } from '@backpack/test-cluster/incoming-files'
+import { statSync } from 'node:fs'
 import { join } from 'node:path'
 import { crc32 } from 'node:zlib'
 import { SeededRandom } from '@backpack/test-cluster/seeded-random'
@@ -30,7 +31,7 @@ async function* inParts(data: Buffer, goOn?: () => Promise<void>) {
 async function watchedStore(options: Parameters<typeof openStore>[0] = {}) {
   const path = temporaryDirectory()
   const store = await openStore({ path, ...options })
-  const incoming = () => readdirSync(join(path, 'incoming'))
+  const incoming = () => incomingFiles(path)
   return { store, path, incoming }
 }
 
@@ -131,7 +132,7 @@ test.each(httpPaths)(
     await skip(heldMsMax)
     await until(async () => {
       const { bodyMemoryBytes } = await store.stats()
-      return readdirSync(join(path, 'incoming')).length === 1 && bodyMemoryBytes < megabyte
+      return incomingFiles(path).length === 1 && bodyMemoryBytes < megabyte
     }, 'it goes on in a file')
     client.write(data.subarray(megabyte))
     expect((await client.read())?.status).toBe(201)

@@ -1,4 +1,5 @@
 // Large bodies whose length is known. A few at a time go straight to the end of a volume, with the header last.
+import { incomingFiles } from '@backpack/test-cluster/incoming-files'
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { send } from '@backpack/test-cluster/http-request'
@@ -79,7 +80,7 @@ interface HalfDoneOptions extends PutOptions {
 async function openWatched(options: Partial<StoreOptions> = {}) {
   const path = options.path ?? temporaryDirectory()
   const store = await openStore({ heldBytesMax: 10_000, ...options, path })
-  const incoming = () => readdirSync(join(path, 'incoming')).length
+  const incoming = () => incomingFiles(path).length
   const sizeOf = (volumeId: number) => statSync(volumePath(path, volumeId)).size
   return { store, path, incoming, sizeOf }
 }

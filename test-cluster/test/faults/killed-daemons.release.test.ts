@@ -1,8 +1,8 @@
 // Coordinators and replicators are killed during uploads: every acknowledged upload reaches all nodes, and nothing is left behind.
 // @module-tag redis
 // @module-tag zookeeper
+import { incomingFiles } from '../../src/helpers/incoming-files.js'
 import { readdirSync } from 'node:fs'
-import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { pollUntil } from '../../src/cluster/poll-until.js'
 import { TestCluster } from '../../src/cluster/test-cluster.js'
@@ -75,9 +75,7 @@ describe('a cluster whose daemons are killed', () => {
 
   it('leaves no temporary files', async () => {
     for (const [id, store] of cluster.stores) {
-      await expect
-        .poll(() => readdirSync(join(store.directory, 'incoming')), { message: `store ${id}` })
-        .toEqual([])
+      await expect.poll(() => incomingFiles(store.directory), { message: `store ${id}` }).toEqual([])
     }
     for (const [id, coordinator] of cluster.coordinators) {
       await expect

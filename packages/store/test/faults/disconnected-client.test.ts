@@ -1,6 +1,5 @@
 // A client that disconnects in the middle of an upload leaves nothing: no name, no file, no memory in use.
-import { readdirSync } from 'node:fs'
-import { join } from 'node:path'
+import { incomingFiles } from '@backpack/test-cluster/incoming-files'
 import { Readable } from 'node:stream'
 import { expect, test, vi } from 'vitest'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
@@ -18,7 +17,7 @@ async function open() {
 
 async function expectNothingLeft(store: Store, path: string): Promise<void> {
   expect(await store.openBlob('upload')).toBeUndefined()
-  expect(readdirSync(join(path, 'incoming'))).toEqual([])
+  expect(incomingFiles(path)).toEqual([])
   const { bodyMemoryBytes, usedBytes, puts } = await store.stats()
   expect({ bodyMemoryBytes, usedBytes, puts: puts.count }).toEqual({
     bodyMemoryBytes: 0,

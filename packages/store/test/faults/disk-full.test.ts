@@ -1,6 +1,7 @@
 // A full disk stops puts and nothing else: stored blobs are served, and puts work again once there is space.
 // @module-tag flock
 // @module-tag linux
+import { incomingFiles } from '@backpack/test-cluster/incoming-files'
 import { historyMarkerName } from '../../src/engine/recovery/open-directory.js'
 import { canMount, fillDisk, mountSmallDisk } from '@backpack/test-cluster/small-disk'
 import { readdirSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs'
@@ -87,7 +88,7 @@ test.each([
     await expectServed(store, stored)
     expect((await store.stats()).volumes.every(({ sealed }) => !sealed)).toBe(true)
     expect(onFatal).not.toHaveBeenCalled()
-    expect(readdirSync(join(path, 'incoming'))).toEqual([])
+    expect(incomingFiles(path)).toEqual([])
     await store.close()
     const again = await openStore({ path })
     await expectServed(again, stored)
@@ -139,7 +140,7 @@ test('an upload that runs out of space halfway leaves nothing behind', async () 
   const { disk, path, store } = await openTroubled()
   disk.spaceLeftBytes = 700_000
   expect((await thrownBy(store.put('large', Buffer.alloc(3_000_000)))).code).toBe('DISK_FULL')
-  expect(readdirSync(join(path, 'incoming'))).toEqual([])
+  expect(incomingFiles(path)).toEqual([])
   expect((await store.stats()).bodyMemoryBytes).toBe(0)
   expect(await store.openBlob('large')).toBeUndefined()
 })
@@ -214,7 +215,7 @@ test('large uploads that fit one by one, but not together, do not use the reserv
   const path = temporaryDirectory()
   const incoming = join(path, 'incoming')
   const arrivedBytes = () =>
-    readdirSync(incoming).reduce((sum, name) => sum + statSync(join(incoming, name)).size, 0)
+    incomingFiles(path).reduce((sum, name) => sum + statSync(join(incoming, name)).size, 0)
   const freeBytes = 20 * mebibyte
   const space = async () => ({ freeBytes: freeBytes - arrivedBytes(), totalBytes: freeBytes })
   // With so little memory they go through files.

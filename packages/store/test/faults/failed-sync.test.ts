@@ -1,5 +1,6 @@
 // A failed sync is never retried: what it covered may be lost though the next one succeeds.
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { incomingFiles } from '@backpack/test-cluster/incoming-files'
+import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test, vi } from 'vitest'
 import { faultCount } from '@backpack/test-cluster/fault-count'
@@ -72,7 +73,7 @@ test('a large blob whose sync failed is not stored and leaves no incoming file',
   disk.fails = (operation, file) => operation === 'dataSync' && file.endsWith('02.volume')
   expect((await thrownBy(store.put('larger', Buffer.alloc(2_000_000)))).code).toBe('SYNC_FAILED')
   expect(await store.openBlob('larger')).toBeUndefined()
-  expect(readdirSync(join(path, 'incoming'))).toEqual([])
+  expect(incomingFiles(path)).toEqual([])
   expect((await store.get('large'))?.data.equals(large)).toBe(true)
   expect((await store.put('larger', large)).location.volumeId).toBe(3)
 })

@@ -1,7 +1,6 @@
 // A client that disconnects in the middle of an upload leaves nothing behind.
+import { incomingFiles } from '@backpack/test-cluster/incoming-files'
 import { faultCount } from '@backpack/test-cluster/fault-count'
-import { readdirSync } from 'node:fs'
-import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { until } from '@backpack/test-cluster/until'
 import { RawConnection, requestOnce } from '@backpack/test-cluster/raw-http'
@@ -38,7 +37,7 @@ describe.each(httpPaths)('through the $httpPath', ({ fastLane }) => {
       else if (leave === 'reset') socket.resetAndDestroy()
       else socket.end()
       await until(async () => (await bodyMemoryBytes(daemon)) === 0, `the memory of "${leave}" is free`)
-      await until(() => readdirSync(join(daemon.path, 'incoming')).length === 0, 'incoming is empty')
+      await until(() => incomingFiles(daemon.path).length === 0, 'incoming is empty')
       expect((await requestOnce(daemon.port, get(`/${leave}`))).status).toBe(404)
       socket.destroy()
     }

@@ -1,7 +1,6 @@
 // With a cluster secret only its holders change anything, on both paths; any other write is refused and changes nothing.
+import { incomingFiles } from '@backpack/test-cluster/incoming-files'
 import { metadataToSign, Secret, signDaemonRequest } from '@backpack/protocol'
-import fs from 'node:fs'
-import { join } from 'node:path'
 import { crc32 } from 'node:zlib'
 import { describe, expect, test } from 'vitest'
 import { headerOf, RawConnection, requestOnce, type RawResponse } from '@backpack/test-cluster/raw-http'
@@ -177,7 +176,7 @@ describe.each(httpPaths)('in the $httpPath', ({ fastLane }) => {
       code: 'CHECKSUM_MISMATCH',
     })
     expect(await daemon.store.head('large')).toBeUndefined()
-    expect(fs.readdirSync(join(daemon.path, 'incoming'))).toEqual([])
+    expect(incomingFiles(daemon.path)).toEqual([])
     expect((await send(daemon, asked, signatureOf(asked))).status).toBe(201)
     expect((await daemon.store.get('large'))?.data.equals(large)).toBe(true)
   })
