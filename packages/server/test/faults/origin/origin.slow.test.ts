@@ -1,11 +1,12 @@
 // A bucket that moves in from a directory, and from the bucket of another server.
 // @module-tag last-release
+import { silentLog } from '@backpack/system'
 import { runHosted } from '@backpack/test-cluster/command-host'
 import { runCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { mkdirSync, readFileSync, renameSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { lastRelease, releaseFolder } from '../../../../../tools/setup/releases.mjs'
 import { key, started } from '../../start/started.js'
 
@@ -21,7 +22,8 @@ async function site(files: Record<string, string>) {
     writeFileSync(join(old, name), text)
     utimesSync(join(old, name), 1e9, 1e9)
   }
-  const server = await started({ directory })
+  const warn = vi.fn()
+  const server = await started({ directory, log: { ...silentLog, warn } })
   const run = (...words: string[]) => runHosted('backpack', [...words, '--file', directory])
   const send = (name: string, init?: RequestInit) => fetch(`${server.url}/photos/${name}`, init)
   const read = async (name: string, init?: RequestInit) => {
@@ -29,7 +31,7 @@ async function site(files: Record<string, string>) {
     return response.ok ? response.text() : response.status
   }
   const status = async () => (await run('status')).stdout
-  return { root, old, directory, server, run, send, read, status }
+  return { root, old, directory, server, run, send, read, status, warn }
 }
 
 test('reads fetch what the bucket has never had, and its own state wins', async () => {
@@ -109,6 +111,20 @@ test('uploads and deletes win every race with a fetch, also across shards', asyn
   expect(await Promise.all(names.map((name) => read(name)))).toEqual(
     names.map((_, at) => (at % 2 === 0 ? 404 : 'new')),
   )
+})
+
+test('the log names an object whose metadata cannot be stored', async () => {
+  const { old, run, read, warn } = await site({ ...first, future: 'future', usual: 'usual' })
+  const nextYear = new Date(Date.now() + 365 * 86_400_000)
+  utimesSync(join(old, 'future'), nextYear, nextYear)
+  await run('bucket', 'origin', 'photos', old, ...held)
+  expect([await read('usual'), await read('future')]).toEqual(['usual', 'future'])
+  expect(warn.mock.calls.filter(([, message]) => String(message).includes('metadata'))).toEqual([
+    [
+      { bucket: 'photos', key: 'future', reason: 'a bucket cannot store its modification time' },
+      'an object from the origin was stored without some of its metadata',
+    ],
+  ])
 })
 
 test('an S3 origin keeps metadata, its key stays secret, and the last release refuses the bucket', async () => {

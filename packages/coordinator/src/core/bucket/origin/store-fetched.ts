@@ -33,7 +33,7 @@ export async function storeFetched(
     expiry: undefined,
     attributes: item.attributes,
   }
-  const { contentType, headers, attributes } = storableMetadata(given, Date.now())
+  const { contentType, headers, attributes, note } = storableMetadata(given, Date.now())
   const name = storedNameOf(scope, item.name)
   const { shards, acceptedImages } = bucketOf(scope)
   if (acceptedImages === undefined && sizeBytes > scope.context.limits.blobBytesMax)
@@ -60,6 +60,11 @@ export async function storeFetched(
       version: fetchedVersionOf(origin),
       preferredShardId,
     })
+    if (note !== undefined)
+      scope.context.log.warn(
+        { bucket: scope.bucketName, key: item.name, reason: note },
+        'an object from the origin was stored without some of its metadata',
+      )
     await removeOlderCopies(scope, name, receipt)
     return undefined
   } catch (error) {
