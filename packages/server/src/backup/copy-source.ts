@@ -24,6 +24,7 @@ export interface CopyOptions {
   readonly waitMs: number
   readonly signal: AbortSignal
   readonly onWait: () => void
+  readonly onNote: (note: string) => void
   /** Called before each pass with the bytes that it will read, and those that it will add to the target. */
   readonly onPass: (bytes: { readonly toRead: number; readonly toAdd: number }) => void
   /** Called before anything is copied from a member that cannot prove that its disks are current. */
@@ -63,6 +64,7 @@ export async function copySource(options: CopyOptions): Promise<Copied> {
     checkSameServer(directory, snapshot, previous)
     if (snapshot.member === undefined) checkComplete(snapshot, options)
     else if (gapsOf(snapshot).length > 0) options.onUncertain()
+    for (const note of changesOfDisk(snapshot, previous)) options.onNote(note)
     const work = snapshot.shards
       .flatMap(({ stores }) => stores)
       .map(({ uuid = '', place }) => {
@@ -131,6 +133,16 @@ export function checkSameServer(
       'If the server has lost its photos, restore this backup. A new or restored server needs a new target.',
     )
   }
+}
+
+/** Such a run takes much longer than usual, and may fill the target. */
+function changesOfDisk({ shards }: SourceSnapshot, previous: BackupContents | undefined): string[] {
+  return shards.flatMap(({ id, stores }) => {
+    const saved = previous?.shards.find((shard) => shard.id === id)?.stores
+    return stores
+      .filter(({ uuid }) => saved?.every((store) => store.uuid !== uuid))
+      .map(({ place }) => `The last backup read shard ${id} from another disk, so all of ${place} is copied`)
+  })
 }
 
 function gapsOf({ shards, member }: SourceSnapshot): string[] {

@@ -20,9 +20,14 @@ test('a disk that lags is never taken alone', async () => {
 
   let mount = unmount(a)
   await machine.put({ onB: 'b' })
-  expect((await machine.backUp()).stores).toEqual([b])
+  const changed = await machine.backUp()
+  const note = `The last backup read shard 1 from another disk, so all of ${b} is copied`
+  expect(changed.stores).toEqual([b])
+  expect(changed.notes).toContain(note)
   mount()
-  expect(await machine.backUp()).toMatchObject({ stores: [b], writtenBytes: 0 })
+  const unchanged = await machine.backUp()
+  expect(unchanged).toMatchObject({ stores: [b], writtenBytes: 0 })
+  expect(unchanged.notes).not.toContain(note)
 
   mount = unmount(b)
   await machine.put({ onA: 'a', both: 'newer' })
