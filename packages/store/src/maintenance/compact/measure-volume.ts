@@ -56,7 +56,8 @@ export async function measureVolume(
   let emptiedBytes = 0
   let liveNeedles = 0
   let tombstones = 0
-  const replacedBytes = volume.replacedBytes
+  // The scan does not see needles that are appended meanwhile, so a later size would count them as garbage.
+  const { usedBytes, replacedBytes } = volume
   for await (const { cursor, places, present } of indexedNeedles(context, volume, () => true)) {
     for (const [at, place] of places.entries()) {
       cursor.at = place
@@ -75,7 +76,6 @@ export async function measureVolume(
       }
     }
   }
-  const { usedBytes } = volume
   // What was replaced meanwhile may have been counted as live.
   volume.tombstones = tombstones
   const dueBytes = Math.max(0, usedBytes - liveBytes - keptBytes)

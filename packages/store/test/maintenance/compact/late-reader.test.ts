@@ -1,4 +1,4 @@
-// A volume may be removed while a reader is about to access it.
+// A volume may grow, or be removed, while a reader is about to access it.
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test, vi } from 'vitest'
@@ -34,6 +34,17 @@ function filesWithGate(gate: { open: Promise<void> }): DiskFiles {
     },
   }
 }
+
+test('uploads that arrive while a volume is measured do not count as garbage', async () => {
+  const gate = { open: Promise.resolve() }
+  const store = await openStore({ files: filesWithGate(gate) })
+  await store.put('first', bodyOf('first'))
+  let uploads = 0
+  const upload = async () => void (await store.put(`${uploads++}`, bodyOf('later')))
+  Object.defineProperty(gate, 'open', { get: upload })
+  expect((await store.compact({ garbageRatioMin: 0.01, dryRun: true })).volumes).toEqual([])
+  expect(uploads).toBeGreaterThan(0)
+})
 
 test('a compaction that reaches a volume after its removal harms no other file', async () => {
   const path = temporaryDirectory()
