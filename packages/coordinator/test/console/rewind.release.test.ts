@@ -79,8 +79,9 @@ test('the trash comes in pages of 1,000, the latest deletion first, and a bucket
   const { post, coordinator } = await serverWithTrash()
   const photos = coordinator.bucket('photos')
   const cycle = (name: string) => photos.put(name, Buffer.from(name)).then(() => photos.delete(name))
-  for (let round = 0; round < 11; round++)
-    await Promise.all(Array.from({ length: 100 }, (_, at) => cycle(`${at}.${round}`)))
+  // The store shares this process. On a busy machine, the last of many simultaneous uploads would wait longer than a store may be silent.
+  for (let round = 0; round < 275; round++)
+    await Promise.all(Array.from({ length: 4 }, (_, at) => cycle(`${at}.${round}`)))
   const responses = await Promise.all(Array.from({ length: 8 }, () => post('trash', 'photos')))
   expect(new Set(responses.map(({ outcome }) => outcome))).toEqual(new Set(['200', '503']))
   const first = JSON.parse((await post('trash', 'photos')).text) as TrashPage
