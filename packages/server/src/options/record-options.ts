@@ -133,7 +133,7 @@ function isOnS3(target: unknown): boolean {
 }
 
 /** The options whose absence the owner might not notice for a long time. */
-function featuresOf(record: StartOptions | undefined): string[] {
+export function featuresOf(record: StartOptions | undefined): string[] {
   const has = (name: string) => optionIn(record, name) !== undefined
   const hasUrl = (kind: keyof AlertUrls) =>
     has(`${kind}-url-file`) || record?.secrets.includes(alertVariables[kind])

@@ -34,12 +34,19 @@ export function parseStartOptions(text: string | undefined): StartOptions | unde
 }
 
 /** The record as text. Undefined if the server has never been started by a release that records its options. */
-export async function readStartOptions(tree: ClusterTree): Promise<string | undefined> {
-  return (await tree.get(startOptionsPathOf(tree)))?.data.toString()
+export async function readStartOptions(
+  tree: ClusterTree,
+  machine: { readonly id: string } | undefined = tree.machine,
+): Promise<string | undefined> {
+  return (await tree.get(startOptionsPathOf({ machine })))?.data.toString()
 }
 
 /** Each member has a record of its own. */
-export function startOptionsPathOf({ machine }: Pick<ClusterTree, 'machine'>): string {
+export function startOptionsPathOf({
+  machine,
+}: {
+  readonly machine?: { readonly id: string } | undefined
+}): string {
   return `${machine === undefined ? '' : `${treePaths.machines}/${machine.id}`}${treePaths.startOptions}`
 }
 

@@ -11,6 +11,7 @@ import { copiesIn, describeCopies, layoutOf, placeOf } from '@backpack/coordinat
 import { codeOf } from '@backpack/protocol'
 import * as z from 'zod'
 import { enableWaitingShards } from '../../disks/add-places.js'
+import { whatEndsWith } from '../../member/what-ends-with.js'
 import {
   compareLayouts,
   type DiskContext,
@@ -49,6 +50,7 @@ export function runMachineRemove(given: unknown, signal: AbortSignal): Promise<v
       })
     const change = await compareLayouts(context, after)
     const warnings = [...risks, ...disks.flatMap((disk) => disk.warnings)]
+    warnings.push(...(await whatEndsWith(tree, machine, machinesOf(snapshot))))
     if (!args.dryRun) {
       for (const disk of disks) warnings.push(...(await retire(context, disk, args)))
       await forgetMachine(tree, machine)
