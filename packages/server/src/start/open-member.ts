@@ -12,6 +12,7 @@ import {
   openMemberTree,
   type OwnMachine,
   readCluster,
+  readIfValid,
   setQueue,
   treePaths,
   writeMemberFile,
@@ -51,6 +52,7 @@ import {
 import { addDisks, candidatesOf, ownStoresIn, planDisks } from '../member/member-disks.js'
 import {
   defaultFirstPort,
+  describeServers,
   describeShared,
   type MemberOptions,
   optionNames,
@@ -70,6 +72,8 @@ interface Start {
   readonly options: Options
   /** What the data directory has recorded before this start. */
   readonly recorded: Member | undefined
+  /** The shared options against which this start finds what has changed. Undefined for a machine that joins. */
+  readonly previous: Member['options']
   readonly machine: OwnMachine
   readonly secret: Secret
   /** The server ids of the replicas that the machine takes over, by directory. */
@@ -107,7 +111,14 @@ export async function openMember(
   if (recorded === undefined) await lock()
   const { zookeeper, root } = member
   const redis = await keepMemberRedis(directory, member.redisAccess)
-  const file: Member = { ...recorded, machine: start.machine, zookeeper, root, redis }
+  const file: Member = {
+    ...recorded,
+    machine: start.machine,
+    zookeeper,
+    root,
+    redis,
+    options: start.previous,
+  }
   await keepClusterSecret(directory, secret)
   await writeMemberFile(join(directory, dataFiles.model), file)
   const createsRoot = recorded?.cluster === undefined
@@ -154,7 +165,8 @@ async function checkStart(
   const adopted = new Map(
     [...found].flatMap(([path, node]) => (node.machine ? [] : [[path, node.id] as const])),
   )
-  const start = { options, recorded, machine, secret, adopted }
+  const previous = await previousOptionsOf(tree, model, { recorded, machine })
+  const start = { options, recorded, previous, machine, secret, adopted }
   await checkJoining(tree, model, start)
   if (!hasJoined || hasNewAddress(model, machine)) {
     if (knownId !== undefined) await refuseRunningTwin(tree, knownId, signal)
@@ -250,10 +262,23 @@ function sharedOptionsOf({
   return describeShared({ ...access, retention, redis: member.redis, images: imageSettings, s3Domains })
 }
 
+async function previousOptionsOf(
+  tree: ClusterTree,
+  model: ClusterSnapshot | undefined,
+  { recorded, machine }: Pick<Start, 'recorded' | 'machine'>,
+): Promise<Member['options']> {
+  // The cluster remembers them for a machine that has lost its data directory.
+  if (recorded === undefined)
+    return (await readIfValid(tree, `${treePaths.machines}/${machine.id}`, machineRecordCodec))?.options
+  if (recorded.options !== undefined || recorded.cluster === undefined) return recorded.options
+  // `migrate` has set only the queue. The other options apply as at every start of the server that this was.
+  return { [optionNames.redis]: describeServers(model?.queue?.servers ?? []) }
+}
+
 /** Empty for the first start of a machine, because joining changes nothing. */
-function changedOptions({ options, recorded }: Start): Set<keyof typeof optionNames> {
+function changedOptions({ options, previous }: Start): Set<keyof typeof optionNames> {
   const now = sharedOptionsOf(options)
-  const before = recorded?.options ?? now
+  const before = previous ?? now
   const names = Object.keys(optionNames) as (keyof typeof optionNames)[]
   return new Set(names.filter((name) => now[optionNames[name]] !== before[optionNames[name]]))
 }
@@ -291,5 +316,16 @@ async function applyOptions(
     keepDeletedMs: applies('keepDeletedMs') ? keepDeletedMs : undefined,
     eraseAfterMs: applies('eraseAfterMs') ? eraseAfterMs : undefined,
   })
+  for (const name of ['keepDeletedMs', 'eraseAfterMs'] as const) {
+    const givenMs = options.retention?.[name]
+    if (givenMs !== undefined && !applies(name) && givenMs !== (applied.retention?.[name] ?? 0))
+      warnings.push(
+        `${optionNames[name]} differs from the setting of the cluster, and is ignored. Change that with \`backpack retention\``,
+      )
+  }
+  if (bucket !== undefined && !(await readCluster(tree)).buckets.has(bucket))
+    warnings.push(
+      `The cluster has no bucket ${bucket}, and BACKPACK_BUCKET is ignored. Create it with \`backpack bucket create\``,
+    )
   return { ...applied, warnings: [...warnings, ...applied.warnings] }
 }

@@ -48,7 +48,7 @@ export async function serveOnePort(options: OnePortOptions): Promise<OnePortServ
   if (!existsSync(join(directory, dataFiles.model))) await checkEndpoint(options)
   // Only the start that creates a cluster adds the key of its options.
   const checkAccess = (model: ClusterSnapshot | undefined) => {
-    const joins = model !== undefined && readMember(directory)?.options === undefined
+    const joins = model !== undefined && readMember(directory)?.cluster === undefined
     if (needsKey || (isReachable(host) && joins)) refuseOpenServer(host, model)
   }
   const server = await (member === undefined
