@@ -8,6 +8,7 @@ import { resolve } from 'node:path'
 import { dataFiles, readAddedPlaces, refuseStart, writeAddedPlaces } from '../directory/data-directory.js'
 import { applyPlaces, planPlaces } from '../disks/add-places.js'
 import { checkEmptyPlaces, parsePlace } from '../disks/check-places.js'
+import { checkRoom } from '../disks/check-room.js'
 import type { LocalStores } from '../disks/local-stores.js'
 
 export interface DiskOptions {
@@ -75,6 +76,11 @@ export async function planDisks(
     )
   const toCheck = groups.flat().filter((path) => path !== defaultDiskOf(directory) || existsSync(path))
   await checkEmptyPlaces(toCheck.map(parsePlace), model, contextOf(directory))
+  // In this order, planPlaces() gives the groups their shards.
+  const targets = isFurtherCopy ? shards : inUse.filter((shard) => !held.has(shard))
+  await checkRoom(
+    targets.flatMap((shard, at) => (groups[at] ?? []).map((path) => ({ ...parsePlace(path), shard }))),
+  )
   const warnings = [...disks, ...growth.flat()]
     .map((path) => resolve(path))
     .filter((path) => added.includes(path) && !isInUse(path))

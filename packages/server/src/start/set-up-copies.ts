@@ -34,6 +34,7 @@ import {
   replicaUrlOf,
   warnOfRootDisk,
 } from '../disks/check-places.js'
+import { checkRoom } from '../disks/check-room.js'
 import { type LocalStores, localStoresIn } from '../disks/local-stores.js'
 import { recordMovedDisks } from '../disks/moved-disks.js'
 
@@ -216,6 +217,9 @@ async function findNewCopies(snapshot: ClusterSnapshot, added: readonly string[]
   checkDisks(disks, [directory, ...inModel])
   warnings.push(...(await warnOfRootDisk(disks.map((place) => ({ place, isLocal: true })))))
   const replicaUuids = await checkReplicas(replicas, snapshot, options)
+  const shard = snapshot.shards.get(shardId)
+  if (shard !== undefined)
+    await checkRoom([...disks, ...replicas].map((text) => ({ ...parsePlace(text), shard })))
   if (servers.length === 0 && disks.length === 0) {
     disks.push(...(isDevelopment ? ['store-1', 'store-2'] : ['store-1']))
     for (const path of disks.map((disk) => join(directory, disk)))

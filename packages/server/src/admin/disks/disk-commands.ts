@@ -38,7 +38,7 @@ import { readIdentity } from '../../takeover/server-identity.js'
 import { type ClusterArguments, clusterSecretOf } from '../cluster-options.js'
 import { editShape } from '../run-edit.js'
 import { queryCondition } from '../status/query-condition.js'
-import { queryStats } from '../status/query-stats.js'
+import { queryStats } from '../../disks/query-stats.js'
 import {
   type Disk,
   diskResponseMs,

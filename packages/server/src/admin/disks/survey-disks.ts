@@ -6,7 +6,7 @@ import { hostOf, type Layout, type Place, placeOf } from '@backpack/coordinator/
 import { identifyDisk, locateDisks } from '@backpack/system'
 import { roomOf } from '../../disks/add-places.js'
 import { whyAbsent } from '../../disks/local-stores.js'
-import { queryStats } from '../status/query-stats.js'
+import { queryStats } from '../../disks/query-stats.js'
 
 /** The commands treat a store that does not respond as failed, so a busy one must have enough time. */
 export const diskResponseMs = 10_000

@@ -3,7 +3,7 @@ import type { ClusterSnapshot } from '@backpack/cluster-model'
 import { findWeakenings, layoutOf, placeOf } from '@backpack/coordinator/internal'
 import { acceptWeakenings } from '../../disks/add-places.js'
 import { hasVolumes, warnOfSharedDisk } from '../../disks/check-places.js'
-import { queryStats } from '../status/query-stats.js'
+import { queryStats } from '../../disks/query-stats.js'
 
 export async function warnOfShard(
   snapshot: ClusterSnapshot,

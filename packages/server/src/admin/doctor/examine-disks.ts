@@ -5,7 +5,7 @@ import { canUploadElsewhere } from '@backpack/coordinator/core'
 import { examineStore } from '@backpack/store/internal'
 import { resolve } from 'node:path'
 import { localStoresIn, volumeBytesFor, whyAbsent } from '../../disks/local-stores.js'
-import { queryStats } from '../status/query-stats.js'
+import { queryStats } from '../../disks/query-stats.js'
 
 /** These have the same result for every store of a machine, as long as they pass. */
 const machineChecks = new Set(['open files', 'memory', 'clock'])

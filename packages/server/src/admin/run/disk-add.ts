@@ -12,6 +12,7 @@ import { layoutOf } from '@backpack/coordinator/internal'
 import * as z from 'zod'
 import { applyPlaces, type PlaceRequest, planPlaces, withMachinesLock } from '../../disks/add-places.js'
 import { parsePlace } from '../../disks/check-places.js'
+import { checkRoom } from '../../disks/check-room.js'
 import { clusterShape } from '../cluster-options.js'
 import { renderDisks, spaceIn, surveyDisks } from '../disks/survey-disks.js'
 import {
@@ -62,6 +63,8 @@ async function addPlaces(
   const add = async () => {
     const snapshot = await readCluster(tree)
     const plan = await planPlaces(snapshot, request, context)
+    const shard = snapshot.shards.get(plan.shardId)
+    if (shard !== undefined) await checkRoom(plan.places.map((place) => ({ ...place, shard })))
     const change = await compareLayouts({ ...context, snapshot }, plan.after)
     const applied = args.dryRun ? [] : await applyPlaces(tree, plan, (ids) => whenRunning(context, ids))
     return { plan, change, warnings: [...plan.warnings, ...applied] }

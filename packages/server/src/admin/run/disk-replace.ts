@@ -6,8 +6,8 @@ import { findWeakenings, layoutOf, type Place, withShard } from '@backpack/coord
 import * as z from 'zod'
 import { acceptWeakenings, applyPlaces, planPlaces, withMachinesLock } from '../../disks/add-places.js'
 import { parsePlace } from '../../disks/check-places.js'
+import { checkRoom } from '../../disks/check-room.js'
 import { refuseMovedDisk } from '../../disks/moved-disks.js'
-import { surveyDisks } from '../disks/survey-disks.js'
 import {
   compareLayouts,
   type DiskContext,
@@ -64,7 +64,7 @@ async function replaceWorking(
   const { tree, snapshot } = context
   const request = { places: [next], shard: old.shard, replaced: old.place, force: args.force }
   const plan = await planPlaces(snapshot, request, context)
-  await requireRoom(context, next, old.shard)
+  await checkRoom([{ ...next, shard: old.shard }])
   const change = await compareLayouts(context, plan.after)
   const warnings = [...plan.warnings, ...old.warnings]
   if (!args.dryRun) {
@@ -113,7 +113,7 @@ async function replaceFailed(
     })
   const before = layoutOf(snapshot, context.directory)
   acceptWeakenings(findWeakenings(before, shard.id, plan.after.get(shard.id) ?? []), args.force)
-  if (!isLost) await requireRoom(context, next, shard)
+  if (!isLost) await checkRoom([{ ...next, shard }])
   const change = await compareLayouts(context, plan.after)
   const request = { id: node.id, force: true }
   const options = { dryRun: args.dryRun, signal }
@@ -179,12 +179,4 @@ function withoutNode(shard: Shard, { id }: ServerNode): Shard {
 function describeRemoved({ node, place }: OldDisk): string {
   const next = node.localDirectory === undefined ? 'Stop its `backpack serve`' : 'It can be unmounted'
   return `Removed ${place}. ${next}; its files were not deleted.`
-}
-
-async function requireRoom(context: DiskContext, next: Place, { id, currentBytes }: Shard): Promise<void> {
-  const disk = (await surveyDisks(context, [next])).find(({ place }) => place === next.place)
-  if ((disk?.availableBytes ?? currentBytes) >= currentBytes) return
-  throw new CliError(`${next.place} has no room for the photos of shard ${id}.`, {
-    advice: 'Give a larger disk. `backpack disk list` shows what each one holds.',
-  })
 }

@@ -27,7 +27,7 @@ import * as z from 'zod'
 import { type ClusterArguments } from '../cluster-options.js'
 import { editShape, printReport } from '../run-edit.js'
 import { collectRetention, describeDeviation, renderRetention } from '../status/collect-retention.js'
-import { figuresIn, queryStats } from '../status/query-stats.js'
+import { figuresIn, queryStats } from '../../disks/query-stats.js'
 import { type Server, withServer } from '../with-server.js'
 
 const waitMsMax = 20_000

@@ -9,7 +9,7 @@ import {
 } from '@backpack/cluster-model'
 import { isClusterError, mayBeEmptiedAtMs } from '@backpack/protocol'
 import { completeSinceOfShards } from '@backpack/coordinator/core'
-import type { StoreReport } from './query-stats.js'
+import type { StoreReport } from '../../disks/query-stats.js'
 
 export interface HistoryStatus {
   /** For all shards, in ms since 1970. Null if a shard has no store that can tell. */

@@ -89,7 +89,7 @@ export async function collectStatus(server: Server, signal: AbortSignal): Promis
   const { shards, servers, daemons, problems } = snapshot
   // Loaded only here, because the HTTP client takes a while to load.
   const { queryNodes } = await import('./query-nodes.js')
-  const { figuresIn, queryStats } = await import('./query-stats.js')
+  const { figuresIn, queryStats } = await import('../../disks/query-stats.js')
   const [states, reports, { status: queue, parked }, reported, { jobs, orphanedUploads }] = await Promise.all(
     [
       queryNodes(servers.values(), signal),
