@@ -16,7 +16,7 @@ export {
   type FastPathMethod,
   FastPathRequest,
 } from './fast-path/fast-path-request.js'
-export { type Endpoint, listen, type ListenerOptions, type ListenHandler } from './listen.js'
+export { type Endpoint, listen, type Listener, type ListenerOptions, type ListenHandler } from './listen.js'
 export { makeApp } from './make-app.js'
 export { MetricsRegistry } from './metrics/metrics-registry.js'
 export { ResponseCounts } from './metrics/response-counts.js'

@@ -17,6 +17,7 @@ import { bucketOfHost, parseTarget, type Target } from '../common/target.js'
 import { type ImageContext, type ImageService, isImageParameter, openImageService } from '../images/index.js'
 import { endpointOf, handleS3Request, isObjectRead, s3Api, xmlForm } from '../s3/index.js'
 import type { PagesContext, ServerPages, StatusPath } from './server-pages.js'
+import { StopNotice } from './stop-notice.js'
 
 export interface CombinedParts {
   readonly openImages: () => Promise<ImageContext>
@@ -67,6 +68,7 @@ export async function startCombined(
   const { keylessRules, imageService, openedImages, pages } = prepareCombined(core, parts, options)
   const { s3Endpoints } = core.served
   const s3 = s3Api(core)
+  const stopNotice = new StopNotice(core.limits.drainMs)
   let endpoint = ''
   core.served.servesVariants = true
 
@@ -89,8 +91,11 @@ export async function startCombined(
     if (method !== 'GET' && method !== 'HEAD') return sendWrongMethod(response, 'GET, HEAD')
     if (path === '/-/live') return sendJson(response, 200, { live: true })
     if (path === '/-/ready') {
+      const stoppingStatus = stopNotice.noteCheck(url)
       const ready = !isDraining() && (await core.status.readiness.isReady()) && !isDraining()
       const alarms = await alarmCodesFor(response.req)
+      if (ready && stopNotice.isStopping)
+        return sendJson(response, stoppingStatus, { ready: false, alarms }, { 'Retry-After': '1' })
       return sendJson(response, ready ? 200 : 503, { ready, alarms }, ready ? {} : { 'Retry-After': '1' })
     }
     try {
@@ -137,6 +142,7 @@ export async function startCombined(
     tls: tls && { files: () => tls, watchesFiles: true },
     rules: { ...xmlForm, judgesWrites: (request) => apiOf(core, headOf(request)) === 's3' },
     fastPath: fastLane ? fastPathWith(core, (fastPath) => new ApiHandler(fastPath, route)) : undefined,
+    beforeDrain: (listener) => stopNotice.waitForProxies(listener),
     onDrain: () => s3Endpoints.delete(endpoint),
   })
   endpoint = endpointOf(host, listening)

@@ -1,5 +1,11 @@
 // Opens the port of a listener, with the limits of the coordinator, and counts its connections for the metrics.
-import { type Endpoint, listen, type ListenerOptions, type ListenHandler } from '@backpack/http-server'
+import {
+  type Endpoint,
+  listen,
+  type Listener,
+  type ListenerOptions,
+  type ListenHandler,
+} from '@backpack/http-server'
 import type { Core } from '../../core/index.js'
 
 export interface ListenOptions {
@@ -39,13 +45,16 @@ export interface CombinedListening extends Listening {
   reload(): Promise<void>
 }
 
-type PortOptions = Endpoint & Pick<ListenerOptions, 'rules' | 'fastPath' | 'onDrain' | 'onClosed'>
+interface PortOptions extends Endpoint, Pick<ListenerOptions, 'rules' | 'fastPath' | 'onDrain' | 'onClosed'> {
+  /** Delays the drain by returning a promise, which must not reject. The port serves as usual meanwhile. */
+  readonly beforeDrain?: (listener: Listener) => Promise<void> | undefined
+}
 
 /** Like listen(). */
 export async function openPort(
   { limits, log, served }: Core,
   handler: ListenHandler,
-  { host, port, tls, ...options }: PortOptions,
+  { host, port, tls, beforeDrain, ...options }: PortOptions,
 ): Promise<CombinedListening> {
   const listener = await listen(handler, {
     ...options,
@@ -61,6 +70,8 @@ export async function openPort(
       'the limit on open files lowers the connection limit: raise it with ulimit -n or LimitNOFILE',
     )
   served.listeners.add(listener)
-  const drain = () => listener.drain().finally(() => served.listeners.delete(listener))
+  const close = () => listener.drain().finally(() => served.listeners.delete(listener))
+  let draining: Promise<void> | undefined
+  const drain = () => (draining ??= beforeDrain?.(listener)?.then(close) ?? close())
   return { url: listener.url, port: listener.port, reload: listener.reload, drain }
 }
