@@ -9,7 +9,7 @@ import { addresses, type MachineName, type Network } from './network.js'
 export const dataMachines = ['one', 'two'] as const
 export const clusterMachines = [...dataMachines, 'three'] as const
 /** On the application's machine. */
-export const proxyAddress = '127.0.0.1:12002'
+export const proxyAddress = '127.0.0.1:12000'
 export const alertPort = 8080
 
 const enabledUnits = '/etc/systemd/system/enabled'
@@ -20,8 +20,9 @@ const installed = `
   echo haproxy:x:99:99::/:/bin/false >> /etc/passwd
   printf 'root:x:0:\\nhaproxy:x:99:\\n' > /etc/group
   echo 'flush ruleset' > /etc/nftables.conf
-  mkdir /etc/zookeeper/conf
-  ln -s /etc/zookeeper/conf/myid /var/lib/zookeeper/myid
+  for disk in /mnt/a /mnt/backup; do mkdir -p $disk; mount --bind $disk $disk; done
+  mkdir -p /etc/zookeeper/conf
+  ln -sf /etc/zookeeper/conf/myid /var/lib/zookeeper/myid
   printf 'bind 127.0.0.1 -::1\\nprotected-mode yes\\ndir /var/lib/redis\\n' > /etc/redis/redis.conf
   echo 'ExecStart=redis-server /etc/redis/redis.conf' > /etc/systemd/system/redis-server.service
   echo 'ExecStart=haproxy -db -f /etc/haproxy/haproxy.cfg' > /etc/systemd/system/haproxy.service
@@ -35,12 +36,12 @@ export class GuideCluster {
     this.#network = network
   }
 
-  /** Starts all services at the same time, and does not wait for them. */
+  /** Starts all services at the same time, and does not wait for them. It sets up neither backups nor the heartbeat. */
   static async start(network: Network): Promise<GuideCluster> {
     const cluster = new GuideCluster(network)
     for (const name of clusterMachines) {
-      await network.machine(name).run(installed)
-      await cluster.follow('ZooKeeper', name)
+      await GuideCluster.install(network, name)
+      for (const heading of ['Names', 'The firewall', 'ZooKeeper']) await cluster.follow(heading, name)
     }
     await cluster.follow('Secrets', 'one')
     const secretsOf = (name: MachineName) => network.machine(name).pathOf('/etc/backpack')
@@ -52,14 +53,19 @@ export class GuideCluster {
     return cluster
   }
 
+  /** Prepares a machine for follow(). */
+  static async install(network: Network, name: MachineName): Promise<GuideCluster> {
+    await network.machine(name).run(installed)
+    return new GuideCluster(network)
+  }
+
   /** Starts only the proxy. For other products, its health check can accept any response but a server error. */
   static async startProxy(network: Network, { acceptsAnyResponse = false } = {}): Promise<void> {
-    const [cluster, app] = [new GuideCluster(network), network.machine('app')]
-    await app.run(installed)
+    const [cluster, app] = [await GuideCluster.install(network, 'app'), network.machine('app')]
     await cluster.follow('The proxy', 'app')
     if (acceptsAnyResponse)
       await app.run(
-        `sed -i 's|GET /-/ready|GET /\\n  http-check expect status 200-499|' /etc/haproxy/haproxy.cfg`,
+        `sed -i 's|GET /-/ready.*|GET /|; s|disable-on-404|expect status 200-499|' /etc/haproxy/haproxy.cfg`,
       )
     await cluster.boot('app')
   }
@@ -75,7 +81,7 @@ export class GuideCluster {
     const block = new RegExp(`^## ${heading}\n[^]*?^\`\`\`sh\n([^]*?)^\`\`\``, 'm').exec(page)?.[1]
     if (block === undefined) throw new Error(`The guide has no block below the heading ${heading}`)
     const alertUrl = `http://${addresses.app}:${alertPort}`
-    return this.run(name, block.replace('https://alerts.example.com', alertUrl))
+    return this.run(name, block.replace(/https:\/\/\w+\.example\.com/, alertUrl))
   }
 
   /** Runs a script in which `backpack` is the built command. */
@@ -92,17 +98,14 @@ export class GuideCluster {
   async boot(name: MachineName): Promise<void> {
     const machine = this.#network.machine(name)
     await this.#network.setLink(name, 'up')
-    for (const unit of read(machine, enabledUnits).trim().split('\n')) {
-      if (unit === 'nftables') await machine.run('nft -f /etc/nftables.conf')
-      else startUnit(machine, unit)
-    }
+    for (const unit of new Set(read(machine, enabledUnits).trim().split('\n'))) await startUnit(machine, unit)
   }
 }
 
-function startUnit(machine: Machine, name: string): void {
+export async function startUnit(machine: Machine, name: string): Promise<void> {
   const unit = read(machine, `/etc/systemd/system/${name}.service`)
   const valuesOf = (key: string) =>
-    [...unit.matchAll(new RegExp(`^${key}=-?(.*)$`, 'gm'))].map(([, value = '']) => value)
+    [...unit.matchAll(new RegExp(`^${key}=[-+]?(.*)$`, 'gm'))].map(([, value = '']) => value)
   const files = valuesOf('EnvironmentFile').filter((path) => existsSync(machine.pathOf(path)))
   const settings = [...valuesOf('Environment'), ...files.map((path) => read(machine, path))].join('\n')
   const found = settings.replaceAll(/^#.*/gm, '').matchAll(/([A-Z_]+)=(?:"([^"]*)"|(\S*))/g)
@@ -110,7 +113,9 @@ function startUnit(machine: Machine, name: string): void {
   const command = valuesOf('ExecStart')
     .join()
     .replace('/opt/backpack/node_modules/.bin/backpack', `'${findProgram('backpack').path}'`)
-  machine.start(name, ['sh', '-c', `exec ${command}`], env)
+  for (const before of valuesOf('ExecStartPre')) await machine.run(before)
+  if (valuesOf('Type').includes('oneshot')) await machine.run(command)
+  else machine.start(name, ['sh', '-c', `exec ${command}`], env)
 }
 
 function read(machine: Machine, path: string): string {

@@ -9,6 +9,7 @@ import { ServerProcess } from '../servers/server-process.js'
 /** These begin empty, whatever is installed on the host. */
 const ownFolders = [
   '/etc/backpack',
+  '/etc/cloud',
   '/etc/default',
   '/etc/haproxy',
   '/etc/redis',
@@ -96,6 +97,16 @@ export class Machine {
     return [...this.#processes].flatMap(([label, { running, output }]) =>
       running ? [] : `${label} on ${this.name} has exited:\n${output.slice(-2_000)}`,
     )
+  }
+
+  /** Sends SIGTERM to one process, and returns its exit code. */
+  async terminate(label: string): Promise<number | null> {
+    const started = this.#processes.get(label)
+    if (started === undefined) throw new Error(`${label} does not run on ${this.name}`)
+    started.kill('SIGTERM')
+    await started.ended()
+    this.#processes.delete(label)
+    return started.exitCode
   }
 
   /** Sends SIGKILL to its processes and their children. */
