@@ -9,6 +9,7 @@ export const releases = {
   '1.1.0': '30f405a',
   '1.2.0': '48caf70',
   '1.3.0': 'dc579e1',
+  '1.4.0': '2ee6dad',
 }
 
 export const lastRelease = Object.keys(releases).at(-1) ?? ''

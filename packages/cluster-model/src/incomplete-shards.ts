@@ -11,15 +11,13 @@
 //
 // A writer that finds an unclaimed record that reaches back far enough writes nothing, so an outage does not cost a write to ZooKeeper
 // for each object.
-import { codeOf } from '@backpack/protocol'
 import { parseJson } from '@backpack/system'
 import * as z from 'zod'
 import type { ClusterTree } from './tree/cluster-tree.js'
-import { makeFolder } from './tree/write-node.js'
+import { isConflict, makeFolder, retryOnConflict } from './tree/write-node.js'
 import { treePaths } from './znode-paths.js'
 
 const hourMs = 3_600_000
-const triesMax = 8
 
 const recordSchema = z.object({ format: z.literal(1), fromMs: z.number().min(0), claimed: z.boolean() })
 
@@ -90,19 +88,4 @@ function encode(record: Omit<IncompleteRecord, 'format'>): Buffer {
 /** After an unreadable record, any change may be missing. */
 function decode(data: Buffer): Omit<IncompleteRecord, 'format'> {
   return recordSchema.safeParse(parseJson(data.toString())).data ?? { fromMs: 0, claimed: false }
-}
-
-async function retryOnConflict<Result>(attempt: () => Promise<Result>): Promise<Result> {
-  for (let tries = 1; ; tries++) {
-    try {
-      return await attempt()
-    } catch (error) {
-      if (!isConflict(error) || tries === triesMax) throw error
-    }
-  }
-}
-
-function isConflict(error: unknown): boolean {
-  const code = codeOf(error)
-  return code === 'VERSION_MISMATCH' || code === 'NODE_EXISTS' || code === 'NODE_MISSING'
 }

@@ -192,3 +192,33 @@ export {
 } from './machines.js'
 export { type Member, readMemberFile, writeMemberFile } from './tree/member-file.js'
 export { queryZooKeeper, type ZooKeeperState } from './tree/zookeeper/query-server.js'
+export {
+  changeCopyRecord,
+  type CopyEntries,
+  copyLeaseMsOf,
+  type CopyPlan,
+  type CopyRecord,
+  copyRecordCodec,
+  emptyCopyRecord,
+  readCopyRecord,
+  readLatestCopyRecord,
+  reduceCopyRecord,
+  syncWithMajority,
+} from './copies/copy-record.js'
+export {
+  planJoined,
+  planJoining,
+  planLost,
+  planMissedWrite,
+  planPromotion,
+  planRemovals,
+  type ShardNodes,
+} from './copies/copy-plans.js'
+export { hasOlderRelease, hasOlderReleaseRun } from './copies/older-releases.js'
+export {
+  copyEntryOf,
+  keepsCopyRecord,
+  requiredStoresOf,
+  type ShardCopies,
+  shardCopiesOf,
+} from './copies/shard-copies.js'

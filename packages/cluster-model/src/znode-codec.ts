@@ -88,8 +88,19 @@ export async function readIfValid<Value>(
   }
 }
 
+/** The values of the children that can be parsed. Throws like readIfValid(). */
+export async function readChildren<Value>(
+  tree: ClusterTree,
+  folder: string,
+  codec: ZnodeCodec<Value>,
+): Promise<Value[]> {
+  const names = (await tree.children(folder)) ?? []
+  const values = await Promise.all(names.map((name) => readIfValid(tree, `${folder}/${name}`, codec)))
+  return values.filter((value) => value !== undefined)
+}
+
 /** `write` returns what is written as JSON. `secret`: the content has tokens. */
-function jsonCodec<Value>(
+export function jsonCodec<Value>(
   schema: z.ZodType<Value>,
   { write, secret = false }: { readonly write?: (value: Value) => object; readonly secret?: boolean } = {},
 ): ZnodeCodec<Value> {

@@ -66,6 +66,8 @@ export const treePaths = {
   repairRequests: '/repair-requests',
   /** One child per shard that missed a change of a bucket, until a repair has compared it with the other shards. */
   incompleteShards: '/incomplete-shards',
+  /** Which stores have every acknowledged write of their shard. */
+  currentCopies: '/current-copies',
   repairStates: '/repair-state',
   /** The progress of a shard's repair, and the result of the last one. Written by the replicator that leads the shard. */
   repairState: (shardId: string) => `/repair-state/${shardId}`,

@@ -14,6 +14,7 @@ export const supportedFeatures = [
   'conditional-batches',
   'bucket-origin',
   'bucket-events',
+  'current-copies',
 ] as const
 
 export type Feature = (typeof supportedFeatures)[number]

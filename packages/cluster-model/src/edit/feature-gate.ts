@@ -3,7 +3,7 @@
 import { ClusterError, type Feature } from '@backpack/protocol'
 import type { BucketEntry } from '../schema/acl-schemas.js'
 import type { ClusterTree } from '../tree/cluster-tree.js'
-import { daemonCodec, modelReaderCodec, readIfValid, type ZnodeCodec } from '../znode-codec.js'
+import { daemonCodec, modelReaderCodec, readChildren } from '../znode-codec.js'
 import { treePaths } from '../znode-paths.js'
 import type { ClusterModel, DaemonFeatures, ReadModel } from './read-model.js'
 
@@ -53,14 +53,4 @@ export function requireFeature(
   const more = lacking.length > namedMax ? `, and ${lacking.length - namedMax} more` : ''
   const message = `${action} requires the feature ${feature} in every daemon. First upgrade ${lacking.slice(0, namedMax).join(', ')}${more}`
   throw new ClusterError('EDIT_REFUSED', message, { feature })
-}
-
-async function readChildren<Value>(
-  tree: ClusterTree,
-  folder: string,
-  codec: ZnodeCodec<Value>,
-): Promise<Value[]> {
-  const names = (await tree.children(folder)) ?? []
-  const values = await Promise.all(names.map((name) => readIfValid(tree, `${folder}/${name}`, codec)))
-  return values.filter((value) => value !== undefined)
 }

@@ -7,6 +7,7 @@ import type { QueueLimitOptions } from './queue-limits.js'
 /** What a queue needs to know of its items. */
 export interface Addressed {
   readonly to: string
+  readonly path?: string
 }
 
 /** A message for the target of a bucket's events, whose id is `to`. */
@@ -143,6 +144,12 @@ export interface ReplicationQueue<Item = Task> extends AsyncDisposable {
   endRepair(to: string): Promise<void>
 
   figures(): Promise<QueueFigures>
+
+  /**
+   * Whether the node has every write of this path that was ever queued for it. Only a queue that would notice the loss of a task can
+   * tell.
+   */
+  isDelivered?(to: string, path: string): Promise<boolean>
 
   /** Opens the queue of events, which is in the same place and shares no tasks or limits. The caller closes it. */
   openEvents?(limits?: QueueLimitOptions): Promise<EventQueue>

@@ -119,6 +119,8 @@ export const epochRecordSchema = z.looseObject({
   problem: z.enum(['new', 'emptied', unverifiedProblem, 'misplaced']).optional(),
   /** When the problem was noticed, in ms since 1970. */
   sinceMs: z.number().optional(),
+  /** Missing if version 1.4.0 or earlier wrote it. See copies/older-releases.ts. */
+  keepsCopies: z.boolean().optional(),
 })
 
 export type EpochRecord = z.output<typeof epochRecordSchema>
@@ -152,6 +154,8 @@ export const machineRecordSchema = z.looseObject({
   secrets: z.array(z.string()),
   /** The options on which all members should agree, by name. Secret and long values are digests. */
   options: z.record(z.string(), z.string()),
+  /** Missing if version 1.4.0 or earlier wrote it. See copies/older-releases.ts. */
+  keepsCopies: z.boolean().optional(),
 })
 
 export type MachineRecord = z.output<typeof machineRecordSchema>

@@ -4,6 +4,7 @@ import type { ClusterTree } from './cluster-tree.js'
 
 /** The wait before the next attempt, when one failed though the tree was connected. */
 export const retryMs = 1_000
+const conflictsMax = 8
 
 /**
  * Also makes its parent, and writes nothing if the node has these data already. Throws TREE_AWAY, TREE_CLOSED, NODE_TOO_LARGE, and
@@ -64,4 +65,20 @@ export async function removeOwn(tree: ClusterTree, path: string, data: Buffer): 
     if (!isClusterError(error)) throw error
     if (error.code === 'TREE_AWAY') setTimeout(() => void removeOwn(tree, path, data), retryMs).unref()
   }
+}
+
+/** Repeats a read and its conditional write while somebody else writes in between. */
+export async function retryOnConflict<Result>(attempt: () => Promise<Result>): Promise<Result> {
+  for (let tries = 1; ; tries++) {
+    try {
+      return await attempt()
+    } catch (error) {
+      if (!isConflict(error) || tries === conflictsMax) throw error
+    }
+  }
+}
+
+export function isConflict(error: unknown): boolean {
+  const code = codeOf(error)
+  return code === 'VERSION_MISMATCH' || code === 'NODE_EXISTS' || code === 'NODE_MISSING'
 }

@@ -50,6 +50,7 @@ import { OriginJob } from './bucket/origin/origin-job.js'
 import { Origins } from './bucket/origin/origins.js'
 import { EventLink } from './events/event-link.js'
 import { EventSender } from './events/event-sender.js'
+import { CurrentCopies } from './consistency/current-copies.js'
 
 /**
  * Resolves when the model has been read. Adds a function to `closers` for everything that it starts, even if it throws TREE_AWAY,
@@ -104,6 +105,8 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
   closers.push(() => incompleteShards.close())
   const incompleteNodes = new IncompleteNodes(tree)
   closers.push(() => incompleteNodes.close())
+  const currentCopies = await CurrentCopies.open({ tree, watch, model, nodes, health, limits, jobs, log })
+  closers.push(() => currentCopies.close())
   const bodies = new BodyReader(limits, bodyErrors)
   const spoolSpace = guardSpool(spoolDirectory, options.spoolReserveBytes)
   const writes = new WriteMeasurements()
@@ -145,7 +148,7 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
     onRound,
   })
   const leases: ReadLeases = new ReadLeases({ watch, nodes, limits, model, health })
-  const queueLink = new QueueLink(queue, { limits, log, leases, taskSink: options.taskSink })
+  const queueLink = new QueueLink(queue, { limits, log, leases, currentCopies, taskSink: options.taskSink })
   const events = new EventLink(queue, { watch, limits, log, eventSink: options.eventSink })
   closers.push(() => events.close())
   const alarms: AlarmWatch = new AlarmWatch({
@@ -180,6 +183,7 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
     leases,
     images: {},
     places: new KnownPlaces(limits),
+    currentCopies,
     incompleteNodes,
     incompleteShards,
     intents: new IntentReader(tree),

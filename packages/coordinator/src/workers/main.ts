@@ -47,9 +47,10 @@ async function serve(): Promise<void> {
         })
       : undefined
   closers.push(() => tree?.close())
-  const queue: Pick<ReplicationQueue, 'push' | 'figures'> = {
+  const queue: Pick<ReplicationQueue, 'push' | 'figures' | 'isDelivered'> = {
     push: (tasks) => parent.call('push', tasks),
     figures: () => parent.call('figures'),
+    isDelivered: (to, path) => parent.call('isDelivered', to, path),
   }
   const log: DaemonLog = { info: logAs('info'), warn: logAs('warn'), error: logAs('error') }
   const own = {

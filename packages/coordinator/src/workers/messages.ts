@@ -30,7 +30,7 @@ export interface WorkerSettings {
 }
 
 export interface ParentApi
-  extends Pick<ReplicationQueue, 'push' | 'figures'>,
+  extends Required<Pick<ReplicationQueue, 'push' | 'figures' | 'isDelivered'>>,
     ImageParentApi,
     PagesParentApi {
   /** A worker calls it first, and ready() when its ports are open. */

@@ -77,6 +77,7 @@ async function start(
         push: (tasks) => status.queue.push(tasks),
         pushEvents: (events) => status.events.push(events),
         figures: () => status.queue.figures(),
+        isDelivered: async (to, path) => (await status.queue.isDelivered?.(to, path)) ?? false,
         log: (level, details, message) => logOnce(level, pid, details, message),
       },
       onCounts(counts) {

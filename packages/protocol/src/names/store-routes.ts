@@ -70,6 +70,8 @@ export interface LeaseGrant {
   readonly cursor: number
   /** The CRC-32 of each name that was written since `after`. Undefined if the store cannot tell. */
   readonly changed?: readonly number[] | undefined
+  /** The lowest 48 bits of the version of each write in `changed`. Undefined up to 1.4.0. */
+  readonly versions?: readonly number[] | undefined
   /** In place of `changed`: the groups in which a name was written since `after`. Undefined if the store was restarted since. */
   readonly groups?: readonly number[] | undefined
   /** With `changed`, the sum of each name's group; otherwise those of all groups. Undefined while the store has none. */

@@ -3,6 +3,9 @@ import {
   type EpochRecord,
   type ClusterTree,
   epochRecordCodec,
+  hasOlderReleaseRun,
+  planLost,
+  reduceCopyRecord,
   treePaths,
   writeNode,
   readIfValid,
@@ -12,18 +15,35 @@ const pathOf = (nodeId: string) => `${treePaths.lineage}/${nodeId}`
 
 export class EpochRecords {
   readonly #tree: ClusterTree
+  /** Whether there is a record of current copies. */
+  readonly #keepsCopies: () => boolean
 
-  constructor(tree: ClusterTree) {
+  constructor(tree: ClusterTree, keepsCopies = () => false) {
+    this.#keepsCopies = keepsCopies
     this.#tree = tree
   }
 
   /** Undefined if there is none, or none that can be read. Throws TREE_AWAY and TREE_CLOSED. */
-  read(nodeId: string): Promise<EpochRecord | undefined> {
-    return readIfValid(this.#tree, pathOf(nodeId), epochRecordCodec)
+  async read(nodeId: string): Promise<EpochRecord | undefined> {
+    const record = await readIfValid(this.#tree, pathOf(nodeId), epochRecordCodec)
+    if (record !== undefined && record.keepsCopies !== true && this.#keepsCopies()) {
+      // The write removes the trace of an older release.
+      await reduceCopyRecord(this.#tree, (copies) =>
+        hasOlderReleaseRun(copies, nodeId, record) ? {} : copies.stores,
+      )
+      await this.write(nodeId, record)
+    }
+    return record
+  }
+
+  /** Resolves when no coordinator takes the node for current any more. Throws the errors of the tree. */
+  async noteLost(nodeId: string): Promise<void> {
+    if (this.#keepsCopies()) await reduceCopyRecord(this.#tree, (copies) => planLost(copies, [nodeId]))
   }
 
   /** Throws TREE_AWAY, TREE_CLOSED, and VERSION_MISMATCH or NODE_EXISTS if another replicator writes at the same time. */
   write(nodeId: string, record: EpochRecord): Promise<void> {
-    return writeNode(this.#tree, pathOf(nodeId), epochRecordCodec.encode(record))
+    const marked = this.#keepsCopies() ? { ...record, keepsCopies: true } : record
+    return writeNode(this.#tree, pathOf(nodeId), epochRecordCodec.encode(marked))
   }
 }

@@ -33,7 +33,7 @@ const recordEveryMs = 10 * 60_000
 const unreachableMsMax = 10_000
 
 export interface ShardEpochsContext {
-  readonly records: Pick<EpochRecords, 'read' | 'write'>
+  readonly records: Pick<EpochRecords, 'read' | 'write' | 'noteLost'>
   readonly nodes: Pick<NodeClient, 'getJson' | 'post'>
   /** Copies a photo to a node that has a damaged one. */
   readonly copyTask: HealerContext['copyTask']
@@ -43,6 +43,8 @@ export interface ShardEpochsContext {
   readonly onNeed: () => void
   /** Called when a node responds that was unreachable or was restarted. */
   readonly onBack?: () => void
+  /** Called when isIntact() has become true for a node. */
+  readonly onIntact?: () => void
   /** Called repeatedly while no node responds. */
   readonly onAllUnreachable?: () => void
   /** Called when all nodes turn out to be unverified, so that none has what was written since. Must not reject. */
@@ -112,6 +114,28 @@ export class ShardEpochs {
     })
   }
 
+  /** Whether the node is reachable, and has lost nothing. A shard's only node has all that there is. */
+  isIntact(nodeId: string): boolean {
+    const { polled, judged, record } = this.#known.get(nodeId) ?? {}
+    if (!isReport(polled) || judged?.run !== polled.run) return false
+    return this.#known.size === 1 || (record?.run === polled.run && record.problem === undefined)
+  }
+
+  /** Whether the nodes are still in the epochs of begin(), and those were judged. It queries them now. */
+  async areUnchanged(
+    nodes: readonly ServerNode[],
+    begun: BegunRepair,
+    signal: AbortSignal,
+  ): Promise<boolean> {
+    const isUnchanged = async (node: ServerNode) => {
+      const polled = await queryNodeState({ nodes: this.#context.nodes, node }, { waitMs: 0, signal })
+      const { judged, record } = this.#known.get(node.id) ?? {}
+      if (!isReport(polled) || record?.problem === 'misplaced') return false
+      return begun.get(node.id)?.run === polled.run && judged?.run === polled.run
+    }
+    return (await Promise.all(nodes.map(isUnchanged))).every(Boolean)
+  }
+
   isAnyReachable(): boolean {
     return [...this.#known.values()].some(({ polled }) => isReachable(polled))
   }
@@ -178,6 +202,7 @@ export class ShardEpochs {
         'a node is complete again',
       )
       await this.#record(known, { run: polled.run, changedAtMs: polled.changedAtMs })
+      this.#context.onIntact?.()
     }
     return areNotified
   }
@@ -206,6 +231,7 @@ export class ShardEpochs {
       if (known?.watch !== watch) return
       const wasUnreachable = !isReport(known.polled)
       const before = needOf(known)
+      const runBefore = this.isIntact(node.id) ? known.judged?.run : undefined
       if (isBack(known.polled, polled)) this.#context.onBack?.()
       known.polled = polled
       if (polled !== 'silent') known.respondedAtMs = performance.now()
@@ -213,6 +239,7 @@ export class ShardEpochs {
         this.#context.onAllUnreachable?.()
       if (isReport(polled)) await this.#judge(known, polled)
       await this.#sendVerdicts()
+      if (this.isIntact(node.id) && known.judged?.run !== runBefore) this.#context.onIntact?.()
       if (isReport(polled)) await this.#heal(known, polled)
       if ((wasUnreachable || needOf(known) !== before) && this.inNeed().length > 0) this.#context.onNeed()
     }
@@ -250,8 +277,11 @@ export class ShardEpochs {
 
   async #judge(known: KnownNode, report: LineageReport): Promise<void> {
     const { id } = known.node
+    const judge = () => judgeEpochs(known.record, report, (nodeId) => this.#isForeign(nodeId))
     try {
       if (known.judged === undefined) known.record = await this.#context.records.read(id)
+      if (known.judged?.run !== report.run && (judge() ?? 'new') !== 'new')
+        await this.#context.records.noteLost(id)
     } catch {
       // Without the tree nobody leads a shard. This is retried with the next report.
       return
@@ -259,7 +289,7 @@ export class ShardEpochs {
     known.judged = report
     const { record } = known
     if (report.isEmpty && record?.run === undefined) this.#beganEmptyAmong.set(id, [...this.#known.keys()])
-    const judged = judgeEpochs(record, report, (nodeId) => this.#isForeign(nodeId))
+    const judged = judge()
     if (judged === undefined) {
       const isDue =
         !known.isRecorded ||

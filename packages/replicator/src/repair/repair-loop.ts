@@ -3,6 +3,7 @@
 import type { Jobs, PeriodicJob } from '@backpack/system'
 import {
   keepNode,
+  keepsCopyRecord,
   markIncomplete,
   readIncomplete,
   type ReplicationQueue,
@@ -21,6 +22,7 @@ import { StatePublisher, thisProcess } from './report/state-publisher.js'
 import { ShardLeadership } from './schedule/shard-leadership.js'
 import { RepairRunner, type RepairRunnerOptions } from './repair-runner.js'
 import { ShardBalancer } from './schedule/shard-balancer.js'
+import { CopyKeeper } from '../copies/copy-keeper.js'
 
 const secondMs = 1_000
 
@@ -62,6 +64,7 @@ export class RepairLoop {
   readonly #limits: RepairLoopLimits
   readonly #shards = new Map<string, ShardLeadership>()
   readonly #states: StatePublisher
+  readonly #copies: CopyKeeper
   readonly #repairs: RepairRunner
   readonly #requests: AdminRequests
   readonly #balancer: ShardBalancer
@@ -75,7 +78,12 @@ export class RepairLoop {
     const { tree, log, watch, jobs } = options
     const { writeStateEveryMs: writeEveryMs, settleMs, shareEveryMs } = this.#limits
     this.#states = new StatePublisher({ tree, log, jobs, writeEveryMs })
-    this.#repairs = new RepairRunner(options, { states: this.#states, settleMs })
+    this.#copies = new CopyKeeper({
+      ...options,
+      epochsOf: (shardId) => this.#shards.get(shardId)?.epochs,
+      onNeed: (shardId) => this.#repairSoon(shardId),
+    })
+    this.#repairs = new RepairRunner(options, { states: this.#states, copies: this.#copies, settleMs })
     this.#requests = new AdminRequests(tree, log, () => this.#checkSoon())
     this.#balancer = new ShardBalancer(watch, shareEveryMs)
     this.#job = jobs.start({
@@ -107,7 +115,7 @@ export class RepairLoop {
   async close(): Promise<void> {
     this.#requests.close()
     this.#stopWatching()
-    await this.#job.close()
+    await Promise.all([this.#job.close(), this.#copies.close()])
     const shards = [...this.#shards.values()]
     this.#shards.clear()
     await Promise.all(shards.map((leadership) => leadership.close(() => this.#states.close())))
@@ -128,7 +136,8 @@ export class RepairLoop {
     for (const { shard, leadership } of led) {
       const nodes = inNeed(shard, needing)
       const request = requested.get(shard.id)
-      const isNeeded = nodes.length > 0 || leadership.epochs.inNeed().length > 0
+      const isNeeded =
+        nodes.length > 0 || leadership.epochs.inNeed().length > 0 || this.#copies.needsRepair(shard.id)
       if (request !== undefined && (leadership.mayRetry() || !leadership.hasFailed))
         this.#start(leadership, () => this.#handleRequest({ shard, leadership }, request, nodes))
       else if (hasMissed({ shard, leadership }) && this.#mayCatchUp(leadership))
@@ -198,6 +207,11 @@ export class RepairLoop {
     await leadership.close(() => this.#states.leave(given))
   }
 
+  #repairSoon(shardId: string): void {
+    this.#shards.get(shardId)?.retryNow()
+    this.#checkSoon()
+  }
+
   /** After the current check, if one is running. */
   #checkSoon(): void {
     this.#job.runWithin(0)
@@ -236,7 +250,7 @@ export class RepairLoop {
       copyTask,
       log,
       jobs,
-      records: new EpochRecords(tree),
+      records: new EpochRecords(tree, () => keepsCopyRecord(watch.snapshot)),
       shardOf: (nodeId) =>
         [...watch.snapshot.shards.values()].find((shard) => shard.nodes.some(({ id }) => id === nodeId))?.id,
       onBack: () => {
@@ -251,10 +265,8 @@ export class RepairLoop {
           log.warn({ err, shard: shardId }, 'a restored shard was not recorded as incomplete'),
         )
       },
-      onNeed: () => {
-        this.#shards.get(shardId)?.retryNow()
-        this.#checkSoon()
-      },
+      onIntact: () => this.#copies.checkSoon(),
+      onNeed: () => this.#repairSoon(shardId),
     })
   }
 

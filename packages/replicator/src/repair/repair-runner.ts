@@ -24,13 +24,14 @@ import { type StatePublisher, thisProcess } from './report/state-publisher.js'
 import type { CopyTask, CopyBatch } from './apply-tasks.js'
 import type { ShardLeadership } from './schedule/shard-leadership.js'
 import { queryTombstones } from './shard-tombstones.js'
+import type { CopyKeeper } from '../copies/copy-keeper.js'
 
 /** A dry run omits younger photos, because they may still be in flight. */
 const inFlightMs = 10_000
 
 export interface RepairRunnerOptions {
   readonly tree: ClusterTree
-  readonly watch: Pick<ClusterWatch, 'snapshot'>
+  readonly watch: Pick<ClusterWatch, 'snapshot' | 'onChange'>
   readonly queue: Pick<ReplicationQueue, 'beginRepair' | 'endRepair'>
   readonly nodes: Pick<NodeClient, 'getStream' | 'getJson' | 'post' | 'delete' | 'lookUp'>
   readonly copyTask: CopyTask
@@ -69,14 +70,16 @@ interface Repaired extends Compared {
 export class RepairRunner {
   readonly #options: RepairRunnerOptions
   readonly #states: StatePublisher
+  readonly #copies: CopyKeeper
   readonly #settleMs: number
 
   constructor(
     options: RepairRunnerOptions,
-    { states, settleMs }: { states: StatePublisher; settleMs: number },
+    { states, copies, settleMs }: { states: StatePublisher; copies: CopyKeeper; settleMs: number },
   ) {
     this.#options = options
     this.#states = states
+    this.#copies = copies
     this.#settleMs = settleMs
   }
 
@@ -95,7 +98,12 @@ export class RepairRunner {
   /** For nodes that missed too much for the queue, and wiped, restored or replaced ones. Returns false if all are unreachable. */
   async inNeed(shard: Shard, leadership: ShardLeadership, nodes: readonly ServerNode[]): Promise<boolean> {
     const reachable = await this.#reachable(nodes, leadership.signal)
-    if (reachable.length === 0 && leadership.epochs.inNeed().length === 0) return false
+    if (
+      reachable.length === 0 &&
+      leadership.epochs.inNeed().length === 0 &&
+      !this.#copies.needsRepair(shard.id)
+    )
+      return false
     await this.#complete(shard, leadership, { reachable })
     return true
   }
@@ -158,6 +166,7 @@ export class RepairRunner {
     const { queue, nodes } = this.#options
     for (const { id } of reachable) await queue.beginRepair(id)
     const begun = leadership.epochs.begin()
+    const makeCurrent = await this.#copies.beginRepair(shard, leadership.epochs)
     let isSettled = false
     const onNodesEqual = async () => {
       for (const node of reachable) {
@@ -168,6 +177,7 @@ export class RepairRunner {
         await sendHistoryGap(nodes, node, { holders }, leadership.signal)
         await queue.endRepair(node.id)
       }
+      await makeCurrent?.()
       isSettled = await leadership.epochs.settle(begun)
     }
     const mayHaveMissed = isRequested || leadership.epochs.unverified().size > 0

@@ -11,7 +11,15 @@ import {
   setLocalStores,
 } from '@backpack/cluster-model'
 import { maintenanceDefaults } from '@backpack/command-line'
-import { ClusterError, isShortage, messageOf, type Retention, type Secret, urlOf } from '@backpack/protocol'
+import {
+  ClusterError,
+  isShortage,
+  messageOf,
+  type Retention,
+  type Secret,
+  urlOf,
+  type LineageReport,
+} from '@backpack/protocol'
 import { type DirectStore, type DirectStores, readModelCopy, writeModelCopy } from '@backpack/store-client'
 import {
   type DaemonLog,
@@ -78,6 +86,11 @@ export class LocalStores {
 
   get running(): readonly LocalStore[] {
     return [...this.#running.values()]
+  }
+
+  /** Undefined if the store does not run. */
+  lineageOf(id: string): LineageReport | undefined {
+    return this.#running.get(id)?.store.lineage.report()
   }
 
   /** The stores that run. The map changes as they start and stop. */

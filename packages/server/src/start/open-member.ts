@@ -6,6 +6,7 @@ import {
   clusterIdOf,
   type ClusterSnapshot,
   type ClusterTree,
+  hasOlderRelease,
   initCluster,
   machineRecordCodec,
   type Member,
@@ -13,6 +14,7 @@ import {
   type OwnMachine,
   readCluster,
   readIfValid,
+  reduceCopyRecord,
   setQueue,
   treePaths,
   writeMemberFile,
@@ -216,7 +218,14 @@ async function setUpMember(
   const isFirst = await withMachinesLock(tree, signal, async () => {
     await checkJoining(tree, await readModelIfAny(tree), start)
     await initMachines(tree, options.member)
-    const record = { format: 1, secrets: fingerprintsOfMachine(secret), options: shared } as const
+    // The new record of this machine removes the trace of an older release.
+    if (await hasOlderRelease(tree, await readCluster(tree))) await reduceCopyRecord(tree, () => ({}))
+    const record = {
+      format: 1,
+      keepsCopies: true,
+      secrets: fingerprintsOfMachine(secret),
+      options: shared,
+    } as const
     await writeNode(tree, `${treePaths.machines}/${machine.id}`, machineRecordCodec.encode(record))
     await addressMemberStores(tree, machine, new Map([...adopted].map(([path, id]) => [id, path])))
     return isUnused(tree, recorded)

@@ -17,6 +17,7 @@ import { refuseReplacedServer } from '../takeover/refuse-replaced.js'
 import { readIdentity } from '../takeover/server-identity.js'
 import type { Configuration, ServerOptions } from './server-options.js'
 import { setUpAccess } from './set-up-access.js'
+import { noteLostTasks } from './check-copy-record.js'
 
 /** Throws START_REFUSED. */
 export async function openOwnConfiguration(
@@ -34,6 +35,7 @@ export async function openOwnConfiguration(
   const modelBallast = await ballast.upperHalf(ballastBytes)
   const tree = await FileTree.open({ path: join(directory, dataFiles.model), ballast: modelBallast })
   closers.push(() => tree.close())
+  await noteLostTasks(tree, queue)
   const knownSecret = options.clusterSecret ?? (await readDirectorySecret(directory))
   await refuseReplacedServer(tree, { directory, clusterSecret: knownSecret })
   const clusterSecret =

@@ -31,6 +31,7 @@ import type { ServerOptions } from './server-options.js'
 import { openMember } from './open-member.js'
 import { openOwnConfiguration } from './open-own-configuration.js'
 import { followCluster } from '../member/follow-cluster.js'
+import { checkCopyRecord } from './check-copy-record.js'
 
 const catchUpMsMax = 10_000
 /** The process ends too soon to remove a compacted volume later. */
@@ -83,6 +84,7 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
     closers.push(() => stores.close())
     const version = await readIdentity(tree)
     const { retention, ...applied } = await setUp(stores)
+    await checkCopyRecord(tree, stores)
     const warnings = [...applied.warnings]
     if (!isCommand)
       warnings.push(...(await compareWithLastStart(tree, { directory, current: options.startOptions })))

@@ -1,5 +1,5 @@
 // The events of a server's bucket.
-// @module-tag last-release
+// @module-tag release-1-3-0
 import { FileTree, setBucketSettings } from '@backpack/cluster-model'
 import { silentLog } from '@backpack/system'
 import { runHosted } from '@backpack/test-cluster/command-host'
@@ -9,7 +9,7 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import sharp from 'sharp'
 import { expect, onTestFinished, test } from 'vitest'
-import { lastRelease, releaseFolder } from '../../../../tools/setup/releases.mjs'
+import { releaseFolder } from '../../../../tools/setup/releases.mjs'
 import { type OnePortOptions, serveOnePort } from '../../src/start/serve-one-port.js'
 import { EventReceiver } from './event-receiver.js'
 
@@ -168,7 +168,7 @@ test('events wait for their receiver through a restart, and it is told when some
     expect((await run(...words)).stdout).not.toMatch(/whsec_|private-path/)
 
   await stop()
-  const released = join(releaseFolder(lastRelease), 'packages/store/bin/backpack.cjs')
+  const released = join(releaseFolder('1.3.0'), 'packages/store/bin/backpack.cjs')
   const refused = await runCommand(released, ['trash', 'list', 'photos', '--file', directory])
   expect([refused.code, refused.stderr]).toEqual([1, expect.stringContaining('bucket-events')])
   // An event that the receiver rejects does not hold up the others.

@@ -1,12 +1,12 @@
 // Objects that have vanished from a server without a deletion, and the commands that could give up their last copy.
-// @module-tag last-release
+// @module-tag release-1-3-0
 import { runHosted } from '@backpack/test-cluster/command-host'
 import { runCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { untilSettled } from '@backpack/test-cluster/until-settled'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { lastRelease, releaseFolder } from '../../../../tools/setup/releases.mjs'
+import { releaseFolder } from '../../../../tools/setup/releases.mjs'
 import { damage, hashesBelow, Machine, serve, unmount } from './machine.js'
 
 const backpack = (...args: string[]) => runHosted('backpack', args)
@@ -47,7 +47,7 @@ test('a backup keeps what a takeover has lost, until the command that it prints 
     .toContain('OBJECTS_VANISHED')
 
   const before = hashesBelow(machine.target)
-  const released = join(releaseFolder(lastRelease), 'packages/store/bin/backpack.cjs')
+  const released = join(releaseFolder('1.3.0'), 'packages/store/bin/backpack.cjs')
   const refused = await runCommand(released, ['backup', directory, machine.target])
   expect([refused.code, refused.stderr]).toEqual([1, expect.stringContaining('has format 2')])
   expect(hashesBelow(machine.target)).toMatchObject(before)

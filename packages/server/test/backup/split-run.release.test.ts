@@ -1,5 +1,5 @@
 // The format for large backups.
-// @module-tag last-release
+// @module-tag release-1-3-0
 import { runHosted } from '@backpack/test-cluster/command-host'
 import { runCommand, startCommand } from '@backpack/test-cluster/run-command'
 import { until } from '@backpack/test-cluster/until'
@@ -7,7 +7,7 @@ import { once } from 'node:events'
 import { existsSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { lastRelease, releaseFolder } from '../../../../tools/setup/releases.mjs'
+import { releaseFolder } from '../../../../tools/setup/releases.mjs'
 import { type BackupContents, readManifest, volumesOf } from '../../src/backup/manifest.js'
 import { directoryFiles } from '../../src/backup/volumes/directory-files.js'
 import {
@@ -42,7 +42,7 @@ async function withPhotos(): Promise<Machine> {
 test('a target of the last release is split without a new copy, and that release then refuses it', async () => {
   const machine = await withPhotos()
   const { directory, target } = machine
-  const released = join(releaseFolder(lastRelease), 'packages/store/bin/backpack.cjs')
+  const released = join(releaseFolder('1.3.0'), 'packages/store/bin/backpack.cjs')
   expect(await runCommand(released, ['backup', directory, target])).toMatchObject({ code: 0 })
   expect(await machine.backUp(daysAgo(-1, '--split'))).toMatchObject({
     writtenBytes: 0,

@@ -31,6 +31,8 @@ export class LeaseGrants {
   readonly #groupCursors = new Float64Array(leaseGroupCount)
   /** A ring of checksums of names. Undefined until the first grant or sum. */
   #changes: Uint32Array | undefined
+  /** The lowest 48 bits of the versions of those writes. */
+  readonly #versions = new Float64Array(changesMax)
   /** On the clock of performance.now(). A lease from before a restart may still be valid. */
   #grantedAtMs = performance.now()
   /** Undefined until the first grant or sum, and with a key map in Redis. */
@@ -77,7 +79,8 @@ export class LeaseGrants {
       { length: cursor - after },
       (_, at) => ring[(after + at) % changesMax] as number,
     )
-    return { cursor, changed, sums: sums && changed.map((checksum) => sums.of(checksum)) }
+    const versions = changed.map((_, at) => this.#versions[(after + at) % changesMax] as number)
+    return { cursor, changed, versions, sums: sums && changed.map((checksum) => sums.of(checksum)) }
   }
 
   /** The sum of all groups. Undefined where a grant would have no sums. It grants no lease. */
@@ -166,6 +169,7 @@ export class LeaseGrants {
     for (const publication of publications) {
       if (publication.name[0] !== hyphen) continue
       const checksum = crc32(publication.name)
+      this.#versions[this.#next % changesMax] = Number(BigInt.asUintN(48, publication.version))
       this.#changes[this.#next++ % changesMax] = checksum
       this.#groupCursors[checksum % leaseGroupCount] = this.#next
       this.#sums?.note(publication, checksum)

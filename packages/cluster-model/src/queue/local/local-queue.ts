@@ -222,6 +222,19 @@ export class LocalQueue<Item extends Addressed = Task> implements ReplicationQue
     }
   }
 
+  async isDelivered(to: string, path: string): Promise<boolean> {
+    this.#assertOpen()
+    const { tasks, parked, needsRepair, repairing } = this.#state
+    if (needsRepair.has(to) || repairing.has(to) || tasks.hasPath(to, path)) return false
+    for (const { task } of parked.values()) if (task.to === to && task.path === path) return false
+    return true
+  }
+
+  /** False if the log was missing, damaged or cut short when the queue was opened. Tasks may have been lost then. */
+  get wasIntact(): boolean {
+    return this.#log.wasIntact
+  }
+
   close(): Promise<void> {
     this.#closing ??= this.#log.close().finally(() => this.#lock.release())
     return this.#closing

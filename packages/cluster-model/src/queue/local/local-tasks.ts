@@ -16,6 +16,8 @@ interface Target<Item> {
   readonly waiting: DueHeap<LocalTask<Item>>
   /** The waiting tasks that somebody has claimed. */
   readonly leased: Set<LocalTask<Item>>
+  /** How many of its tasks have each path. */
+  readonly paths: Map<string | undefined, number>
   pausedUntilMs: number
 }
 
@@ -60,12 +62,17 @@ export class LocalTasks<Item extends Addressed> {
     return target === undefined ? 0 : target.ready.size + target.waiting.size
   }
 
+  hasPath(to: string, path: string): boolean {
+    return this.#targets.get(to)?.paths.has(path) === true
+  }
+
   /** The new task is ready at once. */
   add(fields: Pick<LocalTask<Item>, 'number' | 'id' | 'task' | 'queuedAtMs' | 'attempts'>): void {
     const added: LocalTask<Item> = { ...fields, dueMs: 0, heapAt: -1 }
     this.#byNumber.set(added.number, added)
     this.#byId.set(added.id, added)
     this.#targetOf(added.task.to).ready.add(added)
+    this.#countPath(added.task, 1)
   }
 
   /** Returns the removed task. */
@@ -75,6 +82,7 @@ export class LocalTasks<Item extends Addressed> {
     this.#byNumber.delete(number)
     this.#byId.delete(removed.id)
     this.#takeOut(removed)
+    this.#countPath(removed.task, -1)
     return removed
   }
 
@@ -162,6 +170,13 @@ export class LocalTasks<Item extends Addressed> {
     }
   }
 
+  #countPath({ to, path }: Item, change: 1 | -1): void {
+    const { paths } = this.#targetOf(to)
+    const count = (paths.get(path) ?? 0) + change
+    if (count === 0) paths.delete(path)
+    else paths.set(path, count)
+  }
+
   #takeOut(task: LocalTask<Item>): Target<Item> {
     const target = this.#targetOf(task.task.to)
     target.ready.delete(task)
@@ -177,6 +192,7 @@ export class LocalTasks<Item extends Addressed> {
       ready: new Set(),
       waiting: new DueHeap(),
       leased: new Set(),
+      paths: new Map(),
       pausedUntilMs: 0,
     }
     this.#targets.set(to, target)

@@ -47,6 +47,8 @@ interface ReadTaskLog {
 }
 
 export class TaskLog {
+  /** Whether the file existed, and had nothing but whole records. */
+  wasIntact = false
   readonly #options: TaskLogOptions
   #file: fs.FileHandle
   #sizeBytes: number
@@ -91,6 +93,7 @@ export class TaskLog {
       if (read.validBytes < logHeading.length || read.damaged > 0) {
         await opened.#rewrite()
       } else {
+        opened.wasIntact = (await file.stat()).size === read.validBytes
         await file.truncate(read.validBytes)
         await file.datasync()
       }

@@ -96,7 +96,13 @@ export async function startCombined(
       const alarms = await alarmCodesFor(response.req)
       if (ready && stopNotice.isStopping)
         return sendJson(response, stoppingStatus, { ready: false, alarms }, { 'Retry-After': '1' })
-      return sendJson(response, ready ? 200 : 503, { ready, alarms }, ready ? {} : { 'Retry-After': '1' })
+      const waitsFor = ready ? [] : core.status.readiness.waitsFor
+      return sendJson(
+        response,
+        ready ? 200 : 503,
+        { ready, alarms, ...(waitsFor.length > 0 && { waitsFor }) },
+        ready ? {} : { 'Retry-After': '1' },
+      )
     }
     try {
       const { contentType, text } = await pages.renderStatus(path as StatusPath)

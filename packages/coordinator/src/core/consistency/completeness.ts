@@ -5,6 +5,8 @@
 //
 //   Evidence                                     read     part cleanup   expiry    bucket removal
 //   The stores do not confirm this clock         -        refuses        refuses   -
+//   A node is not current                        (1)      -              -         -
+//   A node is unmerged after a promotion         -        refuses        refuses   refuses
 //   A node has failed recently                   (1)      -              -         -
 //   A node is recorded as incomplete             (1)      refuses        refuses   refuses (3)
 //   A shard is recorded as incomplete            (2)      -              refuses   refuses
@@ -17,10 +19,10 @@
 // Bucket removal queries the stores and the tree. The other levels use this coordinator's copies of the records. Every deletion also
 // needs a response from every node to its own lookups and listings: see requireEveryNode().
 import {
+  type CopyRecord,
   type EpochRecord,
   judgeEpochs,
   lineageReportSchema,
-  type QueueFigures,
   readIncomplete,
   type ServerNode,
   type Shard,
@@ -30,51 +32,71 @@ import { figuresOf } from '../nodes/node-figures.js'
 import { readEpochRecord } from '../nodes/store-uuids.js'
 import type { ConsistencyContext, ConsistencyScope } from './consistency-context.js'
 import { bucketOf } from './current-bucket.js'
+import { noCurrentCopy } from './plan-outage.js'
+
+type ReadEvidence = Pick<ConsistencyContext, 'currentCopies' | 'incompleteNodes' | 'health' | 'limits'>
 
 /**
  * The level 'read', for a request to all nodes of `shards`. Returns the shards whose responses cannot be relied on.
  *
- * If every node of a shard has responded, one of them has whatever was acknowledged. Otherwise, the shard counts only if a node has
- * responded that has no reason to lack anything. For example, B is down while x is written to A. Then B returns, and A fails before x
- * is copied. B reports "not found", but it has failed recently, so the client gets 503 instead of 404.
+ * If every node of a shard has responded, one of them has whatever was acknowledged. Otherwise the record of current copies decides.
+ * `before` is that record from before the request. Throws NODES_AWAY if it is needed and cannot be read.
  */
 export async function findUnreachable(
-  { incompleteNodes, health, limits }: Pick<ConsistencyContext, 'incompleteNodes' | 'health' | 'limits'>,
+  context: ReadEvidence,
   shards: readonly Shard[],
   responses: readonly { readonly node: ServerNode }[],
-): Promise<Shard[]> {
+  before: CopyRecord,
+): Promise<{ unreachable: Shard[]; reason: unknown }> {
+  const { currentCopies } = context
   const responded = new Set(responses.map(({ node }) => node.id))
-  const unreachable: Shard[] = []
-  for (const shard of shards) {
+  let reason: unknown
+  const isReachable = async (shard: Shard) => {
     const nodes = shard.nodes.filter(({ id }) => responded.has(id))
-    if (nodes.length > 0 && nodes.length === shard.nodes.length) continue
-    const steady = nodes.filter(({ id }) => !health.hasFailedWithin(id, limits.nodeRecoveryMs))
-    const incomplete = await Promise.all(steady.map(({ id }) => incompleteNodes.has(id)))
-    if (incomplete.every(Boolean)) unreachable.push(shard)
+    if (nodes.length === 0) return false
+    if (nodes.length === shard.nodes.length && !currentCopies.awaitsOwner(shard)) return true
+    const verdict = await currentCopies.suffice(shard, nodes, before)
+    if (verdict === false) reason = noCurrentCopy(shard, currentCopies.of(shard))
+    return verdict ?? (nodes.length === shard.nodes.length || (await hasSteadyNode(context, nodes)))
   }
-  return unreachable
+  const verdicts = await Promise.all(shards.map(isReachable))
+  return { unreachable: shards.filter((_, at) => !verdicts[at]), reason }
+}
+
+/**
+ * For a shard without a record of current copies: whether a node has no known reason to lack anything. For example, B is down while x
+ * is written to A. Then B returns, and A fails before x is copied. B reports "not found", but it has failed recently, so the client gets
+ * 503 instead of 404.
+ */
+async function hasSteadyNode(
+  { incompleteNodes, health, limits }: ReadEvidence,
+  nodes: readonly ServerNode[],
+): Promise<boolean> {
+  const steady = nodes.filter(({ id }) => !health.hasFailedWithin(id, limits.nodeRecoveryMs))
+  return (await Promise.all(steady.map(({ id }) => incompleteNodes.has(id)))).includes(false)
 }
 
 /**
  * The level 'read', for something that was found in `shard`. An incomplete shard has missed a write that went to another shard. If
  * that other one is unreachable, the object found here may be the one that the write replaced.
  */
-export function mayBeSuperseded(
-  { incompleteShards }: Pick<ConsistencyContext, 'incompleteShards'>,
+export async function mayBeSuperseded(
+  { incompleteShards, currentCopies }: Pick<ConsistencyContext, 'incompleteShards' | 'currentCopies'>,
   shard: Shard,
   unreachable: readonly Shard[],
-): boolean {
-  return incompleteShards.has(shard.id) && unreachable.some((other) => other !== shard)
+): Promise<boolean> {
+  if (unreachable.every((other) => other === shard)) return false
+  return incompleteShards.has(shard.id) || currentCopies.isIncomplete(shard)
 }
 
 /** The checks of each level that deletes, in the order in which they run. */
 const checksOfLevel = {
   /** An incomplete shard may show an object that was replaced since. That only keeps its parts for longer. */
-  'part cleanup': [requireConfirmedClock, requireNoIncompleteNode],
+  'part cleanup': [requireConfirmedClock, requireNoIncompleteNode, requireMerged],
   /** In an incomplete shard, the object that seems old enough may have been overwritten. */
-  expiry: [requireConfirmedClock, requireNoIncompleteNode, requireNoIncompleteShard],
+  expiry: [requireConfirmedClock, requireNoIncompleteNode, requireNoIncompleteShard, requireMerged],
   /** It rests on an absence alone, an empty listing, and does not depend on the time. */
-  'bucket removal': [requireNoLossNow],
+  'bucket removal': [requireNoLossNow, requireMerged],
 } as const
 
 export type DeletionLevel = keyof typeof checksOfLevel
@@ -87,17 +109,20 @@ export async function requireComplete(scope: ConsistencyScope, level: DeletionLe
 /**
  * For the parts of a deleted object that must be erased while a node does not respond, and for a listing beside a disk that hangs. That
  * node may have the only copy of a write, but the others then have a task for it. So those that have responded stand in for it if nothing
- * is queued or parked for them. Throws NODES_AWAY.
+ * is queued or parked for them. Where the record of current copies applies, one of them must be current instead. Throws NODES_AWAY.
  */
 export async function requireCaughtUp(
-  scope: ConsistencyScope & {
-    readonly context: { readonly queue: { queryFigures(): Promise<QueueFigures | undefined> } }
-  },
+  scope: ConsistencyScope,
   responded: readonly ServerNode[],
 ): Promise<void> {
-  const { queue, incompleteNodes } = scope.context
+  const { queue, incompleteNodes, currentCopies } = scope.context
   const hasResponded = ({ id }: ServerNode) => responded.some((node) => node.id === id)
-  const reduced = bucketOf(scope).shards.filter(({ nodes }) => !nodes.every(hasResponded))
+  const { shards } = bucketOf(scope)
+  const outdated = shards.find((shard) => currentCopies.of(shard)?.current.some(hasResponded) === false)
+  if (outdated !== undefined) throw noCurrentCopy(outdated, currentCopies.of(outdated))
+  const reduced = shards.filter(
+    (shard) => !shard.nodes.every(hasResponded) && currentCopies.of(shard) === undefined,
+  )
   if (reduced.length === 0) return
   const { byTarget, needsRepair = {}, parked = 0, servers, serversUp } = (await queue.queryFigures()) ?? {}
   for (const { id, nodes } of reduced) {
@@ -106,6 +131,20 @@ export async function requireCaughtUp(
       if ((byTarget[node.id] ?? 0) > 0 || node.id in needsRepair || (await incompleteNodes.has(node.id)))
         throw incompleteError(`Node ${node.id}`)
   }
+}
+
+/** Throws NODES_AWAY while a node may have acknowledged writes that the current ones lack, because the owner has promoted a sibling. */
+export async function requireMerged(scope: ConsistencyScope): Promise<void> {
+  const { currentCopies } = scope.context
+  if (bucketOf(scope).shards.some((shard) => currentCopies.of(shard)?.behind.length))
+    await currentCopies.latest()
+  const [node] = bucketOf(scope).shards.flatMap((shard) => currentCopies.of(shard)?.unmerged ?? [])
+  if (node === undefined) return
+  const holder = node.machine === undefined ? 'Another copy' : `The machine ${node.host}`
+  throw new ClusterError(
+    'NODES_AWAY',
+    `${holder} has writes that the promoted copy lacks. Bring it back so that they are merged, or remove it`,
+  )
 }
 
 async function requireConfirmedClock({ context }: ConsistencyScope): Promise<void> {

@@ -15,6 +15,8 @@ import type { IntentReader } from './intent-reader.js'
 import type { NodeRechecks } from './node-rechecks.js'
 import type { ReadLeases } from './read-leases.js'
 import type { ReadRepair } from '../queue/read-repair.js'
+import type { QueueLink } from '../queue/queue-link.js'
+import type { CurrentCopies } from './current-copies.js'
 
 export interface ConsistencyContext extends ClusterContext {
   readonly clock: ClusterClock
@@ -23,9 +25,11 @@ export interface ConsistencyContext extends ClusterContext {
   readonly leases: ReadLeases
   readonly rechecks: NodeRechecks
   readonly intents: IntentReader
+  readonly currentCopies: CurrentCopies
   readonly incompleteNodes: IncompleteNodes
   readonly incompleteShards: IncompleteShards
   readonly places: KnownPlaces
+  readonly queue: QueueLink
   readonly readRepair: ReadRepair
 }
 

@@ -1,8 +1,8 @@
 // Looks a name up in the shards of a bucket. Any node may have the only copy of the latest write, so all are queried, unless leases
 // show that one node of a shard can respond for the others. Of all that they have, the highest version counts, even if it is a
 // tombstone. name-query.ts decides which of them read their disks. See docs/design/protocol.md#leases-and-rechecks.
-import type { ServerNode, Shard } from '@backpack/cluster-model'
-import { ClusterError, msOfVersion } from '@backpack/protocol'
+import { copyEntryOf, type ServerNode, type Shard } from '@backpack/cluster-model'
+import { ClusterError, msOfVersion, pathOfName } from '@backpack/protocol'
 import { type HeadResult, isOutrun, type NodeBlob } from '@backpack/store-client'
 import { orderNodes } from '../nodes/node-order.js'
 import { mayBeSuperseded } from './completeness.js'
@@ -17,6 +17,7 @@ import { bucketOf, withShards } from './current-bucket.js'
 import type { ConsistencyContext, ConsistencyScope } from './consistency-context.js'
 import { NameQuery, type NameQueryOptions, unread } from './name-query.js'
 import { queryNode } from '../nodes/node-health.js'
+import { revealFromOne, revealVersion } from './reveal-version.js'
 
 export interface Needle {
   readonly shard: Shard
@@ -70,11 +71,14 @@ export async function findIn(
   purpose: Purpose = 'read',
   options: LookupOptions = {},
 ): Promise<NameLookup> {
-  const { responses, unreachable, isComplete, cause } = await queryNodes(
-    context,
-    { shards, name, purpose },
-    options,
-  )
+  let found = await queryNodes(context, { shards, name, purpose }, options)
+  const vouched =
+    purpose === 'read' && found.unreachable.length > 0
+      ? await findUnchanged(context, found.unreachable, name)
+      : []
+  // The queue vouches only for what a node responds afterwards.
+  if (vouched.length > 0) found = await queryNodes(context, { shards, name, purpose, vouched }, options)
+  const { responses, unreachable, isComplete, cause } = found
   let newest: Needle | undefined
   for (const { shard, result } of responses) {
     if (result.outcome === 'missing') continue
@@ -86,9 +90,15 @@ export async function findIn(
     if (newest === undefined || outranks(needle, newest)) newest = needle
   }
   if (purpose === 'read' && newest !== undefined) queueReadRepair(context, { name, newest, responses })
-  if (purpose !== 'write' && newest !== undefined)
+  if (purpose !== 'write' && newest !== undefined) {
+    if (!vouched.some((node) => newest.shard.nodes.includes(node)))
+      await reveal(context, { name, newest, responses })
     await untilVisible(context, { name, newest }, { responses, isComplete })
-  const mayBeOld = newest !== undefined && mayBeSuperseded(context, newest.shard, unreachable)
+  }
+  const mayBeOld =
+    newest !== undefined &&
+    unreachable.length > 0 &&
+    (await mayBeSuperseded(context, newest.shard, unreachable))
   const isAllRead = isComplete && responses.every(({ result }) => result !== unread)
   return { responses, unreachable, isComplete: isAllRead, cause, newest, mayBeSuperseded: mayBeOld }
 }
@@ -97,6 +107,37 @@ interface Lookup {
   readonly shards: readonly Shard[]
   readonly name: string
   readonly purpose: Purpose
+  readonly vouched?: readonly ServerNode[]
+}
+
+/** The outdated nodes of these shards that have missed no write of the name. See docs/design/protocol.md#unchanged-names-on-one-server. */
+async function findUnchanged(
+  { currentCopies, queue: { queue }, isUp }: ConsistencyContext,
+  shards: readonly Shard[],
+  name: string,
+): Promise<ServerNode[]> {
+  const outdated = shards.flatMap((shard) =>
+    shard.nodes.filter(
+      (node) => isUp(node) && copyEntryOf(currentCopies.record, shard, node)?.state === 'outdated',
+    ),
+  )
+  const verdicts = await Promise.all(
+    outdated.map(async ({ id }) => queue.isDelivered?.(id, pathOfName(name))),
+  )
+  return outdated.filter((_, at) => verdicts[at] === true)
+}
+
+function reveal(
+  context: ConsistencyContext,
+  { name, newest, responses }: { name: string; newest: Needle; responses: NameLookup['responses'] },
+): Promise<void> | undefined {
+  const { shard, version } = newest
+  if (context.currentCopies.of(shard) === undefined) return undefined
+  const revealed = { shard, name, version, isDeleted: !isLive(newest) }
+  const own = responses.filter((each) => each.shard === shard)
+  // Siblings share one result if only one of them was read.
+  const isFromOne = own.length === shard.nodes.length && own.every(({ result }) => result === own[0]?.result)
+  return isFromOne ? revealFromOne(context, revealed) : revealVersion(context, revealed, own)
 }
 
 async function queryNodes(
@@ -115,7 +156,7 @@ async function queryNodes(
     const firstNodes = leaseUse && firstNodesInSync(context, shards, name, leaseUse)
     const responses =
       (firstNodes && (await queryFirstNodes(query, lookup, firstNodes))) ??
-      (await collectResponses(context, shards, (shard, node) => query.at(shard, node)))
+      (await collectResponses(context, shards, (shard, node) => query.at(shard, node), lookup.vouched))
     const { diskError: cause } = query
     // By now the disk is known to be slow, so the next try chooses another one.
     if (isOutrun(cause) && tries < roundsMax) continue
@@ -133,18 +174,22 @@ async function queryNodes(
  * coordinators choose the same one, so what it has shown to one of them, it shows to all. Undefined unless each shard has such a node.
  */
 export function firstNodesInSync(
-  { isUp, leases }: ConsistencyContext,
+  context: ConsistencyContext,
   shards: readonly Shard[],
   name: string,
   leaseUse: LeaseUse,
 ): ServerNode[] | undefined {
+  const { isUp, leases } = context
   const use = leaseUse === 'renew' && leases.areLookupsFrequent() ? 'renew' : 'keep'
-  if (!areAllUp(shards, isUp) || !leases.areInSync(name, shards, use)) return undefined
+  if (!areAllUp(context, shards) || !leases.areInSync(name, shards, use)) return undefined
   return shards.map(({ nodes }) => orderNodes(nodes, name, isUp)[0] as ServerNode)
 }
 
-export function areAllUp(shards: readonly Shard[], isUp: (node: ServerNode) => boolean): boolean {
-  return shards.every(({ nodes }) => nodes.length > 0 && nodes.every(isUp))
+export function areAllUp({ isUp, currentCopies }: ConsistencyContext, shards: readonly Shard[]): boolean {
+  return (
+    shards.every(({ nodes }) => nodes.length > 0 && nodes.every(isUp)) &&
+    !shards.some(currentCopies.awaitsOwner)
+  )
 }
 
 /** Undefined if the other nodes must be queried too: after a failure, and for a read that does not find just one live needle. */

@@ -2,9 +2,16 @@
 // down, so shard 1 still has the old x and no sign that it was replaced. completeness.ts draws the conclusions.
 //
 // The shards are recorded in the tree, so that every coordinator knows them. Reads use a copy in memory, which a watch keeps current.
-import { type ClusterTree, markIncomplete, readIncomplete, treePaths } from '@backpack/cluster-model'
-import { msOfVersion } from '@backpack/protocol'
-import { type Jobs, type PeriodicJob, within } from '@backpack/system'
+import {
+  type ClusterTree,
+  copyLeaseMsOf,
+  markIncomplete,
+  readIncomplete,
+  syncWithMajority,
+  treePaths,
+} from '@backpack/cluster-model'
+import { ClusterError, msOfVersion } from '@backpack/protocol'
+import { type Jobs, type PeriodicJob, sleep, within } from '@backpack/system'
 
 const retryMs = 1_000
 /** A write waits this long for the record, and not at all while the tree is known to be slow or unreachable. */
@@ -50,17 +57,37 @@ export class IncompleteShards {
    * the tree is unreachable, it resolves anyway, and the record is written later. Never rejects.
    */
   async noteMissed(shardId: string, version: string): Promise<void> {
-    const before = this.#unrecorded.get(shardId)?.versionMs ?? Number.POSITIVE_INFINITY
-    this.#unrecorded.set(shardId, { versionMs: Math.min(before, msOfVersion(version)) })
+    this.#note(shardId, version)
     if (this.#isTreeLate) return this.#job.runWithin(retryMs)
     const synced = this.#job.runNow().then(() => true)
     if ((await within(waitMsMax, synced)) === undefined) this.#isTreeLate = true
+  }
+
+  /** Like noteMissed(), but resolves only when CurrentCopies.isIncomplete() says so on every coordinator. Throws NODES_AWAY and TREE_AWAY. */
+  async recordMissed(shardId: string, version: string): Promise<void> {
+    this.#note(shardId, version)
+    try {
+      await syncWithMajority(this.#tree)
+    } finally {
+      await this.#job.runNow()
+    }
+    if (this.#isTreeLate || this.#job.signal.aborted)
+      throw new ClusterError(
+        'NODES_AWAY',
+        `Shard ${shardId} is unreachable, and that cannot be recorded: try again`,
+      )
+    await sleep(copyLeaseMsOf(this.#tree))
   }
 
   /** Idempotent. */
   close(): Promise<void> {
     this.#stopWatching()
     return this.#job.close()
+  }
+
+  #note(shardId: string, version: string): void {
+    const before = this.#unrecorded.get(shardId)?.versionMs ?? Number.POSITIVE_INFINITY
+    this.#unrecorded.set(shardId, { versionMs: Math.min(before, msOfVersion(version)) })
   }
 
   async #sync(): Promise<void> {

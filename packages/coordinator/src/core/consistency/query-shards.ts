@@ -1,13 +1,13 @@
 // Sends one request to every node of some shards, and reports which shards cannot be relied on.
 import type { ServerNode, Shard } from '@backpack/cluster-model'
-import { ClusterError, codeOf } from '@backpack/protocol'
+import { ClusterError, codeOf, detailOf, messageOf } from '@backpack/protocol'
 import { isOutdated } from './model-version.js'
 import { findUnreachable } from './completeness.js'
 import type { ConsistencyContext } from './consistency-context.js'
 
 export type LookupContext = Pick<
   ConsistencyContext,
-  'incompleteNodes' | 'health' | 'isUp' | 'limits' | 'model'
+  'currentCopies' | 'incompleteNodes' | 'health' | 'isUp' | 'limits' | 'model'
 >
 
 export interface NodeResponse<Result> {
@@ -35,12 +35,15 @@ export function queryShards<Result>(
   return collectResponses(context, shards, (_, node) => context.model.send(() => request(node)))
 }
 
-/** Like queryShards(), for a request that repeats itself after a change of the configuration. */
+/** Like queryShards(), for a request that repeats itself after a change of the configuration. `vouched` are outdated nodes that count as current for this request. */
 export async function collectResponses<Result>(
   context: LookupContext,
   shards: readonly Shard[],
   request: (shard: Shard, node: ServerNode) => Promise<Result>,
+  vouched: readonly ServerNode[] = [],
 ): Promise<ShardResponses<Result>> {
+  const { currentCopies } = context
+  const before = currentCopies.record
   const responses: NodeResponse<Result>[] = []
   const requests: Promise<unknown>[] = []
   let cause: unknown
@@ -55,12 +58,22 @@ export async function collectResponses<Result>(
       requests.push(request(shard, node).then((result) => responses.push({ shard, node, result }), onFailure))
   }
   await Promise.all(requests)
-  const isComplete = responses.length === nodeCount
+  if (responses.length === nodeCount && !shards.some(currentCopies.awaitsOwner))
+    return { responses, unreachable: [], isComplete: true, cause }
+  const doubted = shards.filter(
+    (shard) => !responses.some((each) => each.shard === shard && vouched.includes(each.node)),
+  )
+  const { unreachable, reason } = await findUnreachable(context, doubted, responses, before)
+  // What an outdated node has may have been replaced or deleted, so no caller gets to see it.
+  const trusted = responses.filter(
+    ({ shard }) => !unreachable.includes(shard) || currentCopies.of(shard) === undefined,
+  )
+  // Callers act on the code of a refusal, such as that of a name index that is not ready.
   return {
-    responses,
-    unreachable: isComplete ? [] : await findUnreachable(context, shards, responses),
-    isComplete,
-    cause,
+    responses: trusted,
+    unreachable,
+    isComplete: false,
+    cause: codeOf(cause) === 'NODE_REFUSED' ? cause : (reason ?? cause),
   }
 }
 
@@ -70,6 +83,8 @@ export function requireEveryShard({
   cause,
 }: Pick<ShardResponses<unknown>, 'unreachable' | 'cause'>): void {
   if (unreachable.length === 0) return
+  if (detailOf(cause, 'waitsFor') !== undefined)
+    throw new ClusterError('NODES_AWAY', messageOf(cause), { cause })
   const ids = unreachable.map(({ id }) => id).join(',')
   throw new ClusterError('NODES_AWAY', `Shard ${ids} of the bucket is unreachable`, { cause })
 }

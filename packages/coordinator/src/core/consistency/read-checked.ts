@@ -13,6 +13,7 @@ import { bucketOf, hasShards } from './current-bucket.js'
 import type { ConsistencyContext, ConsistencyScope } from './consistency-context.js'
 import { agrees, areAllUp, firstNodesInSync } from './find-name.js'
 import { queryNode } from '../nodes/node-health.js'
+import { revealFromOne } from './reveal-version.js'
 
 interface Fetched {
   readonly blob: NodeBlob
@@ -40,7 +41,7 @@ export async function readChecked<Read extends Fetched>(
   const { shards } = bucketOf(scope)
   const shardId = shards.length === 1 ? shards[0]?.id : places.get(name)?.shardId
   const own = shards.find(({ id }) => id === shardId)
-  if (own === undefined || !areAllUp(shards, isUp)) return undefined
+  if (own === undefined || !areAllUp(context, shards)) return undefined
   const from = orderNodes(own.nodes, name, isUp)[0] as ServerNode
   const isAlone = shards.length === 1
   const isInSync = isAlone && leases.areInSync(name, shards, 'renew')
@@ -65,6 +66,9 @@ export async function readChecked<Read extends Fetched>(
     const there = await check
     if (there === undefined || !agrees(there, version, false)) isNewest = false
   }
+  const revealing =
+    isNewest && confirmed === undefined ? revealFromOne(context, { shard: own, name, version }) : undefined
+  if (revealing !== undefined) isNewest = (await revealing.then(() => true, ignoreNodeFailure)) === true
   // During the requests, the bucket may have gained a shard, or a store may have reported a configuration in which it has.
   if (!isNewest || !hasShards(scope, shards) || context.model.isBehind) {
     read.body?.destroy()

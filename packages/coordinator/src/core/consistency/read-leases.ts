@@ -43,6 +43,8 @@ export type LeaseUse = 'renew' | 'keep'
 
 interface Lease {
   readonly id: string
+  /** Keeps the slots of its reported versions apart from those of other nodes. */
+  readonly slotOffset: number
   /** Each request needs the cursor of the one before. */
   readonly requests: Sequence
   /** A refresh that has not been sent yet. */
@@ -84,6 +86,7 @@ const slotCount = 2 ** 18
 const grantSchema = z.object({
   cursor: z.int(),
   changed: z.array(z.int().min(0)).optional(),
+  versions: z.array(z.number()).optional(),
   groups: z
     .array(
       z
@@ -106,6 +109,8 @@ export class ReadLeases {
   readonly #confirmations: LRUCache<string, Confirmation>
   /** By slot: when a write was last reported. */
   readonly #changedAtMs = new Float64Array(slotCount)
+  /** By slot: the lowest 48 bits of the version that a node has last reported. */
+  readonly #versions = new Float64Array(slotCount)
   /** By node id: a query for the remaining time that has not been sent yet. */
   readonly #nextQueries = new Map<string, Promise<void>>()
   readonly #unmatched = new UnmatchedWrites()
@@ -191,6 +196,7 @@ export class ReadLeases {
     if (lease === undefined) {
       lease = {
         id: node.id,
+        slotOffset: this.#leases.size,
         requests: new Sequence(),
         nextRefresh: undefined,
         cursor: undefined,
@@ -247,6 +253,8 @@ export class ReadLeases {
     // The lease may be from an earlier run of the store, or from another store.
     if (changed === undefined || lease.url !== node.url) lease.untilMs = 0
     for (const checksum of changed ?? []) this.#changedAtMs[checksum % slotCount] = nowMs
+    for (const [at, version] of grant.versions?.entries() ?? [])
+      this.#versions[((changed?.[at] ?? 0) + lease.slotOffset) % slotCount] = version
     lease.sums = sumsAfter(lease.sums, grant)
     lease.cursor = cursor
     lease.url = node.url
@@ -290,6 +298,18 @@ export class ReadLeases {
     const sumOf = ({ id }: ServerNode) => this.#leases.get(id)?.sums?.[checksum % leaseGroupCount]
     if (sumOf(node) !== undefined && sumOf(node) === sumOf(sibling)) return 'same'
     return this.#unmatched.isCovered(node.id, sibling.id, checksum) ? 'covered' : undefined
+  }
+
+  /** Like 'covered' for all names. Undefined unless both have reported. */
+  isAllCovered(node: ServerNode, sibling: ServerNode): boolean | undefined {
+    if ([node, sibling].some(({ id }) => this.#leases.get(id)?.sums === undefined)) return undefined
+    return this.#unmatched.isAllCovered(node.id, sibling.id)
+  }
+
+  /** Whether the node has reported this very write. False proves nothing. */
+  hasReported(node: ServerNode, name: string, version: string): boolean {
+    const slot = (crc32(Buffer.from(name)) + this.#leaseOf(node).slotOffset) % slotCount
+    return this.#versions[slot] === Number.parseInt(version.slice(-12), 16)
   }
 
   /**

@@ -8,7 +8,7 @@
 //   C1   stores v7 on B, and cannot reach A
 //
 // In the order v2, v4, v7, the condition of C1 was false. So C2 reads the intent, and sends its write again as v8.
-import type { Shard } from '@backpack/cluster-model'
+import type { ServerNode, Shard } from '@backpack/cluster-model'
 import { codeOf } from '@backpack/protocol'
 import { isConditional } from '../clock/version-clock.js'
 import type { ConsistencyScope } from './consistency-context.js'
@@ -21,6 +21,8 @@ interface SentWrite {
   readonly shard: Shard
   readonly version: string
   readonly isOnAllNodes: boolean
+  /** The nodes that have it, or something newer. */
+  readonly nodes: readonly ServerNode[]
   /** The highest version of the nodes that rejected it because they have something newer. */
   readonly newer: string | undefined
 }
@@ -57,6 +59,9 @@ export class UnconditionalWrite {
     if (rival > version && isConditional(rival)) return rival
     // The usual case, which needs no ZooKeeper: every node now rejects a conditional write that has not seen this one.
     if (sent.isOnAllNodes && rival <= version && (elsewhere?.unreachable.length ?? 0) === 0) return undefined
+    // Until then, a conditional write could rely on a node that lacks this one.
+    if (sent.nodes.length < shard.nodes.length)
+      await this.#scope.context.currentCopies.recordHolders(shard, sent.nodes)
     // A conditional write that has no intent yet looks the name up later, and finds this write.
     const intents = await this.#scope.context.intents.read(this.#name)
     if (intents === undefined) return newer

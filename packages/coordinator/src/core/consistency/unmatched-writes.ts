@@ -58,6 +58,15 @@ export class UnmatchedWrites {
     return names !== 'any' && names?.includes(checksum) !== true
   }
 
+  isAllCovered(nodeId: string, siblingId: string): boolean {
+    return (
+      this.#byNode
+        .get(nodeId)
+        ?.get(siblingId)
+        ?.every((names) => names === undefined) === true
+    )
+  }
+
   #forget(nodeId: string): void {
     this.#byNode.delete(nodeId)
     for (const bySibling of this.#byNode.values()) if (bySibling.has(nodeId)) bySibling.set(nodeId, unknown())

@@ -14,10 +14,21 @@ import type { CoreContext } from '../core-context.js'
 import { nodesToQuery, tryNode } from '../nodes/node-health.js'
 import { shardToRead } from '../read/read-replicas.js'
 import { isRefusalOfFullDisk } from '../upload/write-replicas.js'
+import { nodesToAwait } from '../consistency/write-targets.js'
 
 export type DeleteContext = Pick<
   CoreContext,
-  'versions' | 'watch' | 'model' | 'nodes' | 'health' | 'isUp' | 'queue' | 'limits' | 'log'
+  | 'versions'
+  | 'tree'
+  | 'currentCopies'
+  | 'watch'
+  | 'model'
+  | 'nodes'
+  | 'health'
+  | 'isUp'
+  | 'queue'
+  | 'limits'
+  | 'log'
 >
 
 export type DeleteReceipt =
@@ -75,7 +86,7 @@ export async function writeTombstones(
   for (let round = 0; round < roundsMax; round++) {
     const version = plan?.version ?? (await context.versions.next(newest))
     await deadline.checkUnsent(plan, beforeSend)
-    const queried = nodesToQuery(context, nodes)
+    const queried = [...new Set([...nodesToQuery(context, nodes), ...nodesToAwait(context, shard)])]
     let fullNodes = 0
     const onError = (error: unknown) => void (isRefusalOfFullDisk(error) && fullNodes++)
     const results = await Promise.all(
@@ -89,7 +100,9 @@ export async function writeTombstones(
     }
     const reached = queried.filter((_, at) => results[at] !== undefined)
     if (reached.length === 0) break
-    const unreachable = nodes.filter((node) => !reached.includes(node))
+    // The shard may have gained a node meanwhile.
+    const present = context.watch.snapshot.shards.get(shardId)?.nodes ?? nodes
+    const unreachable = present.filter((node) => !reached.some(({ id }) => id === node.id))
     // A newer blob was uploaded meanwhile, or by a coordinator whose clock is ahead. The delete still came after it.
     const newer = results.flatMap((result) =>
       result?.outcome === 'older' ? [result.version ?? version] : [],
@@ -97,7 +110,7 @@ export async function writeTombstones(
     if (newer.length > 0 && plan !== undefined)
       throw writeConflict({ mayBeStored: newer.length < queried.length })
     const isOnAllNodes = newer.length + unreachable.length === 0
-    const sent = { shard, version, isOnAllNodes, newer: newer.sort().at(-1) }
+    const sent = { shard, version, isOnAllNodes, nodes: reached, newer: newer.sort().at(-1) }
     const toExceed =
       review === undefined || newer.length === reached.length
         ? sent.newer
@@ -107,7 +120,7 @@ export async function writeTombstones(
       continue
     }
     if (unreachable.length > 0)
-      await queueDeletes(context, { shardId, path, version, from: nodes, unreachable })
+      await queueDeletes(context, { shardId, path, version, from: reached, unreachable })
     return version
   }
   await deadline.check()
@@ -190,7 +203,7 @@ export async function queueDeletes(
     const others = from.filter((node) => !unreachable.includes(node)).map((node) => node.id)
     return { op: 'delete', shard: shardId, path, version, from: others, to: id }
   })
-  if (await context.queue.push(tasks)) return
+  if (await context.queue.pushMissed(tasks)) return
   throw new ClusterError('QUEUE_AWAY', 'No queue server takes tasks and not every node can be reached', {
     version,
   })

@@ -12,6 +12,8 @@ interface QueueLinkOptions {
   readonly log: DaemonLog
   /** See ReadLeases.expiryFor(). */
   readonly leases?: { expiryFor(tasks: readonly Task[]): Promise<void> }
+  /** See CurrentCopies.recordMissed(). */
+  readonly currentCopies?: { recordMissed(tasks: readonly Task[]): Promise<void> }
   /** Receives new tasks in place of the queue. */
   readonly taskSink?: TaskSink | undefined
 }
@@ -21,6 +23,7 @@ export class QueueLink {
   readonly #limits: CoordinatorLimits
   readonly #log: DaemonLog
   readonly #leases: QueueLinkOptions['leases']
+  readonly #currentCopies: QueueLinkOptions['currentCopies']
   readonly #batches: TaskBatches<Task>
   #unreachableUntilMs = 0
   #figures: QueueFigures | undefined
@@ -28,12 +31,13 @@ export class QueueLink {
   #pendingQuery: Promise<QueueFigures | undefined> | undefined
   #loggedUnreachable = false
 
-  constructor(queue: ReplicationQueue, { limits, log, leases, taskSink }: QueueLinkOptions) {
+  constructor(queue: ReplicationQueue, { limits, log, leases, currentCopies, taskSink }: QueueLinkOptions) {
     this.queue = queue
     this.#batches = new TaskBatches(taskSink ?? queue, limits.pushesPerBatchMax)
     this.#limits = limits
     this.#log = log
     this.#leases = leases
+    this.#currentCopies = currentCopies
   }
 
   /** Whether the queue accepted nothing a moment ago. An upload should then go where all nodes are up. */
@@ -62,6 +66,13 @@ export class QueueLink {
       this.#unreachableUntilMs = performance.now() + this.#limits.queueAwayMs
       return false
     }
+  }
+
+  /** Like push(), for the nodes that one write has missed. They no longer count as current afterwards. Also throws NODES_AWAY. */
+  async pushMissed(tasks: readonly Task[]): Promise<boolean> {
+    if (!(await this.push(tasks))) return false
+    await this.#currentCopies?.recordMissed(tasks)
+    return true
   }
 
   /** At most queueFiguresMs old. Undefined if no server responds. Never throws. */

@@ -37,15 +37,27 @@ export class Readiness {
     return last.problem === undefined
   }
 
-  /** False if a shard cannot be listed until one of the absent nodes returns, because it has no other, or only incomplete ones. */
+  /** False if a shard cannot be listed until one of the absent nodes returns, because it has no other, or only incomplete or outdated ones. */
   async isPossibleWithout(isAbsent: (node: ServerNode) => boolean): Promise<boolean> {
-    const { watch, incompleteNodes } = this.#context
-    for (const { nodes } of watch.snapshot.shards.values()) {
+    const { watch, incompleteNodes, currentCopies } = this.#context
+    for (const shard of watch.snapshot.shards.values()) {
+      const { nodes } = shard
+      if (currentCopies.of(shard)?.current.every(isAbsent) === true) return false
       const present = nodes.filter((node) => !isAbsent(node))
       if (present.length === nodes.length) continue
       if ((await Promise.all(present.map(({ id }) => incompleteNodes.has(id)))).every(Boolean)) return false
     }
     return true
+  }
+
+  /** The other machines that have the only current copies of a shard, and are unreachable. */
+  get waitsFor(): string[] {
+    const { watch, currentCopies, isUp } = this.#context
+    const awaited = [...watch.snapshot.shards.values()].flatMap((shard) => {
+      const current = currentCopies.of(shard)?.current ?? []
+      return current.some(isUp) ? [] : current.filter(({ localDirectory }) => localDirectory === undefined)
+    })
+    return [...new Set(awaited.map(({ host }) => host))]
   }
 
   /** Rejects with the reason of the signal. */

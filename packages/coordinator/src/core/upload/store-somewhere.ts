@@ -81,5 +81,5 @@ export async function storeSomewhere(
 /** Whether another shard may succeed. */
 function isFailureOfShard(error: unknown): boolean {
   const code = codeOf(error)
-  return code === 'NO_NODE_TOOK_IT' || code === 'QUEUE_AWAY'
+  return code === 'NO_NODE_TOOK_IT' || code === 'QUEUE_AWAY' || detailOf(error, 'isUnsent') === true
 }

@@ -19,11 +19,15 @@ import type { WriteDeadline } from '../consistency/write-deadline.js'
 import type { CoreContext } from '../core-context.js'
 import { queryNode } from '../nodes/node-health.js'
 import { orderNodes } from '../nodes/node-order.js'
+import { nodesToAwait, requireCurrentNode } from '../consistency/write-targets.js'
 
 export type WriteContext = Pick<
   CoreContext,
   | 'versions'
   | 'model'
+  | 'tree'
+  | 'currentCopies'
+  | 'rechecks'
   | 'nodes'
   | 'health'
   | 'isUp'
@@ -103,6 +107,8 @@ interface SendOptions {
   readonly expected: string | undefined
   /** Once the first node has the blob, the others time out at twice its time plus this. Default: only when they stop responding. */
   readonly furtherMs?: number | undefined
+  /** These do not time out. */
+  readonly awaited?: readonly ServerNode[]
 }
 
 interface SecureOptions {
@@ -129,6 +135,7 @@ const tooSlowStatus = 408
 export async function writeReplicas(context: WriteContext, options: UploadOptions): Promise<StoredBlob> {
   const versions: string[] = []
   const { shard, plan, review, fixedVersion } = options
+  await requireCurrentNode(context, shard, options.blob.name, plan)
   let version = fixedVersion ?? plan?.version ?? (await context.versions.next(options.newerThan))
   for (let tries = 1; ; tries++) {
     const outcomes = await sendVersion(context, options, version)
@@ -141,11 +148,13 @@ export async function writeReplicas(context: WriteContext, options: UploadOption
     if (newer !== undefined && plan !== undefined) throw writeConflict({ mayBeStored: versions.length > 0 })
     const stored = outcomes.filter((each) => each.outcome === 'stored')
     const isOnAllNodes = stored.length === shard.nodes.length
+    // A node that has something newer even now was given it since the last try.
+    const nodes = outcomes.flatMap(({ node, outcome }) => (outcome === 'failed' ? [] : [node]))
     const isOutranked = fixedVersion !== undefined && newer !== undefined
     const toExceed =
       review === undefined || stored.length === 0
         ? newer
-        : await review.versionToExceed({ shard, version, isOnAllNodes, newer })
+        : await review.versionToExceed({ shard, version, isOnAllNodes, nodes, newer })
     if (toExceed !== undefined && !isOutranked && tries < triesMax) {
       version = await context.versions.next(toExceed)
       continue
@@ -153,8 +162,6 @@ export async function writeReplicas(context: WriteContext, options: UploadOption
     if (stored.length === 0 && !isOutranked) throw failureOf(outcomes, { shard, versions })
     if (toExceed !== undefined && review !== undefined) throw writeConflict({ mayBeStored: true })
     if (stored.some(({ created }) => created)) noteStored(context, options)
-    // A node that has something newer even now was given it since the last try.
-    const nodes = outcomes.flatMap(({ node, outcome }) => (outcome === 'failed' ? [] : [node]))
     return { version, etag: etagOf(options.blob, version), nodes, versions, expected: plan?.expected }
   }
 }
@@ -168,12 +175,16 @@ async function sendVersion(
   await blob.deadline.checkUnsent(plan)
   const { isUp, health, stragglers, limits } = context
   const ordered = orderNodes(shard.nodes, blob.name, isUp)
+  const awaited = nodesToAwait(context, shard)
+  // A straggler that has become current again would be outdated by the next upload that leaves it out.
+  const mayTry = (node: ServerNode) => context.currentCopies.isRequired(node) || stragglers.mayTry(node.id)
   const ready = ordered.filter(
-    (node) => isUp(node) && !health.disks.isAvoided(node, ordered) && stragglers.mayTry(node.id),
+    (node) =>
+      awaited.includes(node) || (isUp(node) && !health.disks.isAvoided(node, ordered) && mayTry(node)),
   )
   const waiting = [...ready, ...ordered.filter((node) => !ready.includes(node))]
   const furtherMs = copies === undefined ? limits.furtherCopiesMs : undefined
-  const options = { blob, version, expected: plan?.expected, furtherMs }
+  const options = { blob, version, expected: plan?.expected, furtherMs, awaited }
   const outcomes: NodeOutcome[] = []
   const wanted = copies ?? 1
   let atOnce = copies ?? Math.max(1, ready.length)
@@ -238,14 +249,15 @@ function etagOf({ checksum, arrival }: UploadedBlob, version: string): string {
 async function sendToNodes(
   context: WriteContext,
   nodes: readonly ServerNode[],
-  { blob, version, expected, furtherMs }: SendOptions,
+  { blob, version, expected, furtherMs, awaited }: SendOptions,
 ): Promise<NodeOutcome[]> {
   const startedAtMs = performance.now()
   const lateNodes = furtherMs === undefined || nodes.length === 1 ? undefined : new AbortController()
   let timer: NodeJS.Timeout | undefined
   const outcomes = await Promise.all(
     nodes.map(async (node) => {
-      const outcome = await sendTo(context, node, { blob, version, expected, signal: lateNodes?.signal })
+      const signal = awaited?.includes(node) === true ? undefined : lateNodes?.signal
+      const outcome = await sendTo(context, node, { blob, version, expected, signal })
       if (lateNodes !== undefined && outcome.outcome !== 'failed') {
         context.stragglers.noteInTime(node.id)
         timer ??= setTimeout(
@@ -343,7 +355,7 @@ export async function secureCopies(
     const tasks = lacking.map(({ id }): Task => {
       return { op: 'copy', shard: shard.id, path: blob.path, version, from, to: id }
     })
-    if (await context.queue.push(tasks)) {
+    if (await context.queue.pushMissed(tasks)) {
       context.uploads.queuedCopies += tasks.length
     } else {
       const outcomes = await sendToNodes(context, lacking, { blob, version, expected })

@@ -1,5 +1,5 @@
 // A bucket that moves in from a directory, and from the bucket of another server.
-// @module-tag last-release
+// @module-tag release-1-3-0
 import { silentLog } from '@backpack/system'
 import { runHosted } from '@backpack/test-cluster/command-host'
 import { runCommand } from '@backpack/test-cluster/run-command'
@@ -7,7 +7,7 @@ import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { mkdirSync, readFileSync, renameSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { expect, test, vi } from 'vitest'
-import { lastRelease, releaseFolder } from '../../../../../tools/setup/releases.mjs'
+import { releaseFolder } from '../../../../../tools/setup/releases.mjs'
 import { key, started } from '../../start/started.js'
 
 /** The first file takes an hour at the rate of `held`, so the copy in the background stores nothing. */
@@ -166,7 +166,7 @@ test('an S3 origin keeps metadata, its key stays secret, and the last release re
   expect([await read('cat'), await read('dog')]).toEqual(['cat', 503])
   await server.close()
 
-  const released = join(releaseFolder(lastRelease), 'packages/store/bin/backpack.cjs')
+  const released = join(releaseFolder('1.3.0'), 'packages/store/bin/backpack.cjs')
   const refused = await runCommand(released, ['trash', 'list', 'photos', '--file', directory])
   expect([refused.code, refused.stderr]).toEqual([1, expect.stringContaining('bucket-origin')])
   expect(readFileSync(join(directory, 'cluster.json'), 'utf8')).toContain('bucket-origin')

@@ -8,6 +8,11 @@ import type { Store } from '../../store.js'
 import type { RequestAccess } from '../auth/request-access.js'
 import { parsedQuery } from './read-options.js'
 
+const modelArgument = z
+  .string()
+  .regex(/^\d{1,15}$/, 'must be a model version')
+  .transform(Number)
+
 const grantQuery = z.strictObject({
   after: z
     .string()
@@ -16,13 +21,12 @@ const grantQuery = z.strictObject({
     .optional(),
   /** Only the report is wanted, so no writer has to wait. */
   term: z.literal('0').optional(),
+  /** The report includes every write that the store will ever accept with a lower version. */
+  model: modelArgument.optional(),
 })
 
 const digestsQuery = z.strictObject({
-  model: z
-    .string()
-    .regex(/^\d{1,15}$/, 'must be a model version')
-    .transform(Number),
+  model: modelArgument,
   digests: z
     .string()
     .regex(/^[\w-]*$/, 'must be base64url')
@@ -35,13 +39,18 @@ export function registerLeaseRoutes(
 ): void {
   app.get(leaseTarget, () => ({ remainingMs: store.leases.remainingMs }))
 
-  app.post(leaseTarget, (request, reply) => {
+  app.post(leaseTarget, async (request, reply) => {
     access.requireReader()
-    const { after, term } = parsedQuery(grantQuery, request)
+    const { after, term, model } = parsedQuery(grantQuery, request)
     endUnread(request.raw, reply.raw)
-    const { leases } = store
+    const { leases, fences } = store
+    if (model !== undefined) {
+      fences.learn({ model })
+      await fences.olderWrites
+      await fences.saved()
+    }
     const report = term === undefined ? leases.grant(after) : leases.report(after)
-    return { ...report, model: store.fences.report().model, disk: store.disk.report() }
+    return { ...report, model: fences.report().model, disk: store.disk.report() }
   })
 
   app.get(bucketDigestsTarget, () => store.fences.digests)

@@ -20,7 +20,7 @@ export async function secureCompletion(scope: BucketWriteScope, photo: ListedPho
   const tasks = holders[0].shard.nodes
     .filter(({ id }) => !from.includes(id))
     .map(({ id }): Task => ({ op: 'copy', shard: shardId, path: pathOfName(name), version, from, to: id }))
-  if (tasks.length > 0 && !(await scope.context.queue.push(tasks))) {
+  if (tasks.length > 0 && !(await scope.context.queue.pushMissed(tasks))) {
     const message = 'No queue server takes tasks and not every node has the photo'
     throw new ClusterError('QUEUE_AWAY', message, { copies: from.length })
   }

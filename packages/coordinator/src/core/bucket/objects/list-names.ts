@@ -11,6 +11,7 @@ import { hasAttributes, type MergedLine, type MergedPage, readMergedPage } from 
 import type { NameQuery } from './node-pages.js'
 import { pageLimitsOf, sharesIn } from './page-limits.js'
 import { type BlobFacts, blobOfEntry, type LinePage, listedPhotoOfLine, type PhotoLine } from './photo-of.js'
+import { revealListing } from '../../consistency/reveal-version.js'
 
 export interface NameLine {
   readonly name: string
@@ -61,6 +62,7 @@ export async function listPhotoLines(scope: BucketScope, options: PageOptions): 
   const namespace = prefixOf(scope, 'photo')
   const query = { prefix: namespace + prefix, delimiter, after: namespace + after }
   const found = await listLines(scope, query, limit + 1)
+  await Promise.all(bucketOf(scope).shards.map((shard) => revealListing(scope.context, shard)))
   const lines: PhotoLine[] = []
   const prefixes: string[] = []
   for (const line of found.slice(0, limit)) {

@@ -23,6 +23,7 @@ import { queryNode } from '../../nodes/node-health.js'
 import type { NameQueryOptions } from '../../consistency/name-query.js'
 import { bucketOf } from '../../consistency/current-bucket.js'
 import { isMoving } from '../../origin-reader.js'
+import { revealFromOne } from '../../consistency/reveal-version.js'
 
 /** The photo may be replaced between the lookup and the read. */
 const triesMax = 5
@@ -141,6 +142,9 @@ async function findWhole(scope: BucketScope, photoName: string): Promise<OpenPho
       [...opened].find(([{ blob }, shard]) => shard === live.shard && blob.version === live.version) ?? []
     const read = found ?? (await readNeedle(context, wanted))
     if (read === undefined) return 'replaced'
+    opened.set(read, live.shard)
+    if (read.blob.version > live.version)
+      await revealFromOne(context, { ...wanted, version: read.blob.version })
     opened.delete(read)
     return await wholeOf(scope, photoName, wanted, read)
   } finally {

@@ -15,7 +15,7 @@ import { pointerIn } from './photo-of.js'
  * Each writer looks at the other shards only after it has stored its own copy. So of two concurrent writers, at least one sees the
  * other. If C1 stores v4 in shard 1 while C2 stores v6 in shard 2, either of them may be the one that deletes v4.
  *
- * `elsewhere` is that lookup, if the caller has made it already. Throws QUEUE_AWAY.
+ * `elsewhere` is that lookup, if the caller has made it already. Throws QUEUE_AWAY and NODES_AWAY.
  */
 export async function removeOlderCopies(
   scope: BucketWriteScope,
@@ -45,7 +45,9 @@ export async function removeOlderCopies(
     const results = await Promise.all(queried.map((node) => deleteAt(context, node, path, version)))
     const left = shard.nodes.filter((node) => results[queried.indexOf(node)] === undefined)
     if (left.length === shard.nodes.length)
-      await context.incompleteShards.noteMissed(shard.id, winner.version)
+      await (context.currentCopies.isKept
+        ? context.incompleteShards.recordMissed(shard.id, winner.version)
+        : context.incompleteShards.noteMissed(shard.id, winner.version))
     if (left.length > 0)
       await queueDeletes(context, {
         shardId: shard.id,

@@ -84,7 +84,13 @@ export async function restoreVersion(
     const stored = results.find((result) => result?.outcome === 'stored')
     if (stored?.outcome !== 'stored') continue
     const isOnAllNodes = nodes.length === shard.nodes.length
-    toExceed = await review?.versionToExceed({ shard, version: newVersion, isOnAllNodes, newer: undefined })
+    toExceed = await review?.versionToExceed({
+      shard,
+      version: newVersion,
+      isOnAllNodes,
+      nodes,
+      newer: undefined,
+    })
     version = chosen.version
     if (toExceed !== undefined) continue
     await queueCopies(context, { shard, path, version: newVersion, nodes })
@@ -137,7 +143,7 @@ async function queueCopies(
   const tasks = shard.nodes
     .filter((node) => !nodes.includes(node))
     .map(({ id }): Task => ({ op: 'copy', shard: shard.id, path, version, from, to: id }))
-  if (tasks.length === 0 || (await context.queue.push(tasks))) return
+  if (tasks.length === 0 || (await context.queue.pushMissed(tasks))) return
   const message = `The photo was restored on ${nodes.length} of ${shard.nodes.length} nodes. No queue server accepts tasks, so the next repair will copy it to the others`
   throw new ClusterError('QUEUE_AWAY', message, { version, copies: nodes.length })
 }

@@ -138,7 +138,11 @@ async function liveVersionOf({ context }: BucketWriteScope, name: string, shards
 
 /** The lookup makes a coordinator that has missed a new shard catch up. */
 async function placeInBucket(scope: BucketWriteScope, name: string): Promise<PhotoPlace> {
-  await findName(scope, name, 'write')
+  const { unreachable, cause } = await findName(scope, name, 'write')
+  requireEveryShard({
+    unreachable: unreachable.filter((shard) => scope.context.currentCopies.of(shard)),
+    cause,
+  })
   return placeOf(scope, name, bucketOf(scope).shards)
 }
 

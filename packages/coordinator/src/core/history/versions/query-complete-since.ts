@@ -3,7 +3,6 @@ import type { EpochRecord, QueueFigures, ServerNode, Shard } from '@backpack/clu
 import { codeOf, mayBeEmptiedAtMs } from '@backpack/protocol'
 import { historyReportSchema } from '@backpack/store-client'
 import * as z from 'zod'
-import type { QueueLink } from '../../queue/queue-link.js'
 import { completeSince, type NodeHistory } from './complete-since.js'
 import { queryDataLoss } from '../../consistency/completeness.js'
 import type { ConsistencyContext, ConsistencyScope } from '../../consistency/consistency-context.js'
@@ -26,7 +25,7 @@ export interface CompleteSinceOptions {
  * before the call, because compaction may drop more at any moment. Throws like bucketOf().
  */
 export async function queryCompleteSince(
-  scope: ConsistencyScope & { readonly context: { readonly queue: Pick<QueueLink, 'queryFigures'> } },
+  scope: ConsistencyScope,
   { atMs, without }: CompleteSinceOptions,
 ): Promise<number> {
   const { context } = scope
@@ -40,7 +39,10 @@ export async function queryCompleteSince(
     if (without?.has(id) === true) return { id, report: undefined }
     const record = records.get(id)
     const report = await queryReport(context, node, { record, isAlone: shard.nodes.length === 1 })
-    return { id, report, lagsFromMs: lagOf(id, figures, record) }
+    // Its tasks may be on a Redis server that does not respond.
+    const isBehind = context.currentCopies.of(shard)?.behind.includes(node) === true
+    const mayHaveTasks = isBehind && figures?.serversUp !== figures?.servers
+    return { id, report, lagsFromMs: mayHaveTasks ? 0 : lagOf(id, figures, record) }
   }
   const shards = await withShards(scope, (all) =>
     Promise.all(all.map((shard) => Promise.all(shard.nodes.map((node) => queryNode(node, shard))))),

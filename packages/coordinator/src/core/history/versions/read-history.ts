@@ -1,5 +1,5 @@
 // Reads the history of a bucket from all its nodes, a page of each at a time, and merges it in the order of the names.
-import type { ServerNode, Shard } from '@backpack/cluster-model'
+import type { CopyRecord, ServerNode, Shard } from '@backpack/cluster-model'
 import {
   ClusterError,
   codeOf,
@@ -77,6 +77,7 @@ class MergedHistory implements History {
   readonly #options: HistoryOptions
   /** What precedes the names of the bucket in the stores. */
   readonly #namespace: string
+  readonly #copiesBefore: CopyRecord
   readonly #pageBytesMax: number
   /** A node that fails is left out from then on. */
   readonly #sources = new Set<Source>()
@@ -97,6 +98,7 @@ class MergedHistory implements History {
         else this.#unread.add(node.id)
       }
     }
+    this.#copiesBefore = scope.context.currentCopies.record
     const shareBytes = scope.context.limits.historyBytesMax / Math.min(this.#sources.size, sharesMax)
     this.#pageBytesMax = Math.min(Math.ceil(shareBytes), historyPageBytesMax)
   }
@@ -163,9 +165,15 @@ class MergedHistory implements History {
 
   /** Call it after every scan, because a node may have dropped versions until that ended. */
   async #judge(): Promise<void> {
-    const [unreachable] = await findUnreachable(this.#scope.context, this.#shards, [...this.#sources])
+    const found = await findUnreachable(
+      this.#scope.context,
+      this.#shards,
+      [...this.#sources],
+      this.#copiesBefore,
+    )
+    const [unreachable] = found.unreachable
     if (unreachable !== undefined) {
-      const cause = this.#failures.get(unreachable.id)
+      const cause = found.reason ?? this.#failures.get(unreachable.id)
       const reason = cause === undefined ? 'Its nodes are unreachable or incomplete' : messageOf(cause)
       throw new ClusterError(
         'NODES_AWAY',

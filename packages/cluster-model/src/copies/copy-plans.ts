@@ -1,0 +1,127 @@
+// Every change of the record of current copies, as a plan for changeCopyRecord(). Pure.
+import type { ClusterSnapshot, ServerNode, Shard } from '../cluster-snapshot.js'
+import type { CopyEntries, CopyEntry, CopyRecord } from './copy-record.js'
+import { copyEntryOf, requiredStoresOf, shardCopiesOf } from './shard-copies.js'
+
+/** Some nodes of one shard. */
+export interface ShardNodes {
+  readonly shard: Shard
+  readonly nodes: readonly ServerNode[]
+}
+
+/** Only these nodes have a write. Undefined if none of them is current: the write must then fail. */
+export function planMissedWrite(
+  record: CopyRecord,
+  { shard, nodes: holders }: ShardNodes,
+  nowMs: number,
+): CopyEntries | undefined {
+  const holds = (id: string) => holders.some((node) => node.id === id)
+  if (shardCopiesOf(record, shard)?.current.some(({ id }) => holds(id)) === false) return undefined
+  // The caller's configuration may not have the current store yet.
+  const staying = currentStoresOf(record, shard).filter(
+    (id) => !shard.leaving?.some((node) => node.id === id),
+  )
+  if (staying.length > 0 && !staying.some(holds)) return undefined
+  const stores = { ...record.stores }
+  for (const id of requiredStoresOf(record, shard.id)) {
+    if (holds(id)) continue
+    const { joining: _, ...entry } = stores[id] as CopyEntry
+    stores[id] =
+      entry.state === 'current'
+        ? { ...entry, state: 'outdated', revision: record.revision + 1, sinceMs: nowMs }
+        : entry
+  }
+  return stores
+}
+
+/** A comparison of these nodes begins. */
+export function planJoining(record: CopyRecord, groups: readonly ShardNodes[]): CopyEntries {
+  const stores = { ...record.stores }
+  const revision = record.revision + 1
+  for (const { shard, nodes } of groups) {
+    for (const node of nodes) {
+      const entry = copyEntryOf(record, shard, node) ?? entryFor(shard, node, 'new', revision)
+      if (entry.state !== 'current') stores[node.id] = { ...entry, joining: entry.joining ?? revision }
+    }
+  }
+  return stores
+}
+
+/** The comparison that began with the record `begun` has succeeded. A node that has missed a write since then stays as it is. */
+export function planJoined(
+  record: CopyRecord,
+  begun: CopyRecord,
+  groups: readonly ShardNodes[],
+): CopyEntries {
+  const stores = { ...record.stores }
+  for (const { shard, nodes } of groups) {
+    for (const node of nodes) {
+      const joining = copyEntryOf(record, shard, node)?.joining
+      if (joining !== undefined && joining === begun.stores[node.id]?.joining)
+        stores[node.id] = entryFor(shard, node, 'current', record.revision + 1)
+    }
+  }
+  return stores
+}
+
+/** These stores were wiped or restored. A comparison with a current one that is still running proves nothing any more. */
+export function planLost({ stores }: CopyRecord, nodeIds: readonly string[]): CopyEntries {
+  const reduced = nodeIds.flatMap((id) => (stores[id]?.state === 'current' ? stores[id].shard : []))
+  const kept = Object.entries(stores).filter(([id]) => !nodeIds.includes(id))
+  return Object.fromEntries(
+    kept.map(([id, entry]) => {
+      const { joining: _, ...stopped } = entry
+      return [id, reduced.includes(entry.shard) ? stopped : entry]
+    }),
+  )
+}
+
+/** The owner declares that one node of each of these shards is current, although it has missed writes. */
+export function planPromotion(
+  record: CopyRecord,
+  promoted: readonly { readonly shard: Shard; readonly node: ServerNode }[],
+  nowMs: number,
+): CopyEntries {
+  const stores = { ...record.stores }
+  const revision = record.revision + 1
+  for (const { shard, node } of promoted) {
+    if (copyEntryOf(record, shard, node)?.state === 'current') continue
+    for (const id of requiredStoresOf(record, shard.id)) {
+      const { joining: _, ...entry } = stores[id] as CopyEntry
+      stores[id] =
+        entry.state === 'current'
+          ? { ...entry, state: 'outdated', revision, sinceMs: nowMs, isUnmerged: true }
+          : entry
+    }
+    stores[node.id] = entryFor(shard, node, 'current', revision)
+  }
+  return stores
+}
+
+/**
+ * Removes the entries of stores that the configuration no longer has. If the owner has removed the last current store of a shard, the
+ * record of that shard begins again.
+ */
+export function planRemovals(record: CopyRecord, { shards }: Pick<ClusterSnapshot, 'shards'>): CopyEntries {
+  const stores: Record<string, CopyEntry> = {}
+  for (const shard of shards.values()) {
+    const { nodes, leaving = [] } = shard
+    const all = [...nodes, ...leaving]
+    const current = currentStoresOf(record, shard)
+    if (current.length > 0 && !all.some(({ id }) => current.includes(id))) continue
+    // A store that leaves gets no writes. Its entry is needed only until a sibling is current.
+    for (const node of nodes.some(({ id }) => current.includes(id)) ? nodes : all) {
+      const entry = copyEntryOf(record, shard, node)
+      if (entry !== undefined) stores[node.id] = entry
+    }
+  }
+  return stores
+}
+
+function currentStoresOf(record: CopyRecord, shard: Shard): string[] {
+  return requiredStoresOf(record, shard.id).filter((id) => record.stores[id]?.state === 'current')
+}
+
+function entryFor(shard: Shard, node: ServerNode, state: CopyEntry['state'], revision: number): CopyEntry {
+  return { shard: shard.id, ...(node.storeUuid !== undefined && { uuid: node.storeUuid }), state, revision }
+}

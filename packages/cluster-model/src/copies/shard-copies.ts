@@ -1,0 +1,52 @@
+// What the record of current copies says about one shard of the configuration. Pure.
+import type { ClusterSnapshot, ServerNode, Shard } from '../cluster-snapshot.js'
+import type { CopyEntry, CopyRecord } from './copy-record.js'
+
+export interface ShardCopies {
+  /** Empty if the last current store was wiped or restored. The shard then waits for the owner. */
+  readonly current: readonly ServerNode[]
+  /** The other nodes: outdated, new, wiped or restored. */
+  readonly behind: readonly ServerNode[]
+  /** The nodes that were current until the owner promoted a sibling, and have not been merged since. */
+  readonly unmerged: readonly ServerNode[]
+}
+
+/** Only `backpack start` keeps the record. A cluster of separate daemons has none. */
+export function keepsCopyRecord({ servers }: Pick<ClusterSnapshot, 'servers'>): boolean {
+  for (const { machine, localDirectory } of servers.values())
+    if (machine !== undefined || localDirectory !== undefined) return true
+  return false
+}
+
+/** Undefined if the record has no entry for this very store. */
+export function copyEntryOf(
+  { stores }: Pick<CopyRecord, 'stores'>,
+  shard: Pick<Shard, 'id'>,
+  { id, storeUuid }: ServerNode,
+): CopyEntry | undefined {
+  const entry = stores[id]
+  if (entry?.shard !== shard.id) return undefined
+  return entry.uuid === undefined || entry.uuid === storeUuid ? entry : undefined
+}
+
+/**
+ * Undefined if the record does not apply to the shard: before its first comparison, after all its stores were restored, and while it
+ * has only one store.
+ */
+export function shardCopiesOf(record: Pick<CopyRecord, 'stores'>, shard: Shard): ShardCopies | undefined {
+  const { nodes, leaving = [] } = shard
+  const stateOf = (node: ServerNode) => copyEntryOf(record, shard, node)?.state ?? 'new'
+  if (nodes.length + leaving.length < 2 || nodes.every((node) => stateOf(node) === 'new')) return undefined
+  return {
+    current: nodes.filter((node) => stateOf(node) === 'current'),
+    behind: nodes.filter((node) => stateOf(node) !== 'current'),
+    unmerged: nodes.filter((node) => copyEntryOf(record, shard, node)?.isUnmerged),
+  }
+}
+
+/** The ids of the stores that are current, or may become so without further notice. A write that misses one must change the record. */
+export function requiredStoresOf({ stores }: Pick<CopyRecord, 'stores'>, shardId: string): string[] {
+  return Object.entries(stores).flatMap(([id, { shard, state, joining }]) =>
+    shard === shardId && (state === 'current' || joining !== undefined) ? id : [],
+  )
+}

@@ -1,0 +1,38 @@
+// What the record of current copies means for the choice of the nodes that get a write. This only avoids failures: safety rests on
+// CurrentCopies.recordHolders(), which follows the write.
+import type { ServerNode, Shard } from '@backpack/cluster-model'
+import { ClusterError, namespaceInName } from '@backpack/protocol'
+import type { ConsistencyContext } from './consistency-context.js'
+import { noCurrentCopy } from './plan-outage.js'
+import type { WritePlan } from './conditional-write.js'
+
+/**
+ * Refuses a write that only outdated nodes could take. It would fail, and still take effect later. Throws NODES_AWAY with
+ * `details.isUnsent`.
+ */
+export async function requireCurrentNode(
+  { currentCopies, rechecks, isUp }: Pick<ConsistencyContext, 'currentCopies' | 'rechecks' | 'isUp'>,
+  shard: Shard,
+  name: string,
+  plan: WritePlan | undefined,
+): Promise<void> {
+  const isPossible = () => currentCopies.of(shard)?.current.some(isUp) ?? true
+  if (isPossible() || namespaceInName(name) === undefined) return
+  await rechecks.run([shard], name)
+  if (isPossible()) return
+  plan?.noteUnsent()
+  throw new ClusterError('NODES_AWAY', noCurrentCopy(shard, currentCopies.of(shard)).message, {
+    isUnsent: true,
+  })
+}
+
+/** The nodes that a write must not leave out for being slow, because they cannot be recorded as outdated. */
+export function nodesToAwait(
+  { currentCopies, tree, isUp }: Pick<ConsistencyContext, 'currentCopies' | 'tree' | 'isUp'>,
+  shard: Shard,
+): readonly ServerNode[] {
+  const current = currentCopies.of(shard)?.current.filter(isUp) ?? []
+  if (tree.state !== 'connected')
+    return shard.nodes.filter((node) => isUp(node) && currentCopies.isRequired(node))
+  return current.length === 1 ? current : []
+}
