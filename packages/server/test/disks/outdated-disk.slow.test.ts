@@ -1,0 +1,84 @@
+// @module-tag release-1-4-0
+import { FileTree, readCopyRecord } from '@backpack/cluster-model'
+import { startCommand } from '@backpack/test-cluster/run-command'
+import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
+import { mkdirSync, renameSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { releaseFolder } from '../../../../tools/setup/releases.mjs'
+import { s3Client } from '../start/s3-client.js'
+import { key, keyVariables, startedCommand } from '../start/started.js'
+
+async function serverWithTwoDisks() {
+  const root = temporaryDirectory()
+  const [directory, a, b] = ['data', 'a', 'b'].map((name) => join(root, name)) as [string, string, string]
+  for (const disk of [a, b]) mkdirSync(disk)
+  const states = async () => {
+    await using tree = await FileTree.open({ path: join(directory, 'cluster.json') })
+    return Object.values((await readCopyRecord(tree)).stores).map(({ state }) => state)
+  }
+  const start = (...words: string[]) => startedCommand([directory, ...words], keyVariables)
+  const first = await start('--disk', a, '--disk', b)
+  await expect.poll(states).toEqual(['current', 'current'])
+  for (const name of ['unchanged', 'deleted', 'replaced'])
+    await first.signed.status('PUT', `/photos/${name}`, 'old')
+  await first.stop()
+  return { directory, a, b, states, start }
+}
+
+const unmount = (disk: string) => renameSync(disk, `${disk}.unmounted`)
+const mount = (disk: string) => renameSync(`${disk}.unmounted`, disk)
+
+test('a disk that has missed writes serves only the unchanged names, while the queue has lost nothing', async () => {
+  const { directory, a, b, states, start } = await serverWithTwoDisks()
+  const read = () =>
+    Promise.all(
+      ['unchanged', 'never', 'deleted', 'replaced', 'new'].map((name) =>
+        server.signed.get(`/photos/${name}`),
+      ),
+    )
+  unmount(b)
+  let server = await start()
+  expect(await read()).toEqual(['old', 404, 'old', 'old', 404])
+  expect(await states()).toEqual(['current', 'current'])
+  for (const name of ['replaced', 'new'])
+    expect(await server.signed.status('PUT', `/photos/${name}`, 'new')).toBe(200)
+  expect(await server.signed.status('DELETE', '/photos/deleted')).toBe(204)
+  await server.stop()
+
+  mount(b)
+  unmount(a)
+  server = await start('--workers', '2')
+  expect(await read()).toEqual(['old', 404, 503, 503, 503])
+  expect(await server.signed.status('PUT', '/photos/new', 'rival')).toBe(503)
+  expect([await server.signed.get('/photos'), await server.anonymous.get('/-/ready')]).toEqual([503, 503])
+  await server.stop()
+
+  rmSync(join(directory, 'queue'), { recursive: true })
+  server = await start()
+  expect(await read()).toEqual([503, 503, 503, 503, 503])
+  mount(a)
+  await expect.poll(states).toEqual(['current', 'current'])
+  expect(await read()).toEqual(['old', 404, 404, 'new', 'new'])
+  await server.stop()
+})
+
+test('a run of 1.4.0 voids the record, which begins again with a comparison', async () => {
+  const { directory, a, b, states, start } = await serverWithTwoDisks()
+  unmount(b)
+  const program = join(releaseFolder('1.4.0'), 'packages/store/bin/backpack.cjs')
+  const released = startCommand(program, ['start', directory, '--port', '0'], { env: keyVariables })
+  const [, url] = await released.printed(/Serving \S+ at (\S+)[^]*Ctrl-C stops it/)
+  expect(await s3Client(url!, key).status('PUT', '/photos/new', 'new')).toBe(200)
+  released.kill('SIGTERM')
+  await released.ended()
+
+  mount(b)
+  unmount(a)
+  const server = await start()
+  expect(await states()).toEqual([])
+  mount(a)
+  await expect.poll(states).toEqual(['current', 'current'])
+  expect(await server.signed.get('/photos/new')).toBe('new')
+  await server.stop()
+})
