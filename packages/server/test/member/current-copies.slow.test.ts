@@ -176,7 +176,7 @@ test('without ZooKeeper, a coordinator goes on while it reaches every current st
   await two.start()
   await untilCurrent()
   await expect(late.put('missed')).rejects.toMatchObject({
-    code: expect.stringMatching(/^(NODES_AWAY|MODEL_OUTDATED)$/),
+    code: expect.stringMatching(/^(NODES_AWAY|MODEL_OUTDATED)$/) as string,
   })
 })
 
