@@ -19,6 +19,7 @@ test('a failed write to the tree is retried at the next check, even if nothing c
     nodes: client,
     records: {
       read: (id) => Promise.resolve(written.get(id)),
+      noteLost: () => Promise.resolve(),
       write: (id, next) => {
         if (next.problem === undefined && failures++ < 2) {
           return Promise.reject(new ClusterError('VERSION_MISMATCH', 'Somebody else wrote it'))

@@ -55,7 +55,7 @@ export async function begin(nodes: readonly StoreNode[]) {
   onTestFinished(() => queue.close())
   const client = openClient()
   const copies = plainCopies(nodes, client)
-  const watch = { snapshot: snapshotOf({ '1': nodes }) }
+  const watch = { snapshot: snapshotOf({ '1': nodes }), onChange: () => () => undefined }
   const start = (tree: FileTree, options: Partial<RepairLoopOptions> = {}) => {
     const reports: RepairReport[] = []
     const loop = new RepairLoop({

@@ -1,5 +1,6 @@
 import {
   addBucket,
+  emptyCopyRecord,
   type EpochRecord,
   epochRecordCodec,
   markIncomplete,
@@ -25,6 +26,7 @@ import { IncompleteShards } from '../../../src/core/consistency/incomplete-shard
 import { ModelVersion } from '../../../src/core/consistency/model-version.js'
 import { resolveLimits } from '../../../src/core/limits.js'
 import { NodeHealth } from '../../../src/core/nodes/node-health.js'
+import { CurrentCopies } from '../../../src/core/consistency/current-copies.js'
 
 /** What is known about node 11 or its shard. */
 interface Evidence {
@@ -64,15 +66,19 @@ test.each<[string, Evidence, string[]]>([
       (error: unknown) => (codeOf(error) === 'NODES_AWAY' ? messageOf(error) : error),
     )
   expect([
-    (await findUnreachable(context, [first], responses.slice(0, 1))).length === 0 ? ok : refused,
-    mayBeSuperseded(context, first, [second]) ? refused : ok,
+    (await findUnreachable(context, [first], responses.slice(0, 1), emptyCopyRecord)).unreachable.length === 0
+      ? ok
+      : refused,
+    (await mayBeSuperseded(context, first, [second])) ? refused : ok,
     await deletion('part cleanup'),
     await deletion('expiry'),
     await deletion('bucket removal'),
   ]).toEqual(expected)
   // Whatever the evidence, a read relies on a shard if all its nodes respond, and not if none does.
-  expect(await findUnreachable(context, [first, second], responses)).toEqual([second])
-  expect(mayBeSuperseded(context, first, [])).toBe(false)
+  expect(await findUnreachable(context, [first, second], responses, emptyCopyRecord)).toEqual({
+    unreachable: [second],
+  })
+  expect(await mayBeSuperseded(context, first, [])).toBe(false)
 })
 
 /** The components that completeness uses, for a bucket with the shards 1 (nodes 11 and 12) and 2. No replicator runs. */
@@ -107,5 +113,7 @@ async function contextWith(evidence: Evidence): Promise<ConsistencyContext> {
     await incompleteShards.close()
   })
   const context = { tree, watch, nodes, health, limits, clock, model, incompleteNodes, incompleteShards }
-  return context as Partial<ConsistencyContext> as ConsistencyContext
+  const currentCopies = await CurrentCopies.open({ ...context, jobs: new Jobs(silentLog), log: silentLog })
+  onTestFinished(() => currentCopies.close())
+  return { ...context, currentCopies } as Partial<ConsistencyContext> as ConsistencyContext
 }
