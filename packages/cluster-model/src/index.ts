@@ -163,6 +163,14 @@ export { chooseZooKeeperClient } from './tree/zookeeper/choose-client.js'
 export type { ClusterTree, OwnMachine } from './tree/cluster-tree.js'
 export { FileTree } from './tree/file/file-tree.js'
 export { openMemberTree, openTree, type TreeAddress } from './tree/open-tree.js'
+export {
+  type Checkpoint,
+  detectOlderTree,
+  hasCheckpoint,
+  raiseCheckpoint,
+  readCheckpoint,
+  saveCheckpoint,
+} from './tree/checkpoints.js'
 export { keepNode, type HeldNode } from './tree/keep-node.js'
 export { takeLock, type TreeLock } from './tree/tree-lock.js'
 export { makeFolder, writeNode } from './tree/write-node.js'

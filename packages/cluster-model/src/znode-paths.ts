@@ -38,6 +38,10 @@ export const treePaths = {
   startOptions: '/start-options',
   /** One child per member, by its id. Its child `start-options` has the options of that member's last start. */
   machines: '/machines',
+  /** One ephemeral child per member, by its id, from before it opens its stores. */
+  runningMachines: '/running-machines',
+  /** One child per member, by its id, by which it recognises a ZooKeeper that was put back to an older state. */
+  checkpoints: '/checkpoints',
   /** Ephemeral: held while a member joins, or adds disks. */
   machinesLock: '/machines-lock',
   /** Added to the version of /buckets-map to make the model version. */

@@ -1,5 +1,5 @@
 // One or three real ZooKeeper servers, as plain Java processes with their own directories.
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { connect } from 'node:net'
 import { join } from 'node:path'
 import { freePort } from './free-port.js'
@@ -107,6 +107,17 @@ export class ZooKeeperEnsemble {
   async loseData(id: number): Promise<void> {
     await this.kill(id)
     rmSync(this.#dataOf(id), { recursive: true, force: true })
+  }
+
+  /** Copies the data of a server, as a backup of its machine would. Returns a function that restarts the server with that copy. */
+  backUp(id: number): () => Promise<void> {
+    const copy = mkdtempSync(`${this.#dataOf(id)}-`)
+    cpSync(this.#dataOf(id), copy, { recursive: true })
+    return async () => {
+      await this.loseData(id)
+      cpSync(copy, this.#dataOf(id), { recursive: true })
+      await this.restart(id)
+    }
   }
 
   async killAll(): Promise<void> {

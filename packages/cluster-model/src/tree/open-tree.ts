@@ -1,8 +1,13 @@
+import { within } from '@backpack/system'
 import { dirname, resolve } from 'node:path'
+import { detectOlderTree, readCheckpoint } from './checkpoints.js'
 import type { ClusterTree } from './cluster-tree.js'
 import { FileTree } from './file/file-tree.js'
 import { ZooKeeperTree, type ZooKeeperTreeOptions } from './zookeeper/zookeeper-tree.js'
 import { type Member, readMemberFile } from './member-file.js'
+
+/** A data directory that hangs must not keep a member from ZooKeeper. */
+const checkpointMsMax = 1_000
 
 /** Where a cluster's model is: below `root` on the ZooKeeper servers `host:port,host:port`, or in a file. */
 export type TreeAddress = { readonly zookeeper: string; readonly root: string } | { readonly file: string }
@@ -21,12 +26,21 @@ export async function openTree(address: TreeAddress, options: OpenTreeOptions = 
   return openMemberTree(member, dirname(address.file), options)
 }
 
-/** Creates no root, unless `options` say so. */
+/**
+ * Creates no root, unless `options` say so. The tree does not reconnect to a ZooKeeper that was put back to an older state, so no request is
+ * served with a revoked key. It calls `onOlder` with the result of detectOlderTree() instead. The caller checks the first connection.
+ */
 export function openMemberTree(
   { zookeeper, root, machine }: Pick<Member, 'zookeeper' | 'root' | 'machine'>,
   directory: string,
-  options: OpenTreeOptions = {},
+  { onOlder, ...options }: OpenTreeOptions & { readonly onOlder?: (olderThan: string) => void } = {},
 ): Promise<ClusterTree> {
   const member = { machine, directory: resolve(directory) }
-  return ZooKeeperTree.open({ createsRoot: false, ...options, servers: zookeeper, root, member })
+  const admits: OpenTreeOptions['admits'] = async (nodes) => {
+    const last = await within(checkpointMsMax, readCheckpoint(directory, machine))
+    const olderThan = await detectOlderTree(nodes, machine, last)
+    if (olderThan !== undefined) onOlder?.(olderThan)
+    return olderThan === undefined
+  }
+  return ZooKeeperTree.open({ createsRoot: false, ...options, servers: zookeeper, root, member, admits })
 }

@@ -8,7 +8,9 @@ import {
   type ClusterWatch,
   isOneProcess,
   openTree,
+  readCheckpoint,
   readCluster,
+  readMemberFile,
   type TreeAddress,
   watchCluster,
 } from '@backpack/cluster-model'
@@ -16,7 +18,7 @@ import { CliError } from '@backpack/command-line'
 import type { CoordinatorOptions, Core } from '@backpack/coordinator/core'
 import { existsSync } from 'node:fs'
 import { basename, dirname } from 'node:path'
-import { dataFiles, readMember } from '../directory/data-directory.js'
+import { dataFiles } from '../directory/data-directory.js'
 import { openServerTree } from '../directory/server-tree.js'
 import type { OpenServer } from '../start/open-server.js'
 import { clusterAddress, type CoreArguments } from './cluster-options.js'
@@ -58,25 +60,36 @@ export async function withServer<Result>(
       advice: '`backpack start <directory>` creates it. Give that directory with --file.',
     })
   }
+  const checkMembership = 'file' in address ? await membershipCheckOf(address.file) : undefined
   const tree = await ('file' in address ? openServerTree(address.file) : openTree(address))
   const closers: Closer[] = [() => tree.close()]
   try {
-    if ('file' in address && tree.machine !== undefined) await requireMembership(tree, dirname(address.file))
+    await checkMembership?.(tree)
     return await work(new Server({ args, options, address, tree, closers }))
   } finally {
     await closeAll(closers)
   }
 }
 
-/** A command must not change another cluster that has taken the place of the member's own. */
-async function requireMembership(tree: ClusterTree, directory: string): Promise<void> {
-  const { checkCluster, readModelIfAny } = await import('../member/check-member.js')
-  const member = readMember(directory)
-  if (member?.cluster === undefined)
+/**
+ * A command must not change another cluster that has taken the place of the member's own, or an older state of its own. Call it before the
+ * tree is opened. Undefined for a server.
+ */
+async function membershipCheckOf(file: string): Promise<((tree: ClusterTree) => Promise<void>) | undefined> {
+  const member = readMemberFile(file)
+  if (member === undefined) return undefined
+  const directory = dirname(file)
+  if (member.cluster === undefined)
     throw new CliError(`The machine of ${directory} has not joined its cluster yet.`, {
       advice: 'Run `backpack start` first.',
     })
-  checkCluster(await readModelIfAny(tree), { ...member, directory, member })
+  const { refuseOlderTree } = await import('../member/check-restored.js')
+  const { checkCluster, readModelIfAny } = await import('../member/check-member.js')
+  const checkpoint = await readCheckpoint(directory, member.machine)
+  return async (tree) => {
+    await refuseOlderTree(tree, { ...member, directory }, checkpoint)
+    checkCluster(await readModelIfAny(tree), { ...member, directory, member })
+  }
 }
 
 export function readConfiguration(args: ServerArguments): Promise<ClusterSnapshot> {

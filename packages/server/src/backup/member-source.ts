@@ -3,11 +3,13 @@ import {
   clusterIdOf,
   type ClusterSnapshot,
   type ClusterTree,
+  detectOlderTree,
   FileTree,
   machinesOf,
   type Member,
   type ModelNodes,
   openMemberTree,
+  readCheckpoint,
   readCluster,
   type Shard,
   treePaths,
@@ -23,16 +25,18 @@ import { refuse } from './problems.js'
 const connectTimeoutMs = 5_000
 const coordinatorsSchema = z.object({ running: z.array(z.string()), ended: z.int() })
 
-/** While ZooKeeper is unreachable, or has lost the cluster, this is the member's own copy, and `doubt` says so. */
+/** While ZooKeeper is unreachable, has lost the cluster or has an older state of it, this is the member's own copy, and `doubt` says so. */
 export async function openMemberSource(
   directory: string,
   member: Member,
 ): Promise<{ tree: ClusterTree; doubt?: string }> {
   let tree: ClusterTree | undefined
   try {
+    const checkpoint = await readCheckpoint(directory, member.machine)
     tree = await openMemberTree(member, directory, { connectTimeoutMs })
     const snapshot = await readCluster(tree)
-    if (clusterIdOf(snapshot) === member.cluster) {
+    const isOlder = (await detectOlderTree(tree, member.machine, checkpoint)) !== undefined
+    if (!isOlder && clusterIdOf(snapshot) === member.cluster) {
       if (machinesOf(snapshot).some(({ id }) => id === member.machine.id)) return { tree }
       refuse(
         `The machine of ${directory} was removed from its cluster`,

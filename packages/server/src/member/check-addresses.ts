@@ -1,6 +1,6 @@
 // Checks the addresses of a machine before the cluster records them. Everything here throws START_REFUSED, and changes nothing.
 import { addressListSchema, inspectRedis, type OwnMachine } from '@backpack/cluster-model'
-import { ClusterError, isReachable, messageOf, showAddress } from '@backpack/protocol'
+import { ClusterError, type HostAndPort, isReachable, messageOf, showAddress } from '@backpack/protocol'
 import { randomUUID } from 'node:crypto'
 import { lookup } from 'node:dns/promises'
 import { once } from 'node:events'
@@ -11,6 +11,7 @@ import { listenHostOf } from '../disks/local-stores.js'
 import type { MemberOptions } from './member-options.js'
 
 const probeMsMax = 5_000
+const connectMsMax = 2_000
 
 /** A name that does not resolve is a mistake, whereas a server that does not respond may not have been started yet. */
 export async function checkNames({
@@ -59,6 +60,19 @@ export async function checkAdvertised({ host, firstPort: port }: Omit<OwnMachine
   } finally {
     socket.on('error', () => undefined).destroy()
     await once(server.close(), 'close')
+  }
+}
+
+/** Also true for a process that is paused, because the kernel accepts its connections. */
+export async function isListening({ host, port }: HostAndPort): Promise<boolean> {
+  const socket = connect({ host, port }).on('error', () => undefined)
+  try {
+    await once(socket, 'connect', { signal: AbortSignal.timeout(connectMsMax) })
+    return true
+  } catch {
+    return false
+  } finally {
+    socket.destroy()
   }
 }
 

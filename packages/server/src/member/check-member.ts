@@ -5,6 +5,7 @@ import {
   type ClusterTree,
   isAddressOf,
   isMachineRunning,
+  type Machine,
   machineRecordCodec,
   machinesOf,
   type Member,
@@ -22,6 +23,7 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { isStoreRunning } from '../backup/store-facts.js'
 import { dataFiles, readStoreIdentity, refuseStart } from '../directory/data-directory.js'
+import { isListening } from './check-addresses.js'
 import { describeServers, type MemberOptions } from './member-options.js'
 
 /** The entries of a process that was killed stay in ZooKeeper until its session has expired. */
@@ -165,15 +167,27 @@ export async function checkSecret(
   if (model === undefined) return
   const own = fingerprintsOfMachine(secret)
   for (const other of machinesOf(model)) {
-    if (other.id === id || (hasJoined && !isMachineRunning(model, other.id))) continue
+    if (other.id === id) continue
     const { secrets } =
       (await readIfValid(tree, `${treePaths.machines}/${other.id}`, machineRecordCodec)) ?? {}
     if (secrets === undefined || (secrets.includes(own[0] ?? '') && own.includes(secrets[0] ?? ''))) continue
+    if (hasJoined && !(await isStarted(tree, model, other))) continue
     refuseStart(
       `The cluster secret differs from that of ${other.host}`,
-      'Copy its secret to this machine. If this is another cluster, check --zookeeper and --root.',
+      hasJoined
+        ? 'Give both machines the same secret, and start this one again. To replace the secret in one step, first stop all machines.'
+        : 'Copy its secret to this machine. If this is another cluster, check --zookeeper and --root.',
     )
   }
+}
+
+/** A machine that is still starting has no daemons yet, and one that is paused or cut off from ZooKeeper has no session. */
+async function isStarted(tree: ClusterTree, model: Model, { id, nodes }: Machine): Promise<boolean> {
+  return (
+    isMachineRunning(model, id) ||
+    (await tree.get(`${treePaths.runningMachines}/${id}`)) !== undefined ||
+    (await Promise.all(nodes.map(isListening))).includes(true)
+  )
 }
 
 /** For a machine that joins. */

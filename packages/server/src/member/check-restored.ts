@@ -1,8 +1,10 @@
 // Compares the configuration in ZooKeeper with a member's own copy. After ZooKeeper has lost its data, it may have been restored from the
-// copy of a machine that was stopped earlier.
+// copy of a machine that was stopped earlier. Its own files may also have been put back from a backup.
 import {
+  type Checkpoint,
   type ClusterSnapshot,
   type ClusterTree,
+  detectOlderTree,
   FileTree,
   type Member,
   readCluster,
@@ -11,29 +13,52 @@ import {
   treePaths,
 } from '@backpack/cluster-model'
 import { shellWord } from '@backpack/command-line'
-import { codeOf } from '@backpack/protocol'
+import { ClusterError, codeOf } from '@backpack/protocol'
 import { existsSync } from 'node:fs'
 import { copyFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { dataFiles, refuseStart } from '../directory/data-directory.js'
 import { isCompared } from '../takeover/server-identity.js'
 
+type MemberPlace = Pick<Member, 'machine' | 'zookeeper' | 'root'> & { readonly directory: string }
+
 /** The configuration as text, without what changes with every upload. */
 export async function describeModel(tree: ClusterTree): Promise<string> {
   return JSON.stringify(Object.entries(await readModelNodes(tree)).filter(([path]) => isCompared(path)))
+}
+
+/** Throws START_REFUSED. `last` is as for detectOlderTree(). */
+export async function refuseOlderTree(
+  tree: ClusterTree,
+  place: MemberPlace,
+  last: Checkpoint | undefined,
+): Promise<void> {
+  const olderThan = await detectOlderTree(tree, place.machine, last)
+  if (olderThan !== undefined) throw olderTreeError(olderThan, place)
+}
+
+/** A new root has none of the older records of the stores, so no outdated copy counts as current there. */
+export function olderTreeError(olderThan: string, place: MemberPlace): ClusterError {
+  const lines = [
+    `ZooKeeper at ${place.zookeeper}${place.root} is older than what the machine ${olderThan} has seen, so it could bring back revoked keys and outdated photos.`,
+    `If its data was put back from a backup, stop all machines. Restore the newer configuration under a new root, on the machine that ran last before that:`,
+    restoreCommandOf(place),
+    'Then start all machines with that --root. If you have restored it already, correct --root.',
+  ]
+  return new ClusterError('START_REFUSED', lines.join('\n'))
+}
+
+function restoreCommandOf({ directory, zookeeper, root }: MemberPlace): string {
+  return `  backpack-cluster model restore ${shellWord(join(directory, dataFiles.savedModel))} --zookeeper ${zookeeper} --root ${shellWord(`${root}-2`)}`
 }
 
 /** Throws START_REFUSED if photos of this machine would be hidden. Keeps a copy that differs otherwise, and returns warnings. */
 export async function checkRestored(
   tree: ClusterTree,
   model: ClusterSnapshot,
-  {
-    directory,
-    machine,
-    zookeeper,
-    root,
-  }: Pick<Member, 'machine' | 'zookeeper' | 'root'> & { readonly directory: string },
+  place: MemberPlace,
 ): Promise<string[]> {
+  const { directory, machine, zookeeper, root } = place
   const path = join(directory, dataFiles.savedModel)
   const saved = existsSync(path) ? await readSaved(path) : undefined
   if (saved === undefined) return []
@@ -55,7 +80,7 @@ export async function checkRestored(
       `The cluster at ${zookeeper}${root} lacks ${lost.join(' and ')} of this machine, so it was restored from an older configuration`,
       [
         'Stop all machines, restore the configuration of this one under a new root, and start them with that --root:',
-        `  backpack-cluster model restore ${shellWord(path)} --zookeeper ${zookeeper} --root ${shellWord(`${root}-2`)}`,
+        restoreCommandOf(place),
         `To give those photos up instead, remove ${path}.`,
       ].join('\n'),
     )

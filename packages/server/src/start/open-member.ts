@@ -12,13 +12,13 @@ import {
   type Member,
   openMemberTree,
   type OwnMachine,
+  readCheckpoint,
   readCluster,
   readIfValid,
   reduceCopyRecord,
   setQueue,
   treePaths,
   writeMemberFile,
-  writeNode,
 } from '@backpack/cluster-model'
 import { shellWord } from '@backpack/command-line'
 import { ClusterError, type Secret } from '@backpack/protocol'
@@ -63,7 +63,8 @@ import type { Configuration, ServerOptions, SetUpResult } from './server-options
 import { setUpAccess } from './set-up-access.js'
 import { startOwnStores } from './set-up-copies.js'
 import { applyRetention, initRetention } from './set-up-retention.js'
-import { checkRestored } from '../member/check-restored.js'
+import { checkRestored, refuseOlderTree } from '../member/check-restored.js'
+import { Membership } from '../member/membership.js'
 
 /** A start that waits for ZooKeeper notices a signal after this time. */
 const connectTimeoutMs = 5_000
@@ -124,13 +125,16 @@ export async function openMember(
   await keepClusterSecret(directory, secret)
   await writeMemberFile(join(directory, dataFiles.model), file)
   const createsRoot = recorded?.cluster === undefined
-  const tree = await openMemberTree(file, directory, { log, connectTimeoutMs, createsRoot })
+  const onOlder = (olderThan: string) => membership.noteOlderTree(olderThan)
+  const tree = await openMemberTree(file, directory, { log, connectTimeoutMs, createsRoot, onOlder })
   closers.push(() => tree.close())
+  const membership: Membership = new Membership(tree, { ...file, directory, secret, onNote: options.onNote })
+  closers.push(() => membership.close())
   const setUp = async (stores: LocalStores) => {
-    const result = await setUpMember(tree, stores, { ...start, file })
+    const result = await setUpMember(tree, stores, { ...start, file, membership })
     return { ...result, warnings: [...warnings, ...result.warnings] }
   }
-  return { tree, clusterSecret: secret, redis: member.redisAccess, setUp }
+  return { tree, clusterSecret: secret, redis: member.redisAccess, membership, setUp }
 }
 
 function lockMember(directory: string): ProcessLock {
@@ -145,7 +149,7 @@ function lockMember(directory: string): ProcessLock {
   })
 }
 
-/** Only reads. */
+/** Only reads, except that it marks an older ZooKeeper. */
 async function checkStart(
   options: Options,
   { recorded, secret }: Pick<Start, 'recorded' | 'secret'>,
@@ -157,7 +161,11 @@ async function checkStart(
   const openAs = (id: string) =>
     openMemberTree({ ...member, machine: { id, ...address } }, directory, { log, connectTimeoutMs })
   const newId = randomUUID()
-  await using tree = await openAs(recorded?.machine.id ?? newId)
+  const self = { id: recorded?.machine.id ?? newId, ...address }
+  const checkpoint = await readCheckpoint(directory, self)
+  await using tree = await openAs(self.id)
+  // This comes first, because a ZooKeeper from before the machine joined would make it look removed.
+  await refuseOlderTree(tree, { ...member, machine: self, directory }, checkpoint)
   const model = await readModelIfAny(tree)
   checkCluster(model, { ...member, directory, member: recorded })
   const found = await recogniseDisks(model, candidatesOf(options), recorded?.machine.id)
@@ -210,7 +218,7 @@ async function isUnused(tree: ClusterTree, recorded: Member | undefined): Promis
 async function setUpMember(
   tree: ClusterTree,
   stores: LocalStores,
-  start: Start & { readonly file: Member },
+  start: Start & { readonly file: Member; readonly membership: Membership },
 ): Promise<SetUpResult> {
   const { options, recorded, machine, secret, adopted, file } = start
   const { directory, signal } = options
@@ -226,7 +234,7 @@ async function setUpMember(
       secrets: fingerprintsOfMachine(secret),
       options: shared,
     } as const
-    await writeNode(tree, `${treePaths.machines}/${machine.id}`, machineRecordCodec.encode(record))
+    await start.membership.register(record)
     await addressMemberStores(tree, machine, new Map([...adopted].map(([path, id]) => [id, path])))
     return isUnused(tree, recorded)
   })
@@ -334,7 +342,7 @@ async function applyOptions(
   }
   if (bucket !== undefined && !(await readCluster(tree)).buckets.has(bucket))
     warnings.push(
-      `The cluster has no bucket ${bucket}, and BACKPACK_BUCKET is ignored. Create it with \`backpack bucket create\``,
+      `The cluster has no bucket ${bucket}, and BACKPACK_BUCKET is ignored. Create it with \`backpack bucket add\``,
     )
   return { ...applied, warnings: [...warnings, ...applied.warnings] }
 }

@@ -30,7 +30,6 @@ import { compareWithLastStart, recordStart } from '../options/record-options.js'
 import type { ServerOptions } from './server-options.js'
 import { openMember } from './open-member.js'
 import { openOwnConfiguration } from './open-own-configuration.js'
-import { followCluster } from '../member/follow-cluster.js'
 import { checkCopyRecord } from './check-copy-record.js'
 
 const catchUpMsMax = 10_000
@@ -71,7 +70,7 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
   const closers: Closer[] = []
   try {
     const ballast = new Ballast(join(directory, dataFiles.ballast))
-    const { tree, clusterSecret, queue, redis, setUp } = await (member === undefined
+    const { tree, clusterSecret, queue, redis, membership, setUp } = await (member === undefined
       ? openOwnConfiguration(options, ballast, closers)
       : openMember({ ...options, member }, ballast, closers))
     const queuedAtStart = (await queue?.figures())?.total ?? 0
@@ -155,11 +154,10 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
     }
     const unreachableNodes = () =>
       status.figures().nodes.flatMap(({ id, isUp }) => (isUp ? [] : (watch.snapshot.servers.get(id) ?? [])))
-    const guard =
-      member === undefined
-        ? watchForSuccessor(tree, { directory, jobs, unreachableNodes, onReplaced })
-        : followCluster({ tree, watch, directory, jobs, onRemoved: onReplaced })
-    closers.push(() => guard.close())
+    if (membership === undefined) {
+      const guard = watchForSuccessor(tree, { directory, jobs, unreachableNodes, onReplaced })
+      closers.push(() => guard.close())
+    } else membership.follow({ watch, jobs, onRefused: onReplaced })
 
     const shards = [...coordinator.snapshot.shards.values()]
     const copies = shards.flatMap(({ id: shard, nodes }) =>

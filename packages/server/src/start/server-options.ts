@@ -8,6 +8,7 @@ import type { StoreSettings } from '../backpack-options.js'
 import type { LocalStores } from '../disks/local-stores.js'
 import type { StartOptions } from '../options/start-options.js'
 import type { MemberOptions } from '../member/member-options.js'
+import type { Membership } from '../member/membership.js'
 
 export interface ServerOptions {
   readonly directory: string
@@ -76,6 +77,7 @@ export interface Configuration {
   readonly clusterSecret: Secret | undefined
   readonly queue?: LocalQueue
   readonly redis?: RedisAccess
+  readonly membership?: Membership
   /** Starts the local stores, and applies the options. */
   readonly setUp: (stores: LocalStores) => Promise<SetUpResult>
 }

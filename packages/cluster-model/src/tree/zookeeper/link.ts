@@ -26,6 +26,8 @@ export interface LinkOptions {
   readonly sessionTimeoutMs: number
   readonly log: TreeLog
   readonly choice: ClientChoice
+  /** Asked before each connection after the first is used. Until it agrees, the link stays away. It must not reject. */
+  readonly admits?: ((client: ZooKeeperClient) => Promise<boolean>) | undefined
 }
 
 export interface LinkEvents {
@@ -46,6 +48,7 @@ export class ZooKeeperLink {
   /** Fires periodically during a session. A missed heartbeat shows that the process was stopped. */
   #heartbeat: NodeJS.Timeout | undefined
   #heartbeatAtMs = 0
+  /** 0 before the first session. */
   #sessionMs = 0
   #waiters = new Set<() => void>()
   #connecting: Promise<void> | undefined
@@ -152,7 +155,11 @@ export class ZooKeeperLink {
     // A new session must not see an older state than the session before it.
     const response = attempt.signal.aborted ? await this.#within(attemptMs, client.sync()) : undefined
     if (response?.outcome === 'refused') this.#noteRefusal(response.code)
-    begun = response?.outcome === 'done' && !this.#closing.signal.aborted
+    const admits = this.#sessionMs === 0 ? undefined : this.#options.admits
+    const isUsable =
+      response?.outcome === 'done' &&
+      (admits === undefined || (await this.#within(attemptMs, admits(client))) === true)
+    begun = isUsable && !this.#closing.signal.aborted
     if (begun) return client
     await macrotask()
     await client.close()
@@ -201,8 +208,16 @@ export class ZooKeeperLink {
   }
 
   #reconnected(): void {
-    clearTimeout(this.#expiry)
-    if (this.#client !== undefined) this.#connected(this.#client)
+    const client = this.#client
+    if (client === undefined) return
+    const resume = (isAdmitted: boolean) => {
+      if (!isAdmitted || client !== this.#client) return
+      clearTimeout(this.#expiry)
+      this.#connected(client)
+    }
+    // A copy of ZooKeeper's data also has the sessions, so the same session can continue in an older state.
+    if (this.#options.admits === undefined) resume(true)
+    else void this.#options.admits(client).then(resume)
   }
 
   #connected(client: ZooKeeperClient): void {

@@ -5,6 +5,7 @@ import * as z from 'zod'
 import { addressListSchema } from '../../schema/addresses.js'
 import type { ShapeOf } from '../../schema/option-schemas.js'
 import { chooseZooKeeperClient } from './choose-client.js'
+import { errorOf, type ZooKeeperClient } from './client.js'
 import type { ClusterTree, OwnMachine, TreeNode, TreeState } from '../cluster-tree.js'
 import { TreeListeners } from '../tree-listeners.js'
 import { checkData, checkPath, checkPathBelowRoot, isPath } from '../tree-rules.js'
@@ -26,6 +27,8 @@ export interface ZooKeeperTreeOptions {
   /** Only for open(). After that the tree looks for a connection until close(). Default: 10,000. */
   connectTimeoutMs?: number | undefined
   log?: TreeLog | undefined
+  /** Examines ZooKeeper after each loss of the connection, before anybody else can use it. The tree stays away until this returns true. */
+  admits?: ((nodes: Pick<ClusterTree, 'get' | 'set'>) => Promise<boolean>) | undefined
 }
 
 const optionsSchema = z.strictObject({
@@ -36,6 +39,7 @@ const optionsSchema = z.strictObject({
   sessionTimeoutMs: z.int().min(100).max(600_000).default(4_000),
   connectTimeoutMs: z.int().min(1).max(600_000).default(10_000),
   log: z.custom<TreeLog>((value) => typeof value === 'object' && value !== null).default(silentLog),
+  admits: z.custom<ZooKeeperTreeOptions['admits']>().optional(),
 } satisfies ShapeOf<ZooKeeperTreeOptions>)
 
 export class ZooKeeperTree implements ClusterTree {
@@ -75,14 +79,18 @@ export class ZooKeeperTree implements ClusterTree {
    * does not load), TREE_AWAY when no server responds within `connectTimeoutMs`.
    */
   static async open(options: ZooKeeperTreeOptions): Promise<ZooKeeperTree> {
-    const { root, createsRoot, member, connectTimeoutMs, ...linkOptions } = parseOptions(
+    const { root, createsRoot, member, connectTimeoutMs, admits, ...linkOptions } = parseOptions(
       optionsSchema,
       options,
       ClusterError,
     )
-    const tree = new ZooKeeperTree(
+    const tree: ZooKeeperTree = new ZooKeeperTree(
       root,
-      { ...linkOptions, choice: await chooseZooKeeperClient({ isMember: member !== undefined }) },
+      {
+        ...linkOptions,
+        choice: await chooseZooKeeperClient({ isMember: member !== undefined }),
+        admits: admits && ((client) => admits(tree.#nodesOf(client)).catch(() => false)),
+      },
       member,
     )
     try {
@@ -153,6 +161,25 @@ export class ZooKeeperTree implements ClusterTree {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.close()
+  }
+
+  /** For a client that the link does not offer yet. Each read sees all that was written before it, through any server. */
+  #nodesOf(client: ZooKeeperClient): Pick<ClusterTree, 'get' | 'set'> {
+    return {
+      get: async (path) => {
+        const synced = await client.sync()
+        if (synced.outcome !== 'done') throw errorOf(synced, path)
+        const response = await client.get(this.#absolute(path))
+        if (response.outcome === 'missing') return undefined
+        if (response.value === undefined) throw errorOf(response, path)
+        return { data: response.value.data, version: response.value.stat.version }
+      },
+      set: async (path, data, version) => {
+        const response = await client.set(this.#absolute(path), data, version)
+        if (response.value === undefined) throw errorOf(response, path)
+        return response.value.version
+      },
+    }
   }
 
   #absolute(path: string): string {
