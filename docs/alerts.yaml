@@ -149,6 +149,14 @@ groups:
         annotations:
           summary: "A store was unreachable for so long that it needs a full repair (node {{ $labels.node }} of shard {{ $labels.shard }})"
           description: "No action is needed while replicators and the other stores of the shard are running."
+      - alert: BackpackCopyOutdated
+        expr: max by (shard, node) (backpack_coordinator_alarms{code="COPY_OUTDATED"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A store has missed writes, so requests fail unless they reach a current copy of its shard (node {{ $labels.node }} of shard {{ $labels.shard }})"
+          description: "Keep the current copy running until `backpack repair --watch` has ended. If it is unreachable, `backpack status` shows the choices."
       - alert: BackpackShardIncomplete
         expr: max by (shard) (backpack_coordinator_alarms{code="SHARD_INCOMPLETE"}) > 0
         for: 10m

@@ -26,8 +26,9 @@ interface StoreStats {
 
 /**
  * Resolves when every store responds, has its UUID in the configuration, and is not compacting or erasing. If a replicator runs, it
- * must also have compared every store since that store's last start, and have emptied the given queue. A string is the data directory
- * of a running server. `storeIds` limits the wait to some stores. The error after a minute names the work that is left.
+ * must also have compared every store since that store's last start, have recorded it as current, and have emptied the given queue.
+ * A string is the data directory of a running server. `storeIds` limits the wait to some stores. The error after a minute
+ * names the work that is left.
  */
 export async function untilSettled(
   cluster: RunningCluster | string,
@@ -57,7 +58,10 @@ async function requireSettled(
 ): Promise<true> {
   const stored = await model.readCluster(tree)
   const hasReplicator = stored.daemons.some(({ kind }) => kind === 'replicator')
-  for (const { nodes } of (coordinator?.snapshot ?? stored).shards.values()) {
+  const keepsRecord = model.keepsCopyRecord(stored) && !(await model.hasOlderRelease(tree, stored))
+  const copies = keepsRecord ? await model.readCopyRecord(tree) : undefined
+  for (const shard of (coordinator?.snapshot ?? stored).shards.values()) {
+    const { nodes } = shard
     for (const node of nodes) {
       const { id, storeUuid } = node
       if (storeIds?.includes(id) === false) continue
@@ -69,6 +73,8 @@ async function requireSettled(
       const { run } = (await client.getJson(node, '/-/lineage')) as { run: string }
       const record = await model.readIfValid(tree, `${model.treePaths.lineage}/${id}`, model.epochRecordCodec)
       if (record?.run !== run || record.problem !== undefined) throw new Error(`Store ${id} is not compared`)
+      if (copies !== undefined && model.copyEntryOf(copies, shard, node)?.state !== 'current')
+        throw new Error(`Store ${id} is not current`)
     }
   }
   if (!hasReplicator || queue === undefined) return true

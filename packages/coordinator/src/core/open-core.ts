@@ -152,6 +152,7 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
   const events = new EventLink(queue, { watch, limits, log, eventSink: options.eventSink })
   closers.push(() => events.close())
   const alarms: AlarmWatch = new AlarmWatch({
+    currentCopies,
     incompleteNodes,
     incompleteShards,
     isSpoolFull: () => isSpoolFull(spoolSpace),

@@ -1,8 +1,8 @@
 // Opens a stopped server in the process of a command, so that the command works as it does while the server runs.
 import { actAsOwner, CliError, printNote, Progress } from '@backpack/command-line'
 import { codeOf, detailOf } from '@backpack/protocol'
-import { anySignal, silentLog } from '@backpack/system'
-import type { CoordinatorOptions } from '@backpack/coordinator/core'
+import { pollUntil, silentLog } from '@backpack/system'
+import type { CoordinatorOptions, Core } from '@backpack/coordinator/core'
 import { directoryBackoff, lockForCommand } from '../directory/directory-lock.js'
 import { type OpenServer, openServer } from '../start/open-server.js'
 
@@ -59,9 +59,10 @@ async function open(
     const onFatal = (error: Error) => printNote(`Error: ${error.message}`)
     server = await openServer({ directory, isCommand: true, spoolDirectory, limits, log: silentLog, onFatal })
     for (const { problem } of server.copies) if (problem !== undefined) printNote(`Warning: ${problem}.`)
-    const deadline = anySignal([AbortSignal.timeout(readyMsMax), ...(signal ? [signal] : [])])
-    if (server.canBecomeReady)
-      await server.coordinator.whenReady({ signal: deadline }).catch(() => signal?.throwIfAborted())
+    const { readiness } = (server.coordinator.core as Core).status
+    // Waiting does not help if the only current copy is on a replica that is unreachable.
+    const hasSettled = async () => (await readiness.isReady()) || readiness.waitsFor.length > 0
+    if (server.canBecomeReady) await pollUntil(hasSettled, { everyMs: 50, withinMs: readyMsMax, signal })
     return { ...server, close }
   } catch (error) {
     await close()

@@ -88,7 +88,7 @@ async function membershipCheckOf(file: string): Promise<((tree: ClusterTree) => 
   const checkpoint = await readCheckpoint(directory, member.machine)
   return async (tree) => {
     await refuseOlderTree(tree, { ...member, directory }, checkpoint)
-    checkCluster(await readModelIfAny(tree), { ...member, directory, member })
+    await checkCluster(await readModelIfAny(tree), { ...member, directory, member })
   }
 }
 

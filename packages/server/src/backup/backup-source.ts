@@ -5,10 +5,13 @@ import {
   type ModelNodes,
   type QueueAddresses,
   readCluster,
+  readCopyRecord,
   readModelNodes,
   readRemovedBuckets,
   type ServerNode,
+  shardCopiesOf,
 } from '@backpack/cluster-model'
+import { describeLag } from '@backpack/coordinator/core'
 import { sleep } from '@backpack/system'
 import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
@@ -87,15 +90,19 @@ export async function readSource(directory: string): Promise<Source> {
       const path = resolve(directory, localDirectory ?? `store-${id}`)
       return localDirectory !== undefined || (isUnmarked && existsSync(path)) ? path : undefined
     }
+    const record = await readCopyRecord(tree)
     const found: SourceShard[] = []
     for (const shard of shards.values()) {
       const { id, nodes: members, leaving = [], isWaiting } = shard
       if (isWaiting) continue
       const mayLack = await awaitsComparison(tree, snapshot, shard)
+      const copies = shardCopiesOf(record, shard)
       const describe = async (node: ServerNode) => ({
         ...(await describeNode(tree, node, pathOf(node))),
         isLeaving: leaving.includes(node),
         mayLack,
+        lag: copies?.behind.includes(node) ? describeLag(snapshot, record, { shard, node }) : undefined,
+        isUnmerged: copies?.unmerged.includes(node),
       })
       const nodes = await Promise.all([...members, ...leaving].map(describe))
       if (nodes.every(({ unavailable }) => unavailable !== undefined))
@@ -149,8 +156,10 @@ export async function snapshotSource(directory: string, options: SnapshotOptions
       ...chooseStores(shard.nodes.map(withHistory), backlog, options),
     }))
     const isGood = shards.every(
-      ({ isBest, gap, isPreferredCatchingUp }) =>
-        !isPreferredCatchingUp && (wantsBest ? isBest : gap === undefined),
+      ({ isBest, gap, isPreferredCatchingUp, stores }) =>
+        !isPreferredCatchingUp &&
+        stores.some(({ lag }) => lag === undefined) &&
+        (wantsBest ? isBest : gap === undefined),
     )
     const doubts = [...new Set([...(source.member?.doubts ?? []), before.doubt, after.doubt])].filter(
       (doubt) => doubt !== undefined,

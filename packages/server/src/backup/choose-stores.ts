@@ -18,6 +18,10 @@ export interface NodeState {
   readonly isLeaving: boolean
   /** Only on a member: it may lack changes for which the queue has no task. */
   readonly mayLack?: boolean | undefined
+  /** Why the record of current copies does not have it as current. */
+  readonly lag?: string | undefined
+  /** It may have writes that the current stores lack. */
+  readonly isUnmerged?: boolean | undefined
   /** Its history is no older than this, even if it is complete from the start. */
   readonly createdAtMs?: number | undefined
   /** Since when its history is complete without the other nodes. Undefined if it cannot tell. */
@@ -41,6 +45,16 @@ export interface Preferences {
   readonly suspect: ReadonlySet<string | undefined>
 }
 
+/** Why the record of current copies says that the chosen stores may lack acknowledged writes. */
+export function lagsOf({
+  nodes,
+  stores,
+}: { readonly nodes: readonly NodeState[] } & Pick<Choice, 'stores'>): string[] {
+  const hasCurrent = stores.some(({ lag }) => lag === undefined)
+  const isChosen = (node: NodeState) => stores.some(({ id }) => id === node.id)
+  return nodes.flatMap((node) => (node.isUnmerged || (!hasCurrent && isChosen(node)) ? (node.lag ?? []) : []))
+}
+
 /** One complete store is enough. Without one, all available stores are taken, and a restore merges them. */
 export function chooseStores(
   nodes: readonly NodeState[],
@@ -52,7 +66,9 @@ export function chooseStores(
   const tasksOf = ({ id }: NodeState) => [...tasks.values()].filter(({ to }) => to === id)
   const isTracked = ({ id, lineage, isLeaving, mayLack }: NodeState) =>
     lineage === 'compared' && !isLeaving && !mayLack && !needRepair.has(id)
-  const complete = available.filter((node) => isTracked(node) && tasksOf(node).length === 0)
+  const complete = available.filter(
+    (node) => isTracked(node) && node.lag === undefined && tasksOf(node).length === 0,
+  )
   const sound = complete.filter(({ uuid }) => !suspect.has(uuid))
   // A disk that was refilled has every photo, but no trash. Changing to another disk would copy everything again.
   const sinceMs = ({ createdAtMs = 0, historySinceMs = Number.MAX_SAFE_INTEGER }: NodeState) =>

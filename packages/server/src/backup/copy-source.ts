@@ -2,7 +2,7 @@
 import { nodeDiskFiles, yieldingToClients } from '@backpack/store/internal'
 import { refuse } from './problems.js'
 import { snapshotSource, type Source, type SourceSnapshot } from './backup-source.js'
-import type { NodeState } from './choose-stores.js'
+import { lagsOf, type NodeState } from './choose-stores.js'
 import { keepsHistory } from './keep-policy.js'
 import { type BackupContents, totalsOf, volumesOf } from './manifest.js'
 import type { SplitRun } from './split-run.js'
@@ -27,7 +27,7 @@ export interface CopyOptions {
   readonly onNote: (note: string) => void
   /** Called before each pass with the bytes that it will read, and those that it will add to the target. */
   readonly onPass: (bytes: { readonly toRead: number; readonly toAdd: number }) => void
-  /** Called before anything is copied from a member that cannot prove that its disks are current. */
+  /** Called before anything is copied from disks that are not known to be current. */
   readonly onUncertain: () => void
   readonly onBytes: (bytes: number) => void
   readonly onNeedles: (sha256: string, needles: readonly SegmentNeedle[]) => Promise<void>
@@ -63,7 +63,7 @@ export async function copySource(options: CopyOptions): Promise<Copied> {
     })
     checkSameServer(directory, snapshot, previous)
     if (snapshot.member === undefined) checkComplete(snapshot, options)
-    else if (gapsOf(snapshot).length > 0) options.onUncertain()
+    if (isUncertainSource(snapshot)) options.onUncertain()
     for (const note of changesOfDisk(snapshot, previous)) options.onNote(note)
     const work = snapshot.shards
       .flatMap(({ stores }) => stores)
@@ -152,6 +152,13 @@ function gapsOf({ shards, member }: SourceSnapshot): string[] {
   return [...(member?.doubts ?? []), ...gaps]
 }
 
+function isUncertainSource(snapshot: SourceSnapshot): boolean {
+  return (
+    (snapshot.member !== undefined && gapsOf(snapshot).length > 0) ||
+    snapshot.shards.flatMap(lagsOf).length > 0
+  )
+}
+
 function checkComplete(snapshot: SourceSnapshot, { force }: CopyOptions): void {
   const gaps = gapsOf(snapshot)
   if (gaps.length === 0 || force) return
@@ -180,7 +187,12 @@ function conclude(
     id,
     nodeUuids: nodes.flatMap(({ uuid }) => uuid ?? []),
     stores: stores.map(({ uuid = '' }) => ({ uuid, volumes: copiers.get(uuid)?.volumes ?? [] })),
-    history: gap === undefined && (snapshot.member?.doubts.length ?? 0) === 0 ? historyOf(stores) : undefined,
+    history:
+      gap === undefined &&
+      lagsOf({ nodes, stores }).length === 0 &&
+      (snapshot.member?.doubts.length ?? 0) === 0
+        ? historyOf(stores)
+        : undefined,
   }))
   const chosen = snapshot.shards.flatMap(({ stores }) => stores)
   const isChosen = (uuid: string | undefined) => chosen.some((store) => store.uuid === uuid)
@@ -206,9 +218,9 @@ function conclude(
       [...losses, ...emptied].join('\n'),
       'The previous backup is unchanged, because it may have the only intact copy. Restore what you need from it, then use --force; or back up to a new target.',
     )
-  const gaps = gapsOf(snapshot)
+  const gaps = [...gapsOf(snapshot), ...snapshot.shards.flatMap(lagsOf)]
   const brokenCount = [...copiers.values()].reduce((sum, { brokenSegments }) => sum + brokenSegments.size, 0)
-  const isUncertain = (snapshot.member !== undefined && gaps.length > 0) || undefined
+  const isUncertain = isUncertainSource(snapshot) || undefined
   const problems = [
     ...gaps,
     ...(isUncertain ? ['This backup is therefore marked as uncertain, and no generation was removed'] : []),

@@ -25,12 +25,14 @@ import { refuse } from './problems.js'
 const connectTimeoutMs = 5_000
 const coordinatorsSchema = z.object({ running: z.array(z.string()), ended: z.int() })
 
-/** While ZooKeeper is unreachable, has lost the cluster or has an older state of it, this is the member's own copy, and `doubt` says so. */
+/** If ZooKeeper is unreachable, has an older state, or lacks the cluster or the machine, this is the member's own copy, and `doubt` says so. */
 export async function openMemberSource(
   directory: string,
   member: Member,
 ): Promise<{ tree: ClusterTree; doubt?: string }> {
   let tree: ClusterTree | undefined
+  let doubt = `The cluster is not available at ${member.zookeeper}${member.root}`
+  let advice = 'Start ZooKeeper.'
   try {
     const checkpoint = await readCheckpoint(directory, member.machine)
     tree = await openMemberTree(member, directory, { connectTimeoutMs })
@@ -38,10 +40,8 @@ export async function openMemberSource(
     const isOlder = (await detectOlderTree(tree, member.machine, checkpoint)) !== undefined
     if (!isOlder && clusterIdOf(snapshot) === member.cluster) {
       if (machinesOf(snapshot).some(({ id }) => id === member.machine.id)) return { tree }
-      refuse(
-        `The machine of ${directory} was removed from its cluster`,
-        'Back up a machine that belongs to it.',
-      )
+      doubt = `The machine of ${directory} was removed from its cluster`
+      advice = 'Read its disks with `backpack export`.'
     }
   } catch (error) {
     await tree?.close()
@@ -49,8 +49,7 @@ export async function openMemberSource(
   }
   await tree?.close()
   const path = join(directory, dataFiles.savedModel)
-  const doubt = `The cluster is not available at ${member.zookeeper}${member.root}`
-  if (!existsSync(path)) refuse(doubt, 'Start ZooKeeper. The previous backup is unchanged.')
+  if (!existsSync(path)) refuse(doubt, `${advice} The previous backup is unchanged.`)
   return { tree: await FileTree.open({ path }), doubt }
 }
 

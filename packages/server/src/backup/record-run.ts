@@ -1,5 +1,11 @@
 // What a run of a backup records in the configuration of its server, for `status` and the alarms.
-import { type BackupRecord, changeBackupRecords, withBackupRecord } from '@backpack/cluster-model'
+import {
+  type BackupRecord,
+  changeBackupRecords,
+  readCluster,
+  runsStores,
+  withBackupRecord,
+} from '@backpack/cluster-model'
 import { join } from 'node:path'
 import { dataFiles } from '../directory/data-directory.js'
 import { openServerTree } from '../directory/server-tree.js'
@@ -11,6 +17,8 @@ type Fields = Omit<BackupRecord, 'target'>
 /** Other fields keep their values. Throws the errors of the tree. */
 export async function recordRun(directory: string, record: BackupRecord): Promise<void> {
   await using tree = await openServerTree(join(directory, dataFiles.model))
+  // The backups of a removed machine would be reported as late for ever.
+  if (tree.machine !== undefined && !runsStores(await readCluster(tree))) return
   await changeBackupRecords(tree, (records) => withBackupRecord(records, record))
 }
 

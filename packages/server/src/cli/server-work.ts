@@ -44,6 +44,7 @@ export const serverWork = {
   'disk add': async () => (await import('../admin/run/disk-add.js')).runDiskAdd,
   'disk replace': async () => (await import('../admin/run/disk-replace.js')).runDiskReplace,
   'disk remove': async () => (await import('../admin/run/disk-replace.js')).runDiskRemove,
+  'machine promote': async () => (await import('../admin/run/machine-promote.js')).runMachinePromote,
   'machine remove': async () => (await import('../admin/run/machine-remove.js')).runMachineRemove,
   rewind: async () => (await import('../admin/run/rewind.js')).runRewind,
   'shard add': async () => (await import('../admin/run/shard.js')).runShardAdd,

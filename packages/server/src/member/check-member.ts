@@ -25,9 +25,10 @@ import { isStoreRunning } from '../backup/store-facts.js'
 import { dataFiles, readStoreIdentity, refuseStart } from '../directory/data-directory.js'
 import { isListening } from './check-addresses.js'
 import { describeServers, type MemberOptions } from './member-options.js'
+import { adviseRemovedMachine } from './removed-machine.js'
 
 /** The entries of a process that was killed stay in ZooKeeper until its session has expired. */
-const sessionEndMsMax = 15_000
+export const sessionEndMsMax = 15_000
 
 export type Model = Pick<ClusterSnapshot, 'servers' | 'shards' | 'daemons' | 'queue'>
 
@@ -40,7 +41,7 @@ export function readModelIfAny(tree: ClusterTree): Promise<ClusterSnapshot | und
 }
 
 /** `member` is what the data directory records. */
-export function checkCluster(
+export async function checkCluster(
   model: Model | undefined,
   {
     zookeeper,
@@ -48,7 +49,7 @@ export function checkCluster(
     directory,
     member,
   }: Pick<MemberOptions, 'zookeeper' | 'root'> & { directory: string; member: Member | undefined },
-): void {
+): Promise<void> {
   const place = `${zookeeper}${root}`
   const clusterId = model && clusterIdOf(model)
   const isEmpty = model === undefined || model.servers.size === 0
@@ -71,8 +72,8 @@ export function checkCluster(
     refuseStart(`The cluster at ${place} is not the one of ${directory}`, options)
   if (!machinesOf(model).some(({ id }) => id === member.machine.id))
     refuseStart(
-      `The machine of ${directory} was removed from its cluster, so its photos are outdated`,
-      'Disable this service. To join again, start with an empty data directory and empty disks.',
+      `The machine of ${directory} was removed from its cluster`,
+      await adviseRemovedMachine(directory),
     )
 }
 

@@ -8,6 +8,7 @@ import {
   type ClusterTree,
   copyAuditLog,
   copyQueue,
+  copyRecordCodec,
   FileTree,
   inspectRedis,
   loadModel,
@@ -18,11 +19,13 @@ import {
   openTree,
   readBackupRecords,
   readCluster,
+  readCopyRecord,
   readIncomplete,
   readModelNodes,
   RedisQueue,
   restoreModel,
   saveModel,
+  shardCopiesOf,
   treePaths,
   writeMemberFile,
   writeNode,
@@ -41,6 +44,7 @@ import {
   redisAccessArguments,
   usageError,
 } from '@backpack/command-line'
+import { describeLag } from '@backpack/coordinator/core'
 import { codeOf, detailOf, messageOf, showAddress } from '@backpack/protocol'
 import { parseJson, replacePrivateFile } from '@backpack/system'
 import { ModelCopyClient, writeModelCopy } from '@backpack/store-client'
@@ -145,6 +149,7 @@ export async function runMigrate(given: unknown, signal: AbortSignal): Promise<v
     const recordFile = join(directory, dataFiles.migrated)
     if (existsSync(recordFile)) await requireSameDestination(recordFile, record.destination)
     else {
+      warnings.push(...(await warnOfOutdated(source.tree)))
       const commit = () => replacePrivateFile(recordFile, `${JSON.stringify(record)}\n`)
       warnings.push(...(await move(source, options, { stores, commit, closers, signal })))
     }
@@ -176,6 +181,16 @@ export async function runMigrate(given: unknown, signal: AbortSignal): Promise<v
   } finally {
     await closeAll(closers)
   }
+}
+
+async function warnOfOutdated(tree: ClusterTree): Promise<string[]> {
+  const [model, record] = [await readCluster(tree), await readCopyRecord(tree)]
+  return [...model.shards.values()].flatMap((shard) =>
+    (shardCopiesOf(record, shard)?.behind ?? []).map(
+      (node) =>
+        `${describeLag(model, record, { shard, node })}. Separate daemons may serve from it, so start all stores and wait for \`backpack-cluster repair --watch\` before you send requests`,
+    ),
+  )
 }
 
 interface Move {
@@ -251,7 +266,12 @@ async function becomeMember(
   const startOptions = await readStartOptions(source.tree)
   const warnings: string[] = []
   const commit = async (target: ClusterTree) => {
-    const record = { format: 1, secrets: fingerprintsOfMachine(secret), options: {} } as const
+    const record = {
+      format: 1,
+      secrets: fingerprintsOfMachine(secret),
+      options: {},
+      keepsCopies: true,
+    } as const
     await writeNode(target, `${treePaths.machines}/${machine.id}`, machineRecordCodec.encode(record))
     if (startOptions !== undefined)
       await writeNode(target, startOptionsPathOf({ machine }), Buffer.from(startOptions))
@@ -260,6 +280,12 @@ async function becomeMember(
     const backups = await readBackupRecords(source.tree)
     await changeBackupRecords(target, () => backups, machine)
     await copyAuditLog(source.tree, target)
+    // Without it, an outdated disk would serve until its first comparison.
+    await writeNode(
+      target,
+      treePaths.currentCopies,
+      copyRecordCodec.encode(await readCopyRecord(source.tree)),
+    )
     warnings.push(...(await retireModelCopies(source.tree, directory)))
     await saveModel(source.tree, join(directory, dataFiles.formerModel))
     const access = await keepMemberRedis(directory, await readRedisAccess(options))

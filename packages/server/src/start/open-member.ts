@@ -167,7 +167,7 @@ async function checkStart(
   // This comes first, because a ZooKeeper from before the machine joined would make it look removed.
   await refuseOlderTree(tree, { ...member, machine: self, directory }, checkpoint)
   const model = await readModelIfAny(tree)
-  checkCluster(model, { ...member, directory, member: recorded })
+  await checkCluster(model, { ...member, directory, member: recorded })
   const found = await recogniseDisks(model, candidatesOf(options), recorded?.machine.id)
   // A machine that has lost its data directory is recognised by its disks.
   const knownId = recorded?.machine.id ?? [...found.values()].find(({ machine }) => machine)?.machine?.id

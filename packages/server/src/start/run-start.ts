@@ -30,7 +30,7 @@ import {
 import { bucketNameRule, describeRetention, isBucketName, Secret } from '@backpack/protocol'
 import { anySignal, sendWebhook, within } from '@backpack/system'
 import { allowListWarning, describeCopies, describeSetupCode, layoutOf } from '@backpack/coordinator/internal'
-import { stopAlertBodyOf } from '@backpack/coordinator/core'
+import { type Core, stopAlertBodyOf } from '@backpack/coordinator/core'
 import { hostname } from 'node:os'
 import { pino } from 'pino'
 import * as z from 'zod'
@@ -145,13 +145,20 @@ export async function runStart(given: unknown, signal: AbortSignal): Promise<num
       () => false,
     )
     const shared = await warnOfSharedDisks(server)
+    const { alarms = [] } = isReady
+      ? {}
+      : ((await within(readyWaitMs, (server.coordinator.core as Core).status.alarms.look()).catch(
+          () => undefined,
+        )) ?? {})
+    const waits = alarms.filter(({ code }) => code === 'COPY_OUTDATED')
     if (signal.aborted) return
     announce(
       { ...server, warnings: [...shared, ...server.warnings] },
       settings,
       options.allowForwarded || options.s3Domain.length > 0,
     )
-    if (!isReady)
+    for (const { message, remedy } of waits) printNote(`Not ready yet: ${showName(message)}. ${remedy}`)
+    if (!isReady && waits.length === 0)
       printNote(
         'Not ready yet: a store is unreachable, or is building its name index. /-/ready reports when the server is ready.',
       )
@@ -248,7 +255,10 @@ function announce(
   printNote('Ctrl-C stops it.')
 }
 
-function announceCopies({ coordinator, copies, lostShards }: OnePortServer, directory: string): void {
+function announceCopies(
+  { coordinator, copies, lostShards, canBecomeReady }: OnePortServer,
+  directory: string,
+): void {
   const layout = layoutOf(coordinator.snapshot, directory)
   const placesOf = (shard: string) =>
     layout
@@ -269,7 +279,10 @@ function announceCopies({ coordinator, copies, lostShards }: OnePortServer, dire
         .join(', ')}`,
     )
   for (const { shard, problem } of copies) {
-    const rest = lostShards.includes(shard) ? '' : ' The other copies are served until it returns.'
+    const rest =
+      lostShards.includes(shard) || (!canBecomeReady && lostShards.length === 0)
+        ? ''
+        : ' The other copies are served until it returns.'
     if (problem !== undefined) printNote(`Warning: ${problem}.${rest}`)
   }
   for (const shard of lostShards)

@@ -124,6 +124,7 @@ export class ModelCopier {
       // A copy leaves it out while it is cleared.
       treePaths.retention,
       treePaths.startOptions,
+      treePaths.currentCopies,
       ...Object.keys(this.#copy.nodes ?? {}).filter(isCompared),
       ...[...servers.keys()].map(epochRecordPathOf),
     ]

@@ -33,7 +33,7 @@ import { join, resolve } from 'node:path'
 import * as z from 'zod'
 import { dataFiles, keepClusterSecret } from '../directory/data-directory.js'
 import { openServerTree, recordOrigin } from '../directory/server-tree.js'
-import { refuse } from './operator-messages.js'
+import { costOfMissedWrites, refuse } from './operator-messages.js'
 import type { ServerIdentity } from './server-identity.js'
 import {
   adviseStart,
@@ -91,20 +91,49 @@ export async function runTakeover(given: unknown, signal: AbortSignal): Promise<
     if (!dryRun) await takeOver(directory, { copy, stores, inherited })
     const isComplete = stores.every((store) => store.isComplete)
     const advice = adviseStart(directory, inherited)
+    const missedWrites = await Promise.all(stores.map((store) => findMissedWrites(copy, store)))
     if (json)
       return printJson({
         directory,
         modelChangedAtMs: copy.changedAtMs,
         isComplete,
+        missedWrites,
         changed: !dryRun,
         ...advice,
       })
     report(directory, copy, { stores, dryRun })
+    for (const missed of missedWrites) printLine(describeMissedWrites(missed))
+    printLine(`${costOfMissedWrites}.`)
     if (dryRun) for (const note of advice.startNotes) printLine(note)
     else printStartAdvice(advice)
   } finally {
     await closeAll(closers)
   }
+}
+
+interface MissedWrites {
+  readonly directory: string
+  /** In ms since 1970. Null for a store that has never got a write. */
+  readonly sinceMs: number | null
+  /** False if the old server may just as well have accepted no further write. */
+  readonly isCertain: boolean
+}
+
+/** The record of current copies was lost with the data directory, and a store that was away has not heard that it is outdated. */
+async function findMissedWrites(
+  { outdatedStores }: UsableCopy,
+  { directory, storeUuid, store }: PlacedStore,
+): Promise<MissedWrites> {
+  const recordedMs = outdatedStores?.[storeUuid]
+  const sinceMs = recordedMs ?? ((await store.stats()).highestVersionMs || null)
+  return { directory, sinceMs, isCertain: recordedMs !== undefined }
+}
+
+function describeMissedWrites({ directory, sinceMs, isCertain }: MissedWrites): string {
+  const since = sinceMs === null ? 'it was created' : formatTime(sinceMs)
+  return isCertain
+    ? `${directory} has missed writes since ${since}.`
+    : `${directory} has received no write since ${since}, and cannot know whether the old server has accepted any.`
 }
 
 function report(

@@ -3,6 +3,8 @@ import {
   type ClusterTree,
   loadModel,
   epochRecordCodec,
+  emptyCopyRecord,
+  readCopyRecord,
   readModelNodes,
   serverIdentityPath,
   treePaths,
@@ -53,6 +55,7 @@ export async function buildModelCopy(
       if (!isComplete && uuid !== undefined) incompleteStores.push(uuid)
     }
   }
+  const outdatedStores = await readOutdatedStores(tree)
   let identity = (await readIdentity(tree)) ?? {
     history: [randomUUID()],
     sequence: 0,
@@ -69,14 +72,31 @@ export async function buildModelCopy(
         secrets,
         incompleteStores,
         ...(startOptions === undefined ? [] : [startOptions]),
+        ...(outdatedStores === undefined ? [] : [outdatedStores]),
       ]
   const digest = createHash('sha256').update(JSON.stringify(compared)).digest('hex')
   if (digest !== identity.digest) {
     identity = { ...identity, sequence: identity.sequence + 1, digest, changedAtMs: Date.now() }
     await writeNode(tree, serverIdentityPath, Buffer.from(JSON.stringify(identity)))
   }
-  const content = { secrets, incompleteStores, nodes: isMigrated ? null : nodes, startOptions }
+  const content = {
+    secrets,
+    incompleteStores,
+    outdatedStores,
+    nodes: isMigrated ? null : nodes,
+    startOptions,
+  }
   return { format: 'backpack-model-copy', formatVersion: 1, ...identity, ...content }
+}
+
+/** Undefined if there is none. */
+async function readOutdatedStores(tree: ClusterTree): Promise<ModelCopy['outdatedStores']> {
+  // An invalid record must not keep a revoked key on the stores.
+  const { stores } = await readCopyRecord(tree).catch(() => emptyCopyRecord)
+  const entries = Object.values(stores).flatMap(({ uuid, sinceMs }) =>
+    uuid === undefined || sinceMs === undefined ? [] : [[uuid, sinceMs] as const],
+  )
+  return entries.length === 0 ? undefined : Object.fromEntries(entries)
 }
 
 /** The sizes of shards change with every upload, so they make no new version. */

@@ -15,6 +15,7 @@ import {
   treePaths,
   WatchedFolder,
 } from '@backpack/cluster-model'
+import type { CurrentCopies } from '../consistency/current-copies.js'
 import type { IncompleteNodes } from '../consistency/incomplete-nodes.js'
 import type { IncompleteShards } from '../consistency/incomplete-shards.js'
 import type { CoordinatorLimits } from '../limits.js'
@@ -34,6 +35,7 @@ export interface AlarmWatchContext {
   readonly nodeStats: Pick<NodeStats, 'of'>
   readonly incompleteNodes: Pick<IncompleteNodes, 'records'>
   readonly incompleteShards: Pick<IncompleteShards, 'ids'>
+  readonly currentCopies: Pick<CurrentCopies, 'record'>
   /** See BucketChecks.read(). */
   readonly checkBuckets: (occasion: 'request' | 'background') => Promise<readonly BucketFacts[]>
   readonly isSpoolFull?: () => Promise<boolean>
@@ -142,6 +144,7 @@ export class AlarmWatch {
         return { isUp: downSinceMs === undefined, downSinceMs, figures: nodeStats.of(id) }
       },
       epochs,
+      copyRecord: this.#context.currentCopies.record,
       repairs,
       incompleteShards: incompleteShards.ids,
       isSpoolFull: await this.#context.isSpoolFull?.(),
@@ -184,19 +187,25 @@ export interface AlarmNews {
   readonly ended: readonly Alarm[]
 }
 
+/** A store that has missed a write during a restart or a stall is current again within this many rounds. */
+const outdatedRoundsMin = 6
+
 /** Finds the alarms that are new. An alarm counts only if two consecutive rounds have it, so that a restart raises none. */
 export class AlarmChanges {
-  #last = new Map<string, Alarm>()
+  /** How many consecutive rounds have had each alarm, by its key. */
+  #rounds = new Map<string, number>()
   readonly #reported = new Map<string, Alarm>()
 
   /** Call it once in each round with the alarms of that moment. */
   next(alarms: readonly Alarm[]): AlarmNews {
     const now = new Map(alarms.map((alarm) => [keyOf(alarm), alarm]))
-    const begun = [...now].filter(([key]) => this.#last.has(key) && !this.#reported.has(key))
+    this.#rounds = new Map([...now.keys()].map((key) => [key, (this.#rounds.get(key) ?? 0) + 1]))
+    const begun = [...now].filter(
+      ([key, { code }]) => this.#rounds.get(key) === (code === 'COPY_OUTDATED' ? outdatedRoundsMin : 2),
+    )
     const ended = [...this.#reported].filter(([key]) => !now.has(key))
     for (const [key, alarm] of begun) this.#reported.set(key, alarm)
     for (const [key] of ended) this.#reported.delete(key)
-    this.#last = now
     return { begun: begun.map(([, alarm]) => alarm), ended: ended.map(([, alarm]) => alarm) }
   }
 }

@@ -145,6 +145,12 @@ export const alarmKinds = {
     severity: 'warning',
     remedy: 'No action is needed while replicators and the other stores of the shard are running.',
   },
+  COPY_OUTDATED: {
+    meaning: 'A store has missed writes, so requests fail unless they reach a current copy of its shard',
+    severity: 'warning',
+    remedy:
+      'Keep the current copy running until `backpack repair --watch` has ended. If it is unreachable, `backpack status` shows the choices.',
+  },
   SHARD_INCOMPLETE: {
     meaning:
       'A shard missed changes of a bucket, so reading its objects requires the other shards of the bucket',

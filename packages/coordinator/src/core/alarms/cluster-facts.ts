@@ -3,6 +3,7 @@
 import type {
   BackupRecord,
   ClusterSnapshot,
+  CopyRecord,
   EpochRecord,
   MachineRecord,
   MassDeletion,
@@ -43,6 +44,8 @@ export interface ClusterFacts {
   readonly node: (id: string) => NodeFacts
   /** What replicators know of the nodes, by node id. */
   readonly epochs: ReadonlyMap<string, EpochRecord>
+  /** Which stores are current. Undefined if that cannot be read. */
+  readonly copyRecord?: CopyRecord | undefined
   /** How many photos the shards had when a node of theirs last responded, by shard id. */
   readonly photosBefore: ReadonlyMap<string, number>
   /** The progress of repairs, by shard id. */

@@ -16,6 +16,7 @@ import { describeVersion } from '../../package-version.js'
 import { type Alarm, raise, sortAlarms } from './alarm.js'
 import { alarmsOfBuckets } from './bucket-alarms.js'
 import type { ClusterFacts } from './cluster-facts.js'
+import { alarmsOfCopies } from './copy-alarms.js'
 import { isFull } from './disk-alarms.js'
 import { copiesOf, type ShardCopies, sumOfMissing } from './missing-copies.js'
 import { alarmsOfNode } from './node-alarms.js'
@@ -64,6 +65,7 @@ export function judgeCluster(facts: ClusterFacts): ClusterCondition {
       raise('SHARD_AWAY', `All nodes of shard ${id} are unreachable`, { shard: id }),
     ),
     ...ofNodes,
+    ...alarmsOfCopies(facts, ofNodes),
     ...alarmsOfSpool(facts),
     ...alarmsOfBuckets(facts),
     ...alarmsOfRepairs(facts),

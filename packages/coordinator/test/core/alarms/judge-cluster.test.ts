@@ -240,8 +240,8 @@ test('a shard with no node up is more severe than one node down, and comes first
   ])
 })
 
-test('every alarm has a case here', () => {
-  expect([...new Set(['SHARD_AWAY', ...cases.map(([code]) => code)])].toSorted()).toEqual(
+test('every alarm has a case here, or a test of its own', () => {
+  expect([...new Set(['SHARD_AWAY', 'COPY_OUTDATED', ...cases.map(([code]) => code)])].toSorted()).toEqual(
     alarmCodes.toSorted(),
   )
 })

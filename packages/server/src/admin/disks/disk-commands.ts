@@ -1,6 +1,5 @@
 // What `backpack grow` and the `backpack disk` commands share: the view of the server, waiting for new stores, and the report.
 import {
-  type ClusterTree,
   type ClusterWatch,
   confirmEdits,
   isMachineRunning,
@@ -56,7 +55,6 @@ const pollMs = 200
 export const diskShape = { ...editShape, force: z.boolean().default(false) }
 
 export interface DiskContext extends ServerView, PlaceContext {
-  readonly tree: ClusterTree
   readonly watch: ClusterWatch
 }
 

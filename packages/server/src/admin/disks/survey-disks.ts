@@ -1,6 +1,16 @@
 // The disks and replicas of a running or stopped server, with their space.
-import type { ClusterSnapshot, ServerNode } from '@backpack/cluster-model'
-import { formatBytes, formatTable } from '@backpack/command-line'
+import {
+  type ClusterSnapshot,
+  type ClusterTree,
+  copyEntryOf,
+  type CopyRecord,
+  emptyCopyRecord,
+  readCopyRecord,
+  type ServerNode,
+  type Shard,
+  shardCopiesOf,
+} from '@backpack/cluster-model'
+import { formatBytes, formatLocalTime, formatTable } from '@backpack/command-line'
 import { shareRoom } from '@backpack/coordinator/core'
 import { hostOf, type Layout, type Place, placeOf } from '@backpack/coordinator/internal'
 import { identifyDisk, locateDisks } from '@backpack/system'
@@ -22,6 +32,10 @@ export interface Disk extends Place {
   /** Set if its store responds, but the disk is slow or hangs. */
   readonly isSlow?: true
   readonly isLeaving: boolean
+  /** What the record of current copies says. Missing where that does not apply. 'new': it has not been compared with a current copy. */
+  readonly copy?: 'current' | 'outdated' | 'unmerged' | 'new'
+  /** When it became outdated or unmerged, in ms since 1970. */
+  readonly outdatedSinceMs?: number | undefined
   /** Null if unknown. */
   readonly usedBytes: number | null
   readonly availableBytes: number | null
@@ -30,6 +44,7 @@ export interface Disk extends Place {
 }
 
 export interface ServerView {
+  readonly tree: ClusterTree
   readonly snapshot: ClusterSnapshot
   readonly directory: string
   readonly isRunning: boolean
@@ -38,7 +53,7 @@ export interface ServerView {
 
 /** `planned` are places that the server does not have yet. */
 export async function surveyDisks(
-  { snapshot, directory, isRunning, signal }: ServerView,
+  { tree, snapshot, directory, isRunning, signal }: ServerView,
   planned: readonly Place[] = [],
   responseMs: number = diskResponseMs,
 ): Promise<Disk[]> {
@@ -59,6 +74,8 @@ export async function surveyDisks(
     return { ...each, host: hostOf(each), disk }
   })
   const located = locateDisks(await Promise.all(identified))
+  // `status` must work while the configuration cannot be read.
+  const record = await readCopyRecord(tree).catch(() => emptyCopyRecord)
   const describe = async ({ node, place, isLocal, pool }: (typeof located)[number]): Promise<Disk> => {
     const shard = [...snapshot.shards.values()].find(({ nodes, leaving = [] }) =>
       [...nodes, ...leaving].some(({ id }) => id === node?.id),
@@ -72,6 +89,7 @@ export async function surveyDisks(
       id: node?.id ?? null,
       shard: shard?.id ?? null,
       isLeaving,
+      ...(shard && node && !isLeaving && stateOfCopy(record, shard, node)),
       ...unknown,
     }
     const { usedBytes, availableBytes = null, diskLoad } = reports.get(place)?.figures ?? {}
@@ -87,6 +105,16 @@ export async function surveyDisks(
     return { ...disk, state: 'present', ...lastKnown, fileSystem }
   }
   return Promise.all(located.map(describe))
+}
+
+function stateOfCopy(
+  record: CopyRecord,
+  shard: Shard,
+  node: ServerNode,
+): Pick<Disk, 'copy' | 'outdatedSinceMs'> {
+  if (shardCopiesOf(record, shard) === undefined) return {}
+  const { state = 'new', isUnmerged, sinceMs } = copyEntryOf(record, shard, node) ?? {}
+  return { copy: isUnmerged ? 'unmerged' : state, outdatedSinceMs: sinceMs }
 }
 
 export function isAvailable({ state }: Pick<Disk, 'state'>): boolean {
@@ -136,5 +164,11 @@ export function renderDisks(disks: readonly Disk[]): string[] {
       return [shard ?? 'none', place, shown, show(usedBytes), show(availableBytes)]
     })
   const problems = disks.flatMap(({ place, problem }) => (problem === undefined ? [] : `${place} ${problem}`))
-  return [...formatTable(['shard', 'disk', 'state', '>used', '>free'], rows), ...problems]
+  const lags = disks.flatMap(({ place, copy = 'current', outdatedSinceMs }) => {
+    if (copy === 'current') return []
+    return outdatedSinceMs === undefined
+      ? `${place} has not been compared with a current copy`
+      : `${place} is ${copy.toUpperCase()} since ${formatLocalTime(outdatedSinceMs)}`
+  })
+  return [...formatTable(['shard', 'disk', 'state', '>used', '>free'], rows), ...problems, ...lags]
 }

@@ -1,11 +1,21 @@
 // What a server gives up together with one of its disks: changes that no other copy has received, and the trash.
-import { type ClusterSnapshot, type ClusterTree, type ServerNode, type Shard } from '@backpack/cluster-model'
+import {
+  type ClusterSnapshot,
+  type ClusterTree,
+  readLatestCopyRecord,
+  type ServerNode,
+  type Shard,
+  shardCopiesOf,
+} from '@backpack/cluster-model'
 import { countOf, formatLocalTime } from '@backpack/command-line'
 import { effectiveRetention } from '@backpack/protocol'
+import { describeLag } from '@backpack/coordinator/core'
 import { placeOf } from '@backpack/coordinator/internal'
 import { readBacklog } from '../../backup/read-backlog.js'
 import { readStoreIdentity } from '../../directory/data-directory.js'
+import { costOfMissedWrites } from '../../takeover/operator-messages.js'
 import { readEpochRecord } from '../../takeover/server-identity.js'
+import { choosePromotion, type Promotion } from './promote-copies.js'
 
 interface Server {
   readonly tree: ClusterTree
@@ -13,11 +23,53 @@ interface Server {
   readonly directory: string
 }
 
-/**
- * For a disk that is unavailable: what each of the working copies `survivors` lacks, unless they have everything together. It reads
- * the queue from its file, so the server may be running or stopped.
- */
-export async function describeLack(
+export interface Loss {
+  /** What the other copies lack, as text without a final full stop. */
+  readonly lack?: string | undefined
+  /** Set if another copy is recorded as current, so that no acknowledged write is lost. */
+  readonly isCovered?: boolean
+  /** The copy that must serve instead, although it is outdated. */
+  readonly promotion?: Promotion | undefined
+}
+
+/** What is lost if the stores `leaving` go without being read. `survivors` are the working copies. The server may be running or stopped. */
+export async function findLoss(
+  server: Server,
+  shard: Shard,
+  { leaving, survivors }: { readonly leaving: readonly string[]; readonly survivors: readonly string[] },
+): Promise<Loss> {
+  // The record covers only the names in buckets, so the queue counts too.
+  const queued = await describeLack(server, shard, survivors)
+  const record = await readLatestCopyRecord(server.tree)
+  const copies = shardCopiesOf(record, shard)
+  if (copies === undefined) return { lack: queued }
+  const isLeaving = ({ id }: ServerNode) => leaving.includes(id)
+  const survives = ({ id }: ServerNode) => survivors.includes(id)
+  const isLastCurrent = copies.current.every(isLeaving)
+  const lagging = [
+    ...copies.unmerged.filter(isLeaving),
+    ...(isLastCurrent ? copies.behind.filter(survives) : []),
+  ]
+  const promotion = isLastCurrent ? choosePromotion(record, shard, survivors) : undefined
+  const sentences = [
+    ...(queued === undefined ? [] : [queued]),
+    ...lagging.map((node) => describeLag(server.snapshot, record, { shard, node })),
+    ...(promotion === undefined ? [] : [costOfMissedWrites]),
+  ]
+  return sentences.length === 0
+    ? { isCovered: copies.current.some(survives) }
+    : { lack: sentences.join('. '), promotion }
+}
+
+/** A sentence without a full stop about an unavailable disk that is given up. */
+export function describeLoss({ place, lack, isCovered }: Loss & { readonly place: string }): string {
+  if (isCovered === true)
+    return `${place} is unavailable. Another copy is current, so no acknowledged write is lost`
+  return `${place} is unavailable, and ${lack === undefined ? 'may have photos that no other copy has' : `has changes that no other copy has: ${lack}`}`
+}
+
+/** What the queue and the epoch records say that each survivor lacks, unless they have everything together. */
+async function describeLack(
   { tree, snapshot, directory }: Server,
   shard: Shard,
   survivors: readonly string[],

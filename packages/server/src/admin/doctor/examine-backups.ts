@@ -44,7 +44,7 @@ export function examineBackups({ backups, atMs }: ClusterStatus): Finding[] {
         check,
         state: 'warn',
         says,
-        remedy: 'Bring back the other machines and Redis servers, and back up again',
+        remedy: 'Bring back the other disks, machines and Redis servers, and back up again',
       }
     if (isBackupLate(record, atMs))
       return {

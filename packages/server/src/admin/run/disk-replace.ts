@@ -18,6 +18,8 @@ import {
   refuseUnfinishedDrain,
   whenRunning,
 } from '../disks/disk-commands.js'
+import { promoteCopies } from '../disks/promote-copies.js'
+import { describeLoss } from '../disks/what-only-disk-has.js'
 import { withServer } from '../with-server.js'
 import { examine, type OldDisk, retire } from './retire-disk.js'
 
@@ -91,14 +93,17 @@ async function replaceFailed(
       advice:
         'Mount one of its disks. If all are lost, repeat this with --force, and then restore the photos: backpack rewind BUCKET --to now --from-backup TARGET',
     })
-  if (isUnreachable && !args.force)
-    throw new CliError(`${place} does not respond, and may have photos that no other copy has.`, {
-      advice: 'If it can be started again, do that first. If it has failed, repeat this with --force.',
-    })
+  if (isUnreachable && lack === undefined && !args.force)
+    throw new CliError(
+      `${place} does not respond${old.isCovered === true ? '' : ', and may have photos that no other copy has'}.`,
+      {
+        advice: 'If it can be started again, do that first. If it has failed, repeat this with --force.',
+      },
+    )
   if (lack !== undefined && !args.force)
     throw new CliError(`${place} has changes that no other copy has: ${lack}.`, {
       advice:
-        'Mount it if it is missing, and wait for `backpack repair --watch`. If it is lost, repeat this with --force, and then restore what the backup has: backpack rewind BUCKET --to now --from-backup TARGET',
+        'Mount or start it, and wait for `backpack repair --watch`. If it is lost, repeat this with --force, and then restore what the backup has: backpack rewind BUCKET --to now --from-backup TARGET',
     })
   // The new disk may be mounted where the old one was.
   const without = {
@@ -120,6 +125,7 @@ async function replaceFailed(
   const report = await (next.isLocal
     ? replaceDisk(tree, { ...request, directory: next.place }, options)
     : replaceServer(tree, { ...request, url: next.place }, options))
+  if (!args.dryRun && old.promotion !== undefined) await promoteCopies(context, [old.promotion])
   if (!args.dryRun) await whenRunning(context, [node.id])
   const done = isLost
     ? [
@@ -140,7 +146,7 @@ async function replaceFailed(
 }
 
 async function remove(context: DiskContext, old: OldDisk, args: DiskArguments): Promise<void> {
-  const { shard, place, works, survivors, lack } = old
+  const { shard, place, works, survivors } = old
   const before = layoutOf(context.snapshot, context.directory)
   const copies = before.get(shard?.id ?? '')?.filter((copy) => copy.place !== place) ?? []
   const warnings = [...old.warnings]
@@ -156,11 +162,7 @@ async function remove(context: DiskContext, old: OldDisk, args: DiskArguments): 
       throw new CliError(`No other copy of shard ${shard.id} is available, so ${place} cannot be removed.`, {
         advice: `Photos never move between shards. To retire the disk: backpack disk replace ${shellWord(place)} <empty directory>`,
       })
-    const risk =
-      lack === undefined
-        ? 'may have photos that no other copy has'
-        : `has changes that no other copy has: ${lack}`
-    const sentence = `${place} is unavailable, and ${risk}`
+    const sentence = describeLoss(old)
     const risks = works ? [] : [{ planned: sentence, accepted: sentence }]
     warnings.push(...acceptWeakenings([...risks, ...findWeakenings(before, shard.id, copies)], args.force))
   }

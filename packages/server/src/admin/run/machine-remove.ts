@@ -19,6 +19,7 @@ import {
   diskShape,
   printChange,
 } from '../disks/disk-commands.js'
+import { describeLoss } from '../disks/what-only-disk-has.js'
 import { withServer } from '../with-server.js'
 import { examine, type OldDisk, retire } from './retire-disk.js'
 
@@ -58,6 +59,9 @@ export function runMachineRemove(given: unknown, signal: AbortSignal): Promise<v
     }
     const done = [
       `Removed the machine ${machine.host}. Disable its service; its files were not deleted.`,
+      ...(disks.some(({ lack }) => lack !== undefined)
+        ? ['Keep its disks: `backpack export` can read the photos that only they have.']
+        : []),
       'Unless a new machine gets its name, take it out of --zookeeper and --redis on the other machines.',
     ]
     printChange(change, { shard: null, done, warnings: [...new Set(warnings)] }, args)
@@ -87,14 +91,13 @@ function findMachine({ tree, snapshot }: DiskContext, name: string): Machine {
 
 /** Throws CliError if a shard would have no copy that works. */
 function findRisks({ host }: Machine, disks: readonly OldDisk[]): string[] {
-  return disks.flatMap(({ shard, place, survivors, works, lack }) => {
+  return disks.flatMap(({ shard, survivors, works, ...loss }) => {
     if (shard === undefined || shard.isWaiting) return []
     if (survivors.length === 0)
       throw new CliError(`No other copy of shard ${shard.id} is available, so ${host} cannot be removed.`, {
         advice: `Bring back a disk of that shard on another machine, or add one with \`backpack disk add DIRECTORY --shard ${shard.id}\`.`,
       })
-    if (works) return []
-    return `${place} is unavailable, and ${lack === undefined ? 'may have photos that no other copy has' : `has changes that no other copy has: ${lack}`}`
+    return works ? [] : describeLoss(loss)
   })
 }
 

@@ -14,6 +14,7 @@ import { checkBuckets, damageAdvice, isSound, renderCheck } from '../repair/chec
 import { requireLeader } from '../repair/find-leader.js'
 import { type RequestedShard, followRepairs, type ShardRepairView } from '../repair/follow-repairs.js'
 import { ProgressLines, renderProgress, renderResult } from '../repair/render-repair.js'
+import { untilCurrent } from '../repair/until-current.js'
 import * as z from 'zod'
 import { type Server, withServer } from '../with-server.js'
 
@@ -51,6 +52,8 @@ async function repair(server: Server, args: RepairArguments, signal: AbortSignal
     requested.push({ shard, ...(await requestRepair(tree, { shard, node, dryRun })) })
   const views = await follow(tree, requested, { ...args, isHere }, signal)
   const exitCode = report(views, args, model)
+  if (exitCode === exitCodes.done && !dryRun && (args.watch || isHere))
+    await untilCurrent(tree, { shardIds: shards, nodeId: node }, signal)
   const buckets = [...model.buckets.values()].flatMap((bucket) =>
     bucket.shards.some(({ id }) => shards.includes(id)) ? bucket.name : [],
   )

@@ -2,12 +2,14 @@
 import { confirmEdits, dropCopies, removeServer, type ServerNode, type Shard } from '@backpack/cluster-model'
 import { placeOf } from '@backpack/coordinator/internal'
 import { isAvailable, surveyDisks } from '../disks/survey-disks.js'
-import { describeLack, warnOfTrash } from '../disks/what-only-disk-has.js'
+import { promoteCopies } from '../disks/promote-copies.js'
+import { findLoss, type Loss, warnOfTrash } from '../disks/what-only-disk-has.js'
 import { type DiskContext, refuseUnfinishedDrain } from '../disks/disk-commands.js'
 import { drainServer } from './server-drain.js'
 import { type Server, type ServerArguments, withServer } from '../with-server.js'
 
-export interface OldDisk {
+/** It has a loss only if it does not work. */
+export interface OldDisk extends Loss {
   readonly node: ServerNode
   readonly place: string
   /** Undefined if it has left already. */
@@ -17,8 +19,6 @@ export interface OldDisk {
   readonly isUnreachable: boolean
   /** The ids of the shard's other copies that work. */
   readonly survivors: readonly string[]
-  /** What they lack without it, if it does not work. */
-  readonly lack: string | undefined
   readonly warnings: readonly string[]
 }
 
@@ -45,6 +45,7 @@ export async function examine(
   const survivors = others.flatMap((each) => (isAvailable(each) ? (each.id ?? []) : []))
   const isLeftAlone = shard !== undefined && !works && survivors.length > 0
   const hasTrash = shard !== undefined && !shard.isWaiting && (works || survivors.length > 0)
+  const leaving = [node, ...leavingToo].map(({ id }) => id)
   return {
     node,
     place: placeOf(node, context.directory).place,
@@ -52,7 +53,7 @@ export async function examine(
     works,
     isUnreachable: disk?.state === 'unreachable',
     survivors,
-    lack: isLeftAlone ? await describeLack(context, shard, survivors) : undefined,
+    ...(isLeftAlone && (await findLoss(context, shard, { leaving, survivors }))),
     warnings: hasTrash ? await warnOfTrash(context, { shard, leavingId: node.id, survivors }) : [],
   }
 }
@@ -70,6 +71,7 @@ export async function retire(context: DiskContext, old: OldDisk, args: ServerArg
     }
     await withServer(args, drain, { signal })
   } else if (shard !== undefined) {
+    if (old.promotion !== undefined) await promoteCopies(context, [old.promotion])
     await dropCopies(tree, { id: shard.id, nodes: [node.id] }, { signal })
   }
   const { warnings } = await removeServer(tree, { id: node.id }, { signal })

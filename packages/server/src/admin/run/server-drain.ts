@@ -17,6 +17,7 @@ import { sleep } from '@backpack/system'
 import { requireLeader } from '../repair/find-leader.js'
 import { followRepairs } from '../repair/follow-repairs.js'
 import { ProgressLines, renderProgress, renderResult } from '../repair/render-repair.js'
+import { untilCurrent } from '../repair/until-current.js'
 import { editShape, printReport } from '../run-edit.js'
 import * as z from 'zod'
 import { withServer } from '../with-server.js'
@@ -65,6 +66,8 @@ export async function drainServer(
   const context = { tree, shard, signal, isQuiet }
   const drained = { id, shard, model: await readCluster(tree) }
   requireEqual(await compare(context, false), drained)
+  // If this is the only current store, the shard could not serve without it.
+  await untilCurrent(tree, { shardIds: [shard], nodeId: undefined }, signal)
   const begun = await beginDrain(tree, { id, copiesMin }, { signal })
   await sleep(uploadsMs, { signal })
   requireEqual(await compare(context, false), drained)

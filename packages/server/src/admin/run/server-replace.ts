@@ -14,7 +14,7 @@ import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { type ClusterArguments, clusterAddress, clusterSecretOf } from '../cluster-options.js'
 import { whyAbsent } from '../../disks/local-stores.js'
-import { describeLack } from '../disks/what-only-disk-has.js'
+import { findLoss } from '../disks/what-only-disk-has.js'
 import { readLeader } from '../repair/find-leader.js'
 import { editShape, runEdits } from '../run-edit.js'
 import { HttpNodeClient, type StoreNode } from '@backpack/store-client'
@@ -102,7 +102,7 @@ async function refuseLastCurrentCopy(tree: ClusterTree, id: string, directory: s
   const lack =
     survivors.length === 0
       ? 'the other disks are missing'
-      : await describeLack({ tree, snapshot, directory }, shard, survivors)
+      : (await findLoss({ tree, snapshot, directory }, shard, { leaving: [id], survivors })).lack
   if (lack === undefined) return
   throw new CliError(`Server ${id} has changes that no other copy has: ${lack}.`, {
     advice:

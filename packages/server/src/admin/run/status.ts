@@ -53,7 +53,7 @@ export async function runStatus(given: unknown, signal: AbortSignal): Promise<nu
       if (check) return printLines(problems, signal)
       const owner =
         directory !== undefined && args.program === 'backpack'
-          ? await describeDisks({ snapshot, directory, isRunning, signal })
+          ? await describeDisks({ tree: server.tree, snapshot, directory, isRunning, signal })
           : undefined
       const redraws = again && process.stdout.isTTY
       const lines =

@@ -6,6 +6,7 @@ import {
   epochRecordCodec,
   massDeletionCodec,
   type QueueFigures,
+  readCopyRecord,
   readIncomplete,
   repairStateCodec,
   treePaths,
@@ -69,7 +70,14 @@ async function readNotes(tree: ClusterTree) {
   try {
     const incompleteShards = await readIncomplete(tree).catch(() => new Set<string>())
     const [epochs, repairs] = await Promise.all([epochFolder.read(), repairFolder.read()])
-    return { epochs, repairs, incompleteShards, massDeletions: [...(await deletionFolder.read()).values()] }
+    const copyRecord = await readCopyRecord(tree).catch(() => undefined)
+    return {
+      epochs,
+      repairs,
+      copyRecord,
+      incompleteShards,
+      massDeletions: [...(await deletionFolder.read()).values()],
+    }
   } finally {
     epochFolder.close()
     repairFolder.close()

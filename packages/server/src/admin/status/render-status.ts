@@ -133,7 +133,8 @@ function renderCopies({ underReplicated, shards, alarms }: ClusterStatus): strin
   if (underReplicated === null && short.every((shard) => shard.underReplicated === null)) return 'unknown'
   // Only a comparison can tell what a node lacks after it was restored from a backup.
   const isCompared =
-    shards.every(({ repair }) => repair === null) && !alarms.some(({ code }) => code === 'NODE_PUT_BACK')
+    shards.every(({ repair }) => repair === null) &&
+    !alarms.some(({ code }) => code === 'NODE_PUT_BACK' || code === 'COPY_OUTDATED')
   if (underReplicated === 0)
     return isCompared ? 'every photo has all its copies' : 'no missing copy is known yet'
   const all = underReplicated === null ? 'unknown how many photos' : countOf(underReplicated, 'photo')

@@ -1,12 +1,14 @@
 // An import or export is a coordinator of its own while it runs, so photos go straight to and from the stores.
-import { readCluster, programFor } from '@backpack/cluster-model'
+import { readCluster, readCopyRecord, programFor, shardCopiesOf } from '@backpack/cluster-model'
 import {
   CliError,
   durationArgument,
   pathArgument,
+  printNote,
   showName,
   wholeNumberArgument,
 } from '@backpack/command-line'
+import { describeLag } from '@backpack/coordinator/core'
 import * as z from 'zod'
 import { BucketPhotos } from './bucket-photos.js'
 import { otherSideShape } from './other-side.js'
@@ -58,6 +60,10 @@ export async function withBucket<Result>(
         advice: `Create one with: ${programFor(core.snapshot())} bucket add <name>`,
       })
     }
+    const [model, record] = [core.snapshot(), await readCopyRecord(core.tree)]
+    for (const shard of model.buckets.get(args.bucket)?.shards ?? [])
+      for (const node of shardCopiesOf(record, shard)?.unmerged ?? [])
+        printNote(`Warning: ${showName(describeLag(model, record, { shard, node }))}.`)
     const options = {
       smallInFlightMax: Math.min(smallFactor * args.parallel, smallInFlightMax),
       waitMs: args.wait,

@@ -112,9 +112,25 @@ export const diskCommands: CommandGroup = {
 export const machineCommands: CommandGroup = {
   usage: 'machine',
   isRare: true,
-  describe: 'Remove a machine from a cluster',
+  describe: 'Promote an outdated machine, or remove one from a cluster',
   examples: [['$0 machine remove two --force', 'Give up a machine that is lost']],
   commands: [
+    {
+      usage: 'promote',
+      describe: 'Serve from outdated copies while no current one is reachable',
+      options: {
+        ...changeOptions,
+        yes: { type: 'boolean', default: false, describe: 'Promote without asking' },
+        ...forceOption('Promote although the current machine is still connected to ZooKeeper'),
+      },
+      examples: [
+        ['$0 machine promote --dry-run', 'Show since when this machine has missed writes'],
+        ['$0 machine promote', 'Serve without those writes'],
+      ],
+      epilogue:
+        'Run it on the machine or server that waits. Missed uploads return 404, deleted photos are served, and a conditional write can replace an unseen photo.\nIf the other copy returns, the newest version of each name wins.',
+      load: () => loadOwnerWork('machine promote'),
+    },
     {
       usage: 'remove <machine>',
       describe: 'Remove another machine with all its disks, once the rest have its photos',
@@ -124,7 +140,7 @@ export const machineCommands: CommandGroup = {
         ...forceOption('Accept one copy, or remove a machine that does not respond'),
       },
       examples: [['$0 machine remove two --force', 'Give up a machine that is lost']],
-      epilogue: 'No file is deleted. The machine stops, and can only join again with empty disks.',
+      epilogue: 'No file is deleted. The machine stops, and `backpack export` can still read its disks.',
       load: () => loadOwnerWork('machine remove'),
     },
   ],

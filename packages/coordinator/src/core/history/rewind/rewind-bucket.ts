@@ -4,6 +4,7 @@ import { ClusterError, msOfVersion } from '@backpack/protocol'
 import { anySignal, parseOptions, sleep } from '@backpack/system'
 import { setMaxListeners } from 'node:events'
 import * as z from 'zod'
+import { requireMerged } from '../../consistency/completeness.js'
 import { bucketOf } from '../../consistency/current-bucket.js'
 import { holdTrash } from '../trash/hold-trash.js'
 import type { BucketWriteScope } from '../../bucket/objects/bucket-scope.js'
@@ -87,6 +88,7 @@ async function begin(
   from: RewindOrigin | undefined,
 ): Promise<Rewind> {
   const { toMs } = parseOptions(optionsSchema, options, ClusterError)
+  await requireMerged(scope)
   if (isDuringMove(bucketOf(scope), toMs) && options.deleteNewer === true)
     throw new ClusterError(
       'HISTORY_INCOMPLETE',

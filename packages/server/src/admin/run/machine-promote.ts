@@ -1,0 +1,123 @@
+// `backpack machine promote`: lets outdated copies serve while no current one is reachable.
+import {
+  isMachineRunning,
+  nameOfStore,
+  readLatestCopyRecord,
+  type ServerNode,
+  shardCopiesOf,
+} from '@backpack/cluster-model'
+import { CliError, confirm, parseArguments, printJson, showName } from '@backpack/command-line'
+import { describeLag } from '@backpack/coordinator/core'
+import { placeOf } from '@backpack/coordinator/internal'
+import { pollUntil } from '@backpack/system'
+import { isDeepStrictEqual } from 'node:util'
+import * as z from 'zod'
+import { sessionEndMsMax } from '../../member/check-member.js'
+import { costOfMissedWrites } from '../../takeover/operator-messages.js'
+import { type DiskContext, diskContextOf, diskShape } from '../disks/disk-commands.js'
+import { choosePromotion, promoteCopies, type Promotion } from '../disks/promote-copies.js'
+import { isAvailable, surveyDisks } from '../disks/survey-disks.js'
+import { printReport } from '../run-edit.js'
+import { withServer } from '../with-server.js'
+
+const schema = z.object({ yes: z.boolean(), ...diskShape })
+
+interface Plan {
+  readonly promotions: readonly Promotion[]
+  /** The stores that are current, but unreachable. */
+  readonly passedOver: readonly ServerNode[]
+  readonly warnings: readonly string[]
+}
+
+export function runMachinePromote(given: unknown, signal: AbortSignal): Promise<void> {
+  const args = parseArguments(schema, given)
+  const { dryRun, json } = args
+  return withServer(args, async (server) => {
+    const context = await diskContextOf(server, args, signal)
+    const plan = await planPromotions(context)
+    const warnings = [...plan.warnings, ...(await checkSplit(context, plan, args.force))].map(showName)
+    const answer =
+      dryRun || args.yes || json ? undefined : await confirm(`${warnings.join('.\n')}.\nContinue?`, signal)
+    if (answer === false) throw new CliError('Nothing was changed.')
+    // The other machine may have returned while the owner was thinking.
+    if (answer === true && !isDeepStrictEqual(await planPromotions(context), plan))
+      throw new CliError('The copies have changed meanwhile.', { advice: 'Repeat the command.' })
+    if (!dryRun) await promoteCopies(context, plan.promotions)
+    const done = plan.promotions.map(({ shard, node }) =>
+      showName(
+        `${nameOfStore(context.snapshot, 'Node', node.id)} is now the current copy of shard ${shard.id}.`,
+      ),
+    )
+    if (!json) return printReport({ changed: true, done, warnings: answer === true ? [] : warnings }, args)
+    const promoted = plan.promotions.map(({ shard, node, sinceMs }) => ({
+      shard: shard.id,
+      place: placeOf(node, context.directory).place,
+      outdatedSinceMs: sinceMs ?? null,
+    }))
+    printJson({ dryRun, promoted, done, warnings })
+  })
+}
+
+/** Throws CliError unless a shard waits for a current copy, and has an outdated one that is available. */
+async function planPromotions(context: DiskContext): Promise<Plan> {
+  const { tree, snapshot } = context
+  const available = (await surveyDisks(context)).flatMap((disk) => (isAvailable(disk) ? (disk.id ?? []) : []))
+  const record = await readLatestCopyRecord(tree)
+  const lagging = [...snapshot.shards.values()].flatMap((shard) => {
+    const { current = [], behind = [] } = shardCopiesOf(record, shard) ?? {}
+    return behind.length === 0 ? [] : { shard, current, promotion: choosePromotion(record, shard, available) }
+  })
+  if (lagging.length === 0)
+    throw new CliError('No copy is recorded as outdated, so there is nothing to promote.', {
+      advice: 'If requests fail, `backpack status` says why.',
+    })
+  const waiting = lagging.filter(({ current }) => !current.some(({ id }) => available.includes(id)))
+  if (waiting.length === 0)
+    throw new CliError('A current copy is reachable, so there is nothing to promote.', {
+      advice: 'Outdated copies catch up by themselves. To wait for that: backpack repair --watch',
+    })
+  const promotions = waiting.flatMap(({ promotion }) => promotion ?? [])
+  const unserved = waiting.flatMap(({ shard, promotion }) =>
+    promotion === undefined ? `Shard ${shard.id} has no available copy that has been current` : [],
+  )
+  if (promotions.length === 0)
+    throw new CliError(`${unserved.join('.\n')}.`, {
+      advice:
+        'Bring back one of its disks. If they are lost, give them up with `backpack machine remove` or `backpack disk replace`.',
+    })
+  const passedOver = waiting.flatMap(({ current, promotion }) => (promotion === undefined ? [] : current))
+  const warnings = [
+    ...promotions.map((promotion) => describeLag(snapshot, record, promotion)),
+    costOfMissedWrites,
+    ...passedOver.map(
+      ({ id }) =>
+        `Until ${nameOfStore(snapshot, 'node', id)} is merged or removed, rewinds and lifecycle deletions are refused, and backups are uncertain. If it returns, the newest version of each name wins`,
+    ),
+    ...unserved,
+  ]
+  return { promotions, passedOver, warnings }
+}
+
+/** A machine that keeps its ZooKeeper session is alive, and may be serving clients. Returns warnings, or throws CliError. */
+async function checkSplit(
+  { tree, watch, signal }: DiskContext,
+  { passedOver }: Plan,
+  force: boolean,
+): Promise<string[]> {
+  const findRunning = () =>
+    passedOver.find(
+      ({ machine }) =>
+        machine && machine.id !== tree.machine?.id && isMachineRunning(watch.snapshot, machine.id),
+    )
+  // The session of a machine that has just died has yet to expire.
+  if (!force)
+    await pollUntil(() => findRunning() === undefined, { everyMs: 200, withinMs: sessionEndMsMax, signal })
+  const running = findRunning()
+  if (running === undefined) return []
+  const warning = `The machine ${running.host} is still connected to ZooKeeper, so it may be serving clients. A promotion makes it return 503, and hides its latest writes`
+  if (force) return [warning]
+  throw new CliError(`${showName(warning)}.`, {
+    advice:
+      'Nothing was changed. Repair the network, or send the clients to that machine. If they cannot reach it, or its disk has failed, repeat this with --force.',
+  })
+}

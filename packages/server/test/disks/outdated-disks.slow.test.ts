@@ -1,0 +1,86 @@
+// What the owner of one server can do when a disk has missed writes.
+import { runHosted } from '@backpack/test-cluster/command-host'
+import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
+import { untilSettled } from '@backpack/test-cluster/until-settled'
+import { cpSync, renameSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { Machine, serve, unmount } from '../backup/machine.js'
+import { startedCommand } from '../start/started.js'
+
+const backpack = (...words: string[]) => runHosted('backpack', words)
+const cost = /since 2[^]*deleted photos will be served. A conditional write can replace/
+const saying = (code: number, text: RegExp) => ({ code, stderr: expect.stringMatching(text) as unknown })
+
+/** The second disk has only `cat`. The queue is lost, so only the record knows that. `snapshot` is the first disk at that time. */
+async function withOutdatedDisk() {
+  const { directory, disks, target } = new Machine()
+  const first = await serve({ directory, disks })
+  await first.send('PUT', 'cat', 'first cat')
+  await first.send('PUT', 'cat', 'cat')
+  await untilSettled(directory)
+  await first.close()
+  const snapshot = `${disks[0]}-snapshot`
+  cpSync(disks[0], snapshot, { recursive: true })
+  const mount = unmount(disks[1])
+  const second = await serve({ directory })
+  await second.send('PUT', 'dog', 'dog')
+  await second.close()
+  mount()
+  rmSync(join(directory, 'queue'), { recursive: true })
+  return {
+    directory,
+    disks,
+    target,
+    snapshot,
+    run: (...words: string[]) => backpack(...words, '--file', directory),
+  }
+}
+
+test('an outdated disk is backed up only as a last resort, and serves once the current one is replaced by force', async () => {
+  const { directory, disks, target, run } = await withOutdatedDisk()
+  const backUp = async () =>
+    JSON.parse((await backpack('backup', directory, target, '--json')).stdout) as object
+  const mount = unmount(disks[0])
+  expect(await backUp()).toMatchObject({ isUncertain: true, stores: [disks[1]] })
+  mount()
+  expect(await backUp()).toMatchObject({ objects: 2, stores: [disks[0]] })
+
+  unmount(disks[0])
+  expect(await run('undelete', 'photos/cat')).toMatchObject({ code: 1 })
+  const { command, anonymous } = await startedCommand([directory])
+  await command.printed(/Not ready yet: .* waits for disk .*machine promote/)
+  const replace = ['disk', 'replace', disks[0], temporaryDirectory()]
+  expect(await run(...replace)).toMatchObject(saying(1, cost))
+  expect(await run(...replace, '--force')).toMatchObject(saying(0, cost))
+  await untilSettled(directory)
+  expect([await anonymous.get('/photos/cat'), await anonymous.get('/photos/dog')]).toEqual(['cat', 404])
+  expect(await run('rewind', 'photos', '--to', 'now', '--from-backup', target, '--yes')).toMatchObject({
+    code: 0,
+  })
+  expect(await anonymous.get('/photos/dog')).toBe('dog')
+})
+
+test('a promotion frees a shard whose only current disk was restored from a snapshot', async () => {
+  const { directory, disks, snapshot, run } = await withOutdatedDisk()
+  rmSync(disks[0], { recursive: true })
+  renameSync(snapshot, disks[0])
+  const { anonymous } = await startedCommand([directory])
+  await expect
+    .poll(async () => (await run('status', '--check')).stdout)
+    .toContain('the last current copy was lost')
+  expect(await run('machine', 'promote')).toMatchObject(saying(0, cost))
+  await untilSettled(directory)
+  expect(await anonymous.keys('photos')).toEqual(['cat'])
+})
+
+test('a takeover says since when writes may be missing', async () => {
+  const { disks, run } = await withOutdatedDisk()
+  expect((await backpack('takeover', disks[1], '--dry-run')).stdout).toMatch(/has received no write since 2/)
+  unmount(disks[0])
+  // Any run of the server tells the disk that it is outdated.
+  await run('trash', 'list', 'photos')
+  expect((await backpack('takeover', disks[1])).stdout).toMatch(
+    new RegExp(`has missed writes ${cost.source}`),
+  )
+})
