@@ -107,7 +107,7 @@ test('a running machine continues after a restore into an empty ZooKeeper, but s
   expect(savedBy(one)).toContain('newer')
 })
 
-test('a ZooKeeper in which an outdated machine is still current stops both machines, and the restore forgets that record', async () => {
+test('an outdated machine does not stay current through an older ZooKeeper, and does not become so through a restored or empty one', async () => {
   const cluster = clusterOn({ zooKeeper, redis: [redis] })
   const [one, two] = [await cluster.machine(), await cluster.machine('localhost')]
   await one.start()
@@ -129,4 +129,13 @@ test('a ZooKeeper in which an outdated machine is still current stops both machi
   await startAt(root, one)
   await untilBothCurrent(one)
   await two.untilOnDisk(['cat'])
+
+  await two.stop()
+  await one.put('dog')
+  await one.stop()
+  const { tree } = (await startAt(root, two)).coordinator
+  await zooKeeper.loseData(1)
+  await zooKeeper.restart(1)
+  await expect.poll(() => readCopyRecord(tree)).toMatchObject({ revision: 0 })
+  expect((await two.client.request('GET', '/photos/dog')).status).toBe(503)
 })

@@ -73,7 +73,12 @@ async function hasSteadyNode(
   nodes: readonly ServerNode[],
 ): Promise<boolean> {
   const steady = nodes.filter(({ id }) => !health.hasFailedWithin(id, limits.nodeRecoveryMs))
-  return (await Promise.all(steady.map(({ id }) => incompleteNodes.has(id)))).includes(false)
+  if (steady.length === 0) return false
+  const records = await incompleteNodes.records()
+  // The store of a member has no epoch record after ZooKeeper has lost its data. It may have been outdated before.
+  return steady.some(({ id, machine }) =>
+    records.has(id) ? records.get(id)?.problem === undefined : machine === undefined,
+  )
 }
 
 /**
