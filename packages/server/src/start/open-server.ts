@@ -30,6 +30,7 @@ import { compareWithLastStart, recordStart } from '../options/record-options.js'
 import type { ServerOptions } from './server-options.js'
 import { openMember } from './open-member.js'
 import { openOwnConfiguration } from './open-own-configuration.js'
+import { waitForSiblings } from '../member/wait-for-siblings.js'
 import { checkCopyRecord } from './check-copy-record.js'
 
 const catchUpMsMax = 10_000
@@ -105,6 +106,7 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
     }
     const replicator = await Replicator.open(daemon)
     closers.push(() => replicator.close())
+    if (member !== undefined && !isCommand) closers.push(() => waitForSiblings(tree, watch, options.onNote))
     const { images, limits, s3Domains, trustedProxies } = options
     const spoolDirectory = options.spoolDirectory ?? join(directory, dataFiles.spool)
     const otherJobs = () => [...jobs.status(), ...replicator.jobs]
