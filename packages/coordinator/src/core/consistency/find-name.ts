@@ -71,13 +71,15 @@ export async function findIn(
   purpose: Purpose = 'read',
   options: LookupOptions = {},
 ): Promise<NameLookup> {
+  const before = context.currentCopies.record
   let found = await queryNodes(context, { shards, name, purpose }, options)
   const vouched =
     purpose === 'read' && found.unreachable.length > 0
       ? await findUnchanged(context, found.unreachable, name)
       : []
-  // The queue vouches only for what a node responds afterwards.
-  if (vouched.length > 0) found = await queryNodes(context, { shards, name, purpose, vouched }, options)
+  // The queue and the record vouch only for what a node responds afterwards.
+  if (vouched.length > 0 || (found.unreachable.length > 0 && context.currentCopies.record !== before))
+    found = await queryNodes(context, { shards, name, purpose, vouched }, options)
   const { responses, unreachable, isComplete, cause } = found
   let newest: Needle | undefined
   for (const { shard, result } of responses) {

@@ -58,6 +58,7 @@ export async function queryPages(
   let wasSilent = false
   while (true) {
     const queriedAtMs = performance.now()
+    const copiesBefore = scope.context.currentCopies.record
     let unverified: NodeResponse<NodePage>[] = []
     const slow = slowNodesOf(scope)
     const skipped = slow.length > 0 && needs !== 'every node' && (await maySkip(scope, slow)) ? slow : []
@@ -86,7 +87,8 @@ export async function queryPages(
     wasSilent =
       unreachable.length > 0 &&
       ((wasSilent && needs !== 'nobody') || performance.now() - queriedAtMs > silentMs)
-    if ((code !== 'NAME_INDEX_BEHIND' && !wasSilent) || performance.now() > deadlineMs) {
+    const mayBeCurrentNow = unreachable.length > 0 && scope.context.currentCopies.record !== copiesBefore
+    if ((code !== 'NAME_INDEX_BEHIND' && !wasSilent && !mayBeCurrentNow) || performance.now() > deadlineMs) {
       if (needs === 'every shard') requireEveryShard(round)
       if (needs === 'every node') requireEveryNode(round)
       return [...responses, ...unverified]
