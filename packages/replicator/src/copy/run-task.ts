@@ -1,7 +1,7 @@
 // Runs one task, from the model to its result. Used for tasks of both the queue and repairs. A task of the queue is only a hint,
 // because anyone who can write to the queue's Redis can forge one, and the replicator signs the resulting requests. So the
 // model determines which nodes are queried, and these nodes determine what is copied or deleted.
-import type { Task } from '@backpack/cluster-model'
+import type { ClusterSnapshot, Task } from '@backpack/cluster-model'
 import { codeOf, messageOf, storedNameOfTarget, pathOfName } from '@backpack/protocol'
 import type { CopyContext } from './copy-context.js'
 import { copyBlob } from './copy-blob.js'
@@ -37,7 +37,19 @@ export async function runTask(
   const successors = successorsOf(task, place, context.model.snapshot)
   if (successors !== undefined)
     return dropReplaced(context, { task, target: place.target, successors }, signal)
-  return copyBlob(context, { task, place, isHint }, signal)
+  const result = await copyBlob(context, { task, place, isHint }, signal)
+  if (result.outcome !== 'failed' || !isFromRemovedMachine(task, context.model.snapshot)) return result
+  context.log.warn(
+    { path, to: task.to, shard: task.shard },
+    'a task is closed: the machine with its write was removed',
+  )
+  return done('gone')
+}
+
+/** The owner has given that write up. A parked task would keep every later backup uncertain. */
+function isFromRemovedMachine({ from, to }: Task, { servers, problems }: ClusterSnapshot): boolean {
+  if (servers.get(to)?.machine === undefined || problems.length > 0) return false
+  return from.length > 0 && !from.some((id) => servers.has(id))
 }
 
 /** The request target for the task's name, in the only spelling that cannot mean one of the stores' own routes. */
