@@ -124,7 +124,7 @@ export class TestMachine {
   }
 }
 
-async function freePorts(count: number): Promise<number> {
+export async function freePorts(count: number): Promise<number> {
   let first = await freePort()
   for (let found = 1; found < count; found++) {
     const port = await freePort()

@@ -8,7 +8,12 @@ export interface Credentials {
 
 /** Anonymous without credentials. */
 export function s3Client(url: string, credentials?: Credentials) {
-  function request(method: string, path: string, body?: string | Buffer): Promise<Response> {
+  function request(
+    method: string,
+    path: string,
+    body?: string | Buffer,
+    more: { headers?: Record<string, string>; signal?: AbortSignal } = {},
+  ): Promise<Response> {
     const unsigned = {
       method,
       path,
@@ -22,7 +27,12 @@ export function s3Client(url: string, credentials?: Credentials) {
       'Content-Length': _length,
       ...headers
     } = credentials ? aws4.sign(unsigned, credentials).headers! : {}
-    return fetch(url + path, { method, headers: headers as Record<string, string>, ...(body && { body }) })
+    return fetch(url + path, {
+      ...more,
+      method,
+      headers: { ...(headers as Record<string, string>), ...more.headers },
+      ...(body && { body }),
+    })
   }
 
   async function status(method: string, path: string, body?: string | Buffer): Promise<number> {

@@ -1,0 +1,162 @@
+// A machine of a cluster as a process, which can be killed and paused. It reaches ZooKeeper and each other machine through proxies of its
+// own, so that each link can be cut in one direction. Its commands use the same links.
+import { runHosted } from '@backpack/test-cluster/command-host'
+import { type Partition, PartitionProxy } from '@backpack/test-cluster/partition-proxy'
+import {
+  type CommandResult,
+  runCommand,
+  type RunningCommand,
+  startCommand,
+} from '@backpack/test-cluster/run-command'
+import { RedisProcess } from '@backpack/test-cluster/servers/redis-process'
+import { emptyZooKeeper } from '@backpack/test-cluster/shared-servers'
+import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { onTestFinished } from 'vitest'
+import { freePorts, secret } from '../../member/machines.js'
+import { s3Client } from '../../start/s3-client.js'
+import { key, keyVariables } from '../../start/started.js'
+
+/** What a machine leaves to the one that replaces it. */
+interface Place {
+  readonly name: string
+  readonly storePort: number
+  readonly redis: RedisProcess
+}
+
+export interface Places {
+  readonly zookeeper: string
+  readonly places: readonly Place[]
+}
+
+/** A store takes the lowest free port, so this is enough for three shards and a disk that is being replaced. */
+const storePortCount = 5
+const preload = new URL(
+  '../../../../../test-cluster/test/consistency/harness/daemon-preload.mjs',
+  import.meta.url,
+)
+const limits = { sizesEveryMs: 200, knownPlaceMs: 500 }
+
+export async function startPlaces(): Promise<Places> {
+  const places: Place[] = []
+  for (const name of ['one', 'two', 'three']) {
+    const redis = await RedisProcess.start()
+    onTestFinished(() => redis.close())
+    places.push({ name, redis, storePort: await freePorts(storePortCount) })
+  }
+  return { zookeeper: (await emptyZooKeeper()).connectString, places }
+}
+
+export class MemberProcess {
+  readonly root = temporaryDirectory()
+  readonly directory = join(this.root, 'data')
+  readonly place: Place
+  state: 'running' | 'paused' | 'off' = 'off'
+  /** Where its cut links lead: to `ZooKeeper`, or to the name of a machine. */
+  readonly cuts = new Set<string>()
+  readonly #links = new Map<string, PartitionProxy[]>()
+  readonly #startWords: string[] = []
+  readonly #env = { NODE_OPTIONS: `--import=${preload.href}`, BACKPACK_TEST_SETTINGS: this.root }
+  #process: RunningCommand | undefined
+  #url = ''
+  #disks = 0
+
+  private constructor(place: Place) {
+    this.place = place
+  }
+
+  /** It is not started yet. */
+  static async create({ zookeeper, places }: Places, place: Place): Promise<MemberProcess> {
+    const machine = new MemberProcess(place)
+    const proxyPorts: Record<number, number> = {}
+    for (const { name, storePort, redis } of places.filter((other) => other !== place))
+      for (const port of [redis.port, ...Array.from({ length: storePortCount }, (_, at) => storePort + at)])
+        proxyPorts[port] = portOf(await machine.#addLink(name, port))
+    writeFileSync(`${machine.directory}.json`, JSON.stringify({ clockOffsetMs: 0, proxyPorts, limits }))
+    const secretFile = join(machine.root, 'secret')
+    writeFileSync(secretFile, secret, { mode: 0o600 })
+    machine.#startWords.push(
+      ...['start', machine.directory, '--port', '0', '--workers', '1', '--cluster-secret-file', secretFile],
+      ...['--advertise', '127.0.0.1', '--store-port', String(place.storePort)],
+      ...['--zookeeper', await machine.#addLink('ZooKeeper', portOf(zookeeper)), '--root', '/backpack'],
+      ...['--redis', places.map(({ redis }) => redis.address).join()],
+    )
+    return machine
+  }
+
+  get name(): string {
+    return this.place.name
+  }
+
+  get client() {
+    return s3Client(this.#url, key)
+  }
+
+  get output(): string {
+    return `${this.#process?.stdout}${this.#process?.stderr}`
+  }
+
+  newDisk(): string {
+    const path = join(this.root, `disk-${++this.#disks}`)
+    mkdirSync(path)
+    return path
+  }
+
+  /** A start waits for ZooKeeper, so that link is healed. */
+  async start(...options: string[]): Promise<void> {
+    this.setLink('ZooKeeper', 'none')
+    if (!this.place.redis.running) await this.place.redis.restart()
+    const env = { ...keyVariables, ...this.#env }
+    this.#process = startCommand('backpack', [...this.#startWords, ...options], { env })
+    this.#url = (await this.#process.printed(/Serving \S+ at (\S+)\s/))[1]!
+    this.state = 'running'
+  }
+
+  /** For a start that must be refused. */
+  tryStart(): Promise<CommandResult> {
+    this.setLink('ZooKeeper', 'none')
+    return runCommand('backpack', this.#startWords, { env: keyVariables })
+  }
+
+  async stop(signal: 'SIGTERM' | 'SIGKILL'): Promise<void> {
+    this.#process?.kill(signal)
+    await this.#process?.ended()
+    this.state = 'off'
+  }
+
+  setPaused(isPaused: boolean): void {
+    this.#process?.kill(isPaused ? 'SIGSTOP' : 'SIGCONT')
+    this.state = isPaused ? 'paused' : 'running'
+  }
+
+  setLink(to: string, partition: Partition): void {
+    for (const proxy of this.#links.get(to) ?? []) proxy.set(partition)
+    if (partition === 'none') this.cuts.delete(to)
+    else this.cuts.add(to)
+  }
+
+  run(...words: string[]): Promise<CommandResult> {
+    const file = words.includes(this.directory) ? [] : ['--file', this.directory]
+    return runHosted('backpack', [...words, ...file], this.cuts.size === 0 ? {} : { env: this.#env })
+  }
+
+  /** Whether a volume on one of its present or former disks has these bytes. */
+  holds(body: string): boolean {
+    return readdirSync(this.root, { recursive: true, encoding: 'utf8' })
+      .filter((path) => /^disk-\d+\/.*\.volume$/.test(path))
+      .some((path) => readFileSync(join(this.root, path)).includes(body))
+  }
+
+  /** Returns the address of the proxy. */
+  async #addLink(to: string, port: number): Promise<string> {
+    const proxy = await PartitionProxy.start(port)
+    onTestFinished(() => proxy.close())
+    this.#links.set(to, [...(this.#links.get(to) ?? []), proxy])
+    return proxy.address
+  }
+}
+
+function portOf(address: string): number {
+  return Number(address.split(':')[1])
+}
