@@ -69,7 +69,7 @@ function stagesOf(mode: string): TestUserConfig[] {
       },
       {
         name: 'histories',
-        include: [`${histories}/history.timed.test.ts`, `${histories}/**/*.release.test.ts`],
+        include: [`${histories}/*history.timed.test.ts`, `${histories}/**/*.release.test.ts`],
         env: releaseCounts,
         maxWorkers: 1,
         testTimeout,

@@ -109,10 +109,17 @@ export class Machine {
     return started.exitCode
   }
 
-  /** Sends SIGKILL to its processes and their children. */
-  async kill(): Promise<void> {
-    const processes = [...this.#processes.values()]
-    this.#processes.clear()
+  /** Pauses or resumes one of its processes, or all. Their children go on, so that they still end with this process. */
+  setPaused(isPaused: boolean, only?: string): void {
+    for (const [label, each] of this.#processes)
+      if (label === (only ?? label)) each.kill(isPaused ? 'SIGSTOP' : 'SIGCONT')
+  }
+
+  /** Sends SIGKILL to one of its processes or to all, and to their children. */
+  async kill(only?: string): Promise<void> {
+    const labels = only === undefined ? [...this.#processes.keys()] : [only]
+    const processes = labels.flatMap((label) => this.#processes.get(label) ?? [])
+    for (const label of labels) this.#processes.delete(label)
     for (const { running, pid } of processes) if (running) process.kill(-pid, 'SIGKILL')
     await Promise.all(processes.map((each) => each.ended()))
   }

@@ -8,10 +8,21 @@ import { Machine } from './machine.js'
 export const addresses = { one: '10.0.0.1', two: '10.0.0.2', three: '10.0.0.3', app: '10.0.0.10' }
 export type MachineName = keyof typeof addresses
 
+/** The packets from one machine to another. */
+export interface Route {
+  readonly from: MachineName
+  readonly to: MachineName
+  /** Only those to these TCP ports, such as `6379, 12011-12099`. Connections in the other direction then still work. */
+  readonly ports?: string
+  /** The sender gets a reset, and so notices at once. By default, it gets nothing. */
+  readonly isRefused?: boolean
+}
+
 export class Network {
   readonly #directory = new TemporaryDirectory()
   readonly #machines = new Map<MachineName | 'switch', Machine>()
   #relays = 0
+  #cuts = 0
 
   static async create(): Promise<Network> {
     const network = new Network()
@@ -33,6 +44,12 @@ export class Network {
   /** Pulls or plugs in its cable. */
   async setLink(name: MachineName, state: 'up' | 'down'): Promise<void> {
     await this.machine('switch').run(`ip link set dev ${name} ${state}`)
+  }
+
+  /** These packets are dropped until the returned function is called. Cuts may overlap. */
+  async cut(routes: readonly Route[]): Promise<() => Promise<unknown>> {
+    const heals = await Promise.all(routes.map((route) => this.#drop(route)))
+    return () => Promise.all(heals.map((heal) => heal()))
   }
 
   /** The link goes down first, so that nobody sees a connection being closed. */
@@ -78,6 +95,20 @@ export class Network {
         ip link set dev ${name} master switch up`)
       await machine.run(`ip address add ${address}/24 dev eth0; ip link set dev eth0 up`)
     }
+  }
+
+  async #drop({ from, to, ports, isRefused = false }: Route): Promise<() => Promise<unknown>> {
+    // The switch sends no resets, and does not see what a machine sends to itself.
+    const [place, family, hook] =
+      isRefused || from === to ? [to, 'ip', 'input'] : (['switch', 'bridge', 'forward'] as const)
+    const table = `${family} cut${++this.#cuts}`
+    const action = isRefused ? 'tcp flags & rst == 0 reject with tcp reset' : 'drop'
+    const toPorts = ports === undefined ? '' : `tcp dport { ${ports} }`
+    await this.machine(place).run(`nft 'add table ${table}
+      add chain ${table} cut { type filter hook ${hook} priority 0; }
+      add rule ${table} cut ip saddr ${addresses[from]} ip daddr ${addresses[to]} ${toPorts} ${action}'`)
+    // A reboot may have removed the table, and deleting a missing one fails.
+    return () => this.machine(place).run(`nft 'add table ${table}; delete table ${table}'`)
   }
 
   async #relay(from: string, to: string, isReady: () => boolean): Promise<void> {

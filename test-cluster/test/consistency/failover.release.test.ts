@@ -11,16 +11,11 @@ import { faultCount } from '../../src/helpers/fault-count.js'
 import { printedRandom } from '../../src/helpers/seeded-random.js'
 import { until } from '../../src/helpers/until.js'
 import { clusterMachines } from '../../src/machines/guide-cluster.js'
-import { addresses, type MachineName } from '../../src/machines/network.js'
-import { describeOutcomes, type ProbeKind, probeKinds, recoveryMs } from '../../src/machines/probes.js'
+import { addresses } from '../../src/machines/network.js'
 import { passed } from '../helpers/at-once.js'
 import { FaultyMachines } from './harness/faulty-machines.js'
+import { electDataMachine, type Recovery, takeAway } from './harness/single-failure.js'
 
-const goalsMs = { read: 10_000, upload: 10_000, conditional: 15_000 }
-/** Longer than the goals, so that the return of a machine cannot be what ends the failures. */
-const outageMs = 22_000
-/** How long a store is distrusted after a failure: the limit `nodeRecoveryMs`. */
-const distrustMs = 60_000
 const startOrders = [
   ['two', 'one', 'three'],
   ['three', 'one', 'two'],
@@ -34,26 +29,32 @@ const startGapMs = 8_000
 
 test('requests succeed again within seconds when any machine dies or is cut off', async () => {
   const random = printedRandom('failover')
-  const count = faultCount('failures', { short: 3, full: 20 })
+  const count = faultCount('failures', { short: 4, full: 20 })
   const machines = await FaultyMachines.start(random)
-  const recoveries: Record<ProbeKind, number>[] = []
+  machines.probes.start()
+  const recoveries: Recovery[] = []
   for (let done = 0; done < count; done++) {
+    // Each round takes every machine, and then a data machine that leads ZooKeeper.
+    const name = clusterMachines[done % 4] ?? (await electDataMachine(machines))
     // Failures come at any phase of the health checks and heartbeats.
     await passed(random.between(2_000, 4_000))
-    const name = clusterMachines[done % clusterMachines.length] ?? 'one'
-    recoveries.push(await takeAway(machines, name, done % 2 === 0 ? 'dies' : 'is cut off'))
+    const fate = (done + Math.floor(done / 4)) % 2 === 1 ? 'dies' : 'is cut off'
+    recoveries.push(await takeAway(machines, name, fate))
   }
-  for (const kind of probeKinds) {
-    const timesMs = recoveries.map((each) => each[kind]).sort((one, other) => one - other)
-    console.log(`${kind}: median ${timesMs[count >> 1]} ms, worst ${timesMs.at(-1)} ms`)
-    expect.soft(timesMs.at(-1), kind).toBeLessThanOrEqual(goalsMs[kind])
-  }
+  const groups = { 'All failures': recoveries, 'Of the leader': recoveries.filter(({ hasLed }) => hasLed) }
+  for (const [title, group] of Object.entries(groups))
+    for (const kind of ['read', 'upload', 'conditional', 'current'] as const) {
+      const timesMs = group.flatMap((each) => each.timesMs[kind] ?? []).sort((one, other) => one - other)
+      const [medianMs, worstMs] = [timesMs[timesMs.length >> 1], timesMs.at(-1)]
+      console.log(`${title} (${timesMs.length}), ${kind}: median ${medianMs} ms, worst ${worstMs} ms`)
+    }
   await machines.verify()
 })
 
 test('after a power cut of everything, the machines come back in any order', async () => {
   const machines = await FaultyMachines.start(printedRandom('power cuts'))
   const { network, cluster, probes } = machines
+  probes.start()
   for (const port of [2181, 6379, 12_011]) {
     const connect = `timeout 1 bash -c ': <>/dev/tcp/${addresses.one}/${port}'; echo $?`
     expect(await cluster.run('two', `set +e; ${connect}`)).toBe('0\n')
@@ -69,7 +70,7 @@ test('after a power cut of everything, the machines come back in any order', asy
         await passed(at * startGapMs)
         await cluster.boot(name)
         if (name !== 'three') await machines.untilReady(name)
-        machines.logOutage(name, startMs)
+        machines.log(`${name} is off`, startMs)
       }),
     )
     console.log(`${order.join(', ')}: ready after ${Math.round(machines.observe() - startMs)} ms`)
@@ -77,52 +78,3 @@ test('after a power cut of everything, the machines come back in any order', asy
   }
   await machines.verify()
 })
-
-/** Resolves when the cluster has healed, with the time for which each kind of request was affected. */
-async function takeAway(
-  machines: FaultyMachines,
-  name: MachineName,
-  fate: 'dies' | 'is cut off',
-): Promise<Record<ProbeKind, number>> {
-  const { network, cluster, probes, announced } = machines
-  const title = `${name} (ZooKeeper ${await machines.zooKeeperMode(name)}) ${fate}`
-  const fromMs = machines.observe()
-  await (fate === 'dies' ? network.cutPower(name) : network.setLink(name, 'down'))
-  await passed(outageMs)
-  if (fate === 'is cut off' && name !== 'three')
-    expect.soft(await machines.readiness(name), title).toBe('503')
-  // The end of an alarm that keeps returning is held back, so an earlier alert can still stand for this outage.
-  const code = name === 'three' ? 'ZOOKEEPER_SERVER_AWAY' : 'NODE_DOWN'
-  const alarm = () =>
-    [...announced.values()].find((each) => each.code === code && each.message.includes(` ${name}`))
-  await until(() => alarm() !== undefined, `it is announced that ${title}`)
-  const alertMs = Math.round((alarm()?.atMs ?? 0) - fromMs)
-
-  const toMs = machines.observe()
-  const timesMs = { read: 0, upload: 0, conditional: 0 }
-  const lines = [`${title}: ${alertMs < 0 ? 'still announced' : `announced after ${alertMs} ms`}`]
-  for (const kind of probeKinds) {
-    const affected = await probes.affected(kind, { fromMs, toMs })
-    timesMs[kind] = recoveryMs(affected, fromMs)
-    lines.push(`  ${kind}: ${timesMs[kind]} ms (${describeOutcomes(affected)})`)
-  }
-
-  const returnMs = machines.observe()
-  await (fate === 'dies' ? cluster.boot(name) : network.setLink(name, 'up'))
-  if (name !== 'three') await machines.untilReady(name)
-  machines.logOutage(name, fromMs)
-  if (name !== 'three') await passed(distrustMs)
-  await machines.untilQuiet()
-  expect(await machines.zooKeeperMode(name), 'no alarm means that it has rejoined').toBeDefined()
-  for (const kind of probeKinds) {
-    const affected = await probes.affected(kind, { fromMs: returnMs, toMs: machines.observe() })
-    if (affected.length === 0) continue
-    lines.push(`  ${kind} after the return: ${describeOutcomes(affected)}`)
-    const failed = affected.filter(({ outcome }) => outcome !== '200')
-    expect
-      .soft(recoveryMs(failed, returnMs), `${kind} after ${name} returns`)
-      .toBeLessThanOrEqual(goalsMs[kind])
-  }
-  console.log(lines.join('\n'))
-  return timesMs
-}

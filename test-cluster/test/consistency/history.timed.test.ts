@@ -2,14 +2,11 @@
 // and restored. Each key must be linearizable. README.md describes the checker.
 // @module-tag redis
 // @module-tag zookeeper
-import { mkdirSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { workspaceFolder } from '../../src/cluster/workspace-programs.js'
 import { faultCount, fullFaults } from '../../src/helpers/fault-count.js'
 import { printedRandom } from '../../src/helpers/seeded-random.js'
 import { type FaultKind, faultWeights } from './harness/fault-kinds.js'
-import { drawFaults, runHistory, type RunReport } from './harness/run-history.js'
+import { drawFaults, runHistory, saveReport } from './harness/run-history.js'
 
 const faultsPerRun = 125
 const operationsPerFault = 100
@@ -30,7 +27,7 @@ test('every key of a bucket is linearizable under faults, and listings equal rea
       total[name] += report[name]
     total.steps += report.history.operations.length
     violations.push(...report.violations)
-    if (report.violations.length > 0) console.log(`The history is in ${saveReport(seed, report)}`)
+    if (report.violations.length > 0) saveReport(seed, report)
     console.log(`${done + faults.length} faults, ${violations.length} violations`, total)
   }
   expect(violations.length, `Seed ${random.seed}\n${violations.slice(0, 5).join('\n\n')}\n`).toBe(0)
@@ -38,13 +35,3 @@ test('every key of a bucket is linearizable under faults, and listings equal rea
   // A checker that exempts much proves little.
   expect(total.exemptOperations).toBeLessThan(total.steps / 3)
 })
-
-/** Outside the temporary directory of the tests, which is removed. JSON has null for an infinite `toMs`. Returns the path. */
-function saveReport(seed: number, report: RunReport): string {
-  const folder = join(workspaceFolder(), '.cache/histories')
-  const path = join(folder, `${seed}-${Date.now()}`)
-  mkdirSync(folder, { recursive: true })
-  writeFileSync(`${path}.txt`, report.violations.join('\n\n'))
-  writeFileSync(`${path}.json`, JSON.stringify(report))
-  return `${path}.json`
-}

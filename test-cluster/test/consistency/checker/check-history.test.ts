@@ -142,9 +142,10 @@ describe('a history with faults', () => {
       replicas,
       [down(1)],
     ],
-  ])('exempts and counts %s', (_, operations, replicas, faults) => {
+  ])('exempts and counts %s, unless it is strict', (_, operations, replicas, faults) => {
     const verdict = checkHistory({ operations, replicas, faults })
     expect(verdict).toEqual({ violations: [], exemptOperations: 1, exemptPeriods: 1 })
+    expect(checkHistory({ operations, replicas, faults, isStrict: true }).violations).toHaveLength(1)
   })
 
   test.each<[string, Operation[], Replica[], Fault[]]>([

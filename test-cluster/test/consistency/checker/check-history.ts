@@ -15,14 +15,17 @@ export interface Verdict {
 const contextMs = 1_500
 const linesMax = 40
 
-export function checkHistory({ operations: all, replicas: allReplicas, faults, shards }: History): Verdict {
+export function checkHistory(history: History): Verdict {
+  const { operations: all, replicas: allReplicas, faults, shards, isStrict = false } = history
   const replicasByKey = groupByKey(allReplicas)
   const violations: string[] = []
   let [exemptOperations, exemptPeriods] = [0, 0]
   for (const [key, recorded] of groupByKey(all)) {
     const replicas = withTaggingMoves(replicasByKey.get(key) ?? [])
     const operations = recorded.filter((operation) => mayHaveHappened(operation, replicas))
-    const exempt = findExempt({ operations, replicas, faults, shards })
+    const exempt = isStrict
+      ? new Map<Operation, string>()
+      : findExempt({ operations, replicas, faults, shards })
     exemptOperations += exempt.size
     exemptPeriods += new Set(exempt.values()).size
     const checked = operations.flatMap((each) =>

@@ -1,4 +1,4 @@
-// The one exception to linearizability: a request cannot see an acknowledged write that no reachable node holds. What it observed is
+// The one exception for separate daemons: a request cannot see an acknowledged write that no reachable node holds. What it observed is
 // then not checked. What it wrote still must take effect. safeguards.ts has the cases in which it must fail instead. Pure.
 import { faultsDuring, type History, type Operation, type Replica, versionBefore } from './history.js'
 import { mustNotMiss } from './safeguards.js'

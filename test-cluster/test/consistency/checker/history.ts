@@ -52,6 +52,8 @@ export interface History {
   readonly faults: readonly Fault[]
   /** The nodes of each shard. */
   readonly shards?: readonly (readonly number[])[] | undefined
+  /** No request is exempt. `backpack start` knows which copies are current, so it must fail a request that reaches none. */
+  readonly isStrict?: boolean | undefined
 }
 
 /** Those that affect the coordinator of the operation at some time between its start and its end. */

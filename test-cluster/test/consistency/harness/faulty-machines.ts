@@ -1,20 +1,20 @@
-// The cluster of docs/guides/failover.md under load through its proxy, with a receiver for its alerts and a log of its outages.
+// The cluster of docs/guides/failover.md under load, through its proxy and directly, with a receiver for its alerts and a log of its outages.
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import { json } from 'node:stream/consumers'
 import { expect, onTestFinished } from 'vitest'
-import { range } from '../../../src/cluster/cluster-layout.js'
-import type { SeededRandom } from '../../../src/helpers/seeded-random.js'
+import { SeededRandom } from '../../../src/helpers/seeded-random.js'
 import { until } from '../../../src/helpers/until.js'
 import { alertPort, dataMachines, GuideCluster, proxyAddress } from '../../../src/machines/guide-cluster.js'
-import { type MachineName, Network } from '../../../src/machines/network.js'
+import { addresses, type MachineName, Network } from '../../../src/machines/network.js'
 import { probeKinds, Probes } from '../../../src/machines/probes.js'
 import { atOnce, passed } from '../../helpers/at-once.js'
 import { checkHistory } from '../checker/check-history.js'
 import type { Fault } from '../checker/history.js'
-import { checkAtRest } from './run-history.js'
+import { Album } from './album.js'
+import { checkAtRest, saveReport } from './run-history.js'
 import { VolumeWatch } from './volume-watch.js'
-import { Workload } from './workload.js'
+import { type Client, Workload } from './workload.js'
 
 interface Alarm {
   readonly code: string
@@ -28,12 +28,19 @@ interface Status {
   readonly queue: { readonly figures?: { readonly total: number } }
 }
 
-const bucket = 'history'
-const clientCount = 4
+export type DataMachine = (typeof dataMachines)[number]
+
+export const bucket = 'history'
+export const diskPath = '/mnt/a/backpack'
+/** In the history, a data machine and its store have the same number, and the proxy counts as a third coordinator. */
+export const numbers = { one: 1, two: 2, proxy: 3 }
 /** The load leaves room for the eight servers that share the cores with it. */
-const clientPauseMs = 80
-const clientTimeoutMs = 5_000
-const healingMsMax = 240_000
+const clientPauseMs = 300
+/** One client gives up early, and so keeps sending. The other outlasts a failover, and so sees the responses that come late. */
+const clientTimeoutsMs = [1_500, 12_000]
+const healingMsMax = 150_000
+/** A copy that is down, new or restored has the alarm of its node instead of COPY_OUTDATED. */
+const unhealedCodes = /^(COPY_OUTDATED|NODE_.*|ZOOKEEPER_AWAY)$/
 
 export class FaultyMachines {
   readonly network: Network
@@ -41,30 +48,44 @@ export class FaultyMachines {
   readonly probes: Probes
   /** The alarms whose beginning the receiver has got, but not their end, with the time of the last such alert. */
   readonly announced = new Map<string, Alarm & { readonly atMs: number }>()
-  readonly #volumes: VolumeWatch
-  readonly #workload: Workload
+  readonly volumes: VolumeWatch
+  readonly workload: Workload
+  readonly album: Album
+  readonly #seed: number
   readonly #faults: Fault[] = []
-  #clients: Promise<void>[] = []
+  readonly #clients: Promise<void>[] = []
   #isOver = false
 
-  private constructor(network: Network, cluster: GuideCluster, socketPath: string, random: SeededRandom) {
+  private constructor(
+    network: Network,
+    cluster: GuideCluster,
+    socketPaths: ReadonlyMap<number, string>,
+    random: SeededRandom,
+  ) {
+    const socketPath = socketPaths.get(numbers.proxy) ?? ''
+    this.#seed = random.seed
     this.network = network
     this.cluster = cluster
     this.probes = new Probes({ socketPath, key: cluster.key, bucket: 'photos', kinds: probeKinds })
-    const disks = dataMachines.map((name) => network.machine(name).pathOf('/mnt/a/backpack'))
+    const disks = dataMachines.map((name) => network.machine(name).pathOf(diskPath))
     const volumes = new VolumeWatch(new Map(disks.map((path, at) => [at + 1, path])))
-    this.#volumes = volumes
+    this.volumes = volumes
     const [s3Url, observe] = [() => `http://${proxyAddress}`, () => this.observe()]
-    this.#workload = new Workload({ volumes, socketPath, hasDefaultLimits: true, s3Url, observe }, random)
+    this.workload = new Workload({ volumes, socketPaths, hasDefaultLimits: true, s3Url, observe }, random)
+    this.album = new Album(this.workload, random)
   }
 
-  /** Everything ends with the test. */
+  /** Everything ends with the test. The probes are not started. */
   static async start(random: SeededRandom): Promise<FaultyMachines> {
     const network = await Network.create()
     onTestFinished(() => network.close())
     const cluster = await GuideCluster.start(network)
     const socketPath = await network.socketTo(proxyAddress)
-    const machines = new FaultyMachines(network, cluster, socketPath, random)
+    const socketPaths = new Map([[numbers.proxy, socketPath]])
+    for (const name of dataMachines)
+      socketPaths.set(numbers[name], await network.socketTo(`${addresses[name]}:12002`))
+    // The timing of requests must not change what the caller draws.
+    const machines = new FaultyMachines(network, cluster, socketPaths, new SeededRandom(random.seed))
     onTestFinished(() => machines.#close())
     await machines.#receiveAlerts()
     await machines.untilQuiet()
@@ -74,24 +95,31 @@ export class FaultyMachines {
     await creator.close()
     expect(outcome).toBe('200')
     await cluster.run('two', `backpack bucket allow ${bucket} '*' --write --file /var/lib/backpack`)
-    machines.probes.start()
-    machines.#clients = range(clientCount).map(async () => {
-      for (; !machines.#isOver; await passed(clientPauseMs))
-        await machines.#workload.step({ coordinator: 1, bucket, timeoutMs: clientTimeoutMs })
-    })
+    for (const coordinator of socketPaths.keys())
+      for (const timeoutMs of clientTimeoutsMs) {
+        const client = { coordinator, bucket, timeoutMs }
+        machines.#clients.push(machines.#sendInTurn(client), machines.#sendSteadily(client))
+      }
     return machines
   }
 
   observe(): number {
     const nowMs = performance.now()
-    this.#volumes.scan(nowMs)
+    this.volumes.scan(nowMs)
     return nowMs
   }
 
-  /** Tells the history checker that the machine was unreachable from `startMs` until now. */
-  logOutage(name: MachineName, startMs: number): void {
-    const nodes = dataMachines.flatMap((each, at) => (each === name ? at + 1 : []))
-    this.#faults.push({ label: `${name} is away`, nodes, startMs, endMs: this.observe() })
+  /** For the report of a violation: this lasted from `startMs` until now. */
+  log(label: string, startMs: number): void {
+    this.#faults.push({ label, startMs, endMs: this.observe() })
+  }
+
+  /** Empty if the machine knows both copies to be current. */
+  async alarmsOfCopies(name: DataMachine): Promise<Alarm[]> {
+    const query = `echo "user = $(cat /etc/backpack/access-key):$(cat /etc/backpack/secret-key)" |
+      curl --config - --no-progress-meter --fail --max-time 20 http://127.0.0.1:12002/-/cluster`
+    const { alarms } = JSON.parse(await this.cluster.run(name, query)) as Status
+    return alarms.filter(({ code }) => unhealedCodes.test(code))
   }
 
   /** The status of /-/ready, as the machine itself sees it. It is 000 if nothing responds. */
@@ -110,6 +138,16 @@ export class FaultyMachines {
     return this.#poll(`${name} is ready`, async () => expect(await this.readiness(name)).toBe('200'))
   }
 
+  /** Until both data machines are ready, and neither reports a copy that is down or outdated. */
+  async untilCurrent(): Promise<void> {
+    for (const name of dataMachines) {
+      await this.untilReady(name)
+      await this.#poll(`${name} reports two current copies`, async () => {
+        expect(await this.alarmsOfCopies(name)).toEqual([])
+      })
+    }
+  }
+
   /** Until both data machines are ready, and report no alarm and an empty queue. */
   async untilQuiet(): Promise<void> {
     for (const name of dataMachines) await this.untilReady(name)
@@ -122,33 +160,58 @@ export class FaultyMachines {
       })
   }
 
-  /** Ends the load. Checks the history, and that each data machine has every acknowledged upload while the other one is off. */
-  async verify(): Promise<void> {
+  /** Ends the load, reads everything, and checks the history. Each machine in `alone` is also read while the other one is off. */
+  async verify(alone: readonly DataMachine[] = dataMachines): Promise<void> {
     this.#isOver = true
     await Promise.all([...this.#clients, this.probes.stop()])
-    await this.untilQuiet()
-    expect(await this.cluster.follow('Checking the cluster', 'one')).toBe('')
-    await checkAtRest(this.#workload, this.#volumes, bucket)
-    const { operations, problems, outcomes } = this.#workload
-    const { replicas } = this.#volumes
-    const verdict = checkHistory({ operations, replicas, faults: this.#faults, shards: [[1, 2]] })
-    const { acknowledged } = this.probes
-    console.log({ steps: operations.length, ...verdict, uploads: acknowledged.length, outcomes })
-    expect([...problems, ...verdict.violations, ...this.network.exited()]).toEqual([])
-    expect(verdict.exemptOperations).toBeLessThan(operations.length / 10)
-    expect(Object.keys(outcomes).filter((outcome) => / 40[03]/.test(outcome))).toEqual([])
-
-    for (const [off, left] of [dataMachines, dataMachines.toReversed()]) {
-      if (off === undefined || left === undefined) continue
-      await this.network.cutPower(off)
-      const isServed = async () => (await this.probes.send('GET', 'first')) === '200'
-      await until(async () => (await isServed()) && (await isServed()), `${left} serves alone`)
-      await atOnce(8, acknowledged, async (name) => {
-        expect(await this.probes.send('GET', name), `${name} on ${left}`).toBe('200')
-      })
-      await this.cluster.boot(off)
+    try {
       await this.untilQuiet()
+      expect(await this.cluster.follow('Checking the cluster', 'one')).toBe('')
+      expect.soft(await checkAtRest(this.workload, this.volumes, bucket), 'objects that lack a part').toBe(0)
+      for (const [at, name] of alone.entries()) {
+        if (at > 0) {
+          await this.cluster.boot(name)
+          await this.untilCurrent()
+        }
+        await this.#readAlone(name)
+      }
+    } finally {
+      this.checkHistory()
     }
+  }
+
+  async #readAlone(name: DataMachine): Promise<void> {
+    await this.network.cutPower(otherThan(name))
+    // The proxy drops a machine for a moment if ZooKeeper has to elect a leader.
+    await atOnce(8, ['first', ...this.probes.acknowledged], async (photo) => {
+      let outcome = ''
+      const isAnswered = async () => /^(200|404|wrong)/.test((outcome = await this.probes.send('GET', photo)))
+      await until(isAnswered, `${name} serves alone`)
+      expect(outcome, `${photo} on ${name}`).toBe('200')
+    })
+    await this.album.readAll(patientClient(name))
+  }
+
+  /** A violation fails the test at its end. */
+  checkHistory(): void {
+    const { operations, problems, outcomes, completed } = this.workload
+    const history = { operations, replicas: this.volumes.replicas, faults: this.#faults, isStrict: true }
+    const violations = [...problems, ...checkHistory(history).violations, ...this.network.exited()]
+    console.log({ completed, steps: operations.length, violations: violations.length, outcomes })
+    if (violations.length > 0) saveReport(this.#seed, { violations, history })
+    expect.soft(violations.length, violations.slice(0, 3).join('\n\n')).toBe(0)
+    expect.soft(Object.keys(outcomes).filter((outcome) => / 40[03]/.test(outcome))).toEqual([])
+  }
+
+  async #sendInTurn(client: Client): Promise<void> {
+    for (; !this.#isOver; await passed(clientPauseMs)) await this.workload.step(client)
+  }
+
+  /** Does not wait for responses, so that requests also begin in the middle of a failover. */
+  async #sendSteadily(client: Client): Promise<void> {
+    const steps: Promise<void>[] = []
+    for (; !this.#isOver; await passed(clientPauseMs)) steps.push(this.album.step(client))
+    await Promise.all(steps)
   }
 
   /** Each attempt starts a process, so they are far apart. */
@@ -156,7 +219,7 @@ export class FaultyMachines {
     await expect
       .poll(async () => this.network.exited().length > 0 || check().then(() => true), {
         message: what,
-        interval: 1_000,
+        interval: 500,
         timeout: healingMsMax,
       })
       .toBe(true)
@@ -183,7 +246,15 @@ export class FaultyMachines {
 
   async #close(): Promise<void> {
     this.#isOver = true
-    await Promise.all([this.probes.close(), this.#workload.close(), ...this.#clients])
-    this.#volumes.close()
+    await Promise.all([this.probes.close(), this.workload.close(), ...this.#clients])
+    this.volumes.close()
   }
+}
+
+export function otherThan(name: DataMachine): DataMachine {
+  return name === 'one' ? 'two' : 'one'
+}
+
+export function patientClient(name: DataMachine): Client {
+  return { coordinator: numbers[name], bucket, timeoutMs: Math.max(...clientTimeoutsMs) }
 }

@@ -1,15 +1,18 @@
 // `backpack start` with several shards, and the faults that can befall it. Its first two shards each have a disk and a replica behind a
 // proxy, and those that it grows by have two disks.
-import { mkdirSync, renameSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, mkdirSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
+import { range } from '../../../src/cluster/cluster-layout.js'
 import { pollUntil } from '../../../src/cluster/poll-until.js'
+import { builtCommand } from '../../../src/helpers/built-command.js'
 import { childrenRunning } from '../../../src/helpers/child-programs.js'
 import { PartitionProxy } from '../../../src/helpers/partition-proxy.js'
-import { runCommand, type RunningCommand, startCommand } from '../../../src/helpers/run-command.js'
+import { environmentOf, runCommand } from '../../../src/helpers/run-command.js'
 import type { SeededRandom } from '../../../src/helpers/seeded-random.js'
 import { temporaryDirectory } from '../../../src/helpers/temporary-directory.js'
 import { freePort } from '../../../src/servers/free-port.js'
+import { ServerProcess } from '../../../src/servers/server-process.js'
 import { passed } from '../../helpers/at-once.js'
 import type { Fault } from '../checker/history.js'
 import { limits } from './faulty-cluster.js'
@@ -26,7 +29,8 @@ export const serverFaultWeights = {
   'pause a worker': 10,
   'kill a worker': 5,
   'wipe a replica': 1.5,
-  'start without a disk': 3,
+  'roll back a replica': 1.5,
+  'start without some copies': 6,
   'start without a shard': 2,
   grow: 1.5,
   'replace a disk': 1,
@@ -36,6 +40,8 @@ export type ServerFaultKind = keyof typeof serverFaultWeights
 
 const replicaIds = [2, 4]
 const shardsMax = 5
+/** Long enough for clients to write to a server that has just started. */
+const servedMs = 600
 const env = { BACKPACK_CLUSTER_SECRET: 'the secret of a faulty server' }
 const storeOptions = ['--reserve-bytes', '0', '--compact-garbage', '0']
 
@@ -54,11 +60,13 @@ export class FaultyServer implements AsyncDisposable {
   readonly volumes = new VolumeWatch(this.#directories)
   readonly #random: SeededRandom
   readonly #ports = new Map<string, number>()
-  readonly #processes = new Map<string, RunningCommand>()
+  readonly #processes = new Map<string, ServerProcess>()
   readonly #links = new Map<number, PartitionProxy>()
   readonly #startedAtMs = performance.now()
   #lastNode = 0
   #starts = 0
+  /** This replica has a snapshot to return to. */
+  #lastKilled: number | undefined
 
   private constructor(random: SeededRandom) {
     this.#random = random
@@ -91,14 +99,14 @@ export class FaultyServer implements AsyncDisposable {
   }
 
   exited(): string[] {
-    return [...this.#processes].flatMap(([name, { child }]) =>
-      (child.exitCode ?? child.signalCode) === null ? [] : name,
-    )
+    return [...this.#processes].flatMap(([name, { running }]) => (running ? [] : name))
   }
 
   plan(kind: ServerFaultKind): PlannedFault {
     const random = this.#random
-    const [node, shardDraw] = [random.pick(replicaIds), random.next()]
+    const [drawn, shardDraw] = [random.pick(replicaIds), random.next()]
+    if (kind === 'kill a replica') this.#lastKilled = drawn
+    const node = kind === 'roll back a replica' ? (this.#lastKilled ?? drawn) : drawn
     const replica = `replica ${node}`
     const lastsMs = random.chance(0.1) ? 1_600 : random.between(30, 400)
     const partition = random.pick(['both ways', 'requests lost', 'answers lost', 'refused'] as const)
@@ -119,7 +127,7 @@ export class FaultyServer implements AsyncDisposable {
       case 'pause the server':
         return planned(['server'], ofServer, () => this.#pause('server', lastsMs))
       case 'kill a replica':
-        return planned([replica], ofReplica, () => this.#restart(replica))
+        return planned([replica], ofReplica, () => this.#restart(replica, () => this.#takeSnapshot(node)))
       case 'kill the server':
         return planned(['server'], ofServer, () => this.#restart('server'))
       case 'pause a worker':
@@ -127,7 +135,10 @@ export class FaultyServer implements AsyncDisposable {
       case 'kill a worker':
         return planned(['server'], ofServer, () => this.#signalWorker('SIGKILL', lastsMs))
       case 'wipe a replica':
-        return planned([replica], ofReplica, () => this.#restart(replica, () => this.#wipe(node)))
+      case 'roll back a replica':
+        return planned([replica, 'server'], ofReplica, () =>
+          this.#restart(replica, () => this.#loseDisk(node, kind === 'roll back a replica')),
+        )
       case 'cut a link to a replica':
         return planned([`link ${node}`], ofReplica, async () => {
           this.#links.get(node)?.set(partition)
@@ -141,15 +152,22 @@ export class FaultyServer implements AsyncDisposable {
           await passed(lastsMs)
           await this.#command('shard', 'enable', id)
         })
-      case 'start without a disk':
+      case 'start without some copies': {
+        // For each start, and each shard: the position of the copy that is missing. There is none at 2.
+        const draws = range(random.between(2, 4)).map(() =>
+          range(shardsMax).map(() => random.pick([0, 0, 1, 1, 2])),
+        )
+        const missing = (positions: number[]) =>
+          positions.flatMap((position, at) => this.#copiesOf(at)[position] ?? [])
         return {
-          claims: ['server'],
-          run: () => this.#startWithout(this.#disksOf(shardAt()).slice(0, 1), lastsMs),
+          claims: ['server', ...replicaIds.map((id) => `link ${id}`)],
+          run: () => this.#startWithout(draws.map(missing), servedMs + lastsMs),
         }
+      }
       case 'start without a shard':
         return {
           claims: ['server'],
-          run: () => this.#startWithout(this.#disksOf(this.shards.length - 1), lastsMs),
+          run: () => this.#startWithout([this.#disksOf(this.shards.length - 1)], lastsMs),
         }
       case 'grow':
         return planned(['server', 'model'], { label: kind }, () => this.#grow())
@@ -185,8 +203,12 @@ export class FaultyServer implements AsyncDisposable {
     return join(this.#root, `store-${node}`)
   }
 
+  #copiesOf(shardAt: number): number[] {
+    return (this.shards[shardAt] ?? []).filter((id) => this.#directories.has(id))
+  }
+
   #disksOf(shardAt: number): number[] {
-    return (this.shards[shardAt] ?? []).filter((id) => this.#directories.has(id) && !replicaIds.includes(id))
+    return this.#copiesOf(shardAt).filter((id) => !replicaIds.includes(id))
   }
 
   /** Returns the port. */
@@ -199,8 +221,11 @@ export class FaultyServer implements AsyncDisposable {
       name === 'server'
         ? ['start', join(this.#root, name), '--workers', this.#starts++ % 2 === 0 ? '2' : '1']
         : ['serve', this.#pathOf(Number(name.split(' ')[1]))]
-    const running = startCommand('backpack', [...args, '--port', String(port), ...storeOptions, ...options], {
-      env: { ...env, ...settings },
+    const words = [builtCommand('backpack'), ...args, '--port', String(port), ...storeOptions, ...options]
+    const logs = process.env['BACKPACK_TEST_LOGS']
+    const running = new ServerProcess(process.execPath, words, {
+      env: environmentOf({ env: { ...env, ...settings } }),
+      logPath: logs === undefined ? undefined : join(logs, `${name}.log`),
     })
     this.#processes.set(name, running)
     await running.printed(/^Serving /m)
@@ -252,30 +277,54 @@ export class FaultyServer implements AsyncDisposable {
     await this.#processes.get(name)?.ended()
   }
 
-  async #restart(name: string, meanwhile?: () => void): Promise<void> {
+  async #restart(name: string, meanwhile?: () => unknown): Promise<void> {
     await this.#kill(name)
-    meanwhile?.()
+    await meanwhile?.()
     await this.#launch(name)
   }
 
-  #wipe(node: number): void {
-    this.volumes.forget(node, this.observe())
-    renameSync(this.#pathOf(node), `${this.#pathOf(node)}-wiped-${this.log.length}`)
+  #takeSnapshot(node: number): void {
+    const path = this.#pathOf(node)
+    if (!existsSync(`${path}-snapshot`)) cpSync(path, `${path}-snapshot`, { recursive: true })
   }
 
-  #startWithout(nodes: readonly number[], forMs: number): Promise<void> {
-    const paths = nodes.map((node) => this.#pathOf(node))
-    return this.#logged({ label: `disk ${nodes.join(', ')} is not mounted`, nodes }, async () => {
-      const unmount = () => {
-        this.observe()
-        for (const path of paths) renameSync(path, `${path}-unmounted`)
-      }
-      const killed = { label: 'the server is killed', zookeeper: 'is unreachable' } as const
-      await this.#logged(killed, () => this.#restart('server', unmount))
-      await passed(forMs)
-      for (const path of paths) renameSync(`${path}-unmounted`, path)
-      await this.#untilUp(nodes)
-    })
+  /** Spares a replica without which the server cannot list, because it may be the only current copy. */
+  async #loseDisk(node: number, isRolledBack: boolean): Promise<void> {
+    const listing = await fetch(`${this.s3Url()}/${this.bucket}?list-type=2&max-keys=1`)
+    await listing.arrayBuffer()
+    if (!listing.ok) return
+    const path = this.#pathOf(node)
+    this.volumes.forget(node, this.observe())
+    renameSync(path, `${path}-wiped-${this.log.length}`)
+    if (isRolledBack && existsSync(`${path}-snapshot`)) renameSync(`${path}-snapshot`, path)
+  }
+
+  /** Starts the server once for each list of nodes. Those of one start return only while it is down for the next. */
+  async #startWithout(starts: readonly (readonly number[])[], forMs: number): Promise<void> {
+    for (const [at, nodes] of starts.entries())
+      await this.#logged(
+        { label: `the server starts without store ${nodes.join(', ')}`, nodes },
+        async () => {
+          await this.#restart('server', () => {
+            this.observe()
+            this.#setPresent(starts[at - 1] ?? [], true)
+            this.#setPresent(nodes, false)
+          })
+          await passed(forMs)
+        },
+      )
+    const last = starts.at(-1) ?? []
+    this.#setPresent(last, true)
+    await this.#untilUp(last)
+  }
+
+  #setPresent(nodes: readonly number[], isPresent: boolean): void {
+    for (const node of nodes) {
+      const [path, link] = [this.#pathOf(node), this.#links.get(node)]
+      if (link !== undefined) link.set(isPresent ? 'none' : 'refused')
+      else if (isPresent) renameSync(`${path}-unmounted`, path)
+      else renameSync(path, `${path}-unmounted`)
+    }
   }
 
   async #untilUp(nodes: readonly number[]): Promise<void> {

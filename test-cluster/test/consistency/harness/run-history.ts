@@ -1,11 +1,15 @@
 // One run on a new cluster or server: clients work while faults come and go, then it rests, and the history is checked.
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { range } from '../../../src/cluster/cluster-layout.js'
 import { pollUntil } from '../../../src/cluster/poll-until.js'
+import { workspaceFolder } from '../../../src/cluster/workspace-programs.js'
 import { SeededRandom } from '../../../src/helpers/seeded-random.js'
 import { until } from '../../../src/helpers/until.js'
 import { passed } from '../../helpers/at-once.js'
 import { checkHistory, type Verdict } from '../checker/check-history.js'
 import type { History } from '../checker/history.js'
+import { Album } from './album.js'
 import { coordinatorIds, FaultyCluster } from './faulty-cluster.js'
 import { FaultyServer, type ServerFaultKind } from './faulty-server.js'
 import { type FaultKind, faultWeights } from './fault-kinds.js'
@@ -33,6 +37,7 @@ export interface RunReport extends Verdict {
 }
 
 const clientCount = 8
+const albumClientCount = 2
 const clientTimeoutMs = 600
 const overlappingMax = 4
 const restingMs = 30_000
@@ -66,19 +71,34 @@ export async function runHistory(options: RunOptions): Promise<RunReport> {
 export async function runServerHistory(options: RunOptions<ServerFaultKind>): Promise<RunReport> {
   await using faulty = await FaultyServer.start(new SeededRandom(options.seed))
   const workload = new Workload(faulty, new SeededRandom(options.seed + 1))
-  return await runWith({ faulty, workload, nemesis: faulty, timeoutMsMax: 16 * clientTimeoutMs }, options)
+  const album = new Album(workload, new SeededRandom(options.seed + 3))
+  const pace = { timeoutMsMax: 16 * clientTimeoutMs, restMsMax: 1_000 }
+  return await runWith({ faulty, workload, album, nemesis: faulty, ...pace, isStrict: true }, options)
 }
 
-interface Target<Kind> {
+/** Outside the temporary directory of the tests, which is removed. JSON has null for an infinite `toMs`. */
+export function saveReport(seed: number, report: Pick<RunReport, 'violations' | 'history'>): void {
+  const folder = join(workspaceFolder(), '.cache/histories')
+  const path = join(folder, `${seed}-${Date.now()}`)
+  mkdirSync(folder, { recursive: true })
+  writeFileSync(`${path}.txt`, report.violations.join('\n\n'))
+  writeFileSync(`${path}.json`, JSON.stringify(report))
+  console.log(`The history is in ${path}.json`)
+}
+
+interface Target<Kind> extends Pick<History, 'isStrict'> {
   readonly faulty: Pick<FaultyCluster, 'buckets' | 'volumes' | 'exited'>
   readonly workload: Workload
+  readonly album?: Album
   readonly nemesis: Pick<Nemesis, 'bucket' | 'log' | 'shards'> & { plan(kind: Kind): PlannedFault }
   /** Clients wait up to this long after timeouts, so that the requests that they abandon do not pile up on a busy machine. */
   readonly timeoutMsMax?: number
+  /** Clients rest for up to this long after a slow request. */
+  readonly restMsMax?: number
 }
 
 async function runWith<Kind>(
-  { faulty, workload, nemesis, timeoutMsMax = clientTimeoutMs }: Target<Kind>,
+  { faulty, workload, album, nemesis, isStrict, restMsMax = 0, timeoutMsMax = clientTimeoutMs }: Target<Kind>,
   options: RunOptions<Kind>,
 ): Promise<RunReport> {
   const { seed } = options
@@ -86,10 +106,14 @@ async function runWith<Kind>(
   let exemptObjects = 0
   const clients = range(clientCount).map(async (number) => {
     const coordinator = 1 + (number % coordinatorIds.length)
+    const load = album !== undefined && number <= albumClientCount ? album : workload
     for (let timeoutMs = clientTimeoutMs; !isOver; ) {
       const startMs = performance.now()
-      await workload.step({ coordinator, bucket: nemesis.bucket, timeoutMs })
-      const factor = performance.now() - startMs >= timeoutMs ? 2 : 0.9
+      await load.step({ coordinator, bucket: nemesis.bucket, timeoutMs })
+      const tookMs = performance.now() - startMs
+      // The stores of a server share one process. If that is starved, workers that never rest keep it from catching up.
+      if (restMsMax > 0) await passed(Math.min(restMsMax, 2 * tookMs))
+      const factor = tookMs >= timeoutMs ? 2 : 0.9
       timeoutMs = Math.min(timeoutMsMax, Math.max(clientTimeoutMs, Math.round(factor * timeoutMs)))
     }
   })
@@ -97,6 +121,7 @@ async function runWith<Kind>(
     await injectFaults(nemesis, workload, options).finally(() => (isOver = true))
     await Promise.all(clients)
     for (const bucket of faulty.buckets) exemptObjects += await checkAtRest(workload, faulty.volumes, bucket)
+    await album?.readAll({ coordinator: 1, bucket: nemesis.bucket, timeoutMs: restingMs })
   } finally {
     await workload.close()
   }
@@ -107,6 +132,7 @@ async function runWith<Kind>(
     replicas: faulty.volumes.replicas,
     faults: nemesis.log,
     shards: nemesis.shards,
+    isStrict,
   }
   const verdict = checkHistory(history)
   const violations = [...problems, ...verdict.violations].map((text) => `Run with seed ${seed}: ${text}`)

@@ -18,8 +18,8 @@ export interface Client {
 
 /** A cluster or a server. */
 export interface Observed extends Pick<FaultyCluster, 'volumes' | 's3Url' | 'observe'> {
-  /** The Unix socket that leads to its URL. */
-  readonly socketPath?: string
+  /** The Unix sockets that lead to its URLs, by coordinator. */
+  readonly socketPaths?: ReadonlyMap<number, string>
   /** It refuses small parts, so multipart uploads have only one. */
   readonly hasDefaultLimits?: boolean
 }
@@ -68,7 +68,8 @@ export class Workload {
   completed = 0
   readonly #faulty: Observed
   readonly #random: SeededRandom
-  readonly #agent: Agent
+  readonly #agent = new Agent()
+  readonly #socketAgents = new Map<number, Agent>()
   /** What a client last saw of each key. */
   readonly #lastSeen = new Map<string, { readonly etag: string; readonly value: string }>()
   /** The ids of the writes, by the ETags that their bodies can have. */
@@ -78,8 +79,8 @@ export class Workload {
   constructor(faulty: Observed, random: SeededRandom) {
     this.#faulty = faulty
     this.#random = random
-    const { socketPath } = faulty
-    this.#agent = new Agent(socketPath === undefined ? {} : { connect: { socketPath } })
+    for (const [coordinator, socketPath] of faulty.socketPaths ?? [])
+      this.#socketAgents.set(coordinator, new Agent({ connect: { socketPath } }))
   }
 
   /** Sends a random request. */
@@ -131,9 +132,10 @@ export class Workload {
     return etag
   }
 
-  /** Counts as a read of every key. Returns the ETags by key, or undefined if the request failed. */
+  /** Counts as a read of every key of keysOf(). Returns the ETags by key, or undefined if the request failed. */
   async list(client: Client): Promise<Map<string, string> | undefined> {
-    const { response, outcome, ...span } = await this.#send(client, 'list', { path: '?list-type=2' })
+    const path = `?list-type=2&prefix=${client.bucket}-`
+    const { response, outcome, ...span } = await this.#send(client, 'list', { path })
     if (response?.status !== 200) return undefined
     const entries = [...response.body.toString().matchAll(/<Contents>.*?<\/Contents>/gs)].map(
       ([entry]) => [elementIn(entry, 'Key'), etagIn(entry)] as const,
@@ -184,8 +186,8 @@ export class Workload {
     return `write-${String(++this.#lastId).padStart(6, '0')}`
   }
 
-  close(): Promise<void> {
-    return this.#agent.destroy()
+  async close(): Promise<void> {
+    await Promise.all([this.#agent, ...this.#socketAgents.values()].map((agent) => agent.destroy()))
   }
 
   /** The id of the write whose body has this ETag. */
@@ -324,7 +326,7 @@ export class Workload {
     let outcome: string
     try {
       const signal = AbortSignal.timeout(timeoutMs)
-      const head = await this.#agent.request({
+      const head = await (this.#socketAgents.get(coordinator) ?? this.#agent).request({
         origin,
         method,
         path: `/${bucket}${path}`,

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest'
 import { faultCount, fullFaults } from '../../src/helpers/fault-count.js'
 import { printedRandom } from '../../src/helpers/seeded-random.js'
 import { type ServerFaultKind, serverFaultWeights } from './harness/faulty-server.js'
-import { drawWeighted, runServerHistory } from './harness/run-history.js'
+import { drawWeighted, runServerHistory, saveReport } from './harness/run-history.js'
 
 const faultsPerRun = 100
 const operationsPerFault = fullFaults ? 350 : 100
@@ -12,16 +12,17 @@ const everyKind = Object.keys(serverFaultWeights) as ServerFaultKind[]
 
 test('every key of a server with several shards is linearizable under faults', async () => {
   const random = printedRandom('server history')
-  const count = faultCount('faults', { short: 14, release: 60, full: 300 })
-  const total = { completed: 0, steps: 0, exemptOperations: 0 }
+  const count = faultCount('faults', { short: everyKind.length + 1, release: 60, full: 300 })
+  const total = { completed: 0, steps: 0, exemptObjects: 0 }
   for (let done = 0; done < count; done += faultsPerRun) {
     const first: ServerFaultKind[] = ['grow', ...everyKind]
     const drawn = drawWeighted(serverFaultWeights, random, Math.min(faultsPerRun, count) - first.length)
     const seed = random.between(0, 2 ** 31)
     const report = await runServerHistory({ seed, faults: [...first, ...drawn], operationsPerFault })
     total.completed += report.completed
+    total.exemptObjects += report.exemptObjects
     total.steps += report.history.operations.length
-    total.exemptOperations += report.exemptOperations
+    if (report.violations.length > 0) saveReport(seed, report)
     console.log(`${done + first.length + drawn.length} faults, ${report.violations.length} violations`, total)
     expect(
       report.violations.length,
@@ -29,6 +30,6 @@ test('every key of a server with several shards is linearizable under faults', a
     ).toBe(0)
   }
   expect(total.completed).toBeGreaterThanOrEqual(count * operationsPerFault)
-  // A checker that exempts much proves little.
-  expect(total.exemptOperations).toBeLessThan(total.steps / 3)
+  // An object that has lost a part is not excused either.
+  expect(total.exemptObjects).toBe(0)
 })

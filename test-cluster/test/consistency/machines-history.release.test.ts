@@ -1,0 +1,41 @@
+// @module-tag curl
+// @module-tag flock
+// @module-tag haproxy
+// @module-tag namespaces
+// @module-tag openssl
+// @module-tag redis
+// @module-tag zookeeper
+// S3 clients use the cluster of docs/guides/failover.md while its faults overlap, and its owner runs commands. Each key must be
+// linearizable, without any exemption. README.md describes the checker.
+import { expect, test } from 'vitest'
+import { faultCount } from '../../src/helpers/fault-count.js'
+import { printedRandom } from '../../src/helpers/seeded-random.js'
+import { FaultyMachines } from './harness/faulty-machines.js'
+import { MachineNemesis } from './harness/machine-nemesis.js'
+
+const faultsPerBurst = 10
+/** A cluster that refuses everything is linearizable too. Only requests that begin and end during a burst count. */
+const leastPerFault = { reads: 10, writes: 3 }
+
+test('no machine gives a stale answer, loses a write or revives a photo under overlapping faults', async () => {
+  const random = printedRandom('machines history')
+  const count = faultCount('faults', { short: 40, full: 200 })
+  const machines = await FaultyMachines.start(random)
+  const nemesis = new MachineNemesis(machines, random)
+  const succeeded = { reads: 0, writes: 0 }
+  for (let done = faultsPerBurst; done <= count; done += faultsPerBurst) {
+    const { fromMs, toMs } = await nemesis.burst(faultsPerBurst)
+    for (const { label, startMs, endMs, writes, isIndeterminate } of machines.workload.operations)
+      if (startMs > fromMs && endMs < toMs && isIndeterminate !== true && !label.startsWith('list'))
+        succeeded[writes === undefined ? 'reads' : 'writes']++
+    await machines.untilCurrent().catch((error: unknown) => {
+      machines.checkHistory()
+      throw error
+    })
+    console.log(`${done} faults, healed in ${Math.round(machines.observe() - toMs)} ms`, succeeded)
+  }
+  console.log(nemesis.counts)
+  await machines.verify()
+  for (const kind of ['reads', 'writes'] as const)
+    expect(succeeded[kind], kind).toBeGreaterThanOrEqual(count * leastPerFault[kind])
+})
