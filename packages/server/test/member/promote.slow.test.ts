@@ -49,6 +49,15 @@ test('a promoted machine serves with restrictions, until the other one returns a
   expect(await two.run('machine', 'promote', '--dry-run')).toMatchObject(saying(0, cost))
   expect(await photosOn(two)).toEqual([503, 503])
 
+  // As in a network split, the other machine has its session, but its disk is unreachable.
+  const mount = unmount(one.disk)
+  await one.start()
+  expect(await two.run('machine', 'promote', '--force', '--dry-run')).toMatchObject(
+    saying(0, /still connected to ZooKeeper/),
+  )
+  await one.stop()
+  mount()
+
   const { stdout } = await two.run('machine', 'promote', '--json')
   expect(JSON.parse(stdout)).toMatchObject({ promoted: [{ shard: '1', place: two.disk }] })
   await expect.poll(() => photosOn(two)).toEqual(['photo cat', 404])
