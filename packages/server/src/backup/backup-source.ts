@@ -156,9 +156,10 @@ export async function snapshotSource(directory: string, options: SnapshotOptions
       ...chooseStores(shard.nodes.map(withHistory), backlog, options),
     }))
     const isGood = shards.every(
-      ({ isBest, gap, isPreferredCatchingUp, stores }) =>
+      ({ isBest, gap, isPreferredCatchingUp, stores, nodes }) =>
         !isPreferredCatchingUp &&
         stores.some(({ lag }) => lag === undefined) &&
+        !nodes.some(({ isUnmerged, unavailable }) => isUnmerged && unavailable === undefined) &&
         (wantsBest ? isBest : gap === undefined),
     )
     const doubts = [...new Set([...(source.member?.doubts ?? []), before.doubt, after.doubt])].filter(

@@ -1,6 +1,7 @@
 // Which of a shard's copies a backup takes.
 import { silentLog } from '@backpack/system'
 import { startDaemon, Store } from '@backpack/store'
+import { runHosted } from '@backpack/test-cluster/command-host'
 import { startCommand } from '@backpack/test-cluster/run-command'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
 import { untilSettled } from '@backpack/test-cluster/until-settled'
@@ -30,17 +31,24 @@ test('a disk that lags is never taken alone', async () => {
   expect(unchanged.notes).not.toContain(note)
 
   mount = unmount(b)
+  expect(await runHosted('backpack', ['machine', 'promote', '--file', directory])).toMatchObject({ code: 0 })
   await machine.put({ onA: 'a', both: 'newer' })
   await machine.expectRejection(
     /No local copy of shard 1 is complete: .*a lacks 1 queued change; .*b has no store/,
   )
   mount()
-  expect((await machine.backUp()).stores).toEqual([a, b])
-  expect(await machine.restoredObjects()).toEqual({ both: 'newer', onA: 'a', onB: 'b' })
+  expect((await machine.backUp({ endsWith: 'problems' })).stores).toEqual([a, b])
+  expect(await machine.restoredObjects({ endsWith: 'problems' })).toEqual({
+    both: 'newer',
+    onA: 'a',
+    onB: 'b',
+  })
 
   mount = unmount(b)
   expect((await machine.backUp({ args: ['--force'], endsWith: 'problems' })).problems).toEqual([
     expect.stringContaining('lacks 1 queued'),
+    expect.stringContaining('is unmerged'),
+    expect.stringContaining('marked as uncertain'),
     expect.stringContaining('lacks 1 object'),
   ])
   expect(await machine.restoredObjects({ endsWith: 'problems' })).toEqual({ both: 'newer', onA: 'a' })
