@@ -1,5 +1,6 @@
 // @module-tag redis
 // @module-tag zookeeper
+import type { Core } from '@backpack/coordinator/core'
 import { runHosted } from '@backpack/test-cluster/command-host'
 import { sharedServers } from '@backpack/test-cluster/shared-servers'
 import { readFileSync } from 'node:fs'
@@ -94,6 +95,8 @@ test('the removal of the only current machine says what is lost, and its photos 
   expect(await two.run('machine', 'remove', '127.0.0.1')).toMatchObject(saying(1, cost))
   expect(await two.run('machine', 'remove', '127.0.0.1', '--force')).toMatchObject(saying(0, cost))
   await expect.poll(() => photosOn(two)).toEqual(['photo cat', 404])
+  const queue = () => (two.server!.coordinator.core as Core).status.queue.figures()
+  await expect.poll(queue).toMatchObject({ total: 0, parked: 0 })
 
   const refusal = String(await one.start().catch((error: unknown) => error))
   expect(refusal).toContain(`backpack export ${one.disk} ./rescued`)
