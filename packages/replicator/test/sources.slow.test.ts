@@ -119,6 +119,16 @@ test('a blob that is damaged at its only source is not copied, and its task is p
   expect(parked?.reason).toMatch(/^No source gives the blob: 1: .*checksum/)
 })
 
+test('a read repair is closed if only its target has the blob by then', async () => {
+  const cluster = await LocalCluster.start()
+  await cluster.put('2', 'blob', patternBytes(100))
+  await cluster.queue.push([
+    { op: 'copy', shard: '1', path: '/blob', version: undefined, from: ['1'], to: '2' },
+  ])
+  await cluster.replicate({ limits: { attemptsWithoutSource: 1 } })
+  await expect.poll(() => cluster.queue.figures()).toMatchObject({ total: 0, parked: 0 })
+})
+
 test('tasks whose blob no node has are parked with the list of nodes tried', async () => {
   const cluster = await LocalCluster.start(threeNodes)
   const [count, attempts] = [5, 4]

@@ -68,8 +68,10 @@ export async function copyBlob(
   }
   if ('result' in copied) return copied.result
   const { misses } = copied
-  const isNowhere =
-    there?.outcome === 'missing' && misses.length > 0 && misses.every(({ isEmpty }) => isEmpty)
+  const areSourcesEmpty = misses.length > 0 && misses.every(({ isEmpty }) => isEmpty)
+  // The target has got the blob since a read missed it, and the source was wiped or restored after that.
+  if (areSourcesEmpty && version === undefined && versionIn(there) !== undefined) return done('present')
+  const isNowhere = areSourcesEmpty && there?.outcome === 'missing'
   if (isNowhere && (await isSettled(context, { target, version, signal }))) return done('gone')
   return failedAtAll(limits, task.op, misses)
 }

@@ -60,12 +60,10 @@ async function findSilent({ watch, nodes, health, limits }: OutageContext): Prom
   return silent
 }
 
-/** NODES_AWAY. `details.waitsFor` has the hosts of the current nodes. A client must not learn the paths of disks. */
+/** NODES_AWAY. `details.waitsFor` has the other hosts with a current node. A client must not learn the paths of disks. */
 export function noCurrentCopy({ id }: Shard, copies: ShardCopies | undefined): ClusterError {
   const current = copies?.current ?? []
-  const remote = current.filter(
-    ({ machine, localDirectory }) => machine !== undefined || localDirectory === undefined,
-  )
+  const remote = current.filter(({ localDirectory }) => localDirectory === undefined)
   const waitsFor = [...new Set(remote.map(({ host }) => host))]
   const place = waitsFor.length === 0 ? 'its disk' : `the machine ${waitsFor.join(' or ')}`
   const message =
