@@ -14,13 +14,16 @@ import { FaultyMachines } from './harness/faulty-machines.js'
 import { MachineNemesis } from './harness/machine-nemesis.js'
 
 const faultsPerBurst = 10
+const clientPauseMs = 300
+/** A status may be this old when it arrives. */
+const statusAgeMs = 3_000
 /** A cluster that refuses everything is linearizable too. Only requests that begin and end during a burst count. */
 const leastPerFault = { reads: 10, writes: 3 }
 
 test('no machine gives a stale answer, loses a write or revives a photo under overlapping faults', async () => {
   const random = printedRandom('machines history')
   const count = faultCount('faults', { short: 40, full: 200 })
-  const machines = await FaultyMachines.start(random)
+  const machines = await FaultyMachines.start(random, clientPauseMs)
   const nemesis = new MachineNemesis(machines, random)
   const succeeded = { reads: 0, writes: 0 }
   for (let done = faultsPerBurst; done <= count; done += faultsPerBurst) {
@@ -32,6 +35,7 @@ test('no machine gives a stale answer, loses a write or revives a photo under ov
       machines.checkHistory()
       throw error
     })
+    machines.checkDisks(machines.observe() - statusAgeMs)
     console.log(`${done} faults, healed in ${Math.round(machines.observe() - toMs)} ms`, succeeded)
   }
   console.log(nemesis.counts)

@@ -2,7 +2,7 @@
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import { json } from 'node:stream/consumers'
-import { expect, onTestFinished } from 'vitest'
+import { expect, onTestFailed, onTestFinished } from 'vitest'
 import { SeededRandom } from '../../../src/helpers/seeded-random.js'
 import { until } from '../../../src/helpers/until.js'
 import { alertPort, dataMachines, GuideCluster, proxyAddress } from '../../../src/machines/guide-cluster.js'
@@ -10,7 +10,7 @@ import { addresses, type MachineName, Network } from '../../../src/machines/netw
 import { probeKinds, Probes } from '../../../src/machines/probes.js'
 import { atOnce, passed } from '../../helpers/at-once.js'
 import { checkHistory } from '../checker/check-history.js'
-import type { Fault } from '../checker/history.js'
+import { type Fault, groupByKey } from '../checker/history.js'
 import { Album } from './album.js'
 import { checkAtRest, saveReport } from './run-history.js'
 import { VolumeWatch } from './volume-watch.js'
@@ -34,8 +34,6 @@ export const bucket = 'history'
 export const diskPath = '/mnt/a/backpack'
 /** In the history, a data machine and its store have the same number, and the proxy counts as a third coordinator. */
 export const numbers = { one: 1, two: 2, proxy: 3 }
-/** The load leaves room for the eight servers that share the cores with it. */
-const clientPauseMs = 300
 /** One client gives up early, and so keeps sending. The other outlasts a failover, and so sees the responses that come late. */
 const clientTimeoutsMs = [1_500, 12_000]
 const healingMsMax = 150_000
@@ -75,8 +73,8 @@ export class FaultyMachines {
     this.album = new Album(this.workload, random)
   }
 
-  /** Everything ends with the test. The probes are not started. */
-  static async start(random: SeededRandom): Promise<FaultyMachines> {
+  /** Everything ends with the test. The probes are not started. By default, the load leaves room for them and the eight servers. */
+  static async start(random: SeededRandom, clientPauseMs = 1_500): Promise<FaultyMachines> {
     const network = await Network.create()
     onTestFinished(() => network.close())
     const cluster = await GuideCluster.start(network)
@@ -98,7 +96,7 @@ export class FaultyMachines {
     for (const coordinator of socketPaths.keys())
       for (const timeoutMs of clientTimeoutsMs) {
         const client = { coordinator, bucket, timeoutMs }
-        machines.#clients.push(machines.#sendInTurn(client), machines.#sendSteadily(client))
+        machines.#clients.push(machines.#sendInTurn(client, clientPauseMs), machines.#sendSteadily(client, clientPauseMs))
       }
     return machines
   }
@@ -148,6 +146,18 @@ export class FaultyMachines {
     }
   }
 
+  /** Call it when both copies are current. Each disk must then have what was acknowledged before `beforeMs`, or a later version. */
+  checkDisks(beforeMs: number): void {
+    this.observe()
+    const stored = groupByKey(this.volumes.replicas.filter(({ toMs }) => toMs === Infinity))
+    for (const { key, writes, version, endMs } of this.workload.operations) {
+      if (writes === undefined || version === undefined || endMs > beforeMs) continue
+      for (const name of dataMachines)
+        if (!stored.get(key)?.some((each) => each.node === numbers[name] && each.version >= version))
+          this.workload.problems.push(`${name} is current at ${beforeMs} ms, but lacks ${key} of ${endMs} ms`)
+    }
+  }
+
   /** Until both data machines are ready, and report no alarm and an empty queue. */
   async untilQuiet(): Promise<void> {
     for (const name of dataMachines) await this.untilReady(name)
@@ -165,6 +175,8 @@ export class FaultyMachines {
     this.#isOver = true
     await Promise.all([...this.#clients, this.probes.stop()])
     try {
+      // This comes first, so that the history shows a lost write even if an alarm never ends.
+      await this.album.readAll(patientClient('one'))
       await this.untilQuiet()
       expect(await this.cluster.follow('Checking the cluster', 'one')).toBe('')
       expect.soft(await checkAtRest(this.workload, this.volumes, bucket), 'objects that lack a part').toBe(0)
@@ -198,17 +210,17 @@ export class FaultyMachines {
     const history = { operations, replicas: this.volumes.replicas, faults: this.#faults, isStrict: true }
     const violations = [...problems, ...checkHistory(history).violations, ...this.network.exited()]
     console.log({ completed, steps: operations.length, violations: violations.length, outcomes })
-    if (violations.length > 0) saveReport(this.#seed, { violations, history })
+    onTestFailed(() => saveReport(this.#seed, { violations, history }))
     expect.soft(violations.length, violations.slice(0, 3).join('\n\n')).toBe(0)
     expect.soft(Object.keys(outcomes).filter((outcome) => / 40[03]/.test(outcome))).toEqual([])
   }
 
-  async #sendInTurn(client: Client): Promise<void> {
+  async #sendInTurn(client: Client, clientPauseMs: number): Promise<void> {
     for (; !this.#isOver; await passed(clientPauseMs)) await this.workload.step(client)
   }
 
   /** Does not wait for responses, so that requests also begin in the middle of a failover. */
-  async #sendSteadily(client: Client): Promise<void> {
+  async #sendSteadily(client: Client, clientPauseMs: number): Promise<void> {
     const steps: Promise<void>[] = []
     for (; !this.#isOver; await passed(clientPauseMs)) steps.push(this.album.step(client))
     await Promise.all(steps)

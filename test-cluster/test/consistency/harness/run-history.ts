@@ -146,11 +146,13 @@ async function injectFaults<Kind>(
 ): Promise<void> {
   const random = new SeededRandom(seed + 2)
   const active = new Map<Promise<unknown>, readonly string[]>()
+  const failures: unknown[] = []
   // After a long burst, the clients owe the operations of many faults. The deadline is for those of one, and so detects a stall.
   async function untilCompleted(count: number): Promise<void> {
     while (workload.completed < count * operationsPerFault) {
       const goal = Math.min(count * operationsPerFault, workload.completed + operationsPerFault)
-      await until(() => workload.completed >= goal, 'clients complete operations')
+      await until(() => failures.length > 0 || workload.completed >= goal, 'clients complete operations')
+      if (failures.length > 0) throw failures[0]
     }
   }
   for (const [at, kind] of faults.entries()) {
@@ -162,7 +164,7 @@ async function injectFaults<Kind>(
     while (active.size >= overlappingMax || isClaimed()) await Promise.race(active.keys())
     const running: Promise<unknown> = run().then(() => active.delete(running))
     // A fault that fails stays active, and is awaited later.
-    running.catch(() => undefined)
+    running.catch((error: unknown) => failures.push(error))
     active.set(running, claims)
   }
   await Promise.all(active.keys())
