@@ -36,11 +36,16 @@ export async function findSuccessor(
 ): Promise<string | undefined> {
   const ask = async ({ url }: ServerNode) => {
     const challenge = randomBytes(16).toString('hex')
-    const timeout = AbortSignal.timeout(requestMsMax)
+    // The first fetch() of a process can miss that its connection was closed at once. Unlike AbortSignal.timeout(), this timer then keeps
+    // a starting process alive.
+    const late = new AbortController()
+    const timer = setTimeout(() => late.abort(), requestMsMax)
+    const timeout = late.signal
     const options = { redirect: 'error', signal: signal ? anySignal([signal, timeout]) : timeout } as const
     const body = await fetch(new URL(`${route}?challenge=${challenge}`, url), options)
       .then((response) => response.json())
       .catch(() => undefined)
+    clearTimeout(timer)
     const { proofs = [] } = responseSchema.safeParse(body).data ?? {}
     return proofs.includes(proofOf(history.at(-1) ?? '', challenge)) ? url : undefined
   }
