@@ -9,13 +9,21 @@ import { drawWeighted, runServerHistory, saveReport } from './harness/run-histor
 const faultsPerRun = 100
 const operationsPerFault = fullFaults ? 350 : 100
 const everyKind = Object.keys(serverFaultWeights) as ServerFaultKind[]
+const shortKinds: ServerFaultKind[] = [
+  'grow',
+  'pause a replica',
+  'cut a link to a replica',
+  'start without some copies',
+  'wipe a replica',
+  'start without some copies',
+]
 
 test('every key of a server with several shards is linearizable under faults', async () => {
   const random = printedRandom('server history')
-  const count = faultCount('faults', { short: everyKind.length + 1, release: 60, full: 300 })
+  const count = faultCount('faults', { short: shortKinds.length, release: 60, full: 300 })
   const total = { completed: 0, steps: 0, exemptObjects: 0 }
   for (let done = 0; done < count; done += faultsPerRun) {
-    const first: ServerFaultKind[] = ['grow', ...everyKind]
+    const first: ServerFaultKind[] = count > everyKind.length ? ['grow', ...everyKind] : shortKinds
     const drawn = drawWeighted(serverFaultWeights, random, Math.min(faultsPerRun, count) - first.length)
     const seed = random.between(0, 2 ** 31)
     const report = await runServerHistory({ seed, faults: [...first, ...drawn], operationsPerFault })

@@ -96,7 +96,10 @@ export class FaultyMachines {
     for (const coordinator of socketPaths.keys())
       for (const timeoutMs of clientTimeoutsMs) {
         const client = { coordinator, bucket, timeoutMs }
-        machines.#clients.push(machines.#sendInTurn(client, clientPauseMs), machines.#sendSteadily(client, clientPauseMs))
+        machines.#clients.push(
+          machines.#sendInTurn(client, clientPauseMs),
+          machines.#sendSteadily(client, clientPauseMs),
+        )
       }
     return machines
   }
