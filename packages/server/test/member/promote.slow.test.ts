@@ -70,6 +70,7 @@ test('a promoted machine serves with restrictions, until the other one returns a
   )
   const rewind = ['rewind', 'photos', '--to', 'now', '--yes']
   expect(await two.run(...rewind)).toMatchObject(saying(1, /merged/))
+  await expect(two.server!.coordinator.bucket('photos').undelete('cat')).rejects.toThrow('merged')
   expect(await two.run(...rewind, '--from-backup', target)).toMatchObject(saying(1, /merged/))
   expect(await two.run('machine', 'remove', '127.0.0.1')).toMatchObject(saying(1, /is unmerged/))
 

@@ -35,15 +35,18 @@ export function alarmsOfCopies(facts: ClusterFacts, others: readonly Alarm[]): A
   return [...model.shards.values()].flatMap((shard) => {
     const copies = shardCopiesOf(copyRecord, shard)
     if (copies === undefined) return shard.nodes.some(isReported) ? [] : alarmsBeforeRecord(shard, facts)
+    const canPromote = copies.behind.some(
+      (node) => isUp(node) && copyEntryOf(copyRecord, shard, node)?.state === 'outdated',
+    )
     return copies.behind.flatMap((node) => {
-      const { sinceMs, state, isUnmerged } = copyEntryOf(copyRecord, shard, node) ?? {}
+      const { sinceMs, isUnmerged } = copyEntryOf(copyRecord, shard, node) ?? {}
       const lag = describeLag(model, copyRecord, { shard, node })
       const alarm = (rest: string) =>
         raise('COPY_OUTDATED', lag + rest, { shard: shard.id, node: node.id, sinceMs })
       const current = copies.current.map(({ id }) => nameOfStore(model, 'node', id)).join(' or ')
       if (isUp(node) && !copies.current.some(isUp)) {
         const rest = current === '' ? ', and the last current copy was lost' : `, and waits for ${current}`
-        return { ...alarm(rest), remedy: remedyOfWait(model, copies, state === 'outdated') }
+        return { ...alarm(rest), remedy: remedyOfWait(model, copies, canPromote) }
       }
       if (isUnmerged) return { ...alarm(''), remedy: remedyOfUnmerged(node, isUp(node)) }
       return isReported(node) ? [] : alarm(`, and is catching up with ${current}`)
@@ -84,7 +87,8 @@ function remedyOfWait(
   // Any member may send the alert, so its text has no data directory.
   const promote = commandFor(isMember ? { ...model, dataDirectory: undefined } : model, 'machine promote')
   const choice = `To serve without the missed writes, run ${promote}.`
-  if (current.length === 0) return `Requests fail until you decide. ${choice}`
+  if (current.length === 0)
+    return `Requests fail until you decide. What a restored disk still has is merged into the other copies. ${choice}`
   const check = isMember
     ? 'Start that machine, and check its disks and the network'
     : 'Mount that disk, or start that replica'

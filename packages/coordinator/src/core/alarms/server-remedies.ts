@@ -114,7 +114,11 @@ function remedyOfDisk(
   if (code !== 'NODE_DOWN') return undefined
   const copies = model.shards.get(shard ?? '')?.nodes ?? []
   const check = 'Check that the disk is mounted: the log of the server has the cause.'
-  if (copies.some(({ id }) => facts.node(id).isUp))
+  const isCurrent = ({ id }: ServerNode) => facts.copyRecord?.stores[id]?.state === 'current'
+  const up = copies.filter(({ id }) => facts.node(id).isUp)
+  if (up.length > 0 && isCurrent(node) && !up.some(isCurrent))
+    return `${check} It has writes that the reachable copies lack. If the disk is lost, run ${replace(' --force')}.`
+  if (up.length > 0)
     return `${check} The other copies serve its photos. If the disk is lost, run ${replace()}.`
   if (copies.length > 1)
     return `${check} No other copy of its photos is reachable, so bring one back before you replace this disk.`

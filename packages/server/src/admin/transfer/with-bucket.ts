@@ -1,5 +1,5 @@
 // An import or export is a coordinator of its own while it runs, so photos go straight to and from the stores.
-import { readCluster, readCopyRecord, programFor, shardCopiesOf } from '@backpack/cluster-model'
+import { copyEntryOf, readCluster, readCopyRecord, programFor, shardCopiesOf } from '@backpack/cluster-model'
 import {
   CliError,
   durationArgument,
@@ -62,8 +62,9 @@ export async function withBucket<Result>(
     }
     const [model, record] = [core.snapshot(), await readCopyRecord(core.tree)]
     for (const shard of model.buckets.get(args.bucket)?.shards ?? [])
-      for (const node of shardCopiesOf(record, shard)?.unmerged ?? [])
-        printNote(`Warning: ${showName(describeLag(model, record, { shard, node }))}.`)
+      for (const node of shardCopiesOf(record, shard)?.behind ?? [])
+        if (copyEntryOf(record, shard, node)?.state === 'outdated')
+          printNote(`Warning: ${showName(describeLag(model, record, { shard, node }))}.`)
     const options = {
       smallInFlightMax: Math.min(smallFactor * args.parallel, smallInFlightMax),
       waitMs: args.wait,

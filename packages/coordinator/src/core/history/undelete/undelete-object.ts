@@ -23,6 +23,7 @@ import { lockParts } from '../../bucket/multipart/remove-parts.js'
 import { UnconditionalWrite } from '../../consistency/unconditional-write.js'
 import { removeOlderCopies } from '../../bucket/objects/remove-replaced.js'
 import { reportCreation, requireEventQueue } from '../../bucket/objects/report-change.js'
+import { requireMerged } from '../../consistency/completeness.js'
 
 /** A store batches the searches for parts that are requested concurrently. */
 const partsAtOnce = 16
@@ -35,6 +36,7 @@ export async function undeleteObject(
 ): Promise<UndeleteReceipt> {
   const name = storedNameOf(scope, photoName)
   const place = await placeInBucket(scope, name)
+  await requireMerged(scope)
   await requireEventQueue(scope)
   /** The chosen photo and the one that it replaces. Whatever happens, one of them needs its parts no longer. */
   const touched: ShardVersion[] = []
