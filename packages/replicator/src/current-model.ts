@@ -4,7 +4,9 @@ import {
   type ClusterSnapshot,
   type ClusterTree,
   type ClusterWatch,
+  type CopyRecord,
   readCluster,
+  readCopyRecord,
 } from '@backpack/cluster-model'
 
 export class CurrentModel {
@@ -26,6 +28,11 @@ export class CurrentModel {
 
   get hasCluster(): boolean {
     return this.#watch.hasCluster
+  }
+
+  /** Undefined if it cannot be read. */
+  copyRecord(): Promise<CopyRecord | undefined> {
+    return readCopyRecord(this.#tree).catch(() => undefined)
   }
 
   /** Read from the tree, at most freshMs ago. Throws TREE_AWAY, TREE_CLOSED, MODEL_MISSING. */

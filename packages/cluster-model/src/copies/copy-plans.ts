@@ -93,7 +93,7 @@ export function planPromotion(
           ? { ...entry, state: 'outdated', revision, sinceMs: nowMs, isUnmerged: true }
           : entry
     }
-    stores[node.id] = entryFor(shard, node, 'current', revision)
+    stores[node.id] = { ...entryFor(shard, node, 'current', revision), isPromoted: true }
   }
   return stores
 }

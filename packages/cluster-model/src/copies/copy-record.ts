@@ -22,6 +22,8 @@ export interface CopyEntry {
   readonly joining?: number | undefined
   /** Set if the store was current until the owner promoted a sibling. It may have writes that the current stores lack. */
   readonly isUnmerged?: true | undefined
+  /** Set if the owner has made the store current, and no comparison has done so since. */
+  readonly isPromoted?: true | undefined
 }
 
 /** By server id. */
@@ -54,6 +56,7 @@ export const copyRecordCodec: ZnodeCodec<CopyRecord> = jsonCodec(
         revision: count,
         sinceMs: z.number().optional(),
         joining: count.optional(),
+        isPromoted: z.literal(true).optional(),
         isUnmerged: z.literal(true).optional(),
       }),
     ),

@@ -1,7 +1,7 @@
 // Runs one task, from the model to its result. Used for tasks of both the queue and repairs. A task of the queue is only a hint,
 // because anyone who can write to the queue's Redis can forge one, and the replicator signs the resulting requests. So the
 // model determines which nodes are queried, and these nodes determine what is copied or deleted.
-import type { ClusterSnapshot, Task } from '@backpack/cluster-model'
+import { keepsCopyRecord, type Task } from '@backpack/cluster-model'
 import { codeOf, messageOf, storedNameOfTarget, pathOfName } from '@backpack/protocol'
 import type { CopyContext } from './copy-context.js'
 import { copyBlob } from './copy-blob.js'
@@ -38,18 +38,29 @@ export async function runTask(
   if (successors !== undefined)
     return dropReplaced(context, { task, target: place.target, successors }, signal)
   const result = await copyBlob(context, { task, place, isHint }, signal)
-  if (result.outcome !== 'failed' || !isFromRemovedMachine(task, context.model.snapshot)) return result
+  if (result.outcome !== 'failed' || !isHint || !(await isGivenUp(context, task))) return result
   context.log.warn(
     { path, to: task.to, shard: task.shard },
-    'a task is closed: the machine with its write was removed',
+    'a task is closed: the copy with its write was given up',
   )
   return done('gone')
 }
 
-/** The owner has given that write up. A parked task would keep every later backup uncertain. */
-function isFromRemovedMachine({ from, to }: Task, { servers, problems }: ClusterSnapshot): boolean {
-  if (servers.get(to)?.machine === undefined || problems.length > 0) return false
-  return from.length > 0 && !from.some((id) => servers.has(id))
+/**
+ * Whether the owner has removed or replaced the only copy with the write. A parked task would keep its alarm raised, and every later backup
+ * uncertain.
+ */
+async function isGivenUp({ model }: CopyContext, { from, to, version }: Task): Promise<boolean> {
+  const { snapshot } = model
+  if (!keepsCopyRecord(snapshot) || snapshot.problems.length > 0) return false
+  const stores = (await model.copyRecord())?.stores ?? {}
+  const target = stores[to]
+  if (target?.state !== 'current') return false
+  if (Object.values(stores).some(({ shard, isUnmerged }) => shard === target.shard && isUnmerged))
+    return false
+  // A new disk or machine can have the id of the one that it replaces.
+  const wasRemoved = from.length > 0 && !from.some((id) => snapshot.servers.has(id))
+  return wasRemoved || (target.isPromoted === true && version !== undefined)
 }
 
 /** The request target for the task's name, in the only spelling that cannot mean one of the stores' own routes. */

@@ -2,6 +2,7 @@
 // @module-tag zookeeper
 import type { Core } from '@backpack/coordinator/core'
 import { runHosted } from '@backpack/test-cluster/command-host'
+import { runCommand } from '@backpack/test-cluster/run-command'
 import { sharedServers } from '@backpack/test-cluster/shared-servers'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -48,6 +49,10 @@ test('a promoted machine serves with restrictions, until the other one returns a
     .toMatch(/waits for disk \S+ on 127.0.0.1[^]*machine promote/)
   expect((await two.run('disk', 'list')).stdout).toContain(`${two.disk} is OUTDATED since`)
   expect(await two.run('machine', 'promote', '--dry-run')).toMatchObject(saying(0, cost))
+  const program = ['machine', 'promote', '--file', two.directory]
+  const clock = join(import.meta.dirname, '../../../../test-cluster/src/helpers/shifted-clock.cjs')
+  const env = { TEST_CLOCK_AHEAD_MS: '-280000', NODE_OPTIONS: `--require=${clock}` }
+  expect(await runCommand('backpack', program, { env })).toMatchObject(saying(1, /Correct the clock/))
   expect(await photosOn(two)).toEqual([503, 503])
 
   // As in a network split, the other machine has its session, but its disk is unreachable.

@@ -97,7 +97,7 @@ export const alarmKinds = {
     meaning: 'A bucket cannot be listed, so its listings and multipart uploads fail',
     severity: 'critical',
     remedy:
-      'Start the stores of the shard that the message names, without `--no-name-index`. If they are building their name index, wait. If their disks are full, free some space.',
+      'If the shard waits for a current copy, follow `COPY_OUTDATED`. Otherwise start the stores of the shard that the message names, without `--no-name-index`. If they are building their name index, wait. If their disks are full, free some space.',
   },
   PARTS_MISSING: {
     meaning: 'Multipart objects are listed, but cannot be read because parts are missing',

@@ -111,7 +111,7 @@ async function replaceFailed(
     servers: new Map([...snapshot.servers].filter(([id]) => id !== node.id)),
     shards: new Map([...snapshot.shards, [shard.id, withoutNode(shard, node)]]),
   }
-  const plan = await planPlaces(without, { places: [next], shard, force: true }, context)
+  const plan = await planPlaces(without, { places: [next], shard, replaced: place, force: true }, context)
   if (plan.places.some(({ id }) => id !== undefined))
     throw new CliError(`${next.place} was left over by an interrupted command.`, {
       advice: `Remove it first: backpack disk remove ${shellWord(next.place)}`,

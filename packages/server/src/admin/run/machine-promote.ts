@@ -35,7 +35,11 @@ export function runMachinePromote(given: unknown, signal: AbortSignal): Promise<
   return withServer(args, async (server) => {
     const context = await diskContextOf(server, args, signal)
     const plan = await planPromotions(context)
-    const warnings = [...plan.warnings, ...(await checkSplit(context, plan, args.force))].map(showName)
+    const warnings = [
+      ...plan.warnings,
+      ...checkClock(plan, args.force),
+      ...(await checkSplit(context, plan, args.force)),
+    ].map(showName)
     const answer =
       dryRun || args.yes || json ? undefined : await confirm(`${warnings.join('.\n')}.\nContinue?`, signal)
     if (answer === false) throw new CliError('Nothing was changed.')
@@ -96,6 +100,17 @@ async function planPromotions(context: DiskContext): Promise<Plan> {
     ...unserved,
   ]
   return { promotions, passedOver, warnings }
+}
+
+/** The promoted copy has not seen the missed versions, so only the clock can put new ones above them. Returns warnings, or throws CliError. */
+function checkClock({ promotions }: Plan, force: boolean): string[] {
+  if (promotions.every(({ sinceMs = 0 }) => sinceMs <= Date.now())) return []
+  const problem =
+    'The clock of this machine shows a time before the missed writes, so they would replace newer ones in a merge'
+  if (force) return [problem]
+  throw new CliError(`${problem}.`, {
+    advice: 'Correct the clock. If it is right, repeat this with --force.',
+  })
 }
 
 /** A machine that keeps its ZooKeeper session is alive, and may be serving clients. Returns warnings, or throws CliError. */

@@ -121,7 +121,9 @@ export const machineCommands: CommandGroup = {
       options: {
         ...changeOptions,
         yes: { type: 'boolean', default: false, describe: 'Promote without asking' },
-        ...forceOption('Promote although the current machine is still connected to ZooKeeper'),
+        ...forceOption(
+          'Promote although the current machine is still connected to ZooKeeper, or this clock is behind',
+        ),
       },
       examples: [
         ['$0 machine promote --dry-run', 'Show since when this machine has missed writes'],
