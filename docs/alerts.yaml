@@ -84,7 +84,7 @@ groups:
           severity: critical
         annotations:
           summary: "A bucket cannot be listed, so its listings and multipart uploads fail"
-          description: "Start the stores of the shard that the message names, without `--no-name-index`. If they are building their name index, wait. If their disks are full, free some space."
+          description: "If the shard waits for a current copy, follow `COPY_OUTDATED`. Otherwise start the stores of the shard that the message names, without `--no-name-index`. If they are building their name index, wait. If their disks are full, free some space."
       - alert: BackpackPartsMissing
         expr: max(backpack_coordinator_alarms{code="PARTS_MISSING"}) > 0
         for: 1m

@@ -12,6 +12,7 @@ const testFiles = [
   'packages/server/test/start/copies.release.test.ts',
   'packages/server/test/disks/shards.release.test.ts',
   'packages/server/test/disks/years.release.test.ts',
+  'packages/server/test/member/promote.slow.test.ts',
   'packages/server/test/takeover/growing.release.test.ts',
   'packages/store/test/cli/operations-docs.slow.test.ts',
   'test-cluster/test/operations/operations-cluster.release.test.ts',

@@ -56,7 +56,7 @@ test('an outdated disk is backed up only as a last resort, and serves once the c
   await untilSettled(directory)
   expect([await anonymous.get('/photos/cat'), await anonymous.get('/photos/dog')]).toEqual(['cat', 404])
   const status = async () => JSON.parse((await run('status', '--json')).stdout) as object
-  await expect.poll(status).toMatchObject({ queue: { total: 0, parked: 0 } })
+  await expect.poll(status).toMatchObject({ queue: { figures: { total: 0, parked: 0 } } })
   expect(await run('rewind', 'photos', '--to', 'now', '--from-backup', target, '--yes')).toMatchObject({
     code: 0,
   })

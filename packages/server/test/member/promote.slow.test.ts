@@ -2,6 +2,7 @@
 // @module-tag zookeeper
 import type { Core } from '@backpack/coordinator/core'
 import { runHosted } from '@backpack/test-cluster/command-host'
+import { readProcedures } from '@backpack/test-cluster/page-commands'
 import { runCommand } from '@backpack/test-cluster/run-command'
 import { sharedServers } from '@backpack/test-cluster/shared-servers'
 import { readFileSync } from 'node:fs'
@@ -28,6 +29,19 @@ async function twoMachines(options: Parameters<TestMachine['start']>[0] = {}) {
   return { one, two }
 }
 
+/** The words of each command of a procedure in the manual, with the paths of this machine. */
+function commandsOf(heading: string, { directory, root }: TestMachine): string[][] {
+  const localize = (word: string) =>
+    word === '/var/lib/backpack'
+      ? directory
+      : word.includes('/')
+        ? join(root, word.replaceAll('/removed', ''))
+        : word
+  return readProcedures()
+    .get(heading)!
+    .map((line) => line.replace(/ +#.*/, '').split(' ').slice(1).map(localize))
+}
+
 async function putInParts({ client }: TestMachine, path: string, content: string): Promise<void> {
   const uploadId = /<UploadId>(\w+)/.exec(await (await client.request('POST', `${path}?uploads`)).text())?.[1]
   const { headers } = await client.request('PUT', `${path}?partNumber=1&uploadId=${uploadId}`, content)
@@ -48,11 +62,11 @@ test('a promoted machine serves with restrictions, until the other one returns a
     .poll(async () => (await two.run('status', '--check')).stdout)
     .toMatch(/waits for disk \S+ on 127.0.0.1[^]*machine promote/)
   expect((await two.run('disk', 'list')).stdout).toContain(`${two.disk} is OUTDATED since`)
-  expect(await two.run('machine', 'promote', '--dry-run')).toMatchObject(saying(0, cost))
-  const program = ['machine', 'promote', '--file', two.directory]
+  const [dryRun = [], promote = []] = commandsOf('When only an outdated copy is left', two)
+  expect(await backpack(...dryRun)).toMatchObject(saying(0, cost))
   const clock = join(import.meta.dirname, '../../../../test-cluster/src/helpers/shifted-clock.cjs')
   const env = { TEST_CLOCK_AHEAD_MS: '-280000', NODE_OPTIONS: `--require=${clock}` }
-  expect(await runCommand('backpack', program, { env })).toMatchObject(saying(1, /Correct the clock/))
+  expect(await runCommand('backpack', promote, { env })).toMatchObject(saying(1, /Correct the clock/))
   expect(await photosOn(two)).toEqual([503, 503])
 
   // As in a network split, the other machine has its session, but its disk is unreachable.
@@ -64,7 +78,7 @@ test('a promoted machine serves with restrictions, until the other one returns a
   await one.stop()
   mount()
 
-  const { stdout } = await two.run('machine', 'promote', '--json')
+  const { stdout } = await backpack(...promote, '--json')
   expect(JSON.parse(stdout)).toMatchObject({ promoted: [{ shard: '1', place: two.disk }] })
   await expect.poll(() => photosOn(two)).toEqual(['photo cat', 404])
   await two.put('eel')
@@ -110,9 +124,13 @@ test('the removal of the only current machine says what is lost, and its photos 
   const at = (name: string) => join(one.root, name)
   expect(await backpack('export', one.disk, at('rescued'))).toMatchObject({ code: 0 })
   expect(filesBelow(at('rescued/-/b')).map((path) => readFileSync(path, 'utf8'))).toContain('photo dog')
-  expect(await backpack('backup', one.directory, at('backup'))).toMatchObject(saying(3, /was removed/))
-  expect(await backpack('restore', at('backup'), at('server'))).toMatchObject({ code: 3 })
-  expect(await backpack('export', 'photos', at('photos'), '--file', at('server'))).toMatchObject({ code: 0 })
+  const [backUp = [], restore = [], exportPhotos = []] = commandsOf(
+    'Rescuing the photos of a removed machine',
+    one,
+  )
+  expect(await backpack(...backUp)).toMatchObject(saying(3, /was removed/))
+  expect(await backpack(...restore)).toMatchObject({ code: 3 })
+  expect(await backpack(...exportPhotos)).toMatchObject({ code: 0 })
   expect(readFileSync(at('photos/film'), 'utf8')).toBe('in parts')
   expect((await two.run('status')).stdout).not.toContain(at('backup'))
 })

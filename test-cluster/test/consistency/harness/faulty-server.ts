@@ -305,6 +305,8 @@ export class FaultyServer implements AsyncDisposable {
       await this.#logged(
         { label: `the server starts without store ${nodes.join(', ')}`, nodes },
         async () => {
+          // A kill here is an exception of docs/design/consistency.md#a-write-fails-and-a-copy-fails-too.
+          await this.#processes.get('server')?.stop()
           await this.#restart('server', () => {
             this.observe()
             this.#setPresent(starts[at - 1] ?? [], true)
