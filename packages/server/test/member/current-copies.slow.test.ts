@@ -34,6 +34,7 @@ async function twoMachines({ shards = 1 } = {}) {
   const untilCurrent = () => expect.poll(states).toEqual(['current', 'current'])
   await untilCurrent()
   await one.put('old')
+  await untilCurrent()
 
   /** A further coordinator, whose links can be cut. It hears of no change of the record, as if its watch were late. */
   async function coordinator() {
