@@ -40,7 +40,7 @@ export const treePaths = {
   machines: '/machines',
   /** One ephemeral child per member, by its id, from before it opens its stores. */
   runningMachines: '/running-machines',
-  /** One child per member, by its id, by which it recognises a ZooKeeper that was put back to an older state. */
+  /** One child per member, by its id, by which it recognises a ZooKeeper that was restored to an older state. */
   checkpoints: '/checkpoints',
   /** Ephemeral: held while a member joins, or adds disks. */
   machinesLock: '/machines-lock',

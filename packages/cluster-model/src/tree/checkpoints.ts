@@ -1,4 +1,4 @@
-// Detects a ZooKeeper that was put back to an earlier state. When a member has seen a change, it raises a number, its checkpoint: first in
+// Detects a ZooKeeper that was restored to an earlier state. When a member has seen a change, it raises a number, its checkpoint: first in
 // ZooKeeper, and then in its data directory. So a ZooKeeper with a lower number lacks something that the member has seen.
 //
 // The versions of the znodes cannot show that. A machine that was down since the earlier state accepts it, and may raise them past those

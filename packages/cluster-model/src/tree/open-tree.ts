@@ -27,7 +27,7 @@ export async function openTree(address: TreeAddress, options: OpenTreeOptions = 
 }
 
 /**
- * Creates no root, unless `options` say so. The tree does not reconnect to a ZooKeeper that was put back to an older state, so no request is
+ * Creates no root, unless `options` say so. The tree does not reconnect to a ZooKeeper that was restored to an older state, so no request is
  * served with a revoked key. It calls `onOlder` with the result of detectOlderTree() instead. The caller checks the first connection.
  */
 export function openMemberTree(

@@ -1,5 +1,5 @@
 // Compares the configuration in ZooKeeper with a member's own copy. After ZooKeeper has lost its data, it may have been restored from the
-// copy of a machine that was stopped earlier. Its own files may also have been put back from a backup.
+// copy of a machine that was stopped earlier. Its own files may also have been restored from a backup.
 import {
   type Checkpoint,
   type ClusterSnapshot,
@@ -41,7 +41,7 @@ export async function refuseOlderTree(
 export function olderTreeError(olderThan: string, place: MemberPlace): ClusterError {
   const lines = [
     `ZooKeeper at ${place.zookeeper}${place.root} is older than what the machine ${olderThan} has seen, so it could bring back revoked keys and outdated photos.`,
-    `If its data was put back from a backup, stop all machines. Restore the newer configuration under a new root, on the machine that ran last before that:`,
+    `If its data was restored from a backup, stop all machines. Restore the newer configuration under a new root, on the machine that ran last before that:`,
     restoreCommandOf(place),
     'Then start all machines with that --root. If you have restored it already, correct --root.',
   ]

@@ -1,5 +1,5 @@
 // What a member does while it runs. It keeps a copy of the configuration, in case ZooKeeper loses its data. It stops when it is removed,
-// when ZooKeeper is put back to an older state, and when it returns to machines that have another secret.
+// when ZooKeeper is restored to an older state, and when it returns to machines that have another secret.
 import {
   type Checkpoint,
   type ClusterTree,

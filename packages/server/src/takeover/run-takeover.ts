@@ -119,7 +119,7 @@ interface MissedWrites {
   readonly isCertain: boolean
 }
 
-/** The record of current copies was lost with the data directory, and a store that was away has not heard that it is outdated. */
+/** The record of current copies was lost with the data directory, and a store that was unreachable has not heard that it is outdated. */
 async function findMissedWrites(
   { outdatedStores }: UsableCopy,
   { directory, storeUuid, store }: PlacedStore,
