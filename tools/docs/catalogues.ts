@@ -1,5 +1,6 @@
 // The references of the error codes, the metrics and the alarms.
-import { alarmKinds } from '../../packages/coordinator/src/core/alarms/alarm.js'
+import { type AlarmCode, alarmCodes, alarmKinds } from '../../packages/coordinator/src/core/alarms/alarm.js'
+import { generalRemedy } from '../../packages/coordinator/src/core/alarms/remedies.js'
 import { code, prose, readText, table } from './markdown.js'
 import { readCalls, readMembers } from './read-source.js'
 
@@ -78,10 +79,21 @@ function metricRows(path: string): string[][] {
 }
 
 export function renderAlarms(): string[] {
-  const rows = Object.entries(alarmKinds).map(([name, { severity, meaning, remedy }]) => {
-    return [code(name), severity, `${prose(meaning)}.`, prose(remedy)]
+  const rows = alarmCodes.map((name) => {
+    const { severity, meaning } = alarmKinds[name]
+    return [code(name), severity, `${prose(meaning)}.`, describeRemedies(name)]
   })
   return ['## Alarm codes', table(['Code', 'Severity', 'Meaning', 'Remedy'], rows)]
+}
+
+/** The remedy for one server, followed by those that differ from it. */
+function describeRemedies(name: AlarmCode): string {
+  const ofServer = generalRemedy(name, 'server')
+  const others = Object.entries({
+    'Several machines': generalRemedy(name, 'member'),
+    'Separate daemons': generalRemedy(name, 'daemons'),
+  }).filter(([, remedy]) => remedy.replaceAll('`backpack-cluster ', '`backpack ') !== ofServer)
+  return [prose(ofServer), ...others.map(([setup, remedy]) => `**${setup}:** ${prose(remedy)}`)].join(' ')
 }
 
 function byFirstCell([one = '']: string[], [other = '']: string[]): number {

@@ -262,6 +262,16 @@ export interface DaemonEntry {
   readonly machine?: string | undefined
 }
 
+/** How Backpack is run: as one `backpack start`, as one on each machine of a cluster, or as separate daemons. */
+export const setups = ['server', 'member', 'daemons'] as const
+
+export type Setup = (typeof setups)[number]
+
+export function setupOf(snapshot: Pick<ClusterSnapshot, 'servers'>): Setup {
+  if (!runsStores(snapshot)) return 'daemons'
+  return ownMachineId(snapshot) === undefined ? 'server' : 'member'
+}
+
 /** Whether `backpack start` runs stores on this machine, as a server or as a member. */
 export function runsStores({ servers }: Pick<ClusterSnapshot, 'servers'>): boolean {
   return [...servers.values()].some(({ localDirectory }) => localDirectory !== undefined)
@@ -274,7 +284,7 @@ export function ownMachineId({ servers }: Pick<ClusterSnapshot, 'servers'>): str
 
 /** Whether this is the model of a one-process server, which has neither ZooKeeper nor Redis. */
 export function isOneProcess(snapshot: Pick<ClusterSnapshot, 'servers'>): boolean {
-  return runsStores(snapshot) && ownMachineId(snapshot) === undefined
+  return setupOf(snapshot) === 'server'
 }
 
 /** The program to name in advice about a command that both have, such as `key create`. */

@@ -86,6 +86,7 @@ export { type Alarm, type AlarmCode, alarmKinds, severities, type Severity } fro
 export { stopAlertBodyOf } from './alerts/alert-body.js'
 export type { AlarmNews } from './alarms/alarm-watch.js'
 export { describeLag } from './alarms/copy-alarms.js'
+export { generalRemedy, withRemedy } from './alarms/remedies.js'
 export { type ClusterCondition, judgeCluster, type ShownRepair } from './alarms/judge-cluster.js'
 export { countByTarget, type NodeFacts } from './alarms/cluster-facts.js'
 export { completeSinceOfShards } from './history/versions/query-complete-since.js'

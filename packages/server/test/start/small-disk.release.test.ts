@@ -74,7 +74,9 @@ describe.skipIf(!canMount())('on a full disk of 100 MB', () => {
     await first.deleteEvery(2)
     await expect
       .poll(first.critical, patiently)
-      .toEqual([expect.stringMatching(/The trash holds 4\d.* MB .*`backpack trash empty BUCKET --yes`/)])
+      .toEqual([
+        expect.stringMatching(/The trash holds 4\d.* MB .*`backpack trash empty BUCKET --yes --file /),
+      ])
     const emptied = await runHosted('backpack', ['trash', 'empty', 'photos', '--yes', '--file', directory])
     expect(emptied).toMatchObject({ code: 0, stdout: expect.stringMatching(/freed 4\d.* MB/) as string })
     await expect.poll(() => first.status('PUT', '/photos/new', randomBytes(20_000_000)), patiently).toBe(200)

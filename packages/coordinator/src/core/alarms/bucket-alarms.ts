@@ -1,11 +1,11 @@
 // What is wrong with buckets. There is one alarm of each kind, however many buckets it concerns. Pure.
 import { countOf, formatCount } from '@backpack/command-line'
-import { type Alarm, raise } from './alarm.js'
+import { type RaisedAlarm, raise } from './alarm.js'
 import type { BucketFacts, ClusterFacts } from './cluster-facts.js'
 
 const namedMax = 5
 
-export function alarmsOfBuckets(facts: ClusterFacts): Alarm[] {
+export function alarmsOfBuckets(facts: ClusterFacts): RaisedAlarm[] {
   const { model, incompleteShards, buckets } = facts
   const alarms = [...incompleteShards]
     .filter((id) => model.shards.has(id))

@@ -7,13 +7,11 @@ import {
   nameOfStore,
   type ServerNode,
   type Shard,
-  type ShardCopies,
   shardCopiesOf,
 } from '@backpack/cluster-model'
-import { formatTime, shellWord } from '@backpack/command-line'
-import { type Alarm, type AlarmCode, raise } from './alarm.js'
+import { formatTime } from '@backpack/command-line'
+import { type RaisedAlarm, type AlarmCode, raise } from './alarm.js'
 import type { ClusterFacts } from './cluster-facts.js'
-import { commandFor } from './server-remedies.js'
 
 /** Each of these already says that its store lacks photos. */
 const codesOfLack: readonly AlarmCode[] = [
@@ -26,7 +24,7 @@ const codesOfLack: readonly AlarmCode[] = [
 ]
 
 /** `others` are the alarms of the nodes. */
-export function alarmsOfCopies(facts: ClusterFacts, others: readonly Alarm[]): Alarm[] {
+export function alarmsOfCopies(facts: ClusterFacts, others: readonly RaisedAlarm[]): RaisedAlarm[] {
   const { model, copyRecord } = facts
   if (copyRecord === undefined || !keepsCopyRecord(model)) return []
   const isReported = ({ id }: ServerNode) =>
@@ -35,9 +33,6 @@ export function alarmsOfCopies(facts: ClusterFacts, others: readonly Alarm[]): A
   return [...model.shards.values()].flatMap((shard) => {
     const copies = shardCopiesOf(copyRecord, shard)
     if (copies === undefined) return shard.nodes.some(isReported) ? [] : alarmsBeforeRecord(shard, facts)
-    const canPromote = copies.behind.some(
-      (node) => isUp(node) && copyEntryOf(copyRecord, shard, node)?.state === 'outdated',
-    )
     return copies.behind.flatMap((node) => {
       const { sinceMs, isUnmerged } = copyEntryOf(copyRecord, shard, node) ?? {}
       const lag = describeLag(model, copyRecord, { shard, node })
@@ -46,9 +41,9 @@ export function alarmsOfCopies(facts: ClusterFacts, others: readonly Alarm[]): A
       const current = copies.current.map(({ id }) => nameOfStore(model, 'node', id)).join(' or ')
       if (isUp(node) && !copies.current.some(isUp)) {
         const rest = current === '' ? ', and the last current copy was lost' : `, and waits for ${current}`
-        return { ...alarm(rest), remedy: remedyOfWait(model, copies, canPromote) }
+        return alarm(rest)
       }
-      if (isUnmerged) return { ...alarm(''), remedy: remedyOfUnmerged(node, isUp(node)) }
+      if (isUnmerged) return alarm('')
       return isReported(node) ? [] : alarm(`, and is catching up with ${current}`)
     })
   })
@@ -69,36 +64,9 @@ export function describeLag(
 }
 
 /** The record cannot begin during an upgrade, which has an alarm of its own. */
-function alarmsBeforeRecord({ id, nodes, isWaiting }: Shard, { machines }: ClusterFacts): Alarm[] {
+function alarmsBeforeRecord({ id, nodes, isWaiting }: Shard, { machines }: ClusterFacts): RaisedAlarm[] {
   const records = nodes.flatMap(({ machine }) => machines?.get(machine?.id ?? '') ?? [])
   const isUpgrading = records.some(({ keepsCopies }) => keepsCopies !== true)
   if (nodes.length < 2 || isWaiting || isUpgrading) return []
   return [raise('NODE_NEW', `The copies of shard ${id} are not yet recorded as current`, { shard: id })]
-}
-
-function remedyOfWait(
-  model: ClusterFacts['model'],
-  { current, behind }: ShardCopies,
-  canPromote: boolean,
-): string {
-  const isMember = behind.some(({ machine }) => machine !== undefined)
-  if (!canPromote)
-    return `Bring back another copy of the shard. If all are lost, give them up with \`backpack ${isMember ? 'machine' : 'disk'} remove\`.`
-  // Any member may send the alert, so its text has no data directory.
-  const promote = commandFor(isMember ? { ...model, dataDirectory: undefined } : model, 'machine promote')
-  const choice = `To serve without the missed writes, run ${promote}.`
-  if (current.length === 0)
-    return `Requests fail until you decide. What a restored disk still has is merged into the other copies. ${choice}`
-  const check = isMember
-    ? 'Start that machine, and check its disks and the network'
-    : 'Mount that disk, or start that replica'
-  return `${check}: nothing is lost then. ${choice}`
-}
-
-function remedyOfUnmerged({ machine, host }: ServerNode, isUp: boolean): string {
-  const remove = machine === undefined ? 'disk remove' : `machine remove ${shellWord(host)}`
-  const action = isUp
-    ? 'Wait for `backpack repair --watch`'
-    : `Bring it back, or give up its writes with \`backpack ${remove}\``
-  return `${action}. Until then, rewinds and lifecycle deletions are refused, and backups are uncertain.`
 }

@@ -1,8 +1,8 @@
-// Whether the disk of a node is full, what holds the space of its deleted photos, and how to get that back. Pure.
+// Whether the disk of a node is full, and what holds the space of its deleted photos. Pure.
 import type { Shard } from '@backpack/cluster-model'
 import { formatBytes, formatTime } from '@backpack/command-line'
 import type { NodeFigures } from '../nodes/measurements.js'
-import { type Alarm, raise } from './alarm.js'
+import { type RaisedAlarm, raise } from './alarm.js'
 import type { ClusterFacts } from './cluster-facts.js'
 
 /** A store's trash yields below the same ratio, a minute later. */
@@ -29,30 +29,21 @@ export function canUploadElsewhere(
   return [[...shards.values()], ...own].every((group) => group.some(hasRoom))
 }
 
-interface Holder {
-  readonly sentence: string
-  readonly remedy: string
-}
-
 interface About {
   readonly node: string
   readonly shard: string | undefined
 }
 
-type StoreCommand = 'backpack start' | 'backpack serve'
-
 export interface DiskSetting {
   /** Of the store, at the beginning of a sentence. */
   readonly name: string
-  /** The one that runs the store. */
-  readonly command: StoreCommand
   /** Whether the store belongs to a one-process server. */
   readonly isServer: boolean
   /** Whether uploads go to another shard of the server when this one is full. */
   readonly hasRoomElsewhere: boolean
 }
 
-export function alarmsOfDisk(about: About, figures: NodeFigures, setting: DiskSetting): Alarm[] {
+export function alarmsOfDisk(about: About, figures: NodeFigures, setting: DiskSetting): RaisedAlarm[] {
   const alarms = alarmsOfSpace(about, figures, setting)
   const untilMs = figures.deletedSpace?.yieldedUntilMs
   if (untilMs === undefined) return alarms
@@ -60,7 +51,7 @@ export function alarmsOfDisk(about: About, figures: NodeFigures, setting: DiskSe
   return [...alarms, raise('TRASH_SHORTENED', message, about)]
 }
 
-function alarmsOfSpace(about: About, figures: NodeFigures, setting: DiskSetting): Alarm[] {
+function alarmsOfSpace(about: About, figures: NodeFigures, setting: DiskSetting): RaisedAlarm[] {
   const { isServer, hasRoomElsewhere } = setting
   const { availableBytes, usedBytes } = figures
   if (availableBytes === undefined) return []
@@ -74,75 +65,49 @@ function alarmsOfSpace(about: About, figures: NodeFigures, setting: DiskSetting)
       : isCritical
         ? `full: ${left}, so it rejects larger uploads`
         : `nearly full: ${left}`
-  const holders = holdersOf(figures, setting)
   const disk = isServer ? setting.name : `The disk of node ${about.node}`
-  const message = [`${disk} is ${state}`, ...holders.map(({ sentence }) => sentence)]
+  const message = [`${disk} is ${state}`, ...describeDeletedSpace(figures)]
   // The older disks of a server that has grown are full. That matters only if their trash is about to yield.
   if (hasRoomElsewhere && !(figures.deletedSpace?.yields === true && hasTrash(figures))) return []
-  const alarm = raise(
-    isCritical && !hasRoomElsewhere ? 'DISK_FULL' : 'DISK_NEARLY_FULL',
-    message.join('. '),
-    about,
-  )
-  const usual = isServer
-    ? 'Add disks with `backpack grow`, delete photos, or enlarge the disk. `backpack start` still serves reads and deletes.'
-    : alarm.remedy
-  const otherwise = isServer ? 'Or add disks with `backpack grow`.' : 'Or enlarge the disk.'
-  const remedies = holders.map(({ remedy }) => remedy)
-  return [{ ...alarm, remedy: remedies.length === 0 ? usual : `${remedies.join(' ')} ${otherwise}` }]
+  return [
+    raise(isCritical && !hasRoomElsewhere ? 'DISK_FULL' : 'DISK_NEARLY_FULL', message.join('. '), about),
+  ]
 }
 
-function hasTrash({ deletedSpace, usedBytes }: NodeFigures): boolean {
+export function hasTrash({ deletedSpace, usedBytes }: NodeFigures): boolean {
   return (deletedSpace?.retainedBytes ?? 0) > mentionedRatio * usedBytes
 }
 
-function holdersOf(figures: NodeFigures, { command, isServer }: DiskSetting): Holder[] {
-  const { deletedSpace, usedBytes } = figures
-  if (deletedSpace === undefined) return []
-  const { retainedBytes, garbageBytes, yields, obstacle } = deletedSpace
-  const holders: Holder[] = []
-  if (hasTrash(figures)) {
-    const program = isServer ? 'backpack' : 'backpack-cluster'
-    const yielding = yields === true && obstacle !== 'disabled'
-    holders.push({
-      sentence: `The trash holds ${formatBytes(retainedBytes)} of deleted and overwritten objects${yielding ? '. Its oldest part will be dropped, but not its last 24 hours' : ''}`,
-      remedy: `To discard them permanently, run \`${program} trash empty BUCKET --yes\`, or shorten the retention with \`${program} retention\`.`,
-    })
-  }
-  if (garbageBytes > mentionedRatio * usedBytes) {
-    const { sentence, remedy } = obstacleOf(deletedSpace, command)
-    holders.push({ sentence: `Deleted photos occupy ${formatBytes(garbageBytes)}, ${sentence}`, remedy })
-  }
-  return holders
+export function hasGarbage({ deletedSpace, usedBytes }: NodeFigures): boolean {
+  return (deletedSpace?.garbageBytes ?? 0) > mentionedRatio * usedBytes
 }
 
-function obstacleOf(
-  { obstacle, lackingBytes = 0 }: NonNullable<NodeFigures['deletedSpace']>,
-  command: string,
-): Holder {
+function describeDeletedSpace(figures: NodeFigures): string[] {
+  const { deletedSpace } = figures
+  if (deletedSpace === undefined) return []
+  const { retainedBytes, garbageBytes, yields, obstacle } = deletedSpace
+  const sentences: string[] = []
+  if (hasTrash(figures)) {
+    sentences.push(`The trash holds ${formatBytes(retainedBytes)} of deleted and overwritten objects`)
+    if (yields === true && obstacle !== 'disabled')
+      sentences.push('Its oldest part will be dropped, but not its last 24 hours')
+  }
+  if (hasGarbage(figures))
+    sentences.push(`Deleted photos occupy ${formatBytes(garbageBytes)}, ${describeObstacle(deletedSpace)}`)
+  return sentences
+}
+
+function describeObstacle({ obstacle, lackingBytes = 0 }: NonNullable<NodeFigures['deletedSpace']>): string {
   switch (obstacle) {
     case 'disabled':
-      return {
-        sentence: 'but automatic compaction is off',
-        remedy: `Restart \`${command}\` without \`--compact-garbage 0\`.`,
-      }
+      return 'but automatic compaction is off'
     case 'held':
-      return {
-        sentence: 'but a backup holds the store',
-        remedy:
-          'Wait for the backup. If none is running, run `backpack hold --release <directory of the store>`.',
-      }
+      return 'but a backup holds the store'
     case 'rewind':
-      return { sentence: 'but a rewind holds the trash', remedy: 'Wait for the rewind, or interrupt it.' }
+      return 'but a rewind holds the trash'
     case 'no-room':
-      return {
-        sentence: `but compaction lacks ${formatBytes(lackingBytes)} of working space`,
-        remedy: `Free ${formatBytes(lackingBytes)} on the disk, or delete more photos that were uploaded at about the same time.`,
-      }
+      return `but compaction lacks ${formatBytes(lackingBytes)} of working space`
     default:
-      return {
-        sentence: 'which compaction reclaims from each volume that is at least 1 % garbage',
-        remedy: 'Wait for the compaction. If the alarm stays, delete more photos.',
-      }
+      return 'which compaction reclaims from each volume that is at least 1 % garbage'
   }
 }

@@ -1,26 +1,22 @@
 // What is wrong with the delivery of events. Pure.
 import { countOf, formatCount } from '@backpack/command-line'
 import type { EventBacklog } from '../events/event-link.js'
-import { type Alarm, raise } from './alarm.js'
+import { type RaisedAlarm, raise } from './alarm.js'
 
 /** The share of its bound at which a backlog raises an alarm. */
 const backlogShareMax = 0.1
 const delayMsMax = 10 * 60_000
 
-export function alarmsOfEvents(backlogs: readonly EventBacklog[]): Alarm[] {
+export function alarmsOfEvents(backlogs: readonly EventBacklog[]): RaisedAlarm[] {
   const mostWaiting = Math.max(1, ...backlogs.map(({ waiting }) => waiting ?? 0))
   return backlogs.flatMap(({ bucket, waiting, waitingMax, oldestAgeMs, droppedSinceMs, error }) => {
     const reason = error === undefined ? '' : `. ${error}`
     if (waiting === null)
-      return {
-        ...raise(
-          'EVENTS_DELAYED',
-          `The queue of events does not respond, so changes to bucket ${bucket} fail`,
-          { bucket },
-        ),
-        remedy:
-          'Start the Redis servers of a cluster, or check the disk of the data directory. The log has the cause.',
-      }
+      return raise(
+        'EVENTS_DELAYED',
+        `The queue of events does not respond, so changes to bucket ${bucket} fail`,
+        { bucket },
+      )
     if (droppedSinceMs !== undefined)
       return raise('EVENTS_DROPPED', `New events of bucket ${bucket} are dropped${reason}`, {
         bucket,

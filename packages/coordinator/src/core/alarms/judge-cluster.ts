@@ -5,15 +5,15 @@ import {
   isInFuture,
   nameOfStore,
   nameOfTarget,
-  programFor,
   type QueueFigures,
   type RepairState,
   runsStores,
   type ServerNode,
+  setupOf,
   warnOfSharedHosts,
 } from '@backpack/cluster-model'
 import { describeVersion } from '../../package-version.js'
-import { type Alarm, raise, sortAlarms } from './alarm.js'
+import { type Alarm, raise, type RaisedAlarm, sortAlarms } from './alarm.js'
 import { alarmsOfBuckets } from './bucket-alarms.js'
 import type { ClusterFacts } from './cluster-facts.js'
 import { alarmsOfCopies } from './copy-alarms.js'
@@ -21,7 +21,7 @@ import { isFull } from './disk-alarms.js'
 import { copiesOf, type ShardCopies, sumOfMissing } from './missing-copies.js'
 import { alarmsOfNode } from './node-alarms.js'
 import { countOf, formatCount, formatBytes, formatTime } from '@backpack/command-line'
-import { withServerRemedy } from './server-remedies.js'
+import { withRemedy } from './remedies.js'
 import { alarmsOfMassDeletions } from './mass-deletion-alarms.js'
 import { alarmsOfMembers } from './member-alarms.js'
 import { alarmsOfEvents } from './event-alarms.js'
@@ -80,7 +80,7 @@ export function judgeCluster(facts: ClusterFacts): ClusterCondition {
     ...alarmsOfTimes(facts),
   ])
   return {
-    alarms: runsStores(facts.model) ? alarms.map((alarm) => withServerRemedy(alarm, facts)) : alarms,
+    alarms: alarms.map((alarm) => withRemedy(alarm, facts)),
     underReplicated: sumOfMissing(copies.values()),
     copies,
     repairs: new Map([...facts.repairs].flatMap(([id, state]) => showRepair(id, state))),
@@ -92,15 +92,15 @@ function showRepair(id: string, { phase, done, total, restMs }: RepairState): [s
   return phase === 'done' ? [] : [[id, { phase, done, total, restMs }]]
 }
 
-function alarmsOfSpool({ isSpoolFull = false, model }: ClusterFacts): Alarm[] {
+function alarmsOfSpool({ isSpoolFull = false, model }: ClusterFacts): RaisedAlarm[] {
   if (!isSpoolFull) return []
   const message = runsStores(model)
     ? 'The disk of the data directory is full: large uploads fail, and so may changes of buckets and keys'
     : "The disk of a coordinator's spool directory is full: large uploads fail"
-  return [{ ...raise('DISK_FULL', message), remedy: 'Free some space on that disk, or enlarge it.' }]
+  return [raise('DISK_FULL', message)]
 }
 
-function alarmsOfBackup({ backups = [], atMs }: ClusterFacts): Alarm[] {
+function alarmsOfBackup({ backups = [], atMs }: ClusterFacts): RaisedAlarm[] {
   return backups
     .filter((record) => isBackupLate(record, atMs))
     .map((record) => {
@@ -116,13 +116,13 @@ function alarmsOfBackup({ backups = [], atMs }: ClusterFacts): Alarm[] {
     })
 }
 
-function alarmsOfVanished({ backups = [] }: ClusterFacts): Alarm[] {
+function alarmsOfVanished({ backups = [] }: ClusterFacts): RaisedAlarm[] {
   const count = Math.max(0, ...backups.map(({ vanishedObjects = 0 }) => vanishedObjects))
   const message = `The last backup found that the server lacks ${countOf(count, 'object')} that nobody has deleted`
   return count === 0 ? [] : [raise('OBJECTS_VANISHED', message)]
 }
 
-function alarmsOfErasure({ model, node, arePartsOverdue = false }: ClusterFacts): Alarm[] {
+function alarmsOfErasure({ model, node, arePartsOverdue = false }: ClusterFacts): RaisedAlarm[] {
   const ofNodes = [...model.servers.keys()].flatMap((id) => {
     const { isUp, figures } = node(id)
     if (!isUp && model.retention?.eraseAfterMs !== undefined)
@@ -144,7 +144,7 @@ function alarmsOfErasure({ model, node, arePartsOverdue = false }: ClusterFacts)
 }
 
 /** A store whose own clock is later than this one has an alarm for that. */
-function alarmsOfTimes({ model, node, atMs }: ClusterFacts): Alarm[] {
+function alarmsOfTimes({ model, node, atMs }: ClusterFacts): RaisedAlarm[] {
   const timesMs = [...model.servers.keys()].flatMap((id) => {
     const { highestVersionMs = 0, clockMs = 0 } = node(id).figures ?? {}
     return isInFuture(highestVersionMs, Math.max(atMs, clockMs)) ? highestVersionMs : []
@@ -154,7 +154,7 @@ function alarmsOfTimes({ model, node, atMs }: ClusterFacts): Alarm[] {
 }
 
 /** While a node is down, a repair cannot be complete, and the node has an alarm of its own. */
-function alarmsOfRepairs({ model, repairs, node }: ClusterFacts): Alarm[] {
+function alarmsOfRepairs({ model, repairs, node }: ClusterFacts): RaisedAlarm[] {
   return [...model.shards.values()].flatMap(({ id, nodes }) => {
     const { last, phase } = repairs.get(id) ?? {}
     if (phase !== 'done' || last === undefined || last.problems.length === 0) return []
@@ -170,14 +170,16 @@ function alarmsOfRepairs({ model, repairs, node }: ClusterFacts): Alarm[] {
 const queueLagMsMax = 120_000
 
 /** What is wrong with the queue of missing copies. */
-function alarmsOfQueue(facts: ClusterFacts): Alarm[] {
+function alarmsOfQueue(facts: ClusterFacts): RaisedAlarm[] {
   const { queue } = facts
+  if (setupOf(facts.model) === 'server' && (queue?.serversTaking ?? queue?.serversUp ?? 0) === 0)
+    return [raise('QUEUE_AWAY', 'The queue is unavailable: uploads need all nodes of a shard')]
   if (queue === undefined || queue.serversUp === 0)
     return [raise('QUEUE_AWAY', 'No queue server responds: uploads need all nodes of a shard')]
   return [...alarmsOfServers(queue), ...alarmsOfTasks(queue, facts)]
 }
 
-function alarmsOfServers({ servers, serversUp, serversTaking = serversUp }: QueueFigures): Alarm[] {
+function alarmsOfServers({ servers, serversUp, serversTaking = serversUp }: QueueFigures): RaisedAlarm[] {
   if (serversTaking === 0) {
     const why = 'they are full, cannot save to their disk, or are replicas'
     return [raise('QUEUE_AWAY', `No queue server accepts tasks: ${why}`)]
@@ -192,9 +194,9 @@ function alarmsOfServers({ servers, serversUp, serversTaking = serversUp }: Queu
   return [raise('QUEUE_SERVER_AWAY', clauses.join(', and '))]
 }
 
-function alarmsOfTasks(queue: QueueFigures, { atMs, node }: ClusterFacts): Alarm[] {
+function alarmsOfTasks(queue: QueueFigures, { atMs, node }: ClusterFacts): RaisedAlarm[] {
   const { parked, total, oldestAgeMs, byTarget } = queue
-  const alarms: Alarm[] = []
+  const alarms: RaisedAlarm[] = []
   if (parked > 0) {
     const tasks = countOf(parked, 'parked task')
     alarms.push(raise('TASKS_PARKED', `${tasks}: these copies or deletes failed`))
@@ -214,10 +216,12 @@ const freeRatioMin = 0.05
 const kinds = ['store', 'replicator', 'coordinator'] as const
 
 /** What is wrong with the model, and with the daemons that it names. */
-function alarmsOfModel(facts: ClusterFacts): Alarm[] {
+function alarmsOfModel(facts: ClusterFacts): RaisedAlarm[] {
   const { isTreeUnreachable, model } = facts
+  const unreachable =
+    setupOf(model) === 'server' ? 'The cluster configuration file cannot be read' : 'ZooKeeper is unreachable'
   return [
-    ...(isTreeUnreachable ? [raise('ZOOKEEPER_AWAY', 'ZooKeeper is unreachable')] : []),
+    ...(isTreeUnreachable ? [raise('ZOOKEEPER_AWAY', unreachable)] : []),
     ...model.problems.map((problem) => raise('MODEL_PROBLEM', problem)),
     ...alarmsOfRoom(facts),
     ...alarmsOfReplicators(facts),
@@ -227,13 +231,9 @@ function alarmsOfModel(facts: ClusterFacts): Alarm[] {
 }
 
 /** Of the capacity that the model gives the shards, not of their disks. */
-function alarmsOfRoom({ model }: ClusterFacts): Alarm[] {
+function alarmsOfRoom({ model }: ClusterFacts): RaisedAlarm[] {
   const writable = [...model.shards.values()].filter(({ readOnly }) => !readOnly)
-  if (writable.length === 0) {
-    const alarm = raise('NO_WRITABLE_SHARD', 'No shard accepts uploads')
-    const remedy = 'Enable a shard with `backpack shard enable`, or add one with `backpack grow`.'
-    return [runsStores(model) ? { ...alarm, remedy } : alarm]
-  }
+  if (writable.length === 0) return [raise('NO_WRITABLE_SHARD', 'No shard accepts uploads')]
   let roomBytes = 0
   let allBytes = 0
   for (const { capacityBytes, currentBytes } of writable) {
@@ -247,21 +247,20 @@ function alarmsOfRoom({ model }: ClusterFacts): Alarm[] {
   // A capacity that follows the disks is covered by the alarms of the nodes.
   if (!isFull(roomBytes, allBytes) || writable.some(({ followsDisks }) => followsDisks === true))
     return [raise('ROOM_LOW', message)]
-  const remedy = `Delete photos, add a shard, or increase the capacity of one with \`${programFor(model)} shard resize\`.`
   return [
     raise('ROOM_LOW', message),
-    { ...raise('NO_WRITABLE_SHARD', 'The shards have reached their capacity, so uploads fail'), remedy },
+    raise('NO_WRITABLE_SHARD', 'The shards have reached their capacity, so uploads fail'),
   ]
 }
 
-function alarmsOfReplicators({ model: { shards, daemons } }: ClusterFacts): Alarm[] {
+function alarmsOfReplicators({ model: { shards, daemons } }: ClusterFacts): RaisedAlarm[] {
   const hasCopies = [...shards.values()].some(({ nodes }) => nodes.length > 1)
   const isRunning = daemons.some(({ kind }) => kind === 'replicator')
   return !hasCopies || isRunning ? [] : [raise('NO_REPLICATOR', 'No replicator is running')]
 }
 
 /** A cluster on one machine is a trial: nothing can be done about it there. */
-function alarmsOfMachines({ model: { servers, shards } }: ClusterFacts): Alarm[] {
+function alarmsOfMachines({ model: { servers, shards } }: ClusterFacts): RaisedAlarm[] {
   const hosts = new Set([...servers.values()].map(({ host }) => host.toLowerCase()))
   if (hosts.size < 2) return []
   return [...shards.values()].flatMap(({ id, nodes }) => {
@@ -279,7 +278,7 @@ function alarmsOfMachines({ model: { servers, shards } }: ClusterFacts): Alarm[]
 }
 
 /** Each kind of daemon has versions of its own. */
-function alarmsOfVersions({ model: { servers, daemons }, node }: ClusterFacts): Alarm[] {
+function alarmsOfVersions({ model: { servers, daemons }, node }: ClusterFacts): RaisedAlarm[] {
   const versions = new Map(kinds.map((kind) => [kind, new Set<string>()]))
   for (const { kind, packageVersion } of daemons) versions.get(kind)?.add(describeVersion(packageVersion))
   for (const id of servers.keys()) {

@@ -1,13 +1,13 @@
 // What is wrong with the machines of a cluster that runs `backpack start` on each. Pure.
 import { describeShortfall, machinesOf, shortfallOf } from '@backpack/cluster-model'
-import { type Alarm, raise } from './alarm.js'
+import { type RaisedAlarm, raise } from './alarm.js'
 import type { ClusterFacts } from './cluster-facts.js'
 
-export function alarmsOfMembers(facts: ClusterFacts): Alarm[] {
+export function alarmsOfMembers(facts: ClusterFacts): RaisedAlarm[] {
   return [...alarmsOfZooKeepers(facts), ...alarmsOfOptions(facts), ...alarmsOfShards(facts)]
 }
 
-function alarmsOfZooKeepers({ silentZooKeepers = [], isTreeUnreachable }: ClusterFacts): Alarm[] {
+function alarmsOfZooKeepers({ silentZooKeepers = [], isTreeUnreachable }: ClusterFacts): RaisedAlarm[] {
   if (isTreeUnreachable) return []
   return silentZooKeepers.map((server) =>
     raise('ZOOKEEPER_SERVER_AWAY', `ZooKeeper does not respond at ${server}`),
@@ -15,7 +15,7 @@ function alarmsOfZooKeepers({ silentZooKeepers = [], isTreeUnreachable }: Cluste
 }
 
 /** A machine that was started without a key or a period has no opinion on it, so its record lacks that option. */
-function alarmsOfOptions({ model, machines: records }: ClusterFacts): Alarm[] {
+function alarmsOfOptions({ model, machines: records }: ClusterFacts): RaisedAlarm[] {
   const machines = machinesOf(model).map(({ id, host }) => ({
     host,
     options: records?.get(id)?.options ?? {},
@@ -31,23 +31,16 @@ function alarmsOfOptions({ model, machines: records }: ClusterFacts): Alarm[] {
   return [raise('MACHINES_DISAGREE', `The machines ${hosts.join(' and ')} differ in ${differing.join(', ')}`)]
 }
 
-function alarmsOfShards({ model }: ClusterFacts): Alarm[] {
+function alarmsOfShards({ model }: ClusterFacts): RaisedAlarm[] {
   return [...model.shards.values()].flatMap((shard) => {
     const { id, isWaiting } = shard
     const shortfall = shortfallOf(model, shard)
     const needed = describeShortfall(shortfall)
     if (needed === undefined || (!isWaiting && shortfall.machines.length === 0)) return []
     const leaving = shard.leaving?.find(({ machine }) => machine !== undefined)
-    if (leaving !== undefined) {
-      const remedy = 'If `backpack machine remove` was interrupted, run it again.'
-      return { ...raise('SHARD_UNEVEN', `${leaving.host} is leaving shard ${id}`, { shard: id }), remedy }
-    }
+    if (leaving !== undefined)
+      return raise('SHARD_UNEVEN', `${leaving.host} is leaving shard ${id}`, { shard: id })
     const message = `Shard ${id} ${isWaiting ? 'takes no uploads until it has' : 'lacks'} ${needed}`
-    const alarm = raise('SHARD_UNEVEN', message, { shard: id })
-    if (shortfall.machines.length > 0) return alarm
-    return {
-      ...alarm,
-      remedy: `Run \`backpack disk add DIRECTORY --shard ${id}\`, or \`backpack shard enable ${id}\`.`,
-    }
+    return raise('SHARD_UNEVEN', message, { shard: id })
   })
 }

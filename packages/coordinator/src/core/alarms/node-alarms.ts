@@ -8,7 +8,7 @@ import {
 } from '@backpack/cluster-model'
 import { countOf, formatCount } from '@backpack/command-line'
 import type { NodeFigures } from '../nodes/measurements.js'
-import { type Alarm, raise } from './alarm.js'
+import { type RaisedAlarm, raise } from './alarm.js'
 import type { ClusterFacts } from './cluster-facts.js'
 import { alarmsOfDisk, canUploadElsewhere } from './disk-alarms.js'
 import type { ShardCopies } from './missing-copies.js'
@@ -23,7 +23,11 @@ interface ShardOfNode {
 }
 
 /** `shard` is undefined for a server in no shard. */
-export function alarmsOfNode(node: ServerNode, shard: ShardOfNode | undefined, facts: ClusterFacts): Alarm[] {
+export function alarmsOfNode(
+  node: ServerNode,
+  shard: ShardOfNode | undefined,
+  facts: ClusterFacts,
+): RaisedAlarm[] {
   const about = { node: node.id, shard: shard?.id }
   const { isUp, downSinceMs, figures } = facts.node(node.id)
   const name = nameOfStore(facts.model, 'Node', node.id)
@@ -47,9 +51,13 @@ interface About {
   readonly shard: string | undefined
 }
 
-function alarmsOfFigures({ name, ...about }: About, figures: NodeFigures, facts: ClusterFacts): Alarm[] {
+function alarmsOfFigures(
+  { name, ...about }: About,
+  figures: NodeFigures,
+  facts: ClusterFacts,
+): RaisedAlarm[] {
   const { isReady, sealedVolumes = 0, damagedBlobs = 0, clockAheadMs = 0 } = figures
-  const alarms: Alarm[] = []
+  const alarms: RaisedAlarm[] = []
   if (isReady === false)
     alarms.push(raise('NODE_NOT_READY', `${name} responds, but does not serve photos`, about))
   const slowForMs = figures.diskLoad?.slowForMs ?? 0
@@ -63,12 +71,9 @@ function alarmsOfFigures({ name, ...about }: About, figures: NodeFigures, facts:
     const photos = countOf(damagedBlobs, 'damaged photo')
     alarms.push(raise('PHOTOS_DAMAGED', `${name} has ${photos}`, about))
   }
-  const { localDirectory, machine } = facts.model.servers.get(about.node) ?? {}
-  const isLocal = (localDirectory ?? machine) !== undefined
   const isServer = runsStores(facts.model)
   const hasRoomElsewhere = isServer && canUploadElsewhere(facts.model, about.shard)
-  const command = isLocal ? 'backpack start' : 'backpack serve'
-  alarms.push(...alarmsOfDisk(about, figures, { name, command, isServer, hasRoomElsewhere }))
+  alarms.push(...alarmsOfDisk(about, figures, { name, isServer, hasRoomElsewhere }))
   if (Math.abs(clockAheadMs) > facts.clockDifferenceMsMax) {
     const seconds = formatCount(Math.round(Math.abs(clockAheadMs) / 1_000))
     const where = clockAheadMs > 0 ? 'behind' : 'ahead of'
@@ -97,7 +102,11 @@ const sentences: Readonly<Record<NonNullable<EpochRecord['problem']>, string>> =
   misplaced: 'is using a disk that belongs to another shard',
 }
 
-function alarmOfEpochHistory({ name, ...about }: About, shard: ShardOfNode, facts: ClusterFacts): Alarm[] {
+function alarmOfEpochHistory(
+  { name, ...about }: About,
+  shard: ShardOfNode,
+  facts: ClusterFacts,
+): RaisedAlarm[] {
   const epochRecord = facts.epochs.get(about.node)
   const lacks = describeLack(shard, about.node, facts)
   if (epochRecord?.problem !== undefined) {

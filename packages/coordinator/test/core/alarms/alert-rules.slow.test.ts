@@ -18,7 +18,8 @@ test('Prometheus accepts the rules, and alerts once for an alarm of two coordina
   const series = ['one', 'two'].map((instance) => {
     return { series: `backpack_coordinator_alarms{${labels},instance="${instance}"}`, values: '1x20' }
   })
-  const { meaning, remedy } = alarmKinds.NODE_DOWN
+  const { meaning } = alarmKinds.NODE_DOWN
+  const remedy = '`backpack status` shows the remedy. With separate daemons, run `backpack-cluster status`.'
   const alert = {
     exp_labels: { severity: 'warning', shard: '1', node: '4' },
     exp_annotations: { summary: `${meaning} (node 4 of shard 1)`, description: remedy },

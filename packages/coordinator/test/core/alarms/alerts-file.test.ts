@@ -11,7 +11,7 @@ interface Rule {
   readonly alert: string
   readonly expr: string
   readonly labels: { readonly severity: string }
-  readonly annotations: { readonly summary: string; readonly description: string }
+  readonly annotations: { readonly summary: string }
 }
 
 function readRules(): Rule[] {
@@ -19,14 +19,10 @@ function readRules(): Rule[] {
   return groups.flatMap(({ rules }) => rules)
 }
 
-test('every alarm has an alert with the same severity, meaning and remedy', () => {
-  const found = readRules().flatMap(
-    ({ expr, labels: { severity }, annotations: { summary, description } }) => {
-      const code = /code="([A-Z_]+)"/.exec(expr)?.[1]
-      return code === undefined
-        ? []
-        : [[code, { severity, meaning: summary.replace(/ \(.*/, ''), remedy: description }]]
-    },
-  )
+test('every alarm has an alert with the same severity and meaning', () => {
+  const found = readRules().flatMap(({ expr, labels: { severity }, annotations: { summary } }) => {
+    const code = /code="([A-Z_]+)"/.exec(expr)?.[1]
+    return code === undefined ? [] : [[code, { severity, meaning: summary.replace(/ \(.*/, '') }]]
+  })
   expect(Object.fromEntries(found)).toEqual(alarmKinds)
 })

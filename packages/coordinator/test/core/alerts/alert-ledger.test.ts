@@ -3,7 +3,8 @@ import { raise } from '../../../src/core/alarms/alarm.js'
 import { alertBodyOf } from '../../../src/core/alerts/alert-body.js'
 import { AlertLedger } from '../../../src/core/alerts/alert-ledger.js'
 
-const down = (node = '1') => raise('NODE_DOWN', `Node ${node} is unreachable`, { node })
+const alarmOf = (...args: Parameters<typeof raise>) => ({ ...raise(...args), remedy: 'Start the store.' })
+const down = (node = '1') => alarmOf('NODE_DOWN', `Node ${node} is unreachable`, { node })
 const nothing = { begun: [], ended: [] }
 
 test('an alarm that comes and goes every 10 seconds for a day causes few alerts, and delays no other', () => {
@@ -16,7 +17,7 @@ test('an alarm that comes and goes every 10 seconds for a day causes few alerts,
     ledger.noteSent(news)
   }
   expect(alerts).toBe(3)
-  ledger.note({ begun: [down('2'), raise('NODE_NEW', 'New')], ended: [] }, 86_400_000)
+  ledger.note({ begun: [down('2'), alarmOf('NODE_NEW', 'New')], ended: [] }, 86_400_000)
   expect(ledger.due(86_400_000)).toEqual({ begun: [down('2')], ended: [] })
   expect(ledger.due(90_000_000).ended).toEqual([down()])
 })
@@ -43,7 +44,7 @@ test('what an earlier sender has sent is not repeated, and ends only after a whi
 test('an alert fits into a message of ntfy, and has the worst alarm first', () => {
   const begun = [
     ...Array.from({ length: 200 }, (_, at) => down(String(at))),
-    raise('SHARD_AWAY', `A line\nand ${'€'.repeat(5_000)}`),
+    alarmOf('SHARD_AWAY', `A line\nand ${'€'.repeat(5_000)}`),
   ]
   const body = alertBodyOf({ begun, ended: [] }, 'one')
   expect(Buffer.byteLength(body.text)).toBeLessThan(4_096)

@@ -6,7 +6,7 @@ import {
   readOwnBackupRecords,
 } from '@backpack/cluster-model'
 import type { Finding } from '@backpack/command-line'
-import { alarmKinds } from '@backpack/coordinator/core'
+import { generalRemedy } from '@backpack/coordinator/core'
 import { isAbsolute, join, resolve } from 'node:path'
 import { findRisks } from '../../backup/target-risks.js'
 import { dataFiles } from '../../directory/data-directory.js'
@@ -38,7 +38,7 @@ export function examineBackups({ backups, atMs }: ClusterStatus): Finding[] {
   return backups.map((record): Finding => {
     const says = describeBackup(record, atMs)
     if ((record.vanishedObjects ?? 0) > 0)
-      return { check, state: 'warn', says, remedy: alarmKinds.OBJECTS_VANISHED.remedy }
+      return { check, state: 'warn', says, remedy: generalRemedy('OBJECTS_VANISHED', 'server') }
     if (record.isUncertain === true)
       return {
         check,

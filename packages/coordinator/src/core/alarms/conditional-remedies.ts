@@ -1,0 +1,197 @@
+// The entries of the table in remedies.ts that depend on more than the setup, such as on the copies that remain. Pure.
+import {
+  copyEntryOf,
+  isMachineRunning,
+  machinesOf,
+  type ServerNode,
+  shardCopiesOf,
+  shortfallOf,
+} from '@backpack/cluster-model'
+import { formatBytes, formatLocalTime, shellWord } from '@backpack/command-line'
+import type { NodeFigures } from '../nodes/measurements.js'
+import { hasGarbage, hasTrash } from './disk-alarms.js'
+import { type Remedy, type Situation, textOf } from './situation.js'
+
+/** For an alarm that a server also has merely because it is not running. */
+export function unlessStopped(remedy: Remedy): Remedy {
+  return (situation) =>
+    situation.facts.isStopped === true
+      ? 'Run `backpack start` with the data directory.'
+      : textOf(remedy, situation)
+}
+
+export function unlessAtCapacity(remedy: Remedy): Remedy {
+  return (situation) =>
+    [...situation.facts.model.shards.values()].some(({ readOnly }) => !readOnly)
+      ? `Delete photos, add a shard, or increase the capacity of one with ${situation.command('shard resize SHARD SIZE')}.`
+      : textOf(remedy, situation)
+}
+
+export function byCopies({ one, several }: Record<'one' | 'several', Remedy>): Remedy {
+  return (situation) => textOf(situation.shard?.nodes.length === 1 ? one : several, situation)
+}
+
+/** Names the machine on which to follow the remedy, if the node belongs to a member. */
+export function onItsMachine(remedy: Remedy): Remedy {
+  return (situation) => {
+    const { node } = situation
+    const text = textOf(remedy, situation)
+    if (node?.machine === undefined) return text
+    // A machine that has just died is still registered.
+    return isMachineSilent(situation)
+      ? `Check that the machine ${node.host} is running. If it is: ${text}`
+      : `On ${node.host}: ${text}`
+  }
+}
+
+function isMachineSilent({ node, facts }: Situation): boolean {
+  const machine = machinesOf(facts.model).find(({ id }) => id === node?.machine?.id)
+  return machine?.nodes.every(({ id }) => !facts.node(id).isUp) === true
+}
+
+export function bringBackMachine(situation: Situation): string {
+  const { node, facts, command } = situation
+  if (
+    node?.machine !== undefined &&
+    isMachineSilent(situation) &&
+    !isMachineRunning(facts.model, node.machine.id)
+  )
+    return `Check the machine ${node.host}, its \`backpack start\` and the network. If it is lost, run ${command(`machine remove ${shellWord(node.host)}`)} on another machine.`
+  return textOf(onItsMachine(bringBackDisk), situation)
+}
+
+export function bringBackStore(situation: Situation): string {
+  return situation.storeCommand === 'backpack serve'
+    ? `Start its \`backpack serve\`, and check the network. If it is lost, run ${situation.replaceDisk('--force')}.`
+    : textOf(unlessStopped(bringBackDisk), situation)
+}
+
+function bringBackDisk({ node, shard, facts, replaceDisk, rewindFromBackup }: Situation): string {
+  const check = 'Check that the disk is mounted: the log of the server has the cause.'
+  if (node === undefined || shard === undefined) return `${check} If the disk is lost, run ${replaceDisk()}.`
+  const isCurrent = ({ id }: ServerNode) => facts.copyRecord?.stores[id]?.state === 'current'
+  const up = shard.nodes.filter(({ id }) => facts.node(id).isUp)
+  if (up.length > 0 && isCurrent(node) && !up.some(isCurrent))
+    return `${check} It has writes that the reachable copies lack. If the disk is lost, run ${replaceDisk('--force')}.`
+  if (up.length > 0)
+    return `${check} The other copies serve its photos. If the disk is lost, run ${replaceDisk()}.`
+  if (shard.nodes.length > 1)
+    return `${check} No other copy of its photos is reachable, so bring one back before you replace this disk.`
+  return facts.model.shards.size === 1
+    ? `${check} It has the only copy. If the disk is lost, run \`backpack restore\` with your backup.`
+    : `${check} It has the only copy of its shard. If the disk is lost, run ${replaceDisk('--force')}, and then ${rewindFromBackup}.`
+}
+
+export function restoreDamaged({
+  shard,
+  facts,
+  command,
+  storeDirectory,
+  rewindFromBackup,
+}: Situation): string {
+  const check = 'Check the disk with `dmesg` and `smartctl`.'
+  const hasNoBackup = facts.backups?.every(({ succeededAtMs }) => succeededAtMs === undefined) === true
+  const restore = hasNoBackup
+    ? `upload the photos again, because no backup is recorded. \`backpack volumes ${storeDirectory}\` lists them.`
+    : `restore the photos of each bucket with ${rewindFromBackup}, which first shows its plan.`
+  return shard?.nodes.length === 1
+    ? `${check} There is no other copy, so ${restore}`
+    : `${check} ${command('repair')} restores the photos from another copy. If no copy is intact, ${restore}`
+}
+
+export function catchUp({ setup, node, shard, facts, command }: Situation): string {
+  const { copyRecord } = facts
+  const usual =
+    'Keep the current copy running until `backpack repair --watch` has ended. If it is unreachable, `backpack status` shows the choices.'
+  if (node === undefined || shard === undefined || copyRecord === undefined) return usual
+  const { current = [], behind = [] } = shardCopiesOf(copyRecord, shard) ?? {}
+  const isUp = ({ id }: ServerNode) => facts.node(id).isUp
+  if (!isUp(node) || current.some(isUp))
+    return copyEntryOf(copyRecord, shard, node)?.isUnmerged ? merge(node, isUp(node)) : usual
+
+  const canPromote = behind.some(
+    (each) => isUp(each) && copyEntryOf(copyRecord, shard, each)?.state === 'outdated',
+  )
+  const remove = setup === 'member' ? '`backpack machine remove`' : '`backpack disk remove`'
+  if (!canPromote)
+    return `Bring back another copy of the shard. If all are lost, give them up with ${remove}.`
+  const choice = `To serve without the missed writes, run ${command('machine promote')}.`
+  if (current.length === 0)
+    return `Requests fail until you decide. What a restored disk still has is merged into the other copies. ${choice}`
+  const check =
+    setup === 'member'
+      ? 'Start that machine, and check its disks and the network'
+      : 'Mount that disk, or start that replica'
+  return `${check}: nothing is lost then. ${choice}`
+}
+
+function merge({ machine, host }: ServerNode, isUp: boolean): string {
+  const remove =
+    machine === undefined ? '`backpack disk remove`' : `\`backpack machine remove ${shellWord(host)}\``
+  const action = isUp
+    ? 'Wait for `backpack repair --watch`'
+    : `Bring it back, or give up its writes with ${remove}`
+  return `${action}. Until then, rewinds and lifecycle deletions are refused, and backups are uncertain.`
+}
+
+export function compareMachines({ facts }: Situation): string {
+  return [...facts.model.servers.keys()].every((id) => facts.node(id).isUp)
+    ? 'No action is needed: the copies are compared automatically.'
+    : 'Start the other machines, so that the copies can be compared. If one is lost, run `backpack machine remove` for it.'
+}
+
+export function completeShard({ shard, facts }: Situation): string {
+  if (shard?.leaving?.some(({ machine }) => machine !== undefined))
+    return 'If `backpack machine remove` was interrupted, run it again.'
+  return shard === undefined || shortfallOf(facts.model, shard).machines.length > 0
+    ? 'Run `backpack grow` with an empty directory on each machine that has no copy of it.'
+    : `Run \`backpack disk add DIRECTORY --shard ${shard.id}\`, or \`backpack shard enable ${shard.id}\`.`
+}
+
+/** `usual` applies unless deleted photos occupy the space. */
+export function freeSpace(usual: string): Remedy {
+  return (situation) => {
+    const { setup, alarm, node, facts, command } = situation
+    // Without a node, the alarm is about the spool.
+    if (node === undefined)
+      return alarm.code === undefined ? usual : 'Free some space on that disk, or enlarge it.'
+    const { figures } = facts.node(node.id)
+    if (figures === undefined) return usual
+    const steps: string[] = []
+    if (hasTrash(figures))
+      steps.push(
+        `To discard them permanently, run ${command('trash empty BUCKET --yes')}, or shorten the retention with ${command('retention')}.`,
+      )
+    if (hasGarbage(figures)) steps.push(allowCompaction(figures, situation))
+    const otherwise = setup === 'daemons' ? 'Or enlarge the disk.' : 'Or add disks with `backpack grow`.'
+    return steps.length === 0 ? usual : [...steps, otherwise].join(' ')
+  }
+}
+
+function allowCompaction({ deletedSpace }: NodeFigures, { storeCommand, storeDirectory }: Situation): string {
+  switch (deletedSpace?.obstacle) {
+    case 'disabled':
+      return `Restart \`${storeCommand}\` without \`--compact-garbage 0\`.`
+    case 'held':
+      return `Wait for the backup. If none is running, run \`backpack hold --release ${storeDirectory}\`.`
+    case 'rewind':
+      return 'Wait for the rewind, or interrupt it.'
+    case 'no-room':
+      return `Free ${formatBytes(deletedSpace.lackingBytes ?? 0)} on the disk, or delete more photos that were uploaded at about the same time.`
+    default:
+      return 'Wait for the compaction. If the alarm stays, delete more photos.'
+  }
+}
+
+export function undoDeletion({ alarm: { bucket = 'BUCKET', rewindToMs }, command }: Situation): string {
+  const time = rewindToMs === undefined ? 'TIME' : formatLocalTime(rewindToMs)
+  return `To undo it, run ${command(`rewind ${bucket} --to ${time}`)}, which first shows its plan. If it was intended, run ${command(`alarm dismiss ${bucket}`)}.`
+}
+
+/** `ofQueue` applies if the queue of events does not respond. */
+export function deliverEvents(ofQueue: string): Remedy {
+  return ({ alarm: { bucket = 'BUCKET' }, facts, command }) =>
+    facts.events?.some((backlog) => backlog.bucket === bucket && backlog.waiting === null)
+      ? ofQueue
+      : `Start or repair the receiver. ${command(`bucket notify ${bucket} --test`)} shows how it responds.`
+}
