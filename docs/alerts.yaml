@@ -221,6 +221,22 @@ groups:
         annotations:
           summary: "The last successful backup to a target is more than 36 hours old"
           description: *remedy
+      - alert: BackpackBackupFailing
+        expr: max(backpack_coordinator_alarms{code="BACKUP_FAILING"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The last attempt to back up to a target, or to verify it, has failed"
+          description: *remedy
+      - alert: BackpackBackupDamaged
+        expr: max(backpack_coordinator_alarms{code="BACKUP_DAMAGED"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A backup has damaged or missing files that could not be copied again"
+          description: *remedy
       - alert: BackpackObjectsVanished
         expr: max(backpack_coordinator_alarms{code="OBJECTS_VANISHED"}) > 0
         for: 5m

@@ -1,4 +1,4 @@
-// The znode in which backups record their last success. It is no part of a saved model, so a restored server inherits none of it. See
+// The znode in which backups record their results. It is no part of a saved model, so a restored server inherits none of it. See
 // docs/design/formats/backup.md.
 import { codeOf } from '@backpack/protocol'
 import { parseJson } from '@backpack/system'
@@ -26,6 +26,21 @@ const recordSchema = z.object({
   succeededAtMs: z.number().optional(),
   /** Every file of the target has been verified since then. */
   verifiedAtMs: z.number().optional(),
+  /** That verification has downloaded only a sample, and has relied on the checksums of the service for the other files. */
+  isSampled: z.boolean().optional(),
+  /** When a run last failed. The next run that saves a state removes the field. */
+  failedAtMs: z.number().optional(),
+  /** When an error last stopped a verification. Only a run that verifies without an error removes the field. */
+  verificationFailedAtMs: z.number().optional(),
+  /** The damage that the last run could not repair. */
+  damage: z
+    .object({
+      /** The times of the generations that cannot be restored completely. */
+      generationsAtMs: z.array(z.number()),
+      /** A few of the damaged files, for the case that the target loses its own list of them. */
+      files: z.array(z.object({ volume: z.string(), sha256: z.string() })),
+    })
+    .optional(),
   /** The verification in progress: the share of the target, from 0 to 1, that it has done since it began. */
   verifying: z.object({ sinceMs: z.number(), share: z.number() }).optional(),
   /** Of the run that is copying, as it last reported at `atMs`. */

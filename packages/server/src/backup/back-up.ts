@@ -8,12 +8,12 @@ import {
   formatLocalTime,
   type Progress,
 } from '@backpack/command-line'
-import { isInFuture } from '@backpack/cluster-model'
+import { type BackupRecord, isInFuture } from '@backpack/cluster-model'
 import { messageOf } from '@backpack/protocol'
 import { isDiskFull } from '@backpack/system'
 import { readDeadline } from '@backpack/store/internal'
 import { isDeepStrictEqual } from 'node:util'
-import { refuse, refuseMissing } from './problems.js'
+import { listFiles, refuse, refuseMissing } from './problems.js'
 import { readSource, type Source } from './backup-source.js'
 import { checkSameServer, copySource } from './copy-source.js'
 import { indexAndCompare, type LossContext, withoutReturned } from './find-losses.js'
@@ -29,7 +29,7 @@ import { TargetSpace } from './target-space.js'
 import type { Claim } from './claim-directory.js'
 import { SegmentFiles } from './volumes/segment-files.js'
 import { readClockHistory } from './store-facts.js'
-import { type Verification, Verifier } from './verifier.js'
+import { type DamagedGeneration, type Verification, Verifier } from './verifier.js'
 import { verifyBudgetOf } from './verify-budget.js'
 
 export interface BackupOptions {
@@ -73,6 +73,10 @@ export interface Committed {
 export interface BackupResult extends Committed {
   readonly verification: Verification
   readonly verifiedBytes: number
+  /** 'skipped': the run had no budget for a verification, or none was due. */
+  readonly verificationOutcome: 'done' | 'failed' | 'skipped'
+  /** Undefined if an error kept the run from finding out. */
+  readonly damaged: readonly DamagedGeneration[] | undefined
 }
 
 interface Checked extends BackupResult {
@@ -101,6 +105,8 @@ export async function backUp(target: Target, options: BackupOptions): Promise<Ba
     return {
       ...second,
       verifiedBytes: first.verifiedBytes,
+      verificationOutcome: second.verificationOutcome === 'failed' ? 'failed' : first.verificationOutcome,
+      damaged: second.damaged ?? first.damaged,
       writtenBytes: first.writtenBytes + second.writtenBytes,
       freedBytes: first.freedBytes + second.freedBytes,
       problems: [...new Set([...first.problems, ...second.problems, ...second.damage])],
@@ -145,7 +151,7 @@ async function backUpOnce(target: Target, options: BackupOptions): Promise<Check
       dueUntilMs,
       onNote,
     })
-    const verifier = await Verifier.open(segments)
+    const verifier = await Verifier.open(segments, recordOf({ source, target })?.damage?.files)
     if (!options.verify) verifier.recallDamage()
     const run: Run = {
       ...options,
@@ -221,8 +227,7 @@ function chooseKeep(
   { keep: given, onNote }: BackupOptions,
 ): Keep | undefined {
   const erases =
-    source.model['/retention']?.includes('"eraseAfterMs"') === true ||
-    localStoresOf(source).some((path) => readDeadline(path) !== undefined)
+    source.erases === true || localStoresOf(source).some((path) => readDeadline(path) !== undefined)
   const wanted = given ?? (previous === undefined ? defaultKeep : previous.keep)
   const keep = erases && wanted?.isChosen !== true ? undefined : wanted
   if (keep === undefined)
@@ -234,6 +239,10 @@ function chooseKeep(
       `Erased photos now survive in the backup for ${periodMsOf(given) / 86_400_000} days longer, or more if it does not run every day`,
     )
   return keep
+}
+
+function recordOf({ source, target }: Pick<Run, 'source' | 'target'>): BackupRecord | undefined {
+  return source.records?.find((record) => record.target === target.id)
 }
 
 function localStoresOf({ shards }: Source): string[] {
@@ -285,6 +294,8 @@ async function copyAndCommit(run: Run): Promise<Committed> {
   await pruner.removeAllBut(kept, contents, writtenBy(run))
   await writeManifest(files, { state: 'complete', contents }, spareManifest)
   await split?.removeCheckpoint()
+  const repaired = [...segments.repaired].map((sha256) => segments.nameOf(sha256))
+  if (repaired.length > 0) run.onNote(`Repaired ${listFiles(repaired)}`)
   if (keepsHistory(keep))
     for (const generation of pruner.protected) run.onNote(describeProtected(generation, keep))
   return {
@@ -295,7 +306,7 @@ async function copyAndCommit(run: Run): Promise<Committed> {
     held: pruner.held,
     writtenBytes: segments.writtenBytes,
     freedBytes: pruner.freedBytes,
-    problems: [...problems, ...describeDamagedManifests(run)],
+    problems,
   }
 }
 
@@ -331,13 +342,15 @@ function describeProtected({ createdAtMs, lossAtMs = 0, contents }: Generation, 
   return `${lost} were deleted or overwritten after the backup of ${formatLocalTime(createdAtMs)}, so that generation is kept until ${until}. \`backpack rewind --from-backup\` brings them back`
 }
 
-function describeDamagedManifests({ segments, pruner }: Run): string[] {
-  return pruner.earlier
-    .filter(({ contents }) => contents === undefined)
-    .map(
-      ({ path, createdAtMs }) =>
-        `The generation of ${formatLocalTime(createdAtMs)} is damaged. No space is freed until you remove ${segments.files.nameOf(path)}, or pass --force`,
-    )
+function describeDamage({ target, pruner }: Run, { generation, files }: DamagedGeneration): string {
+  const subject = `The generation of ${formatLocalTime(generation.createdAtMs)}`
+  const manifest = target.files.nameOf(generation.path)
+  if (generation.contents === undefined)
+    return `${subject} is damaged. No space is freed until you remove ${manifest}, or pass --force`
+  const damage = `${subject} has ${countOf(files.length, 'damaged or missing file')}: ${listFiles(files)}. \`restore --skip-damaged\` restores the rest`
+  // A held generation has the only copy of some objects.
+  const mayGo = pruner.earlier.includes(generation) && !pruner.held.includes(generation)
+  return mayGo ? `${damage}. To give up that generation, remove ${manifest}, and back up again` : damage
 }
 
 /** The new state is safe by now. So an error, such as a limit on downloads, is reported, but does not fail the run. */
@@ -357,14 +370,16 @@ async function verifyCommitted(run: Run, committed: Committed): Promise<Checked>
         return false
       },
     )
-  await attempt(async () => {
+  const hasFailed = recordOf(run)?.verificationFailedAtMs !== undefined
+  const isDue = verify || verifier.isDue(hasFailed ? { ...budget, everyMs: 0 } : budget)
+  const isVerified = await attempt(async () => {
     if (verify) await verifier.verifyAll(states, createdAtMs)
     else if (committed.isAllNew && budget.bytes > 0) verifier.noteComplete(createdAtMs)
-    else await verifier.verifyShare(states, budget)
+    else if (isDue) await verifier.verifyShare(states, budget)
   }, 'its verification has stopped')
-  const damage: string[] = []
-  await attempt(
-    async () => damage.push(...(await verifier.reviewDamage(generations))),
+  let damaged: DamagedGeneration[] | undefined
+  const isReviewed = await attempt(
+    async () => (damaged = await verifier.reviewDamage(generations)),
     'its damage is unknown',
   )
   const isSaved = await attempt(async () => {
@@ -372,10 +387,13 @@ async function verifyCommitted(run: Run, committed: Committed): Promise<Checked>
     // This file is not worth a generation, so it does not make room on a full target.
     await verifier.save(target.files)
   }, 'the next run will verify the same files')
+  const outcome = isDue ? 'done' : 'skipped'
   return {
     ...committed,
     problems,
-    damage,
+    damaged,
+    damage: damaged?.map((each) => describeDamage(run, each)) ?? [],
+    verificationOutcome: isVerified && isReviewed && isSaved ? outcome : 'failed',
     needsRepair: isSaved && verifier.hasNewDamage && !verify,
     verification: verifier.state,
     verifiedBytes: verifier.spentBytes,

@@ -1,5 +1,6 @@
 // The data directory that is backed up: its model, and the state of its stores. Nothing here writes to it.
 import {
+  type BackupRecord,
   type ClusterTree,
   FileTree,
   type ModelNodes,
@@ -7,6 +8,7 @@ import {
   readCluster,
   readCopyRecord,
   readModelNodes,
+  readOwnBackupRecords,
   readRemovedBuckets,
   type ServerNode,
   shardCopiesOf,
@@ -38,6 +40,10 @@ export interface Source {
   /** Stays the same when disks are replaced, and after a takeover. */
   readonly serverId?: string | undefined
   readonly startOptions?: string | undefined
+  /** Whether the server has `--erase-after`. */
+  readonly erases?: boolean | undefined
+  /** What earlier runs have recorded in the server. */
+  readonly records?: readonly BackupRecord[] | undefined
   /** Of the buckets that were removed, as far as they have a record. */
   readonly removedNamespaces?: ReadonlySet<string> | undefined
   /** Sentences about the buckets whose objects may be only in their origins. */
@@ -116,6 +122,8 @@ export async function readSource(directory: string): Promise<Source> {
     for (const { namespace } of buckets.values()) removedNamespaces.delete(namespace)
     const model = await readModelNodes(tree)
     return {
+      erases: snapshot.retention?.eraseAfterMs !== undefined,
+      records: await readOwnBackupRecords(tree),
       removedNamespaces,
       originNotes: [...buckets.values()].flatMap(({ name, origin }) =>
         origin === undefined || origin.copiedAtMs !== undefined

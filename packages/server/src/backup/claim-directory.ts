@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, realpathSync, statSync } from 'node:fs'
 import { basename, dirname, join, resolve, sep } from 'node:path'
 import { CliError, printNote } from '@backpack/command-line'
 import { dataFiles } from '../directory/data-directory.js'
-import { refuse } from './problems.js'
+import { refuse, TargetInUse } from './problems.js'
 import { findRisks } from './target-risks.js'
 import { unlessUnsupported } from './volumes/directory-files.js'
 
@@ -35,7 +35,7 @@ export async function claimDirectory(
   }
   await closeToOthers(directory)
   const lockedError = (pid: number) =>
-    new CliError(`Process ${pid} is writing to ${directory}`, { advice: 'Wait until it has finished.' })
+    new TargetInUse(`Process ${pid} is writing to ${directory}`, { advice: 'Wait until it has finished.' })
   const lock = ProcessLock.take({ directory, prefix: lockPrefix, lockedError })
   const lost = new AbortController()
   const lose = () =>

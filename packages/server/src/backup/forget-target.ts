@@ -2,10 +2,11 @@
 import { type BackupRecord, changeBackupRecords } from '@backpack/cluster-model'
 import { countOf } from '@backpack/command-line'
 import { existsSync } from 'node:fs'
-import { join, resolve } from 'node:path'
+import { join } from 'node:path'
 import { dataFiles } from '../directory/data-directory.js'
 import { openServerTree } from '../directory/server-tree.js'
 import { refuse } from './problems.js'
+import { recordsOfTarget } from './record-run.js'
 
 export interface ForgetOptions {
   readonly directory: string
@@ -29,10 +30,7 @@ export async function forgetTarget(options: ForgetOptions): Promise<string> {
 }
 
 function chooseForgotten(records: readonly BackupRecord[], { target, force }: ForgetOptions): string {
-  const onS3 = `${target.replace(/\/$/, '')}/ at `
-  const [found, ...others] = records.filter(
-    ({ target: id }) => id === target || id === resolve(target) || id.startsWith(onS3),
-  )
+  const [found, ...others] = recordsOfTarget(records, target)
   if (found === undefined || others.length > 0)
     refuse(
       `The server has ${found === undefined ? 'no record' : 'several records'} of ${target}`,

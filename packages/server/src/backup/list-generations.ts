@@ -15,16 +15,23 @@ import { readGenerations } from './generations.js'
 import { isProtected, keepsHistory, periodMsOf } from './keep-policy.js'
 import { totalsOf } from './manifest.js'
 import type { Target } from './open-target.js'
+import { Verifier } from './verifier.js'
+import { SegmentFiles } from './volumes/segment-files.js'
 
-export async function listGenerations(target: Target, json: boolean): Promise<number> {
+export async function listGenerations(target: Target, json: boolean, signal: AbortSignal): Promise<number> {
   const { generations: found, problems } = await readGenerations(target)
+  const verifier = await Verifier.open(new SegmentFiles(target.files, { signal }))
+  verifier.recallDamage()
+  const damaged = await verifier.reviewDamage(found)
   const keep = found[0]?.contents?.keep
   const generations = found.map((generation) => {
     const { createdAtMs, lossAtMs = 0, contents } = generation
     const isKept = keepsHistory(keep) && isProtected(generation, keep, Date.now())
+    const damagedFiles = damaged.find((each) => each.generation === generation)?.files ?? []
     return {
       createdAt: new Date(createdAtMs).toISOString(),
-      isDamaged: contents === undefined,
+      isDamaged: damagedFiles.length > 0,
+      damagedFiles,
       objects: contents?.objects ?? null,
       sizeBytes: contents === undefined ? null : totalsOf(contents).sizeBytes,
       isUncertain: contents?.isUncertain,

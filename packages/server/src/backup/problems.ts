@@ -1,14 +1,25 @@
 // How a backup or a restore reports what went wrong.
-import { CliError } from '@backpack/command-line'
+import { CliError, formatCount } from '@backpack/command-line'
 
 /** The command has done its work, but found damage or missing data. restic uses the same code. */
 export const exitCodeOfProblems = 3
 
+const namesMax = 5
+
 const readOnlyAdvice =
   'The file system is read-only for this process. Under systemd, add the directory to ReadWritePaths= with `systemctl edit backpack`, and restart. In a container, mount a volume there. Otherwise check the disk.'
 
+/** Another run has the target. That is no failure of the backup: the other run records its own result. */
+export class TargetInUse extends CliError {}
+
 export function refuse(problem: string, advice: string): never {
   throw new CliError(problem, { advice })
+}
+
+/** Lists the first few names, and counts the others. */
+export function listFiles(names: readonly string[]): string {
+  const more = names.length > namesMax ? ` and ${formatCount(names.length - namesMax)} more` : ''
+  return names.slice(0, namesMax).join(', ') + more
 }
 
 /** For a segment that the new state needs. */

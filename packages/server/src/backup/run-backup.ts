@@ -18,18 +18,22 @@ import {
   usageError,
 } from '@backpack/command-line'
 import { messageOf } from '@backpack/protocol'
-import { existsSync } from 'node:fs'
-import { join } from 'node:path'
 import * as z from 'zod'
-import { dataFiles } from '../directory/data-directory.js'
 import { backUp, type BackupResult } from './back-up.js'
-import { exitCodeOfProblems, withAdvice } from './problems.js'
+import { exitCodeOfProblems, TargetInUse, withAdvice } from './problems.js'
 import { forgetTarget } from './forget-target.js'
 import type { Generation } from './generations.js'
 import { keepArgument } from './keep-policy.js'
 import { totalsOf } from './manifest.js'
 import { keyVariable, type Target, targetShape, targetWords, withTarget } from './open-target.js'
-import { countVanished, fieldsOfCommit, fieldsOfVerification, recordRun } from './record-run.js'
+import {
+  countVanished,
+  fieldsOfCommit,
+  fieldsOfProblems,
+  fieldsOfVerification,
+  recordFailure,
+  recordRun,
+} from './record-run.js'
 import { RecordedProgress } from './recorded-progress.js'
 import { verifyBudgetArgument } from './verify-budget.js'
 
@@ -69,9 +73,17 @@ export async function runBackup(given: unknown, signal: AbortSignal): Promise<nu
     notes.push(note)
     printNote(`${note}.`)
   }
-  const { contents, held, ...result } = await withTarget(target, { ...args, signal }, (opened) =>
-    backUpAndRecord(opened, args, onNote),
-  ).catch((error: unknown) => {
+  let id: string | undefined
+  const { contents, held, ...result } = await withTarget(target, { ...args, signal }, (opened) => {
+    id = opened.id
+    return backUpAndRecord(opened, args, onNote)
+  }).catch(async (error: unknown) => {
+    // A missing key is a typing mistake at a terminal. Under cron, it fails every night, and nobody sees the message.
+    const isMistyped = id === undefined && process.stderr.isTTY
+    if (!signal.aborted && !isMistyped && !(error instanceof TargetInUse))
+      await recordFailure(directory, id ?? target).catch((cause: unknown) =>
+        onNote(`The server could not record that this backup has failed: ${messageOf(cause)}`),
+      )
     throw withAdvice(
       error,
       'The target still has its last complete backup, if it had one. The next run resumes.',
@@ -101,6 +113,9 @@ export async function runBackup(given: unknown, signal: AbortSignal): Promise<nu
       ...verified,
       problems,
       objects,
+      damagedGenerations: result.damaged?.map(({ generation }) =>
+        new Date(generation.createdAtMs).toISOString(),
+      ),
       vanishedObjects: countVanished(held),
       generations,
       notes,
@@ -111,8 +126,11 @@ export async function runBackup(given: unknown, signal: AbortSignal): Promise<nu
       `Backed up ${directory} to ${target}: ${figures}. It has ${countOf(generations, 'generation')}.`,
     )
     const { share = 1, sinceMs = verified.verifiedAtMs ?? 0 } = verified.verifying ?? {}
-    if (verifiedBytes > 0)
-      printLine(`${Math.floor(100 * share)} % of it has been verified since ${formatLocalTime(sinceMs)}.`)
+    const { isSampled = false } = result.verification.pass ?? result.verification
+    if (verifiedBytes > 0 && result.verificationOutcome === 'done' && result.damaged?.length === 0)
+      printLine(
+        `${Math.floor(100 * share)} % of it has been verified since ${formatLocalTime(sinceMs)}${isSampled ? ', by the checksums of the service and a downloaded sample' : ''}.`,
+      )
   }
   return problems.length === 0 ? exitCodes.done : exitCodeOfProblems
 }
@@ -163,8 +181,6 @@ async function backUpAndRecord(
   let reportsWait = isShown
   const { directory, lateAfter } = args
   const record = async (fields: Omit<BackupRecord, 'target'>) => {
-    // A single store has no configuration.
-    if (!existsSync(join(directory, dataFiles.model))) return
     await recordRun(directory, { target: target.id, ...fields }).catch((error: unknown) =>
       onNote(`The server could not record this backup, and may report it as late: ${messageOf(error)}`),
     )
@@ -203,6 +219,6 @@ async function backUpAndRecord(
       reportsWait = false
     },
   })
-  await record(fieldsOfVerification(result))
+  await record({ ...fieldsOfVerification(result), ...fieldsOfProblems(result) })
   return result
 }

@@ -62,7 +62,7 @@ export async function runRestore(given: unknown, signal: AbortSignal): Promise<n
     throw usageError('Give either a directory to restore to, or --list.')
   const reading = { ...options, signal, isReadOnly: true }
   if (directory === undefined)
-    return withTarget(backup, reading, (target) => listGenerations(target, options.json))
+    return withTarget(backup, reading, (target) => listGenerations(target, options.json, signal))
   for (const path of [directory, ...options.disk]) checkLocalPath(path)
   const report = await withTarget(backup, reading, (target) =>
     restore(target, { ...options, directory }, signal),

@@ -19,6 +19,8 @@ const hourMs = 60 * minuteMs
 const retryMs = hourMs
 /** Timers stop while a machine is suspended, and the clock may jump, so it is checked this often. */
 const waitMsMax = minuteMs
+/** A failing job looks this often whether a backup by hand has succeeded. */
+const failingWaitMsMax = 5_000
 const firstWaitMs = 2_000
 const stopMsMax = 10_000
 const outputLengthMax = 4_000
@@ -64,49 +66,61 @@ function startJob(
   let retryAtMs: number | undefined = elapsed.nowMs + firstWaitMs
   /** Counts even if the command could not record it. */
   let succeededAtMs = 0
+  let startedAtMs = 0
   /** When the last run ended, if it failed. */
   let failedAtMs: number | undefined
   let record: BackupRecord | undefined
+  const readRecord = async () => {
+    // A member also backs up while ZooKeeper is unreachable.
+    const records = await readOwnBackupRecords(tree).catch(() => (record ? [record] : []))
+    record = records.find(({ target }) => target === schedule.target)
+  }
+  const isSuccessRecordedSince = (sinceMs: number) =>
+    isSince(record?.succeededAtMs, sinceMs) && (record?.verificationFailedAtMs ?? 0) < startedAtMs
   return jobs.start({
     name,
-    failure: `the scheduled backup to ${schedule.target} has failed or found damage, and the log has the cause`,
+    failure: `the scheduled backup to ${schedule.target} has failed, and the log has the cause`,
     waitMs() {
       const leftMs =
         retryAtMs === undefined
           ? nightOf(Date.now(), schedule.at).untilMs - Date.now()
           : retryAtMs - elapsed.nowMs
-      return Math.min(Math.max(leftMs, 1), waitMsMax)
+      return Math.min(Math.max(leftMs, 1), failedAtMs === undefined ? waitMsMax : failingWaitMsMax)
     },
     async run(signal) {
-      if (retryAtMs !== undefined && elapsed.nowMs < retryAtMs) return 'skipped'
-      retryAtMs = undefined
-      const nowMs = Date.now()
-      // A member also backs up while ZooKeeper is unreachable.
-      record = (await readOwnBackupRecords(tree).catch(() => (record ? [record] : []))).find(
-        ({ target }) => target === schedule.target,
-      )
-      const successes = [succeededAtMs, record?.succeededAtMs ?? 0]
-      const { sinceMs } = nightOf(nowMs, schedule.at)
-      // A backup that is dated in the future was made with a wrong clock, and does not count for this night.
-      if (successes.some((atMs) => atMs >= sinceMs && !isInFuture(atMs, nowMs))) {
-        // Only a later backup by hand ends the failure. The failed run may have recorded its own before it failed.
-        if (failedAtMs === undefined || Math.max(...successes) < failedAtMs) return 'skipped'
+      await readRecord()
+      // A later backup by hand ends the failure. The failed run may have recorded its own state before it failed.
+      if (failedAtMs !== undefined && isSuccessRecordedSince(failedAtMs)) {
         failedAtMs = undefined
+        retryAtMs = undefined
         return undefined
       }
+      if (retryAtMs !== undefined && elapsed.nowMs < retryAtMs) return 'skipped'
+      retryAtMs = undefined
+      const successes = [succeededAtMs, record?.succeededAtMs ?? 0]
+      const { sinceMs } = nightOf(Date.now(), schedule.at)
+      if (failedAtMs === undefined && successes.some((atMs) => isSince(atMs, sinceMs))) return 'skipped'
+      startedAtMs = Date.now()
       retryAtMs = elapsed.nowMs + retryMs
       const flags = Math.max(...successes) > 0 ? ['--require-existing'] : []
       const { code, output } = await runCommand(schedule.command, flags, signal)
       for (const line of output.split('\n')) if (line !== '') onNote?.(`${label}: ${line}`)
-      const hasFinished = code === 0 || code === exitCodeOfProblems
+      await readRecord()
+      // Recorded problems, such as damage, have alarms of their own, and another run would only find them again.
+      const hasFinished = code === 0 || (code === exitCodeOfProblems && isSuccessRecordedSince(startedAtMs))
       // What was uploaded during a run of several days is not in its state, so the next run is due at once.
-      if (hasFinished) succeededAtMs = nowMs
+      if (hasFinished) succeededAtMs = startedAtMs
       failedAtMs = hasFinished ? undefined : Date.now()
       retryAtMs = hasFinished ? undefined : elapsed.nowMs + retryMs
-      if (code !== 0) throw new Error(output.trim() || `backpack backup ended with ${code ?? 'a signal'}`)
+      if (!hasFinished) throw new Error(output.trim() || `backpack backup ended with ${code ?? 'a signal'}`)
       return undefined
     },
   })
+}
+
+/** A backup that is dated in the future was made with a wrong clock, and does not count. */
+function isSince(atMs: number | undefined, sinceMs: number): boolean {
+  return atMs !== undefined && atMs >= sinceMs && !isInFuture(atMs, Date.now())
 }
 
 /** The last scheduled time until now, and the next one. */

@@ -1,6 +1,5 @@
 // Verifies a backup a share at a time. A pass goes through the volumes from the oldest to the newest, and each run continues where the
 // last one stopped. New files are verified as they are written, so the next file of a pass is one that has waited longest.
-import { countOf, formatLocalTime } from '@backpack/command-line'
 import { decodeSuperblock } from '@backpack/store/internal'
 import * as z from 'zod'
 import type { Generation } from './generations.js'
@@ -20,6 +19,8 @@ import { namedFilesOf, segmentsIn, withDistinctLists } from './volumes/segment-l
 const path = 'verification.json'
 /** What it costs of the budget to ask the service about a file, so that requests are bounded too. */
 const checkBytes = 16 * 1024
+/** The smallest share of the files that is downloaded. With segments of 8 MiB, it takes a fifth of the budget. */
+const sampleShareMin = 1 / 2_000
 /** With a low rate or a large budget, the next backup would have to wait. */
 const durationMsMax = 4 * 3_600_000
 const damagedMax = 100_000
@@ -30,14 +31,27 @@ const positionSchema = z.object({ volume: z.string(), sha256: z.string() })
 const stateSchema = z.object({
   format: z.literal(1),
   completeSinceMs: z.number().optional(),
+  isSampled: z.boolean().optional(),
   pass: z
-    .object({ sinceMs: z.number(), lastVolume: z.string(), after: positionSchema, share: z.number() })
+    .object({
+      sinceMs: z.number(),
+      lastVolume: z.string(),
+      after: positionSchema,
+      share: z.number(),
+      isSampled: z.boolean().optional(),
+    })
     .optional(),
   damaged: z.array(positionSchema),
 })
 
 /** docs/design/formats/backup.md describes the fields. */
 export type Verification = z.output<typeof stateSchema>
+
+export interface DamagedGeneration {
+  readonly generation: Generation
+  /** The names of its damaged or missing files, as messages show them. */
+  readonly files: readonly string[]
+}
 
 /** One volume, as the generations have it. */
 interface Group {
@@ -62,42 +76,60 @@ export class Verifier {
     this.#stored = JSON.stringify(state)
   }
 
-  static async open(segments: SegmentFiles): Promise<Verifier> {
-    const state = await readStateFile(segments.files, path, stateSchema)
-    return new Verifier(segments, state ?? { format: 1, damaged: [] })
+  /** `recorded` is the damage that the server knows of. A target that is full or failing may not have kept its own list. */
+  static async open(segments: SegmentFiles, recorded: Verification['damaged'] = []): Promise<Verifier> {
+    const state = (await readStateFile(segments.files, path, stateSchema)) ?? { format: 1, damaged: [] }
+    const verifier = new Verifier(segments, state)
+    const listed = new Set(state.damaged.map(({ sha256 }) => sha256))
+    state.damaged.push(...recorded.filter(({ sha256 }) => !listed.has(sha256)))
+    return verifier
   }
 
   get state(): Verification {
     return this.#state
   }
 
-  /** Makes the copy replace the files that an earlier run has found damaged. */
+  /** Marks the files that an earlier run has found damaged, unless this run knows better. A copy replaces the marked files. */
   recallDamage(): void {
     for (const { sha256 } of this.#state.damaged) {
       this.#known.add(sha256)
-      this.#segments.noteDamage(sha256)
+      if (!this.#segments.verified.has(sha256)) this.#segments.noteDamage(sha256)
     }
   }
 
   /** For a first run, which has verified everything as it wrote it. */
   noteComplete(sinceMs: number): void {
-    Object.assign(this.#state, { completeSinceMs: sinceMs, pass: undefined })
+    Object.assign(this.#state, {
+      completeSinceMs: sinceMs,
+      isSampled: this.#state.pass?.isSampled,
+      pass: undefined,
+    })
   }
 
   /** Reads every file that this run has not read yet. */
   async verifyAll(states: readonly BackupContents[], sinceMs: number): Promise<void> {
-    Object.assign(this.#state, { pass: undefined, damaged: [] })
+    this.#state.pass = undefined
+    // If an error stops the pass, the damage that it has not reached stays known.
+    this.recallDamage()
     for (const group of groupsOf(states))
       for (const file of await this.#filesOf(group, states))
         await this.#verify(file, { volume: group.key, trustsService: false })
     this.noteComplete(sinceMs)
   }
 
-  /** Verifies at least one file, unless the budget is zero or no pass is due. If it throws, the state has what was done. */
-  async verifyShare(states: readonly BackupContents[], { bytes, everyMs }: VerifyBudget): Promise<void> {
+  isDue({ bytes, everyMs }: VerifyBudget): boolean {
+    const { pass, completeSinceMs = 0 } = this.#state
+    return bytes > 0 && (pass !== undefined || Math.abs(Date.now() - completeSinceMs) >= everyMs)
+  }
+
+  /**
+   * Verifies at least one file. If it throws, the state has what was done.
+   *
+   * The checksum of a service describes the upload, and stays the same when the disk below it fails. So a random sample is downloaded
+   * anyway, and everything if the budget allows it. After a damaged file, the run no longer trusts the service.
+   */
+  async verifyShare(states: readonly BackupContents[], { bytes }: VerifyBudget): Promise<void> {
     const state = this.#state
-    const isDue = state.pass !== undefined || Math.abs(Date.now() - (state.completeSinceMs ?? 0)) >= everyMs
-    if (bytes === 0 || !isDue) return
     const groups = groupsOf(states)
     const pass = (state.pass ??= {
       sinceMs: Date.now(),
@@ -110,6 +142,7 @@ export class Verifier {
     const totalBytes = Math.max(1, sizeOf(groups))
     const due = groups.filter(({ key }) => key >= pass.after.volume && key <= pass.lastVolume)
     let leftBytes = sizeOf(due)
+    const sampleShare = leftBytes <= bytes ? 1 : Math.max(sampleShareMin, bytes / 2 / leftBytes)
     for (const group of due) {
       const files = await this.#filesOf(group, states)
       const weight = group.sizeBytes / Math.max(1, sizeOf(files))
@@ -117,7 +150,11 @@ export class Verifier {
         if (group.key > pass.after.volume || file.sha256 > pass.after.sha256) {
           const bytesMax = this.spentBytes === 0 ? Infinity : bytes - this.spentBytes
           if (bytesMax <= 0 || performance.now() > deadlineMs) return
-          if (!(await this.#verify(file, { volume: group.key, trustsService: true, bytesMax }))) return
+          // Every pass downloads at least one file of a volume, whatever the budget.
+          const isFirst = group.key !== catalogue && pass.after.volume === catalogue
+          const isSample = isFirst || (file.sizeBytes <= bytesMax && Math.random() < sampleShare)
+          const trustsService = !isSample && !this.hasNewDamage
+          if (!(await this.#verify(file, { volume: group.key, trustsService, bytesMax }))) return
           pass.after = { volume: group.key, sha256: file.sha256 }
         }
         leftBytes -= weight * file.sizeBytes
@@ -127,31 +164,32 @@ export class Verifier {
     this.noteComplete(pass.sinceMs)
   }
 
-  /** Forgets the damage that was repaired, or has gone with its generation. Returns the rest as problems. */
-  async reviewDamage(generations: readonly Generation[]): Promise<string[]> {
+  /** Forgets the damage that was repaired, or has gone with its generation. Returns the generations that have the rest. */
+  async reviewDamage(generations: readonly Generation[]): Promise<DamagedGeneration[]> {
     const state = this.#state
-    if (state.damaged.length === 0) return []
     const volumes = new Set(state.damaged.map(({ volume }) => volume))
     const isDamaged = ({ sha256 }: SegmentFile) => this.#segments.isDamaged(sha256)
     // A damaged catalogue, or one copy of a list, loses nothing. The next run rebuilds those of the latest state.
     const latest = generations[0]?.contents
     const derived = [...indexesOf(latest), ...volumesOf(latest).flatMap(({ list }) => list?.files ?? [])]
     const left = new Set(derived.filter(isDamaged).map(({ sha256 }) => sha256))
-    const problems: string[] = []
-    for (const { createdAtMs, contents } of generations) {
+    const damaged: DamagedGeneration[] = []
+    for (const generation of generations) {
+      const { contents } = generation
       const broken: SegmentFile[] = []
       for (const volume of volumesOf(contents).filter((each) => volumes.has(keyOf(each))))
         broken.push(
           ...((await segmentsIn(this.#segments, volume)) ?? volume.list?.files ?? []).filter(isDamaged),
         )
       for (const { sha256 } of broken) left.add(sha256)
-      if (broken.length > 0)
-        problems.push(
-          `The generation of ${formatLocalTime(createdAtMs)} has ${countOf(broken.length, 'damaged or missing file')}. \`restore --skip-damaged\` restores the rest`,
-        )
+      const files =
+        contents === undefined
+          ? [this.#segments.files.nameOf(generation.path)]
+          : broken.map(({ sha256 }) => this.#segments.nameOf(sha256))
+      if (files.length > 0) damaged.push({ generation, files })
     }
     state.damaged = state.damaged.filter(({ sha256 }) => left.has(sha256)).slice(0, damagedMax)
-    return problems
+    return damaged
   }
 
   /** Writes nothing if the state is unchanged. */
@@ -182,11 +220,18 @@ export class Verifier {
       if (segments.verified.has(sha256)) return true
       if (trustsService && (await segments.isVouchedFor(file))) {
         this.spentBytes += checkBytes
+        if (this.#state.pass !== undefined) this.#state.pass.isSampled = true
         return true
       }
+    }
+    // A file that was damaged is read again, because it may have been put back.
+    if (segments.exists(file)) {
       if (sizeBytes > bytesMax) return false
       this.spentBytes += sizeBytes
-      if (await segments.read(file)) return true
+      if (await segments.read(file)) {
+        segments.forgetDamage(sha256)
+        return true
+      }
     }
     segments.noteDamage(sha256)
     if (this.#known.has(sha256)) return true

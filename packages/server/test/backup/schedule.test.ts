@@ -1,11 +1,12 @@
 import { changeBackupRecords, FileTree, withBackupRecord } from '@backpack/cluster-model'
 import { Jobs, silentLog } from '@backpack/system'
 import { temporaryDirectory } from '@backpack/test-cluster/temporary-directory'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { scheduleBackups } from '../../src/backup/schedule.js'
 
-/** A schedule whose command fails. */
+/** A schedule whose command fails, until a test writes its `program`. */
 async function startSchedule() {
   const tree = await FileTree.open({ path: join(temporaryDirectory(), 'cluster.json') })
   onTestFinished(() => tree.close())
@@ -24,6 +25,7 @@ async function startSchedule() {
   await job!.close()
   const [{ run, waitMs }] = start.mock.calls[0]!
   return {
+    program: schedule.command[0],
     tree,
     clock,
     dueAtMs: startMs + waitMs!()!,
@@ -40,24 +42,39 @@ test('the first backup is not put off if its timer fires a millisecond early', a
   expect(waitMs()).toBe(1)
 })
 
-test('a job that has failed after it recorded its backup does not recover at its retry', async () => {
+test('a job that has failed after it recorded its backup does not recover, and tries again after an hour', async () => {
   const { tree, clock, dueAtMs, run } = await startSchedule()
   const succeededAtMs = Date.now()
   clock.mockReturnValue(dueAtMs)
   await expect(run()).rejects.toThrow('missing.js')
   await changeBackupRecords(tree, (records) => withBackupRecord(records, { target: 'target', succeededAtMs }))
-  clock.mockReturnValue(dueAtMs + 2 * 3_600_000)
   expect(await run()).toBe('skipped')
+  clock.mockReturnValue(dueAtMs + 2 * 3_600_000)
+  await expect(run()).rejects.toThrow('missing.js')
 })
 
-test('a failed job recovers at its retry if a backup was made by hand', async () => {
+test('a failed job recovers at once if a backup was made by hand', async () => {
   const { tree, clock, dueAtMs, run } = await startSchedule()
   clock.mockReturnValue(dueAtMs)
   await expect(run()).rejects.toThrow('missing.js')
   await changeBackupRecords(tree, (records) =>
     withBackupRecord(records, { target: 'target', succeededAtMs: Date.now() }),
   )
-  clock.mockReturnValue(dueAtMs + 2 * 3_600_000)
   expect(await run()).toBeUndefined()
   expect(await run()).toBe('skipped')
+})
+
+test('a run with problems fails the job if they are not recorded, or if its verification has failed', async () => {
+  const { program, tree, clock, dueAtMs, run } = await startSchedule()
+  writeFileSync(program, 'process.exitCode = 3')
+  clock.mockReturnValue(dueAtMs)
+  await expect(run()).rejects.toThrow('ended with 3')
+  const succeededAtMs = Date.now() + 200_000
+  const record = (verificationFailedAtMs?: number) =>
+    changeBackupRecords(tree, () => [{ target: 'target', succeededAtMs, verificationFailedAtMs }])
+  await record(succeededAtMs)
+  clock.mockReturnValue(dueAtMs + 2 * 3_600_000)
+  await expect(run()).rejects.toThrow('ended with 3')
+  await record()
+  expect(await run()).toBeUndefined()
 })

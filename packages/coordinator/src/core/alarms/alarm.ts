@@ -9,7 +9,7 @@ export interface Alarm {
   readonly node?: string | undefined
   /** The name of the bucket, if it is about one. */
   readonly bucket?: string | undefined
-  /** Only for BACKUP_LATE: the target of the backup. */
+  /** Only for the alarms of a backup: its target. */
   readonly target?: string | undefined
   /** Only for MASS_DELETION: the time, in ms since 1970, to which a rewind undoes it. */
   readonly rewindToMs?: number | undefined
@@ -154,6 +154,14 @@ export const alarmKinds = {
   },
   BACKUP_LATE: {
     meaning: 'The last successful backup to a target is more than 36 hours old',
+    severity: 'warning',
+  },
+  BACKUP_FAILING: {
+    meaning: 'The last attempt to back up to a target, or to verify it, has failed',
+    severity: 'warning',
+  },
+  BACKUP_DAMAGED: {
+    meaning: 'A backup has damaged or missing files that could not be copied again',
     severity: 'warning',
   },
   OBJECTS_VANISHED: {

@@ -14,6 +14,7 @@ import {
 } from '@backpack/cluster-model'
 import { describeVersion } from '../../package-version.js'
 import { type Alarm, raise, type RaisedAlarm, sortAlarms } from './alarm.js'
+import { alarmsOfTarget } from './backup-alarms.js'
 import { alarmsOfBuckets } from './bucket-alarms.js'
 import type { ClusterFacts } from './cluster-facts.js'
 import { alarmsOfCopies } from './copy-alarms.js'
@@ -74,6 +75,7 @@ export function judgeCluster(facts: ClusterFacts): ClusterCondition {
     ...alarmsOfModel(facts),
     ...alarmsOfMembers(facts),
     ...alarmsOfBackup(facts),
+    ...(facts.backups ?? []).flatMap(alarmsOfTarget),
     ...alarmsOfVanished(facts),
     ...alarmsOfMassDeletions(facts),
     ...alarmsOfErasure(facts),

@@ -185,6 +185,12 @@ const remedies: Record<AlarmCode, Record<Setup, Remedy>> = {
   BACKUP_LATE: everywhere(
     'Run `backpack backup` by hand, and check the output of the server or of cron. For a longer interval, pass it `--late-after`, and for a target that is no longer used, `--forget`.',
   ),
+  BACKUP_FAILING: everywhere(
+    'Run `backpack backup DIRECTORY TARGET --verify-budget 1gb` to see the cause. The alarm ends when that command succeeds.',
+  ),
+  BACKUP_DAMAGED: everywhere(
+    'Check the disk or service of the target. Then run `backpack backup DIRECTORY TARGET --verify`, which repairs what it can, and says how to remove a generation that stays damaged.',
+  ),
   OBJECTS_VANISHED: everywhere(
     'Restore them for each bucket with `backpack rewind BUCKET --to now --from-backup TARGET`, and back up again. To give them up, run `backpack backup` with `--release`.',
   ),

@@ -110,6 +110,19 @@ const cases: [string, string, string, ClusterFacts][] = [
     'in the future',
     someFacts({ backups: [{ target: '/backup', succeededAtMs: 2 * atMs }] }),
   ],
+  ['BACKUP_FAILING', '', 'backup to /b failed', someFacts({ backups: [{ target: '/b', failedAtMs: atMs }] })],
+  [
+    'BACKUP_FAILING',
+    '',
+    'The verification',
+    someFacts({ backups: [{ target: '/b', verificationFailedAtMs: atMs }] }),
+  ],
+  [
+    'BACKUP_DAMAGED',
+    '',
+    '1 damaged generation',
+    someFacts({ backups: [{ target: '/b', damage: { generationsAtMs: [1], files: [] } }] }),
+  ],
   [
     'OBJECTS_VANISHED',
     '',

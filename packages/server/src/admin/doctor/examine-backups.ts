@@ -39,6 +39,10 @@ export function examineBackups({ backups, atMs }: ClusterStatus): Finding[] {
     const says = describeBackup(record, atMs)
     if ((record.vanishedObjects ?? 0) > 0)
       return { check, state: 'warn', says, remedy: generalRemedy('OBJECTS_VANISHED', 'server') }
+    if (record.damage !== undefined)
+      return { check, state: 'warn', says, remedy: generalRemedy('BACKUP_DAMAGED', 'server') }
+    if ((record.failedAtMs ?? record.verificationFailedAtMs) !== undefined)
+      return { check, state: 'warn', says, remedy: generalRemedy('BACKUP_FAILING', 'server') }
     if (record.isUncertain === true)
       return {
         check,

@@ -26,7 +26,13 @@ export function judgeCondition({
   servers,
 }: Pick<ClusterStatus, 'alarms' | 'shards' | 'servers'>): Finding[] {
   // examineBackups() reports the alarms of backups, also for a stopped server.
-  const known = new Set<string>([...checks.flatMap(([, codes]) => codes), 'BACKUP_LATE', 'OBJECTS_VANISHED'])
+  const known = new Set<string>([
+    ...checks.flatMap(([, codes]) => codes),
+    'BACKUP_LATE',
+    'BACKUP_FAILING',
+    'BACKUP_DAMAGED',
+    'OBJECTS_VANISHED',
+  ])
   const found = (check: string, isMeant: (code: string) => boolean) =>
     alarms.flatMap(({ code, severity, message: says, remedy }): Finding[] =>
       isMeant(code) ? [{ check, state: states[severity], says, remedy }] : [],

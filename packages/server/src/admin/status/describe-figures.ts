@@ -50,7 +50,8 @@ function describeProgress(progress: NonNullable<BackupRecord['progress']>, nowMs
 
 export function describeBackup(record: BackupRecord, atMs: number): string {
   const { succeededAtMs, verifiedAtMs, generations, scheduledSinceMs, vanishedObjects = 0 } = record
-  const { verifying, progress } = record
+  const { verifying, progress, failedAtMs, verificationFailedAtMs, damage } = record
+  const method = record.isSampled === true ? ' by checksums and a sample' : ''
   const ago = (timeMs: number) =>
     isInFuture(timeMs, atMs)
       ? `${describeAge(timeMs - atMs)} in the future`
@@ -58,8 +59,11 @@ export function describeBackup(record: BackupRecord, atMs: number): string {
   const facts = [
     succeededAtMs === undefined ? 'no successful run yet' : `last backup ${ago(succeededAtMs)}`,
     ...(record.isUncertain === true ? ['UNCERTAIN'] : []),
+    ...(failedAtMs === undefined ? [] : [`a run FAILED ${ago(failedAtMs)}`]),
+    ...(verificationFailedAtMs === undefined ? [] : [`a verification FAILED ${ago(verificationFailedAtMs)}`]),
+    ...(damage === undefined ? [] : [countOf(damage.generationsAtMs.length, 'DAMAGED generation')]),
     ...(progress === undefined ? [] : [describeProgress(progress, atMs)]),
-    ...(verifiedAtMs === undefined ? [] : [`verified ${ago(verifiedAtMs)}`]),
+    ...(verifiedAtMs === undefined ? [] : [`verified ${ago(verifiedAtMs)}${method}`]),
     ...(verifying === undefined
       ? []
       : [`${Math.floor(100 * verifying.share)} % verified since ${ago(verifying.sinceMs)}`]),

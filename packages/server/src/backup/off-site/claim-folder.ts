@@ -5,7 +5,7 @@ import { detailOf, messageOf } from '@backpack/protocol'
 import { anySignal, bootId, pidNamespace, startTicks } from '@backpack/system'
 import { hash, randomBytes } from 'node:crypto'
 import { hostname } from 'node:os'
-import { refuse } from '../problems.js'
+import { refuse, TargetInUse } from '../problems.js'
 import type { OffSitePlace } from './bucket-files.js'
 import { watchStores } from './watch-stores.js'
 import type { Claim } from '../claim-directory.js'
@@ -76,9 +76,9 @@ export async function claimFolder(
       const [place, pid, start] = lock.slice(prefix.length).split('-')
       const isAlive = nowMs - atMs < staleMs && (place !== machine || startTicks(Number(pid)) === start)
       if (isAlive)
-        refuse(
+        throw new TargetInUse(
           `Process ${pid}${place === machine ? '' : ' of another machine'} is writing to ${name}`,
-          'Wait until it has finished. The lock of a run that has died expires after 10 minutes.',
+          { advice: 'Wait until it has finished. The lock of a run that has died expires after 10 minutes.' },
         )
       await objects.delete(lock)
     }

@@ -33,7 +33,6 @@ export interface BackupFiles {
   readonly remove: (path: string) => Promise<void>
   /** Makes it durable that these files were written or removed. */
   readonly sync: (paths: Iterable<string>) => Promise<void>
-  checkWithoutReading?(path: string): Promise<'intact' | 'damaged' | 'unknown'>
   /** Whether the error of a read concerns only that file. */
   readonly isUnreadable: (error: unknown) => boolean
 }

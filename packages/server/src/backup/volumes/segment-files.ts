@@ -96,6 +96,8 @@ export class SegmentFiles {
   addedBytes = 0
   /** The hashes of the files that were written or read, and are intact. */
   readonly verified = new Set<string>()
+  /** The hashes of the damaged files that were written again. */
+  readonly repaired = new Set<string>()
   /** Without addBytes(). */
   writtenBytes = 0
 
@@ -124,14 +126,24 @@ export class SegmentFiles {
     for (const { sha256, sizeBytes } of files) this.#sizes.set(keyOf(this.#pathOf(sha256)), sizeBytes)
   }
 
-  /** Does not read the file. */
-  has({ sha256, sizeBytes }: SegmentFile): boolean {
-    return this.#sizes.get(keyOf(this.#pathOf(sha256))) === sizeBytes && !this.isDamaged(sha256)
+  /** Whether the file exists, and is not known to be damaged. Does not read it. */
+  has(file: SegmentFile): boolean {
+    return this.exists(file) && !this.isDamaged(file.sha256)
+  }
+
+  exists({ sha256, sizeBytes }: SegmentFile): boolean {
+    return this.#sizes.get(keyOf(this.#pathOf(sha256))) === sizeBytes
   }
 
   /** From now on has() is false, so the file can be written again. */
   noteDamage(sha256: string): void {
     this.#damaged.add(sha256)
+    this.verified.delete(sha256)
+  }
+
+  /** For a file that has turned out to be intact, for example because the owner has put it back. */
+  forgetDamage(sha256: string): void {
+    this.#damaged.delete(sha256)
   }
 
   isDamaged(sha256: string): boolean {
@@ -288,7 +300,7 @@ export class SegmentFiles {
     if (this.has(file)) return
     await this.files.write(this.#pathOf(sha256), { sizeBytes, open })
     this.#sizes.set(keyOf(this.#pathOf(sha256)), sizeBytes)
-    this.#damaged.delete(sha256)
+    if (this.#damaged.delete(sha256)) this.repaired.add(sha256)
     this.verified.add(sha256)
   }
 
