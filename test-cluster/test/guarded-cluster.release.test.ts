@@ -81,7 +81,7 @@ describe('daemons with a secret', () => {
     expect(refused.status).toBe(403)
     expect(JSON.parse(refused.body.toString())).toMatchObject({ code: 'SIGNATURE_REQUIRED' })
     expect((await cluster.request(cluster.store(1), { path: '/a' })).status).toBe(404)
-    await expect.poll(() => cluster.admin('status')).not.toMatch(/no answer/)
+    await expect.poll(() => cluster.admin('status', '--verbose')).not.toMatch(/no answer/)
   })
 
   it('show the secret in no output and no argument', () => {

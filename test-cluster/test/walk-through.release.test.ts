@@ -102,7 +102,7 @@ describe('the walk-through of the 2013 README', () => {
 
     let status = ''
     const readStatus = async () => {
-      status = await cluster.admin('status')
+      status = await cluster.admin('status', '--verbose')
       return status
     }
     const rows = [...cluster.shards].map(

@@ -3,13 +3,14 @@
 // file that has it. Then a command loads no more than it uses.
 
 import { readFileSync } from 'node:fs'
+import { createRequire } from 'node:module'
 import { dirname, resolve } from 'node:path'
 import { sourceOf } from '../setup/workspace.mjs'
 
 const ownSource = /[\\/]packages[\\/][^\\/]+[\\/]src[\\/].+\.ts$/
 const privateImport =
-  /(import|export) \{([^}]*)\} from '(?:(@backpack\/(?!console')[^']+)|[./]+\/core\/index\.js)'/g
-const exportPattern = /export \{([^}]*)\} from '(\.[^']+)'/g
+  /(import|export) \{([^}]*)\} from '(?:(@backpack\/(?!console['/])[^']+)|[./]+\/core\/index\.js)'/g
+const exportPattern = /export \{([^}]*)\} from '((?:\.|@backpack\/console)[^']+)'/g
 
 /** @type {NonNullable<import('tsup').Options['esbuildPlugins']>[number]} */
 export const directImports = {
@@ -38,7 +39,12 @@ function readExports(path) {
   const index = readFileSync(path, 'utf8')
   return new Map(
     [...index.matchAll(exportPattern)].flatMap(([, names = '', file = '']) =>
-      valuesIn(names).map((name) => [name, resolve(dirname(path), file.replace(/\.js$/, '.ts'))]),
+      valuesIn(names).map((name) => [
+        name,
+        file.startsWith('@')
+          ? createRequire(path).resolve(file)
+          : resolve(dirname(path), file.replace(/\.js$/, '.ts')),
+      ]),
     ),
   )
 }

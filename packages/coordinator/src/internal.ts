@@ -42,3 +42,4 @@ export { variantsSchema, variantsSettings, variantsWarnings } from './settings/p
 export { variantArgument } from './settings/variant-argument.js'
 export type { WorkerSettings } from './workers/messages.js'
 export { serveWithWorkers } from './workers/serve-with-workers.js'
+export { verdictOf } from '@backpack/console/verdict'

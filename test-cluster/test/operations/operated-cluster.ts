@@ -98,7 +98,7 @@ export class OperatedCluster {
   }
 
   async status(): Promise<string> {
-    return this.cluster.admin('status')
+    return this.cluster.admin('status', '--verbose')
   }
 
   /** The first three photos go to one shard each, the others wherever the coordinator puts them. */

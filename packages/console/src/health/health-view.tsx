@@ -1,4 +1,4 @@
-// Problems, whether the photos are safe, traffic, shards, and the internals.
+// The verdict, the problems, whether the photos are safe, traffic, shards, and the internals.
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { Badge, Button, Failure, Heading } from '../components/layout.js'
@@ -8,6 +8,7 @@ import { getJson } from '../server/requests.js'
 import type { Alarm, Health, Job, Safety, Sample, ShardHealth } from '../server/responses.js'
 import { Chart, type Point } from './chart.js'
 import { adviceIn, SafetyCards } from './safety.js'
+import { verdictOf } from './verdict.js'
 
 const everyMs = 2_000
 /** This request queries every store. */
@@ -33,36 +34,57 @@ export function HealthView(): VNode {
       {isLoading && <p class="soft">Loading …</p>}
       <Failure message={error && time ? `${error} Showing data from ${time}.` : error} />
       <Failure message={error === undefined ? safety.error : undefined} />
-      {health !== undefined && <Cluster health={health} safety={safety.value} problems={problems} />}
+      {health !== undefined && (
+        <Report health={health} safety={safety.value} isStale={(error ?? safety.error) !== undefined} />
+      )}
     </>
   )
 }
 
-function Cluster({
-  health,
-  safety,
-  problems,
-}: {
-  health: Health
-  safety: Safety | undefined
-  problems: number
-}): VNode {
-  const { alarms, shards, daemons, jobs, underReplicated, atMs } = health
-  const copies = underReplicated ? `, ${countOf(underReplicated, 'photo')} with too few copies` : ''
-  const risks = safety && adviceIn(safety).length
-  const worst = problems > 0 ? alarms[0]?.severity : undefined
-  const kind = worst ?? (copies !== '' || risks ? 'warning' : safety ? 'good' : 'info')
-  const calm =
-    risks === 0 ? 'No problems' : `No alarms${risks ? `, but ${countOf(risks, 'warning')} below` : ''}`
+interface ReportProps {
+  readonly health: Health
+  readonly safety: Safety | undefined
+  /** Whether the last request for either of them has failed. */
+  readonly isStale: boolean
+}
+
+function VerdictLine({ health, safety, isStale }: ReportProps): VNode {
+  const { alarms, jobs, queue, underReplicated } = health
+  const uncertain = safety?.backups?.targets.filter(({ isUncertain }) => isUncertain) ?? []
+  const notices = [...jobs.filter(({ failing }) => failing), ...uncertain]
+  const { kind, text } = verdictOf({
+    severities: [...alarms.map(({ severity }) => severity), ...notices.map(() => 'info' as const)],
+    isComplete:
+      !isStale &&
+      underReplicated !== null &&
+      queue.figures !== null &&
+      (safety?.space.disks ?? []).every(({ isUp }) => isUp),
+  })
+  if (kind === 'good' && safety === undefined)
+    return (
+      <p class="message info" role="status">
+        Checking …
+      </p>
+    )
+  const risks = safety === undefined ? 0 : adviceIn(safety).length
+  const copies = underReplicated ? ` Copies are missing for ${countOf(underReplicated, 'photo')}.` : ''
+  const advice = kind === 'good' && risks > 0 ? ` See ${countOf(risks, 'risk')} below.` : ''
+  return (
+    <p class={`message ${kind}`} role="status">
+      {text + copies + advice}
+    </p>
+  )
+}
+
+function Report({ health, safety, isStale }: ReportProps): VNode {
+  const { alarms, shards, servers, daemons, jobs, atMs } = health
   const failing = jobs.filter((job) => job.failing)
   const jobsTable = (label: string, shown: readonly Job[]) => (
     <Table label={label} rows={shown.map((job) => jobRow(job, atMs))} />
   )
   return (
     <div class="health">
-      <p class={`message ${kind}`} role="status">
-        {(problems === 0 ? calm : countOf(problems, 'problem')) + copies}
-      </p>
+      <VerdictLine health={health} safety={safety} isStale={isStale} />
       {alarms.length > 0 && (
         <ul class="stack" aria-label="Problems">
           {alarms.map((alarm) => (
@@ -70,18 +92,22 @@ function Cluster({
           ))}
         </ul>
       )}
-      {safety && <SafetyCards safety={safety} />}
       {failing.length > 0 && [<h2>Failing jobs</h2>, jobsTable('Failing jobs', failing)]}
+      {safety && <SafetyCards safety={safety} />}
       <h2>Traffic</h2>
       <Traffic health={health} />
-      <h2>Shards</h2>
-      <ul class="cards">
-        {shards.map((shard) => (
-          <ShardItem key={shard.id} shard={shard} health={health} />
-        ))}
-      </ul>
+      {servers.length > 1 && (
+        <>
+          <h2>Shards</h2>
+          <ul class="cards">
+            {shards.map((shard) => (
+              <ShardItem key={shard.id} shard={shard} health={health} />
+            ))}
+          </ul>
+        </>
+      )}
       <details>
-        <summary>Daemons and background jobs</summary>
+        <summary>Details</summary>
         <Table label="Daemons" rows={daemons.map((daemon) => daemonRow(daemon, atMs))} />
         {jobsTable('Background jobs', jobs)}
       </details>
@@ -102,7 +128,7 @@ function AlarmItem({ alarm, atMs }: { alarm: Alarm; atMs: number }): VNode {
   )
 }
 
-function Traffic({ health: { history, shards, queue } }: { health: Health }): VNode {
+function Traffic({ health: { history, shards, servers, queue } }: { health: Health }): VNode {
   const { total, parked = 0, oldestAgeMs = 0 } = queue.figures ?? {}
   const perSecond = (value: number) => `${formatNumber(value)}/s`
   const uploaded = formatBytes(ratesOf(history, 'uploadedBytes').at(-1)?.[1] ?? 0)
@@ -113,19 +139,21 @@ function Traffic({ health: { history, shards, queue } }: { health: Health }): VN
   return (
     <ul class="cards compact">
       <Chart title="Uploads" points={ratesOf(history, 'uploads')} format={perSecond}>
-        {uploaded}/s through this coordinator
+        {uploaded}/s through this machine
       </Chart>
       <Chart title="Reads" points={ratesOf(history, 'reads')} format={perSecond}>
         Originals and variants sent
       </Chart>
       <Chart title="Disk use" points={used} format={formatBytes}>
-        Of {capacity}, not counting replicas
+        Of {capacity}, counting each photo once
       </Chart>
-      <li class="card">
-        <h3>Copies in the queue</h3>
-        <div class="number">{total === undefined ? 'Unknown' : formatNumber(total)}</div>
-        <p class="soft">{total === undefined ? 'The queue is unreachable' : tasks}</p>
-      </li>
+      {servers.length > 1 && (
+        <li class="card">
+          <h3>Copies in the queue</h3>
+          <div class="number">{total === undefined ? 'Unknown' : formatNumber(total)}</div>
+          <p class="soft">{total === undefined ? 'The queue is unreachable' : tasks}</p>
+        </li>
+      )}
     </ul>
   )
 }

@@ -34,9 +34,10 @@ export function SafetyCards({ safety }: { safety: Safety }): VNode {
         {backups?.targets.length === 0 && (
           <p>Copies do not protect against a fire, or a mistake that is noticed late.</p>
         )}
-        {backups?.targets.map(({ target, succeededAtMs, verifiedAtMs }) => (
+        {backups?.targets.map(({ target, succeededAtMs, verifiedAtMs, isUncertain }) => (
           <p>
             <code>{target}</code>: {succeededAtMs ? formatTime(succeededAtMs) : 'no successful run yet'}
+            {isUncertain && ', which may lack changes because a copy was unreachable'}
             {verifiedAtMs !== undefined && `, verified ${ago(verifiedAtMs)}`}
           </p>
         ))}

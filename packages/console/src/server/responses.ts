@@ -182,6 +182,7 @@ export interface Safety {
     | {
         readonly targets: readonly {
           readonly target: string
+          readonly isUncertain?: boolean | undefined
           readonly succeededAtMs?: number | undefined
           readonly verifiedAtMs?: number | undefined
         }[]

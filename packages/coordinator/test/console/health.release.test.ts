@@ -32,9 +32,12 @@ test('the page lists problems, and reports an unreachable coordinator', async ()
     .filter({ hasText: 'Node 12' })
     .filter({ hasText: 'Start the store' })
     .waitFor()
-  await page.getByRole('status').filter({ hasText: '2 problems, 1 photo with too few copies' }).waitFor()
+  await page
+    .getByRole('status')
+    .filter({ hasText: 'Not healthy: 2 problems, 1 of them critical. Copies are missing for 1 photo.' })
+    .waitFor()
   await page.getByRole('list', { name: 'Copies of shard 1' }).getByText('Node 12: down').waitFor()
-  await page.getByText('Daemons and background jobs').click()
+  await page.getByText('Details', { exact: true }).click()
   await page.getByRole('row', { name: /^node-statistics ok \d+ s ago/ }).waitFor()
   await page
     .getByRole('listitem')
@@ -49,6 +52,17 @@ test('the page lists problems, and reports an unreachable coordinator', async ()
   await cluster.drain()
   await page.getByRole('alert').filter({ hasText: 'is unreachable' }).waitFor()
   await page.getByText('Showing data from').waitFor()
+})
+
+test('a server with one disk is healthy only while it responds, and its page mentions no cluster', async () => {
+  const { page, open } = await openConsole()
+  await open('#view=health')
+  await page.getByRole('status').getByText('Healthy: no problems found.').waitFor()
+  expect(await page.locator('main').innerText()).not.toMatch(
+    /\s(?:cluster|daemon|coordinator|queue|replica)/i,
+  )
+  await page.route('**/-/ui/health', (route) => route.abort())
+  await page.getByRole('status').getByText('Unknown: not everything could be checked.').waitFor()
 })
 
 test('the first page shows a critical alarm, and leads to its remedy', async () => {
@@ -75,7 +89,7 @@ test('names and addresses from the cluster are rendered as text', async () => {
   })
   onTestFinished(() => daemon.close())
   const [page] = await openPage(cluster)
-  await page.getByText('Daemons and background jobs').click()
+  await page.getByText('Details', { exact: true }).click()
   await page.getByRole('cell', { name: hostile }).first().waitFor()
   expect(await page.locator('img').count()).toBe(0)
   await expect.poll(() => page.title()).toMatch(/Health · Backpack$/)

@@ -234,7 +234,7 @@ describe.each([
 
   test('Health begins with copies, backup, rewind and space, and its commands name the directory', async () => {
     const { page, complaints } = await signedIn({ 'a.jpg': 'a' }, '#view=health')
-    await page.getByRole('status').getByText('No alarms, but 3 warnings below').waitFor()
+    await page.getByRole('status').getByText('Healthy: no problems found. See 3 risks below.').waitFor()
     expect(await page.locator('.safety > section').allTextContents()).toEqual([
       expect.stringMatching(
         /^Copies1 copy of each photoPhotos are lost if (\/\S+)\/\S+ fails\..*backpack disk add \S+ --file \1$/,

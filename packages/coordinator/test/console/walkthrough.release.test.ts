@@ -141,7 +141,7 @@ test.each([
     expect(await statusOf('GET')).toBe(403)
 
     await page.getByRole('link', { name: 'Health' }).click()
-    await page.getByText('Daemons and background jobs').click()
+    await page.getByText('Details', { exact: true }).click()
     await page.getByRole('row', { name: /^node-statistics ok/ }).waitFor()
     await checkPage(page)
     expect(complaints).toEqual([])

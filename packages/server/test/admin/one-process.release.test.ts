@@ -116,7 +116,7 @@ test('the commands sign with keys from the model, and find the cluster secret be
     servers: [{ directory: 'store-1' }],
     queue: { figures: { total: 0 } },
   })
-  expect(await run('status')).toContain('1 up  store-1')
+  expect(await run('status --verbose')).toContain('1 up  store-1')
   expect(await run('server list')).toContain('store-1')
   expect(await run('why cat.jpg')).not.toContain('refused')
   for (const words of [

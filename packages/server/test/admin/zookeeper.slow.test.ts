@@ -50,7 +50,7 @@ test('the queue is queried directly on Redis, even when one of its servers is un
     expect((await run('queue', 'parked')).stdout).toMatch(
       /Z {2}copy \/cat\.jpg from 1 to 4: no source has it\n1 task parked\n$/,
     )
-    expect((await run('status')).stdout).toContain('1 task PARKED: see queue parked')
+    expect((await run('status', '--verbose')).stdout).toContain('1 task PARKED: see queue parked')
     expect((await run('queue', 'retry')).stdout).toBe('1 task due again\n')
     expect(await queue.parked(10)).toEqual([])
   } finally {
@@ -61,7 +61,7 @@ test('the queue is queried directly on Redis, even when one of its servers is un
 test('status shows the rest when the whole queue is unreachable', async () => {
   await redis.kill()
   try {
-    const { code, stdout } = await run('status')
+    const { code, stdout } = await run('status', '--verbose')
     expect(stdout).toContain(`Cluster ${zooKeeper.connectString}/photos at `)
     expect(stdout).toMatch(/Queue\n {2}No queue server responds/)
     expect(code).toBe(0)

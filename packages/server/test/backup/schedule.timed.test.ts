@@ -29,7 +29,7 @@ test('a server backs up when a night was missed, verifies, and refuses a target 
   expect(server.message).toContain(`Backing up to ${target} every day at 03:15.`)
   await server.command.printed(/Backup: Backed up /)
   expect(await status(directory)).toMatch(
-    /^Backups\n.*backup: last backup \d+ s ago, verified .* 1 generation, scheduled daily$/m,
+    /^Backups .*backup: last backup \d+ s ago, verified .* 1 generation, scheduled daily$/m,
   )
   await server.stop()
   expect(await status(await machine.restore())).toContain('Backups\n  none recorded')

@@ -36,6 +36,7 @@ test('machines that start at the same time form one cluster, and either serves a
   expect(String(await command.signed.get('/photos/cat'))).toBe('photo cat')
   expect((await fetch(`http://localhost:${two.storePort}/cat`)).status).toBe(403)
   expect((await two.run('status')).stdout).toContain('2 copies of each photo on 2 machines')
+  await expect.poll(async () => (await two.run('status')).stdout).toMatch(/^Healthy/)
   expect((await two.run('trash', 'list', 'photos')).code).toBe(0)
 
   await one.stop()

@@ -64,9 +64,17 @@ export function situationOf(
     command,
     replaceDisk: (option) => command(`disk replace ${places}${option === undefined ? '' : ` ${option}`}`),
     rewindFromBackup: command(
-      `rewind BUCKET --to now --from-backup ${shellWord(latest?.target ?? 'TARGET')}`,
+      `rewind BUCKET --to now --from-backup ${argumentsOfTarget(latest?.target ?? 'TARGET')}`,
     ),
   }
+}
+
+/** An off-site target is recorded as `s3://bucket/folder/ at HOST`. */
+function argumentsOfTarget(target: string): string {
+  const location = /^(s3:.*) at \S+$/.exec(target)?.[1]
+  return location === undefined
+    ? shellWord(target)
+    : `${shellWord(location)} --s3-endpoint URL --backup-key-file FILE`
 }
 
 /** A situation of which only the setup is known. */

@@ -172,3 +172,13 @@ export function renderDisks(disks: readonly Disk[]): string[] {
   })
   return [...formatTable(['shard', 'disk', 'state', '>used', '>free'], rows), ...problems, ...lags]
 }
+
+/** Lists only the disks that need attention, because a server may have dozens. */
+export function summariseDisks(disks: readonly Disk[]): string[] {
+  const unusual = disks.filter(
+    (disk) => !isAvailable(disk) || disk.isSlow || disk.isLeaving || (disk.copy ?? 'current') !== 'current',
+  )
+  if (unusual.length === 0 && disks.length === 1) return disks.map(({ place }) => place)
+  const count = `${disks.filter(isAvailable).length} of ${disks.length} available`
+  return unusual.length === 0 ? [count] : [count, ...renderDisks(unusual)]
+}

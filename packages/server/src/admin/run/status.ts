@@ -13,9 +13,16 @@ import { sleep } from '@backpack/system'
 import { dirname } from 'node:path'
 import * as z from 'zod'
 import { clusterShape } from '../cluster-options.js'
-import type { ServerView } from '../disks/survey-disks.js'
+import {
+  renderDisks,
+  type ServerView,
+  summariseDisks,
+  surveyDisks,
+  unavailableIn,
+} from '../disks/survey-disks.js'
 import { collectStatus } from '../status/collect-status.js'
-import { type OwnerView, renderCheck, renderStatus, renderStopped } from '../status/render-status.js'
+import { type OwnerView, renderStatus } from '../status/render-status.js'
+import { renderCheck } from '../status/render-verdict.js'
 import { withServer } from '../with-server.js'
 
 const redrawMs = 2_000
@@ -27,14 +34,16 @@ const clearBelow = '\u001b[J'
 const schema = z.object({
   watch: z.boolean(),
   check: z.boolean().default(false),
+  verbose: z.boolean().default(false),
   json: z.boolean(),
   ...clusterShape,
   ...redisAccessArguments,
 })
 
 export async function runStatus(given: unknown, signal: AbortSignal): Promise<number | void> {
-  const { watch: again, check, json, ...args } = parseArguments(schema, given)
+  const { watch: again, check, verbose, json, ...args } = parseArguments(schema, given)
   if (again && check) throw usageError('Give --watch or --check, not both.')
+  if (verbose && check) throw usageError('Give --verbose or --check, not both.')
   return withServer(args, async (server) => {
     const { address } = server
     const watch = await server.watch()
@@ -53,14 +62,10 @@ export async function runStatus(given: unknown, signal: AbortSignal): Promise<nu
       if (check) return printLines(problems, signal)
       const owner =
         directory !== undefined && args.program === 'backpack'
-          ? await describeDisks({ tree: server.tree, snapshot, directory, isRunning, signal })
+          ? await describeDisks({ tree: server.tree, snapshot, directory, isRunning, signal }, verbose)
           : undefined
-      const redraws = again && process.stdout.isTTY
-      const lines =
-        owner !== undefined && !isRunning
-          ? renderStopped(status, owner, snapshot)
-          : renderStatus(status, { problemsFirst: redraws, owner, model: snapshot })
-      if (redraws) redraw(lines)
+      const lines = renderStatus(status, { verbose, owner, model: snapshot })
+      if (again && process.stdout.isTTY) redraw(lines)
       else for (const line of lines) printLine(line)
     }
     await (again ? repeat(show, signal) : show())
@@ -80,13 +85,14 @@ async function repeat(work: () => Promise<void>, signal: AbortSignal): Promise<v
   }
 }
 
-async function describeDisks(server: ServerView): Promise<OwnerView> {
-  const { renderDisks, surveyDisks, unavailableIn } = await import('../disks/survey-disks.js')
-  const { snapshot, directory } = server
+async function describeDisks(server: ServerView, verbose: boolean): Promise<OwnerView> {
+  const { snapshot, directory, isRunning } = server
   const disks = await surveyDisks(server, [], redrawMs)
   return {
     directory,
-    disks: renderDisks(disks),
+    isRunning,
+    disks,
+    diskLines: verbose ? renderDisks(disks) : summariseDisks(disks),
     copies: describeCopies(layoutOf(snapshot, directory), unavailableIn(disks)),
   }
 }

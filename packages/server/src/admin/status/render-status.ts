@@ -1,5 +1,5 @@
 // Turns the collected status into the lines of `status`. Pure functions.
-import { type DaemonEntry, type NamedStores, nameOfStore } from '@backpack/cluster-model'
+import { type DaemonEntry, type NamedStores } from '@backpack/cluster-model'
 import {
   countOf,
   formatBytes,
@@ -7,32 +7,32 @@ import {
   formatLocalTime,
   formatTable,
   formatTime,
-  shellWord,
   showName,
 } from '@backpack/command-line'
 import { describeVersion } from '@backpack/coordinator/internal'
 import { describeOrigin } from '@backpack/coordinator/core'
-import type { ShownAlarm, ShownBacklog } from './query-condition.js'
+import type { ShownBacklog } from './query-condition.js'
+import { describeStopped, renderVerdict, section, type SeenDisk } from './render-verdict.js'
 import { renderRetention } from './collect-retention.js'
 import type { ClusterStatus, ServerStatus, ShardStatus } from './collect-status.js'
 import { describeAge, describeBackup, describeFigures } from './describe-figures.js'
 
 const barCells = 20
 const forecastDaysMax = 3_650
-const uncheckedBuckets =
-  'No coordinator reported its alarms in time, so reads and listings of buckets were not tried'
+const labelColumns = 9
 
 /** What `backpack status` shows the owner of a server instead of ids. */
 export interface OwnerView {
   readonly directory: string
-  /** The lines of a table. */
-  readonly disks: readonly string[]
+  readonly isRunning: boolean
+  readonly disks: readonly SeenDisk[]
+  /** A table of all disks with --verbose, and otherwise their summary. */
+  readonly diskLines: readonly string[]
   readonly copies: string
 }
 
 interface RenderOptions {
-  /** For a screen that may be too short for everything. */
-  readonly problemsFirst?: boolean
+  readonly verbose?: boolean
   readonly owner?: OwnerView | undefined
   /** Default: stores are named by their ids. */
   readonly model?: NamedStores
@@ -40,22 +40,61 @@ interface RenderOptions {
 
 export function renderStatus(
   status: ClusterStatus,
-  { problemsFirst = false, owner, model = { servers: new Map() } }: RenderOptions = {},
+  { verbose = false, owner, model = { servers: new Map() } }: RenderOptions = {},
 ): string[] {
+  const isStopped = owner?.isRunning === false
+  // The alarms of a stopped server would all have that one cause.
+  const verdict = isStopped
+    ? [describeStopped(owner.directory), ...section('Problems', status.problems)]
+    : renderVerdict(status, model, owner?.disks ?? [])
+  if (!verbose)
+    return [...verdict, '', ...renderSummary(status, owner, model), '', 'Add --verbose for the details.']
+  return [
+    ...verdict,
+    ...(isStopped ? renderStopped(status, owner, model) : renderDetails(status, owner, model)),
+  ]
+}
+
+function renderSummary(status: ClusterStatus, owner: OwnerView | undefined, model: NamedStores): string[] {
+  const { shards, servers, retention, origins = [], events = [] } = status
+  const [bar, percent, used, size] = showUse(sumOfUse(shards))
+  const showsMissing = owner === undefined || (owner.isRunning && servers.length > 1)
+  const rows = {
+    Space: [
+      bar === '' ? `${used} used` : `${bar} ${percent}, ${used} of ${size} used`,
+      ...renderForecast(status),
+    ],
+    ...(owner ? { Disks: owner.diskLines } : { Stores: [summariseStores(servers)] }),
+    Copies: [
+      ...(owner ? [owner.copies] : []),
+      ...(showsMissing ? [renderCopies(status), ...shards.flatMap(renderRepair)] : []),
+    ],
+    Backups: renderBackups(status),
+    Trash: retention === undefined ? [] : renderRetention(retention, model),
+    Origins: origins.flatMap(describeOrigin),
+    Events: events.map(renderBacklog),
+  }
+  return Object.entries(rows).flatMap(([label, lines]) =>
+    lines.map((line, at) => (at === 0 ? label : '').padEnd(labelColumns) + showName(line)),
+  )
+}
+
+function summariseStores(servers: readonly ServerStatus[]): string {
+  const others = servers
+    .filter(({ state }) => state !== 'up')
+    .map((server) => `node ${showNode(server, server.id)}`)
+  return [`${servers.length - others.length} of ${servers.length} up`, ...others].join(', ')
+}
+
+function renderDetails(status: ClusterStatus, owner: OwnerView | undefined, model: NamedStores): string[] {
   const { cluster, atMs, shards, servers, queue, daemons } = status
   const time = new Date(atMs).toISOString().slice(0, 19)
   const figures = 'error' in queue ? [queue.error] : [queue.where, ...describeFigures(queue.figures, model)]
-  const problems = [
-    ...section('Problems', renderProblems(status)),
-    ...section('Not checked', status.areCoordinatorsSilent === true ? [uncheckedBuckets] : []),
-    ...section('Failing jobs', renderFailingJobs(status, model)),
-    ...section('Orphaned parts', renderOrphans(status)),
-  ]
   return [
-    `Cluster ${cluster} at ${time}Z`,
-    ...(problemsFirst ? problems : []),
+    '',
+    `${owner ? 'Configuration' : 'Cluster'} ${cluster} at ${time}Z`,
     ...section('Shards', [...renderShards(shards, owner ? undefined : servers), ...renderForecast(status)]),
-    ...section('Disks', owner?.disks ?? []),
+    ...section('Disks', owner?.diskLines ?? []),
     ...section('Servers in no shard', owner ? [] : renderSpare(shards, servers)),
     ...section('Local stores', owner ? [] : renderLocal(servers)),
     ...section('Copies', [
@@ -69,49 +108,22 @@ export function renderStatus(
     ...section('Backups', renderBackups(status)),
     ...section('Queue', figures),
     ...section('Daemons', daemons.length === 0 ? ['none registered'] : renderDaemons(daemons, atMs)),
-    ...(problemsFirst ? [] : problems),
   ]
 }
 
-/** Leaves out the alarms, which would all have one cause. */
-export function renderStopped(
+function renderStopped(
   status: ClusterStatus,
-  { directory, disks, copies }: OwnerView,
+  { diskLines, copies }: OwnerView,
   model: NamedStores,
 ): string[] {
   return [
-    describeStopped(directory),
     ...section('Shards, when it last ran', [...renderShards(status.shards), ...renderForecast(status)]),
-    ...section('Disks', disks),
+    ...section('Disks', diskLines),
     ...section('Copies', [copies]),
     ...section('Retention', renderTrash(status, model)),
     ...section('Origins', (status.origins ?? []).flatMap(describeOrigin).map(showName)),
     ...section('Backups', renderBackups(status)),
-    ...section('Problems', status.problems),
   ]
-}
-
-/** For `status --check`: no lines if all is well. `stoppedDirectory` is set for a server that is not running. */
-export function renderCheck(status: ClusterStatus, stoppedDirectory: string | undefined): string[] {
-  if (stoppedDirectory !== undefined) return [describeStopped(stoppedDirectory)]
-  // The disks of a server that is paused only look unreachable.
-  if (
-    status.areCoordinatorsSilent === true &&
-    status.servers.some(({ directory }) => directory !== undefined)
-  )
-    return [
-      'The server is running, but does not respond. Check the load of its machine, its disks and its log.',
-    ]
-  const hasCoordinator = status.daemons.some(({ kind }) => kind === 'coordinator')
-  return [
-    ...(hasCoordinator ? [] : ['No coordinator is running.']),
-    ...(status.areCoordinatorsSilent === true ? ['No coordinator responds.'] : []),
-    ...renderProblems(status),
-  ].map(showName)
-}
-
-function describeStopped(directory: string): string {
-  return showName(`The server is not running. Start it: backpack start ${shellWord(directory)}`)
 }
 
 function renderForecast({ forecast, atMs }: ClusterStatus): string[] {
@@ -176,45 +188,10 @@ function showCount(count: number | null): string {
   return count === null ? 'unknown' : formatCount(count)
 }
 
-/** Problems of the model are already listed. */
-function renderProblems({ problems, alarms, atMs }: ClusterStatus): string[] {
-  const others = alarms.filter(({ code }) => code !== 'MODEL_PROBLEM' || problems.length === 0)
-  return [...problems, ...others.flatMap((alarm) => renderAlarm(alarm, atMs))]
-}
-
-function renderFailingJobs({ jobs, servers, atMs }: ClusterStatus, model: NamedStores): string[] {
-  return jobs.flatMap(({ daemon, url, name, failing, lastError }) => {
-    if (!failing || lastError === undefined) return []
-    const ago = `${describeAge(Math.max(0, atMs - lastError.atMs))} ago`
-    const details = lastError.code === undefined ? ago : `${lastError.code}, ${ago}`
-    const disk = servers.find((each) => each.url === url && each.directory !== undefined)
-    const owner = disk === undefined ? `the ${daemon} at ${url}` : nameOfStore(model, 'store', disk.id)
-    return `${name} of ${owner}: ${lastError.message} (${details})`
-  })
-}
-
-function renderOrphans({ orphanedUploads = {}, servers }: ClusterStatus): string[] {
-  const program = servers.some(({ directory }) => directory !== undefined) ? 'backpack' : 'backpack-cluster'
-  return Object.entries(orphanedUploads).map(
-    ([bucket, count]) =>
-      `${bucket}: ${countOf(count, 'upload')}; see \`${program} bucket orphans ${bucket}\``,
-  )
-}
-
-function renderAlarm({ severity, message, sinceMs, remedy }: ShownAlarm, atMs: number): string[] {
-  const since = sinceMs === undefined ? '' : ` (for ${describeAge(Math.max(0, atMs - sinceMs))})`
-  return [`${severity.toUpperCase()}: ${message}${since}`, `  ${remedy}`]
-}
-
 /** `[##########----------]`; more than full is shown as full. */
 export function renderBar(ratio: number): string {
   const filled = Math.round(Math.min(1, Math.max(0, ratio)) * barCells)
   return `[${'#'.repeat(filled)}${'-'.repeat(barCells - filled)}]`
-}
-
-/** Anybody who may write to the tree can choose host names and addresses, so they must not control the terminal. */
-function section(title: string, lines: readonly string[]): string[] {
-  return lines.length === 0 ? [] : ['', title, ...lines.map((line) => `  ${showName(line)}`)]
 }
 
 /** Without `servers`, the table has no column of nodes. */
@@ -231,16 +208,20 @@ function renderShards(shards: readonly ShardStatus[], servers?: readonly ServerS
       .join(', ')
     return [shard.id, shard.writable ? 'rw' : 'r', ...showUse(shard), servers ? nodes : '']
   })
-  const usedBytes = shards.reduce((sum, { currentBytes }) => sum + currentBytes, 0)
-  const capacityBytes = shards.reduce((sum, shard) => sum + (shard.capacityBytes ?? 0), 0)
-  const overall = ['all', '', ...showUse({ capacityBytes, currentBytes: usedBytes }), '']
+  const overall = ['all', '', ...showUse(sumOfUse(shards)), '']
   return formatTable(['shard', '', 'use', '>', '>used', '>size', servers ? 'nodes' : ''], [...rows, overall])
 }
 
-function showUse({
-  capacityBytes,
-  currentBytes,
-}: Pick<ShardStatus, 'capacityBytes' | 'currentBytes'>): string[] {
+type Use = Pick<ShardStatus, 'capacityBytes' | 'currentBytes'>
+
+function sumOfUse(shards: readonly Use[]): Use {
+  return {
+    currentBytes: shards.reduce((sum, { currentBytes }) => sum + currentBytes, 0),
+    capacityBytes: shards.reduce((sum, { capacityBytes }) => sum + (capacityBytes ?? 0), 0),
+  }
+}
+
+function showUse({ capacityBytes, currentBytes }: Use): string[] {
   const used = formatBytes(currentBytes)
   if (capacityBytes === null || capacityBytes === 0) return ['', '', used, 'unknown']
   const ratio = currentBytes / capacityBytes

@@ -2,8 +2,13 @@ import { jsonOption, redisAccessOptions, type SharedCommand } from '@backpack/co
 
 export const statusCommand: SharedCommand = {
   usage: 'status',
-  describe: 'Show shards, nodes, queue and daemons',
+  describe: 'Show the health, and what to do about problems',
   options: {
+    verbose: {
+      type: 'boolean',
+      default: false,
+      describe: 'Also show every shard and disk, the history, the queue and the daemons',
+    },
     watch: { type: 'boolean', default: false, describe: 'Refresh every 2 seconds until you press Ctrl-C' },
     check: {
       type: 'boolean',
@@ -15,6 +20,7 @@ export const statusCommand: SharedCommand = {
   },
   examples: [
     ['$0 status', 'Print the status once'],
+    ['$0 status --verbose', 'Print all details'],
     ['$0 status --watch', 'Keep the status up to date'],
     ['$0 status --check', 'For cron, which mails the output'],
     ['$0 status --json', 'Print a JSON object (with --watch, one per line)'],

@@ -1,6 +1,7 @@
 // The background jobs of real daemons, as their routes and `status` show them.
 import { LocalCluster } from '@backpack/test-cluster/local-cluster'
 import { until } from '@backpack/test-cluster/until'
+import { runHosted } from '@backpack/test-cluster/command-host'
 import { expect, onTestFinished, test } from 'vitest'
 import { type DiskFiles, nodeDiskFiles } from '../../../../store/src/engine/disk/disk-files.js'
 import type { ClusterStatus } from '../../../src/admin/status/collect-status.js'
@@ -56,6 +57,15 @@ test('status shows the jobs of all daemons, and a failing one until it recovers'
   isBroken = false
   await until(async () => !(await isFailing()), 'compaction succeeds')
   expect(await text()).not.toContain('Failing jobs')
+})
+
+test('a healthy server with one disk needs ten lines, and no word about clusters', async () => {
+  const { directory } = await startServer()
+  const status = async () => (await runHosted('backpack', ['status', '--file', directory])).stdout
+  await expect.poll(status).toMatch(/^Healthy: no problems found\.\n/)
+  const text = (await status()).replaceAll(directory, '')
+  expect(text.trimEnd().split('\n').length).toBeLessThanOrEqual(10)
+  expect(text).not.toMatch(/cluster|daemon|coordinator|replica|shard|node|queue/i)
 })
 
 test('a one-process server also shows the jobs of its model copier and its replicator', async () => {

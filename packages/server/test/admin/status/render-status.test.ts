@@ -16,10 +16,18 @@ function shard(
   return { id, ...size, nodes, underReplicated, repair }
 }
 
+const job = {
+  daemon: 'coordinator',
+  url: 'http://one:12001/',
+  name: 'alarms',
+  running: false,
+  failing: false,
+} as const
+
 const status: ClusterStatus = {
   cluster: 'one:2181/backpack',
   atMs,
-  jobs: [],
+  jobs: [job],
   shards: [
     shard('1', { writable: true, capacityBytes: 100 * gb, currentBytes: 50 * gb }, ['1', '4'], 12_000),
     shard('2', { writable: false, capacityBytes: 100 * gb, currentBytes: 120 * gb }, ['2', '5'], 0),
@@ -78,9 +86,21 @@ const status: ClusterStatus = {
   underReplicated: 12_003,
 }
 
-test('one screen shows shards with bars, nodes, queue, daemons and problems', () => {
-  expect(renderStatus(status).join('\n')).toBe(
-    `Cluster one:2181/backpack at 2026-01-02T03:04:05Z
+test('--verbose shows the verdict and the problems, and then shards, nodes, queue and daemons', () => {
+  expect(renderStatus(status, { verbose: true }).join('\n')).toBe(
+    `Not healthy: 2 problems.
+
+Problems
+  WARNING: Node 4 does not answer (for 12 min)
+    Start the store.
+  WARNING: There is no /shard-size-3
+    Correct the model.
+
+Not checked
+  Node 2 appears to be not ready, but has no alarm yet
+  Node 7 appears to be down, but has no alarm yet
+
+Cluster one:2181/backpack at 2026-01-02T03:04:05Z
 
 Shards
   shard      use                              used     size  nodes
@@ -106,19 +126,48 @@ Queue
 
 Daemons
   daemon       host  pid  address            up for  version
-  coordinator  one     7  http://one:12001/     2 h  1.0.0
-
-Problems
-  There is no /shard-size-3
-  WARNING: Node 4 does not answer (for 12 min)
-    Start the store.`,
+  coordinator  one     7  http://one:12001/     2 h  1.0.0`,
   )
 })
 
-test('on a screen that may be too short, problems come first', () => {
-  const lines = renderStatus(status, { problemsFirst: true })
-  expect(lines.slice(0, 3)).toEqual(['Cluster one:2181/backpack at 2026-01-02T03:04:05Z', '', 'Problems'])
-  expect(lines.toSorted()).toEqual(renderStatus(status).toSorted())
+const healthy: ClusterStatus = {
+  ...status,
+  shards: [shard('2', { writable: true, capacityBytes: 100 * gb, currentBytes: 50 * gb }, ['1'], 0)],
+  servers: [{ id: '1', url: 'http://one:1', state: 'up', directory: 'store-1' }],
+  backups: [],
+  problems: [],
+  alarms: [],
+  underReplicated: 0,
+}
+
+test.each<[string, Partial<ClusterStatus>, string]>([
+  ['all is well', {}, 'Healthy: no problems found.'],
+  ['the server is silent', { areCoordinatorsSilent: true }, 'The server is running, but does not respond.'],
+  ['the coordinators are silent', { areCoordinatorsSilent: true, servers: [] }, 'Unknown'],
+  [
+    'no coordinator has an address',
+    { daemons: status.daemons.map((each) => ({ ...each, url: undefined })) },
+    'Unknown',
+  ],
+  ['the jobs are not reported', { jobs: [] }, 'Unknown'],
+  ['the queue cannot be read', { queue: { error: 'No response' } }, 'Unknown'],
+  ['the backups cannot be read', { backups: undefined }, 'Unknown'],
+  ['the copies cannot be counted', { underReplicated: null }, 'Unknown'],
+  ['a store is down before its alarm', { servers: status.servers }, 'Unknown'],
+  [
+    'a job has just failed',
+    { jobs: [{ ...job, failing: true, lastError: { atMs, message: 'No' } }] },
+    'Working, with 1 notice.',
+  ],
+  [
+    'a backup is uncertain',
+    { backups: [{ target: '/backup', isUncertain: true }] },
+    'Working, with 1 notice.',
+  ],
+  ['the configuration cannot be read', { problems: ['It cannot be read'] }, 'Not healthy: 1 problem.'],
+  ['no coordinator is running', { daemons: [] }, 'Not healthy: 1 critical problem.'],
+])('the verdict if %s', (_case, changes, verdict) => {
+  expect(renderStatus({ ...healthy, ...changes })[0]).toContain(verdict)
 })
 
 test('an empty cluster is one screen too', () => {
@@ -134,7 +183,7 @@ test('an empty cluster is one screen too', () => {
     alarms: [],
     underReplicated: 0,
   }
-  expect(renderStatus(empty)).toEqual([
+  expect(renderStatus(empty, { verbose: true }).slice(-13)).toEqual([
     'Cluster x at 2026-01-02T03:04:05Z',
     '',
     'Shards',
@@ -153,7 +202,7 @@ test('an empty cluster is one screen too', () => {
 
 test('reports that all copies exist only after a comparison', () => {
   const copiesOf = (changed: Partial<ClusterStatus>) => {
-    const lines = renderStatus({ ...status, underReplicated: 0, alarms: [], ...changed })
+    const lines = renderStatus({ ...status, underReplicated: 0, alarms: [], ...changed }, { verbose: true })
     return lines[lines.indexOf('Copies') + 1]
   }
   const compared = status.shards.map((shard) => ({ ...shard, underReplicated: 0, repair: null }))
@@ -195,7 +244,7 @@ test('nothing from the tree can control the terminal', () => {
   const [daemon] = status.daemons
   if (daemon === undefined) throw new Error('The example has a daemon')
   const hostile = { ...status, daemons: [{ ...daemon, hostname: '\u001b[2Jone' }] }
-  const text = renderStatus(hostile).join('\n')
+  const text = renderStatus(hostile, { verbose: true }).join('\n')
   expect(text).toContain('\\u001b[2Jone')
   expect(text).not.toContain('\u001b')
 })

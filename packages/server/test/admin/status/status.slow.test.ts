@@ -84,11 +84,11 @@ async function startCoordinator(): Promise<string[]> {
   return retries
 }
 
-test('status shows which nodes are up, the queue and the daemons', async () => {
+test('status --verbose shows which nodes are up, the queue and the daemons', async () => {
   const silent = await listen(() => undefined)
   await setUpShard(silent)
   await startCoordinator()
-  const { code, stdout, stderr } = await run('status')
+  const { code, stdout, stderr } = await run('status', '--verbose')
   expect({ code, stderr }).toEqual({ code: 0, stderr: '' })
   expect(stdout).toContain('1 up, 2 NOT READY, 3 DOWN')
   expect(stdout).toContain('[--------------------]  0 %')
