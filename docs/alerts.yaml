@@ -109,6 +109,30 @@ groups:
         annotations:
           summary: "No replicator is running, so missing replicas are not created"
           description: *remedy
+      - alert: BackpackRequestsFailing
+        expr: max(backpack_coordinator_alarms{code="REQUESTS_FAILING"}) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "At least 5 % of the reads, listings, writes or image requests have failed for a minute, and no other alarm explains that"
+          description: *remedy
+      - alert: BackpackOriginFailing
+        expr: max(backpack_coordinator_alarms{code="ORIGIN_FAILING"}) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The copy from the origin of a bucket keeps failing, so photos that are only there may be unreadable"
+          description: *remedy
+      - alert: BackpackJobFailing
+        expr: max(backpack_coordinator_alarms{code="JOB_FAILING"}) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A background job has kept failing for a minute, and no other alarm explains that"
+          description: *remedy
       - alert: BackpackNodeDown
         expr: max by (shard, node) (backpack_coordinator_alarms{code="NODE_DOWN"}) > 0
         for: 5m
@@ -341,6 +365,14 @@ groups:
         annotations:
           summary: "The machines of a cluster were started with different keys, access, retention or image settings"
           description: *remedy
+      - alert: BackpackSingleMachine
+        expr: max(backpack_coordinator_alarms{code="SINGLE_MACHINE"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A cluster has only one data machine, so no other one can take over"
+          description: *remedy
       - alert: BackpackShardUneven
         expr: max by (shard) (backpack_coordinator_alarms{code="SHARD_UNEVEN"}) > 0
         for: 5m
@@ -355,7 +387,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "An event has waited for ten minutes, or the undelivered events of a bucket have reached a tenth of their limit"
+          summary: "Deliveries have failed for 90 seconds, an event has waited for ten minutes, or the undelivered events of a bucket have reached a tenth of their limit"
           description: *remedy
       - alert: BackpackModelProblem
         expr: max(backpack_coordinator_alarms{code="MODEL_PROBLEM"}) > 0

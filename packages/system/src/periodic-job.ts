@@ -1,6 +1,7 @@
 // Runs the background jobs of a daemon, and reports how they are doing. Runs of one job never overlap, and no job keeps the process
 // alive.
 import { messageOf } from '@backpack/protocol'
+import * as z from 'zod'
 import type { DaemonLog } from './log.js'
 import { shareTick, untilTickMs } from './share-tick.js'
 
@@ -15,8 +16,13 @@ export interface JobOptions {
   readonly name: string
   /** What a failed run means. It is logged and shown in the status, so it must not contain paths or other private data. */
   readonly failure: string
-  /** Returns 'skipped' if the work was not due or not possible. Then the status still describes the run before. */
-  readonly run: (signal: AbortSignal) => Promise<'skipped' | void> | void
+  /**
+   * Returns 'skipped' if the work was not due or not possible. Then the status still describes the run before. Returns 'idle' if there is
+   * no work, or if another process has taken it over. That also ends a failure.
+   */
+  readonly run: (signal: AbortSignal) => Promise<'skipped' | 'idle' | void> | void
+  /** For important work whose next attempt may be hours away: it keeps failing while it waits for that attempt. */
+  readonly retriesSeldom?: boolean
   /** Runs at this fixed interval, on the timer of shareTick(). A tick during a run is dropped. */
   readonly everyMs?: number
   /** Returns the wait before the first run, and after each run. Undefined: the job rests until it is triggered. */
@@ -29,6 +35,8 @@ export interface JobStatus {
   readonly running: boolean
   /** True from an error until a run ends without one. */
   readonly failing: boolean
+  /** The time from the first to the latest error of a failing job. A job that keeps failing raises an alarm. */
+  readonly failingForMs?: number | undefined
   /** When the last run ended. Undefined before that. */
   readonly lastRunAtMs: number | undefined
   /** Undefined during a run, and while the job has no work. */
@@ -38,6 +46,19 @@ export interface JobStatus {
     | { readonly atMs: number; readonly code: string | undefined; readonly message: string }
     | undefined
 }
+
+/** Reads the status that another daemon reports. */
+export const jobStatusSchema = z.object({
+  name: z.string(),
+  running: z.boolean(),
+  failing: z.boolean(),
+  failingForMs: z.number().optional(),
+  lastRunAtMs: z.number().optional(),
+  nextRunAtMs: z.number().optional(),
+  lastError: z.object({ atMs: z.number(), code: z.string().optional(), message: z.string() }).optional(),
+})
+
+export type ReportedJob = z.output<typeof jobStatusSchema>
 
 /** The jobs of one daemon. Whoever starts a job closes it. */
 export class Jobs {
@@ -77,6 +98,8 @@ export class PeriodicJob {
   #queued: Promise<void> | undefined
   #lastRunAtMs: number | undefined
   #lastError: JobStatus['lastError']
+  /** The times of the first and the latest error since the last success, as in performance.now(). */
+  #failed: { readonly firstMs: number; readonly lastMs: number } | undefined
 
   constructor(options: JobOptions, log: JobLog, onClose: () => void) {
     this.#options = options
@@ -93,14 +116,18 @@ export class PeriodicJob {
   }
 
   get status(): JobStatus {
-    const { name, everyMs } = this.#options
+    const { name, everyMs, retriesSeldom = false } = this.#options
+    const failed = this.#failed
     const running = this.#running !== undefined
     const tickMs = everyMs === undefined ? Number.POSITIVE_INFINITY : untilTickMs(everyMs)
     const waitMs = Math.max(0, Math.min(tickMs, this.#dueAtMs - performance.now()))
     return {
       name,
       running,
-      failing: this.#logged.size > 0,
+      failing: failed !== undefined,
+      ...(failed && {
+        failingForMs: Math.round((retriesSeldom ? performance.now() : failed.lastMs) - failed.firstMs),
+      }),
       lastRunAtMs: this.#lastRunAtMs,
       nextRunAtMs: running || !Number.isFinite(waitMs) ? undefined : Math.round(Date.now() + waitMs),
       lastError: this.#lastError,
@@ -140,11 +167,21 @@ export class PeriodicJob {
       code: typeof code === 'string' ? code : undefined,
       message: failure,
     }
+    const lastMs = performance.now()
+    this.#failed = { firstMs: this.#failed?.firstMs ?? lastMs, lastMs }
     const key = JSON.stringify([messageOf(err), details])
     if (this.#logged.has(key)) return
     if (this.#logged.size === loggedMax) this.#logged.clear()
     this.#logged.add(key)
     this.#log.warn({ err, job: name, ...details }, failure)
+  }
+
+  /** Ends a failure before the end of a long run. */
+  noteSuccess(): void {
+    if (this.#failed === undefined) return
+    this.#failed = undefined
+    this.#logged.clear()
+    this.#log.info({ job: this.#options.name }, 'a background job has recovered')
   }
 
   /** Aborts the current run with `reason`, and waits for its end. Idempotent. */
@@ -159,19 +196,16 @@ export class PeriodicJob {
   async #run(): Promise<void> {
     const { signal } = this.#closing
     const errorBefore = this.#lastError
-    let isSkipped = signal.aborted
+    let outcome: unknown
     try {
-      isSkipped ||= (await this.#options.run(signal)) === 'skipped'
+      if (!signal.aborted) outcome = await this.#options.run(signal)
     } catch (err) {
       if (!signal.aborted) this.noteFailure(err)
     }
     this.#running = undefined
     if (signal.aborted) return
-    if (!isSkipped) this.#lastRunAtMs = Date.now()
-    if (!isSkipped && this.#lastError === errorBefore && this.#logged.size > 0) {
-      this.#logged.clear()
-      this.#log.info({ job: this.#options.name }, 'a background job has recovered')
-    }
+    if (outcome !== 'skipped' && outcome !== 'idle') this.#lastRunAtMs = Date.now()
+    if (outcome !== 'skipped' && this.#lastError === errorBefore) this.noteSuccess()
     this.#schedule()
   }
 

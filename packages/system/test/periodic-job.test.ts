@@ -92,3 +92,16 @@ test('closing aborts the run and waits for it, without an error', async () => {
   expect(await closed).toBe(true)
   expect([logged, jobs.status()]).toEqual([[], []])
 })
+
+test('a job keeps failing from its first error to its latest, until it succeeds or has no work', async () => {
+  let outcome: 'skipped' | 'idle' | undefined
+  const run = () => (outcome ? Promise.resolve(outcome) : Promise.reject(new Error('broken')))
+  const jobs = [start({ run, waitMs: () => 10 }), start({ run, waitMs: () => 10, retriesSeldom: true })]
+  await vi.advanceTimersByTimeAsync(30)
+  outcome = 'skipped'
+  await vi.advanceTimersByTimeAsync(30)
+  expect(jobs.map(({ job }) => job.status.failingForMs)).toEqual([20, 50])
+  outcome = 'idle'
+  await vi.advanceTimersByTimeAsync(10)
+  for (const { job } of jobs) expect(job.status).toMatchObject({ failing: false, lastRunAtMs: 30 })
+})

@@ -121,6 +121,10 @@ export const epochRecordSchema = z.looseObject({
   sinceMs: z.number().optional(),
   /** Missing if version 1.4.0 or earlier wrote it. See copies/older-releases.ts. */
   keepsCopies: z.boolean().optional(),
+  /** Set from a planned stop until the next start. */
+  stoppedAtMs: z.number().optional(),
+  /** Set by the start that follows a planned stop. */
+  restartedAtMs: z.number().optional(),
 })
 
 export type EpochRecord = z.output<typeof epochRecordSchema>

@@ -16,6 +16,7 @@ import type { RequestLog } from './request-log.js'
 import type { ServedCounts } from './served-counts.js'
 import type { TrafficHistory } from './traffic-history.js'
 import type { UploadReceiver } from './receive/receive-upload.js'
+import type { SpoolCheck } from './receive/spool-check.js'
 import type { OrphanCopies } from './nodes/orphan-copies.js'
 import type { OriginReader } from './origin-reader.js'
 import type { EventLink } from './events/event-link.js'
@@ -80,6 +81,7 @@ export interface CoreContext extends ConsistencyContext, PlacementContext {
   readonly orphanedUploads: Map<string, number>
   readonly stragglers: Stragglers
   readonly alarms: AlarmWatch
+  readonly spool: SpoolCheck
   readonly receiver: UploadReceiver
   readonly requestLog: RequestLog | undefined
   readonly served: ServedCounts

@@ -82,9 +82,11 @@ export { type FormFile, isForm, openForm } from './receive/form-file.js'
 export { UploadMoved } from './receive/upload-counters.js'
 
 // Alarms. `backpack-cluster status` evaluates them itself if no coordinator responds.
-export { type Alarm, type AlarmCode, alarmKinds, severities, type Severity } from './alarms/alarm.js'
+export { type Alarm, type AlarmCode, alarmKinds, type Severity, sortAlarms } from './alarms/alarm.js'
 export { stopAlertBodyOf } from './alerts/alert-body.js'
-export type { AlarmNews } from './alarms/alarm-watch.js'
+export type { AlarmNews } from './alarms/alarm-changes.js'
+export { alarmSchema } from './alarms/alarm-schema.js'
+export { kindOfMethod, type OutcomeCounts, type RequestKind, skewedCode } from './request-outcomes.js'
 export { describeLag } from './alarms/copy-alarms.js'
 export { generalRemedy, withRemedy } from './alarms/remedies.js'
 export { type ClusterCondition, judgeCluster, type ShownRepair } from './alarms/judge-cluster.js'

@@ -181,6 +181,10 @@ export const coordinatorLimits = {
   alertsEveryMs: 3_000,
   /** How long an alarm that has recurred, or that an earlier process has reported, must be absent before its end is sent. It doubles with each recurrence. */
   alertQuietMs: 30_000,
+  /** How long a job or a share of the requests must keep failing to raise an alarm. */
+  failingAfterMs: 60_000,
+  /** How long a member that was stopped on purpose causes no alert. */
+  plannedStopMs: 300_000,
   /** How often the heartbeat URL is requested. */
   heartbeatEveryMs: 60_000,
   /** How many objects are counted in a second, for all buckets together. That takes about 5% of a core. */

@@ -37,7 +37,8 @@ import type { ResolvedOptions } from './options.js'
 import { QueueLink } from './queue/queue-link.js'
 import { ReadRepair } from './queue/read-repair.js'
 import { bodyErrors, UploadReceiver } from './receive/receive-upload.js'
-import { guardSpool, isSpoolFull, prepareSpool } from './receive/spool-file.js'
+import { SpoolCheck } from './receive/spool-check.js'
+import { guardSpool, prepareSpool } from './receive/spool-file.js'
 import { InFlight, UploadCounters } from './receive/upload-counters.js'
 import { RequestLog } from './request-log.js'
 import { ServedCounts } from './served-counts.js'
@@ -47,6 +48,7 @@ import { TrafficHistory } from './traffic-history.js'
 import { MassDeletionJob } from './mass-deletion/mass-deletion-job.js'
 import { copiesOf } from './nodes/node-disks.js'
 import { OriginJob } from './bucket/origin/origin-job.js'
+import { readMoveProblems } from './bucket/origin/origin-progress.js'
 import { Origins } from './bucket/origin/origins.js'
 import { EventLink } from './events/event-link.js'
 import { EventSender } from './events/event-sender.js'
@@ -109,6 +111,13 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
   closers.push(() => currentCopies.close())
   const bodies = new BodyReader(limits, bodyErrors)
   const spoolSpace = guardSpool(spoolDirectory, options.spoolReserveBytes)
+  const spool = new SpoolCheck({
+    directory: spoolDirectory,
+    space: spoolSpace,
+    jobs,
+    everyMs: limits.failingAfterMs / 6,
+  })
+  closers.push(() => spool.close())
   const writes = new WriteMeasurements()
   const sizes = new ShardSizes({ tree, watch, leadership, log })
   const uuids = new StoreUuids({ tree, watch, nodes, log, signs: clusterSecret !== undefined })
@@ -155,7 +164,10 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
     currentCopies,
     incompleteNodes,
     incompleteShards,
-    isSpoolFull: () => isSpoolFull(spoolSpace),
+    isSpoolFull: () => spool.isFull(),
+    readMoveProblems: () => readMoveProblems(tree, watch.snapshot),
+    served: counters.served,
+    nodes,
     arePartsOverdue: (): boolean => maintenance.isOverdue,
     checkBuckets: (occasion) => bucketChecks.read(occasion),
     tree,
@@ -198,6 +210,7 @@ export async function openCore(options: ResolvedOptions, closers: Closer[]): Pro
     queue: queueLink,
     readRepair,
     alarms,
+    spool,
     receiver: new UploadReceiver({ limits, spoolDirectory, spoolSpace, bodies }),
     served: counters.served,
     requestLog,

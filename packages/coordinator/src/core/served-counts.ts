@@ -1,5 +1,7 @@
 // What the plain listener and the one for S3 have served together, for the metrics.
 import { ResponseCounts } from '@backpack/http-server'
+import type { JobStatus } from '@backpack/system'
+import { RequestOutcomes } from './request-outcomes.js'
 
 /** What a worker has in use. */
 interface Gauges {
@@ -23,6 +25,9 @@ export class ServedCounts {
   workers: Workers | undefined
   /** By pid. */
   readonly workerGauges = new Map<number, Gauges>()
+  /** The failing jobs, by pid. */
+  readonly workerJobs = new Map<number, readonly JobStatus[]>()
+  readonly outcomes = new RequestOutcomes()
   /** The lines that workers could not write to the request log. */
   lostLinesOfWorkers = 0
   readonly responses = new ResponseCounts()

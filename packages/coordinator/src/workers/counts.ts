@@ -1,8 +1,9 @@
 // A worker reports what it has counted, and the parent adds it to its own counters. So the metrics and the console show one server, and
 // never decrease when a worker is replaced.
 import type { ResponseCounts } from '@backpack/http-server'
+import type { JobStatus } from '@backpack/system'
 import type { ImageContext, ImageService } from '../api/images/index.js'
-import type { Core } from '../core/index.js'
+import type { Core, OutcomeCounts } from '../core/index.js'
 
 const servedCounters = ['connectionsRefused', 'fastPathRequests', 'filesRead', 'imagesRead'] as const
 const uploadCounters = [
@@ -21,6 +22,8 @@ export interface WorkerCounts {
   readonly served: Record<(typeof servedCounters)[number], number>
   readonly uploads: Record<(typeof uploadCounters)[number], number>
   readonly responses: Responses
+  readonly outcomes: OutcomeCounts
+  readonly failingJobs: readonly JobStatus[]
   readonly lostLines: number
   readonly images:
     | { readonly responses: Responses; readonly variants: ImageContext['maker']['counts'] }
@@ -36,6 +39,8 @@ export function takeCounts(core: Core, images: ImageService | undefined): Worker
     served: take(served, servedCounters),
     uploads: take(status.uploads, uploadCounters),
     responses: served.responses.take(),
+    outcomes: served.outcomes.take(),
+    failingJobs: status.failingJobs,
     lostLines: requestLog?.takeLostLines() ?? 0,
     images:
       images === undefined
@@ -53,6 +58,7 @@ export async function addCounts(
   add(core.served, counts.served)
   add(core.status.uploads, counts.uploads)
   core.served.responses.addAll(counts.responses)
+  core.served.outcomes.add(counts.outcomes)
   core.served.lostLinesOfWorkers += counts.lostLines
   if (counts.images === undefined) return
   const images = await openImages()

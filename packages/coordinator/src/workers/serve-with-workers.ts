@@ -82,10 +82,12 @@ async function start(
       },
       onCounts(counts) {
         served.workerGauges.set(pid, counts.gauges)
+        served.workerJobs.set(pid, counts.failingJobs)
         return addCounts(core, imageService, counts)
       },
       onExit() {
         served.workerGauges.delete(pid)
+        served.workerJobs.delete(pid)
         shared.close()
       },
     }

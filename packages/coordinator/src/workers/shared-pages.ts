@@ -12,6 +12,7 @@ type SentResponse = Pick<ApiResponse, 'status' | 'headers'> & { readonly body: B
 export interface PagesParentApi {
   renderStatus(path: StatusPath): ReturnType<ServerPages['renderStatus']>
   alarmCodes(): Promise<readonly string[]>
+  isSteppingBack(): Promise<boolean>
   respondForConsole(id: number, request: SentRequest): Promise<SentResponse>
   /** Undefined at the end. */
   readResponse(id: number): Promise<Buffer | undefined>
@@ -34,6 +35,7 @@ export function servePages(
   const api: PagesParentApi = {
     renderStatus: (path) => pages().renderStatus(path),
     alarmCodes: () => pages().alarmCodes(),
+    isSteppingBack: () => pages().isSteppingBack(),
     async respondForConsole(id, sent) {
       const hasLeft = () =>
         worker()
@@ -84,6 +86,10 @@ export class ParentPages implements ServerPages {
 
   alarmCodes(): Promise<readonly string[]> {
     return this.#parent.call('alarmCodes')
+  }
+
+  isSteppingBack(): Promise<boolean> {
+    return this.#parent.call('isSteppingBack')
   }
 
   async respondForConsole(request: ApiRequest): Promise<ApiResponse> {

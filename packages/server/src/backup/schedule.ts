@@ -80,6 +80,7 @@ function startJob(
   return jobs.start({
     name,
     failure: `the scheduled backup to ${schedule.target} has failed, and the log has the cause`,
+    retriesSeldom: true,
     waitMs() {
       const leftMs =
         retryAtMs === undefined

@@ -68,6 +68,8 @@ interface RunningStore extends LocalStore {
 }
 
 export class LocalStores {
+  /** What the stores of a member report about their machine. That is nothing until it serves clients. */
+  describeMachine: (withFitness: boolean) => Promise<object> = () => Promise.resolve({})
   readonly #options: LocalStoresOptions
   readonly #running = new Map<string, RunningStore>()
   readonly #direct = new Map<string, DirectStore>()
@@ -263,7 +265,12 @@ export class LocalStores {
     }
     const options = { host: localHost, log, ...access }
     if (tree.machine !== undefined)
-      return listen({ ...options, host: listenHostOf(tree.machine.host), port: lastPort })
+      return listen({
+        ...options,
+        host: listenHostOf(tree.machine.host),
+        port: lastPort,
+        describeMachine: (withFitness) => this.describeMachine(withFitness),
+      })
     if (firstPort !== 0) return listen({ ...options, port: firstPort + Number(id) - 1 })
     if (isDevelopment) return listen({ ...options, port: 0 })
     // With the port of the last start, the model needs no change, which a full disk would refuse.

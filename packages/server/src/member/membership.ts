@@ -14,6 +14,7 @@ import {
   raiseCheckpoint,
   readCheckpoint,
   readCluster,
+  readIfValid,
   runsStores,
   saveCheckpoint,
   saveModel,
@@ -21,7 +22,7 @@ import {
   writeNode,
 } from '@backpack/cluster-model'
 import { ClusterError, codeOf, type Secret } from '@backpack/protocol'
-import type { Jobs, PeriodicJob } from '@backpack/system'
+import { type Jobs, type PeriodicJob, within } from '@backpack/system'
 import { join } from 'node:path'
 import { dataFiles, readMember } from '../directory/data-directory.js'
 import { withMachinesLock } from '../disks/add-places.js'
@@ -30,6 +31,7 @@ import { checkRestored, describeModel, olderTreeError, refuseOlderTree } from '.
 
 /** Changes trigger the job at once. This is for a run that has failed. */
 const everyMs = 2_000
+const announceMsMax = 2_000
 
 interface MemberContext extends Pick<Member, 'machine' | 'zookeeper' | 'root'> {
   readonly directory: string
@@ -58,6 +60,7 @@ export class Membership {
   #olderThan: string | undefined
   #isDue = true
   #wasAway = false
+  #isRefused = false
 
   constructor(tree: ClusterTree, context: MemberContext) {
     this.#tree = tree
@@ -73,7 +76,13 @@ export class Membership {
     await refuseOlderTree(tree, this.#context, last)
     // This precedes the record, because a record without a checkpoint means an older ZooKeeper.
     this.#checkpoint = await raiseCheckpoint(tree, machine, last)
-    await writeNode(tree, `${treePaths.machines}/${machine.id}`, machineRecordCodec.encode(record))
+    const path = `${treePaths.machines}/${machine.id}`
+    const wasStopped = (await readIfValid(tree, path, machineRecordCodec))?.stoppedAtMs !== undefined
+    await writeNode(
+      tree,
+      path,
+      machineRecordCodec.encode({ ...record, ...(wasStopped && { restartedAtMs: Date.now() }) }),
+    )
     this.#presence ??= keepNode(tree, `${treePaths.runningMachines}/${machine.id}`, Buffer.alloc(0), {
       onTakenOver: () => {
         this.#wasAway = true
@@ -86,14 +95,13 @@ export class Membership {
   /** Call it when the watch has the stores of this machine. */
   follow({ watch, jobs, onRefused }: FollowOptions): void {
     const cluster = readMember(this.#context.directory)?.cluster
-    let isRefused = false
     this.#job = jobs.start({
       name: 'saved-configuration',
       failure: 'the copy of the cluster configuration cannot be saved',
       everyMs,
       run: async (signal) => {
         const canCheck = this.#tree.state === 'connected' || this.#olderThan !== undefined
-        if (isRefused || !this.#isDue || !canCheck) return 'skipped'
+        if (this.#isRefused || !this.#isDue || !canCheck) return 'skipped'
         this.#isDue = false
         try {
           await this.#check(watch, cluster, signal)
@@ -101,7 +109,7 @@ export class Membership {
         } catch (error) {
           this.#isDue = true
           if (codeOf(error) !== 'START_REFUSED') throw error
-          isRefused = true
+          this.#isRefused = true
           onRefused(error as Error)
         }
         return undefined
@@ -118,6 +126,15 @@ export class Membership {
   noteOlderTree(olderThan: string): void {
     this.#olderThan = olderThan
     this.#checkSoon()
+  }
+
+  /** Tells the other machines that this stop is planned. The next start replaces the record. Never rejects: a failure only costs an alert. */
+  async announceStop(): Promise<void> {
+    if (this.#isRefused || this.#record === undefined) return
+    const path = `${treePaths.machines}/${this.#context.machine.id}`
+    const data = machineRecordCodec.encode({ ...this.#record, stoppedAtMs: Date.now() })
+    const writing = this.#tree.get(path).then((node) => node && this.#tree.set(path, data, node.version))
+    await within(announceMsMax, writing).catch(() => undefined)
   }
 
   /** Saves the changes that it has heard of. */

@@ -148,6 +148,8 @@ export async function openServer(options: ServerOptions): Promise<OpenServer> {
       close().catch((err: unknown) => log.error({ err }, 'the server could not be closed'))
     }
     const completeStart = async () => {
+      stores.describeMachine = (withFitness) => status.describeMachine(withFitness && closing === undefined)
+      closers.push(async () => membership?.announceStop())
       const nodes = [...watch.snapshot.servers.values()]
       const ports = version && (await listenAsSuccessor(directory, { ...version, nodes }))
       closers.push(async () => ports?.close())

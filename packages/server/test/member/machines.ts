@@ -110,7 +110,8 @@ export class TestMachine {
   }
 
   async untilHealthy(): Promise<void> {
-    const problems = async () => (await this.alarms()).filter((alarm) => !alarm.startsWith('COPIES_TOGETHER'))
+    const problems = async () =>
+      (await this.alarms()).filter((alarm) => !/^(COPIES_TOGETHER|SINGLE_MACHINE)/.test(alarm))
     await expect.poll(problems).toEqual([])
     await this.server!.coordinator.whenReady()
   }

@@ -51,6 +51,7 @@ export interface AppContext {
   readonly draining: () => boolean
   /** Aborts when the daemon begins to drain. */
   readonly drainSignal: AbortSignal
+  readonly describeMachine?: ((withFitness: boolean) => Promise<object>) | undefined
 }
 
 export const storeRules: Partial<ListenerRules> = {
@@ -83,6 +84,11 @@ export function buildApp(context: AppContext): FastifyInstance<Server> {
     admitToRoutes(store, request, permit, done)
   })
   registerOwnRoutes(app, context)
+  const { describeMachine } = context
+  if (describeMachine !== undefined)
+    app.get<{ Querystring: { fitness?: unknown } }>('/-/machine', ({ query }) =>
+      describeMachine(query.fitness !== undefined),
+    )
   registerDigestRoutes(app, context)
   registerNamesRoute(app, context)
   registerLeaseRoutes(app, context)

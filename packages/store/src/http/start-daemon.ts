@@ -36,6 +36,8 @@ export interface DaemonOptions {
   readonly refuseUnsignedReads?: boolean
   /** False sends every request through node:http, so that the two paths can be compared. */
   readonly fastLane?: boolean
+  /** @internal For a member, which reports about itself to the other machines through the ports of its stores. */
+  readonly describeMachine?: (withFitness: boolean) => Promise<object>
 }
 
 export interface Daemon {
@@ -74,7 +76,12 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
   const bodies = new BodyReader(limits, bodyErrors)
   const draining = new AbortController()
   const context = { store, log, logRequest, limits, metrics, bodies, access }
-  const app = buildApp({ ...context, draining: () => draining.signal.aborted, drainSignal: draining.signal })
+  const app = buildApp({
+    ...context,
+    describeMachine: options.describeMachine,
+    draining: () => draining.signal.aborted,
+    drainSignal: draining.signal,
+  })
   await app.ready()
   const reader = options.fastLane === false ? undefined : store.hotReader
   store.lineage.expectVerdict(limits.firstVerdictMs)

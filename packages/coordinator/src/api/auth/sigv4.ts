@@ -200,6 +200,15 @@ export function readClaim(headers: RequestHeaders, { query }: Target, nowMs: num
   return claim
 }
 
+/** The time at which the request claims to have been signed. */
+export function signingTimeOf(headers: RequestHeaders, { query }: Target): number | undefined {
+  return parseTime(query.get('X-Amz-Date') ?? timeInHeaders(headers))
+}
+
+function timeInHeaders(headers: RequestHeaders): string {
+  return compactTime(headers.get('x-amz-date') ?? headers.get('date') ?? '')
+}
+
 function claimOfHeader(authorization: string, headers: RequestHeaders, nowMs: number): Claim {
   if (!authorization.startsWith(`${algorithm} `))
     throw new ApiError('InvalidArgument', `Authorization must begin with ${algorithm}`)
@@ -210,7 +219,7 @@ function claimOfHeader(authorization: string, headers: RequestHeaders, nowMs: nu
   if (credential === undefined || names === undefined || signature === undefined)
     throw new ApiError(code, 'Authorization needs Credential, SignedHeaders and Signature')
   const signedHeaders = splitNames(names)
-  const time = compactTime(headers.get('x-amz-date') ?? headers.get('date') ?? '')
+  const time = timeInHeaders(headers)
   const timeMs = parseTime(time)
   if (timeMs === undefined)
     throw new ApiError('AccessDenied', 'A signed request needs a valid x-amz-date or Date')

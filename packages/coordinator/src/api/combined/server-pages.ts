@@ -16,6 +16,8 @@ export interface ServerPages {
   renderStatus(path: StatusPath): Promise<{ readonly contentType: string; readonly text: string }>
   /** The codes of the alarms at the last evaluation. The caller has checked who may read them. */
   alarmCodes(): Promise<readonly string[]>
+  /** Whether this member leaves its clients to another machine. */
+  isSteppingBack(): Promise<boolean>
   /** For /-/ui and the routes below it. They check their own access. Never rejects. */
   respondForConsole(request: ApiRequest): Promise<ApiResponse>
 }
@@ -47,6 +49,7 @@ export function openServerPages(
   return {
     setupCode,
     alarmCodes: () => Promise.resolve(core.status.alarms.codes),
+    isSteppingBack: () => core.status.steppingBack.isSteppingBack(),
     respondForConsole: (request) => respondForConsole(consoleContext, request),
     async renderStatus(path) {
       if (path === '/-/cluster')

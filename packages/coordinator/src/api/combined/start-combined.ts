@@ -36,6 +36,7 @@ const otherParameter = /[?&](?!X-Amz-|x-id=)/
 const statusPaths: ReadonlySet<string> = new Set(['/-/live', '/-/ready', '/-/metrics', '/-/cluster'])
 
 const alarmsWaitMs = 500
+const steppingWaitMs = 3_000
 
 /** `mc ready` and the probes of deployments that were set up for MinIO request these. */
 const minioHealthCheck = /^\/minio\/health\/(live|ready|cluster(?:\/read)?)(?:\?|$)/
@@ -80,6 +81,12 @@ export async function startCombined(
     return mayRead ? within(alarmsWaitMs, pages.alarmCodes()).catch(() => undefined) : undefined
   }
 
+  async function isReady(): Promise<boolean> {
+    const isMember = core.tree.machine !== undefined
+    const stepping = isMember ? within(steppingWaitMs, pages.isSteppingBack()).catch(() => false) : undefined
+    return (await core.status.readiness.isReady()) && (await stepping) !== true
+  }
+
   async function serveStatus(response: ServerResponse, isDraining: () => boolean): Promise<void> {
     const { method, url = '', headers } = response.req
     const healthCheck = healthCheckOf(core, url, headers.host)
@@ -92,7 +99,7 @@ export async function startCombined(
     if (path === '/-/live') return sendJson(response, 200, { live: true })
     if (path === '/-/ready') {
       const stoppingStatus = stopNotice.noteCheck(url)
-      const ready = !isDraining() && (await core.status.readiness.isReady()) && !isDraining()
+      const ready = !isDraining() && (await isReady()) && !isDraining()
       const alarms = await alarmCodesFor(response.req)
       if (ready && stopNotice.isStopping)
         return sendJson(response, stoppingStatus, { ready: false, alarms }, { 'Retry-After': '1' })

@@ -11,6 +11,7 @@ import {
 import { endUnread } from '@backpack/http-server'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { logFailure } from '@backpack/system'
+import { kindOfMethod } from '../../core/index.js'
 import type { GatewayContext } from './gateway-context.js'
 
 /** Backrunner's statuses that differ from those of the 2013 API. */
@@ -63,6 +64,7 @@ export function sendError(
     error,
     status,
   })
+  if (status >= 500) core.served.outcomes.noteError(kindOfMethod(method), thrown)
   if (status >= 500) logFailure(core.log, thrown, { method, status }, 'request failed')
   endUnread(raw, reply.raw)
   reply.code(status).headers(headers)

@@ -10,7 +10,7 @@ import { plainText } from './gateway-responses.js'
 import { handlerOf } from './gateway-request.js'
 import { logGatewayRequest } from './log-gateway-request.js'
 import { RecentErrors } from './recent-errors.js'
-import type { Core } from '../../core/index.js'
+import { type Core, kindOfMethod } from '../../core/index.js'
 import type { GatewaySettings } from './gateway-settings.js'
 
 export interface GatewayListening {
@@ -92,6 +92,7 @@ async function listenOn(core: Core, liveConfig: LiveConfig): Promise<GatewayList
       for (const [name, value] of config().headers) response.setHeader(name, value)
       if (core.requestLog !== undefined) logGatewayRequest(context, core.requestLog, response)
       response.once('close', () => {
+        core.served.outcomes.noteStatus(kindOfMethod(request.method), response.statusCode)
         rates.count(handlerOf(request.url ?? ''), response.statusCode, traffic.bytesOf(request))
       })
     },

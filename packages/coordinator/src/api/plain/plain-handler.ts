@@ -135,10 +135,12 @@ export class PlainHandler implements FastPathHandler {
         return
       }
       const [, target = ''] = read.request.toString('latin1').split(' ', 2)
+      core.served.outcomes.noteError('reads', thrown)
       failure = responseTo(thrown, { method, target, log: core.log })
     }
     if (failure !== undefined && !client.isGone())
       this.#fastPath.sendJson(connection, failure, { isHead: method === 'HEAD' })
+    core.served.outcomes.noteStatus('reads', failure?.status ?? client.status)
     core.served.countPhotoResponse(method, failure?.status ?? client.status)
     read.log?.(failure?.status ?? client.status)
     connections.finish(connection, undefined)
@@ -222,6 +224,7 @@ export class PlainHandler implements FastPathHandler {
         connections.finish(connection, arriving.received)
         return
       }
+      core.served.outcomes.noteError('writes', thrown)
       const error = asIn2013(thrown)
       response = responseTo(error, { method: 'PUT', target, log: core.log, fields: reasonFields(error) })
     } finally {
@@ -230,6 +233,7 @@ export class PlainHandler implements FastPathHandler {
     upload.log?.(response.status)
     if (socket.destroyed) return
     const closes = arriving?.isWhole === false
+    core.served.outcomes.noteStatus('writes', response.status)
     core.served.responses.add('PUT', response.status)
     this.#fastPath.sendJson(connection, response, { closes })
     if (closes) {

@@ -83,6 +83,7 @@ async function servePut(core: Core, request: IncomingMessage, response: ServerRe
       onChoice: choice.onChoice,
     })
   } catch (thrown) {
+    core.served.outcomes.noteError('writes', thrown)
     const error = asIn2013(thrown)
     sendThrown(response, error, core.log, { ...reasonFields(error), ...choice.fields() })
     return

@@ -4,7 +4,7 @@ import type { ListenHandler } from '@backpack/http-server'
 import { ClusterError } from '@backpack/protocol'
 import { lazily } from '@backpack/system'
 import type { IncomingMessage, ServerResponse } from 'node:http'
-import type { Core } from '../../core/index.js'
+import { type Core, kindOfMethod } from '../../core/index.js'
 import { packageVersion } from '../../package-version.js'
 import { hasAdminKey, isHealthCheck, requireAdminKey } from '../auth/admin-key.js'
 import { keylessRefusalOf } from '../auth/keyless-guard.js'
@@ -36,10 +36,14 @@ export async function startPlain(
   // Uptime and process metrics count from here. The admin listener may never be used, so it waits for a request.
   if (servesPhotos) await openStatus()
 
-  function serveCounted(response: ServerResponse, serving: Promise<void>): Promise<void> {
-    return serving
-      .catch((error: unknown) => sendThrown(response, error, log))
-      .finally(() => served.countPhotoResponse(response.req.method ?? '', response.statusCode))
+  async function serveCounted(response: ServerResponse, serving: Promise<void>): Promise<void> {
+    const { method = '' } = response.req
+    await serving.catch((error: unknown) => {
+      served.outcomes.noteError(kindOfMethod(method), error)
+      sendThrown(response, error, log)
+    })
+    served.outcomes.noteStatus(kindOfMethod(method), response.statusCode)
+    served.countPhotoResponse(method, response.statusCode)
   }
 
   async function serveReserved(request: IncomingMessage, response: ServerResponse): Promise<void> {

@@ -3,11 +3,12 @@ import { faultOfWriteHeader } from '@backpack/http-server'
 import { codeOf, detailOf, meaningOf, missingCacheControl, uncached } from '@backpack/protocol'
 import { logFailure } from '@backpack/system'
 import { randomBytes } from 'node:crypto'
-import { type Core, requireWaiting } from '../../core/index.js'
+import { type Core, kindOfMethod, type RequestKind, requireWaiting } from '../../core/index.js'
 import { checkedAgain, ifAuthorized } from '../auth/authorize-again.js'
 import { noSuchBucket } from '../auth/bucket-rights.js'
 import { addCorsHeaders, preflightResponse, refuseForeignPage } from '../auth/cors.js'
 import { isForeignAuthorization, type Signature } from '../auth/signature.js'
+import { noteSigningTime } from '../auth/signing-time.js'
 import { isLinkV2, readLinkV2, signedHeaderV2 } from '../auth/sigv2.js'
 import { readClaim, SignatureV4 } from '../auth/sigv4.js'
 import { asApiError, apiStatuses, ApiError } from '../common/api-error.js'
@@ -78,6 +79,9 @@ export async function handleS3Request(
     }
     if (rejection !== undefined) throw rejection
     response = await operate(core, request, target, logged)
+    const kind = kindOf(request, target)
+    core.served.outcomes.noteStatus(kind, response.status)
+    noteSigningTime(core, { request, target, kind, error: undefined })
   } catch (thrown) {
     response = responseToFailure(thrown, { core, request, target, requestId })
   }
@@ -190,11 +194,18 @@ interface FailedRequest {
   readonly requestId: string
 }
 
-/** Logs the error unless the client is to blame. */
+function kindOf({ method }: ApiRequest, target: Target | undefined): RequestKind {
+  return method === 'GET' && target?.key === '' ? 'listings' : kindOfMethod(method)
+}
+
+/** Counts and logs the error unless the client is to blame. */
 function responseToFailure(
   thrown: unknown,
   { core, request, target, requestId }: FailedRequest,
 ): ApiResponse {
+  const kind = kindOf(request, target)
+  core.served.outcomes.noteError(kind, thrown)
+  if (target !== undefined) noteSigningTime(core, { request, target, kind, error: thrown })
   // The query is left out: it may have a signature.
   if (meaningOf(thrown).status >= 500)
     logFailure(

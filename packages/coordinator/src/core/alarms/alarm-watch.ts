@@ -1,10 +1,10 @@
 // Collects what a coordinator knows and evaluates it. Keeps the state that spans rounds: when each alarm began, and what the shards
 // had before their nodes became unreachable. Alarms only report: no read, write or deletion depends on them.
-import type { Jobs, PeriodicJob } from '@backpack/system'
+import { hostname } from 'node:os'
+import type { PeriodicJob } from '@backpack/system'
 import {
   type BackupRecord,
   type ClusterTree,
-  type ClusterWatch,
   runsStores,
   type MassDeletion,
   massDeletionCodec,
@@ -18,20 +18,22 @@ import {
 import type { CurrentCopies } from '../consistency/current-copies.js'
 import type { IncompleteNodes } from '../consistency/incomplete-nodes.js'
 import type { IncompleteShards } from '../consistency/incomplete-shards.js'
-import type { CoordinatorLimits } from '../limits.js'
-import type { NodeHealth } from '../nodes/node-health.js'
 import type { NodeStats } from '../nodes/node-stats.js'
 import type { QueueLink } from '../queue/queue-link.js'
-import { type Alarm, keyOf } from './alarm.js'
+import { type Alarm, type AlarmCode, keyOf, sortAlarms } from './alarm.js'
+import { AlarmChanges, type AlarmNews } from './alarm-changes.js'
+import { ClockBlame } from './clock-blame.js'
+import { type FailureContext, FailureWatch } from './failure-watch.js'
+import { Lasting } from './lasting.js'
+import { MachineReports, type ReportContext } from './machine-reports.js'
+import { PlannedStops } from './planned-stops.js'
 import { type BucketFacts, type ClusterFacts, countByTarget } from './cluster-facts.js'
 import { type ClusterCondition, judgeCluster } from './judge-cluster.js'
 import { MemberFacts } from './member-facts.js'
 import type { EventLink } from '../events/event-link.js'
 
-export interface AlarmWatchContext {
+export interface AlarmWatchContext extends FailureContext, ReportContext {
   readonly tree: ClusterTree
-  readonly watch: ClusterWatch
-  readonly health: NodeHealth
   readonly nodeStats: Pick<NodeStats, 'of'>
   readonly incompleteNodes: Pick<IncompleteNodes, 'records'>
   readonly incompleteShards: Pick<IncompleteShards, 'ids'>
@@ -42,11 +44,22 @@ export interface AlarmWatchContext {
   readonly arePartsOverdue?: () => boolean
   readonly queue: QueueLink
   readonly events?: Pick<EventLink, 'backlogs'>
-  readonly limits: CoordinatorLimits
-  readonly jobs: Jobs
+}
+
+export interface WatchedCondition extends ClusterCondition {
+  /** The alarms that follow from a planned stop. */
+  readonly expected: readonly Alarm[]
 }
 
 export class AlarmWatch {
+  readonly reports: MachineReports
+  readonly clock = new ClockBlame()
+  readonly #failures: FailureWatch
+  readonly #stops: PlannedStops
+  readonly #lasting = new Lasting<AlarmCode>(String)
+  #lastingCodes: readonly AlarmCode[] = []
+  #own: readonly Alarm[] = []
+  #notifiedAtMs = performance.now()
   readonly #context: AlarmWatchContext
   readonly #repairs: WatchedFolder<RepairState>
   readonly #massDeletions: WatchedFolder<MassDeletion>
@@ -63,6 +76,9 @@ export class AlarmWatch {
 
   constructor(context: AlarmWatchContext) {
     this.#context = context
+    this.reports = new MachineReports(context)
+    this.#failures = new FailureWatch(context)
+    this.#stops = new PlannedStops(context.limits)
     this.#repairs = new WatchedFolder(context.tree, treePaths.repairStates, repairStateCodec)
     this.#massDeletions = new WatchedFolder(context.tree, treePaths.massDeletions, massDeletionCodec)
     this.#members = context.tree.machine && new MemberFacts(context.tree)
@@ -78,10 +94,30 @@ export class AlarmWatch {
     return this.#codes
   }
 
+  /** The alarms of the last evaluation, without those that other machines have reported. */
+  get own(): readonly Alarm[] {
+    return this.#own
+  }
+
+  /** False if the rounds hang or fail. Then no alert would be sent. */
+  get isNotifying(): boolean {
+    const { failingAfterMs, sizesEveryMs, restFactor } = this.#context.limits
+    return performance.now() - this.#notifiedAtMs < failingAfterMs + sizesEveryMs * restFactor
+  }
+
+  /** Whether this machine itself has had such an alarm for several seconds. */
+  hasLasted(code: AlarmCode): boolean {
+    return this.#lastingCodes.includes(code)
+  }
+
   /** What is wrong now. */
-  async look(): Promise<ClusterCondition> {
+  async look(): Promise<WatchedCondition> {
     const { queue, checkBuckets } = this.#context
-    const [figures, buckets] = await Promise.all([queue.figures(), checkBuckets('request')])
+    const [figures, buckets] = await Promise.all([
+      queue.figures(),
+      checkBuckets('request'),
+      this.reports.refresh(),
+    ])
     return this.#judge(figures, buckets)
   }
 
@@ -107,21 +143,46 @@ export class AlarmWatch {
 
   async #evaluateAndNotify(): Promise<void> {
     const { queue, checkBuckets } = this.#context
-    const { alarms } = await this.#judge(await queue.queryFigures(), await checkBuckets('background'))
+    await this.reports.refresh()
+    this.#blameClock()
+    await this.#failures.endRound()
+    const { alarms, expected } = await this.#judge(
+      await queue.queryFigures(),
+      await checkBuckets('background'),
+    )
+    this.#notifiedAtMs = performance.now()
     for (const [listener, known] of this.#listeners) {
-      const changes = known.next(alarms)
+      const changes = known.next(alarms, expected)
       if (changes.begun.length + changes.ended.length > 0) listener(changes)
     }
   }
 
-  async #judge(queue: QueueFigures | undefined, buckets: readonly BucketFacts[]): Promise<ClusterCondition> {
+  #blameClock(): void {
+    const { tree, nodeStats, served } = this.#context
+    const others = this.reports.others.flatMap((machine) => {
+      const [behindMs] = machine.nodes.flatMap(({ id }) => nodeStats.of(id)?.clockAheadMs ?? [])
+      return behindMs === undefined
+        ? []
+        : { host: machine.host, aheadMs: -behindMs, verdict: this.reports.of(machine)?.clock }
+    })
+    this.clock.note(tree.machine?.host ?? '', others, served.outcomes.signedAheadMs)
+  }
+
+  async #judge(queue: QueueFigures | undefined, buckets: readonly BucketFacts[]): Promise<WatchedCondition> {
     const facts = { ...(await this.#collect(queue)), buckets }
-    const { alarms, copies, ...rest } = judgeCluster(facts)
+    const { alarms: own, copies, ...rest } = judgeCluster(facts)
+    this.#own = this.#dated(own, facts.atMs)
+    this.#failures.noteAlarms(own)
+    this.#lastingCodes = this.#lasting.filter(
+      own.map(({ code }) => code),
+      this.#context.limits.failingAfterMs / 6,
+    )
+    const alarms = sortAlarms([...this.#own, ...this.reports.alarmsBesides(own)])
     this.#codes = [...new Set(alarms.map(({ code }) => code))]
     this.#photos = new Map(
       [...copies].flatMap(([id, { photos }]) => (photos === undefined ? [] : [[id, photos]])),
     )
-    return { alarms: this.#dated(alarms, facts.atMs), copies, ...rest }
+    return { alarms, expected: this.#stops.expectedAmong(alarms, facts), copies, ...rest }
   }
 
   async #collect(figures: QueueFigures | undefined): Promise<Omit<ClusterFacts, 'buckets'>> {
@@ -131,6 +192,8 @@ export class AlarmWatch {
     if (runsStores(watch.snapshot)) this.#backups = await readBackupRecords(tree).catch(() => this.#backups)
     return {
       ...(await this.#members?.read()),
+      machine: tree.machine?.host ?? (runsStores(watch.snapshot) ? undefined : hostname()),
+      failures: await this.#failures.read(),
       backups: this.#backups,
       events: await this.#context.events?.backlogs(),
       massDeletions: [...(await this.#massDeletions.read()).values()],
@@ -179,33 +242,5 @@ export class AlarmWatch {
       this.#sinceMs.set(key, sinceMs)
       return { ...alarm, sinceMs }
     })
-  }
-}
-
-export interface AlarmNews {
-  readonly begun: readonly Alarm[]
-  readonly ended: readonly Alarm[]
-}
-
-/** A store that has missed a write during a restart or a stall is current again within this many rounds. */
-const outdatedRoundsMin = 6
-
-/** Finds the alarms that are new. An alarm counts only if two consecutive rounds have it, so that a restart raises none. */
-export class AlarmChanges {
-  /** How many consecutive rounds have had each alarm, by its key. */
-  #rounds = new Map<string, number>()
-  readonly #reported = new Map<string, Alarm>()
-
-  /** Call it once in each round with the alarms of that moment. */
-  next(alarms: readonly Alarm[]): AlarmNews {
-    const now = new Map(alarms.map((alarm) => [keyOf(alarm), alarm]))
-    this.#rounds = new Map([...now.keys()].map((key) => [key, (this.#rounds.get(key) ?? 0) + 1]))
-    const begun = [...now].filter(
-      ([key, { code }]) => this.#rounds.get(key) === (code === 'COPY_OUTDATED' ? outdatedRoundsMin : 2),
-    )
-    const ended = [...this.#reported].filter(([key]) => !now.has(key))
-    for (const [key, alarm] of begun) this.#reported.set(key, alarm)
-    for (const [key] of ended) this.#reported.delete(key)
-    return { begun: begun.map(([, alarm]) => alarm), ended: ended.map(([, alarm]) => alarm) }
   }
 }

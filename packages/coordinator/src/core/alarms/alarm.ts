@@ -11,6 +11,10 @@ export interface Alarm {
   readonly bucket?: string | undefined
   /** Only for the alarms of a backup: its target. */
   readonly target?: string | undefined
+  /** The name of the machine of a cluster, if only that one has the trouble. */
+  readonly machine?: string | undefined
+  /** Only for JOB_FAILING: the name of the job. */
+  readonly job?: string | undefined
   /** Only for MASS_DELETION: the time, in ms since 1970, to which a rewind undoes it. */
   readonly rewindToMs?: number | undefined
   /** In ms since 1970. Undefined if unknown. */
@@ -21,20 +25,38 @@ export interface Alarm {
   readonly remedy: string
 }
 
-type AlarmFields = Pick<Alarm, 'shard' | 'node' | 'bucket' | 'target' | 'rewindToMs' | 'sinceMs'>
+type AlarmFields = Pick<
+  Alarm,
+  'shard' | 'node' | 'bucket' | 'machine' | 'job' | 'target' | 'rewindToMs' | 'sinceMs'
+>
 
 /** An alarm before `withRemedy()` has added the remedy for its setup. */
 export type RaisedAlarm = Omit<Alarm, 'remedy'>
 
 export function raise(code: AlarmCode, message: string, fields: AlarmFields = {}): RaisedAlarm {
-  return { code, severity: alarmKinds[code].severity, ...fields, message }
+  const alarm = { code, severity: alarmKinds[code].severity, ...fields, message }
+  return fields.machine === undefined ? alarm : onMachine(alarm, fields.machine)
+}
+
+export function onMachine<T extends RaisedAlarm>(alarm: T, machine: string): T {
+  return { ...alarm, machine, message: `On ${machine}: ${alarm.message}` }
 }
 
 /** Two alarms with the same key are about the same thing. */
-export function keyOf({ code, shard, node, bucket, target, rewindToMs, message }: RaisedAlarm): string {
+export function keyOf({
+  code,
+  shard,
+  node,
+  bucket,
+  machine,
+  job,
+  target,
+  rewindToMs,
+  message,
+}: RaisedAlarm): string {
   // There can be several of these at once, which differ only in their message.
   const subject = code === 'MODEL_PROBLEM' || code === 'ZOOKEEPER_SERVER_AWAY' ? message : (target ?? '')
-  return JSON.stringify([code, shard, node, bucket, rewindToMs, subject])
+  return JSON.stringify([code, shard, node, bucket, machine, job, rewindToMs, subject])
 }
 
 /** The worst first. */
@@ -98,6 +120,20 @@ export const alarmKinds = {
   NO_REPLICATOR: {
     meaning: 'No replicator is running, so missing replicas are not created',
     severity: 'critical',
+  },
+  REQUESTS_FAILING: {
+    meaning:
+      'At least 5 % of the reads, listings, writes or image requests have failed for a minute, and no other alarm explains that',
+    severity: 'critical',
+  },
+  ORIGIN_FAILING: {
+    meaning:
+      'The copy from the origin of a bucket keeps failing, so photos that are only there may be unreadable',
+    severity: 'critical',
+  },
+  JOB_FAILING: {
+    meaning: 'A background job has kept failing for a minute, and no other alarm explains that',
+    severity: 'warning',
   },
   NODE_DOWN: {
     meaning: 'A store is unreachable',
@@ -218,13 +254,17 @@ export const alarmKinds = {
       'The machines of a cluster were started with different keys, access, retention or image settings',
     severity: 'warning',
   },
+  SINGLE_MACHINE: {
+    meaning: 'A cluster has only one data machine, so no other one can take over',
+    severity: 'warning',
+  },
   SHARD_UNEVEN: {
     meaning: 'A machine has no copy of a shard, or a new shard has too few copies to take uploads',
     severity: 'warning',
   },
   EVENTS_DELAYED: {
     meaning:
-      'An event has waited for ten minutes, or the undelivered events of a bucket have reached a tenth of their limit',
+      'Deliveries have failed for 90 seconds, an event has waited for ten minutes, or the undelivered events of a bucket have reached a tenth of their limit',
     severity: 'warning',
   },
   MODEL_PROBLEM: {

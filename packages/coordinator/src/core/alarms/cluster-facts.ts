@@ -11,6 +11,9 @@ import type {
   QueueFigures,
   RepairState,
 } from '@backpack/cluster-model'
+import type { ReportedJob } from '@backpack/system'
+import type { FailingRequests } from '../request-outcomes.js'
+import type { AlarmCode } from './alarm.js'
 import type { NodeFigures } from '../nodes/measurements.js'
 import type { EventBacklog } from '../events/event-link.js'
 
@@ -32,7 +35,28 @@ export interface BucketFacts {
   readonly damaged: number
 }
 
+export interface MoveProblem {
+  readonly bucket: string
+  readonly problem: string
+}
+
+export interface FailureFacts {
+  /** See the limit `failingAfterMs`. */
+  readonly afterMs: number
+  /** The failing jobs of this process and its workers. */
+  readonly jobs: readonly ReportedJob[]
+  readonly replicators: readonly { readonly host: string; readonly jobs: readonly ReportedJob[] }[]
+  readonly requests: readonly FailingRequests[]
+  readonly moves: readonly MoveProblem[]
+  /** The time since an alarm with each code was last seen. */
+  readonly raisedAgoMs: ReadonlyMap<AlarmCode, number>
+}
+
 export interface ClusterFacts {
+  /** The name of this machine. Undefined on a server. */
+  readonly machine?: string | undefined
+  /** Only a coordinator has them. */
+  readonly failures?: FailureFacts | undefined
   readonly atMs: number
   readonly model: Pick<ClusterSnapshot, 'servers' | 'dataDirectory' | 'shards' | 'daemons' | 'problems'> &
     Partial<Pick<ClusterSnapshot, 'buckets' | 'retention'>>

@@ -25,6 +25,7 @@ import { countOf, formatCount, formatBytes, formatTime } from '@backpack/command
 import { withRemedy } from './remedies.js'
 import { alarmsOfMassDeletions } from './mass-deletion-alarms.js'
 import { alarmsOfMembers } from './member-alarms.js'
+import { alarmsOfFailures } from './failure-alarms.js'
 import { alarmsOfEvents } from './event-alarms.js'
 
 export interface ClusterCondition {
@@ -61,7 +62,7 @@ export function judgeCluster(facts: ClusterFacts): ClusterCondition {
   const unreachable = [...shards.values()].filter(({ nodes, isWaiting }) => {
     return !isWaiting && nodes.length > 0 && nodes.every(({ id }) => !facts.node(id).isUp)
   })
-  const alarms = sortAlarms([
+  const specific = [
     ...unreachable.map(({ id }) =>
       raise('SHARD_AWAY', `All nodes of shard ${id} are unreachable`, { shard: id }),
     ),
@@ -80,7 +81,9 @@ export function judgeCluster(facts: ClusterFacts): ClusterCondition {
     ...alarmsOfMassDeletions(facts),
     ...alarmsOfErasure(facts),
     ...alarmsOfTimes(facts),
-  ])
+    ...alarmsOfMoves(facts),
+  ]
+  const alarms = sortAlarms([...specific, ...alarmsOfFailures(facts, specific)])
   return {
     alarms: alarms.map((alarm) => withRemedy(alarm, facts)),
     underReplicated: sumOfMissing(copies.values()),
@@ -94,12 +97,22 @@ function showRepair(id: string, { phase, done, total, restMs }: RepairState): [s
   return phase === 'done' ? [] : [[id, { phase, done, total, restMs }]]
 }
 
-function alarmsOfSpool({ isSpoolFull = false, model }: ClusterFacts): RaisedAlarm[] {
+function alarmsOfSpool({ isSpoolFull = false, model, machine }: ClusterFacts): RaisedAlarm[] {
   if (!isSpoolFull) return []
   const message = runsStores(model)
     ? 'The disk of the data directory is full: large uploads fail, and so may changes of buckets and keys'
     : "The disk of a coordinator's spool directory is full: large uploads fail"
-  return [raise('DISK_FULL', message)]
+  return [raise('DISK_FULL', message, { machine })]
+}
+
+function alarmsOfMoves({ failures }: ClusterFacts): RaisedAlarm[] {
+  return (failures?.moves ?? []).map(({ bucket, problem }) =>
+    raise(
+      'ORIGIN_FAILING',
+      `Bucket ${bucket} cannot be copied from its origin. ${problem.replace(/\.$/, '')}`,
+      { bucket },
+    ),
+  )
 }
 
 function alarmsOfBackup({ backups = [], atMs }: ClusterFacts): RaisedAlarm[] {

@@ -4,7 +4,19 @@ import { type RaisedAlarm, raise } from './alarm.js'
 import type { ClusterFacts } from './cluster-facts.js'
 
 export function alarmsOfMembers(facts: ClusterFacts): RaisedAlarm[] {
-  return [...alarmsOfZooKeepers(facts), ...alarmsOfOptions(facts), ...alarmsOfShards(facts)]
+  return [
+    ...alarmsOfZooKeepers(facts),
+    ...alarmsOfOptions(facts),
+    ...alarmsOfShards(facts),
+    ...alarmsOfCount(facts),
+  ]
+}
+
+function alarmsOfCount({ model }: ClusterFacts): RaisedAlarm[] {
+  const [only, ...others] = machinesOf(model)
+  return only === undefined || others.length > 0
+    ? []
+    : [raise('SINGLE_MACHINE', `${only.host} is the only data machine of its cluster`)]
 }
 
 function alarmsOfZooKeepers({ silentZooKeepers = [], isTreeUnreachable }: ClusterFacts): RaisedAlarm[] {

@@ -93,6 +93,15 @@ const remedies: Record<AlarmCode, Record<Setup, Remedy>> = {
     member: 'Run `backpack start` on at least one machine.',
     daemons: 'Start `backpack-replicator` on at least one machine.',
   },
+  REQUESTS_FAILING: everywhere(
+    'Search the log for `request failed`, and fix the cause that it names. If the error is `RequestTimeTooSkewed`, synchronise the clocks of the machine and its clients with NTP.',
+  ),
+  ORIGIN_FAILING: everywhere(
+    'Mount or start the origin, or fix the cause that the message names. The copy then continues by itself. Keep the origin until it has finished.',
+  ),
+  JOB_FAILING: everywhere(
+    'Search the log for the name of the job, and fix the cause that it names. The alarm ends when the job next succeeds.',
+  ),
   NODE_DOWN: {
     server: bringBackStore,
     member: bringBackMachine,
@@ -245,6 +254,9 @@ const remedies: Record<AlarmCode, Record<Setup, Remedy>> = {
   ZOOKEEPER_SERVER_AWAY: everywhere('Start that ZooKeeper server, or its machine.'),
   MACHINES_DISAGREE: everywhere(
     'Give every machine the same options, and restart those that you have changed, one at a time.',
+  ),
+  SINGLE_MACHINE: everywhere(
+    'Run `backpack start` on a second machine. If you have done so, check that both machines have the same `--zookeeper` and `--root`.',
   ),
   SHARD_UNEVEN: everywhere(completeShard),
   EVENTS_DELAYED: {

@@ -1,7 +1,7 @@
 // The JSON of an alert. docs/operations/alerts.md describes it. Pure.
 import { countOf, showName } from '@backpack/command-line'
 import { type Alarm, sortAlarms } from '../alarms/alarm.js'
-import type { AlarmNews } from '../alarms/alarm-watch.js'
+import type { AlarmNews } from '../alarms/alarm-changes.js'
 
 /** ntfy rejects a message of more than 4,096 bytes, and an alert that is rejected would hold back all later ones. */
 const textBytesMax = 3_800

@@ -2,7 +2,7 @@
 // unreachable receiver fills no queue. Pure: times are on any steady clock.
 import { backoffMs } from '@backpack/system'
 import { type Alarm, keyOf } from '../alarms/alarm.js'
-import type { AlarmNews } from '../alarms/alarm-watch.js'
+import type { AlarmNews } from '../alarms/alarm-changes.js'
 
 const quietMsMax = 3_600_000
 /** An alarm that returns after this long is a new one. */

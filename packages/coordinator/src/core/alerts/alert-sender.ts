@@ -1,12 +1,14 @@
 // Sends an alert when an alarm begins or ends. Of the coordinators of a cluster that have a URL, one is elected to do so. It records in the
-// tree what it has sent, so that neither a restart nor the next sender repeats that. See docs/design/formats/alerts.md.
+// tree what it has sent, so that neither a restart nor the next sender repeats that. A coordinator that knows of no working
+// sender sends for itself, because a repeated alert is better than none. See docs/design/formats/alerts.md.
 import { hostname } from 'node:os'
 import { type HeldNode, isOneProcess, keepNode, treePaths, writeNode } from '@backpack/cluster-model'
 import type { Secret } from '@backpack/protocol'
 import { backoffMs, parseJson, type PeriodicJob, sendWebhook, WebhookError, within } from '@backpack/system'
 import * as z from 'zod'
 import type { CoreContext } from '../core-context.js'
-import { type Alarm, alarmCodes, keyOf, severities } from '../alarms/alarm.js'
+import { type Alarm, keyOf } from '../alarms/alarm.js'
+import { alarmsSchema } from '../alarms/alarm-schema.js'
 import { alertBodyOf, testAlertBodyOf } from './alert-body.js'
 import { AlertLedger } from './alert-ledger.js'
 
@@ -22,30 +24,22 @@ const treeMsMax = 2_000
 /** A newly elected sender waits for this many intervals, in which its predecessor can record what it sent while the tree was unreachable. */
 const handoverIntervals = 3
 
-const alarmSchema = z.object({
-  code: z.enum(alarmCodes),
-  severity: z.enum(severities),
-  shard: z.string().optional(),
-  node: z.string().optional(),
-  bucket: z.string().optional(),
-  target: z.string().optional(),
-  rewindToMs: z.number().optional(),
-  sinceMs: z.number().optional(),
-  message: z.string(),
-  remedy: z.string(),
-})
-const recordSchema = z.object({ format: z.literal(1), alarms: z.array(z.unknown()) })
+const recordSchema = z.object({ format: z.literal(1), alarms: alarmsSchema })
 
 export class AlertSender {
   readonly #context: AlertContext
   readonly #url: Secret
   readonly #ledger: AlertLedger
+  /** For the alarms that a separate coordinator has about itself. The sender does not hear of them. */
+  readonly #ownLedger: AlertLedger
   /** Undefined on a server, which has only one coordinator. */
   readonly #election: HeldNode | undefined
   readonly #stops: readonly (() => void)[]
   readonly #job: PeriodicJob
   /** On the clock of performance.now(). Undefined while another coordinator is the sender. */
   #sendsFromMs: number | undefined
+  /** When another coordinator was last known to be a working sender, on the same clock. */
+  #senderSeenAtMs = performance.now()
   #isRecordRead = false
   #isUnsaved = false
   #failures = 0
@@ -55,10 +49,16 @@ export class AlertSender {
     this.#context = context
     this.#url = url
     this.#ledger = new AlertLedger(limits.alertQuietMs)
+    this.#ownLedger = new AlertLedger(limits.alertQuietMs)
     if (isOneProcess(watch.snapshot)) this.#sendsFromMs = 0
     else this.#election = keepNode(tree, treePaths.alertSender, Buffer.from(`${hostname()}:${process.pid}`))
     this.#stops = [
-      alarms.onChanges((news) => this.#ledger.note(news, performance.now())),
+      alarms.onChanges(({ begun, ended }) => {
+        for (const ledger of [this.#ledger, this.#ownLedger]) {
+          const belongs = (alarm: Alarm) => this.#ledgerOf(alarm) === ledger
+          ledger.note({ begun: begun.filter(belongs), ended: ended.filter(belongs) }, performance.now())
+        }
+      }),
       tree.watchNode(treePaths.alerts, () => {
         this.#isRecordRead = false
       }),
@@ -70,6 +70,10 @@ export class AlertSender {
         backoffMs(Math.max(0, this.#failures - 1), { firstMs: limits.alertsEveryMs, mostMs: retryMsMax }),
       run: (signal) => this.#run(signal),
     })
+  }
+
+  get isWorkingSender(): boolean {
+    return this.#sendsFromMs !== undefined && !this.#job.status.failing
   }
 
   /** Makes one attempt, whether or not this coordinator is the sender. */
@@ -90,9 +94,15 @@ export class AlertSender {
     await this.#election?.release()
   }
 
+  #ledgerOf({ machine }: Alarm): AlertLedger {
+    return this.#context.tree.machine === undefined && machine === hostname() ? this.#ownLedger : this.#ledger
+  }
+
   async #run(signal: AbortSignal): Promise<void> {
-    await this.#followElection()
-    if (this.#sendsFromMs === undefined || performance.now() < this.#sendsFromMs) return
+    await this.#send(this.#ownLedger, signal)
+    this.#followElection()
+    if (this.#sendsFromMs === undefined) return this.#standBy(signal)
+    if (performance.now() < this.#sendsFromMs) return
     await this.#saveRecord()
     if (!this.#isRecordRead && !this.#isUnsaved) {
       this.#isRecordRead = true
@@ -100,28 +110,52 @@ export class AlertSender {
       if (sent === undefined) this.#isRecordRead = false
       else this.#ledger.adopt(sent, performance.now())
     }
-    const news = this.#ledger.due(performance.now())
+    await this.#send(this.#ledger, signal)
+    await this.#saveRecord()
+  }
+
+  async #send(ledger: AlertLedger, signal: AbortSignal): Promise<void> {
+    const news = ledger.due(performance.now())
     if (news.begun.length + news.ended.length === 0) return
     this.#failures++
     await sendWebhook(this.#url, { json: alertBodyOf(news, hostname()), signal })
     this.#failures = 0
-    this.#ledger.noteSent(news)
-    this.#isUnsaved = true
-    await this.#saveRecord()
+    ledger.noteSent(news)
+    this.#isUnsaved ||= ledger === this.#ledger
   }
 
   /** While the tree is unreachable nobody can be elected, so the last sender carries on. */
-  async #followElection(): Promise<void> {
+  #followElection(): void {
     const { tree, limits } = this.#context
     if (this.#election === undefined) return
-    if (this.#election.held()) {
+    if (this.#election.held())
       this.#sendsFromMs ??= performance.now() + handoverIntervals * limits.alertsEveryMs
+    else if (tree.state === 'connected') this.#sendsFromMs = undefined
+    if (this.#sendsFromMs !== undefined) this.#senderSeenAtMs = performance.now()
+  }
+
+  /**
+   * A coordinator that sends for itself writes the record only when it hands over. In a network split, the sender would otherwise
+   * announce the end of each alarm that only the other side has.
+   */
+  async #standBy(signal: AbortSignal): Promise<void> {
+    const {
+      tree,
+      alarms: { reports },
+      limits,
+    } = this.#context
+    this.#isRecordRead = false
+    const hasSender =
+      tree.machine === undefined
+        ? tree.state === 'connected'
+        : reports.others.some((machine) => reports.of(machine)?.sendsAlerts === true)
+    if (!hasSender) {
+      if (performance.now() - this.#senderSeenAtMs >= limits.failingAfterMs / 2)
+        await this.#send(this.#ledger, signal)
       return
     }
-    if (this.#sendsFromMs !== undefined && tree.state !== 'connected') return
+    this.#senderSeenAtMs = performance.now()
     if (this.#isUnsaved) await this.#saveRecord((await this.#readRecord()) ?? [])
-    this.#sendsFromMs = undefined
-    this.#isRecordRead = false
     this.#isUnsaved = false
     this.#failures = 0
     this.#ledger.leaveToOthers()
@@ -131,9 +165,7 @@ export class AlertSender {
   #readRecord(): Promise<Alarm[] | undefined> {
     return this.#tryTree(async () => {
       const node = await this.#context.tree.get(treePaths.alerts)
-      const { alarms = [] } = recordSchema.safeParse(node && parseJson(node.data.toString())).data ?? {}
-      // A later release may have recorded codes that this one does not know.
-      return alarms.flatMap((alarm) => alarmSchema.safeParse(alarm).data ?? [])
+      return recordSchema.safeParse(node && parseJson(node.data.toString())).data?.alarms ?? []
     })
   }
 

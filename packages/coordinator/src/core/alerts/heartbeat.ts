@@ -4,17 +4,36 @@ import { type PeriodicJob, sendWebhook } from '@backpack/system'
 import type { CoreContext } from '../core-context.js'
 import type { Alarm, AlarmCode } from '../alarms/alarm.js'
 
-export type HeartbeatContext = Pick<CoreContext, 'alarms' | 'nodeStats' | 'jobs' | 'limits'>
+export type HeartbeatContext = Pick<CoreContext, 'alarms' | 'nodeStats' | 'served' | 'jobs' | 'limits'>
 
 /** After a beat that was withheld or has failed, the next attempt comes this many times sooner. */
 const retryDivisor = 6
 
 const codesOfMissingDisk: readonly AlarmCode[] = ['NODE_DOWN', 'NODE_NOT_READY']
 
+/** Without a URL for alerts, only the heartbeat can report that work fails. */
+const codesOfFailingWork: readonly AlarmCode[] = [
+  'JOB_FAILING',
+  'BACKUP_FAILING',
+  'BACKUP_DAMAGED',
+  'BACKUP_LATE',
+  'ERASURE_LATE',
+  'EVENTS_DELAYED',
+  'REPAIR_INCOMPLETE',
+  'TASKS_LATE',
+  'TASKS_PARKED',
+]
+
+interface HeartbeatOptions {
+  readonly url: Secret
+  readonly isReady: () => Promise<boolean>
+  readonly hasAlerts: () => boolean
+}
+
 /** The caller closes the job. */
 export function startHeartbeat(
-  { alarms, nodeStats, jobs, limits }: HeartbeatContext,
-  { url, isReady }: { readonly url: Secret; readonly isReady: () => Promise<boolean> },
+  { alarms, nodeStats, served, jobs, limits }: HeartbeatContext,
+  { url, isReady, hasAlerts }: HeartbeatOptions,
 ): PeriodicJob {
   /** On the clock of performance.now(). */
   let dueAtMs = 0
@@ -27,7 +46,14 @@ export function startHeartbeat(
       dueAtMs = startedAtMs + limits.heartbeatEveryMs / retryDivisor
       // A node counts as reachable until a request to it has failed.
       await nodeStats.pollNow()
-      if (!(await isReady()) || (await alarms.look()).alarms.some(stopsHeartbeat)) return 'skipped'
+      if (!(await isReady())) return 'skipped'
+      const { alarms: all, expected } = await alarms.look()
+      const unexpected = all.filter((alarm) => !expected.includes(alarm))
+      if (unexpected.some((alarm) => stopsHeartbeat(alarm, hasAlerts()))) return 'skipped'
+      // The alarm that explains failing requests may be only a warning.
+      const { failingAfterMs } = limits
+      if (served.outcomes.failing(failingAfterMs).some(({ failedAgoMs }) => failedAgoMs < failingAfterMs))
+        return 'skipped'
       await sendWebhook(url, { signal })
       dueAtMs = startedAtMs + limits.heartbeatEveryMs
       return undefined
@@ -35,6 +61,8 @@ export function startHeartbeat(
   })
 }
 
-function stopsHeartbeat({ code, severity }: Alarm): boolean {
-  return severity === 'critical' || codesOfMissingDisk.includes(code)
+function stopsHeartbeat({ code, severity, job }: Alarm, hasAlerts: boolean): boolean {
+  if (severity === 'critical' || codesOfMissingDisk.includes(code) || job === 'alerts') return true
+  // A heartbeat that has failed must be tried again, or its alarm would never end.
+  return !hasAlerts && codesOfFailingWork.includes(code) && job !== 'heartbeat'
 }

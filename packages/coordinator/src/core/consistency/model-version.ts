@@ -87,6 +87,11 @@ export class ModelVersion {
     return this.#isBelow(this.#reported)
   }
 
+  /** Whether the configuration has a change that this coordinator has not read. */
+  get isUnread(): boolean {
+    return this.#reported > (this.#context.watch.snapshot.modelVersion ?? this.#reported)
+  }
+
   /** Call it when a store reports a version above the current one. */
   noteNewer(version: number): void {
     this.#reported = Math.max(this.#reported, version)

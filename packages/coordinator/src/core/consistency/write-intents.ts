@@ -128,7 +128,7 @@ export class IntentCleanup {
       name: 'write-intent-cleanup',
       failure: 'the intents of conditional writes will be removed later',
       everyMs: context.limits.intentsCheckedEveryMs,
-      run: async () => (context.leadership.isLeader ? this.#run() : 'skipped'),
+      run: async () => (context.leadership.isLeader ? this.#run() : 'idle'),
     })
   }
 
@@ -137,7 +137,7 @@ export class IntentCleanup {
     return this.#job.close()
   }
 
-  async #run(): Promise<'skipped' | undefined> {
+  async #run(): Promise<'idle' | undefined> {
     const { tree, limits } = this.#context
     const intents: WriteIntent[] = []
     for (const folder of (await tree.children(treePaths.writeIntents)) ?? [])
@@ -151,7 +151,7 @@ export class IntentCleanup {
       if (ageMs > 0 && (await this.#isObsolete(intent, ageMs >= limits.intentGraceMs)))
         await tree.remove(intent.path).catch(ignoreMissing)
     }
-    return intents.length === 0 ? 'skipped' : undefined
+    return intents.length === 0 ? 'idle' : undefined
   }
 
   /** `isOverdue`: the deadline of the write has long passed, so it cannot arrive any more. */

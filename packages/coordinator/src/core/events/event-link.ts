@@ -21,6 +21,8 @@ export interface EventBacklog {
   readonly droppedSinceMs?: number | undefined
   /** Why the last attempt of this coordinator failed. */
   readonly error?: string | undefined
+  /** Set if the attempts of this coordinator keep failing, even if only for some events. */
+  readonly isFailing?: true | undefined
 }
 
 interface EventLinkOptions {
@@ -43,6 +45,8 @@ export class EventLink {
   readonly #replication: ReplicationQueue
   readonly #options: EventLinkOptions
   readonly #batches: TaskBatches<QueuedEvent>
+  /** By the id of a target: the first and the latest of a series of failed deliveries, on the clock of performance.now(). */
+  readonly #failed = new Map<string, { readonly firstMs: number; readonly lastMs: number }>()
   #opening: Promise<EventQueue> | undefined
   #isClosed = false
   #isFailing = false
@@ -81,6 +85,12 @@ export class EventLink {
     }
   }
 
+  noteFailedDelivery(id: string, reason: string): void {
+    this.errors.set(id, reason)
+    const lastMs = performance.now()
+    this.#failed.set(id, { firstMs: this.#recentFailures(id)?.firstMs ?? lastMs, lastMs })
+  }
+
   /** One entry for each bucket with a target. Never throws. */
   async backlogs(): Promise<EventBacklog[]> {
     const { watch, limits, eventSink } = this.#options
@@ -89,6 +99,11 @@ export class EventLink {
     const figures = await this.queue()
       .then((queue) => queue.figures())
       .catch(() => undefined)
+    const isFailing = (id: string) => {
+      if (figures !== undefined && (figures.byTarget?.[id] ?? 0) === 0) this.#failed.delete(id)
+      const { firstMs = Number.POSITIVE_INFINITY } = this.#recentFailures(id) ?? {}
+      return Math.min(performance.now() - firstMs, figures?.oldestAgeMs ?? 0) >= 1.5 * limits.failingAfterMs
+    }
     return targets.map(({ bucket, id, receiver }) => ({
       bucket,
       receiver,
@@ -97,12 +112,19 @@ export class EventLink {
       oldestAgeMs: figures?.oldestAgeMs ?? 0,
       droppedSinceMs: figures?.needsRepair[id],
       error: this.errors.get(id),
+      ...(isFailing(id) && { isFailing: true as const }),
     }))
   }
 
   async close(): Promise<void> {
     this.#isClosed = true
     await (await this.#opening?.catch(() => undefined))?.close()
+  }
+
+  /** In a cluster, another coordinator may have made some of the attempts in between. */
+  #recentFailures(id: string): { readonly firstMs: number; readonly lastMs: number } | undefined {
+    const failed = this.#failed.get(id)
+    return failed && performance.now() - failed.lastMs < 5 * retryMsMax ? failed : undefined
   }
 
   async #open(): Promise<EventQueue> {

@@ -155,7 +155,7 @@ export class EventSender {
   #noteFailure({ id, bucket }: Setting, error: unknown): void {
     const { events, log } = this.#context
     const receiver = this.#receiverOf(id)
-    events.errors.set(id, messageOf(error))
+    events.noteFailedDelivery(id, messageOf(error))
     if (++receiver.failures < failuresBeforeRest) return
     if (receiver.failures === failuresBeforeRest)
       log.warn({ bucket, reason: messageOf(error) }, 'events cannot be delivered, and will be sent again')

@@ -56,12 +56,12 @@ export class MassDeletionJob {
     this.#records.close()
   }
 
-  async #run(signal: AbortSignal): Promise<'skipped' | undefined> {
+  async #run(signal: AbortSignal): Promise<'idle' | undefined> {
     const { leadership, tree, watch } = this.#context
-    if (!leadership.isLeader) return 'skipped'
+    if (!leadership.isLeader) return 'idle'
     const records = await this.#records.read()
     const { snapshot } = watch
-    if (records.size === 0 && !this.#mayHaveLoss({ shards: [...snapshot.shards.values()] })) return 'skipped'
+    if (records.size === 0 && !this.#mayHaveLoss({ shards: [...snapshot.shards.values()] })) return 'idle'
     const buckets = new Map([...snapshot.buckets.values()].map((bucket) => [bucket.namespace, bucket]))
     for (const removed of await readRemovedBuckets(tree)) {
       const isRecent = Date.now() - removed.removedAtMs < massDeletionRule.windowMs

@@ -2,7 +2,7 @@
 // how full a disk may become. These are plain values of one moment, so that the choice is a pure function.
 
 import type { DiskReport, EffectiveRetention } from '@backpack/protocol'
-import type { DiskIdentity } from '@backpack/system'
+import type { DiskIdentity, ReportedJob } from '@backpack/system'
 import type { FreeSpaceLimits } from '../limits.js'
 
 export interface NodeFigures {
@@ -59,6 +59,7 @@ export interface NodeFigures {
   readonly damagedBlobs?: number | undefined
   /** Undefined unless the node erases. */
   readonly isErasureFailing?: boolean | undefined
+  readonly failingJobs?: readonly ReportedJob[] | undefined
   /** Undefined for a 1.0.0 store. */
   readonly packageVersion?: string | undefined
 }

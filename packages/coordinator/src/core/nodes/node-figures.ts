@@ -2,7 +2,7 @@
 import { storeUuidPattern } from '@backpack/protocol'
 import { aheadOf } from '../clock/cluster-clock.js'
 import type { NodeFigures } from './measurements.js'
-import { type DaemonLog, diskIdentitySchema, identityOfDevice } from '@backpack/system'
+import { type DaemonLog, diskIdentitySchema, identityOfDevice, jobStatusSchema } from '@backpack/system'
 import * as z from 'zod'
 import { diskReportSchema } from './node-disks.js'
 
@@ -57,10 +57,7 @@ const statsSchema = z.object({
     .object({ count: count.min(0) })
     .optional()
     .catch(undefined),
-  jobs: z
-    .array(z.object({ name: z.string(), failing: z.boolean() }))
-    .optional()
-    .catch(undefined),
+  jobs: z.array(jobStatusSchema).optional().catch(undefined),
   packageVersion: z.string().max(64).optional().catch(undefined),
 })
 
@@ -96,6 +93,7 @@ export function figuresOf(stats: unknown, queriedAtMs: number): NodeFigures | un
     sealedVolumes: parsed.data.volumes?.filter(({ sealed }) => sealed).length,
     damagedBlobs: parsed.data.damagedBlobs?.count,
     isErasureFailing: parsed.data.jobs?.find(({ name }) => name === 'erasure')?.failing,
+    failingJobs: parsed.data.jobs?.filter(({ failing }) => failing),
     packageVersion,
   }
 }

@@ -176,12 +176,17 @@ export async function prepareSpool(directory: string): Promise<void> {
     const left = (await readdir(directory)).filter((name) => spoolName.test(name))
     // Files of another user cannot be removed, and are not ours.
     await Promise.all(left.map((name) => unlink(join(directory, name)).catch(() => undefined)))
-    const probe = await openNameless(directory)
-    await probe.close()
+    await probeSpool(directory)
   } catch (cause) {
     // A full disk must not keep reads from being served.
     if (!isDiskFull(cause) || !existsSync(directory)) throw spoolError(cause)
   }
+}
+
+/** Throws the errors of the disk. */
+export async function probeSpool(directory: string): Promise<void> {
+  const probe = await openNameless(directory)
+  await probe.close()
 }
 
 async function openNameless(directory: string): Promise<FileHandle> {
@@ -206,13 +211,15 @@ export function guardSpool(directory: string, reserveBytes: number | undefined):
         throw spoolError(cause)
       }),
     reserveBytes: (totalBytes) => reserveBytes ?? Math.min(reserveRatio * totalBytes, reserveBytesMax),
-    full: (details) =>
-      new ClusterError(
+    full: (details) => {
+      const diskFull = roomWithoutUploads(guard) < details.neededBytes
+      return new ClusterError(
         'SPOOL_FAILED',
         'The disk of the spool directory is full up to its reserve: try again when other uploads have ended; if that does not ' +
           'help, free some space there, use another --spool, or lower spoolReserveBytes (--spool-reserve-bytes)',
-        { ...details, diskFull: roomWithoutUploads(guard) < details.neededBytes },
-      ),
+        { ...details, diskFull, isOverload: !diskFull },
+      )
+    },
   })
   return guard
 }

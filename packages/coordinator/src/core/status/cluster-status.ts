@@ -1,6 +1,7 @@
 // What the core knows about the cluster and about itself, for status routes and metrics.
 import type { QueueFigures, ReplicationQueue, ClusterSnapshot } from '@backpack/cluster-model'
 import type { Secret } from '@backpack/protocol'
+import type { JobStatus } from '@backpack/system'
 import type { AlarmWatch } from '../alarms/alarm-watch.js'
 import { completeSinceOfShards } from '../history/versions/query-complete-since.js'
 import type { NodeFigures } from '../nodes/measurements.js'
@@ -10,12 +11,15 @@ import { weighShards, measurementsOf } from '../placement/choose-shard.js'
 import { type ChoiceExplanation, explainChoice } from '../placement/explain-choice.js'
 import { isRated, scoreShards } from '../placement/score-shards.js'
 import { Readiness, type ReadinessContext } from './readiness.js'
+import { SteppingBack, type SteppingContext } from './stepping-back.js'
+import type { MachineReport } from '../alarms/machine-reports.js'
 import type { TrafficSample } from '../traffic-history.js'
 import { type AlertContext, AlertSender, type TestAlertResult } from '../alerts/alert-sender.js'
 import { startHeartbeat } from '../alerts/heartbeat.js'
 
 type StatusContext = ReadinessContext &
   AlertContext &
+  SteppingContext &
   PlacementContext &
   Pick<
     CoreContext,
@@ -46,6 +50,7 @@ const photoBytes = 64 * 1024
 export class ClusterStatus {
   /** Whether every shard serves reads and listings. */
   readonly readiness: Readiness
+  readonly steppingBack: SteppingBack
   readonly alarms: Pick<AlarmWatch, 'codes' | 'look' | 'onChanges'>
   /** For its parked tasks. */
   readonly queue: ReplicationQueue
@@ -58,6 +63,7 @@ export class ClusterStatus {
 
   constructor(context: StatusContext) {
     this.readiness = new Readiness(context)
+    this.steppingBack = new SteppingBack(context)
     this.alarms = context.alarms
     this.queue = context.queue.queue
     this.events = context.events
@@ -73,7 +79,11 @@ export class ClusterStatus {
     const alerts = alertUrl && new AlertSender(this.#context, alertUrl)
     const heartbeat =
       heartbeatUrl &&
-      startHeartbeat(this.#context, { url: heartbeatUrl, isReady: () => this.readiness.isReady() })
+      startHeartbeat(this.#context, {
+        url: heartbeatUrl,
+        isReady: () => this.readiness.isReady(),
+        hasAlerts: () => this.#alerts !== undefined,
+      })
     this.#alerts = alerts ?? this.#alerts
     return async () => {
       if (this.#alerts === alerts) this.#alerts = undefined
@@ -84,6 +94,24 @@ export class ClusterStatus {
   /** The response to `POST /-/alerts/test`. */
   async sendTestAlert(): Promise<TestAlertResult> {
     return (await this.#alerts?.test()) ?? { outcome: 'no-url' }
+  }
+
+  /** The response to `GET /-/machine` on the stores of a member. Finding the fitness costs a listing of every shard. */
+  async describeMachine(withFitness: boolean): Promise<MachineReport> {
+    const { alarms } = this.#context
+    return {
+      format: 1,
+      isFit: withFitness
+        ? (await this.readiness.isReady()) && (await this.steppingBack.isFaultless())
+        : undefined,
+      alarms: [...alarms.own],
+      sendsAlerts: alarms.isNotifying && this.#alerts?.isWorkingSender === true,
+      clock: alarms.clock.verdict,
+    }
+  }
+
+  get failingJobs(): JobStatus[] {
+    return this.#context.jobs.status().filter(({ failing }) => failing)
   }
 
   /** False while there is no cluster at this root. */

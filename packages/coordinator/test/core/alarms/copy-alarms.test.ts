@@ -1,6 +1,6 @@
 import { type CopyEntries, emptyCopyRecord } from '@backpack/cluster-model'
 import { expect, test } from 'vitest'
-import { AlarmChanges } from '../../../src/core/alarms/alarm-watch.js'
+import { AlarmChanges } from '../../../src/core/alarms/alarm-changes.js'
 import { judgeCluster } from '../../../src/core/alarms/judge-cluster.js'
 import { atMs, daemonOf, serverOf, shardOf, someFacts } from './some-facts.js'
 

@@ -254,7 +254,15 @@ test('a shard with no node up is more severe than one node down, and comes first
 })
 
 test('every alarm has a case here, or a test of its own', () => {
-  expect([...new Set(['SHARD_AWAY', 'COPY_OUTDATED', ...cases.map(([code]) => code)])].toSorted()).toEqual(
+  const elsewhere = [
+    'SHARD_AWAY',
+    'COPY_OUTDATED',
+    'JOB_FAILING',
+    'REQUESTS_FAILING',
+    'ORIGIN_FAILING',
+    'SINGLE_MACHINE',
+  ]
+  expect([...new Set([...elsewhere, ...cases.map(([code]) => code)])].toSorted()).toEqual(
     alarmCodes.toSorted(),
   )
 })

@@ -1,7 +1,6 @@
 // Queries the coordinators for the cluster's problems, so that `status` reports the same as they do.
 import type { ClusterSnapshot } from '@backpack/cluster-model'
-import { anySignal } from '@backpack/system'
-import { severities, type ShownRepair } from '@backpack/coordinator/core'
+import { alarmSchema, type ShownRepair, sortAlarms } from '@backpack/coordinator/core'
 import * as z from 'zod'
 import { coordinatorUrls } from '../coordinator-urls.js'
 import { type JsonRequest, requestJson } from '../request-json.js'
@@ -11,18 +10,7 @@ const timeoutMs = 3_000
 const countSchema = z.number().nullable()
 
 /** A newer coordinator can know more codes than this command. */
-const alarmSchema = z.object({
-  code: z.string(),
-  severity: z.enum(severities),
-  shard: z.string().optional(),
-  node: z.string().optional(),
-  bucket: z.string().optional(),
-  target: z.string().optional(),
-  rewindToMs: z.number().optional(),
-  sinceMs: z.number().optional(),
-  message: z.string(),
-  remedy: z.string(),
-})
+const shownAlarmSchema = alarmSchema.extend({ code: z.string() })
 
 const repairSchema = z.object({
   phase: z.enum(['comparing', 'copying']),
@@ -42,14 +30,14 @@ const backlogSchema = z.object({
 
 const conditionSchema = z.object({
   events: z.array(backlogSchema).optional(),
-  alarms: z.array(alarmSchema),
+  alarms: z.array(shownAlarmSchema),
   underReplicated: countSchema,
   shards: z.array(
     z.object({ id: z.string(), underReplicated: countSchema, repair: repairSchema.nullable() }),
   ),
 })
 
-export type ShownAlarm = z.output<typeof alarmSchema>
+export type ShownAlarm = z.output<typeof shownAlarmSchema>
 
 export type ShownBacklog = z.output<typeof backlogSchema>
 
@@ -66,20 +54,26 @@ export interface ShownCondition {
   readonly repairs: ReadonlyMap<string, ShownRepair>
 }
 
-/** The first response. Undefined if no coordinator responds, or all run 1.0.0. */
+/** The first response, with the alarms that the other coordinators have about themselves. Undefined if no coordinator responds, or all run 1.0.0. */
 export async function queryCondition(
   snapshot: ClusterSnapshot,
   signal: AbortSignal,
 ): Promise<ShownCondition | undefined> {
-  const remaining = new AbortController()
-  const request = { path, signWith: snapshot, timeoutMs, signal: anySignal([signal, remaining.signal]) }
-  try {
-    return await Promise.any(coordinatorUrls(snapshot).map((url) => queryOne({ url, ...request })))
-  } catch {
-    return undefined
-  } finally {
-    remaining.abort()
+  const responses: ShownCondition[] = []
+  await Promise.allSettled(
+    coordinatorUrls(snapshot).map(async (url) =>
+      responses.push(await queryOne({ url, path, signWith: snapshot, timeoutMs, signal })),
+    ),
+  )
+  const [first, ...others] = responses
+  if (first === undefined) return undefined
+  const alarms = [...first.alarms]
+  for (const alarm of others.flatMap((each) => each.alarms)) {
+    const isSame = ({ code, machine, job }: ShownAlarm) =>
+      code === alarm.code && (machine ?? alarm.machine) === alarm.machine && job === alarm.job
+    if (alarm.machine !== undefined && !alarms.some(isSame)) alarms.push(alarm)
   }
+  return { ...first, alarms: sortAlarms(alarms) }
 }
 
 async function queryOne(request: JsonRequest): Promise<ShownCondition> {

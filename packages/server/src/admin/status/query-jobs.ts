@@ -1,25 +1,18 @@
 // Queries every daemon for its background jobs. One that does not respond, or is older than 1.2.0, has none.
 import type { ClusterSnapshot } from '@backpack/cluster-model'
+import { jobStatusSchema, type ReportedJob } from '@backpack/system'
 import * as z from 'zod'
 import { requestJson } from '../request-json.js'
 
 const timeoutMs = 2_000
 const paths = { store: '/-/stats', coordinator: '/-/cluster', replicator: '/-/jobs' } as const
 
-const jobSchema = z.object({
-  name: z.string(),
-  running: z.boolean(),
-  failing: z.boolean(),
-  lastRunAtMs: z.number().optional(),
-  nextRunAtMs: z.number().optional(),
-  lastError: z.object({ atMs: z.number(), code: z.string().optional(), message: z.string() }).optional(),
-})
 const responseSchema = z.object({
-  jobs: z.array(jobSchema),
+  jobs: z.array(jobStatusSchema),
   orphanedUploads: z.record(z.string(), z.number()).default({}),
 })
 
-export interface ShownJob extends z.output<typeof jobSchema> {
+export interface ShownJob extends ReportedJob {
   readonly daemon: keyof typeof paths
   readonly url: string
 }

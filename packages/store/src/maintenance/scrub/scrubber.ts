@@ -64,6 +64,7 @@ export class Scrubber {
     this.#job = context.jobs.start({
       name: 'scrub',
       failure: 'the scrub skips the rest of a volume',
+      retriesSeldom: true,
       waitMs: () => (this.#hasThrown ? pauseMsMax : Math.min(this.#left.ms, pauseMsMax)),
       run: () => this.#run(),
     })

@@ -57,11 +57,13 @@ export async function handleImageRequest(
     else throw new ApiError('MethodNotAllowed', 'The image server is read-only: upload to a coordinator')
   } catch (error) {
     response = imageErrorResponse(error, request)
+    core.served.outcomes.noteError('image requests', error)
     // The query is left out: it may have a signature.
     if (response.status >= 500)
       logFailure(core.log, error, { method, target: target?.rawPath }, 'request failed')
   }
   const { status, headers, body, sizeBytes } = response
+  core.served.outcomes.noteStatus('image requests', status)
   core.requestLog?.write({
     api: 'images',
     operation: operations[method] ?? method,

@@ -76,8 +76,10 @@ export class PartsMaintenance {
   /** Call it after each poll of the stores, which report their erasure periods. */
   noteRound(): void {
     const erasureMs = this.#erasureMs
-    if (erasureMs === Infinity || !this.#context.leadership.isLeader) this.#completeAtMs = performance.now()
-    else if (!this.#search.status.running) this.#search.runWithin(this.#searchDueInMs)
+    if (erasureMs === Infinity || !this.#context.leadership.isLeader) {
+      this.#completeAtMs = performance.now()
+      this.#search.noteSuccess()
+    } else if (!this.#search.status.running) this.#search.runWithin(this.#searchDueInMs)
   }
 
   release(owner: PartsOwner): void {
@@ -121,9 +123,9 @@ export class PartsMaintenance {
       this.#job.runWithin(Math.max(tickMsMin, first.releasedAtMs + this.#graceMs - performance.now()))
   }
 
-  async #searchAll(): Promise<'skipped' | void> {
+  async #searchAll(): Promise<'idle' | void> {
     const context = this.#context
-    if (this.#erasureMs === Infinity || !context.leadership.isLeader) return 'skipped'
+    if (this.#erasureMs === Infinity || !context.leadership.isLeader) return 'idle'
     const startedAtMs = (this.#searchedAtMs = performance.now())
     let isComplete = true
     const onFailure = (err: unknown) => {
@@ -145,7 +147,7 @@ export class PartsMaintenance {
       if (this.#search.signal.aborted) return
   }
 
-  async #run(): Promise<'skipped' | void> {
+  async #run(): Promise<'skipped' | 'idle' | void> {
     const context = this.#context
     const dueUntilMs = performance.now() - this.#graceMs
     const due = this.#waiting.findLastIndex(({ releasedAtMs }) => releasedAtMs <= dueUntilMs) + 1
@@ -164,10 +166,9 @@ export class PartsMaintenance {
       this.#progress.delete(name)
       context.orphanedUploads.delete(name)
     }
-    if (
-      !this.#context.leadership.isLeader ||
-      performance.now() - this.#sweptAtMs < context.limits.partsSweepEveryMs
-    )
+    const { isLeader } = context.leadership
+    if (!isLeader && due + this.#waiting.length === 0) return 'idle'
+    if (!isLeader || performance.now() - this.#sweptAtMs < context.limits.partsSweepEveryMs)
       return due === 0 ? 'skipped' : undefined
     this.#sweptAtMs = performance.now()
     for (const bucketName of buckets.keys())

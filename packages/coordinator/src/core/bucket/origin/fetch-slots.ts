@@ -1,4 +1,5 @@
 // Bounds how many fetches an origin gets at once, and how many wait for their turn.
+import { ClusterError } from '@backpack/protocol'
 import { originAway } from './store-fetched.js'
 
 const activeMax = 16
@@ -13,7 +14,7 @@ export class FetchSlots {
     if (this.#active < activeMax) this.#active++
     else if (this.#waiting.length < waitingMax)
       await new Promise<void>((resolve) => this.#waiting.push(resolve))
-    else throw originAway(new Error('Too many fetches are waiting for it'))
+    else throw originAway(new ClusterError('COORDINATOR_BUSY', 'Too many fetches are waiting for it'))
     return () => {
       const next = this.#waiting.shift()
       if (next === undefined) this.#active--

@@ -64,7 +64,7 @@ export class OriginJob {
   }
 
   /** One pass of one bucket after the other. An origin that fails does not stop the others. */
-  async #run(signal: AbortSignal): Promise<'skipped' | undefined> {
+  async #run(signal: AbortSignal): Promise<'idle' | undefined> {
     const { watch, leadership } = this.#context
     const buckets = [...watch.snapshot.buckets.values()]
     this.#hasMore = false
@@ -72,7 +72,7 @@ export class OriginJob {
     const due = buckets.filter(
       (bucket) => isMoving(bucket) && (this.#restUntilMs.get(bucket.namespace) ?? 0) <= performance.now(),
     )
-    if (!leadership.isLeader || due.length === 0) return 'skipped'
+    if (!leadership.isLeader || due.length === 0) return 'idle'
     const failures: unknown[] = []
     for (const bucket of due)
       await this.#continue(bucket, signal).catch((error: unknown) => failures.push(error))
@@ -120,6 +120,7 @@ export class OriginJob {
       if (!leadership.isLeader || bucketOf(scope).origin?.changedAtMs !== bucket.origin?.changedAtMs)
         return false
       await this.#handleBatch(pass, batch, progress)
+      if (batch.length > 0) this.#job.noteSuccess()
       if (performance.now() - savedAtMs < saveEveryMs) continue
       savedAtMs = performance.now()
       const share =

@@ -13,6 +13,8 @@ import * as z from 'zod'
 
 const examplesMax = 3
 const exampleLengthMax = 300
+/** Fewer failures wait for the pass that verifies, which tries them again. */
+const failedShareMax = 0.05
 
 const tallySchema = z.object({ count: z.int(), examples: z.array(z.string()) })
 
@@ -106,6 +108,20 @@ export async function readOriginReports(
     })
   }
   return reports
+}
+
+/** Returns the moves that are failing, with the reasons. Throws the errors of the tree. */
+export async function readMoveProblems(
+  tree: ClusterTree,
+  snapshot: Pick<ClusterSnapshot, 'buckets'>,
+): Promise<{ bucket: string; problem: string }[]> {
+  return (await readOriginReports(tree, snapshot)).flatMap(({ bucket, isCopied, problem, failed, done }) => {
+    if (isCopied || (problem === undefined && failed.count <= failedShareMax * done)) return []
+    return {
+      bucket,
+      problem: problem ?? `${failed.count} could not be copied, such as ${failed.examples.join('; ')}`,
+    }
+  })
 }
 
 /** Sentences without a full stop. The first says how far the copy has come. */
