@@ -71,7 +71,7 @@ function renderBackpackCluster(): string[] {
 }
 
 /** Replaces each group by its commands. */
-function flatten(commands: ProgramOfCommands['commands']): Command[] {
+export function flatten(commands: ProgramOfCommands['commands']): Command[] {
   return commands.flatMap((each) =>
     'commands' in each
       ? each.commands.map((inner) => ({ ...inner, usage: `${nameOf(each)} ${inner.usage}` }))
@@ -97,7 +97,7 @@ function renderCommand(program: string, command: Command): string[] {
   ]
 }
 
-function titleOf({ usage }: Command): string {
+export function titleOf({ usage }: Command): string {
   return usage.replace(/ [<[].*/, '')
 }
 

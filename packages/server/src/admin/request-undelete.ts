@@ -105,7 +105,8 @@ async function firstReachable(
     }
   }
   throw new CliError(`No coordinator responds at ${urls.join(', ')}.`, {
-    advice: 'Give another one: --coordinator http://host:port',
+    advice:
+      'Check that it is running. With separate daemons, you can name another one: backpack-cluster undelete --coordinator http://host:port',
   })
 }
 
@@ -125,7 +126,7 @@ function refused(url: string, photo: string, { status, text }: { status: number;
   }
   if (code === 'NOT_FOUND') {
     return new CliError(`The coordinator at ${url} is older than 1.1.0, and cannot restore photos.`, {
-      advice: 'Upgrade it, or give another one: --coordinator http://host:port',
+      advice: 'Upgrade it, or name another one: backpack-cluster undelete --coordinator http://host:port',
     })
   }
   return new CliError(

@@ -26,7 +26,7 @@ test('a tree is imported, compared and reported; a second import finds it all th
   const directory = temporaryDirectory()
   const report = join(temporaryDirectory(), 'report.ndjson')
   const first = await backpack(['import', root, directory, '--prefix', 'p/', '--verify', '--report', report])
-  expect(first.stderr).toBe('skipped: link: a symbolic link; --follow-links follows it\n')
+  expect(first.stderr).toBe('skipped: link: a symbolic link; `import --follow-links` follows it\n')
   expect(first.stdout).toBe('Imported 3 blobs (1.9 MB), 1 skipped\nRead back 3 blobs: 0 differ.\n')
   expect(first.code).toBe(0)
   const lines = readFileSync(report, 'utf8').trimEnd().split('\n')

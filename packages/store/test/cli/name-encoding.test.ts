@@ -28,7 +28,7 @@ test('names in a legacy encoding are refused, with their decodings in the most c
   const directory = temporaryDirectory()
   const { code, stdout, stderr } = await backpack(['import', root, directory])
   expect(stdout).toBe('Imported 1 blob (1 B), 2 failed\n')
-  const why = 'its name is not UTF-8; --name-encoding latin1 reads'
+  const why = 'its name is not UTF-8; with `import --name-encoding`, latin1 reads'
   expect(stderr).toContain(`F\\xe4hren/10 \\x80 \\x96 b\\xe4r.jpg: ${why} Fähren, cp850 reads Fõhren\n`)
   expect(stderr).toContain(`m\\x84rz.jpg: ${why} m„rz.jpg, cp850 reads märz.jpg\n`)
   expect(code).toBe(1)

@@ -108,7 +108,7 @@ export async function copyWithReport(
 
 function describeHidden({ count, examples }: HiddenFiles): string {
   const names = [...examples.map(showName), ...(count > examples.length ? ['…'] : [])].join(', ')
-  return `Warning: the import includes ${countOf(count, 'hidden or system file')}: ${names}. Such files are served like photos. To leave them out, import with --exclude-hidden, and delete those that are stored already.`
+  return `Warning: the import includes ${countOf(count, 'hidden or system file')}: ${names}. Such files are served like photos. To leave them out, use \`import --exclude-hidden\`, and delete those that are stored already.`
 }
 
 async function openReport(path: string): Promise<WriteStream> {

@@ -125,7 +125,7 @@ export class DirectorySource implements Source {
     if ('error' in found) return rejectionOf(origin, found.error.message)
     const { stats, path, relative } = found
     if (stats.isSymbolicLink())
-      return rejectionOf(origin, 'a symbolic link; --follow-links follows it', 'skipped')
+      return rejectionOf(origin, 'a symbolic link; `import --follow-links` follows it', 'skipped')
     if (!stats.isFile()) return rejectionOf(origin, 'neither a file nor a directory', 'skipped')
     const below = isUtf8(relative) ? relative.toString('utf8') : this.#decode(relative)
     if (below === undefined) return rejectionOf(origin, this.#whyUndecodable(relative))

@@ -217,7 +217,7 @@ export class ListedSource implements Source {
         if (!this.#areEtagsOpaque) {
           throw new TransferError(
             'CHECKSUM_MISMATCH',
-            'Its bytes do not match the MD5 in its ETag, so it is damaged at the source or in transit; if the ETags of this service are not MD5s, use --ignore-etags',
+            'Its bytes do not match the MD5 in its ETag, so it is damaged at the source or in transit; if the ETags of this service are not MD5s, copy it with `import --ignore-etags`',
           )
         }
       }

@@ -64,7 +64,7 @@ export function planAddServer(model: ClusterModel, { id, url, ifExists }: AddSer
 function refuseDiskOfMember(id: string, present: ServerEntry | undefined): void {
   if (present?.machine === undefined) return
   refuse(
-    `Server ${id} is a disk of backpack start on ${present.host}: use backpack disk or --advertise there`,
+    `Server ${id} is a disk of backpack start on ${present.host}: use \`backpack disk\` or \`backpack start --advertise\` there`,
   )
 }
 

@@ -75,7 +75,7 @@ const remedies: Record<AlarmCode, Record<Setup, Remedy>> = {
       'If the shard waits for a current copy, follow the remedy of that alarm. Otherwise check that the disks of the shard are reachable and not full. If they are building their name index, wait. A replica must not be started as `backpack serve --no-name-index`.',
     ),
     daemons:
-      'If the shard waits for a current copy, follow `COPY_OUTDATED`. Otherwise start the stores of the shard that the message names, without `--no-name-index`. If they are building their name index, wait. If their disks are full, free some space.',
+      'If the shard waits for a current copy, follow `COPY_OUTDATED`. Otherwise start the stores of the shard that the message names, but not as `backpack serve --no-name-index`. If they are building their name index, wait. If their disks are full, free some space.',
   },
   PARTS_MISSING: {
     ...serverAndMember(

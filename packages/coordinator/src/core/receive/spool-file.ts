@@ -216,7 +216,7 @@ export function guardSpool(directory: string, reserveBytes: number | undefined):
       return new ClusterError(
         'SPOOL_FAILED',
         'The disk of the spool directory is full up to its reserve: try again when other uploads have ended; if that does not ' +
-          'help, free some space there, use another --spool, or lower spoolReserveBytes (--spool-reserve-bytes)',
+          'help, free some space there. `backpack-coordinator` can also use another --spool, or a lower spoolReserveBytes (--spool-reserve-bytes)',
         { ...details, diskFull, isOverload: !diskFull },
       )
     },

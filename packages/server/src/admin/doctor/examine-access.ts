@@ -33,11 +33,13 @@ function judgeAccess(snapshot: ClusterSnapshot, areShardsServed: boolean): Findi
   const findings: Finding[] = []
   const warn = (says: string, remedy: string) => findings.push({ check, state: 'warn', says, remedy })
   const program = programFor(snapshot)
-  const createKey = `${program} key create NAME`
   const importLists = `${program} bucket import FILE`
   for (const { name, access } of buckets.values()) {
     if (access === 'open')
-      warn(`Everybody can read and write bucket ${name}`, `Close it: ${createKey} --bucket ${name}`)
+      warn(
+        `Everybody can read and write bucket ${name}`,
+        `Close it: ${program} key create NAME --bucket ${name}`,
+      )
     for (const user of unsignedUsersOf(access, 'write')) {
       warn(
         `Everybody can write to bucket ${name}, as user ${user} without a signature`,
@@ -51,7 +53,7 @@ function judgeAccess(snapshot: ClusterSnapshot, areShardsServed: boolean): Findi
     warn(
       `Everybody who reaches the plain API or a gateway can write to shard ${open.join(', ')}, whatever the buckets allow`,
       runsStores(snapshot)
-        ? `The first key closes all shard addresses: ${createKey} --admin`
+        ? `The first key closes all shard addresses: ${program} key create NAME --admin`
         : `Give each shard an access list: ${importLists}`,
     )
   }
@@ -68,6 +70,6 @@ function judgeAccess(snapshot: ClusterSnapshot, areShardsServed: boolean): Findi
     )
   const lists: ShardAccess[] = [...buckets.values(), ...shards.values()].map(({ access }) => access)
   if (runsStores(snapshot) && [adminAccess, ...lists].every((access) => access === 'open'))
-    warn('Everybody can create buckets through S3', `Create an admin key: ${createKey} --admin`)
+    warn('Everybody can create buckets through S3', `Create an admin key: ${program} key create NAME --admin`)
   return findings.length > 0 ? findings : [{ check, state: 'ok', says: 'Every write needs a key' }]
 }

@@ -39,7 +39,8 @@ async function checkBucket(core: Core, bucket: string, signal: AbortSignal): Pro
       if (detailOf(cause, 'code') === 'NAME_INDEX_BEHIND' && tries < triesMax) continue
       const failed = { bucket, checked: 0, damaged: 0, damagedNames: [] }
       if (detailOf(cause, 'status') !== 403) return { ...failed, error: messageOf(error) }
-      const advice = 'Give their secret with --cluster-secret-file, or in BACKPACK_CLUSTER_SECRET'
+      const advice =
+        'Give their secret in BACKPACK_CLUSTER_SECRET, or to `backpack-cluster` with --cluster-secret-file'
       return { ...failed, error: `The stores refused the request. ${advice}`, needsSecret: true }
     }
   }

@@ -46,6 +46,8 @@ export async function requireLeader(tree: ClusterTree, shardId: string, signal: 
   }
   if (await pollUntil(isLed, { everyMs: pollMs, withinMs: leaderWaitMs, signal })) return
   throw new CliError(`No replicator repairs shard ${shardId}, although ${replicators} are running.`, {
-    advice: 'Were they started with --repair-every never? At least one needs another value.',
+    advice: runsStores(await readCluster(tree))
+      ? 'Try again. If the error stays, see the log of `backpack start`.'
+      : 'Were they started with --repair-every never? At least one needs another value.',
   })
 }

@@ -146,7 +146,8 @@ export class BucketPhotos implements PhotoService, BlobTarget {
       } catch (error) {
         const code = codeOf(error)
         if (isUnsigned(error)) {
-          const advice = 'Give their secret with --cluster-secret-file, or in BACKPACK_CLUSTER_SECRET.'
+          const advice =
+            'Give their secret in BACKPACK_CLUSTER_SECRET, or to `backpack-cluster` with --cluster-secret-file.'
           throw new CliError('The stores of the cluster rejected this command.', { advice, cause: error })
         }
         // This error affects only one photo.

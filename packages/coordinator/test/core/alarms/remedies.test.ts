@@ -1,0 +1,40 @@
+import type { BackupRecord } from '@backpack/cluster-model'
+import { expect, test } from 'vitest'
+import { alarmCodes, raise } from '../../../src/core/alarms/alarm.js'
+import { generalRemedy, withRemedy } from '../../../src/core/alarms/remedies.js'
+import { serverOf, shardOf, someFacts } from './some-facts.js'
+
+const home = { target: '/my backup', succeededAtMs: 1 }
+const offSite = { target: 's3://vault/photos/ at s3.example.com', succeededAtMs: 2 }
+
+test.each<[string, number, BackupRecord[], string]>([
+  [
+    'one disk and a backup',
+    1,
+    [home],
+    "no other copy, so restore the photos of each bucket with `backpack rewind BUCKET --to now --from-backup '/my backup' --file /data`",
+  ],
+  ['a later backup off site', 1, [home, offSite], '--from-backup s3://vault/photos/ --s3-endpoint URL'],
+  [
+    'no successful backup',
+    1,
+    [{ target: '/backup' }],
+    'upload the photos again, because no backup is recorded. `backpack volumes /data/store-1`',
+  ],
+  ['two disks', 2, [home], '`backpack repair --file /data` restores the photos from another copy'],
+])('the remedy for damaged photos on a server with %s', (_case, disks, backups, text) => {
+  const nodes = ['1', '2'].slice(0, disks).map((id) => ({ ...serverOf(id), localDirectory: `store-${id}` }))
+  const model = {
+    ...someFacts().model,
+    dataDirectory: '/data',
+    servers: new Map(nodes.map((node) => [node.id, node])),
+    shards: new Map([['1', shardOf('1', nodes)]]),
+  }
+  const alarm = raise('PHOTOS_DAMAGED', 'Disk 1 has 1 damaged photo', { node: '1', shard: '1' })
+  expect(withRemedy(alarm, someFacts({ model, backups })).remedy).toContain(text)
+})
+
+test.each(['server', 'member'] as const)('no remedy for a %s mentions separate daemons', (setup) => {
+  const remedies = alarmCodes.map((code) => generalRemedy(code, setup))
+  expect(remedies.filter((remedy) => /backpack-|replicator|coordinator|daemon/i.test(remedy))).toEqual([])
+})
