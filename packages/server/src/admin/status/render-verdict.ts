@@ -128,9 +128,10 @@ function renderProblems({ problems, alarms, atMs }: ClusterStatus): string[] {
   return [...problems, ...others.flatMap((alarm) => renderAlarm(alarm, atMs))]
 }
 
-function renderFailingJobs({ jobs, servers, atMs }: ClusterStatus, model: NamedStores): string[] {
+/** Leaves out a job that has an alarm by now. */
+function renderFailingJobs({ jobs, alarms, servers, atMs }: ClusterStatus, model: NamedStores): string[] {
   return jobs.flatMap(({ daemon, url, name, failing, lastError }) => {
-    if (!failing || lastError === undefined) return []
+    if (!failing || lastError === undefined || alarms.some(({ job }) => job === name)) return []
     const ago = `${describeAge(Math.max(0, atMs - lastError.atMs))} ago`
     const details = lastError.code === undefined ? ago : `${lastError.code}, ${ago}`
     const disk = servers.find((each) => each.url === url && each.directory !== undefined)
