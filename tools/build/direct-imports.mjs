@@ -3,7 +3,6 @@
 // file that has it. Then a command loads no more than it uses.
 
 import { readFileSync } from 'node:fs'
-import { createRequire } from 'node:module'
 import { dirname, resolve } from 'node:path'
 import { sourceOf } from '../setup/workspace.mjs'
 
@@ -41,9 +40,7 @@ function readExports(path) {
     [...index.matchAll(exportPattern)].flatMap(([, names = '', file = '']) =>
       valuesIn(names).map((name) => [
         name,
-        file.startsWith('@')
-          ? createRequire(path).resolve(file)
-          : resolve(dirname(path), file.replace(/\.js$/, '.ts')),
+        file.startsWith('@') ? sourceOf(file) : resolve(dirname(path), file.replace(/\.js$/, '.ts')),
       ]),
     ),
   )
