@@ -201,6 +201,12 @@ export {
   machinesOf,
   shortfallOf,
 } from './machines.js'
+export {
+  labelOfOptionKey,
+  type SharedOption,
+  sharedOptionKeys,
+  sharedOptionLabels,
+} from './shared-options.js'
 export { type Member, readMemberFile, writeMemberFile } from './tree/member-file.js'
 export { queryZooKeeper, type ZooKeeperState } from './tree/zookeeper/query-server.js'
 export {

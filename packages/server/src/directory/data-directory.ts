@@ -3,6 +3,7 @@ import { ClusterError, Secret } from '@backpack/protocol'
 import {
   closeToOthers,
   makeDirectory,
+  parseJson,
   privateDirectoryMode,
   readSecret,
   replacePrivateFile,
@@ -91,7 +92,7 @@ export async function refuseBackupOrMigrated(directory: string): Promise<void> {
   const has = (file: string) => existsSync(join(directory, file))
   if (has(dataFiles.backup)) {
     const manifest = await readFile(join(directory, dataFiles.backup), 'utf8').catch(() => '')
-    if (manifest.includes('"state":"restoring"'))
+    if (z.object({ state: z.literal('restoring') }).safeParse(parseJson(manifest)).success)
       refuseStart(
         `The restore to ${directory} has not finished`,
         `Run it again: backpack restore <backup> ${directory}`,

@@ -1,5 +1,10 @@
 // The options that make `backpack start` a member of a cluster, and the form in which machines compare their options.
-import { addressListSchema, type RetentionChange } from '@backpack/cluster-model'
+import {
+  addressListSchema,
+  type RetentionChange,
+  type SharedOption,
+  sharedOptionKeys,
+} from '@backpack/cluster-model'
 import { readRedisAccess, redisAccessArguments, usageError } from '@backpack/command-line'
 import { type HostAndPort, type Secret, showAddress } from '@backpack/protocol'
 import type { RedisAccess } from '@backpack/system'
@@ -67,21 +72,10 @@ export interface SharedOptions {
   readonly s3Domains?: readonly string[] | undefined
 }
 
-export const optionNames = {
-  key: 'BACKPACK_ACCESS_KEY or its secret',
-  bucket: 'BACKPACK_BUCKET',
-  publicRead: '--public-read',
-  keepDeletedMs: '--keep-deleted',
-  eraseAfterMs: '--erase-after',
-  redis: '--redis',
-  images: '--images-config or --presets',
-  s3Domains: '--s3-domain',
-} as const
-
-/** By the names in `optionNames`. An option that leaves the cluster as it is when it is missing has no entry then. */
+/** By the keys in `sharedOptionKeys`. An option that leaves the cluster as it is when it is missing has no entry then. */
 export function describeShared(options: SharedOptions): Record<string, string> {
   const { key, bucket, publicRead = false, retention, redis, images, s3Domains = [] } = options
-  const values: Record<keyof typeof optionNames, string | number | boolean | undefined> = {
+  const values: Record<SharedOption, string | number | boolean | undefined> = {
     key: key && digestOf([key.accessKey, key.secretKey.reveal()]),
     bucket,
     publicRead,
@@ -93,7 +87,7 @@ export function describeShared(options: SharedOptions): Record<string, string> {
   }
   return Object.fromEntries(
     Object.entries(values).flatMap(([name, value]) =>
-      value === undefined ? [] : [[optionNames[name as keyof typeof optionNames], String(value)]],
+      value === undefined ? [] : [[sharedOptionKeys[name as SharedOption], String(value)]],
     ),
   )
 }

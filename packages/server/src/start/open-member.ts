@@ -17,6 +17,9 @@ import {
   readIfValid,
   reduceCopyRecord,
   setQueue,
+  type SharedOption,
+  sharedOptionKeys,
+  sharedOptionLabels,
   treePaths,
   writeMemberFile,
 } from '@backpack/cluster-model'
@@ -57,7 +60,6 @@ import {
   describeServers,
   describeShared,
   type MemberOptions,
-  optionNames,
 } from '../member/member-options.js'
 import type { Configuration, ServerOptions, SetUpResult } from './server-options.js'
 import { setUpAccess } from './set-up-access.js'
@@ -289,15 +291,15 @@ async function previousOptionsOf(
     return (await readIfValid(tree, `${treePaths.machines}/${machine.id}`, machineRecordCodec))?.options
   if (recorded.options !== undefined || recorded.cluster === undefined) return recorded.options
   // `migrate` has set only the queue. The other options apply as at every start of the server that this was.
-  return { [optionNames.redis]: describeServers(model?.queue?.servers ?? []) }
+  return { [sharedOptionKeys.redis]: describeServers(model?.queue?.servers ?? []) }
 }
 
 /** Empty for the first start of a machine, because joining changes nothing. */
-function changedOptions({ options, previous }: Start): Set<keyof typeof optionNames> {
+function changedOptions({ options, previous }: Start): Set<SharedOption> {
   const now = sharedOptionsOf(options)
   const before = previous ?? now
-  const names = Object.keys(optionNames) as (keyof typeof optionNames)[]
-  return new Set(names.filter((name) => now[optionNames[name]] !== before[optionNames[name]]))
+  const names = Object.keys(sharedOptionKeys) as SharedOption[]
+  return new Set(names.filter((name) => now[sharedOptionKeys[name]] !== before[sharedOptionKeys[name]]))
 }
 
 async function applyOptions(
@@ -308,7 +310,7 @@ async function applyOptions(
   const { options, secret, creates } = start
   const { key, bucket, publicRead } = options.access ?? {}
   const changed = changedOptions(start)
-  const applies = (name: keyof typeof optionNames) => creates || changed.has(name)
+  const applies = (name: SharedOption) => creates || changed.has(name)
   const { adminAccess, queue } = await readCluster(tree)
   const token =
     typeof adminAccess === 'object' && key ? adminAccess.users.get(key.accessKey)?.token : undefined
@@ -337,7 +339,7 @@ async function applyOptions(
     const givenMs = options.retention?.[name]
     if (givenMs !== undefined && !applies(name) && givenMs !== (applied.retention?.[name] ?? 0))
       warnings.push(
-        `${optionNames[name]} differs from the setting of the cluster, and is ignored. Change that with \`backpack retention\``,
+        `${sharedOptionLabels[name]} differs from the setting of the cluster, and is ignored. Change that with \`backpack retention\``,
       )
   }
   if (bucket !== undefined && !(await readCluster(tree)).buckets.has(bucket))

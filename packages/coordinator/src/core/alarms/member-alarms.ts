@@ -1,5 +1,5 @@
 // What is wrong with the machines of a cluster that runs `backpack start` on each. Pure.
-import { describeShortfall, machinesOf, shortfallOf } from '@backpack/cluster-model'
+import { describeShortfall, labelOfOptionKey, machinesOf, shortfallOf } from '@backpack/cluster-model'
 import { type RaisedAlarm, raise } from './alarm.js'
 import type { ClusterFacts } from './cluster-facts.js'
 
@@ -40,7 +40,12 @@ function alarmsOfOptions({ model, machines: records }: ClusterFacts): RaisedAlar
   const hosts = machines
     .filter(({ options }) => differing.some((name) => name in options))
     .map(({ host }) => host)
-  return [raise('MACHINES_DISAGREE', `The machines ${hosts.join(' and ')} differ in ${differing.join(', ')}`)]
+  return [
+    raise(
+      'MACHINES_DISAGREE',
+      `The machines ${hosts.join(' and ')} differ in ${differing.map(labelOfOptionKey).join(', ')}`,
+    ),
+  ]
 }
 
 function alarmsOfShards({ model }: ClusterFacts): RaisedAlarm[] {
